@@ -12,6 +12,9 @@ const ROWS_MAX: usize = 500_000;
 
 const NAMES: &str = "sitting, item, script, marks";
 
+/// What to do with marks beside which no script is named.
+const WHOSE: &str = "write the script's name as it stood in the file that was exported, or delete the row";
+
 /// The columns that are read.
 const USUAL: [Usual; 4] = [("sitting", &[]), ("item", &[]), ("script", &[]), ("marks", &[])];
 
@@ -54,11 +57,10 @@ pub fn read(bytes: &[u8]) -> Result<Vec<MarkedScript>, ImportErrors> {
     if let [sitting, item, script, marks] = places[..] {
         let name_at = |place| names::own_name(header.cell(place), &USUAL);
         for row in rows {
-            // A total or a signature below the table.
-            if [sitting, item, script]
-                .iter()
-                .all(|place| row.cell(*place).is_empty())
-            {
+            if row.cell(script).is_empty() && !row.cell(marks).is_empty() {
+                if !row.is_total() {
+                    errors.add(row.line, "script", &Problem::EmptyCell(WHOSE));
+                }
                 continue;
             }
             if !row.check(&mut errors, name_at) {
@@ -89,4 +91,21 @@ pub fn read(bytes: &[u8]) -> Result<Vec<MarkedScript>, ImportErrors> {
 /// Whether a spreadsheet took a script's name for a number, and left out what begins it: names have sixteen letters and digits.
 fn has_lost_zeros(script: &str) -> bool {
     (10..16).contains(&script.len()) && script.bytes().all(|letter| letter.is_ascii_digit())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_sum_below_the_table_is_no_mark_and_a_mark_without_a_script_is_told() {
+        let table = "sitting,item,script,marks\n1,2,00000000000000ab,3\n";
+        let of = |below: &str| read(format!("{table}{below}").as_bytes());
+        assert_eq!(of("Total,,,3\n").unwrap().len(), 1);
+        let told = of("1,2,,3\n").unwrap_err().to_string();
+        assert!(
+            told.contains("line 3, column script: is empty; write the script's name"),
+            "{told}"
+        );
+    }
 }

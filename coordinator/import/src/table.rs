@@ -25,7 +25,7 @@ use super::{
     digits,
     fault::{ImportErrors, Problem},
 };
-pub(crate) use lost::{date_instead, has_lost_letters, is_shortened_number};
+pub(crate) use lost::{date_instead, has_lost_letters, is_shortened_number, short_date_instead};
 pub(crate) use text::{has_columns, read as read_text};
 pub(crate) use workbook::read as read_workbook;
 
@@ -98,6 +98,15 @@ impl Row {
     /// A cell; empty where the row is shorter than the header, as spreadsheets write it.
     pub(crate) fn cell(&self, index: usize) -> &str {
         self.cells.get(index).map_or("", String::as_str)
+    }
+
+    /// Whether it is a sum below the table.
+    pub(crate) fn is_total(&self) -> bool {
+        self.cells.iter().any(|cell| {
+            let lower = cell.to_lowercase();
+            let first = lower.split([' ', ':']).next().unwrap_or_default();
+            matches!(first, "total" | "grand" | "एकूण" | "कुल")
+        })
     }
 
     /// The pictures that lie on a cell.

@@ -3,7 +3,7 @@
 use crate::{
     columns::{DEVANAGARI, bare_option, letter},
     digits,
-    table::date_instead,
+    table::{date_instead, short_date_instead},
 };
 
 /// The letters of printed papers, in the order of the options.
@@ -96,7 +96,7 @@ pub(super) fn dates_instead(options: &[String]) -> Vec<usize> {
     let dates = options
         .iter()
         .enumerate()
-        .filter_map(|(place, text)| Some((place, date_instead(text)?)));
+        .filter_map(|(place, text)| Some((place, date_instead(text).or_else(|| short_date_instead(text))?)));
     let dates: Vec<(usize, u8)> = dates.collect();
     if dates.iter().any(|(_, day)| *day > 12) {
         return Vec::new();

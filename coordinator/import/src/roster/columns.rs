@@ -180,12 +180,7 @@ impl Columns {
     pub(super) fn is_below_table(&self, row: &Row) -> bool {
         let filled = row.cells.iter().filter(|cell| !cell.is_empty()).count();
         let has_number = row.cell(self.number).contains(|letter| digit(letter).is_some());
-        let is_total = |cell: &String| {
-            let lower = cell.to_lowercase();
-            let first = lower.split([' ', ':']).next().unwrap_or_default();
-            matches!(first, "total" | "grand" | "एकूण" | "कुल")
-        };
-        !has_number && filled < 3 && filled < self.places.len() || row.cells.iter().any(is_total)
+        !has_number && filled < 3 && filled < self.places.len() || row.is_total()
     }
 
     /// The columns of a header that hold something about people and are not read.

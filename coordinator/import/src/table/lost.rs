@@ -117,19 +117,24 @@ pub(crate) fn is_shortened_number(text: &str) -> bool {
     !digits.is_empty() && matches!(power.len(), 2 | 3) && is_number(digits) && is_number(power)
 }
 
-/// The day of a date as a spreadsheet writes it where `1/2` or `2-1` was typed: `01-Feb` in Excel, `01/02/26` in LibreOffice.
+/// The day of a date as Excel writes it where `1/2` or `2-1` was typed: `01-Feb`.
 pub(crate) fn date_instead(text: &str) -> Option<u8> {
     const MONTHS: [&str; 12] = [
         "Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec",
     ];
-    if let [one, other, year] = text.split('/').collect::<Vec<_>>()[..]
-        && [one, other, year].iter().all(|part| part.len() == 2)
-    {
-        // Which of them is the day depends on the computer.
-        let [one, other]: [u8; 2] = [one.parse().ok()?, other.parse().ok()?];
-        return year.parse::<u8>().is_ok().then_some(one.max(other));
-    }
     let (day, month) = text.split_once('-')?;
     let is_date = (1..=2).contains(&day.len()) && MONTHS.contains(&month);
     day.parse().ok().filter(|_| is_date)
+}
+
+/// The same as LibreOffice writes it: `01/02/26`. Which of them is the day depends on the computer; the greater is given. Only for texts
+/// of which none looks so by nature: a roll number may.
+pub(crate) fn short_date_instead(text: &str) -> Option<u8> {
+    let parts: Vec<u8> = text
+        .split('/')
+        .map(|part| part.parse().ok())
+        .collect::<Option<_>>()?;
+    let [one, other, _] = parts[..] else { return None };
+    let is_date = text.len() == 8 && one.min(other) >= 1 && one.min(other) <= 12 && one.max(other) <= 31;
+    is_date.then_some(one.max(other))
 }

@@ -128,10 +128,19 @@ fn text_that_was_lost_is_told_from_text_that_is_meant() {
     );
     assert!(is_shortened_number("1.23456789012346E+017"));
     assert_eq!(
-        ["01-Feb", "03/04/26", "15/08/47"].map(date_instead),
-        [Some(1), Some(4), Some(15)]
+        [
+            "03/04/26",
+            "15/08/47",
+            "12/34/56",
+            "00/04/26",
+            "15/08/1947",
+            "1/2"
+        ]
+        .map(short_date_instead),
+        [Some(4), Some(15), None, None, None, None]
     );
-    assert_eq!(["1/2", "15/08/1947", "a/b/cd"].map(date_instead), [None; 3]);
+    // Roll numbers look so too.
+    assert_eq!(["01-Feb", "05/12/34"].map(date_instead), [Some(1), None]);
     let lost = ["Dr. ??? Patil", "Jos?", "Ramesh ?", "Asha Patil"].map(has_lost_letters);
     assert_eq!(lost, [true, true, false, false]);
 }

@@ -8,6 +8,7 @@ use std::{
     time::Duration,
 };
 
+use bytes::Bytes;
 use daemon::{CancellationToken, SystemClock};
 use ed25519_dalek::SigningKey;
 use link::{Connection, Endpoint, Expect, Fingerprint, Guests, Identity, Limits, PrivateKey, join_connect};
@@ -15,12 +16,14 @@ use ops_api::{JoinTokenMade, context_file::ContextFile};
 use protocol::{
     frame::{EncodedRecord, Frame, FrameBuilder},
     hash::Hash,
-    ids::{AttemptKey, LogId, NodeId, Sequence},
+    ids::{AttemptKey, DistrictId, ItemNo, LogId, NodeId, PaperId, PaperRef, PaperVersion, Sequence},
+    outline::{ItemOutline, Outline, ResponseKind},
     record::{Event, Record},
     time::{Instant, When},
     wire::join::{JoinAnswer, JoinRequest, JoinToken, Joined, Newcomer},
 };
 use serde::de::DeserializeOwned;
+use state::{Command, NewSitting};
 
 use crate::{
     app::{self, Running},
@@ -30,6 +33,55 @@ use crate::{
 
 /// Longer than any step takes on a busy machine.
 pub(crate) const LONG: Duration = Duration::from_secs(30);
+
+/// The paper that [`paper`] publishes in a new cluster.
+pub(crate) const PAPER: PaperRef = PaperRef {
+    paper: PaperId(1),
+    version: PaperVersion(1),
+};
+
+/// What publishes the cluster's first paper, of so many choices. Nobody can open it.
+pub(crate) fn paper(items: u16) -> [Command; 2] {
+    let sealed = Bytes::from_static(b"sealed");
+    let blob = Hash::blake3(&sealed);
+    let item = |no| {
+        let kind = ResponseKind::Choice { options: 4 };
+        (ItemNo(no), ItemOutline { no: ItemNo(no), kind })
+    };
+    let publish = Command::PublishPaper {
+        paper: None,
+        title: "Sealed".into(),
+        blob,
+        bytes: sealed.len() as u32,
+        outline: Outline {
+            paper: PAPER,
+            items: (1..=items).map(item).collect(),
+        },
+        wrapped_key: vec![7; 60],
+        wrapped_answer_key: vec![8; 60],
+    };
+    let put = Command::PutBlob {
+        hash: blob,
+        offset: 0,
+        total: sealed.len() as u32,
+        bytes: sealed,
+    };
+    [put, publish]
+}
+
+/// What plans an exam with it in the first district, also one that was over long ago.
+pub(crate) fn sitting(title: &str, opens: Instant, closes: Instant) -> Command {
+    Command::CreateSitting(NewSitting {
+        title: title.to_owned(),
+        paper: PAPER,
+        opens,
+        closes,
+        duration_ms: 5_000,
+        districts: vec![DistrictId(1)],
+        batch: String::new(),
+        order_secret: Hash::ZERO,
+    })
+}
 
 pub(crate) struct Cluster {
     pub(crate) directory: tempfile::TempDir,

@@ -4,18 +4,17 @@ use std::{sync::Arc, time::Duration};
 
 use anyhow::Context;
 use tests::{
-    cluster::{Cluster, eventually},
+    cluster::{Cluster, EXAMS_REST, eventually},
     crowd::{self, Memories, Pace},
     exam::Exam,
     oracle,
 };
 
-/// Few enough entries that a newcomer must really install a snapshot. Exams rest from four hours before their end on: nothing that the
-/// centre says may depend on it.
+/// Few enough entries that a newcomer must really install a snapshot.
 const SNAPSHOT_SETTINGS: [(&str, &str); 3] = [
     ("PARIKSHA_COORDINATOR_RAFT__SNAPSHOT_AFTER_ENTRIES", "40"),
     ("PARIKSHA_COORDINATOR_RAFT__ENTRIES_KEPT", "5"),
-    ("PARIKSHA_COORDINATOR_RAFT__REST_AFTER_MS", "-14400000"),
+    EXAMS_REST[0],
 ];
 
 const PACE: Pace = Pace {

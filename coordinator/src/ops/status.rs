@@ -217,20 +217,21 @@ fn alarms(api: &Api, answered: &[CoordinatorId]) -> Vec<String> {
     alarms
 }
 
-/// Nodes of which nothing is heard though the line of their district works: the next failure there stops exams.
+/// Nodes of which nothing is heard though another of their district is: fewer are left to fail.
 fn alone(district: &DistrictStatus) -> Vec<String> {
-    let heard = district.nodes.iter().find(|node| node.wan == Wan::Connected);
-    let silent = district.nodes.iter().filter_map(|node| {
-        let seconds = node
-            .last_heard_seconds
-            .filter(|seconds| *seconds >= ALONE_AFTER_SECONDS)?;
-        (node.wan == Wan::Cut).then_some((node, (seconds / 60.0).floor()))
-    });
-    let told = heard.into_iter().flat_map(|heard| {
-        silent.clone().map(|(node, minutes)| {
+    let Some(heard) = district.nodes.iter().find(|node| node.wan == Wan::Connected) else {
+        return Vec::new();
+    };
+    let told = district.nodes.iter().filter_map(|node| {
+        let seconds = node.last_heard_seconds.filter(|_| node.wan == Wan::Cut)?;
+        (seconds >= ALONE_AFTER_SECONDS).then(|| {
             format!(
-                "{}: {} was not heard for {minutes} minutes, though {} is: it is off, or its cable is out. Candidates go on at {}, with no second copy of their answers. Telephone the hall",
-                district.name, node.name, heard.name, heard.name
+                "{}: {} was not heard for {:.0} minutes, though {} is: it is off, or its cable is out. Candidates go on at {}. Telephone the hall",
+                district.name,
+                node.name,
+                (seconds / 60.0).floor(),
+                heard.name,
+                heard.name
             )
         })
     });

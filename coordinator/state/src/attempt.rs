@@ -254,9 +254,14 @@ impl Attempts {
         self.resting.contains(&sitting)
     }
 
-    /// From now on a sitting's attempts rest; gives what was in memory, which takes a while to drop.
-    pub(crate) fn let_rest(&mut self, sitting: SittingId) -> OfSitting {
+    /// Some of a sitting's records rest. What is in memory of others stays.
+    pub(crate) fn note_resting(&mut self, sitting: SittingId) {
         self.resting.insert(sitting);
+    }
+
+    /// From now on all of a sitting's records rest; gives what was in memory, which takes a while to drop.
+    pub(crate) fn let_rest(&mut self, sitting: SittingId) -> OfSitting {
+        self.note_resting(sitting);
         self.sittings.remove(&sitting).unwrap_or_default()
     }
 

@@ -122,7 +122,7 @@ impl State {
     pub fn go_on_after(&mut self, log: LogId, rested: Rested) {
         for sitting in rested.answered.keys() {
             if *sitting != AttemptKey::OF_NO_CANDIDATE.sitting {
-                drop(self.attempts.let_rest(*sitting));
+                self.attempts.note_resting(*sitting);
             }
         }
         self.ledger.folded.insert(log, Folded::after(rested));

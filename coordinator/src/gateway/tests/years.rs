@@ -3,24 +3,22 @@
 
 use std::{path::Path, process::Command as Program, time::Duration};
 
-use bytes::Bytes;
 use protocol::{
     epoch::Epoch,
     frame::{EncodedRecord, FrameBuilder},
     hash::Hash,
     ids::{
         AttemptKey, CandidateId, DeviceTag, DistrictId, Incarnation, ItemNo, LogId, NodeId, OptionId,
-        PaperId, PaperRef, PaperVersion, ResponseSeq, SittingId,
+        ResponseSeq, SittingId,
     },
     limits::{ENTRY_BYTES_MAX, ROSTER_PAGE_MAX},
-    outline::{ItemOutline, Outline, ResponseKind},
     record::{Event, Record},
     response::Response,
     roster::Candidate,
     time::{Instant, When},
     watermark::Watermark,
 };
-use state::{Command, NewSitting};
+use state::Command;
 use tokio::time::Instant as Since;
 
 use crate::{
@@ -35,11 +33,6 @@ const OPEN_ATTEMPTS: u32 = 40_000;
 const ITEMS: u16 = 10;
 /// In which data directory a process of its own starts a coordinator.
 const START_IN: &str = "PARIKSHA_YEARS_IN";
-const PAPER: PaperRef = PaperRef {
-    paper: PaperId(1),
-    version: PaperVersion(1),
-};
-
 async fn give(centre: &Centre, commands: Vec<Command>) {
     for outcome in centre.propose_all("years", commands).await.unwrap() {
         outcome.unwrap();
@@ -47,48 +40,15 @@ async fn give(centre: &Centre, commands: Vec<Command>) {
 }
 
 async fn prepare(centre: &Centre) {
-    let sealed = Bytes::from_static(b"sealed");
-    let hash = Hash::blake3(&sealed);
-    let item = |no| {
-        let kind = ResponseKind::Choice { options: 4 };
-        (ItemNo(no), ItemOutline { no: ItemNo(no), kind })
-    };
-    let paper = vec![
-        Command::PutBlob {
-            hash,
-            offset: 0,
-            total: 6,
-            bytes: sealed,
-        },
-        Command::PublishPaper {
-            paper: None,
-            title: "Years".into(),
-            blob: hash,
-            bytes: 6,
-            outline: Outline {
-                paper: PAPER,
-                items: (1..=ITEMS).map(item).collect(),
-            },
-            wrapped_key: vec![7; 60],
-            wrapped_answer_key: vec![8; 60],
-        },
-    ];
-    give(centre, paper).await;
+    give(centre, harness::paper(ITEMS).into()).await;
     let sitting = |number: u32| {
-        Command::CreateSitting(NewSitting {
-            title: format!("Exam {number}"),
-            paper: PAPER,
-            opens: Instant(i64::from(number) * 100_000),
-            closes: if number > OVER {
-                Instant(i64::MAX / 2)
-            } else {
-                Instant(i64::from(number) * 100_000 + 50_000)
-            },
-            duration_ms: 10_000,
-            districts: vec![DistrictId(1)],
-            batch: String::new(),
-            order_secret: hash,
-        })
+        let opens = i64::from(number) * 100_000;
+        let closes = if number > OVER {
+            i64::MAX / 2
+        } else {
+            opens + 50_000
+        };
+        harness::sitting(&format!("Exam {number}"), Instant(opens), Instant(closes))
     };
     give(centre, (1..=OVER + 1).map(sitting).collect()).await;
     let candidate = |number| Candidate {
@@ -113,7 +73,7 @@ fn records(sitting: u32, candidate: u32) -> impl Iterator<Item = Record> {
     let epoch = Epoch::first(DeviceTag(5));
     let started = Event::Started {
         epoch,
-        paper: PAPER,
+        paper: harness::PAPER,
         deadline: Instant(i64::from(sitting) * 100_000 + 20_000),
     };
     let answered = (1..=ITEMS).map(move |item| Event::Answered {

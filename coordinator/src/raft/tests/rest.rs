@@ -2,64 +2,20 @@
 
 use std::collections::BTreeMap;
 
-use bytes::Bytes;
 use protocol::{
-    hash::Hash,
-    ids::{CandidateId, ItemNo, PaperId, PaperRef, PaperVersion, SittingId},
+    ids::{CandidateId, SittingId},
     merge::MergedAttempt,
-    outline::{ItemOutline, Outline, ResponseKind},
 };
-use state::NewSitting;
 
 use super::{writer::Writer, *};
+use crate::harness;
 
 const SITTING: SittingId = SittingId(1);
 
 /// An exam that closed long ago.
 async fn plan(cluster: &Cluster, at: u64) {
-    let (sealed, paper) = (
-        Bytes::from_static(b"sealed"),
-        PaperRef {
-            paper: PaperId(1),
-            version: PaperVersion(1),
-        },
-    );
-    let item = ItemOutline {
-        no: ItemNo(1),
-        kind: ResponseKind::Choice { options: 4 },
-    };
-    let hash = Hash::blake3(&sealed);
-    let commands = [
-        Command::PutBlob {
-            hash,
-            offset: 0,
-            total: 6,
-            bytes: sealed,
-        },
-        Command::PublishPaper {
-            paper: None,
-            title: "Old".into(),
-            blob: hash,
-            bytes: 6,
-            outline: Outline {
-                paper,
-                items: BTreeMap::from([(ItemNo(1), item)]),
-            },
-            wrapped_key: vec![7; 60],
-            wrapped_answer_key: vec![8; 60],
-        },
-        Command::CreateSitting(NewSitting {
-            title: "Long ago".into(),
-            paper,
-            opens: Instant(0),
-            closes: Instant(10_000),
-            duration_ms: 5_000,
-            districts: vec![protocol::ids::DistrictId(1)],
-            batch: String::new(),
-            order_secret: hash,
-        }),
-    ];
-    for command in commands {
+    let sitting = harness::sitting("Long ago", Instant(0), Instant(10_000));
+    for command in harness::paper(1).into_iter().chain([sitting]) {
         cluster.give(at, command).await;
     }
 }
@@ -117,5 +73,28 @@ async fn an_exam_that_is_over_rests_and_comes_back_whole() {
     }
     let content = cluster.agreed(&[1, 2, 3, newcomer]).await;
     assert_eq!(content.frames.len(), 24);
+    cluster.stop_all().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 4)]
+async fn a_restart_keeps_late_answers_in_a_log_that_does_not_rest() {
+    let mut cluster = Cluster::of(1).await;
+    let mut mixed = cluster.register_node("mumbai-1").await;
+    plan(&cluster, 1).await;
+    cluster.give(1, mixed.frames(1, 5)).await;
+    // Nobody knows this exam: it is not over.
+    mixed.sitting = SittingId(2);
+    cluster.give(1, mixed.frames(1, 1)).await;
+    let mut own = mixed.with_next_log();
+    cluster.give(1, own.frames(2, 20)).await;
+    let all = |centre: Centre| async move {
+        let awake = centre.awake(SITTING).await.unwrap();
+        awake.read(|_, attempts| attempts.iter().collect::<BTreeMap<_, _>>())
+    };
+    let before = all(cluster.centre(1).clone()).await;
+    cluster.stop(1).await;
+    cluster.start(1).await;
+    assert!(rests(cluster.centre(1)));
+    assert_eq!(all(cluster.centre(1).clone()).await, before);
     cluster.stop_all().await;
 }

@@ -19,6 +19,8 @@ use state::Command;
 pub(super) struct Writer {
     log: LogId,
     at: Watermark,
+    /// Whose records come next.
+    pub(super) sitting: SittingId,
 }
 
 impl Writer {
@@ -29,7 +31,15 @@ impl Writer {
                 incarnation: Incarnation(7),
             },
             at: Watermark::default(),
+            sitting: SittingId(1),
         }
+    }
+
+    /// The same node with its next log.
+    pub(super) fn with_next_log(&self) -> Self {
+        let mut next = Self::of(self.log.node);
+        next.log.incarnation = Incarnation(self.log.incarnation.0 + 1);
+        next
     }
 
     pub(super) fn log(&self) -> LogId {
@@ -54,7 +64,7 @@ impl Writer {
                     error_ms: 1,
                 },
                 attempt: AttemptKey {
-                    sitting: SittingId(1),
+                    sitting: self.sitting,
                     candidate: CandidateId(seq % 17),
                 },
                 event: Event::Answered {

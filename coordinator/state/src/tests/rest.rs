@@ -102,6 +102,23 @@ fn a_start_goes_on_after_what_rests() {
     assert_eq!(restored.unfolded(), []);
 }
 
+/// A late answer to an old exam stands in a log of today, which is read first, and the exam's own log rests.
+#[test]
+fn a_start_keeps_what_other_logs_have_of_an_exam_that_rests() {
+    let mut world = World::ready();
+    let today = chain(log(1), &[vec![answered(1, 3, 9, 1)]]);
+    let own = chain(log(2), &[vec![started(1), answered(1, 1, 1, 2)]]);
+    world.deliver(&[&today[0], &own[0]]);
+    let mut restored = State::restore(world.disk.clone()).unwrap();
+    restored.refold(&today[0]).unwrap();
+    let mut rested = Rested::default();
+    assert!(rested.add(&own[0], |_| true));
+    restored.go_on_after(log(2), rested);
+    wake(&mut restored, &own);
+    assert_eq!(merged(&restored), merged(&world.state));
+    assert_eq!(restored.check(), Vec::<String>::new());
+}
+
 #[test]
 fn notes_of_no_candidate_stay() {
     let (mut world, _) = sat();

@@ -75,6 +75,56 @@ pub const MATH_ELEMENTS: [&str; 27] = [
     "mtd",
 ];
 
+/// Elements that stand on lines of their own.
+const BLOCKS: [&str; 24] = [
+    "p",
+    "div",
+    "ul",
+    "ol",
+    "li",
+    "dl",
+    "dt",
+    "dd",
+    "table",
+    "caption",
+    "thead",
+    "tbody",
+    "tfoot",
+    "tr",
+    "pre",
+    "blockquote",
+    "hr",
+    "h1",
+    "h2",
+    "h3",
+    "h4",
+    "h5",
+    "h6",
+    "br",
+];
+
+/// Columns or rows that a cell may span.
+const SPAN_MAX: u16 = 100;
+
+/// Whether an element stands on lines of its own.
+pub fn is_block(name: &str) -> bool {
+    BLOCKS.contains(&name)
+}
+
+/// Whether an attribute of an element stays with this value: the direction of writing, and how tables and lists are laid out.
+pub fn is_layout(element: &str, name: &str, value: &str) -> bool {
+    match (element, name) {
+        (_, "dir") => matches!(value, "ltr" | "rtl" | "auto"),
+        ("td" | "th", "colspan" | "rowspan") => value
+            .parse()
+            .is_ok_and(|span: u16| (1..=SPAN_MAX).contains(&span)),
+        ("th", "scope") => matches!(value, "row" | "col" | "rowgroup" | "colgroup"),
+        ("ol", "start") => value.parse::<i16>().is_ok(),
+        ("ol", "type") => matches!(value, "1" | "a" | "A" | "i" | "I"),
+        _ => false,
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 
 use protocol::paper::{Element, Image, Node};
+use qti::html::{is_block, is_layout};
 
 use super::{
     is_shown,
@@ -19,33 +20,6 @@ const VOID: [&str; 3] = ["br", "hr", "img"];
 
 /// Elements within which spaces between others mean nothing.
 const WITHOUT_TEXT: [&str; 8] = ["table", "thead", "tbody", "tfoot", "tr", "ul", "ol", "dl"];
-
-/// Elements that begin a line.
-const BLOCKS: [&str; 20] = [
-    "p",
-    "div",
-    "ul",
-    "ol",
-    "li",
-    "dl",
-    "dt",
-    "dd",
-    "table",
-    "caption",
-    "tr",
-    "pre",
-    "blockquote",
-    "hr",
-    "h1",
-    "h2",
-    "h3",
-    "h4",
-    "h5",
-    "h6",
-];
-
-/// Columns and rows that one cell spans.
-const SPAN_MAX: u16 = 100;
 
 /// An element whose end has not come.
 struct Open {
@@ -176,37 +150,17 @@ fn image(tag: &Tag<'_>) -> Image {
     }
 }
 
-fn attributes(tag: &Tag<'_>, name: &str) -> BTreeMap<String, String> {
-    let names: &[&str] = match name {
-        "td" => &["lang", "dir", "colspan", "rowspan"],
-        "th" => &["lang", "dir", "colspan", "rowspan", "scope"],
-        "ol" => &["lang", "dir", "start", "type"],
-        _ => &["lang", "dir"],
-    };
-    let kept = names.iter().filter_map(|name| {
+fn attributes(tag: &Tag<'_>, element: &str) -> BTreeMap<String, String> {
+    let names = ["lang", "dir", "colspan", "rowspan", "scope", "start", "type"];
+    let kept = names.into_iter().filter_map(|name| {
         let value = tag.attribute(name)?;
-        is_good(name, &value).then(|| ((*name).to_owned(), value))
+        let is_good = match name {
+            "lang" => value.len() <= 35 && value.chars().all(|c| c.is_ascii_alphanumeric() || c == '-'),
+            _ => is_layout(element, name, &value),
+        };
+        is_good.then(|| (name.to_owned(), value))
     });
     kept.collect()
-}
-
-fn is_good(name: &str, value: &str) -> bool {
-    match name {
-        "lang" => {
-            value.len() <= 35
-                && value
-                    .bytes()
-                    .all(|byte| byte.is_ascii_alphanumeric() || byte == b'-')
-        }
-        "dir" => matches!(value, "ltr" | "rtl" | "auto"),
-        "colspan" | "rowspan" => value
-            .parse()
-            .is_ok_and(|span: u16| (1..=SPAN_MAX).contains(&span)),
-        "scope" => matches!(value, "row" | "col" | "rowgroup" | "colgroup"),
-        "start" => value.parse::<i16>().is_ok(),
-        "type" => matches!(value, "1" | "a" | "A" | "i" | "I"),
-        _ => false,
-    }
 }
 
 /// The plain text of content: lines for blocks, words for pictures.
@@ -227,14 +181,13 @@ fn write_plain(nodes: &[Node], text: &mut String) {
             Node::Text(piece) => text.push_str(piece),
             Node::Image(image) => text.push_str(&image.alt),
             Node::Element(element) => {
-                let is_block = BLOCKS.contains(&element.tag.as_str());
-                if is_block || element.tag == "br" {
+                if is_block(&element.tag) {
                     text.push('\n');
                 }
                 write_plain(&element.content, text);
                 match element.tag.as_str() {
                     "td" | "th" => text.push(' '),
-                    _ if is_block => text.push('\n'),
+                    tag if is_block(tag) => text.push('\n'),
                     _ => {}
                 }
             }

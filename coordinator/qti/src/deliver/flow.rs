@@ -19,7 +19,10 @@ use super::{
     reason::Reason,
     walk::{Met, Walk},
 };
-use crate::xml::{self, Element};
+use crate::{
+    html::is_block,
+    xml::{self, Element},
+};
 
 /// Elements and texts of one item.
 const NODES_MAX: usize = 5_000;
@@ -39,7 +42,7 @@ const HOLDERS: [&str; 8] = [
 impl Walk<'_> {
     /// What stands inside an element.
     pub(super) fn content(&mut self, parent: &Element, place: Place) -> Vec<Node> {
-        let has_blocks = parent.elements().any(|element| html::is_block(&element.name));
+        let has_blocks = parent.elements().any(|element| is_block(&element.name));
         let mut nodes = Vec::new();
         for child in &parent.children {
             match child {
@@ -53,10 +56,7 @@ impl Walk<'_> {
                 xml::Node::Element(element) => self.element(element, place, &mut nodes),
             }
         }
-        if !place.pre
-            && !place.math
-            && (html::is_block(&parent.name) || HOLDERS.contains(&parent.name.as_str()))
-        {
+        if !place.pre && !place.math && (is_block(&parent.name) || HOLDERS.contains(&parent.name.as_str())) {
             trim(&mut nodes);
         }
         nodes
@@ -235,7 +235,7 @@ impl Walk<'_> {
         }
         let has_blocks = prompt
             .elements()
-            .any(|element| html::is_block(&element.name) && element.name != "br");
+            .any(|element| is_block(&element.name) && element.name != "br");
         vec![made(
             if has_blocks { "div" } else { "p" },
             BTreeMap::new(),

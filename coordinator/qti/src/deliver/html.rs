@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use crate::{
-    html::{ELEMENTS, MATH_ELEMENTS},
+    html::{ELEMENTS, MATH_ELEMENTS, is_layout},
     xml::Element,
 };
 
@@ -54,43 +54,8 @@ const MATH_ATTRIBUTES: [&str; 27] = [
     "lang",
 ];
 
-/// Elements that stand on lines of their own.
-const BLOCKS: [&str; 24] = [
-    "p",
-    "div",
-    "ul",
-    "ol",
-    "li",
-    "dl",
-    "dt",
-    "dd",
-    "table",
-    "caption",
-    "thead",
-    "tbody",
-    "tfoot",
-    "tr",
-    "pre",
-    "blockquote",
-    "hr",
-    "h1",
-    "h2",
-    "h3",
-    "h4",
-    "h5",
-    "h6",
-    "br",
-];
-
 /// Characters of an attribute's value.
 const VALUE_CHARS_MAX: usize = 40;
-/// Columns or rows that a cell may span.
-const SPAN_MAX: u16 = 100;
-
-/// Whether it stands on lines of its own.
-pub(super) fn is_block(name: &str) -> bool {
-    BLOCKS.contains(&name)
-}
 
 /// Whether it is MathML's.
 pub(super) fn is_math(name: &str) -> bool {
@@ -162,18 +127,11 @@ pub(super) fn attributes(element: &Element, kept_as: &str) -> BTreeMap<String, S
 fn is_kept(element: &str, name: &str, value: &str) -> bool {
     match (element, name) {
         (_, "lang") => is_language(value),
-        (_, "dir") => matches!(value, "ltr" | "rtl" | "auto"),
-        (math, name) if is_math(math) => {
+        (math, name) if is_math(math) && name != "dir" => {
             let is_plain = |c: char| c.is_ascii_alphanumeric() || matches!(c, ' ' | '.' | '%' | '+' | '-');
             MATH_ATTRIBUTES.contains(&name) && value.chars().all(is_plain)
         }
-        ("td" | "th", "colspan" | "rowspan") => value
-            .parse()
-            .is_ok_and(|span: u16| (1..=SPAN_MAX).contains(&span)),
-        ("th", "scope") => matches!(value, "row" | "col" | "rowgroup" | "colgroup"),
-        ("ol", "start") => value.parse::<i16>().is_ok(),
-        ("ol", "type") => matches!(value, "1" | "a" | "A" | "i" | "I"),
-        _ => false,
+        _ => is_layout(element, name, value),
     }
 }
 

@@ -2,7 +2,7 @@
 
 use protocol::paper::Node;
 
-use super::html::is_block;
+use crate::html::is_block;
 
 /// Stands for a place that the candidate fills.
 const BLANK: &str = "_____";

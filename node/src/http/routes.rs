@@ -9,7 +9,7 @@ use std::sync::Arc;
 use axum::{
     Extension, Router,
     body::Body,
-    extract::MatchedPath,
+    extract::{MatchedPath, State},
     http::{Method, Request, StatusCode, header},
     middleware::from_fn,
     response::{IntoResponse, Response},
@@ -138,7 +138,7 @@ impl Routes {
     }
 }
 
-/// Everything but saves.
+/// Every route. Saves take a shorter way to the same handler.
 fn table(served: Served) -> Router {
     let files = Arc::new(Page::new(served.settings()));
     let api = Router::new()
@@ -148,8 +148,7 @@ fn table(served: Served) -> Router {
         .route("/v1/papers/{paper}/{version}", get(handlers::papers::paper))
         .route("/v1/sittings/{id}/start", post(handlers::start::start))
         .route("/v1/attempt", get(handlers::attempt::attempt))
-        // A POST is a save and was answered before; whoever asks otherwise hears here what is wrong with the method.
-        .route("/v1/attempt/responses", post(async || Problem::not_found()))
+        .route("/v1/attempt/responses", post(save))
         .route("/v1/attempt/submit", post(handlers::submit::submit))
         .route("/v1/receipts/check", post(handlers::receipts::check))
         .route("/openapi.json", get(openapi))
@@ -161,6 +160,10 @@ fn table(served: Served) -> Router {
         .layer(Extension(files))
         .layer(from_fn(measure::note_route))
         .with_state(served)
+}
+
+async fn save(State(served): State<Served>, request: Request<Body>) -> Result<Response, Problem> {
+    handlers::responses::save(&served, request).await
 }
 
 async fn openapi() -> impl IntoResponse {

@@ -3,11 +3,10 @@
 use std::{borrow::Cow, sync::LazyLock};
 
 use axum::{
-    body::Body,
+    body::{Body, Bytes, HttpBody},
     http::{HeaderMap, HeaderValue, Request, header},
     response::Response,
 };
-use hyper::body::Incoming;
 use protocol::{
     ids::{AttemptKey, ItemNo, Sequence},
     time::Instant,
@@ -40,7 +39,10 @@ static HEADERS: LazyLock<HeaderMap> = LazyLock::new(|| {
 });
 
 /// Saves what the page sends.
-pub async fn save(served: &Served, request: Request<Incoming>) -> Result<Response, Problem> {
+pub async fn save<B>(served: &Served, request: Request<B>) -> Result<Response, Problem>
+where
+    B: HttpBody<Data = Bytes> + Unpin,
+{
     let (parts, body) = request.into_parts();
     let catalogue = served.feed().catalogue();
     let token = OnAttempt::giving(&catalogue, &parts.headers, served, served.when().at)?;

@@ -1,5 +1,6 @@
 //! Holds docs/ACCESS.md against the sources: every route and every message of the links has a row, no row is left over, and
 //! every test that a row names is there. And docs/api/ops.md: it describes every route of the operators' API, and no other.
+//! The same for the description of the candidates' API.
 
 use std::{
     collections::BTreeSet,
@@ -147,4 +148,17 @@ fn the_page_of_the_operators_api_describes_each_route() {
         sorted, known,
         "docs/api/ops.md describes what coordinator/src/ops/router.rs has"
     );
+}
+
+#[test]
+fn the_description_of_the_candidates_api_has_each_route() {
+    let text = source("docs/api/candidate.openapi.json");
+    let description: serde_json::Value = serde_json::from_str(&text).unwrap();
+    let mut described = BTreeSet::from(["GET /openapi.json".to_owned()]);
+    for (path, methods) in description["paths"].as_object().unwrap() {
+        let methods = methods.as_object().unwrap().keys();
+        described.extend(methods.map(|method| format!("{} /v1{path}", method.to_uppercase())));
+    }
+    let known: BTreeSet<String> = routes("node/src/http/routes.rs", "").into_iter().collect();
+    assert_eq!(described, known);
 }

@@ -2,6 +2,7 @@
 
 mod access;
 mod correction;
+mod cut_off;
 mod formulas;
 mod joining;
 mod leaving;
@@ -259,7 +260,7 @@ async fn a_node_gets_what_it_lacks_or_holds_otherwise_and_hears_what_the_centre_
     let mut held: Vec<_> = all.iter().map(HeldDocument::of).collect();
     let is_later = |entry: &FeedEntry| !entry.document.is_old();
     let (some, _) = differences(held.clone()).await;
-    assert!(some.iter().all(is_later), "the custodian adds these: {some:?}");
+    assert!(some.iter().all(is_later), "the leader adds these: {some:?}");
     // As after the centre was put back: one says something else, one counts further, one is not known.
     held[0].hash = [0; 8];
     held[1].revision = Revision(9_999);

@@ -2,6 +2,7 @@
 
 mod cluster;
 mod images;
+mod kept;
 mod members;
 mod rest;
 mod storage;
@@ -9,7 +10,7 @@ mod writer;
 
 use std::time::Duration;
 
-use cluster::{Cluster, eventually};
+use cluster::{Cluster, PATIENCE, eventually};
 use protocol::{
     ids::{CoordinatorId, Sequence},
     time::Instant,
@@ -215,8 +216,9 @@ async fn without_a_majority_a_proposal_ends_with_a_clear_error_in_time() {
     let mut node = cluster.register_node("nagpur-1").await;
     cluster.stop(2).await;
     cluster.stop(3).await;
-    let begun = tokio::time::Instant::now();
-    let proposed = cluster.centre(1).propose("test", node.frames(1, 1)).await;
+    let proposed = tokio::time::timeout(PATIENCE, cluster.centre(1).propose("test", node.frames(1, 1)))
+        .await
+        .expect("it gives up by itself");
     assert!(
         matches!(
             proposed,
@@ -224,7 +226,6 @@ async fn without_a_majority_a_proposal_ends_with_a_clear_error_in_time() {
         ),
         "{proposed:?}"
     );
-    assert!(begun.elapsed() < Duration::from_secs(8), "{:?}", begun.elapsed());
     let too_large = Command::Frames {
         frames: vec![vec![0; 2 << 20].into()],
     };

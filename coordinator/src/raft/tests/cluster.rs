@@ -36,7 +36,7 @@ use crate::{
     visitors::Visitors,
 };
 
-const PATIENCE: Duration = Duration::from_secs(60);
+pub(super) const PATIENCE: Duration = Duration::from_secs(60);
 
 /// Nobody visits.
 struct Nobody;

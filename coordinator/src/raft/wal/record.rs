@@ -156,6 +156,26 @@ fn checksum(length: u32, synced: u64, payload: &[u8]) -> [u8; 8] {
 mod tests {
     use super::*;
 
+    /// The bytes follow from the declarations of 13700c9.
+    #[test]
+    fn marks_are_kept_as_they_were_released() {
+        let vote = Vote::new_committed(7, 2);
+        let id = |index| EntryId::new(openraft::CommittedLeaderId::new(6, 3), index);
+        let standing = Standing {
+            vote: Some(vote),
+            purged: Some(id(8)),
+            committed: Some(id(9)),
+        };
+        codec::kept::check_variants(&[
+            ("00 01070201 01060308 01060309", Mark::Start(standing)),
+            ("01 070201", Mark::Vote(vote)),
+            ("02 060309", Mark::Truncate(id(9))),
+            ("03 060308", Mark::Purge(id(8))),
+            ("04 01060309", Mark::Committed(Some(id(9)))),
+        ]);
+        assert_eq!(mark(&Mark::Committed(None)).unwrap(), [1, 4, 0]);
+    }
+
     #[test]
     fn a_record_reads_back_and_a_flipped_bit_is_seen() {
         let mut bytes = Vec::new();

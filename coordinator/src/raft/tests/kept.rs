@@ -1,0 +1,250 @@
+//! What coordinators say to each other, as bytes that must never change. They follow from the declarations of 13700c9.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    fmt::Debug,
+};
+
+use openraft::{
+    BasicNode, CommittedLeaderId, EntryPayload,
+    raft::{AppendEntriesRequest, AppendEntriesResponse, VoteRequest, VoteResponse},
+};
+use protocol::{
+    codec::kept::check_variants,
+    ids::{CoordinatorId, Incarnation, LogId, NodeId, Sequence},
+    time::Instant,
+    wire::centre::Counts,
+};
+use serde::{Deserialize, Serialize};
+use state::{Command, Outcome, Rejection, Stamped};
+use store::disk::{Space, SpaceState};
+
+use crate::{
+    clock::ClockReading,
+    raft::{
+        message::{Answer, Ask, Change, Presence, SnapshotOffer, Word},
+        types::{Entry, EntryId, Membership, SnapshotMeta, TypeConfig, Vote},
+    },
+    sessions::{NodeReasons, NodeSession},
+};
+
+/// A message that is compared as it is printed: not all of openraft's can be compared otherwise.
+#[derive(Debug, Serialize, Deserialize)]
+struct Printed<T>(T);
+
+impl<T: Debug> PartialEq for Printed<T> {
+    fn eq(&self, other: &Self) -> bool {
+        format!("{self:?}") == format!("{other:?}")
+    }
+}
+
+fn vote() -> Vote {
+    Vote::new_committed(7, 2)
+}
+
+fn id(index: u64) -> EntryId {
+    EntryId::new(CommittedLeaderId::new(6, 3), index)
+}
+
+fn command() -> Command {
+    Command::AddDistrict { name: "Pune".into() }
+}
+
+fn members() -> openraft::Membership<u64, BasicNode> {
+    let nodes = BTreeMap::from([(2_u64, BasicNode::new("a:1"))]);
+    openraft::Membership::new(vec![BTreeSet::from([2])], nodes)
+}
+
+fn append() -> AppendEntriesRequest<TypeConfig> {
+    let stamped = Stamped {
+        at: Instant(7),
+        by: "x".into(),
+        command: command(),
+    };
+    let entry = |index, payload| Entry {
+        log_id: id(index),
+        payload,
+    };
+    AppendEntriesRequest {
+        vote: vote(),
+        prev_log_id: Some(id(9)),
+        entries: vec![
+            entry(10, EntryPayload::Blank),
+            entry(11, EntryPayload::Normal(stamped)),
+            entry(12, EntryPayload::Membership(members())),
+        ],
+        leader_commit: Some(id(8)),
+    }
+}
+
+fn offer() -> SnapshotOffer {
+    let meta = SnapshotMeta {
+        last_log_id: Some(id(9)),
+        last_membership: Membership::new(Some(id(8)), members()),
+        snapshot_id: "x".into(),
+    };
+    SnapshotOffer {
+        vote: vote(),
+        meta,
+        bytes: 300,
+    }
+}
+
+fn presence() -> Presence {
+    let space = Space {
+        free_bytes: 4,
+        high_water: 3,
+        ballast: 2,
+        state: SpaceState::Full,
+    };
+    Presence {
+        life: 5,
+        link_address: "a:1".into(),
+        applied: Some(id(9)),
+        vote: vote(),
+        space: Some(space),
+    }
+}
+
+fn session() -> NodeSession {
+    let counts = Counts {
+        signed_in: 1,
+        open: 2,
+        submitted: 3,
+        acknowledged: 4,
+    };
+    NodeSession {
+        node: NodeId(5),
+        links: 2,
+        last_heard: Instant(7),
+        checkpoint: None,
+        lag_ms: 300,
+        counts,
+        version: "x".into(),
+    }
+}
+
+#[test]
+fn every_question() {
+    let log = LogId {
+        node: NodeId(5),
+        incarnation: Incarnation(6),
+    };
+    let from = Sequence(8);
+    let propose = Ask::Propose {
+        by: "x".into(),
+        command: command(),
+    };
+    let admit = Ask::Admit {
+        link_address: "a:1".into(),
+        log_is_empty: true,
+    };
+    let propose_all = Ask::ProposeAll {
+        by: "x".into(),
+        commands: vec![command()],
+    };
+    let table = [
+        (
+            "00 070201 01060309",
+            Ask::Vote(VoteRequest::new(vote(), Some(id(9)))),
+        ),
+        (
+            "01 070201 01060309 03 06030a00 06030b010e0178010450756e65 06030c02010102010203613a31 01060308",
+            Ask::Append(append()),
+        ),
+        (
+            "02 070201 01060309 01060308 010102010203613a31 0178 fb2c01",
+            Ask::Snapshot(offer()),
+        ),
+        ("03 0178 010450756e65", propose),
+        ("04 0506 08", Ask::Frames { log, from }),
+        ("05", Ask::Sessions),
+        ("06 03613a31 01", admit),
+        ("07 02", Ask::Change(Change::Finish)),
+        ("08", Ask::Clock),
+        ("09 0178 01 010450756e65", propose_all),
+        ("0a", Ask::NotReady),
+        // Since then
+        ("0b 05 03613a31 01060309 070201 0104030201", Ask::Here(presence())),
+        ("0c", Ask::ReadFrom),
+        ("0d", Ask::Places),
+    ];
+    check_variants(&table.map(|(bytes, ask)| (bytes, Printed(ask))));
+}
+
+#[test]
+fn every_change_of_the_members() {
+    let id = CoordinatorId(4);
+    let add = |link_address| Change::Add { id, link_address };
+    let moved = |link_address| Change::Move { id, link_address };
+    check_variants(&[
+        ("00 04 03613a31", add("a:1".into())),
+        ("01 04", Change::Remove { id }),
+        ("02", Change::Finish),
+        // Since then
+        ("03 04 03613a31", moved("a:1".into())),
+    ]);
+}
+
+#[test]
+fn every_answer() {
+    let voted = VoteResponse {
+        vote: vote(),
+        vote_granted: false,
+        last_log_id: Some(id(9)),
+    };
+    let clock = ClockReading {
+        wall: Instant(7),
+        time: Instant(8),
+    };
+    let reasons = NodeReasons {
+        node: NodeId(5),
+        told: Instant(7),
+        reasons: vec!["x".into()],
+    };
+    let word = Word {
+        own: presence(),
+        had: Some(id(10)),
+        elsewhere: Some("x".into()),
+        copy: None,
+    };
+    let partly = AppendEntriesResponse::PartialSuccess(Some(id(9)));
+    let outcomes = vec![Ok(Outcome::Done), Err(Rejection::NotInitialised)];
+    let table = [
+        ("00 070201 00 01060309", Answer::Vote(voted)),
+        ("01 00", Answer::Append(AppendEntriesResponse::Success)),
+        ("01 01 01060309", Answer::Append(partly)),
+        ("01 02", Answer::Append(AppendEntriesResponse::Conflict)),
+        (
+            "01 03 070201",
+            Answer::Append(AppendEntriesResponse::HigherVote(vote())),
+        ),
+        ("02", Answer::Working),
+        ("03 070201", Answer::Snapshot(vote())),
+        ("04 0000", Answer::Proposed(Ok(Outcome::Done))),
+        ("05 0104", Answer::NotLeader(Some(CoordinatorId(4)))),
+        ("06 0178", Answer::Uncertain("x".into())),
+        ("07 01 0178", Answer::Frames(vec!["x".into()])),
+        (
+            "08 01 05020e00 fb2c01 01020304 0178",
+            Answer::Sessions(vec![session()]),
+        ),
+        ("09", Answer::Done),
+        ("0a 0178", Answer::Refused("x".into())),
+        ("0b 0178", Answer::Failed("x".into())),
+        ("0c 0e10", Answer::Clock(clock)),
+        ("0d 02 0000 0100", Answer::ProposedAll(outcomes)),
+        ("0e 01 050e 010178", Answer::NotReady(vec![reasons])),
+        // Since then
+        (
+            "0f 05 03613a31 01060309 070201 0104030201 0106030a 010178 00",
+            Answer::Here(word),
+        ),
+        ("10 09", Answer::ReadFrom(9)),
+        (
+            "11 01 04 03613a31",
+            Answer::Places(vec![(CoordinatorId(4), "a:1".into())]),
+        ),
+    ];
+    check_variants(&table.map(|(bytes, answer)| (bytes, Printed(answer))));
+}

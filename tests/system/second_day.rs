@@ -1,10 +1,8 @@
 //! Whoever tries Pariksha starts it again: after a mistake in another terminal, the next morning, from another folder. What is
 //! there goes on, and nothing of the sample comes to it.
 
-use std::time::Duration;
-
 use tests::{binary::pariksha, cluster::Cluster, exam::Exam};
-use tokio::{process::Command, time::Instant};
+use tokio::process::Command;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_system_goes_on_with_what_is_there_wherever_it_lies() -> anyhow::Result<()> {
@@ -28,10 +26,8 @@ async fn a_system_goes_on_with_what_is_there_wherever_it_lies() -> anyhow::Resul
 }
 
 async fn a_second_copy_says_how_to_reach_the_first(cluster: &Cluster) -> anyhow::Result<()> {
-    let begun = Instant::now();
     let second = cluster.local(&[]).await?;
     let said = String::from_utf8_lossy(&second.stderr);
-    assert!(begun.elapsed() < Duration::from_secs(3), "{:?}", begun.elapsed());
     assert!(!second.status.success());
     let site = cluster.plan.nodes()[0].plain.port();
     for word in ["runs already", &format!("http://localhost:{site}"), "status"] {

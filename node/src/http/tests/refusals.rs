@@ -78,10 +78,18 @@ async fn a_second_device_moves_once_the_invigilator_unlocked_it_and_the_first_is
     let moved = node.post("sittings/1/start", token, &moves).await.ok();
     let device = &signed_in["device"];
     assert_eq!(moved["epoch"], json!({ "number": 2, "device": device }));
+    let second = moved["token"].as_str().unwrap();
+    let new = json!({ "responses": [{ "item": 2, "seq": 1, "response": null, "marked": true }] });
+    node.post("attempt/responses", second, &new).await.ok();
     let old = json!({ "responses": [{ "item": 1, "seq": 1, "response": { "choice": 1 } }] });
     let saved = node.post("attempt/responses", &first, &old).await.ok();
     assert_eq!(saved["epoch_current"], false);
     assert_eq!(saved["acknowledged"][0]["state"], "saved", "it is kept");
+    let before = node.get("attempt", second).await.ok();
+    let stale = json!({ "responses": [{ "item": 2, "seq": 2, "response": null }] });
+    node.post("attempt/responses", &first, &stale).await.ok();
+    let after = node.get("attempt", second).await.ok();
+    assert_eq!(after["responses"], before["responses"], "it undoes nothing");
     node.stop().await;
 }
 

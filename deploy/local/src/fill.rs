@@ -139,6 +139,7 @@ async fn register(system: &mut System, from: usize, to: usize) -> anyhow::Result
     } else {
         before + rows_only
     };
+    // One step brings the sign-ins and takes away the file by which a later start knows of an unfinished import.
     fs::write(&new_codes, all)
         .and_then(|()| fs::rename(&new_codes, &codes))
         .context("the sign-ins cannot be written")

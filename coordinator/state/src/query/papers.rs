@@ -87,9 +87,4 @@ impl State {
             .filter(|paper| !self.registry.gates.checks.contains(paper))
             .collect()
     }
-
-    /// Whether a paper's key can be recognised by nodes.
-    pub fn has_check(&self, paper: PaperRef) -> bool {
-        self.registry.gates.checks.contains(&paper)
-    }
 }

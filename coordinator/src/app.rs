@@ -101,7 +101,7 @@ pub async fn start(
         centre: centre.clone(),
         cluster_key,
         clock: clock.clone(),
-        own_url: public_url(settings, ops_address),
+        own_url: authority::reachable_url(&public_url(settings, ops_address), &advertised),
         link_address: advertised,
         certificates: OwnCertificates {
             endpoint: endpoint.clone(),
@@ -174,14 +174,14 @@ fn serve(
     );
     let watch = clock_watch::run(clock.clone(), centre.clone(), tasks.child_token());
     tasks.spawn("clock-watch", watch);
-    accept::spawn(tasks, endpoint.clone(), centre.clone(), Arc::new(gateway.clone()));
-    let custodians_clock = clock.clone();
+    accept::spawn(tasks, endpoint, centre.clone(), Arc::new(gateway.clone()));
+    let leaders_clock = clock.clone();
     let api = Api {
         centre: centre.clone(),
         gateway,
         cluster_key: cluster_key.clone(),
         clock,
-        endpoint,
+        certificates: certificates.clone(),
         figures: ops::Figures::register(&metrics),
         metrics,
         uploads: Arc::new(tokio::sync::Semaphore::new(settings.ops.uploads_max)),
@@ -192,7 +192,7 @@ fn serve(
     let leader_duties = LeaderDuties {
         centre: centre.clone(),
         cluster_key: cluster_key.clone(),
-        clock: custodians_clock,
+        clock: leaders_clock,
     };
     tasks.spawn("leader-duties", leader_duties.run(tasks.child_token()));
     let own_duties = OwnDuties {

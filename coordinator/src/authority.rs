@@ -3,7 +3,11 @@
 use std::time::{Duration, SystemTime};
 
 use link::CertificateAuthority;
-use protocol::time::Instant;
+use protocol::{
+    time::Instant,
+    wire::{join::Newcomer, renewal::CertificatesInUse},
+};
+use state::{Cluster, Command};
 
 use crate::{
     cluster_key::{ClusterKey, Secret},
@@ -12,13 +16,30 @@ use crate::{
 
 /// The cluster's CA, as the state has it.
 pub(crate) fn of_cluster(centre: &Centre, cluster_key: &ClusterKey) -> Result<CertificateAuthority, String> {
+    opened(&cluster(centre)?, cluster_key)
+}
+
+/// The row in which it stands.
+pub(crate) fn cluster(centre: &Centre) -> Result<Cluster, String> {
     let cluster = centre.read(|state| state.cluster().cloned());
-    let cluster = cluster.ok_or("this coordinator does not know its cluster yet; try again")?;
+    Ok(cluster.ok_or("this coordinator does not know its cluster yet; try again")?)
+}
+
+/// The CA of that row, ready to issue.
+pub(crate) fn opened(cluster: &Cluster, cluster_key: &ClusterKey) -> Result<CertificateAuthority, String> {
     let key = cluster_key
         .unwrap(Secret::Ca, &cluster.wrapped_ca_key)
         .map_err(|error| error.to_string())?;
     let key = String::from_utf8(key).map_err(|error| error.to_string())?;
     CertificateAuthority::from_pem(&cluster.ca_certificate, &key).map_err(|error| error.to_string())
+}
+
+/// Tells the registry which certificates a machine has, where that is news. Whether it stands there now: before the end of an upgrade
+/// it cannot.
+pub(crate) async fn note_in_use(centre: &Centre, machine: Newcomer, used: CertificatesInUse) -> bool {
+    let command = Command::NoteCertificates { machine, used };
+    centre.read(|state| state.certificates(machine)) == Some(used)
+        || centre.propose("machine", command).await.is_ok()
 }
 
 /// The same instant as the PKI counts it; before 1970 becomes 1970.
@@ -35,6 +56,19 @@ pub(crate) fn host_of(address: &str) -> Option<String> {
         None => authority.rsplit_once(':').map_or(authority, |(host, _)| host),
     };
     (!host.is_empty()).then(|| host.to_owned())
+}
+
+/// Whether an address stands for "every address": it leads nowhere.
+pub(crate) fn is_every_address(address: &str) -> bool {
+    matches!(host_of(address).as_deref(), Some("0.0.0.0" | "::"))
+}
+
+/// A URL that others can use: where it names every address, the link's host stands in.
+pub(crate) fn reachable_url(url: &str, link_address: &str) -> String {
+    match (link_address.rsplit_once(':'), url.rsplit_once(':')) {
+        (Some((host, _)), Some((_, port))) if is_every_address(url) => format!("https://{host}:{port}"),
+        _ => url.to_owned(),
+    }
 }
 
 /// The names for an HTTPS certificate: those that were given, the hosts of the addresses, and this machine's own.
@@ -54,6 +88,22 @@ pub(crate) fn https_names(given: &[String], addresses: &[&str]) -> Vec<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn no_url_names_every_address() {
+        assert_eq!(
+            reachable_url("https://0.0.0.0:7500", "10.1.2.3:7400"),
+            "https://10.1.2.3:7500"
+        );
+        assert_eq!(
+            reachable_url("https://[::]:7500", "[fd00::1]:7400"),
+            "https://[fd00::1]:7500"
+        );
+        assert_eq!(
+            reachable_url("https://ops.example", "10.1.2.3:7400"),
+            "https://ops.example"
+        );
+    }
 
     #[test]
     fn hosts_are_found_in_addresses_and_urls() {

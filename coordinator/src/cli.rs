@@ -1,5 +1,5 @@
-//! `pariksha-coordinator`: `init` makes the cluster and its first coordinator, `join` makes the others, `run` runs one; `moved` and
-//! `recover` help one that cannot go on.
+//! `pariksha-coordinator`: `init` makes the cluster and its first coordinator, `join` makes the others, `run` runs one; `moved`,
+//! `renew` and `recover` help one that cannot go on.
 
 mod config_show;
 mod init;
@@ -7,6 +7,7 @@ mod join;
 mod moved;
 mod place;
 mod recover;
+mod renew;
 mod run;
 #[cfg(test)]
 mod tests;
@@ -45,6 +46,8 @@ enum Command {
     Moved(moved::Moved),
     /// Makes a stopped coordinator the whole centre: for when the others are lost, or this is a copy from a backup
     Recover(recover::Recover),
+    /// Gives a stopped coordinator new certificates, with the cluster key: for when it does not renew them by itself
+    Renew(Run),
     /// The configuration
     #[command(subcommand)]
     Config(ConfigCommand),
@@ -123,6 +126,7 @@ fn dispatch(command: Command) -> Result<()> {
         Command::Join(join) => runtime()?.block_on(join::run(&join)),
         Command::Run(run) => runtime()?.block_on(run::run(&run)),
         Command::Moved(moved) => moved::run(&moved),
+        Command::Renew(run) => renew::run(&run),
         Command::Recover(recover) => recover::run(&recover),
         Command::Config(ConfigCommand::Show(run)) => config_show::run(&run),
         Command::Completion { shell } => {

@@ -197,6 +197,7 @@ impl Gateway {
             // It is known.
             Open::Introduce(_) => Ok(()),
             Open::Move(place) => self.move_node(node, *place, stream).await,
+            Open::Certificates(used) => self.note_certificates(node, used, stream).await,
             Open::Lost(sittings) => {
                 self.note_lost(node, sittings).await;
                 Ok(())

@@ -98,7 +98,6 @@ impl Cluster {
 
     /// The same; its ops API has these names too.
     pub(crate) async fn start_named(names: &[&str]) -> Self {
-        link::install_crypto_provider();
         let directory = tempfile::tempdir().unwrap();
         let data = directory.path().join("data");
         cli::init_for_test(&data, &directory.path().join("cluster.key"), names).unwrap();
@@ -366,5 +365,27 @@ impl Node {
         self.next = frame.last().next();
         self.prev = frame.hash();
         frame
+    }
+}
+
+/// Scores of a paper of ten questions for these candidates.
+pub(crate) fn scores(sitting: protocol::ids::SittingId, candidates: impl Iterator<Item = u32>) -> Command {
+    let row = |number: u32| state::ScoreRow {
+        candidate: protocol::ids::CandidateId(number),
+        total: "7".into(),
+        max: "10".into(),
+        digest: Hash::blake3(&number.to_be_bytes()),
+        right: 7,
+        wrong: 3,
+        omitted: 0,
+        review: 0,
+        items: vec![1; 50].into(),
+    };
+    Command::RecordScores {
+        sitting,
+        key_version: protocol::ids::KeyVersion(1),
+        policy: protocol::merge::LatePolicy::InTimeOnly,
+        scores: candidates.map(row).collect(),
+        last: true,
     }
 }

@@ -2,8 +2,11 @@
 //! Documented in `docs/api/ops.md`. Handlers parse, propose, read; the rules are the state's.
 
 mod access;
+mod alarms;
 mod answer_key;
 mod attendance;
+mod ca;
+mod certificates;
 mod exported;
 mod extract;
 mod figures;
@@ -18,6 +21,7 @@ mod receipts;
 mod reconciliation;
 mod registry;
 mod release;
+mod reopen;
 mod results;
 mod roster;
 mod router;
@@ -39,13 +43,13 @@ use crate::{
     clock::CentreClock,
     cluster_key::ClusterKey,
     gateway::Gateway,
+    own_certificates::OwnCertificates,
     raft::{Centre, short},
 };
 pub(crate) use figures::Figures;
 pub use listener::{Listener, ListenerError};
 use problem::Problem;
 pub(crate) use router::router;
-pub(crate) use status::ops_url;
 
 /// How long a coordinator that forwarded a change waits until it has applied it itself, so that the caller's next
 /// request here sees it.
@@ -97,8 +101,7 @@ pub(crate) struct Api {
     pub(crate) gateway: Gateway,
     pub(crate) cluster_key: ClusterKey,
     pub(crate) clock: CentreClock,
-    /// Who this coordinator is.
-    pub(crate) endpoint: link::Endpoint,
+    pub(crate) certificates: OwnCertificates,
     pub(crate) metrics: Metrics,
     pub(crate) figures: Figures,
     pub(crate) uploads: Arc<tokio::sync::Semaphore>,
@@ -122,7 +125,7 @@ impl Api {
             let serving = state
                 .coordinators()
                 .filter(|(id, row)| !row.removed && *id != self.centre.id());
-            urls.extend(serving.filter_map(|(id, _)| ops_url(state, id)));
+            urls.extend(serving.filter_map(|(id, _)| state.ops_url(id)));
         });
         urls
     }

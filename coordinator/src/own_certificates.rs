@@ -1,13 +1,16 @@
 //! A coordinator's own certificates. It has the cluster's CA, so it renews them by itself: also where those of all coordinators have
 //! expired and nobody can link to anybody.
 
-use std::{path::PathBuf, time::Duration};
+use std::{
+    fs,
+    path::{Path, PathBuf},
+    time::SystemTime,
+};
 
 use anyhow::Result;
 use daemon::Clock;
-use link::{
-    CertificateAuthority, Endpoint, Identity, PrivateKey, Validity, https, https_names, is_issued_by,
-};
+use link::{Authorities, CertificateAuthority, Endpoint, Identity, PrivateKey, Validity, https, https_names};
+use protocol::{hash::Hash, time::Instant, wire::renewal::CertificatesInUse};
 use store::whole_file;
 
 use crate::{authority, clock::CentreClock, cluster_key::ClusterKey, raft::Centre};
@@ -19,12 +22,8 @@ pub(crate) const HTTPS_CERTIFICATE_FILE: &str = "https.crt";
 /// The HTTPS key in it, PEM.
 pub(crate) const HTTPS_KEY_FILE: &str = "https.key";
 
-/// From how many days on their end is an alarm: they are renewed long before.
-const ALARM_DAYS: i64 = 60;
-
-const DAY: Duration = Duration::from_secs(24 * 3_600);
-
 /// What they are and where they are used.
+#[derive(Clone)]
 pub(crate) struct OwnCertificates {
     pub(crate) endpoint: Endpoint,
     /// Their directory.
@@ -35,87 +34,110 @@ pub(crate) struct OwnCertificates {
 }
 
 impl OwnCertificates {
-    /// Takes new ones into use once a third of their time has passed. While this machine's clock contradicts the others', they stay:
-    /// new ones would be good at the wrong time.
-    pub(crate) fn renew_if_due(&self, centre: &Centre, cluster_key: &ClusterKey) -> Result<()> {
-        let now = authority::system_time(protocol::time::Instant(self.clock.wall_ms()));
-        let held = self.endpoint.identity();
-        let is_doubted = || {
-            let doubts = self.clock.doubts();
-            doubts.iter().any(|doubt| doubt.coordinator == centre.id())
+    /// Takes new ones into use once a third of their time has passed or the CA has changed, and where the ops API's is not good for all
+    /// `names` by which this coordinator is reached. While this machine's clock contradicts the others', they stay: new ones would be good
+    /// at the wrong time.
+    pub(crate) fn renew_if_due(
+        &self,
+        centre: &Centre,
+        cluster_key: &ClusterKey,
+        names: &[String],
+    ) -> Result<()> {
+        let Ok(cluster) = authority::cluster(centre) else {
+            return Ok(());
         };
-        if !held.needs_renewal(now) || centre.read(|state| state.cluster().is_none()) || is_doubted() {
+        let (held, theirs) = (
+            self.endpoint.identity(),
+            Authorities::from_pem(&cluster.ca_certificate)?,
+        );
+        let is_doubted = self
+            .clock
+            .doubts()
+            .iter()
+            .any(|doubt| doubt.coordinator == centre.id());
+        // After a start the state passes through what was true earlier.
+        if is_doubted || held.authorities().are_later_than(&theirs) {
             return Ok(());
         }
-        let ca = authority::of_cluster(centre, cluster_key).map_err(anyhow::Error::msg)?;
-        let (validity, request) = (Validity::leaf(now), held.key().signing_request()?);
-        let (_, link) = ca.renew(held.certificate_pem(), &request, validity)?;
-        let renewed = Identity::new(&link, held.key().clone(), ca.certificate_pem())?;
-        // One that others issued is theirs to renew, and must not keep this coordinator from linking.
-        if let Err(error) = self.renew_https(&ca, validity) {
-            let error = format!("{error:#}");
-            tracing::warn!(error, "the ops API's certificate is not renewed here");
+        let now = authority::system_time(Instant(self.clock.wall_ms()));
+        let ca = || authority::opened(&cluster, cluster_key).map_err(anyhow::Error::msg);
+        if theirs.are_later_than(held.authorities()) || !theirs.is_fresh(held.certificate_pem(), now) {
+            self.endpoint
+                .renew(&renew_link(&self.directory, &held, &ca()?, now)?)?;
+            tracing::info!("this coordinator has a new certificate");
         }
-        renewed.save(&self.directory)?;
-        self.endpoint.renew(&renewed)?;
-        tracing::info!("this coordinator has new certificates");
-        Ok(())
-    }
-
-    /// Makes the ops API's certificate good for all names by which this coordinator is reached: its address may have changed. Nothing to
-    /// do for one that others issued.
-    pub(crate) fn cover(&self, centre: &Centre, cluster_key: &ClusterKey, names: &[String]) -> Result<()> {
-        let held = std::fs::read_to_string(self.directory.join(HTTPS_CERTIFICATE_FILE))?;
-        let known = https_names(&held)?;
-        let ca = authority::of_cluster(centre, cluster_key).map_err(anyhow::Error::msg)?;
-        if names.iter().all(|name| known.contains(name)) || !is_issued_by(&held, ca.certificate_pem()) {
+        let Some(shown) = own_https(&self.directory, &theirs)? else {
             return Ok(());
+        };
+        let known = https_names(&shown)?;
+        let is_covered = names.iter().all(|name| known.contains(name));
+        if !is_covered || !theirs.is_fresh(&shown, now) {
+            let names = if is_covered { &known } else { names };
+            let chain = issue_https(&self.directory, &ca()?, names, now)?;
+            let key = fs::read(self.directory.join(HTTPS_KEY_FILE))?;
+            self.served.change(https::server_config(&chain, &key)?);
+            tracing::info!(?names, "the ops API has a new certificate");
         }
-        let now = authority::system_time(protocol::time::Instant(self.clock.wall_ms()));
-        self.issue_https(&ca, names, Validity::leaf(now))?;
-        tracing::info!(
-            ?names,
-            "the ops API's certificate is good for this coordinator's new names"
-        );
         Ok(())
     }
 
-    fn issue_https(&self, ca: &CertificateAuthority, names: &[String], validity: Validity) -> Result<()> {
-        let key_pem = std::fs::read_to_string(self.directory.join(HTTPS_KEY_FILE))?;
-        let request = PrivateKey::from_pem(&key_pem)?.signing_request()?;
-        let issued = ca.issue_https(names, &request, validity)?;
-        let settings = https::server_config(&issued, &key_pem)?;
-        whole_file::replace(&self.directory.join(HTTPS_CERTIFICATE_FILE), issued.as_bytes())?;
-        self.served.change(settings);
-        Ok(())
-    }
-
-    fn renew_https(&self, ca: &CertificateAuthority, validity: Validity) -> Result<()> {
-        let held = std::fs::read_to_string(self.directory.join(HTTPS_CERTIFICATE_FILE))?;
-        anyhow::ensure!(
-            is_issued_by(&held, ca.certificate_pem()),
-            "others issued it, and have to renew it"
-        );
-        self.issue_https(ca, &https_names(&held)?, validity)
-    }
-
-    /// Days until the link's certificate ends; negative once it has.
-    pub(crate) fn days_left(endpoint: &Endpoint, clock: &CentreClock) -> i64 {
-        let ends = endpoint.identity().validity().not_after;
-        let now = authority::system_time(protocol::time::Instant(clock.wall_ms()));
-        let days = |span: Duration| i64::try_from(span.as_secs() / DAY.as_secs()).unwrap_or(i64::MAX);
-        match ends.duration_since(now) {
-            Ok(left) => days(left),
-            Err(past) => -days(past.duration()) - 1,
-        }
+    /// What it has now.
+    pub(crate) fn in_use(&self) -> Result<CertificatesInUse> {
+        let held = self.endpoint.identity();
+        let shown = fs::read_to_string(self.directory.join(HTTPS_CERTIFICATE_FILE))?;
+        Ok(CertificatesInUse {
+            link_ends: held.validity().not_after.into(),
+            https_ends: link::validity_of(&shown)?.not_after.into(),
+            link_issuer: Hash(*held.issuer().as_bytes()),
+            https_issuer: held
+                .authorities()
+                .issuer_of(&shown)
+                .map(|ca| Hash(*ca.as_bytes())),
+        })
     }
 }
 
-/// What a person must know of certificates that end though they should have been renewed.
-pub(crate) fn alarm(days_left: i64) -> Option<String> {
-    (days_left <= ALARM_DAYS).then(|| {
-        format!(
-            "this coordinator's certificate ends in {days_left} days and was not renewed: see why in its log; the cluster key file must be this cluster's, and this machine's clock right"
-        )
-    })
+/// Renews the files of a coordinator that does not run, due or not.
+pub(crate) fn renew_files(
+    directory: &Path,
+    held: &Identity,
+    ca: &CertificateAuthority,
+    now: SystemTime,
+) -> Result<()> {
+    renew_link(directory, held, ca, now)?;
+    if let Some(shown) = own_https(directory, ca.authorities())? {
+        issue_https(directory, ca, &https_names(&shown)?, now)?;
+    }
+    Ok(())
+}
+
+fn renew_link(
+    directory: &Path,
+    held: &Identity,
+    ca: &CertificateAuthority,
+    now: SystemTime,
+) -> Result<Identity> {
+    let link = ca.issue(held.name(), &held.key().signing_request()?, Validity::leaf(now))?;
+    let renewed = held.renewed(&link, ca.certificate_pem())?;
+    renewed.save(directory)?;
+    Ok(renewed)
+}
+
+/// The ops API's certificate, unless others issued it: then it is theirs to renew.
+fn own_https(directory: &Path, authorities: &Authorities) -> Result<Option<String>> {
+    let shown = fs::read_to_string(directory.join(HTTPS_CERTIFICATE_FILE))?;
+    Ok(authorities.issuer_of(&shown).map(|_| shown))
+}
+
+fn issue_https(
+    directory: &Path,
+    ca: &CertificateAuthority,
+    names: &[String],
+    now: SystemTime,
+) -> Result<String> {
+    let key = PrivateKey::from_pem(&fs::read_to_string(directory.join(HTTPS_KEY_FILE))?)?;
+    let leaf = ca.issue_https(names, &key.signing_request()?, Validity::leaf(now))?;
+    let chain = ca.authorities().https_chain(&leaf);
+    whole_file::replace(&directory.join(HTTPS_CERTIFICATE_FILE), chain.as_bytes())?;
+    Ok(chain)
 }

@@ -10,8 +10,9 @@ use protocol::{feed::CoordinatorEntry, wire::join::Newcomer};
 use state::{Command, LEVEL, State};
 
 use crate::{
+    authority,
     cluster_key::{ClusterKey, Secret},
-    evidence, founding_file, lost_file, ops,
+    evidence, founding_file, lost_file,
     own_certificates::OwnCertificates,
     raft::{Centre, ProposeError},
 };
@@ -44,11 +45,12 @@ impl OwnDuties {
         self.found().await?;
         self.bury().await?;
         let mut key_checked = false;
-        let mut is_covered = false;
         loop {
             key_checked = key_checked || self.check_cluster_key();
-            is_covered = is_covered || self.cover_names();
-            if let Err(error) = self.certificates.renew_if_due(&self.centre, &self.cluster_key) {
+            if let Err(error) = self
+                .certificates
+                .renew_if_due(&self.centre, &self.cluster_key, &self.hosts)
+            {
                 tracing::warn!(
                     error = format!("{error:#}"),
                     "this coordinator's certificates could not be renewed yet"
@@ -57,6 +59,7 @@ impl OwnDuties {
             self.make_evidence_keys().await;
             self.register().await;
             self.note_hosts().await;
+            self.note_own().await;
             if let Err(error) = self.update_context() {
                 tracing::warn!(%error, "ops.json could not be brought up to date");
             }
@@ -177,24 +180,32 @@ impl OwnDuties {
         true
     }
 
-    /// Whether the ops API's certificate is good for this coordinator's names, as far as that is this cluster's to say.
-    fn cover_names(&self) -> bool {
-        let certificates = &self.certificates;
-        if self.centre.read(|state| state.cluster().is_none()) {
-            return false;
+    /// Says which certificates this coordinator has and where its ops API is, so that the others can warn of the one and lead to the other.
+    async fn note_own(&self) {
+        let (coordinator, url) = (self.centre.id(), self.own_url.clone());
+        let is_heard = self.centre.read(|state| {
+            state.level() >= LEVEL
+                && state
+                    .coordinators()
+                    .any(|(id, row)| id == coordinator && !row.removed)
+        });
+        if !is_heard || self.centre.leader().is_none() {
+            return;
         }
-        let covered = certificates.cover(&self.centre, &self.cluster_key, &self.hosts);
-        if let Err(error) = &covered {
-            let error = format!("{error:#}");
-            tracing::warn!(
-                error,
-                "the ops API's certificate is not good for this coordinator's names yet"
-            );
+        if let Ok(used) = self.certificates.in_use() {
+            authority::note_in_use(&self.centre, Newcomer::Coordinator(coordinator), used).await;
         }
-        covered.is_ok()
+        if self.centre.read(|state| state.ops_url(coordinator)).as_ref() != Some(&url)
+            && let Err(error) = self
+                .centre
+                .propose("coordinator", Command::NoteOpsUrl { coordinator, url })
+                .await
+        {
+            tracing::warn!(%error, "the address of this coordinator's ops API could not be registered");
+        }
     }
 
-    /// Lists all coordinators' addresses in the context file that lies in this data directory, if one does.
+    /// Lists all coordinators' addresses, and whom to trust, in the context file that lies in this data directory, if one does.
     fn update_context(&self) -> std::io::Result<()> {
         let Some(mut context) = ContextFile::read(&self.data)? else {
             return Ok(());
@@ -204,10 +215,17 @@ impl OwnDuties {
             let registered = state
                 .coordinators()
                 .filter(|(id, row)| !row.removed && *id != self.centre.id());
-            registered.filter_map(|(id, _)| ops::ops_url(state, id)).collect()
+            registered.filter_map(|(id, _)| state.ops_url(id)).collect()
         };
         urls.extend(self.centre.read(others));
-        if context.urls != urls {
+        let ca = self
+            .certificates
+            .endpoint
+            .identity()
+            .authorities()
+            .in_place_of(&context.ca);
+        if context.urls != urls || ca.is_some() {
+            context.ca = ca.unwrap_or(context.ca);
             context.urls = urls;
             context.write(&self.data)?;
         }

@@ -178,6 +178,7 @@ pub(crate) fn attempt_row(candidate: CandidateId, attempt: &MergedAttempt) -> At
         answered: submitted.submission.answered,
     });
     let aside = attempt.set_aside();
+    let out_of_reach = &aside.before | &attempt.overtaken();
     let in_time = attempt.counting(LatePolicy::InTimeOnly);
     let counting = attempt.counting(LatePolicy::CountLate);
     let response = |item: &ItemNo| {
@@ -195,7 +196,7 @@ pub(crate) fn attempt_row(candidate: CandidateId, attempt: &MergedAttempt) -> At
         under_review: attempt.under_review().map(|item| item.0).collect(),
         digest: in_time.digest().to_string(),
         answered_after: aside.after.iter().map(|item| item.0).collect(),
-        answered_out_of_reach: aside.before.iter().map(|item| item.0).collect(),
+        answered_out_of_reach: out_of_reach.iter().map(|item| item.0).collect(),
     }
 }
 

@@ -28,7 +28,7 @@ use self::{
     storage::Storage,
 };
 use crate::{
-    attempts::{Attempts, entitled, expiry},
+    attempts::{Attempts, entitled, expiry, ordered},
     config::{DataDirectory, NodeSettings},
     disk_work::disk_work,
     district_time::DistrictTime,
@@ -40,7 +40,8 @@ use crate::{
     photos::Photos,
     place::Mover,
     refetch::Refetch,
-    renewal, status, uplink,
+    renewal::{self, CertificateFiles},
+    status, uplink,
 };
 
 pub use self::keeping::NewDay;
@@ -111,10 +112,10 @@ impl App {
             storage.attempts.clone(),
         );
         let network = Network::start(data, settings, &own, &endpoint, storage, &tasks)?;
+        let files = CertificateFiles::new(data.identity(), endpoint.clone(), http.tls());
         let certificates = renewal::Parts {
-            directory: data.identity(),
-            endpoint: endpoint.clone(),
-            served: http.tls(),
+            files: files.clone(),
+            uplink: Some(network.uplink.clone()),
             coordinators: network::coordinators(&settings.link, &feed),
             feed: feed.clone(),
             book: attempts.book().clone(),
@@ -131,7 +132,7 @@ impl App {
         let exporter = exporter_of(own.maker, &on_disk, &time);
         let (https, plain) = (http.https_address(), http.plain_address());
         let parts = status::Parts {
-            mover: Some(mover_of(data, &network, &http)),
+            mover: Some(Mover::new(network.uplink, files)),
             node: own.node,
             attempts: attempts.clone(),
             feed,
@@ -208,10 +209,11 @@ fn bind_link(settings: &uplink::Settings, identity: &Identity, time: &DistrictTi
     )?)
 }
 
-/// Ends exams whose time is over, and gives open ones what the roster says.
+/// Ends exams whose time is over, gives open ones what the roster says, and opens again what the centre names.
 fn watch_attempts(attempts: &Attempts, settings: &NodeSettings, feed: &Feed, tasks: &Tasks) {
     expiry::start(attempts.clone(), &settings.attempts, tasks);
     entitled::start(attempts.clone(), feed.clone(), tasks);
+    ordered::start(attempts.clone(), feed.clone(), tasks);
 }
 
 /// Looks for files that somebody deleted and writes them anew: what the centre said, and what the next start needs.
@@ -277,15 +279,6 @@ impl Own {
             maker: Maker::load(&data.identity())?,
             identity,
         })
-    }
-}
-
-/// What says where this node is reached.
-fn mover_of(data: &DataDirectory, network: &Network, http: &HttpServer) -> Mover {
-    Mover {
-        uplink: network.uplink.clone(),
-        directory: data.identity(),
-        served: http.tls(),
     }
 }
 

@@ -5,6 +5,7 @@
 pub mod book;
 pub mod entitled;
 pub mod expiry;
+pub mod ordered;
 mod over;
 pub mod rules;
 pub mod service;

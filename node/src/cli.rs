@@ -10,6 +10,7 @@ mod moved;
 mod operator_port;
 mod paper;
 mod photos;
+mod renew;
 mod restart;
 mod run;
 mod status;
@@ -51,6 +52,9 @@ enum Command {
     Join(join::Join),
     /// Say that this node is reached elsewhere from now on: its office moved, or its network got other numbers.
     Move(moved::Move),
+    /// New certificates by a file that somebody carries, where there is no line to the centre.
+    #[command(subcommand)]
+    Renew(renew::RenewCommand),
     /// Look at the configuration.
     #[command(subcommand)]
     Config(ConfigCommand),
@@ -150,6 +154,7 @@ fn dispatch(command: Command) -> Result<(), Failure> {
         Command::Join(join) => join::run(&join),
         Command::Config(ConfigCommand::Show(place)) => config::show(&place),
         Command::Move(flags) => moved::run(&flags),
+        Command::Renew(command) => renew::run(&command),
         Command::Log(command) => log::run(&command),
         Command::Paper(command) => paper::run(&command),
         Command::Photos(command) => photos::run(&command),

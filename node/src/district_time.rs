@@ -153,11 +153,12 @@ impl DistrictTime {
         self.lock().core.is_in_question()
     }
 
-    /// What time it may be, where certificates are judged: two answers while that is in question.
+    /// What time it may be, where certificates are judged: the machine's clock counts too while the time is in question, and where it is
+    /// ahead. A machine that was suspended for months has not felt them pass, and must link to learn of them.
     pub fn may_be(&self) -> Vec<Instant> {
-        let now = self.now();
-        if self.is_in_question() {
-            vec![now, Instant(self.shared.clock.wall_ms())]
+        let (now, wall) = (self.now(), Instant(self.shared.clock.wall_ms()));
+        if self.is_in_question() || wall > now {
+            vec![now, wall]
         } else {
             vec![now]
         }

@@ -21,7 +21,7 @@ use protocol::{
 use rustls_pki_types::{CertificateSigningRequestDer, pem::PemObject};
 use tokio::time::timeout;
 
-use crate::{credentials, renewal::https_chain};
+use crate::credentials;
 
 /// Below the data directory: everything that proves who this node is.
 pub const IDENTITY_DIRECTORY: &str = "identity";
@@ -247,7 +247,7 @@ fn write_all(
             identity.name()
         )));
     }
-    let chain = https_chain(&joined.https_certificate, &joined.ca_certificate);
+    let chain = identity.authorities().https_chain(&joined.https_certificate);
     write(&directory.join(HTTPS_CERTIFICATE_FILE), 0o644, &chain)?;
     write(&directory.join(HTTPS_KEY_FILE), 0o600, &keys.https.to_pem())?;
     write(

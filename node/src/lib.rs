@@ -7,6 +7,7 @@
 pub mod accept;
 pub mod app;
 pub mod attempts;
+pub mod carried_answers;
 pub mod cli;
 pub mod clock_watch;
 pub mod config;
@@ -18,7 +19,6 @@ pub mod export;
 pub mod feed;
 pub mod gossip;
 pub mod http;
-pub mod import;
 pub mod join;
 pub mod links;
 pub mod log;

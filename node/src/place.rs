@@ -2,19 +2,13 @@
 //! directory the other node and the candidates' pages; the HTTPS certificate is made out for the new names. Asked for by a person
 //! (`pariksha-node move`), because nobody else knows how candidates reach this machine.
 
-use std::{fs, path::PathBuf, time::Duration};
+use std::time::Duration;
 
-use link::{Closed, PrivateKey, StreamError, https, is_issued_by};
+use link::{Closed, StreamError};
 use protocol::wire::centre::{FORMER_KEYS_SINCE, MoveAnswer, NewPlace, Open};
-use store::whole_file;
 use tokio::time::timeout;
 
-use crate::{
-    disk_work::disk_work,
-    http::listener::{CERTIFICATE_FILE, KEY_FILE},
-    renewal::https_chain,
-    uplink::Uplink,
-};
+use crate::{disk_work::disk_work, renewal::CertificateFiles, uplink::Uplink};
 
 /// How long the centre may take.
 const ANSWER_MAX: Duration = Duration::from_secs(20);
@@ -51,17 +45,18 @@ impl From<Closed> for MoveError {
 /// Moves this node. Clones are the same.
 #[derive(Debug, Clone)]
 pub struct Mover {
-    /// The way to the centre.
-    pub uplink: Uplink,
-    /// Where certificates and keys lie.
-    pub directory: PathBuf,
-    /// Uses the certificate, where HTTPS is served.
-    pub served: Option<https::InUse>,
+    uplink: Uplink,
+    files: CertificateFiles,
 }
 
 // === impl Mover ===
 
 impl Mover {
+    /// With the way to the centre, and the certificates.
+    pub fn new(uplink: Uplink, files: CertificateFiles) -> Self {
+        Self { uplink, files }
+    }
+
     /// Says where this node is reached from now on, and takes its new certificate into use at once: the names of the old one lead nowhere.
     pub async fn move_to(
         &self,
@@ -73,7 +68,7 @@ impl Mover {
             link_address,
             public_url,
             https_names,
-            https_csr: self.signing_request(),
+            https_csr: self.files.moving_request(),
         };
         let answer = timeout(ANSWER_MAX, self.ask(place)).await;
         match answer.map_err(|_| MoveError::NoCentre)?? {
@@ -82,10 +77,10 @@ impl Mover {
                 https_certificate: Some(leaf),
                 ca_certificate,
             } => {
-                let (mover, chain) = (self.clone(), https_chain(&leaf, &ca_certificate));
-                disk_work(move || mover.show(&chain))
+                let files = self.files.clone();
+                disk_work(move || files.show_moved(&leaf, &ca_certificate))
                     .await
-                    .map_err(MoveError::Certificate)
+                    .map_err(|error| MoveError::Certificate(format!("{error:#}")))
             }
             MoveAnswer::Moved {
                 https_certificate: None,
@@ -103,27 +98,5 @@ impl Mover {
         stream.send_message(&Open::Move(Box::new(place))).await?;
         stream.finish()?;
         stream.recv_message().await?.ok_or(MoveError::NoCentre)
-    }
-
-    /// None where others issued the certificate: it is theirs to change.
-    fn signing_request(&self) -> Option<String> {
-        let read = |name: &str| fs::read_to_string(self.directory.join(name)).ok();
-        let (held, ca) = (read(CERTIFICATE_FILE)?, read(link::CA_FILE)?);
-        let key = PrivateKey::from_pem(&read(KEY_FILE)?).ok()?;
-        is_issued_by(&held, &ca)
-            .then(|| key.signing_request().ok())
-            .flatten()
-    }
-
-    /// Blocks on the disk.
-    fn show(&self, chain: &str) -> Result<(), String> {
-        let key = fs::read(self.directory.join(KEY_FILE)).map_err(|error| error.to_string())?;
-        let settings = https::server_config(chain, &key).map_err(|error| error.to_string())?;
-        let path = self.directory.join(CERTIFICATE_FILE);
-        whole_file::replace(&path, chain.as_bytes()).map_err(|error| error.to_string())?;
-        if let Some(served) = &self.served {
-            served.change(settings);
-        }
-        Ok(())
     }
 }

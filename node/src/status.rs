@@ -11,6 +11,8 @@ mod figures;
 mod import_answers;
 mod move_node;
 mod open_paper;
+mod readiness;
+mod renew;
 mod reopen_attempt;
 mod report;
 #[cfg(test)]
@@ -36,25 +38,24 @@ use axum::{
     response::{IntoResponse, Response},
     routing::{get, post},
 };
-use daemon::{Metrics, Tasks, local_user, machine::open_files};
-use protocol::{answers_file, ids::NodeId, time::Instant};
+use daemon::{Metrics, Tasks, local_user};
+use protocol::{answers_file, ids::NodeId, wire::renewal::CARRIED_BYTES_MAX};
 use serde::{Deserialize, Serialize};
-use store::disk::Disk;
 use tokio::net::TcpListener;
 use tower::limit::GlobalConcurrencyLimitLayer;
 use tower_http::timeout::TimeoutLayer;
 
 use crate::{
     attempts::Attempts,
+    carried_answers::Importer,
     disk_work::disk_work,
-    district_time::{DistrictTime, Doubt},
+    district_time::DistrictTime,
     export::Exporter,
     feed::Feed,
     gossip::Gossip,
-    import::Importer,
     log::{on_disk::LogsOnDisk, replicate::Peers},
     place::Mover,
-    renewal::{Renewal, Standing},
+    renewal::Renewal,
     retention::Retention,
     ship::Ship,
 };
@@ -71,6 +72,7 @@ pub use report::{Certificates, Report};
 pub use unlock_attempt::{UnlockAnswer, UnlockForm, UnlockedAttempt};
 
 use figures::Figures;
+use readiness::not_ready;
 use tries::Tries;
 
 /// Requests that are answered at once.
@@ -117,9 +119,6 @@ const MOVE_BYTES_MAX: usize = 32 * 1024;
 
 /// The centre is asked, perhaps over a satellite.
 const MOVE_TIME_MAX: Duration = Duration::from_secs(30);
-
-/// With fewer days left, a certificate that was not renewed is a reason to be not ready.
-const CERTIFICATE_DAYS_MIN: i64 = 14;
 
 /// How often the reasons why the node is not ready are worked out for the centre.
 const TELL_EVERY: Duration = Duration::from_secs(1);
@@ -234,7 +233,8 @@ struct Port {
     tasks: Tasks,
 }
 
-fn router(own: SocketAddr, port: Arc<Port>) -> Router {
+/// What only the node's own user may ask.
+fn commands(own: SocketAddr) -> Router<Arc<Port>> {
     let imports = Router::new()
         .route("/answers", post(import_answers::import))
         .layer(DefaultBodyLimit::max(answers_file::FILE_BYTES_MAX))
@@ -247,11 +247,16 @@ fn router(own: SocketAddr, port: Arc<Port>) -> Router {
         .route("/move", post(move_node::move_node))
         .layer(DefaultBodyLimit::max(MOVE_BYTES_MAX))
         .layer(time_max(MOVE_TIME_MAX));
+    let renewals = Router::new()
+        .route("/renewal/request", post(renew::request))
+        .route("/renewal/take", post(renew::take))
+        .layer(DefaultBodyLimit::max(CARRIED_BYTES_MAX))
+        .layer(time_max(REQUEST_TIME_MAX));
     let exports = Router::new()
         .route("/exports", get(exports::list))
         .route("/exports/{log}", get(exports::file))
         .layer(time_max(REQUEST_TIME_MAX));
-    let commands = Router::new()
+    Router::new()
         .route(
             "/papers/{paper}/unlock",
             post(open_paper::open).layer(DefaultBodyLimit::max(OPEN_PAPER_BYTES_MAX)),
@@ -273,6 +278,7 @@ fn router(own: SocketAddr, port: Arc<Port>) -> Router {
         .merge(imports)
         .merge(extensions)
         .merge(moves)
+        .merge(renewals)
         .route_layer(middleware::from_fn(
             move |ConnectInfo(from): ConnectInfo<SocketAddr>, request: Request, next: Next| async move {
                 let may_ask = match refusal(from.ip(), own.ip(), request.headers()) {
@@ -284,7 +290,10 @@ fn router(own: SocketAddr, port: Arc<Port>) -> Router {
                     Ok(()) => next.run(request).await,
                 }
             },
-        ));
+        ))
+}
+
+fn router(own: SocketAddr, port: Arc<Port>) -> Router {
     Router::new()
         .route(
             "/healthz",
@@ -297,7 +306,7 @@ fn router(own: SocketAddr, port: Arc<Port>) -> Router {
             get(async |State(port): State<Arc<Port>>| Json(Report::of(&port.parts))),
         )
         .layer(time_max(REQUEST_TIME_MAX))
-        .merge(commands)
+        .merge(commands(own))
         .layer(GlobalConcurrencyLimitLayer::new(REQUESTS_MAX))
         .layer(middleware::from_fn(daemon::hear_out::hear_out))
         .with_state(port)
@@ -371,101 +380,4 @@ async fn tell_centre(parts: Parts) {
         parts.ship.tell(not_ready(&parts));
         tokio::time::sleep(TELL_EVERY).await;
     }
-}
-
-/// Each candidate's connection is an open file; the last tenth is for those that are there.
-fn files_reason((open, max): (u64, u64)) -> Option<String> {
-    (open.saturating_mul(10) >= max.saturating_mul(9)).then(|| {
-        format!("{open} of {max} files that this process may open are open: raise the limit (LimitNOFILE of its service, or `ulimit -Hn`) and restart it")
-    })
-}
-
-/// Why candidates cannot be served, in sentences for district IT. A cut WAN is no reason.
-fn not_ready(parts: &Parts) -> Vec<String> {
-    let mut reasons = disk_reasons(parts.attempts.log().disk());
-    reasons.extend(open_files().and_then(files_reason));
-    let catalogue = parts.feed.catalogue();
-    if catalogue.has_left {
-        reasons.push(
-            "this node was removed from the cluster and serves nobody: join the machine with a new token"
-                .into(),
-        );
-    } else if catalogue.district.is_none() {
-        reasons.push(
-            "the district's data has not come from the centre yet: check the WAN and link.coordinators"
-                .into(),
-        );
-    }
-    let missing = catalogue
-        .papers
-        .values()
-        .filter(|notice| parts.feed.blob(notice.blob).is_none())
-        .count();
-    if missing > 0 {
-        reasons.push(format!(
-            "{missing} sealed papers have not come yet: they are fetched while the WAN is up"
-        ));
-    }
-    reasons.extend(parts.feed.not_ready(env!("CARGO_PKG_VERSION"), parts.time.now()));
-    reasons.extend(clock_reason(&parts.time));
-    reasons.extend(certificate_reason(&parts.renewal.standing(), parts.time.now()));
-    if let Some(fork) = parts.ship.status().borrow().fork {
-        reasons.push(format!(
-            "the centre holds another history of this node's log from sequence {fork} on: its disk was set back or copied; it begins a new log by itself"
-        ));
-    }
-    reasons
-}
-
-/// A machine that was off knows the time only once somebody stands for it.
-fn clock_reason(time: &DistrictTime) -> Option<String> {
-    if time.is_measured() {
-        return None;
-    }
-    let mut doubts = time.doubts().into_iter();
-    let is_contradicted = doubts.any(|doubt| matches!(doubt, Doubt::Coordinator { .. }));
-    let why = if is_contradicted {
-        "the coordinators' time contradicts what this node kept over its restart"
-    } else if time.is_in_question() {
-        "this machine was off, and its clock is not confirmed: the centre or another node does that by itself when it can be reached"
-    } else {
-        return None;
-    };
-    Some(format!(
-        "{why}. Until then no exam begins here. Compare the clock with a watch, and confirm it: pariksha-node clock confirm"
-    ))
-}
-
-/// Certificates are renewed when they are good for 267 days more: somebody must look long before they end.
-fn certificate_reason(standing: &Standing, now: Instant) -> Option<String> {
-    let days = days_until(standing.link_ends, now);
-    (days < CERTIFICATE_DAYS_MIN).then(|| {
-        let ends = if days < 0 {
-            "has ended".to_owned()
-        } else {
-            format!("ends in {days} days")
-        };
-        let why = standing.trouble.as_deref().unwrap_or("it was not due yet by this node's clock");
-        format!(
-            "the certificate by which this node links {ends} and is not renewed: {why}. It is tried every minute; without a line to the centre, bring this machine to one"
-        )
-    })
-}
-
-/// Whole days until then; negative once it has passed.
-fn days_until(then: Instant, now: Instant) -> i64 {
-    then.since_ms(now).div_euclid(24 * 3_600_000)
-}
-
-fn disk_reasons(disk: &Disk) -> Vec<String> {
-    let full = disk
-        .too_full()
-        .map(|free| format!("the disk has {free} bytes left: new answers are refused; make room on it"));
-    let files = disk.few_files().map(|files| {
-        format!(
-            "the disk can hold only {files} more files, however small: this node may not start again; delete files that \
-             are not its own (df -i counts them)"
-        )
-    });
-    full.into_iter().chain(files).collect()
 }

@@ -9,7 +9,7 @@ use crate::{
     codec,
     gate::SittingGate,
     hash::Hash,
-    ids::{CoordinatorId, DistrictId, NodeId, PaperRef, Revision, SittingId},
+    ids::{AttemptKey, CoordinatorId, DistrictId, GrantId, NodeId, PaperRef, Revision, SittingId},
     outline::Outline,
     roster::Candidate,
     sitting::Sitting,
@@ -23,6 +23,10 @@ pub const GATES_SINCE: u16 = 3;
 /// The version of the protocol between members since which a node reads [`Document::FormerKeys`], and a coordinator takes
 /// [`crate::wire::centre::Open::Move`].
 pub const FORMER_KEYS_SINCE: u16 = 5;
+
+/// The version of the protocol between members since which a node reads [`Document::Authorities`] and what follows it, and a coordinator
+/// takes [`crate::wire::centre::Open::Certificates`].
+pub const AUTHORITIES_SINCE: u16 = 6;
 
 /// A document with its place in the feed.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -83,6 +87,10 @@ pub enum Document {
     Withdrawal(Withdrawal) = 8,
     /// The keys under which candidates' tokens were sealed before. Only on links since [`FORMER_KEYS_SINCE`].
     FormerKeys(FormerTokenKeys) = 9,
+    /// Whom members trust since the cluster's CA was replaced, PEM. This and what follows only on links since [`AUTHORITIES_SINCE`].
+    Authorities(String) = 10,
+    /// Exams in this district that the centre wants opened again.
+    Reopenings(Vec<Reopening>) = 11,
 }
 
 /// What tells documents apart: a newer one with the same key replaces the older.
@@ -109,6 +117,10 @@ pub enum DocumentKey {
     Withdrawal(PaperRef) = 8,
     /// The tokens' keys of before.
     FormerKeys = 9,
+    /// The cluster's CAs.
+    Authorities = 10,
+    /// Exams to be opened again.
+    Reopenings = 11,
 }
 
 impl Document {
@@ -125,6 +137,8 @@ impl Document {
             Self::Check(check) => DocumentKey::Check(check.paper),
             Self::Withdrawal(withdrawal) => DocumentKey::Withdrawal(withdrawal.paper),
             Self::FormerKeys(_) => DocumentKey::FormerKeys,
+            Self::Authorities(_) => DocumentKey::Authorities,
+            Self::Reopenings(_) => DocumentKey::Reopenings,
         }
     }
 
@@ -144,6 +158,7 @@ impl Document {
             | Self::Release(_) => 1,
             Self::Gate(_) | Self::Check(_) | Self::Withdrawal(_) => GATES_SINCE,
             Self::FormerKeys(_) => FORMER_KEYS_SINCE,
+            Self::Authorities(_) | Self::Reopenings(_) => AUTHORITIES_SINCE,
         }
     }
 }
@@ -265,6 +280,23 @@ pub struct Withdrawal {
     pub paper: PaperRef,
     /// Why, as candidates are told.
     pub reason: String,
+}
+
+/// The centre's order to open an exam again. Each node of the district carries it out; under one `id` that counts once.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Reopening {
+    /// Tells it from others.
+    pub id: GrantId,
+    /// Which exam.
+    pub attempt: AttemptKey,
+    /// When the submission was made that is undone. A later one stands.
+    pub submitted: Instant,
+    /// How long the candidate has at least from when it is carried out; 0: what is left of their time.
+    pub left_ms: u32,
+    /// From when on it is not carried out: the candidate may have gone home.
+    pub lapses: Instant,
+    /// The reason, for the record.
+    pub why: String,
 }
 
 impl std::fmt::Debug for Release {

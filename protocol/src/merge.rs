@@ -10,6 +10,7 @@
 mod counting;
 mod handed_in;
 mod item;
+mod overtaken;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -20,6 +21,7 @@ pub use self::{
     counting::{Counting, SetAside},
     handed_in::HandedIn,
     item::{Content, ItemState, Register, Version},
+    overtaken::Overtaken,
 };
 use crate::{
     epoch::Epoch,

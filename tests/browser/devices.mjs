@@ -6,17 +6,20 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
+import { setTimeout as pause } from "node:timers/promises";
 import "./blocked.mjs";
 import "./habits.mjs";
 import { MOUSE } from "./hands.mjs";
-import { portOf, reopen, somebodyAt, tell, unlock } from "./hall.mjs";
-import { allSaved, dies, openProfile, question, telling, withBrowser } from "./page.mjs";
+import { importAnswers, listedOf, portOf, reopen, somebodyAt, tell, unlock } from "./hall.mjs";
+import { DELIVERY_MS, allSaved, dies, openProfile, question, telling, withBrowser } from "./page.mjs";
 import { Person } from "./person.mjs";
 import { Relay, mapped } from "./relay.mjs";
 
 const DAY_MS = 86_400_000;
 const TIMER_TOLERANCE_S = 120;
 const DURATION_S = 3600;
+/** District time is measured, so it is not quite this machine's. */
+const CLOCKS_APART_MS = 1_000;
 
 test("of two devices one writes; the other says why not, and takes over once the invigilator unlocked it", async () => {
   await withBrowser([], async ({ device }) => {
@@ -71,25 +74,43 @@ test("a device that comes back after the exam was handed in elsewhere names what
     const old = await Person.at(await device(), who);
     await old.until("item");
     await old.hasThePage();
+    const from = Date.now();
     await old.answers();
     await old.isAtDistrict();
     const counts = new Map(old.given);
     await old.context.setOffline(true);
+    const until = Date.now();
     await old.opens(2);
-    await old.answers();
+    const onBoth = await old.answers();
+    await old.opens(3);
+    const onOld = await old.answers();
     await old.isSafe("device");
 
     const other = await Person.at(await device(), who);
-    await other.movesHere(() => unlock("nashik-1", who.candidate));
-    await other.until("review");
-    await other.page.getByText("may be on that device alone").waitFor();
+    let unlocked = "";
+    await other.movesHere(async () => (unlocked = await unlock("nashik-1", who.candidate)));
+    const [{ sitting, unheardSince }] = await other.page.evaluate(kept, "attempts");
+    assert.ok(unheardSince > from - CLOCKS_APART_MS && unheardSince < until + CLOCKS_APART_MS, "it is not when the last answer came");
+    const since = new Date(unheardSince).toLocaleTimeString("en-GB", { timeZone: "Asia/Kolkata" });
+    assert.ok(unlocked.includes(`given after ${since} may be on the old device alone`), unlocked);
     other.given = counts;
+    await other.opens(2);
+    await other.answers();
+    assert.notDeepEqual(other.given.get(onBoth), old.given.get(onBoth));
+    await other.until("review");
+    await other.page.getByText(`since ${since.slice(0, 5)} may be on that device alone`).waitFor();
     await telling(other.page, () => other.hasReceipt());
 
     await old.context.setOffline(false);
-    await old.until("receipt");
-    await old.page.getByText("Questions 2: these answers").waitFor();
+    await telling(old.page, async () => {
+      await old.until("receipt");
+      await old.page.getByText("Questions 2, 3: these answers").waitFor();
+      await isListed(sitting, who.candidate, [`item ${onBoth} otherwise on an earlier device`, `item ${onOld} after handing in`]);
+      await fileHas(old, [onBoth, onOld]);
+      await leavesOnceReported(old, [onBoth, onOld]);
+    });
     assert.equal(await other.page.getByText("do not count").isVisible(), false);
+    assert.equal(await other.page.locator("[data-do=save-answers]").isVisible(), false);
 
     // It was a mistake. Whoever has signed in anew meanwhile holds the receipt, and gets the exam back all the same.
     await other.press("[data-do=to-list]");
@@ -98,12 +119,49 @@ test("a device that comes back after the exam was handed in elsewhere names what
     assert.match(await reopen("nashik-1", who.candidate), /open again, until \d\d:\d\d:\d\d/u);
     await other.page.reload();
     await other.movesHere(() => unlock("nashik-1", who.candidate));
-    // In an exam that is open again what came too late for the first receipt counts.
-    other.given = new Map(old.given);
+    // In an exam that is open again what came too late for the first receipt counts, unless the later device answered too.
+    other.given.set(onOld, old.given.get(onOld));
     await telling(other.page, () => other.hasReceipt());
     tell(other);
   });
 });
+
+/** Waits until the centre lists each of `words` for a person. */
+async function isListed(sitting, candidate, words) {
+  for (const begun = performance.now(); ; await pause(200)) {
+    const listed = (await listedOf(sitting, candidate)).join("\n");
+    if (words.every((each) => listed.includes(each))) return;
+    assert.ok(performance.now() - begun < DELIVERY_MS, `the centre lists: ${listed}`);
+  }
+}
+
+/** The screen offers the answers file, and its import names the items that do not count. */
+async function fileHas(person, items) {
+  const [file] = await Promise.all([person.page.waitForEvent("download"), person.press("[data-do=save-answers]")]);
+  const said = await importAnswers("nashik-1", await file.path());
+  for (const item of items) assert.match(said, new RegExp(`refused: .*\\(items? ${item}\\)`, "u"));
+}
+
+/** Answers that do not count outlast "This is not me" and "Sign out". Once the invigilator knows they go, and the paper too. */
+async function leavesOnceReported(person, items) {
+  const { page } = person;
+  const counts = () => Promise.all(["answers", "papers"].map(async (store) => (await page.evaluate(kept, store)).length));
+  await person.press("[data-do=who]");
+  await person.press("[data-do=not-me]");
+  await page.getByText("was not accepted").waitFor();
+  await person.until("receipt");
+  await page.getByText("Questions 2, 3: these answers").waitFor();
+  await person.press("[data-do=to-list]");
+  for (let presses = 0; presses < 2; presses += 1) {
+    await person.press("[data-do=sign-out]");
+    await page.getByText("Tell the invigilator before you sign out").waitFor();
+    await fileHas(person, items);
+  }
+  assert.deepEqual(await counts(), [3, 1]);
+  await person.press("[data-do=reported]");
+  await page.locator("#candidate").waitFor();
+  assert.deepEqual(await counts(), [0, 0]);
+}
 
 test("after the exam was handed in another device shows the receipt, and keeps nothing by which questions could be read", async () => {
   await withBrowser([], async ({ device }) => {
@@ -115,7 +173,7 @@ test("after the exam was handed in another device shows the receipt, and keeps n
     await other.until("receipt");
     const reference = (at) => at.page.locator("[data-reference]").innerText();
     assert.equal(await reference(other), await reference(person));
-    const keys = async (at) => (await at.page.evaluate(keptAttempts)).map(({ key, fileKey, order }) => [Boolean(key), Boolean(fileKey), order?.length > 0]);
+    const keys = async (at) => (await at.page.evaluate(kept, "attempts")).map(({ key, fileKey, order }) => [Boolean(key), Boolean(fileKey), order?.length > 0]);
     assert.deepEqual(await keys(person), [[true, true, true]]);
     assert.deepEqual(await keys(other), [[false, false, false]]);
     await other.page.reload();
@@ -124,13 +182,13 @@ test("after the exam was handed in another device shows the receipt, and keeps n
   });
 });
 
-/** Runs in the page: what the device keeps of attempts. */
-async function keptAttempts() {
+/** Runs in the page: what the device keeps in a store. */
+async function kept(store) {
   const done = (request) => new Promise((resolve, reject) => Object.assign(request, { onsuccess: () => resolve(request.result), onerror: reject }));
   const database = await done(indexedDB.open("pariksha"));
-  const attempts = await done(database.transaction("attempts").objectStore("attempts").getAll());
+  const all = await done(database.transaction(store).objectStore(store).getAll());
   database.close();
-  return attempts;
+  return all;
 }
 
 test("of two tabs one writes, and the exam can be taken to the other", async () => {

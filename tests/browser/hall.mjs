@@ -66,6 +66,21 @@ export const reopen = (node, candidate) => attempt(node, "reopen", "--why", "a m
 export const extend = (node, candidate, minutes) =>
   attempt(node, "extend", "--minutes", String(minutes), "--why", "no power", String(candidate));
 
+/** What a command prints, also where its exit code says that a person must look. */
+const printed = async (...words) => (await run(hall.program, words).catch((failed) => failed)).stdout;
+
+/** An invigilator imports an answers file; gives what the command says. */
+export function importAnswers(node, file) {
+  const { data, operator } = hall.nodes[node];
+  return printed("as-node", "answers", "import", "--data", data, "--operator-address", operator, file);
+}
+
+/** What the centre's reconciliation lists of a candidate. */
+export async function listedOf(sitting, candidate) {
+  const { districts } = JSON.parse(await printed("--data", hall.data, "ctl", "--json", "result", "reconcile", String(sitting)));
+  return districts.flatMap(({ differences }) => differences).filter((one) => one.candidate === candidate).map(({ what }) => what);
+}
+
 /** Notes for the system test what a person gave and was shown. */
 export function tell(person) {
   told.push(person.account());

@@ -18,6 +18,13 @@ use tests::{
 };
 use tokio::task::JoinSet;
 
+/// Candidates who hardly think.
+pub(crate) const BRISK: Pace = Pace {
+    arrive_within: Duration::ZERO,
+    think_at_most: Duration::from_millis(20),
+    change_percent: 10,
+};
+
 /// A cluster with an open sitting.
 pub(crate) struct Campaign {
     pub(crate) name: &'static str,

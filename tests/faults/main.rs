@@ -2,8 +2,11 @@
 //! (`PARIKSHA_SEED` repeats it), takes its number of runs from `PARIKSHA_FAULT_RUNS`, and ends with one line of counts.
 
 mod campaign;
+mod certificates;
+mod clocks;
 mod disk;
 mod identity;
 mod network;
 mod process;
+mod upgrade;
 mod years;

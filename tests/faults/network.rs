@@ -66,14 +66,17 @@ async fn loss_30_percent() -> anyhow::Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn delay_500_ms() -> anyhow::Result<()> {
-    spoiled_for_the_whole_exam("delay_500_ms", Line::Delay(500)).await
+async fn delay_800_ms() -> anyhow::Result<()> {
+    spoiled_for_the_whole_exam("delay_800_ms", Line::Delay(800)).await
 }
 
 async fn spoiled_for_the_whole_exam(name: &'static str, line: Line) -> anyhow::Result<()> {
     let campaign = Campaign::start(name, 6, 30).await?;
     campaign.cluster.wan("all", line).await?;
     campaign.cluster.peers("mumbai", line).await?;
+    // It must make its link anew on such a line.
+    campaign.cluster.kill("pune-1").await?;
+    campaign.cluster.start_again("pune-1").await?;
     let sitting = campaign.sit_for(SIT);
     let memories = campaign.finish(sitting).await?;
     // Delivered while the line is as it is: it is slow, not gone.

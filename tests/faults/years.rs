@@ -5,34 +5,27 @@ use std::{fs, path::Path, sync::Arc, time::Duration};
 use anyhow::{Context, ensure};
 use tests::{
     cluster::{Cluster, eventually},
-    crowd::{self, Pace},
+    crowd,
     exam::Exam,
     oracle,
 };
 
-use crate::process::FAKETIME;
+use crate::{campaign::BRISK, clocks::FAKETIME};
 
-const PACE: Pace = Pace {
-    arrive_within: Duration::ZERO,
-    think_at_most: Duration::from_millis(20),
-    change_percent: 10,
-};
-
-/// Certificates are good for 400 days, and renewed after 133. (A clock that leaps while all machines run is no year of service: they
-/// would rightly doubt it.)
-const OFF_UNTIL_DAY: [u32; 5] = [150, 300, 450, 600, 750];
+/// Certificates are good for 400 days, and renewed after 133. The last pause outlasts all of them.
+const OFF_UNTIL_DAY: [u32; 6] = [150, 300, 450, 600, 750, 1_250];
 
 /// What a clock does not say: how long the machine has run. One that was off knows nothing of that.
 const UPTIME_FILE: &str = "district-time.same-start";
 
-fn set_clock(file: &Path, days: u32) -> anyhow::Result<()> {
+pub(crate) fn set_clock(file: &Path, days: u32) -> anyhow::Result<()> {
     let beside = file.with_extension("new");
     fs::write(&beside, format!("+{days}d"))?;
     Ok(fs::rename(beside, file)?)
 }
 
 /// Every node's certificates are good for most of their time, and all is ready.
-async fn are_renewed(cluster: &Cluster, day: u32) -> anyhow::Result<()> {
+pub(crate) async fn are_renewed(cluster: &Cluster, day: u32) -> anyhow::Result<()> {
     let what = format!("on day {day} all machines have good certificates");
     eventually(&what, Duration::from_secs(150), || async {
         for node in cluster.plan.nodes() {
@@ -60,16 +53,13 @@ async fn are_renewed(cluster: &Cluster, day: u32) -> anyhow::Result<()> {
     .await
 }
 
-#[tokio::test(flavor = "multi_thread")]
-async fn two_years_of_service() -> anyhow::Result<()> {
+/// A system whose machines share a clock, and the file that sets it; none without libfaketime.
+pub(crate) async fn start(name: &str) -> anyhow::Result<Option<(Cluster, tempfile::TempPath)>> {
     let Some(library) = FAKETIME.into_iter().find(|path| Path::new(path).exists()) else {
-        println!(
-            "NOTICE: two_years_of_service is skipped: libfaketime is not here (apt-get install libfaketime)"
-        );
-        return Ok(());
+        println!("NOTICE: {name} is skipped: libfaketime is not here (apt-get install libfaketime)");
+        return Ok(None);
     };
-    let directory = tempfile::tempdir()?;
-    let clock = directory.path().join("clock");
+    let clock = tempfile::NamedTempFile::new()?.into_temp_path();
     set_clock(&clock, 0)?;
     let settings = [
         ("LD_PRELOAD", library),
@@ -77,12 +67,44 @@ async fn two_years_of_service() -> anyhow::Result<()> {
         ("FAKETIME_CACHE_DURATION", "1"),
         ("FAKETIME_DONT_FAKE_MONOTONIC", "1"),
     ];
-    let mut cluster = Cluster::start_with(&["--empty"], &settings).await?;
+    let cluster = Cluster::start_with(&["--empty"], &settings).await?;
+    Ok(Some((cluster, clock)))
+}
+
+/// `pariksha-coordinator renew` on a coordinator that does not run.
+fn renew_offline(data: &Path, clock: &Path) -> anyhow::Result<()> {
+    let read = || ["identity.crt", "https.crt"].map(|name| fs::read(data.join("identity").join(name)).ok());
+    let before = read();
+    let done = std::process::Command::new(tests::binary::pariksha())
+        .args(["as-coordinator", "renew", "--data"])
+        .arg(data)
+        .envs(
+            FAKETIME
+                .into_iter()
+                .filter(|path| Path::new(path).exists())
+                .map(|path| ("LD_PRELOAD", path)),
+        )
+        .env("FAKETIME_TIMESTAMP_FILE", clock)
+        .env("FAKETIME_DONT_FAKE_MONOTONIC", "1")
+        .output()?;
+    ensure!(done.status.success(), "{}", String::from_utf8_lossy(&done.stderr));
+    ensure!(
+        read().iter().zip(&before).all(|(new, old)| new != old),
+        "both are new"
+    );
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn two_years_of_service() -> anyhow::Result<()> {
+    let Some((mut cluster, clock)) = start("two_years_of_service").await? else {
+        return Ok(());
+    };
     let exam = Arc::new(Exam::made(6));
     let sign_ins = crowd::enrol(&cluster, 1).await?;
     let first = crowd::open_sitting(&cluster, &exam, "60m").await?;
     crowd::wait_until_startable(&cluster, &sign_ins, first).await?;
-    let memories = crowd::sit_all(&cluster, &sign_ins, first, &exam, &PACE).await?;
+    let memories = crowd::sit_all(&cluster, &sign_ins, first, &exam, &BRISK).await?;
     println!(
         "day 0: {}",
         oracle::judge(&cluster, &exam, &memories, first).await?
@@ -91,6 +113,9 @@ async fn two_years_of_service() -> anyhow::Result<()> {
         let nodes = cluster.plan.nodes();
         let months_pass = |data: &Path| {
             set_clock(&clock, day)?;
+            if day > 750 {
+                renew_offline(&data.join("coordinator-2"), &clock)?;
+            }
             for node in &nodes {
                 let uptime = data.join(&node.name).join(UPTIME_FILE);
                 ensure!(uptime.exists(), "{} is not there", uptime.display());
@@ -103,10 +128,10 @@ async fn two_years_of_service() -> anyhow::Result<()> {
     }
     let last = crowd::open_sitting(&cluster, &exam, "60m").await?;
     crowd::wait_until_startable(&cluster, &sign_ins, last).await?;
-    let of_today = crowd::sit_all(&cluster, &sign_ins, last, &exam, &PACE).await?;
+    let of_today = crowd::sit_all(&cluster, &sign_ins, last, &exam, &BRISK).await?;
     for (sitting, memories) in [(last, &of_today), (first, &memories)] {
         let counts = oracle::judge(&cluster, &exam, memories, sitting).await?;
-        println!("day 750, sitting {sitting}: {counts}");
+        println!("on the last day, sitting {sitting}: {counts}");
     }
     Ok(())
 }

@@ -35,6 +35,8 @@ pub struct Cluster {
     child: Option<Child>,
     /// Who there is.
     pub plan: Plan,
+    /// What starts it and gives its commands.
+    pub program: PathBuf,
     settings: Vec<(String, String)>,
     /// Removed with everything in it when the test passes; kept when it fails, for a look.
     directory: Option<tempfile::TempDir>,
@@ -60,6 +62,16 @@ impl Cluster {
         settings: &[(&str, &str)],
         prepare: impl FnOnce(&Path) -> anyhow::Result<()>,
     ) -> anyhow::Result<Self> {
+        Self::start_of(pariksha(), arguments, settings, prepare).await
+    }
+
+    /// The same with another version's program.
+    pub async fn start_of(
+        program: &Path,
+        arguments: &[&str],
+        settings: &[(&str, &str)],
+        prepare: impl FnOnce(&Path) -> anyhow::Result<()>,
+    ) -> anyhow::Result<Self> {
         let directory = tempfile::Builder::new().prefix("pariksha-test-").tempdir()?;
         prepare(directory.path())?;
         let settings: Vec<(String, String)> = settings
@@ -70,11 +82,12 @@ impl Cluster {
             let slot = std::process::id().wrapping_mul(31).wrapping_add(attempt * 97) % u32::from(PORT_SLOTS);
             let plan = Plan::of_directory(directory.path(), PORT_FIRST + slot as u16 * (PORTS + 10));
             let ports = ["--port-base", &plan.port_base.to_string()];
-            let mut child = spawn(&plan, &[&ports, arguments].concat(), &settings)?;
+            let mut child = spawn(program, &plan, &[&ports, arguments].concat(), &settings)?;
             match wait_until_up(&mut child, &plan).await {
                 Ok(()) => {
                     return Ok(Self {
                         child: Some(child),
+                        program: program.to_owned(),
                         plan,
                         settings,
                         directory: Some(directory),
@@ -104,6 +117,7 @@ impl Cluster {
         };
         Ok(Self {
             child: None,
+            program: pariksha().clone(),
             plan: Plan::of_directory(data, port_base),
             settings: Vec::new(),
             directory: None,
@@ -137,7 +151,7 @@ impl Cluster {
     }
 
     async fn start_stopped(&mut self, arguments: &[&str]) -> anyhow::Result<()> {
-        let mut child = spawn(&self.plan, arguments, &self.settings)?;
+        let mut child = spawn(&self.program, &self.plan, arguments, &self.settings)?;
         let up = wait_until_up(&mut child, &self.plan).await;
         self.child = Some(child);
         up
@@ -264,9 +278,20 @@ impl Cluster {
         })
     }
 
+    /// Gives a command again until the centre takes it: for those that wait for all machines.
+    pub async fn ctl_surely(&self, arguments: &[&str]) -> anyhow::Result<()> {
+        let given = || async {
+            self.ctl(arguments)
+                .await
+                .map(drop)
+                .map_err(|error| format!("{error:#}"))
+        };
+        eventually(&arguments.join(" "), START_TIMEOUT, given).await
+    }
+
     /// Runs `parikshactl --json` and gives all that it said.
     pub async fn ctl_output(&self, arguments: &[&str]) -> anyhow::Result<Output> {
-        let mut command = tokio::process::Command::new(pariksha());
+        let mut command = tokio::process::Command::new(&self.program);
         command
             .arg("--data")
             .arg(&self.plan.data)
@@ -279,7 +304,7 @@ impl Cluster {
 
     /// Runs `pariksha` itself against this system.
     pub async fn local(&self, arguments: &[&str]) -> anyhow::Result<Output> {
-        let mut command = tokio::process::Command::new(pariksha());
+        let mut command = tokio::process::Command::new(&self.program);
         command
             .arg("--data")
             .arg(&self.plan.data)
@@ -367,12 +392,17 @@ impl Drop for Cluster {
     }
 }
 
-fn spawn(plan: &Plan, arguments: &[&str], settings: &[(String, String)]) -> anyhow::Result<Child> {
+fn spawn(
+    program: &Path,
+    plan: &Plan,
+    arguments: &[&str],
+    settings: &[(String, String)],
+) -> anyhow::Result<Child> {
     let words = std::fs::OpenOptions::new()
         .create(true)
         .append(true)
         .open(plan.data.join("system.log"))?;
-    Command::new(pariksha())
+    Command::new(program)
         .arg("--data")
         .arg(&plan.data)
         .args(arguments)

@@ -149,17 +149,16 @@ pub async fn open_paper(cluster: &Cluster, paper: &str, duration: &str) -> anyho
     plan.open(cluster, paper).await
 }
 
-/// Waits until a candidate of each node's district can start there.
+/// Waits until these candidates can start at each node of their districts.
 pub async fn wait_until_startable(
     cluster: &Cluster,
     sign_ins: &[SignIn],
     sitting: SittingId,
 ) -> anyhow::Result<()> {
     for node in cluster.plan.nodes() {
-        let one = sign_ins
-            .iter()
-            .rfind(|one| one.district == node.district)
-            .context("every district has candidates")?;
+        let Some(one) = sign_ins.iter().rfind(|one| one.district == node.district) else {
+            continue;
+        };
         let what = format!("{} can start the sitting", node.name);
         let url = format!("http://localhost:{}", node.plain.port());
         let is_there = |view: &SittingView| view.id == sitting && view.released && view.state != "waiting";

@@ -1,6 +1,7 @@
 //! What both ends of the ops API share: its shapes as JSON, which handlers take and give and `parikshactl` sends and reads; the
 //! file that says where the cluster is ([`context_file`]); officers' secrets. Times are milliseconds since the epoch (UTC).
 
+mod certificates;
 pub mod context_file;
 mod evidence;
 mod input;
@@ -8,6 +9,7 @@ mod keys;
 mod marks;
 pub mod officer_secret;
 mod release;
+mod reopen;
 mod results;
 mod scores;
 mod status;
@@ -18,6 +20,7 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
+pub use certificates::{CA_HEADER, CaMachine, CaState, NodeRenewed, Trusted, ca_mark};
 pub use evidence::{ClusterRow, ImportedPart, ReceiptAnswer, ReceiptQuestion, SignedHead};
 pub use input::{InputError, input_errors};
 pub use keys::{CHANGES_NAMED_MAX, KeyChange, KeyCorrected, KeyEffect, KeyPreview, MarksChange};
@@ -25,6 +28,7 @@ pub use marks::{MarkingRow, MarksTaken, SetTolerance};
 pub use release::{
     AddOfficer, Decided, MakeShares, OfficerRow, ScheduleRequest, ShareRow, SharesMade, WithdrawRequest,
 };
+pub use reopen::{Reopen, ReopenOrdered};
 pub use results::{
     AttemptRow, Difference, ReconciledDistrict, Reconciliation, ResponseRow, ResultRow, ScoreRequest, Scored,
     SubmissionRow,
@@ -113,6 +117,9 @@ pub struct CoordinatorRow {
     /// Free bytes on its disk, as it said last.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub free_bytes: Option<u64>,
+    /// Days until the first of its certificates ends, as it said last.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub certificate_days: Option<i64>,
 }
 
 /// One candidate of a roster upload.

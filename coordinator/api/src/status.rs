@@ -85,4 +85,7 @@ pub struct NodeStatus {
     /// Why it cannot serve candidates, as it says itself or as the centre knows; empty when it can.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub not_ready: Vec<String>,
+    /// Days until the first of its certificates ends, as it said last.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub certificate_days: Option<i64>,
 }

@@ -6,8 +6,8 @@ use clap::{CommandFactory, Parser, Subcommand};
 use protocol::ids::Sequence;
 
 use super::{
-    attempts::AttemptCommand, capacity, failure::EXIT_CODES, marks::MarksCommand, paper::PaperCommand,
-    release::OfficerCommand, results::ResultCommand, roster::RosterCommand, times,
+    attempts::AttemptCommand, capacity, certificates::CaCommand, failure::EXIT_CODES, marks::MarksCommand,
+    paper::PaperCommand, release::OfficerCommand, results::ResultCommand, roster::RosterCommand, times,
 };
 
 /// Central operations of Pariksha: rosters, papers, sittings, releases, status, results.
@@ -58,6 +58,9 @@ pub(super) enum Command {
     /// The end of an upgrade of all machines
     #[command(subcommand)]
     Upgrade(UpgradeCommand),
+    /// The cluster's certificate authority, and all machines' certificates
+    #[command(subcommand)]
+    Ca(CaCommand),
     /// Scores and the reconciliation
     #[command(subcommand)]
     Result(ResultCommand),
@@ -108,6 +111,14 @@ pub(super) enum NodeCommand {
     },
     /// Lists the nodes
     List,
+    /// Answers the file of `pariksha-node renew request`: new certificates for a node without a line
+    Renew {
+        /// The node's request
+        file: PathBuf,
+        /// The file to carry back
+        #[arg(long, value_name = "FILE")]
+        out: PathBuf,
+    },
     /// Removes a node that left or was stolen: nobody listens to it any more, and its name can be used again
     ///
     /// Nobody is signed out. Its machine can join again with a new token.

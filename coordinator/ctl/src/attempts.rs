@@ -1,12 +1,14 @@
-//! `parikshactl attempt`: merged attempts, one JSON object a line, as they come.
+//! `parikshactl attempt`: merged attempts, one JSON object a line, as they come; and opening one again.
 
 use clap::Subcommand;
+use ops_api::{Reopen, ReopenOrdered};
 use protocol::ids::SittingId;
 
 use super::{
     client::{self, Client},
     failure::Failure,
     output::Output,
+    times,
 };
 
 /// Merged attempts.
@@ -17,10 +19,69 @@ pub(super) enum AttemptCommand {
         /// The sitting's number
         sitting: SittingId,
     },
+    /// Has the district open an exam again that ended by mistake
+    Reopen {
+        /// The sitting's number
+        sitting: SittingId,
+        /// The candidate's number
+        candidate: u32,
+        /// How many minutes the candidate has, if less of their own time is left; 240 at most
+        #[arg(long, value_name = "N", default_value_t = 0)]
+        minutes: u16,
+        /// The reason, for the record
+        #[arg(long, value_name = "REASON")]
+        why: String,
+    },
 }
 
 pub(super) async fn run(command: AttemptCommand, client: &Client, output: &Output) -> Result<(), Failure> {
-    let AttemptCommand::List { sitting } = command;
+    match command {
+        AttemptCommand::List { sitting } => list(sitting, client, output).await,
+        AttemptCommand::Reopen {
+            sitting,
+            candidate,
+            minutes,
+            why,
+        } => {
+            reopen(
+                sitting,
+                &Reopen {
+                    candidate,
+                    minutes,
+                    why,
+                },
+                client,
+                output,
+            )
+            .await
+        }
+    }
+}
+
+async fn reopen(sitting: SittingId, asked: &Reopen, client: &Client, output: &Output) -> Result<(), Failure> {
+    let path = ["sittings", &sitting.to_string(), "reopen"];
+    let ordered: ReopenOrdered = output
+        .spin("asking the district", client.post(&path, asked))
+        .await?;
+    let outcome = match ordered.deadline {
+        Some(deadline) => format!(
+            "open again, until {}. The candidate loads the page again.",
+            times::shown(deadline)
+        ),
+        None => format!(
+            "NOT CONFIRMED by the district yet. The order waits for it until {}. Telephone the hall: without a line, the invigilator gives `pariksha-node attempt reopen`.",
+            times::shown(ordered.lapses)
+        ),
+    };
+    output.show(&ordered, |ordered| {
+        format!(
+            "candidate {} ({}), sitting {sitting}: {outcome}",
+            asked.candidate, ordered.name
+        )
+    })
+}
+
+async fn list(sitting: SittingId, client: &Client, output: &Output) -> Result<(), Failure> {
     let path = ["sittings", &sitting.to_string(), "attempts"];
     let mut response = client.stream(&path, &[]).await?;
     while let Some(piece) = client::piece(&mut response).await? {

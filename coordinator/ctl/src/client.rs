@@ -6,7 +6,7 @@ use std::{
     time::Duration,
 };
 
-use ops_api::{COORDINATORS_HEADER, ProblemBody, REMOVED};
+use ops_api::{CA_HEADER, COORDINATORS_HEADER, ProblemBody, REMOVED};
 use reqwest::{Method, Response, Url, header};
 use serde::{Serialize, de::DeserializeOwned};
 
@@ -40,11 +40,11 @@ pub(super) enum Body {
 
 impl Client {
     pub(super) fn new(context: &Context) -> Result<Self, Failure> {
-        let ca = reqwest::Certificate::from_pem(context.ca.as_bytes()).map_err(|error| {
+        let ca = reqwest::Certificate::from_pem_bundle(context.ca.as_bytes()).map_err(|error| {
             Failure::Usage(format!("the context's CA certificate cannot be read: {error}"))
         })?;
         let http = reqwest::Client::builder()
-            .tls_certs_only([ca])
+            .tls_certs_only(ca)
             .https_only(true)
             .no_proxy()
             .redirect(reqwest::redirect::Policy::none())
@@ -71,6 +71,8 @@ impl Client {
     }
 
     fn note(&self, response: &Response) {
+        let mark = response.headers().get(CA_HEADER);
+        self.lock().ca_mark = mark.and_then(|value| Some(value.to_str().ok()?.to_owned()));
         let listed = response.headers().get(COORDINATORS_HEADER);
         if let Some(listed) = listed.and_then(|value| value.to_str().ok()) {
             self.lock().listed = listed.split(' ').map(str::to_owned).collect();

@@ -55,7 +55,8 @@ impl Context {
 
     /// Writes the coordinators into the file that were not there when it was made, and those last that do not answer: so it leads
     /// somewhere after all of them were replaced, one after the other. Where the file cannot be written, nothing is lost.
-    pub(super) fn follow(&self, heard: &Heard) {
+    /// `ca` is whom it trusts from now on.
+    pub(super) fn follow(&self, heard: &Heard, ca: String) {
         let (silent, mut urls): (Vec<Url>, Vec<Url>) = self
             .urls
             .iter()
@@ -69,7 +70,7 @@ impl Context {
         }
         urls.extend(silent);
         urls.truncate(URLS_MAX);
-        if heard.listed.is_empty() || urls == self.urls {
+        if heard.listed.is_empty() || (urls == self.urls && ca == self.ca) {
             return;
         }
         let file = ContextFile {
@@ -77,7 +78,7 @@ impl Context {
                 .iter()
                 .map(|url| url.as_str().trim_end_matches('/').to_owned())
                 .collect(),
-            ca: self.ca.clone(),
+            ca,
             token: self.token.clone(),
         };
         // Somebody else's, or on a disk that is read only.
@@ -107,5 +108,57 @@ impl Context {
             token: file.token,
             path,
         })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const A: &str = "https://a.example:7443";
+    const B: &str = "https://b.example:7443";
+    const C: &str = "https://c.example:7443";
+
+    fn file(urls: &[&str], ca: &str) -> ContextFile {
+        ContextFile {
+            urls: urls.iter().copied().map(String::from).collect(),
+            ca: ca.into(),
+            token: "secret".into(),
+        }
+    }
+
+    /// What becomes of a file that names A and B.
+    fn followed(listed: &[&str], silent: &[&str], ca: &str) -> ContextFile {
+        let place = tempfile::tempdir().unwrap();
+        file(&[A, B], "ca").write(place.path()).unwrap();
+        let heard = Heard {
+            listed: listed.iter().copied().map(String::from).collect(),
+            silent: silent.iter().map(|url| url.parse().unwrap()).collect(),
+            ..Heard::default()
+        };
+        let context = Context::read(Some(&place.path().join(DEFAULT_FILE))).unwrap();
+        context.follow(&heard, ca.into());
+        ContextFile::read(place.path()).unwrap().unwrap()
+    }
+
+    #[test]
+    fn the_file_follows_new_coordinators_and_a_new_ca_and_names_the_silent_last() {
+        assert_eq!(followed(&[A, B, C], &[A], "ca"), file(&[B, C, A], "ca"));
+        assert_eq!(followed(&[A, B], &[], "next"), file(&[A, B], "next"));
+    }
+
+    #[test]
+    fn the_file_stays_when_nobody_answered_or_what_is_listed_is_not_https() {
+        let same = file(&[A, B], "ca");
+        assert_eq!(followed(&[], &[A], "ca"), same);
+        assert_eq!(followed(&["http://c.example", "no URL"], &[], "ca"), same);
+    }
+
+    #[test]
+    fn the_silent_are_the_first_to_leave_a_full_file() {
+        let many: Vec<_> = (0..URLS_MAX).map(|n| format!("https://c{n}.example")).collect();
+        let many: Vec<_> = many.iter().map(String::as_str).collect();
+        let kept = [&[B], &many[..URLS_MAX - 1]].concat();
+        assert_eq!(followed(&many, &[A], "ca"), file(&kept, "ca"));
     }
 }

@@ -9,4 +9,6 @@ pub(super) struct Heard {
     pub(super) listed: Vec<String>,
     /// Who could not be talked to.
     pub(super) silent: Vec<Url>,
+    /// What should be trusted, once the CA was replaced.
+    pub(super) ca_mark: Option<String>,
 }

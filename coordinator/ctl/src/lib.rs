@@ -6,6 +6,7 @@
 mod arguments;
 mod attempts;
 mod capacity;
+mod certificates;
 mod check;
 mod client;
 mod cluster;
@@ -107,7 +108,8 @@ fn run(arguments: Arguments, output: &Output) -> Result<(), Failure> {
         .build()
         .map_err(|error| Failure::Other(format!("cannot start: {error}")))?;
     let done = runtime.block_on(dispatch(arguments.command, &client, output));
-    context.follow(&client.heard());
+    let ca = runtime.block_on(certificates::to_trust(&client, &context.ca));
+    context.follow(&client.heard(), ca);
     done
 }
 
@@ -120,6 +122,7 @@ async fn dispatch(command: Command, client: &Client, output: &Output) -> Result<
         Command::Paper(command) => paper::run(command, client, output).await,
         Command::Officer(command) => release::officers(command, client, output).await,
         Command::Sitting(command) => sittings::run(command, client, output).await,
+        Command::Ca(command) => certificates::ca(command, client, output).await,
         Command::Status => status::run(client, output).await,
         Command::Upgrade(command) => registry::upgrade(command, client, output).await,
         Command::Result(command) => results::run(command, client, output).await,

@@ -6,6 +6,7 @@ use ops_api::{
 
 use super::{
     arguments::{CoordinatorCommand, DistrictCommand, NodeCommand, UpgradeCommand},
+    certificates,
     client::Client,
     failure::Failure,
     output::{Output, table},
@@ -59,6 +60,7 @@ pub(super) async fn node(command: NodeCommand, client: &Client, output: &Output)
                 format!("node {name} was removed; if its machine was stolen, change the district's access to the network too")
             })
         }
+        NodeCommand::Renew { file, out } => certificates::renew(&file, &out, client, output).await,
         NodeCommand::List => {
             let rows: Vec<NodeRow> = client.get(&["nodes"]).await?;
             output.show(&rows, |rows| {
@@ -134,7 +136,7 @@ pub(super) async fn upgrade(
 /// The coordinators as a table; also part of `status`.
 pub(super) fn coordinators(rows: &[CoordinatorRow]) -> String {
     table(
-        &["id", "state", "role", "applied", "link", "ops"],
+        &["id", "state", "role", "applied", "link", "ops", "certificate"],
         rows.iter().map(|row| {
             let role = match (row.leader, row.voter) {
                 (true, _) => "leader",
@@ -149,6 +151,7 @@ pub(super) fn coordinators(rows: &[CoordinatorRow]) -> String {
                     .map_or_else(|| "?".to_owned(), |applied| applied.to_string()),
                 row.link_address.clone(),
                 row.ops_url.clone(),
+                certificates::days(row.certificate_days),
             ]
         }),
     )

@@ -3,6 +3,7 @@
 use ops_api::{DistrictStatus, Status, Wan};
 
 use super::{
+    certificates,
     client::Client,
     failure::Failure,
     output::{Output, table},
@@ -61,6 +62,7 @@ fn districts(rows: &[DistrictStatus]) -> String {
         "delivered",
         "lag s",
         "heard s ago",
+        "certificate",
     ];
     let mut lines = Vec::new();
     for row in rows {
@@ -76,6 +78,7 @@ fn districts(rows: &[DistrictStatus]) -> String {
             row.delivered.to_string(),
             format!("{:.1}", row.lag_seconds),
             String::new(),
+            String::new(),
         ]);
         lines.extend(row.nodes.iter().map(|node| {
             let mut line = vec![format!("  {}", node.name), wan(node.wan).to_owned()];
@@ -86,6 +89,7 @@ fn districts(rows: &[DistrictStatus]) -> String {
                 format!("{:.1}", node.lag_seconds),
                 node.last_heard_seconds
                     .map_or_else(|| "never".to_owned(), |ago| format!("{ago:.0}")),
+                certificates::days(node.certificate_days),
             ]);
             line
         }));

@@ -57,7 +57,8 @@ pub(super) async fn run(join: &Join) -> Result<()> {
         coordinators: joined.coordinators,
     }
     .write(&place.data)?;
-    place.write_https(&joined.https_certificate, &https_key)?;
+    let chain = identity.authorities().https_chain(&joined.https_certificate);
+    place.write_https(&chain, &https_key)?;
     place.write_config(&key_path)?;
     // Last: its presence says that all of it is whole.
     identity.save(&directory)?;
@@ -74,7 +75,7 @@ async fn ask(from: &str, fingerprint: Fingerprint, request: &JoinRequest) -> Res
     let authority = joining.authority_pem().to_owned();
     let answer = joining.ask(request).await?;
     match answer.context("the coordinator closed the link without an answer; try again")? {
-        JoinAnswer::Joined(joined) if joined.ca_certificate.trim() == authority.trim() => Ok(*joined),
+        JoinAnswer::Joined(joined) if joined.ca_certificate.contains(authority.trim()) => Ok(*joined),
         JoinAnswer::Joined(_) => {
             bail!("the coordinator sent another CA than the token names; ask for a new token")
         }

@@ -55,7 +55,7 @@ impl Place {
 
     /// All names under which the ops API's certificate is to hold.
     pub(super) fn https_names(&self) -> Vec<String> {
-        authority::https_names(&self.names, &[&self.ops_address])
+        authority::https_names(&self.names, &[&self.ops_url()])
     }
 
     /// What others are told of the link.
@@ -65,7 +65,7 @@ impl Place {
 
     /// Where operators' tools reach it.
     pub(super) fn ops_url(&self) -> String {
-        format!("https://{}", self.ops_address)
+        authority::reachable_url(&format!("https://{}", self.ops_address), self.advertised())
     }
 
     /// Writes the ops API's certificate and key.

@@ -1,18 +1,41 @@
-//! Renewing: a member gets new certificates for the keys and names that it has, also where those it has have expired. Nothing is noted:
-//! who is a member stands in the state already.
+//! Renewing: a member gets new certificates for the keys and names that it has, also where those it has have expired. It says itself
+//! when it has taken them into use.
 
-use link::{CertificateAuthority, PeerName, PkiError, Validity};
+use link::{CertificateAuthority, FramedStream, PeerName, PkiError, Validity};
 use protocol::{
     ids::NodeId,
-    wire::renewal::{RenewalAnswer, RenewalRequest, Renewed},
+    wire::{
+        join::Newcomer,
+        renewal::{CertificatesInUse, RenewalAnswer, RenewalRequest, Renewed},
+    },
 };
 
-use super::{Gateway, access};
+use super::{Gateway, ServeError, access};
 use crate::authority;
 
 impl Gateway {
+    pub(super) async fn note_certificates(
+        &self,
+        node: NodeId,
+        used: CertificatesInUse,
+        mut stream: FramedStream,
+    ) -> Result<(), ServeError> {
+        let is_noted = authority::note_in_use(&self.inner.centre, Newcomer::Node(node), used).await;
+        self.in_time(stream.send_message(&is_noted)).await?;
+        Ok(stream.finish()?)
+    }
+
+    /// For a request that an operator brings. They vouch for it, so it may be of the CA before: a disk from a cupboard knows no other.
+    pub(crate) fn renew_carried(&self, request: &RenewalRequest) -> Result<(PeerName, Renewed), String> {
+        let before = self
+            .inner
+            .centre
+            .read(|state| state.authorities_before().map(str::to_owned));
+        self.renew(request, &before.unwrap_or_default())
+    }
+
     pub(super) fn renewal_for(&self, request: &RenewalRequest) -> RenewalAnswer {
-        match self.renew(request) {
+        match self.renew(request, "") {
             Ok((name, renewed)) => {
                 tracing::info!(%name, "a member has new certificates");
                 RenewalAnswer::Renewed(renewed)
@@ -21,11 +44,14 @@ impl Gateway {
         }
     }
 
-    fn renew(&self, request: &RenewalRequest) -> Result<(PeerName, Renewed), String> {
+    fn renew(&self, request: &RenewalRequest, also_trusted: &str) -> Result<(PeerName, Renewed), String> {
         let inner = &self.inner;
-        let ca = authority::of_cluster(&inner.centre, &inner.cluster_key)?;
+        let mut cluster = authority::cluster(&inner.centre)?;
+        let trusted = cluster.ca_certificate.clone();
+        cluster.ca_certificate.push_str(also_trusted);
+        let ca = authority::opened(&cluster, &inner.cluster_key)?;
         let validity = Validity::leaf(authority::system_time(self.now()));
-        let (name, renewed) = issue(&ca, request, validity).map_err(|error| error.to_string())?;
+        let (name, renewed) = issue(&ca, request, validity, trusted).map_err(|error| error.to_string())?;
         if self.is_member(name) {
             Ok((name, renewed))
         } else {
@@ -51,6 +77,7 @@ fn issue(
     ca: &CertificateAuthority,
     request: &RenewalRequest,
     validity: Validity,
+    ca_certificate: String,
 ) -> Result<(PeerName, Renewed), PkiError> {
     let (name, link_certificate) =
         ca.renew(&request.link.certificate, &request.link.signing_request, validity)?;
@@ -68,7 +95,7 @@ fn issue(
     let renewed = Renewed {
         link_certificate,
         https_certificate,
-        ca_certificate: ca.certificate_pem().to_owned(),
+        ca_certificate,
     };
     Ok((name, renewed))
 }

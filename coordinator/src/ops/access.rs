@@ -6,7 +6,7 @@ use axum::{
     middleware::Next,
     response::Response,
 };
-use ops_api::{COORDINATORS_HEADER, officer_secret::token_hash};
+use ops_api::{CA_HEADER, COORDINATORS_HEADER, ca_mark, officer_secret::token_hash};
 use protocol::hash::Hash;
 
 use super::{Api, problem::Problem};
@@ -44,6 +44,15 @@ pub(super) async fn require_token(
     let mut response = next.run(request).await;
     if let Ok(urls) = HeaderValue::from_str(&api.urls().join(" ")) {
         response.headers_mut().insert(COORDINATORS_HEADER, urls);
+    }
+    let mark = api.centre.read(|state| {
+        state
+            .authorities_before()
+            .and(state.cluster())
+            .map(|cluster| ca_mark(&cluster.ca_certificate))
+    });
+    if let Some(Ok(mark)) = mark.map(HeaderValue::try_from) {
+        response.headers_mut().insert(CA_HEADER, mark);
     }
     Ok(response)
 }

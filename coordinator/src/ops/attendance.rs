@@ -6,20 +6,27 @@ use std::collections::BTreeMap;
 
 use ops_api::{CandidateCounts, DistrictStatus, Wan};
 use protocol::{
-    ids::{AttemptKey, CandidateId, DistrictId, SittingId},
+    ids::{AttemptKey, CandidateId, DistrictId, NodeId, SittingId},
     sitting::Sitting,
     time::Instant,
 };
 use state::State;
 
 use super::Api;
-use crate::query::{self, CANDIDATES_AT_ONCE};
+use crate::{
+    query::{self, CANDIDATES_AT_ONCE},
+    sessions::NodeSession,
+};
 
 /// Exams that closed before that are not counted any more: their attempts may rest on the disk.
 const COUNTED_FOR_MS: i64 = 12 * 3_600_000;
 
 /// So long after its opening somebody has begun, in every hall.
 const BEGUN_WITHIN_MS: i64 = 10 * 60_000;
+
+/// So many who sit never all think for so many minutes.
+const QUIET_SITTING_MIN: u64 = 5;
+const QUIET_MINUTES: i64 = 10;
 
 const MS_PER_MINUTE: i64 = 60_000;
 
@@ -103,17 +110,55 @@ impl Attendance {
         self.districts.get(&district).copied().unwrap_or_default()
     }
 
-    /// What to tell a person of halls that are too quiet.
-    pub(super) fn alarms(&self, districts: &[DistrictStatus]) -> Vec<String> {
+    /// What to tell a person of halls that are too quiet. `quiet` gives a node's [`quiet_minutes`].
+    pub(super) fn alarms(
+        &self,
+        districts: &[DistrictStatus],
+        quiet: impl Fn(NodeId) -> Option<i64>,
+    ) -> Vec<String> {
         let told = self.halls.iter().filter_map(|((_, district), hall)| {
             let status = districts.iter().find(|status| status.id == district.0)?;
-            hall.alarm(status)
+            hall.alarm(status).or_else(|| hall.fell_silent(status, &quiet))
         });
         told.collect()
     }
 }
 
+/// How old a node's last record is, where the centre has all of them.
+pub(super) fn quiet_minutes(api: &Api, session: &NodeSession) -> Option<i64> {
+    let said = session.checkpoint?;
+    let frames = api.centre.frames(said.log, said.head.sequence, 0).ok()?;
+    let mut last = None;
+    frames
+        .first()?
+        .visit(|_, record| last = last.max(record.map(|record| record.when.at)));
+    Some(api.now().since_ms(last?) / MS_PER_MINUTE)
+}
+
 impl Hall {
+    /// The servers are heard, the candidates are not: the hall's power or network is gone.
+    fn fell_silent(
+        &self,
+        district: &DistrictStatus,
+        quiet: impl Fn(NodeId) -> Option<i64>,
+    ) -> Option<String> {
+        let Self { title, open, .. } = self;
+        if *open < QUIET_SITTING_MIN
+            || district
+                .nodes
+                .iter()
+                .any(|node| node.acknowledged > node.delivered)
+        {
+            return None;
+        }
+        let minutes = district
+            .nodes
+            .iter()
+            .filter_map(|node| quiet(NodeId(node.id)))
+            .min()?;
+        (minutes >= QUIET_MINUTES).then(|| format!("{}: {open} are sitting `{title}`, and none has answered for {minutes} minutes. The hall may have no power or no network. Telephone the hall", district.name))
+    }
+
     fn alarm(&self, district: &DistrictStatus) -> Option<String> {
         let Self {
             title,
@@ -149,9 +194,9 @@ impl Hall {
     }
 }
 
-/// Whether it has been open for a while and may still be begun.
+/// Whether it has been open for a while and who began last may still sit.
 fn is_going_on(sitting: &Sitting, now: Instant) -> bool {
-    sitting.opens.plus_ms(BEGUN_WITHIN_MS) <= now && now < sitting.closes
+    sitting.opens.plus_ms(BEGUN_WITHIN_MS) <= now && now < sitting.closes.plus_ms(sitting.duration_ms.into())
 }
 
 #[cfg(test)]
@@ -171,6 +216,7 @@ mod tests {
             lag_seconds: 0.0,
             version: String::new(),
             not_ready: Vec::new(),
+            certificate_days: None,
         };
         DistrictStatus {
             id: 1,
@@ -182,6 +228,20 @@ mod tests {
             wan: Wan::Cut,
             nodes: nodes.iter().map(node).collect(),
         }
+    }
+
+    #[test]
+    fn candidates_who_all_fell_silent_are_named_though_their_node_is_heard() {
+        let told = |open, minutes| {
+            Hall {
+                open,
+                ..Hall::default()
+            }
+            .fell_silent(&district(&[(Wan::Connected, Some(0.5))]), |_| Some(minutes))
+        };
+        assert!(told(30, 11).unwrap().contains("none has answered for 11 minutes"));
+        assert_eq!(told(30, 9), None);
+        assert_eq!(told(2, 40), None, "two may have walked out");
     }
 
     #[test]

@@ -6,9 +6,9 @@ use daemon::{
     metrics::{Family, Gauge},
 };
 use ops_api::Wan;
+use protocol::wire::join::Newcomer;
 
-use super::{Api, status};
-use crate::own_certificates::OwnCertificates;
+use super::{Api, certificates, status};
 
 type Coordinator = [(&'static str, u64); 1];
 type District = [(&'static str, String); 1];
@@ -25,6 +25,8 @@ pub(crate) struct Figures {
     clock_ahead_ms: Gauge,
     clocks_doubted: Gauge,
     certificate_days: Gauge,
+    least_certificate_days: Gauge,
+    ca_days: Gauge,
 }
 
 #[derive(Debug, Clone)]
@@ -73,6 +75,11 @@ impl Figures {
                 "clocks_doubted",
                 "Coordinators whose machines' clocks contradict the coordinators' time",
             ),
+            least_certificate_days: metrics.gauge(
+                "least_certificate_days",
+                "Days until the first certificate of any node or coordinator ends",
+            ),
+            ca_days: metrics.gauge("ca_days", "Days until the cluster's CA ends"),
             certificate_days: metrics.gauge(
                 "certificate_days",
                 "Days until this coordinator's certificate ends; it is renewed at a third of its time",
@@ -101,8 +108,14 @@ impl Figures {
         ));
         self.clock_ahead_ms.set(api.clock.machine_ahead_ms());
         self.clocks_doubted.set(count(api.clock.doubts().len()));
-        self.certificate_days
-            .set(OwnCertificates::days_left(&api.endpoint, &api.clock));
+        let machines = certificates::machines(api);
+        let own = certificates::days_of(&machines, Newcomer::Coordinator(api.centre.id()), api.now());
+        self.certificate_days.set(own.unwrap_or_default());
+        let days = machines
+            .iter()
+            .filter_map(|one| Some(one.used?.days_left(api.now())));
+        self.least_certificate_days.set(days.min().unwrap_or_default());
+        self.ca_days.set(certificates::ca_days(api));
     }
 }
 

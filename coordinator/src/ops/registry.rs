@@ -6,7 +6,6 @@ use axum::{
     extract::{Path, State},
     http::StatusCode,
 };
-use link::Fingerprint;
 use ops_api::{AddDistrict, DistrictRow, JoinTokenMade, MakeNodeToken, NodeRow};
 use protocol::{
     hash::Hash,
@@ -17,7 +16,7 @@ use serde::Deserialize;
 use state::{Command, NewNewcomer, Outcome};
 
 use super::{
-    Api,
+    Api, ca,
     extract::{Json, Query},
     problem::Problem,
     reconciliation,
@@ -190,7 +189,7 @@ async fn token(api: &Api, newcomer: NewNewcomer) -> Result<axum::Json<JoinTokenM
     let token = JoinToken {
         newcomer,
         secret,
-        ca_fingerprint: Hash(*ca_fingerprint(api)?.as_bytes()),
+        ca_fingerprint: Hash(*ca::held(api)?.1.fingerprint().as_bytes()),
     };
     let id = match newcomer {
         Newcomer::Node(id) => u64::from(id.0),
@@ -201,15 +200,4 @@ async fn token(api: &Api, newcomer: NewNewcomer) -> Result<axum::Json<JoinTokenM
         id,
         expires: expires.0,
     }))
-}
-
-/// SHA-256 of the CA certificate's DER.
-fn ca_fingerprint(api: &Api) -> Result<Fingerprint, Problem> {
-    use rustls_pki_types::{CertificateDer, pem::PemObject};
-    let pem = api
-        .centre
-        .read(|state| state.cluster().map(|cluster| cluster.ca_certificate.clone()));
-    let pem = pem.ok_or_else(|| Problem::unavailable("this coordinator does not know its cluster yet"))?;
-    let der = CertificateDer::from_pem_slice(pem.as_bytes()).map_err(Problem::fault)?;
-    Ok(Fingerprint::from(Hash::sha256(&der).0))
 }

@@ -49,7 +49,8 @@ pub(super) async fn score(
     let sitting = sitting_id(&sitting)?;
     let policy = policy_of(request.count_late);
     reconciliation::arrived(&api).await;
-    let before = changes::Before::of(&api, sitting);
+    let of = api.clone();
+    let before = long::work(move || changes::Before::of(&of, sitting)).await??;
     let tally = scorer::score_sitting(&api.centre, &api.cluster_key, sitting, policy).await?;
     api.seen(|state| {
         let standing = state.standing_scores(sitting)?;
@@ -108,10 +109,11 @@ pub(super) async fn export(
     };
     let set = set::chosen(&api, sitting, named)?;
     let key = rows::key(&api, set)?;
-    Ok(match query.format {
+    long::work(move || match query.format {
         Format::Json => rows::json(api, set, key),
         Format::Csv => rows::csv(api, set, key),
     })
+    .await?
 }
 
 /// Merged attempts, one JSON object a line, read from the state in pieces while they are sent.

@@ -10,8 +10,8 @@ use axum::{
 };
 
 use super::{
-    Api, access, exported, keys, logs, marks, problem::Problem, receipts, reconciliation, registry, release,
-    results, roster, sittings, status, unsealed, upgrade,
+    Api, access, ca, certificates, exported, keys, logs, marks, problem::Problem, receipts, reconciliation,
+    registry, release, reopen, results, roster, sittings, status, unsealed, upgrade,
 };
 use crate::ops::publish as papers;
 
@@ -26,6 +26,11 @@ pub(crate) fn router(api: Api) -> Router {
         .route("/api/v1/nodes", get(registry::nodes))
         .route("/api/v1/nodes/token", post(registry::node_token))
         .route("/api/v1/nodes/{node}", delete(registry::remove_node))
+        .route("/api/v1/renewals", post(certificates::renew))
+        .route("/api/v1/ca", get(ca::show))
+        .route("/api/v1/ca/replace", post(ca::replace))
+        .route("/api/v1/ca/finish", post(ca::finish))
+        .route("/api/v1/ca/follow", post(ca::follow))
         .route("/api/v1/upgrade", get(upgrade::show))
         .route("/api/v1/upgrade/finish", post(upgrade::finish))
         .route("/api/v1/coordinators", get(status::coordinators))
@@ -49,6 +54,29 @@ pub(crate) fn router(api: Api) -> Router {
             get(release::officers).post(release::add_officer),
         )
         .route("/api/v1/officers/{officer}/remove", post(release::remove_officer))
+        .merge(of_sittings())
+        .route("/api/v1/cluster", get(exported::cluster))
+        .route("/api/v1/receipts/check", post(receipts::check))
+        .route("/api/v1/logs", get(logs::list))
+        .route("/api/v1/logs/signed", get(logs::signed))
+        .route("/api/v1/logs/import", post(exported::import))
+        .route("/api/v1/logs/{log}/frames", get(logs::frames))
+        .route("/api/v1/logs/{log}/forks", get(logs::forks))
+        .route("/metrics", get(metrics))
+        .route_layer(middleware::from_fn_with_state(api.clone(), access::require_token));
+    Router::new()
+        .merge(protected)
+        .route("/healthz", get(|| async { "ok\n" }))
+        .route("/readyz", get(readyz))
+        .fallback(|| async { Problem::not_found("there is nothing here; docs/api/ops.md lists the paths") })
+        .method_not_allowed_fallback(|| async { Problem::method() })
+        .layer(middleware::from_fn(daemon::hear_out::hear_out))
+        .with_state(api)
+}
+
+/// Sittings, and what comes of them.
+fn of_sittings() -> Router<Api> {
+    Router::new()
         .route("/api/v1/sittings", get(sittings::list).post(sittings::create))
         .route("/api/v1/sittings/lost", get(sittings::lost))
         .route("/api/v1/sittings/{sitting}/take-back", post(sittings::take_back))
@@ -68,23 +96,7 @@ pub(crate) fn router(api: Api) -> Router {
             get(reconciliation::reconcile),
         )
         .route("/api/v1/sittings/{sitting}/attempts", get(results::attempts))
-        .route("/api/v1/cluster", get(exported::cluster))
-        .route("/api/v1/receipts/check", post(receipts::check))
-        .route("/api/v1/logs", get(logs::list))
-        .route("/api/v1/logs/signed", get(logs::signed))
-        .route("/api/v1/logs/import", post(exported::import))
-        .route("/api/v1/logs/{log}/frames", get(logs::frames))
-        .route("/api/v1/logs/{log}/forks", get(logs::forks))
-        .route("/metrics", get(metrics))
-        .route_layer(middleware::from_fn_with_state(api.clone(), access::require_token));
-    Router::new()
-        .merge(protected)
-        .route("/healthz", get(|| async { "ok\n" }))
-        .route("/readyz", get(readyz))
-        .fallback(|| async { Problem::not_found("there is nothing here; docs/api/ops.md lists the paths") })
-        .method_not_allowed_fallback(|| async { Problem::method() })
-        .layer(middleware::from_fn(daemon::hear_out::hear_out))
-        .with_state(api)
+        .route("/api/v1/sittings/{sitting}/reopen", post(reopen::reopen))
 }
 
 /// Ready: it knows its cluster and a leader.

@@ -12,9 +12,13 @@ use protocol::{
 };
 use state::State as Centrals;
 
-use super::{Api, attendance::Attendance, upgrade};
+use super::{
+    Api,
+    alarms::{alarms, alone},
+    attendance::{self, Attendance},
+    certificates,
+};
 use crate::{
-    own_certificates::{self, OwnCertificates},
     raft::MemberRole,
     sessions::{NodeReasons, NodeSession, freshest},
     visitors::Visitors,
@@ -22,12 +26,6 @@ use crate::{
 
 /// A node reports every second; silence for this long is a cut. A busy machine may leave out several.
 const CUT_AFTER_MS: i64 = 10_000;
-
-/// From when on a node that is silent beside another is an alarm: one that is started again takes less.
-const ALONE_AFTER_SECONDS: f64 = 120.0;
-
-/// Incidents that are shown.
-const INCIDENTS_MAX: usize = 100;
 
 pub(super) async fn status(State(api): State<Api>) -> axum::Json<Status> {
     let attendance = Attendance::of(&api).await;
@@ -53,7 +51,9 @@ async fn status_with(api: &Api, attendance: &Attendance) -> Status {
         state.districts().map(district).collect()
     });
     let mut alarms = alarms(api, &answered);
-    alarms.extend(attendance.alarms(&districts));
+    alarms.extend(attendance.alarms(&districts, |node| {
+        attendance::quiet_minutes(api, sessions.get(&node)?)
+    }));
     alarms.extend(districts.iter().flat_map(alone));
     Status {
         leader: api.centre.leader().map(|id| id.0),
@@ -133,6 +133,7 @@ fn coordinator_rows(api: &Api, answered: &[CoordinatorId]) -> Vec<CoordinatorRow
     let own = api.centre.id();
     let applied = *api.centre.applied().borrow();
     let spaces = api.centre.spaces();
+    let machines = certificates::machines(api);
     api.centre.read(|state| {
         let registered = state.coordinators().filter(|(_, row)| !row.removed);
         let row = |(id, row): (CoordinatorId, &state::CoordinatorRow)| {
@@ -145,6 +146,7 @@ fn coordinator_rows(api: &Api, answered: &[CoordinatorId]) -> Vec<CoordinatorRow
                 } else {
                     member.and_then(|member| member.matched)
                 },
+                certificate_days: certificates::days_of(&machines, Newcomer::Coordinator(id), api.now()),
                 leader: leader == Some(id),
                 voter: member.is_some_and(|member| member.role == MemberRole::Voter),
                 free_bytes: spaces
@@ -152,7 +154,7 @@ fn coordinator_rows(api: &Api, answered: &[CoordinatorId]) -> Vec<CoordinatorRow
                     .find(|(of, _)| *of == id)
                     .map(|(_, space)| space.free_bytes),
                 link_address: row.entry.link_address.clone(),
-                ops_url: ops_url(state, id).unwrap_or_else(|| {
+                ops_url: state.ops_url(id).unwrap_or_else(|| {
                     if id == own {
                         api.own_url.to_string()
                     } else {
@@ -163,102 +165,6 @@ fn coordinator_rows(api: &Api, answered: &[CoordinatorId]) -> Vec<CoordinatorRow
         };
         registered.map(row).collect()
     })
-}
-
-/// Where a coordinator that joined said that its ops API is; the founder never said.
-pub(crate) fn ops_url(state: &Centrals, id: CoordinatorId) -> Option<String> {
-    let row = state.join(Newcomer::Coordinator(id))?;
-    (!row.public_url.is_empty()).then(|| row.public_url.clone())
-}
-
-fn alarms(api: &Api, answered: &[CoordinatorId]) -> Vec<String> {
-    let mut alarms: Vec<String> = api.centre.read(|state| {
-        let alarm = |alarm: &state::Alarm| {
-            format!(
-                "{}: log {}: {} ({} times)",
-                alarm.kind.name(),
-                alarm.log,
-                alarm.detail,
-                alarm.count
-            )
-        };
-        state.alarms().map(alarm).collect()
-    });
-    alarms.extend(api.centre.read(incidents));
-    alarms.extend(api.centre.read(lost));
-    alarms.extend(api.centre.troubles());
-    alarms.extend(api.clock.doubts().iter().map(ToString::to_string));
-    let days_left = OwnCertificates::days_left(&api.endpoint, &api.clock);
-    alarms.extend(own_certificates::alarm(days_left));
-    if !upgrade::is_finished(api) {
-        alarms.push(
-            "some of what this version can do waits until the upgrade is finished: when all machines run well with it, give `parikshactl upgrade finish`. Until then each can go back to the version before"
-                .to_owned(),
-        );
-    }
-    if api.centre.leader().is_none() {
-        alarms.push(format!(
-            "no coordinator leads: {} of {} answer, and more than half must. Rosters, releases and results wait; exams in the districts go on",
-            answered.len(),
-            api.centre.members().len()
-        ));
-    }
-    let silent = api
-        .centre
-        .members()
-        .into_iter()
-        .filter(|member| !answered.contains(&member.id));
-    alarms.extend(silent.map(|member| {
-        format!(
-            "coordinator {} at {} does not answer",
-            member.id, member.link_address
-        )
-    }));
-    alarms
-}
-
-/// Nodes of which nothing is heard though another of their district is: fewer are left to fail.
-fn alone(district: &DistrictStatus) -> Vec<String> {
-    let Some(heard) = district.nodes.iter().find(|node| node.wan == Wan::Connected) else {
-        return Vec::new();
-    };
-    let told = district.nodes.iter().filter_map(|node| {
-        let seconds = node.last_heard_seconds.filter(|_| node.wan == Wan::Cut)?;
-        (seconds >= ALONE_AFTER_SECONDS).then(|| {
-            format!(
-                "{}: {} was not heard for {:.0} minutes, though {} is: it is off, or its cable is out. Candidates go on at {}. Telephone the hall",
-                district.name,
-                node.name,
-                (seconds / 60.0).floor(),
-                heard.name,
-                heard.name
-            )
-        })
-    });
-    told.collect()
-}
-
-fn lost(state: &Centrals) -> Option<String> {
-    let numbers: Vec<String> = state
-        .lost_sittings()
-        .map(|sitting| sitting.id.to_string())
-        .collect();
-    (!numbers.is_empty()).then(|| {
-        format!(
-            "the centre was put back from a copy that lacks sittings which nodes have: {}. `parikshactl sitting lost` shows them, `parikshactl sitting take-back NUMBER` plans one again as it was",
-            numbers.join(", ")
-        )
-    })
-}
-
-/// What nodes noted that belongs to no candidate: papers that officers opened there.
-fn incidents(state: &Centrals) -> Vec<String> {
-    state
-        .notes()
-        .values()
-        .take(INCIDENTS_MAX)
-        .map(|note| format!("incident: {note}"))
-        .collect()
 }
 
 fn node_statuses(
@@ -293,6 +199,9 @@ fn node_status(
         .map(|(log, _)| (log, state.log_counts(&log).answered))
         .collect();
     let delivered = logs.iter().map(|(_, answered)| answered).sum();
+    let certificate_days = state
+        .certificates(Newcomer::Node(id))
+        .map(|used| used.days_left(now));
     let Some(session) = session else {
         return NodeStatus {
             id: id.0,
@@ -304,6 +213,7 @@ fn node_status(
             lag_seconds: 0.0,
             version: String::new(),
             not_ready: Vec::new(),
+            certificate_days,
         };
     };
     let present = session.checkpoint.map(|checkpoint| checkpoint.log);
@@ -323,6 +233,7 @@ fn node_status(
         lag_seconds: (lag_ms / 100.0).round() / 10.0,
         version: session.version.clone(),
         not_ready: Vec::new(),
+        certificate_days,
     }
 }
 
@@ -394,6 +305,7 @@ mod tests {
             lag_seconds: 0.0,
             version: String::new(),
             not_ready: Vec::new(),
+            certificate_days: None,
         };
         let told = |first, second| {
             let nodes = vec![node("pune-1", first, Some(0.5)), node("pune-2", Wan::Cut, second)];

@@ -7,7 +7,11 @@ use protocol::{
     watermark::Watermark,
 };
 
-use super::{centre::Centre, state_disk::StateDiskError, state_machine::Awake};
+use super::{
+    centre::Centre,
+    state_disk::StateDiskError,
+    state_machine::{Awake, ScoresAwake},
+};
 
 /// How often it is looked what may rest: what was read a moment ago is often read again.
 const LOOK_EVERY: Duration = Duration::from_secs(600);
@@ -23,6 +27,11 @@ impl Centre {
     /// The same, where it may take a while.
     pub fn wake(&self, sitting: SittingId) -> Result<Awake, StateDiskError> {
         self.inner.machine.wake(sitting)
+    }
+
+    /// A sitting's scores alone, which takes far less.
+    pub fn wake_scores(&self, sitting: SittingId) -> Result<ScoresAwake, StateDiskError> {
+        self.inner.machine.wake_scores(sitting)
     }
 
     /// Whether a log is held up to this mark and no frame of it ends as the mark says.

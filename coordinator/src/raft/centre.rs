@@ -25,7 +25,7 @@ use tokio::{
 use super::{
     files::RaftFiles,
     guard::Guard,
-    message::{Answer, Ask, LEVELS_SINCE, ROLL_CALL_SINCE},
+    message::{Answer, Ask, LEVEL_KNOWN_SINCE, ROLL_CALL_SINCE},
     others::Others,
     peers::Peers,
     settings::RaftSettings,
@@ -284,7 +284,7 @@ impl Centre {
             let answers = self.clock_of(&member).await.is_some();
             let version = self.inner.peers.version(member.id, &member.link_address);
             let version = timeout(SESSIONS_WITHIN, version).await;
-            let knows = matches!(version, Ok(Ok(version)) if version >= LEVELS_SINCE);
+            let knows = matches!(version, Ok(Ok(version)) if version >= LEVEL_KNOWN_SINCE);
             (member.id, answers && knows)
         });
         join_all(asked).await

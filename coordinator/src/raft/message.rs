@@ -21,15 +21,16 @@ pub(super) const SNAPSHOT_CHUNK_BYTES: usize = 512 * 1024;
 /// Bytes of frames that are asked for at once.
 pub(super) const FRAMES_BYTES: usize = 512 * 1024;
 
-/// The version of the protocol between members since which [`Ask::ProposeAll`] is understood.
-pub(super) const PROPOSE_ALL_SINCE: u16 = 2;
-
 /// The version of the protocol between members since which [`Ask::Here`] is the first question on each link, and
 /// [`Ask::ReadFrom`] is understood.
 pub(super) const ROLL_CALL_SINCE: u16 = 4;
 
 /// The version of the protocol between members since which a coordinator knows [`state::Command::FinishUpgrade`] and what it allows.
 pub(super) const LEVELS_SINCE: u16 = 5;
+
+/// The version since which a coordinator knows all commands of [`state::LEVEL`]. A new level needs a new version.
+pub(super) const LEVEL_KNOWN_SINCE: u16 = 6;
+const _: () = assert!(state::LEVEL == 2, "say since which version this level is known");
 
 /// What a coordinator says of itself.
 #[derive(Debug, Clone, Serialize, Deserialize)]
@@ -98,8 +99,7 @@ pub(super) enum Ask {
     Change(Change) = 7,
     /// What the asked coordinator's clocks show.
     Clock = 8,
-    /// Propose commands in this order, as leader, each of which may be repeated. Since protocol version
-    /// [`PROPOSE_ALL_SINCE`].
+    /// Propose commands in this order, as leader, each of which may be repeated.
     ProposeAll {
         /// Who wants it.
         by: String,

@@ -3,7 +3,6 @@
 
 use std::{future::Future, time::Duration};
 
-use bytes::Bytes;
 use openraft::{
     AnyError, BasicNode, OptionalSend, RaftNetwork, RaftNetworkFactory,
     error::{
@@ -22,7 +21,9 @@ use tokio::time::timeout;
 use super::{
     message::{Answer, Ask, SNAPSHOT_CHUNK_BYTES, SnapshotOffer},
     peers::{AskError, Peers},
-    types::{Snapshot, TypeConfig, Vote},
+    snapshot::Made,
+    state_machine::Machine,
+    types::{Snapshot, SnapshotMeta, TypeConfig, Vote},
 };
 
 /// A receiver of a snapshot that shows no sign of work for so long is given up; openraft tries again.
@@ -31,17 +32,19 @@ const SNAPSHOT_SILENCE: Duration = Duration::from_secs(10);
 type RpcError<E = openraft::error::Infallible> = RPCError<u64, BasicNode, RaftError<u64, E>>;
 
 /// Makes a caller for each of the others.
-#[derive(Debug, Clone)]
 pub(super) struct Network {
     pub(super) peers: Peers,
+    pub(super) machine: Machine,
 }
 
 /// Calls one coordinator.
-#[derive(Debug)]
 pub(super) struct Caller {
     peers: Peers,
     id: CoordinatorId,
     address: String,
+    machine: Machine,
+    /// A snapshot that has not arrived yet: it is not made anew for each try.
+    unsent: Option<Made>,
 }
 
 impl RaftNetworkFactory<TypeConfig> for Network {
@@ -52,6 +55,8 @@ impl RaftNetworkFactory<TypeConfig> for Network {
             peers: self.peers.clone(),
             id: CoordinatorId(target),
             address: node.addr.clone(),
+            machine: self.machine.clone(),
+            unsent: None,
         }
     }
 }
@@ -70,12 +75,40 @@ impl Caller {
         }
     }
 
-    async fn send_snapshot(&self, vote: Vote, snapshot: Snapshot) -> Result<Vote, AskError> {
-        let (id, bytes) = (self.id, Bytes::from(snapshot.snapshot.into_inner()));
+    /// A snapshot that goes at least as far as openraft thinks. The receiver passes over entries that it is then sent again.
+    async fn snapshot(&mut self, vote: Vote, least: &SnapshotMeta) -> Result<Made, String> {
+        if let Some(made) = self
+            .unsent
+            .clone()
+            .filter(|made| made.meta.last_log_id >= least.last_log_id)
+        {
+            return Ok(made);
+        }
+        let machine = self.machine.clone();
+        let made = tokio::task::spawn_blocking(move || machine.make_snapshot()).await;
+        let made = made.map_err(|error| error.to_string())?.map_err(|error| {
+            tracing::error!(%error, "no snapshot can be made");
+            error.to_string()
+        })?;
+        if made
+            .meta
+            .last_log_id
+            .is_some_and(|last| last.leader_id > vote.leader_id)
+        {
+            return Err("another coordinator leads by now".to_owned());
+        }
+        Ok(self.unsent.insert(made).clone())
+    }
+
+    async fn send_snapshot(&mut self, vote: Vote, least: SnapshotMeta) -> Result<Vote, AskError> {
+        let id = self.id;
         let unanswered = |why: String| AskError::Unanswered { id, why };
+        // None is made for a machine that is off.
+        self.peers.version(id, &self.address).await?;
+        let Made { meta, bytes } = self.snapshot(vote, &least).await.map_err(unanswered)?;
         let offer = SnapshotOffer {
             vote,
-            meta: snapshot.meta,
+            meta,
             bytes: bytes.len() as u64,
         };
         let mut stream = self.peers.open(id, &self.address).await?;
@@ -156,10 +189,13 @@ impl RaftNetwork<TypeConfig> for Caller {
     ) -> Result<SnapshotResponse<u64>, StreamingError<TypeConfig, Fatal<u64>>> {
         let sent = tokio::select! {
             closed = cancel => return Err(StreamingError::Closed(closed)),
-            sent = self.send_snapshot(vote, snapshot) => sent,
+            sent = self.send_snapshot(vote, snapshot.meta) => sent,
         };
         match sent {
-            Ok(vote) => Ok(SnapshotResponse::new(vote)),
+            Ok(vote) => {
+                self.unsent = None;
+                Ok(SnapshotResponse::new(vote))
+            }
             Err(error) => Err(StreamingError::Unreachable(Unreachable::new(&error))),
         }
     }

@@ -11,7 +11,7 @@ use tokio::time::{Instant, sleep, timeout, timeout_at};
 
 use super::{
     centre::Centre,
-    message::{Answer, Ask, PROPOSE_ALL_SINCE},
+    message::{Answer, Ask},
     peers::AskError,
 };
 
@@ -211,7 +211,7 @@ impl Centre {
         }
     }
 
-    /// Several commands, in one message where the leader understands that, else one after the other.
+    /// Several commands in one message.
     async fn forward_all(
         &self,
         leader: CoordinatorId,
@@ -220,39 +220,15 @@ impl Centre {
         commands: &[Command],
         deadline: Instant,
     ) -> Try {
-        let knows_all = match timeout_at(deadline, self.inner.peers.version(leader, address)).await {
-            Ok(Ok(version)) => version >= PROPOSE_ALL_SINCE,
-            Ok(Err(error)) => return Try::NotLeader(None, error.to_string()),
-            Err(_) => return Try::NotLeader(None, format!("coordinator {leader} cannot be reached in time")),
+        let ask = Ask::ProposeAll {
+            by: by.to_owned(),
+            commands: commands.to_vec(),
         };
-        if knows_all {
-            let ask = Ask::ProposeAll {
-                by: by.to_owned(),
-                commands: commands.to_vec(),
-            };
-            return match self.ask_to_propose(leader, address, &ask, true, deadline).await {
-                Ok(Answer::ProposedAll(answers)) if answers.len() == commands.len() => Try::Done(answers),
-                Ok(_) => Try::Uncertain(format!("coordinator {leader} gave an answer to another question")),
-                Err(tried) => tried,
-            };
+        match self.ask_to_propose(leader, address, &ask, true, deadline).await {
+            Ok(Answer::ProposedAll(answers)) if answers.len() == commands.len() => Try::Done(answers),
+            Ok(_) => Try::Uncertain(format!("coordinator {leader} gave an answer to another question")),
+            Err(tried) => tried,
         }
-        let mut answers = Vec::with_capacity(commands.len());
-        for command in commands {
-            let ask = Ask::Propose {
-                by: by.to_owned(),
-                command: command.clone(),
-            };
-            match self.ask_to_propose(leader, address, &ask, true, deadline).await {
-                Ok(Answer::Proposed(answer)) => answers.push(answer),
-                Ok(_) => {
-                    return Try::Uncertain(format!(
-                        "coordinator {leader} gave an answer to another question"
-                    ));
-                }
-                Err(tried) => return tried,
-            }
-        }
-        Try::Done(answers)
     }
 
     /// Asks the leader; what is no outcome is an error.
@@ -339,6 +315,10 @@ fn is_repeatable(command: &Command) -> bool {
         | Command::RemoveNode { .. }
         | Command::MoveNode { .. }
         | Command::NoteLost { .. }
+        | Command::NoteCertificates { .. }
+        | Command::NoteOpsUrl { .. }
+        | Command::SetAuthorities { .. }
+        | Command::Reopen { .. }
         | Command::TakeBackSitting { .. }
         | Command::SetCheck(_)
         | Command::SetGate { .. }

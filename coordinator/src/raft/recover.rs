@@ -70,6 +70,16 @@ pub fn make_alone(
     Ok(Recovered { last: index, lost })
 }
 
+/// The cluster as a coordinator has stored it. Nobody may run on `data`. Blocks.
+pub fn stored_cluster(data: &Path, settings: &RaftSettings) -> Result<state::Cluster, StartError> {
+    let state_dir = data.join(STATE_DIRECTORY);
+    let rest_rule = RestRule::new(Arc::new(SystemClock), settings);
+    let machine = Machine::open(&state_dir, &settings.store, rest_rule)?;
+    machine
+        .read(|state| state.cluster().cloned())
+        .ok_or(StartError::Wiped(state_dir))
+}
+
 /// Tells a coordinator that does not run where others are now, for when several moved at once and none finds another. Blocks.
 pub fn place_others(data: &Path, places: &[(CoordinatorId, String)], now: Instant) -> io::Result<()> {
     fs::metadata(data)?;

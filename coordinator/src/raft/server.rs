@@ -204,7 +204,8 @@ async fn install(
     let size = bytes.len();
     let decoded = tokio::task::spawn_blocking(move || {
         let rows = snapshot::decode(&bytes).map_err(|error| error.to_string())?;
-        let state = State::restore(rows).map_err(|error| error.to_string())?;
+        let state = State::restore(rows.into_iter().filter(|(key, _)| state::pack_of(key).is_none()))
+            .map_err(|error| error.to_string())?;
         Ok::<_, String>((bytes, state.watermarks().collect::<Vec<_>>()))
     });
     let (bytes, logs) = decoded.await.map_err(|error| error.to_string())??;

@@ -1,14 +1,15 @@
 //! A snapshot as bytes: every row of the state and the sum over them. Frames are not in it: it names them by the
-//! watermark rows, and the receiver fetches what it lacks from the sender before it installs the rows. Made in memory:
-//! it is as large as what the state holds in memory without merged attempts.
+//! watermark rows, and the receiver fetches what it lacks from the sender before it installs the rows. Made in memory,
+//! and only when somebody needs one: it holds the scores of all years.
 //!
 //! ```text
 //! magic "PKS" and the format version, then the sum (length u32 and the codec's bytes), then for each row:
 //! length of the key u32, length of the value u32 (big-endian), key, value
 //! ```
 
-use std::{io::Cursor, sync::Arc};
+use std::io::Cursor;
 
+use bytes::Bytes;
 use protocol::codec;
 
 use super::{
@@ -19,18 +20,13 @@ use crate::raft::state_disk::{StateDiskError, StoredRow};
 
 const MAGIC: [u8; 4] = *b"PKS\x01";
 
-/// The longest snapshot that is taken over: twice what the state's own bounds allow.
+/// The longest snapshot that is taken over: four million scores of 500 bytes.
 pub(super) const SNAPSHOT_BYTES_MAX: u64 = 2 << 30;
 
-/// The rows as bytes, with the sum that they have on the disk: the receiver finds out if these are other rows. Computing
-/// it anew would take half of the time for which applying waits. `expected` is about how many bytes it will be.
-pub(super) fn encode(
-    rows: impl Iterator<Item = StoredRow>,
-    tally: &Tally,
-    expected: usize,
-) -> Result<Vec<u8>, StateDiskError> {
+/// The rows as bytes, with the sum that they have on the disk: the receiver finds out if these are other rows.
+pub(super) fn encode(rows: Vec<StoredRow>, tally: &Tally) -> Result<Vec<u8>, StateDiskError> {
     let sum = codec::encode(tally)?;
-    let mut bytes = Vec::with_capacity(expected);
+    let mut bytes = Vec::new();
     bytes.extend_from_slice(&MAGIC);
     bytes.extend_from_slice(&(sum.len() as u32).to_be_bytes());
     bytes.extend_from_slice(&sum);
@@ -80,18 +76,26 @@ fn take<'a>(rest: &mut &'a [u8], length: usize) -> Option<&'a [u8]> {
     Some(taken)
 }
 
-/// A snapshot that was made or installed, kept for followers that need it.
+/// A snapshot, and how far it goes.
 #[derive(Debug, Clone)]
 pub(super) struct Made {
     pub(super) meta: SnapshotMeta,
-    pub(super) bytes: Arc<Vec<u8>>,
+    pub(super) bytes: Bytes,
 }
 
 impl Made {
+    /// What openraft is given; the rows are read when it is sent. Nobody could install it by mistake: its sum says that they are missing.
+    pub(super) fn without_rows(meta: SnapshotMeta, tally: &Tally) -> Result<Self, StateDiskError> {
+        Ok(Self {
+            meta,
+            bytes: encode(Vec::new(), tally)?.into(),
+        })
+    }
+
     pub(super) fn into_snapshot(self) -> Snapshot {
         Snapshot {
             meta: self.meta,
-            snapshot: Box::new(Cursor::new(Arc::unwrap_or_clone(self.bytes))),
+            snapshot: Box::new(Cursor::new(self.bytes.into())),
         }
     }
 }
@@ -107,7 +111,7 @@ mod tests {
         for (key, value) in &rows {
             tally.add(key, value);
         }
-        let bytes = encode(rows.clone().into_iter(), &tally, 0).unwrap();
+        let bytes = encode(rows.clone(), &tally).unwrap();
         assert_eq!(decode(&bytes).unwrap(), rows);
         for end in [0, 3, 9, bytes.len() / 2, bytes.len() - 1] {
             assert!(decode(&bytes[..end]).is_err(), "cut at {end}");

@@ -194,7 +194,10 @@ async fn assemble(start: Start, opened: Opened, tasks: &Tasks) -> Result<Centre,
         metrics: OnceLock::new(),
     });
     let peers = Peers::new(start.endpoint, own.clone(), others.clone(), tasks.clone());
-    let network = Network { peers: peers.clone() };
+    let network = Network {
+        peers: peers.clone(),
+        machine: machine.clone(),
+    };
     let files = RaftFiles {
         id: start.id,
         log: log.clone(),

@@ -8,6 +8,7 @@
 //! | `k` generation, pack's name, part | neighbouring rows in one pack ([`pack`]), in parts too |
 //! | `f` node, incarnation, first sequence | one frame, or a run of frames ([`run`]), unchanged bytes |
 //! | `z` node, incarnation | what is known of the log's frames that rest ([`rested`]) |
+//! | `s` set of scores | the sum over its rows ([`sets`]) |
 //! | `n` note's number | what a node noted that belongs to no candidate |
 //!
 //! A snapshot's rows are written under a new generation and count from the one commit that names it, so that a crash
@@ -19,6 +20,7 @@ mod pack;
 mod rested;
 mod rows;
 mod run;
+mod sets;
 #[cfg(test)]
 mod tests;
 
@@ -47,6 +49,7 @@ pub(super) const COMMIT_BYTES: usize = 8 * 1024 * 1024;
 const STANDING: &[u8] = b"m";
 const FRAME: u8 = b'f';
 const RESTED: u8 = b'z';
+const SET: u8 = b's';
 const NOTE: u8 = b'n';
 
 /// Why the state on the disk cannot be used.
@@ -146,6 +149,7 @@ impl StateDisk {
         batch.put(STANDING, &codec::encode_large(&new)?);
         self.store.commit(batch)?;
         self.remove_other_generations(&new)?;
+        self.sum_sets_anew(new.generation)?;
         Ok(new)
     }
 

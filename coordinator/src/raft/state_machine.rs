@@ -10,7 +10,6 @@ use std::{
     io::Cursor,
     path::Path,
     sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError, RwLock},
-    time::Duration,
 };
 
 use daemon::CancellationToken;
@@ -23,8 +22,8 @@ use state::{Alarm, State};
 use store::disk::Disk;
 use tokio::{sync::watch, time::Instant};
 
-pub use self::rest::Awake;
 pub(super) use self::rest::RestRule;
+pub use self::rest::{Awake, ScoresAwake};
 use super::{
     restore::restore,
     snapshot::{self, Made},
@@ -53,6 +52,7 @@ struct Core {
     state: RwLock<State>,
     applied: watch::Sender<u64>,
     alarms: Mutex<VecDeque<Alarm>>,
+    /// What openraft takes for the last snapshot.
     snapshot: Mutex<Option<Made>>,
     disk: OnceLock<Disk>,
     failed: CancellationToken,
@@ -71,7 +71,9 @@ impl Machine {
         rest_rule: RestRule,
     ) -> Result<Self, StateDiskError> {
         let (state_disk, standing) = StateDisk::open(dir, settings)?;
-        let state = restore(&state_disk, state_disk.rows(&standing)?, rest_rule.before())?;
+        let (rows, sums) = state_disk.without_scores(&standing)?;
+        let mut state = restore(&state_disk, rows, rest_rule.before())?;
+        state.go_on_without_scores(|set| sums.get(set).map_or(0, |sum| sum.rows as u32));
         let (applied, _) = watch::channel(standing.applied.map_or(0, |entry| entry.index));
         Ok(Self {
             core: Arc::new(Core {
@@ -170,7 +172,7 @@ impl Machine {
                     None
                 }
                 EntryPayload::Normal(stamped) => {
-                    self.recall(&stamped.command)?;
+                    self.recall(&standing, &stamped.command)?;
                     let mut state = self.core.state.write().unwrap_or_else(PoisonError::into_inner);
                     let effects = state.apply(&stamped);
                     drop(state);
@@ -211,38 +213,44 @@ impl Machine {
         }
     }
 
-    /// Makes a snapshot of what is on the disk; says for how long applying waited meanwhile.
-    pub(super) fn make_snapshot(&self) -> Result<(Made, Duration), StateDiskError> {
-        let expected = lock(&self.core.snapshot)
-            .as_ref()
-            .map_or(0, |last| last.bytes.len() / 8 * 9);
+    /// Notes how far the state on the disk goes, so that openraft may shorten its log.
+    fn mark_snapshot(&self) -> Result<Made, StateDiskError> {
+        let standing = self.standing();
+        let made = Made::without_rows(meta(&standing), &standing.tally)?;
+        *lock(&self.core.snapshot) = Some(made.clone());
+        Ok(made)
+    }
+
+    /// Makes a snapshot of all that is on the disk, for a coordinator that needs one. Blocks, and applying waits meanwhile.
+    pub(super) fn make_snapshot(&self) -> Result<Made, StateDiskError> {
         let standing = self.standing();
         let begun = Instant::now();
-        let bytes = self.read(|state| snapshot::encode(state.rows(), &standing.tally, expected))?;
-        let meta = meta(&standing);
+        let (rows, meta, tally) = (
+            self.core.state_disk.rows(&standing)?,
+            meta(&standing),
+            standing.tally,
+        );
         drop(standing);
-        let pause = begun.elapsed();
-        let made = Made {
+        let pause_ms = begun.elapsed().as_millis() as u64;
+        let bytes = snapshot::encode(rows, &tally)?;
+        tracing::info!(
+            id = meta.snapshot_id,
+            bytes = bytes.len(),
+            pause_ms,
+            "a snapshot was made"
+        );
+        Ok(Made {
             meta,
-            bytes: Arc::new(bytes),
-        };
-        let mut kept = lock(&self.core.snapshot);
-        // One that was installed meanwhile goes further.
-        if kept
-            .as_ref()
-            .is_none_or(|kept| kept.meta.last_log_id <= made.meta.last_log_id)
-        {
-            *kept = Some(made.clone());
-        }
-        Ok((made, pause))
+            bytes: bytes.into(),
+        })
     }
 
     /// Takes over a snapshot whose frames were fetched before; blocks. A crash leaves the old state or the new.
-    fn install(&self, meta: &SnapshotMeta, bytes: Vec<u8>) -> Result<(), StateDiskError> {
+    fn install(&self, meta: &SnapshotMeta, bytes: &[u8]) -> Result<(), StateDiskError> {
         self.has_room()?;
         let _one = lock(&self.core.resting);
         let mut standing = self.standing();
-        let rows = snapshot::decode(&bytes)?;
+        let rows = snapshot::decode(bytes)?;
         let state = restore(&self.core.state_disk, rows.clone(), self.core.rest_rule.before())?;
         let wanted = Standing {
             applied: meta.last_log_id,
@@ -251,10 +259,7 @@ impl Machine {
         };
         *standing = self.core.state_disk.replace(&standing, &rows, wanted)?;
         self.exchange(state)?;
-        *lock(&self.core.snapshot) = Some(Made {
-            meta: meta.clone(),
-            bytes: Arc::new(bytes),
-        });
+        *lock(&self.core.snapshot) = Some(Made::without_rows(meta.clone(), &standing.tally)?);
         self.core
             .applied
             .send_replace(standing.applied.map_or(0, |entry| entry.index));
@@ -299,13 +304,10 @@ fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
 impl RaftSnapshotBuilder<TypeConfig> for Machine {
     async fn build_snapshot(&mut self) -> Result<Snapshot, StorageError> {
         let machine = self.clone();
-        let (made, pause) = tokio::task::spawn_blocking(move || machine.make_snapshot())
+        let made = tokio::task::spawn_blocking(move || machine.mark_snapshot())
             .await
             .map_err(|error| StorageIoError::write_snapshot(None, AnyError::new(&error)))?
             .map_err(|error| StorageIoError::write_snapshot(None, AnyError::new(&error)))?;
-        let last = made.meta.last_log_id.map_or(0, |entry| entry.index);
-        let (bytes, pause_ms) = (made.bytes.len(), pause.as_millis() as u64);
-        tracing::info!(entry = last, bytes, pause_ms, "a snapshot was made");
         Ok(made.into_snapshot())
     }
 }
@@ -348,7 +350,7 @@ impl RaftStateMachine<TypeConfig> for Machine {
         snapshot: Box<Cursor<Vec<u8>>>,
     ) -> Result<(), StorageError> {
         let (machine, meta, bytes) = (self.clone(), meta.clone(), snapshot.into_inner());
-        let installed = tokio::task::spawn_blocking(move || machine.install(&meta, bytes)).await;
+        let installed = tokio::task::spawn_blocking(move || machine.install(&meta, &bytes)).await;
         let failed = |error: &dyn Display| {
             self.core.failed.cancel();
             StorageIoError::write_snapshot(None, AnyError::error(error))

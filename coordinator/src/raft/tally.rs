@@ -12,6 +12,15 @@ pub(super) struct Tally {
 }
 
 impl Tally {
+    /// Of these rows.
+    pub(super) fn of(rows: &[(Vec<u8>, Vec<u8>)]) -> Self {
+        let mut tally = Self::default();
+        for (key, value) in rows {
+            tally.add(key, value);
+        }
+        tally
+    }
+
     /// A row more.
     pub(super) fn add(&mut self, key: &[u8], value: &[u8]) {
         self.rows = self.rows.wrapping_add(1);
@@ -22,6 +31,15 @@ impl Tally {
     pub(super) fn remove(&mut self, key: &[u8], value: &[u8]) {
         self.rows = self.rows.wrapping_sub(1);
         self.sum = self.sum.wrapping_sub(weight(key, value));
+    }
+}
+
+impl std::iter::Sum for Tally {
+    fn sum<I: Iterator<Item = Self>>(parts: I) -> Self {
+        parts.fold(Self::default(), |all, part| Self {
+            rows: all.rows.wrapping_add(part.rows),
+            sum: all.sum.wrapping_add(part.sum),
+        })
     }
 }
 

@@ -53,6 +53,9 @@ impl State {
             | Command::SetCoordinator { .. }
             | Command::RemoveCoordinator { .. }
             | Command::FinishUpgrade { .. }
+            | Command::NoteCertificates { .. }
+            | Command::NoteOpsUrl { .. }
+            | Command::SetAuthorities { .. }
             | Command::MoveNode { .. } => self.decide_world(&stamped.command, changes),
             Command::RemoveNode { node, token_key } => {
                 self.registry.remove_node(*node, *token_key, stamped.at, changes)
@@ -92,6 +95,9 @@ impl State {
                 self.registry.enrol(candidates, InTheWay::NotWithdrawn, changes)
             }
             Command::MoveLater { moves } => self.registry.move_later(moves, changes),
+            Command::Reopen { district, order } => {
+                self.registry.reopen(*district, order, stamped.at, changes)
+            }
             Command::NoteLost { sittings } => self.registry.note_lost(sittings, changes),
             Command::TakeBackSitting { sitting } => {
                 self.registry.take_back_sitting(*sitting, stamped.at, changes)

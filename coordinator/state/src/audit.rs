@@ -32,6 +32,8 @@ pub(crate) fn is_audited(command: &Command) -> bool {
         | Command::PutBlob { .. }
         | Command::NoteHead(_)
         | Command::SetCheck(_)
+        | Command::NoteCertificates { .. }
+        | Command::NoteOpsUrl { .. }
         | Command::NoteHosts { .. }
         | Command::SetGate { .. } => false,
         Command::RecordScores { last, .. } => *last,
@@ -59,6 +61,8 @@ pub(crate) fn is_audited(command: &Command) -> bool {
         | Command::RemoveNode { .. }
         | Command::MoveNode { .. }
         | Command::NoteLost { .. }
+        | Command::SetAuthorities { .. }
+        | Command::Reopen { .. }
         | Command::TakeBackSitting { .. }
         | Command::PlanPastWithdrawn { .. }
         | Command::EnrolPastWithdrawn { .. } => true,

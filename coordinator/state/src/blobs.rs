@@ -1,4 +1,4 @@
-//! Blobs (sealed papers): put piece by piece in order, checked by hash when whole, then served from any byte. A piece
+//! Blobs (sealed papers): put piece by piece in order, checked by hash when whole, then served. A piece
 //! that is held already changes nothing, so that a put can be repeated from the start.
 
 use bytes::Bytes;
@@ -164,20 +164,6 @@ impl Blobs {
         self.chunks_of(hash)
             .for_each(|(_, chunk)| bytes.extend_from_slice(chunk));
         Some(bytes.into())
-    }
-
-    /// The bytes of a whole blob from an offset to the end of the piece it lies in; empty at its end.
-    pub(crate) fn piece(&self, hash: &Hash, offset: u32) -> Option<Bytes> {
-        let head = self.whole(hash)?;
-        if offset >= head.total {
-            return Some(Bytes::new());
-        }
-        let (_, (at, chunk)) = self
-            .chunks
-            .range((*hash, Offset(0))..=(*hash, Offset(offset)))
-            .next_back()
-            .map(|((hash, at), chunk)| (hash, (at, chunk)))?;
-        Some(chunk.slice((offset - at.0) as usize..))
     }
 }
 

@@ -10,6 +10,10 @@ pub const TITLE_BYTES_MAX: usize = 360;
 pub const ADDRESS_BYTES_MAX: usize = 256;
 /// Host names of one machine: those of its certificate, which carries 64, and those of its settings.
 pub const HOST_NAMES_MAX: usize = 128;
+/// Bytes of the reason why an exam is opened again: 130 letters of Devanagari. It fits a node's note.
+pub const REASON_BYTES_MAX: usize = 390;
+/// Orders to open exams again that have not lapsed, in one district. Their document stays under 300 KB.
+pub const REOPENINGS_MAX: usize = 500;
 /// Bytes of a certificate in PEM.
 pub const CERTIFICATE_BYTES_MAX: usize = 16 * 1024;
 /// Bytes of a wrapped secret: the answer key of the greatest paper.

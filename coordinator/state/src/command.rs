@@ -10,7 +10,7 @@ use bytes::Bytes;
 use numbered::numbered;
 use protocol::{
     checkpoint::{PublicKey, SignedCheckpoint},
-    feed::{CoordinatorEntry, KeyCheck, NodeEntry},
+    feed::{CoordinatorEntry, KeyCheck, NodeEntry, Reopening},
     gate::{SittingGate, VersionRange},
     hash::Hash,
     ids::{CandidateId, CoordinatorId, DistrictId, ItemNo, KeyVersion, NodeId, PaperId, PaperRef, SittingId},
@@ -19,7 +19,7 @@ use protocol::{
     roster::Candidate,
     sitting::Sitting,
     time::Instant,
-    wire::join::Newcomer,
+    wire::{join::Newcomer, renewal::CertificatesInUse},
 };
 use serde::{Deserialize, Serialize};
 
@@ -304,6 +304,36 @@ pub enum Command {
         /// Which.
         sitting: SittingId,
     } = 33,
+    /// What certificates a machine uses, as it says itself.
+    NoteCertificates {
+        /// Which.
+        machine: Newcomer,
+        /// They.
+        used: CertificatesInUse,
+    } = 34,
+    /// The CA is replaced, or the one before is trusted no more.
+    SetAuthorities {
+        /// Whom members trusted until now, PEM. Refused where that is not so any more.
+        before: String,
+        /// Whom they trust from now on, PEM.
+        ca_certificate: String,
+        /// The private key of the CA that issues, wrapped under the cluster key.
+        wrapped_ca_key: Vec<u8>,
+    } = 35,
+    /// A district's nodes are to open an exam again.
+    Reopen {
+        /// Where it was sat.
+        district: DistrictId,
+        /// Which, and why.
+        order: Reopening,
+    } = 36,
+    /// Where a coordinator's ops API is now, as it says itself.
+    NoteOpsUrl {
+        /// Which.
+        coordinator: CoordinatorId,
+        /// Where.
+        url: String,
+    } = 37,
 }
 
 impl Command {
@@ -342,6 +372,10 @@ impl Command {
             Self::MoveNode { .. } => "move node",
             Self::NoteLost { .. } => "note lost sittings",
             Self::TakeBackSitting { .. } => "take sitting back",
+            Self::NoteOpsUrl { .. } => "note ops address",
+            Self::NoteCertificates { .. } => "note certificates",
+            Self::SetAuthorities { .. } => "set certificate authorities",
+            Self::Reopen { .. } => "open exam again",
             Self::EnrolPastWithdrawn { .. } => "enrol candidates past withdrawn papers",
         }
     }

@@ -40,6 +40,9 @@ impl State {
         let mut index = vec![(row.revision, DocumentKey::District)];
         let former = registry.former_token_keys();
         index.extend(former.map(|(revision, _)| (revision, DocumentKey::FormerKeys)));
+        let (authorities, orders) = (registry.authorities.get(&()), registry.reopenings.get(&district));
+        index.extend(authorities.map(|row| (row.revision, DocumentKey::Authorities)));
+        index.extend(orders.map(|row| (row.revision, DocumentKey::Reopenings)));
         if registry.counters().directory > Revision(0) {
             index.push((registry.counters().directory, DocumentKey::Directory));
         }
@@ -79,6 +82,12 @@ impl State {
         Some(match key {
             DocumentKey::District => Document::District(self.district_document(district)?),
             DocumentKey::FormerKeys => Document::FormerKeys(registry.former_token_keys()?.1),
+            DocumentKey::Authorities => {
+                Document::Authorities(registry.cluster.get(&())?.ca_certificate.clone())
+            }
+            DocumentKey::Reopenings => {
+                Document::Reopenings(registry.reopenings.get(&district)?.orders.clone())
+            }
             DocumentKey::Directory => Document::Directory(self.directory()),
             DocumentKey::Roster(page) => Document::Roster(self.roster_page(district, page)),
             DocumentKey::Sitting(id) => Document::Sitting(registry.sittings.get(&id)?.sitting.clone()),

@@ -5,7 +5,7 @@
 use crate::{command::Command, state::State};
 
 /// The level of this program. 0 is that of 18 December 2026.
-pub const LEVEL: u16 = 1;
+pub const LEVEL: u16 = 2;
 
 impl State {
     /// The level that all coordinators of this cluster have.
@@ -17,6 +17,13 @@ impl State {
 impl Command {
     /// The command as coordinators of this level know it. `None` where they have no words for it.
     pub fn at_level(self, level: u16) -> Option<Self> {
+        if let Self::NoteCertificates { .. }
+        | Self::NoteOpsUrl { .. }
+        | Self::SetAuthorities { .. }
+        | Self::Reopen { .. } = self
+        {
+            return (level > 1).then_some(self);
+        }
         if level > 0 {
             return Some(self);
         }
@@ -74,5 +81,14 @@ mod tests {
             token_key: Hash::ZERO,
         };
         assert_eq!(removal.at_level(0), None);
+        let replacement = Command::SetAuthorities {
+            before: String::new(),
+            ca_certificate: String::new(),
+            wrapped_ca_key: Vec::new(),
+        };
+        assert_eq!(
+            [0, 1, 2].map(|level| replacement.clone().at_level(level).is_some()),
+            [false, false, true]
+        );
     }
 }

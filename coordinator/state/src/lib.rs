@@ -52,7 +52,7 @@ pub use effects::{Delivery, Effects, Outcome, Row};
 pub use ledger::{Fork, RefoldError, Rested};
 pub use level::LEVEL;
 pub use marks::{GivenMark, MARKERS, ScriptMarks, Tolerance};
-pub use pack::pack_of;
+pub use pack::{pack_of, set_of};
 pub use query::{LogCounts, SittingAttempts};
 pub use reconcile::{Difference, DistrictReconciliation, Reconciliation};
 pub use registry::{

@@ -2,7 +2,7 @@
 //! beside the ones before it, it may keep in packs. What a row's key and value are stays the same, in a pack or alone; how
 //! a pack is stored is the store's own.
 
-use crate::table::Tag;
+use crate::{row::RowKey, scores::ScoreSetKey, table::Tag};
 
 /// Scores of one pack at most, as a power of two: 64 of some 500 bytes.
 const SCORES_BITS: u32 = 6;
@@ -53,8 +53,17 @@ pub fn pack_of(key: &[u8]) -> Option<Vec<u8>> {
         | Tag::Level
         | Tag::Left
         | Tag::FormerKeys
+        | Tag::Certificates
+        | Tag::Authorities
+        | Tag::Reopenings
+        | Tag::OpsUrls
         | Tag::Lost => None,
     }
+}
+
+/// How the names of all packs begin that belong to the same set of scores as this one. A store need not read a set before it is asked for.
+pub fn set_of(pack: &[u8]) -> &[u8] {
+    pack.get(..=ScoreSetKey::BYTES).unwrap_or(pack)
 }
 
 #[cfg(test)]
@@ -65,7 +74,7 @@ mod tests {
     };
 
     use super::*;
-    use crate::{row::key_bytes, scores::ScoreSetKey};
+    use crate::row::key_bytes;
 
     fn pack(policy: LatePolicy, candidate: u32) -> Option<Vec<u8>> {
         let set = ScoreSetKey {

@@ -17,7 +17,7 @@ use protocol::{
     ids::{CandidateId, CoordinatorId, DistrictId, NodeId, SittingId},
     roster::Candidate,
     sitting::Sitting,
-    wire::join::Newcomer,
+    wire::{join::Newcomer, renewal::CertificatesInUse},
 };
 
 pub use self::{attempts::SittingAttempts, logs::LogCounts};
@@ -33,6 +33,27 @@ impl State {
     /// The cluster; `None` before it is initialised.
     pub fn cluster(&self) -> Option<&Cluster> {
         self.registry.cluster.get(&())
+    }
+
+    /// Whom members trusted before the last change of the CA, PEM.
+    pub fn authorities_before(&self) -> Option<&str> {
+        Some(&self.registry.authorities.get(&())?.before)
+    }
+
+    /// What a machine said last of its certificates.
+    pub fn certificates(&self, machine: Newcomer) -> Option<CertificatesInUse> {
+        self.registry.certificates.get(&machine).copied()
+    }
+
+    /// Where a coordinator's ops API is: as it said last, or else when it joined.
+    pub fn ops_url(&self, id: CoordinatorId) -> Option<String> {
+        let joined = || Some(&self.join(Newcomer::Coordinator(id))?.public_url);
+        self.registry
+            .ops_urls
+            .get(&id)
+            .or_else(joined)
+            .filter(|url| !url.is_empty())
+            .cloned()
     }
 
     /// A district.
@@ -152,12 +173,6 @@ impl State {
     /// The bytes of a blob that is held whole.
     pub fn blob(&self, hash: &Hash) -> Option<Bytes> {
         self.blobs.bytes(hash)
-    }
-
-    /// The bytes of a blob from an offset to the end of the piece it lies in (at most
-    /// [`protocol::limits::BLOB_CHUNK_BYTES`]); empty at its end, `None` when it is not held whole.
-    pub fn blob_piece(&self, hash: &Hash, offset: u32) -> Option<Bytes> {
-        self.blobs.piece(hash, offset)
     }
 
     /// The cluster's keys for endorsements and exported logs; `None` before the first coordinator has made them.

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use protocol::{
     ids::{CandidateId, DistrictId, ItemNo, LogId, NodeId, Sequence, SittingId},
-    merge::LatePolicy,
+    merge::{LatePolicy, MergedAttempt},
     sitting::Sitting,
 };
 
@@ -270,23 +270,8 @@ impl Draft<'_> {
             None if started && is_scored => counts.differs(id, "started but is not scored"),
             Some(_) | None => {}
         }
-        if let Some(items) = named(attempt.under_review()) {
-            let what = format!("gave different answers under one number for item {items}");
-            counts.differs(id, format!("{what}; a person must decide"));
-        }
-        let aside = attempt.set_aside();
-        if let Some(items) = named(aside.after) {
-            let what = format!("answered item {items} after handing in");
-            counts.differs(id, format!("{what}; what was handed in counts"));
-        }
-        if let Some(items) = named(aside.before) {
-            let what = format!(
-                "answered item {items} otherwise on a device that was out of reach when they handed in"
-            );
-            counts.differs(
-                id,
-                format!("{what}; what was handed in counts, a person must look"),
-            );
+        for what in uncounted(&attempt) {
+            counts.differs(id, what);
         }
     }
 
@@ -311,6 +296,29 @@ impl Draft<'_> {
             districts: self.districts.into_values().collect(),
         }
     }
+}
+
+/// Answers that are kept and do not count by themselves, a sentence for each reason.
+fn uncounted(attempt: &MergedAttempt) -> impl Iterator<Item = String> {
+    let aside = attempt.set_aside();
+    let disputed = named(attempt.under_review()).map(|items| {
+        format!("gave different answers under one number for item {items}; a person must decide")
+    });
+    let after = named(aside.after)
+        .map(|items| format!("answered item {items} after handing in; what was handed in counts"));
+    let before = named(aside.before).map(|items| {
+        format!(
+            "answered item {items} otherwise on a device that was out of reach when they handed in; \
+             what was handed in counts, a person must look"
+        )
+    });
+    let overtaken = named(attempt.overtaken()).map(|items| {
+        format!(
+            "answered item {items} otherwise on an earlier device, which came back after the exam had ended; \
+             that answer does not count, a person must look"
+        )
+    });
+    [disputed, after, before, overtaken].into_iter().flatten()
 }
 
 /// Items as a list; `None` where there are none.

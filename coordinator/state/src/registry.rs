@@ -1,6 +1,7 @@
 //! What the centre plans and knows of the world: districts, machines, candidates, papers, sittings, releases. Each change
 //! that a district must learn takes a new feed revision.
 
+mod certificates;
 mod cluster;
 mod consent;
 mod gates;
@@ -10,6 +11,7 @@ mod left;
 mod lost;
 mod moves;
 mod papers;
+mod reopenings;
 mod roster;
 mod rows;
 mod sittings;
@@ -19,9 +21,10 @@ use protocol::{
     hash::Hash,
     ids::{CandidateId, CoordinatorId, DistrictId, KeyVersion, NodeId, PaperRef, Revision, SittingId},
     sitting::Sitting,
-    wire::join::Newcomer,
+    wire::{join::Newcomer, renewal::CertificatesInUse},
 };
 
+use certificates::AuthoritiesRow;
 pub(crate) use consent::Consent;
 pub use consent::{APPROVAL_LIFE_MS, ApprovalRow, AuthorisedRow, OfficerRow, ScheduleRow, WithdrawalRow};
 pub(crate) use gates::{Gates, InTheWay};
@@ -30,6 +33,7 @@ pub(crate) use joins::Shown;
 pub(crate) use left::{LeftRow, Moved};
 pub(crate) use moves::MoveRow;
 pub(crate) use papers::NewPaper;
+use reopenings::ReopeningsRow;
 pub(crate) use roster::PageIndex;
 pub use rows::{AnswerKeyRow, Cluster, CoordinatorRow, DistrictRow, JoinRow, NodeContact, NodeRow, PaperRow};
 pub(crate) use rows::{CandidateRow, Counters, PageRow, ReleaseRow, SittingRow};
@@ -69,6 +73,13 @@ pub(crate) struct Registry {
     /// Sittings that nodes hold and this cluster has lost.
     pub(crate) lost: Table<SittingId, Sitting>,
     pub(crate) releases: Table<PaperRef, ReleaseRow>,
+    /// What machines said last of their certificates.
+    pub(crate) certificates: Table<Newcomer, CertificatesInUse>,
+    /// The last change of the CA, where there was one.
+    pub(crate) authorities: Table<(), AuthoritiesRow>,
+    pub(crate) reopenings: Table<DistrictId, ReopeningsRow>,
+    /// Where coordinators said last that their ops APIs are.
+    pub(crate) ops_urls: Table<CoordinatorId, String>,
     /// Officers and what they decided.
     pub(crate) consent: Consent,
     /// What nodes must hold.
@@ -98,6 +109,10 @@ impl Registry {
             sittings: Table::new(Tag::Sittings),
             lost: Table::new(Tag::Lost),
             releases: Table::new(Tag::Releases),
+            certificates: Table::new(Tag::Certificates),
+            authorities: Table::new(Tag::Authorities),
+            reopenings: Table::new(Tag::Reopenings),
+            ops_urls: Table::new(Tag::OpsUrls),
             consent: Consent::new(),
             gates: Gates::new(),
             page_index: PageIndex::default(),

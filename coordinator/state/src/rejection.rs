@@ -300,6 +300,9 @@ pub enum Rejection {
     /// It was removed, perhaps because it was stolen.
     #[error("node {0} was removed and never returns; join the machine with a new token")]
     NodeLeft(NodeId) = 56,
+    /// Two operators at once.
+    #[error("somebody else has changed the CA just now; parikshactl ca show says how it stands")]
+    AuthoritiesChanged = 57,
 }
 
 /// What kind of refusal, for status codes.
@@ -341,6 +344,7 @@ impl Rejection {
             | Self::JoinUsed
             | Self::CoordinatorRemoved(_)
             | Self::NodeLeft(_)
+            | Self::AuthoritiesChanged
             | Self::BlobOffset { .. }
             | Self::BlobMissing(_)
             | Self::PaperRef { .. }

@@ -37,7 +37,7 @@ impl State {
         self.ledger.unfolded().collect()
     }
 
-    /// All rows, table by table: what a snapshot holds.
+    /// All rows, table by table, but for scores that rest.
     pub fn rows(&self) -> impl Iterator<Item = (Vec<u8>, Vec<u8>)> {
         let registry = &self.registry;
         let world = registry
@@ -77,6 +77,10 @@ impl State {
             .chain(registry.left.rows())
             .chain(registry.former_keys.rows())
             .chain(registry.lost.rows())
+            .chain(registry.certificates.rows())
+            .chain(registry.authorities.rows())
+            .chain(registry.reopenings.rows())
+            .chain(registry.ops_urls.rows())
     }
 
     fn consent_rows(&self) -> impl Iterator<Item = (Vec<u8>, Vec<u8>)> {
@@ -104,6 +108,10 @@ impl State {
             Tag::Left => registry.left.load(key, value),
             Tag::FormerKeys => registry.former_keys.load(key, value),
             Tag::Lost => registry.lost.load(key, value),
+            Tag::Certificates => registry.certificates.load(key, value),
+            Tag::Authorities => registry.authorities.load(key, value),
+            Tag::OpsUrls => registry.ops_urls.load(key, value),
+            Tag::Reopenings => registry.reopenings.load(key, value),
             Tag::Candidates => registry.candidates.load(key, value),
             Tag::Pages => registry.pages.load(key, value),
             Tag::BlobHeads => self.blobs.heads.load(key, value),

@@ -1,7 +1,9 @@
 //! Scores: one set for each (sitting, answer key version, policy). A corrected key makes a new set and leaves the old one
 //! on record; scoring again under the same key (after more answers came in) replaces that set's rows.
 
-use std::collections::BTreeMap;
+mod rest;
+
+use std::collections::{BTreeMap, BTreeSet};
 
 use protocol::{
     ids::{CandidateId, KeyVersion, SittingId},
@@ -96,6 +98,8 @@ pub(crate) struct Scores {
     pub(crate) rows: Table<(ScoreSetKey, CandidateId), ScoreRow>,
     /// How many rows each set has; follows from them.
     counts: BTreeMap<ScoreSetKey, u32>,
+    /// Sittings whose rows are on the disk alone.
+    resting: BTreeSet<SittingId>,
 }
 
 impl Scores {
@@ -104,6 +108,7 @@ impl Scores {
             sets: Table::new(Tag::ScoreSets),
             rows: Table::new(Tag::Scores),
             counts: BTreeMap::new(),
+            resting: BTreeSet::new(),
         }
     }
 
@@ -132,6 +137,7 @@ impl Scores {
             text("a score's greatest total", &score.max, DECIMAL_BYTES_MAX)?;
             size("a score's items", score.items.len(), SCORE_ITEMS_BYTES_MAX)?;
         }
+        self.awake(key);
         let count = self.counts.entry(key).or_default();
         let mut is_changed = false;
         for score in scores {
@@ -156,9 +162,18 @@ impl Scores {
         Ok(Outcome::Scores { recorded })
     }
 
+    /// The rows, for whoever has woken this set. To go on without them would be a wrong result.
+    pub(crate) fn awake(&self, key: ScoreSetKey) -> &Table<(ScoreSetKey, CandidateId), ScoreRow> {
+        assert!(
+            !self.resting.contains(&key.sitting),
+            "scores are woken before they are used"
+        );
+        &self.rows
+    }
+
     /// A set's rows by candidate.
     pub(crate) fn of(&self, key: ScoreSetKey) -> impl Iterator<Item = &ScoreRow> {
-        self.rows
+        self.awake(key)
             .range((key, CandidateId(0))..=(key, CandidateId(u32::MAX)))
             .map(|(_, row)| row)
     }
@@ -169,7 +184,7 @@ impl Scores {
     }
 
     pub(crate) fn get(&self, key: ScoreSetKey, candidate: CandidateId) -> Option<&ScoreRow> {
-        self.rows.get(&(key, candidate))
+        self.awake(key).get(&(key, candidate))
     }
 
     /// All sets of a sitting, by key version.

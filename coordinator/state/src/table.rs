@@ -55,10 +55,14 @@ pub(crate) enum Tag {
     Left = 36,
     FormerKeys = 37,
     Lost = 38,
+    Certificates = 39,
+    Authorities = 40,
+    Reopenings = 41,
+    OpsUrls = 42,
 }
 
 impl Tag {
-    const ALL: [Self; 38] = [
+    const ALL: [Self; 42] = [
         Self::Counters,
         Self::Cluster,
         Self::Districts,
@@ -97,6 +101,10 @@ impl Tag {
         Self::Left,
         Self::FormerKeys,
         Self::Lost,
+        Self::Certificates,
+        Self::Authorities,
+        Self::Reopenings,
+        Self::OpsUrls,
     ];
 
     /// The table that a row's first byte names.
@@ -174,6 +182,11 @@ impl<K: RowKey, V: Serialize + DeserializeOwned> Table<K, V> {
         if self.map.remove(key).is_some() {
             changes.rows.insert(key_bytes(self.tag as u8, key), None);
         }
+    }
+
+    /// Takes rows out of the memory; they stay on the disk.
+    pub(crate) fn unload(&mut self, is_gone: impl Fn(&K) -> bool) {
+        self.map.retain(|key, _| !is_gone(key));
     }
 
     /// Takes a stored row (without its tag) in.

@@ -8,6 +8,7 @@ use protocol::{
     ids::{AttemptKey, ItemNo, LogId, NodeId, ResponseSeq, Sequence},
     merge::MergedAttempt,
     record::{Event, Record, SubmissionId},
+    time::Instant,
     watermark::Watermark,
 };
 
@@ -149,6 +150,13 @@ impl Held {
     pub fn next_seq(&self) -> ResponseSeq {
         let greatest = self.answers.values().map(|answer| answer.seq.0).max();
         ResponseSeq(greatest.unwrap_or(0).saturating_add(1))
+    }
+
+    /// When the last answer came: what a device was given since then may be on that device alone.
+    pub fn last_answer(&self) -> Option<Instant> {
+        let latest = self.merged.items.values().flat_map(|state| &state.latest);
+        let versions = latest.flat_map(|register| &register.versions);
+        versions.map(|version| version.at).max()
     }
 
     /// Where a submission lies in a log of this node, if it does.

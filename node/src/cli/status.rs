@@ -99,9 +99,14 @@ fn logs(kept: &Kept) -> String {
 
 fn certificates(held: &Certificates) -> String {
     let days = held.link_days.min(held.https_days);
+    let stands = match &held.alarm {
+        Some(alarm) => format!("ALARM {alarm}"),
+        None => format!("good for {days} days"),
+    };
     match &held.trouble {
-        None => format!("good for {days} days, and renewed by themselves"),
-        Some(why) => format!("good for {days} days; due, and NOT renewed yet: {why}"),
+        Some(why) => format!("{stands}\ndue, and NOT renewed yet: {why}"),
+        None if held.alarm.is_some() => stands,
+        None => format!("{stands}, and renewed by themselves"),
     }
 }
 

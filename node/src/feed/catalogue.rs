@@ -7,7 +7,10 @@ use std::{
 };
 
 use protocol::{
-    feed::{Directory, District, Document, DocumentKey, FeedEntry, FormerTokenKey, NodeEntry, PaperNotice},
+    feed::{
+        Directory, District, Document, DocumentKey, FeedEntry, FormerTokenKey, NodeEntry, PaperNotice,
+        Reopening,
+    },
     gate::SittingGate,
     hash::Hash,
     ids::{CandidateId, NodeId, PaperRef, Revision, SittingId},
@@ -44,6 +47,10 @@ pub struct Catalogue {
     pub withdrawn: HashMap<PaperRef, String>,
     /// Sittings that the centre has no more, see [`crate::who_sits`].
     pub lapsed: BTreeSet<SittingId>,
+    /// Whom members trust, PEM, once the cluster's CA was replaced.
+    pub authorities: Option<String>,
+    /// Exams that the centre wants opened again.
+    pub reopenings: Vec<Reopening>,
     /// How far in the feed this is.
     pub revision: Revision,
     /// Another number since the centre was put back from a copy: the same revision says something else then.
@@ -69,6 +76,8 @@ impl Default for Catalogue {
             checks: HashMap::new(),
             withdrawn: HashMap::new(),
             lapsed: BTreeSet::new(),
+            authorities: None,
+            reopenings: Vec::new(),
             revision: Revision(0),
             world: 0,
         }
@@ -91,6 +100,8 @@ impl Catalogue {
                 Document::District(district) => catalogue.district = Some(district.clone()),
                 Document::FormerKeys(former) => catalogue.former_keys.clone_from(&former.keys),
                 Document::Directory(directory) => catalogue.directory = directory.clone(),
+                Document::Authorities(pem) => catalogue.authorities = Some(pem.clone()),
+                Document::Reopenings(orders) => catalogue.reopenings.clone_from(orders),
                 Document::Roster(_) => {}
                 Document::Sitting(sitting) => {
                     catalogue.sittings.insert(sitting.id, sitting.clone());

@@ -121,6 +121,9 @@ pub struct StartAnswer {
     /// believes nothing less, for a node may not have heard of the submission yet.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub reopened_at: Option<Instant>,
+    /// When the last answer came: a device that takes over says since when the one before may hold answers.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub last_answer: Option<Instant>,
 }
 
 /// A response that the node holds.

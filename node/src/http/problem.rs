@@ -418,5 +418,6 @@ pub fn slug_of(refusal: &AnswerRefusal) -> &'static str {
         AnswerRefusal::SequenceZero => "sequence-zero",
         AnswerRefusal::LaterEpoch { .. } => "later-epoch",
         AnswerRefusal::NoEpoch => "no-epoch",
+        AnswerRefusal::Overtaken => "overtaken",
     }
 }

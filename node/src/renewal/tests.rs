@@ -1,17 +1,46 @@
 //! A node and a coordinator that issues real certificates.
 
+use std::fs;
+
 use daemon::{Clock, SystemClock};
-use link::{Accepted, Guests, Limits, PeerName, Validity};
+use link::{Accepted, Endpoint, Guests, Identity, Limits, PeerName, PrivateKey, Validity, https};
 use protocol::{
     hash::Hash,
     ids::{DistrictId, NodeId, PaperId, PaperRef, PaperVersion, SittingId},
     sitting::Sitting,
+    wire::renewal::RenewalAnswer,
 };
 
 use super::*;
-use crate::testbed::{Cluster, local, now, tasks, until};
+use crate::{
+    http::listener::{CERTIFICATE_FILE, KEY_FILE},
+    testbed::{Cluster, local, now, tasks, until},
+};
 
 const DAY: Duration = Duration::from_secs(24 * 3_600);
+
+impl Renewal {
+    /// One with new certificates in this directory, which nobody renews.
+    pub(crate) fn idle(directory: &std::path::Path) -> Self {
+        Self::of(parts(&Cluster::new(), directory, Duration::ZERO, &[])).unwrap()
+    }
+}
+
+/// What the centre answered so long ago.
+fn answer(ca: &link::CertificateAuthority, request: &RenewalRequest, ago: Duration) -> Renewed {
+    let (validity, RenewalRequest { link, https }) = (Validity::leaf(now() - ago), request);
+    let (_, link_certificate) = ca
+        .renew(&link.certificate, &link.signing_request, validity)
+        .unwrap();
+    let https = https
+        .as_ref()
+        .map(|held| ca.renew_https(&held.certificate, &held.signing_request, validity));
+    Renewed {
+        link_certificate,
+        https_certificate: https.map(Result::unwrap),
+        ca_certificate: ca.certificate_pem().to_owned(),
+    }
+}
 
 /// Answers whoever asks for a renewal.
 fn coordinator(cluster: &Arc<Cluster>, tasks: &Tasks) -> String {
@@ -25,20 +54,7 @@ fn coordinator(cluster: &Arc<Cluster>, tasks: &Tasks) -> String {
             };
             let mut stream = guest.accept_stream().await.unwrap();
             let request: RenewalRequest = stream.recv_message().await.unwrap().unwrap();
-            let validity = Validity::leaf(now());
-            let (link, https) = (request.link, request.https.unwrap());
-            let ca = &cluster.authority;
-            let renewed = Renewed {
-                link_certificate: ca
-                    .renew(&link.certificate, &link.signing_request, validity)
-                    .unwrap()
-                    .1,
-                https_certificate: Some(
-                    ca.renew_https(&https.certificate, &https.signing_request, validity)
-                        .unwrap(),
-                ),
-                ca_certificate: ca.certificate_pem().to_owned(),
-            };
+            let renewed = answer(&cluster.authority, &request, Duration::ZERO);
             stream
                 .send_message(&RenewalAnswer::Renewed(renewed))
                 .await
@@ -63,19 +79,18 @@ fn parts(cluster: &Cluster, directory: &std::path::Path, ago: Duration, coordina
     let leaf = ca
         .issue_https(&names, &https.signing_request().unwrap(), validity)
         .unwrap();
-    let chain = https_chain(&leaf, ca.certificate_pem());
+    let chain = ca.authorities().https_chain(&leaf);
     fs::write(directory.join(CERTIFICATE_FILE), &chain).unwrap();
     fs::write(directory.join(KEY_FILE), https.to_pem()).unwrap();
+    let endpoint = Endpoint::bind(local(0), &identity, Guests::Refused, Limits::default()).unwrap();
+    let served = https::InUse::with(https::server_config(&chain, &https.to_pem()).unwrap());
     Parts {
-        endpoint: Endpoint::bind(local(0), &identity, Guests::Refused, Limits::default()).unwrap(),
-        served: Some(https::InUse::with(
-            https::server_config(&chain, &https.to_pem()).unwrap(),
-        )),
+        files: CertificateFiles::new(directory.to_owned(), endpoint, Some(served)),
+        uplink: None,
         coordinators: Coordinators::configured(coordinators),
         feed: Feed::open(directory).unwrap(),
         book: Book::new(NodeId(1)),
         time: DistrictTime::open(&directory.join("floor"), Arc::new(SystemClock)).unwrap(),
-        directory: directory.to_owned(),
     }
 }
 
@@ -91,12 +106,12 @@ async fn certificates_that_are_due_or_have_expired_are_renewed_while_the_node_ru
             ago,
             &["127.0.0.1:9".into(), address.clone()],
         );
-        let (endpoint, served) = (parts.endpoint.clone(), parts.served.clone().unwrap());
+        let (endpoint, served) = (parts.files.endpoint.clone(), parts.files.served.clone().unwrap());
         let before = served.now();
         let renewal = start(parts, &tasks).unwrap();
-        let in_a_year = instant(now() + 399 * DAY);
+        let in_a_year = Instant::from(now() + 399 * DAY);
         until("both certificates are good for a year", || {
-            let standing = renewal.standing();
+            let standing = renewal.standing().used;
             standing.link_ends > in_a_year && standing.https_ends > in_a_year
         })
         .await;
@@ -146,4 +161,73 @@ fn browsers_see_a_new_certificate_only_while_no_sitting_is_near() {
     assert!(may(-1, 260), "it is over");
     assert!(!may(2, 260) && !may(0, 260));
     assert!(may(2, 13), "the old one would end soon");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_carried_file_is_taken_only_if_it_is_this_nodes_whole_and_no_step_back() {
+    let (cluster, directory) = (Cluster::new(), tempfile::tempdir().unwrap());
+    let node = |name| Renewal::of(parts(&cluster, &directory.path().join(name), 500 * DAY, &[])).unwrap();
+    let (own, other) = (node("own"), node("other"));
+    let request = own.request().await.unwrap();
+    let good = answer(&cluster.authority, &request, DAY);
+    let others = answer(&cluster.authority, &other.request().await.unwrap(), DAY);
+    let mixed = Renewed {
+        https_certificate: others.https_certificate.clone(),
+        ..good.clone()
+    };
+    let stranger = Cluster::new().authority.certificate_pem().to_owned();
+    let smuggled = Renewed {
+        ca_certificate: good.ca_certificate.clone() + &stranger,
+        ..good.clone()
+    };
+    let ended = answer(&cluster.authority, &request, 450 * DAY);
+    let before = own.standing().used;
+    for (file, why) in [
+        (others, "another node"),
+        (mixed, "another key"),
+        (smuggled, "altered"),
+        (ended, "not good today"),
+    ] {
+        let said = own.take_carried(file).await.unwrap_err().to_string();
+        assert!(said.contains(why), "{said}");
+        assert_eq!(own.parts.files.in_use().unwrap(), before);
+    }
+    own.take_carried(good.clone()).await.unwrap();
+    own.take_carried(good).await.unwrap();
+    let older = own
+        .take_carried(answer(&cluster.authority, &request, 9 * DAY))
+        .await;
+    assert!(older.unwrap_err().to_string().contains("newer"));
+    assert_eq!(own.standing().used.days_left((now() + DAY / 2).into()), 398);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_certificate_that_lay_ready_does_not_undo_a_move() {
+    let (cluster, directory) = (Cluster::new(), tempfile::tempdir().unwrap());
+    let (files, ca) = (
+        parts(&cluster, directory.path(), 200 * DAY, &[]).files,
+        &cluster.authority,
+    );
+    files.take(&answer(ca, &files.request().unwrap(), DAY)).unwrap();
+    let names = ["10.2.0.5".to_owned()];
+    let leaf = ca.issue_https(&names, &files.moving_request().unwrap(), Validity::leaf(now()));
+    files.show_moved(&leaf.unwrap(), ca.certificate_pem()).unwrap();
+    files.show_next().unwrap();
+    let shown = fs::read_to_string(directory.path().join(CERTIFICATE_FILE)).unwrap();
+    assert_eq!(link::https_names(&shown).unwrap(), names);
+    assert!(!files.has_next());
+}
+
+#[tokio::test]
+async fn an_end_is_an_alarm_for_sixty_days_and_for_fourteen_the_node_is_not_ready() {
+    let directory = tempfile::tempdir().unwrap();
+    let standing = Renewal::idle(directory.path()).standing();
+    let told = |days: i64| {
+        let now = standing.used.link_ends.plus_ms(-days * DAY_MS);
+        (standing.alarm(now).is_some(), standing.urgent(now).is_some())
+    };
+    assert_eq!(
+        [61, 60, 15, 14].map(told),
+        [(false, false), (true, false), (true, false), (true, true)]
+    );
 }

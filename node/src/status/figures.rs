@@ -2,7 +2,7 @@
 
 use daemon::{Metrics, metrics::Gauge};
 
-use super::{Parts, days_until};
+use super::Parts;
 
 /// This part's gauges.
 pub(super) struct Figures {
@@ -67,7 +67,7 @@ impl Figures {
             disk_full: metrics.gauge("disk_full", "1 while new answers are refused for want of room"),
             certificate_days: metrics.gauge(
                 "certificate_days",
-                "Days until the certificate ends by which this node links; it is renewed at a third of its time",
+                "Days until the first of this node's certificates ends; they are renewed at a third of their time",
             ),
         }
     }
@@ -97,7 +97,7 @@ impl Figures {
         self.open_attempts.set(i64::from(counts.open));
         self.submitted.set(i64::from(counts.submitted));
         self.acknowledged.set(counts.acknowledged as i64);
-        let ends = parts.renewal.standing().link_ends;
-        self.certificate_days.set(days_until(ends, parts.time.now()));
+        let used = parts.renewal.standing().used;
+        self.certificate_days.set(used.days_left(parts.time.now()));
     }
 }

@@ -13,7 +13,7 @@ use axum::{
 use tokio::sync::oneshot;
 
 use super::{Port, said};
-use crate::{import::ImportError, log::AppendError};
+use crate::{carried_answers::ImportError, log::AppendError};
 
 pub(super) async fn import(State(port): State<Arc<Port>>, file: Bytes) -> Response {
     if !port.imports.take(port.parts.time.monotonic_ms()) {

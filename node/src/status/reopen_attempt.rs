@@ -68,10 +68,7 @@ pub(super) async fn reopen(State(port): State<Arc<Port>>, Json(form): Json<Reope
         );
     }
     match reopened(&port, &form).await {
-        Ok(answer) => {
-            note(&port, &answer, form.why.trim()).await;
-            Json(answer).into_response()
-        }
+        Ok(answer) => Json(answer).into_response(),
         Err((status, sentence)) => said(status, &sentence),
     }
 }
@@ -102,6 +99,9 @@ async fn reopened(port: &Port, form: &ReopenForm) -> Result<ReopenedAttempt, (St
         Failure::Refused(why) => refused(why.to_string()),
         Failure::Log(error) => (StatusCode::SERVICE_UNAVAILABLE, error.to_string()),
     })?;
+    attempts
+        .note_reopening(key(sitting.id), "at this node", form.why.trim(), rand::random())
+        .await;
     Ok(ReopenedAttempt {
         candidate: who.id,
         name: who.name.clone(),
@@ -110,16 +110,4 @@ async fn reopened(port: &Port, form: &ReopenForm) -> Result<ReopenedAttempt, (St
         deadline,
         now: port.parts.time.now(),
     })
-}
-
-/// Why stays in the log and reaches the centre with it.
-async fn note(port: &Port, answer: &ReopenedAttempt, why: &str) {
-    let (candidate, sitting) = (answer.candidate, answer.sitting);
-    tracing::warn!(%candidate, %sitting, why, "an exam was opened again");
-    let note = format!(
-        "the exam of candidate {candidate} (sitting {sitting}) was opened again at this node after it had been submitted, because: {why}"
-    );
-    if let Err(error) = port.parts.attempts.note_incident(&note, rand::random()).await {
-        tracing::error!(%candidate, %error, "why an exam was opened again could not be noted in the log");
-    }
 }

@@ -4,11 +4,12 @@ use protocol::{
     hash::Hash,
     ids::{DistrictId, LogId, NodeId, Revision, Sequence},
     watermark::Watermark,
+    wire::renewal::days_until,
 };
 use serde::{Deserialize, Serialize};
 use store::disk::SpaceState;
 
-use super::{Parts, days_until, not_ready};
+use super::{Parts, not_ready};
 use crate::{district_time::DistrictTime, retention::Kept};
 
 /// The node's status.
@@ -157,6 +158,9 @@ pub struct Certificates {
     /// Why the last renewal that was due did not come about.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub trouble: Option<String>,
+    /// What somebody must do, where one ends within 60 days.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub alarm: Option<String>,
 }
 
 impl Report {
@@ -241,11 +245,12 @@ fn clock(time: &DistrictTime) -> Clock {
     }
 }
 
-fn certificates(parts: &Parts) -> Certificates {
+pub(super) fn certificates(parts: &Parts) -> Certificates {
     let (standing, now) = (parts.renewal.standing(), parts.time.now());
     Certificates {
-        link_days: days_until(standing.link_ends, now),
-        https_days: days_until(standing.https_ends, now),
+        link_days: days_until(standing.used.link_ends, now),
+        https_days: days_until(standing.used.https_ends, now),
+        alarm: standing.alarm(now),
         trouble: standing.trouble,
     }
 }

@@ -75,6 +75,8 @@ async fn no_page_gives_the_operator_port_a_command() {
         "attempts/reopen",
         "clock/confirm",
         "move",
+        "renewal/request",
+        "renewal/take",
         "papers/1v1/unlock",
     ] {
         let command = reqwest::Client::new().post(format!("http://{address}/{path}"));
@@ -207,38 +209,16 @@ fn parts(directory: &std::path::Path, feed: &Feed, log: &TestLog, tasks: &Tasks)
         peers: Peers::default(),
         gossip: Gossip::alone(),
         retention: Retention::idle(),
-        renewal: Renewal::idle(time_now().plus_ms(300 * 24 * 3_600_000)),
+        renewal: Renewal::idle(tempfile::tempdir().unwrap().path()),
         metrics: Metrics::new("pariksha_node"),
         mover: None,
         exporter: None,
     }
 }
 
-fn time_now() -> Instant {
-    Instant(daemon::Clock::wall_ms(&SystemClock))
-}
-
-#[test]
-fn a_certificate_that_was_not_renewed_is_told_of_two_weeks_before_its_end() {
-    const DAY_MS: i64 = 24 * 3_600_000;
-    let standing = |days| Standing {
-        link_ends: Instant(days * DAY_MS),
-        https_ends: Instant(days * DAY_MS),
-        trouble: Some("c1:7400 did not answer".into()),
-    };
-    let reason = |days| certificate_reason(&standing(days), Instant(0));
-    assert_eq!(reason(14), None);
-    let soon = reason(13).unwrap();
-    assert!(
-        soon.contains("ends in 13 days") && soon.contains("c1:7400 did not answer"),
-        "{soon}"
-    );
-    assert!(reason(-1).unwrap().contains("has ended"));
-}
-
 #[test]
 fn a_node_with_hardly_a_file_left_to_open_is_not_ready() {
-    assert_eq!(files_reason((800, 1_000)), None);
-    let reason = files_reason((900, 1_000)).unwrap();
+    assert_eq!(daemon::machine::files_alarm((800, 1_000)), None);
+    let reason = daemon::machine::files_alarm((900, 1_000)).unwrap();
     assert!(reason.starts_with("900 of 1000 files"), "{reason}");
 }

@@ -112,7 +112,7 @@ fn unlocked(
                 sitting: sitting.id,
                 title: sitting.title.clone(),
                 until,
-                last_answer: book.get(key).and_then(|slot| slot.read(last_answer)),
+                last_answer: book.get(key).and_then(|slot| slot.read(Held::last_answer)),
             }),
             Err(why @ (NotUnlocked::SeveralWait { .. } | NotUnlocked::NotWaiting(_))) => {
                 let name = candidate.name.clone();
@@ -130,18 +130,6 @@ fn unlocked(
         roll: candidate.roll.clone(),
         unlocked,
     })
-}
-
-fn last_answer(held: &Held) -> Option<Instant> {
-    let latest = held
-        .merged
-        .items
-        .values()
-        .filter_map(|state| state.latest.as_ref());
-    latest
-        .flat_map(|register| &register.versions)
-        .map(|version| version.at)
-        .max()
 }
 
 /// Who was unlocked stays in the log and reaches the centre with it.

@@ -149,7 +149,10 @@ async fn serve_link(connection: Connection, held: Arc<Mutex<Held>>) {
                 Ok(Some(Open::Blob { hash, offset })) => serve_blob(stream, hash, offset, &held).await,
                 Ok(Some(Open::Frames { log, from })) => serve_frames(stream, log, from, &held).await,
                 Ok(Some(Open::Logs)) => serve_logs(stream, &held).await,
-                Ok(Some(Open::Introduce(_) | Open::Move(_) | Open::Lost(_)) | None) | Err(_) => {}
+                Ok(
+                    Some(Open::Introduce(_) | Open::Move(_) | Open::Lost(_) | Open::Certificates(_)) | None,
+                )
+                | Err(_) => {}
             }
         });
     }

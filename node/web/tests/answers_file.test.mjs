@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { digest } from "../js/attempt/digest.js";
+import { settle } from "../js/attempt/outbox.js";
 import { answersFile } from "../js/device/answers_file.js";
 
 const KEY = new Uint8Array(32).fill(7);
@@ -60,6 +61,14 @@ test("what no node looked at because its stay's token had expired is in the file
   const itemsOf = async (attempt) => (await opened((await answersFile(attempt)).blob)).content.responses.map(({ item }) => item);
   assert.deepEqual(await itemsOf(attemptOf(answers)), [1, 2]);
   assert.deepEqual(await itemsOf(attemptOf(answers, { isSealed: true })), [1]);
+});
+
+test("what was refused because the exam had ended is in the file", async () => {
+  const sent = [answer(1), answer(2), answer(3)];
+  const refused = ["submitted", "overtaken", "invalid-response"].map((problem, at) => ({ item: at + 1, seq: at + 1, problem }));
+  const { answers } = settle(sent, attemptOf(sent).answers, { refused });
+  const { content } = await opened((await answersFile(attemptOf(answers))).blob);
+  assert.deepEqual(content.responses.map(({ item }) => item), [1, 2]);
 });
 
 test("a sealed attempt's file carries the submission", async () => {

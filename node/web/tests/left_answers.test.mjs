@@ -137,6 +137,22 @@ test("what was left is sent and then forgotten once its exam is over", async () 
   assert.deepEqual(held.waiting, []);
 });
 
+test("what the district refused stays until the invigilator knows", async () => {
+  const { storage: disk } = await left();
+  await disk.change("", { remove: [1, 2], answers: [{ ...ROWS[0], held: null, late: false, problem: "submitted" }] });
+  const { page } = pageWith(disk, { epoch: { number: 2, device: 22 }, submitted: { reference: "AB" } });
+  let changes = 0;
+  page.changed = () => (changes += 1);
+  const held = new LeftAnswers(page);
+  held.run();
+  // Before and after its turn.
+  await until(() => changes === 2);
+  assert.deepEqual([disk.attempts.size, held.waiting.map(({ unreportedCount }) => unreportedCount)], [1, [1]]);
+  held.reported(held.waiting[0]);
+  await until(() => disk.attempts.size === 0);
+  assert.deepEqual(held.waiting, []);
+});
+
 test("what went on at another device is forgotten, and what goes on here stays", async () => {
   for (const [device, stays] of [[22, 0], [11, 1]]) {
     const { storage: disk } = await left();

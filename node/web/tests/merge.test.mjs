@@ -129,3 +129,11 @@ test("the centre's word is awaited for what a node has, not for what waits here"
   assert.equal(isDeliveryAwaited(mapOf(here, centre).values()), false);
   assert.equal(isDeliveryAwaited(mapOf(here, node).values()), true);
 });
+
+test("an answer that was refused after the end counts once a node holds it in time", () => {
+  const same = { item: 1, seq: 2, response: { choice: 3 }, marked: false };
+  const refused = new Map([[1, { ...same, epoch: 1, held: null, late: false, problem: "submitted" }]]);
+  const problemIf = (late) =>
+    reconcile(refused, [], [{ ...same, epoch: { number: 1, device: 11 }, late }], { epoch: 3, continuous: false }).answers[0].problem;
+  assert.deepEqual([problemIf(true), problemIf(false)], ["submitted", null]);
+});

@@ -128,6 +128,13 @@ pub fn open_files() -> Option<(u64, u64)> {
     }
 }
 
+/// What to say of [`open_files`] where few are left. Each connection is one; the last tenth is for those that are there.
+pub fn files_alarm((open, max): (u64, u64)) -> Option<String> {
+    (open.saturating_mul(10) >= max.saturating_mul(9)).then(|| {
+        format!("{open} of {max} files that this process may open are open: raise the limit (LimitNOFILE of its service, or `ulimit -Hn`) and restart it")
+    })
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -48,6 +48,12 @@ pub(crate) fn from_pem(pem: &str) -> Result<CertificateDer<'static>, Certificate
     CertificateDer::from_pem_slice(pem.as_bytes()).map_err(|error| CertificateError::Pem(error.to_string()))
 }
 
+/// Reads all certificates of a PEM text.
+pub(crate) fn all_from_pem(pem: &str) -> Result<Vec<CertificateDer<'static>>, CertificateError> {
+    let read: Result<_, _> = CertificateDer::pem_slice_iter(pem.as_bytes()).collect();
+    read.map_err(|error| CertificateError::Pem(error.to_string()))
+}
+
 /// A certificate as PEM text.
 pub(crate) fn to_pem(certificate: &CertificateDer<'_>) -> String {
     const LINE: usize = 64;
@@ -93,14 +99,9 @@ pub fn https_names(pem: &str) -> Result<Vec<String>, CertificateError> {
     Ok(names.iter().filter_map(text).collect())
 }
 
-/// Whether a CA stands behind the first certificate of a PEM text, whether or not that is good now.
-pub fn is_issued_by(pem: &str, authority_pem: &str) -> bool {
-    let checked = || {
-        let (held, authority) = (from_pem(pem)?, from_pem(authority_pem)?);
-        let while_good = unix_time(validity(&held)?.not_before);
-        verify(&held, &authority, Usage::Server, while_good)
-    };
-    checked().is_ok()
+/// An instant at which a certificate is good: for asking who issued it, also when it has ended.
+pub(crate) fn while_good(certificate: &CertificateDer<'_>) -> Result<UnixTime, CertificateError> {
+    Ok(unix_time(validity(certificate)?.not_before))
 }
 
 fn address(bytes: &[u8]) -> Option<IpAddr> {
@@ -109,14 +110,16 @@ fn address(bytes: &[u8]) -> Option<IpAddr> {
         .ok()
 }
 
-/// Checks that the CA signed this certificate for this use and that it is good at that time.
+/// Checks that one of the CAs stands behind this certificate for this use and that it is good at that time.
 pub(crate) fn verify(
     certificate: &CertificateDer<'_>,
-    authority: &CertificateDer<'_>,
+    shown_with: &[CertificateDer<'_>],
+    authorities: &[CertificateDer<'_>],
     usage: Usage,
     at: UnixTime,
 ) -> Result<(), CertificateError> {
-    let anchor = anchor_from_trusted_cert(authority).map_err(CertificateError::Unreadable)?;
+    let anchors: Result<Vec<_>, _> = authorities.iter().map(anchor_from_trusted_cert).collect();
+    let anchors = anchors.map_err(CertificateError::Unreadable)?;
     let parsed = EndEntityCert::try_from(certificate).map_err(CertificateError::Unreadable)?;
     let usage = match usage {
         Usage::Server => KeyUsage::server_auth(),
@@ -125,8 +128,8 @@ pub(crate) fn verify(
     parsed
         .verify_for_usage(
             webpki::ALL_VERIFICATION_ALGS,
-            &[anchor],
-            &[],
+            &anchors,
+            shown_with,
             at,
             usage,
             None,

@@ -9,8 +9,15 @@ use rustls_pki_types::CertificateDer;
 /// come as a chain, and coordinators may propose several entries at once. Since 3 the feed carries gates, check values and
 /// withdrawals, and nodes say why they are not ready. Since 4 coordinators show themselves on each link, and a node says which
 /// documents it holds. Since 5 the feed carries the tokens' former keys, a node may say that it is reached elsewhere, and coordinators
-/// know the commands that wait for the end of an upgrade.
-pub const MEMBER_PROTOCOLS: &[&str] = &["pariksha/5", "pariksha/4", "pariksha/3", "pariksha/2"];
+/// know the commands that wait for the end of an upgrade. Since 6 the CA can be replaced, a node says what certificates it has, and
+/// the centre can have exams opened again.
+pub const MEMBER_PROTOCOLS: &[&str] = &[
+    "pariksha/6",
+    "pariksha/5",
+    "pariksha/4",
+    "pariksha/3",
+    "pariksha/2",
+];
 
 /// The versions of the protocol of joining that we speak, the newest first.
 pub const JOIN_PROTOCOLS: &[&str] = &["pariksha-join/1"];

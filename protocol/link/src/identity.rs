@@ -3,17 +3,20 @@
 //! Loaded at start by node and coordinator, saved by `join` and by renewal. A renewal asks for a certificate for the
 //! same key, so that a crash between two files never leaves a pair that does not fit.
 
-use std::fs::{self, File, OpenOptions};
-use std::io::{self, Write};
-use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt, PermissionsExt};
+use std::fs;
+use std::io;
+use std::os::unix::fs::{DirBuilderExt, PermissionsExt};
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
 use rcgen::PublicKeyData;
 use rustls_pki_types::CertificateDer;
+use store::whole_file;
 use webpki::EndEntityCert;
 
+use crate::authorities::Authorities;
 use crate::certificate::{self, CertificateError, Usage};
+use crate::fingerprint::Fingerprint;
 use crate::name::PeerName;
 use crate::private_key::{KeyError, PrivateKey};
 use crate::validity::Validity;
@@ -25,8 +28,6 @@ pub const KEY_FILE: &str = "identity.key";
 /// The certificate of the cluster's CA, in PEM.
 pub const CA_FILE: &str = "ca.crt";
 
-const SECRET_MODE: u32 = 0o600;
-const PUBLIC_MODE: u32 = 0o644;
 const DIRECTORY_MODE: u32 = 0o700;
 
 /// Why an identity cannot be used or kept.
@@ -67,8 +68,7 @@ pub struct Identity {
     certificate: CertificateDer<'static>,
     certificate_pem: String,
     key: PrivateKey,
-    authority: CertificateDer<'static>,
-    authority_pem: String,
+    authorities: Authorities,
     validity: Validity,
 }
 
@@ -79,11 +79,11 @@ impl Identity {
     /// good is not checked here, so that an expired identity can say so: see [`Identity::validity`].
     pub fn new(certificate_pem: &str, key: PrivateKey, authority_pem: &str) -> Result<Self, IdentityError> {
         let certificate = certificate::from_pem(certificate_pem)?;
-        let authority = certificate::from_pem(authority_pem)?;
+        let authorities = Authorities::from_pem(authority_pem)?;
         let name = certificate::member_name(&certificate)?;
         let validity = certificate::validity(&certificate)?;
         let while_good = certificate::unix_time(validity.not_before);
-        certificate::verify(&certificate, &authority, Usage::Client, while_good)?;
+        authorities.verify(&certificate, &[], Usage::Client, while_good)?;
         let parsed = EndEntityCert::try_from(&certificate).map_err(CertificateError::Unreadable)?;
         if parsed.subject_public_key_info().as_ref() != key.pair().subject_public_key_info() {
             return Err(IdentityError::KeyMismatch(name));
@@ -92,11 +92,23 @@ impl Identity {
             name,
             certificate_pem: certificate_pem.to_owned(),
             key,
-            authority_pem: authority_pem.to_owned(),
             validity,
             certificate,
-            authority,
+            authorities,
         })
+    }
+
+    /// The same member with a new certificate, and perhaps a new CA. Whoever brought them need not be trusted: a CA of now must stand
+    /// behind both.
+    pub fn renewed(&self, certificate_pem: &str, authority_pem: &str) -> Result<Self, IdentityError> {
+        let renewed = Self::new(certificate_pem, self.key.clone(), authority_pem)?;
+        if renewed.name != self.name {
+            return Err(IdentityError::KeyMismatch(renewed.name));
+        }
+        renewed
+            .authorities
+            .check_succession(&self.authorities, &renewed.certificate)?;
+        Ok(renewed)
     }
 
     /// Reads the identity that [`Identity::save`] wrote.
@@ -120,9 +132,17 @@ impl Identity {
             .mode(DIRECTORY_MODE)
             .create(directory)
             .map_err(failed)?;
-        write(directory, CA_FILE, PUBLIC_MODE, &self.authority_pem)?;
-        write(directory, KEY_FILE, SECRET_MODE, &self.key.to_pem())?;
-        write(directory, CERTIFICATE_FILE, PUBLIC_MODE, &self.certificate_pem)
+        let write = |name: &str, replace: fn(&Path, &[u8]) -> io::Result<()>, text: &str| {
+            let path = directory.join(name);
+            replace(&path, text.as_bytes()).map_err(|source| IdentityError::File { path, source })
+        };
+        write(CA_FILE, whole_file::replace_public, self.authorities.pem())?;
+        write(KEY_FILE, whole_file::replace, &self.key.to_pem())?;
+        write(
+            CERTIFICATE_FILE,
+            whole_file::replace_public,
+            &self.certificate_pem,
+        )
     }
 
     /// The member's name, as its certificate says it.
@@ -150,26 +170,31 @@ impl Identity {
         &self.certificate_pem
     }
 
-    /// The CA certificate in PEM.
-    pub fn authority_pem(&self) -> &str {
-        &self.authority_pem
+    /// Whom it trusts.
+    pub fn authorities(&self) -> &Authorities {
+        &self.authorities
+    }
+
+    /// The CA that issued its certificate.
+    pub fn issuer(&self) -> Fingerprint {
+        let issuer = self.authorities.issuer_of(&self.certificate_pem);
+        issuer.unwrap_or_else(|| self.authorities.fingerprint())
     }
 
     /// The same identity under a CA that did not sign it, as an intruder would have it.
     #[cfg(test)]
     pub(crate) fn trusting(mut self, authority_pem: &str) -> Self {
-        self.authority = certificate::from_pem(authority_pem).unwrap();
-        authority_pem.clone_into(&mut self.authority_pem);
+        self.authorities = Authorities::from_pem(authority_pem).unwrap();
         self
     }
 
-    pub(crate) fn authority(&self) -> &CertificateDer<'static> {
-        &self.authority
-    }
-
-    /// What is presented: the own certificate and the CA's, which a joining machine needs to check its pin.
+    /// What is presented: the own certificate and the CAs', which a joining machine needs to check its pin.
     pub(crate) fn chain(&self) -> Vec<CertificateDer<'static>> {
-        vec![self.certificate.clone(), self.authority.clone()]
+        [
+            std::slice::from_ref(&self.certificate),
+            self.authorities.certificates(),
+        ]
+        .concat()
     }
 }
 
@@ -180,31 +205,6 @@ fn read(path: &Path) -> Result<String, IdentityError> {
             path: path.to_owned(),
             source,
         },
-    })
-}
-
-/// Writes a file beside its place, makes it durable and moves it there, so that it is never seen half written.
-fn write(directory: &Path, name: &str, mode: u32, text: &str) -> Result<(), IdentityError> {
-    let path = directory.join(name);
-    let beside = directory.join(format!("{name}.new"));
-    let attempt = || -> io::Result<()> {
-        match fs::remove_file(&beside) {
-            Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(error),
-            _ => {}
-        }
-        let mut file = OpenOptions::new()
-            .write(true)
-            .create_new(true)
-            .mode(mode)
-            .open(&beside)?;
-        file.write_all(text.as_bytes())?;
-        file.sync_all()?;
-        fs::rename(&beside, &path)?;
-        File::open(directory)?.sync_all()
-    };
-    attempt().map_err(|source| IdentityError::File {
-        path: path.clone(),
-        source,
     })
 }
 

@@ -91,7 +91,7 @@ pub(crate) async fn renewal_connect(
     Ok(Joining {
         inner,
         socket,
-        authority_pem: identity.authority_pem().to_owned(),
+        authority_pem: identity.authorities().pem().to_owned(),
     })
 }
 

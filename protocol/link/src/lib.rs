@@ -13,6 +13,7 @@
 //!   gets a [`Guest`], which is another type than a [`Connection`] and has no name.
 //! - **Renewing**: a member calls [`Endpoint::ask_for_renewal`], also when its certificate has expired; the coordinator gets a [`Guest`]
 //!   here too, and issues for the same key and names ([`CertificateAuthority::renew`]).
+//! - **Replacing the CA**: [`CertificateAuthority::successor`] makes the next one; members trust both for a while ([`Authorities`]).
 //! - **Failing**: a link ends with a [`Closed`] that says why; wait by [`Backoff`] and dial again.
 //! - **HTTPS**: [`https::server_config`] for browsers and the ops API.
 //!
@@ -30,6 +31,7 @@
 //! by the peer's name. No type of quinn shows in the public face, so that the same messages can run over TLS on TCP
 //! where a network drops UDP.
 
+mod authorities;
 mod backoff;
 mod by_name;
 mod certificate;
@@ -57,9 +59,10 @@ mod tls;
 mod validity;
 mod verifier;
 
+pub use authorities::Authorities;
 pub use backoff::Backoff;
 pub use by_name::{addresses, dialable};
-pub use certificate::{CertificateError, https_names, is_issued_by, validity_of};
+pub use certificate::{CertificateError, https_names, validity_of};
 pub use closed::{Closed, SHUTDOWN_WAIT};
 pub use connection::{Connection, DatagramError, MemberError};
 pub use dial::ConnectError;
@@ -77,7 +80,7 @@ pub use pki::{CertificateAuthority, HTTPS_NAMES_MAX, PkiError, SIGNING_REQUEST_B
 pub use private_key::{KeyError, PrivateKey};
 pub use stream::{FramedStream, MESSAGE_BYTES_MAX, RecvHalf, SendHalf, StreamError};
 pub use times::Times;
-pub use tls::{Guests, TlsError, install_crypto_provider};
+pub use tls::{Guests, TlsError};
 pub use validity::{CA_VALIDITY, CLOCK_BEHIND_ALLOWED, LEAF_VALIDITY, Validity};
 pub use verifier::Expect;
 

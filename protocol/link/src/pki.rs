@@ -5,7 +5,7 @@
 //! request is only believed about the key: names, uses and times are decided here.
 
 use std::net::IpAddr;
-use std::time::SystemTime;
+use std::time::{Duration, SystemTime};
 
 use rcgen::{
     BasicConstraints, CertificateParams, CertificateSigningRequestParams, DnType, DnValue,
@@ -15,6 +15,7 @@ use rcgen::{
 use rustls_pki_types::CertificateDer;
 use webpki::EndEntityCert;
 
+use crate::authorities::Authorities;
 use crate::certificate::{self, CertificateError, Usage};
 use crate::fingerprint::Fingerprint;
 use crate::name::{MEMBER_DOMAIN, PeerName};
@@ -59,9 +60,7 @@ pub enum PkiError {
 
 /// The authority that every member of one cluster trusts.
 pub struct CertificateAuthority {
-    certificate: CertificateDer<'static>,
-    certificate_pem: String,
-    validity: Validity,
+    authorities: Authorities,
     issuer: Issuer<'static, KeyPair>,
 }
 
@@ -71,39 +70,51 @@ impl CertificateAuthority {
     /// Makes a new authority; `cluster` is shown to people in the certificate's subject.
     pub fn generate(cluster: &str, now: SystemTime) -> Result<Self, PkiError> {
         let key = PrivateKey::generate()?;
-        let mut params = params_for(Validity::authority(now))?;
-        params.distinguished_name.push(
-            DnType::CommonName,
-            DnValue::Utf8String(format!("Pariksha CA {cluster}")),
-        );
-        params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
-        params.key_usages = vec![KeyUsagePurpose::KeyCertSign, KeyUsagePurpose::CrlSign];
+        let params = authority_params(cluster, Validity::authority(now))?;
         let certificate = params.self_signed(key.pair()).map_err(PkiError::NotSigned)?;
         Self::from_pem(&certificate.pem(), &key.to_pem())
     }
 
+    /// The authority that takes this one's place, with a new key; it trusts this one too. `cluster` is as it was at first: under the
+    /// same subject, the handover does not count as a CA below this one, which may have none.
+    pub fn successor(&self, cluster: &str, now: SystemTime) -> Result<Self, PkiError> {
+        let key = PrivateKey::generate()?;
+        let mut validity = Validity::authority(now);
+        // Their beginnings say which is the later.
+        let earliest = self.authorities.validity().not_before + Duration::from_secs(1);
+        validity.not_before = validity.not_before.max(earliest);
+        let own = authority_params(cluster, validity)?.self_signed(key.pair());
+        let mut handover = authority_params(cluster, validity)?;
+        handover.use_authority_key_identifier_extension = true;
+        let handover = handover.signed_by(key.pair(), &self.issuer);
+        let all = [
+            own.map_err(PkiError::NotSigned)?.pem(),
+            handover.map_err(PkiError::NotSigned)?.pem(),
+            certificate::to_pem(self.authorities.issuing()),
+        ];
+        Self::from_pem(&all.concat(), &key.to_pem())
+    }
+
     /// Reads an authority back from its certificate and key.
     pub fn from_pem(certificate_pem: &str, key_pem: &str) -> Result<Self, PkiError> {
-        let certificate = certificate::from_pem(certificate_pem)?;
+        let authorities = Authorities::from_pem(certificate_pem)?;
         let key = PrivateKey::from_pem(key_pem)?.into_pair();
-        let validity = certificate::validity(&certificate)?;
-        let parsed = EndEntityCert::try_from(&certificate).map_err(CertificateError::Unreadable)?;
+        let parsed = EndEntityCert::try_from(authorities.issuing()).map_err(CertificateError::Unreadable)?;
         if parsed.subject_public_key_info().as_ref() != key.subject_public_key_info() {
             return Err(PkiError::KeyMismatch);
         }
-        let issuer = Issuer::from_ca_cert_der(&certificate, key).map_err(PkiError::NotSigned)?;
-        let certificate_pem = certificate_pem.to_owned();
-        Ok(Self {
-            certificate,
-            certificate_pem,
-            validity,
-            issuer,
-        })
+        let issuer = Issuer::from_ca_cert_der(authorities.issuing(), key).map_err(PkiError::NotSigned)?;
+        Ok(Self { authorities, issuer })
     }
 
-    /// The CA certificate in PEM: what members keep as `ca.crt`.
+    /// Whom members trust.
+    pub fn authorities(&self) -> &Authorities {
+        &self.authorities
+    }
+
+    /// The same in PEM: what members keep as `ca.crt`.
     pub fn certificate_pem(&self) -> &str {
-        &self.certificate_pem
+        self.authorities.pem()
     }
 
     /// The CA's private key in PEM. The secret of the cluster: store it only wrapped.
@@ -113,7 +124,7 @@ impl CertificateAuthority {
 
     /// The fingerprint that a join token carries.
     pub fn fingerprint(&self) -> Fingerprint {
-        Fingerprint::of(&self.certificate)
+        self.authorities.fingerprint()
     }
 
     /// Issues a member's certificate, in PEM, for the key in a signing request.
@@ -188,8 +199,9 @@ impl CertificateAuthority {
         usage: Usage,
     ) -> Result<CertificateDer<'static>, PkiError> {
         let held = certificate::from_pem(certificate_pem)?;
-        let while_good = certificate::unix_time(certificate::validity(&held)?.not_before);
-        certificate::verify(&held, &self.certificate, usage, while_good)?;
+        let shown = certificate::all_from_pem(certificate_pem)?;
+        self.authorities
+            .verify(&held, &shown[1..], usage, certificate::while_good(&held)?)?;
         let parsed = EndEntityCert::try_from(&held).map_err(CertificateError::Unreadable)?;
         let request = read_request(signing_request_pem)?;
         if parsed.subject_public_key_info().as_ref() != request.public_key.subject_public_key_info() {
@@ -201,7 +213,12 @@ impl CertificateAuthority {
     }
 
     fn leaf_params(&self, validity: Validity) -> Result<CertificateParams, PkiError> {
-        let mut params = params_for(validity.within(self.validity))?;
+        // It may outlive the CA: coordinators whose CA has ended must still link in order to replace it.
+        let not_before = validity.not_before.max(self.authorities.validity().not_before);
+        let mut params = params_for(Validity {
+            not_before,
+            ..validity
+        })?;
         params.is_ca = IsCa::ExplicitNoCa;
         params.key_usages = vec![KeyUsagePurpose::DigitalSignature];
         params.use_authority_key_identifier_extension = true;
@@ -217,8 +234,9 @@ impl CertificateAuthority {
         let certificate = params
             .signed_by(&request.public_key, &self.issuer)
             .map_err(PkiError::NotSigned)?;
-        let at = certificate::unix_time(certificate::validity(certificate.der())?.not_before);
-        certificate::verify(certificate.der(), &self.certificate, Usage::Server, at)?;
+        let at = certificate::while_good(certificate.der())?;
+        self.authorities
+            .verify(certificate.der(), &[], Usage::Server, at)?;
         Ok(certificate)
     }
 }
@@ -245,10 +263,18 @@ fn read_request(signing_request_pem: &str) -> Result<CertificateSigningRequestPa
     Ok(request)
 }
 
+fn authority_params(cluster: &str, validity: Validity) -> Result<CertificateParams, PkiError> {
+    let mut params = params_for(validity)?;
+    let name = DnValue::Utf8String(format!("Pariksha CA {cluster}"));
+    params.distinguished_name.push(DnType::CommonName, name);
+    params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
+    params.key_usages = vec![KeyUsagePurpose::KeyCertSign, KeyUsagePurpose::CrlSign];
+    Ok(params)
+}
+
 fn params_for(validity: Validity) -> Result<CertificateParams, PkiError> {
     let at = |time: SystemTime| {
-        rcgen::date_time_ymd(1970, 1, 1)
-            + std::time::Duration::from_secs(certificate::unix_time(time).as_secs())
+        rcgen::date_time_ymd(1970, 1, 1) + Duration::from_secs(certificate::unix_time(time).as_secs())
     };
     let mut params = CertificateParams::new(Vec::new()).map_err(PkiError::NotSigned)?;
     params.distinguished_name = rcgen::DistinguishedName::new();

@@ -3,6 +3,7 @@
 mod guests;
 mod members;
 mod streams;
+mod succession;
 
 use std::net::{Ipv4Addr, SocketAddr};
 use std::time::{Duration, SystemTime};

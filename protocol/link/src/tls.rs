@@ -53,12 +53,6 @@ pub(crate) fn provider() -> Arc<CryptoProvider> {
     Arc::new(rustls::crypto::aws_lc_rs::default_provider())
 }
 
-/// Makes aws-lc-rs the process's default provider, for libraries that look for one (reqwest). May be called often.
-pub fn install_crypto_provider() {
-    // An error only says that there is a default already.
-    let _ = rustls::crypto::aws_lc_rs::default_provider().install_default();
-}
-
 pub(crate) fn server_config(
     identity: &Identity,
     guests: Guests,
@@ -67,7 +61,9 @@ pub(crate) fn server_config(
 ) -> Result<ServerConfig, TlsError> {
     let provider = provider();
     let mut roots = RootCertStore::empty();
-    roots.add(identity.authority().clone())?;
+    for authority in identity.authorities().certificates() {
+        roots.add(authority.clone())?;
+    }
     // A client without certificate gets through the handshake to be told why it is refused, or to join.
     let rules = WebPkiClientVerifier::builder_with_provider(roots.into(), provider.clone())
         .allow_unauthenticated()
@@ -97,8 +93,8 @@ pub(crate) fn member_client_config(
     times: Times,
     limits: &Limits,
 ) -> Result<ClientConfig, TlsError> {
-    let authority = identity.authority().clone();
-    let tls = client_builder(Trust::Member { authority, expect }, times)?
+    let authorities = identity.authorities().clone();
+    let tls = client_builder(Trust::Member { authorities, expect }, times)?
         .with_client_auth_cert(identity.chain(), identity.key().der())?;
     client_config(tls, MEMBER_PROTOCOLS, limits)
 }
@@ -116,8 +112,8 @@ pub(crate) fn renewal_client_config(
     times: Times,
     limits: &Limits,
 ) -> Result<ClientConfig, TlsError> {
-    let (authority, expect) = (identity.authority().clone(), Expect::AnyCoordinator);
-    let tls = client_builder(Trust::Member { authority, expect }, times)?.with_no_client_auth();
+    let (authorities, expect) = (identity.authorities().clone(), Expect::AnyCoordinator);
+    let tls = client_builder(Trust::Member { authorities, expect }, times)?.with_no_client_auth();
     client_config(tls, RENEWAL_PROTOCOLS, limits)
 }
 

@@ -10,7 +10,7 @@ const DAY: Duration = Duration::from_secs(24 * 60 * 60);
 /// renews at a third otherwise, never runs out.
 pub const LEAF_VALIDITY: Duration = Duration::from_secs(400 * DAY.as_secs());
 
-/// The CA's own certificate is good for ten years: it is pinned by every member and replaced by hand.
+/// The CA's own certificate is good for ten years. Members pin it and do not look at its end; browsers do.
 pub const CA_VALIDITY: Duration = Duration::from_secs(3650 * DAY.as_secs());
 
 /// Certificates are good from 30 days before they are issued, so that a machine whose clock is behind by less than
@@ -47,15 +47,6 @@ impl Validity {
         }
     }
 
-    /// The part of this validity that lies within another: a leaf never outlives its CA.
-    #[must_use]
-    pub fn within(self, other: Self) -> Self {
-        Self {
-            not_before: self.not_before.max(other.not_before),
-            not_after: self.not_after.min(other.not_after),
-        }
-    }
-
     /// Whether a certificate is good at that time.
     pub fn contains(self, now: SystemTime) -> bool {
         self.not_before <= now && now <= self.not_after
@@ -82,13 +73,5 @@ mod tests {
         assert!(!leaf.contains(now + 401 * DAY));
         assert!(!leaf.needs_renewal(now + 133 * DAY));
         assert!(leaf.needs_renewal(now + 134 * DAY));
-    }
-
-    #[test]
-    fn a_leaf_never_outlives_its_authority() {
-        let now = SystemTime::UNIX_EPOCH + 20_000 * DAY;
-        let authority = Validity::authority(now);
-        let late = Validity::leaf(now + CA_VALIDITY - DAY).within(authority);
-        assert_eq!(late.not_after, authority.not_after);
     }
 }

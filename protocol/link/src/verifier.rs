@@ -13,6 +13,7 @@ use rustls::server::danger::{ClientCertVerified, ClientCertVerifier};
 use rustls::{DigitallySignedStruct, DistinguishedName, OtherError, SignatureScheme};
 use rustls_pki_types::{CertificateDer, ServerName, UnixTime};
 
+use crate::authorities::Authorities;
 use crate::certificate::{self, CertificateError, Usage};
 use crate::fingerprint::Fingerprint;
 use crate::name::PeerName;
@@ -45,9 +46,9 @@ pub(crate) enum Refusal {
 /// By what the answering side is judged.
 #[derive(Debug)]
 pub(crate) enum Trust {
-    /// It is a member under this CA, and whom the caller expects.
+    /// It is a member under one of these CAs, and whom the caller expects.
     Member {
-        authority: CertificateDer<'static>,
+        authorities: Authorities,
         expect: Expect,
     },
     /// It is a coordinator, and the CA that it presents has this fingerprint.
@@ -101,11 +102,12 @@ impl fmt::Debug for Refusal {
 
 fn check_member(
     certificate: &CertificateDer<'_>,
-    authority: &CertificateDer<'_>,
+    shown_with: &[CertificateDer<'_>],
+    authorities: &[CertificateDer<'_>],
     expect: Expect,
     now: UnixTime,
 ) -> Result<(), Refusal> {
-    certificate::verify(certificate, authority, Usage::Server, now)?;
+    certificate::verify(certificate, shown_with, authorities, Usage::Server, now)?;
     let presented = certificate::member_name(certificate)?;
     if expect.admits(presented) {
         Ok(())
@@ -150,11 +152,23 @@ impl Trust {
         now: UnixTime,
     ) -> Result<(), Refusal> {
         match self {
-            Self::Member { authority, expect } => check_member(end_entity, authority, *expect, now),
+            Self::Member { authorities, expect } => check_member(
+                end_entity,
+                intermediates,
+                authorities.certificates(),
+                *expect,
+                now,
+            ),
             Self::Pinned(fingerprint) => {
                 let authority =
                     pinned(intermediates, *fingerprint).ok_or(Refusal::WrongFingerprint(*fingerprint))?;
-                check_member(end_entity, authority, Expect::AnyCoordinator, now)
+                check_member(
+                    end_entity,
+                    intermediates,
+                    std::slice::from_ref(authority),
+                    Expect::AnyCoordinator,
+                    now,
+                )
             }
         }
     }

@@ -5,11 +5,12 @@ use crate::{
     codec::kept::{check, check_variants},
     feed::{
         CoordinatorEntry, Directory, District, Document, DocumentKey, FeedEntry, FormerTokenKey,
-        FormerTokenKeys, HeldDocument, KeyCheck, NodeEntry, PaperNotice, Release, RosterPage, Withdrawal,
+        FormerTokenKeys, HeldDocument, KeyCheck, NodeEntry, PaperNotice, Release, Reopening, RosterPage,
+        Withdrawal,
     },
     gate::{SittingGate, VersionRange},
     hash::Hash,
-    ids::{CandidateId, CoordinatorId, NodeId, Revision, SittingId},
+    ids::{AttemptKey, CandidateId, CoordinatorId, GrantId, NodeId, Revision, SittingId},
     roster::Candidate,
     sitting::Sitting,
     time::Instant,
@@ -24,6 +25,20 @@ fn candidate() -> Candidate {
         batch: "A".into(),
         extra_permille: 334,
         code_hash: Hash([2; 32]),
+    }
+}
+
+fn reopening() -> Reopening {
+    Reopening {
+        id: GrantId(7),
+        attempt: AttemptKey {
+            sitting: SittingId(1),
+            candidate: CandidateId(1),
+        },
+        submitted: Instant(1),
+        left_ms: 3,
+        lapses: Instant(2),
+        why: "x".into(),
     }
 }
 
@@ -132,6 +147,8 @@ fn documents() {
         ("0803010b697420776173207365656e", Document::Withdrawal(withdrawal)),
         // Since then
         ("0901 0ax32 fbd007", Document::FormerKeys(former)),
+        ("0a026361", Document::Authorities("ca".into())),
+        ("0b010701010203040178", Document::Reopenings(vec![reopening()])),
     ]);
 }
 
@@ -149,6 +166,8 @@ fn keys_of_documents() {
         ("080301", DocumentKey::Withdrawal(PAPER)),
         // Since then
         ("09", DocumentKey::FormerKeys),
+        ("0a", DocumentKey::Authorities),
+        ("0b", DocumentKey::Reopenings),
     ]);
 }
 

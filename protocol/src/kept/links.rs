@@ -16,6 +16,15 @@ use crate::{
     wire::{centre, chain::Chain, join, peer, renewal},
 };
 
+fn certificates() -> renewal::CertificatesInUse {
+    renewal::CertificatesInUse {
+        link_ends: Instant(1),
+        https_ends: Instant(2),
+        link_issuer: Hash([3; 32]),
+        https_issuer: None,
+    }
+}
+
 fn word() -> SignedEndorsement {
     SignedEndorsement {
         endorsement: Endorsement {
@@ -197,6 +206,7 @@ fn streams_to_the_centre() {
             "080104074d6f726e696e670301fd00d0ca9f17030000fd40ddcd9f17030000fb60ea01060141 03x32",
             centre::Open::Lost(vec![sitting()]),
         ),
+        ("090204 03x32 00", centre::Open::Certificates(certificates())),
     ]);
     let moved = centre::MoveAnswer::Moved {
         https_certificate: None,

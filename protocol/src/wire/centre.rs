@@ -13,10 +13,10 @@ use crate::{
     sitting::Sitting,
     time::Instant,
     watermark::Watermark,
-    wire::chain::Chain,
+    wire::{chain::Chain, renewal::CertificatesInUse},
 };
 
-pub use crate::feed::{FORMER_KEYS_SINCE, GATES_SINCE};
+pub use crate::feed::{AUTHORITIES_SINCE, FORMER_KEYS_SINCE, GATES_SINCE};
 
 /// What a stream is for: the node's first message on it.
 #[numbered]
@@ -56,6 +56,8 @@ pub enum Open {
     /// Sittings that the node holds and the centre named as gone, at most [`LOST_MAX`]; not answered. On links of protocol version 5
     /// and later.
     Lost(Vec<Sitting>) = 8,
+    /// What certificates the node has; answered by a `bool`, whether the centre has noted it. Since [`AUTHORITIES_SINCE`].
+    Certificates(CertificatesInUse) = 9,
 }
 
 /// Sittings in one [`Open::Lost`].

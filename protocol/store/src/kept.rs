@@ -6,6 +6,7 @@ use std::{
     io::{self, ErrorKind},
     os::unix::fs::DirBuilderExt,
     path::{Path, PathBuf},
+    sync::{Mutex, PoisonError},
 };
 
 use crate::{directory, whole_file};
@@ -16,10 +17,9 @@ const BYTES_MAX: u64 = 1024 * 1024;
 /// More of them are not a few.
 const FILES_MAX: usize = 100;
 
-/// The files as they were when the daemon started.
-#[derive(Clone)]
+/// The files that were there when the daemon started, as they were seen last: certificates are renewed.
 pub struct Kept {
-    files: Vec<(PathBuf, Vec<u8>)>,
+    files: Vec<(PathBuf, Mutex<Vec<u8>>)>,
 }
 
 impl std::fmt::Debug for Kept {
@@ -43,10 +43,10 @@ impl Kept {
                 Err(error) if error.kind() == ErrorKind::NotADirectory => vec![place.clone()],
                 Err(error) => return Err(error),
             };
-            for path in paths {
+            for path in paths.into_iter().filter(|path| !is_passing(path)) {
                 let data = fs::metadata(&path)?;
                 if data.is_file() && data.len() <= BYTES_MAX && files.len() < FILES_MAX {
-                    files.push((path.clone(), fs::read(&path)?));
+                    files.push((path.clone(), fs::read(&path)?.into()));
                 }
             }
         }
@@ -57,19 +57,31 @@ impl Kept {
     pub fn put_back(&self) -> io::Result<Vec<&Path>> {
         let mut gone = Vec::new();
         for (path, bytes) in &self.files {
-            if path.exists() {
+            let mut bytes = bytes.lock().unwrap_or_else(PoisonError::into_inner);
+            if let Ok(data) = fs::metadata(path) {
+                if (1..=BYTES_MAX).contains(&data.len())
+                    && let Ok(now) = fs::read(path)
+                {
+                    *bytes = now;
+                }
                 continue;
             }
             DirBuilder::new()
                 .recursive(true)
                 .mode(0o700)
                 .create(directory::parent(path))?;
-            whole_file::create(path, bytes)?;
+            whole_file::create(path, &bytes)?;
             tracing::error!(path = %path.display(), "somebody deleted a file without which this program does not start again; it is put back");
             gone.push(path.as_path());
         }
         Ok(gone)
     }
+}
+
+/// Whether a file only waits to take another's place (`ca.crt.new`, `https.next.crt`): it is meant to go.
+fn is_passing(path: &Path) -> bool {
+    let name = path.file_name().unwrap_or_default().to_string_lossy();
+    name.split('.').skip(1).any(|part| matches!(part, "new" | "next"))
 }
 
 #[cfg(test)]
@@ -86,6 +98,7 @@ mod tests {
         fs::write(identity.join("link.key"), "secret").unwrap();
         fs::write(identity.join("link.crt"), "old").unwrap();
         fs::write(&settings, "[http]").unwrap();
+        fs::write(identity.join("https.next.crt"), "waits").unwrap();
         let kept = Kept::of(&[identity.clone(), settings.clone(), place.path().join("none")]).unwrap();
         assert!(kept.put_back().unwrap().is_empty());
         fs::write(identity.join("link.crt"), "renewed").unwrap();
@@ -96,6 +109,8 @@ mod tests {
         fs::remove_dir_all(&identity).unwrap();
         kept.put_back().unwrap();
         assert_eq!(fs::read(identity.join("link.key")).unwrap(), b"secret");
+        assert_eq!(fs::read(identity.join("link.crt")).unwrap(), b"renewed");
+        assert!(!identity.join("https.next.crt").exists());
         assert_eq!(fs::read(&settings).unwrap(), b"[http]");
         let mode = fs::metadata(identity.join("link.key"))
             .unwrap()

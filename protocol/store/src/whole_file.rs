@@ -1,5 +1,5 @@
-//! Small files beside the logs (marks, floors, tombstones, settings, keys): written whole, readable by their owner alone,
-//! and on the disk when the call returns. A reader sees the old file or the new one, never half of either.
+//! Small files beside the logs (marks, floors, tombstones, settings, keys): written whole, readable by their owner alone
+//! unless they are public, and on the disk when the call returns. A reader sees the old file or the new one, never half of either.
 
 use std::{
     fs::{self, File, OpenOptions},
@@ -11,9 +11,19 @@ use std::{
 use crate::directory;
 
 const OWNER_ALONE: u32 = 0o600;
+const PUBLIC: u32 = 0o644;
 
 /// Writes the file beside its place (`<name>.new`) and moves it there. Blocks on the disk.
 pub fn replace(path: &Path, bytes: &[u8]) -> io::Result<()> {
+    replace_as(path, bytes, OWNER_ALONE)
+}
+
+/// The same for a file that everybody may read, such as a certificate.
+pub fn replace_public(path: &Path, bytes: &[u8]) -> io::Result<()> {
+    replace_as(path, bytes, PUBLIC)
+}
+
+fn replace_as(path: &Path, bytes: &[u8], mode: u32) -> io::Result<()> {
     let mut beside = path.as_os_str().to_owned();
     beside.push(".new");
     let beside = Path::new(&beside);
@@ -22,14 +32,14 @@ pub fn replace(path: &Path, bytes: &[u8]) -> io::Result<()> {
         Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(error),
         _ => {}
     }
-    write_new(beside, bytes)?;
+    write_new(beside, bytes, mode)?;
     fs::rename(beside, path)?;
     sync_parent(path)
 }
 
 /// Creates a file that must not exist yet. Blocks on the disk.
 pub fn create(path: &Path, bytes: &[u8]) -> io::Result<()> {
-    write_new(path, bytes)?;
+    write_new(path, bytes, OWNER_ALONE)?;
     sync_parent(path)
 }
 
@@ -54,11 +64,11 @@ pub fn sync_parent(path: &Path) -> io::Result<()> {
     directory::sync(&directory::parent(path))
 }
 
-fn write_new(path: &Path, bytes: &[u8]) -> io::Result<()> {
+fn write_new(path: &Path, bytes: &[u8], mode: u32) -> io::Result<()> {
     let mut file = OpenOptions::new()
         .write(true)
         .create_new(true)
-        .mode(OWNER_ALONE)
+        .mode(mode)
         .open(path)?;
     file.write_all(bytes)?;
     file.sync_all()

@@ -2,7 +2,7 @@
 //! node when one is silent, moves to another device, hands in. Remembers every word it was told.
 
 use node::{
-    attempts::rules::{AnswerRequest, Elsewhere, Sender, Verdict},
+    attempts::rules::{AnswerRefusal, AnswerRequest, Elsewhere, Sender, Verdict},
     attempts::slot::Place,
     log::Durability,
 };
@@ -278,7 +278,9 @@ impl Browser {
     }
 
     fn acknowledged(&mut self, epoch: Epoch, answer: &AnswerRequest, verdict: &Verdict, step: &mut Step<'_>) {
-        if let Verdict::Refused(why) = verdict {
+        if let Verdict::Refused(why) = verdict
+            && *why != AnswerRefusal::Overtaken
+        {
             step.wrong(format!("an honest answer was refused: {why}"));
         }
         if self.outbox.get(&answer.item) == Some(answer) {

@@ -93,7 +93,7 @@ async fn a_coordinator_renews_its_own_also_when_they_have_expired() {
             clock: CentreClock::new(centre.id(), later),
         };
         let before = certificates.served.now();
-        certificates.renew_if_due(centre, &key).unwrap();
+        certificates.renew_if_due(centre, &key, &[]).unwrap();
         let renewed = Identity::load(&directory).unwrap();
         assert_eq!(
             renewed.certificate_pem() != held.certificate_pem(),
@@ -109,7 +109,10 @@ async fn a_coordinator_renews_its_own_also_when_they_have_expired() {
             certificates.endpoint.identity().certificate_pem(),
             renewed.certificate_pem()
         );
-        let left = OwnCertificates::days_left(&certificates.endpoint, &certificates.clock);
+        let left = certificates
+            .in_use()
+            .unwrap()
+            .days_left(Instant(certificates.clock.wall_ms()));
         assert!(left >= 266, "{days}: {left}");
     }
     cluster.stop().await;

@@ -154,7 +154,6 @@ async fn start(data: &Path) {
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "it takes minutes"]
 async fn years_of_exams() {
-    link::install_crypto_provider();
     if let Some(data) = std::env::var_os(START_IN) {
         return start(Path::new(&data)).await;
     }
@@ -167,6 +166,13 @@ async fn years_of_exams() {
         prepare(&centre).await;
         for sitting in 1..=OVER {
             sit(&centre, node, sitting, (attempts - OPEN_ATTEMPTS) / OVER).await;
+            for first in (1..=(attempts - OPEN_ATTEMPTS) / OVER).step_by(500) {
+                give(
+                    &centre,
+                    vec![harness::scores(SittingId(sitting), first..first + 500)],
+                )
+                .await;
+            }
         }
         sit(&centre, node, OVER + 1, OPEN_ATTEMPTS).await;
         drop(centre);

@@ -58,11 +58,11 @@ fn analysed(api: &Api, set: ScoreSetKey, maxima: BTreeMap<ItemNo, Decimal>) -> R
     let order = order(api, set.sitting)?;
     let attempts = api.centre.wake(set.sitting)?;
     let mut totals = Vec::new();
-    for row in scored::pages(&api.centre, set, CANDIDATES).flatten() {
+    for row in scored::pages(&api.centre, set, CANDIDATES)?.flatten() {
         totals.push((total(&row)?, row.candidate));
     }
     let mut analysis = Analysis::new(maxima, Groups::of(totals));
-    for rows in scored::pages(&api.centre, set, CANDIDATES) {
+    for rows in scored::pages(&api.centre, set, CANDIDATES)? {
         add(&attempts, set.policy, &order, &rows, &mut analysis)?;
     }
     let districts = api.centre.read(|state| {

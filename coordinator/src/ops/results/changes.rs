@@ -23,14 +23,14 @@ pub(super) struct Before {
 }
 
 impl Before {
-    pub(super) fn of(api: &Api, sitting: SittingId) -> Self {
+    pub(super) fn of(api: &Api, sitting: SittingId) -> Result<Self, Problem> {
         let set = api.centre.read(|state| state.standing_scores(sitting));
         let mut rows = BTreeMap::new();
         if let Some(set) = set {
-            let scored = scored::pages(&api.centre, set, CANDIDATES_AT_ONCE).flatten();
+            let scored = scored::pages(&api.centre, set, CANDIDATES_AT_ONCE)?.flatten();
             rows.extend(scored.map(|row| (row.candidate, row)));
         }
-        Self { sitting, set, rows }
+        Ok(Self { sitting, set, rows })
     }
 
     /// How many totals differ now, and the first of them. Nothing differs where nothing stood.
@@ -49,7 +49,7 @@ impl Before {
             new: new.items,
         };
         let (mut count, mut changes) = (0, Vec::new());
-        for row in scored::pages(&api.centre, now, CANDIDATES_AT_ONCE).flatten() {
+        for row in scored::pages(&api.centre, now, CANDIDATES_AT_ONCE)?.flatten() {
             let held = self.rows.get(&row.candidate);
             if held.is_some_and(|held| is_same(&held.total, &row.total)) {
                 continue;

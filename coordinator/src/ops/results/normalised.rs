@@ -21,6 +21,7 @@ use crate::{
         problem::Problem,
     },
     query::{self, CANDIDATES_AT_ONCE, policy_name},
+    raft::ScoresAwake,
 };
 
 /// Slots of one list.
@@ -52,8 +53,9 @@ pub(in crate::ops) async fn normalise(
         )));
     }
     let (of, asked) = (api.clone(), sets.clone());
-    let list = long::work(move || placed(&of, &asked)).await??;
+    let (list, awake) = long::work(move || placed(&of, &asked)).await??;
     let rows = long::split(list, CANDIDATES_AT_ONCE).map(move |some| {
+        let _until_the_last_row = &awake;
         let rows = |state: &state::State| some.iter().map(|placed| row(state, &sets, placed)).collect();
         Ok(api.centre.read(rows))
     });
@@ -62,17 +64,19 @@ pub(in crate::ops) async fn normalise(
 
 type Sets = BTreeMap<SittingId, ScoreSetKey>;
 
-fn placed(api: &Api, sets: &Sets) -> Result<Vec<Placed>, Problem> {
-    let mut slots = BTreeMap::new();
+fn placed(api: &Api, sets: &Sets) -> Result<(Vec<Placed>, Vec<ScoresAwake>), Problem> {
+    let (mut slots, mut awake) = (BTreeMap::new(), Vec::new());
     for (sitting, set) in sets {
+        awake.push(api.centre.wake_scores(*sitting)?);
         slots.insert(*sitting, slot(api, *set)?);
     }
-    normalise::normalise(&slots).map_err(|error| Problem::conflict(error.to_string()))
+    let list = normalise::normalise(&slots).map_err(|error| Problem::conflict(error.to_string()))?;
+    Ok((list, awake))
 }
 
 fn slot(api: &Api, set: ScoreSetKey) -> Result<Vec<Sat>, Problem> {
     let mut slot = Vec::new();
-    for page in scored::pages(&api.centre, set, CANDIDATES_AT_ONCE) {
+    for page in scored::pages(&api.centre, set, CANDIDATES_AT_ONCE)? {
         for row in page {
             slot.push(Sat {
                 candidate: row.candidate,

@@ -27,7 +27,7 @@ pub(super) async fn csv(api: &Api, set: ScoreSetKey) -> Result<Response, Problem
     let (key, _) = scorer::answer_key(&api.centre, &api.cluster_key, set.sitting, Some(set.key_version))?;
     let attempts = Arc::new(api.centre.awake(set.sitting).await?);
     let scripts = Scripts::new(&attempts, &api.cluster_key, &key);
-    let pages = scored::pages(&api.centre, set, CANDIDATES);
+    let pages = scored::pages(&api.centre, set, CANDIDATES)?;
     let rows = pages.map(move |scores| {
         let numbers: Vec<CandidateId> = scores.iter().map(|row| row.candidate).collect();
         let attempts = attempts.read(|_, attempts| attempts.counting_of(&numbers, set.policy));

@@ -25,13 +25,13 @@ pub(super) fn key(api: &Api, set: ScoreSetKey) -> Result<AnswerKey, Problem> {
 }
 
 /// As CSV.
-pub(super) fn csv(api: Api, set: ScoreSetKey, key: AnswerKey) -> Response {
-    let pages = scored::pages(&api.centre, set, CANDIDATES_AT_ONCE);
+pub(super) fn csv(api: Api, set: ScoreSetKey, key: AnswerKey) -> Result<Response, Problem> {
+    let pages = scored::pages(&api.centre, set, CANDIDATES_AT_ONCE)?;
     let rows = pages.map(move |scores| {
         let rows = of(&api, &key, set, &scores)?;
         Ok(rows.into_iter().map(cells).collect())
     });
-    long::table(RESULTS.header(), rows)
+    Ok(long::table(RESULTS.header(), rows))
 }
 
 /// The cells in the order of [`RESULTS`].
@@ -60,9 +60,9 @@ fn cells(row: ResultRow) -> Vec<String> {
 }
 
 /// One array.
-pub(super) fn json(api: Api, set: ScoreSetKey, key: AnswerKey) -> Response {
+pub(super) fn json(api: Api, set: ScoreSetKey, key: AnswerKey) -> Result<Response, Problem> {
     let mut before = "\n";
-    let pages = scored::pages(&api.centre, set, CANDIDATES_AT_ONCE);
+    let pages = scored::pages(&api.centre, set, CANDIDATES_AT_ONCE)?;
     let rows = pages.map(move |scores| {
         let mut json = Vec::new();
         for row in of(&api, &key, set, &scores)? {
@@ -73,7 +73,10 @@ pub(super) fn json(api: Api, set: ScoreSetKey, key: AnswerKey) -> Response {
         Ok(json)
     });
     let array = iter::once(Ok(b"[".to_vec())).chain(rows);
-    long::answer("application/json", array.chain(iter::once(Ok(b"]\n".to_vec()))))
+    Ok(long::answer(
+        "application/json",
+        array.chain(iter::once(Ok(b"]\n".to_vec()))),
+    ))
 }
 
 fn of(

@@ -6,20 +6,20 @@ use std::iter;
 use protocol::ids::CandidateId;
 use state::{ScoreRow, ScoreSetKey};
 
-use crate::raft::Centre;
+use crate::raft::{Centre, StateDiskError};
 
-/// `at_once` candidates a page.
+/// `at_once` candidates a page. All scores of the sitting are awake for as long as the answer lives; waking them blocks.
 pub(super) fn pages(
     centre: &Centre,
     set: ScoreSetKey,
     at_once: usize,
-) -> impl Iterator<Item = Vec<ScoreRow>> + use<> {
-    let centre = centre.clone();
+) -> Result<impl Iterator<Item = Vec<ScoreRow>> + use<>, StateDiskError> {
+    let scores = centre.wake_scores(set.sitting)?;
     let mut after = CandidateId(0);
-    iter::from_fn(move || {
+    Ok(iter::from_fn(move || {
         let rows: Vec<ScoreRow> =
-            centre.read(|state| state.scores_after(set, after).take(at_once).cloned().collect());
+            scores.read(|state| state.scores_after(set, after).take(at_once).cloned().collect());
         after = rows.last()?.candidate;
         Some(rows)
-    })
+    }))
 }

@@ -33,7 +33,7 @@ pub(in crate::ops) async fn table(
         name if name == RESULTS.name => {
             let set = set()?;
             let key = rows::key(&api, set)?;
-            Ok(rows::csv(api, set, key))
+            long::work(move || rows::csv(api, set, key)).await?
         }
         name if name == RESPONSES.name => responses::csv(&api, set()?).await,
         name if name == EVENTS.name => Ok(events::csv(&api, sitting)),

@@ -72,7 +72,8 @@ pub(in crate::ops) async fn compare(
     };
     let (from, to) = (of(query.from)?, of(query.to)?);
     // The second set has everybody of the first, and who started in what arrived since: scores are never taken back.
-    let pages = scored::pages(&api.centre, to, CANDIDATES_AT_ONCE);
+    let centre = api.centre.clone();
+    let pages = long::work(move || scored::pages(&centre, to, CANDIDATES_AT_ONCE)).await??;
     let lines = pages.map(move |rows| {
         let mut lines = Vec::new();
         for row in &rows {

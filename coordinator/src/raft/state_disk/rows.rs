@@ -37,39 +37,50 @@ impl Kind {
 impl StateDisk {
     /// All rows of the generation, checked against their sum.
     pub(in crate::raft) fn rows(&self, standing: &Standing) -> Result<Vec<StoredRow>, StateDiskError> {
+        let mut rows = self.alone(standing.generation)?;
+        self.visit_packed(standing.generation, &[], |key, value| {
+            rows.push((key.to_vec(), value.to_vec()));
+        })?;
+        self.check(Tally::of(&rows), standing.tally)?;
+        Ok(rows)
+    }
+
+    /// Those that lie in no pack.
+    pub(super) fn alone(&self, generation: u64) -> Result<Vec<StoredRow>, StateDiskError> {
         let mut rows = Vec::new();
-        self.visit(Kind::Alone, standing.generation, |key, value| {
+        self.visit(Kind::Alone, generation, &[], |key, value| {
             rows.push((key, value));
             Ok(())
         })?;
-        self.visit(Kind::Packed, standing.generation, |_, value| {
-            let pack = pack::read(&value)?;
-            rows.extend(pack.iter().map(|(key, value)| (key.to_vec(), value.to_vec())));
-            Ok(())
-        })?;
-        let mut tally = Tally::default();
-        for (key, value) in &rows {
-            tally.add(key, value);
-        }
-        if tally == standing.tally {
-            Ok(rows)
-        } else {
-            let (held, expected) = (tally.rows, standing.tally.rows);
-            Err(StateDiskError::Damaged(format!(
-                "{held} rows are held where {expected} belong, or some were altered"
-            )))
-        }
+        Ok(rows)
     }
 
-    /// Shows each value of a kind with its key.
+    /// Shows each row of the packs whose names begin so.
+    pub(super) fn visit_packed(
+        &self,
+        generation: u64,
+        beginning: &[u8],
+        mut visit: impl FnMut(&[u8], &[u8]),
+    ) -> Result<(), StateDiskError> {
+        let read = self.visit(Kind::Packed, generation, beginning, |_, value| {
+            for (key, value) in pack::read(&value)? {
+                visit(key, value);
+            }
+            Ok(())
+        });
+        read.or_else(|error| self.doubt_sets(error))
+    }
+
+    /// Shows each value of a kind whose key begins so.
     fn visit(
         &self,
         kind: Kind,
         generation: u64,
+        beginning: &[u8],
         mut visit: impl FnMut(Vec<u8>, Vec<u8>) -> Result<(), StateDiskError>,
     ) -> Result<(), StateDiskError> {
         let prefix = prefix(kind, generation);
-        for stored in self.store.prefix(&prefix) {
+        for stored in self.store.prefix(&[&prefix, beginning].concat()) {
             let (key, _) = stored?;
             if let Some((0, key)) = key[prefix.len()..].split_last() {
                 let value = self.value(kind, generation, key)?.unwrap_or_default();
@@ -111,9 +122,16 @@ impl StateDisk {
                 None => self.add_alone(batch, standing, key, value)?,
             }
         }
-        packs
-            .iter()
-            .try_for_each(|(name, changes)| self.add_packed(batch, standing, name, changes))
+        let mut sets: BTreeMap<&[u8], Tally> = BTreeMap::new();
+        for (name, changes) in &packs {
+            let by = sets.entry(state::set_of(name)).or_default();
+            self.add_packed(batch, standing.generation, name, changes, by)?;
+        }
+        for (set, by) in sets {
+            standing.tally = [standing.tally, by].into_iter().sum();
+            self.change_set(batch, set, by)?;
+        }
+        Ok(())
     }
 
     fn add_alone(
@@ -137,23 +155,24 @@ impl StateDisk {
     fn add_packed(
         &self,
         batch: &mut Batch,
-        standing: &mut Standing,
+        generation: u64,
         name: &[u8],
         changes: &[Changed<'_>],
+        by: &mut Tally,
     ) -> Result<(), StateDiskError> {
-        let old = self.value(Kind::Packed, standing.generation, name)?;
+        let old = self.value(Kind::Packed, generation, name)?;
         let mut pack = old.as_deref().map_or(Ok(Pack::new()), pack::read)?;
         for (key, value) in changes {
             let before = match value {
                 Some(value) => pack.insert(key, value),
                 None => pack.remove(key),
             };
-            change(&mut standing.tally, key, before, *value);
+            change(by, key, before, *value);
         }
         let new = (!pack.is_empty()).then(|| pack::write(&pack));
         exchange(
             batch,
-            (Kind::Packed, standing.generation, name),
+            (Kind::Packed, generation, name),
             old.as_deref(),
             new.as_deref(),
         );
@@ -164,7 +183,7 @@ impl StateDisk {
     /// a crash leaves every row once.
     pub(super) fn gather_packs(&self, generation: u64) -> Result<(), StateDiskError> {
         let mut loose: BTreeMap<Vec<u8>, Vec<StoredRow>> = BTreeMap::new();
-        self.visit(Kind::Alone, generation, |key, value| {
+        self.visit(Kind::Alone, generation, &[], |key, value| {
             if let Some(name) = state::pack_of(&key) {
                 loose.entry(name).or_default().push((key, value));
             }

@@ -199,3 +199,38 @@ fn a_snapshot_s_rows_are_packed_too() {
     assert_eq!(state_disk.store.prefix(&[ROW]).count(), 0);
     assert_eq!(state_disk.rows(&new).unwrap(), rows);
 }
+
+#[test]
+fn a_start_reads_no_scores_unless_their_sums_are_old_or_damage_was_found() {
+    let dir = tempfile::tempdir().unwrap();
+    let (state_disk, mut standing) = open(dir.path());
+    let set = state::set_of(&score_key(0)).to_vec();
+    state_disk
+        .write(&mut standing, &as_changes(score_rows(0..100, 7)), &[])
+        .unwrap();
+    let (key, old_sum) = state_disk.store.prefix(&[SET]).next().unwrap().unwrap();
+    state_disk
+        .write(&mut standing, &as_changes(score_rows(0..130, 8)), &[])
+        .unwrap();
+    assert_eq!(state_disk.scores(&standing, &set).unwrap(), score_rows(0..130, 8));
+
+    // As if a version had written the second that knows no sums.
+    let mut batch = Batch::default();
+    batch.put(&key, &old_sum);
+    state_disk.store.commit(batch).unwrap();
+    let (rows, sums) = state_disk.without_scores(&standing).unwrap();
+    assert_eq!((rows.len(), sums[&set].rows), (0, 130));
+
+    let mut batch = Batch::default();
+    batch.remove(&rows::part_key(Kind::Packed, 0, &score_key(64), 0));
+    state_disk.store.commit(batch).unwrap();
+    assert!(state_disk.without_scores(&standing).is_ok());
+    assert!(matches!(
+        state_disk.scores(&standing, &set),
+        Err(StateDiskError::Damaged(_))
+    ));
+    assert!(matches!(
+        state_disk.without_scores(&standing),
+        Err(StateDiskError::Damaged(_))
+    ));
+}

@@ -14,7 +14,7 @@ use state::{Command, Recalled, SittingAttempts, State};
 use super::{Machine, lock};
 use crate::raft::{
     settings::RaftSettings,
-    state_disk::{StateDisk, StateDiskError},
+    state_disk::{Standing, StateDisk, StateDiskError},
 };
 
 /// When an exam that is over comes to rest.
@@ -24,8 +24,11 @@ pub(in crate::raft) struct RestRule {
     after_ms: i64,
 }
 
-/// A sitting whose attempts are in memory, and stay there until this is dropped.
-pub struct Awake {
+/// A sitting whose attempts and scores are in memory, and stay there until this is dropped.
+pub struct Awake(ScoresAwake);
+
+/// The same for its scores alone.
+pub struct ScoresAwake {
     machine: Machine,
     sitting: SittingId,
 }
@@ -47,19 +50,26 @@ impl RestRule {
 impl Awake {
     /// Which sitting.
     pub fn sitting(&self) -> SittingId {
-        self.sitting
+        self.0.sitting
     }
 
     /// Reads the state and the sitting's attempts. Keep it short: applying waits meanwhile.
     pub fn read<T>(&self, read: impl FnOnce(&State, SittingAttempts<'_>) -> T) -> T {
-        self.machine.read(|state| {
-            let attempts = state.attempts_of(self.sitting);
+        self.0.read(|state| {
+            let attempts = state.attempts_of(self.0.sitting);
             read(state, attempts.expect("what somebody reads does not rest"))
         })
     }
 }
 
-impl Drop for Awake {
+impl ScoresAwake {
+    /// Reads the state. Keep it short: applying waits meanwhile.
+    pub fn read<T>(&self, read: impl FnOnce(&State) -> T) -> T {
+        self.machine.read(read)
+    }
+}
+
+impl Drop for ScoresAwake {
     fn drop(&mut self) {
         let mut wanted = lock(&self.machine.core.wanted);
         if let Some(readers) = wanted.get_mut(&self.sitting) {
@@ -79,9 +89,11 @@ impl Machine {
         let standing = self.standing();
         let wanted = lock(&self.core.wanted);
         let mut state = self.core.state.write().unwrap_or_else(PoisonError::into_inner);
-        let rest = state.rest(self.core.rest_rule.before(), |sitting| {
+        let (before, is_wanted) = (self.core.rest_rule.before(), |sitting| {
             wanted.contains_key(&sitting)
         });
+        state.rest_scores(before, is_wanted);
+        let rest = state.rest(before, is_wanted);
         drop((state, wanted, standing));
         if !rest.logs.is_empty() {
             self.core.state_disk.put_rested(&rest.logs, &rest.notes)?;
@@ -96,11 +108,7 @@ impl Machine {
     /// Keeps a sitting's attempts in memory while the answer lives. Where they rest they are read from the disk first, which may take
     /// seconds. Blocks.
     pub(in crate::raft) fn wake(&self, sitting: SittingId) -> Result<Awake, StateDiskError> {
-        *lock(&self.core.wanted).entry(sitting).or_default() += 1;
-        let awake = Awake {
-            machine: self.clone(),
-            sitting,
-        };
+        let awake = Awake(self.wake_scores(sitting)?);
         if self.read(|state| state.attempts_of(sitting).is_some()) {
             return Ok(awake);
         }
@@ -112,6 +120,31 @@ impl Machine {
         drop(state);
         tracing::info!(%sitting, "an exam that rested was read back");
         Ok(awake)
+    }
+
+    /// The same for its scores alone. Blocks.
+    pub(in crate::raft) fn wake_scores(&self, sitting: SittingId) -> Result<ScoresAwake, StateDiskError> {
+        *lock(&self.core.wanted).entry(sitting).or_default() += 1;
+        let awake = ScoresAwake {
+            machine: self.clone(),
+            sitting,
+        };
+        if self.read(|state| state.resting_scores(sitting).is_some()) {
+            self.recall_scores(&self.standing(), sitting)?;
+        }
+        Ok(awake)
+    }
+
+    /// With the standing held, nobody else wakes them or adds to them.
+    fn recall_scores(&self, standing: &Standing, sitting: SittingId) -> Result<(), StateDiskError> {
+        let Some(beginning) = self.read(|state| state.resting_scores(sitting)) else {
+            return Ok(());
+        };
+        let rows = self.core.state_disk.scores(standing, &beginning)?;
+        let mut state = self.core.state.write().unwrap_or_else(PoisonError::into_inner);
+        state
+            .wake_scores(sitting, rows)
+            .map_err(|error| StateDiskError::Damaged(error.to_string()))
     }
 
     /// Puts a new state in the place of the old one. What somebody reads is awake in it too.
@@ -127,8 +160,11 @@ impl Machine {
         Ok(())
     }
 
-    /// Recalls the frames that rest and that a command speaks of.
-    pub(super) fn recall(&self, command: &Command) -> Result<(), StateDiskError> {
+    /// Recalls the frames and scores that rest and that a command speaks of.
+    pub(super) fn recall(&self, standing: &Standing, command: &Command) -> Result<(), StateDiskError> {
+        if let Command::RecordScores { sitting, .. } = command {
+            self.recall_scores(standing, *sitting)?;
+        }
         for (log, (from, to)) in self.read(|state| state.to_recall(command)) {
             for frame in self.core.state_disk.frames_from(log, from)? {
                 let frame = frame?;

@@ -98,3 +98,45 @@ async fn a_restart_keeps_late_answers_in_a_log_that_does_not_rest() {
     assert_eq!(all(cluster.centre(1).clone()).await, before);
     cluster.stop_all().await;
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 4)]
+async fn scores_that_rest_are_added_to_kept_over_a_restart_and_reach_a_newcomer() {
+    let mut cluster = Cluster::of(1).await;
+    plan(&cluster, 1).await;
+    // Each piece has half of the one before; so many that the log is purged.
+    for piece in 0..60 {
+        let given = harness::scores(SITTING, piece * 5 + 1..=piece * 5 + 10);
+        let outcome = cluster.centre(1).propose("test", given).await.unwrap();
+        assert_eq!(
+            outcome,
+            Outcome::Scores {
+                recorded: piece * 5 + 10
+            }
+        );
+        cluster.centre(1).inner.machine.let_rest().unwrap();
+        assert!(
+            cluster
+                .centre(1)
+                .read(|state| state.resting_scores(SITTING).is_some())
+        );
+    }
+    cluster.stop(1).await;
+    cluster.start(1).await;
+    cluster.leader().await;
+    let newcomer = cluster.join().await;
+    let set = cluster
+        .centre(1)
+        .read(|state| state.standing_scores(SITTING))
+        .unwrap();
+    for centre in [cluster.centre(1), cluster.centre(newcomer)] {
+        eventually("all are counted", || {
+            centre.read(|state| state.score_count(set)) == 305
+        })
+        .await;
+        centre.inner.machine.let_rest().unwrap();
+        let awake = centre.wake_scores(SITTING).unwrap();
+        centre.inner.machine.let_rest().unwrap();
+        assert!(awake.read(|state| state.scores(set).map(|row| row.candidate.0).eq(1..=305)));
+    }
+    cluster.stop_all().await;
+}

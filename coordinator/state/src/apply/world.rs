@@ -66,6 +66,15 @@ impl State {
                 };
                 registry.move_node(*node, &moved, changes)
             }
+            Command::NoteOpsUrl { coordinator, url } => registry.note_ops_url(*coordinator, url, changes),
+            Command::NoteCertificates { machine, used } => {
+                registry.note_certificates(*machine, *used, changes)
+            }
+            Command::SetAuthorities {
+                before,
+                ca_certificate,
+                wrapped_ca_key,
+            } => registry.set_authorities(before, ca_certificate, wrapped_ca_key, changes),
             // `decide` lists every command.
             _ => Err(Rejection::Misrouted),
         }

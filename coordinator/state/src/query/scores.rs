@@ -1,4 +1,4 @@
-//! What was scored.
+//! What was scored. A sitting's rows must be awake: see [`State::resting_scores`].
 
 use std::ops::Bound;
 
@@ -34,7 +34,10 @@ impl State {
     /// A set's scores of the candidates whose number is greater, by candidate: to go through them in pages.
     pub fn scores_after(&self, set: ScoreSetKey, candidate: CandidateId) -> impl Iterator<Item = &ScoreRow> {
         let last = Bound::Included((set, CandidateId(u32::MAX)));
-        let rows = self.scores.rows.range((Bound::Excluded((set, candidate)), last));
+        let rows = self
+            .scores
+            .awake(set)
+            .range((Bound::Excluded((set, candidate)), last));
         rows.map(|(_, row)| row)
     }
 

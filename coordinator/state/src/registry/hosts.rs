@@ -281,6 +281,20 @@ impl Registry {
         }
         Ok(Outcome::Done)
     }
+
+    pub(crate) fn note_ops_url(
+        &mut self,
+        coordinator: CoordinatorId,
+        url: &str,
+        changes: &mut Changes,
+    ) -> Result<Outcome, Rejection> {
+        if !self.coordinators.contains(&coordinator) {
+            return Err(Rejection::UnknownCoordinator(coordinator));
+        }
+        text("the ops API's address", url, ADDRESS_BYTES_MAX)?;
+        self.ops_urls.put(changes, coordinator, url.to_owned());
+        Ok(Outcome::Done)
+    }
 }
 
 #[cfg(test)]

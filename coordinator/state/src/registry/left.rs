@@ -62,6 +62,7 @@ impl Registry {
             return Ok(Outcome::Done);
         }
         self.hosts.remove(changes, &Newcomer::Node(id));
+        self.certificates.remove(changes, &Newcomer::Node(id));
         self.left.put(changes, id, LeftRow { at });
         self.replace_token_key(token_key, at, changes);
         self.bump_directory(changes);

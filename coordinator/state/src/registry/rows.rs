@@ -53,7 +53,7 @@ impl Default for Counters {
 pub struct Cluster {
     /// What people call it.
     pub name: String,
-    /// The CA's certificate, PEM.
+    /// Whom members trust, PEM: first the CA that issues.
     pub ca_certificate: String,
     /// The CA's private key, wrapped under the cluster key.
     pub wrapped_ca_key: Vec<u8>,

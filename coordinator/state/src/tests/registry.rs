@@ -184,9 +184,6 @@ fn a_blob_is_put_in_order_resumed_and_checked() {
     assert_eq!(world.apply(piece(b"abcdef", 3, b"def")), held(6, true));
     let hash = Hash::blake3(b"abcdef");
     assert_eq!(world.state.blob(&hash).unwrap(), "abcdef");
-    assert_eq!(world.state.blob_piece(&hash, 1).unwrap(), "bc");
-    assert_eq!(world.state.blob_piece(&hash, 3).unwrap(), "def");
-    assert_eq!(world.state.blob_piece(&hash, 6).unwrap(), "");
 }
 
 #[test]

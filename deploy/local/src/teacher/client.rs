@@ -126,7 +126,7 @@ impl Client {
             .pool_max_idle_per_host(1024);
         match ca_certificate {
             Some(pem) => builder
-                .tls_certs_only([reqwest::Certificate::from_pem(pem)?])
+                .tls_certs_only(reqwest::Certificate::from_pem_bundle(pem)?)
                 .build(),
             None => builder.build(),
         }

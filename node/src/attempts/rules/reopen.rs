@@ -1,6 +1,6 @@
 //! Opening an attempt again that was handed in by mistake. Only people decide that, and they say why.
 
-use protocol::{ids::GrantId, record::Event, time::Instant};
+use protocol::{feed::Reopening, ids::GrantId, record::Event, time::Instant};
 
 use crate::attempts::slot::Held;
 
@@ -22,6 +22,16 @@ pub enum ReopenRefusal {
 
 /// With less time left nobody can go on: people say how much there shall be.
 const LEFT_MIN_MS: i64 = 60_000;
+
+/// Whether the centre's order is still to be carried out. It never undoes a submission that was made after the one it names.
+pub fn is_order_due(held: &Held, order: &Reopening, now: Instant) -> bool {
+    now < order.lapses
+        && !held.merged.reopened.contains_key(&order.id)
+        && held
+            .merged
+            .submission()
+            .is_some_and(|submitted| submitted.at <= order.submitted)
+}
 
 /// The events that undo what was handed in. The candidate has `left_ms` from now on at least; 0: what is left of their time.
 pub fn decide_reopening(

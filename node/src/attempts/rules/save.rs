@@ -6,7 +6,7 @@ use protocol::{
     deadline,
     epoch::{Epoch, Stays},
     ids::{ItemNo, ResponseSeq},
-    merge::{Content, Register},
+    merge::{Content, ItemState, Overtaken, Register},
     outline::Outline,
     record::Event,
     response::{Response, ResponseError},
@@ -77,7 +77,15 @@ pub enum AnswerRefusal {
     /// Epochs count from 1.
     #[error("an epoch's number is 1 or greater; name the one under which a node told of the response")]
     NoEpoch,
+    /// It is [`Overtaken`], and recorded all the same.
+    #[error(
+        "the exam has ended, and a later device gave another answer; this one is kept for the board, and does not count"
+    )]
+    Overtaken,
 }
+
+/// Notes stay in memory with their attempt. With so many a person looks at it anyway, and further answers are recorded without one.
+const NOTES_MAX: usize = 500;
 
 /// Why no response at all can be taken.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
@@ -114,7 +122,7 @@ pub enum Verdict {
 pub struct Decision {
     /// One for each response, in their order.
     pub verdicts: Vec<Verdict>,
-    /// The records to make, in the order of the verdicts that say [`Verdict::Save`].
+    /// The records to make, in the order of the verdicts that say [`Verdict::Save`]; then those of what was overtaken.
     pub events: Vec<Event>,
     /// Whether the sender's stay is the one that holds the attempt.
     pub is_epoch_current: bool,
@@ -156,6 +164,7 @@ pub(super) fn judge_answers(
         fresh: BTreeMap::new(),
     };
     let mut events = Vec::with_capacity(requests.len());
+    let mut overtaken = Vec::new();
     let verdicts = requests
         .iter()
         .map(|request| {
@@ -170,10 +179,13 @@ pub(super) fn judge_answers(
                     view.fresh.insert(request.item, request);
                 }
                 events.push(event(request, view.epoch_of(request), late));
+            } else if matches!(verdict, Verdict::Refused(AnswerRefusal::Overtaken)) {
+                view.record_overtaken(request, &mut overtaken);
             }
             verdict
         })
         .collect();
+    events.append(&mut overtaken);
     Decision {
         verdicts,
         events,
@@ -271,6 +283,9 @@ impl View<'_> {
         if rank == rank_of(latest) {
             return self.judge_same_rank(latest, request);
         }
+        if self.late && state.is_some_and(|state| self.is_overtaken(state, latest, request)) {
+            return Verdict::Refused(AnswerRefusal::Overtaken);
+        }
         // An earlier response than the one held, which still is the greatest of those in time if the one held is late.
         let in_time = state.and_then(|state| state.in_time.as_ref());
         match in_time.map(rank_of) {
@@ -281,6 +296,36 @@ impl View<'_> {
                 self.judge_same_rank(in_time, request)
             }),
             Some(_) => Verdict::Superseded,
+        }
+    }
+
+    /// Whether a response that ranks below `latest` is another device's, says something else, and was not heard in time.
+    fn is_overtaken(&self, state: &ItemState, latest: &Register, request: &AnswerRequest) -> bool {
+        let epoch = self.epoch_of(request);
+        let is_other = latest.versions.iter().all(|version| {
+            version.content.device != epoch.device && version.content.response != request.response
+        });
+        let is_heard = state.in_time.iter().chain(state.left.values()).any(|register| {
+            let mut versions = register.versions.iter();
+            rank_of(register) >= self.rank_of(request)
+                && versions.any(|version| version.content.device == epoch.device)
+        });
+        epoch != Epoch::UNPROVED && is_other && !is_heard
+    }
+
+    /// Adds the response and its note to `events`, once however often it is sent.
+    fn record_overtaken(&self, request: &AnswerRequest, events: &mut Vec<Event>) {
+        let epoch = self.epoch_of(request);
+        let overtaken = Overtaken {
+            item: request.item,
+            epoch: epoch.number,
+            seq: request.seq,
+        };
+        let note = overtaken.note();
+        if self.held.merged.incidents.len() >= NOTES_MAX {
+            events.push(event(request, epoch, self.late));
+        } else if !overtaken.is_noted(&self.held.merged) && !events.contains(&note) {
+            events.extend([event(request, epoch, self.late), note]);
         }
     }
 

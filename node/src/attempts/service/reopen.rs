@@ -1,4 +1,4 @@
-//! Opens an attempt again that was handed in by mistake. Asked by the operator port, where an invigilator says why.
+//! Opens an attempt again that was handed in by mistake. An invigilator or the centre asks, and says why.
 
 use protocol::{
     ids::{AttemptKey, GrantId},
@@ -28,5 +28,17 @@ impl Attempts {
         self.append(key, when, events, turn).await?;
         let deadline = slot.read(|held| held.merged.deadline());
         deadline.ok_or(Failure::Refused(ReopenRefusal::NotBegun))
+    }
+
+    /// Why stays in the log and reaches the centre with it.
+    pub async fn note_reopening(&self, key: AttemptKey, by_whom: &str, why: &str, random: u64) {
+        let AttemptKey { candidate, sitting } = key;
+        tracing::warn!(%candidate, %sitting, by_whom, why, "an exam was opened again");
+        let note = format!(
+            "the exam of candidate {candidate} (sitting {sitting}) was opened again {by_whom} after it had been submitted, because: {why}"
+        );
+        if let Err(error) = self.note_incident(&note, random).await {
+            tracing::error!(%candidate, %error, "why an exam was opened again could not be noted in the log");
+        }
     }
 }

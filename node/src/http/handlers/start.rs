@@ -103,6 +103,7 @@ pub async fn start(
         next_seq: held.next_seq(),
         submitted: submitted.map(|receipt| standing_form(&served, receipt)),
         reopened_at: held.merged.reopened.values().max().copied(),
+        last_answer: held.last_answer(),
     };
     Ok(Json(if sees_questions(&held, token.device, stay) {
         answer
@@ -172,6 +173,7 @@ fn receipt_only(answer: StartAnswer) -> StartAnswer {
         order: Vec::new(),
         responses: Vec::new(),
         next_seq: ResponseSeq(1),
+        last_answer: None,
         ..answer
     }
 }

@@ -173,7 +173,8 @@ export class Attempt extends EventTarget {
     // An attempt that was reopened, or taken over from a device that handed it in, is handed in under a new identity.
     if (isReopened) record.submitted = null;
     if (isAnew) Object.assign(record, { submission: null, sealedAt: null });
-    if (!before) Object.assign(record, whereLeft(told.responses), { isTakenOver: epoch.number > 1 });
+    if (!before) Object.assign(record, whereLeft(told.responses));
+    if (isMove || (!before && epoch.number > 1)) record.unheardSince ??= told.last_answer ?? told.started;
     this.isElsewhere = false;
     this.problem = null;
     this.#setDeadline(told.deadline);

@@ -4,6 +4,7 @@ import { Problem, reaction } from "../district/problems.js";
 import { Attempt } from "./attempt.js";
 import { isByTime } from "./reopening.js";
 import { isElsewhere, tokenOf } from "./stay.js";
+import { unreported } from "./uncounted.js";
 
 /** So long an attempt is tried before another one has its turn, in milliseconds. */
 const TURN_MS = 20_000;
@@ -36,6 +37,16 @@ export class LeftAttempt extends Attempt {
   /** How many answers the district lacks. */
   get count() {
     return new Set(this.rows.map(({ item }) => item)).size;
+  }
+
+  /** How many answers the district refused, unless the invigilator knows. */
+  get unreportedCount() {
+    return unreported(this.answers.values()).length;
+  }
+
+  /** Whether the sign-in form tells of it. */
+  get needsTelling() {
+    return this.hasUnsent || this.unreportedCount > 0;
   }
 
   /** Sends what there is, for as long as a turn takes; gives whether the district has all of it. */

@@ -96,7 +96,9 @@ function rowOf({ item, epoch, seq, response, marked, stay, given }) {
  */
 function heldThere(here, { item, seq, response, marked, epoch: stay, delivered = false, late = false }, epoch) {
   const isSamePlace = here?.seq === seq && (!stay || stayOf(here) === stay.number);
-  const isKnown = isSamePlace && isSame(here.response, response) && here.marked === marked;
+  // Refused after the end, and told again by another device once the exam was open again.
+  const countsAfterAll = here?.problem && !late;
+  const isKnown = isSamePlace && !countsAfterAll && isSame(here.response, response) && here.marked === marked;
   const given = { item, epoch, seq, response, marked, ...(stay && { stay }) };
   const adopted = { ...given, held: null, late, problem: null, isAdopted: true };
   const known = isKnown ? here : adopted;

@@ -25,6 +25,8 @@
  * @property {boolean} late after the deadline, as the node judged
  * @property {string | null} problem why the district did not take it
  * @property {boolean} [isUnheard] it did not look at it: the token of the stay that gave it had expired
+ * @property {boolean} [isAfterEnd] it was refused only because the exam had ended
+ * @property {boolean} [isReported] somebody said that the invigilator knows of the refusal
  * @property {boolean} [isUnkept] this device's disk failed: it is in the page's memory only
  * @property {boolean} [isAdopted] a node told it, and nothing was given to the item at this device since
  *
@@ -119,9 +121,19 @@ export function settle(sent, answers, { acknowledged = [], refused = [], durabil
     // What was only adopted is another device's: it never gets a new place, which would put it above what that device gives.
     if (one.problem === "sequence-reused" && answer.isAdopted) result.isStale = true;
     else if (one.problem === "sequence-reused") result.again.push(row);
-    else result.answers.push({ ...answer, problem: one.detail || one.problem, ...(one.isUnheard && { isUnheard: true }) });
+    else result.answers.push(refusedAnswer(answer, one));
   }
   return result;
+}
+
+/**
+ * @param {Answer} answer
+ * @param {Refused} refused
+ * @returns {Answer}
+ */
+function refusedAnswer(answer, { problem, detail, isUnheard }) {
+  const isAfterEnd = problem === "submitted" || problem === "overtaken";
+  return { ...answer, problem: detail || problem, ...(isUnheard && { isUnheard }), ...(isAfterEnd && { isAfterEnd }) };
 }
 
 /**

@@ -17,10 +17,11 @@
  * @property {{ms: number, until: number}} [extended] what was added last, and until when that is told, in district time
  * @property {any} [paper]
  * @property {any[]} [order]
+ * @property {number[]} [shownOrder] the items as the candidate meets them
  * @property {string} [key] opens the sealed paper
  * @property {string} [fileKey] seals the answers file
  * @property {number} [nodeNext] the seq that the node expects next
- * @property {boolean} [isTakenOver] whether another device had the attempt before: answers that it could not send are on it alone
+ * @property {number} [unheardSince] where another device had the attempt before: what it was given since this district time may be on it alone
  * @property {string | null} [withdrawn] why the paper was withdrawn
  * @property {string | null} [submission] the submission's identity, 32 hexadecimal digits
  * @property {number | null} [sealedAt] when the candidate confirmed the submission, in district time; 0 where that was unknown

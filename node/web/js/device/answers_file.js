@@ -53,7 +53,8 @@ async function contentOf(attempt) {
   const all = [...attempt.answers.values()];
   const answers = all.filter(({ problem }) => !problem);
   const unheard = attempt.isSealed ? [] : all.filter(({ isUnheard }) => isUnheard);
-  const given = [...answers.filter(({ isAdopted }) => !isAdopted), ...unheard];
+  const afterEnd = all.filter(({ problem, isAfterEnd }) => problem && isAfterEnd);
+  const given = [...answers, ...afterEnd].filter(({ isAdopted }) => !isAdopted).concat(unheard);
   const told = answers.filter(({ stay }) => stay && stay.number <= record.epoch.number);
   const stays = staysOf(given, record.epoch.number);
   const kept = given.filter(({ epoch }) => stays.has(epoch));

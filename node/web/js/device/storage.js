@@ -160,6 +160,21 @@ export class Storage {
   }
 
   /**
+   * The hashes of the sealed papers on the disk.
+   * @returns {Promise<string[]>}
+   */
+  async sealedHashes() {
+    if (this.#isLeftAlone) return [];
+    const keys = await this.#database.read("papers", (store) => store.getAllKeys()).catch(() => []);
+    return keys.map(String);
+  }
+
+  /** @param {string[]} hashes */
+  forgetSealed(hashes) {
+    return this.#writeOrHold(hashes.map((key) => ({ store: "papers", key })));
+  }
+
+  /**
    * All attempts that this device knows.
    * @returns {Promise<AttemptRecord[]>}
    */

@@ -15,7 +15,7 @@
  * stands in fields without being an answer, and what was taken away.
  * @typedef {{
  *   seen: number[], position: number, view: string, views?: Record<number, string>, drafts?: Record<number, Draft>,
- *   taken?: Taken[] | Taken | null, candidate?: number, sitting?: number, epoch?: {number: number} | null, isTakenOver?: boolean,
+ *   taken?: Taken[] | Taken | null, candidate?: number, sitting?: number, epoch?: {number: number} | null, unheardSince?: number,
  * }} PlayedRecord
  */
 

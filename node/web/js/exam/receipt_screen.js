@@ -2,6 +2,7 @@
 // receipt is shown only once a node gave it.
 import { saveAs } from "../device/save_as.js";
 import { button, h, setText, show } from "../dom.js";
+import { fileOffer } from "./file_offer.js";
 
 const ZONE = "Asia/Kolkata";
 /** An answer that takes as long is worth a word. */
@@ -50,11 +51,12 @@ function showReceived(room) {
   const reached = reachedView(say);
   const late = h("p", { class: "sum", role: "status" });
   const uncounted = h("p", { class: "notice", role: "status", hidden: true });
+  const file = fileOffer(say, attempt);
   show(
     h("h1", {}, say("receipt")),
-    h("p", {}, say(submitted.receipt?.receipt?.by === "deadline" ? "submittedByTime" : "submitted")),
+    h("p", {}, say(submitted.receipt?.receipt?.by === "deadline" ? "submittedByTime" : "submitted")), uncounted, file,
     h("p", {}, say("reference")), h("p", { class: "reference", "data-reference": submitted.reference }, submitted.reference),
-    facts(room), reached.element, late, uncounted,
+    facts(room), reached.element, late,
     h("p", { class: "hint no-print" }, say("receiptHint")),
     h("div", { class: "row no-print" },
       button("print", say("print"), () => print(), { class: "main" }),
@@ -67,9 +69,11 @@ function showReceived(room) {
     const count = [...attempt.answers.values()].filter((answer) => answer.late).length;
     const kept = count === 0 ? "" : say("lateCount", { count });
     setText(late, waiting === 0 ? kept : say("sealedCount", { count: waiting }));
-    const places = room.places.flatMap(({ item }, at) => (attempt.answers.get(item)?.problem ? [at + 1] : [])).join(", ");
+    const items = attempt.record.shownOrder ?? room.places.map(({ item }) => item);
+    const places = items.flatMap((item, at) => (attempt.answers.get(item)?.problem ? [at + 1] : [])).join(", ");
     setText(uncounted, places && say("notCounted", { places }));
     uncounted.hidden = places === "";
+    file.hidden = places === "";
   };
   changed();
   return { changed };

@@ -1,6 +1,7 @@
 // The last look before handing in: counts, the way back to each question, and the one button that ends the exam.
 import { STATES, answeredOf, counts, safetyCounts } from "../attempt/palette.js";
 import { button, h, setText, show } from "../dom.js";
+import { hourOf } from "../lobby/rules.js";
 import { confirmDialog } from "./confirm_dialog.js";
 import { draftPlaces } from "./drafts.js";
 import { PaletteView, legendView, sectionName, shapeOf } from "./palette_view.js";
@@ -53,12 +54,14 @@ class ReviewScreen {
       return words ? [`${at + 1} (${words})`] : [];
     }).join(", ");
     this.missing = missing && say("reviewMissing", { places: missing });
+    const { unheardSince } = attempt.record;
+    this.takenOver = unheardSince ? say("reviewTakenOver", { time: hourOf(unheardSince) }) : "";
     this.elements = [
       h("h1", {}, say("reviewTitle")), this.trouble,
       h("div", { "data-view": "review" }, this.legend.element), this.#table(), this.sum,
       h("h2", {}, say("reviewItems")), ...this.palette.elements,
       this.drafts && h("p", { class: "error" }, this.drafts), this.missing && h("p", { class: "notice" }, this.missing),
-      attempt.record.isTakenOver ? h("p", { class: "notice" }, say("reviewTakenOver")) : "",
+      this.takenOver && h("p", { class: "notice" }, this.takenOver),
       h("p", { class: "notice" }, say("reviewHint")), this.status,
       h("div", { class: "row" }, this.submit, this.back), this.dialog.element,
     ];

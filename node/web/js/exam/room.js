@@ -2,11 +2,11 @@
 // writing or sending. The exam's screens are given it (player.js); the candidate's visit (lobby/visit.js)
 // opens one and leaves it.
 import { lastResort } from "../device/page_files.js";
-import { saveAs } from "../device/save_as.js";
 import { Problem } from "../district/problems.js";
 import { announce, h } from "../dom.js";
 import { showPhoto } from "../lobby/photo.js";
 import { showExam } from "./exam_screen.js";
+import { saveAnswersFile } from "./file_offer.js";
 import { showPaperComing } from "./paper_coming_screen.js";
 import { showReceipt } from "./receipt_screen.js";
 import { showReview } from "./review_screen.js";
@@ -67,7 +67,7 @@ export class Room {
     attempt.addEventListener("change", () => isOpen() && this.#changed());
     attempt.addEventListener("signed-out", () => isOpen() && visit.signedOut());
     attempt.addEventListener("not-kept", () => isOpen() && this.notKept());
-    if (this.paper) attempt.goToLast(this.places);
+    if (this.paper) this.#arrange();
     else this.#awaitPaper().catch((problem) => isOpen() && visit.cannotShow(problem));
     this.#toView();
     attempt.run();
@@ -76,12 +76,20 @@ export class Room {
     visit.bringPage().catch(() => {});
   }
 
+  /** The paper has a say in the order. A receipt is opened without it, and must name questions by the numbers that were seen. */
+  #arrange() {
+    const { attempt, places } = this;
+    attempt.record.shownOrder = places.map(({ item }) => item);
+    attempt.goToLast(places);
+    attempt.keep();
+  }
+
   /** Shows the questions once they are here. */
   async #awaitPaper() {
     const opened = await this.#coming;
     if (!opened || this.visit.room !== this) return;
     Object.assign(this, opened);
-    this.attempt.goToLast(this.places);
+    this.#arrange();
     if (this.#stage === "open") this.#toView();
   }
 
@@ -122,9 +130,8 @@ export class Room {
   }
 
   /** Offers every answer of the attempt as an encrypted file, for an invigilator to take to the node. */
-  async saveAnswersFile() {
-    const { answersFile } = await lastResort();
-    saveAs(await answersFile(this.attempt));
+  saveAnswersFile() {
+    return saveAnswersFile(this.attempt);
   }
 
   /**

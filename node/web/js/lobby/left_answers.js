@@ -3,12 +3,13 @@
 // there is something (find_left_answers.js).
 import { attemptKey } from "../attempt/attempt.js";
 import { LeftAttempt } from "../attempt/left_attempt.js";
+import { noteReported } from "../attempt/uncounted.js";
 import { lastResort } from "../device/page_files.js";
-import { saveAs } from "../device/save_as.js";
 import { Client } from "../district/client.js";
 import { pause } from "../district/pace.js";
 import { backOff } from "../district/problems.js";
 import { DistrictClock } from "../district/timer.js";
+import { saveAnswersFile } from "../exam/file_offer.js";
 import { areOthers } from "./find_left_answers.js";
 import { LeftNote } from "./left_note.js";
 
@@ -16,7 +17,7 @@ import { LeftNote } from "./left_note.js";
 
 export class LeftAnswers {
   /**
-   * Attempts of which the district lacks something.
+   * Attempts of which the district lacks something, or refused something that the invigilator must hear of.
    * @type {LeftAttempt[]}
    */
   waiting = [];
@@ -72,17 +73,17 @@ export class LeftAnswers {
    */
   async #round(tries) {
     const left = await this.#read();
-    this.#tell(left.filter(({ hasUnsent }) => hasUnsent));
+    this.#tell(left.filter(({ needsTelling }) => needsTelling));
     let isMore = false;
     for (const attempt of left) {
       if (attempt.isStopped || attempt.isRefused) continue;
       isMore = true;
       if (await attempt.send()) await this.#settle(attempt);
       else if (attempt.isRefused) this.#refused.add(attempt.key);
-      this.#tell(this.waiting.filter(({ hasUnsent }) => hasUnsent));
+      this.#tell(this.waiting.filter(({ needsTelling }) => needsTelling));
     }
     if (!isMore) return null;
-    return this.waiting.length > 0 ? backOff(tries) : pause({ isSubmitted: true, remaining: null, tries });
+    return this.waiting.some(({ hasUnsent }) => hasUnsent) ? backOff(tries) : pause({ isSubmitted: true, remaining: null, tries });
   }
 
   /** The attempts of all who do not sit here now. */
@@ -106,7 +107,7 @@ export class LeftAnswers {
   async #settle(attempt) {
     const { candidate, sitting } = attempt.record;
     if (!(await attempt.isDone())) return void (attempt.hasUnsent && (await attempt.send()));
-    if (!areOthers(this.#page)(attempt.record)) return;
+    if (attempt.unreportedCount > 0 || !areOthers(this.#page)(attempt.record)) return;
     await this.#page.storage.forgetAttempt(attemptKey(candidate, sitting)).catch((error) => console.error(error));
   }
 
@@ -135,9 +136,16 @@ export class LeftAnswers {
   }
 
   /** @param {LeftAttempt} attempt */
-  async saveFile(attempt) {
-    const { answersFile } = await lastResort();
-    saveAs(await answersFile(attempt));
+  saveFile(attempt) {
+    return saveAnswersFile(attempt);
+  }
+
+  /**
+   * The invigilator knows what was refused: the attempt may go like any other.
+   * @param {LeftAttempt} attempt
+   */
+  reported(attempt) {
+    noteReported(attempt).then(() => this.run()).catch(this.#page.fault);
   }
 
   /**

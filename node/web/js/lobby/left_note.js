@@ -1,5 +1,5 @@
 // What the sign-in form says of answers that earlier candidates left at this device, for whoever looks after the hall.
-import { h } from "../dom.js";
+import { button, h } from "../dom.js";
 
 /**
  * @typedef {import("../attempt/left_attempt.js").LeftAttempt} LeftAttempt
@@ -17,12 +17,23 @@ export function leftWords(say, { record: { name, roll, candidate }, count }) {
   return say(count === 1 ? "leftOne" : "leftMany", { who, count });
 }
 
+/**
+ * What is said of an attempt: first what is not sent, then what was refused.
+ * @param {Say} say
+ * @param {LeftAttempt} attempt
+ */
+function lineOf(say, attempt) {
+  const { record, hasUnsent, isRefused, unreportedCount } = attempt;
+  if (hasUnsent) return { attempt, words: leftWords(say, attempt), hint: say(isRefused ? "leftRefused" : "leftSending") };
+  return { attempt, words: leftWords(say, { record, count: unreportedCount }), hint: say("leftUncounted") };
+}
+
 export class LeftNote {
   #left;
   /** Whose file could not be made, by their keys. @type {Set<string>} */
   #failed = new Set();
 
-  /** @param {Pick<import("./left_answers.js").LeftAnswers, "say" | "waiting" | "saveFile">} left */
+  /** @param {Pick<import("./left_answers.js").LeftAnswers, "say" | "waiting" | "saveFile" | "reported">} left */
   constructor(left) {
     this.#left = left;
   }
@@ -30,7 +41,7 @@ export class LeftNote {
   /** @param {HTMLElement} box */
   show(box) {
     const { say, waiting } = this.#left;
-    const lines = waiting.map((attempt) => ({ attempt, words: leftWords(say, attempt), hint: say(attempt.isRefused ? "leftRefused" : "leftSending") }));
+    const lines = waiting.filter(({ needsTelling }) => needsTelling).map((attempt) => lineOf(say, attempt));
     const drawn = JSON.stringify([lines.map(({ words, hint }) => [words, hint]), [...this.#failed]]);
     if (box.dataset.drawn === drawn) return;
     box.dataset.drawn = drawn;
@@ -53,7 +64,9 @@ export class LeftNote {
     };
     return h("div", { class: "notice" },
       h("p", {}, h("b", {}, words)), h("p", {}, hint),
-      h("button", { type: "button", "data-left": key, click: save }, say("saveFile")),
+      h("div", { class: "row" },
+        h("button", { type: "button", "data-left": key, click: save }, say("saveFile")),
+        !attempt.hasUnsent && button("reported", say("leftReported"), () => this.#left.reported(attempt))),
       this.#failed.has(key) && h("p", { class: "error", role: "alert" }, say("fileFailed")));
   }
 }

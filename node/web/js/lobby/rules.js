@@ -103,7 +103,7 @@ export function dayAndHour(instant, language) {
  * The hour alone, as "17:19".
  * @param {number} instant
  */
-const hourOf = (instant) => formatted(instant, "en", {});
+export const hourOf = (instant) => formatted(instant, "en", {});
 
 /** @type {(instant: number, language: string, day: Intl.DateTimeFormatOptions) => string} */
 const formatted = (instant, language, day) => new Intl.DateTimeFormat(`${language}-IN-u-nu-latn`, {

@@ -1,15 +1,19 @@
 // Leaving the device to whoever sits there next.
-import { attemptKey } from "../attempt/attempt.js";
+import { Attempt, attemptKey } from "../attempt/attempt.js";
+import { unreported } from "../attempt/uncounted.js";
 
 /**
- * Whether this device has answers of a sitting that was handed in which do not count: the candidate should tell somebody before they
- * are gone from here.
+ * The candidate's attempts that were handed in, and have answers here that do not count: signing out waits until the invigilator knows.
  * @param {import("./visit.js").Visit} visit
  */
-export async function hasUncounted({ storage, session: { candidate: { id }, sittings } }) {
-  const over = sittings.filter(({ state }) => state === "submitted");
-  const answers = await Promise.all(over.map((sitting) => storage.answers(attemptKey(id, sitting.id))));
-  return answers.flat().some(({ problem }) => problem);
+export async function unreportedAttempts(visit) {
+  const attempts = [];
+  for (const { id, state } of visit.session.sittings) {
+    const attempt = await Attempt.kept(visit, id);
+    const isOver = state === "submitted" || attempt?.isSubmitted;
+    if (attempt && isOver && unreported(attempt.answers.values()).length > 0) attempts.push(attempt);
+  }
+  return attempts;
 }
 
 /**
@@ -25,8 +29,12 @@ export async function signOut({ storage, unsent, session: { candidate: { id }, s
   const kept = await Promise.all(keys.map((key) => storage.attempt(key)));
   if (kept.some((record) => record?.sealedAt != null && !record.submitted)) return false;
   const over = sittings.filter(({ state }) => state === "submitted");
-  // A disk that fails keeps nobody here.
-  for (const sitting of over) await storage.forgetAttempt(attemptKey(id, sitting.id)).catch((error) => console.error(error));
+  for (const key of over.map((sitting) => attemptKey(id, sitting.id))) {
+    // It may have been refused only now: then the sign-in form tells of it.
+    if (unreported(await storage.answers(key)).length > 0) continue;
+    // A disk that fails keeps nobody here.
+    await storage.forgetAttempt(key).catch((error) => console.error(error));
+  }
   await storage.removeSettings(["session", "active"]);
   return true;
 }

@@ -1,8 +1,10 @@
 // The lobby: the candidate's sittings with a countdown by district time. What an exam needs is brought here meanwhile.
+import { noteReported } from "../attempt/uncounted.js";
 import { missingCount } from "../device/page_files.js";
 import { button, h, setText, show } from "../dom.js";
+import { fileOffer } from "../exam/file_offer.js";
 import { dayAndHour, needsPaper, offerOf } from "./rules.js";
-import { hasUncounted } from "./sign_out.js";
+import { unreportedAttempts } from "./sign_out.js";
 import { startExam } from "./start_exam.js";
 import { LobbyWatch } from "./watch.js";
 import { openingWords } from "./words.js";
@@ -34,8 +36,6 @@ class SittingsScreen {
   starting = null;
   /** Whether what is said is of the network, not of what the candidate did. */
   isTrouble = false;
-  /** Whether the candidate was told that answers here do not count. */
-  isWarned = false;
   /** What the cards were drawn from. */
   drawn = "";
   /** @type {Card[]} */
@@ -45,7 +45,7 @@ class SittingsScreen {
   constructor(visit) {
     this.visit = visit;
     this.list = h("div");
-    this.notice = h("p", { class: "notice", role: "status", hidden: true });
+    this.notice = h("div", { class: "notice", role: "status", hidden: true });
     this.watch = new LobbyWatch(visit, { changed: () => this.draw(), trouble: (text) => this.trouble(text) });
   }
 
@@ -98,11 +98,22 @@ class SittingsScreen {
 
   async signOut() {
     const { visit } = this;
-    if (!this.isWarned && (await hasUncounted(visit))) {
-      this.isWarned = true;
-      return this.tell(visit.say("uncountedHere"));
-    }
+    const attempts = await unreportedAttempts(visit);
+    if (attempts.length > 0) return this.askToReport(attempts);
     return (await visit.signOut()) ? undefined : this.tell(visit.say("waitToLeave"));
+  }
+
+  /**
+   * Answers here do not count: says so, with their file and the way on.
+   * @param {import("../attempt/attempt.js").Attempt[]} attempts
+   */
+  askToReport(attempts) {
+    const { say, fault } = this.visit;
+    const leave = () => Promise.all(attempts.map(noteReported)).then(() => this.signOut()).catch(fault);
+    this.tell(say("uncountedHere"));
+    const files = attempts.map((attempt) => fileOffer(say, attempt));
+    this.notice.append(h("div", { class: "row" }, files, button("reported", say("reportedSignOut"), leave)));
+    this.notice.scrollIntoView({ block: "nearest" });
   }
 
   /** Draws the cards anew where they would say something else; the focus stays where it was. */

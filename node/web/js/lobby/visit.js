@@ -14,6 +14,7 @@ import { isSealedError } from "../explain.js";
 import { badgeOf } from "./badge.js";
 import { showInstructions } from "./instructions_screen.js";
 import { showConfirm } from "./is_this_you_screen.js";
+import { forgetOldPapers } from "./old_papers.js";
 import { openAttempt } from "./open_attempt.js";
 import { signOut } from "./sign_out.js";
 import { showSittings } from "./sittings_screen.js";
@@ -119,14 +120,17 @@ export class Visit {
   async #isThem() {
     this.isConfirmed = true;
     await this.page.left?.giveWay(this.session.candidate.id);
+    forgetOldPapers(this).catch(this.fault);
     await this.goOn();
   }
 
   /** Signs out if every answer of the candidate is at the district; gives whether it did. */
   async signOut() {
     const isOut = await signOut(this);
-    if (isOut) this.page.signedOut("");
-    return isOut;
+    if (!isOut) return false;
+    await forgetOldPapers(this);
+    this.page.signedOut("");
+    return true;
   }
 
   /**

@@ -5,7 +5,6 @@ use std::time::Duration;
 use rustls_pki_types::UnixTime;
 
 use super::*;
-use crate::fingerprint::Fingerprint;
 use crate::pki::CertificateAuthority;
 
 fn now() -> SystemTime {
@@ -31,9 +30,13 @@ fn an_identity_survives_its_directory_and_its_key_is_private() {
     made.save(&place).unwrap();
     let read = Identity::load(&place).unwrap();
     assert_eq!(read.name(), PeerName::Node(12));
-    assert_eq!(Fingerprint::of(read.authority()), authority.fingerprint());
+    assert_eq!(read.authorities().fingerprint(), authority.fingerprint());
     let mode = fs::metadata(place.join(KEY_FILE)).unwrap().permissions().mode();
-    assert_eq!(mode & 0o777, SECRET_MODE);
+    assert_eq!(mode & 0o777, 0o600);
+    let mode_of = |path: &Path| fs::metadata(path).unwrap().permissions().mode() & 0o777;
+    let usual = place.with_extension("umask");
+    fs::write(&usual, "").unwrap();
+    assert_eq!(mode_of(&place.join(CA_FILE)), mode_of(&usual) & 0o644);
     assert_eq!(
         fs::read_dir(&place).unwrap().count(),
         3,

@@ -24,8 +24,12 @@ fn an_authority_survives_its_pem() {
         .issue(PeerName::Node(1), &request, Validity::leaf(now()))
         .unwrap();
     let leaf = certificate::from_pem(&pem).unwrap();
-    certificate::verify(&leaf, &made.certificate, Usage::Client, UnixTime::now()).unwrap();
-    certificate::verify(&leaf, &made.certificate, Usage::Server, UnixTime::now()).unwrap();
+    made.authorities
+        .verify(&leaf, &[], Usage::Client, UnixTime::now())
+        .unwrap();
+    made.authorities
+        .verify(&leaf, &[], Usage::Server, UnixTime::now())
+        .unwrap();
 }
 
 #[test]
@@ -62,8 +66,16 @@ fn an_https_certificate_is_for_servers_only_and_names_no_member() {
         authority.issue_https(&names, &request, Validity::leaf(now()))
     };
     let leaf = certificate::from_pem(&issue(&["exam.pune.example", "192.168.4.2", "::1"]).unwrap()).unwrap();
-    certificate::verify(&leaf, &authority.certificate, Usage::Server, UnixTime::now()).unwrap();
-    assert!(certificate::verify(&leaf, &authority.certificate, Usage::Client, UnixTime::now()).is_err());
+    authority
+        .authorities
+        .verify(&leaf, &[], Usage::Server, UnixTime::now())
+        .unwrap();
+    assert!(
+        authority
+            .authorities
+            .verify(&leaf, &[], Usage::Client, UnixTime::now())
+            .is_err()
+    );
     assert!(certificate::member_name(&leaf).is_err());
     for name in [
         "n1.node.pariksha.internal",

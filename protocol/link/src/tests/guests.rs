@@ -37,7 +37,7 @@ async fn a_machine_with_the_right_fingerprint_joins_and_links_as_a_member() {
     let certificate = asking.recv().await.unwrap().unwrap();
     let certificate = std::str::from_utf8(&certificate).unwrap();
     let joined = Identity::new(certificate, key, joining.authority_pem()).unwrap();
-    assert_eq!(Fingerprint::of(joined.authority()), authority.fingerprint());
+    assert_eq!(joined.authorities().fingerprint(), authority.fingerprint());
     joining.close("joined").await;
     assert_eq!(guest.closed().await, Closed::ByPeer("joined".to_owned()));
 
@@ -72,7 +72,7 @@ async fn a_member_whose_certificate_has_expired_gets_a_new_one_and_nothing_else(
     let request = expired.key().signing_request().unwrap();
     let (renewed, ()) = tokio::join!(asking.unwrap().ask::<String>(&request), answering);
     let renewed = renewed.unwrap().unwrap();
-    let renewed = Identity::new(&renewed, expired.key().clone(), expired.authority_pem()).unwrap();
+    let renewed = Identity::new(&renewed, expired.key().clone(), expired.authorities().pem()).unwrap();
     node.renew(&renewed).unwrap();
     let (_dialled, answered) = linked(&node, &coordinator).await;
     assert_eq!(answered.peer(), NODE);

@@ -287,5 +287,6 @@ fn since() -> Vec<Kept> {
         ("360178", Rejection::TwoOfficersStay("x".into())),
         ("3709", Rejection::UnknownNode(NodeId(9))),
         ("3809", Rejection::NodeLeft(NodeId(9))),
+        ("39", Rejection::AuthoritiesChanged),
     ]
 }

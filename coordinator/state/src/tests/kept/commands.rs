@@ -3,13 +3,13 @@
 use bytes::Bytes;
 use protocol::{
     codec::kept::{check, check_variants},
-    feed::{CoordinatorEntry, KeyCheck, NodeEntry},
+    feed::{CoordinatorEntry, KeyCheck, NodeEntry, Reopening},
     hash::Hash,
-    ids::{CandidateId, CoordinatorId, NodeId, SittingId},
+    ids::{AttemptKey, CandidateId, CoordinatorId, GrantId, NodeId, SittingId},
     merge::LatePolicy,
     roster::Candidate,
     time::Instant,
-    wire::join::Newcomer,
+    wire::{join::Newcomer, renewal::CertificatesInUse},
 };
 
 use super::samples::{
@@ -30,7 +30,16 @@ fn every_command() {
 pub(super) const SINCE: u8 = 23;
 
 pub(super) fn commands() -> Vec<Kept> {
-    [world(), papers(), results(), officers(), since(), machines()].concat()
+    [
+        world(),
+        papers(),
+        results(),
+        officers(),
+        since(),
+        machines(),
+        of_level_two(),
+    ]
+    .concat()
 }
 
 fn candidates(ids: &[u32]) -> Vec<Candidate> {
@@ -331,6 +340,57 @@ fn machines() -> Vec<Kept> {
             "213c",
             Command::TakeBackSitting {
                 sitting: SittingId(60),
+            },
+        ),
+    ]
+}
+
+fn of_level_two() -> Vec<Kept> {
+    let used = CertificatesInUse {
+        link_ends: Instant(1),
+        https_ends: Instant(2),
+        link_issuer: Hash([3; 32]),
+        https_issuer: None,
+    };
+    let order = Reopening {
+        id: GrantId(7),
+        attempt: AttemptKey {
+            sitting: SittingId(1),
+            candidate: CandidateId(1),
+        },
+        submitted: Instant(1),
+        left_ms: 3,
+        lapses: Instant(2),
+        why: "x".into(),
+    };
+    vec![
+        (
+            "2200010204 03x32 00",
+            Command::NoteCertificates {
+                machine: Newcomer::Node(NodeId(1)),
+                used,
+            },
+        ),
+        (
+            "230263610263620102",
+            Command::SetAuthorities {
+                before: "ca".into(),
+                ca_certificate: "cb".into(),
+                wrapped_ca_key: vec![2],
+            },
+        ),
+        (
+            "24010701010203040178",
+            Command::Reopen {
+                district: PUNE,
+                order,
+            },
+        ),
+        (
+            "25010178",
+            Command::NoteOpsUrl {
+                coordinator: CoordinatorId(1),
+                url: "x".into(),
             },
         ),
     ]

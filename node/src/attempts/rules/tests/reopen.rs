@@ -63,3 +63,30 @@ fn an_exam_that_its_time_is_about_to_end_gets_the_time() {
     bench.apply(events, HERE, over);
     assert_eq!(bench.held.merged.deadline(), Some(over.plus_ms(600_000)));
 }
+
+#[test]
+fn the_centres_order_counts_once_and_neither_late_nor_against_a_later_submission() {
+    let (mut bench, soon) = (Bench::started(), OPENS.plus_ms(MINUTE_MS));
+    let order = protocol::feed::Reopening {
+        id: MISTAKE,
+        attempt: bench.held.key,
+        submitted: soon,
+        left_ms: 0,
+        lapses: soon.plus_ms(MINUTE_MS),
+        why: String::new(),
+    };
+    assert!(
+        !is_order_due(&bench.held, &order, soon),
+        "this node has not heard of the submission yet"
+    );
+    hand_in(&mut bench, soon);
+    assert!(is_order_due(&bench.held, &order, soon));
+    assert!(!is_order_due(&bench.held, &order, order.lapses));
+    let of_an_earlier = protocol::feed::Reopening {
+        submitted: OPENS,
+        ..order.clone()
+    };
+    assert!(!is_order_due(&bench.held, &of_an_earlier, soon));
+    bench.apply(vec![Event::Reopened { id: MISTAKE }], HERE, soon.plus_ms(1));
+    assert!(!is_order_due(&bench.held, &order, soon.plus_ms(2)));
+}

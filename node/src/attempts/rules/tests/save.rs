@@ -3,9 +3,11 @@
 use protocol::{
     deadline::GRACE_MS,
     epoch::{Epoch, Stays},
-    ids::{DeviceTag, ItemNo, OptionId, ResponseSeq},
+    ids::{DeviceTag, GrantId, ItemNo, OptionId, ResponseSeq},
     merge::LatePolicy,
+    record::Event,
     response::Response,
+    time::Instant,
 };
 
 use super::{
@@ -304,6 +306,90 @@ fn what_comes_after_the_hand_in_is_refused_and_kept_and_does_not_count() {
         assert_eq!(merged.digest(policy), request.digest);
     }
     assert_eq!(merged.set_aside().after, [ItemNo(1), ItemNo(2)].into());
+}
+
+const AFTER_THE_END: Instant = Instant(OPENS.0 + 2 * HOUR_MS);
+
+/// The phone, whose stay is given, chose option 1 of item 1; the tablet took over and chose option 2.
+fn taken_over() -> (Bench, Epoch) {
+    let mut bench = Bench::started();
+    let phone = bench.epoch();
+    bench.save(phone, &[choose(1, 1, 1)], OPENS);
+    let moved = bench.start(TABLET, HERE, Elsewhere::Move, OPENS).unwrap();
+    bench.apply(moved, HERE, OPENS);
+    bench.save(bench.epoch(), &[choose(1, 5, 2)], OPENS);
+    (bench, phone)
+}
+
+#[test]
+fn an_earlier_devices_other_answer_after_the_hand_in_is_recorded_once_and_never_counts() {
+    let (mut bench, phone) = taken_over();
+    let request = SubmitRequest {
+        id: [1; 16],
+        digest: bench.held.merged.digest(LatePolicy::InTimeOnly),
+        epoch: bench.epoch(),
+    };
+    let Ok(SubmitOutcome::Record(events)) = decide_submit(&bench.held, request, OPENS) else {
+        panic!("a first submission is recorded");
+    };
+    bench.apply(events, HERE, OPENS);
+    let (later, twice) = (OPENS.plus_ms(1), [choose(1, 2, 3), choose(1, 2, 3)]);
+    let decision = bench.decide_for(&sender(phone), &twice, later);
+    let answer = Event::Answered {
+        item: ItemNo(1),
+        epoch: phone,
+        seq: ResponseSeq(2),
+        response: Some(Response::Choice(OptionId(3))),
+        marked: false,
+        late: true,
+    };
+    // As logs hold it: the centre knows the note by its words, and the item by its identity.
+    let note = Event::Incident {
+        id: GrantId(0x0001_0001_0000_0002),
+        note: "an earlier device's answer does not count: item 1".into(),
+    };
+    assert_eq!(decision.events, [answer, note]);
+    bench.apply(decision.events, HERE, later);
+    assert!(bench.decide_for(&sender(phone), &twice, later).events.is_empty());
+    assert_eq!(bench.held.merged.overtaken(), [ItemNo(1)].into());
+    for policy in [LatePolicy::InTimeOnly, LatePolicy::CountLate] {
+        assert_eq!(bench.held.merged.digest(policy), request.digest);
+    }
+}
+
+#[test]
+fn an_earlier_devices_other_answer_after_the_deadline_is_refused_and_recorded_after_what_is_saved() {
+    let (mut bench, phone) = taken_over();
+    let expired = decide_expiry(&bench.held, AFTER_THE_END).unwrap();
+    bench.apply(vec![expired], HERE, AFTER_THE_END);
+    let sent = [choose(1, 2, 3), choose(2, 3, 3)];
+    let decision = bench.decide(phone, &sent, AFTER_THE_END).unwrap();
+    let refused = Verdict::Refused(AnswerRefusal::Overtaken);
+    assert_eq!(decision.verdicts, [refused, Verdict::Save { late: true }]);
+    assert!(matches!(
+        decision.events[0],
+        Event::Answered { item: ItemNo(2), .. }
+    ));
+    bench.apply(decision.events, HERE, AFTER_THE_END);
+    let merged = &bench.held.merged;
+    assert_eq!(merged.overtaken(), [ItemNo(1)].into());
+    let counts = merged.counting(LatePolicy::CountLate).response(ItemNo(1));
+    assert_eq!(counts, Some(&Response::Choice(OptionId(2))));
+}
+
+#[test]
+fn nobody_must_look_at_a_late_answer_that_was_heard_or_is_the_same_or_was_changed_on_its_own_device() {
+    let (bench, phone) = taken_over();
+    let sent = [
+        (phone, choose(1, 1, 1)),
+        (phone, choose(1, 2, 2)),
+        (bench.epoch(), choose(1, 4, 3)),
+    ];
+    for (epoch, answer) in sent {
+        let decision = bench.decide(epoch, &[answer], AFTER_THE_END).unwrap();
+        assert_eq!(decision.verdicts, [Verdict::Superseded]);
+        assert!(decision.events.is_empty());
+    }
 }
 
 #[test]

@@ -1,0 +1,27 @@
+//! Opening an exam again from the centre.
+
+use serde::{Deserialize, Serialize};
+
+/// Which exam of a sitting.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Reopen {
+    /// The candidate's number.
+    pub candidate: u32,
+    /// How many minutes they have at least; 0: what is left of their time.
+    #[serde(default)]
+    pub minutes: u16,
+    /// The reason, for the record.
+    pub why: String,
+}
+
+/// What came of it.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct ReopenOrdered {
+    /// The candidate's name.
+    pub name: String,
+    /// When the exam ends now; none while the district has not confirmed that it is open.
+    pub deadline: Option<i64>,
+    /// Until when the order waits for the district.
+    pub lapses: i64,
+}

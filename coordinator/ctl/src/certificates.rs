@@ -1,0 +1,117 @@
+//! `parikshactl ca` and `node renew`, and how a context learns of a new CA.
+
+use std::path::{Path, PathBuf};
+
+use clap::Subcommand;
+use ops_api::{CaState, NodeRenewed, Trusted, ca_mark};
+use protocol::wire::renewal::RenewalRequest;
+
+use super::{
+    client::Client,
+    failure::Failure,
+    files::{NewFile, read_input},
+    output::{Output, table},
+};
+
+/// The cluster's CA.
+#[derive(Debug, Subcommand)]
+pub(super) enum CaCommand {
+    /// Shows how long the CA and each machine's certificates last, and how far a replacement is
+    Show {
+        /// Write the CA's certificate to this file, for the halls' browsers
+        #[arg(long, value_name = "FILE")]
+        out: Option<PathBuf>,
+    },
+    /// Makes a new CA beside the old one. All machines change to it by themselves, while exams go on
+    Replace,
+    /// Ends the trust in the old CA, once no machine needs it
+    Finish,
+}
+
+pub(super) async fn ca(command: CaCommand, client: &Client, output: &Output) -> Result<(), Failure> {
+    let state: CaState = match command {
+        CaCommand::Show { .. } => client.get(&["ca"]).await?,
+        CaCommand::Replace => client.post(&["ca", "replace"], &()).await?,
+        CaCommand::Finish => client.post(&["ca", "finish"], &()).await?,
+    };
+    if let CaCommand::Show { out: Some(out) } = &command {
+        write(out, "-----BEGIN CERTIFICATE", &state.certificate)?;
+    }
+    output.show(&state, text)?;
+    if let CaCommand::Finish = command {
+        output.note(
+            "Make a new backup of the centre now: nodes do not trust one from before the CA was replaced.",
+        );
+    }
+    Ok(())
+}
+
+fn text(state: &CaState) -> String {
+    let rows = state.machines.iter().map(|one| {
+        vec![
+            one.name.clone(),
+            days(one.days_left),
+            one.waits_for.clone().unwrap_or_default(),
+        ]
+    });
+    let next = if !state.replacing {
+        "No other CA is trusted."
+    } else if state.machines.iter().any(|one| one.waits_for.is_some()) {
+        "The old CA is still trusted. When no machine waits any more, give: parikshactl ca finish"
+    } else {
+        "All machines have changed to it. End the trust in the old CA: parikshactl ca finish"
+    };
+    format!(
+        "{}\nCA {}: {}\n{next}",
+        table(&["machine", "certificate", "waits for"], rows),
+        state.fingerprint,
+        days(Some(state.days_left))
+    )
+}
+
+/// How long a certificate lasts, for a table.
+pub(super) fn days(left: Option<i64>) -> String {
+    match left {
+        None => "?".into(),
+        Some(..0) => "ENDED".into(),
+        Some(days) => format!("{days} days"),
+    }
+}
+
+pub(super) async fn renew(file: &Path, out: &Path, client: &Client, output: &Output) -> Result<(), Failure> {
+    let bytes = read_input(file)?;
+    let text = String::from_utf8_lossy(&bytes);
+    let request: RenewalRequest =
+        serde_json::from_str(text.trim_start_matches('\u{feff}')).map_err(|_| {
+            Failure::Usage(format!(
+                "{} is not a node's request, or not all of it; `pariksha-node renew request` writes one",
+                file.display()
+            ))
+        })?;
+    let answer: NodeRenewed = client.post(&["renewals"], &request).await?;
+    let json = serde_json::to_string(&answer).map_err(|error| Failure::Other(error.to_string()))?;
+    write(out, r#"{"node":"#, &json)?;
+    output.show(&answer, |answer| {
+        format!(
+            "Carry {} to {}, and give it to `pariksha-node renew take` there.",
+            out.display(),
+            answer.node
+        )
+    })
+}
+
+fn write(path: &Path, beginning: &str, text: &str) -> Result<(), Failure> {
+    let mut file = NewFile::replacing(path, beginning)?;
+    file.write(text.as_bytes())?;
+    file.finish()
+}
+
+/// Whom a context should trust that trusts `held`. What cannot be learnt now is learnt with the next command.
+pub(super) async fn to_trust(client: &Client, held: &str) -> String {
+    let now = Trusted { ca: held.to_owned() };
+    if client.heard().ca_mark.is_none_or(|mark| mark == ca_mark(held)) {
+        return now.ca;
+    }
+    let later = client.post(&["ca", "follow"], &now).await;
+    later.unwrap_or(now).ca
+}

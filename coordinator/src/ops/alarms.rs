@@ -1,0 +1,136 @@
+//! What a person at the centre should look at, each in a sentence with its remedy.
+
+use daemon::machine::{files_alarm, open_files};
+use ops_api::{DistrictStatus, Wan};
+use protocol::ids::CoordinatorId;
+use state::State as Centrals;
+
+use super::{Api, certificates, upgrade};
+use crate::authority::is_every_address;
+
+/// From when on a node that is silent beside another is an alarm: one that is started again takes less.
+const ALONE_AFTER_SECONDS: f64 = 120.0;
+
+/// Incidents that are shown.
+const INCIDENTS_MAX: usize = 100;
+
+/// Those of the centre as a whole; `answered` are the coordinators that did.
+pub(super) fn alarms(api: &Api, answered: &[CoordinatorId]) -> Vec<String> {
+    let mut alarms: Vec<String> = api.centre.read(|state| {
+        let alarm = |alarm: &state::Alarm| {
+            format!(
+                "{}: log {}: {} ({} times)",
+                alarm.kind.name(),
+                alarm.log,
+                alarm.detail,
+                alarm.count
+            )
+        };
+        state.alarms().map(alarm).collect()
+    });
+    alarms.extend(api.centre.read(incidents));
+    alarms.extend(api.centre.read(lost));
+    alarms.extend(api.centre.read(unreachable));
+    let files = open_files().and_then(files_alarm);
+    alarms.extend(files.map(|alarm| format!("coordinator {}: {alarm}", api.centre.id())));
+    alarms.extend(api.centre.troubles());
+    alarms.extend(api.clock.doubts().iter().map(ToString::to_string));
+    alarms.extend(certificates::alarms(api));
+    if !upgrade::is_finished(api) {
+        alarms.push(
+            "some of what this version can do waits until the upgrade is finished: when all machines run well with it, give `parikshactl upgrade finish`. Until then each can go back to the version before"
+                .to_owned(),
+        );
+    }
+    if api.centre.leader().is_none() {
+        alarms.push(format!(
+            "no coordinator leads: {} of {} answer, and more than half must. Rosters, releases and results wait; exams in the districts go on",
+            answered.len(),
+            api.centre.members().len()
+        ));
+    }
+    let silent = api
+        .centre
+        .members()
+        .into_iter()
+        .filter(|member| !answered.contains(&member.id));
+    alarms.extend(silent.map(|member| {
+        format!(
+            "coordinator {} at {} does not answer",
+            member.id, member.link_address
+        )
+    }));
+    alarms
+}
+
+/// Nodes of which nothing is heard though another of their district is: fewer are left to fail.
+pub(super) fn alone(district: &DistrictStatus) -> Vec<String> {
+    let Some(heard) = district.nodes.iter().find(|node| node.wan == Wan::Connected) else {
+        return Vec::new();
+    };
+    let told = district.nodes.iter().filter_map(|node| {
+        let seconds = node.last_heard_seconds.filter(|_| node.wan == Wan::Cut)?;
+        (seconds >= ALONE_AFTER_SECONDS).then(|| {
+            format!(
+                "{}: {} was not heard for {:.0} minutes, though {} is: it is off, or its cable is out. Candidates go on at {}. Telephone the hall",
+                district.name,
+                node.name,
+                (seconds / 60.0).floor(),
+                heard.name,
+                heard.name
+            )
+        })
+    });
+    told.collect()
+}
+
+fn lost(state: &Centrals) -> Option<String> {
+    let numbers: Vec<String> = state
+        .lost_sittings()
+        .map(|sitting| sitting.id.to_string())
+        .collect();
+    (!numbers.is_empty()).then(|| {
+        format!(
+            "the centre was put back from a copy that lacks sittings which nodes have: {}. `parikshactl sitting lost` shows them, `parikshactl sitting take-back NUMBER` plans one again as it was",
+            numbers.join(", ")
+        )
+    })
+}
+
+/// What nodes noted that belongs to no candidate: papers that officers opened there.
+fn incidents(state: &Centrals) -> Vec<String> {
+    state
+        .notes()
+        .values()
+        .take(INCIDENTS_MAX)
+        .map(|note| format!("incident: {note}"))
+        .collect()
+}
+
+/// Machines that others are told to dial at "every address".
+fn unreachable(state: &Centrals) -> Vec<String> {
+    let coordinators = state
+        .coordinators()
+        .filter(|(_, row)| !row.removed)
+        .map(|(id, row)| {
+            (
+                format!("coordinator {id}"),
+                &row.entry.link_address,
+                "set link.advertise in its coordinator.toml, and restart it",
+            )
+        });
+    let nodes = state.nodes().filter_map(|(_, row)| {
+        Some((
+            row.name.clone(),
+            &row.contact.as_ref()?.link_address,
+            "give `pariksha-node move` there",
+        ))
+    });
+    coordinators
+        .chain(nodes)
+        .filter(|(_, address, _)| is_every_address(address))
+        .map(|(name, address, remedy)| {
+            format!("{name} is registered at {address}, where no other machine finds it: {remedy}")
+        })
+        .collect()
+}

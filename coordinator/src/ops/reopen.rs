@@ -1,0 +1,107 @@
+//! The centre has an exam opened again. Only nodes write to attempts, so this is an order to the district, which lapses if it does not
+//! arrive soon: the candidate may have gone home.
+
+use axum::extract::{Path, State};
+use ops_api::{Reopen, ReopenOrdered};
+use protocol::{
+    feed::Reopening,
+    ids::{AttemptKey, CandidateId, DistrictId, GrantId},
+    time::Instant,
+};
+use state::Command;
+
+use super::{
+    Api,
+    extract::{Json, known_sitting},
+    problem::Problem,
+};
+
+const MINUTE_MS: u32 = 60_000;
+
+/// How long an order waits for a district without a line.
+const LAPSES_AFTER_MS: u32 = 15 * MINUTE_MS;
+
+/// As much as an invigilator may give.
+const MINUTES_MAX: u16 = 240;
+
+/// With less time left, none may be left when the order arrives.
+const LEFT_MIN_MS: u32 = 2 * MINUTE_MS;
+
+pub(super) async fn reopen(
+    State(api): State<Api>,
+    Path(sitting): Path<String>,
+    Json(asked): Json<Reopen>,
+) -> Result<axum::Json<ReopenOrdered>, Problem> {
+    let attempt = AttemptKey {
+        sitting: known_sitting(&api, &sitting)?,
+        candidate: CandidateId(asked.candidate),
+    };
+    if asked.why.trim().is_empty() {
+        return Err(Problem::bad_request("say why: it is kept with the exam"));
+    }
+    if asked.minutes > MINUTES_MAX {
+        return Err(Problem::bad_request(format!(
+            "give {MINUTES_MAX} minutes at most"
+        )));
+    }
+    let _awake = api.centre.awake(attempt.sitting).await.map_err(Problem::fault)?;
+    let (district, name, order) = api
+        .centre
+        .read(|state| order_for(state, attempt, &asked, api.now()))?;
+    let (id, lapses) = (order.id, order.lapses.0);
+    api.propose(Command::Reopen { district, order }).await?;
+    let carried_out = api.seen(|state| {
+        state
+            .progress(attempt)
+            .filter(|held| held.reopened.contains_key(&id))?
+            .deadline()
+    });
+    let deadline = carried_out.await.ok().map(|at| at.0);
+    Ok(axum::Json(ReopenOrdered {
+        name,
+        deadline,
+        lapses,
+    }))
+}
+
+/// Where it goes, the candidate's name, and the order.
+fn order_for(
+    state: &state::State,
+    attempt: AttemptKey,
+    asked: &Reopen,
+    now: Instant,
+) -> Result<(DistrictId, String, Reopening), Problem> {
+    let number = attempt.candidate;
+    let who = state.candidate(number).ok_or_else(|| {
+        Problem::not_found(format!(
+            "the roster has no candidate {number}; give the number on the admit card"
+        ))
+    })?;
+    let refused = |why: &str| {
+        Problem::conflict(format!(
+            "the exam of candidate {number} ({}) is not opened again: {why}",
+            who.name
+        ))
+    };
+    let begun = state
+        .progress(attempt)
+        .and_then(|held| Some((held, held.deadline()?)));
+    let (held, ends) = begun.ok_or_else(|| refused("it was not begun, as far as the centre has heard"))?;
+    let submitted = held
+        .submission()
+        .ok_or_else(|| refused("it is open, as far as the centre has heard"))?;
+    if asked.minutes == 0 && ends.since_ms(now) < LEFT_MIN_MS.into() {
+        return Err(refused(
+            "its time is over, or nearly so: say with --minutes how long the candidate may go on",
+        ));
+    }
+    let order = Reopening {
+        id: GrantId(rand::random()),
+        attempt,
+        submitted: submitted.at,
+        left_ms: u32::from(asked.minutes) * MINUTE_MS,
+        lapses: now.plus_ms(LAPSES_AFTER_MS.into()),
+        why: asked.why.trim().to_owned(),
+    };
+    Ok((who.district, who.name.clone(), order))
+}

@@ -1,0 +1,42 @@
+//! Opens the exams again that the centre names. Looks every second, because order and attempt may come to this node in either order; that
+//! both nodes do it counts once.
+
+use std::time::Duration;
+
+use daemon::Tasks;
+use protocol::feed::Reopening;
+
+use super::{Attempts, Failure, rules::is_order_due};
+use crate::feed::Feed;
+
+/// Somebody at the centre waits for the answer.
+const EVERY: Duration = Duration::from_secs(1);
+
+/// Starts the task. It ends when the daemon stops.
+pub fn start(attempts: Attempts, feed: Feed, tasks: &Tasks) {
+    let shutdown = tasks.shutdown_token();
+    tasks.spawn("ordered-reopenings", async move {
+        while tokio::time::timeout(EVERY, shutdown.cancelled()).await.is_err() {
+            for order in &feed.catalogue().reopenings {
+                carry_out(&attempts, order).await;
+            }
+        }
+    });
+}
+
+/// A failure is tried again at the next look.
+async fn carry_out(attempts: &Attempts, order: &Reopening) {
+    let (slot, now) = (attempts.book().get(order.attempt), attempts.when().at);
+    if !slot.is_some_and(|slot| slot.read(|held| is_order_due(held, order, now))) {
+        return;
+    }
+    match attempts.reopen(order.attempt, order.left_ms, order.id.0).await {
+        Ok(_) => {
+            attempts
+                .note_reopening(order.attempt, "by the centre", &order.why, order.id.0)
+                .await;
+        }
+        Err(Failure::Refused(why)) => tracing::debug!(%why, "an exam is not opened again for the centre"),
+        Err(Failure::Log(error)) => tracing::warn!(%error, "an exam could not be opened again yet"),
+    }
+}

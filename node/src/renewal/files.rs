@@ -1,0 +1,173 @@
+//! This node's certificates on its disk and in use: what is due, what is asked for, and how an answer is taken. All of it blocks on the
+//! disk.
+
+use std::{
+    fs,
+    path::PathBuf,
+    sync::{Arc, Mutex, MutexGuard, PoisonError},
+    time::SystemTime,
+};
+
+use anyhow::{Context, Result, ensure};
+use link::{Authorities, Endpoint, PrivateKey, https, https_names};
+use protocol::{
+    hash::Hash,
+    wire::renewal::{CertificatesInUse, HeldCertificate, RenewalRequest, Renewed},
+};
+use store::whole_file;
+
+use crate::http::listener::{CERTIFICATE_FILE, KEY_FILE};
+
+/// The renewed HTTPS certificate until it is used.
+const NEXT_FILE: &str = "https.next.crt";
+
+/// The files, and who uses them. Clones are the same.
+#[derive(Debug, Clone)]
+pub struct CertificateFiles {
+    directory: PathBuf,
+    pub(super) endpoint: Endpoint,
+    pub(super) served: Option<https::InUse>,
+    /// The line, a carried file and a move may all bring certificates.
+    writing: Arc<Mutex<()>>,
+}
+
+impl CertificateFiles {
+    /// Those in `directory`; `served` is none where no HTTPS is.
+    pub fn new(directory: PathBuf, endpoint: Endpoint, served: Option<https::InUse>) -> Self {
+        Self {
+            directory,
+            endpoint,
+            served,
+            writing: Arc::default(),
+        }
+    }
+
+    pub(super) fn in_use(&self) -> Result<CertificatesInUse> {
+        let (held, shown) = (self.endpoint.identity(), self.read(CERTIFICATE_FILE)?);
+        Ok(CertificatesInUse {
+            link_ends: held.validity().not_after.into(),
+            https_ends: link::validity_of(&shown)?.not_after.into(),
+            link_issuer: Hash(*held.issuer().as_bytes()),
+            https_issuer: held
+                .authorities()
+                .issuer_of(&shown)
+                .map(|ca| Hash(*ca.as_bytes())),
+        })
+    }
+
+    /// What is to be asked for now, if anything. `announced` is whom members trust, as the centre said last.
+    pub(super) fn due(&self, announced: Option<&str>, now: SystemTime) -> Result<Option<RenewalRequest>> {
+        let held = self.endpoint.identity();
+        let later = announced
+            .map(Authorities::from_pem)
+            .transpose()?
+            .filter(|theirs| theirs.are_later_than(held.authorities()));
+        let latest = later.as_ref().unwrap_or(held.authorities());
+        let https = self.read(NEXT_FILE).or_else(|_| self.read(CERTIFICATE_FILE))?;
+        let is_https_fresh = latest.is_fresh(&https, now);
+        let is_https_due = !is_https_fresh && latest.issuer_of(&https).is_some();
+        if later.is_none() && latest.is_fresh(held.certificate_pem(), now) && !is_https_due {
+            return Ok(None);
+        }
+        let mut request = self.request()?;
+        // No browser sees a new certificate without need.
+        request.https.take_if(|_| is_https_fresh);
+        Ok(Some(request))
+    }
+
+    /// Asks for both.
+    pub(super) fn request(&self) -> Result<RenewalRequest> {
+        let held = self.endpoint.identity();
+        Ok(RenewalRequest {
+            link: HeldCertificate {
+                // With the handover, for a coordinator that knows only the CA before.
+                certificate: held.authorities().https_chain(held.certificate_pem()),
+                signing_request: held.key().signing_request()?,
+            },
+            // A key of another kind belongs to a certificate that others issued.
+            https: self.held_https().ok(),
+        })
+    }
+
+    /// Uses the link's certificate, and lays that for HTTPS ready. Nothing is changed unless all of it fits.
+    pub(super) fn take(&self, renewed: &Renewed) -> Result<()> {
+        let _alone = self.alone();
+        let identity = self
+            .endpoint
+            .identity()
+            .renewed(&renewed.link_certificate, &renewed.ca_certificate);
+        let identity = identity
+            .inspect_err(|error| tracing::warn!(%error, "certificates are refused"))
+            .ok()
+            .context("these certificates are for another node or cluster, or they were altered")?;
+        if let Some(leaf) = &renewed.https_certificate {
+            let chain = identity.authorities().https_chain(leaf);
+            let fits = https::server_config(&chain, &self.read(KEY_FILE)?).is_ok();
+            ensure!(
+                fits && identity.authorities().issuer_of(leaf).is_some(),
+                "the HTTPS certificate is for another key, or it was altered"
+            );
+            whole_file::replace(&self.directory.join(NEXT_FILE), chain.as_bytes())?;
+        }
+        identity.save(&self.directory)?;
+        self.endpoint.renew(&identity)?;
+        tracing::info!("this node has new certificates");
+        Ok(())
+    }
+
+    /// Whether a renewed HTTPS certificate lies ready.
+    pub(super) fn has_next(&self) -> bool {
+        self.directory.join(NEXT_FILE).exists()
+    }
+
+    /// Puts that into service, unless the node has other names or another key since.
+    pub(super) fn show_next(&self) -> Result<()> {
+        let _alone = self.alone();
+        let Ok(chain) = self.read(NEXT_FILE) else {
+            return Ok(());
+        };
+        let is_for_here = https_names(&chain).ok() == Some(https_names(&self.read(CERTIFICATE_FILE)?)?);
+        if is_for_here && https::server_config(&chain, &self.read(KEY_FILE)?).is_ok() {
+            self.show(&chain)?;
+        }
+        Ok(fs::remove_file(self.directory.join(NEXT_FILE))?)
+    }
+
+    /// The signing request for an HTTPS certificate with other names. None where others issued the present one: it is theirs to change.
+    pub(crate) fn moving_request(&self) -> Option<String> {
+        self.in_use().ok()?.https_issuer?;
+        Some(self.held_https().ok()?.signing_request)
+    }
+
+    /// Puts what that brought into service at once.
+    pub(crate) fn show_moved(&self, leaf: &str, ca: &str) -> Result<()> {
+        let _alone = self.alone();
+        self.show(&Authorities::from_pem(ca)?.https_chain(leaf))
+    }
+
+    fn show(&self, chain: &str) -> Result<()> {
+        let settings = https::server_config(chain, &self.read(KEY_FILE)?)?;
+        whole_file::replace(&self.directory.join(CERTIFICATE_FILE), chain.as_bytes())?;
+        if let Some(served) = &self.served {
+            served.change(settings);
+            tracing::info!("browsers see the new certificate from now on");
+        }
+        Ok(())
+    }
+
+    fn held_https(&self) -> Result<HeldCertificate> {
+        Ok(HeldCertificate {
+            certificate: self.read(CERTIFICATE_FILE)?,
+            signing_request: PrivateKey::from_pem(&self.read(KEY_FILE)?)?.signing_request()?,
+        })
+    }
+
+    fn read(&self, name: &str) -> Result<String> {
+        let path = self.directory.join(name);
+        fs::read_to_string(&path).with_context(|| path.display().to_string())
+    }
+
+    fn alone(&self) -> MutexGuard<'_, ()> {
+        self.writing.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}

@@ -1,0 +1,76 @@
+//! Whether this node is ready, and if not, why.
+
+use daemon::machine::{files_alarm, open_files};
+use store::disk::Disk;
+
+use super::Parts;
+use crate::district_time::{DistrictTime, Doubt};
+
+/// Why candidates cannot be served, in sentences for district IT. A cut WAN is no reason.
+pub(super) fn not_ready(parts: &Parts) -> Vec<String> {
+    let mut reasons = disk_reasons(parts.attempts.log().disk());
+    reasons.extend(open_files().and_then(files_alarm));
+    let catalogue = parts.feed.catalogue();
+    if catalogue.has_left {
+        reasons.push(
+            "this node was removed from the cluster and serves nobody: join the machine with a new token"
+                .into(),
+        );
+    } else if catalogue.district.is_none() {
+        reasons.push(
+            "the district's data has not come from the centre yet: check the WAN and link.coordinators"
+                .into(),
+        );
+    }
+    let missing = catalogue
+        .papers
+        .values()
+        .filter(|notice| parts.feed.blob(notice.blob).is_none())
+        .count();
+    if missing > 0 {
+        reasons.push(format!(
+            "{missing} sealed papers have not come yet: they are fetched while the WAN is up"
+        ));
+    }
+    reasons.extend(parts.feed.not_ready(env!("CARGO_PKG_VERSION"), parts.time.now()));
+    reasons.extend(clock_reason(&parts.time));
+    reasons.extend(parts.renewal.standing().urgent(parts.time.now()));
+    if let Some(fork) = parts.ship.status().borrow().fork {
+        reasons.push(format!(
+            "the centre holds another history of this node's log from sequence {fork} on: its disk was set back or copied; it begins a new log by itself"
+        ));
+    }
+    reasons
+}
+
+/// A machine that was off knows the time only once somebody stands for it.
+fn clock_reason(time: &DistrictTime) -> Option<String> {
+    if time.is_measured() {
+        return None;
+    }
+    let mut doubts = time.doubts().into_iter();
+    let is_contradicted = doubts.any(|doubt| matches!(doubt, Doubt::Coordinator { .. }));
+    let why = if is_contradicted {
+        "the coordinators' time contradicts what this node kept over its restart"
+    } else if time.is_in_question() {
+        "this machine was off, and its clock is not confirmed: the centre or another node does that by itself when it can be reached"
+    } else {
+        return None;
+    };
+    Some(format!(
+        "{why}. Until then no exam begins here. Compare the clock with a watch, and confirm it: pariksha-node clock confirm"
+    ))
+}
+
+fn disk_reasons(disk: &Disk) -> Vec<String> {
+    let full = disk
+        .too_full()
+        .map(|free| format!("the disk has {free} bytes left: new answers are refused; make room on it"));
+    let files = disk.few_files().map(|files| {
+        format!(
+            "the disk can hold only {files} more files, however small: this node may not start again; delete files that \
+             are not its own (df -i counts them)"
+        )
+    });
+    full.into_iter().chain(files).collect()
+}

@@ -1,0 +1,27 @@
+//! `POST /renewal/request` and `/renewal/take`: certificates that somebody carries. Asked by `pariksha-node renew` on this machine.
+
+use std::sync::Arc;
+
+use axum::{
+    Json,
+    extract::State,
+    http::StatusCode,
+    response::{IntoResponse, Response},
+};
+use protocol::wire::renewal::Renewed;
+
+use super::{Port, report, said};
+
+pub(super) async fn request(State(port): State<Arc<Port>>) -> Response {
+    match port.parts.renewal.request().await {
+        Ok(request) => Json(request).into_response(),
+        Err(error) => said(StatusCode::CONFLICT, &format!("{error:#}")),
+    }
+}
+
+pub(super) async fn take(State(port): State<Arc<Port>>, Json(renewed): Json<Renewed>) -> Response {
+    match port.parts.renewal.take_carried(renewed).await {
+        Ok(()) => Json(report::certificates(&port.parts)).into_response(),
+        Err(error) => said(StatusCode::CONFLICT, &format!("not taken: {error:#}")),
+    }
+}

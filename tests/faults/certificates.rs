@@ -1,0 +1,187 @@
+//! A system that is never restarted: its CA is replaced while people sit, its certificates pass their ends, and a district without a line
+//! gets new ones by a file.
+
+use std::{fs, path::Path, sync::Arc, time::Duration};
+
+use anyhow::{Context, ensure};
+use local::{plan::NodePlan, relay::Line, teacher::Client};
+use tests::{
+    cluster::{Cluster, eventually},
+    crowd,
+    exam::Exam,
+    oracle,
+};
+
+use crate::{
+    campaign::{BRISK, Campaign, seed},
+    years::{self, are_renewed, set_clock},
+};
+
+const LIMIT: Duration = Duration::from_secs(150);
+
+/// Waits until a command's answer holds these words so often.
+async fn says(cluster: &Cluster, command: &[&str], words: &str, times: usize) -> anyhow::Result<()> {
+    eventually(
+        &format!("{command:?} says `{words}` {times} times"),
+        LIMIT,
+        || async {
+            let said = cluster
+                .ctl(command)
+                .await
+                .map_err(|error| format!("{error:#}"))?
+                .to_string();
+            (said.matches(words).count() == times).then_some(()).ok_or(said)
+        },
+    )
+    .await
+}
+
+async fn refuses(cluster: &Cluster, command: &[&str], words: &str) -> anyhow::Result<()> {
+    let done = cluster.ctl_output(command).await?;
+    let said = String::from_utf8_lossy(&[done.stdout, done.stderr].concat()).into_owned();
+    ensure!(
+        !done.status.success() && said.contains(words),
+        "{command:?}: {said}"
+    );
+    Ok(())
+}
+
+async fn renew_by_file(cluster: &Cluster, node: &NodePlan) -> anyhow::Result<()> {
+    let [request, answer] = ["request", "answer"].map(|what| {
+        cluster
+            .path(format!("{}.{what}", node.name))
+            .display()
+            .to_string()
+    });
+    let done = Cluster::at_node(node, ["renew", "request"])
+        .args(["--out", &request])
+        .output()
+        .await?;
+    ensure!(done.status.success(), "{done:?}");
+    cluster
+        .ctl(&["node", "renew", &request, "--out", &answer])
+        .await?;
+    let done = Cluster::at_node(node, ["renew", "take"])
+        .arg(&answer)
+        .output()
+        .await?;
+    ensure!(done.status.success(), "{done:?}");
+    Ok(())
+}
+
+/// Nashik has no line meanwhile, and its node changes by a file.
+async fn replace_ca(campaign: &Campaign, clock: &Path) -> anyhow::Result<crowd::Memories> {
+    let (cluster, node) = (&campaign.cluster, &campaign.cluster.nodes_of("nashik")[0]);
+    let trusted = || fs::read_to_string(node.data.join("identity/ca.crt"));
+    let old = trusted()?;
+    let desk = cluster.file("desk.json", fs::read(cluster.path("coordinator-1/ops.json"))?)?;
+    says(cluster, &["ca", "show"], r#""waits_for":null"#, 9).await?;
+    let sitting = campaign.sit_for(Duration::from_secs(10));
+    campaign.reached(&sitting, 10).await?;
+    cluster.wan("nashik", Line::Cut).await?;
+    let replaced = cluster.ctl(&["ca", "replace"]).await?;
+    let new = replaced["certificate"].as_str().context("the new CA")?;
+    refuses(cluster, &["ca", "replace"], "being replaced already").await?;
+    says(cluster, &["ca", "show"], "when nobody sits", 5).await?;
+    refuses(cluster, &["ca", "finish"], "nashik-1").await?;
+    renew_by_file(cluster, node).await?;
+    ensure!(trusted()?.starts_with(new));
+    let memories = campaign.finish(sitting).await?;
+    cluster.wan("nashik", Line::Whole).await?;
+    campaign.judge(&memories, 1, "").await?;
+
+    set_clock(clock, 1)?;
+    cluster.ctl_surely(&["ca", "finish"]).await?;
+    eventually("the old CA is trusted no more", LIMIT, || async {
+        trusted()
+            .is_ok_and(|all| !all.contains(&old))
+            .then_some(())
+            .ok_or(String::new())
+    })
+    .await?;
+    // A hall's computers may know either.
+    for ca in [&old, new] {
+        let page =
+            Client::http(Some(ca.as_bytes()))?.get(format!("https://localhost:{}/", node.https.port()));
+        page.send().await?.error_for_status()?;
+    }
+    cluster.ctl(&["--context", &desk, "status"]).await?;
+    let desk: serde_json::Value = serde_json::from_slice(&fs::read(desk)?)?;
+    ensure!(desk["ca"] == trusted()?, "a context that lay in a drawer follows");
+    Ok(memories)
+}
+
+/// The centre has an exam opened again that was handed in.
+async fn reopen(
+    cluster: &Cluster,
+    who: &crowd::SignIn,
+    sitting: protocol::ids::SittingId,
+) -> anyhow::Result<()> {
+    let (number, candidate) = (sitting.to_string(), who.candidate.to_string());
+    let command = ["attempt", "reopen", &number, &candidate, "--why", "चुकून जमा केली"];
+    cluster.ctl(&command).await?;
+    for url in crowd::addresses(cluster, who) {
+        crowd::until_shown("it is open again", LIMIT, &url, who, |views| {
+            views
+                .iter()
+                .any(|view| view.id == sitting && view.state == "started")
+        })
+        .await?;
+    }
+    says(cluster, &["status"], "चुकून जमा केली", 1).await?;
+    refuses(cluster, &command, "it is open").await
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn years_without_a_restart() -> anyhow::Result<()> {
+    let name = "years_without_a_restart";
+    let Some((cluster, clock)) = years::start(name).await? else {
+        return Ok(());
+    };
+    let exam = Arc::new(Exam::made(30));
+    let sign_ins = crowd::enrol(&cluster, 4).await?;
+    let sitting = crowd::open_sitting(&cluster, &exam, "60m").await?;
+    crowd::wait_until_startable(&cluster, &sign_ins, sitting).await?;
+    let campaign = Campaign {
+        name,
+        cluster,
+        exam,
+        sitting,
+        sign_ins,
+        progress: Arc::default(),
+        seed: seed(name),
+    };
+    let Campaign {
+        cluster,
+        exam,
+        sign_ins,
+        ..
+    } = &campaign;
+    let processes = cluster.process_ids().await?;
+    let memories = replace_ca(&campaign, &clock).await?;
+
+    // Pune has no line for a year.
+    cluster.wan("pune", Line::Cut).await?;
+    set_clock(&clock, 390)?;
+    says(cluster, &["status"], "ACT TODAY. Give it a line", 1).await?;
+    cluster.wan("pune", Line::Whole).await?;
+    are_renewed(cluster, 390).await?;
+    set_clock(&clock, 750)?;
+    // libfaketime reads its file once a second: until then, all is well by the old day.
+    tokio::time::sleep(Duration::from_secs(2)).await;
+    are_renewed(cluster, 750).await?;
+
+    let last = crowd::open_sitting(cluster, exam, "60m").await?;
+    crowd::wait_until_startable(cluster, sign_ins, last).await?;
+    let of_today = crowd::sit_all(cluster, sign_ins, last, exam, &BRISK).await?;
+    println!(
+        "day 750: {}",
+        oracle::judge(cluster, exam, &of_today, last).await?
+    );
+    campaign.judge(&memories, 1, "").await?;
+    ensure!(
+        cluster.process_ids().await? == processes,
+        "somebody was restarted"
+    );
+    reopen(cluster, &sign_ins[0], last).await
+}

@@ -112,7 +112,7 @@ impl Renewal {
 let (files, now) = (&this.parts.files, system_time(this.parts.time.now()));
 let held = files.endpoint.identity().validity();
 let brought = link::validity_of(&renewed.link_certificate).ok().context("the file is damaged; copy it again")?;
-ensure!(brought.contains(now), "these certificates are not good today: the file is old, or this node's time is wrong (see pariksha-node status)");
+ensure!(brought.contains(now), "these certificates are not good today: the file is old, or this node's time is wrong. Then set the clock, restart the whole machine, and give: pariksha-node clock confirm");
 ensure!(brought.not_after >= held.not_after || !held.contains(now), "this node has newer certificates than these");
 files.take(&renewed)?;
 this.settle(None)
@@ -146,7 +146,7 @@ this.settle(None)
     /// Renews what is due.
     async fn renew(&self) -> Result<()> {
         let Some(request) = self.on_disk(Self::due).await? else {
-            return Ok(());
+            return self.renew_if_refused().await;
         };
         let answer = centre::ask_any(&self.parts.files.endpoint, &self.parts.coordinators, &request).await;
         self.on_disk(|this| {
@@ -161,6 +161,25 @@ this.settle(None)
             Ok(())
         })
         .await
+    }
+
+    /// A machine that was suspended, or restored from an old image, thinks its certificate good when the centre does not.
+    async fn renew_if_refused(&self) -> Result<()> {
+        if !self
+            .parts
+            .uplink
+            .as_ref()
+            .is_some_and(Uplink::is_certificate_refused)
+        {
+            return Ok(());
+        }
+        let request = RenewalRequest {
+            https: None,
+            ..self.request().await?
+        };
+        let answer = centre::ask_any(&self.parts.files.endpoint, &self.parts.coordinators, &request).await;
+        let renewed = answer.map_err(Error::msg).context("the link to the centre fails because of a certificate. Check this machine's date; then carry a file (pariksha-node renew request). The reason")?;
+        self.on_disk(move |this| this.parts.files.take(&renewed)).await
     }
 
     fn due(&self) -> Result<Option<RenewalRequest>> {

@@ -60,6 +60,8 @@ impl Default for Settings {
 pub struct Uplink {
     current: watch::Receiver<Option<Connection>>,
     dismissals: watch::Receiver<u64>,
+    /// Why the last dial or link ended.
+    failure: watch::Receiver<String>,
 }
 
 impl Uplink {
@@ -79,6 +81,11 @@ impl Uplink {
         }
     }
 
+    /// Whether there is no link because of a certificate. The other end tells that in words alone.
+    pub fn is_certificate_refused(&self) -> bool {
+        self.current.borrow().is_none() && self.failure.borrow().contains("certificate")
+    }
+
     /// Waits until the centre says that this node is no member any more; again each time that it says so. Cancel-safe.
     pub async fn dismissed(&mut self) {
         if self.dismissals.changed().await.is_err() {
@@ -91,6 +98,7 @@ impl Uplink {
 pub fn start(settings: &Settings, coordinators: Coordinators, endpoint: Endpoint, tasks: &Tasks) -> Uplink {
     let (sender, current) = watch::channel(None);
     let (dismissed, dismissals) = watch::channel(0);
+    let (failed, failure) = watch::channel(String::new());
     let shutdown = tasks.shutdown_token();
     let dialler = Dialler {
         next_after: Duration::from_millis(settings.dial_timeout_ms),
@@ -98,9 +106,14 @@ pub fn start(settings: &Settings, coordinators: Coordinators, endpoint: Endpoint
         endpoint,
         current: sender,
         dismissed,
+        failed,
     };
     tasks.spawn("uplink", dialler.run(shutdown));
-    Uplink { current, dismissals }
+    Uplink {
+        current,
+        dismissals,
+        failure,
+    }
 }
 
 struct Dialler {
@@ -109,6 +122,7 @@ struct Dialler {
     endpoint: Endpoint,
     current: watch::Sender<Option<Connection>>,
     dismissed: watch::Sender<u64>,
+    failed: watch::Sender<String>,
 }
 
 impl Dialler {
@@ -156,12 +170,13 @@ impl Dialler {
 
     /// Ends with the handshake's own time. Which coordinator it was, and its link.
     fn dial(&self, address: String) -> impl Future<Output = Option<Linked>> + Send + 'static {
-        let endpoint = self.endpoint.clone();
+        let (endpoint, failed) = (self.endpoint.clone(), self.failed.clone());
         async move {
             match endpoint.connect_to(&address, Expect::AnyCoordinator).await {
                 Ok(connection) => Some((address, connection)),
                 Err(reason) => {
                     tracing::debug!(address, reason, "no link to this coordinator");
+                    failed.send_replace(reason);
                     None
                 }
             }
@@ -173,6 +188,7 @@ impl Dialler {
         let began = tokio::time::Instant::now();
         self.current.send_replace(Some(connection.clone()));
         let reason = connection.closed().await;
+        self.failed.send_replace(reason.to_string());
         self.current.send_replace(None);
         if matches!(reason, Closed::Dismissed(_)) {
             self.dismissed.send_modify(|times| *times += 1);

@@ -116,7 +116,8 @@ async fn two_years_of_service() -> anyhow::Result<()> {
             if day > 750 {
                 renew_offline(&data.join("coordinator-2"), &clock)?;
             }
-            for node in &nodes {
+            // In the last pause one machine is only suspended: it feels no time pass.
+            for node in &nodes[usize::from(day > 750)..] {
                 let uptime = data.join(&node.name).join(UPTIME_FILE);
                 ensure!(uptime.exists(), "{} is not there", uptime.display());
                 fs::remove_file(uptime)?;

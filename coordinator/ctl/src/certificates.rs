@@ -40,7 +40,7 @@ pub(super) async fn ca(command: CaCommand, client: &Client, output: &Output) -> 
     output.show(&state, text)?;
     if let CaCommand::Finish = command {
         output.note(
-            "Make a new backup of the centre now: nodes do not trust one from before the CA was replaced.",
+            "If the CA was replaced since the last backup of the centre, make a new one now: nodes do not trust the old one.",
         );
     }
     Ok(())

@@ -202,6 +202,12 @@ impl Client {
                 }
             }
         }
+        if problems
+            .iter()
+            .any(|problem| problem.contains("invalid peer certificate"))
+        {
+            problems.push("check this machine's date; if the CA was replaced, take a copy of an ops.json that is in use".into());
+        }
         Err(Failure::Unreachable(format!(
             "no coordinator answered: {}",
             problems.join("; ")

@@ -39,7 +39,7 @@ pub(super) fn run(run: &Run) -> Result<()> {
     );
     own_certificates::renew_files(&directory, &held, &ca, now)?;
     telemetry::say(format_args!(
-        "{} has new certificates, good for {} days by this machine's clock. Start it.",
+        "{} has new certificates, good for {} days by this machine's clock. Start it. If its data is from before the CA was replaced, the others still refuse it: then remove it, and join the machine with a new token.",
         held.name(),
         LEAF_VALIDITY.as_secs() / 86_400
     ));

@@ -1,7 +1,7 @@
 //! Renewing: a member gets new certificates for the keys and names that it has, also where those it has have expired. It says itself
 //! when it has taken them into use.
 
-use link::{CertificateAuthority, FramedStream, PeerName, PkiError, Validity};
+use link::{CertificateAuthority, CertificateError, FramedStream, PeerName, PkiError, Validity};
 use protocol::{
     ids::NodeId,
     wire::{
@@ -51,13 +51,14 @@ impl Gateway {
         cluster.ca_certificate.push_str(also_trusted);
         let ca = authority::opened(&cluster, &inner.cluster_key)?;
         let validity = Validity::leaf(authority::system_time(self.now()));
-        let (name, renewed) = issue(&ca, request, validity, trusted).map_err(|error| error.to_string())?;
+        let (name, renewed) = issue(&ca, request, validity, trusted).map_err(|error| match error {
+PkiError::Certificate(CertificateError::NotUnderAuthority(_)) => "its certificate is of another cluster, or of a CA that was replaced since. If a carried file is refused too, remove the node and join it with a new token".to_owned(),
+other => other.to_string(),
+})?;
         if self.is_member(name) {
             Ok((name, renewed))
         } else {
-            Err(format!(
-                "{name} is no member of this cluster any more; join it with a new token"
-            ))
+            Err("this machine is no member of this cluster any more; join it with a new token".into())
         }
     }
 

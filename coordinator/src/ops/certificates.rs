@@ -8,7 +8,7 @@ use protocol::{
     time::Instant,
     wire::{
         join::Newcomer,
-        renewal::{CertificatesInUse, RenewalRequest, days_until},
+        renewal::{CertificatesInUse, RenewalRequest, URGENT_DAYS, days_until},
     },
 };
 
@@ -84,7 +84,12 @@ pub(super) fn alarms(api: &Api) -> Vec<String> {
         alarms
             .push("the cluster's CA is being replaced: `parikshactl ca show` says what is left to do".into());
     } else if days <= CA_ALARM_DAYS {
-        alarms.push(format!("the cluster's CA has {} days left; after that, browsers refuse the nodes. Replace it: `parikshactl ca replace`", days.max(0)));
+        let ends = match days {
+            ..0 => "HAS ENDED".to_owned(),
+            0..=URGENT_DAYS => format!("ends in {days} days: ACT TODAY"),
+            _ => format!("ends in {days} days"),
+        };
+        alarms.push(format!("the cluster's CA {ends}. Browsers refuse the nodes after its end. Replace it: `parikshactl ca replace`"));
     }
     alarms
 }

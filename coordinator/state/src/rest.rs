@@ -4,6 +4,8 @@
 //! Each coordinator lets rest what it likes and when it likes: rows, frames and outcomes do not depend on it. For that, the marks of resting
 //! frames that a command speaks of are recalled before it is applied ([`State::to_recall`]).
 
+mod scores;
+
 use std::collections::{BTreeMap, BTreeSet};
 
 use protocol::{

@@ -1,8 +1,6 @@
 //! Scores: one set for each (sitting, answer key version, policy). A corrected key makes a new set and leaves the old one
 //! on record; scoring again under the same key (after more answers came in) replaces that set's rows.
 
-mod rest;
-
 use std::collections::{BTreeMap, BTreeSet};
 
 use protocol::{
@@ -97,9 +95,9 @@ pub(crate) struct Scores {
     pub(crate) sets: Table<ScoreSetKey, ScoreSet>,
     pub(crate) rows: Table<(ScoreSetKey, CandidateId), ScoreRow>,
     /// How many rows each set has; follows from them.
-    counts: BTreeMap<ScoreSetKey, u32>,
+    pub(crate) counts: BTreeMap<ScoreSetKey, u32>,
     /// Sittings whose rows are on the disk alone.
-    resting: BTreeSet<SittingId>,
+    pub(crate) resting: BTreeSet<SittingId>,
 }
 
 impl Scores {

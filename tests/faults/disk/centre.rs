@@ -40,6 +40,16 @@ async fn one_waits(cluster: &Cluster) -> anyhow::Result<()> {
     .await
 }
 
+/// Gives the centre something to write and no room for it: the candidates may have finished.
+async fn keep_writing(cluster: &Cluster, disk: &Disk) {
+    loop {
+        disk.leave_free(0);
+        // Refused or not, it is an entry in Raft's log.
+        let _ = cluster.ctl_output(&["district", "add", "Latur"]).await;
+        tokio::time::sleep(Duration::from_secs(1)).await;
+    }
+}
+
 async fn is_said(cluster: &Cluster, what: &str) -> anyhow::Result<()> {
     eventually(&format!("it is said: {what}"), SOON, || async {
         let status = cluster
@@ -92,8 +102,10 @@ async fn full_disks_of_the_centre() -> anyhow::Result<()> {
         let paper = waiting["paper"].as_str().context("it has a name")?;
         cluster.ctl(&["paper", "release", paper]).await?;
         // Once more: now the reserve is gone too, and everything waits.
-        disk.leave_free(0);
-        one_waits(&cluster).await?;
+        tokio::select! {
+            waits = one_waits(&cluster) => waits?,
+            () = keep_writing(&cluster, &disk) => {}
+        }
         ensure!(cluster.process_ids().await? == before, "somebody has ended");
         disk.leave_free(ROOM_BYTES);
         anyhow::Ok(())

@@ -102,6 +102,7 @@ async fn a_restart_keeps_late_answers_in_a_log_that_does_not_rest() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 4)]
 async fn scores_that_rest_are_added_to_kept_over_a_restart_and_reach_a_newcomer() {
     let mut cluster = Cluster::of(1).await;
+    cluster.register_node("mumbai-1").await;
     plan(&cluster, 1).await;
     // Each piece has half of the one before; so many that the log is purged.
     for piece in 0..60 {

@@ -16,6 +16,7 @@ mod logs;
 mod long;
 mod marks;
 mod problem;
+mod progress;
 mod publish;
 mod receipts;
 mod reconciliation;

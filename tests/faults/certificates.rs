@@ -129,6 +129,26 @@ async fn reopen(
         .await?;
     }
     says(cluster, &["status"], "चुकून जमा केली", 1).await?;
+    says(
+        cluster,
+        &["result", "versions", &number],
+        "opened again went on",
+        1,
+    )
+    .await?;
+    let folder = cluster.path("export");
+    cluster
+        .ctl(&[
+            "result",
+            "export",
+            &number,
+            "--dir",
+            &folder.to_string_lossy(),
+            "--format",
+            "csv",
+        ])
+        .await?;
+    ensure!(fs::read_to_string(folder.join("events.csv"))?.contains("चुकून जमा केली"));
     refuses(cluster, &command, "it is open").await
 }
 

@@ -19,6 +19,9 @@ pub struct ScoreSetRow {
     pub rows: u32,
     /// Whether it is the one that counts: finished last.
     pub stands: bool,
+    /// Of the one that stands: what happened after it was made, so that the sitting should be scored again.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub outdated: Option<String>,
 }
 
 /// A candidate whose score differs between two sets; one line of the NDJSON.

@@ -28,7 +28,7 @@ pub(super) enum AttemptCommand {
         /// How many minutes the candidate has, if less of their own time is left; 240 at most
         #[arg(long, value_name = "N", default_value_t = 0)]
         minutes: u16,
-        /// The reason, for the record
+        /// The reason, for the record: up to 130 letters of Marathi or Hindi, 390 of English
         #[arg(long, value_name = "REASON")]
         why: String,
     },
@@ -65,7 +65,7 @@ async fn reopen(sitting: SittingId, asked: &Reopen, client: &Client, output: &Ou
         .await?;
     let outcome = match ordered.deadline {
         Some(deadline) => format!(
-            "open again, until {}. The candidate loads the page again.",
+            "open again, until {}. The candidate loads the page again. If the sitting is scored, score it again afterwards.",
             times::shown(deadline)
         ),
         None => format!(

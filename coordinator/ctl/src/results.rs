@@ -25,6 +25,12 @@ use arguments::{ExportFormat, ExportWish};
 const CHANGES_SHOWN_MAX: usize = 20;
 
 pub(super) async fn run(command: ResultCommand, client: &Client, output: &Output) -> Result<(), Failure> {
+    let shown = match &command {
+        ResultCommand::Export(wish) if wish.key_version.is_none() => std::slice::from_ref(&wish.sitting),
+        ResultCommand::Normalise { sittings, .. } => sittings,
+        _ => &[],
+    };
+    sets::warn_if_outdated(shown, client, output).await;
     match command {
         ResultCommand::Score { sitting, count_late } => {
             let path = ["sittings", &sitting.to_string(), "score"];

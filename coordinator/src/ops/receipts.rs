@@ -44,6 +44,17 @@ fn answer(
     let held_digest = attempt
         .as_ref()
         .map(|attempt| attempt.digest(LatePolicy::InTimeOnly));
+    if held
+        && held_digest != Some(receipt.digest)
+        && attempt
+            .as_ref()
+            .is_some_and(|attempt| !attempt.reopened.is_empty() && !is_handed_in(attempt, receipt))
+    {
+        differences.push(
+            "the exam was opened again after this receipt: check the candidate's last receipt instead"
+                .to_owned(),
+        );
+    }
     let handed_in = attempt.filter(|attempt| is_handed_in(attempt, receipt));
     let expected = |policy| {
         let counting = handed_in.as_ref().map(|attempt| attempt.digest(policy));

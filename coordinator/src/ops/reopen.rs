@@ -86,10 +86,17 @@ fn order_for(
     let begun = state
         .progress(attempt)
         .and_then(|held| Some((held, held.deadline()?)));
-    let (held, ends) = begun.ok_or_else(|| refused("it was not begun, as far as the centre has heard"))?;
-    let submitted = held
-        .submission()
-        .ok_or_else(|| refused("it is open, as far as the centre has heard"))?;
+    let (held, ends) =
+        begun.ok_or_else(|| refused("they did not begin this sitting, as far as the centre has heard"))?;
+    let submitted = held.submission().ok_or_else(|| {
+        refused("it is open, as far as the centre has heard. If the line is down, telephone the hall")
+    })?;
+    if let Some((other, _)) = state.open_exams(number, now).next() {
+        return Err(refused(&format!(
+            "they are sitting {} (`{}`) now",
+            other.id, other.title
+        )));
+    }
     if asked.minutes == 0 && ends.since_ms(now) < LEFT_MIN_MS.into() {
         return Err(refused(
             "its time is over, or nearly so: say with --minutes how long the candidate may go on",

@@ -9,13 +9,17 @@ use axum::{
 use import::exported_paper::ExportedPaper;
 use ops_api::{KeyChange, PaperCompared};
 use papers::difference::differences;
-use protocol::ids::{KeyVersion, PaperRef};
+use protocol::{
+    ids::{KeyVersion, PaperRef},
+    merge::MergedAttempt,
+};
 
 use super::{
     Api, answer_key,
     extract::{Query, Upload, paper_ref},
     long,
     problem::Problem,
+    progress,
     publish::{self, ImportQuery, read_file},
 };
 
@@ -25,15 +29,28 @@ const FIRST_KEY: KeyVersion = KeyVersion(1);
 /// Whether nobody can sit a paper any more: from then on its answer key may be read. A paper that nobody ever sat is not over.
 pub(super) fn is_over(api: &Api, paper: PaperRef) -> bool {
     let now = api.now();
-    api.centre.read(|state| {
-        let mut sittings = state
+    let sittings: Vec<_> = api.centre.read(|state| {
+        state
             .sittings()
             .filter(|sitting| sitting.paper == paper)
-            .peekable();
-        let is_known = sittings.peek().is_some();
-        // After the close only those sit who have extra time: at most as much again.
-        is_known && sittings.all(|one| one.closes.0 + i64::from(one.duration_ms) < now.0)
-    })
+            .cloned()
+            .collect()
+    });
+    // After the close those sit who have extra time, at most as much again; and those who were given more, or whose exam was opened again.
+    let has_ended = sittings
+        .iter()
+        .all(|one| one.closes.0 + i64::from(one.duration_ms) < now.0);
+    let is_open = |attempt: &MergedAttempt| {
+        attempt.submission().is_none() && attempt.deadline().is_some_and(|end| now < end)
+    };
+    let nobody_sits = |sitting| {
+        api.centre
+            .wake(sitting)
+            .is_ok_and(|_awake| !progress::any(api, sitting, is_open))
+    };
+    !sittings.is_empty()
+        && has_ended
+        && tokio::task::block_in_place(|| sittings.iter().all(|one| nobody_sits(one.id)))
 }
 
 /// What a preview says of a correction before that.

@@ -100,7 +100,7 @@ async fn reopened(port: &Port, form: &ReopenForm) -> Result<ReopenedAttempt, (St
         Failure::Log(error) => (StatusCode::SERVICE_UNAVAILABLE, error.to_string()),
     })?;
     attempts
-        .note_reopening(key(sitting.id), "at this node", form.why.trim(), rand::random())
+        .note_reopening(key(sitting.id), "in the hall", form.why.trim(), rand::random())
         .await;
     Ok(ReopenedAttempt {
         candidate: who.id,

@@ -85,3 +85,16 @@ fn sentence(row: &ChangedRow) -> String {
         items.join(", ")
     )
 }
+
+/// Warns of scores that should be made again. Where the centre cannot say, the command itself tells why.
+pub(super) async fn warn_if_outdated(sittings: &[SittingId], client: &Client, output: &Output) {
+    for sitting in sittings {
+        let sets: Vec<ScoreSetRow> = client
+            .get(&["sittings", &sitting.to_string(), "versions"])
+            .await
+            .unwrap_or_default();
+        if let Some(why) = sets.into_iter().find_map(|set| set.outdated) {
+            output.note(&format!("WARNING: after sitting {sitting} was scored, {why}. Score it again: parikshactl result score {sitting}"));
+        }
+    }
+}

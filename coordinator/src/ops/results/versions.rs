@@ -8,7 +8,7 @@ use axum::{
 };
 use ops_api::{ChangedItem, ChangedRow, ScoreSetRow};
 use papers::scoring::{ItemScore, decode_items};
-use protocol::ids::{CandidateId, ItemNo};
+use protocol::ids::{CandidateId, ItemNo, SittingId};
 use rust_decimal::Decimal;
 use serde::Deserialize;
 use state::{ScoreRow, ScoreSetKey};
@@ -23,6 +23,7 @@ use crate::{
         extract::{Query, known_sitting},
         long,
         problem::Problem,
+        progress,
     },
     pieces::PieceError,
     query::{CANDIDATES_AT_ONCE, policy_name},
@@ -34,6 +35,7 @@ pub(in crate::ops) async fn list(
     Path(sitting): Path<String>,
 ) -> Result<axum::Json<Vec<ScoreSetRow>>, Problem> {
     let sitting = known_sitting(&api, &sitting)?;
+    let outdated = outdated(&api, sitting);
     let rows = api.centre.read(|state| {
         let standing = state.standing_scores(sitting);
         let row = |(key, set): (ScoreSetKey, &state::ScoreSet)| ScoreSetRow {
@@ -42,10 +44,28 @@ pub(in crate::ops) async fn list(
             finished: set.finished.map(|at| at.0),
             rows: state.score_count(key),
             stands: standing == Some(key),
+            outdated: outdated.filter(|_| standing == Some(key)).map(str::to_owned),
         };
         state.score_sets(sitting).map(row).collect()
     });
     Ok(axum::Json(rows))
+}
+
+/// What people changed since the scores were made that stand. The reconciliation compares every answer; this is a glance.
+fn outdated(api: &Api, sitting: SittingId) -> Option<&'static str> {
+    let (is_key_old, finished) = api.centre.read(|state| {
+        let standing = state.standing_scores(sitting)?;
+        let (_, set) = state.score_sets(sitting).find(|(key, _)| *key == standing)?;
+        let newest = state.paper(state.sitting(sitting)?.paper)?.key_version;
+        Some((standing.key_version < newest, set.finished?))
+    })?;
+    if is_key_old {
+        return Some("its answer key was corrected");
+    }
+    progress::any(api, sitting, |attempt| {
+        !attempt.reopened.is_empty() && attempt.submission().is_none_or(|last| last.at > finished)
+    })
+    .then_some("an exam that was opened again went on")
 }
 
 #[derive(Debug, Deserialize)]

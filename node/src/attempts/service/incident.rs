@@ -13,14 +13,25 @@ use crate::log::AppendError;
 impl Attempts {
     /// Notes an incident; durable when it returns. `random` tells it from its repetitions.
     pub async fn note_incident(&self, note: &str, random: u64) -> Result<(), AppendError> {
-        let record = Record {
+        self.note_with(&[AttemptKey::OF_NO_CANDIDATE], note, random).await
+    }
+
+    /// The same with each of these attempts.
+    pub(super) async fn note_with(
+        &self,
+        attempts: &[AttemptKey],
+        note: &str,
+        random: u64,
+    ) -> Result<(), AppendError> {
+        let record = |attempt| Record {
             when: self.when(),
-            attempt: AttemptKey::OF_NO_CANDIDATE,
+            attempt,
             event: Event::Incident {
                 id: GrantId(random),
                 note: note.chars().take(NOTE_CHARS_MAX).collect(),
             },
         };
-        self.log.append(vec![encoded(&record)]).await.map(drop)
+        let records = attempts.iter().map(|attempt| encoded(&record(*attempt)));
+        self.log.append(records.collect()).await.map(drop)
     }
 }

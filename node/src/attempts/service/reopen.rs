@@ -30,14 +30,17 @@ impl Attempts {
         deadline.ok_or(Failure::Refused(ReopenRefusal::NotBegun))
     }
 
-    /// Why stays in the log and reaches the centre with it.
+    /// Why stays in the log and reaches the centre with it: for its status, and among the exam's events.
     pub async fn note_reopening(&self, key: AttemptKey, by_whom: &str, why: &str, random: u64) {
         let AttemptKey { candidate, sitting } = key;
         tracing::warn!(%candidate, %sitting, by_whom, why, "an exam was opened again");
         let note = format!(
             "the exam of candidate {candidate} (sitting {sitting}) was opened again {by_whom} after it had been submitted, because: {why}"
         );
-        if let Err(error) = self.note_incident(&note, random).await {
+        if let Err(error) = self
+            .note_with(&[AttemptKey::OF_NO_CANDIDATE, key], &note, random)
+            .await
+        {
             tracing::error!(%candidate, %error, "why an exam was opened again could not be noted in the log");
         }
     }

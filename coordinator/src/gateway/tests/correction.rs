@@ -1,10 +1,11 @@
 //! A key that is corrected after the exam: results under it are new, and those under the key before stay readable.
 
 use bytes::Bytes;
-use ops_api::{KeyPreview, PaperRow, ResultRow};
+use ops_api::{KeyPreview, PaperRow, ResultRow, ScoreSetRow};
 use protocol::{
-    ids::{AttemptKey, PaperId, PaperRef, SittingId},
+    ids::{AttemptKey, CandidateId, PaperId, PaperRef, SittingId},
     record::Event,
+    time::Instant,
 };
 
 use super::{
@@ -61,7 +62,16 @@ async fn a_corrected_key_scores_anew_and_a_faulty_correction_changes_nothing() {
 
     // 3.4 is accepted as well; then the rivers are dropped, and the capital is a bonus worth three.
     assert_eq!(correct(&cluster, "item,also\n3,3.4\n").await, 0);
+    let outdated = async || {
+        cluster
+            .get::<Vec<ScoreSetRow>>("sittings/1/versions")
+            .await
+            .into_iter()
+            .find_map(|set| set.outdated)
+    };
+    assert_eq!(outdated().await.as_deref(), Some("its answer key was corrected"));
     is(&scored(&cluster).await, "5", "5", 2);
+    assert_eq!(outdated().await, None);
     assert_eq!(
         correct(&cluster, "item,dropped,bonus,marks\n2,yes,,\n1,,yes,3\n").await,
         0
@@ -169,5 +179,34 @@ async fn nobody_learns_a_key_from_a_preview_while_somebody_may_sit() {
     );
     assert_eq!((shown.sittings[0].gain, shown.sittings[0].lose), (0, 1));
     assert_eq!(shown.sittings[0].candidates[0].name, "Asha");
+    cluster.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn no_key_is_shown_while_somebody_sits_long_after_the_close() {
+    let Linked {
+        cluster,
+        mut node,
+        link,
+    } = Linked::start().await;
+    was_sat_last_year(&cluster, &mut node, &link).await;
+    let (attempt, Event::Started { epoch, paper, .. }) = exam().0.remove(0) else {
+        panic!("an exam begins with its start")
+    };
+    let is_shown =
+        async || preview(&cluster, "2v1", "item,key\n1,A\n").await.changes[0].what != "the answer key";
+    assert!(is_shown().await);
+    let attempt = AttemptKey {
+        sitting: SittingId(2),
+        candidate: CandidateId(attempt.candidate.0 + 1),
+    };
+    let started = Event::Started {
+        epoch,
+        paper,
+        deadline: Instant(i64::MAX / 2),
+    };
+    let frames = vec![node.frame(vec![(attempt, started)]).bytes().clone()];
+    ship(&mut open(&link, Open::Ship).await, &node, frames).await;
+    assert!(!is_shown().await);
     cluster.stop().await;
 }

@@ -57,6 +57,8 @@ struct Shared {
     free_files: AtomicU64,
     reserve: Reserve,
     ballast: Mutex<Ballast>,
+    /// Beside the lock, which is held for as long as the ballast is written: no other write waits for that.
+    ballast_wanted: u64,
     ballast_held: AtomicU64,
     is_closing: AtomicBool,
 }
@@ -99,6 +101,7 @@ impl Disk {
                 free_files: AtomicU64::new(u64::MAX),
                 reserve,
                 ballast_held: AtomicU64::new(ballast.held()),
+                ballast_wanted: ballast.wanted(),
                 ballast: Mutex::new(ballast),
                 is_closing: AtomicBool::new(false),
             }),
@@ -231,13 +234,13 @@ impl Disk {
             (true, None) => tracing::info!("the disk has room again"),
             (true, Some(_)) | (false, None) => {}
         }
-        let wanted = shared
-            .ballast
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner)
-            .wanted();
         let held = shared.ballast_held.load(Ordering::Relaxed);
-        step(self.free_bytes(), shared.reserve.high_water, held, wanted)
+        step(
+            self.free_bytes(),
+            shared.reserve.high_water,
+            held,
+            shared.ballast_wanted,
+        )
     }
 }
 
@@ -275,6 +278,14 @@ mod tests {
         assert_eq!(full.space().state, SpaceState::Critical);
         full.tend();
         assert_eq!(full.space().ballast, 0, "not made again while the disk is full");
+    }
+
+    #[test]
+    fn nobody_who_has_room_waits_while_the_ballast_is_written() {
+        let directory = tempfile::tempdir().unwrap();
+        let disk = disk(directory.path(), 1);
+        let _being_written = disk.shared.ballast.lock().unwrap();
+        assert!(disk.wait_for(1));
     }
 
     #[test]

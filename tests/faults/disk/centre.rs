@@ -88,17 +88,9 @@ async fn full_disks_of_the_centre() -> anyhow::Result<()> {
         .ctl(&["paper", "import", &waiting, "--title", "Waiting"])
         .await?;
     crowd::wait_until_startable(&cluster, &sign_ins, sitting).await?;
-    eventually("each has its ballast", SOON * 4, || async {
-        let mut logs = cluster
-            .plan
-            .coordinators()
-            .into_iter()
-            .map(|place| fs::read_to_string(place.data.with_extension("log")).unwrap_or_default());
-        logs.all(|words| words.contains("the ballast is in place"))
-            .then_some(())
-            .ok_or(String::new())
-    })
-    .await?;
+    for index in 1..=3 {
+        super::district::has_ballast(&cluster, &format!("coordinator-{index}")).await?;
+    }
     let before = cluster.process_ids().await?;
 
     let fills = async {

@@ -46,6 +46,18 @@ pub(super) struct District {
     sitting: SittingId,
 }
 
+/// Waits until a machine has written its ballast: no fault is meant for that.
+pub(super) async fn has_ballast(cluster: &Cluster, name: &str) -> anyhow::Result<()> {
+    eventually("the ballast is in place", UP_WITHIN * 2, || async {
+        let words = std::fs::read_to_string(cluster.path(format!("{name}.log"))).unwrap_or_default();
+        words
+            .contains("the ballast is in place")
+            .then_some(())
+            .ok_or(name.to_owned())
+    })
+    .await
+}
+
 impl District {
     /// Mounts the disk, starts the cluster on it and the candidates, and cuts the WAN.
     pub(super) async fn start(seed: u64, settings: &[(&str, &str)]) -> anyhow::Result<Self> {
@@ -60,6 +72,7 @@ impl District {
         let sign_ins = crowd::enrol(&cluster, CANDIDATES).await?;
         let sitting = crowd::open_sitting(&cluster, &exam, "90m").await?;
         crowd::wait_until_startable(&cluster, &sign_ins, sitting).await?;
+        has_ballast(&cluster, NODE).await?;
         let tally = Arc::new(Tally::default());
         let mut candidates = Vec::new();
         for sign_in in sign_ins.iter().filter(|one| one.district == DISTRICT) {

@@ -167,11 +167,13 @@ impl StateDisk {
         let mut batch = Batch::default();
         for kind in Kind::ALL {
             let kept = rows::prefix(kind, standing.generation);
-            for stored in self.store.prefix(&[kind as u8]) {
-                let (key, _) = stored?;
-                if !key.starts_with(&kept) {
-                    batch.remove(&key);
-                }
+            // They lie before and after what is kept, which is not read for this: it holds the scores of all years.
+            let all = || self.store.prefix(&[kind as u8]);
+            let is_other = |stored: &Result<(Bytes, Bytes), StoreError>| {
+                !stored.as_ref().is_ok_and(|(key, _)| key.starts_with(&kept))
+            };
+            for stored in all().take_while(is_other).chain(all().rev().take_while(is_other)) {
+                batch.remove(&stored?.0);
                 if batch.bytes() >= COMMIT_BYTES {
                     self.store.commit(std::mem::take(&mut batch))?;
                 }

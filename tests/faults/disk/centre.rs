@@ -31,7 +31,10 @@ async fn one_waits(cluster: &Cluster) -> anyhow::Result<()> {
         for place in cluster.plan.coordinators() {
             let words = fs::read_to_string(place.data.with_extension("log"));
             let words = words.map_err(|error| error.to_string())?;
-            if words.contains("writing waits until there is room") {
+            // The second: the disk filled between its look and its write. That can happen to all three at once, and each starts anew.
+            if words.contains("writing waits until there is room")
+                || words.contains("No space left on device")
+            {
                 return Ok(());
             }
         }

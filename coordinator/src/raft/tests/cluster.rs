@@ -400,17 +400,23 @@ impl Cluster {
 
     /// What these hold, once they hold the same.
     pub(super) async fn agreed(&self, ids: &[u64]) -> Content {
-        let applied = |id: &u64| *self.centre(*id).applied().borrow();
-        eventually("all applied the same", || {
-            let last = self.centre(ids[0]).inner.raft.metrics().borrow().last_log_index;
-            ids.iter().all(|id| Some(applied(id)) == last)
-        })
-        .await;
+        self.caught_up(ids).await;
         let first = self.content(ids[0]);
         for id in &ids[1..] {
             assert_eq!(self.content(*id), first, "coordinator {id} holds the same");
         }
         first
+    }
+
+    /// Waits until these have applied all that any of them has in its log. A command is answered before the others apply it.
+    pub(super) async fn caught_up(&self, ids: &[u64]) {
+        let applied = |id: &u64| Some(*self.centre(*id).applied().borrow());
+        let last = |id: &u64| self.centre(*id).inner.raft.metrics().borrow().last_log_index;
+        eventually("all applied the same", || {
+            let last = ids.iter().filter_map(last).max();
+            ids.iter().all(|id| applied(id) == last)
+        })
+        .await;
     }
 
     pub(super) fn content(&self, id: u64) -> Content {

@@ -52,6 +52,7 @@ async fn an_exam_that_is_over_rests_and_comes_back_whole() {
     for command in [first, node.frames(4, 5), forged] {
         cluster.give(leader, command).await;
     }
+    cluster.caught_up(&THREE).await;
     for id in THREE {
         let counts = cluster.centre(id).read(|state| state.log_counts(&node.log()));
         assert_eq!((counts.frames, counts.answered), (24, 120), "coordinator {id}");
@@ -68,6 +69,7 @@ async fn an_exam_that_is_over_rests_and_comes_back_whole() {
     assert!(rests(cluster.centre(2)));
     let newcomer = cluster.join().await;
     eventually("the newcomer votes", || cluster.centre(newcomer).is_voter()).await;
+    cluster.caught_up(&[1, 2, 3, newcomer]).await;
     for id in [2, newcomer] {
         assert_eq!(attempts(cluster.centre(id)).await, all, "coordinator {id}");
     }
@@ -95,6 +97,7 @@ async fn a_restart_keeps_late_answers_in_a_log_that_does_not_rest() {
     cluster.stop(1).await;
     cluster.start(1).await;
     assert!(rests(cluster.centre(1)));
+    cluster.caught_up(&[1]).await;
     assert_eq!(all(cluster.centre(1).clone()).await, before);
     cluster.stop_all().await;
 }
@@ -125,6 +128,7 @@ async fn scores_that_rest_are_added_to_kept_over_a_restart_and_reach_a_newcomer(
     cluster.start(1).await;
     cluster.leader().await;
     let newcomer = cluster.join().await;
+    cluster.caught_up(&[1, newcomer]).await;
     let set = cluster
         .centre(1)
         .read(|state| state.standing_scores(SITTING))

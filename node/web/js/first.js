@@ -1,42 +1,88 @@
-// The one script that runs before a browser shows anything; no module. Whether the sign-in form that the document comes with is shown: where
-// somebody is signed in (device/signed_in.js notes it), what they had open comes instead, and the form would only flash. Until then it says
-// "One moment…" in their language.
+// The one script that runs before a browser shows anything. It is no module, and is written in ES5, so that any browser can read it.
+//
+// A browser that cannot run the page is told so, in words that the document brings, and nothing else is started or loaded.
+//
+// Whether the sign-in form that the document comes with is shown: where somebody is signed in (device/signed_in.js notes it), what they had
+// open comes instead, and the form would only flash. Until then it says "One moment…" in their language.
 //
 // A file that the document names may come damaged, replaced by a filter's page, or not at all; a browser keeps it so, and the page does
 // not start. Then it is started from addresses that no cache has seen, until it does. The document names this script twice, for it may be
 // lost as well.
-(() => {
-  /** What hangs so long is asked for anew. */
-  const LIMIT_MS = 30_000;
-  const PAUSE_MIN_MS = 1_000;
-  const PAUSE_MAX_MS = 15_000;
+(function () {
+  var root = document.documentElement;
+  // The last that browsers learned of all that the page needs: tests/page/support.test.mjs holds the page to that.
+  var isAble = typeof DecompressionStream === "function" && typeof AbortSignal === "function" && "timeout" in AbortSignal;
+  if (isAble) return;
+  // Then neither the rest of this script nor app.js begins.
+  root.setAttribute("data-first", "outdated");
+  root.setAttribute("data-page", "outdated");
 
-  const root = document.documentElement;
-  if (root.dataset.first) return;
+  function tell() {
+    var words = document.getElementById("outdated");
+    var main = document.getElementById("main");
+    if (!words || !main) return;
+    main.textContent = "";
+    main.appendChild(words);
+    words.removeAttribute("hidden");
+  }
+  if (document.readyState === "loading") document.onreadystatechange = tell;
+  else tell();
+})();
+
+(function () {
+  /** What hangs so long is asked for anew. */
+  var LIMIT_MS = 30000;
+  var PAUSE_MIN_MS = 1000;
+  var PAUSE_MAX_MS = 15000;
+
+  var root = document.documentElement;
+  if (root.getAttribute("data-first")) return;
   root.dataset.first = "here";
   try {
     if (localStorage.getItem("pariksha-signed-in") !== null) root.classList.add("taken");
-    root.style.setProperty("--moment", JSON.stringify(localStorage.getItem("pariksha-moment") ?? "…"));
-  } catch {
+    root.style.setProperty("--moment", JSON.stringify(localStorage.getItem("pariksha-moment") || "…"));
+  } catch (blocked) {
     root.classList.add("taken");
   }
 
-  const pause = (/** @type {number} */ ms) => new Promise((resolve) => setTimeout(resolve, ms));
-  const style = /** @type {HTMLLinkElement} */ (document.querySelector("link[rel=stylesheet]"));
+  var style = /** @type {HTMLLinkElement} */ (document.querySelector("link[rel=stylesheet]"));
   // Without what makes the second address another.
-  const [home] = /** @type {RegExpExecArray} */ (/^.*\/v\/\w+/u.exec(/** @type {HTMLScriptElement} */ (document.currentScript).src));
-  // app.js notes it.
-  const isUp = () => root.dataset.page !== undefined;
+  var home = /** @type {RegExpExecArray} */ (/^.*\/v\/\w+/.exec(/** @type {HTMLScriptElement} */ (document.currentScript).src))[0];
+  var pauseMs = PAUSE_MIN_MS;
 
-  async function watch() {
-    await Promise.race([new Promise((resolve) => addEventListener("load", resolve)), pause(LIMIT_MS)]);
-    for (let most = PAUSE_MIN_MS; !isUp() || !style.sheet; most = Math.min(2 * most, PAUSE_MAX_MS)) {
-      root.classList.add("late");
-      const fresh = `${home}~${Date.now()}/`;
-      if (!style.sheet) style.href = `${fresh}app.css`;
-      if (!isUp()) await Promise.race([import(`${fresh}js/app.js`).catch(() => {}), pause(LIMIT_MS)]);
-      await pause(most * (0.5 + Math.random() / 2));
-    }
+  /** @param {EventTarget} loading */
+  function ended(loading) {
+    return new Promise(function (resolve) {
+      loading.addEventListener("load", resolve);
+      if (loading !== window) loading.addEventListener("error", resolve);
+      setTimeout(resolve, LIMIT_MS);
+    });
   }
-  watch();
+
+  function lookLater() {
+    setTimeout(look, pauseMs * (0.5 + Math.random() / 2));
+    pauseMs = Math.min(2 * pauseMs, PAUSE_MAX_MS);
+  }
+
+  function look() {
+    // app.js notes it.
+    var isUp = root.dataset.page !== undefined;
+    if (isUp && style.sheet) return;
+    root.classList.add("late");
+    var fresh = home + "~" + Date.now() + "/";
+    if (!style.sheet) style.href = fresh + "app.css";
+    if (isUp) lookLater();
+    else start(fresh + "js/app.js").then(lookLater);
+  }
+
+  /** @param {string} address */
+  function start(address) {
+    var named = /** @type {HTMLScriptElement} */ (document.querySelector("script[type=module]"));
+    var script = Object.assign(document.createElement("script"), { type: "module", integrity: named.integrity, src: address });
+    return ended(document.head.appendChild(script)).then(function () {
+      script.remove();
+    });
+  }
+
+  ended(window).then(look);
 })();

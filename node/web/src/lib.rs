@@ -23,6 +23,9 @@ pub const START: &str = "js/app.js";
 /// The script that runs before the document is shown; no module.
 pub const FIRST: &str = "js/first.js";
 
+/// The oldest browsers that are good for an exam, as people read them.
+pub const BROWSERS: &str = include_str!("../browsers.txt").trim_ascii_end();
+
 /// The stylesheet.
 pub const STYLE: &str = "app.css";
 

@@ -5,7 +5,8 @@ import { PracticeAttempt } from "../js/practice/attempt.js";
 import { practiceOrder, practicePaper } from "../js/practice/paper.js";
 
 const LANGUAGES = ["en", "hi", "mr"];
-const words = LANGUAGES.map((language) => JSON.parse(readFileSync(new URL(`../locales/${language}/practice.json`, import.meta.url), "utf8")));
+const area = (language, name) => JSON.parse(readFileSync(new URL(`../locales/${language}/${name}.json`, import.meta.url), "utf8"));
+const words = LANGUAGES.map((language) => ({ ...area(language, "practice"), ...area(language, "check") }));
 const paper = practicePaper((name) => Object.fromEntries(LANGUAGES.map((language, at) => [language, words[at][name]])));
 
 /** All texts within something. */
@@ -21,7 +22,7 @@ test("the practice paper is complete in all languages", () => {
 
 test("each question has a place with its options", () => {
   const order = practiceOrder(paper);
-  assert.deepEqual(order.map(({ item }) => item), [1, 2, 3, 4, 5, 6]);
+  assert.deepEqual(order.map(({ item }) => item), [1, 2, 3, 4, 5, 6, 7]);
   assert.deepEqual(order[0].options, [1, 2, 3, 4]);
   assert.deepEqual(order[3].options, []);
   assert.deepEqual(order[5].options, [1, 2, 3, 4]);

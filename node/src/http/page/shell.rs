@@ -25,7 +25,10 @@ struct Document<'a> {
     style: &'a Linked,
     first: &'a str,
     start: &'a Linked,
-    words: Words,
+    words: &'a Words,
+    /// This language first. A browser that is too old cannot change the language, and those of schools ask for English.
+    all_words: Vec<&'a (&'static str, Words)>,
+    browsers: &'a str,
 }
 
 /// A file that a browser loads with the document, and what it must be: it runs nothing that was damaged on the way. Then
@@ -42,6 +45,7 @@ struct Linked {
 struct Words {
     skip: String,
     loading: String,
+    outdated: String,
     needs_script: String,
     sign_in: String,
     candidate_number: String,
@@ -63,20 +67,24 @@ impl Shells {
     pub(super) fn of(version: &str) -> Self {
         let style = linked(page::STYLE);
         let start = linked(page::START);
-        let shells = page::LANGUAGES.iter().filter_map(|language| {
-            let words = serde_json::from_slice(page::words(language)?.plain);
+        let languages: Vec<_> = page::LANGUAGES.iter().copied().filter_map(with_words).collect();
+        let shells = languages.iter().map(|(language, words)| {
+            let mut all_words: Vec<_> = languages.iter().collect();
+            all_words.sort_by_key(|(other, _)| other != language);
             let document = Document {
                 language,
                 version,
                 style: &style,
                 first: page::FIRST,
                 start: &start,
-                words: words.expect("the build of the page checks that each language has every text"),
+                words,
+                all_words,
+                browsers: page::BROWSERS,
             };
             let html = document
                 .render()
                 .expect("a template of texts alone always renders");
-            Some(Shell {
+            Shell {
                 language,
                 tag: tag_of(html.as_bytes()),
                 content: Content {
@@ -84,7 +92,7 @@ impl Shells {
                     brotli: None,
                     plain: Bytes::from(html),
                 },
-            })
+            }
         });
         Self(shells.collect())
     }
@@ -126,6 +134,12 @@ impl Shells {
         let mut known = codes.flatten().filter_map(of);
         known.next().or_else(|| of(FIRST)).unwrap_or(&self.0[0])
     }
+}
+
+fn with_words(language: &'static str) -> Option<(&'static str, Words)> {
+    let words = serde_json::from_slice(page::words(language)?.plain)
+        .expect("the build of the page checks that each language has every text");
+    Some((language, words))
 }
 
 fn linked(name: &'static str) -> Linked {

@@ -1,5 +1,8 @@
 // Measures what the system check judges. Each measurement stands for itself: one that fails says so and stops no other.
+import { Client } from "../district/client.js";
 import { Problem } from "../district/problems.js";
+import { unreached } from "../district/reach.js";
+import { DistrictClock } from "../district/timer.js";
 import { median } from "./check_rules.js";
 import { lacksDevanagari } from "./devanagari.js";
 import { isBlocked } from "./storage.js";
@@ -9,15 +12,10 @@ import { isBlocked } from "./storage.js";
 const SAMPLE_BYTES = 16_384;
 const TRIPS = 5;
 
-/** What the exam needs of a browser. */
+/** What the exam needs and a browser's settings can take away. One that is too old does not come so far: see first.js. */
 const FEATURES = {
-  WebCrypto: () => crypto.subtle,
   IndexedDB: () => globalThis.indexedDB,
-  DecompressionStream: () => globalThis.DecompressionStream,
-  WebLocks: () => navigator.locks,
-  "AbortSignal.timeout": () => AbortSignal.timeout,
   "<dialog>": () => globalThis.HTMLDialogElement,
-  "CSS :has": () => CSS.supports("selector(:has(a))"),
 };
 
 /**
@@ -26,12 +24,13 @@ const FEATURES = {
  * @returns {Promise<import("./check_rules.js").Measured>}
  */
 export async function measure(app) {
-  const [storageMs, isPersistent, roomBytes, roundTripMs] = await Promise.all([
-    storageTime(app.storage), persistence(), room(), roundTrip(app),
+  const [storageMs, isPersistent, roomBytes, roundTripMs, others] = await Promise.all([
+    storageTime(app.storage), persistence(), room(), roundTrip(app), otherNodes(app),
   ]);
   return {
-    isSecure: isSecureContext, isBlocked: isBlocked(), storageMs, isPersistent, roomBytes, roundTripMs,
+    isSecure: isSecureContext, isBlocked: isBlocked(), storageMs, isPersistent, roomBytes, roundTripMs, others,
     lacking: Object.entries(FEATURES).flatMap(([name, has]) => (has() ? [] : [name])),
+    showsFormulas: "MathMLElement" in globalThis, browsers: document.documentElement.dataset.browsers ?? "",
     // After the round trips: these may be the first to tell district time.
     clockOffMs: clockOff(app.clock.at(performance.now())),
     lacksDevanagari: lacksDevanagari(),
@@ -61,8 +60,9 @@ async function storageTime(storage) {
   }
 }
 
+/** Only looks. To `persist()` Firefox answers when a person has answered its question, and that may be never. */
 async function persistence() {
-  const asked = await navigator.storage?.persist?.().catch(() => null);
+  const asked = await navigator.storage?.persisted?.().catch(() => null);
   return asked ?? null;
 }
 
@@ -90,4 +90,17 @@ async function roundTrip({ client, visit }) {
   }
   const middle = median(times);
   return middle === null ? null : Math.round(middle);
+}
+
+/**
+ * How many other nodes the district has, and which do not answer; null where the node in use does not name them.
+ * @param {App} app
+ */
+async function otherNodes({ client }) {
+  /** @type {{nodes: {url: string}[]} | null} */
+  const told = await client.json("GET", "nodes").catch(() => null);
+  if (!told) return null;
+  const others = new Client(new DistrictClock());
+  others.setNodes(told.nodes.slice(1).map(({ url }) => url));
+  return { count: others.nodes.length, missing: await unreached(others.each()) };
 }

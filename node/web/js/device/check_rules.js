@@ -6,17 +6,21 @@
  * @property {"ok" | "note" | "problem"} state
  * @property {string} text The key of what is told, with what to do.
  * @property {Record<string, string | number>} [values]
+ * @property {string[]} [addresses] Nodes to be opened once.
  */
 /**
  * @typedef {object} Measured
  * @property {boolean} isSecure
  * @property {string[]} lacking Features of the browser that are missing.
+ * @property {boolean} showsFormulas
+ * @property {string} browsers The oldest good ones, as people read them.
  * @property {number | null} storageMs How long writing and reading back took; null where it did not work.
  * @property {boolean} isBlocked Whether the browser keeps nothing of this address.
  * @property {boolean | null} isPersistent null where the browser does not say.
  * @property {number | null} roomBytes null where the browser does not say.
  * @property {number | null} clockOffMs How far the device's own clock is off; null before district time is known.
  * @property {number | null} roundTripMs null where the district did not answer.
+ * @property {{count: number, missing: string[]} | null} others The district's other nodes.
  * @property {boolean} lacksDevanagari
  * @property {{width: number, height: number}} screen
  */
@@ -43,8 +47,10 @@ const problem = (name, text, values) => ({ name, state: "problem", text, values 
 /** @type {((measured: Measured) => Finding | false)[]} */
 const JUDGES = [
   ({ isSecure }) => (isSecure ? ok("checkSecure", "secureOk") : problem("checkSecure", "secureBad")),
-  ({ lacking }) => (lacking.length === 0 ? ok("checkBrowser", "browserOk")
-    : problem("checkBrowser", "browserBad", { names: lacking.join(", ") })),
+  ({ lacking, showsFormulas, browsers }) => {
+    if (lacking.length > 0) return problem("checkBrowser", "browserBad", { names: lacking.join(", "), browsers });
+    return showsFormulas ? ok("checkBrowser", "browserOk", { browsers }) : note("checkBrowser", "browserNoFormulas", { browsers });
+  },
   ({ storageMs: ms, isBlocked }) => {
     if (ms === null) return problem("checkStorage", isBlocked ? "siteDataBlocked" : "savesNothing");
     return ms > SLOW_STORAGE_MS ? note("checkStorage", "storageSlow", { ms }) : ok("checkStorage", "storageOk", { ms });
@@ -60,6 +66,10 @@ const JUDGES = [
   ({ roundTripMs: ms }) => {
     if (ms === null) return problem("checkTrip", "tripBad");
     return ms > SLOW_TRIP_MS ? note("checkTrip", "tripSlow", { ms }) : ok("checkTrip", "tripOk", { ms });
+  },
+  ({ others }) => {
+    if (!others?.count) return false;
+    return others.missing.length === 0 ? ok("checkOthers", "othersOk") : { ...problem("checkOthers", "othersBad"), addresses: others.missing };
   },
   ({ clockOffMs: off }) => {
     if (off === null) return note("checkClock", "clockUnknown");

@@ -1,7 +1,9 @@
 // The system check: what this device can do, in lines that say what to do about it. May be repeated at any time.
 import { announce, button, h, show } from "../dom.js";
+import { serverLinks } from "../lobby/servers_note.js";
 import { measure } from "./check_measure.js";
 import { findings, resultOf } from "./check_rules.js";
+import { typingCheck } from "./check_typing.js";
 
 /**
  * @typedef {import("../app.js").App} App
@@ -41,7 +43,7 @@ export function showCheck(app) {
   };
   const again = button("check-again", say("checkAgain"), () => run(), { class: "main" });
   show(
-    h("h1", {}, say("checkTitle")), h("p", {}, say("checkHint")), result, list,
+    h("h1", {}, say("checkTitle")), h("p", {}, say("checkHint")), result, list, typingCheck(app),
     h("div", { class: "row" }, again, button("practice", say("practiceTitle"), () => app.openPractice()),
       button("back", say(app.visit ? "toExams" : "toSignIn"), () => app.goBack())),
   );
@@ -67,8 +69,9 @@ const signed = (say, state) => {
  * @param {App["say"]} say
  * @param {Finding} finding
  */
-function line(say, { name, state, text, values }) {
+function line(say, { name, state, text, values, addresses = [] }) {
   return h("li", { "data-check": name, "data-judged": state },
     ...signed(say, state),
-    h("span", {}, h("b", {}, say(name)), h("br"), say(text, values), name === "checkLetters" && h("span", { class: "sample", lang: "mr" }, SAMPLE)));
+    h("span", {}, h("b", {}, say(name)), h("br"), say(text, values), serverLinks(say, addresses),
+      name === "checkLetters" && h("span", { class: "sample", lang: "mr" }, SAMPLE)));
 }

@@ -1,4 +1,5 @@
-// The practice paper: six questions of no consequence, in the form in which a sealed paper opens.
+// The practice paper: seven questions of no consequence, in the form in which a sealed paper opens.
+import { SAMPLES } from "../device/typing_rules.js";
 
 /**
  * @typedef {import("../question/paper.js").Text} Text
@@ -34,6 +35,7 @@ export function practicePaper(texts) {
    */
   const item = (no, section, stem, kind, penalty = "0") => ({ no, section, kind, stem: texts(stem), marks: "1", penalty });
   const onceEach = (/** @type {Choice[]} */ rows) => rows.map((row) => ({ ...row, uses_max: 1 }));
+  const toType = Object.fromEntries(LANGUAGES.map((language) => [language, `${texts("typeThis")[language]} ${SAMPLES[language]}`]));
   return {
     paper: { paper: 0, version: 1 }, title: texts("practiceTitle"), languages: LANGUAGES, order: "fixed",
     items: [
@@ -47,6 +49,7 @@ export function practicePaper(texts) {
         match: { rows: onceEach(numbers("2", "3", "5")), columns: onceEach(numbers("6", "10", "4")), max: 3 },
       }),
       item(6, "B", "practiceOrder", { order: { options: numbers("30", "12", "21", "7"), max: 4 } }),
+      { ...item(7, "B", "typeThis", { text: { lines: 1, chars_max: 100 } }), stem: toType },
     ],
   };
 }

@@ -8,6 +8,7 @@ import { kindsFor } from "../question/fields.js";
 import { NAMES, speakerOf } from "../words.js";
 import { PracticeAttempt } from "./attempt.js";
 import { practiceOrder, practicePaper } from "./paper.js";
+import { withTypingLine } from "./typing.js";
 
 /** @typedef {import("../app.js").App} App */
 
@@ -45,7 +46,8 @@ export class Practice {
     this.visit = app.visit;
     this.again = again;
     this.paper = paper;
-    this.kinds = kinds;
+    const question = (/** @type {import("../question/ask.js").Asked} */ asked) => withTypingLine(kinds.question(asked), asked);
+    this.kinds = { ...kinds, question };
     this.attempt = new PracticeAttempt(practiceOrder(paper));
     this.attempt.addEventListener("change", () => this.screen.changed?.());
     this.attempt.addEventListener("ended", () => again());

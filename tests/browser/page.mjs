@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { chromium } from "playwright-core";
 
 const CHROMIUM = process.env.PARIKSHA_CHROMIUM ?? "/usr/bin/chromium";
-const ARGS = [
+export const ARGS = [
   "--headless", "--no-sandbox", "--disable-gpu", "--disable-quic", "--no-first-run",
   "--disable-background-networking", "--disable-component-update", "--disable-sync",
 ];
@@ -34,7 +34,7 @@ async function prepared(context) {
 const launch = (args) => ({ executablePath: CHROMIUM, args: [...ARGS, ...args] });
 
 /** Collects what a page complains of: errors that nobody caught, and what its security policy forbade. */
-function listen(page, complaints) {
+export function listen(page, complaints) {
   page.on("pageerror", (error) => complaints.push(String(error)));
   page.on("console", (message) => {
     if (message.type() === "error" && /Content Security Policy|Uncaught/u.test(message.text())) complaints.push(message.text());

@@ -8,11 +8,6 @@ const MARKUP = [
   { object: "document", property: "write" },
 ].map((way) => ({ ...way, message: "texts become text nodes: h() of dom.js" }));
 
-/** What browsers of old computers lack (Chromium 109 is the last for Windows 7) and the library of the type checker does not show. */
-const TOO_NEW = [
-  { object: "URL", property: "canParse" }, { object: "URL", property: "parse" }, { object: "AbortSignal", property: "any" },
-].map((way) => ({ ...way, message: "Chromium 109 has it not" }));
-
 const rules = {
   ...js.configs.recommended.rules,
   "array-callback-return": "error",
@@ -24,7 +19,7 @@ const rules = {
   "no-eval": "error",
   "no-implied-eval": "error",
   "no-new-func": "error",
-  "no-restricted-properties": ["error", ...MARKUP, ...TOO_NEW],
+  "no-restricted-properties": ["error", ...MARKUP],
   "no-self-compare": "error",
   // A field of a form names its variables as the responses' makers are named.
   "no-shadow": ["error", { allow: ["text", "number", "choice", "choices", "order", "pairs"] }],
@@ -41,6 +36,7 @@ const rules = {
   "require-unicode-regexp": "error",
 };
 const linterOptions = { reportUnusedDisableDirectives: "error" };
+/** The syntax that all browsers of node/web/browsers.txt read. What they have beside syntax: support.test.mjs. */
 const ecmaVersion = 2022;
 
 export default [
@@ -51,5 +47,11 @@ export default [
     rules: { ...rules, "no-alert": "error", "no-console": ["error", { allow: ["error"] }] },
   },
   { files: ["**/js/sw.js"], languageOptions: { sourceType: "script", globals: globals.serviceworker } },
+  // It tells browsers that they are too old, so these must be able to read it.
+  {
+    files: ["**/js/first.js"],
+    languageOptions: { ecmaVersion: 5, sourceType: "script", globals: { Promise: "readonly" } },
+    rules: { "no-var": "off", "prefer-template": "off", "require-unicode-regexp": "off", "no-unused-vars": ["error", { caughtErrors: "none" }] },
+  },
   { files: ["**/*.mjs"], languageOptions: { ecmaVersion, sourceType: "module", globals: globals.node }, linterOptions, rules },
 ];

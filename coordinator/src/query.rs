@@ -195,6 +195,7 @@ pub(crate) fn attempt_row(candidate: CandidateId, attempt: &MergedAttempt) -> At
         submission,
         under_review: attempt.under_review().map(|item| item.0).collect(),
         digest: in_time.digest().to_string(),
+        needs: protocol::needs::noted(attempt),
         answered_after: aside.after.iter().map(|item| item.0).collect(),
         answered_out_of_reach: out_of_reach.iter().map(|item| item.0).collect(),
     }

@@ -416,6 +416,7 @@ fn log_change(entry: &FeedEntry) {
         Document::Gate(gate) => tracing::info!(revision, sitting = %gate.sitting, "gate known"),
         Document::Check(check) => tracing::info!(revision, paper = %check.paper, "check value known"),
         Document::Authorities(_) => tracing::info!(revision, "the cluster's CA has changed"),
+        Document::Needs(page) => tracing::info!(revision, page = page.page, "needs changed"),
         Document::Reopenings(_) => tracing::info!(revision, "the centre wants an exam opened again"),
         Document::FormerKeys(_) => {
             tracing::info!(

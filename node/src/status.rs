@@ -1,7 +1,7 @@
 //! The operator port: is the process alive, is it ready, its metrics, its status, its logs sealed to the cluster;
 //! and what a person brings to it: officers' shares, answers files, leave to go on at another device, more time. Bound to loopback by
 //! default. Nobody signs in here: whoever reaches the port may see how the node fares, and only commands of the node's own user or root
-//! change something or take logs away. Asked by district IT's tools and by `pariksha-node`.
+//! change something, see names or take logs away. Asked by district IT's tools and by `pariksha-node`.
 
 mod confirm_clock;
 mod exams_meant;
@@ -10,6 +10,7 @@ mod extend_attempts;
 mod figures;
 mod import_answers;
 mod move_node;
+mod needs;
 mod open_paper;
 mod readiness;
 mod renew;
@@ -66,6 +67,7 @@ pub use extend_attempts::{
     CANDIDATES_MAX, ExtendAnswer, ExtendForm, ExtendedAttempt, MINUTES_MAX, NotExtended,
 };
 pub use move_node::MoveForm;
+pub use needs::{Presence, WithNeeds};
 pub use open_paper::{OpenPaperAnswer, OpenPaperForm};
 pub use reopen_attempt::{ReopenForm, ReopenedAttempt};
 pub use report::{Certificates, Report};
@@ -257,6 +259,7 @@ fn commands(own: SocketAddr) -> Router<Arc<Port>> {
         .route("/exports/{log}", get(exports::file))
         .layer(time_max(REQUEST_TIME_MAX));
     Router::new()
+        .route("/needs", get(needs::list))
         .route(
             "/papers/{paper}/unlock",
             post(open_paper::open).layer(DefaultBodyLimit::max(OPEN_PAPER_BYTES_MAX)),

@@ -9,7 +9,10 @@ use crate::{
     codec,
     gate::SittingGate,
     hash::Hash,
-    ids::{AttemptKey, CoordinatorId, DistrictId, GrantId, NodeId, PaperRef, Revision, SittingId},
+    ids::{
+        AttemptKey, CandidateId, CoordinatorId, DistrictId, GrantId, NodeId, PaperRef, Revision, SittingId,
+    },
+    needs::Needs,
     outline::Outline,
     roster::Candidate,
     sitting::Sitting,
@@ -91,6 +94,8 @@ pub enum Document {
     Authorities(String) = 10,
     /// Exams in this district that the centre wants opened again.
     Reopenings(Vec<Reopening>) = 11,
+    /// The needs of those on a page of the roster.
+    Needs(NeedsPage) = 12,
 }
 
 /// What tells documents apart: a newer one with the same key replaces the older.
@@ -121,6 +126,8 @@ pub enum DocumentKey {
     Authorities = 10,
     /// Exams to be opened again.
     Reopenings = 11,
+    /// The needs of those on a page of the roster.
+    Needs(u32) = 12,
 }
 
 impl Document {
@@ -139,6 +146,7 @@ impl Document {
             Self::FormerKeys(_) => DocumentKey::FormerKeys,
             Self::Authorities(_) => DocumentKey::Authorities,
             Self::Reopenings(_) => DocumentKey::Reopenings,
+            Self::Needs(page) => DocumentKey::Needs(page.page),
         }
     }
 
@@ -158,7 +166,7 @@ impl Document {
             | Self::Release(_) => 1,
             Self::Gate(_) | Self::Check(_) | Self::Withdrawal(_) => GATES_SINCE,
             Self::FormerKeys(_) => FORMER_KEYS_SINCE,
-            Self::Authorities(_) | Self::Reopenings(_) => AUTHORITIES_SINCE,
+            Self::Authorities(_) | Self::Reopenings(_) | Self::Needs(_) => AUTHORITIES_SINCE,
         }
     }
 }
@@ -240,6 +248,15 @@ pub struct RosterPage {
     pub page: u32,
     /// Its candidates.
     pub candidates: Vec<Candidate>,
+}
+
+/// What stands beside a [`RosterPage`], so that nodes that know no needs go on reading that.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct NeedsPage {
+    /// Which page of the roster.
+    pub page: u32,
+    /// Those of its candidates who have needs.
+    pub candidates: Vec<(CandidateId, Needs)>,
 }
 
 /// A sealed paper: where it is and what may be known of it.

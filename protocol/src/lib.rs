@@ -25,6 +25,7 @@ pub mod ids;
 pub mod limits;
 pub mod log_list;
 pub mod merge;
+pub mod needs;
 pub mod order;
 pub mod outline;
 pub mod paper;

@@ -50,6 +50,19 @@ export async function bringPhoto(node, candidate) {
   rmSync(folder, { recursive: true });
 }
 
+/** The office enters a candidate's needs; resolves once the node knows them. */
+export async function grant(node, candidate, needs) {
+  const roster = join(hall.data, `needs-${candidate}.csv`);
+  writeFileSync(roster, `number,needs\n${candidate},${needs.join(" and ")}\n`);
+  await run(hall.program, ["--data", hall.data, "ctl", "roster", "import", roster]);
+  for (let tries = 0; tries < 600; tries += 1) {
+    const known = await (await fetch(`http://${hall.nodes[node].operator}/needs`)).json();
+    if (known.some((one) => one.candidate === candidate && needs.every((need) => one.needs.includes(need)))) return;
+    await new Promise((resolve) => setTimeout(resolve, 100));
+  }
+  throw new Error(`${node} does not learn the needs of ${candidate}`);
+}
+
 /** What an invigilator at the node has it do with a candidate's exam; gives what the command says. */
 async function attempt(node, does, ...words) {
   const { data, operator } = hall.nodes[node];
@@ -85,4 +98,22 @@ export async function listedOf(sitting, candidate) {
 export function tell(person) {
   told.push(person.account());
   writeFileSync(hall.told, JSON.stringify(told, null, 1));
+}
+
+/** What the board does by `parikshactl`; gives the JSON of its answer. */
+export const board = async (...words) => JSON.parse((await run(hall.program, ["--data", hall.data, "ctl", "--json", ...words])).stdout);
+
+/** A file beside the hall's own; gives its path. */
+export function fileWith(name, text) {
+  const path = `${hall.told}.${name}`;
+  if (text !== undefined) writeFileSync(path, text);
+  return path;
+}
+
+/** From now on candidates reach a node by https, with the certificate that the centre made and no browser trusts; gives the address. */
+export async function servesHttps(node) {
+  const { data, operator, https } = hall.nodes[node];
+  const url = `https://localhost:${https}`;
+  await run(hall.program, ["as-node", "move", "--data", data, "--operator-address", operator, "--public-url", url]);
+  return url;
 }

@@ -34,6 +34,9 @@ const TURNS: [&[&str]; 5] = [
 
 const LIMIT: Duration = Duration::from_secs(120);
 
+/// Of one of Mumbai's candidates.
+const NEEDS: &str = "number,needs\n100001,scribe\n";
+
 /// The processes that took the place of the system's own.
 struct Machines<'a> {
     cluster: &'a Cluster,
@@ -134,6 +137,34 @@ async fn begin(released: &Path) -> anyhow::Result<(Campaign, Vec<crowd::SignIn>)
     ))
 }
 
+/// A node of the released version follows the roster past needs that it cannot read, and gets them once it is upgraded.
+async fn needs_wait_for_an_old_node(mut machines: Machines<'_>, released: &Path) -> anyhow::Result<()> {
+    let cluster = machines.cluster;
+    let operator = cluster.nodes_of("mumbai")[1].operator;
+    let says = async |path: &str, words: &str| {
+        eventually(words, LIMIT, || async {
+            let said = async {
+                reqwest::get(format!("http://{operator}/{path}"))
+                    .await?
+                    .text()
+                    .await
+            };
+            let said = said.await.map_err(|error| error.to_string())?;
+            said.contains(words).then_some(()).ok_or(said)
+        })
+        .await
+    };
+    machines.change(&["mumbai-2"], released).await?;
+    let ninth = "number,name,district,access_code\n100009,Om,mumbai,ABCD-EFGH-JKLM-NPQR\n";
+    for roster in [NEEDS, ninth] {
+        let file = cluster.file("change.csv", roster)?;
+        cluster.ctl_surely(&["roster", "import", &file]).await?;
+    }
+    says("status", r#""known":9"#).await?;
+    machines.change(&["mumbai-2"], pariksha()).await?;
+    says("needs", "scribe").await
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn rolling_upgrade() -> anyhow::Result<()> {
     let (packed, folder) = (workspace().join(RELEASED), tempfile::tempdir()?);
@@ -186,12 +217,17 @@ async fn rolling_upgrade() -> anyhow::Result<()> {
         }
     }
     let memories = campaign.finish(sitting).await?;
-    let _running = machines.running;
+    let running = machines.running;
     campaign.cluster.program.clone_from(pariksha());
     let cluster = &campaign.cluster;
     ensure!(cluster.ctl(&["upgrade", "show"]).await?["finished"] == false);
+    let early = cluster
+        .ctl(&["roster", "import", &cluster.file("needs.csv", NEEDS)?])
+        .await;
+    ensure!(format!("{early:?}").contains("upgrade finish"), "{early:?}");
     cluster.ctl_surely(&["upgrade", "finish"]).await?;
     let counts = oracle::judge(cluster, &second, &of_nashik, in_the_middle.context("released")?).await?;
     println!("the paper that was released in the middle: {counts}");
-    campaign.judge(&memories, 27, "").await
+    campaign.judge(&memories, 27, "").await?;
+    needs_wait_for_an_old_node(Machines { cluster, running }, &released).await
 }

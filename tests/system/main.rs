@@ -17,6 +17,7 @@ mod hand_in;
 mod kinds;
 mod machines;
 mod marks;
+mod needs;
 mod qti;
 mod release;
 mod roster;

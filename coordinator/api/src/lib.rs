@@ -18,6 +18,7 @@ mod upgrade;
 
 use std::collections::BTreeMap;
 
+use protocol::needs::Needs;
 use serde::{Deserialize, Serialize};
 
 pub use certificates::{CA_HEADER, CaMachine, CaState, NodeRenewed, Trusted, ca_mark};
@@ -143,6 +144,9 @@ pub struct RosterEntry {
     /// Extra time in thousandths of the duration.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub extra_permille: Option<u16>,
+    /// All needs beside extra time; empty for none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub needs: Option<Needs>,
     /// The access code in the clear; the centre keeps only its keyed hash. Left out: a registered candidate keeps the
     /// code they have.
     #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -1,6 +1,9 @@
 //! Scores, results, merged attempts, the reconciliation, as JSON.
 
-use protocol::ids::{CandidateId, SittingId};
+use protocol::{
+    ids::{CandidateId, SittingId},
+    needs::Needs,
+};
 use serde::{Deserialize, Serialize};
 
 use super::MarksChange;
@@ -134,6 +137,9 @@ pub struct AttemptRow {
     /// Items that were answered otherwise before, on a device that was out of reach at the hand-in; the same.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub answered_out_of_reach: Vec<u16>,
+    /// The needs that stood in the roster while it was open.
+    #[serde(default, skip_serializing_if = "Needs::is_empty")]
+    pub needs: Needs,
     /// The digest of the responses that came in time: what a receipt shows.
     pub digest: String,
 }

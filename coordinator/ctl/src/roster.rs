@@ -24,7 +24,7 @@ use super::{client::Client, failure::Failure, files, output::Output, times};
 
 /// The columns of a roster, for who begins with an empty sheet.
 const TEMPLATE: &str =
-    "number,name,roll,district,batch,disability,extra_minutes_per_hour,access_code,slot,centre,seat";
+    "number,name,roll,district,batch,disability,extra_minutes_per_hour,access_code,slot,centre,seat,needs";
 
 /// Changes that a person is shown; `--json` has all.
 const CHANGES_SHOWN_MAX: usize = 50;
@@ -142,7 +142,7 @@ async fn preview(file: &Path, client: &Client, output: &Output) -> Result<(), Fa
     let rows: Vec<&RosterRow> = rows
         .filter(|row| read.known.contains_key(&row.number.0))
         .collect();
-    let (_, concerned) = send(&["roster", "preview"], &rows, client, output).await?;
+    let (_, concerned) = send(&["roster", "preview"], &rows, &read.known, client, output).await?;
     let previewed = Previewed {
         difference,
         concerned,
@@ -260,7 +260,7 @@ async fn registered(client: &Client) -> Result<Known, Failure> {
     let mut known = Known::new();
     let mut after = Some(0);
     while let Some(from) = after {
-        let query = [("after", from.to_string())];
+        let query = [("after", from.to_string()), ("needs", true.to_string())];
         let page: Registered = client.get_with(&["candidates"], &query).await?;
         known.extend(page.candidates.into_iter().map(|one| (one.number, held(one))));
         after = page.next_after;
@@ -274,6 +274,7 @@ fn held(entry: RosterEntry) -> RosterRow {
         roll: entry.roll.unwrap_or_default(),
         batch: entry.batch.unwrap_or_default(),
         extra_permille: entry.extra_permille.unwrap_or_default(),
+        needs: entry.needs.unwrap_or_default(),
         ..RosterRow::new(
             0,
             CandidateId(entry.number),
@@ -307,7 +308,8 @@ async fn import(wish: &Wish, client: &Client, output: &Output) -> Result<Done, F
         }
         _ => None,
     };
-    let sent = send(&["roster"], &rows.iter().collect::<Vec<_>>(), client, output).await;
+    let all: Vec<&RosterRow> = rows.iter().collect();
+    let sent = send(&["roster"], &all, &known, client, output).await;
     let (imported, concerned) = sent.inspect_err(|_| {
         if let Some(path) = &codes_file {
             output.note(&format!(
@@ -346,13 +348,14 @@ fn make_codes(rows: &mut [RosterRow], wish: &Wish, known: &Known) -> Result<BTre
 async fn send(
     path: &[&str],
     rows: &[&RosterRow],
+    known: &Known,
     client: &Client,
     output: &Output,
 ) -> Result<(u64, Vec<Concerned>), Failure> {
     let progress = output.bar(Some(rows.len() as u64), "sending candidates");
     let (mut imported, mut concerned) = (0, Vec::new());
     for chunk in rows.chunks(ROSTER_PAGE_MAX) {
-        let candidates = chunk.iter().map(|row| entry(row)).collect();
+        let candidates = chunk.iter().map(|row| entry(row, known)).collect();
         let taken: RosterTaken = client.post(path, &RosterChunk { candidates }).await?;
         imported += taken.imported;
         concerned.extend(taken.concerned);
@@ -362,7 +365,10 @@ async fn send(
     Ok((imported, concerned))
 }
 
-fn entry(row: &RosterRow) -> RosterEntry {
+fn entry(row: &RosterRow, known: &Known) -> RosterEntry {
+    let had_needs = known
+        .get(&row.number.0)
+        .is_some_and(|held| !held.needs.is_empty());
     RosterEntry {
         number: row.number.0,
         name: Some(row.name.clone()),
@@ -370,6 +376,8 @@ fn entry(row: &RosterRow) -> RosterEntry {
         district: Some(row.district.0),
         batch: Some(row.batch.clone()),
         extra_permille: Some(row.extra_permille),
+        // Earlier coordinators refuse the field.
+        needs: (had_needs || !row.needs.is_empty()).then(|| row.needs.clone()),
         access_code: row.access_code.clone(),
     }
 }

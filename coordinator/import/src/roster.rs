@@ -4,6 +4,7 @@
 
 mod cells;
 mod columns;
+mod needs;
 mod one_roster;
 
 use std::{
@@ -11,7 +12,10 @@ use std::{
     fmt,
 };
 
-use protocol::ids::{CandidateId, DistrictId};
+use protocol::{
+    ids::{CandidateId, DistrictId},
+    needs::Needs,
+};
 use qti::archive::Archive;
 
 use self::{
@@ -43,6 +47,8 @@ pub struct RosterRow {
     pub batch: String,
     /// Extra time in thousandths of a sitting's duration.
     pub extra_permille: u16,
+    /// Needs beside extra time.
+    pub needs: Needs,
     /// The access code in its normal form, where the file gives one.
     pub access_code: Option<String>,
     /// Where and when they sit, for their card.
@@ -106,6 +112,7 @@ impl RosterRow {
             district,
             batch: String::new(),
             extra_permille: 0,
+            needs: Needs::new(),
             access_code: None,
             place: Place::default(),
         }

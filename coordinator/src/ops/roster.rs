@@ -2,6 +2,7 @@
 //! **Nobody who sits an exam loses it, or time of it, by an entry**: a change of district waits until it is over.
 
 mod concerned;
+mod needs;
 
 use axum::extract::State;
 use import::spreadsheet;
@@ -28,12 +29,18 @@ pub(super) struct Page {
     /// The last number of the page before; 0 for the first.
     #[serde(default)]
     after: u32,
+    /// Whether needs are told. Only when asked: an earlier `parikshactl` refuses a field that it does not know.
+    #[serde(default)]
+    needs: bool,
 }
 
 pub(super) async fn registered(State(api): State<Api>, Query(page): Query<Page>) -> axum::Json<Registered> {
     let candidates: Vec<RosterEntry> = api.centre.read(|state| {
         let after = state.candidates_after(CandidateId(page.after));
-        let entry = |candidate| entry(&registered_as(state, candidate));
+        let entry = |candidate: &Candidate| RosterEntry {
+            needs: state.needs(candidate.id).filter(|_| page.needs).cloned(),
+            ..entry(&registered_as(state, candidate))
+        };
         after.take(REGISTERED_PAGE).map(entry).collect()
     });
     let is_full = candidates.len() == REGISTERED_PAGE;
@@ -61,6 +68,7 @@ fn entry(candidate: &Candidate) -> RosterEntry {
         district: Some(candidate.district.0),
         batch: Some(candidate.batch.clone()),
         extra_permille: Some(candidate.extra_permille),
+        needs: None,
         access_code: None,
     }
 }
@@ -70,6 +78,7 @@ pub(super) async fn take(
     State(api): State<Api>,
     Json(chunk): Json<RosterChunk>,
 ) -> Result<axum::Json<RosterTaken>, Problem> {
+    let needs = needs::wanted(&api, &chunk)?;
     let wanted = checked(&api, chunk)?;
     let imported = wanted.len() as u64;
     let now = api.now();
@@ -93,6 +102,7 @@ pub(super) async fn take(
     if !moves.is_empty() {
         api.propose(Command::MoveLater { moves }).await?;
     }
+    needs::set(&api, needs).await?;
     if let Some(last) = last {
         api.seen(|state| (state.candidate(last.id) == Some(&last)).then_some(()))
             .await?;
@@ -105,6 +115,7 @@ pub(super) async fn preview(
     State(api): State<Api>,
     Json(chunk): Json<RosterChunk>,
 ) -> Result<axum::Json<RosterTaken>, Problem> {
+    needs::wanted(&api, &chunk)?;
     let wanted = checked(&api, chunk)?;
     let now = api.now();
     let concerned = api.centre.read(|state| {
@@ -154,6 +165,7 @@ fn checked(api: &Api, chunk: RosterChunk) -> Result<Vec<Candidate>, Problem> {
     let mut errors = Vec::new();
     for (line, entry) in (1..).zip(chunk.candidates) {
         errors.extend(formulas(line, &entry));
+        errors.extend(needs::fault(line, &entry));
         let held = api.centre.read(|state| {
             let held = state.candidate(CandidateId(entry.number))?;
             Some(registered_as(state, held))

@@ -310,6 +310,7 @@ fn is_repeatable(command: &Command) -> bool {
         | Command::Enrol { .. }
         | Command::EnrolPastWithdrawn { .. }
         | Command::MoveLater { .. }
+        | Command::SetNeeds { .. }
         | Command::TakeBack { .. }
         | Command::FinishUpgrade { .. }
         | Command::RemoveNode { .. }

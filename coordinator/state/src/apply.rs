@@ -95,6 +95,7 @@ impl State {
                 self.registry.enrol(candidates, InTheWay::NotWithdrawn, changes)
             }
             Command::MoveLater { moves } => self.registry.move_later(moves, changes),
+            Command::SetNeeds { candidates } => self.registry.set_needs(candidates, changes),
             Command::Reopen { district, order } => {
                 self.registry.reopen(*district, order, stamped.at, changes)
             }

@@ -56,6 +56,7 @@ pub(crate) fn is_audited(command: &Command) -> bool {
         | Command::PlanSitting { .. }
         | Command::Enrol { .. }
         | Command::MoveLater { .. }
+        | Command::SetNeeds { .. }
         | Command::TakeBack { .. }
         | Command::FinishUpgrade { .. }
         | Command::RemoveNode { .. }

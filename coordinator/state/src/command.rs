@@ -15,6 +15,7 @@ use protocol::{
     hash::Hash,
     ids::{CandidateId, CoordinatorId, DistrictId, ItemNo, KeyVersion, NodeId, PaperId, PaperRef, SittingId},
     merge::LatePolicy,
+    needs::Needs,
     outline::Outline,
     roster::Candidate,
     sitting::Sitting,
@@ -334,6 +335,11 @@ pub enum Command {
         /// Where.
         url: String,
     } = 37,
+    /// Replaces the needs of registered candidates.
+    SetNeeds {
+        /// Whose, and all that they have from now on.
+        candidates: Vec<(CandidateId, Needs)>,
+    } = 38,
 }
 
 impl Command {
@@ -373,6 +379,7 @@ impl Command {
             Self::NoteLost { .. } => "note lost sittings",
             Self::TakeBackSitting { .. } => "take sitting back",
             Self::NoteOpsUrl { .. } => "note ops address",
+            Self::SetNeeds { .. } => "set needs of candidates",
             Self::NoteCertificates { .. } => "note certificates",
             Self::SetAuthorities { .. } => "set certificate authorities",
             Self::Reopen { .. } => "open exam again",

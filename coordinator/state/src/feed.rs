@@ -46,9 +46,10 @@ impl State {
         if registry.counters().directory > Revision(0) {
             index.push((registry.counters().directory, DocumentKey::Directory));
         }
-        let pages = registry
-            .pages
-            .range((district, Offset(0))..=(district, Offset(u32::MAX)));
+        let all_pages = (district, Offset(0))..=(district, Offset(u32::MAX));
+        let needs = registry.needs_pages.range(all_pages.clone());
+        index.extend(needs.map(|((_, page), row)| (row.revision, DocumentKey::Needs(page.0))));
+        let pages = registry.pages.range(all_pages);
         index.extend(pages.map(|((_, page), row)| (row.revision, DocumentKey::Roster(page.0))));
         let sittings = registry.sittings_in(district);
         index.extend(sittings.map(|row| (row.revision, DocumentKey::Sitting(row.sitting.id))));
@@ -90,6 +91,7 @@ impl State {
             }
             DocumentKey::Directory => Document::Directory(self.directory()),
             DocumentKey::Roster(page) => Document::Roster(self.roster_page(district, page)),
+            DocumentKey::Needs(page) => Document::Needs(registry.needs_page(district, page)),
             DocumentKey::Sitting(id) => Document::Sitting(registry.sittings.get(&id)?.sitting.clone()),
             DocumentKey::Paper(paper) => Document::Paper(self.paper_notice(paper)?),
             DocumentKey::Release(paper) => Document::Release(registry.release(paper)?),

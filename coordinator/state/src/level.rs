@@ -19,6 +19,7 @@ impl Command {
     pub fn at_level(self, level: u16) -> Option<Self> {
         if let Self::NoteCertificates { .. }
         | Self::NoteOpsUrl { .. }
+        | Self::SetNeeds { .. }
         | Self::SetAuthorities { .. }
         | Self::Reopen { .. } = self
         {

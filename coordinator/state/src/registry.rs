@@ -10,6 +10,7 @@ mod joins;
 mod left;
 mod lost;
 mod moves;
+mod needs;
 mod papers;
 mod reopenings;
 mod roster;
@@ -20,6 +21,7 @@ use protocol::{
     feed::{FormerTokenKey, Release},
     hash::Hash,
     ids::{CandidateId, CoordinatorId, DistrictId, KeyVersion, NodeId, PaperRef, Revision, SittingId},
+    needs::Needs,
     sitting::Sitting,
     wire::{join::Newcomer, renewal::CertificatesInUse},
 };
@@ -67,6 +69,10 @@ pub(crate) struct Registry {
     /// Changes of district that wait.
     pub(crate) moves: Table<CandidateId, MoveRow>,
     pub(crate) pages: Table<(DistrictId, Offset), PageRow>,
+    /// Of those who have any.
+    pub(crate) needs: Table<CandidateId, Needs>,
+    /// The pages on which anybody has or had needs.
+    pub(crate) needs_pages: Table<(DistrictId, Offset), PageRow>,
     pub(crate) papers: Table<PaperRef, PaperRow>,
     pub(crate) answer_keys: Table<(PaperRef, KeyVersion), AnswerKeyRow>,
     pub(crate) sittings: Table<SittingId, SittingRow>,
@@ -104,6 +110,8 @@ impl Registry {
             candidates: Table::new(Tag::Candidates),
             moves: Table::new(Tag::Moves),
             pages: Table::new(Tag::Pages),
+            needs: Table::new(Tag::Needs),
+            needs_pages: Table::new(Tag::NeedsPages),
             papers: Table::new(Tag::Papers),
             answer_keys: Table::new(Tag::AnswerKeys),
             sittings: Table::new(Tag::Sittings),

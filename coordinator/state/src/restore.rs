@@ -81,6 +81,8 @@ impl State {
             .chain(registry.authorities.rows())
             .chain(registry.reopenings.rows())
             .chain(registry.ops_urls.rows())
+            .chain(registry.needs.rows())
+            .chain(registry.needs_pages.rows())
     }
 
     fn consent_rows(&self) -> impl Iterator<Item = (Vec<u8>, Vec<u8>)> {
@@ -111,6 +113,8 @@ impl State {
             Tag::Certificates => registry.certificates.load(key, value),
             Tag::Authorities => registry.authorities.load(key, value),
             Tag::OpsUrls => registry.ops_urls.load(key, value),
+            Tag::Needs => registry.needs.load(key, value),
+            Tag::NeedsPages => registry.needs_pages.load(key, value),
             Tag::Reopenings => registry.reopenings.load(key, value),
             Tag::Candidates => registry.candidates.load(key, value),
             Tag::Pages => registry.pages.load(key, value),

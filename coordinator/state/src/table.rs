@@ -59,10 +59,12 @@ pub(crate) enum Tag {
     Authorities = 40,
     Reopenings = 41,
     OpsUrls = 42,
+    Needs = 43,
+    NeedsPages = 44,
 }
 
 impl Tag {
-    const ALL: [Self; 42] = [
+    const ALL: [Self; 44] = [
         Self::Counters,
         Self::Cluster,
         Self::Districts,
@@ -105,6 +107,8 @@ impl Tag {
         Self::Authorities,
         Self::Reopenings,
         Self::OpsUrls,
+        Self::Needs,
+        Self::NeedsPages,
     ];
 
     /// The table that a row's first byte names.

@@ -1,6 +1,6 @@
 //! Gives open exams the time that the roster says now: a disability that was entered after the start counts as if it had stood there
 //! before. Looks every few seconds, because the roster and the attempt may come to this node in either order; that two nodes do it
-//! is harmless.
+//! is harmless. Needs that were entered after the start come into the record in the same way.
 
 use std::time::Duration;
 
@@ -28,6 +28,11 @@ pub fn start(attempts: Attempts, feed: Feed, tasks: &Tasks) {
             for key in attempts.book().select(is_due) {
                 give(&attempts, &catalogue, key).await;
             }
+            let needs_of = |key: AttemptKey| {
+                let candidate = catalogue.candidates.get(&key.candidate);
+                candidate.map(|one| catalogue.needs_of(one)).unwrap_or_default()
+            };
+            attempts.note_all_needs(needs_of).await;
         }
     });
 }

@@ -6,6 +6,7 @@
 mod extend;
 mod given;
 mod incident;
+mod needs;
 mod reopen;
 mod unlock;
 

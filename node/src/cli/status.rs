@@ -1,5 +1,7 @@
 //! `status`: asks the running node's operator port and shows the answer, as a table or as JSON.
 
+mod needs;
+
 use std::{net::SocketAddr, time::Duration};
 
 use anyhow::Context;
@@ -25,6 +27,9 @@ pub(super) struct Status {
     /// The operator port, if it is not the configured one.
     #[arg(long, value_name = "IP:PORT")]
     operator_address: Option<SocketAddr>,
+    /// Only the candidates with needs (time, scribe, letters, contrast, reader), and all of them.
+    #[arg(long)]
+    needs: bool,
     /// As JSON.
     #[arg(long)]
     json: bool,
@@ -41,6 +46,15 @@ pub(super) fn run(flags: &Status) -> Result<(), Failure> {
         error,
         code: UNREACHABLE,
     })?;
+    if flags.needs {
+        let all = runtime.block_on(needs::ask(address))?;
+        stdout::line(if flags.json {
+            serde_json::to_string(&all).context("the needs cannot be written")?
+        } else {
+            needs::fully(&all)
+        })?;
+        return Ok(());
+    }
     if flags.json {
         stdout::line(text)?;
         return Ok(());
@@ -54,6 +68,10 @@ pub(super) fn run(flags: &Status) -> Result<(), Failure> {
     for reason in &report.reasons {
         stdout::line(format_args!("not ready: {reason}"))?;
     }
+    stdout::line(match runtime.block_on(needs::ask(address)) {
+        Ok(all) => needs::briefly(&all),
+        Err(error) => format!("candidates with needs are not shown: {error:#}"),
+    })?;
     Ok(())
 }
 

@@ -14,6 +14,7 @@ use protocol::{
     gate::SittingGate,
     hash::Hash,
     ids::{CandidateId, NodeId, PaperRef, Revision, SittingId},
+    needs::{Need, Needs},
     roster::Candidate,
     sitting::Sitting,
 };
@@ -33,6 +34,8 @@ pub struct Catalogue {
     pub candidates: Arc<HashMap<CandidateId, Candidate>>,
     /// Who stood in the roster before, see [`crate::who_sits`].
     pub former_candidates: Arc<HashMap<CandidateId, Candidate>>,
+    /// Needs beside extra time, of those who have any. Personal: never logged.
+    pub needs: HashMap<CandidateId, Needs>,
     /// The district's sittings.
     pub sittings: BTreeMap<SittingId, Sitting>,
     /// Sealed papers that will be needed.
@@ -69,6 +72,7 @@ impl Default for Catalogue {
             },
             candidates: Arc::default(),
             former_candidates: Arc::default(),
+            needs: HashMap::new(),
             sittings: BTreeMap::new(),
             papers: HashMap::new(),
             releases: HashMap::new(),
@@ -103,6 +107,7 @@ impl Catalogue {
                 Document::Authorities(pem) => catalogue.authorities = Some(pem.clone()),
                 Document::Reopenings(orders) => catalogue.reopenings.clone_from(orders),
                 Document::Roster(_) => {}
+                Document::Needs(page) => catalogue.needs.extend(page.candidates.iter().cloned()),
                 Document::Sitting(sitting) => {
                     catalogue.sittings.insert(sitting.id, sitting.clone());
                 }
@@ -131,6 +136,13 @@ impl Catalogue {
             .retain(|paper, _| !withdrawn.contains_key(paper));
         catalogue.candidates = same_roster.unwrap_or_else(|| roster(documents));
         catalogue
+    }
+
+    /// All needs of a candidate, extra time too.
+    pub fn needs_of(&self, candidate: &Candidate) -> Needs {
+        let mut needs = self.needs.get(&candidate.id).cloned().unwrap_or_default();
+        needs.extend((candidate.extra_permille > 0).then_some(Need::Time));
+        needs
     }
 
     /// A node's entry in the directory.

@@ -1,5 +1,5 @@
 // How the page is shown now: its texts, and what the candidate prefers, kept on this device.
-import { applyPreferences, preferencesFrom, preferencesKey } from "./preferences.js";
+import { applyPreferences, preferencesFrom, preferencesKey, withNeeds } from "./preferences.js";
 import { wait } from "./waiting.js";
 import { speakerOf } from "./words.js";
 
@@ -14,16 +14,20 @@ export class Appearance {
   preferences = preferencesFrom(null, navigator.languages);
   /** @type {import("./question/ask.js").Say} */
   say = (name) => name;
+  /** @type {readonly string[]} */
+  #needs = [];
 
   /**
    * Reads what a candidate prefers, or else this device, and waits for the texts.
    * @param {Settings} settings
    * @param {number | undefined} candidate
+   * @param {readonly string[]} [needs] what the roster grants them
    */
-  async read(settings, candidate) {
+  async read(settings, candidate, needs = []) {
     const own = candidate === undefined ? undefined : await settings.setting(preferencesKey(candidate));
     const kept = own ?? (await settings.setting(preferencesKey(undefined)));
-    this.preferences = preferencesFrom(kept, navigator.languages);
+    this.#needs = needs;
+    this.preferences = withNeeds(preferencesFrom(kept, navigator.languages), needs, own?.needs);
     await this.speak();
   }
 
@@ -50,6 +54,6 @@ export class Appearance {
     this.say = await speakerOf(preferences.language);
     this.preferences = preferences;
     applyPreferences(preferences, document.documentElement);
-    await settings.setSetting(preferencesKey(candidate), preferences);
+    await settings.setSetting(preferencesKey(candidate), { ...preferences, needs: this.#needs });
   }
 }

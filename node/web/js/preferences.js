@@ -30,6 +30,19 @@ export function preferencesFrom(kept, browserLanguages) {
 }
 
 /**
+ * With the letters and colours that the roster grants. What the candidate chose stands, unless the need came after that choice.
+ * @param {Preferences} preferences
+ * @param {readonly string[]} needs
+ * @param {readonly string[]} [needsThen] those that they had when they last chose something at this device
+ * @returns {Preferences}
+ */
+export function withNeeds(preferences, needs, needsThen = []) {
+  const isNew = (/** @type {string} */ need) => needs.includes(need) && !needsThen.includes(need);
+  const { size, theme } = preferences;
+  return { ...preferences, size: isNew("letters") ? "large" : size, theme: isNew("contrast") ? "contrast" : theme };
+}
+
+/**
  * The name under which they are kept.
  * @param {number} [candidate]
  */

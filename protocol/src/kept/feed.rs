@@ -5,12 +5,13 @@ use crate::{
     codec::kept::{check, check_variants},
     feed::{
         CoordinatorEntry, Directory, District, Document, DocumentKey, FeedEntry, FormerTokenKey,
-        FormerTokenKeys, HeldDocument, KeyCheck, NodeEntry, PaperNotice, Release, Reopening, RosterPage,
-        Withdrawal,
+        FormerTokenKeys, HeldDocument, KeyCheck, NeedsPage, NodeEntry, PaperNotice, Release, Reopening,
+        RosterPage, Withdrawal,
     },
     gate::{SittingGate, VersionRange},
     hash::Hash,
     ids::{AttemptKey, CandidateId, CoordinatorId, GrantId, NodeId, Revision, SittingId},
+    needs::Need,
     roster::Candidate,
     sitting::Sitting,
     time::Instant,
@@ -25,6 +26,13 @@ fn candidate() -> Candidate {
         batch: "A".into(),
         extra_permille: 334,
         code_hash: Hash([2; 32]),
+    }
+}
+
+fn needs() -> NeedsPage {
+    NeedsPage {
+        page: 2,
+        candidates: vec![(CandidateId(7), [Need::Scribe, Need::Contrast].into())],
     }
 }
 
@@ -149,6 +157,7 @@ fn documents() {
         ("0901 0ax32 fbd007", Document::FormerKeys(former)),
         ("0a026361", Document::Authorities("ca".into())),
         ("0b010701010203040178", Document::Reopenings(vec![reopening()])),
+        ("0c020107020103", Document::Needs(needs())),
     ]);
 }
 
@@ -168,6 +177,7 @@ fn keys_of_documents() {
         ("09", DocumentKey::FormerKeys),
         ("0a", DocumentKey::Authorities),
         ("0b", DocumentKey::Reopenings),
+        ("0c02", DocumentKey::Needs(2)),
     ]);
 }
 

@@ -11,7 +11,8 @@ pub(crate) enum RosterCommand {
     /// Imports candidates from a CSV file, a spreadsheet (.xlsx) or a OneRoster zip
     ///
     /// The first line of a CSV file or spreadsheet names its columns: number, name, roll, district, batch, disability,
-    /// extra_minutes_per_hour, access_code, slot, centre, seat; number is required, and name and district for who is new.
+    /// extra_minutes_per_hour, access_code, slot, centre, seat, needs; number is required, and name and district for who is new.
+    /// Needs are scribe, letters, contrast and reader, with commas between them.
     ///
     /// Nothing is imported while any line has an error, unless --partial is given. A candidate without an access_code
     /// in the file who is not registered yet gets a new code; these are written to --codes, once: the centre keeps

@@ -6,7 +6,7 @@ use std::{collections::BTreeSet, path::Path};
 
 use import::{roster::RosterRow, spreadsheet};
 use ops_api::DistrictRow;
-use protocol::{ids::CandidateId, roster::access_code};
+use protocol::{ids::CandidateId, needs, roster::access_code};
 use store::whole_file;
 
 use crate::{
@@ -48,8 +48,8 @@ pub(super) fn write(path: &Path, rows: &[RosterRow], districts: &[DistrictRow]) 
     })
 }
 
-/// The rows of a roster, with the columns' names.
-fn codes_table(rows: &[RosterRow], districts: &[DistrictRow]) -> Vec<[String; 10]> {
+/// The rows of a roster, with the columns' names. The last column is there only if somebody has needs.
+fn codes_table(rows: &[RosterRow], districts: &[DistrictRow]) -> Vec<Vec<String>> {
     let header = [
         "number",
         "name",
@@ -61,7 +61,9 @@ fn codes_table(rows: &[RosterRow], districts: &[DistrictRow]) -> Vec<[String; 10
         "slot",
         "centre",
         "seat",
+        "needs",
     ];
+    let columns = header.len() - usize::from(rows.iter().all(|row| row.needs.is_empty()));
     let written = rows.iter().filter(|row| row.access_code.is_some()).map(|row| {
         let district = districts
             .iter()
@@ -78,11 +80,13 @@ fn codes_table(rows: &[RosterRow], districts: &[DistrictRow]) -> Vec<[String; 10
             &row.place.slot,
             &row.place.centre,
             &row.place.seat,
+            &needs::listed(&row.needs),
         ]
         .map(str::to_owned)
     });
     std::iter::once(header.map(str::to_owned))
         .chain(written)
+        .map(|row| row.into_iter().take(columns).collect())
         .collect()
 }
 
@@ -118,6 +122,7 @@ mod tests {
             district: DistrictId(3),
             batch: "A".into(),
             extra_permille: 334,
+            needs: [needs::Need::Scribe, needs::Need::Letters].into(),
             access_code: Some(access_code([9; 10])),
             place: Place {
                 slot: "9 to 11".into(),

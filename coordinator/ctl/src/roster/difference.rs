@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use import::roster::RosterRow;
+use protocol::needs;
 use serde::Serialize;
 
 /// Columns that are told to people in other words.
@@ -60,6 +61,7 @@ pub(super) fn between(known: &Known, rows: &[RosterRow], district: impl Fn(u16) 
             ("roll", before.roll.clone(), row.roll.clone()),
             ("district", district(before.district.0), district(row.district.0)),
             ("batch", before.batch.clone(), row.batch.clone()),
+            ("needs", needs::listed(&before.needs), needs::listed(&row.needs)),
             (
                 EXTRA_TIME,
                 before.extra_permille.to_string(),
@@ -118,6 +120,7 @@ mod tests {
             district: DistrictId(district),
             batch: String::new(),
             extra_permille: 0,
+            needs: needs::Needs::new(),
             access_code: None,
             place: Place::default(),
         }

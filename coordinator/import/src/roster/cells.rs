@@ -123,8 +123,8 @@ pub(super) fn known(districts: &Districts<'_>) -> String {
 /// Whether a cell says yes; an empty one says no.
 pub(super) fn yes(column: &'static str, cell: &str, faults: &mut Faults) -> bool {
     match cell.to_lowercase().as_str() {
-        "yes" | "y" | "true" | "1" => true,
-        "" | "no" | "n" | "false" | "0" => false,
+        "yes" | "y" | "true" | "1" | "हाँ" | "हां" | "होय" | "हो" | "आहे" => true,
+        "" | "no" | "n" | "false" | "0" | "नहीं" | "नही" | "नाही" => false,
         _ => {
             faults.push((column, Problem::not_a(cell, "yes or no; write one of them")));
             false

@@ -4,7 +4,7 @@
 //! name), `batch` (empty for none), `disability` (`yes` gives at least 20 extra minutes an hour, as the guidelines for
 //! examinations of the Department of Empowerment of Persons with Disabilities of 29 August 2018 ask),
 //! `extra_minutes_per_hour` (0 to 60, empty for none; rounded up to a thousandth in the candidate's favour),
-//! `access_code` (empty to have one made), and for the card `slot`, `centre` and `seat`. `number` is required, and for
+//! `access_code` (empty to have one made), [`needs`], and for the card `slot`, `centre` and `seat`. `number` is required, and for
 //! candidates who are not registered yet `name` and `district`.
 
 use std::collections::BTreeMap;
@@ -12,6 +12,7 @@ use std::collections::BTreeMap;
 use super::{
     Place, Registered, RosterRow,
     cells::{self, CENTRE_CHARS_MAX, Districts, Faults, SHORT_CHARS_MAX},
+    needs,
 };
 use crate::{
     digits::digit,
@@ -20,10 +21,10 @@ use crate::{
     table::Row,
 };
 
-const NAMES: &str = "number, name, roll, district, batch, disability, extra_minutes_per_hour, access_code, slot, centre, seat";
+const NAMES: &str = "number, name, roll, district, batch, disability, extra_minutes_per_hour, access_code, slot, centre, seat, needs";
 
 /// What people call the columns.
-const USUAL: [Usual; 11] = [
+const USUAL: [Usual; 16] = [
     (
         "number",
         &[
@@ -53,7 +54,7 @@ const USUAL: [Usual; 11] = [
     ("roll", &["roll no", "roll number", "रोल नंबर", "हजेरी क्रमांक"]),
     ("district", &["dist", "district name", "जिल्हा", "जिला"]),
     ("batch", &["batch name", "batch no", "तुकडी", "बॅच"]),
-    ("disability", &[]),
+    ("disability", &["pwd", "pwbd", "divyang", "दिव्यांग"]),
     ("extra_minutes_per_hour", &["extra minutes per hour"]),
     ("access_code", &["access code"]),
     ("slot", &["time slot"]),
@@ -68,6 +69,24 @@ const USUAL: [Usual; 11] = [
         ],
     ),
     ("seat", &["seat no", "seat number", "आसन क्रमांक"]),
+    (
+        "needs",
+        &[
+            "special needs",
+            "accommodations",
+            "facilities",
+            "सुविधा",
+            "सुविधाएँ",
+            "सुविधाएं",
+            "सवलत",
+            "सवलती",
+            "गरजा",
+        ],
+    ),
+    ("scribe", needs::SCRIBE),
+    ("letters", needs::LETTERS),
+    ("contrast", needs::CONTRAST),
+    ("reader", needs::READER),
 ];
 
 /// Columns that count the rows.
@@ -231,6 +250,9 @@ impl Columns {
         let roll = short("roll", self.roll, held.as_ref().map(|held| &held.roll));
         let batch = short("batch", self.batch, held.as_ref().map(|held| &held.batch));
         let extra_permille = self.extra(row, held.as_ref().map_or(0, |held| held.extra_permille), faults);
+        let named = |name: &str| self.place_of(name).map(|column| row.cell(column));
+        let had = held.map(|held| held.needs).unwrap_or_default();
+        let needs = needs::of_row(named, had, extra_permille, faults);
         let access_code = cells::access_code(cell(self.access_code), faults);
         let place = Place {
             slot: cells::one_line("slot", cell(self.slot), SHORT_CHARS_MAX, faults),
@@ -242,6 +264,7 @@ impl Columns {
             roll,
             batch,
             extra_permille,
+            needs,
             access_code,
             place,
             ..RosterRow::new(row.line, number, name, district)

@@ -14,6 +14,7 @@ use qti::archive::Archive;
 use super::{
     Reading, Registered, RosterRow,
     cells::{self, Districts, Faults, SHORT_CHARS_MAX},
+    needs,
 };
 use crate::{
     fault::{ImportErrors, Problem, excerpt},
@@ -27,6 +28,8 @@ const MANIFEST: &str = "manifest.csv";
 const TEACHER: &str = "teacher";
 /// The column of extra time.
 const EXTRA: &str = "metadata.extraminutesperhour";
+/// The column of other needs.
+const NEEDS: &str = "metadata.needs";
 
 /// Rows of one file of the zip: everybody of the state's schools, pupils too, stands in `users.csv`.
 const ROWS_MAX: usize = 500_000;
@@ -127,6 +130,10 @@ fn candidate(
         (false, Some(held)) => held.extra_permille,
         _ => cells::extra(users.cell(row, EXTRA), false, faults),
     };
+    let needs = match (users.columns.contains_key(NEEDS), &held) {
+        (false, Some(held)) => held.needs.clone(),
+        _ => needs::listed(users.cell(row, NEEDS), extra_permille, faults),
+    };
     let district = district
         .map_err(|problem| faults.push(("orgSourcedIds", problem)))
         .ok();
@@ -135,6 +142,7 @@ fn candidate(
         roll,
         batch: held.map(|held| held.batch).unwrap_or_default(),
         extra_permille,
+        needs,
         ..RosterRow::new(row.line, number, name, district)
     })
 }

@@ -314,8 +314,8 @@ const ORGS: &str = "sourcedId,status,dateLastModified,name,type,identifier,paren
 #[test]
 fn one_roster_1_1_gives_its_enabled_teachers_by_the_district_above_their_school() {
     let users = "\u{feff}SourcedId,Status,DateLastModified,EnabledUser,OrgSourcedIds,Role,Username,UserIds,GivenName,FamilyName,\
-        MiddleName,Identifier,Email,Sms,Phone,AgentSourcedIds,Grades,Password,metadata.extraMinutesPerHour\n\
-        u1,active,,true,\"o3,o2\",teacher,T-1,,Asha,Patil,R,27001,,,,,,secret,20\n\
+        MiddleName,Identifier,Email,Sms,Phone,AgentSourcedIds,Grades,Password,metadata.extraMinutesPerHour,metadata.needs\n\
+        u1,active,,true,\"o3,o2\",teacher,T-1,,Asha,Patil,R,27001,,,,,,secret,20,Scribe\n\
         u2,active,,TRUE,o2,Teacher,27002,,Ravi,More,,,,,,,,secret,\n\
         u3,active,,true,o3,student,27003,,Ila,Rao,,,,,,,,secret,\n\
         u4,tobedeleted,,true,o3,teacher,27004,,Om,Rao,,,,,,,,secret,\n\
@@ -327,6 +327,7 @@ fn one_roster_1_1_gives_its_enabled_teachers_by_the_district_above_their_school(
     let first = &rows[0];
     assert_eq!((first.number.0, first.name.as_str()), (27_001, "Asha R Patil"));
     assert_eq!((first.roll.as_str(), first.extra_permille), ("T-1", 334));
+    assert_eq!(protocol::needs::listed(&first.needs), "scribe");
     assert!(first.district == pune && first.access_code.is_none());
     assert_eq!((rows[1].number.0, rows.len()), (27_002, 2));
     let said: Vec<String> = errors.iter().map(ToString::to_string).collect();

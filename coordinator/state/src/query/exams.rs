@@ -4,6 +4,7 @@ use protocol::{
     deadline,
     ids::{AttemptKey, CandidateId, DistrictId},
     merge::MergedAttempt,
+    needs::Needs,
     roster::Candidate,
     sitting::Sitting,
     time::Instant,
@@ -49,6 +50,11 @@ impl State {
             begins_anew || !is_over(attempt, now)
         });
         held.map(|(sitting, _)| sitting)
+    }
+
+    /// A candidate's needs beside extra time, if they have any.
+    pub fn needs(&self, candidate: CandidateId) -> Option<&Needs> {
+        self.registry.needs.get(&candidate)
     }
 
     /// Where a candidate will be registered when their exam is over.

@@ -29,7 +29,7 @@ impl Registry {
     ) -> Result<Outcome, Rejection> {
         self.check_import(candidates)?;
         let (mut added, mut changed, mut unchanged) = (0, 0, 0);
-        let mut touched = BTreeSet::new();
+        let (mut touched, mut with_needs) = (BTreeSet::new(), BTreeSet::new());
         for candidate in candidates {
             // The newest word counts.
             self.moves.remove(changes, &candidate.id);
@@ -42,8 +42,14 @@ impl Registry {
                 Some(_) => changed += 1,
                 None => added += 1,
             }
+            let from = self.page_of(candidate.id);
             self.place(candidate, held.as_ref(), &mut touched, changes);
+            let to = self.page_of(candidate.id);
+            if from != to && self.needs.contains(&candidate.id) {
+                with_needs.extend(from.into_iter().chain(to));
+            }
         }
+        self.send_needs(with_needs, changes);
         for page in touched {
             let revision = self.bump(changes);
             self.pages.put(changes, page, PageRow { revision });

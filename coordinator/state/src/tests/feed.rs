@@ -1,6 +1,7 @@
 use protocol::{
     feed::{Document, DocumentKey},
     ids::Revision,
+    needs::{Need, Needs},
 };
 
 use super::*;
@@ -119,4 +120,34 @@ fn a_candidate_who_moves_leaves_one_districts_page_and_joins_the_others() {
     assert_eq!(on_page(MUMBAI), [2]);
     assert_eq!(on_page(PUNE), [1, 3]);
     replay::stands_after_a_restart(&world);
+}
+
+#[test]
+fn needs_go_to_the_candidates_district_alone_and_move_with_them() {
+    let mut world = World::ready();
+    let mut sent = |command| {
+        let before = world.state.revision();
+        world.apply(command);
+        [MUMBAI, PUNE].map(|district| {
+            let mut entries = world.state.feed(district, before, 10).into_iter();
+            entries.find_map(|entry| match entry.document {
+                Document::Needs(page) => Some(page.candidates),
+                _ => None,
+            })
+        })
+    };
+    let set = |candidates| Command::SetNeeds { candidates };
+    let scribe = |id| vec![(CandidateId(id), Needs::from([Need::Scribe]))];
+    assert_eq!(sent(set(scribe(1))), [Some(scribe(1)), None]);
+    assert_eq!(sent(set(scribe(1))), [None, None], "nothing has changed");
+    assert_eq!(sent(set(scribe(99))), [None, None], "nobody has this number");
+    let moves = |id| Command::ImportCandidates {
+        candidates: vec![candidate(id, PUNE)],
+    };
+    assert_eq!(sent(moves(2)), [None, None]);
+    assert_eq!(sent(moves(1)), [Some(vec![]), Some(scribe(1))]);
+    assert_eq!(
+        sent(set(vec![(CandidateId(1), Needs::new())])),
+        [None, Some(vec![])]
+    );
 }

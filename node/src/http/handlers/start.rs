@@ -68,16 +68,14 @@ pub async fn start(
         extra_permille: candidate.extra_permille,
         device: claims.device,
         node: served.attempts().book().own(),
-        elsewhere: if form.moves {
-            Elsewhere::Move
-        } else {
-            Elsewhere::Refuse
-        },
+        elsewhere: elsewhere(&form),
         release: release_state(release.is_some(), served.feed().blob(notice.blob).is_some()),
         stay,
     };
     let started = served.attempts().start(key, request).await;
     let slot = started.map_err(|failure| refused(&served, key, failure, claims.device))?;
+    let needs = catalogue.needs_of(candidate);
+    served.attempts().note_needs(key, &needs).await;
     let held = slot.read(Clone::clone);
     let started = held.merged.started.ok_or_else(Problem::not_started)?;
     let epoch = held.merged.epoch().unwrap_or(Epoch::first(claims.device));
@@ -129,6 +127,14 @@ fn claim(held: &Held, epoch: Epoch, deadline: Instant) -> AttemptClaim {
         deadline,
         extra_time_ms: held.merged.extra_time_ms(),
         entitled_ms: held.merged.entitled_ms(),
+    }
+}
+
+fn elsewhere(form: &StartForm) -> Elsewhere {
+    if form.moves {
+        Elsewhere::Move
+    } else {
+        Elsewhere::Refuse
     }
 }
 

@@ -7,6 +7,7 @@ use protocol::{
     hash::Hash,
     ids::{AttemptKey, CandidateId, CoordinatorId, GrantId, NodeId, SittingId},
     merge::LatePolicy,
+    needs::Need,
     roster::Candidate,
     time::Instant,
     wire::{join::Newcomer, renewal::CertificatesInUse},
@@ -391,6 +392,12 @@ fn of_level_two() -> Vec<Kept> {
             Command::NoteOpsUrl {
                 coordinator: CoordinatorId(1),
                 url: "x".into(),
+            },
+        ),
+        (
+            "260101020103",
+            Command::SetNeeds {
+                candidates: vec![(CandidateId(1), [Need::Scribe, Need::Contrast].into())],
             },
         ),
     ]

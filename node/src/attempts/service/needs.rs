@@ -1,0 +1,51 @@
+//! The record of an exam keeps the needs that stood in the roster while it was open, whatever the roster says later.
+
+use protocol::{
+    ids::AttemptKey,
+    needs::{self, Needs},
+    record::Event,
+    time::Instant,
+};
+
+use super::Attempts;
+use crate::attempts::{
+    over::{Over, over},
+    slot::Held,
+};
+
+impl Attempts {
+    /// Notes the needs that an open exam does not have yet. A failure keeps nobody from their exam: the next look tries again.
+    pub async fn note_needs(&self, key: AttemptKey, needs: &Needs) {
+        if needs.is_empty() {
+            return;
+        }
+        let (slot, turn) = self.turn_of(key).await;
+        let when = self.when();
+        let notes = slot.read(|held| missing_notes(held, needs, when.at));
+        if !notes.is_empty()
+            && let Err(error) = self.append(key, when, notes, turn).await
+        {
+            tracing::warn!(%error, sitting = %key.sitting, "a candidate's needs could not be noted yet");
+        }
+    }
+
+    /// The same for all open exams.
+    pub async fn note_all_needs(&self, needs_of: impl Fn(AttemptKey) -> Needs) {
+        let now = self.when().at;
+        let lacking = self
+            .book
+            .select(|held| !missing_notes(held, &needs_of(held.key), now).is_empty());
+        for key in lacking {
+            let needs = needs_of(key);
+            self.note_needs(key, &needs).await;
+        }
+    }
+}
+
+fn missing_notes(held: &Held, needs: &Needs, now: Instant) -> Vec<Event> {
+    if needs.is_empty() || over(held, now) != Over::Open {
+        return Vec::new();
+    }
+    let noted = needs::noted(&held.merged);
+    needs.difference(&noted).map(|need| need.note()).collect()
+}

@@ -1,0 +1,70 @@
+//! The candidates with needs, as `status` names them for the invigilator.
+
+use std::net::SocketAddr;
+
+use anyhow::bail;
+use protocol::needs::Need;
+use reqwest::{Client, StatusCode};
+
+use super::ANSWER_MAX;
+use crate::status::{Presence, WithNeeds};
+
+/// Lines below the node's table, which must stay on the screen.
+const NAMED_MAX: usize = 15;
+
+/// The node tells them only to its own user and to root.
+pub(super) async fn ask(address: SocketAddr) -> anyhow::Result<Vec<WithNeeds>> {
+    let client = Client::builder().no_proxy().timeout(ANSWER_MAX).build()?;
+    let answer = client.get(format!("http://{address}/needs")).send().await?;
+    match answer.status() {
+        StatusCode::NOT_FOUND => bail!("the running node is older than this command; restart it"),
+        StatusCode::FORBIDDEN => bail!("{}", answer.text().await?.trim()),
+        _ => Ok(answer.error_for_status()?.json().await?),
+    }
+}
+
+/// Those who sit now or soon, and how many others there are.
+pub(super) fn briefly(all: &[WithNeeds]) -> String {
+    let near = all.iter().filter(|one| one.presence.is_some());
+    told(all.len(), near.take(NAMED_MAX))
+}
+
+/// Everybody.
+pub(super) fn fully(all: &[WithNeeds]) -> String {
+    told(all.len(), all.iter())
+}
+
+fn told<'a>(count: usize, named: impl Iterator<Item = &'a WithNeeds>) -> String {
+    let mut lines: Vec<String> = named.map(line).collect();
+    let others = count - lines.len();
+    if others > 0 {
+        lines.push(format!(
+            "{others} not named here: `pariksha-node status --needs` names all"
+        ));
+    }
+    lines.insert(0, format!("candidates with needs: {count}"));
+    lines.join("\n  ")
+}
+
+fn line(one: &WithNeeds) -> String {
+    let facts = [("", &one.name), ("roll ", &one.roll), ("batch ", &one.batch)];
+    let known = facts.iter().filter(|(_, fact)| !fact.is_empty());
+    let who: Vec<String> = known.map(|(word, fact)| format!("{word}{fact}")).collect();
+    let presence = match one.presence {
+        Some(Presence::Answering) => ", answering",
+        Some(Presence::SignedIn) => ", signed in",
+        Some(Presence::Expected) => ", expected",
+        None => "",
+    };
+    let minutes = (u32::from(one.extra_permille) * 60 + 500) / 1000;
+    let time = format!("{minutes} extra minutes an hour");
+    let words = one.needs.iter().map(|need| match need {
+        Need::Time => time.as_str(),
+        Need::Scribe => "scribe",
+        Need::Letters => "large letters",
+        Need::Contrast => "high contrast",
+        Need::Reader => "reader or screen reader",
+    });
+    let needs = words.collect::<Vec<_>>().join(", ");
+    format!("{} ({}){presence}: {needs}", one.candidate, who.join(", "))
+}

@@ -1,9 +1,11 @@
-//! Who else's page may call this node: those of the district's other nodes, so that a page that was loaded from one can
-//! go on at another. The origins come from the directory; nothing else is ever allowed.
+//! Which pages at other addresses may call this node, so that a page that was loaded from one node can go on at another.
+//!
+//! A hall may open a node under a name that the directory does not have. So paths that need a token are open to any page: tokens
+//! are no cookies, and a stranger's page has none. What works without a token is for the district's other nodes alone.
 
 use axum::{
     body::Body,
-    http::{HeaderMap, HeaderValue, Method, Request, StatusCode, header},
+    http::{HeaderValue, Method, Request, StatusCode, header},
     response::Response,
 };
 
@@ -13,11 +15,28 @@ use crate::feed::Catalogue;
 /// How long a browser may remember the answer, in seconds.
 const PREFLIGHT_SECONDS: &str = "600";
 
-/// The origin that a request comes from, if it is one of the district's other nodes.
-pub(super) fn allowed(served: &Served, headers: &HeaderMap) -> Option<HeaderValue> {
-    let origin = headers.get(header::ORIGIN)?;
-    let own = served.attempts().book().own();
-    is_peer(&served.feed().catalogue(), own, origin).then(|| origin.clone())
+/// Everything under these needs a token.
+const WITH_TOKEN: [&str; 4] = [
+    "/api/v1/attempt",
+    "/api/v1/sittings",
+    "/api/v1/papers/",
+    "/api/v1/photo",
+];
+
+/// The origin that a request comes from, if it is another one and may read the answer.
+pub(super) fn allowed<B>(served: &Served, request: &Request<B>) -> Option<HeaderValue> {
+    let origin = request.headers().get(header::ORIGIN)?;
+    let site = request.headers().get("sec-fetch-site");
+    if site.is_some_and(|site| site == "same-origin") {
+        return None;
+    }
+    let path = request.uri().path();
+    let is_allowed = if WITH_TOKEN.iter().any(|start| path.starts_with(start)) {
+        origin.to_str().is_ok_and(|text| origin_of(text) == Some(text))
+    } else {
+        is_peer(&served.feed().catalogue(), served.attempts().book().own(), origin)
+    };
+    is_allowed.then(|| origin.clone())
 }
 
 /// Whether a browser only asks what it may send.

@@ -14,6 +14,7 @@ use protocol::{
     epoch::Epoch,
     hash::Hash,
     ids::{CandidateId, DeviceTag, DistrictId, ItemNo, PaperRef, ResponseSeq, Sequence, SittingId},
+    needs::Needs,
     order::Place,
     response::Response,
     time::Instant,
@@ -67,6 +68,9 @@ pub struct CandidateForm {
     pub district: DistrictId,
     /// Whether `GET photo` has a photo.
     pub photo: bool,
+    /// What the roster grants them.
+    #[serde(skip_serializing_if = "Needs::is_empty")]
+    pub needs: Needs,
 }
 
 /// A node that a page may go to.

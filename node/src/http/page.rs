@@ -14,7 +14,7 @@ use axum::{
     body::{Body, Bytes},
     extract::State,
     http::{HeaderMap, HeaderValue, Method, StatusCode, Uri, header},
-    response::{IntoResponse, Response},
+    response::{Html, IntoResponse, Redirect, Response},
 };
 use page::File;
 use protocol::hash::Hash;
@@ -143,6 +143,7 @@ pub async fn serve(
             page.shells
                 .response(&headers, || policy(&served.feed().catalogue())),
         ),
+        "reached" => Some(reached()),
         "sw.js" => Some(page.worker(&headers)),
         "fonts/devanagari" => page.font.as_ref().map(|font| font.response(&headers)),
         _ => page
@@ -150,12 +151,28 @@ pub async fn serve(
             .map(|file| Content::of(file).response(&headers, content_type(file.name), FOR_EVER)),
     };
     match found {
+        None if method == Method::GET && is_typed(path, &headers) => Redirect::to("/").into_response(),
         None => Problem::not_found().into_response(),
         Some(_) if method != Method::GET && method != Method::HEAD => {
             Problem::method_not_allowed().into_response()
         }
         Some(response) => response,
     }
+}
+
+/// Whether a person asks for this path, who means the exam whatever they typed. Programs are told that it is not there.
+fn is_typed(path: &str, headers: &HeaderMap) -> bool {
+    let wanted = headers.get(header::ACCEPT);
+    !path.starts_with("v/") && wanted.is_some_and(|types| types.as_bytes().starts_with(b"text/html"))
+}
+
+/// What somebody sees who came only to accept this node's certificate. The exam page would ask them to sign in a second time.
+fn reached() -> Response {
+    let headers = [
+        (header::CACHE_CONTROL, "no-store"),
+        (header::CONTENT_SECURITY_POLICY, "default-src 'none'"),
+    ];
+    (headers, Html(include_str!("../../templates/reached.html"))).into_response()
 }
 
 impl Page {

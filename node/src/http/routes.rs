@@ -82,12 +82,12 @@ impl Routes {
     pub(super) fn turn_away(&self, request: &Request<Incoming>) -> Response {
         let response = Problem::too_many_connections().into_response();
         let mut response = other_nodes::name_others(&self.served, response);
-        cors::mark(&mut response, cors::allowed(&self.served, request.headers()));
+        cors::mark(&mut response, cors::allowed(&self.served, request));
         response
     }
 
     async fn api(&self, peer: PeerAddress, request: Request<Incoming>, kind: Kind) -> Response {
-        let origin = cors::allowed(&self.served, request.headers());
+        let origin = cors::allowed(&self.served, &request);
         if cors::is_preflight(&request) {
             return cors::preflight(origin);
         }
@@ -143,6 +143,7 @@ fn table(served: Served) -> Router {
     let files = Arc::new(Page::new(served.settings()));
     let api = Router::new()
         .route("/v1/sign-in", post(handlers::sign_in::sign_in))
+        .route("/v1/nodes", get(handlers::sign_in::district_nodes))
         .route("/v1/sittings", get(handlers::sittings::sittings))
         .route("/v1/photo", get(handlers::photo::photo))
         .route("/v1/papers/{paper}/{version}", get(handlers::papers::paper))

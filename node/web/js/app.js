@@ -63,7 +63,7 @@ export class App {
   #earlyIn = null;
 
   async run() {
-    const needed = [crypto.subtle, globalThis.DecompressionStream, navigator.locks];
+    const needed = [crypto.subtle, globalThis.DecompressionStream, navigator.locks, AbortSignal.timeout];
     const isAble = needed.every(Boolean);
     // The device's disk is asked while the texts come.
     if (isAble) this.storage = new Storage();
@@ -209,6 +209,12 @@ export class App {
     this.#readPreferences().then(() => this.visit || this.to(this.#stage.render));
   }
 
+  /** The roster has corrected who is signed in. */
+  async candidateChanged() {
+    await this.#readPreferences();
+    this.#header.draw();
+  }
+
   #endVisit() {
     this.visit?.end();
     this.visit = null;
@@ -293,7 +299,7 @@ export class App {
   }
 
   async #readPreferences() {
-    await this.#appearance.read(this.storage, this.visit?.session.candidate.id);
+    await this.#appearance.read(this.storage, this.visit?.session.candidate.id, this.visit?.session.candidate.needs);
     this.#shellWords();
   }
 

@@ -1,21 +1,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { startExam } from "../js/lobby/start_exam.js";
-import { dayAndHour, needsPaper, offerOf, openingOf, paperDelay } from "../js/lobby/rules.js";
+import { dayAndHour, hourOf, isSameDay, needsPaper, paperDelay } from "../js/lobby/rules.js";
 import { Problem } from "../js/district/problems.js";
 
 const STATES = ["waiting", "open", "started", "submitted", "closed", "withdrawn"];
-
-test("every state of a sitting offers something to do or says why not", () => {
-  for (const state of STATES) {
-    const { button, does, text } = offerOf(state);
-    assert.ok(button || text, state);
-    assert.equal(Boolean(button), Boolean(does), state);
-  }
-  assert.equal(offerOf("waiting").does, "instructions");
-  assert.equal(offerOf("started").does, "resume");
-  assert.deepEqual(offerOf("withdrawn"), { text: "withdrawn" });
-});
 
 test("a paper is fetched for what may still be sat", () => {
   assert.deepEqual(STATES.filter((state) => needsPaper({ state })), ["waiting", "open", "started"]);
@@ -28,15 +17,14 @@ test("papers are fetched at once when the opening is near, and spread over a min
   assert.equal(paperDelay(600_000, () => 0.5), 30_000);
 });
 
-test("a card counts down to the opening, then says by when to begin for the whole time, and after that when the exam closes", () => {
-  const hour = 3_600_000;
-  const waiting = { state: "waiting", closes: Date.UTC(2026, 10, 24, 11, 49), duration_ms: hour };
-  assert.deepEqual(openingOf(waiting, { opens: 5_000, closes: 9_000 }), { key: "opensIn", time: "00:05" });
-  assert.deepEqual(openingOf(waiting, { opens: 0, closes: hour + 1 }), { key: "beginBefore", time: "16:19" });
-  assert.deepEqual(openingOf(waiting, { opens: 0, closes: hour }), { key: "openUntil", time: "17:19" });
-  assert.equal(openingOf({ ...waiting, state: "open" }, { opens: 0, closes: 7 * 86_400_000 }), null);
-  assert.equal(openingOf({ ...waiting, state: "started" }, { opens: 0, closes: 9_000 }), null);
-  assert.equal(openingOf(waiting, { opens: null, closes: null }), null);
+test("a time names its zone where the computer's clock shows another", () => {
+  const instant = Date.UTC(2026, 10, 24, 4, 30);
+  process.env.TZ = "America/Los_Angeles";
+  assert.equal(hourOf(instant), "10:00 IST");
+  process.env.TZ = "Asia/Kolkata";
+  assert.equal(hourOf(instant), "10:00");
+  assert.ok(isSameDay(instant, Date.UTC(2026, 10, 23, 18, 30)));
+  assert.ok(!isSameDay(instant, Date.UTC(2026, 10, 24, 18, 30)));
 });
 
 test("the day and hour of the opening is told in India's time, with latin digits", () => {
@@ -115,6 +103,13 @@ test("a start ends where only the candidate can go on", async () => {
   const expired = starting(["token-expired"]);
   await startExam(expired.app, expired.sitting, expired.screen);
   assert.deepEqual(expired.told, ["busy", "idle", "signed out"]);
+});
+
+test("a start waits for no paper once the exam has closed", async () => {
+  const { app, sitting, screen, told } = starting(["not-released"]);
+  sitting.closes = performance.now();
+  await startExam(app, sitting, screen);
+  assert.deepEqual(told, ["busy", "idle", "closed"]);
 });
 
 test("a move goes on by itself once the invigilator has unlocked it", async () => {

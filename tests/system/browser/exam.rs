@@ -62,6 +62,14 @@ async fn browser_goes_on_when_more_time_is_given() -> anyhow::Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn browser_is_told_the_truth_before_the_exam() -> anyhow::Result<()> {
+    if !is_ready() {
+        return Ok(());
+    }
+    judged(&Hall::open_in("mumbai", 3, "60m").await?, "lobby.mjs", &[]).await
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn browser_loses_nothing_on_a_lan_that_flaps() -> anyhow::Result<()> {
     let minutes = std::env::var("PARIKSHA_FLAP_MINUTES").unwrap_or_else(|_| FLAP_MINUTES.to_owned());
     sat("flapping.mjs", 1, &[("PARIKSHA_FLAP_MINUTES", &minutes)]).await

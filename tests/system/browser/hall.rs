@@ -76,8 +76,14 @@ impl Hall {
 
     /// The same, with an exam that takes so long.
     pub(super) async fn open_for(per_district: usize, duration: &str) -> anyhow::Result<Self> {
+        Self::open_in("all", per_district, duration).await
+    }
+
+    /// The same, in one district or in "all". A script may plan exams of its own in the others.
+    pub(super) async fn open_in(district: &str, per_district: usize, duration: &str) -> anyhow::Result<Self> {
         let cluster = Cluster::start().await?;
-        let sign_ins = crowd::enrol(&cluster, per_district + 1).await?;
+        let mut sign_ins = crowd::enrol(&cluster, per_district + 1).await?;
+        sign_ins.retain(|one| district == "all" || one.district == district);
         let paper = cluster.file("paper.csv", paper()?)?;
         let imported = cluster
             .ctl(&["paper", "import", &paper, "--title", TITLE])
@@ -100,7 +106,7 @@ impl Hall {
                 "--duration",
                 duration,
                 "--districts",
-                "all",
+                district,
             ])
             .await?;
         cluster.ctl(&["paper", "release", paper]).await?;
@@ -135,6 +141,7 @@ impl Hall {
         let nodes = nodes.iter().map(|node| {
             let told = json!({
                 "district": node.district, "port": node.plain.port(), "data": node.data, "operator": node.operator,
+                "https": node.https.port(),
             });
             (node.name.clone(), told)
         });

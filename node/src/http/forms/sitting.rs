@@ -7,6 +7,8 @@ use protocol::{
 };
 use serde::Serialize;
 
+use super::CandidateForm;
+
 /// `GET sittings`.
 #[derive(Debug, Serialize)]
 pub struct SittingsAnswer {
@@ -16,6 +18,8 @@ pub struct SittingsAnswer {
     pub clock_error_ms: u32,
     /// When the page should look again.
     pub look_again_ms: u32,
+    /// As the roster has them now.
+    pub candidate: CandidateForm,
     /// The candidate's sittings.
     pub sittings: Vec<SittingForm>,
 }
@@ -35,6 +39,8 @@ pub struct SittingForm {
     pub closes: Instant,
     /// Before extra time.
     pub duration_ms: u32,
+    /// The candidate's extra time by the roster. It is added to the duration, and to `closes`.
+    pub extra_ms: i64,
     /// What the candidate can do.
     pub state: SittingState,
     /// Once started.

@@ -15,13 +15,12 @@ use protocol::{
     token::Claims,
 };
 
-use super::sittings::Lobby;
+use super::sittings::{Lobby, candidate_form};
 use crate::{
-    disk_work::disk_work,
     feed::Catalogue,
     http::{
         extract::{JsonBody, PeerAddress},
-        forms::{CandidateForm, NodeForm, SignInAnswer, SignInForm},
+        forms::{NodeForm, SignInAnswer, SignInForm},
         problem::Problem,
         served::{Served, district},
     },
@@ -66,18 +65,12 @@ pub async fn sign_in(
         attempt: None,
         stays: Stays::default(),
     };
-    let photo = has_photo(&served, candidate.id).await;
+    let told = candidate_form(&served, &catalogue, candidate).await;
     let lobby = Lobby::of(&served, &catalogue, candidate, now);
     Ok(Json(SignInAnswer {
         token: served.token(district, &claims)?,
         device,
-        candidate: CandidateForm {
-            id: candidate.id,
-            name: candidate.name.clone(),
-            roll: candidate.roll.clone(),
-            district: candidate.district,
-            photo,
-        },
+        candidate: told,
         server_time: now,
         nodes: nodes(&served, &catalogue),
         sittings: lobby.forms(),
@@ -104,13 +97,6 @@ fn whose<'a>(
     Ok(candidate)
 }
 
-async fn has_photo(served: &Served, candidate: CandidateId) -> bool {
-    let Some(photos) = served.photos().cloned() else {
-        return false;
-    };
-    disk_work(move || photos.has(candidate)).await
-}
-
 /// The candidate's attempts of sittings that are on, or soon will be.
 fn current_attempts(
     served: &Served,
@@ -131,6 +117,11 @@ fn current_attempts(
             candidate: candidate.id,
         })
         .collect()
+}
+
+/// `GET /api/v1/nodes`: for the device check, which tries each node before anybody has signed in.
+pub async fn district_nodes(State(served): State<Served>) -> Json<serde_json::Value> {
+    Json(serde_json::json!({ "nodes": nodes(&served, &served.feed().catalogue()) }))
 }
 
 /// Where the page may go: this node, then the others of the district.

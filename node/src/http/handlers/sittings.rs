@@ -9,14 +9,22 @@ use axum::{
     http::{HeaderMap, HeaderName, HeaderValue, StatusCode, header},
     response::{IntoResponse, Response},
 };
-use protocol::{feed::PaperNotice, ids::AttemptKey, roster::Candidate, sitting::Sitting, time::Instant};
+use protocol::{
+    deadline,
+    feed::PaperNotice,
+    ids::{AttemptKey, CandidateId},
+    roster::Candidate,
+    sitting::Sitting,
+    time::Instant,
+};
 
 use crate::{
     attempts::slot::Held,
+    disk_work::disk_work,
     feed::Catalogue,
     http::{
         extract::SignedIn,
-        forms::{SealedForm, SittingForm, SittingState, SittingsAnswer},
+        forms::{CandidateForm, SealedForm, SittingForm, SittingState, SittingsAnswer},
         look_again::look_again_ms,
         page::{is_unchanged, quoted},
         problem::Problem,
@@ -42,6 +50,7 @@ struct Seen<'a> {
     sitting: &'a Sitting,
     state: SittingState,
     deadline: Option<Instant>,
+    extra_ms: i64,
     is_released: bool,
     /// Once the sealed paper is here.
     sealed: Option<&'a PaperNotice>,
@@ -71,12 +80,37 @@ pub async fn sittings(
             server_time: when.at,
             clock_error_ms: when.error_ms,
             look_again_ms: lobby.look_again_ms(),
+            candidate: candidate_form(&served, &catalogue, candidate).await,
             sittings: lobby.forms(),
         })
         .into_response()
     };
     response.headers_mut().insert(header::ETAG, tag);
     Ok(response)
+}
+
+/// What the page shows of a candidate.
+pub(super) async fn candidate_form(
+    served: &Served,
+    catalogue: &Catalogue,
+    candidate: &Candidate,
+) -> CandidateForm {
+    let photo = has_photo(served, candidate.id).await;
+    CandidateForm {
+        id: candidate.id,
+        name: candidate.name.clone(),
+        roll: candidate.roll.clone(),
+        district: candidate.district,
+        photo,
+        needs: catalogue.needs_of(candidate),
+    }
+}
+
+async fn has_photo(served: &Served, candidate: CandidateId) -> bool {
+    let Some(photos) = served.photos().cloned() else {
+        return false;
+    };
+    disk_work(move || photos.has(candidate)).await
 }
 
 // === impl Lobby ===
@@ -155,6 +189,9 @@ impl<'a> Seen<'a> {
                 other => other,
             },
             deadline,
+            // What a start at the last moment would still give.
+            extra_ms: deadline::at_start(sitting, sitting.closes, candidate.extra_permille).0
+                - sitting.closes.0,
             is_released: catalogue.releases.contains_key(&sitting.paper),
             sealed: notice.filter(|notice| served.feed().blob(notice.blob).is_some()),
         }
@@ -169,6 +206,7 @@ impl<'a> Seen<'a> {
             opens: sitting.opens,
             closes: sitting.closes,
             duration_ms: sitting.duration_ms,
+            extra_ms: self.extra_ms,
             state: self.state,
             deadline: self.deadline,
             released: self.is_released,

@@ -7,11 +7,11 @@ use super::node::{CANDIDATE, CODE, Node, OPENS, SEALED, sealed_paper, send};
 use crate::http::{BindError, HttpServer, Settings};
 
 #[tokio::test]
-async fn only_the_districts_other_nodes_may_call_across_origins() {
+async fn without_a_token_only_the_districts_other_nodes_may_call_across_origins() {
     let directory = tempfile::tempdir().unwrap();
     let node = Node::open(&directory).await;
     let preflight = |origin: &'static str| {
-        node.request(Method::OPTIONS, "/api/v1/attempt/responses")
+        node.request(Method::OPTIONS, "/api/v1/sign-in")
             .header("origin", origin)
             .header("access-control-request-method", "POST")
     };
@@ -46,6 +46,25 @@ async fn only_the_districts_other_nodes_may_call_across_origins() {
         refused.headers["access-control-allow-origin"],
         "https://mumbai-2.example:8443"
     );
+    node.stop().await;
+}
+
+#[tokio::test]
+async fn a_page_under_another_name_may_call_what_needs_a_token() {
+    let directory = tempfile::tempdir().unwrap();
+    let node = Node::open(&directory).await;
+    for (path, status, is_readable) in [
+        ("sittings", 401, true),
+        ("attempt", 401, true),
+        ("nodes", 200, false),
+    ] {
+        let request = node.request(Method::GET, &format!("/api/v1/{path}"));
+        let answer = send(request.header("origin", "https://10.2.0.5:8443")).await;
+        assert_eq!(answer.status, status, "{path}");
+        let is_marked = answer.headers.contains_key("access-control-allow-origin");
+        assert_eq!(is_marked, is_readable, "{path}");
+        assert!(!answer.headers.contains_key("access-control-allow-credentials"));
+    }
     node.stop().await;
 }
 
@@ -116,9 +135,9 @@ async fn the_page_is_served_in_the_candidates_language_with_a_strict_policy() {
     assert_eq!(page.headers["cross-origin-opener-policy"], "same-origin");
     assert_eq!(page.headers["cache-control"], "no-cache");
     for (asked, told) in [
-        ("mr-IN, en;q=0.5", "lang=\"mr\""),
-        ("fr, hi;q=0.8", "lang=\"hi\""),
-        ("fr", "lang=\"en\""),
+        ("mr-IN, en;q=0.5", "<html lang=\"mr\""),
+        ("fr, hi;q=0.8", "<html lang=\"hi\""),
+        ("fr", "<html lang=\"en\""),
     ] {
         let page = send(node.request(Method::GET, "/").header("accept-language", asked)).await;
         assert!(page.body.as_str().unwrap().contains(told), "{asked}");

@@ -1,25 +1,19 @@
 // What a candidate should know before the time begins to run; read as often as they like, also while the opening is awaited.
-import { STATES } from "../attempt/palette.js";
-import { button, h, setText, show } from "../dom.js";
-import { shapeOf } from "../exam/palette_view.js";
-import { stateWords } from "../exam/words.js";
+import { button, h, refill, show } from "../dom.js";
+import { howItWorks } from "./how_it_works.js";
+import { ServersNote } from "./servers_note.js";
+import { StandingLine } from "./standing_line.js";
 import { startExam } from "./start_exam.js";
 import { LobbyWatch } from "./watch.js";
-import { openingWords } from "./words.js";
 
 /**
  * @typedef {import("./visit.js").Visit} Visit
- * @typedef {import("../attempt/palette.js").ItemState} ItemState
- * @typedef {import("../dom.js").Child} Child
  * @typedef {import("./rules.js").Sitting} Sitting
  * @typedef {{hasRead: boolean, isStarting: boolean, isMove: boolean}} Agreed
  */
 
-/** What each state of the palette means, by its name. */
-const LEGEND = {
-  unseen: "legendUnseen", unanswered: "legendUnanswered", answered: "legendAnswered", marked: "legendMarked",
-  "answered-marked": "legendAnsweredMarked",
-};
+/** The texts of a start that waits for what the line names too. */
+const AWAITED = ["waitsOpen", "waitsRelease", "waitsPaper", "waitsClock"];
 
 /**
  * Shows the instructions of a sitting.
@@ -30,36 +24,6 @@ export function showInstructions(visit, sitting) {
   const screen = new InstructionsScreen(visit, sitting);
   screen.open();
   return { tick: () => screen.tick(), leave: () => screen.leave() };
-}
-
-/**
- * The chapters: a heading and what stands below it.
- * @param {Visit["say"]} say
- * @param {Sitting} sitting
- */
-function chapters(say, { duration_ms: durationMs }) {
-  const points = (/** @type {string[]} */ ...texts) => h("ul", {}, texts.map((text) => h("li", {}, text)));
-  const keys = { next: say("next"), mark: say("mark"), clear: say("clear") };
-  /** @type {(key: string, content: Child) => Child} */
-  const chapter = (key, content) => [h("h2", {}, say(key)), content];
-  return [
-    chapter("aboutTime", points(say("timeBegins", { count: Math.round(durationMs / 60_000) }), say("timeShown"), say("timeEnds"))),
-    chapter("aboutAnswers", points(say("savedAtOnce"), say("goesOn", keys), say("ratingRule"), say("markedCounts"))),
-    chapter("aboutPalette", legend(say)),
-    chapter("aboutSaving", points(say("stateDevice"), say("stateDistrict"), say("stateCentre"))),
-    chapter("aboutConnection", points(say("keepAnswering"), say("afterLong"), say("afterReload"))),
-    chapter("aboutKeys", points(say("keysAll"), say("languageHint"), say("displayHint"))),
-  ];
-}
-
-/**
- * The signs of the palette, each with what it means.
- * @param {Visit["say"]} say
- */
-function legend(say) {
-  const line = (/** @type {ItemState} */ state) =>
-    h("li", {}, shapeOf(state), h("span", {}, h("b", {}, stateWords(say, state)), `: ${say(LEGEND[state])}`));
-  return h("ul", { class: "legend" }, STATES.map(line));
 }
 
 class InstructionsScreen {
@@ -79,21 +43,23 @@ class InstructionsScreen {
     this.state = visit.agreed.get(sitting.id) ?? { hasRead: false, isStarting: false, isMove: false };
     visit.agreed.set(sitting.id, this.state);
     this.notice = h("div", { role: "status" });
-    this.countdown = h("p", { role: "timer", class: "countdown" });
+    this.line = new StandingLine(visit, sitting.id);
+    this.servers = new ServersNote(visit);
     this.box = h("input", { type: "checkbox", id: "has-read", checked: this.state.hasRead, change: () => this.agree() });
-    this.button = button("begin", visit.say("readyToBegin"), () => this.begin(), { class: "main" });
+    this.button = button("begin", visit.say("readyToBegin"), () => this.begin(), { class: "main", "aria-describedby": this.line.id });
+    this.agreement = h("label", { class: "check agree" }, this.box, h("span", {}, visit.say("haveRead")));
+    this.backButton = button("back", visit.say("toExams"), () => this.back());
     this.watch = new LobbyWatch(visit, { changed: () => this.tick(), trouble: (text) => this.trouble(text) });
   }
 
   open() {
     const { visit: { say, storage: { trouble } }, sitting } = this;
-    const back = button("back", say("toExams"), () => this.back());
     show(
-      h("h1", {}, say("instructions")), h("p", { class: "exam-title" }, sitting.title), this.countdown,
-      h("div", { class: "instructions" }, chapters(say, sitting)),
+      h("h1", {}, say("instructions")), h("p", { class: "exam-title" }, sitting.title),
+      h("div", { class: "instructions" }, howItWorks({ say })),
       trouble ? h("p", { class: "notice" }, say(trouble)) : "",
-      h("label", { class: "check agree" }, this.box, h("span", {}, say("haveRead"))), this.notice,
-      h("div", { class: "row" }, this.button, back),
+      this.servers.element, this.agreement, this.line.element, this.notice,
+      h("div", { class: "row" }, this.button, this.backButton),
     );
     this.agree();
     this.tick();
@@ -108,7 +74,16 @@ class InstructionsScreen {
 
   tick() {
     const { visit } = this;
-    setText(this.countdown, openingWords(visit, visit.session.sittings.find(({ id }) => id === this.sitting.id) ?? this.sitting));
+    // One that the node no longer lists is not this candidate's any more.
+    const sitting = visit.session.sittings.find(({ id }) => id === this.sitting.id) ?? { ...this.sitting, state: "withdrawn" };
+    const { mood } = this.line.show(sitting);
+    const isOver = mood === "over";
+    if (isOver && [this.button, this.box].some((each) => each === document.activeElement)) this.backButton.focus();
+    this.button.hidden = isOver;
+    this.agreement.hidden = isOver;
+    // The line says what is awaited.
+    this.notice.hidden = isOver || (mood === "wait" && AWAITED.some((name) => visit.say(name) === this.notice.textContent));
+    this.servers.tick();
   }
 
   leave() {
@@ -136,7 +111,7 @@ class InstructionsScreen {
   tell(text, ...more) {
     this.isTrouble = false;
     if (this.notice.textContent === text && more.length === 0) return;
-    this.notice.replaceChildren(...(text === "" ? [] : [h("p", { class: "notice" }, text)]), ...more);
+    refill(this.notice, ...(text === "" ? [] : [h("p", { class: "notice" }, text)]), ...more);
   }
 
   /** @param {{isMove?: boolean}} [how] */

@@ -1,5 +1,6 @@
 // What the sign-in form says of answers that earlier candidates left at this device, for whoever looks after the hall.
-import { button, h } from "../dom.js";
+import { announce, button, h } from "../dom.js";
+import { fileNote } from "../exam/file_offer.js";
 
 /**
  * @typedef {import("../attempt/left_attempt.js").LeftAttempt} LeftAttempt
@@ -30,8 +31,8 @@ function lineOf(say, attempt) {
 
 export class LeftNote {
   #left;
-  /** Whose file could not be made, by their keys. @type {Set<string>} */
-  #failed = new Set();
+  /** The names of the files that were saved, by the attempts' keys; null where none could be made. @type {Map<string, string | null>} */
+  #files = new Map();
 
   /** @param {Pick<import("./left_answers.js").LeftAnswers, "say" | "waiting" | "saveFile" | "reported">} left */
   constructor(left) {
@@ -42,7 +43,7 @@ export class LeftNote {
   show(box) {
     const { say, waiting } = this.#left;
     const lines = waiting.filter(({ needsTelling }) => needsTelling).map((attempt) => lineOf(say, attempt));
-    const drawn = JSON.stringify([lines.map(({ words, hint }) => [words, hint]), [...this.#failed]]);
+    const drawn = JSON.stringify([lines.map(({ words, hint }) => [words, hint]), [...this.#files]]);
     if (box.dataset.drawn === drawn) return;
     box.dataset.drawn = drawn;
     const focused = /** @type {HTMLElement | null} */ (document.activeElement)?.dataset.left;
@@ -58,8 +59,9 @@ export class LeftNote {
     const { say } = this.#left;
     const { key } = attempt;
     const save = async () => {
-      this.#failed.delete(key);
-      await this.#left.saveFile(attempt).catch(() => this.#failed.add(key));
+      const name = await this.#left.saveFile(attempt).catch(() => null);
+      this.#files.set(key, name);
+      announce(fileNote(say, name).textContent ?? "");
       this.show(box);
     };
     return h("div", { class: "notice" },
@@ -67,6 +69,6 @@ export class LeftNote {
       h("div", { class: "row" },
         h("button", { type: "button", "data-left": key, click: save }, say("saveFile")),
         !attempt.hasUnsent && button("reported", say("leftReported"), () => this.#left.reported(attempt))),
-      this.#failed.has(key) && h("p", { class: "error", role: "alert" }, say("fileFailed")));
+      this.#files.has(key) && fileNote(say, this.#files.get(key) ?? null));
   }
 }

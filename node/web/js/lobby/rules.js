@@ -1,14 +1,12 @@
 // What the lobby decides. Pure: time and chance come in as arguments.
-import { clockText } from "../district/timer.js";
 
 /** Sealed papers of a hall are fetched over so long while the opening is far. */
 const SPREAD_MS = 60_000;
 /** When less is left until the opening, the paper is fetched at once. */
 const NEAR_MS = 120_000;
-/** Until when a start is possible is told from here on. */
-const LAST_MS = 12 * 3_600_000;
 /** All districts are in one time zone. */
 const TIME_ZONE = "Asia/Kolkata";
+const ZONE_MINUTES = 330;
 
 /**
  * @typedef {object} Sitting
@@ -17,7 +15,10 @@ const TIME_ZONE = "Asia/Kolkata";
  * @property {"waiting" | "open" | "started" | "submitted" | "closed" | "withdrawn"} state
  * @property {number} opens District time, as are all instants.
  * @property {number} closes
- * @property {number} duration_ms
+ * @property {number} duration_ms Without extra time.
+ * @property {number} [extra_ms] What the roster gives this candidate; nodes of the first release do not say.
+ * @property {number | null} [deadline] Once started.
+ * @property {boolean} released
  * @property {Sealed | null} [sealed]
  */
 /** @typedef {{url: string, bytes: number, hash: string}} Sealed Where a sealed paper is, and what it must be. */
@@ -29,6 +30,7 @@ const TIME_ZONE = "Asia/Kolkata";
  * @property {number} district
  * @property {string} [centre]
  * @property {boolean} [photo] Whether the node has one.
+ * @property {string[]} [needs] What the roster grants them.
  */
 /**
  * @typedef {object} Session
@@ -38,27 +40,6 @@ const TIME_ZONE = "Asia/Kolkata";
  * @property {Sitting[]} sittings
  * @property {boolean} confirmed Whether the candidate said that it is them.
  */
-
-/**
- * What a sitting's card offers: the key of its button and what the button does, or the key of why there is none.
- * @param {Sitting["state"]} state
- * @returns {{button?: string, does?: "instructions" | "resume" | "receipt", text?: string}}
- */
-export function offerOf(state) {
-  switch (state) {
-    case "waiting":
-    case "open":
-      return { button: "start", does: "instructions" };
-    case "started":
-      return { button: "resume", does: "resume", text: "begun" };
-    case "submitted":
-      return { button: "seeReceipt", does: "receipt", text: "handedIn" };
-    case "withdrawn":
-      return { text: "withdrawn" };
-    default:
-      return { text: "closed" };
-  }
-}
 
 /**
  * Whether the sealed paper of a sitting is still needed at this device.
@@ -76,19 +57,12 @@ export function paperDelay(opensInMs, random = Math.random) {
 }
 
 /**
- * What is told of when an exam can be started: how long until it opens, then by when to begin. Whoever begins so late that the exam closes before
- * their time is over has less of it: they are told when it closes.
- * @param {Pick<Sitting, "state" | "closes" | "duration_ms">} sitting
- * @param {{opens: number | null, closes: number | null}} left Milliseconds until each, 0 once it has passed.
- * @returns {{key: "opensIn" | "beginBefore" | "openUntil", time: string} | null}
+ * Whether two instants are on one day in India.
+ * @type {(one: number, other: number) => boolean}
  */
-export function openingOf({ state, closes: end, duration_ms: durationMs }, { opens, closes }) {
-  if (state !== "waiting" && state !== "open") return null;
-  if (opens === null || closes === null) return null;
-  if (opens > 0) return { key: "opensIn", time: clockText(opens) };
-  if (closes === 0 || closes > LAST_MS) return null;
-  return closes > durationMs ? { key: "beginBefore", time: hourOf(end - durationMs) } : { key: "openUntil", time: hourOf(end) };
-}
+export const isSameDay = (one, other) => dayOf(one) === dayOf(other);
+
+const dayOf = (/** @type {number} */ instant) => Math.floor((instant + ZONE_MINUTES * 60_000) / 86_400_000);
 
 /**
  * The day and hour of an instant, with latin digits in every language.
@@ -105,7 +79,15 @@ export function dayAndHour(instant, language) {
  */
 export const hourOf = (instant) => formatted(instant, "en", {});
 
-/** @type {(instant: number, language: string, day: Intl.DateTimeFormatOptions) => string} */
-const formatted = (instant, language, day) => new Intl.DateTimeFormat(`${language}-IN-u-nu-latn`, {
-  ...day, timeZone: TIME_ZONE, hour: "2-digit", minute: "2-digit", hourCycle: "h23",
-}).format(instant);
+/**
+ * India's time. It says so on a computer whose own clock shows another zone.
+ * @param {number} instant
+ * @param {string} language
+ * @param {Intl.DateTimeFormatOptions} day
+ */
+function formatted(instant, language, day) {
+  const text = new Date(instant).toLocaleString(`${language}-IN-u-nu-latn`, {
+    ...day, timeZone: TIME_ZONE, hour: "2-digit", minute: "2-digit", hourCycle: "h23",
+  });
+  return new Date(instant).getTimezoneOffset() === -ZONE_MINUTES ? text : `${text} IST`;
+}

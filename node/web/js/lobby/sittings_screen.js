@@ -1,19 +1,24 @@
-// The lobby: the candidate's sittings with a countdown by district time. What an exam needs is brought here meanwhile.
+// The lobby: the candidate's sittings and where each stands. What an exam needs is brought here meanwhile.
 import { noteReported } from "../attempt/uncounted.js";
 import { missingCount } from "../device/page_files.js";
-import { button, h, setText, show } from "../dom.js";
+import { button, focusHeading, h, refill, setText, show } from "../dom.js";
 import { fileOffer } from "../exam/file_offer.js";
-import { dayAndHour, needsPaper, offerOf } from "./rules.js";
+import { showNeeds } from "./needs_note.js";
+import { needsPaper } from "./rules.js";
+import { ServersNote } from "./servers_note.js";
 import { unreportedAttempts } from "./sign_out.js";
+import { StandingLine } from "./standing_line.js";
 import { startExam } from "./start_exam.js";
 import { LobbyWatch } from "./watch.js";
-import { openingWords } from "./words.js";
 
 /**
  * @typedef {import("./visit.js").Visit} Visit
  * @typedef {import("./rules.js").Sitting} Sitting
  * @typedef {{element: HTMLElement, tick: () => void}} Card
  */
+
+/** What a card's button says; after the end there is none. */
+const OFFERS = { wait: "readInstructions", begin: "start", late: "start", running: "resume", done: "seeReceipt", over: null };
 
 /**
  * Shows the list.
@@ -36,14 +41,18 @@ class SittingsScreen {
   starting = null;
   /** Whether what is said is of the network, not of what the candidate did. */
   isTrouble = false;
-  /** What the cards were drawn from. */
-  drawn = "";
+  /** The sittings that have cards. @type {string | null} */
+  drawn = null;
   /** @type {Card[]} */
   cards = [];
 
   /** @param {Visit} visit */
   constructor(visit) {
     this.visit = visit;
+    this.welcome = h("h1");
+    this.numbers = h("p");
+    this.needs = h("div");
+    this.servers = new ServersNote(visit);
     this.list = h("div");
     this.notice = h("div", { class: "notice", role: "status", hidden: true });
     this.watch = new LobbyWatch(visit, { changed: () => this.draw(), trouble: (text) => this.trouble(text) });
@@ -52,13 +61,13 @@ class SittingsScreen {
   open() {
     const { visit, list, notice } = this;
     const { say } = visit;
-    const { name, id, roll } = visit.session.candidate;
     const { trouble } = visit.storage;
+    this.greet();
     show(
-      h("h1", {}, say("welcome", { name })),
-      h("p", {}, `${say("candidateNumber")} ${id} · ${say("roll")} ${roll}`),
+      this.welcome, this.numbers,
       trouble ? h("p", { class: "notice" }, say(trouble)) : "",
-      h("h2", {}, say("yourSittings")), notice, list,
+      this.servers.element,
+      h("h2", {}, say("yourSittings")), notice, list, this.needs,
       h("h2", {}, say("beforeExam")),
       h("div", { class: "row" },
         button("check", say("checkTitle"), () => visit.openCheck()),
@@ -69,6 +78,14 @@ class SittingsScreen {
     this.watch.run();
   }
 
+  /** The roster may be corrected while the candidate waits. */
+  greet() {
+    const { say, session: { candidate: { name, id, roll } } } = this.visit;
+    setText(this.welcome, say("welcome", { name }));
+    showNeeds(this.needs, say, this.visit.session.candidate.needs);
+    setText(this.numbers, `${say("candidateNumber")} ${id}${roll ? ` · ${say("roll")} ${roll}` : ""}`);
+  }
+
   leave() {
     this.isGone = true;
     this.watch.stop();
@@ -76,6 +93,7 @@ class SittingsScreen {
 
   tick() {
     for (const card of this.cards) card.tick();
+    this.servers.tick();
   }
 
   /**
@@ -92,7 +110,7 @@ class SittingsScreen {
   /** @param {string} text */
   tell(text) {
     this.isTrouble = false;
-    setText(this.notice, text);
+    if (this.notice.textContent !== text) refill(this.notice, text);
     this.notice.hidden = text === "";
   }
 
@@ -116,12 +134,13 @@ class SittingsScreen {
     this.notice.scrollIntoView({ block: "nearest" });
   }
 
-  /** Draws the cards anew where they would say something else; the focus stays where it was. */
+  /** Draws the cards anew where there are other sittings; the focus stays where it was. */
   draw() {
     if (this.isGone) return;
     const { visit, list } = this;
-    const drawn = JSON.stringify([visit.session.sittings, this.starting]);
-    if (this.drawn === drawn) return;
+    this.greet();
+    const drawn = visit.session.sittings.map(({ id }) => id).join();
+    if (this.drawn === drawn) return void this.tick();
     this.drawn = drawn;
     const hadFocus = document.activeElement;
     const focused = hadFocus instanceof HTMLElement ? hadFocus.dataset.sitting : undefined;
@@ -133,30 +152,25 @@ class SittingsScreen {
   }
 
   /**
-   * @param {Sitting} sitting
+   * @param {Sitting} first as it is now; the card follows what the node tells later
    * @returns {Card}
    */
-  card(sitting) {
+  card(first) {
     const { visit } = this;
-    const { say } = visit;
-    const countdown = h("p", { role: "timer", class: "countdown" });
-    const here = h("p", { class: "hint" });
-    const { button: offer, text } = offerOf(sitting.state);
-    const isWaiting = sitting.state === "waiting";
-    const element = h("section", { class: "card", "data-sitting-state": sitting.state },
-      h("h3", {}, sitting.title),
-      h("p", {}, `${say("duration")}: ${say("minutes", { count: Math.round(sitting.duration_ms / 60_000) })}`),
-      isWaiting && h("p", {}, say("opensOn", { time: dayAndHour(sitting.opens, visit.language) })),
-      text && h("p", { class: sitting.state === "withdrawn" && "notice" }, say(text)),
-      countdown,
-      needsPaper(sitting) && here,
-      offer && h("button", {
-        class: "main", type: "button", "data-sitting": sitting.id, "aria-disabled": this.starting === sitting.id && "true",
-        click: () => this.go(sitting),
-      }, say(offer)));
+    const freshest = () => visit.session.sittings.find(({ id }) => id === first.id) ?? first;
+    const [title, here, line] = [h("h3"), h("p", { class: "hint" }), new StandingLine(visit, first.id)];
+    const go = h("button", { class: "main", type: "button", "data-sitting": first.id, "aria-describedby": line.id, click: () => this.go(freshest()) });
+    const element = h("section", { class: "card" }, title, line.element, here, go);
     const tick = () => {
-      setText(countdown, openingWords(visit, sitting));
-      setText(here, this.hereWords(sitting));
+      const sitting = freshest();
+      const offer = OFFERS[line.show(sitting).mood];
+      element.dataset.sittingState = sitting.state;
+      setText(title, sitting.title);
+      setText(here, offer && needsPaper(sitting) ? this.hereWords(sitting) : "");
+      if (offer) setText(go, visit.say(offer));
+      else if (go === document.activeElement) focusHeading(document);
+      go.hidden = !offer;
+      go.setAttribute("aria-disabled", String(this.starting === sitting.id));
     };
     return { element, tick };
   }
@@ -169,8 +183,8 @@ class SittingsScreen {
     const { say, papersHere } = this.visit;
     const hasPaper = sealed && papersHere.has(sealed.hash);
     const count = missingCount();
-    const page = count > 0 ? say("pageComing", { count }) : hasPaper && this.watch.hasPage && say("allHere");
-    return [say(hasPaper ? "paperHere" : "paperComing"), page || ""].join(" ").trim();
+    if (hasPaper && count === 0 && this.watch.hasPage) return say("allHere");
+    return [say(hasPaper ? "paperHere" : "paperComing"), count > 0 ? say("pageComing", { count }) : ""].join(" ").trim();
   }
 
   /**
@@ -179,8 +193,8 @@ class SittingsScreen {
    */
   go(sitting) {
     if (this.starting !== null) return undefined;
-    const { does } = offerOf(sitting.state);
-    return does === "instructions" ? this.visit.openInstructions(sitting) : this.start(sitting);
+    const isBegun = sitting.state === "started" || sitting.state === "submitted";
+    return isBegun ? this.start(sitting) : this.visit.openInstructions(sitting);
   }
 
   /**
@@ -190,7 +204,8 @@ class SittingsScreen {
   start(sitting, how) {
     const busy = (/** @type {boolean} */ isStarting) => {
       this.starting = isStarting ? sitting.id : null;
-      if (isStarting) this.tell("");
+      // "Continue here" stood in the notice, which keeps the focus.
+      if (isStarting) this.tell(how?.isMove ? this.visit.say("starting") : "");
       this.draw();
     };
     const tell = (/** @type {string} */ text) => this.tell(text);

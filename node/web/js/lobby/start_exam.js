@@ -51,11 +51,26 @@ export async function startExam(visit, sitting, screen, { isMove = false } = {})
         else screen.tell(visit.explain(error));
         return;
       }
+      if (isTooLate(visit, sitting, problem)) {
+        screen.busy(false);
+        return screen.tell(visit.say("closed"));
+      }
       screen.tell(waitingWords(visit, problem));
       visit.client.moveOn(problem);
       await waitUnless(Math.min(backOff(tries, problem), visit.client.patienceLeft()), screen.isGone);
     }
   }
+}
+
+/**
+ * Whether the exam has closed while its paper was awaited.
+ * @param {Visit} visit
+ * @param {Sitting} sitting
+ * @param {Problem} problem
+ */
+function isTooLate(visit, sitting, { slug }) {
+  const { state, closes } = freshest(visit, sitting);
+  return ["not-released", "no-paper"].includes(slug) && state !== "started" && visit.clock.remaining(closes, performance.now()) === 0;
 }
 
 /**

@@ -8,6 +8,7 @@ import { isStillHere, noteHere } from "../device/confirmed_here.js";
 import { loadAhead } from "../device/load_ahead.js";
 import { bringAll } from "../device/page_files.js";
 import { Problem, reaction } from "../district/problems.js";
+import { Reach } from "../district/reach.js";
 import { announce } from "../dom.js";
 import { Room } from "../exam/room.js";
 import { isSealedError } from "../explain.js";
@@ -64,6 +65,7 @@ export class Visit {
     this.clock = page.clock;
     this.client = page.client;
     this.storage = page.storage;
+    this.reach = new Reach(page.client);
   }
 
   get say() {
@@ -79,6 +81,17 @@ export class Visit {
     if (!this.isConfirmed) return null;
     this.#badge ??= badgeOf(this);
     return this.#badge;
+  }
+
+  /**
+   * Takes what the roster says of the candidate now.
+   * @param {Session["candidate"]} told
+   */
+  correct(told) {
+    if (JSON.stringify(told) === JSON.stringify(this.session.candidate)) return;
+    this.session.candidate = told;
+    this.#badge = null;
+    this.page.candidateChanged().catch(this.fault);
   }
 
   /** Goes on where the candidate was, if nobody else can sit here by now. */

@@ -39,6 +39,8 @@ export class LobbyWatch {
 
   async #look() {
     const { visit, screen } = this;
+    // What this device keeps is known without a node.
+    await this.#notePapers();
     for (let tries = 0; !this.#isOver;) {
       try {
         if (this.#lookIn() === 0) await this.#ask();
@@ -81,6 +83,7 @@ export class LobbyWatch {
     visit.lobby = { tag, at: performance.now() + lobbyPause(lookAgainMs) };
     if (!body) return;
     visit.session.sittings = body.sittings;
+    if (body.candidate) visit.correct(body.candidate);
     visit.isTimeUnsure = body.clock_error_ms >= UNSURE_MS;
     await visit.storage.setSetting("session", visit.session);
   }

@@ -1,6 +1,5 @@
 // What is said of a problem in the lobby, where the page tries again by itself.
 import { reaction } from "../district/problems.js";
-import { openingOf } from "./rules.js";
 
 /** What is awaited has words of its own. */
 const AWAITED = ["not-open", "not-released", "no-paper", "clock-unconfirmed", "unlock-needed"];
@@ -13,16 +12,4 @@ const AWAITED = ["not-open", "not-released", "no-paper", "clock-unconfirmed", "u
 export function waitingWords(visit, problem) {
   const isOwn = AWAITED.includes(problem.slug) || reaction(problem) === "stop";
   return isOwn ? visit.explain(problem) : visit.say("askedAgain");
-}
-
-/**
- * The words for when a sitting can be started.
- * @param {Pick<import("./visit.js").Visit, "say" | "clock" | "isTimeUnsure">} visit
- * @param {import("./rules.js").Sitting} sitting
- */
-export function openingWords({ say, clock, isTimeUnsure }, sitting) {
-  if (isTimeUnsure && (sitting.state === "waiting" || sitting.state === "open")) return say("waitsClock");
-  const [opens, closes] = [sitting.opens, sitting.closes].map((instant) => clock.remaining(instant, performance.now()));
-  const told = openingOf(sitting, { opens, closes });
-  return told ? say(told.key, told) : "";
 }

@@ -1,0 +1,89 @@
+// The first node dies, in halls where the way to the second is not a matter of course: the browser warned of a certificate, or the page
+// was opened under a name that the directory does not have. The browser's own warning is clicked away, as a person does.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { setTimeout as pause } from "node:timers/promises";
+import { addressOf, killNode, servesHttps, somebodyAt, startNode, tell } from "./hall.mjs";
+import { MOUSE } from "./hands.mjs";
+import { telling, withBrowser } from "./page.mjs";
+import { Person } from "./person.mjs";
+
+const NODES = ["mumbai-1", "mumbai-2"];
+
+async function acceptsWarning(page) {
+  await page.locator("#details-button").click();
+  await page.locator("#proceed-link").click();
+}
+
+/** Both nodes name both addresses. */
+async function areKnown(urls) {
+  const knows = async (node) => (await (await fetch(`${addressOf(node)}api/v1/nodes`)).json()).nodes.every(({ url }) => urls.includes(url));
+  for (let tries = 0; !(await Promise.all(NODES.map(knows))).every(Boolean); tries += 1) {
+    assert.ok(tries < 300, "the nodes do not learn their addresses");
+    await pause(200);
+  }
+}
+
+async function checks({ page }, judged) {
+  await page.locator("[data-do=check]").click();
+  await page.locator(`[data-check=checkOthers][data-judged=${judged}]`).waitFor();
+  await page.locator("[data-do=back]").click();
+}
+
+/** Is told at the check and in the lobby, and does what the lobby says. */
+async function followsRemedy(person) {
+  const { page, context } = person;
+  await acceptsWarning(page);
+  await checks(person, "problem");
+  await person.until("lobby");
+  const note = page.locator("[data-servers=missing]");
+  await note.getByText("does not reach the second exam server").waitFor();
+  const [tab] = await Promise.all([context.waitForEvent("page"), note.getByRole("link").click()]);
+  await acceptsWarning(tab);
+  await tab.getByText("Close this tab and go back").waitFor();
+  await tab.close();
+  await note.waitFor({ state: "detached" });
+  await checks(person, "ok");
+}
+
+/** Loaded anew without a node's answer, the lobby knows what this computer has, and promises no time. */
+async function reloadsOffline({ page }) {
+  await page.getByText("Everything that the exam needs").waitFor();
+  await page.route("**/api/**", (route) => route.abort());
+  await page.reload();
+  await page.getByText("The sealed paper is on this computer.").waitFor();
+  await page.getByText("Wait: the exam server has not answered yet.").waitFor();
+  await page.unroute("**/api/**");
+  await page.locator(".standing[data-mood=begin]").waitFor();
+}
+
+test("after a certificate warning, and under another name, the exam goes on at the second node", async () => {
+  const urls = await Promise.all(NODES.map(servesHttps));
+  await areKnown(urls);
+  await withBrowser([], async ({ device }) => {
+    // The last has the address of a node, with more behind it, in the place of its name.
+    const people = [urls[0], `${urls[0].replace("localhost", "127.0.0.1")}/exam`].map((url) => new Person({ ...somebodyAt(NODES[0]), url }, MOUSE));
+    for (const person of people) await assert.rejects(person.watchedAt(await device()), /ERR_CERT/u);
+    const all = (act) => Promise.all(people.map((person) => telling(person.page, () => act(person))));
+    await all(async (person) => {
+      await followsRemedy(person);
+      await reloadsOffline(person);
+      await person.until("item");
+      await person.answers();
+      await person.isAtDistrict();
+    });
+    await killNode(NODES[0]);
+    await all(async (person) => {
+      for (let count = 0; count < 3; count += 1) {
+        await person.goes("next");
+        await person.answers();
+      }
+      await person.isAtDistrict();
+      await person.seesAllGiven();
+      await person.until("receipt");
+    });
+    await startNode(NODES[0]);
+    await all((person) => person.hasReceipt());
+    people.forEach(tell);
+  });
+});

@@ -1,10 +1,12 @@
-// axe-core looks at every screen in every language, and at its colours in every theme, on a computer and on a phone. Settings: see hall.mjs.
+// axe-core looks at every screen in every language at 100, 200 and 400 %, and at its colours in every theme. No screen scrolls sideways, and
+// the time left is in view. Settings: see hall.mjs.
 import assert from "node:assert/strict";
 import { createRequire } from "node:module";
 import { test } from "node:test";
 import { portOf } from "./hall.mjs";
 import { withBrowser } from "./page.mjs";
 import { Relay, mapped } from "./relay.mjs";
+import { outOfSight, settled } from "./senses.mjs";
 import { LANGUAGES, THEMES, prefer, tour } from "./tour.mjs";
 
 const AXE = createRequire(import.meta.url).resolve("axe-core/axe.min.js");
@@ -15,11 +17,13 @@ const RULES = {
 };
 /** What depends on colours alone: a theme changes nothing else. */
 const COLOURS = { runOnly: { type: "rule", values: ["color-contrast", "link-in-text-block"] } };
-const SIZES = [["computer", { width: 1024, height: 768 }], ["phone", { width: 360, height: 740 }], ["narrow", { width: 320, height: 640 }]];
+/** An enlarged page has fewer pixels: what is left of a window of 1280×1024 at 400 %, and of a lower one at 200 %. */
+const ZOOMS = [
+  [100, { width: 1024, height: 768 }, "pune-1"], [200, { width: 640, height: 360 }, "nagpur-1"], [400, { width: 320, height: 256 }, "nashik-1"],
+];
 
-for (const [size, viewport] of SIZES) {
-  test(`axe-core finds nothing on any screen of a ${size}`, async () => {
-    const node = { computer: "pune-1", phone: "nagpur-1", narrow: "nashik-1" }[size];
+for (const [zoom, viewport, node] of ZOOMS) {
+  test(`axe-core finds nothing on any screen at ${zoom} %`, async () => {
     const line = await Relay.before(portOf(node));
     const found = [];
     let looks = 0;
@@ -29,13 +33,15 @@ for (const [size, viewport] of SIZES) {
       await context.addInitScript({ path: AXE });
       const visit = async (name, page, again) => {
         const looksAt = [
-          ...LANGUAGES.map((language) => ({ language, theme: "light", rules: RULES })),
-          ...THEMES.slice(1).map((theme) => ({ language: "en", theme, rules: COLOURS })),
+          ...LANGUAGES.toReversed().map((language) => ({ language, theme: "light", rules: RULES })),
+          ...(zoom === 100 ? THEMES.slice(1) : []).map((theme) => ({ language: "en", theme, rules: COLOURS })),
         ];
         for (const { language, theme, rules } of looksAt) {
           await prefer(page, { language, theme });
           await again();
-          found.push(...(await violations(page, rules)).map((what) => `${name} in ${language}, ${theme}: ${what}`));
+          await settled(page);
+          const all = [...(await misplaced(page)), ...(await violations(page, rules))];
+          found.push(...all.map((what) => `${name} in ${language}, ${theme}: ${what}`));
           looks += 1;
         }
         await prefer(page, { language: "en", theme: "light" });
@@ -43,9 +49,22 @@ for (const [size, viewport] of SIZES) {
       await tour(context, { node, line }, visit);
     });
     await line.close();
-    console.log(`${looks} looks of axe-core at a ${size}`);
+    console.log(`${looks} looks of axe-core at ${zoom} %`);
     assert.deepEqual(found, []);
   });
+}
+
+/** What is wrong with the layout at the page's end. */
+async function misplaced(page) {
+  const { isWide, isTimed } = await page.evaluate(() => {
+    const { scrollWidth, scrollHeight, clientWidth } = document.documentElement;
+    scrollTo(0, scrollHeight);
+    const has = (selector) => document.querySelector(selector) !== null;
+    // The practice has a clock of its own, and a dialog's veil lies over everything.
+    return { isWide: scrollWidth > clientWidth, isTimed: has(".controls") && !has(".practice-bar, dialog[open]") };
+  });
+  const hidden = isTimed ? await outOfSight(page.locator("#timer [role=timer]")) : [];
+  return [...(isWide ? ["it scrolls sideways"] : []), ...hidden.map((what) => `the time is not in view: ${what}`)];
 }
 
 async function violations(page, wanted) {

@@ -13,6 +13,7 @@ import { MOUSE } from "./hands.mjs";
 import { importAnswers, listedOf, portOf, reopen, somebodyAt, tell, unlock } from "./hall.mjs";
 import { DELIVERY_MS, allSaved, dies, openProfile, question, telling, withBrowser } from "./page.mjs";
 import { Person } from "./person.mjs";
+import { focusedTag } from "./senses.mjs";
 import { Relay, mapped } from "./relay.mjs";
 
 const DAY_MS = 86_400_000;
@@ -40,13 +41,14 @@ test("of two devices one writes; the other says why not, and takes over once the
     // change nothing more.
     await waiter.press("[data-do=move]");
     await waiter.page.getByText("Raise your hand").first().waitFor();
+    assert.notEqual(await focusedTag(waiter.page), "body", "the focus is lost after Continue here");
     await writer.opens(2);
     assert.equal(await waiter.screen(), "instructions", "it goes on without the invigilator");
     assert.match(await unlock("nagpur-1", who.candidate), /another device may go on, once, until \d\d:\d\d:\d\d/u);
     await question(waiter.page).waitFor();
     waiter.given = new Map(writer.given);
     await waiter.seesAllGiven();
-    await writer.page.getByText("continued on another device").first().waitFor();
+    await writer.page.getByText("continued on another computer").first().waitFor();
     assert.ok(await question(writer.page).locator("fieldset input").first().isDisabled(), "the older device still writes");
     await waiter.opens(2);
     await waiter.answers();
@@ -58,6 +60,7 @@ test("of two devices one writes; the other says why not, and takes over once the
     assert.ok(await question(writer.page).locator("fieldset input").first().isDisabled(), "it goes on without the invigilator");
     await unlock("nagpur-1", who.candidate);
     await writer.page.locator("fieldset input:enabled").first().waitFor();
+    await writer.page.locator("h1:focus").waitFor();
     writer.given = new Map(waiter.given);
     await writer.seesAllGiven();
     await writer.opens(3);
@@ -98,7 +101,7 @@ test("a device that comes back after the exam was handed in elsewhere names what
     await other.answers();
     assert.notDeepEqual(other.given.get(onBoth), old.given.get(onBoth));
     await other.until("review");
-    await other.page.getByText(`since ${since.slice(0, 5)} may be on that device alone`).waitFor();
+    await other.page.getByText(`since ${since.slice(0, 5)} may be on that computer alone`).waitFor();
     await telling(other.page, () => other.hasReceipt());
 
     await old.context.setOffline(false);

@@ -1,9 +1,11 @@
 // The invigilator gives more time: to a candidate who still has some, and to one whose time was over.
 // Settings: see hall.mjs; the exam takes less than a minute.
+import assert from "node:assert/strict";
 import { test } from "node:test";
 import { extend, somebodyAt, tell } from "./hall.mjs";
 import { DELIVERY_MS, question, telling, withBrowser } from "./page.mjs";
 import { Person } from "./person.mjs";
+import { focusedTag, listenTo } from "./senses.mjs";
 
 const MINUTES = 5;
 
@@ -45,15 +47,22 @@ test("more time is told, and whoever had run out of it goes on without a press",
       await person.isAtDistrict();
     }
 
+    const heard = await listenTo(late.page);
+    // Without a node no receipt comes, and what the end of the time does to the screen stays to be seen.
+    await late.context.route("**/api/**", (route) => route.abort());
     await isSwitchedOff(off);
 
     await extend("pune-1", early.candidate, MINUTES);
     await early.page.getByText(`${MINUTES} minutes were added`).waitFor({ timeout: DELIVERY_MS });
     await early.page.waitForFunction(isLeft, MINUTES - 1);
 
+    await late.page.locator("main").getByText("Time is up").waitFor({ timeout: DELIVERY_MS });
+    assert.equal(await focusedTag(late.page), "h1");
+    await late.context.unroute("**/api/**");
     const receipt = ({ page }) => page.locator("[data-reference]").waitFor({ timeout: DELIVERY_MS });
     await Promise.all([receipt(late), receipt(reloaded)]);
     await late.page.getByText("Time was up").first().waitFor();
+    assert.equal((await heard()).filter((text) => text.includes("Time is up")).length, 1);
     await reloaded.page.reload();
     await receipt(reloaded);
     for (const person of [late, reloaded]) await extend("pune-1", person.candidate, MINUTES);

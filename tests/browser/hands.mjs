@@ -88,13 +88,13 @@ export const KEYS = {
 };
 
 /** What the inputs of the question that is shown say, as the API has it; null where nothing is given. */
-export async function standing(page) {
-  const kind = await field(page).getAttribute("data-kind");
+export async function standing(page, scope = field(page)) {
+  const kind = await scope.getAttribute("data-kind");
   if (kind === "number") {
-    const number = await field(page).locator("input").inputValue();
+    const number = await scope.locator("input").inputValue();
     return number === "" ? null : { number };
   }
-  const chosen = await field(page).locator("[data-option]:checked").evaluateAll((all) => all.map((each) => Number(each.dataset.option)));
+  const chosen = await scope.locator("[data-option]:checked").evaluateAll((all) => all.map((each) => Number(each.dataset.option)));
   if (chosen.length === 0) return null;
   return kind === "choice" ? { choice: chosen[0] } : { choices: chosen.sort((one, other) => one - other) };
 }

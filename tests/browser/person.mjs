@@ -5,6 +5,7 @@ import assert from "node:assert/strict";
 import { isDeepStrictEqual } from "node:util";
 import { MOUSE, standing } from "./hands.mjs";
 import { DELIVERY_MS, PATIENCE_MS, question } from "./page.mjs";
+import { focusedTag } from "./senses.mjs";
 import { witness } from "./witness.mjs";
 
 /** Screens with what tells them, the most telling first. */
@@ -159,6 +160,7 @@ export class Person {
     await this.press("button[data-sitting]");
     await this.press("[data-do=move]");
     await this.page.getByText("Raise your hand").first().waitFor();
+    assert.notEqual(await focusedTag(this.page), "body", "the focus is lost after Continue here");
     await unlock();
     await question(this.page).waitFor();
   }

@@ -2,4 +2,7 @@
 // hall.mjs.
 import "./files.mjs";
 import "./shared_pc.mjs";
+import "./needs.mjs";
+import "./in_view.mjs";
+import "./oldest_chromium.mjs";
 import "./lab.mjs";

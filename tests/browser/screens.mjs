@@ -7,6 +7,7 @@ import { test } from "node:test";
 import { portOf } from "./hall.mjs";
 import { setting, withBrowser } from "./page.mjs";
 import { Relay, mapped } from "./relay.mjs";
+import { settled } from "./senses.mjs";
 import { LANGUAGES, prefer, tour } from "./tour.mjs";
 
 const SIZES = { phone: { width: 360, height: 740 }, computer: { width: 1280, height: 800 } };
@@ -41,7 +42,7 @@ test("every screen has its picture", async () => {
 /** What is seen without scrolling: as a candidate sees it. */
 async function shot(page, viewport, file) {
   await page.setViewportSize(viewport);
-  await page.evaluate(() => new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve))));
+  await settled(page);
   const session = await page.context().newCDPSession(page);
   const { data } = await session.send("Page.captureScreenshot", { format: "webp", quality: QUALITY });
   await session.detach();

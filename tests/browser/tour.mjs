@@ -43,6 +43,7 @@ async function walk(person, line, visit) {
   await at("instructions");
   await person.until("item");
   await exam(person, at);
+  await beside(person, at);
   await lost(person, line, at);
   await person.until("review");
   await at("review");
@@ -88,6 +89,42 @@ async function exam(person, at) {
   await at("palette");
 }
 
+/** What can be opened during the exam. */
+async function beside(person, at) {
+  const { page } = person;
+  for (const [reading, name] of [["paper", "question-paper"], ["instructions", "exam-instructions"]]) {
+    await person.press(`[data-do=read-${reading}]`);
+    await page.locator(`[data-reading=${reading}]`).waitFor();
+    await at(name);
+    await person.press("[data-do=back]");
+  }
+  const display = async () => {
+    if ((await page.locator(".menu[open]").count()) === 0) await person.press("#display");
+  };
+  await display();
+  await at("display", display);
+  await page.keyboard.press("Escape");
+  const back = async () => {
+    if ((await page.locator("dialog[open]").count()) > 0) return;
+    // A language that is chosen behind the dialog takes it away unanswered; no candidate can do that.
+    await page.evaluate(() => history.go(history.state === "exam" ? -1 : 1));
+    await page.locator("dialog[open]").waitFor();
+  };
+  await back();
+  await at("going-back", back);
+  await back();
+  await person.press("[data-do=quit-no]");
+}
+
+/** For a page without a connection, three minutes pass at once. */
+export async function lastsLong(page) {
+  await page.evaluate(() => {
+    const now = performance.now.bind(performance);
+    performance.now = () => now() + 180_000;
+  });
+  await page.locator("#banner [data-connection=long]").waitFor();
+}
+
 /** The connection is lost, and that is told. */
 async function lost(person, line, at) {
   await person.opens(1);
@@ -95,6 +132,14 @@ async function lost(person, line, at) {
   await person.answers();
   await person.page.locator("#banner [data-connection=lost]").waitFor();
   await at("connection-lost");
+  await lastsLong(person.page);
+  await at("connection-long");
+  const save = async () => {
+    await person.press("[data-do=save-file]");
+    await person.page.locator("[data-file]").waitFor();
+  };
+  await save();
+  await at("file-saved", save);
   await line.heal();
   await person.isAtDistrict();
 }

@@ -60,6 +60,7 @@ export function setText(element, text) {
 export function show(...children) {
   const main = byId("main");
   main.replaceChildren(...children);
+  main.dataset.width = main.querySelector(".exam") ? "wide" : main.querySelector(".stack") ? "narrow" : "text";
   focusHeading(main);
   // The bar at the top would cover a heading that was only scrolled into view.
   scrollTo(0, 0);
@@ -78,6 +79,19 @@ export function focusHeading(parent) {
   document.title = [...new Set([heading.textContent, "Pariksha"])].join(" · ");
 }
 
+/**
+ * Replaces what stands in a box. Where that had the focus, the box takes it, so that it does not fall to the page's start.
+ * @param {HTMLElement} box
+ * @param {...(Node | string)} children
+ */
+export function refill(box, ...children) {
+  const hadFocus = box.contains(document.activeElement);
+  box.replaceChildren(...children);
+  if (!hadFocus) return;
+  box.tabIndex = -1;
+  (box.querySelector("button") ?? box).focus();
+}
+
 /** So long a picture may take; a page in the background paints none. */
 const PAINT_MS = 200;
 
@@ -90,9 +104,13 @@ export function painted() {
 }
 
 /**
- * Tells a screen reader something that is visible elsewhere.
+ * Tells a screen reader something that is visible elsewhere, each time that it is called.
  * @param {string} text
+ * @param {string} [lang] where it is not the page's
  */
-export function announce(text) {
-  setText(byId("announcer"), text);
+export function announce(text, lang = document.documentElement.lang) {
+  const announcer = byId("announcer");
+  announcer.lang = lang;
+  // Only a text that differs is spoken: the same one gets a space that nobody hears.
+  announcer.textContent = text && announcer.textContent === text ? `${text}\u00a0` : text;
 }

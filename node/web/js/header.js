@@ -50,7 +50,7 @@ export class Header {
     if (!isRunning) return timer.replaceChildren();
     const { say } = app;
     const left = app.attempt.remaining();
-    if (!timer.firstChild) timer.append(h("span", { class: "unseen" }), h("span", { role: "timer" }));
+    if (!timer.firstChild) timer.append(h("small", {}), h("span", { role: "timer" }));
     const [label, time] = timer.children;
     const isShort = left !== null && left < SHORT_MS;
     // The last five minutes are shown to everybody.
@@ -61,7 +61,6 @@ export class Header {
     const minutes = announcement(this.#before, left);
     if (minutes !== null) announce(say("minutesLeft", { count: minutes }));
     const isOverNow = left === 0 && this.#before !== 0;
-    if (isOverNow) announce(say("timeOver"));
     this.#before = left;
     return isOverNow;
   }
@@ -72,6 +71,7 @@ export class Header {
     const badge = app.visit?.badge ?? null;
     if (this.#badge !== badge) this.name.replaceChildren(...(badge ? [badge] : this.#own));
     this.#badge = badge;
+    this.name.classList.toggle("named", badge !== null);
     const key = JSON.stringify(app.preferences);
     if (tools.dataset.key === key) return;
     tools.dataset.key = key;
@@ -94,8 +94,8 @@ export class Header {
     const { say, preferences } = this.app;
     /** @param {Preferences["size"]} size */
     const sizeButton = (size) => h("button", {
-      type: "button", id: `size-${size}`, "aria-label": say(`size-${size}`), "aria-pressed": String(size === preferences.size),
-      click: () => this.app.prefer({ size }),
+      type: "button", id: `size-${size}`, "aria-label": `${letters[size]} ${say(`size-${size}`)}`,
+      "aria-pressed": String(size === preferences.size), click: () => this.app.prefer({ size }),
     }, letters[size]);
     const letters = { small: "A−", normal: "A", large: "A+" };
     const option = (/** @type {string} */ each) => h("option", { value: each, selected: each === preferences.theme }, say(`theme-${each}`));

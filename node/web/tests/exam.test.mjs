@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { BACK_MS, connectionLine } from "../js/exam/banner_rules.js";
+import { BACK_MS, areSafeHere, connectionLine } from "../js/exam/banner_rules.js";
 import { groupsOf, sectionsOf } from "../js/exam/sections.js";
 import { nextPlace } from "../js/exam/next_place.js";
 import { extensionWords } from "../js/exam/words.js";
@@ -44,6 +44,12 @@ test("the banner comes with a cut and says for a moment that it is over", () => 
   assert.equal(connectionLine(back, { state: "ok" }, 999 + BACK_MS), back);
   assert.equal(connectionLine(back, { state: "ok" }, 1000 + BACK_MS).kind, "none");
   assert.equal(connectionLine(back, { state: "lost" }, 2000).kind, "lost");
+});
+
+test("the banner calls answers safe on this computer only if some wait and the disk has them all", () => {
+  assert.equal(areSafeHere([{ held: "node" }, { held: null }]), true);
+  assert.equal(areSafeHere([{ held: "node" }]), false);
+  assert.equal(areSafeHere([{ held: null }, { held: null, isUnkept: true }]), false);
 });
 
 test("time that was added is told in minutes, and in seconds where they are not whole", () => {

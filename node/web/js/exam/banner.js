@@ -1,7 +1,9 @@
-// The quiet line at the lower edge: the district does not answer, or time was added. It lies over the page, so that nothing
+// The quiet line above the buttons: the district does not answer, or time was added. It lies over the page, so that nothing
 // moves under a finger; it takes no focus and stops nothing.
-import { button, byId, h, setText } from "../dom.js";
-import { connectionLine } from "./banner_rules.js";
+import { button, byId, h } from "../dom.js";
+import { areSafeHere, connectionLine } from "./banner_rules.js";
+import { watchEdges } from "./edges.js";
+import { fileNote } from "./file_offer.js";
 import { extensionWords } from "./words.js";
 
 /**
@@ -15,14 +17,17 @@ import { extensionWords } from "./words.js";
 /** @type {Record<Exclude<Line["kind"], "none">, string>} */
 const TEXTS = { lost: "connectionLost", long: "connectionLong", back: "connectionBack" };
 
+/** So long it says what became of the answers file; later answers are not in it. */
+const FILE_MS = 30_000;
+
 class Banner {
   /** @type {Line} */
   #line = { kind: "none", until: 0 };
-  #hasFileFailed = false;
+  /** @type {{name: string | null, until: number} | null} */
+  #file = null;
+  #isSafe = false;
   #shown = "";
   #box = byId("banner");
-  /** How many answers wait: seen at any time, told only with the rest. */
-  #waiting = h("span", { "aria-live": "off" });
 
   /** @param {Page} app */
   update(app) {
@@ -30,22 +35,14 @@ class Banner {
     this.#line = app.attempt ? connectionLine(this.#line, app.attempt.connection, now) : { kind: "none", until: 0 };
     const extendedMs = app.attempt?.extendedMs ?? 0;
     const { kind } = this.#line;
-    if (kind !== "long") this.#hasFileFailed = false;
-    const shown = JSON.stringify([kind, extendedMs, app.attempt?.isFrozen, this.#hasFileFailed, app.language]);
-    this.#updateWaiting(app);
+    if (kind !== "long" || now > (this.#file?.until ?? 0)) this.#file = null;
+    this.#isSafe = kind === "lost" && areSafeHere(app.attempt?.answers.values() ?? []);
+    const shown = JSON.stringify([kind, extendedMs, app.attempt?.isFrozen, this.#isSafe, this.#file, app.language]);
     if (shown === this.#shown) return;
     this.#shown = shown;
     const hadFocus = this.#box.contains(document.activeElement);
     this.#box.replaceChildren(...this.#parts(app, kind, extendedMs));
-    if (hadFocus) this.#box.querySelector("button")?.focus();
-    document.documentElement.classList.toggle("with-banner", this.#box.hasChildNodes());
-  }
-
-  /** @param {Page} app */
-  #updateWaiting({ say, attempt }) {
-    const count = attempt?.connection?.waiting ?? 0;
-    const isTold = count > 0 && (this.#line.kind === "lost" || this.#line.kind === "long");
-    setText(this.#waiting, isTold ? say(count === 1 ? "waitingOne" : "waitingMany", { count }) : "");
+    if (hadFocus) (this.#box.querySelector("button") ?? byId("main")).focus({ preventScroll: true });
   }
 
   /**
@@ -58,29 +55,20 @@ class Banner {
     const parts = [];
     if (extendedMs > 0) parts.push(h("p", { "data-extended": true }, extensionWords(say, extendedMs)));
     if (kind === "none") return parts;
-    /** @type {(string | Node)[]} */
-    const line = [say(TEXTS[kind]), " "];
-    if (kind !== "back") line.push(say(attempt?.isFrozen ? "keepOpen" : "goOnAnswering"), " ", this.#waiting);
-    parts.push(h("p", { "data-connection": kind }, line));
-    if (kind !== "long") return parts;
-    parts.push(h("p", {}, say("raiseHand")), this.#fileButton(app));
-    if (this.#hasFileFailed) parts.push(h("p", { class: "error" }, say("fileFailed")));
+    const advice = [kind === "long" && say("raiseHand"), kind !== "back" && say(attempt?.isFrozen ? "keepOpen" : "goOnAnswering")];
+    const line = [say(TEXTS[kind]), ...advice].filter(Boolean).join(" ");
+    parts.push(h("p", { "data-connection": kind }, h("b", {}, line), this.#isSafe && h("span", {}, ` ${say("safeHere")}`)));
+    if (kind === "long") parts.push(button("save-file", say("saveFile"), () => this.#saveFile(app)));
+    if (this.#file) parts.push(fileNote(say, this.#file.name));
     return parts;
   }
 
-  #fileButton(/** @type {Page} */ app) {
-    if (!app.saveAnswersFile) return "";
-    const save = () => app.saveAnswersFile?.().then(() => this.#fileTold(app, false), () => this.#fileTold(app, true));
-    return button("save-file", app.say("saveFile"), save);
-  }
-
-  /**
-   * @param {Page} app
-   * @param {boolean} hasFailed
-   */
-  #fileTold(app, hasFailed) {
-    this.#hasFileFailed = hasFailed;
+  /** @param {Page} app */
+  async #saveFile(app) {
+    const name = await app.saveAnswersFile?.().catch(() => null);
+    this.#file = { name: name ?? null, until: performance.now() + FILE_MS };
     this.update(app);
+    this.#box.scrollTop = this.#box.scrollHeight;
   }
 }
 
@@ -92,6 +80,7 @@ let banner = null;
  * @param {Page} app
  */
 export function updateBanner(app) {
+  watchEdges();
   banner ??= new Banner();
   banner.update(app);
 }

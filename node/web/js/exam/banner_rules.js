@@ -1,4 +1,5 @@
 // What the banner says when. Pure: it is told what the connection is and when, and keeps nothing.
+import { safety } from "../attempt/palette.js";
 
 /** How long the end of a cut is told. A banner that came is seen at least as long, also where a LAN flaps. */
 export const BACK_MS = 4_000;
@@ -9,6 +10,15 @@ export const BACK_MS = 4_000;
  * @property {number} [waiting] answers that are on this device only
  */
 /** @typedef {{kind: "none" | "lost" | "long" | "back", until: number}} Line what the banner says of the connection */
+
+/**
+ * Whether "safe on this computer, and not at the server yet" is true: some answers wait, and the disk took each of them.
+ * @param {Iterable<import("../attempt/palette.js").HeldAnswer>} answers
+ */
+export function areSafeHere(answers) {
+  const states = [...answers].map(safety);
+  return states.includes("device") && !states.includes("unkept");
+}
 
 /**
  * What is said of the connection now.

@@ -20,7 +20,7 @@ const GAP = 16;
  */
 export function confirmDialog(say, { does, question, yes, no, main }) {
   let agreed = () => {};
-  const told = h("p", {});
+  const told = h("p", { id: `${does}-told` });
   const agree = button(`${does}-yes`, say(yes), () => {
     dialog.close();
     agreed();
@@ -28,7 +28,7 @@ export function confirmDialog(say, { does, question, yes, no, main }) {
   // A key that is held down opens the dialog and presses what has the focus in it: that is the way back.
   const back = button(`${does}-no`, say(no), () => dialog.close(), { class: main === "no" && "main", autofocus: true });
   /** @type {HTMLDialogElement} */
-  const dialog = h("dialog", { "aria-labelledby": `${does}-sure` },
+  const dialog = h("dialog", { "aria-labelledby": `${does}-sure`, "aria-describedby": `${does}-told` },
     h("p", { id: `${does}-sure` }, say(question)), told, h("div", { class: "row" }, back, agree));
   return {
     element: dialog,

@@ -1,7 +1,8 @@
-// The buttons below a question, those of Indian computer tests. Every selection is saved when it is made; "Save & Next" only
+// The buttons at the bottom, those of Indian computer tests. Every selection is saved when it is made; "Save & Next" only
 // goes on. "Clear Response" takes the mark away with the answer, as known tests do; a marked question has a button that takes
 // the mark alone.
 import { button, h, setText } from "../dom.js";
+import { bottomBar } from "./edges.js";
 
 /**
  * @param {import("./player.js").Player} player
@@ -15,7 +16,7 @@ export function controls(player, act) {
   const next = button("next", say("next"), act.next, { class: "main" });
   const review = button("review", say("review"), act.review);
   return {
-    element: h("div", { class: "controls" }, h("div", {}, next, mark, clear), h("div", {}, previous, review)),
+    element: bottomBar(h("div", { class: "controls" }, next, mark, clear, previous, review)),
     /** @param {{isMarked: boolean, isFrozen: boolean, isFirst: boolean}} now */
     update({ isMarked, isFrozen, isFirst }) {
       setText(mark, say(isMarked ? "unmark" : "mark"));

@@ -4,10 +4,12 @@ import { isSame } from "../question/response.js";
 import { confirmDialog } from "./confirm_dialog.js";
 import { controls } from "./controls.js";
 import { draftOf, keepDraft, typing } from "./drafts.js";
+import { scrollToStart } from "./edges.js";
 import { giveLast, noteLast } from "./last_changes.js";
 import { nextPlace } from "./next_place.js";
 import { Overview } from "./overview.js";
 import { QuestionView } from "./question_view.js";
+import { openReading, showReading } from "./reading_screen.js";
 import { SavedLine } from "./saved_line.js";
 import { SectionBar } from "./section_bar.js";
 import { sectionsOf } from "./sections.js";
@@ -35,6 +37,8 @@ const isTyped = ({ target }) => target instanceof Element && target.matches("tex
  * @returns {Screen}
  */
 export function showExam(player) {
+  const reading = showReading(player);
+  if (reading) return reading;
   const last = giveLast(player.attempt);
   last.written.catch(() => player.notKept());
   const screen = new ExamScreen(player, last);
@@ -78,7 +82,7 @@ class ExamScreen {
     const sections = sectionsOf(this.items, this.places);
     const go = (/** @type {number} */ position) => this.#leaveFor(() => this.show(position));
     this.sections = new SectionBar(player, { sections, go });
-    this.overview = new Overview(player, { sections, go });
+    this.overview = new Overview(player, { sections, go, read: (reading) => this.#leaveFor(() => this.#read(reading)) });
     this.saved = new SavedLine(player);
     this.controls = controls(player, {
       next: () => this.#leaveFor(() => this.#goOn()), mark: () => this.#mark(), clear: () => this.#clear(),
@@ -98,11 +102,11 @@ class ExamScreen {
     this.undo = button("undo", player.say("undo"), () => this.#undo(), { mousedown });
     this.missing = h("p", { class: "hint" });
     this.note = h("p", { class: "note", role: "status" });
-    this.alert = h("div", { role: "status" });
-    const article = h("article", { "data-view": "item" },
-      this.question, h("div", { class: "told" }, this.saved.element, this.missing, this.marked, this.undo), this.controls.element);
+    this.alert = h("div", {});
+    this.told = h("div", { class: "told" }, this.saved.element, this.missing, this.marked, this.undo);
+    const article = h("article", { "data-view": "item" }, this.question, this.told, this.controls.element);
     this.element = h("div", { class: "exam" },
-      h("div", {}, this.sections.element, this.alert, article, this.note, this.saved.voice), this.overview.element,
+      h("div", {}, this.sections.element, this.alert, this.note, article, this.saved.voice), this.overview.element,
       this.dialog.element);
   }
 
@@ -135,8 +139,19 @@ class ExamScreen {
     this.saved.restart();
     this.overview.close();
     this.update();
+    this.#toStart();
+  }
+
+  #toStart() {
     focusHeading(this.question);
-    scrollTo(0, 0);
+    scrollToStart(this.alert);
+  }
+
+  /** @param {import("./reading_screen.js").Reading} reading */
+  async #read(reading) {
+    // The paper shows what is held, and something may have been typed just now.
+    await this.player.attempt.written;
+    if (this.element.isConnected) openReading(this.player, reading);
   }
 
   #keepPlace() {
@@ -167,6 +182,7 @@ class ExamScreen {
     const { position, news } = nextPlace(this.position, isAnswered);
     if (position !== this.position) this.show(position);
     setText(this.note, news ? this.player.say(news) : "");
+    if (news) scrollToStart(this.alert);
   }
 
   #mark() {
@@ -295,6 +311,7 @@ class ExamScreen {
     setText(this.missing, missingWords(this.player, /** @type {Item} */ (this.items.get(visit.item)), this.current.response));
     this.marked.hidden = !this.current.marked;
     this.undo.hidden = attempt.isFrozen || !taken;
+    this.told.classList.toggle("with-undo", !this.undo.hidden);
     this.#freeze();
   }
 
@@ -303,9 +320,12 @@ class ExamScreen {
     const { isFrozen } = this.attempt;
     this.controls.update({ isMarked: this.current.marked, isFrozen, isFirst: this.position === 0 });
     if (this.wasFrozen === isFrozen) return;
+    const wasOpen = this.wasFrozen === false;
     this.wasFrozen = isFrozen;
     this.view?.freeze(isFrozen);
     this.player.showTrouble(this.alert);
+    // A field that rests loses the focus, and the reason stands above the question.
+    if (wasOpen) this.#toStart();
   }
 
   tick() {

@@ -1,16 +1,19 @@
 // What stands beside the question: whose exam it is, where the answers are in sum, the palette and its legend. On a narrow screen the palette
 // is folded behind a button, so that the question comes first.
 import { answeredOf, counts, safetyCounts } from "../attempt/palette.js";
-import { h, setText } from "../dom.js";
+import { button, h, setText } from "../dom.js";
 import { PaletteView, legendView } from "./palette_view.js";
 import { sumWords } from "./words.js";
 
 export class Overview {
   /**
    * @param {import("./player.js").Player} player
-   * @param {{sections: import("./sections.js").Section[], go: (position: number) => void}} how
+   * @param {object} how
+   * @param {import("./sections.js").Section[]} how.sections
+   * @param {(position: number) => void} how.go
+   * @param {(reading: import("./reading_screen.js").Reading) => void} how.read
    */
-  constructor(player, { sections, go }) {
+  constructor(player, { sections, go, read }) {
     const { say } = player;
     this.player = player;
     this.items = player.places.map((place) => place.item);
@@ -23,7 +26,10 @@ export class Overview {
       click: () => this.#open(this.fold.getAttribute("aria-expanded") !== "true"),
     });
     this.panel = h("div", { id: "palette", class: "panel" }, this.palette.elements, this.legend.element);
-    this.element = h("nav", { "aria-labelledby": "palette-title" }, player.who?.(),
+    const readings = h("div", { class: "readings" },
+      button("read-paper", say("wholePaper"), () => read("paper")),
+      button("read-instructions", say("instructions"), () => read("instructions")));
+    this.element = h("nav", { "aria-labelledby": "palette-title" }, player.who?.(), readings,
       h("h2", { id: "palette-title" }, say("palette")), this.sum, this.fold, this.panel);
   }
 

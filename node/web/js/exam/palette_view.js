@@ -1,6 +1,7 @@
 // The palette: a button for each place of the candidate's order, in groups by section, and its legend with counts.
 import { SIGNS, STATES, answeredOf, counts, itemState, safety } from "../attempt/palette.js";
 import { h, setText } from "../dom.js";
+import { sectionTitle } from "../question/section_title.js";
 import { groupsOf } from "./sections.js";
 import { itemWords, stateWords } from "./words.js";
 
@@ -39,7 +40,8 @@ export function legendView(say) {
  * @param {Section} section
  */
 export function sectionName(player, { name }) {
-  return name === "" ? h("span", {}, player.say("noSection")) : h("span", { lang: player.paper.languages[0] }, name);
+  const { text, lang } = sectionTitle(player.paper, name, player.language);
+  return name === "" ? h("span", {}, player.say("noSection")) : h("span", { lang }, text);
 }
 
 /** The buttons of all places. */

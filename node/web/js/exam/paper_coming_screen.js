@@ -4,7 +4,7 @@ import { button, h, show } from "../dom.js";
 /** @param {import("./room.js").Room} room */
 export function showPaperComing(room) {
   const { say } = room;
-  const trouble = h("div", { role: "status" });
+  const trouble = h("div", {});
   show(
     h("h1", { "data-view": "paper-coming" }, say("paperAwaited")),
     h("p", {}, say("paperAwaitedHint")), h("p", {}, say("paperAwaitedLong")), trouble,

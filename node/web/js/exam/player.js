@@ -32,6 +32,7 @@
  * @property {PlayedRecord} record
  * @property {boolean} isFrozen whether responses may not be changed
  * @property {boolean} isElsewhere whether another device holds it
+ * @property {Promise<unknown>} [written] resolves once all that was given is held
  * @property {Connection} [connection]
  * @property {number} [extendedMs] how much time was added just now
  * @property {() => Promise<unknown>} keep keeps the record
@@ -57,7 +58,7 @@
  * @property {() => void} notKept the device's disk failed
  * @property {(error: any) => void} fault
  * @property {(problem: any) => string} explain
- * @property {() => Promise<unknown>} [saveAnswersFile]
+ * @property {() => Promise<string>} [saveAnswersFile] gives the file's name
  * @property {() => HTMLElement} [who] the photo of whose exam it is
  *
  * What a screen gives to the page, which calls it.

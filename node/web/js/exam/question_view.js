@@ -1,8 +1,11 @@
 // One question as it is shown: heading, marks, the language it is read in, and its field.
 import { h } from "../dom.js";
 import { firstField, paperText } from "../question/fields.js";
+import { sectionTitle } from "../question/section_title.js";
+import { mixedVoice, pageLanguage } from "../question/voice.js";
 import { NAMES } from "../words.js";
 import { SilentChanges } from "./silent_changes.js";
+import { marksWords } from "./words.js";
 
 /**
  * @import {Asked, Draft, Field, Give} from "../question/ask.js"
@@ -43,13 +46,12 @@ export class QuestionView {
     const { player, shown } = this;
     const { say, paper } = player;
     const { item } = shown;
-    const hasPenalty = Number(item.penalty) > 0;
-    const marks = say(hasPenalty ? "marks" : "marksOnly", { marks: item.marks, penalty: item.penalty });
+    const section = shown.section && sectionTitle(paper, shown.section, player.language);
     return [
       h("h1", { id: "place" }, say("question", { place: shown.position + 1, count: shown.count })),
       h("div", { class: "about" },
-        shown.section ? h("p", { class: "hint", lang: paper.languages[0] }, shown.section) : null,
-        h("p", { class: "hint" }, marks), this.#languages()),
+        section ? h("p", { class: "hint", lang: section.lang }, section.text) : null,
+        h("p", { class: "hint" }, marksWords(say, item)), this.#languages()),
     ];
   }
 
@@ -97,17 +99,15 @@ export class QuestionView {
 
   #draw() {
     const { player, shown, language } = this;
-    const { say, paper, kinds, attempt } = player;
     const { item, place } = shown;
     /** @type {Give} */
     const give = (response) => {
       this.response = response;
       shown.give(response);
     };
-    const remaining = () => attempt.remaining();
-    this.field = (kinds?.question ?? plainQuestion)({ item, place, say, paper, language, give, remaining });
-    const { kind, labelledBy, elements } = this.field;
-    this.box.replaceChildren(h("fieldset", { "data-item": item.no, "data-kind": kind, "aria-labelledby": labelledBy }, elements));
+    const { field, element } = fieldFor(player, { item, place, language, give });
+    this.field = field;
+    this.box.replaceChildren(element);
   }
 
   /**
@@ -155,11 +155,23 @@ export class QuestionView {
 }
 
 /**
+ * A question's field, and the element that shows it with all that is asked.
+ * @param {Player} player
+ * @param {Omit<Asked, "say" | "paper" | "remaining">} asked
+ */
+export function fieldFor({ say, paper, kinds, attempt }, asked) {
+  const field = (kinds?.question ?? plainQuestion)({ ...asked, say, paper, remaining: () => attempt.remaining() });
+  const { kind, labelledBy, lang, elements } = field;
+  const props = { "data-item": asked.item.no, "data-kind": kind, "aria-labelledby": labelledBy, lang };
+  return { field, element: h("fieldset", props, elements) };
+}
+
+/**
  * A question of plain text, with one of the first kinds of fields.
  * @param {Asked} asked
  * @returns {Field}
  */
-function plainQuestion({ item, place, say, paper, language, give }) {
+function plainQuestion({ item, place, say, paper, language, give, name = "response" }) {
   /** @type {(tag: "p" | "span", props: Record<string, string>, text: Text) => HTMLElement} */
   const said = (tag, props, text) => {
     const found = paperText(paper, text, language);
@@ -167,11 +179,11 @@ function plainQuestion({ item, place, say, paper, language, give }) {
   };
   // A paper that is not rich has no others.
   const field = /** @type {Field} */ (firstField({
-    name: "response", kind: item.kind, say, give,
+    name, kind: item.kind, say, give,
     list: (options) => place.options.flatMap((id) => options.filter((option) => option.id === id)),
     show: (option) => said("span", {}, option.text),
   }));
-  const hint = field.prompt && h("p", { class: "hint" }, field.prompt);
+  const hint = field.prompt && h("p", { class: "hint", lang: pageLanguage() }, field.prompt);
   const legend = h("legend", {}, said("p", { class: "stem" }, item.stem), hint);
-  return { ...field, elements: [legend, field.elements] };
+  return { ...field, lang: mixedVoice(paperText(paper, item.stem, language).lang), elements: [legend, field.elements] };
 }

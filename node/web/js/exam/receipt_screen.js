@@ -25,7 +25,7 @@ function showSealed(room) {
   const began = performance.now();
   const where = h("p", { class: "sealed", role: "status", "data-sealed": "sending" }, say("sealing"));
   const waiting = h("p", { class: "sum" });
-  const trouble = h("div", { role: "status" });
+  const trouble = h("div", {});
   show(
     h("h1", {}, say("sealedTitle")), h("div", { "data-view": "sealed" }, where, waiting),
     h("p", {}, say("sealedHint")), trouble,

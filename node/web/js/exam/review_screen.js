@@ -1,9 +1,10 @@
 // The last look before handing in: counts, the way back to each question, and the one button that ends the exam.
 import { STATES, answeredOf, counts, safetyCounts } from "../attempt/palette.js";
-import { button, h, setText, show } from "../dom.js";
+import { button, byId, focusHeading, h, setText, show } from "../dom.js";
 import { hourOf } from "../lobby/rules.js";
 import { confirmDialog } from "./confirm_dialog.js";
 import { draftPlaces } from "./drafts.js";
+import { bottomBar } from "./edges.js";
 import { PaletteView, legendView, sectionName, shapeOf } from "./palette_view.js";
 import { sectionsOf } from "./sections.js";
 import { missingWords, stateWords, sumWords } from "./words.js";
@@ -41,7 +42,7 @@ class ReviewScreen {
     this.legend = legendView(say);
     this.bySection = sections.length > 1 ? sections.map((section) => ({ section, row: h("tr", {}) })) : [];
     this.sum = h("p", { role: "status", class: "sum" });
-    this.trouble = h("div", { role: "status" });
+    this.trouble = h("div", {});
     this.status = h("div", { role: "status" });
     this.palette = new PaletteView(player, { sections, heading: "h3", go: (position) => player.openItem(position) });
     this.submit = button("submit", say("submit"), () => this.dialog.open(this.#totals(), () => this.#handIn()), { class: "main" });
@@ -57,13 +58,13 @@ class ReviewScreen {
     const { unheardSince } = attempt.record;
     this.takenOver = unheardSince ? say("reviewTakenOver", { time: hourOf(unheardSince) }) : "";
     this.elements = [
-      h("h1", {}, say("reviewTitle")), this.trouble,
-      h("div", { "data-view": "review" }, this.legend.element), this.#table(), this.sum,
-      h("h2", {}, say("reviewItems")), ...this.palette.elements,
+      h("h1", {}, say("reviewTitle")), this.trouble, this.status,
       this.drafts && h("p", { class: "error" }, this.drafts), this.missing && h("p", { class: "notice" }, this.missing),
       this.takenOver && h("p", { class: "notice" }, this.takenOver),
-      h("p", { class: "notice" }, say("reviewHint")), this.status,
-      h("div", { class: "row" }, this.submit, this.back), this.dialog.element,
+      h("p", { class: "notice" }, say("reviewHint")),
+      h("div", { "data-view": "review" }, this.legend.element), this.#table(), this.sum,
+      h("h2", {}, say("reviewItems")), ...this.palette.elements,
+      bottomBar(h("div", { class: "controls" }, this.submit, this.back)), this.dialog.element,
     ];
   }
 
@@ -84,8 +85,11 @@ class ReviewScreen {
   }
 
   #totals() {
-    const all = this.#countsOf(this.items);
-    return `${this.player.say("submitTotals", { answered: answeredOf(all), count: this.items.length })} ${this.missing} ${this.drafts}`;
+    const { say } = this.player;
+    const count = this.items.length;
+    const answered = answeredOf(this.#countsOf(this.items));
+    const open = answered < count && say("submitOpen", { count: count - answered });
+    return [open, say("submitTotals", { answered, count }), this.missing, this.drafts].filter(Boolean).join(" ");
   }
 
   /** Shows what is held now. */
@@ -105,8 +109,10 @@ class ReviewScreen {
 
   freeze() {
     const { attempt } = this.player;
+    const focused = document.activeElement;
     this.back.disabled = attempt.isFrozen;
     this.submit.disabled = this.#isHandingIn || attempt.isElsewhere;
+    if (focused?.matches(":disabled")) focusHeading(byId("main"));
   }
 
   /** Hands in. From the candidate's "yes" on the attempt is sealed, and goes on by itself until a receipt comes. */

@@ -7,6 +7,7 @@ import { announce, h } from "../dom.js";
 import { showPhoto } from "../lobby/photo.js";
 import { showExam } from "./exam_screen.js";
 import { saveAnswersFile } from "./file_offer.js";
+import { askBeforeGoingBack } from "./going_back.js";
 import { showPaperComing } from "./paper_coming_screen.js";
 import { showReceipt } from "./receipt_screen.js";
 import { showReview } from "./review_screen.js";
@@ -45,6 +46,11 @@ export class Room {
 
   get session() {
     return this.visit.session;
+  }
+
+  /** Whether it is on the screen, and not handed in. */
+  get isSat() {
+    return this.visit.room === this && !this.visit.isOver && this.#stageNow === "open";
   }
 
   /** The places in the order in which this candidate meets them. */
@@ -104,6 +110,8 @@ export class Room {
     this.#stage = this.#stageNow;
     // A receipt was opened without its paper, and there is time again.
     if (before === "submitted" && this.#stage === "open" && !this.paper) return void this.visit.goOn().catch(this.fault);
+    // The receipt may come before any screen has shown that the time is over.
+    if (before === "open" && this.#stage === "submitted" && this.attempt.isOver) this.#trouble.speak([this.say("timeOver")]);
     if (this.#stage !== before) this.#toView();
     return this.visit.changed();
   }
@@ -111,6 +119,7 @@ export class Room {
   #toView() {
     const { attempt, visit } = this;
     if (attempt.isSubmitted || attempt.isSealed) return visit.to(() => showReceipt(this));
+    askBeforeGoingBack(this);
     if (!this.paper) return visit.to(() => showPaperComing(this));
     return visit.to(() => (attempt.record.view === "review" ? showReview(this) : showExam(this)));
   }
@@ -154,7 +163,6 @@ export class Room {
   /** The device's disk failed: the candidate must know at once. */
   notKept() {
     this.#trouble.isStorageBroken = true;
-    announce(this.say("notKept"));
     this.visit.changed();
   }
 

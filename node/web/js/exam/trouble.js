@@ -1,5 +1,5 @@
 // What stands against writing or sending, in the candidate's words, with the way on where there is one.
-import { button, h } from "../dom.js";
+import { announce, button, h, refill } from "../dom.js";
 import { takeBack } from "./take_back.js";
 
 /**
@@ -19,6 +19,18 @@ export class Trouble {
    * @type {string | null}
    */
   #awaitedAs = null;
+  /** What stands and was spoken. @type {string[]} */
+  #spoken = [];
+
+  /**
+   * Speaks what is new of these, once, on however many screens it is shown. So no box for it is a live region.
+   * @param {string[]} texts
+   */
+  speak(texts) {
+    const news = texts.filter((text) => !this.#spoken.includes(text));
+    this.#spoken = texts;
+    if (news.length > 0) announce(news.join(" "));
+  }
 
   /**
    * Shows it in `box`; `moveHere` takes the attempt back from another device.
@@ -28,16 +40,13 @@ export class Trouble {
    */
   show(app, box, moveHere) {
     const texts = this.#texts(app);
+    this.speak(texts);
     const text = texts.join("\n");
     if (box.dataset.text === text) return;
     box.dataset.text = text;
-    const hadFocus = box.contains(document.activeElement);
-    box.replaceChildren(...texts.map((each) => h("p", { class: "notice" }, each)));
-    if (!app.attempt.isElsewhere) return;
     const isWaiting = this.#awaitedAs !== null && "true";
-    const move = button("move", app.say("continueHere"), moveHere, { "aria-disabled": isWaiting });
-    box.append(move);
-    if (hadFocus) move.focus();
+    const move = app.attempt.isElsewhere ? [button("move", app.say("continueHere"), moveHere, { "aria-disabled": isWaiting })] : [];
+    refill(box, ...texts.map((each) => h("p", { class: "notice" }, each)), ...move);
   }
 
   /**

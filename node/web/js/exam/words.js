@@ -13,6 +13,13 @@ import { safety } from "../attempt/palette.js";
  */
 export const stateWords = (say, state) => say(state === "marked" ? "state-marked" : state);
 
+/**
+ * What a question gives, and what a wrong answer costs.
+ * @param {Say} say
+ * @param {import("../question/paper.js").Item} item
+ */
+export const marksWords = (say, { marks, penalty }) => say(Number(penalty) > 0 ? "marks" : "marksOnly", { marks, penalty });
+
 const SAFETY = {
   none: "safeNone", unkept: "safeUnkept", device: "safeDevice", node: "safeNode", district: "safeDistrict", centre: "safeCentre",
   practice: "safePractice",
@@ -58,7 +65,7 @@ export function missingWords({ say, kinds }, { kind }, response) {
 const IN_PALETTE = { device: "onDevice", node: "inDistrict", district: "inDistrict", centre: "inCentre", refused: "notTaken" };
 
 /**
- * An item's name for who does not see the palette: "Question 12, answered, marked for review, saved at the district".
+ * An item's name for who does not see the palette: "Question 12, answered, marked for review, saved on the exam server".
  * @param {Say} say
  * @param {{place: number, state: ItemState, answer: HeldAnswer | undefined}} item
  */

@@ -3,6 +3,7 @@
 
 mod content;
 mod kind;
+mod section_names;
 
 use std::collections::BTreeMap;
 
@@ -36,7 +37,8 @@ pub struct Paper {
     /// In which order candidates meet the items.
     #[serde(default, skip_serializing_if = "is_default")]
     pub order: PaperOrder,
-    /// Texts and pictures that several items are about; [`Item::stimulus`] names them by their place here, from 0.
+    /// Texts and pictures that several items are about; [`Item::stimulus`] names them by their place here, from 0. After
+    /// them stand the headings that [`Paper::section_names`] reads.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub stimuli: Vec<Flow>,
     /// Pictures by the names that [`Image::name`] has.

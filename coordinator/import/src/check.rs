@@ -6,6 +6,8 @@ mod languages;
 mod letters;
 mod neighbours;
 mod same;
+pub(crate) mod sound;
+mod spoken;
 
 use serde::Serialize;
 

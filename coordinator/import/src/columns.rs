@@ -17,7 +17,7 @@ use super::{
 const LANGUAGES_MAX: usize = 8;
 
 const NAMES: &str = "item, section, minimum, kind, marks, penalty, key, also, case, fixed, only, tags, passage, stem, a to z, and for \
-     another language stem_hi, passage_hi, a_hi to z_hi";
+     another language stem_hi, section_hi, passage_hi, a_hi to z_hi";
 
 /// Where everything stands. Numbers are places in a row.
 #[derive(Default)]
@@ -25,6 +25,8 @@ pub(crate) struct Columns {
     plain: BTreeMap<Plain, usize>,
     /// By language, the main one too.
     pub(crate) texts: BTreeMap<String, TextColumns>,
+    /// The translations of the section's name, by language.
+    pub(crate) sections: BTreeMap<String, usize>,
     /// The language that the paper begins with.
     pub(crate) main: String,
     /// The language of the columns that name none.
@@ -140,6 +142,11 @@ impl Columns {
             errors.add(row.line, "key", &Problem::MissingColumn(NAMES));
         }
         columns.find_main();
+        if columns.place(Plain::Section).is_none()
+            && let Some(own) = columns.sections.remove(&columns.main)
+        {
+            columns.plain.insert(Plain::Section, own);
+        }
         columns.check_languages(row.line, &mut errors);
         if errors.is_empty() {
             Ok(columns)
@@ -182,6 +189,11 @@ impl Columns {
     /// Keeps a column's place; returns the place that stood there.
     fn put(&mut self, meaning: Meaning, index: usize) -> Option<usize> {
         match meaning {
+            Meaning::Section(language) => {
+                // The paper has this language then, and needs its questions in it.
+                self.texts.entry(language.clone()).or_default();
+                self.sections.insert(language, index)
+            }
             Meaning::Stem(language) => self.texts_in(language).stem.replace(index),
             Meaning::Passage(language) => self.texts_in(language).passage.replace(index),
             Meaning::Option(option, language) => self.texts_in(language).options.insert(option, index),

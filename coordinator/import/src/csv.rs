@@ -6,6 +6,7 @@
 //! |---|---|---|
 //! | `item` | the item's number, from 1 | the rows are counted |
 //! | `section` | the section it stands in | no section |
+//! | `section_hi` … | the section's name in another language | everybody reads `section` |
 //! | `kind` | `choice`, `choices`, `number`, `text`, `order`, `match` or `long` | `choice` |
 //! | `marks` | marks for a right response, e.g. `1` or `0.5` | 1 |
 //! | `penalty` | marks taken for a wrong response, without a sign | 0 |
@@ -39,6 +40,7 @@ use super::{
     fault::{ImportErrors, Problem, RowError},
     item::{self, ItemRow, Told},
     questions::Questions,
+    section_names::{self, SectionNames},
     table::{self, Row, Table},
 };
 
@@ -68,6 +70,7 @@ pub(crate) fn paper_beside(
     let mut read = read(bytes, language)?;
     let mut questions = Questions::after(read.errors);
     questions.warnings = read.warnings;
+    questions.section_names = read.section_names;
     beside::attach(read.rows.values_mut().map(|row| &mut row.draft), beside);
     let found = check::of_table(read.rows.values().map(|row| &row.draft));
     questions
@@ -118,6 +121,13 @@ pub(crate) fn drafts_in(bytes: &[u8], language: &str) -> Drafts {
     drafts
 }
 
+/// The translations of a file's section names, which drafts do not carry.
+pub(crate) fn section_names_in(bytes: &[u8], language: &str) -> SectionNames {
+    read(bytes, language)
+        .map(|read| read.section_names)
+        .unwrap_or_default()
+}
+
 fn column_said(told: &RowError) -> String {
     match told.column.as_str() {
         "" => String::new(),
@@ -135,6 +145,7 @@ struct Read {
     main: String,
     languages: Vec<String>,
     rows: BTreeMap<ItemNo, ItemRow>,
+    section_names: SectionNames,
     errors: ImportErrors,
     warnings: ImportErrors,
 }
@@ -157,6 +168,11 @@ fn read(bytes: &[u8], language: &str) -> Result<Read, ImportErrors> {
         }
     }
     check_minimums(&rows, &mut errors);
+    let mut told = Told {
+        errors: &mut errors,
+        warnings: &mut warnings,
+    };
+    let section_names = section_names::of_rows(rows.values(), &columns, &mut told);
     check_script(&rows, &columns, language, &mut warnings);
     let in_section = |row: &&ItemRow| row.draft.category.is_some();
     if rows.values().any(|row| in_section(&row))
@@ -173,6 +189,7 @@ fn read(bytes: &[u8], language: &str) -> Result<Read, ImportErrors> {
         languages: columns.languages(),
         main: columns.main,
         rows,
+        section_names,
         errors,
         warnings,
     })
@@ -183,6 +200,7 @@ fn prepare(table: &mut Table, columns: &mut Columns, first: usize, warnings: &mu
     let repeated = [Plain::Section, Plain::Kind, Plain::Marks, Plain::Penalty];
     let mut repeated: Vec<usize> = repeated.iter().filter_map(|one| columns.place(*one)).collect();
     repeated.extend(columns.texts.values().filter_map(|texts| texts.passage));
+    repeated.extend(columns.sections.values());
     table.repeat(&repeated);
     columns.are_options_lettered = item::are_options_lettered(&table.rows[first..], columns);
     columns.are_stems_numbered = item::are_stems_numbered(&table.rows[first..], columns);
@@ -192,8 +210,11 @@ fn prepare(table: &mut Table, columns: &mut Columns, first: usize, warnings: &mu
             .flat_map(|row| row.cell(key).split(';'));
         columns.letters = alphabet(keys.map(|key| bare_option(key).trim_matches(['(', ')', '.', ' '])));
     }
-    for texts in columns.texts.values() {
-        let texts: Vec<usize> = texts.all().collect();
+    for (language, texts) in &columns.texts {
+        let texts: Vec<usize> = texts
+            .all()
+            .chain(columns.sections.get(language).copied())
+            .collect();
         table.check_fonts(&texts);
     }
     let header = table.rows.first().map_or(0, |row| row.line);
@@ -311,7 +332,7 @@ fn check_minimums(rows: &BTreeMap<ItemNo, ItemRow>, errors: &mut ImportErrors) {
 /// Options that say what an earlier one says, with the earlier one's place before theirs.
 fn same_options(item: &Item, main: &str) -> Vec<(usize, usize)> {
     let options = item.kind.options();
-    let text = |place: usize| options[place].text.get(main);
+    let text = |place: usize| (options[place].text.get(main), options[place].body.get(main));
     let earlier = |place: usize| (0..place).find(|other| text(*other) == text(place));
     (1..options.len())
         .filter_map(|place| Some((earlier(place)?, place)))

@@ -13,7 +13,8 @@ use qti::html::{ELEMENTS, MATH_ELEMENTS};
 use serde::{Deserialize, Serialize};
 
 use super::{
-    fault::{ImportErrors, Problem},
+    check::sound,
+    fault::{ImportErrors, Problem, RowError},
     questions::Imported,
 };
 
@@ -89,11 +90,8 @@ pub(crate) fn paper(bytes: &[u8], title: &str) -> Result<Imported, ImportErrors>
     paper.title = Text::from([(main, title.trim().to_owned())]);
     key.check(&paper.outline())
         .map_err(|error| refused(error.to_string()))?;
-    Ok(Imported {
-        paper,
-        key,
-        warnings: Vec::new(),
-    })
+    let warnings = sound::in_paper(&paper).map(RowError::from).collect();
+    Ok(Imported { paper, key, warnings })
 }
 
 /// An element that no importer keeps.

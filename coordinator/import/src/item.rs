@@ -8,7 +8,7 @@ mod texts;
 
 use std::sync::Arc;
 
-use protocol::ids::ItemNo;
+use protocol::{ids::ItemNo, paper::Text};
 use qti::marks::Marks;
 
 use super::{
@@ -88,6 +88,8 @@ struct Reading<'a> {
 pub(crate) struct ItemRow {
     pub(crate) no: ItemNo,
     pub(crate) draft: Draft,
+    /// The translations of its section's name that stand in this row.
+    pub(crate) section_names: Text,
 }
 
 /// Reads one row; `place` is its place in the file, from 1. `None` when something was wrong, which is then told.
@@ -106,6 +108,7 @@ pub(crate) fn read(row: &Row, place: usize, columns: &Columns, told: Told<'_>) -
     let marks = reading.marks("marks", Plain::Marks, Marks::ONE);
     let penalty = reading.marks("penalty", Plain::Penalty, Marks::ZERO);
     let section = reading.bounded("section", columns.place(Plain::Section), SECTION_CHARS_MAX);
+    let section_names = reading.section_names();
     let only = reading.only().ok()?;
     let only = only.as_deref();
     let about = reading.about(only);
@@ -132,7 +135,11 @@ pub(crate) fn read(row: &Row, place: usize, columns: &Columns, told: Told<'_>) -
         tags: reading.tags(),
         ..Draft::new(row.line, stem, interaction?)
     };
-    Some(ItemRow { no: no?, draft })
+    Some(ItemRow {
+        no: no?,
+        draft,
+        section_names,
+    })
 }
 
 /// Whether most rows have letters before their options, as papers print them: then these are no part of a text. One row alone may
@@ -257,6 +264,15 @@ impl Reading<'_> {
             self.fault(name, &Problem::Marks(error));
             default
         })
+    }
+
+    fn section_names(&mut self) -> Text {
+        let columns = self.columns;
+        let names = columns.sections.iter().map(|(language, column)| {
+            let name = self.bounded(&format!("section_{language}"), Some(*column), SECTION_CHARS_MAX);
+            (language.clone(), name)
+        });
+        names.filter(|(_, name)| !name.is_empty()).collect()
     }
 
     fn minimum(&mut self, section: &str) -> Option<Marks> {

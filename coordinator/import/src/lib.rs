@@ -46,6 +46,7 @@ mod names;
 mod number_range;
 mod order;
 mod questions;
+mod section_names;
 #[cfg(test)]
 mod shared_data;
 pub mod spreadsheet;

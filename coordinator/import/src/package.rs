@@ -10,6 +10,7 @@ use papers::{AnswerKey, ItemKey, Key, Marks};
 use qti::{Judged, Package, Refusals, assemble};
 
 use super::{
+    check::sound,
     fault::RowError,
     questions::{Imported, sections_of},
 };
@@ -46,11 +47,13 @@ pub fn paper_partly(package: &Package, language: &str, title: &str) -> Result<Pa
             .map(|(no, judged)| (no, item_key(judged)))
             .collect(),
     };
+    let mut warnings: Vec<RowError> = assembled.warnings.into_iter().map(RowError::from).collect();
+    warnings.extend(sound::in_paper(&assembled.paper).map(RowError::from));
     Ok(PartlyImported {
         imported: Imported {
             paper: assembled.paper,
             key,
-            warnings: assembled.warnings.into_iter().map(RowError::from).collect(),
+            warnings,
         },
         refused: assembled.refused,
     })

@@ -12,10 +12,12 @@ use protocol::{
 use qti::marks::Marks;
 
 use super::{
+    check::sound,
     draft::{Delivered, Draft, Seen, delivered},
     fault::{ImportErrors, Problem, RowError},
     limits::PICTURES_BYTES_MAX,
     order::is_about_questions,
+    section_names::SectionNames,
 };
 
 /// An imported paper and, apart from it, its answer key. Both have the number 0v0 until [`Imported::numbered`].
@@ -66,6 +68,7 @@ pub(crate) struct Questions {
     pub(crate) warnings: ImportErrors,
     /// Lines whose questions are left out, because an error says why already.
     pub(crate) left_out: BTreeSet<u64>,
+    pub(crate) section_names: SectionNames,
     delivered: Vec<Delivered>,
     /// The pictures of all of them, each once.
     pictures: BTreeMap<String, Picture>,
@@ -86,6 +89,9 @@ impl Questions {
         match delivered(draft, no, &mut self.seen) {
             Ok(_) if self.left_out.contains(&draft.line) => None,
             Ok(mut made) => {
+                for finding in sound::alike(&made.item, draft.line) {
+                    self.warnings.add(draft.line, "", &Problem::Told(finding.problem));
+                }
                 self.pictures.append(&mut made.pictures);
                 self.delivered.push(made);
                 self.delivered.last().map(|made| &made.item)
@@ -143,7 +149,7 @@ impl Questions {
             items: keys,
             sections: sections_of(&items, minimums),
         };
-        let paper = Paper {
+        let mut paper = Paper {
             paper,
             title: title.into_iter().collect::<Text>(),
             languages,
@@ -152,6 +158,9 @@ impl Questions {
             stimuli,
             pictures: self.pictures,
         };
+        for (section, names) in self.section_names {
+            paper.name_section(&section, names);
+        }
         let warnings = self.warnings.errors;
         Ok(PartlyImported {
             imported: Imported { paper, key, warnings },

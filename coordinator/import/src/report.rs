@@ -139,6 +139,7 @@ fn exported(bytes: &[u8]) -> FileReport {
     let mut report = FileReport::empty(format, Outcome::Imported);
     report.items = imported.paper.items.len();
     report.deliverable = report.items;
+    report.findings = check::sound::in_paper(&imported.paper).collect();
     for item in imported.paper.outline().items.values() {
         *report
             .interactions
@@ -225,7 +226,9 @@ impl FileReport {
         for (no, draft) in (1..).map(ItemNo).zip(&read.drafts) {
             report.add(draft, no, &mut seen);
         }
-        report.findings = check::findings(&read.drafts);
+        report.findings.extend(check::findings(&read.drafts));
+        report.findings.sort_by_key(|finding| finding.line);
+        report.findings.truncate(check::FINDINGS_MAX);
         (report.refused, report.more_refused) = (read.refused, read.more_refused);
         report
     }
@@ -237,7 +240,10 @@ impl FileReport {
             .entry(draft.interaction.name().to_owned())
             .or_default() += 1;
         match delivered(draft, no, seen) {
-            Ok(_) => self.deliverable += 1,
+            Ok(made) => {
+                self.deliverable += 1;
+                self.findings.extend(check::sound::alike(&made.item, draft.line));
+            }
             Err(why) if self.undeliverable.len() < REFUSALS_MAX => {
                 let why = Reason::Told(why.to_string());
                 self.undeliverable

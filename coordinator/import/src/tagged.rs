@@ -15,10 +15,11 @@ use qti::{
 use super::{
     beside::{self, held_beside},
     check::{self, Severity},
+    csv,
     draft::{Draft, DraftOption, Interaction, Passage, Passages, item_of},
     drafts::Drafts,
     fault::{ERRORS_MAX, ImportErrors, Problem, RowError},
-    format::{Recognised, recognise},
+    format::{Format, Recognised, recognise},
     order::is_about_questions,
     questions::{PartlyImported, Questions},
     report::{drafts_of, has_tags},
@@ -67,6 +68,17 @@ pub fn paper(folder: &[u8], wish: &Wish<'_>) -> Result<PartlyImported, ImportErr
         beside::attach(&mut read.drafts, &|name| {
             held_beside(&archive, &folder, name).map(<[u8]>::to_vec)
         });
+        let is_table = matches!(format, Format::Csv | Format::Xlsx);
+        if is_table && read.drafts.iter().any(|draft| has_tag(draft, wish.tags)) {
+            for (section, names) in csv::section_names_in(content, wish.language) {
+                taking
+                    .questions
+                    .section_names
+                    .entry(section)
+                    .or_default()
+                    .extend(names);
+            }
+        }
         taking.take(path, read, wish.tags);
     }
     taking.into_paper(wish)
@@ -143,9 +155,18 @@ impl Taking {
             self.tell(path, RowError::whole(line, why), Severity::Warns);
         }
         let before = self.questions.errors.errors.len();
+        let warned = self.questions.warnings.errors.len();
         self.count = self.count.saturating_add(1);
         self.questions.take(&draft, ItemNo(self.count));
-        for error in self.questions.errors.errors.iter_mut().skip(before) {
+        let warnings = self.questions.warnings.errors.iter_mut().skip(warned);
+        for error in self
+            .questions
+            .errors
+            .errors
+            .iter_mut()
+            .skip(before)
+            .chain(warnings)
+        {
             (error.line, error.place) = (0, place.clone());
         }
         self.taken.entry(said).or_insert((draft, place));
@@ -277,6 +298,13 @@ mod tests {
         "key,tags,stem,a,b\nA,Rivers; Maps,Which river?,Tapi,Mula\nB,towns,Which town?,Pune,Nashik\n";
     const GIFT: &str =
         "// [tag:rivers] [marks:4]\nWhy do rivers bend? {}\n\n// [tag:rivers]\nWhich river? {=Tapi ~Mula}\n";
+
+    #[test]
+    fn a_section_keeps_its_translation_though_it_stands_in_a_row_that_is_not_taken() {
+        let table = "section,section_mr,kind,key,tags,stem,stem_mr\nS,गणित,number,1,,One?,एक?\nS,,number,2,x,Two?,दोन?\n";
+        let taken = collected(&[("a.csv", table)], &["x"]).unwrap();
+        assert_eq!(taken.imported.paper.section_names("S")["mr"], "गणित");
+    }
 
     #[test]
     fn questions_with_a_tag_are_taken_from_every_file_once() {

@@ -49,6 +49,8 @@ fn of_item((one, item): (&Paper, &Item), (other, same): (&Paper, &Item)) -> Opti
         Some("its marks")
     } else if item.section != same.section {
         Some("its section")
+    } else if one.section_names(&item.section) != other.section_names(&same.section) {
+        Some("its section's name in another language")
     } else {
         (item.is_fixed != same.is_fixed).then_some("whether its options are shuffled")
     }

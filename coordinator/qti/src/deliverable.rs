@@ -1,6 +1,8 @@
 //! Says of one file, by itself, whether its item or test can be delivered: for `parikshactl paper check`. Files that it
 //! names are listed, not looked for.
 
+use protocol::paper::Item;
+
 use super::{
     compile::compile_normalised,
     deliver::{self, Source, Wanted},
@@ -26,6 +28,11 @@ pub struct Deliverable {
 
 /// Checks an item or a test; its texts are in this language.
 pub fn deliverable(bytes: &[u8], language: &str) -> Result<Deliverable, Faults> {
+    deliverable_item(bytes, language).map(|(good, _)| good)
+}
+
+/// The same with what candidates would see of an item. Its pictures have the names of their files.
+pub fn deliverable_item(bytes: &[u8], language: &str) -> Result<(Deliverable, Option<Item>), Faults> {
     let root = xml::parse(bytes).map_err(|error| Fault {
         line: error.line,
         problem: error.fault.to_string(),
@@ -34,10 +41,11 @@ pub fn deliverable(bytes: &[u8], language: &str) -> Result<Deliverable, Faults> 
     if normalised.root.name == "assessmentTest" {
         let program = compile_normalised(&normalised)?;
         let remarks = package::check_test(&normalised.root, &program)?;
-        return Ok(Deliverable {
+        let good = Deliverable {
             remarks,
             ..Deliverable::default()
-        });
+        };
+        return Ok((good, None));
     }
     let wanted = Wanted {
         language,
@@ -46,9 +54,10 @@ pub fn deliverable(bytes: &[u8], language: &str) -> Result<Deliverable, Faults> 
     };
     let made = deliver::item(&normalised, wanted)?;
     let stimuli = made.stimuli.iter().filter_map(|(href, _)| resolve("", href));
-    Ok(Deliverable {
+    let good = Deliverable {
         references: stimuli.chain(made.references.iter().cloned()).collect(),
         wordless: made.wordless,
         remarks: made.remarks,
-    })
+    };
+    Ok((good, Some(made.item)))
 }

@@ -45,7 +45,7 @@ pub mod xml;
 pub use body::{Interaction, Support};
 pub use compile::compile;
 pub use deliver::{FileName, FileNames, Judged, NotScored, ProgramKey, SCORE_PLACES_MAX};
-pub use deliverable::{Deliverable, deliverable};
+pub use deliverable::{Deliverable, deliverable, deliverable_item};
 pub use evaluate::{CONSTRAINT_TURNS_MAX, EvaluationError, Outcomes, STEPS_MAX, evaluate, evaluate_test};
 pub use examine::{Examined, Kind, examine};
 pub use fault::{Fault, Faults};

@@ -56,7 +56,17 @@ pub(super) fn page(paper: &Paper, key: Option<&AnswerKey>, has_solutions: bool) 
     for item in &paper.items {
         if item.section != section {
             section = &item.section;
-            page.extend(["<h2>", &escaped(section), "</h2>"]);
+            page.extend(["<h2>", &escaped(section)]);
+            for (language, name) in paper.section_names(section) {
+                page.extend([
+                    " · <span lang=\"",
+                    &escaped(&language),
+                    "\">",
+                    &escaped(&name),
+                    "</span>",
+                ]);
+            }
+            page.push_str("</h2>");
         }
         let key = key.and_then(|key| key.items.get(&item.no));
         page.push_str(&question(item, key, &writer));
@@ -275,6 +285,7 @@ mod tests {
         let whole = page(&imported.paper, Some(&imported.key), true);
         let (questions, key) = whole.split_once("<section class=\"key\">").unwrap();
         assert!(questions.contains("<h1>Teachers &lt;2027&gt;</h1>"));
+        assert!(questions.contains("<h2>Geography · <span lang=\"mr\">भूगोल</span></h2>"));
         assert!(questions.contains(
             "<tr><th>B</th><td lang=\"en\" dir=\"auto\">Godavari</td><td lang=\"mr\" dir=\"auto\">गोदावरी</td></tr>"
         ));

@@ -140,6 +140,7 @@ pub(super) struct Name {
 /// A column's meaning. Texts have the code of their language, or none where the column names none.
 pub(super) enum Meaning {
     Plain(Plain),
+    Section(String),
     Stem(String),
     Passage(String),
     Option(usize, String),
@@ -295,6 +296,7 @@ impl Meaning {
             None => (name, String::new()),
         };
         match base {
+            "section" => Some(Self::Section(language)),
             "stem" => Some(Self::Stem(language)),
             "passage" => Some(Self::Passage(language)),
             _ => match base.as_bytes() {

@@ -1,10 +1,10 @@
 //! What a QTI file is worth, by [`qti`]: read or refused, and whether what was read can be delivered as it is meant.
 
-use qti::{Deliverable, Examined, Faults, Kind, Remark, deliverable, examine};
+use qti::{Deliverable, Examined, Faults, Kind, Remark, deliverable_item, examine};
 
 use super::{FileReport, Outcome};
 use crate::{
-    check::{FINDINGS_MAX, Finding, Severity},
+    check::{FINDINGS_MAX, Finding, Severity, sound},
     drafts::{REFUSALS_MAX, Reason, Refusal, refused_file, refused_question},
     format::Format,
 };
@@ -15,8 +15,12 @@ pub(super) fn report(format: Format, bytes: &[u8], language: &str) -> FileReport
         Ok(examined) => {
             let (kind, title) = (examined.kind, examined.title.clone());
             let mut report = of(format, examined);
-            match deliverable(bytes, language) {
-                Ok(good) => add(&mut report, good, kind),
+            match deliverable_item(bytes, language) {
+                Ok((good, item)) => {
+                    let alike = item.iter().flat_map(|item| sound::alike(item, 0));
+                    report.findings.extend(alike.take(FINDINGS_MAX));
+                    add(&mut report, good, kind);
+                }
                 Err(faults) => report.undeliverable = undeliverable(kind, &title, faults),
             }
             report

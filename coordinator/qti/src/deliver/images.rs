@@ -60,7 +60,7 @@ impl Walk<'_> {
             }
             Ok(Found::Named(path)) => {
                 self.references.extend(path);
-                String::new()
+                href.to_owned()
             }
             Err(reason) => {
                 self.refuse(element.line, &reason);

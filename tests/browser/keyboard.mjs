@@ -6,13 +6,19 @@ import { ascending, byNumbers, kindOfPart, numbers } from "./standing.mjs";
 /** Elements that Tab passes on a page at most. */
 const TABS_MAX = 400;
 
-/** Presses Tab until the focus is on the first of what the locator finds. */
+/** Presses Tab, or Shift and Tab for what stands above, until the focus is on the first of what the locator finds. */
 export async function tabToFirst(page, locator) {
   // Looked up each time: a list that is drawn anew has a new button in the old one's place.
-  const isThere = () => locator.first().evaluate((element) => document.activeElement === element);
+  const nextKey = () => locator.first().evaluate((element) => {
+    if (document.activeElement === element) return null;
+    const isAbove = element.compareDocumentPosition(document.activeElement) & Node.DOCUMENT_POSITION_FOLLOWING;
+    // From below, Tab comes to the last of a group of radio buttons.
+    return isAbove && element.type !== "radio" ? "Shift+Tab" : "Tab";
+  });
   for (let tabs = 0; tabs < TABS_MAX; tabs += 1) {
-    if (await isThere()) return;
-    await page.keyboard.press("Tab");
+    const key = await nextKey();
+    if (!key) return;
+    await page.keyboard.press(key);
   }
   throw new Error(`${TABS_MAX} tabs do not lead to ${locator}`);
 }

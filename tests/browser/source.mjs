@@ -24,7 +24,7 @@ function read(root) {
   const texts = (folder, ending) => readdirSync(join(root, folder), { recursive: true })
     .filter((name) => name.endsWith(ending)).sort()
     .map((name) => [`${folder}/${name}`, readFileSync(join(root, folder, name), "utf8")]);
-  const files = new Map(texts("js", ".js"));
+  const files = new Map([...texts("js", ".js"), ...texts("js", ".css")]);
   files.set("app.css", texts("css", ".css").map(([, text]) => text).join("\n"));
   for (const language of readdirSync(join(root, "locales"))) {
     const words = texts(`locales/${language}`, ".json").map(([, text]) => JSON.parse(text));

@@ -1,4 +1,5 @@
-//! A paper with every kind of question that a page shows, sat in a real browser with the keyboard alone: the centre holds
+//! A paper with every kind of question that a page shows, sat in a real browser with the keyboard alone, in English and in
+//! Marathi: what a screen reader gets says what is seen, the centre holds
 //! exactly what was answered, and all three (page, node, centre) agree on its digest. Somebody else sits it by hand, as people do.
 
 use std::{
@@ -7,6 +8,7 @@ use std::{
 };
 
 use anyhow::{Context, ensure};
+use import::exported_paper::ExportedPaper;
 use protocol::{
     digest,
     ids::{CandidateId, ItemNo},
@@ -32,8 +34,8 @@ async fn browser_answers_every_kind_with_the_keyboard_alone() -> anyhow::Result<
         return Ok(());
     }
     let cluster = Cluster::start().await?;
-    let sign_ins = crowd::enrol(&cluster, 1).await?;
-    let file = cluster.file("kinds.zip", package()?)?;
+    let sign_ins = crowd::enrol(&cluster, 2).await?;
+    let file = cluster.file("kinds.json", in_two_languages()?)?;
     let imported = cluster
         .ctl(&["paper", "import", &file, "--title", "Every kind"])
         .await?;
@@ -46,13 +48,19 @@ async fn browser_answers_every_kind_with_the_keyboard_alone() -> anyhow::Result<
     };
     let (by_keys, by_hand, in_marathi) = (at("nagpur")?, at("pune")?, at("nashik")?);
 
+    let second = sign_ins.iter().rfind(|one| one.district == "nagpur");
+    let by_keys_in_marathi = second.context("nagpur has two candidates")?;
+
     let sitting = sitting.to_string();
-    let told = browser::run(&cluster, by_keys, "kinds.mjs", &[("PARIKSHA_KINDS", KINDS)]).await?;
+    let settings = |language| [("PARIKSHA_KINDS", KINDS), ("PARIKSHA_LANGUAGE", language)];
+    let told = browser::run(&cluster, by_keys, "kinds.mjs", &settings("en")).await?;
+    let heard = browser::run(&cluster, by_keys_in_marathi, "kinds.mjs", &settings("mr")).await?;
     let typed = browser::run(&cluster, by_hand, "typing.mjs", &[]).await?;
     let composed = browser::run(&cluster, in_marathi, "marathi.mjs", &[]).await?;
     oracle::all_is_delivered(&cluster).await?;
     let given = is_held(&cluster, &sitting, by_keys, &told).await?;
     ensure!(given.len() >= 10, "the browser answered only {given:?}");
+    is_held(&cluster, &sitting, by_keys_in_marathi, &heard).await?;
     is_held(&cluster, &sitting, by_hand, &typed).await?;
     is_held(&cluster, &sitting, in_marathi, &composed).await?;
     let attempt = attempt_of(&cluster, &sitting, by_keys.candidate).await?;
@@ -104,6 +112,49 @@ async fn attempt_of(cluster: &Cluster, sitting: &str, candidate: CandidateId) ->
         .into_iter()
         .find(|attempt| attempt["candidate"] == candidate.0);
     found.with_context(|| format!("no attempt of {candidate} in:\n{text}"))
+}
+
+/// The package as a paper in English and Marathi. QTI has one language, so the other is added to the exported form.
+fn in_two_languages() -> anyhow::Result<Vec<u8>> {
+    let source = import::paper::Source {
+        name: "kinds.zip",
+        bytes: &package()?,
+        format: None,
+        language: "en",
+        title: "Every kind",
+    };
+    let mut read = import::paper::read(source).map_err(|errors| anyhow::anyhow!("{errors}"))?;
+    let marathi = std::fs::read(workspace().join("tests/browser/kinds.mr.json"))?;
+    let marathi: Vec<(String, String)> = serde_json::from_slice(&marathi)?;
+    let mut items = serde_json::to_value(&read.paper.items)?;
+    translate(&mut items, &marathi)?;
+    read.paper.items = serde_json::from_value(items)?;
+    read.paper.languages.push("mr".to_owned());
+    for item in &mut read.paper.items {
+        "Knowledge".clone_into(&mut item.section);
+    }
+    read.paper
+        .name_section("Knowledge", [("mr".to_owned(), "सामान्य ज्ञान".to_owned())].into());
+    Ok(serde_json::to_vec(&ExportedPaper::new(
+        read.paper,
+        Some(read.key),
+    ))?)
+}
+
+/// Puts Marathi beside every English text, phrase by phrase.
+fn translate(value: &mut Value, marathi: &[(String, String)]) -> anyhow::Result<()> {
+    if let Some(english) = value.get("en") {
+        let text = marathi
+            .iter()
+            .fold(english.to_string(), |text, (from, to)| text.replace(from, to));
+        value["mr"] = serde_json::from_str(&text)?;
+        return Ok(());
+    }
+    match value {
+        Value::Array(all) => all.iter_mut().try_for_each(|one| translate(one, marathi)),
+        Value::Object(all) => all.values_mut().try_for_each(|one| translate(one, marathi)),
+        _ => Ok(()),
+    }
 }
 
 /// The files of `tests/browser/kinds` as a package.

@@ -16,5 +16,7 @@
     <resource identifier="r-hottext" type="imsqti_item_xmlv2p2" href="hottext.xml"><file href="hottext.xml"/></resource>
     <resource identifier="r-hotspot" type="imsqti_item_xmlv2p2" href="hotspot.xml"><file href="hotspot.xml"/><file href="map.png"/></resource>
     <resource identifier="r-slider" type="imsqti_item_xmlv2p2" href="slider.xml"><file href="slider.xml"/></resource>
+    <resource identifier="r-formulas" type="imsqti_item_xmlv2p2" href="formulas.xml"><file href="formulas.xml"/></resource>
+    <resource identifier="r-boxes" type="imsqti_item_xmlv2p2" href="boxes.xml"><file href="boxes.xml"/></resource>
   </resources>
 </manifest>

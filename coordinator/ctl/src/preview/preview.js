@@ -1,6 +1,6 @@
 // Shows all questions of a paper below each other, with the modules that show them in the exam. Under each stands what
 // would be saved. Nothing that is given here leaves the page.
-import { NAMES, h, paperText, question, setText, speakerOf } from "./js/question/preview.js";
+import { NAMES, h, paperText, question, sectionTitle, setText, speakerOf } from "./js/question/preview.js";
 
 const paper = await (await fetch("./paper.json")).json();
 const given = new Map();
@@ -34,9 +34,10 @@ function shown(item, index, language, say) {
     field.clear();
     give(null);
   };
+  const section = sectionTitle(paper, item.section, language);
   return h("article", { class: "card" },
     h("h2", { id: labelledBy }, say("question", { place: index + 1, count: paper.items.length })),
-    item.section ? h("p", { class: "hint" }, item.section) : "",
+    item.section ? h("p", { class: "hint", lang: section.lang }, section.text) : "",
     h("p", { class: "hint" }, say(hasPenalty ? "marks" : "marksOnly", { marks: item.marks, penalty: item.penalty })),
     h("fieldset", { "data-item": item.no, "data-kind": field.kind, "aria-labelledby": labelledBy }, field.elements),
     h("div", { class: "row" }, h("button", { type: "button", "data-do": "clear", click: clear }, say("clear"))),

@@ -32,17 +32,17 @@
  * @property {string} [label] what a part's field is called
  * @property {boolean} [isInline] whether it stands within a line of text
  * @property {(options: Choice[], which?: string) => Choice[]} list puts options into the candidate's order
- * @property {(option: Offer) => Child} show an option's element
+ * @property {(option: Offer) => HTMLElement} show an option's element
  * @property {Give} give
  */
 
 /**
- * What the further kinds need beside: `plain` gives an option's text, `entry` a line for a list of options.
+ * What the further kinds need beside: `plain` gives an option's spoken words, `entry` a line for a list of options.
  * @template {ItemKind} [Kind=ItemKind]
  * @typedef {FirstAsk<Kind> & {
  *   paper: Paper, language: string, place: Required<Place>, plain: (option: Offer) => string,
  *   entry: (option: Offer, props?: Record<string, Prop>) => HTMLOptionElement,
- *   announce: (text: string) => void, remaining: () => number | null, placed?: Set<number>,
+ *   announce: (text: string, lang?: string) => void, remaining: () => number | null, placed?: Set<number>,
  * }} Ask
  */
 
@@ -67,7 +67,8 @@
  * @property {() => Draft | null} [draft] what stands there and is not given, because it cannot be an answer; null where all is given
  * @property {() => Draft | null} [unsaved] the same, with what is being typed and will be given in a moment
  * @property {(draft: Draft) => void} [restore] puts a draft back, after `set`
- * @property {string} [labelledBy] the id of the heading that names it
+ * @property {string} [labelledBy] the ids of what names it
+ * @property {string} [lang] the language of its name, where that is the question
  */
 
 /**

@@ -4,6 +4,8 @@ import { loadAnew } from "../device/page_files.js";
 import { h } from "../dom.js";
 import { numberInput } from "./number.js";
 import { choice, choices } from "./response.js";
+import { SMALL_SIGNS } from "./small_signs.js";
+import { pageLanguage, voiceOf } from "./voice.js";
 
 /**
  * @import {Field, FirstAsk} from "./ask.js"
@@ -21,11 +23,12 @@ import { choice, choices } from "./response.js";
  */
 export function paperText(paper, text, language) {
   const lang = [language, ...paper.languages, ...Object.keys(text)].find((each) => text[each] !== undefined) ?? language;
-  return { text: text[lang] ?? "", lang };
+  const found = text[lang] ?? "";
+  return { text: found, lang: typeof found === "string" ? voiceOf(lang, found) : lang };
 }
 
 /**
- * Whether a paper needs what is in kinds/: it has formatted texts, other kinds, or an order of its own.
+ * Whether a paper needs what is in kinds/: it has formatted texts, formulas, other kinds, or an order of its own.
  * @param {Pick<Paper, "items" | "order">} paper
  */
 export function isRich({ items, order }) {
@@ -33,7 +36,7 @@ export function isRich({ items, order }) {
     const options = kind === "number" ? [] : kind.choice ?? kind.choices;
     return options?.every((option) => !option.body && !option.is_fixed) && !body && stimulus == null && !isFixed;
   };
-  return (order ?? "shuffled") !== "shuffled" || !items.every(isPlain);
+  return (order ?? "shuffled") !== "shuffled" || !items.every(isPlain) || SMALL_SIGNS.test(JSON.stringify(items));
 }
 
 /**
@@ -66,6 +69,13 @@ export const freezeAll = (inputs) => (/** @type {boolean} */ isFrozen) => {
 };
 
 /**
+ * An input with what names it. A screen reader takes the voice from the input, so the whole line has the words' language.
+ * @param {HTMLInputElement} input
+ * @param {HTMLElement} said
+ */
+export const optionLine = (input, said) => h("label", { class: "option", lang: said.lang }, input, said);
+
+/**
  * Options, each in a line. `respond` makes the response of the chosen ones; `type` is theirs where it is not the kind's.
  * @template {Choice} Option
  * @param {Pick<FirstAsk, "name" | "give" | "show"> & {list: (options: Option[]) => Option[]}} ask
@@ -81,7 +91,7 @@ export function optionsField({ name, list, show, give }, options, { kind, prompt
     const shape = type ?? (kind === "choice" ? "radio" : "checkbox");
     const input = h("input", { type: shape, name, "data-option": option.id, change: changed });
     inputs.push(input);
-    return h("label", { class: "option" }, input, show(option));
+    return optionLine(input, show(option));
   });
   const set = (/** @type {ItemResponse | null} */ response) => {
     const chosen = response?.choices ?? [response?.choice];
@@ -98,8 +108,9 @@ function numberField(ask) {
   const { say, label, isInline } = ask;
   const { input, told, ...field } = numberInput(ask);
   const words = h("span", { class: isInline && "unseen" }, label ?? say("typeNumber"));
+  told.lang = pageLanguage();
   return {
-    ...field, kind: "number", elements: [h("label", { class: isInline ? "inline" : "number" }, words, input), told],
+    ...field, kind: "number", elements: [h("label", { class: isInline ? "inline" : "number", lang: !label && told.lang }, words, input), told],
     freeze: freezeAll([input]),
   };
 }

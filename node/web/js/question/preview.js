@@ -3,3 +3,4 @@ export { h, setText } from "../dom.js";
 export { NAMES, speakerOf } from "../words.js";
 export { paperText } from "./fields.js";
 export { question } from "./kinds/question.js";
+export { sectionTitle } from "./section_title.js";

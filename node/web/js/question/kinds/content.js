@@ -1,19 +1,21 @@
 // Formatted content as elements. The paper's tree is data; only elements and attributes of the lists here are made, and
 // whatever else a tree may name is shown as what stands in it. Never innerHTML.
 import { h } from "../../dom.js";
+import { SMALL_SIGNS } from "../small_signs.js";
 import { pictureUrl } from "./pictures.js";
+import { MATHML } from "./root_sign.js";
 import { scroller } from "./scroller.js";
+import { HIDDEN, spoken } from "./spoken.js";
 
 /**
  * @import {TextPlaces} from "../ask.js"
  * @import {FlowNode, Image, Paper} from "../paper.js"
  *
  * What content is shown with; `places` makes what stands at the place of a part, a gap, a hottext. Where it does not,
- * nothing stands there.
- * @typedef {{paper: Paper, places?: TextPlaces}} Show
+ * nothing stands there. Formulas get words in `lang`; without it they get none, as within another formula.
+ * @typedef {{paper: Paper, lang?: string, places?: TextPlaces}} Show
  */
 
-const MATHML = "http://www.w3.org/1998/Math/MathML";
 /** Deeper content than any question has is not shown. */
 const DEPTH_MAX = 60;
 
@@ -30,8 +32,6 @@ const MATH_TAGS = new Set((
   "math mrow mi mn mo ms mtext mspace mfrac msqrt mroot mstyle merror mpadded mphantom menclose msub msup msubsup munder mover " +
   "munderover mmultiscripts mprescripts none mtable mtr mtd semantics"
 ).split(" "));
-/** What is no text: a formula's other writings, and what no importer leaves. */
-const HIDDEN = new Set(["annotation", "annotation-xml", "script", "style"]);
 
 const HTML_ATTRIBUTES = new Set(["lang", "dir", "title", "colspan", "rowspan", "scope", "start", "type", "span"]);
 const MATH_ATTRIBUTES = new Set((
@@ -57,7 +57,7 @@ export function nodesOf(content, show, depth = 0) {
  * @param {number} depth
  */
 function nodeOf(node, show, depth) {
-  if (typeof node === "string") return [node];
+  if (typeof node === "string") return textOf(node, show);
   if (node.tag !== undefined) return elementOf(node.tag, node, show, depth);
   if (node.image !== undefined) return [imageOf({ alt: "", ...node, image: node.image }, show.paper)];
   if (node.part !== undefined) return [show.places?.part?.(node.part)].flat();
@@ -77,15 +77,40 @@ function nodeOf(node, show, depth) {
  */
 function elementOf(tag, { attributes = {}, content = [] }, show, depth) {
   if (HIDDEN.has(tag)) return [];
-  const inner = nodesOf(content, show, depth + 1);
   const isMath = MATH_TAGS.has(tag);
+  const lang = show.lang && (attributes.lang || show.lang);
+  const inner = nodesOf(content, { ...show, lang: isMath ? undefined : lang }, depth + 1);
   const name = HEADINGS[tag] ?? tag;
   if (!isMath && !HTML_TAGS.has(tag) && !Object.hasOwn(HEADINGS, tag)) return inner;
   const element = isMath ? document.createElementNS(MATHML, name) : document.createElement(name);
   const allowed = isMath ? MATH_ATTRIBUTES : HTML_ATTRIBUTES;
   for (const [key, value] of Object.entries(attributes)) if (allowed.has(key)) element.setAttribute(key, value);
   element.append(...inner);
-  return [name === "table" || name === "pre" || element.getAttribute("display") === "block" ? scroller(element) : element];
+  if (lang && tag === "math") element.setAttribute("aria-label", spoken([{ tag, content }], lang));
+  if (lang && (tag === "sup" || tag === "sub")) return heardAs(element, spoken([{ tag, content }], lang));
+  return [["table", "pre", "math"].includes(name) ? scroller(element) : element];
+}
+
+/**
+ * A text, with words for its powers, indices and roots.
+ * @param {string} text
+ * @param {Show} show
+ * @returns {(Element | string)[]}
+ */
+function textOf(text, { lang }) {
+  if (!lang) return [text];
+  return text.split(SMALL_SIGNS).map((run, at) => (at % 2 === 0 ? run : heardAs(h("span", {}, run), spoken([run], lang)))).flat();
+}
+
+/**
+ * What is seen, and words that a screen reader gets in its place. A field within it stays to be heard.
+ * @param {Element} seen
+ * @param {string} words
+ */
+function heardAs(seen, words) {
+  if (words === seen.textContent) return [seen];
+  if (!seen.querySelector("input, select, textarea, button, img")) seen.setAttribute("aria-hidden", "true");
+  return [seen, h("span", { class: "unseen spoken" }, ` ${words} `)];
 }
 
 /**

@@ -1,5 +1,6 @@
 // Choosing places of a picture: in the picture, where each has a number, or in the list below it, which says the same in words.
 import { h } from "../../dom.js";
+import { voiceOf } from "../voice.js";
 import { imageOf } from "./content.js";
 import { limited } from "./select.js";
 
@@ -53,10 +54,15 @@ export function hotspotField(ask) {
   const { areas, image, max } = ask.kind.hotspot;
   // In the picture's order: the numbers are what the list and the picture share.
   const numbers = new Map(areas.map((area, index) => [area.id, `${index + 1}`]));
-  const field = limited({
-    ...ask, list: (options) => options, show: (area) => h("span", {}, `${numbers.get(area.id)}. `, ask.show(area)),
-  }, { kind: "hotspot", options: areas, min: 0, max });
+  /** @type {Ask["show"]} */
+  const show = (area) => {
+    const said = ask.show(area);
+    said.prepend(`${numbers.get(area.id)}. `);
+    return said;
+  };
+  const field = limited({ ...ask, list: (options) => options, show }, { kind: "hotspot", options: areas, min: 0, max });
   const picture = imageOf(image, ask.paper);
+  picture.lang = voiceOf(ask.paper.languages[0], image.alt);
   const spots = areas.map((area, index) => ({
     area, input: field.inputs[index], mark: h("span", { class: "spot", "aria-hidden": "true" }, numbers.get(area.id)),
   }));

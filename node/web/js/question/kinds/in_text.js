@@ -1,6 +1,7 @@
 // What is answered within the text: gaps that take a word of a list, and words that can be chosen.
 import { h } from "../../dom.js";
 import { choices } from "../response.js";
+import { pageLanguage, voiceOf } from "../voice.js";
 import { pairs } from "./responses.js";
 import { limitWords } from "./select.js";
 import { isUsedUp, usesAt } from "./uses.js";
@@ -39,7 +40,8 @@ export function gapsField(ask) {
     give(pairs(held()));
   };
   /** @param {number} no */
-  const gapOf = (no) => h("select", { "aria-label": say("gap", { no }), "data-gap": no, class: "gap", change: changed },
+  const gapOf = (no) => h("select",
+    { lang: pageLanguage(), "aria-label": say("gap", { no }), "data-gap": no, class: "gap", change: changed },
     h("option", { value: "" }, say("gapEmpty", { no })), offered.map((word) => entry(word)));
   const numbers = Array.from({ length: gaps }, (_, index) => index + 1);
   const selects = new Map(numbers.map((no) => [no, gapOf(no)]));
@@ -103,6 +105,8 @@ export function hottextField(ask) {
    */
   const hottext = (no, said) => {
     const button = h("button", { type: "button", class: "hottext", "data-option": no, "aria-pressed": "false", click: () => press(no) }, said);
+    const voice = voiceOf("en", button.textContent ?? "");
+    if (voice !== "en" && !["hi", "mr"].includes(ask.language)) button.lang = voice;
     buttons.set(no, button);
     return button;
   };

@@ -1,6 +1,8 @@
 // Matching rows with columns: a list for each row that takes one column, checkboxes for rows that take several. How often
 // each may be used is kept by taking away what is used up.
 import { h } from "../../dom.js";
+import { optionLine } from "../fields.js";
+import { pageLanguage } from "../voice.js";
 import { pairs } from "./responses.js";
 import { isUsedUp, usesAt } from "./uses.js";
 
@@ -83,9 +85,10 @@ function listRow({ say, show, entry }, row, columns, change) {
   const entries = columns.map((column) => entry(column));
   const select = h("select", {
     "data-row": row.id, change: ({ target }) => change(row, target.value === "" ? [] : [Number(target.value)]),
-  }, h("option", { value: "" }, say("choose")), entries);
+  }, h("option", { value: "", lang: pageLanguage() }, say("choose")), entries);
+  const said = show(row);
   return {
-    id: row.id, swaps: true, element: h("label", { class: "pair" }, show(row), select),
+    id: row.id, swaps: true, element: h("label", { class: "pair", lang: said.lang }, said, select),
     rest: (own, isGone, isFrozen) => {
       select.value = String(own[0] ?? "");
       select.disabled = isFrozen;
@@ -110,9 +113,10 @@ function boxesRow({ show }, row, columns, change) {
   const boxes = columns.map(({ id }) => h("input", {
     type: "checkbox", "data-row": row.id, "data-option": id, change: ({ target }) => change(row, chosenAfter(target)),
   }));
-  const labels = columns.map((column, at) => h("label", { class: "option" }, boxes[at], show(column)));
+  const labels = columns.map((column, at) => optionLine(boxes[at], show(column)));
+  const said = show(row);
   return {
-    id: row.id, swaps: isOne, element: h("fieldset", { class: "boxes" }, h("legend", {}, show(row)), labels),
+    id: row.id, swaps: isOne, element: h("fieldset", { class: "boxes", lang: said.lang }, h("legend", {}, said), labels),
     rest: (own, isGone, isFrozen) => boxes.forEach((box, at) => {
       box.checked = own.includes(columns[at].id);
       const isRowFull = !isOne && isUsedUp(row, new Map([[row.id, own.length]])) && !box.checked;

@@ -1,5 +1,6 @@
 // Putting options into an order with buttons and a list of places; nothing has to be dragged.
 import { h } from "../../dom.js";
+import { mixedVoice } from "../voice.js";
 import { order } from "./responses.js";
 
 /**
@@ -12,7 +13,7 @@ import { order } from "./responses.js";
  * @typedef {{place: number, index: number, count: number, all: number, isFrozen: boolean}} Standing
  *
  * Puts an option at a place, or so many places on.
- * @typedef {(option: {id: number, text: string}, place: number, isStep: boolean) => void} Move
+ * @typedef {(option: {id: number, text: string, lang: string}, place: number, isStep: boolean) => void} Move
  */
 
 /**
@@ -51,14 +52,14 @@ export function orderField(ask) {
   ];
 
   /** @type {Move} */
-  function move({ id, text }, place, isStep) {
+  function move({ id, text, lang }, place, isStep) {
     const from = isWhole ? standing().map((row) => row.id) : ids;
     const now = from.indexOf(id) + 1;
     // A step beyond the last place is the last; what has none yet comes to the end.
     const wanted = isStep && now === 0 ? from.length + 1 : isStep ? now + place : place;
     change(placed(from, id, wanted, max));
     const at = ids.indexOf(id) + 1;
-    announce(at > 0 ? say("movedTo", { text, place: at, count: isWhole ? ids.length : max }) : say("takenOut", { text }));
+    announce(at > 0 ? say("movedTo", { text, place: at, count: isWhole ? ids.length : max }) : say("takenOut", { text }), lang);
   }
 
   function keepAll() {
@@ -111,18 +112,20 @@ export function orderField(ask) {
 function rowOf({ say, show, plain }, option, { isWhole, max, move }) {
   const { id } = option;
   const text = plain(option);
+  const said = show(option);
+  const lang = mixedVoice(said.lang);
   /** @type {(name: string, by: number, sign: string) => HTMLButtonElement} */
   const step = (name, by, sign) => h("button", {
-    type: "button", "data-step": name, "aria-label": say(name, { text }), click: () => move({ id, text }, by, true),
+    type: "button", "data-step": name, "aria-label": say(name, { text }), click: () => move({ id, text, lang }, by, true),
   }, sign);
   const [up, down] = [step("moveUp", -1, "↑"), step("moveDown", 1, "↓")];
   const places = Array.from({ length: max }, (_, index) => h("option", { value: index + 1 }, String(index + 1)));
   const none = h("option", { value: 0 }, "–");
   const select = h("select", {
     "aria-label": say("placeOf", { text }), "data-place": id,
-    change: ({ target }) => move({ id, text }, Number(target.value), false),
+    change: ({ target }) => move({ id, text, lang }, Number(target.value), false),
   }, none, places);
-  const element = h("li", { "data-option": id }, select, show(option), h("span", { class: "steps" }, up, down));
+  const element = h("li", { "data-option": id, lang }, select, said, h("span", { class: "steps" }, up, down));
   return {
     id, element, select,
     /**
@@ -130,6 +133,7 @@ function rowOf({ say, show, plain }, option, { isWhole, max, move }) {
      * @param {Element | null} focused
      */
     focus: (focused) => {
+      if (said.contains(focused)) return;
       const order = [up, down, select];
       (order.find((each) => each === focused && !each.disabled) ?? order.find((each) => !each.disabled))?.focus();
     },

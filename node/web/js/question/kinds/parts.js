@@ -9,8 +9,8 @@ import { fits, parts } from "./responses.js";
  * @import {FlowNode, ItemKind, Part} from "../paper.js"
  * @import {ItemResponse} from "../response.js"
  *
- * A part's field, with what the part says.
- * @typedef {{field: Field, label: string, body: Child}} PartField
+ * A part's field, with what the part says; `heard` is all of that in words, and `lang` their language.
+ * @typedef {{field: Field, label: string, heard: string, lang: string, body: Child}} PartField
  * @typedef {PartField & {no: number, isInline: boolean}} Placed
  */
 
@@ -60,11 +60,11 @@ export function partsField(ask, partOf) {
   });
   const waiting = new Set(list);
   /** @param {Placed} part */
-  const block = ({ no, field, body, label }) =>
-    h("div", { class: "part", role: "group", "aria-label": label, "data-part": no }, h("p", { class: "hint" }, label), body,
+  const block = ({ no, field, body, label, heard, lang }) =>
+    h("div", { class: "part", role: "group", lang, "aria-label": heard, "data-part": no }, h("p", { class: "hint" }, label), body,
       field.prompt && h("p", { class: "hint" }, field.prompt), field.elements, field.after?.());
   /** @param {Placed} part */
-  const inline = ({ no, field }) => h("span", { "data-part": no }, field.elements);
+  const inline = ({ no, field, lang }) => h("span", { lang, "data-part": no }, field.elements);
   /** @param {number} no */
   const part = (no) => {
     const found = list[no - 1];

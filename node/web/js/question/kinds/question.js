@@ -2,16 +2,21 @@
 // loads this module only for papers that need it; `parikshactl paper preview` shows papers with the same.
 import { announce, h } from "../../dom.js";
 import { firstField, paperText } from "../fields.js";
+import { mixedVoice, pageLanguage, voiceOf } from "../voice.js";
 import { arranged, placesOf, ranks } from "./arrange.js";
 import { associateField } from "./associate.js";
 import { nodesOf } from "./content.js";
 import { hotspotField } from "./hotspot.js";
 import { gapsField, hottextField } from "./in_text.js";
 import { matchField } from "./match.js";
+import { oneLine } from "./one_line.js";
 import { orderField } from "./ordering.js";
 import { partsField, placedIn } from "./parts.js";
+import { offerPictures } from "./picture_view.js";
+import { ensureRootSigns } from "./root_sign.js";
 import { dropdownField, selectField } from "./select.js";
 import { sliderField } from "./slider.js";
+import { spoken } from "./spoken.js";
 import { textField } from "./text.js";
 
 /**
@@ -19,7 +24,7 @@ import { textField } from "./text.js";
  * @import {Flow, FlowNode, ItemKind, Part, Text} from "../paper.js"
  * @import {PartField} from "./parts.js"
  *
- * @typedef {Asked & {announce: (text: string) => void}} Told
+ * @typedef {Asked & {announce: Ask["announce"]}} Told
  */
 
 export { missingIn } from "./progress.js";
@@ -31,6 +36,7 @@ await new Promise((resolve) => {
   const href = new URL("./kinds.css", import.meta.url).pathname;
   document.head.append(h("link", { rel: "stylesheet", href, load: resolve, error: resolve }));
 });
+ensureRootSigns();
 
 /** @type {Record<string, (ask: Ask<any>) => Field>} */
 const FIELDS = {
@@ -53,30 +59,55 @@ export function question(asked) {
     ...askOf(all, { name, kind: item.kind, what: "", isFixed: item.is_fixed }), give: asked.give, placed: placedIn(content.nodes),
   };
   const field = ask.kind.parts ? partsField(ask, partMaker(all, name)) : fieldOf(ask);
-  const stem = h("div", { class: "stem", lang: content.lang }, nodesOf(content.nodes, { paper, places: field.places }));
+  const { nodes, lang } = content;
+  const stem = h("div", { class: "stem", lang }, nodesOf(nodes, { paper, lang, places: field.places }));
+  const passage = passageOf(all, `${name}-passage`);
+  const prompt = field.prompt ? h("p", { class: "hint prompt", id: `${name}-prompt` }, field.prompt) : null;
+  const byHand = item.is_marked_by_hand && h("p", { class: "hint" }, say("byHand"));
+  // Tab leads past the text to a field, and a screen reader then says the names of the groups around that.
+  const group = h("div", { role: "group", lang, "aria-label": spoken(nodes, lang), "aria-describedby": passage?.firstElementChild?.id },
+    h("div", { lang: pageLanguage(), dir: "ltr" }, passage, stem, byHand, prompt, field.elements, field.after?.()));
+  offerPictures(group, say);
+  return { ...field, labelledBy: prompt ? `${labelledBy} ${prompt.id}` : labelledBy, elements: [group] };
+}
+
+/**
+ * The language that a question is read in. One that everybody reads in English stands the same under every language.
+ * @param {Asked} asked
+ */
+function languageOf({ item: { stem }, language }) {
+  const isEnglish = stem[language] === stem.en && /[a-z]{2} [a-z]{2}/iu.test(stem.en ?? "");
+  return isEnglish ? "en" : language;
+}
+
+/**
+ * What the question is about, with others; its text has the `id`.
+ * @param {Asked} asked
+ * @param {string} id
+ */
+function passageOf(asked, id) {
+  const { item, paper, say } = asked;
   const stimulus = item.stimulus === undefined ? null : paper.stimuli?.[item.stimulus];
-  const about = stimulus && flowOf(all, stimulus, {});
-  return {
-    ...field, labelledBy,
-    elements: [
-      about && h("section", { class: "stimulus", lang: about.lang, "aria-label": say("readFirst") }, nodesOf(about.nodes, { paper })),
-      stem, item.is_marked_by_hand && h("p", { class: "hint" }, say("byHand")),
-      field.prompt && h("p", { class: "hint" }, field.prompt), field.elements, field.after?.(),
-    ],
-  };
+  if (!stimulus) return null;
+  const { nodes, lang } = flowOf(asked, stimulus, {});
+  const text = h("div", { id, lang }, nodesOf(nodes, { paper, lang }));
+  return h("div", { class: "stimulus", role: "group", "aria-label": say("readFirst") }, text);
 }
 
 /**
  * Content in the language asked for: what is formatted, else the plain text.
- * @param {Pick<Asked, "paper" | "language">} asked
+ * @param {Asked} asked
  * @param {Flow | undefined} flow
  * @param {Text} text
  * @returns {{nodes: FlowNode[], lang: string}}
  */
-function flowOf({ paper, language }, flow, text) {
+function flowOf(asked, flow, text) {
+  const { paper } = asked;
+  const language = text[asked.language] === text.en && "en" in text ? languageOf(asked) : asked.language;
   const hasFlow = flow && Object.keys(flow).length > 0;
   const found = hasFlow ? paperText(paper, flow, language) : paperText(paper, text, language);
-  return { nodes: typeof found.text === "string" ? [found.text] : found.text, lang: found.lang };
+  const nodes = typeof found.text === "string" ? [found.text] : found.text;
+  return { nodes, lang: voiceOf(found.lang, oneLine(nodes, found.lang)) };
 }
 
 /**
@@ -86,19 +117,24 @@ function flowOf({ paper, language }, flow, text) {
  * @returns {Ask}
  */
 function askOf(all, { name, kind, what, isFixed, label, isInline }) {
-  const { paper, language } = all;
+  const { paper } = all;
   const place = { seed: 0, ...all.place };
   return {
     ...all, place, name, kind, label, isInline,
     list: (options, which = "") => arranged(options, ranks(place, options.length, what + which), isFixed),
     show: (option) => {
       const { nodes, lang } = flowOf(all, option.body, option.text);
-      return h("span", { lang }, nodesOf(nodes, { paper }));
+      return h("span", { lang }, nodesOf(nodes, { paper, lang }));
     },
-    plain: (option) => paperText(paper, option.text, language).text,
+    plain: (option) => {
+      const { nodes, lang } = flowOf(all, option.body, option.text);
+      return spoken(nodes, lang);
+    },
     entry: (option, props) => {
-      const { text, lang } = paperText(paper, option.text, language);
-      return h("option", { value: option.id, lang, ...props }, text);
+      const { nodes, lang } = flowOf(all, option.body, option.text);
+      const [text, words] = [oneLine(nodes, lang), spoken(nodes, lang)];
+      // What is seen stays in the name, for those who choose by their voice.
+      return h("option", { value: option.id, lang, "aria-label": words !== text && `${words}: ${text}`, ...props }, text);
     },
   };
 }
@@ -120,10 +156,12 @@ function fieldOf(ask) {
  */
 const partMaker = (all, name) => (part, no, isInline, give) => {
   const { paper, language, say } = all;
-  const label = paperText(paper, part.label ?? {}, language).text || say("part", { no });
+  const own = paperText(paper, part.label ?? {}, language);
+  const label = spoken([own.text], own.lang) || say("part", { no });
   const ask = askOf(all, { name: `${name}-${no}`, kind: part.kind, what: `part ${no} `, isFixed: part.is_fixed, label, isInline });
   const field = fieldOf({ ...ask, give });
   const { nodes, lang } = flowOf(all, part.body, {});
-  const said = nodes.length > 0 && nodes[0] !== "" && h("div", { class: "said", lang }, nodesOf(nodes, { paper, places: field.places }));
-  return { field, label, body: said };
+  const said = nodes.some(Boolean) && h("div", { class: "said", lang }, nodesOf(nodes, { paper, lang, places: field.places }));
+  const heard = [label, spoken(nodes, lang), field.prompt].filter(Boolean).join(". ");
+  return { field, label, heard, body: said, lang: said || own.text ? mixedVoice(said ? lang : own.lang) : pageLanguage() };
 };

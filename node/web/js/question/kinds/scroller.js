@@ -6,7 +6,7 @@ import { h } from "../../dom.js";
 function look(entries) {
   for (const { target } of entries) {
     const frame = /** @type {HTMLElement} */ (target.closest(".scroll"));
-    if (frame.scrollWidth > frame.clientWidth) frame.tabIndex = 0;
+    if (frame.scrollWidth > frame.clientWidth && !frame.closest("button")) frame.tabIndex = 0;
     else frame.removeAttribute("tabindex");
   }
 }
@@ -20,7 +20,8 @@ let observer;
  */
 export function scroller(element) {
   observer ??= new ResizeObserver(look);
-  const frame = h("div", { class: "scroll" }, element);
+  const isInLine = element.localName === "math" && element.getAttribute("display") !== "block";
+  const frame = h(isInLine ? "span" : "div", { class: "scroll" }, element);
   observer.observe(frame);
   observer.observe(element);
   return frame;

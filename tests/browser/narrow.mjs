@@ -1,0 +1,72 @@
+// A question at 320 px, which is a small phone or a monitor at 400 %: nothing is out of the keyboard's reach, and axe-core finds nothing.
+//
+// PARIKSHA_PICTURES   a folder for a picture of everything that axe-core looks at; none are made without it
+import assert from "node:assert/strict";
+import { createRequire } from "node:module";
+import { join } from "node:path";
+import { press, tabToFirst } from "./keyboard.mjs";
+import { settled } from "./senses.mjs";
+
+export const AXE = createRequire(import.meta.url).resolve("axe-core/axe.min.js");
+const SIZES = [{ width: 320, height: 640 }, { width: 1024, height: 768 }];
+const RULES = {
+  runOnly: ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa", "best-practice"],
+  rules: { "target-size": { enabled: true } }, resultTypes: ["violations"],
+};
+
+/** Looks at the question that is shown, wide and narrow; gives how many things were moved, and how many pictures opened. */
+export async function isUsableAtAnyWidth(page, name) {
+  const field = page.locator("fieldset[data-item]");
+  const done = { moved: 0, opened: 0 };
+  for (const size of SIZES) {
+    await page.setViewportSize(size);
+    await settled(page);
+    assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth), "the page is wider than the screen");
+    await hasNoFindings(field, `${name}-${size.width}`);
+    for (const frame of await field.locator(".scroll").all()) {
+      if (await frame.evaluate((box) => box.scrollWidth <= box.clientWidth)) continue;
+      await tabToFirst(page, frame);
+      await moves(frame, "ArrowRight", "scrollLeft");
+      done.moved += 1;
+    }
+    for (const offer of await field.locator("[data-do=enlarge]").all()) {
+      await enlarges(page, offer, `${name}-${size.width}-picture`);
+      done.opened += 1;
+    }
+  }
+  return done;
+}
+
+async function hasNoFindings(part, name) {
+  const found = await part.evaluate(async (element, rules) => {
+    const { violations } = await globalThis.axe.run(element, rules);
+    return violations.flatMap(({ id, nodes }) => nodes.map(({ html, failureSummary }) => `${id}: ${html} ${failureSummary}`));
+  }, RULES);
+  const folder = process.env.PARIKSHA_PICTURES;
+  if (folder) await part.page().screenshot({ path: join(folder, `${name}.png`), fullPage: !name.endsWith("picture") });
+  assert.ok(found.length === 0, `${name}: ${found.join("; ")}`);
+}
+
+/** The key moves what stands in the frame. */
+async function moves(frame, key, side) {
+  const before = await frame.evaluate((box, name) => box[name], side);
+  await frame.page().keyboard.press(key);
+  await frame.page().waitForFunction(([box, name, was]) => box[name] > was, [await frame.elementHandle(), side, before]);
+}
+
+/** The picture grows far beyond the screen, moves, becomes whole again; then the focus is where it was. */
+async function enlarges(page, offer, name) {
+  await press(page, offer);
+  const view = page.getByRole("dialog");
+  const screens = async () => (await view.getByRole("img").boundingBox()).width / page.viewportSize().width;
+  await hasNoFindings(view, name);
+  for (let step = 0; step < 4; step += 1) await page.keyboard.press("+");
+  assert.ok((await screens()) > 4, "the picture stays small");
+  await moves(view.getByRole("group"), "ArrowRight", "scrollLeft");
+  await moves(view.getByRole("group"), "ArrowDown", "scrollTop");
+  await page.keyboard.press("0");
+  assert.ok((await screens()) <= 1, "the picture is not whole");
+  await page.keyboard.press("Escape");
+  await view.waitFor({ state: "detached" });
+  assert.ok(await offer.evaluate((button) => document.activeElement === button), "the focus is lost");
+}

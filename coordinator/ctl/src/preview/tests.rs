@@ -87,7 +87,7 @@ fn a_package_shows_every_kind_of_question_with_its_pictures() {
     let questions = questions::of_file(&folder, None, "en").unwrap();
     assert!(questions.refused.is_empty(), "{:?}", questions.refused);
     let paper = questions.paper;
-    assert_eq!((paper.items.len(), paper.pictures.len()), (13, 1));
+    assert_eq!((paper.items.len(), paper.pictures.len()), (15, 1));
     let json = serde_json::to_string(&paper).unwrap();
     for kind in [
         "choice",

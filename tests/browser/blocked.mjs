@@ -12,7 +12,7 @@ import { Person } from "./person.mjs";
 /** What the browser's settings write where cookies and site data are blocked. */
 const BLOCKED = { profile: { default_content_setting_values: { cookies: 2 } } };
 const BLOCKS = "blocks cookies and site data";
-const SAVES_NOTHING = "This device saves nothing";
+const SAVES_NOTHING = "This computer saves nothing";
 
 test("a browser that blocks site data says what to change, and the exam goes on without", async () => {
   const profile = mkdtempSync(join(tmpdir(), "pariksha-browser-"));

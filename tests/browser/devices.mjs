@@ -33,7 +33,7 @@ test("of two devices one writes; the other says why not, and takes over once the
     await Promise.all([ended(one), ended(other)]);
     const [writer, waiter] = (await one.screen()) === "item" ? [one, other] : [other, one];
     assert.equal(await waiter.screen(), "instructions", "both devices write");
-    await waiter.page.getByText("open on another device").first().waitFor();
+    await waiter.page.getByText("open on another computer").first().waitFor();
     await writer.answers();
     await writer.isAtDistrict();
 
@@ -101,7 +101,7 @@ test("a device that comes back after the exam was handed in elsewhere names what
     await other.answers();
     assert.notDeepEqual(other.given.get(onBoth), old.given.get(onBoth));
     await other.until("review");
-    await other.page.getByText(`since ${since.slice(0, 5)} may be on that computer alone`).waitFor();
+    await other.page.getByText(new RegExp(`since ${since.slice(0, 5)}(\\sIST)? may be on that computer alone`, "u")).waitFor();
     await telling(other.page, () => other.hasReceipt());
 
     await old.context.setOffline(false);

@@ -289,16 +289,16 @@ test("a start that takes long does not open the exam to whoever sits there next"
     const context = await device();
     const first = await Person.at(context, somebodyAt("mumbai-1"));
     await first.until("instructions");
-    const { held, letGo } = await holdStart(context);
+    await first.page.evaluate(holdStart);
     await first.begins();
-    await held;
+    await first.page.evaluate(() => globalThis.held);
     await first.press("[data-do=back]");
     await first.press("[data-do=sign-out]");
     await first.page.locator("#candidate").waitFor();
     const next = first.followedBy(somebodyAt("mumbai-1"));
     await next.until("lobby");
     const answered = next.page.waitForResponse((response) => new URL(response.url()).pathname.endsWith("/start"));
-    letGo();
+    await next.page.evaluate(() => globalThis.letGo());
     await (await answered).finished();
     await next.page.getByRole("heading", { name: "Welcome" }).waitFor();
     await next.until("item");
@@ -309,20 +309,19 @@ test("a start that takes long does not open the exam to whoever sits there next"
   });
 });
 
-/** Holds the next start until `letGo` is called; `held` resolves once it waits. */
-async function holdStart(context) {
-  let letGo;
-  const isLetGo = new Promise((resolve) => {
-    letGo = resolve;
-  });
-  const held = new Promise((resolve) => {
-    context.route(/\/start(?:\?|$)/u, async (route) => {
-      resolve();
-      await isLetGo;
-      await route.continue();
-    }, { times: 1 });
-  });
-  return { held, letGo };
+/** Runs in the page: holds the next start, for however long, until `letGo()`. `held` resolves once it waits. */
+function holdStart() {
+  const ask = fetch;
+  const [held, letGo] = [Promise.withResolvers(), Promise.withResolvers()];
+  Object.assign(globalThis, { held: held.promise, letGo: letGo.resolve });
+  globalThis.fetch = async (url, options) => {
+    if (!String(url).includes("/start?")) return ask(url, options);
+    globalThis.fetch = ask;
+    held.resolve();
+    await letGo.promise;
+    // Without the page's time limit, which a slow machine would reach while the next candidate signs in.
+    return ask(url, { ...options, signal: null });
+  };
 }
 
 for (const [name, offset] of [["a day ahead", DAY_MS], ["a day behind", -DAY_MS]]) {

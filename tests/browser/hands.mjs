@@ -61,8 +61,10 @@ const TAP_APART_PX = 60;
 let tapped = { at: -Infinity, x: 0, y: 0 };
 
 export const FINGER = pointer(async (locator) => {
-  await locator.scrollIntoViewIfNeeded();
-  const { x, y, width, height } = await locator.boundingBox();
+  const { x, y, width, height } = await locator.evaluate((element) => {
+    element.scrollIntoViewIfNeeded();
+    return element.getBoundingClientRect().toJSON();
+  });
   const [middleX, middleY] = [x + width / 2, y + height / 2];
   const soonMs = tapped.at + TAP_APART_MS - performance.now();
   const isNear = Math.hypot(middleX - tapped.x, middleY - tapped.y) < TAP_APART_PX;

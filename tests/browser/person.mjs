@@ -17,6 +17,8 @@ const LOOK_MS = 50;
 /** A press that came to nothing (the page was drawn anew, the node was away) is done again by a person after a while. */
 const PRESS_AGAIN_MS = 3_000;
 const PRESS_MS = 5_000;
+/** How the driver says that what it was to press is no longer there. */
+const GONE = /Timeout|Target|detached|not attached|closed|navigation/iu;
 
 const pause = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
 
@@ -90,11 +92,12 @@ export class Person {
       assert.ok(performance.now() - begun < DELIVERY_MS, `${screens} did not come; ${screen} is shown`);
       const isAgain = this.#pressed.screen === screen && performance.now() - this.#pressed.at < PRESS_AGAIN_MS;
       if (screen !== null && !isAgain) {
-        this.#pressed = { screen, at: performance.now() };
         // What was to be pressed may be gone before it is: then the next look tells more.
-        await this.act(screen, screens).catch((error) => {
-          if (!/Timeout|Target|detached|closed|navigation/iu.test(error.message)) throw error;
+        await this.act(screen, screens).catch(async (error) => {
+          if (!GONE.test(error.message) && (await this.screen()) === screen) throw error;
         });
+        // From the end of it: on a slow machine, typing alone takes longer than a person waits.
+        this.#pressed = { screen, at: performance.now() };
       }
       await pause(LOOK_MS);
     }

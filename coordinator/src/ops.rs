@@ -10,6 +10,7 @@ mod certificates;
 mod exported;
 mod extract;
 mod figures;
+mod incidents;
 mod keys;
 mod listener;
 mod logs;

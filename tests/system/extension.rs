@@ -181,5 +181,15 @@ async fn more_time_reaches_candidates_before_and_after_the_deadline_handed_them_
     println!("{}", oracle::judge(&cluster, &exam, &memories, sitting).await?);
     let alarms = cluster.ctl(&["status"]).await?["alarms"].to_string();
     ensure!(alarms.contains("because: the hall had no power"), "{alarms}");
+    incidents_are_alarms_until_they_are_seen(&cluster).await
+}
+
+async fn incidents_are_alarms_until_they_are_seen(cluster: &Cluster) -> anyhow::Result<()> {
+    let seen = cluster.ctl(&["incident", "seen"]).await?;
+    ensure!(seen.to_string().contains(" IST, mumbai-1: "), "{seen}");
+    let alarms = cluster.ctl(&["status"]).await?["alarms"].to_string();
+    ensure!(!alarms.contains("incident"), "{alarms}");
+    let all = cluster.ctl(&["incident", "list"]).await?;
+    ensure!(all == seen, "{all}");
     Ok(())
 }

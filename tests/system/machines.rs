@@ -4,7 +4,7 @@
 use std::{fs, path::Path, sync::Arc, time::Duration};
 
 use anyhow::{Context, ensure};
-use local::teacher::SittingView;
+use local::{plan::CoordinatorPlan, teacher::SittingView};
 use protocol::ids::SittingId;
 use tests::{
     binary::pariksha,
@@ -209,19 +209,76 @@ fn change(path: &Path, from: &str, to: &str) -> anyhow::Result<()> {
     Ok(fs::write(path, text.replace(from, to))?)
 }
 
-/// Each takes the place of the next: all have another address than the others know.
-async fn all_coordinators_move(cluster: &Cluster) -> anyhow::Result<()> {
-    let (places, ids) = (cluster.plan.coordinators(), ids(cluster).await?);
-    for place in &places {
+/// Where a coordinator moves to, with where it stood: its link, and its ops API. Nobody's file names these.
+fn addresses(cluster: &Cluster, place: &CoordinatorPlan) -> [(String, String); 2] {
+    [(place.link, 90), (place.ops, 93)].map(|(planned, offset)| {
+        let port = cluster.plan.port_base + offset + place.index;
+        (planned.to_string(), format!("127.0.0.1:{port}"))
+    })
+}
+
+/// Afterwards each address in the nodes' files, and each that `ops.json` had, is dead.
+async fn coordinators_move_one_by_one(cluster: &Cluster) -> anyhow::Result<()> {
+    for place in cluster.plan.coordinators() {
         cluster.kill(&place.name).await?;
+        let moves = addresses(cluster, &place);
+        for (planned, new) in &moves {
+            change(&place.data.join("coordinator.toml"), planned, new)?;
+        }
+        cluster.start_again(&place.name).await?;
+        centre_is_whole(cluster).await?;
+        eventually("ops.json has the new address", LONG, || async {
+            cluster
+                .ctl(&["status"])
+                .await
+                .map_err(|error| format!("{error:#}"))?;
+            let context =
+                fs::read_to_string(cluster.plan.ops_context()).map_err(|error| error.to_string())?;
+            context
+                .contains(&moves[1].1[9..])
+                .then_some(())
+                .ok_or_else(|| "it lacks it".to_owned())
+        })
+        .await?;
+        for node in cluster.plan.nodes() {
+            eventually("each node has the new address", LONG, || async {
+                let is_there = has_text(&node.data.join("feed"), &moves[0].1).unwrap_or(false);
+                is_there.then_some(()).ok_or_else(|| node.name.clone())
+            })
+            .await?;
+        }
     }
-    for (from, to) in places.iter().zip(places.iter().cycle().skip(1)) {
-        let settings = from.data.join("coordinator.toml");
-        change(&settings, &from.link.to_string(), &to.link.to_string())?;
-        change(&settings, &from.ops.to_string(), &to.ops.to_string())?;
+    // One that starts now has only its disk to tell it.
+    let node = &cluster.nodes_of("nagpur")[0];
+    cluster.kill(&node.name).await?;
+    cluster.start_again(&node.name).await
+}
+
+/// Whether a file in or below a folder has a text.
+fn has_text(path: &Path, text: &str) -> std::io::Result<bool> {
+    if path.is_file() {
+        return Ok(fs::read(path)?
+            .windows(text.len())
+            .any(|part| part == text.as_bytes()));
     }
-    // The second stands where the third was, and so on.
-    let where_is = |index: usize| format!("{}={}", ids[index], places[(index + 1) % 3].link);
+    fs::read_dir(path)?.try_fold(false, |is_found, entry| {
+        Ok(is_found || has_text(&entry?.path(), text)?)
+    })
+}
+
+/// A coordinator's settings get the addresses of the plan again.
+fn move_back(cluster: &Cluster, place: &CoordinatorPlan) -> anyhow::Result<()> {
+    let mut moves = addresses(cluster, place).into_iter();
+    moves.try_for_each(|(planned, new)| change(&place.data.join("coordinator.toml"), &new, &planned))
+}
+
+/// All are stopped, and start at other addresses than the others know: those that the nodes' files name.
+async fn all_coordinators_move(cluster: &Cluster, ids: &[u64]) -> anyhow::Result<()> {
+    let places = cluster.plan.coordinators();
+    for place in &places {
+        move_back(cluster, place)?;
+    }
+    let where_is = |index: usize| format!("{}={}", ids[index], places[index].link);
     let data = places[0].data.to_string_lossy().into_owned();
     let (second, third) = (where_is(1), where_is(2));
     let others = [
@@ -261,8 +318,10 @@ async fn one_makes_the_centre_again(cluster: &mut Cluster) -> anyhow::Result<()>
 
 #[tokio::test(flavor = "multi_thread")]
 async fn exams_go_on_whatever_becomes_of_the_machines() -> anyhow::Result<()> {
-    let mut cluster = Cluster::start().await?;
-    let mut season = Season::prepare(&cluster, 7).await?;
+    // As on real machines. The local system's nodes keep to their relays otherwise.
+    let follows = [("PARIKSHA_NODE_LINK__FOLLOW_DIRECTORY", "true")];
+    let mut cluster = Cluster::start_with(&[], &follows).await?;
+    let mut season = Season::prepare(&cluster, 8).await?;
     nodes_come_and_go(&mut cluster, &mut season).await?;
 
     for place in cluster.plan.coordinators() {
@@ -278,41 +337,46 @@ async fn exams_go_on_whatever_becomes_of_the_machines() -> anyhow::Result<()> {
         .is_sat(&cluster, 4, "all coordinators were replaced")
         .await?;
 
-    all_coordinators_move(&cluster).await?;
+    let (places, ids) = (cluster.plan.coordinators(), ids(&cluster).await?);
+    let context = fs::read(cluster.plan.ops_context())?;
+    coordinators_move_one_by_one(&cluster).await?;
     season
-        .is_sat(&cluster, 5, "all coordinators moved at once")
+        .is_sat(&cluster, 5, "coordinators moved one by one")
         .await?;
 
-    let places = cluster.plan.coordinators();
     for place in &places {
         cluster.kill(&place.name).await?;
     }
-    // The first one stands again where it stood: from there the local system knows where the others belong.
-    let settings = places[0].data.join("coordinator.toml");
-    change(
-        &settings,
-        &places[1].link.to_string(),
-        &places[0].link.to_string(),
-    )?;
-    change(&settings, &places[1].ops.to_string(), &places[0].ops.to_string())?;
     let backup = cluster.path("backup");
     copy_folder(&places[0].data, &backup)?;
+    fs::write(cluster.plan.ops_context(), context)?;
+    all_coordinators_move(&cluster, &ids).await?;
+    let after = "all coordinators moved at once";
+    let moved = season.sit(&cluster, 6, after).await?;
+    season.judge(&cluster, &moved, after).await?;
+
+    for place in &places {
+        cluster.kill(&place.name).await?;
+    }
     one_makes_the_centre_again(&mut cluster).await?;
     let after = "two coordinators of three were lost";
-    let sat = season.sit(&cluster, 6, after).await?;
-    season.judge(&cluster, &sat, after).await?;
+    let survived = season.sit(&cluster, 7, after).await?;
+    season.judge(&cluster, &survived, after).await?;
 
-    // The copy lacks that exam.
+    // The copy lacks those two exams, and was made at other addresses.
     for place in &places {
         cluster.kill(&place.name).await?;
         fs::remove_dir_all(&place.data)?;
     }
     copy_folder(&backup, &places[0].data)?;
+    move_back(&cluster, &places[0])?;
     one_makes_the_centre_again(&mut cluster).await?;
-    comes_back(&cluster, sat.0).await?;
+    comes_back(&cluster, moved.0).await?;
+    comes_back(&cluster, survived.0).await?;
     let after = "the centre was put back from a copy";
-    season.is_sat(&cluster, 7, after).await?;
-    season.judge(&cluster, &sat, after).await
+    season.is_sat(&cluster, 8, after).await?;
+    season.judge(&cluster, &moved, after).await?;
+    season.judge(&cluster, &survived, after).await
 }
 
 /// The nodes have the sitting still.

@@ -4,6 +4,7 @@
 mod certificates;
 pub mod context_file;
 mod evidence;
+mod incidents;
 mod input;
 mod keys;
 mod marks;
@@ -23,6 +24,7 @@ use serde::{Deserialize, Serialize};
 
 pub use certificates::{CA_HEADER, CaMachine, CaState, NodeRenewed, Trusted, ca_mark};
 pub use evidence::{ClusterRow, ImportedPart, ReceiptAnswer, ReceiptQuestion, SignedHead};
+pub use incidents::{IncidentRow, SeeIncidents};
 pub use input::{InputError, input_errors};
 pub use keys::{CHANGES_NAMED_MAX, KeyChange, KeyCorrected, KeyEffect, KeyPreview, MarksChange};
 pub use marks::{MarkingRow, MarksTaken, SetTolerance};

@@ -1,13 +1,14 @@
 //! The command line of `parikshactl`.
 
-use std::path::PathBuf;
+use std::{error::Error, num::ParseIntError, path::PathBuf};
 
-use clap::{CommandFactory, Parser, Subcommand};
+use clap::{CommandFactory, Parser, Subcommand, error::ContextKind};
 use protocol::ids::Sequence;
 
 use super::{
-    attempts::AttemptCommand, capacity, certificates::CaCommand, failure::EXIT_CODES, marks::MarksCommand,
-    paper::PaperCommand, release::OfficerCommand, results::ResultCommand, roster::RosterCommand, times,
+    attempts::AttemptCommand, capacity, certificates::CaCommand, failure::EXIT_CODES,
+    incidents::IncidentCommand, marks::MarksCommand, paper::PaperCommand, release::OfficerCommand,
+    results::ResultCommand, roster::RosterCommand, times,
 };
 
 /// Central operations of Pariksha: rosters, papers, sittings, releases, status, results.
@@ -55,6 +56,9 @@ pub(super) enum Command {
     Sitting(SittingCommand),
     /// Coordinators and districts at a glance
     Status,
+    /// What happened at nodes and to logs
+    #[command(subcommand)]
+    Incident(IncidentCommand),
     /// The end of an upgrade of all machines
     #[command(subcommand)]
     Upgrade(UpgradeCommand),
@@ -269,4 +273,35 @@ pub(super) fn print_completion(shell: clap_complete::Shell) {
         "parikshactl",
         &mut std::io::stdout(),
     );
+}
+
+/// Where to find the number, for somebody who gave a name in its place.
+pub(super) fn advice_on(error: &clap::Error) -> Option<&'static str> {
+    error.source()?.downcast_ref::<ParseIntError>()?;
+    let argument = error.get(ContextKind::InvalidArg)?.to_string();
+    let advice = [
+        (
+            "SITTING",
+            "A sitting is named by its number. `parikshactl sitting list` shows them.",
+        ),
+        (
+            "CANDIDATE",
+            "A candidate is named by the candidate number, as on the admit card.",
+        ),
+    ];
+    let found = advice.into_iter().find(|(name, _)| argument.contains(name));
+    found.map(|(_, advice)| advice)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_name_in_the_place_of_a_number_gets_advice() {
+        let advice = |words: &[&str]| advice_on(&Arguments::try_parse_from(words).unwrap_err());
+        let said = advice(&["parikshactl", "result", "score", "nashik"]);
+        assert!(said.unwrap().contains("sitting list"));
+        assert_eq!(advice(&["parikshactl", "result", "score"]), None);
+    }
 }

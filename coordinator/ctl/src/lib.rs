@@ -15,6 +15,7 @@ mod context;
 mod failure;
 mod files;
 mod heard;
+mod incidents;
 mod log_import;
 mod logs;
 mod marks;
@@ -54,6 +55,9 @@ pub fn exit_code(arguments: impl IntoIterator<Item = OsString>) -> u8 {
         Ok(arguments) => arguments,
         Err(error) => {
             let _ = error.print();
+            if let Some(advice) = arguments::advice_on(&error) {
+                eprintln!("{advice}");
+            }
             // Help and version come this way too and are no failure.
             return if error.use_stderr() { failure::USAGE } else { 0 };
         }
@@ -124,6 +128,7 @@ async fn dispatch(command: Command, client: &Client, output: &Output) -> Result<
         Command::Sitting(command) => sittings::run(command, client, output).await,
         Command::Ca(command) => certificates::ca(command, client, output).await,
         Command::Status => status::run(client, output).await,
+        Command::Incident(command) => incidents::run(command, client, output).await,
         Command::Upgrade(command) => registry::upgrade(command, client, output).await,
         Command::Result(command) => results::run(command, client, output).await,
         Command::Marks(command) => marks::run(command, client, output).await,

@@ -69,7 +69,7 @@ fn districts(rows: &[DistrictStatus]) -> String {
         let counts = row.candidates;
         lines.push(vec![
             row.name.clone(),
-            wan(row.wan).to_owned(),
+            lines_of(row),
             counts.registered.to_string(),
             counts.signed_in.to_string(),
             counts.open.to_string(),
@@ -95,6 +95,15 @@ fn districts(rows: &[DistrictStatus]) -> String {
         }));
     }
     table(&header, lines)
+}
+
+/// A district is not cut off while one of its nodes is heard.
+fn lines_of(district: &DistrictStatus) -> String {
+    let heard = district.nodes.iter().filter(|node| node.wan == Wan::Connected);
+    match (district.wan, heard.count()) {
+        (Wan::Cut, heard @ 1..) => format!("{heard} of {}", district.nodes.len()),
+        (all, _) => wan(all).to_owned(),
+    }
 }
 
 fn wan(wan: Wan) -> &'static str {

@@ -3,32 +3,18 @@
 use daemon::machine::{files_alarm, open_files};
 use ops_api::{DistrictStatus, Wan};
 use protocol::ids::CoordinatorId;
-use state::State as Centrals;
+use state::{Fill, State as Centrals};
 
-use super::{Api, certificates, upgrade};
+use super::{Api, certificates, incidents, upgrade};
 use crate::authority::is_every_address;
 
 /// From when on a node that is silent beside another is an alarm: one that is started again takes less.
 const ALONE_AFTER_SECONDS: f64 = 120.0;
 
-/// Incidents that are shown.
-const INCIDENTS_MAX: usize = 100;
-
 /// Those of the centre as a whole; `answered` are the coordinators that did.
 pub(super) fn alarms(api: &Api, answered: &[CoordinatorId]) -> Vec<String> {
-    let mut alarms: Vec<String> = api.centre.read(|state| {
-        let alarm = |alarm: &state::Alarm| {
-            format!(
-                "{}: log {}: {} ({} times)",
-                alarm.kind.name(),
-                alarm.log,
-                alarm.detail,
-                alarm.count
-            )
-        };
-        state.alarms().map(alarm).collect()
-    });
-    alarms.extend(api.centre.read(incidents));
+    let mut alarms = api.centre.read(incidents::alarms);
+    alarms.extend(api.centre.read(nearly_full));
     alarms.extend(api.centre.read(lost));
     alarms.extend(api.centre.read(unreachable));
     let files = open_files().and_then(files_alarm);
@@ -97,14 +83,23 @@ fn lost(state: &Centrals) -> Option<String> {
     })
 }
 
-/// What nodes noted that belongs to no candidate: papers that officers opened there.
-fn incidents(state: &Centrals) -> Vec<String> {
-    state
-        .notes()
-        .values()
-        .take(INCIDENTS_MAX)
-        .map(|note| format!("incident: {note}"))
-        .collect()
+/// Bounds that years of use reach.
+fn nearly_full(state: &Centrals) -> Vec<String> {
+    let alarm = |Fill {
+                     what,
+                     node,
+                     count,
+                     max,
+                 }| match state.nodes().find(|(id, _)| Some(*id) == node) {
+        Some((_, row)) => format!(
+            "the centre has {count} {what} of {name}, and takes {max} at most. When nobody sits there, give `parikshactl node remove {name}` and join it anew",
+            name = row.name
+        ),
+        None => format!(
+            "the centre has {count} {what}, and takes {max} at most. If coming exams need more, set up a new cluster for them, and keep this one for its results"
+        ),
+    };
+    state.nearly_full().into_iter().map(alarm).collect()
 }
 
 /// Machines that others are told to dial at "every address".

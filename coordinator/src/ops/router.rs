@@ -10,8 +10,8 @@ use axum::{
 };
 
 use super::{
-    Api, access, ca, certificates, exported, keys, logs, marks, problem::Problem, receipts, reconciliation,
-    registry, release, reopen, results, roster, sittings, status, unsealed, upgrade,
+    Api, access, ca, certificates, exported, incidents, keys, logs, marks, problem::Problem, receipts,
+    reconciliation, registry, release, reopen, results, roster, sittings, status, unsealed, upgrade,
 };
 use crate::ops::publish as papers;
 
@@ -19,6 +19,8 @@ use crate::ops::publish as papers;
 pub(crate) fn router(api: Api) -> Router {
     let protected = Router::new()
         .route("/api/v1/status", get(status::status))
+        .route("/api/v1/incidents", get(incidents::list))
+        .route("/api/v1/incidents/seen", post(incidents::see))
         .route(
             "/api/v1/districts",
             get(registry::districts).post(registry::add_district),

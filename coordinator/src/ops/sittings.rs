@@ -29,6 +29,15 @@ pub(super) async fn take_back(
     extract::Path(sitting): extract::Path<String>,
 ) -> Result<axum::Json<SittingRow>, Problem> {
     let sitting = sitting_id(&sitting)?;
+    let is_known = |state: &State| {
+        let (lost, planned) = (query::lost_sittings(state), query::sittings(state));
+        lost.iter().chain(&planned).any(|row| row.id == sitting.0)
+    };
+    if !api.centre.read(is_known) {
+        return Err(Problem::not_found(format!(
+            "no node has shown a lost sitting {sitting}. `parikshactl sitting lost` lists them; a node shows its own once it is connected"
+        )));
+    }
     planned(&api, Command::TakeBackSitting { sitting }).await
 }
 

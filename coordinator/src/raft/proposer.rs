@@ -311,6 +311,7 @@ fn is_repeatable(command: &Command) -> bool {
         | Command::EnrolPastWithdrawn { .. }
         | Command::MoveLater { .. }
         | Command::SetNeeds { .. }
+        | Command::SeeIncidents { .. }
         | Command::TakeBack { .. }
         | Command::FinishUpgrade { .. }
         | Command::RemoveNode { .. }

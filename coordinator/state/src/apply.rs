@@ -99,6 +99,7 @@ impl State {
             Command::Reopen { district, order } => {
                 self.registry.reopen(*district, order, stamped.at, changes)
             }
+            Command::SeeIncidents { ids } => self.see_incidents(ids, changes),
             Command::NoteLost { sittings } => self.registry.note_lost(sittings, changes),
             Command::TakeBackSitting { sitting } => {
                 self.registry.take_back_sitting(*sitting, stamped.at, changes)

@@ -57,6 +57,7 @@ pub(crate) fn is_audited(command: &Command) -> bool {
         | Command::Enrol { .. }
         | Command::MoveLater { .. }
         | Command::SetNeeds { .. }
+        | Command::SeeIncidents { .. }
         | Command::TakeBack { .. }
         | Command::FinishUpgrade { .. }
         | Command::RemoveNode { .. }

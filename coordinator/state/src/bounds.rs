@@ -67,6 +67,10 @@ pub const OFFICERS_MAX: usize = 200;
 pub const APPROVALS_MAX: usize = 1000;
 /// Alarms kept; the one that was quiet longest makes room.
 pub const ALARMS_MAX: usize = 500;
+/// Incidents that a person has seen: 30 bytes each.
+pub const SEEN_MAX: usize = 1_000_000;
+/// Those of one command.
+pub const SEEN_PER_COMMAND_MAX: usize = 5000;
 /// Audit entries kept; the oldest makes room.
 pub const AUDIT_MAX: usize = 10_000;
 

@@ -340,6 +340,11 @@ pub enum Command {
         /// Whose, and all that they have from now on.
         candidates: Vec<(CandidateId, Needs)>,
     } = 38,
+    /// A person has seen these incidents: they are alarms no more.
+    SeeIncidents {
+        /// As [`crate::Incident`] names them.
+        ids: Vec<u64>,
+    } = 39,
 }
 
 impl Command {
@@ -379,6 +384,7 @@ impl Command {
             Self::NoteLost { .. } => "note lost sittings",
             Self::TakeBackSitting { .. } => "take sitting back",
             Self::NoteOpsUrl { .. } => "note ops address",
+            Self::SeeIncidents { .. } => "see incidents",
             Self::SetNeeds { .. } => "set needs of candidates",
             Self::NoteCertificates { .. } => "note certificates",
             Self::SetAuthorities { .. } => "set certificate authorities",

@@ -20,6 +20,7 @@ impl Command {
         if let Self::NoteCertificates { .. }
         | Self::NoteOpsUrl { .. }
         | Self::SetNeeds { .. }
+        | Self::SeeIncidents { .. }
         | Self::SetAuthorities { .. }
         | Self::Reopen { .. } = self
         {

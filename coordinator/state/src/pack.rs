@@ -57,6 +57,7 @@ pub fn pack_of(key: &[u8]) -> Option<Vec<u8>> {
         | Tag::Authorities
         | Tag::Reopenings
         | Tag::OpsUrls
+        | Tag::Seen
         | Tag::Needs
         | Tag::NeedsPages
         | Tag::Lost => None,

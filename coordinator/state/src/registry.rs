@@ -86,6 +86,8 @@ pub(crate) struct Registry {
     pub(crate) reopenings: Table<DistrictId, ReopeningsRow>,
     /// Where coordinators said last that their ops APIs are.
     pub(crate) ops_urls: Table<CoordinatorId, String>,
+    /// Incidents that a person has seen.
+    pub(crate) seen: Table<Number, ()>,
     /// Officers and what they decided.
     pub(crate) consent: Consent,
     /// What nodes must hold.
@@ -121,6 +123,7 @@ impl Registry {
             authorities: Table::new(Tag::Authorities),
             reopenings: Table::new(Tag::Reopenings),
             ops_urls: Table::new(Tag::OpsUrls),
+            seen: Table::new(Tag::Seen),
             consent: Consent::new(),
             gates: Gates::new(),
             page_index: PageIndex::default(),

@@ -61,10 +61,11 @@ pub(crate) enum Tag {
     OpsUrls = 42,
     Needs = 43,
     NeedsPages = 44,
+    Seen = 45,
 }
 
 impl Tag {
-    const ALL: [Self; 44] = [
+    const ALL: [Self; 45] = [
         Self::Counters,
         Self::Cluster,
         Self::Districts,
@@ -109,6 +110,7 @@ impl Tag {
         Self::OpsUrls,
         Self::Needs,
         Self::NeedsPages,
+        Self::Seen,
     ];
 
     /// The table that a row's first byte names.

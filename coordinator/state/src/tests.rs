@@ -37,6 +37,7 @@ mod registry;
 mod replay;
 mod rest;
 mod scores;
+mod years;
 
 pub(crate) const PAPER: PaperRef = PaperRef {
     paper: PaperId(1),

@@ -52,6 +52,7 @@ pub enum Life {
 impl Processes {
     /// Starts a job, or says that its name runs already.
     pub fn start(&mut self, job: Job) -> anyhow::Result<()> {
+        const FOLLOWS: &str = "PARIKSHA_NODE_LINK__FOLLOW_DIRECTORY";
         if matches!(self.life(&job.name), Life::Running(_)) {
             bail!("{} runs already", job.name);
         }
@@ -60,8 +61,8 @@ impl Processes {
             .arg(job.role.argument())
             .args(&job.arguments)
             .env(PIPE_VARIABLE, "1")
-            // Nodes reach the centre by the relays alone: else no line could be cut.
-            .env("PARIKSHA_NODE_LINK__FOLLOW_DIRECTORY", "false")
+            // Nodes reach the centre by the relays alone, unless told otherwise: else no line could be cut.
+            .env(FOLLOWS, std::env::var_os(FOLLOWS).unwrap_or_else(|| "false".into()))
             .envs(own_clock(&job.log))
             .stdin(Stdio::piped())
             .stdout(log.try_clone().context("the log file cannot be shared")?)

@@ -86,7 +86,8 @@ impl Storage {
             time.clone(),
             own.signing_key.clone(),
             &settings.attempts,
-        );
+        )
+        .named_by(feed.clone());
         Ok(Self {
             time,
             feed,

@@ -34,6 +34,7 @@ use super::{
 };
 use crate::{
     district_time::DistrictTime,
+    feed::Feed,
     log::{AppendError, Committed, Durability, Log, REQUEST_BYTES_MAX, Turn},
 };
 
@@ -51,6 +52,8 @@ pub struct Attempts {
     signing_key: Arc<SigningKey>,
     unlocks: Arc<Unlocks>,
     move_needs_unlock: bool,
+    /// Incidents name the node as this does; without, by its number.
+    feed: Option<Feed>,
 }
 
 /// Why something was not done: the rules are against it, or the log did not take it.
@@ -104,6 +107,7 @@ impl Attempts {
             signing_key: Arc::new(signing_key),
             unlocks: Arc::default(),
             move_needs_unlock: settings.move_needs_unlock,
+            feed: None,
         }
     }
 

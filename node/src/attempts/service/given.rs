@@ -47,7 +47,7 @@ fn notes(late: &[(ItemNo, Instant)]) -> Vec<String> {
 }
 
 /// Date and time of day; what is out of any calendar as it was told.
-fn readable(at: Instant) -> String {
+pub(super) fn readable(at: Instant) -> String {
     let time = jiff::Timestamp::from_millisecond(at.0).and_then(|time| time.in_tz(ZONE));
     time.map_or_else(
         |_| at.to_string(),

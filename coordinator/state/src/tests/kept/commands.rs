@@ -400,6 +400,7 @@ fn of_level_two() -> Vec<Kept> {
                 candidates: vec![(CandidateId(1), [Need::Scribe, Need::Contrast].into())],
             },
         ),
+        ("270107", Command::SeeIncidents { ids: vec![7] }),
     ]
 }
 

@@ -1,0 +1,35 @@
+//! `parikshactl incident`: what happened at nodes and to logs.
+
+use clap::Subcommand;
+use ops_api::{IncidentRow, SeeIncidents};
+
+use super::{client::Client, failure::Failure, output::Output};
+
+#[derive(Debug, Subcommand)]
+pub(super) enum IncidentCommand {
+    /// Lists all that there ever were; those that nobody has seen are marked NEW
+    List,
+    /// Prints the new ones and notes that you have seen them: they are alarms no more
+    Seen,
+}
+
+pub(super) async fn run(command: IncidentCommand, client: &Client, output: &Output) -> Result<(), Failure> {
+    let all: Vec<IncidentRow> = client.get(&["incidents"]).await?;
+    match command {
+        IncidentCommand::List => output.show(&all, |all| lines(all, "There are no incidents.")),
+        IncidentCommand::Seen => {
+            let new = all.into_iter().filter(|one| !one.seen);
+            let ids = new.map(|one| one.id).collect();
+            let seen: Vec<IncidentRow> = client.post(&["incidents", "seen"], &SeeIncidents { ids }).await?;
+            output.show(&seen, |seen| lines(seen, "There are no new incidents."))
+        }
+    }
+}
+
+fn lines(all: &[IncidentRow], none: &str) -> String {
+    if all.is_empty() {
+        return none.to_owned();
+    }
+    let line = |one: &IncidentRow| format!("{} {}", if one.seen { "seen" } else { "NEW " }, one.what);
+    all.iter().map(line).collect::<Vec<_>>().join("\n")
+}

@@ -1,0 +1,55 @@
+//! What happened that a person should know of: alarms about logs, and what nodes noted that belongs to no candidate. Each is kept for
+//! ever, and asks for attention until a person has seen it. Read by the ops API.
+
+use crate::{
+    bounds::{SEEN_MAX, SEEN_PER_COMMAND_MAX, count_within},
+    effects::{Changes, Outcome},
+    rejection::Rejection,
+    row::Number,
+    state::State,
+};
+
+/// One of them.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Incident {
+    /// By what [`crate::Command::SeeIncidents`] names it. An alarm that is raised again gets another.
+    pub id: u64,
+    /// What happened, in a sentence.
+    pub what: String,
+    /// Whether a person has seen it.
+    pub is_seen: bool,
+}
+
+impl State {
+    /// All of them: alarms about logs, then the nodes' notes, the newest first.
+    pub fn incidents(&self) -> Vec<Incident> {
+        let alarms = self.alarms.iter().map(|(number, alarm)| {
+            let (kind, log, count) = (alarm.kind.name(), alarm.log, alarm.count);
+            let what = format!("{kind}: log {log}: {} ({count} times)", alarm.detail);
+            (number.0.rotate_left(32) ^ count, what)
+        });
+        // A note begins with its date. Those of earlier nodes begin with a letter.
+        let mut notes: Vec<_> = self.notes().iter().collect();
+        notes.sort_by_key(|(_, note)| (note.starts_with(|first: char| first.is_ascii_digit()), *note));
+        let notes = notes.into_iter().rev();
+        alarms
+            .chain(notes.map(|(id, note)| (id.0, format!("incident: {note}"))))
+            .map(|(id, what)| Incident {
+                is_seen: self.registry.seen.contains(&Number(id)),
+                id,
+                what,
+            })
+            .collect()
+    }
+
+    /// Never asks whether there is such a note: what rests differs from coordinator to coordinator.
+    pub(crate) fn see_incidents(&mut self, ids: &[u64], changes: &mut Changes) -> Result<Outcome, Rejection> {
+        let seen = &mut self.registry.seen;
+        count_within("incidents at once", ids.len(), SEEN_PER_COMMAND_MAX)?;
+        count_within("incidents that were seen", seen.len() + ids.len(), SEEN_MAX)?;
+        for id in ids {
+            seen.put(changes, Number(*id), ());
+        }
+        Ok(Outcome::Done)
+    }
+}

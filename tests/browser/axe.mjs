@@ -29,9 +29,19 @@ for (const [zoom, viewport, node] of ZOOMS) {
     let looks = 0;
     await withBrowser(mapped([[portOf(node), line]]), async ({ device }) => {
       // Colours are judged as they stand, not on their way from one theme to the next.
-      const context = await device({ viewport, reducedMotion: "reduce" });
-      await context.addInitScript({ path: AXE });
+      const watched = async () => {
+        const context = await device({ viewport, reducedMotion: "reduce" });
+        await context.addInitScript({ path: AXE });
+        return context;
+      };
+      const look = async (where, page, rules) => {
+        await settled(page);
+        const all = [...(await misplaced(page)), ...(await violations(page, rules))];
+        found.push(...all.map((what) => `${where}: ${what}`));
+        looks += 1;
+      };
       const visit = async (name, page, again) => {
+        if (again === null) return look(name, page, RULES);
         const looksAt = [
           ...LANGUAGES.toReversed().map((language) => ({ language, theme: "light", rules: RULES })),
           ...(zoom === 100 ? THEMES.slice(1) : []).map((theme) => ({ language: "en", theme, rules: COLOURS })),
@@ -39,14 +49,11 @@ for (const [zoom, viewport, node] of ZOOMS) {
         for (const { language, theme, rules } of looksAt) {
           await prefer(page, { language, theme });
           await again();
-          await settled(page);
-          const all = [...(await misplaced(page)), ...(await violations(page, rules))];
-          found.push(...all.map((what) => `${name} in ${language}, ${theme}: ${what}`));
-          looks += 1;
+          await look(`${name} in ${language}, ${theme}`, page, rules);
         }
-        await prefer(page, { language: "en", theme: "light" });
+        return prefer(page, { language: "en", theme: "light" });
       };
-      await tour(context, { node, line }, visit);
+      await tour(watched, { node, line }, visit);
     });
     await line.close();
     console.log(`${looks} looks of axe-core at ${zoom} %`);

@@ -53,7 +53,7 @@ test("more time is told, and whoever had run out of it goes on without a press",
     await isSwitchedOff(off);
 
     await extend("pune-1", early.candidate, MINUTES);
-    await early.page.getByText(`${MINUTES} minutes were added`).waitFor({ timeout: DELIVERY_MS });
+    await early.page.getByText(`extended by ${MINUTES} min`).waitFor({ timeout: DELIVERY_MS });
     await early.page.waitForFunction(isLeft, MINUTES - 1);
 
     await late.page.locator("main").getByText("Time is up").waitFor({ timeout: DELIVERY_MS });

@@ -93,8 +93,13 @@ async function goesBack(person) {
   await page.reload();
   await question(page).waitFor();
   await back();
+  // No node tells the list that the exam has begun.
+  await page.route("**/api/v1/sittings?*", (route) => route.abort());
   await person.press("[data-do=quit-yes]");
-  await page.locator("button[data-sitting]").waitFor();
+  await page.getByText("Continue now. Your time is running, until").waitFor();
+  await page.reload();
+  await page.getByRole("button", { name: "Continue the exam" }).waitFor();
+  await page.unroute("**/api/v1/sittings?*");
   await person.until("item");
   await person.seesAllGiven();
   await page.locator(".skip").press("Enter");

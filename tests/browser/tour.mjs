@@ -1,5 +1,6 @@
 // Leads through every screen of the page and stops at each, so that it can be looked at in every language and theme.
 import assert from "node:assert/strict";
+import { detour } from "./detour.mjs";
 import { MOUSE } from "./hands.mjs";
 import { somebodyAt } from "./hall.mjs";
 import { telling } from "./page.mjs";
@@ -9,12 +10,15 @@ export const LANGUAGES = ["en", "hi", "mr"];
 export const THEMES = ["light", "dark", "contrast"];
 
 /**
- * Signs somebody of the node's district in and goes through the exam; `visit(name, page, again)` is called on each screen,
- * `again` brings back what is gone when the page was drawn in another language. `line` is the relay before the node.
+ * Signs two people of the node's district in and goes through their exams; `visit(name, page, again)` is called on each screen.
+ * `again` brings back what is gone when the page was drawn in another language; it is null where no language can be chosen.
+ * `device()` gives a new context, `line` is the relay before the node.
  */
-export async function tour(context, { node, line }, visit) {
-  const person = await Person.at(context, somebodyAt(node), MOUSE);
+export async function tour(device, { node, line }, visit) {
+  const person = await Person.at(await device(), somebodyAt(node), MOUSE);
   await telling(person.page, () => walk(person, line, visit));
+  await person.context.close();
+  await detour(device, { node, line }, visit);
 }
 
 async function walk(person, line, visit) {

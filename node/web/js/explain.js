@@ -2,10 +2,11 @@
 
 /** @typedef {import("./question/ask.js").Say} Say */
 
-/** What the page has words of its own for; of other problems the node's are shown. */
+/** What the page has words of its own for; of other problems the node's English ones are shown, for the invigilator. */
 const WORDS = {
   "not-open": "waitsOpen", "not-released": "waitsRelease", "no-paper": "waitsPaper", "clock-unconfirmed": "waitsClock", closed: "closed", "open-elsewhere": "openElsewhere",
   "unlock-needed": "unlockNeeded", withdrawn: "withdrawn", "other-exam-open": "otherExamOpen", busy: "tooMany", "too-many-requests": "tooMany",
+  "not-ready": "serverNotReady", stopping: "serverNotReady", "disk-full": "serverNotReady", "too-slow": "noAnswer", "not-registered": "notRegistered",
 };
 
 /**
@@ -27,7 +28,7 @@ export function explained(say, problem, { isInExam }) {
   /** @type {Record<string, string>} */
   const words = WORDS;
   if (words[problem.slug]) return say(words[problem.slug], problem.body ?? {});
-  if (problem.slug && problem.detail) return problem.detail;
+  if (problem.slug && problem.detail) return say("serverRefused", { detail: problem.detail });
   console.error(problem);
   return say("fault");
 }

@@ -7,20 +7,24 @@ import { explained } from "../js/explain.js";
 const texts = ["exam", "lobby", "page", "check", "practice", "instructions"].map((area) =>
   JSON.parse(readFileSync(new URL(`../locales/en/${area}.json`, import.meta.url), "utf8")));
 const all = Object.assign({}, ...texts);
-const say = (name) => all[name] ?? assert.fail(`there is no text ${name}`);
+const say = (name, { detail } = {}) => (all[name] ?? assert.fail(`there is no text ${name}`)).replace("{detail}", detail);
 
 test("a problem that the page knows is told in its own words", () => {
-  for (const slug of ["not-open", "not-released", "no-paper", "clock-unconfirmed", "closed", "open-elsewhere", "unlock-needed", "withdrawn", "other-exam-open", "busy"]) {
+  const known = [
+    "not-open", "not-released", "no-paper", "clock-unconfirmed", "closed", "open-elsewhere", "unlock-needed", "withdrawn", "other-exam-open", "busy",
+    "not-ready", "stopping", "disk-full", "too-slow", "not-registered",
+  ];
+  for (const slug of known) {
     const told = explained(say, new Problem({ slug, detail: "a node's words" }), { isInExam: false });
-    assert.notEqual(told, "a node's words", slug);
+    assert.doesNotMatch(told, /a node's words/u, slug);
   }
   assert.notEqual(explained(say, unreachable(), { isInExam: true }), explained(say, unreachable(), { isInExam: false }));
   assert.equal(explained(say, Object.assign(new Error("x"), { name: "SealedError" }), { isInExam: false }), all.cannotOpenPaper);
 });
 
-test("of any other problem the node's words are shown", () => {
-  const problem = new Problem({ slug: "not-registered", detail: "ask the centre" });
-  assert.equal(explained(say, problem, { isInExam: false }), "ask the centre");
+test("of any other problem the node's words are shown, after what to do", () => {
+  const problem = new Problem({ slug: "no-such-sitting", detail: "there is no sitting 7" });
+  assert.match(explained(say, problem, { isInExam: false }), /Show the invigilator what it says: there is no sitting 7$/u);
 });
 
 test("what nobody foresaw is told in plain words, and in full to the console", (context) => {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { standingOf } from "../js/lobby/standing.js";
+import { afterLeaving, standingOf } from "../js/lobby/standing.js";
 
 const MINUTE = 60_000;
 const SITTING = { state: "waiting", opens: 0, closes: 90 * MINUTE, duration_ms: 60 * MINUTE, released: true, sealed: {} };
@@ -44,4 +44,9 @@ test("an exam that was begun can be continued after the close", () => {
   assert.deepEqual(at(95, { state: "started", deadline: 100 * MINUTE }), ["lineRunning", 100]);
   assert.deepEqual(at(101, { state: "started", deadline: 100 * MINUTE }), ["begun"]);
   assert.deepEqual(at(1, { state: "withdrawn" }), ["withdrawn"]);
+});
+
+test("who leaves a running exam is led back to it, also after the close", () => {
+  assert.deepEqual(at(95, afterLeaving(SITTING, { deadline: 110 * MINUTE })), ["lineRunning", 110]);
+  assert.deepEqual(at(20, afterLeaving(SITTING, { deadline: 60 * MINUTE, submitted: {} })), ["handedIn"]);
 });

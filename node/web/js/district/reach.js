@@ -25,11 +25,13 @@ export async function unreached(nodes) {
   return nodes.filter((_, at) => !found[at]).map(({ base }) => base);
 }
 
-/** The same for one visit: each other node is tried until it has answered once. */
+/** The same for one visit: each node is tried until it has answered once. */
 export class Reach {
-  /** The addresses of other nodes that do not answer while the one in use does. @type {string[]} */
+  /** The addresses of nodes that never answered while another does. @type {string[]} */
   missing = [];
   #client;
+  /** @type {Set<string>} */
+  #answered = new Set();
   /** By the monotonic clock. */
   #dueAt = 0;
 
@@ -38,14 +40,17 @@ export class Reach {
     this.#client = client;
   }
 
-  /** Tries them if it is time to. */
-  async look() {
-    if (performance.now() < this.#dueAt) return;
+  /** Tries them if it is time to. The one in use too: the page may have changed to it in a moment without a network. */
+  async look(now = performance.now()) {
+    if (now < this.#dueAt) return;
     this.#dueAt = Infinity;
-    const [used, ...others] = this.#client.each();
-    const missing = await unreached(others);
+    const nodes = this.#client.each();
+    if (nodes.length < 2) return;
+    const silent = await unreached(nodes);
+    for (const { base } of nodes) if (!silent.includes(base)) this.#answered.add(base);
+    const never = silent.filter((base) => !this.#answered.has(base));
     // Without any node it is the network, and the lobby says so.
-    this.missing = missing.length > 0 && (await answers(used)) ? missing : [];
-    if (missing.length > 0) this.#dueAt = performance.now() + jittered(AGAIN_MS);
+    this.missing = silent.length < nodes.length ? never : [];
+    if (never.length > 0) this.#dueAt = performance.now() + jittered(AGAIN_MS);
   }
 }

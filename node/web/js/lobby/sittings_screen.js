@@ -76,6 +76,8 @@ class SittingsScreen {
     );
     this.draw();
     this.watch.run();
+    const moving = visit.session.sittings.find(({ id }) => id === visit.moving);
+    if (moving) this.start(moving, { isMove: true }).catch(visit.fault);
   }
 
   /** The roster may be corrected while the candidate waits. */
@@ -204,6 +206,7 @@ class SittingsScreen {
   start(sitting, how) {
     const busy = (/** @type {boolean} */ isStarting) => {
       this.starting = isStarting ? sitting.id : null;
+      this.visit.moving = how?.isMove ? this.starting : null;
       // "Continue here" stood in the notice, which keeps the focus.
       if (isStarting) this.tell(how?.isMove ? this.visit.say("starting") : "");
       this.draw();

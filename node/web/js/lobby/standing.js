@@ -31,6 +31,14 @@ export function standingOf(sitting, { now, isTimeUnsure }) {
 }
 
 /**
+ * A sitting as it stands for somebody who comes out of its exam. No node may be there to tell that it has begun.
+ * @param {Sitting} sitting
+ * @param {{submitted?: unknown, deadline?: number}} attempt
+ * @returns {Sitting}
+ */
+export const afterLeaving = (sitting, { submitted, deadline }) => ({ ...sitting, state: submitted ? "submitted" : "started", deadline });
+
+/**
  * @param {Sitting} sitting
  * @param {number} now
  * @returns {Standing}

@@ -19,6 +19,7 @@ import { forgetOldPapers } from "./old_papers.js";
 import { openAttempt } from "./open_attempt.js";
 import { signOut } from "./sign_out.js";
 import { showSittings } from "./sittings_screen.js";
+import { afterLeaving } from "./standing.js";
 
 /** @import {Sealed, Session, Sitting} from "./rules.js" */
 
@@ -41,6 +42,11 @@ export class Visit {
    * @type {Map<number, import("./instructions_screen.js").Agreed>}
    */
   agreed = new Map();
+  /**
+   * The sitting that the list waits to continue here: the wait outlives that the list is drawn in another language.
+   * @type {number | null}
+   */
+  moving = null;
   /**
    * The exam that is open.
    * @type {Room | null}
@@ -211,7 +217,13 @@ export class Visit {
   #leaveRoom() {
     const { room } = this;
     this.room = null;
-    if (room) this.unsent.finish(room.attempt);
+    if (!room) return;
+    this.unsent.finish(room.attempt);
+    if (this.isOver) return;
+    const { session } = this;
+    const { record } = room.attempt;
+    session.sittings = session.sittings.map((each) => (each.id === record.sitting ? afterLeaving(each, record) : each));
+    this.storage.setSetting("session", session);
   }
 
   /** @param {Sitting} sitting */
@@ -239,6 +251,7 @@ export class Visit {
     // It may have taken long: then another start counts, or nobody is here.
     if (this.isOver || this.#start !== start) return opened.attempt.stop();
     this.#leaveRoom();
+    this.moving = null;
     this.lobby = { tag: null, at: 0 };
     this.room = new Room(this, opened);
     return this.room.enter();

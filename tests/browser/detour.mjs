@@ -19,7 +19,7 @@ export async function detour(device, { node, line }, visit) {
   });
   await telling(second.page, () => movesWithoutPaper(second, node, stops(second)));
   await telling(first.page, async () => {
-    await first.page.reload();
+    await first.page.evaluate(() => dispatchEvent(new Event("online")));
     await first.page.locator("[data-do=move]").waitFor();
     await stops(first)("moved-away");
     const fails = () => first.page.evaluate(() => dispatchEvent(Object.assign(new Event("unhandledrejection"), { reason: new Error("an example") })));

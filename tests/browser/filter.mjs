@@ -32,7 +32,7 @@ export class Filter {
   /** Listens on a port of its own on the loopback address, before a node's port. */
   static async before(to) {
     const filter = new Filter(to);
-    filter.#server = http.createServer((request, response) => filter.#pass(request, response));
+    filter.#server = http.createServer((request, response) => filter.#pass(request, response)).unref();
     await new Promise((resolve) => filter.#server.listen(0, "127.0.0.1", resolve));
     filter.port = filter.#server.address().port;
     return filter;

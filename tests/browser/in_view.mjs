@@ -16,8 +16,10 @@ test("the exam's screens keep in view what a candidate needs", async (t) => {
   await withBrowser([], async ({ device }) => {
     const person = await Person.at(await device(), somebodyAt("nashik-1"));
     const step = (name, act) => t.test(name, () => telling(person.page, () => act(person)));
+    await step("practice and check call back to the exam, and Back leads there", isCalledBack);
     await person.until("item");
     await person.hasThePage();
+    await step("at 400 % the first question's heading is in view", opensEnlarged);
     await step("a cleared answer is not called saved", clears);
     await step("the question paper and the instructions can be read", reads);
     await step("going back asks first, also after a reload", goesBack);
@@ -42,6 +44,29 @@ async function resize(page, [width, height]) {
 
 async function sees(page, selector) {
   assert.deepEqual(await outOfSight(page.locator(selector)), [], `${selector} at ${JSON.stringify(page.viewportSize())}`);
+}
+
+async function isCalledBack(person) {
+  const { page } = person;
+  const ways = { practice: () => person.press("#banner button"), check: () => page.goBack() };
+  for (const [aside, goesBackFrom] of Object.entries(ways)) {
+    await person.until("lobby");
+    await person.press(`[data-do=${aside}]`);
+    await page.locator("#banner").getByText("Your real exam is open.").waitFor();
+    await goesBackFrom();
+    await page.locator("button[data-sitting]").waitFor();
+    await page.locator("[data-call]").waitFor({ state: "detached" });
+  }
+}
+
+async function opensEnlarged({ page }) {
+  const usual = page.viewportSize();
+  await resize(page, SIZES.at(-1));
+  await page.reload();
+  await question(page).waitFor();
+  await settled(page);
+  await sees(page, "article h1");
+  await page.setViewportSize(usual);
 }
 
 async function clears(person) {
@@ -69,6 +94,10 @@ async function reads(person) {
   for (const [item, response] of person.given) assert.deepEqual(await standing(page, page.locator(`fieldset[data-item="${item}"]`)), response);
   await sees(page, "#timer, [data-do=back]");
   await page.getByRole("button", { name: "Go to question 3" }).click();
+  assert.equal(await person.place(), 3);
+  await person.press("[data-do=read-paper]");
+  await page.getByRole("heading", { name: "Question paper" }).waitFor();
+  await page.evaluate(() => history.back());
   assert.equal(await person.place(), 3);
   await person.press("[data-do=read-instructions]");
   await page.getByText("Mark for Review & Next").and(page.locator("li")).waitFor();
@@ -99,6 +128,9 @@ async function goesBack(person) {
   await page.getByText("Continue now. Your time is running, until").waitFor();
   await page.reload();
   await page.getByRole("button", { name: "Continue the exam" }).waitFor();
+  await person.press("[data-do=practice]");
+  await page.locator("#banner").getByText("The time of your real exam is running.").waitFor();
+  await person.press("#banner button");
   await page.unroute("**/api/v1/sittings?*");
   await person.until("item");
   await person.seesAllGiven();
@@ -192,7 +224,9 @@ async function savesTheFile(person) {
 
 async function hearsWhatIsOpen(person) {
   await person.until("review");
+  await resize(person.page, SIZES.at(-1));
   await person.press("[data-do=submit]");
+  await sees(person.page, "#submit-sure, dialog button");
   const session = await person.context.newCDPSession(person.page);
   const { nodes } = await session.send("Accessibility.getFullAXTree");
   assert.match(nodes.find(({ role }) => role?.value === "dialog").description.value, /^Questions without an answer: 2\./u);

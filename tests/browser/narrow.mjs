@@ -9,6 +9,7 @@ import { settled } from "./senses.mjs";
 
 export const AXE = createRequire(import.meta.url).resolve("axe-core/axe.min.js");
 const SIZES = [{ width: 320, height: 640 }, { width: 1024, height: 768 }];
+const PRESSES_MAX = 50;
 const RULES = {
   runOnly: ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa", "best-practice"],
   rules: { "target-size": { enabled: true } }, resultTypes: ["violations"],
@@ -30,7 +31,8 @@ export async function isUsableAtAnyWidth(page, name) {
       done.moved += 1;
     }
     for (const offer of await field.locator("[data-do=enlarge]").all()) {
-      await enlarges(page, offer, `${name}-${size.width}-picture`);
+      // What is found is told at the end; a picture that stays open would be in the way.
+      await enlarges(page, offer, `${name}-${size.width}-picture`).finally(() => page.keyboard.press("Escape"));
       done.opened += 1;
     }
   }
@@ -47,11 +49,15 @@ async function hasNoFindings(part, name) {
   assert.ok(found.length === 0, `${name}: ${found.join("; ")}`);
 }
 
-/** The key moves what stands in the frame. */
+/** The key moves what stands in the frame. A browser drops one that comes before it has painted what there is to move. */
 async function moves(frame, key, side) {
-  const before = await frame.evaluate((box, name) => box[name], side);
-  await frame.page().keyboard.press(key);
-  await frame.page().waitForFunction(([box, name, was]) => box[name] > was, [await frame.elementHandle(), side, before]);
+  const place = () => frame.evaluate((box, name) => box[name], side);
+  const before = await place();
+  for (let presses = 0; (await place()) <= before; presses += 1) {
+    assert.ok(presses < PRESSES_MAX, `${key} moves nothing`);
+    await frame.page().keyboard.press(key);
+    await settled(frame.page());
+  }
 }
 
 /** The picture grows far beyond the screen, moves, becomes whole again; then the focus is where it was. */

@@ -25,6 +25,8 @@ export class Relay {
 
   async #listen(port) {
     this.#server = net.createServer((near) => this.#accept(near));
+    // A test that fails before it closes the line must end all the same.
+    this.#server.unref();
     await new Promise((resolve, reject) => {
       this.#server.once("error", reject);
       this.#server.listen(port, "127.0.0.1", resolve);

@@ -190,7 +190,7 @@ async function leavesHalf({ page }, { found: list, place }) {
   await question(page).getByText("1 of 2 answered").waitFor();
   await isAtDistrict(page);
   await button(page, "review").click();
-  await page.getByText(`Incomplete answers: ${place} (1 of 2 answered)`).waitFor();
+  await page.getByText(`Answered in part: question ${place} (1 of 2 answered)`).waitFor();
   await button(page, "back").click();
   return [Number(await list.getAttribute("data-row")), Number(await list.inputValue())];
 }

@@ -77,6 +77,7 @@ export class App {
     // A telephone may end a page that is not seen.
     document.addEventListener("visibilitychange", () => (document.hidden ? this.#stage.hide() : this.attempt?.nudge()));
     addEventListener("pagehide", () => this.#stage.hide());
+    addEventListener("popstate", ({ state }) => state === "before-aside" && this.#stage.isAside && this.goBack());
     // Where nothing is kept, the exam is only in the page.
     askBeforeLeaving(() => this.storage.trouble !== null && this.attempt?.isFrozen === false);
     return this.#entering;
@@ -248,9 +249,14 @@ export class App {
     const before = this.#stage.render;
     const screen = await bring(name).then(load).catch(() => null);
     // The candidate went on meanwhile.
-    if (this.#stage.render !== before) return;
-    if (screen) this.to(() => render(screen));
-    else announce(this.explain(unreachable()));
+    if (this.#stage.render !== before) return undefined;
+    if (!screen) return announce(this.explain(unreachable()));
+    // The browser's "Back" leads to where the candidate came from, and not out of the page.
+    if (history.state !== "aside") {
+      history.replaceState("before-aside", "");
+      history.pushState("aside", "");
+    }
+    return this.to(() => render(screen));
   }
 
   // === What all screens share
@@ -295,7 +301,9 @@ export class App {
   }
 
   #banner() {
-    this.#parts?.updateBanner(this.visit?.room ?? { say: this.say, language: this.language, attempt: null });
+    const { visit, say, language } = this;
+    const call = visit?.call.words(this.#stage.isAside);
+    this.#parts?.updateBanner(visit?.room ?? { say, language, attempt: null, call, goBack: () => this.goBack() });
   }
 
   async #readPreferences() {

@@ -28,6 +28,11 @@ export class Stage {
     this.#screen = render() ?? {};
   }
 
+  /** Whether practice or check are shown. */
+  get isAside() {
+    return this.#screen.isAside === true;
+  }
+
   /** Draws the same screen anew: in another language. */
   again() {
     this.to(this.render);

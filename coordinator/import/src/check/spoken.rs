@@ -8,6 +8,10 @@ const RAISED: &str = "⁰¹²³⁴⁵⁶⁷⁸⁹⁺⁻⁼⁽⁾ⁿˣᵐᵃ";
 const LOWERED: &str = "₀₁₂₃₄₅₆₇₈₉₊₋₌₍₎ₙₓₘₐ";
 const LEVEL: &str = "0123456789+-=()nxma";
 
+/// Fractions that are one sign, and what stands above and below the line in each.
+const FRACTIONS: &str = "¼½¾⅐⅑⅒⅓⅔⅕⅖⅗⅘⅙⅚⅛⅜⅝⅞";
+const FRACTIONS_WRITTEN: &str = "1/4 1/2 3/4 1/7 1/9 1/10 1/3 2/3 1/5 2/5 3/5 4/5 1/6 5/6 1/8 3/8 5/8 7/8";
+
 /// What is raised without being a power.
 const ENDINGS: [&str; 6] = ["st", "nd", "rd", "th", "°", "′"];
 
@@ -87,6 +91,10 @@ fn of_text(text: &str, within: Within) -> String {
 }
 
 fn of_sign(sign: char, within: Within) -> String {
+    let mut fractions = FRACTIONS.chars().zip(FRACTIONS_WRITTEN.split(' '));
+    if let Some((_, written)) = fractions.find(|(fraction, _)| *fraction == sign) {
+        return format!(" {} ", written.replace('/', " over "));
+    }
     let known = SIGNS
         .iter()
         .find(|(signs, _)| within == Within::Formula && signs.contains(sign));

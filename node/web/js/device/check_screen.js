@@ -49,6 +49,7 @@ export function showCheck(app) {
   );
   run();
   return {
+    isAside: true,
     leave: () => {
       isGone = true;
     },

@@ -1,5 +1,5 @@
-// The quiet line above the buttons: the district does not answer, or time was added. It lies over the page, so that nothing
-// moves under a finger; it takes no focus and stops nothing.
+// The quiet line above the buttons: the district does not answer, time was added, or the real exam waits. It lies over the page, so that
+// nothing moves under a finger; it takes no focus and stops nothing.
 import { button, byId, h } from "../dom.js";
 import { areSafeHere, connectionLine } from "./banner_rules.js";
 import { watchEdges } from "./edges.js";
@@ -10,8 +10,8 @@ import { extensionWords } from "./words.js";
  * @import {Line} from "./banner_rules.js"
  * @import {PlayedAttempt, Player} from "./player.js"
  *
- * The page, also where no attempt is open.
- * @typedef {Pick<Player, "say" | "language" | "saveAnswersFile"> & {attempt: PlayedAttempt | null}} Page
+ * The page, also where no attempt is open. `call` names the text that calls the candidate back to their exams.
+ * @typedef {Pick<Player, "say" | "language" | "saveAnswersFile"> & {attempt: PlayedAttempt | null, call?: string | null, goBack?: () => void}} Page
  */
 
 /** @type {Record<Exclude<Line["kind"], "none">, string>} */
@@ -37,7 +37,7 @@ class Banner {
     const { kind } = this.#line;
     if (kind !== "long" || now > (this.#file?.until ?? 0)) this.#file = null;
     this.#isSafe = kind === "lost" && areSafeHere(app.attempt?.answers.values() ?? []);
-    const shown = JSON.stringify([kind, extendedMs, app.attempt?.isFrozen, this.#isSafe, this.#file, app.language]);
+    const shown = JSON.stringify([kind, extendedMs, app.attempt?.isFrozen, this.#isSafe, this.#file, app.language, app.call]);
     if (shown === this.#shown) return;
     this.#shown = shown;
     const hadFocus = this.#box.contains(document.activeElement);
@@ -52,6 +52,7 @@ class Banner {
    */
   #parts(app, kind, extendedMs) {
     const { say, attempt } = app;
+    if (app.call) return [h("p", { "data-call": true }, h("b", {}, say(app.call))), button("called", say("toExams"), () => app.goBack?.())];
     const parts = [];
     if (extendedMs > 0) parts.push(h("p", { "data-extended": true }, extensionWords(say, extendedMs)));
     if (kind === "none") return parts;

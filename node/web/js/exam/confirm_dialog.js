@@ -28,7 +28,7 @@ export function confirmDialog(say, { does, question, yes, no, main }) {
   // A key that is held down opens the dialog and presses what has the focus in it: that is the way back.
   const back = button(`${does}-no`, say(no), () => dialog.close(), { class: main === "no" && "main", autofocus: true });
   /** @type {HTMLDialogElement} */
-  const dialog = h("dialog", { "aria-labelledby": `${does}-sure`, "aria-describedby": `${does}-told` },
+  const dialog = h("dialog", { class: "asks", "aria-labelledby": `${does}-sure`, "aria-describedby": `${does}-told` },
     h("p", { id: `${does}-sure` }, say(question)), told, h("div", { class: "row" }, back, agree));
   return {
     element: dialog,

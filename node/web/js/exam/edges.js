@@ -78,6 +78,11 @@ function followFingers() {
  */
 export function scrollToStart(first) {
   if (!document.documentElement.matches(".low, .cramped")) return scrollTo(0, 0);
-  measure();
-  return first.scrollIntoView();
+  const scroll = () => {
+    measure();
+    first.scrollIntoView();
+  };
+  scroll();
+  // The time is drawn after the first screen of an exam.
+  return queueMicrotask(scroll);
 }

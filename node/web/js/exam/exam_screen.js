@@ -1,5 +1,5 @@
 // One question at a time, with the buttons, sections and palette around it.
-import { button, focusHeading, h, setText, show } from "../dom.js";
+import { announce, button, focusHeading, h, setText, show } from "../dom.js";
 import { isSame } from "../question/response.js";
 import { confirmDialog } from "./confirm_dialog.js";
 import { controls } from "./controls.js";
@@ -189,6 +189,7 @@ class ExamScreen {
     if (this.current.marked) return this.#respond({ marked: false });
     this.leave();
     this.#respond({ marked: true });
+    announce(this.player.say("marked"));
     return this.#leaveFor(() => this.#goOn());
   }
 
@@ -210,6 +211,7 @@ class ExamScreen {
     this.view?.set(taken.response);
     if (taken.draft) this.view?.restore(taken.draft);
     this.#respond(taken);
+    announce(this.player.say("undone"));
     this.controls.element.querySelector("button")?.focus();
   }
 

@@ -3,8 +3,9 @@
 import { askBeforeLeaving } from "../device/tab.js";
 import { byId } from "../dom.js";
 import { confirmDialog } from "./confirm_dialog.js";
+import { closeReading } from "./reading_screen.js";
 
-/** @typedef {{say: import("../question/ask.js").Say, isSat: boolean, openSittings: () => void}} Guarded */
+/** @typedef {{say: import("../question/ask.js").Say, isSat: boolean, openSittings: () => void} & Parameters<typeof closeReading>[0]} Guarded */
 
 /** @type {WeakRef<Guarded> | null} */
 let guarded = null;
@@ -33,7 +34,7 @@ export function askBeforeGoingBack(room) {
 
 function ask() {
   const room = guarded?.deref();
-  if (!room?.isSat || isAsking()) return;
+  if (!room?.isSat || isAsking() || closeReading(room)) return;
   const { element, open } = confirmDialog(room.say, { does: "quit", question: "quitSure", yes: "quitYes", no: "quitNo", main: "no" });
   asking = element;
   element.addEventListener("close", () => {

@@ -61,6 +61,6 @@
  * @property {() => Promise<string>} [saveAnswersFile] gives the file's name
  * @property {() => HTMLElement} [who] the photo of whose exam it is
  *
- * What a screen gives to the page, which calls it.
- * @typedef {{changed?: () => void, tick?: () => void, leave?: () => void, hide?: () => void}} Screen
+ * What a screen gives to the page, which calls it. Practice and check are `isAside`: one comes back from them.
+ * @typedef {{changed?: () => void, tick?: () => void, leave?: () => void, hide?: () => void, isAside?: boolean}} Screen
  */

@@ -29,6 +29,16 @@ export function openReading(player, reading) {
 }
 
 /**
+ * Goes back to the question; gives whether anything was being read.
+ * @param {Pick<Player, "openItem"> & {attempt: {record: {position: number}}}} player
+ */
+export function closeReading(player) {
+  const wasOpen = readings.delete(player.attempt);
+  if (wasOpen) player.openItem(player.attempt.record.position);
+  return wasOpen;
+}
+
+/**
  * Shows what was opened; null where nothing was.
  * @param {Player} player
  * @returns {Screen | null}
@@ -71,6 +81,7 @@ function wholePaper(player, go) {
     return h("div", { class: "card" },
       h("h2", { id: `place-${item.no}` }, say("question", { place: position + 1, count: places.length })),
       h("p", { class: "hint" }, section && [sectionName(player, section), " · "], marksWords(say, item)),
+      isRead && item.stimulus !== undefined && h("p", { class: "hint" }, say("sameText")),
       frozenField(player, isRead ? { ...item, stimulus: undefined } : item, place),
       button("to-question", say("toQuestion", { place: position + 1 }), () => go(position)));
   });

@@ -73,6 +73,8 @@ export class Room {
     attempt.addEventListener("change", () => isOpen() && this.#changed());
     attempt.addEventListener("signed-out", () => isOpen() && visit.signedOut());
     attempt.addEventListener("not-kept", () => isOpen() && this.notKept());
+    // What the lobby said last is over.
+    announce("");
     if (this.paper) this.#arrange();
     else this.#awaitPaper().catch((problem) => isOpen() && visit.cannotShow(problem));
     this.#toView();

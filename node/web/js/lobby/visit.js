@@ -13,6 +13,7 @@ import { announce } from "../dom.js";
 import { Room } from "../exam/room.js";
 import { isSealedError } from "../explain.js";
 import { badgeOf } from "./badge.js";
+import { Call } from "./call.js";
 import { showInstructions } from "./instructions_screen.js";
 import { showConfirm } from "./is_this_you_screen.js";
 import { forgetOldPapers } from "./old_papers.js";
@@ -54,6 +55,7 @@ export class Visit {
   room = null;
   /** Attempts that were left and still send. */
   unsent = new Unsent();
+  call = new Call(this);
   /** The start that was asked for last. */
   #start = 0;
   /** @type {HTMLElement | null} */
@@ -167,6 +169,7 @@ export class Visit {
     this.isOver = true;
     this.room?.attempt.stop();
     this.unsent.stop();
+    this.call.stop();
   }
 
   /** Goes on with the attempt that was opened last, also by an earlier page, or shows the sittings. */

@@ -18,8 +18,8 @@ let current = null;
 export function showPractice(app) {
   // Another candidate's is nobody's business.
   if (current && current.visit !== app.visit) current = null;
-  if (!current) return showLoading(app);
-  return current.attempt.isSubmitted ? showEnd(app, current) : current.show();
+  if (!current) return { ...showLoading(app), isAside: true };
+  return { ...(current.attempt.isSubmitted ? showEnd(app, current) : current.show()), isAside: true };
 }
 
 /** @param {App} app */

@@ -63,6 +63,8 @@ class Speech {
     return text.replace(/[\u2061-\u2064]/gu, " ").split(SMALL_SIGNS).map((run, at) => {
       if (at % 2 === 0) return [...run].map(ofSign).join("");
       if (run === "√") return this.word("square root of");
+      const [above, below] = run.normalize("NFKD").split("\u2044");
+      if (below) return ` ${above}${this.word("over")}${below} `;
       const row = RAISED.includes(run[0]) ? RAISED : LOWERED;
       const content = [...run].map((sign) => LEVEL[row.indexOf(sign)]);
       return this.#element({ tag: row === RAISED ? "sup" : "sub", content }, within);

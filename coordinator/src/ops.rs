@@ -7,6 +7,7 @@ mod answer_key;
 mod attendance;
 mod ca;
 mod certificates;
+mod copies;
 mod exported;
 mod extract;
 mod figures;

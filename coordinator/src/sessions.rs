@@ -50,6 +50,8 @@ pub struct NodeReasons {
 #[derive(Debug, Clone, Default)]
 pub struct Sessions {
     book: Arc<Mutex<BTreeMap<NodeId, NodeSession>>>,
+    /// What a node said last of another log than that of its session: a copy of it may be writing that one.
+    before: Arc<Mutex<BTreeMap<NodeId, NodeSession>>>,
     not_ready: Arc<Mutex<BTreeMap<NodeId, NodeReasons>>>,
 }
 
@@ -73,6 +75,16 @@ impl Sessions {
     /// A node's report came; its checkpoint's signature was verified by the caller.
     pub fn reported(&self, node: NodeId, report: &Report, now: Instant) {
         self.with(node, now, |session| {
+            if session
+                .checkpoint
+                .is_some_and(|last| last.log != report.checkpoint.checkpoint.log)
+            {
+                let last = NodeSession {
+                    links: 0,
+                    ..session.clone()
+                };
+                self.before_lock().insert(node, last);
+            }
             session.last_heard = now;
             session.checkpoint = Some(report.checkpoint.checkpoint);
             session.lag_ms = report.lag_ms;
@@ -109,9 +121,15 @@ impl Sessions {
             .collect()
     }
 
-    /// All sessions, by node.
+    /// All sessions, by node; before them what nodes said last of other logs. [`freshest`] makes one of each node's.
     pub fn list(&self) -> Vec<NodeSession> {
-        self.lock().values().cloned().collect()
+        let mut all: Vec<NodeSession> = self.before_lock().values().cloned().collect();
+        all.extend(self.lock().values().cloned());
+        all
+    }
+
+    fn before_lock(&self) -> MutexGuard<'_, BTreeMap<NodeId, NodeSession>> {
+        self.before.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     fn with(&self, node: NodeId, now: Instant, change: impl FnOnce(&mut NodeSession)) {

@@ -122,7 +122,8 @@ async fn begins_and_ends_as_planned(campaign: &Campaign, who: &crowd::SignIn) ->
         off_and_on(cluster, &nodes, clock).await?;
         know_the_time(cluster, &nodes, false).await?;
         shows("started").await?;
-        confirm(&nodes[0]).await?;
+        let said = confirm(&nodes[0]).await?;
+        ensure!(said.contains("are handed in") == (state == "submitted"), "{said}");
         shows(state).await?;
     }
     Ok(())
@@ -145,7 +146,7 @@ async fn set_right(cluster: &Cluster, node: &NodePlan) -> anyhow::Result<()> {
 }
 
 /// The command sees the clock of the node's machine.
-async fn confirm(node: &NodePlan) -> anyhow::Result<()> {
+async fn confirm(node: &NodePlan) -> anyhow::Result<String> {
     let library = FAKETIME.into_iter().find(|path| Path::new(path).exists());
     let done = Cluster::at_node(node, ["clock", "confirm"])
         .arg("--yes")
@@ -155,7 +156,7 @@ async fn confirm(node: &NodePlan) -> anyhow::Result<()> {
         .output()
         .await?;
     ensure!(done.status.success(), "{done:?}");
-    Ok(())
+    Ok(String::from_utf8(done.stdout)?)
 }
 
 /// Their machines are started anew as well: nothing there tells how long they were off.

@@ -233,6 +233,12 @@ async fn node_cloned() -> anyhow::Result<()> {
     few.answer("pune", 2).await?;
     settled(&few.campaign, &node.data).await?;
     settled(&few.campaign, &copy).await?;
+    eventually("the centre names the copy", BACK_MAX, || async {
+        let status = few.campaign.cluster.ctl(&["status"]).await;
+        let alarms = status.map_err(|error| error.to_string())?["alarms"].to_string();
+        alarms.contains("pune-1 runs twice").then_some(()).ok_or(alarms)
+    })
+    .await?;
     let memories = few.hand_in().await?;
     // The clone has no line in the harness: all of it is at the centre when every acknowledged answer is.
     judge_by_content(&few.campaign, &memories, 1).await?;

@@ -320,7 +320,7 @@ async fn one_makes_the_centre_again(cluster: &mut Cluster) -> anyhow::Result<()>
 async fn exams_go_on_whatever_becomes_of_the_machines() -> anyhow::Result<()> {
     // As on real machines. The local system's nodes keep to their relays otherwise.
     let follows = [("PARIKSHA_NODE_LINK__FOLLOW_DIRECTORY", "true")];
-    let mut cluster = Cluster::start_with(&[], &follows).await?;
+    let mut cluster = Cluster::start_with(&["--empty"], &follows).await?;
     let mut season = Season::prepare(&cluster, 8).await?;
     nodes_come_and_go(&mut cluster, &mut season).await?;
 

@@ -25,6 +25,9 @@ const WINDOW: usize = 4 * 1024 * 1024;
 const SHARED: usize = 4096;
 /// What is made of a gzip member that is found.
 const INFLATED_MAX: u64 = 1024 * 1024;
+
+/// How a member of gzip begins.
+const GZIP: [u8; 3] = [0x1f, 0x8b, 0x08];
 /// Names of members that would give an answer away.
 const FORBIDDEN: [&str; 14] = [
     "key",
@@ -75,8 +78,9 @@ impl Needles {
     /// What stands in these bytes, also in gzip members among them.
     fn in_bytes(&self, bytes: &[u8]) -> Option<&str> {
         self.plainly(bytes).or_else(|| {
-            let members = find_all(bytes, &[0x1f, 0x8b, 0x08]);
-            members.into_iter().find_map(|at| {
+            let mut members =
+                (0..bytes.len()).filter(|at| bytes[*at] == GZIP[0] && bytes[*at..].starts_with(&GZIP));
+            members.find_map(|at| {
                 let mut plain = Vec::new();
                 // Much that looks like a member is none.
                 let _ = GzDecoder::new(&bytes[at..])
@@ -87,11 +91,14 @@ impl Needles {
         })
     }
 
+    /// One pass for all needles: they are compared only where the first two bytes of one stand.
     fn plainly(&self, bytes: &[u8]) -> Option<&str> {
-        let found = self
-            .0
-            .iter()
-            .find(|(_, needle)| !find_all_first(bytes, needle).is_empty());
+        let mut is_first = vec![false; 1 << 16];
+        for (_, needle) in &self.0 {
+            is_first[pair(needle)] = true;
+        }
+        let mut places = (0..bytes.len().saturating_sub(1)).filter(|at| is_first[pair(&bytes[*at..])]);
+        let found = places.find_map(|at| self.0.iter().find(|(_, needle)| bytes[at..].starts_with(needle)));
         found.map(|(name, _)| name.as_str())
     }
 }
@@ -108,32 +115,8 @@ fn in_base64(name: &str, bytes: &[u8]) -> Vec<(String, Vec<u8>)> {
         .collect()
 }
 
-fn find_all(bytes: &[u8], needle: &[u8]) -> Vec<usize> {
-    let mut found = Vec::new();
-    let mut from = 0;
-    while let Some(at) = find(&bytes[from..], needle) {
-        found.push(from + at);
-        from += at + 1;
-    }
-    found
-}
-
-fn find_all_first(bytes: &[u8], needle: &[u8]) -> Vec<usize> {
-    find(bytes, needle).into_iter().collect()
-}
-
-/// The first place of a needle: its rarest looking first byte is sought by the fast iterator.
-fn find(bytes: &[u8], needle: &[u8]) -> Option<usize> {
-    let (first, last) = (*needle.first()?, bytes.len().checked_sub(needle.len())?);
-    let mut from = 0;
-    while from <= last {
-        let at = from + bytes[from..=last].iter().position(|byte| *byte == first)?;
-        if bytes[at..].starts_with(needle) {
-            return Some(at);
-        }
-        from = at + 1;
-    }
-    None
+fn pair(bytes: &[u8]) -> usize {
+    usize::from(u16::from_le_bytes([bytes[0], bytes[1]]))
 }
 
 fn files_below(folder: &Path) -> anyhow::Result<Vec<PathBuf>> {

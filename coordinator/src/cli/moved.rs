@@ -54,7 +54,16 @@ pub(super) fn run(moved: &Moved) -> Result<()> {
         .map(|Place(id, address)| (*id, address.clone()))
         .collect();
     let now = Instant(SystemClock.wall_ms());
-    raft::place_others(&moved.data, &places, now).with_context(|| moved.data.display().to_string())?;
+    let known =
+        raft::place_others(&moved.data, &places, now).with_context(|| moved.data.display().to_string())?;
+    // Not refused: the others may have been replaced while this one was off.
+    for (id, _) in places.iter().filter(|(id, _)| !known.contains(id)) {
+        let known: Vec<String> = known.iter().map(ToString::to_string).collect();
+        telemetry::say(format_args!(
+            "WARNING: this machine has never heard of coordinator {id}; it knows {}. If the number is wrong, give the command again with the right one.",
+            known.join(", ")
+        ));
+    }
     telemetry::say(format_args!(
         "Noted. Put this machine's own new addresses into coordinator.toml, then start the coordinator."
     ));

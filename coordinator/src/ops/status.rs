@@ -1,7 +1,7 @@
 //! The centre at a glance: coordinators, districts, nodes, alarms. What the state holds comes from here; what nodes say of
 //! themselves comes from whichever coordinator they are linked to.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use axum::extract::State;
 use ops_api::{CandidateCounts, CoordinatorRow, DistrictStatus, NodeStatus, Status, Wan};
@@ -16,7 +16,7 @@ use super::{
     Api,
     alarms::{alarms, alone},
     attendance::{self, Attendance},
-    certificates,
+    certificates, copies,
 };
 use crate::{
     raft::MemberRole,
@@ -38,8 +38,10 @@ pub(super) async fn glance(api: &Api) -> Status {
 }
 
 async fn status_with(api: &Api, attendance: &Attendance) -> Status {
-    let ((sessions, answered), said) = tokio::join!(sessions_and_answers(api), reasons(api));
+    let ((heard, answered), said) = tokio::join!(sessions_and_answers(api), reasons(api));
     let now = api.now();
+    let twice = running_twice(api, &heard, now).await;
+    let sessions = freshest(heard);
     let districts: Vec<DistrictStatus> = api.centre.read(|state| {
         let district = |(id, row): (DistrictId, &state::DistrictRow)| {
             let mut nodes = node_statuses(state, id, &sessions, now);
@@ -55,6 +57,12 @@ async fn status_with(api: &Api, attendance: &Attendance) -> Status {
         attendance::quiet_minutes(api, sessions.get(&node)?)
     }));
     alarms.extend(districts.iter().flat_map(alone));
+    let nodes = districts.iter().flat_map(|district| &district.nodes);
+    alarms.extend(
+        nodes
+            .filter(|node| twice.contains(&NodeId(node.id)))
+            .map(|node| copies::alarm(&node.name)),
+    );
     Status {
         leader: api.centre.leader().map(|id| id.0),
         coordinators: coordinator_rows(api, &answered),
@@ -70,11 +78,23 @@ pub(super) async fn coordinators(State(api): State<Api>) -> axum::Json<Vec<Coord
 
 /// What all coordinators know of all nodes.
 pub(super) async fn all_sessions(api: &Api) -> BTreeMap<NodeId, NodeSession> {
-    sessions_and_answers(api).await.0
+    freshest(sessions_and_answers(api).await.0)
 }
 
-/// The freshest word on each node, and which coordinators answered.
-async fn sessions_and_answers(api: &Api) -> (BTreeMap<NodeId, NodeSession>, Vec<CoordinatorId>) {
+/// Looks a second time where a node has two logs: it may only have been restarted.
+async fn running_twice(api: &Api, heard: &[NodeSession], now: Instant) -> BTreeSet<NodeId> {
+    let lately = now.plus_ms(-(copies::REPORTS_WITHIN.as_millis() as i64));
+    let suspects = copies::with_several_logs(heard, lately);
+    if suspects.is_empty() {
+        return suspects;
+    }
+    tokio::time::sleep(copies::REPORTS_WITHIN).await;
+    let (heard, _) = sessions_and_answers(api).await;
+    &copies::with_several_logs(&heard, now) & &suspects
+}
+
+/// What each coordinator has heard of nodes, and which of them answered.
+async fn sessions_and_answers(api: &Api) -> (Vec<NodeSession>, Vec<CoordinatorId>) {
     let others = api.centre.sessions_of_others().await;
     let mut answered = vec![api.centre.id()];
     answered.extend(
@@ -84,7 +104,7 @@ async fn sessions_and_answers(api: &Api) -> (BTreeMap<NodeId, NodeSession>, Vec<
             .map(|(id, _)| *id),
     );
     let heard = others.into_iter().filter_map(|(_, sessions)| sessions).flatten();
-    (freshest(heard.chain(api.gateway.sessions())), answered)
+    (heard.chain(api.gateway.sessions()).collect(), answered)
 }
 
 /// What nodes gave as reasons why they are not ready, to whichever coordinator.
@@ -206,7 +226,11 @@ fn node_status(
         return NodeStatus {
             id: id.0,
             name: name.to_owned(),
-            wan: if logs.is_empty() { Wan::Never } else { Wan::Cut },
+            wan: if logs.is_empty() && certificate_days.is_none() {
+                Wan::Never
+            } else {
+                Wan::Cut
+            },
             last_heard_seconds: None,
             acknowledged: delivered,
             delivered,

@@ -176,6 +176,11 @@ impl Others {
         }
     }
 
+    /// All that were ever heard of.
+    pub(super) fn ids(&self) -> Vec<CoordinatorId> {
+        self.lock().known.keys().copied().collect()
+    }
+
     /// Where a coordinator runs in another life than this, if it does.
     pub(super) fn runs_elsewhere(&self, id: CoordinatorId, life: u64) -> Option<String> {
         let book = self.lock();

@@ -80,12 +80,19 @@ pub fn stored_cluster(data: &Path, settings: &RaftSettings) -> Result<state::Clu
         .ok_or(StartError::Wiped(state_dir))
 }
 
-/// Tells a coordinator that does not run where others are now, for when several moved at once and none finds another. Blocks.
-pub fn place_others(data: &Path, places: &[(CoordinatorId, String)], now: Instant) -> io::Result<()> {
+/// Tells a coordinator that does not run where others are now, for when several moved at once and none finds another. Gives those
+/// that it knew before. Blocks.
+pub fn place_others(
+    data: &Path,
+    places: &[(CoordinatorId, String)],
+    now: Instant,
+) -> io::Result<Vec<CoordinatorId>> {
     fs::metadata(data)?;
     let others = Others::open(data)?;
+    let known = others.ids();
     for (id, link_address) in places {
         others.place(*id, link_address);
     }
-    others.keep(&std::collections::BTreeSet::new(), now)
+    others.keep(&std::collections::BTreeSet::new(), now)?;
+    Ok(known)
 }

@@ -63,7 +63,9 @@ pub enum Rejection {
     #[error("a district named {0} exists already")]
     DistrictNameTaken(String) = 7,
     /// The name is in use.
-    #[error("a node named {0} has joined already; give the new node another name")]
+    #[error(
+        "a node named {0} has joined already; give the new node another name, or first remove the old one: parikshactl node remove {0}"
+    )]
     NodeNameTaken(String) = 8,
     /// A node of that name is expected elsewhere.
     #[error("a node named {name} is planned in district {district}; give this one another name")]

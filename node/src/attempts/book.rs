@@ -246,6 +246,12 @@ impl Book {
         is_any_open
     }
 
+    /// How many are open now and over at a later time.
+    pub fn ending_between(&self, now: Instant, later: Instant) -> usize {
+        self.select(|held| over(held, now) == Over::Open && over(held, later) != Over::Open)
+            .len()
+    }
+
     /// Whether an attempt is over, and since when. One that was never heard of may be going on somewhere else.
     pub fn over(&self, key: AttemptKey, now: Instant) -> Over {
         self.get(key)
@@ -272,14 +278,19 @@ impl Book {
             acknowledged: self.shared.acknowledged.load(Ordering::Relaxed),
             ..Counts::default()
         };
+        // Who has several exams signs in for each of them.
+        let mut signed_in = Vec::new();
         self.each(|held| {
-            counts.signed_in += u32::from(held.signed_in_here);
+            signed_in.extend(held.signed_in_here.then_some(held.key.candidate));
             if held.node() == Some(own) {
                 let submitted = held.merged.submission().is_some();
                 counts.submitted += u32::from(submitted);
                 counts.open += u32::from(!submitted && held.merged.started.is_some());
             }
         });
+        signed_in.sort_unstable();
+        signed_in.dedup();
+        counts.signed_in = signed_in.len() as u32;
         counts
     }
 

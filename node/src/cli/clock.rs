@@ -33,13 +33,20 @@ pub(super) struct Confirm {
 
 pub(super) fn run(ClockCommand::Confirm(flags): &ClockCommand) -> Result<(), Failure> {
     let shown = Instant(SystemClock.wall_ms());
-    // Nobody is asked to set a clock right that does not matter.
-    if !flags.yes && !flags.here.status()?.clock.measured {
-        ask(shown)?;
+    let confirm = |preview| {
+        let form = ConfirmClockForm { shown, preview };
+        flags
+            .here
+            .ask::<ConfirmedClock>("/clock/confirm", &form, ANSWER_MAX)
+    };
+    if !flags.yes {
+        let would = confirm(true)?;
+        // Nobody is asked to set a clock right that does not matter.
+        if !would.already {
+            ask(shown, &would.consequence())?;
+        }
     }
-    let answer: ConfirmedClock = flags
-        .here
-        .ask("/clock/confirm", &ConfirmClockForm { shown }, ANSWER_MAX)?;
+    let answer = confirm(false)?;
     if flags.here.json {
         stdout::line(serde_json::to_string_pretty(&answer)?)?;
         return Ok(());
@@ -51,24 +58,25 @@ pub(super) fn run(ClockCommand::Confirm(flags): &ClockCommand) -> Result<(), Fai
         ))?;
     } else {
         stdout::line(format_args!(
-            "The node knows the time now: it is {now}. Exams begin and end as planned."
+            "The node knows the time now: it is {now}. Exams begin and end as planned.\n{}",
+            answer.consequence()
         ))?;
     }
     Ok(())
 }
 
-fn ask(shown: Instant) -> anyhow::Result<()> {
+fn ask(shown: Instant, consequence: &str) -> anyhow::Result<()> {
     let clock = jiff::Timestamp::from_millisecond(shown.0)?.in_tz("Asia/Kolkata")?;
     let clock = clock.strftime("%A, %-d %B %Y, %H:%M");
     if !io::stdin().is_terminal() {
         bail!(
-            "nothing was confirmed. This machine's clock shows {clock} in India; if a watch says the same, add --yes"
+            "nothing was confirmed. This machine's clock shows {clock} in India. {consequence} If a watch says the same, add --yes"
         );
     }
     let mut terminal = io::stderr().lock();
     write!(
         terminal,
-        "This machine's clock shows {clock} in India.\nDo a watch and a calendar say the same? [y/N] "
+        "This machine's clock shows {clock} in India.\n{consequence}\nDo a watch and a calendar say the same? [y/N] "
     )?;
     terminal.flush()?;
     let mut answer = String::new();

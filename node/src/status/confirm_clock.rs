@@ -24,6 +24,9 @@ const LOOKED_AT_MAX_MS: u64 = 5 * 60_000;
 pub struct ConfirmClockForm {
     /// What this machine's clock showed them, in milliseconds since 1970 (UTC).
     pub shown: Instant,
+    /// Nothing is confirmed yet: the person is told what it would do.
+    #[serde(default)]
+    pub preview: bool,
 }
 
 /// What came of it.
@@ -33,6 +36,28 @@ pub struct ConfirmedClock {
     pub now: Instant,
     /// Whether the time was known already: then nothing has changed.
     pub already: bool,
+    /// How far district time moves on by it, in milliseconds: so long the machine was off, by its clock.
+    #[serde(default)]
+    pub moved_ms: i64,
+    /// Open exams that are over by the new time.
+    #[serde(default)]
+    pub ended: usize,
+}
+
+impl ConfirmedClock {
+    /// What a person should know before they confirm, and the centre afterwards.
+    pub fn consequence(&self) -> String {
+        let minutes = self.moved_ms.max(0) / 60_000;
+        let off = format!(
+            "By this clock the node was off for {} h {} min",
+            minutes / 60,
+            minutes % 60
+        );
+        match self.ended {
+            0 => format!("{off}."),
+            count => format!("{off}, and open exams are over and are handed in: {count}."),
+        }
+    }
 }
 
 /// How far the clock is behind, and what to do, in the words of who stands before the machine.
@@ -49,11 +74,26 @@ fn remedy(behind: ClockIsBehind) -> String {
 
 pub(super) async fn confirm(State(port): State<Arc<Port>>, Json(form): Json<ConfirmClockForm>) -> Response {
     let time = &port.parts.time;
+    let before = time.now();
     if time.is_measured() {
-        let now = time.now();
-        return Json(ConfirmedClock { now, already: true }).into_response();
+        let nothing = ConfirmedClock {
+            now: before,
+            already: true,
+            moved_ms: 0,
+            ended: 0,
+        };
+        return Json(nothing).into_response();
     }
-    let clock = time.now().plus_ms(-time.offset_ms());
+    let clock = before.plus_ms(-time.offset_ms());
+    let told = ConfirmedClock {
+        now: before,
+        already: false,
+        moved_ms: clock.since_ms(before),
+        ended: port.parts.attempts.book().ending_between(before, clock),
+    };
+    if form.preview {
+        return Json(told).into_response();
+    }
     if clock.since_ms(form.shown).unsigned_abs() > LOOKED_AT_MAX_MS {
         return said(
             StatusCode::CONFLICT,
@@ -65,9 +105,12 @@ pub(super) async fn confirm(State(port): State<Arc<Port>>, Json(form): Json<Conf
         Err(behind) => return said(StatusCode::CONFLICT, &remedy(behind)),
     };
     tracing::warn!(%now, "a person has confirmed this machine's clock");
-    let note = "a person compared this machine's clock with a watch and confirmed it, because neither the centre nor another node could be asked";
-    if let Err(error) = port.parts.attempts.note_incident(note, rand::random()).await {
+    let note = format!(
+        "a person compared this machine's clock with a watch and confirmed it, because neither the centre nor another node could be asked. {}",
+        told.consequence()
+    );
+    if let Err(error) = port.parts.attempts.note_incident(&note, rand::random()).await {
         tracing::error!(%error, "that the clock was confirmed could not be noted in the log");
     }
-    Json(ConfirmedClock { now, already: false }).into_response()
+    Json(ConfirmedClock { now, ..told }).into_response()
 }

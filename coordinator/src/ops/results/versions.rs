@@ -62,8 +62,13 @@ fn outdated(api: &Api, sitting: SittingId) -> Option<&'static str> {
     if is_key_old {
         return Some("its answer key was corrected");
     }
+    if progress::any(api, sitting, |attempt| {
+        !attempt.reopened.is_empty() && attempt.submission().is_none()
+    }) {
+        return Some("an exam that was opened again went on, and is not handed in yet. Wait for that");
+    }
     progress::any(api, sitting, |attempt| {
-        !attempt.reopened.is_empty() && attempt.submission().is_none_or(|last| last.at > finished)
+        !attempt.reopened.is_empty() && attempt.submission().is_some_and(|last| last.at > finished)
     })
     .then_some("an exam that was opened again went on")
 }

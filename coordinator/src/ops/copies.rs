@@ -1,0 +1,31 @@
+//! Nodes that run twice, because somebody started a copy of the machine. The two then write different logs, and both report. A node that
+//! was restarted has two logs as well, but reports of the newer one alone.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    time::Duration,
+};
+
+use protocol::{ids::NodeId, time::Instant};
+
+use crate::sessions::NodeSession;
+
+/// A node that runs reports within so long.
+pub(super) const REPORTS_WITHIN: Duration = Duration::from_secs(3);
+
+/// Those that have reported of several logs since then.
+pub(super) fn with_several_logs(sessions: &[NodeSession], since: Instant) -> BTreeSet<NodeId> {
+    let mut logs: BTreeMap<NodeId, BTreeSet<_>> = BTreeMap::new();
+    for session in sessions.iter().filter(|session| session.last_heard > since) {
+        let log = session.checkpoint.map(|checkpoint| checkpoint.log);
+        logs.entry(session.node).or_default().extend(log);
+    }
+    logs.retain(|_, logs| logs.len() > 1);
+    logs.into_keys().collect()
+}
+
+pub(super) fn alarm(name: &str) -> String {
+    format!(
+        "{name} runs twice: somebody started a copy of its machine. The answers of both count. Stop the copy when nobody sits there, and join that machine under a name of its own"
+    )
+}

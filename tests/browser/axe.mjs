@@ -29,8 +29,8 @@ for (const [zoom, viewport, node] of ZOOMS) {
     let looks = 0;
     await withBrowser(mapped([[portOf(node), line]]), async ({ device }) => {
       // Colours are judged as they stand, not on their way from one theme to the next.
-      const watched = async () => {
-        const context = await device({ viewport, reducedMotion: "reduce" });
+      const watched = async (options) => {
+        const context = await device({ viewport, reducedMotion: "reduce", ...options });
         await context.addInitScript({ path: AXE });
         return context;
       };

@@ -11,12 +11,13 @@ const SITTINGS = /\/api\/v1\/(?:sittings|sign-in)\?/u;
 export async function detour(device, { node, line }, visit) {
   const who = somebodyAt(node);
   await grant(node, who.candidate, ["scribe", "reader"]);
-  const [first, second] = [await Person.at(await device(), who), await Person.at(await device(), who)];
   const stops = ({ page }) => (name, again = async () => {}) => visit(name, page, again);
-  await telling(first.page, async () => {
-    await everyLine(first, stops(first));
-    await draft(first, stops(first));
-  });
+  // The node's policy does not know the second server that is made up there.
+  const early = await Person.at(await device({ bypassCSP: true }), who);
+  await telling(early.page, () => everyLine(early, stops(early)));
+  await early.context.close();
+  const [first, second] = [await Person.at(await device(), who), await Person.at(await device(), who)];
+  await telling(first.page, () => draft(first, stops(first)));
   await telling(second.page, () => movesWithoutPaper(second, node, stops(second)));
   await telling(first.page, async () => {
     await first.page.evaluate(() => dispatchEvent(new Event("online")));
@@ -51,9 +52,7 @@ async function everyLine(person, at) {
   await person.until("lobby");
   await isTold();
   await at("lobby-waiting", isTold);
-  await page.unrouteAll({ behavior: "wait" });
-  await person.press("[data-do=sign-out]");
-  await person.until("sign-in");
+  await page.unrouteAll({ behavior: "ignoreErrors" });
 }
 
 /** What is no number stands in a field, and the page asks before it is left. */

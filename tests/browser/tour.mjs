@@ -12,7 +12,7 @@ export const THEMES = ["light", "dark", "contrast"];
 /**
  * Signs two people of the node's district in and goes through their exams; `visit(name, page, again)` is called on each screen.
  * `again` brings back what is gone when the page was drawn in another language; it is null where no language can be chosen.
- * `device()` gives a new context, `line` is the relay before the node.
+ * `device(options)` gives a new context, `line` is the relay before the node.
  */
 export async function tour(device, { node, line }, visit) {
   const person = await Person.at(await device(), somebodyAt(node), MOUSE);
@@ -26,9 +26,12 @@ async function walk(person, line, visit) {
   const at = (name, again = async () => {}) => visit(name, page, again);
   await person.until("sign-in");
   await at("sign-in");
-  await page.locator("form button[type=submit]").click();
-  await page.locator("[aria-invalid=true]").first().waitFor();
-  await at("sign-in-refused");
+  const refused = async () => {
+    await page.locator("form button[type=submit]").click();
+    await page.locator("[aria-invalid=true]").first().waitFor();
+  };
+  await refused();
+  await at("sign-in-refused", refused);
   await person.until("confirm");
   await at("confirm");
   await person.until("lobby");

@@ -26,6 +26,8 @@ const SHARED: usize = 4096;
 /// What is made of a gzip member that is found.
 const INFLATED_MAX: u64 = 1024 * 1024;
 
+const ZEROS: [u8; 4096] = [0; 4096];
+
 /// How a member of gzip begins.
 const GZIP: [u8; 3] = [0x1f, 0x8b, 0x08];
 /// Names of members that would give an answer away.
@@ -77,6 +79,10 @@ impl Needles {
 
     /// What stands in these bytes, also in gzip members among them.
     fn in_bytes(&self, bytes: &[u8]) -> Option<&str> {
+        // Most of a node's memory, and its reserve on the disk.
+        if bytes.chunks(ZEROS.len()).all(|part| *part == ZEROS[..part.len()]) {
+            return None;
+        }
         self.plainly(bytes).or_else(|| {
             let mut members =
                 (0..bytes.len()).filter(|at| bytes[*at] == GZIP[0] && bytes[*at..].starts_with(&GZIP));

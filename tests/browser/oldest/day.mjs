@@ -99,7 +99,7 @@ export async function isTurnedAway(window) {
   await window.open(addressOf(NODE));
   await sitter.sees("#outdated");
   const sentences = ["mr", "en", "hi"].map((language) => `${JSON.parse(read(`locales/${language}/shell.json`)).outdated} ${LIST}`);
-  assert.deepEqual((await sitter.sees("body > main")).trim().split(/\s*\n\s*/u), sentences);
+  assert.deepEqual((await sitter.sees("body > main")).trim().split(/\s*\n\s*/u), ["Pariksha", ...sentences]);
   // first.js notes it at the document's `load`, before it tries again.
   assert.equal(await window.run(() => document.documentElement.className), "", "the page is being loaded again");
   await sitter.picture("too-old");

@@ -26,6 +26,9 @@ use crate::{
     raft::Centre,
 };
 
+const STARTS: usize = 5;
+/// What ten times the attempts may cost, of which as many are open.
+const RATIO_MAX: f64 = 1.5;
 const CANDIDATES: u32 = 400_000;
 /// Exams that are over; one more is open.
 const OVER: u32 = 10;
@@ -157,6 +160,7 @@ async fn years_of_exams() {
     if let Some(data) = std::env::var_os(START_IN) {
         return start(Path::new(&data)).await;
     }
+    let mut medians = Vec::new();
     for attempts in [400_000, 4_000_000] {
         let cluster = Cluster::start().await;
         assert_eq!(cluster.ctl(&["district", "add", "pune"]).await, 0);
@@ -188,25 +192,31 @@ async fn years_of_exams() {
         // What was written just now must not be waited for while another process starts.
         assert!(Program::new("sync").status().unwrap().success());
         println!("{attempts} attempts, {OPEN_ATTEMPTS} of them open:");
-        for _ in 0..4 {
-            let own = Program::new(std::env::current_exe().unwrap())
-                .args([
-                    "--ignored",
-                    "--nocapture",
-                    "--exact",
-                    "gateway::tests::years::years_of_exams",
-                ])
-                .env(START_IN, &data)
-                .output()
-                .unwrap();
-            let said = String::from_utf8_lossy(&own.stdout);
-            println!(
-                "  {}",
-                said.lines()
-                    .find(|line| line.starts_with("started"))
-                    .unwrap_or(&said)
-            );
-        }
+        let starts: Vec<[f64; 2]> = (0..STARTS).map(|_| started_apart(&data)).collect();
+        medians.push([0, 1].map(|figure| {
+            let mut all: Vec<f64> = starts.iter().map(|start| start[figure]).collect();
+            all.sort_by(f64::total_cmp);
+            all[STARTS / 2]
+        }));
         drop(directory);
     }
+    let [time, memory] = [0, 1].map(|figure| medians[1][figure] / medians[0][figure]);
+    println!("ten times the attempts take {time:.2} times the time and {memory:.2} times the memory");
+    assert!(time <= RATIO_MAX && memory <= RATIO_MAX);
+}
+
+/// Seconds and megabytes of a start in a process of its own.
+fn started_apart(data: &Path) -> [f64; 2] {
+    let own = Program::new(std::env::current_exe().unwrap())
+        .args(["--ignored", "--nocapture", "--exact"])
+        .arg("gateway::tests::years::years_of_exams")
+        .env(START_IN, data)
+        .output()
+        .unwrap();
+    let said = String::from_utf8_lossy(&own.stdout);
+    let line = said.lines().find(|line| line.starts_with("started"));
+    let line = line.unwrap_or_else(|| panic!("{said}"));
+    println!("  {line}");
+    let mut figures = line.split(' ').filter_map(|word| word.parse().ok());
+    [(); 2].map(|()| figures.next().unwrap())
 }

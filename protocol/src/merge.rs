@@ -79,6 +79,13 @@ pub struct Submitted {
     pub submission: Submission,
 }
 
+impl Submitted {
+    /// The identity of the reopening that undoes this, whenever either was made.
+    pub fn undoing(&self) -> GrantId {
+        GrantId(u128::from_be_bytes(self.submission.id) as u64)
+    }
+}
+
 /// A pause: from when, until when, as far as known.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Pause {
@@ -323,14 +330,32 @@ impl MergedAttempt {
             .any(|pause| pause.from.is_some() && pause.until.is_none())
     }
 
-    /// The submission that stands: of those that neither a later reopening nor more time undid a person's before the
+    /// The submission that stands: of those that neither a reopening nor more time undid a person's before the
     /// deadline's, and the earliest.
     pub fn submission(&self) -> Option<&Submitted> {
         let reopened = self.reopened.values().max();
         self.submissions
             .values()
             .filter(|submitted| reopened.is_none_or(|at| submitted.at > *at) && !self.is_early(submitted))
+            .filter(|submitted| !self.is_undone_by_name(submitted))
             .min_by_key(|submitted| (submitted.submission.by == SubmittedBy::Deadline, *submitted))
+    }
+
+    /// Up to when submissions were undone by reopenings; `None` where there was none.
+    pub fn reopened_until(&self) -> Option<Instant> {
+        let named = self
+            .submissions
+            .values()
+            .filter(|one| self.is_undone_by_name(one));
+        named
+            .map(|one| one.at)
+            .chain(self.reopened.values().copied())
+            .max()
+    }
+
+    /// A reopening undoes what came before it. What a wrong clock dated later must be named.
+    fn is_undone_by_name(&self, submitted: &Submitted) -> bool {
+        self.reopened.contains_key(&submitted.undoing())
     }
 
     /// Whether a node handed the attempt in that had not heard of its later deadline.

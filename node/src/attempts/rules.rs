@@ -11,7 +11,7 @@ mod submit;
 
 pub use carried::compare_answers;
 pub use extend::{ExtendRefusal, MoreTime, decide_extension, due_by_roster};
-pub use reopen::{ReopenRefusal, decide_reopening, is_order_due};
+pub use reopen::{ReopenRefusal, decide_reopening, is_order_due, undo_what_is_ahead};
 pub use save::{AnswerRefusal, AnswerRequest, Decision, SaveRefusal, Sender, Verdict, decide_answers};
 pub use start::{Elsewhere, ReleaseState, StartRefusal, StartRequest, decide_start, sees_questions};
 pub use submit::{SubmitOutcome, SubmitRefusal, SubmitRequest, decide_expiry, decide_submit};

@@ -1,6 +1,6 @@
 //! Opening an attempt again that was handed in by mistake. Only people decide that, and they say why.
 
-use protocol::{feed::Reopening, ids::GrantId, record::Event, time::Instant};
+use protocol::{feed::Reopening, ids::GrantId, merge::Submitted, record::Event, time::Instant};
 
 use crate::attempts::slot::Held;
 
@@ -33,6 +33,19 @@ pub fn is_order_due(held: &Held, order: &Reopening, now: Instant) -> bool {
             .is_some_and(|submitted| submitted.at <= order.submitted)
 }
 
+/// The events that undo submissions with a date that has not come yet: a clock that was ahead made them.
+pub fn undo_what_is_ahead(held: &Held, now: Instant) -> Vec<Event> {
+    let ahead = held
+        .merged
+        .submissions
+        .values()
+        .filter(|submitted| submitted.at > now);
+    let ids = ahead
+        .map(Submitted::undoing)
+        .filter(|id| !held.merged.reopened.contains_key(id));
+    ids.map(|id| Event::Reopened { id }).collect()
+}
+
 /// The events that undo what was handed in. The candidate has `left_ms` from now on at least; 0: what is left of their time.
 pub fn decide_reopening(
     held: &Held,
@@ -55,6 +68,7 @@ pub fn decide_reopening(
     } else {
         vec![Event::Reopened { id }]
     };
+    events.extend(undo_what_is_ahead(held, now));
     if let Ok(more_ms @ 1..) = u32::try_from(short_ms) {
         let granted = held.merged.granted_ms(GrantId::EXTRA_TIME);
         events.push(Event::Extended {

@@ -3,7 +3,7 @@
 use protocol::{ids::AttemptKey, time::Instant};
 
 use super::{Attempts, Failure};
-use crate::attempts::rules::{ExtendRefusal, MoreTime, decide_extension};
+use crate::attempts::rules::{ExtendRefusal, MoreTime, decide_extension, undo_what_is_ahead};
 
 /// What an attempt has after it was extended.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -33,9 +33,14 @@ impl Attempts {
         let event = slot
             .read(|held| decide_extension(held, more, when.at))
             .map_err(Failure::Refused)?;
-        let already = event.is_none();
-        if let Some(event) = event {
-            self.append(key, when, vec![event], turn).await?;
+        let mut events = Vec::from_iter(event);
+        // People say that time was lost; the roster alone opens nothing again.
+        if matches!(more, MoreTime::Lost(_)) {
+            events.extend(slot.read(|held| undo_what_is_ahead(held, when.at)));
+        }
+        let already = events.is_empty();
+        if !already {
+            self.append(key, when, events, turn).await?;
         }
         slot.read(|held| {
             let deadline = held.merged.deadline().ok_or(ExtendRefusal::NotBegun)?;

@@ -100,7 +100,7 @@ pub async fn start(
         responses: held_responses(&held, |at| served.is_delivered(&at.log, at.sequence)),
         next_seq: held.next_seq(),
         submitted: submitted.map(|receipt| standing_form(&served, receipt)),
-        reopened_at: held.merged.reopened.values().max().copied(),
+        reopened_at: held.merged.reopened_until(),
         last_answer: held.last_answer(),
     };
     Ok(Json(if sees_questions(&held, token.device, stay) {
@@ -150,7 +150,7 @@ fn release_state(has_key: bool, has_paper: bool) -> ReleaseState {
 fn refused(served: &Served, key: AttemptKey, failure: Failure<StartRefusal>, device: DeviceTag) -> Problem {
     let is_locked = matches!(failure, Failure::Refused(StartRefusal::UnlockNeeded { .. }));
     let slot = served.attempts().book().get(key);
-    let reopened = slot.and_then(|slot| slot.read(|held| held.merged.reopened.values().max().copied()));
+    let reopened = slot.and_then(|slot| slot.read(|held| held.merged.reopened_until()));
     let problem = match reopened {
         Some(at) => Problem::from(failure).with(json!({ "reopened_at": at })),
         None => Problem::from(failure),

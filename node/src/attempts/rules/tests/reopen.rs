@@ -90,3 +90,32 @@ fn the_centres_order_counts_once_and_neither_late_nor_against_a_later_submission
     bench.apply(vec![Event::Reopened { id: MISTAKE }], HERE, soon.plus_ms(1));
     assert!(!is_order_due(&bench.held, &order, soon.plus_ms(2)));
 }
+
+#[test]
+fn what_a_clock_that_was_ahead_handed_in_goes_on_and_ends_as_planned() {
+    for by_person in [false, true] {
+        let mut bench = Bench::started();
+        let ends = bench.held.merged.deadline().unwrap();
+        let (wrong, right) = (ends.plus_ms(330 * MINUTE_MS), OPENS.plus_ms(MINUTE_MS));
+        let expiry = decide_expiry(&bench.held, wrong).unwrap();
+        bench.apply(vec![expiry], HERE, wrong);
+        let events = decide_reopening(&bench.held, 0, MISTAKE, right).unwrap();
+        bench.apply(events, HERE, right);
+        assert_eq!(bench.held.merged.submission(), None);
+        assert_eq!(bench.held.merged.reopened_until(), Some(wrong));
+        assert_eq!(undo_what_is_ahead(&bench.held, right), []);
+
+        let end = if by_person {
+            right.plus_ms(1)
+        } else {
+            ends.plus_ms(MINUTE_MS)
+        };
+        if by_person {
+            hand_in(&mut bench, end);
+        } else {
+            let expiry = decide_expiry(&bench.held, end).unwrap();
+            bench.apply(vec![expiry], HERE, end);
+        }
+        assert_eq!(bench.held.merged.submission().map(|last| last.at), Some(end));
+    }
+}

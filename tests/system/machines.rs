@@ -81,7 +81,16 @@ impl Season {
             batch: &name,
             ..crowd::Plan::default()
         };
-        let sitting = plan.open(cluster, &self.paper).await.context(name.clone())?;
+        // Coordinators that have just started name their last leader before it leads again.
+        let planned = std::sync::OnceLock::new();
+        eventually(&name, LONG, || async {
+            let opened = plan.open(cluster, &self.paper).await;
+            let sitting = opened.map_err(|error| format!("{error:#}"))?;
+            planned.get_or_init(|| sitting);
+            Ok(())
+        })
+        .await?;
+        let sitting = *planned.get().context("it is planned")?;
         let theirs = |one: &&SignIn| one.candidate.0 as usize / 100 == batch;
         let sign_ins: Vec<SignIn> = self.sign_ins.iter().filter(theirs).cloned().collect();
         let sat = sign_ins.iter().map(|sign_in| async {

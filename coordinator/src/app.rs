@@ -12,7 +12,7 @@ use std::{
 
 use anyhow::{Context, Result};
 use daemon::{CancellationToken, Clock, Metrics, Outcome, Tasks};
-use link::{Endpoint, Guests, Identity, Limits, PeerName, Times, https::InUse};
+use link::{Endpoint, Guests, Identity, PeerName, Times, https::InUse};
 use protocol::{ids::CoordinatorId, time::Instant};
 use store::{
     disk::{Disk, TEND_EVERY},
@@ -78,8 +78,9 @@ pub async fn start(
         .with_context(|| format!("link.address `{}` is not an ip:port", settings.link.address))?;
     let judge = clock.clone();
     let times = Times::by(move || vec![authority::system_time(Instant(judge.wall_ms()))]);
-    let endpoint = Endpoint::bind_by(address, &identity, Guests::Welcome, times, Limits::default())?;
+    let endpoint = Endpoint::bind_by(address, &identity, Guests::Welcome, times, settings.link.limits())?;
     let link_address = endpoint.local_addr()?;
+    answer_tcp(settings, &endpoint, link_address, &tasks).await;
     let founding = founding(data)?;
     let advertised = advertised(settings, link_address, &founding).await;
     let centre = raft::start(
@@ -121,6 +122,19 @@ pub async fn start(
         link_address,
         ops_address,
     })
+}
+
+/// A port that cannot be had keeps nobody from starting: most nodes come by UDP.
+async fn answer_tcp(settings: &CoordinatorSettings, endpoint: &Endpoint, udp: SocketAddr, tasks: &Tasks) {
+    let Some(address) = settings.link.limits().tcp_address(udp) else {
+        return;
+    };
+    match tokio::net::TcpListener::bind(address).await {
+        Ok(listener) => tasks.spawn_endless("link-tcp", endpoint.clone().answer_tcp(listener)),
+        Err(error) => {
+            tracing::warn!(%error, %address, "nodes whose network drops UDP cannot reach this coordinator (link.tcp_port)");
+        }
+    }
 }
 
 /// Keeps the disk's room measured, the ballast in place, and what the next start needs there, until shutdown. Nobody waits for

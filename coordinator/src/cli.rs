@@ -1,23 +1,29 @@
 //! `pariksha-coordinator`: `init` makes the cluster and its first coordinator, `join` makes the others, `run` runs one; `moved`,
-//! `renew` and `recover` help one that cannot go on.
+//! `renew` and `recover` help one that cannot go on. `setup`, `doctor`, `upgrade`, `backup` and `restore` are for who looks after it.
 
-mod config_show;
+mod backup;
+mod configuration;
+mod doctor;
 mod init;
 mod join;
 mod moved;
+mod own;
 mod place;
 mod recover;
 mod renew;
 mod run;
+mod setup;
 #[cfg(test)]
 mod tests;
+mod upgrade;
 
 use std::{ffi::OsString, path::PathBuf, process::ExitCode};
 
 use anyhow::Result;
 use clap::{CommandFactory, Parser, Subcommand};
+use upkeep::Package;
 
-use crate::config::Overrides;
+use crate::config::{self, CoordinatorSettings, Overrides};
 
 const FAILURE: u8 = 1;
 const USAGE: u8 = 2;
@@ -36,6 +42,21 @@ struct Arguments {
 
 #[derive(Debug, Subcommand)]
 enum Command {
+    /// Makes this machine the first coordinator of a new centre, or a further one: looks at everything first, and starts the service
+    Setup(setup::Setup),
+    /// Looks at this machine and at the other coordinators, and names a remedy for what is not in order
+    Doctor(doctor::Doctor),
+    /// Writes all that the centre knows into one encrypted file while it runs, and checks it by restoring it
+    Backup(backup::Backup),
+    /// Makes a whole centre of a backup, on a machine that has none; or only checks the backup
+    Restore(backup::Restore),
+    /// Switches the service to the version that was installed last, or back
+    Upgrade(upkeep::upgrade::Flags),
+    /// Writes all that an engineer needs into one file, without names, codes or answers
+    SupportBundle(doctor::Bundled),
+    /// Prints up to which level this program knows a cluster's commands
+    #[command(hide = true)]
+    Level,
     /// Makes a new cluster: its CA, its keys, its first coordinator, the operators' ops.json
     Init(init::Init),
     /// Makes this machine a further coordinator of a cluster, with a token from `parikshactl coordinator token`
@@ -62,13 +83,15 @@ enum Command {
 enum ConfigCommand {
     /// Prints every setting, its value and where that came from
     Show(Run),
+    /// Changes one setting in the configuration file
+    Set(configuration::Set),
 }
 
 /// Which coordinator, and what is set over its configuration file.
 #[derive(Debug, clap::Args)]
 struct Run {
     /// The data directory
-    #[arg(long, env = "PARIKSHA_COORDINATOR_DATA", value_name = "DIR")]
+    #[arg(long, env = "PARIKSHA_COORDINATOR_DATA", value_name = "DIR", default_value = Package::COORDINATOR.data)]
     data: PathBuf,
     /// The configuration file [default: coordinator.toml in the data directory]
     #[arg(long, env = "PARIKSHA_COORDINATOR_CONFIG", value_name = "FILE")]
@@ -85,6 +108,30 @@ struct Run {
 }
 
 impl Run {
+    /// The coordinator with this data, as its own file has it.
+    fn at(data: impl Into<PathBuf>) -> Self {
+        Self {
+            data: data.into(),
+            config: None,
+            link_address: None,
+            ops_address: None,
+            cluster_key: None,
+        }
+    }
+
+    fn layers(&self) -> Result<daemon::Settings> {
+        Package::COORDINATOR.may_be_read(&self.data)?;
+        Ok(config::layers(
+            &self.data,
+            self.config.as_deref(),
+            &self.overrides(),
+        )?)
+    }
+
+    fn settings(&self) -> Result<CoordinatorSettings> {
+        Ok(self.layers()?.load()?)
+    }
+
     fn overrides(&self) -> Overrides {
         Overrides {
             link_address: self.link_address.clone(),
@@ -110,6 +157,7 @@ pub(crate) fn exit_code(arguments: impl IntoIterator<Item = OsString>) -> u8 {
         }
     };
     let done = dispatch(arguments.command);
+    let done = done.and(Package::COORDINATOR.hand_back().map_err(Into::into));
     daemon::telemetry::flush();
     match done {
         Ok(()) => 0,
@@ -128,7 +176,15 @@ fn dispatch(command: Command) -> Result<()> {
         Command::Moved(moved) => moved::run(&moved),
         Command::Renew(run) => renew::run(&run),
         Command::Recover(recover) => recover::run(&recover),
-        Command::Config(ConfigCommand::Show(run)) => config_show::run(&run),
+        Command::Config(ConfigCommand::Show(run)) => configuration::show(&run),
+        Command::Config(ConfigCommand::Set(set)) => configuration::set(&set),
+        Command::Setup(flags) => setup::run(&flags),
+        Command::Doctor(flags) => doctor::run(&flags),
+        Command::Backup(flags) => backup::backup(&flags),
+        Command::Restore(flags) => backup::restore(&flags),
+        Command::Upgrade(flags) => upgrade::run(&flags),
+        Command::SupportBundle(flags) => doctor::bundle(&flags),
+        Command::Level => Ok(daemon::stdout::line(state::LEVEL)?),
         Command::Completion { shell } => {
             clap_complete::generate(
                 shell,

@@ -7,7 +7,7 @@ use std::{
 };
 
 use papers::wrap::{self, WrapError};
-use protocol::ids::PaperRef;
+use protocol::{hash::Hash, ids::PaperRef};
 use store::whole_file;
 
 /// Why there is no cluster key.
@@ -103,6 +103,11 @@ impl ClusterKey {
     /// A key for one use alone; it says nothing of the cluster key.
     pub(crate) fn derived(&self, context: &str) -> [u8; 32] {
         blake3::derive_key(context, &self.0)
+    }
+
+    /// By what it is told from another key.
+    pub(crate) fn check_value(&self) -> Hash {
+        Hash(self.derived("pariksha cluster key check v1"))
     }
 
     pub(crate) fn wrap(&self, secret: Secret, plain: &[u8]) -> Result<Vec<u8>, WrapError> {

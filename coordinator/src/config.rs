@@ -64,6 +64,8 @@ pub struct LinkSettings {
     pub address: String,
     /// Where others reach it when that is another address (`host:port`); empty for the same.
     pub advertise: String,
+    /// The TCP port for nodes whose network drops UDP, on the same address; 0 for none. Default 443, which is left alone on loopback.
+    pub tcp_port: u16,
 }
 
 impl Default for LinkSettings {
@@ -71,11 +73,20 @@ impl Default for LinkSettings {
         Self {
             address: "0.0.0.0:7400".to_owned(),
             advertise: String::new(),
+            tcp_port: link::TCP_PORT,
         }
     }
 }
 
 impl LinkSettings {
+    /// The bounds and times of its links.
+    pub fn limits(&self) -> link::Limits {
+        link::Limits {
+            tcp_port: self.tcp_port,
+            ..link::Limits::default()
+        }
+    }
+
     /// The address that others are told.
     pub fn advertised(&self) -> &str {
         if self.advertise.is_empty() {

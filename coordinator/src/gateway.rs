@@ -13,10 +13,12 @@ mod introduction;
 mod join;
 mod lost;
 mod place;
+mod probe;
 mod renewal;
 mod ship;
 #[cfg(test)]
 mod tests;
+mod web;
 
 use std::{sync::Arc, time::Duration};
 
@@ -198,6 +200,7 @@ impl Gateway {
             Open::Introduce(_) => Ok(()),
             Open::Move(place) => self.move_node(node, *place, stream).await,
             Open::Certificates(used) => self.note_certificates(node, used, stream).await,
+            Open::WebRequest(request) => self.note_web_request(node, request, stream).await,
             Open::Lost(sittings) => {
                 self.note_lost(node, sittings).await;
                 Ok(())

@@ -7,6 +7,7 @@
 pub mod accept;
 pub mod app;
 mod authority;
+mod backup_file;
 pub mod cli;
 pub mod clock;
 mod clock_watch;

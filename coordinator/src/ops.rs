@@ -17,6 +17,7 @@ mod listener;
 mod logs;
 mod long;
 mod marks;
+mod own;
 mod problem;
 mod progress;
 mod publish;
@@ -34,6 +35,7 @@ mod status;
 mod tests;
 mod unsealed;
 mod upgrade;
+mod web;
 
 use std::{sync::Arc, time::Duration};
 
@@ -51,6 +53,7 @@ use crate::{
 };
 pub(crate) use figures::Figures;
 pub use listener::{Listener, ListenerError};
+pub(crate) use own::{Standing, own_token};
 use problem::Problem;
 pub(crate) use router::router;
 

@@ -184,7 +184,7 @@ impl OwnDuties {
     async fn note_own(&self) {
         let (coordinator, url) = (self.centre.id(), self.own_url.clone());
         let is_heard = self.centre.read(|state| {
-            state.level() >= LEVEL
+            state.level() > 1
                 && state
                     .coordinators()
                     .any(|(id, row)| id == coordinator && !row.removed)

@@ -10,9 +10,11 @@
 //! | `message`, `peers`, `network`, `server` | coordinators talking to each other over the link |
 //! | `own`, `roll_call`, `guard`, `others` | who runs, how far, and whether a disk was put back or copied |
 //! | `centre`, `awake`, `proposer`, `membership` | what the rest of the coordinator calls |
+//! | `backup` | the state and all frames as a row of pieces, and back |
 //! | `recover` | what a person does to a coordinator that does not run |
 
 mod awake;
+mod backup;
 mod centre;
 mod files;
 mod guard;
@@ -42,6 +44,7 @@ mod wal;
 #[cfg(test)]
 mod tests;
 
+pub(crate) use backup::{Restored, take_back};
 pub use centre::{Centre, Member, MemberRole};
 pub use files::RaftFiles;
 pub use progress::Progress;

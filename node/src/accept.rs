@@ -33,6 +33,8 @@ pub struct Parts {
     pub links: Links,
     /// Takes their datagrams.
     pub gossip: Gossip,
+    /// Takes what they ask that is not about logs.
+    pub errands: replicate::Errands,
 }
 
 /// Starts the accept loop.
@@ -76,7 +78,7 @@ async fn welcome(incoming: Incoming, parts: Parts) {
         parts.links.put(peer, connection.clone());
     }
     tokio::select! {
-        () = replicate::serve(connection.clone(), peer, parts.on_disk) => {}
+        () = replicate::serve(connection.clone(), peer, parts.on_disk, parts.errands) => {}
         () = parts.gossip.listen(connection.clone(), peer) => {}
         () = has_left(&connection, &parts.feed, parts.node) => {
             tracing::warn!(%peer, "a peer left the district: it is not served any more");

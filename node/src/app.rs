@@ -6,6 +6,7 @@
 //! Order of stopping: listeners and links hear the token; when the last request has ended the log is closed; then the
 //! endpoint.
 
+mod care;
 mod introduction;
 mod keeping;
 mod network;
@@ -16,7 +17,7 @@ mod tests;
 use std::{net::SocketAddr, path::PathBuf, sync::Arc, time::Duration};
 
 use anyhow::{Result, bail};
-use daemon::{CancellationToken, Clock, Metrics, Outcome, Tasks};
+use daemon::{CancellationToken, Clock, Metrics, Outcome, Pulse, Tasks};
 use ed25519_dalek::SigningKey;
 use link::{Endpoint, Guests, Identity, PeerName, Times};
 use protocol::ids::{NodeId, Sequence};
@@ -37,11 +38,10 @@ use crate::{
     http::{HttpServer, Served},
     join,
     log::{ForkMark, Log, LogFiles, on_disk::LogsOnDisk},
+    neighbours,
     photos::Photos,
-    place::Mover,
     refetch::Refetch,
-    renewal::{self, CertificateFiles},
-    status, uplink,
+    renewal, status, uplink,
 };
 
 pub use self::keeping::NewDay;
@@ -60,7 +60,7 @@ pub struct App {
     tasks: Tasks,
     endpoint: Endpoint,
     addresses: Addresses,
-    fork: ForkMark,
+    log: Log,
     ends: Ends,
 }
 
@@ -111,15 +111,14 @@ impl App {
             storage.feed.clone(),
             storage.attempts.clone(),
         );
-        let network = Network::start(data, settings, &own, &endpoint, storage, &tasks)?;
-        let files = CertificateFiles::new(data.identity(), endpoint.clone(), http.tls());
-        let certificates = renewal::Parts {
-            files: files.clone(),
-            uplink: Some(network.uplink.clone()),
-            coordinators: network::coordinators(&settings.link, &feed),
-            feed: feed.clone(),
-            book: attempts.book().clone(),
-            time: time.clone(),
+        let (asked, errands) = tokio::sync::mpsc::channel(neighbours::ERRANDS_MAX);
+        let network = Network::start(data, settings, &own, &endpoint, storage, asked, &tasks)?;
+        let ground = care::Ground {
+            endpoint: &endpoint,
+            network: &network,
+            served: http.tls(),
+            known: (&feed, attempts.book(), &time),
+            errands,
         };
         watch_forks(attempts.log(), &network, &tasks);
         await_refetch(&settings.link, attempts.log(), &network.refetch).await;
@@ -131,8 +130,10 @@ impl App {
             .with_photos(Photos::at(data.photos()));
         let exporter = exporter_of(own.maker, &on_disk, &time);
         let (https, plain) = (http.https_address(), http.plain_address());
+        let (renewal, mover, care) = ground.start(data, settings, &tasks)?;
         let parts = status::Parts {
-            mover: Some(Mover::new(network.uplink, files)),
+            mover: Some(mover),
+            care: Some(care),
             node: own.node,
             attempts: attempts.clone(),
             feed,
@@ -143,7 +144,7 @@ impl App {
             gossip: network.gossip,
             metrics,
             retention,
-            renewal: renewal::start(certificates, &tasks)?,
+            renewal,
             exporter,
         };
         let operator = status::start(&settings.operator, parts, &tasks).await?;
@@ -161,7 +162,7 @@ impl App {
             tasks,
             endpoint,
             addresses,
-            fork: attempts.log().fork(),
+            log: attempts.log().clone(),
             ends,
         })
     }
@@ -174,7 +175,12 @@ impl App {
     /// Says, also after the end, whether the log's life was ended because somebody holds another history of it: then the
     /// node is to be started again and begins a new one.
     pub fn fork(&self) -> ForkMark {
-        self.fork.clone()
+        self.log.fork()
+    }
+
+    /// Shows whether the writer of answers is stuck.
+    pub fn pulse(&self) -> Pulse {
+        self.log.pulse()
     }
 
     /// Says, also after the end, whether the node is to be started again so that it begins a new day's log.

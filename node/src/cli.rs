@@ -4,6 +4,8 @@ mod answers;
 mod attempt;
 mod clock;
 mod config;
+mod doctor;
+mod drill;
 mod join;
 mod log;
 mod moved;
@@ -13,12 +15,15 @@ mod photos;
 mod renew;
 mod restart;
 mod run;
+mod setup;
 mod status;
+mod upgrade;
 
 use std::{ffi::OsString, path::PathBuf, process::ExitCode};
 
 use clap::{CommandFactory, Parser, Subcommand};
 use clap_complete::Shell;
+use upkeep::Package;
 
 use crate::config::DataDirectory;
 
@@ -46,6 +51,16 @@ struct Arguments {
 
 #[derive(Debug, Subcommand)]
 enum Command {
+    /// Make this machine a node, with the invitation from the centre: looks at everything first, and starts the service.
+    Setup(setup::Setup),
+    /// Look at this machine, the other node and the way to the centre, and name a remedy for what is not in order.
+    Doctor(operator_port::Here),
+    /// Let simulated candidates sit a practice exam here, cut the line, stop this node, and print what passed.
+    Drill(drill::Flags),
+    /// Switch the service to the version that was installed last, or back.
+    Upgrade(upkeep::upgrade::Flags),
+    /// Write all that an engineer needs into one file, without names, codes or answers.
+    SupportBundle(doctor::Bundled),
     /// Run the node until SIGTERM or Ctrl-C.
     Run(Where),
     /// Join a cluster: once in this node's life, with the token of `parikshactl node token`.
@@ -55,7 +70,7 @@ enum Command {
     /// New certificates by a file that somebody carries, where there is no line to the centre.
     #[command(subcommand)]
     Renew(renew::RenewCommand),
-    /// Look at the configuration.
+    /// Look at the configuration, or change it.
     #[command(subcommand)]
     Config(ConfigCommand),
     /// Verify and export logs.
@@ -89,13 +104,15 @@ enum Command {
 enum ConfigCommand {
     /// Show every setting, its value and where that came from.
     Show(Where),
+    /// Change one setting in the configuration file.
+    Set(config::Set),
 }
 
 /// Where the node's data and configuration lie.
 #[derive(Debug, Clone, clap::Args)]
 struct Where {
     /// The data directory.
-    #[arg(long, value_name = "DIR", env = "PARIKSHA_NODE_DATA")]
+    #[arg(long, value_name = "DIR", env = "PARIKSHA_NODE_DATA", default_value = Package::NODE.data)]
     data: PathBuf,
     /// The configuration file, if it is not DIR/node.toml.
     #[arg(long, value_name = "FILE", env = "PARIKSHA_NODE_CONFIG")]
@@ -103,12 +120,21 @@ struct Where {
 }
 
 impl Where {
+    /// Where the package's service has them.
+    fn packaged() -> Self {
+        Self {
+            data: Package::NODE.data.into(),
+            config: None,
+        }
+    }
+
     fn data(&self) -> DataDirectory {
         DataDirectory(self.data.clone())
     }
 
-    fn layers(&self) -> Result<daemon::Settings, daemon::SettingsError> {
-        crate::config::layers(&self.data(), self.config.as_deref())
+    fn layers(&self) -> anyhow::Result<daemon::Settings> {
+        Package::NODE.may_be_read(&self.data)?;
+        Ok(crate::config::layers(&self.data(), self.config.as_deref())?)
     }
 }
 
@@ -138,6 +164,12 @@ pub fn main_from(arguments: impl IntoIterator<Item = OsString>) -> ExitCode {
         }
     };
     let done = dispatch(arguments.command);
+    if let Err(error) = Package::NODE.hand_back() {
+        daemon::telemetry::say(format_args!(
+            "pariksha-node: {} cannot be given back to its user: {error}",
+            Package::NODE.data
+        ));
+    }
     daemon::telemetry::flush();
     match done {
         Ok(()) => ExitCode::SUCCESS,
@@ -150,6 +182,12 @@ pub fn main_from(arguments: impl IntoIterator<Item = OsString>) -> ExitCode {
 
 fn dispatch(command: Command) -> Result<(), Failure> {
     match command {
+        Command::Setup(flags) => setup::run(&flags),
+        Command::Doctor(here) => doctor::run(&here),
+        Command::Drill(flags) => drill::run(&flags),
+        Command::Upgrade(flags) => upgrade::run(&flags),
+        Command::SupportBundle(flags) => doctor::bundle(&flags),
+        Command::Config(ConfigCommand::Set(flags)) => config::set(&flags),
         Command::Run(place) => run::run(&place),
         Command::Join(join) => join::run(&join),
         Command::Config(ConfigCommand::Show(place)) => config::show(&place),

@@ -21,6 +21,8 @@ pub struct NodeSettings {
     pub log: daemon::LogSettings,
     /// The candidates' listeners.
     pub http: crate::http::Settings,
+    /// Answering the district's names in the hall.
+    pub names: crate::names::Settings,
     /// The operator's port.
     pub operator: crate::status::Settings,
     /// The links to the centre and to peers.

@@ -5,6 +5,7 @@
 mod blobs;
 mod catalogue;
 mod document_file;
+pub mod drill;
 mod fetcher;
 mod follower;
 mod former_candidates;
@@ -27,6 +28,7 @@ use protocol::{
     ids::{PaperRef, Revision},
     shares::{self, Share, SharesError},
     time::Instant,
+    wire::peer::Drill,
 };
 use tokio::sync::watch;
 
@@ -68,6 +70,8 @@ struct Disk {
     unlocked: Unlocked,
     /// Whether the centre has removed this node.
     has_left: bool,
+    /// In memory alone: a drill does not outlast a restart.
+    drill: Option<Drill>,
 }
 
 impl Disk {
@@ -83,6 +87,9 @@ impl Disk {
         self.former.join(&mut catalogue);
         self.lapsed.join(&mut catalogue);
         self.unlocked.join(&mut catalogue);
+        if let Some(held) = &self.drill {
+            drill::join(held, &mut catalogue);
+        }
         if self.has_left {
             // Without a district there are no candidates, and no other nodes.
             catalogue.district = None;
@@ -158,6 +165,7 @@ impl Feed {
             lapsed,
             unlocked,
             has_left: left.exists(),
+            drill: None,
         };
         let catalogue = disk.catalogue(None);
         for notice in catalogue.papers.values() {
@@ -190,7 +198,17 @@ impl Feed {
 
     /// A blob, checked against its hash, if it was fetched.
     pub fn blob(&self, hash: Hash) -> Option<Bytes> {
+        if hash == drill::BLOB {
+            return Some(Bytes::new());
+        }
         self.shared.blobs.get(hash)
+    }
+
+    /// From now on the catalogue has this drill, or none. May wait for the disk.
+    pub fn hold_drill(&self, drill: Option<Drill>) {
+        let mut disk = self.disk();
+        disk.drill = drill;
+        self.publish(disk.catalogue(Some(&self.catalogue())));
     }
 
     /// Tells of every new catalogue.
@@ -299,6 +317,7 @@ impl Feed {
             lapsed,
             unlocked,
             has_left: _,
+            drill: _,
         } = &mut *disk;
         if file.is_gone() {
             tracing::error!("somebody deleted what this node knows from the centre; it is written anew");
@@ -416,6 +435,7 @@ fn log_change(entry: &FeedEntry) {
         Document::Gate(gate) => tracing::info!(revision, sitting = %gate.sitting, "gate known"),
         Document::Check(check) => tracing::info!(revision, paper = %check.paper, "check value known"),
         Document::Authorities(_) => tracing::info!(revision, "the cluster's CA has changed"),
+        Document::WebCertificates(_) => tracing::info!(revision, "certificates for browsers changed"),
         Document::Needs(page) => tracing::info!(revision, page = page.page, "needs changed"),
         Document::Reopenings(_) => tracing::info!(revision, "the centre wants an exam opened again"),
         Document::FormerKeys(_) => {

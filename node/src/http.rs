@@ -25,7 +25,7 @@ mod tests;
 
 use std::{
     net::{IpAddr, Ipv4Addr, SocketAddr},
-    path::PathBuf,
+    path::{Path, PathBuf},
 };
 
 use serde::{Deserialize, Serialize};
@@ -33,12 +33,22 @@ use serde::{Deserialize, Serialize};
 pub use listener::{BindError, HttpServer};
 pub use served::Served;
 
+/// The font that comes with the package, so that it needs no network.
+const PACKAGED_FONT: &str = "/usr/share/pariksha-node/NotoSansDevanagari-Regular.ttf";
+
+/// The same where fonts-noto-core puts it.
+const DEBIANS_FONT: &str = "/usr/share/fonts/truetype/noto/NotoSansDevanagari-Regular.ttf";
+
 /// The `[http]` part of the configuration.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Settings {
     /// Where HTTPS is served to candidates.
     pub https_address: SocketAddr,
+    /// A chain of certificates that browsers trust, PEM, in the place of the one that the centre sends. Read again when it changes.
+    pub certificate_file: Option<PathBuf>,
+    /// Its key, PEM.
+    pub key_file: Option<PathBuf>,
     /// Where plain HTTP is served, for this machine only; refused for any other address than loopback.
     pub plain_address: Option<SocketAddr>,
     /// Connections at once; the first request of a further one is answered with 503 and told where else to go.
@@ -72,6 +82,8 @@ impl Default for Settings {
     fn default() -> Self {
         Self {
             https_address: SocketAddr::new(IpAddr::V4(Ipv4Addr::UNSPECIFIED), 8443),
+            certificate_file: None,
+            key_file: None,
             plain_address: None,
             connections_max: 16_384,
             requests_max: 2_048,
@@ -83,7 +95,11 @@ impl Default for Settings {
             handshake_seconds: 10,
             drain_seconds: 5,
             token_hours: 12,
-            devanagari_font: PathBuf::from("/usr/share/fonts/truetype/noto/NotoSansDevanagari-Regular.ttf"),
+            devanagari_font: PathBuf::from(if Path::new(PACKAGED_FONT).exists() {
+                PACKAGED_FONT
+            } else {
+                DEBIANS_FONT
+            }),
             rates: limiter::Settings::default(),
         }
     }

@@ -3,6 +3,7 @@
 //! default. Nobody signs in here: whoever reaches the port may see how the node fares, and only commands of the node's own user or root
 //! change something, see names or take logs away. Asked by district IT's tools and by `pariksha-node`.
 
+mod care;
 mod confirm_clock;
 mod exams_meant;
 mod exports;
@@ -61,6 +62,7 @@ use crate::{
     ship::Ship,
 };
 
+pub use care::{Care, CareParts};
 pub use confirm_clock::{ConfirmClockForm, ConfirmedClock};
 pub use exports::ExportableLog;
 pub use extend_attempts::{
@@ -119,7 +121,7 @@ const EXTEND_TIME_MAX: Duration = Duration::from_secs(60);
 /// A request with all names of a certificate.
 const MOVE_BYTES_MAX: usize = 32 * 1024;
 
-/// The centre is asked, perhaps over a satellite.
+/// The centre is asked, perhaps over a satellite, or the other nodes.
 const MOVE_TIME_MAX: Duration = Duration::from_secs(30);
 
 /// How often the reasons why the node is not ready are worked out for the centre.
@@ -167,6 +169,8 @@ pub struct Parts {
     pub renewal: Renewal,
     /// Says where it is reached; none where nobody can be told.
     pub mover: Option<Mover>,
+    /// For who looks after it; none where nobody can be asked.
+    pub care: Option<CareParts>,
     /// Its metrics.
     pub metrics: Metrics,
     /// What makes exported logs; none when the cluster has not given its word for this node.
@@ -247,6 +251,8 @@ fn commands(own: SocketAddr) -> Router<Arc<Port>> {
         .layer(time_max(EXTEND_TIME_MAX));
     let moves = Router::new()
         .route("/move", post(move_node::move_node))
+        .route("/care", get(care::show))
+        .route("/drill", post(care::drill))
         .layer(DefaultBodyLimit::max(MOVE_BYTES_MAX))
         .layer(time_max(MOVE_TIME_MAX));
     let renewals = Router::new()

@@ -62,6 +62,7 @@ pub struct Uplink {
     dismissals: watch::Receiver<u64>,
     /// Why the last dial or link ended.
     failure: watch::Receiver<String>,
+    is_cut: watch::Sender<bool>,
 }
 
 impl Uplink {
@@ -79,6 +80,16 @@ impl Uplink {
                 std::future::pending::<()>().await;
             }
         }
+    }
+
+    /// For a drill: ends the connection, and dials nobody until [`Self::heal`].
+    pub fn cut(&self) {
+        self.is_cut.send_replace(true);
+    }
+
+    /// Dials again.
+    pub fn heal(&self) {
+        self.is_cut.send_replace(false);
     }
 
     /// Whether there is no link because of a certificate. The other end tells that in words alone.
@@ -100,6 +111,7 @@ pub fn start(settings: &Settings, coordinators: Coordinators, endpoint: Endpoint
     let (dismissed, dismissals) = watch::channel(0);
     let (failed, failure) = watch::channel(String::new());
     let shutdown = tasks.shutdown_token();
+    let is_cut = watch::Sender::new(false);
     let dialler = Dialler {
         next_after: Duration::from_millis(settings.dial_timeout_ms),
         coordinators,
@@ -108,11 +120,12 @@ pub fn start(settings: &Settings, coordinators: Coordinators, endpoint: Endpoint
         dismissed,
         failed,
     };
-    tasks.spawn("uplink", dialler.run(shutdown));
+    tasks.spawn("uplink", dialler.run(is_cut.subscribe(), shutdown));
     Uplink {
         current,
         dismissals,
         failure,
+        is_cut,
     }
 }
 
@@ -126,12 +139,26 @@ struct Dialler {
 }
 
 impl Dialler {
-    async fn run(self, shutdown: CancellationToken) {
+    async fn run(self, is_cut: watch::Receiver<bool>, shutdown: CancellationToken) {
         tokio::select! {
             () = shutdown.cancelled() => {}
-            () = self.dial_for_ever() => {}
+            () = self.dial_unless(is_cut) => {}
         }
         self.current.send_replace(None);
+    }
+
+    async fn dial_unless(&self, mut is_cut: watch::Receiver<bool>) {
+        loop {
+            tokio::select! {
+                () = self.dial_for_ever() => {}
+                true = async { is_cut.wait_for(|is_cut| *is_cut).await.is_ok() } => {}
+            }
+            if let Some(connection) = self.current.send_replace(None) {
+                connection.close("a drill cuts the line");
+            }
+            // With nobody left to heal it, it is dialled again.
+            let _ = is_cut.wait_for(|is_cut| !*is_cut).await;
+        }
     }
 
     async fn dial_for_ever(&self) {
@@ -160,7 +187,7 @@ impl Dialler {
                 continue;
             };
             dials.clear();
-            tracing::info!(coordinator = %connection.peer(), address, "linked to the centre");
+            tracing::info!(coordinator = %connection.peer(), address, by = ?connection.carrier(), "linked to the centre");
             if self.hold(connection).await {
                 backoff.reset();
             }

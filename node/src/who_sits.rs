@@ -1,6 +1,6 @@
 //! Whose exam a sitting is at this node. The roster says it; and **who has begun an exam keeps it**, with its answers and its
 //! receipt, whatever the roster says later: of another batch, of another district, or nothing at all; and also where the centre
-//! was put back from a copy that lacks the sitting.
+//! was put back from a copy that lacks the sitting. A drill is its simulated candidates' alone, and nothing else is theirs.
 
 use protocol::{
     ids::{AttemptKey, CandidateId},
@@ -18,12 +18,19 @@ pub fn candidate<'a>(catalogue: &'a Catalogue, book: &Book, id: CandidateId) -> 
         let has_begun = sittings.any(|sitting| book.has_begun(key(*sitting, id)));
         has_begun.then_some(left)
     };
-    catalogue.candidates.get(&id).or_else(who_left)
+    catalogue
+        .candidates
+        .get(&id)
+        .or_else(|| catalogue.drilled.get(&id))
+        .or_else(who_left)
 }
 
 /// Whether a candidate sits, or may sit, a sitting here. Who left this district's roster begins nothing here any more: they would sit
 /// the same exam in two districts.
 pub fn is_theirs(catalogue: &Catalogue, book: &Book, sitting: &Sitting, candidate: &Candidate) -> bool {
+    if sitting.id.is_drill() {
+        return catalogue.drilled.contains_key(&candidate.id);
+    }
     let may_begin = catalogue.candidates.contains_key(&candidate.id)
         && !catalogue.lapsed.contains(&sitting.id)
         && sitting.includes(candidate.district, &candidate.batch);

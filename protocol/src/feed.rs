@@ -31,6 +31,10 @@ pub const FORMER_KEYS_SINCE: u16 = 5;
 /// takes [`crate::wire::centre::Open::Certificates`].
 pub const AUTHORITIES_SINCE: u16 = 6;
 
+/// The version of the protocol between members since which a node reads [`Document::WebCertificates`] and answers
+/// [`crate::wire::peer::Open::Look`] and what follows it, and a coordinator takes [`crate::wire::centre::Open::WebRequest`].
+pub const WEB_SINCE: u16 = 7;
+
 /// A document with its place in the feed.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FeedEntry {
@@ -96,6 +100,8 @@ pub enum Document {
     Reopenings(Vec<Reopening>) = 11,
     /// The needs of those on a page of the roster.
     Needs(NeedsPage) = 12,
+    /// For the district's nodes, chains of certificates that browsers trust, PEM. Only on links since [`WEB_SINCE`].
+    WebCertificates(Vec<(NodeId, String)>) = 13,
 }
 
 /// What tells documents apart: a newer one with the same key replaces the older.
@@ -128,6 +134,8 @@ pub enum DocumentKey {
     Reopenings = 11,
     /// The needs of those on a page of the roster.
     Needs(u32) = 12,
+    /// The certificates that browsers trust.
+    WebCertificates = 13,
 }
 
 impl Document {
@@ -147,6 +155,7 @@ impl Document {
             Self::Authorities(_) => DocumentKey::Authorities,
             Self::Reopenings(_) => DocumentKey::Reopenings,
             Self::Needs(page) => DocumentKey::Needs(page.page),
+            Self::WebCertificates(_) => DocumentKey::WebCertificates,
         }
     }
 
@@ -167,6 +176,7 @@ impl Document {
             Self::Gate(_) | Self::Check(_) | Self::Withdrawal(_) => GATES_SINCE,
             Self::FormerKeys(_) => FORMER_KEYS_SINCE,
             Self::Authorities(_) | Self::Reopenings(_) | Self::Needs(_) => AUTHORITIES_SINCE,
+            Self::WebCertificates(_) => WEB_SINCE,
         }
     }
 }

@@ -131,6 +131,16 @@ impl AttemptKey {
     };
 }
 
+impl SittingId {
+    /// From here on the numbers are those of drills, which nodes hold by themselves. The centre gives none of them.
+    pub const FIRST_DRILL: Self = Self(4_000_000_000);
+
+    /// Whether it is a drill's.
+    pub fn is_drill(self) -> bool {
+        self >= Self::FIRST_DRILL
+    }
+}
+
 impl fmt::Display for AttemptKey {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "sitting {} candidate {}", self.sitting, self.candidate)

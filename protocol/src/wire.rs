@@ -8,9 +8,12 @@
 //! | coordinator, coordinator | either | the coordinators' own messages (`coordinator/raft`) | |
 //! | newcomer, coordinator | newcomer, without certificate | [`join::JoinRequest`] | [`join::JoinAnswer`] |
 //! | member, coordinator | member, without showing its certificate | [`renewal::RenewalRequest`] | [`renewal::RenewalAnswer`] |
+//! | anybody, coordinator | anybody, without showing a certificate | [`probe::Probe`] | [`probe::ProbeAnswer`] |
 
 pub mod centre;
 pub mod chain;
+pub mod invitation;
 pub mod join;
 pub mod peer;
+pub mod probe;
 pub mod renewal;

@@ -10,6 +10,9 @@ use store::whole_file;
 /// Its name in a data directory.
 pub const CONTEXT_FILE: &str = "ops.json";
 
+/// Where `pariksha-coordinator setup` puts a copy, and where `parikshactl` looks last.
+pub const INSTALLED_CONTEXT: &str = "/etc/pariksha/ops.json";
+
 /// What it holds.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ContextFile {

@@ -16,6 +16,7 @@ mod scores;
 mod status;
 pub mod tables;
 mod upgrade;
+mod web;
 
 use std::collections::BTreeMap;
 
@@ -38,7 +39,8 @@ pub use results::{
 };
 pub use scores::{AnalysisRow, ChangedItem, ChangedRow, ScoreSetRow};
 pub use status::{CandidateCounts, DistrictStatus, NodeStatus, Status, Wan};
-pub use upgrade::{COORDINATORS_HEADER, REMOVED, UpgradeRow, UpgradeState};
+pub use upgrade::{COORDINATORS_HEADER, REMOVED, UpgradeNode, UpgradeRow, UpgradeState};
+pub use web::{WebChain, WebRow};
 
 /// The longest body that is taken: a roster or a paper as CSV.
 pub const UPLOAD_BYTES_MAX: usize = 64 * 1024 * 1024;

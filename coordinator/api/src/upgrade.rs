@@ -15,6 +15,18 @@ pub struct UpgradeState {
     pub finished: bool,
     /// The coordinators.
     pub coordinators: Vec<UpgradeRow>,
+    /// The nodes.
+    #[serde(default)]
+    pub nodes: Vec<UpgradeNode>,
+}
+
+/// A node in an upgrade.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct UpgradeNode {
+    /// Its name.
+    pub name: String,
+    /// Its program's version, where it was heard since the coordinators started.
+    pub version: Option<String>,
 }
 
 /// A coordinator in an upgrade.
@@ -24,4 +36,7 @@ pub struct UpgradeRow {
     pub id: u64,
     /// Whether it answers and runs a version that knows what this one knows.
     pub ready: bool,
+    /// Its program's version, where it answers and says one.
+    #[serde(default)]
+    pub version: Option<String>,
 }

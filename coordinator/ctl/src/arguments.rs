@@ -7,15 +7,15 @@ use protocol::ids::Sequence;
 
 use super::{
     attempts::AttemptCommand, capacity, certificates::CaCommand, failure::EXIT_CODES,
-    incidents::IncidentCommand, marks::MarksCommand, paper::PaperCommand, release::OfficerCommand,
-    results::ResultCommand, roster::RosterCommand, times,
+    incidents::IncidentCommand, invitations::Carried, marks::MarksCommand, paper::PaperCommand,
+    release::OfficerCommand, results::ResultCommand, roster::RosterCommand, times, web::WebCommand,
 };
 
 /// Central operations of Pariksha: rosters, papers, sittings, releases, status, results.
 #[derive(Debug, Parser)]
 #[command(name = "parikshactl", version, after_help = EXIT_CODES, propagate_version = true)]
 pub(super) struct Arguments {
-    /// The cluster's context file, as `pariksha-coordinator init` writes it [default: ops.json here]
+    /// The cluster's context file, as `pariksha-coordinator init` writes it [default: ops.json here, else /etc/pariksha/ops.json]
     #[arg(
         long,
         global = true,
@@ -65,6 +65,9 @@ pub(super) enum Command {
     /// The cluster's certificate authority, and all machines' certificates
     #[command(subcommand)]
     Ca(CaCommand),
+    /// Certificates that the halls' browsers trust without a warning
+    #[command(subcommand)]
+    Web(WebCommand),
     /// Scores and the reconciliation
     #[command(subcommand)]
     Result(ResultCommand),
@@ -85,6 +88,9 @@ pub(super) enum Command {
     Attempt(AttemptCommand),
     /// Machines, disks, lines and money for a number of candidates, with every assumption
     Capacity(capacity::Need),
+    /// Writes the manual pages into a folder
+    #[command(hide = true)]
+    Manual { folder: PathBuf },
     /// Prints a completion script for a shell
     Completion {
         /// Which shell
@@ -105,6 +111,26 @@ pub(super) enum DistrictCommand {
 
 #[derive(Debug, Subcommand)]
 pub(super) enum NodeCommand {
+    /// Makes the invitation that `pariksha-node setup` takes: a one-time token with the centre's addresses
+    Invite {
+        /// The node's name, e.g. mumbai-1
+        name: String,
+        /// Its district, by name or number
+        #[arg(long)]
+        district: String,
+        #[command(flatten)]
+        carried: Carried,
+    },
+    /// Removes a node whose machine is lost or stolen, and makes the invitation for the one that takes its place
+    Replace {
+        /// Its name or number
+        name: String,
+        /// Also if it has answers that the centre lacks; they can be imported later, should its disk be found
+        #[arg(long)]
+        undelivered: bool,
+        #[command(flatten)]
+        carried: Carried,
+    },
     /// Makes a one-time token with which a node joins
     Token {
         /// The node's name, e.g. mumbai-1
@@ -137,7 +163,7 @@ pub(super) enum NodeCommand {
 
 #[derive(Debug, Subcommand)]
 pub(super) enum UpgradeCommand {
-    /// Shows whether all coordinators are ready for the end of an upgrade
+    /// Shows which machine runs which version, and whether all coordinators are ready for the end of an upgrade
     Show,
     /// Lets the centre use all that its version can do. From then on no machine can go back to the version before
     Finish,
@@ -145,6 +171,13 @@ pub(super) enum UpgradeCommand {
 
 #[derive(Debug, Subcommand)]
 pub(super) enum CoordinatorCommand {
+    /// Makes the invitation that `pariksha-coordinator setup` takes: a one-time token with the centre's addresses
+    Invite,
+    /// Removes a coordinator whose machine is lost, and makes the invitation for the one that takes its place
+    Replace {
+        /// Its id
+        id: u64,
+    },
     /// Makes a one-time token with which a coordinator joins
     Token,
     /// Lists the coordinators
@@ -273,6 +306,11 @@ pub(super) fn print_completion(shell: clap_complete::Shell) {
         "parikshactl",
         &mut std::io::stdout(),
     );
+}
+
+/// Writes a manual page for each command.
+pub(super) fn write_manual(folder: &std::path::Path) -> std::io::Result<()> {
+    clap_mangen::generate_to(Arguments::command(), folder)
 }
 
 /// Where to find the number, for somebody who gave a name in its place.

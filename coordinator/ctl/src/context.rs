@@ -3,7 +3,7 @@
 
 use std::path::{Path, PathBuf};
 
-use ops_api::context_file::ContextFile;
+use ops_api::context_file::{ContextFile, INSTALLED_CONTEXT};
 use reqwest::Url;
 
 use super::{failure::Failure, heard::Heard};
@@ -31,9 +31,13 @@ pub(super) struct Context {
 const URLS_MAX: usize = 16;
 
 impl Context {
-    /// Reads the file that is named, or `ops.json` here.
+    /// Reads the file that is named, or `ops.json` here, or the one that a package's coordinator keeps for root.
     pub(super) fn read(path: Option<&Path>) -> Result<Self, Failure> {
-        let path = path.map_or_else(|| PathBuf::from(DEFAULT_FILE), Path::to_owned);
+        let usual = [DEFAULT_FILE, INSTALLED_CONTEXT]
+            .map(Path::new)
+            .into_iter()
+            .find(|path| path.exists());
+        let path = path.or(usual).unwrap_or(Path::new(DEFAULT_FILE)).to_owned();
         let size = std::fs::metadata(&path).map_err(|error| {
             Failure::Usage(format!(
                 "{}: {error}; name the cluster's context with --context FILE or PARIKSHA_OPS (pariksha-coordinator init writes ops.json)",

@@ -16,6 +16,7 @@ mod failure;
 mod files;
 mod heard;
 mod incidents;
+mod invitations;
 mod log_import;
 mod logs;
 mod marks;
@@ -32,6 +33,7 @@ mod sittings;
 mod status;
 mod table_file;
 mod times;
+mod web;
 
 use std::{ffi::OsString, process::ExitCode};
 
@@ -43,6 +45,7 @@ use failure::Failure;
 use output::Output;
 use paper::PaperCommand;
 use release::OfficerCommand;
+use web::WebCommand;
 
 /// Runs the program with these arguments (the first is its name) and says how it ended.
 pub fn main_from(arguments: impl IntoIterator<Item = OsString>) -> ExitCode {
@@ -76,6 +79,12 @@ fn run(arguments: Arguments, output: &Output) -> Result<(), Failure> {
     if let Command::Completion { shell } = arguments.command {
         arguments::print_completion(shell);
         return Ok(());
+    }
+    if let Command::Manual { folder } = &arguments.command {
+        return arguments::write_manual(folder).map_err(|error| Failure::file(folder, &error));
+    }
+    if let Command::Web(WebCommand::Ca { domain, folder }) = &arguments.command {
+        return web::make_ca(domain, folder, output);
     }
     if let Command::Capacity(need) = arguments.command {
         return capacity::run(need, output);
@@ -127,6 +136,7 @@ async fn dispatch(command: Command, client: &Client, output: &Output) -> Result<
         Command::Officer(command) => release::officers(command, client, output).await,
         Command::Sitting(command) => sittings::run(command, client, output).await,
         Command::Ca(command) => certificates::ca(command, client, output).await,
+        Command::Web(command) => web::run(command, client, output).await,
         Command::Status => status::run(client, output).await,
         Command::Incident(command) => incidents::run(command, client, output).await,
         Command::Upgrade(command) => registry::upgrade(command, client, output).await,
@@ -138,6 +148,7 @@ async fn dispatch(command: Command, client: &Client, output: &Output) -> Result<
         Command::Attempt(command) => attempts::run(command, client, output).await,
         // Answered before a client is made.
         Command::Completion { .. }
+        | Command::Manual { .. }
         | Command::Capacity(_)
         | Command::Receipt(ReceiptCommand::Verify { .. }) => Ok(()),
     }

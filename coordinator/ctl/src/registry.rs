@@ -9,6 +9,7 @@ use super::{
     certificates,
     client::Client,
     failure::Failure,
+    invitations,
     output::{Output, table},
     times,
 };
@@ -44,6 +45,19 @@ pub(super) async fn district(
 
 pub(super) async fn node(command: NodeCommand, client: &Client, output: &Output) -> Result<(), Failure> {
     match command {
+        NodeCommand::Invite {
+            name,
+            district,
+            carried,
+        } => invitations::node(MakeNodeToken { name, district }, carried, client, output).await,
+        NodeCommand::Replace {
+            name,
+            undelivered,
+            carried,
+        } => {
+            let query = [("undelivered", undelivered.to_string())];
+            invitations::replace_node(&name, &query, carried, client, output).await
+        }
         NodeCommand::Token { name, district } => {
             let made: JoinTokenMade = client
                 .post(&["nodes", "token"], &MakeNodeToken { name, district })
@@ -87,6 +101,8 @@ pub(super) async fn coordinator(
     output: &Output,
 ) -> Result<(), Failure> {
     match command {
+        CoordinatorCommand::Invite => invitations::coordinator(None, client, output).await,
+        CoordinatorCommand::Replace { id } => invitations::coordinator(Some(id), client, output).await,
         CoordinatorCommand::Token => {
             let made: JoinTokenMade = client.post(&["coordinators", "token"], &()).await?;
             show_token(&made, output)
@@ -119,17 +135,27 @@ pub(super) async fn upgrade(
         UpgradeCommand::Show => client.get(&["upgrade"]).await?,
         UpgradeCommand::Finish => client.post(&["upgrade", "finish"], &()).await?,
     };
+    let version = |said: Option<&str>| said.unwrap_or("?").to_owned();
     output.show(&state, |state| {
         let rows = state.coordinators.iter().map(|row| {
             let ready = if row.ready { "ready" } else { "NOT READY" };
-            vec![row.id.to_string(), ready.to_owned()]
+            vec![
+                row.id.to_string(),
+                ready.to_owned(),
+                version(row.version.as_deref()),
+            ]
         });
+        let nodes = state
+            .nodes
+            .iter()
+            .map(|row| vec![row.name.clone(), version(row.version.as_deref())]);
         let said = if state.finished {
             "The upgrade is finished: the centre uses all that its version can do."
         } else {
             "The upgrade is not finished: each machine can still go back to the version before."
         };
-        format!("{}\n{said}", table(&["coordinator", "state"], rows))
+        let coordinators = table(&["coordinator", "state", "version"], rows);
+        format!("{coordinators}\n\n{}\n{said}", table(&["node", "version"], nodes))
     })
 }
 

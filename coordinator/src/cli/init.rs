@@ -36,6 +36,21 @@ pub(super) struct Init {
 }
 
 pub(super) fn run(init: &Init) -> Result<()> {
+    let (place, key_path) = (&init.place, found(init)?);
+    daemon::telemetry::say(format_args!(
+        "The cluster {} is made. {}",
+        init.cluster,
+        place.how_to_start()
+    ));
+    daemon::telemetry::say(format_args!(
+        "Keep {} apart from backups of the data.",
+        key_path.display()
+    ));
+    Ok(stdout::line(place.data.join(CONTEXT_FILE).display())?)
+}
+
+/// Writes the data directory; says where the cluster key is.
+pub(super) fn found(init: &Init) -> Result<PathBuf> {
     let place = &init.place;
     place.refuse_existing()?;
     let now = Instant(SystemClock.wall_ms());
@@ -53,7 +68,7 @@ pub(super) fn run(init: &Init) -> Result<()> {
     };
     let directory = place.make()?;
     founding_file::write(&place.data, &founding)?;
-    make_identity(place, &ca, now)?.save(&directory)?;
+    make_identity(place, &ca, FOUNDER, now)?.save(&directory)?;
     let context = ContextFile {
         urls: vec![place.ops_url()],
         ca: ca.certificate_pem().to_owned(),
@@ -61,31 +76,22 @@ pub(super) fn run(init: &Init) -> Result<()> {
     };
     context.write(&place.data)?;
     place.write_config(&key_path)?;
-    daemon::telemetry::say(format_args!(
-        "The cluster {} is made. {}",
-        init.cluster,
-        place.how_to_start()
-    ));
-    daemon::telemetry::say(format_args!(
-        "Keep {} apart from backups of the data.",
-        key_path.display()
-    ));
-    stdout::line(place.data.join(CONTEXT_FILE).display())?;
-    Ok(())
+    Ok(key_path)
 }
 
 /// Writes the ops API's certificate and gives the link's identity, which is saved last: its presence says that all of it
 /// is whole.
-fn make_identity(place: &Place, ca: &CertificateAuthority, now: Instant) -> Result<Identity> {
+pub(super) fn make_identity(
+    place: &Place,
+    ca: &CertificateAuthority,
+    id: u64,
+    now: Instant,
+) -> Result<Identity> {
     let validity = Validity::leaf(authority::system_time(now));
     let link_key = PrivateKey::generate()?;
-    let certificate = ca.issue(
-        PeerName::Coordinator(FOUNDER),
-        &link_key.signing_request()?,
-        validity,
-    )?;
+    let certificate = ca.issue(PeerName::Coordinator(id), &link_key.signing_request()?, validity)?;
     let https_key = PrivateKey::generate()?;
     let https = ca.issue_https(&place.https_names(), &https_key.signing_request()?, validity)?;
-    place.write_https(&https, &https_key)?;
+    place.write_https(&ca.authorities().https_chain(&https), &https_key)?;
     Ok(Identity::new(&certificate, link_key, ca.certificate_pem())?)
 }

@@ -4,7 +4,7 @@
 use std::{path::PathBuf, slice};
 
 use anyhow::{Context, Result, bail};
-use link::{Fingerprint, Identity, Joining, Limits, PrivateKey, join_connect};
+use link::{Fingerprint, Identity, Joining, Limits, PeerName, PrivateKey, join_connect};
 use protocol::wire::join::{JoinAnswer, JoinRequest, JoinToken, Joined, Newcomer};
 
 use super::place::Place;
@@ -26,6 +26,13 @@ pub(super) struct Join {
 }
 
 pub(super) async fn run(join: &Join) -> Result<()> {
+    let name = joined(join).await?;
+    daemon::telemetry::say(format_args!("Joined as {name}. {}", join.place.how_to_start()));
+    Ok(())
+}
+
+/// Spends the token, and writes the data directory.
+pub(super) async fn joined(join: &Join) -> Result<PeerName> {
     let place = &join.place;
     place.refuse_existing()?;
     let token: JoinToken = join.token.parse()?;
@@ -62,12 +69,7 @@ pub(super) async fn run(join: &Join) -> Result<()> {
     place.write_config(&key_path)?;
     // Last: its presence says that all of it is whole.
     identity.save(&directory)?;
-    daemon::telemetry::say(format_args!(
-        "Joined as {}. {}",
-        identity.name(),
-        place.how_to_start()
-    ));
-    Ok(())
+    Ok(identity.name())
 }
 
 async fn ask(from: &str, fingerprint: Fingerprint, request: &JoinRequest) -> Result<Joined> {

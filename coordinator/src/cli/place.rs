@@ -35,14 +35,22 @@ pub(super) struct Place {
 impl Place {
     /// An existing data directory is never touched.
     pub(super) fn refuse_existing(&self) -> Result<()> {
-        let has_entries = std::fs::read_dir(&self.data).is_ok_and(|mut entries| entries.next().is_some());
-        if has_entries {
+        if !self.entries().is_empty() {
             bail!(
                 "{} is not empty; it may be a coordinator's already. Name another directory, or run it",
                 self.data.display()
             );
         }
         Ok(())
+    }
+
+    /// What lies in the data directory. A disk of its own comes with `lost+found`.
+    pub(super) fn entries(&self) -> Vec<PathBuf> {
+        let entries = std::fs::read_dir(&self.data).into_iter().flatten().flatten();
+        entries
+            .map(|entry| entry.path())
+            .filter(|path| !path.ends_with("lost+found"))
+            .collect()
     }
 
     /// Makes the data directory and the identity's in it; gives the latter.

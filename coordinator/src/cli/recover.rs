@@ -1,5 +1,7 @@
 //! `pariksha-coordinator recover`: one coordinator is left, or a copy of one. It becomes the whole centre; further ones join it.
 
+use std::path::Path;
+
 use anyhow::{Context, Result, bail};
 use daemon::{machine::OwnData, telemetry};
 use link::{Identity, PeerName};
@@ -7,10 +9,7 @@ use protocol::ids::CoordinatorId;
 
 use super::Run;
 use crate::{
-    config::{self, CoordinatorSettings},
-    lost_file,
-    members_file::MembersFile,
-    own_certificates::IDENTITY_DIRECTORY,
+    config::CoordinatorSettings, lost_file, members_file::MembersFile, own_certificates::IDENTITY_DIRECTORY,
     raft,
 };
 
@@ -33,8 +32,7 @@ pub(super) struct Recover {
 
 pub(super) fn run(recover: &Recover) -> Result<()> {
     let data = &recover.run.data;
-    let layers = config::layers(data, recover.run.config.as_deref(), &recover.run.overrides())?;
-    let settings: CoordinatorSettings = layers.load()?;
+    let settings = recover.run.settings()?;
     let PeerName::Coordinator(id) = Identity::load(&data.join(IDENTITY_DIRECTORY))?.name() else {
         bail!(
             "{} is a node's; give a coordinator's data directory",
@@ -45,12 +43,21 @@ pub(super) fn run(recover: &Recover) -> Result<()> {
         bail!(COST);
     }
     let _own = OwnData::take(data, "pariksha-coordinator run")?;
-    let recovered = raft::make_alone(
-        CoordinatorId(id),
-        data,
-        &settings.raft,
-        settings.link.advertised(),
-    )?;
+    let recovered = make_alone(CoordinatorId(id), data, &settings)?;
+    telemetry::say(format_args!(
+        "Coordinator {id} is the whole centre now, as it was after change {}. Start it, see what is missing, then join further machines with tokens from `parikshactl coordinator token`.",
+        recovered.last
+    ));
+    Ok(())
+}
+
+/// Makes it the only voter, and notes who is lost.
+pub(super) fn make_alone(
+    id: CoordinatorId,
+    data: &Path,
+    settings: &CoordinatorSettings,
+) -> Result<raft::Recovered> {
+    let recovered = raft::make_alone(id, data, &settings.raft, settings.link.advertised())?;
     let nobody = MembersFile {
         coordinators: Vec::new(),
     };
@@ -58,9 +65,5 @@ pub(super) fn run(recover: &Recover) -> Result<()> {
         .write(data)
         .and_then(|()| lost_file::write(data, &recovered.lost))
         .with_context(|| data.display().to_string())?;
-    telemetry::say(format_args!(
-        "Coordinator {id} is the whole centre now, as it was after change {}. Start it, see what is missing, then join further machines with tokens from `parikshactl coordinator token`.",
-        recovered.last
-    ));
-    Ok(())
+    Ok(recovered)
 }

@@ -4,7 +4,7 @@ use std::{path::Path, sync::Arc, time::Duration};
 
 use anyhow::{Context, Result};
 use daemon::{
-    CancellationToken, Clock, Hangup, Signals, SystemClock,
+    CancellationToken, Clock, Hangup, Pulse, Service, Signals, SystemClock,
     machine::{OwnData, raise_open_files},
     run_again, telemetry,
 };
@@ -35,7 +35,8 @@ pub(super) async fn run(run: &Run) -> Result<()> {
     raise_open_files();
     let shutdown = CancellationToken::new();
     let signals = Signals::install(shutdown.clone(), Hangup::IsIgnored)?;
-    let ended = until_it_ends(&settings, &run.data, shutdown).await;
+    let service = Service::begin();
+    let ended = until_it_ends(&settings, &run.data, &service, shutdown).await;
     let goes_on = match &ended {
         Ok(End::Deleted) => true,
         Err(error) if format!("{error:#}").contains(DISK_FULL) => {
@@ -61,9 +62,12 @@ enum End {
 async fn until_it_ends(
     settings: &CoordinatorSettings,
     data: &Path,
+    service: &Service,
     shutdown: CancellationToken,
 ) -> Result<End> {
     let running = app::start(settings, data, Arc::new(SystemClock), shutdown).await?;
+    // A writer that fails ends the process by itself, and one that waits for room must go on waiting.
+    service.ready(Pulse::default());
     let files = running.files();
     let outcome = running.join().await;
     if put_back(files).await {

@@ -33,6 +33,7 @@ impl Gateway {
         };
         let answered = match guest.wish() {
             Wish::Join => self.answer_newcomer(stream).await,
+            Wish::Probe => self.answer_probe(stream).await.map(|()| None),
             Wish::Renewal => self.answer_member(stream).await,
         };
         match answered {

@@ -5,7 +5,7 @@ use ops_api::{DistrictStatus, Wan};
 use protocol::ids::CoordinatorId;
 use state::{Fill, State as Centrals};
 
-use super::{Api, certificates, incidents, upgrade};
+use super::{Api, certificates, incidents, upgrade, web};
 use crate::authority::is_every_address;
 
 /// From when on a node that is silent beside another is an alarm: one that is started again takes less.
@@ -22,6 +22,7 @@ pub(super) fn alarms(api: &Api, answered: &[CoordinatorId]) -> Vec<String> {
     alarms.extend(api.centre.troubles());
     alarms.extend(api.clock.doubts().iter().map(ToString::to_string));
     alarms.extend(certificates::alarms(api));
+    alarms.extend(web::alarms(api));
     if !upgrade::is_finished(api) {
         alarms.push(
             "some of what this version can do waits until the upgrade is finished: when all machines run well with it, give `parikshactl upgrade finish`. Until then each can go back to the version before"

@@ -1,5 +1,5 @@
 //! What `/metrics` shows beside what parts count themselves: read off when somebody scrapes, so that nothing runs in
-//! between. Labels are coordinators and districts: bounded sets.
+//! between. Labels are coordinators, districts and nodes: bounded sets.
 
 use daemon::{
     Metrics,
@@ -8,9 +8,10 @@ use daemon::{
 use ops_api::Wan;
 use protocol::wire::join::Newcomer;
 
-use super::{Api, certificates, status};
+use super::{Api, certificates, status, web};
 
 type Coordinator = [(&'static str, u64); 1];
+type Node = [(&'static str, String); 1];
 type District = [(&'static str, String); 1];
 
 /// The gauges.
@@ -27,6 +28,7 @@ pub(crate) struct Figures {
     certificate_days: Gauge,
     least_certificate_days: Gauge,
     ca_days: Gauge,
+    web_certificate_days: Family<Node, Gauge>,
 }
 
 #[derive(Debug, Clone)]
@@ -49,6 +51,7 @@ struct DistrictFigures {
     lag_ms: Family<District, Gauge>,
     nodes: Family<District, Gauge>,
     nodes_cut: Family<District, Gauge>,
+    nodes_not_ready: Family<District, Gauge>,
 }
 
 impl Figures {
@@ -78,6 +81,10 @@ impl Figures {
             least_certificate_days: metrics.gauge(
                 "least_certificate_days",
                 "Days until the first certificate of any node or coordinator ends",
+            ),
+            web_certificate_days: metrics.gauges(
+                "web_certificate_days",
+                "Days until a node's certificate for browsers ends",
             ),
             ca_days: metrics.gauge("ca_days", "Days until the cluster's CA ends"),
             certificate_days: metrics.gauge(
@@ -116,6 +123,14 @@ impl Figures {
             .filter_map(|one| Some(one.used?.days_left(api.now())));
         self.least_certificate_days.set(days.min().unwrap_or_default());
         self.ca_days.set(certificates::ca_days(api));
+        self.web_certificate_days.clear();
+        for (_, row) in web::rows(api) {
+            if let Some(days) = row.days_left {
+                self.web_certificate_days
+                    .get_or_create(&[("node", row.node)])
+                    .set(days);
+            }
+        }
     }
 }
 
@@ -182,6 +197,10 @@ impl DistrictFigures {
                 "Age of the oldest record that the centre does not hold; grows while a node is not heard",
             ),
             nodes: metrics.gauges("district_nodes", "Nodes of a district that have joined"),
+            nodes_not_ready: metrics.gauges(
+                "district_nodes_not_ready",
+                "Nodes of a district that say they cannot serve candidates",
+            ),
             nodes_cut: metrics.gauges(
                 "district_nodes_cut",
                 "Nodes of a district that no coordinator has heard of lately",
@@ -203,6 +222,10 @@ impl DistrictFigures {
                 .get_or_create(&label)
                 .set((district.lag_seconds * 1000.0) as i64);
             self.nodes.get_or_create(&label).set(count(district.nodes.len()));
+            let not_ready = district.nodes.iter().filter(|node| !node.not_ready.is_empty());
+            self.nodes_not_ready
+                .get_or_create(&label)
+                .set(count(not_ready.count()));
             self.nodes_cut.get_or_create(&label).set(count(cut.count()));
         }
     }

@@ -46,6 +46,12 @@ impl Problem {
         Self::new(StatusCode::UNAUTHORIZED, "token-invalid", detail)
     }
 
+    /// Not the token of this coordinator's own commands.
+    pub(crate) fn not_this_machine() -> Self {
+        let detail = "this is for the commands of pariksha-coordinator on this machine alone";
+        Self::new(StatusCode::UNAUTHORIZED, "token-invalid", detail)
+    }
+
     /// An officer's token that is nobody's.
     pub(crate) fn not_an_officer() -> Self {
         let detail = "this is not an active officer's token; parikshactl officer list shows who is one";

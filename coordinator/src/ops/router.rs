@@ -10,8 +10,8 @@ use axum::{
 };
 
 use super::{
-    Api, access, ca, certificates, exported, incidents, keys, logs, marks, problem::Problem, receipts,
-    reconciliation, registry, release, reopen, results, roster, sittings, status, unsealed, upgrade,
+    Api, access, ca, certificates, exported, incidents, keys, logs, marks, own, problem::Problem, receipts,
+    reconciliation, registry, release, reopen, results, roster, sittings, status, unsealed, upgrade, web,
 };
 use crate::ops::publish as papers;
 
@@ -33,6 +33,8 @@ pub(crate) fn router(api: Api) -> Router {
         .route("/api/v1/ca/replace", post(ca::replace))
         .route("/api/v1/ca/finish", post(ca::finish))
         .route("/api/v1/ca/follow", post(ca::follow))
+        .route("/api/v1/web", get(web::list))
+        .route("/api/v1/web/{node}", post(web::put))
         .route("/api/v1/upgrade", get(upgrade::show))
         .route("/api/v1/upgrade/finish", post(upgrade::finish))
         .route("/api/v1/coordinators", get(status::coordinators))
@@ -68,12 +70,24 @@ pub(crate) fn router(api: Api) -> Router {
         .route_layer(middleware::from_fn_with_state(api.clone(), access::require_token));
     Router::new()
         .merge(protected)
+        .merge(of_this_machine(&api))
         .route("/healthz", get(|| async { "ok\n" }))
         .route("/readyz", get(readyz))
         .fallback(|| async { Problem::not_found("there is nothing here; docs/api/ops.md lists the paths") })
         .method_not_allowed_fallback(|| async { Problem::method() })
         .layer(middleware::from_fn(daemon::hear_out::hear_out))
         .with_state(api)
+}
+
+/// For the commands of `pariksha-coordinator` on this machine.
+fn of_this_machine(api: &Api) -> Router<Api> {
+    Router::new()
+        .route("/api/v1/own/standing", get(own::standing))
+        .route("/api/v1/own/backup", get(own::backup))
+        .route_layer(middleware::from_fn_with_state(
+            api.clone(),
+            own::require_own_token,
+        ))
 }
 
 /// Sittings, and what comes of them.

@@ -2,10 +2,12 @@
 //! commands that earlier coordinators do not know.
 
 use axum::extract::State;
-use ops_api::{UpgradeRow, UpgradeState};
+use futures::future::join_all;
+use link::Known;
+use ops_api::{UpgradeNode, UpgradeRow, UpgradeState};
 use state::{Command, LEVEL, State as Centrals};
 
-use super::{Api, problem::Problem};
+use super::{Api, problem::Problem, status};
 
 pub(super) async fn show(State(api): State<Api>) -> axum::Json<UpgradeState> {
     axum::Json(upgrade(&api).await)
@@ -31,13 +33,36 @@ pub(super) async fn finish(State(api): State<Api>) -> Result<axum::Json<UpgradeS
 }
 
 async fn upgrade(api: &Api) -> UpgradeState {
-    let coordinators = api.centre.who_knows_levels().await;
+    let (levels, sessions) = tokio::join!(api.centre.who_knows_levels(), status::all_sessions(api));
+    let known = Known::Trusted(api.certificates.endpoint.identity().authorities().clone());
+    let members = api.centre.members();
+    let row = async |(id, ready)| {
+        let version = match members.iter().find(|member| member.id == id && ready) {
+            _ if id == api.centre.id() => Some(env!("CARGO_PKG_VERSION").to_owned()),
+            Some(member) => upkeep::centre::version_at(&member.link_address, &known).await,
+            None => None,
+        };
+        UpgradeRow {
+            id: id.0,
+            ready,
+            version,
+        }
+    };
+    let nodes = api.centre.read(|state| {
+        let joined = state.nodes().filter(|(_, row)| row.contact.is_some());
+        let nodes = joined.map(|(id, row)| UpgradeNode {
+            name: row.name.clone(),
+            version: sessions
+                .get(&id)
+                .map(|heard| heard.version.clone())
+                .filter(|version| !version.is_empty()),
+        });
+        nodes.collect()
+    });
     UpgradeState {
         finished: is_finished(api),
-        coordinators: coordinators
-            .into_iter()
-            .map(|(id, ready)| UpgradeRow { id: id.0, ready })
-            .collect(),
+        coordinators: join_all(levels.into_iter().map(row)).await,
+        nodes,
     }
 }
 

@@ -312,6 +312,8 @@ fn is_repeatable(command: &Command) -> bool {
         | Command::MoveLater { .. }
         | Command::SetNeeds { .. }
         | Command::SeeIncidents { .. }
+        | Command::NoteWebRequest { .. }
+        | Command::SetWebCertificate { .. }
         | Command::TakeBack { .. }
         | Command::FinishUpgrade { .. }
         | Command::RemoveNode { .. }

@@ -363,7 +363,7 @@ pub fn has_begun(data: &Path) -> bool {
 }
 
 /// Notes, outside the log, that there is one.
-fn set_mark(data: &Path) -> io::Result<()> {
+pub(super) fn set_mark(data: &Path) -> io::Result<()> {
     let mark = data.join(LOG_MARK);
     if !mark.exists() {
         whole_file::mark(&mark)?;

@@ -17,6 +17,7 @@ use openraft::{AnyError, EntryPayload, OptionalSend, RaftSnapshotBuilder, storag
 use protocol::{
     frame::Frame,
     ids::{LogId, Sequence, SittingId},
+    watermark::Watermark,
 };
 use state::{Alarm, State};
 use store::disk::Disk;
@@ -223,7 +224,13 @@ impl Machine {
 
     /// Makes a snapshot of all that is on the disk, for a coordinator that needs one. Blocks, and applying waits meanwhile.
     pub(super) fn make_snapshot(&self) -> Result<Made, StateDiskError> {
+        Ok(self.snapshot_and_logs()?.0)
+    }
+
+    /// The same, with how far it counts each log as held.
+    pub(super) fn snapshot_and_logs(&self) -> Result<(Made, Vec<(LogId, Watermark)>), StateDiskError> {
         let standing = self.standing();
+        let logs = self.read(|state| state.watermarks().collect());
         let begun = Instant::now();
         let (rows, meta, tally) = (
             self.core.state_disk.rows(&standing)?,
@@ -239,14 +246,12 @@ impl Machine {
             pause_ms,
             "a snapshot was made"
         );
-        Ok(Made {
-            meta,
-            bytes: bytes.into(),
-        })
+        let bytes = bytes.into();
+        Ok((Made { meta, bytes }, logs))
     }
 
     /// Takes over a snapshot whose frames were fetched before; blocks. A crash leaves the old state or the new.
-    fn install(&self, meta: &SnapshotMeta, bytes: &[u8]) -> Result<(), StateDiskError> {
+    pub(super) fn install(&self, meta: &SnapshotMeta, bytes: &[u8]) -> Result<(), StateDiskError> {
         self.has_room()?;
         let _one = lock(&self.core.resting);
         let mut standing = self.standing();

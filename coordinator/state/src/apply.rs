@@ -55,6 +55,8 @@ impl State {
             | Command::FinishUpgrade { .. }
             | Command::NoteCertificates { .. }
             | Command::NoteOpsUrl { .. }
+            | Command::NoteWebRequest { .. }
+            | Command::SetWebCertificate { .. }
             | Command::SetAuthorities { .. }
             | Command::MoveNode { .. } => self.decide_world(&stamped.command, changes),
             Command::RemoveNode { node, token_key } => {

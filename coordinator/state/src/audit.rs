@@ -34,6 +34,7 @@ pub(crate) fn is_audited(command: &Command) -> bool {
         | Command::SetCheck(_)
         | Command::NoteCertificates { .. }
         | Command::NoteOpsUrl { .. }
+        | Command::NoteWebRequest { .. }
         | Command::NoteHosts { .. }
         | Command::SetGate { .. } => false,
         Command::RecordScores { last, .. } => *last,
@@ -58,6 +59,7 @@ pub(crate) fn is_audited(command: &Command) -> bool {
         | Command::MoveLater { .. }
         | Command::SetNeeds { .. }
         | Command::SeeIncidents { .. }
+        | Command::SetWebCertificate { .. }
         | Command::TakeBack { .. }
         | Command::FinishUpgrade { .. }
         | Command::RemoveNode { .. }

@@ -16,6 +16,8 @@ pub const REASON_BYTES_MAX: usize = 390;
 pub const REOPENINGS_MAX: usize = 500;
 /// Bytes of a certificate in PEM.
 pub const CERTIFICATE_BYTES_MAX: usize = 16 * 1024;
+/// Bytes of a node's signing request for browsers, or of its chain; those of public CAs have 3,000 to 6,000.
+pub const WEB_BYTES_MAX: usize = 16 * 1024;
 /// Bytes of a wrapped secret: the answer key of the greatest paper.
 pub const WRAPPED_BYTES_MAX: usize = 256 * 1024;
 

@@ -345,6 +345,20 @@ pub enum Command {
         /// As [`crate::Incident`] names them.
         ids: Vec<u64>,
     } = 39,
+    /// A node asks for a certificate that browsers trust; whoever proposes it has read the request.
+    NoteWebRequest {
+        /// Which.
+        node: NodeId,
+        /// Its signing request, PEM.
+        request: String,
+    } = 40,
+    /// Such a certificate, for the feed; whoever proposes it has compared it with the request.
+    SetWebCertificate {
+        /// Whose.
+        node: NodeId,
+        /// The chain, PEM.
+        chain: String,
+    } = 41,
 }
 
 impl Command {
@@ -385,6 +399,8 @@ impl Command {
             Self::TakeBackSitting { .. } => "take sitting back",
             Self::NoteOpsUrl { .. } => "note ops address",
             Self::SeeIncidents { .. } => "see incidents",
+            Self::NoteWebRequest { .. } => "note web request",
+            Self::SetWebCertificate { .. } => "set web certificate",
             Self::SetNeeds { .. } => "set needs of candidates",
             Self::NoteCertificates { .. } => "note certificates",
             Self::SetAuthorities { .. } => "set certificate authorities",

@@ -43,6 +43,8 @@ impl State {
         let (authorities, orders) = (registry.authorities.get(&()), registry.reopenings.get(&district));
         index.extend(authorities.map(|row| (row.revision, DocumentKey::Authorities)));
         index.extend(orders.map(|row| (row.revision, DocumentKey::Reopenings)));
+        let web = registry.web_in(district).map(|(_, row)| row.revision).max();
+        index.extend(web.map(|revision| (revision, DocumentKey::WebCertificates)));
         if registry.counters().directory > Revision(0) {
             index.push((registry.counters().directory, DocumentKey::Directory));
         }
@@ -88,6 +90,12 @@ impl State {
             }
             DocumentKey::Reopenings => {
                 Document::Reopenings(registry.reopenings.get(&district)?.orders.clone())
+            }
+            DocumentKey::WebCertificates => {
+                let chains = registry
+                    .web_in(district)
+                    .map(|(node, row)| (node, row.chain.clone()));
+                Document::WebCertificates(chains.collect())
             }
             DocumentKey::Directory => Document::Directory(self.directory()),
             DocumentKey::Roster(page) => Document::Roster(self.roster_page(district, page)),

@@ -5,7 +5,7 @@
 use crate::{command::Command, state::State};
 
 /// The level of this program. 0 is that of 18 December 2026.
-pub const LEVEL: u16 = 2;
+pub const LEVEL: u16 = 3;
 
 impl State {
     /// The level that all coordinators of this cluster have.
@@ -17,6 +17,9 @@ impl State {
 impl Command {
     /// The command as coordinators of this level know it. `None` where they have no words for it.
     pub fn at_level(self, level: u16) -> Option<Self> {
+        if let Self::NoteWebRequest { .. } | Self::SetWebCertificate { .. } = self {
+            return (level > 2).then_some(self);
+        }
         if let Self::NoteCertificates { .. }
         | Self::NoteOpsUrl { .. }
         | Self::SetNeeds { .. }

@@ -61,7 +61,7 @@ pub use query::{LogCounts, SittingAttempts};
 pub use reconcile::{Difference, DistrictReconciliation, Reconciliation};
 pub use registry::{
     APPROVAL_LIFE_MS, AnswerKeyRow, ApprovalRow, AuthorisedRow, Cluster, CoordinatorRow, DistrictRow,
-    JoinRow, NodeContact, NodeRow, OfficerRow, PaperRow, ScheduleRow, WithdrawalRow,
+    JoinRow, NodeContact, NodeRow, OfficerRow, PaperRow, ScheduleRow, WebRow, WithdrawalRow,
 };
 pub use rejection::{Rejection, RejectionKind};
 pub use rest::{Recalled, Rest};

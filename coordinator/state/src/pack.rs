@@ -58,6 +58,7 @@ pub fn pack_of(key: &[u8]) -> Option<Vec<u8>> {
         | Tag::Reopenings
         | Tag::OpsUrls
         | Tag::Seen
+        | Tag::Web
         | Tag::Needs
         | Tag::NeedsPages
         | Tag::Lost => None,

@@ -25,7 +25,7 @@ use crate::{
     alarm::Alarm,
     audit::AuditEntry,
     command::EvidenceKeys,
-    registry::{Cluster, CoordinatorRow, DistrictRow, JoinRow, NodeRow},
+    registry::{Cluster, CoordinatorRow, DistrictRow, JoinRow, NodeRow, WebRow},
     state::State,
 };
 
@@ -54,6 +54,11 @@ impl State {
             .or_else(joined)
             .filter(|url| !url.is_empty())
             .cloned()
+    }
+
+    /// What a node asked for browsers, and what it got.
+    pub fn web(&self, node: NodeId) -> Option<&WebRow> {
+        self.registry.web.get(&node)
     }
 
     /// A district.

@@ -16,6 +16,7 @@ mod reopenings;
 mod roster;
 mod rows;
 mod sittings;
+mod web;
 
 use protocol::{
     feed::{FormerTokenKey, Release},
@@ -39,6 +40,7 @@ use reopenings::ReopeningsRow;
 pub(crate) use roster::PageIndex;
 pub use rows::{AnswerKeyRow, Cluster, CoordinatorRow, DistrictRow, JoinRow, NodeContact, NodeRow, PaperRow};
 pub(crate) use rows::{CandidateRow, Counters, PageRow, ReleaseRow, SittingRow};
+pub use web::WebRow;
 
 use crate::{
     effects::Changes,
@@ -88,6 +90,8 @@ pub(crate) struct Registry {
     pub(crate) ops_urls: Table<CoordinatorId, String>,
     /// Incidents that a person has seen.
     pub(crate) seen: Table<Number, ()>,
+    /// Certificates that browsers trust, and the nodes' requests for them.
+    pub(crate) web: Table<NodeId, WebRow>,
     /// Officers and what they decided.
     pub(crate) consent: Consent,
     /// What nodes must hold.
@@ -124,6 +128,7 @@ impl Registry {
             reopenings: Table::new(Tag::Reopenings),
             ops_urls: Table::new(Tag::OpsUrls),
             seen: Table::new(Tag::Seen),
+            web: Table::new(Tag::Web),
             consent: Consent::new(),
             gates: Gates::new(),
             page_index: PageIndex::default(),

@@ -84,6 +84,7 @@ impl State {
             .chain(registry.needs.rows())
             .chain(registry.needs_pages.rows())
             .chain(registry.seen.rows())
+            .chain(registry.web.rows())
     }
 
     fn consent_rows(&self) -> impl Iterator<Item = (Vec<u8>, Vec<u8>)> {
@@ -113,6 +114,7 @@ impl State {
             Tag::Lost => registry.lost.load(key, value),
             Tag::Certificates => registry.certificates.load(key, value),
             Tag::Authorities => registry.authorities.load(key, value),
+            Tag::Web => registry.web.load(key, value),
             Tag::Seen => registry.seen.load(key, value),
             Tag::OpsUrls => registry.ops_urls.load(key, value),
             Tag::Needs => registry.needs.load(key, value),

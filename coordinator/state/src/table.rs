@@ -62,10 +62,11 @@ pub(crate) enum Tag {
     Needs = 43,
     NeedsPages = 44,
     Seen = 45,
+    Web = 46,
 }
 
 impl Tag {
-    const ALL: [Self; 45] = [
+    const ALL: [Self; 46] = [
         Self::Counters,
         Self::Cluster,
         Self::Districts,
@@ -111,6 +112,7 @@ impl Tag {
         Self::Needs,
         Self::NeedsPages,
         Self::Seen,
+        Self::Web,
     ];
 
     /// The table that a row's first byte names.

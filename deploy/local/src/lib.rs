@@ -27,5 +27,6 @@ mod sign_ins;
 pub mod simulation;
 pub mod status;
 pub mod system;
-pub mod teacher;
 mod welcome;
+
+pub use teacher;

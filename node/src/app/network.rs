@@ -46,6 +46,7 @@ impl Network {
         own: &Own,
         endpoint: &Endpoint,
         storage: Storage,
+        errands: replicate::Errands,
         tasks: &Tasks,
     ) -> Result<Self> {
         let reporter = reporter_of(own, &storage);
@@ -71,11 +72,9 @@ impl Network {
         let ship = ship::start(settings.ship.clone(), parts, tasks);
         let links = Links::default();
         let generation = gossip::next_generation(&data.generation(), time.now())?;
+        let node = own.node;
         let parts = gossip::Parts {
-            own: Member {
-                node: own.node,
-                generation,
-            },
+            own: Member { node, generation },
             links: links.clone(),
             vitals: vitals_of(own.node, &attempts, &time, &feed, &ship),
         };
@@ -109,6 +108,7 @@ impl Network {
             on_disk,
             links,
             gossip: gossip.clone(),
+            errands,
         };
         accept::start(parts, tasks);
         Ok(Self {

@@ -1,4 +1,4 @@
-//! `config show`: every setting, its value and who set it.
+//! `config show`: every setting, its value and who set it. `config set` changes one.
 
 use daemon::stdout;
 
@@ -13,4 +13,30 @@ pub(super) fn show(place: &Where) -> Result<(), Failure> {
         stdout::line(shown)?;
     }
     Ok(())
+}
+
+/// The flags of `config set`.
+#[derive(Debug, clap::Args)]
+pub(super) struct Set {
+    #[command(flatten)]
+    place: Where,
+    /// The setting, as `config show` names it.
+    key: String,
+    /// Its value; of a list, the parts with commas between them.
+    value: String,
+}
+
+pub(super) fn set(Set { place, key, value }: &Set) -> Result<(), Failure> {
+    upkeep::Package::NODE.may_be_read(&place.data)?;
+    let file = place
+        .config
+        .clone()
+        .unwrap_or_else(|| place.data().configuration());
+    upkeep::setting::set(&file, key, value, |trial| {
+        crate::config::layers(&place.data(), Some(trial))?.load::<NodeSettings>()?;
+        Ok(())
+    })?;
+    Ok(stdout::line(
+        "It holds from the next start. When nobody sits: sudo systemctl restart pariksha-node",
+    )?)
 }

@@ -18,37 +18,49 @@ use crate::join::{self, Request, Welcome};
 pub(super) struct Join {
     /// The data directory to make.
     #[arg(long, value_name = "DIR", env = "PARIKSHA_NODE_DATA")]
-    data: PathBuf,
+    pub(super) data: PathBuf,
     /// The one-time token.
     #[arg(long)]
-    token: String,
+    pub(super) token: String,
     /// A coordinator to join at and to deliver to; may be given several times.
     #[arg(long = "coordinator", value_name = "HOST:PORT", required = true)]
-    coordinators: Vec<String>,
+    pub(super) coordinators: Vec<String>,
     /// Where this node links (UDP). Peers are told the same address; for 0.0.0.0 that by which this machine reaches the centre.
     #[arg(long, value_name = "HOST:PORT", default_value = "0.0.0.0:7411")]
-    link_address: String,
+    pub(super) link_address: String,
     /// How peers reach the link, where that is another address than it is bound to (a NAT, a relay).
     #[arg(long, value_name = "HOST:PORT")]
-    advertise_link_address: Option<String>,
+    pub(super) advertise_link_address: Option<String>,
     /// Where HTTPS is served to candidates.
     #[arg(long, value_name = "IP:PORT", default_value = "0.0.0.0:8443")]
-    https_address: SocketAddr,
+    pub(super) https_address: SocketAddr,
     /// Where plain HTTP is served; loopback only.
     #[arg(long, value_name = "IP:PORT")]
-    plain_address: Option<SocketAddr>,
+    pub(super) plain_address: Option<SocketAddr>,
     /// The operator port: health, metrics, status.
     #[arg(long, value_name = "IP:PORT", default_value = "127.0.0.1:7412")]
-    operator_address: SocketAddr,
+    pub(super) operator_address: SocketAddr,
     /// How candidates reach this node, e.g. https://mumbai-1.example:8443.
     #[arg(long, value_name = "URL")]
-    public_url: Option<String>,
+    pub(super) public_url: Option<String>,
     /// A further host name or address that the HTTPS certificate shall be for; may be given several times.
     #[arg(long = "name", value_name = "HOST")]
-    names: Vec<String>,
+    pub(super) names: Vec<String>,
 }
 
 pub(super) fn run(flags: &Join) -> Result<(), Failure> {
+    let welcome = joined(flags)?;
+    Ok(stdout::line(format_args!(
+        "Joined as node {} ({}) of district {}. Start it with: pariksha-node run --data {}",
+        welcome.node,
+        welcome.name,
+        welcome.district,
+        flags.data.display()
+    ))?)
+}
+
+/// Spends the token, and writes the data directory.
+pub(super) fn joined(flags: &Join) -> Result<Welcome, Failure> {
     if let Some(plain) = flags.plain_address
         && !plain.ip().is_loopback()
     {
@@ -69,15 +81,7 @@ pub(super) fn run(flags: &Join) -> Result<(), Failure> {
     };
     let bind = link_bind(&flags.link_address)?;
     let configuration = |_: &Welcome| configuration(flags, bind);
-    let welcome = runtime.block_on(join::join(&request, &Limits::default(), configuration))?;
-    stdout::line(format_args!(
-        "Joined as node {} ({}) of district {}. Start it with: pariksha-node run --data {}",
-        welcome.node,
-        welcome.name,
-        welcome.district,
-        flags.data.display()
-    ))?;
-    Ok(())
+    Ok(runtime.block_on(join::join(&request, &Limits::default(), configuration))?)
 }
 
 fn public_url(flags: &Join) -> anyhow::Result<String> {

@@ -1,28 +1,26 @@
 //! What a command has the running node on this machine do, at its operator port. Asked by the commands that change something;
 //! the node refuses in a sentence, which is what the command says then.
 
-use std::{
-    net::{IpAddr, SocketAddr, UdpSocket},
-    time::Duration,
-};
+use std::{net::SocketAddr, time::Duration};
 
 use anyhow::{Context, anyhow};
 use reqwest::{Client, RequestBuilder, StatusCode};
 use serde::{Serialize, de::DeserializeOwned};
 
 use super::{FAILURE, Failure, NOT_SOUND, UNREACHABLE, Where, status};
-use crate::{config::NodeSettings, status::Report};
+use crate::{
+    config::NodeSettings,
+    status::{Care, Report},
+};
 
-/// Whether an address is one of this machine's: nobody else's can be listened at.
-pub(super) fn is_here(address: IpAddr) -> bool {
-    UdpSocket::bind((address, 0)).is_ok()
-}
+/// How long the node may take when it asks the other nodes first.
+pub(super) const CARE_MAX: Duration = Duration::from_secs(35);
 
 /// Which node is asked, and how its answer is shown.
 #[derive(Debug, clap::Args)]
 pub(super) struct Here {
     #[command(flatten)]
-    place: Where,
+    pub(super) place: Where,
     /// The operator port, if it is not the configured one.
     #[arg(long, value_name = "IP:PORT")]
     operator_address: Option<SocketAddr>,
@@ -32,6 +30,26 @@ pub(super) struct Here {
 }
 
 impl Here {
+    /// The package's service.
+    pub(super) fn packaged() -> Self {
+        Self {
+            place: Where::packaged(),
+            operator_address: None,
+            json: false,
+        }
+    }
+
+    /// What somebody needs to know who looks after the node.
+    pub(super) fn care(&self) -> Result<Care, Failure> {
+        let port = self.port(CARE_MAX)?;
+        upkeep::block_on(port.answer(port.client.get(format!("http://{}/care", port.address))))?
+    }
+
+    /// Its operator port.
+    pub(super) fn port(&self, answer_max: Duration) -> Result<OperatorPort, Failure> {
+        OperatorPort::at(self.address()?, answer_max)
+    }
+
     /// How the node fares.
     pub(super) fn status(&self) -> Result<Report, Failure> {
         let runtime = tokio::runtime::Builder::new_current_thread()
@@ -50,11 +68,11 @@ impl Here {
     }
 
     /// The node's configuration.
-    pub(super) fn layers(&self) -> Result<daemon::Settings, daemon::SettingsError> {
+    pub(super) fn layers(&self) -> anyhow::Result<daemon::Settings> {
         self.place.layers()
     }
 
-    fn address(&self) -> Result<SocketAddr, Failure> {
+    pub(super) fn address(&self) -> Result<SocketAddr, Failure> {
         let settings: NodeSettings = self.layers()?.load()?;
         Ok(self.operator_address.unwrap_or(settings.operator.address))
     }
@@ -66,13 +84,8 @@ impl Here {
         form: &impl Serialize,
         answer_max: Duration,
     ) -> Result<T, Failure> {
-        let address = self.address()?;
-        let runtime = tokio::runtime::Builder::new_current_thread()
-            .enable_all()
-            .build()
-            .context("the runtime cannot be started")?;
-        let port = OperatorPort::at(address, answer_max)?;
-        runtime.block_on(port.post(path, |request| request.json(form)))
+        let port = self.port(answer_max)?;
+        upkeep::block_on(port.post(path, |request| request.json(form)))?
     }
 }
 
@@ -95,9 +108,13 @@ impl OperatorPort {
         path: &str,
         with: impl FnOnce(RequestBuilder) -> RequestBuilder,
     ) -> Result<T, Failure> {
-        let Self { address, client } = self;
-        let sent = with(client.post(format!("http://{address}{path}"))).send();
-        let answer = sent.await.map_err(|error| Failure {
+        self.answer(with(self.client.post(format!("http://{}{path}", self.address))))
+            .await
+    }
+
+    async fn answer<T: DeserializeOwned>(&self, request: RequestBuilder) -> Result<T, Failure> {
+        let address = self.address;
+        let answer = request.send().await.map_err(|error| Failure {
             error: anyhow::Error::new(error).context(format!(
                 "no node answers at {address}; is it running, and is operator.address right?"
             )),

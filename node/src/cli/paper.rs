@@ -12,10 +12,7 @@ use anyhow::{Context, bail};
 use daemon::stdout;
 use protocol::shares::{OFFICERS_MAX, Share};
 
-use super::{
-    Failure, Where,
-    operator_port::{OperatorPort, is_here},
-};
+use super::{Failure, Where, operator_port::OperatorPort};
 use crate::{
     config::NodeSettings,
     status::{OpenPaperAnswer, OpenPaperForm},
@@ -53,7 +50,7 @@ pub(super) fn run(command: &PaperCommand) -> Result<(), Failure> {
     let PaperCommand::Unlock(flags) = command;
     let settings: NodeSettings = flags.place.layers()?.load()?;
     let address = flags.operator_address.unwrap_or(settings.operator.address);
-    if !is_here(address.ip()) {
+    if !upkeep::machine::is_here(address.ip()) {
         return Err(
             anyhow::anyhow!("{address} is another machine: shares are given on the node itself").into(),
         );

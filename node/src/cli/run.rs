@@ -4,7 +4,7 @@ use std::{ffi::OsString, sync::Arc, time::Duration};
 
 use anyhow::Context;
 use daemon::{
-    CancellationToken, Hangup, Signals, SystemClock,
+    CancellationToken, Hangup, Service, Signals, SystemClock,
     machine::{OwnData, raise_open_files},
 };
 use store::SyncMode;
@@ -40,7 +40,9 @@ pub(super) fn run(place: &Where) -> Result<(), Failure> {
         let shutdown = CancellationToken::new();
         let signals =
             Signals::install(shutdown.clone(), Hangup::IsIgnored).context("signals cannot be caught")?;
+        let service = Service::begin();
         let app = App::start(&place.data(), &settings, Arc::new(SystemClock), shutdown).await?;
+        service.ready(app.pulse());
         let (fork, new_day, files) = (app.fork(), app.new_day(), app.files());
         let outcome = app.run().await;
         let reasons = Reasons {

@@ -54,6 +54,10 @@ pub struct Catalogue {
     pub authorities: Option<String>,
     /// Exams that the centre wants opened again.
     pub reopenings: Vec<Reopening>,
+    /// For the district's nodes, chains of certificates that browsers trust, PEM.
+    pub web: BTreeMap<NodeId, String>,
+    /// The simulated candidates of a drill, while there is one.
+    pub drilled: BTreeMap<CandidateId, Candidate>,
     /// How far in the feed this is.
     pub revision: Revision,
     /// Another number since the centre was put back from a copy: the same revision says something else then.
@@ -82,6 +86,8 @@ impl Default for Catalogue {
             lapsed: BTreeSet::new(),
             authorities: None,
             reopenings: Vec::new(),
+            web: BTreeMap::new(),
+            drilled: BTreeMap::new(),
             revision: Revision(0),
             world: 0,
         }
@@ -106,6 +112,7 @@ impl Catalogue {
                 Document::Directory(directory) => catalogue.directory = directory.clone(),
                 Document::Authorities(pem) => catalogue.authorities = Some(pem.clone()),
                 Document::Reopenings(orders) => catalogue.reopenings.clone_from(orders),
+                Document::WebCertificates(chains) => catalogue.web = chains.iter().cloned().collect(),
                 Document::Roster(_) => {}
                 Document::Needs(page) => catalogue.needs.extend(page.candidates.iter().cloned()),
                 Document::Sitting(sitting) => {

@@ -11,7 +11,7 @@ use protocol::{
     codec,
     feed::DocumentKey::{
         self, Authorities, Check, Directory, District, FormerKeys, Gate, Needs, Paper, Release, Reopenings,
-        Roster, Sitting, Withdrawal,
+        Roster, Sitting, WebCertificates, Withdrawal,
     },
 };
 use serde::{Deserialize, Serialize};
@@ -95,6 +95,6 @@ impl Lapsed {
 fn is_needed(key: &DocumentKey) -> bool {
     match key {
         District | FormerKeys | Directory | Sitting(_) | Paper(_) | Release(_) | Check(_) => true,
-        Roster(_) | Needs(_) | Gate(_) | Withdrawal(_) | Authorities | Reopenings => false,
+        Roster(_) | Needs(_) | Gate(_) | Withdrawal(_) | Authorities | Reopenings | WebCertificates => false,
     }
 }

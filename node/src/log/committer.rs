@@ -6,6 +6,7 @@
 
 use std::io;
 
+use daemon::Pulse;
 use protocol::{
     frame::{Frame, FrameBuilder, FrameError},
     ids::{LogId, Sequence},
@@ -49,6 +50,7 @@ pub(super) struct Committer {
     pub(super) written: mpsc::Sender<Written>,
     pub(super) mark: SharedMark,
     pub(super) disk: Disk,
+    pub(super) pulse: Pulse,
 }
 
 // === impl Committer ===
@@ -57,7 +59,7 @@ impl Committer {
     /// Commits batches until there will be no more.
     pub(super) fn run(mut self) -> Result<(), CommitterError> {
         while let Some(batch) = self.batches.next() {
-            let written = self.commit(batch)?;
+            let written = self.pulse.clone().during(|| self.commit(batch))?;
             if self.written.blocking_send(written).is_err() {
                 // Nobody can be told any more: the runtime is going down.
                 break;

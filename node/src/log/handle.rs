@@ -5,6 +5,7 @@
 
 use std::sync::Arc;
 
+use daemon::Pulse;
 use protocol::{
     frame::{EncodedRecord, Frame},
     ids::{LogId, Sequence},
@@ -45,6 +46,7 @@ pub(super) struct Shared {
     pub(super) copied: watch::Receiver<Sequence>,
     pub(super) live_peers: watch::Receiver<usize>,
     pub(super) disk: Disk,
+    pub(super) pulse: Pulse,
 }
 
 // === impl Log ===
@@ -134,6 +136,11 @@ impl Log {
     /// How many peers are connected and confirming.
     pub fn live_peers(&self) -> watch::Receiver<usize> {
         self.shared.live_peers.clone()
+    }
+
+    /// Shows whether the committer is stuck in a write.
+    pub fn pulse(&self) -> Pulse {
+        self.shared.pulse.clone()
     }
 
     /// The disk that it lies on.

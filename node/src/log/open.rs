@@ -10,7 +10,7 @@
 
 use std::{fs, path::Path, sync::Arc, time::Duration};
 
-use daemon::{CancellationToken, Tasks};
+use daemon::{CancellationToken, Pulse, Tasks};
 use protocol::{
     frame::Frame,
     ids::{Incarnation, LogId, NodeId, Sequence},
@@ -126,7 +126,9 @@ pub fn open(
         written,
         mark,
         disk: disk.clone(),
+        pulse: Pulse::default(),
     };
+    let pulse = committer.pulse.clone();
     start(committer, requests.clone(), tasks, closing)?;
     let tended = disk.clone();
     tasks.tend("disk-space", TEND_EVERY, move |_| tended.tend());
@@ -154,6 +156,7 @@ pub fn open(
         copied: copied_by_peer,
         live_peers: live,
         disk,
+        pulse,
     };
     Ok(Opened {
         log: Log {

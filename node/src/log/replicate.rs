@@ -19,7 +19,7 @@ use serde::{Deserialize, Serialize};
 
 pub use dialler::{Parts, start};
 pub use peers::{PeerView, Peers};
-pub use receiver::serve;
+pub use receiver::{Errands, serve};
 
 /// The `[peers]` part of the configuration.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

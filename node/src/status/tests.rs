@@ -212,6 +212,7 @@ fn parts(directory: &std::path::Path, feed: &Feed, log: &TestLog, tasks: &Tasks)
         renewal: Renewal::idle(tempfile::tempdir().unwrap().path()),
         metrics: Metrics::new("pariksha_node"),
         mover: None,
+        care: None,
         exporter: None,
     }
 }

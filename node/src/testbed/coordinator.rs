@@ -150,7 +150,14 @@ async fn serve_link(connection: Connection, held: Arc<Mutex<Held>>) {
                 Ok(Some(Open::Frames { log, from })) => serve_frames(stream, log, from, &held).await,
                 Ok(Some(Open::Logs)) => serve_logs(stream, &held).await,
                 Ok(
-                    Some(Open::Introduce(_) | Open::Move(_) | Open::Lost(_) | Open::Certificates(_)) | None,
+                    Some(
+                        Open::Introduce(_)
+                        | Open::Move(_)
+                        | Open::Lost(_)
+                        | Open::Certificates(_)
+                        | Open::WebRequest(_),
+                    )
+                    | None,
                 )
                 | Err(_) => {}
             }

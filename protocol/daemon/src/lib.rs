@@ -8,6 +8,7 @@
 //! 3. A `CancellationToken` is made; [`Signals::install`] cancels it on SIGTERM or SIGINT.
 //! 4. [`Tasks`] owns every task and thread; the end of a critical one cancels the same token.
 //! 5. [`Tasks::join`] waits for the token, grants a grace time and gives the [`Outcome`] that main returns.
+//! 6. All the while a [`Service`] tells systemd that the daemon is ready, and alive.
 //!
 //! Time comes from a [`Clock`], figures for operators go to [`Metrics`], what a command was asked for to [`stdout`]. Servers
 //! [`hear_out`] whoever sends them what they refuse, so that the reason is read; ports on loopback ask [`local_user`] who is there. A daemon that must begin anew does so by
@@ -19,6 +20,7 @@ pub mod local_user;
 pub mod machine;
 pub mod metrics;
 mod run_again;
+mod service;
 pub mod settings;
 pub mod signals;
 pub mod stdout;
@@ -28,6 +30,7 @@ pub mod telemetry;
 pub use clock::{Clock, ManualClock, SystemClock};
 pub use metrics::Metrics;
 pub use run_again::run_again;
+pub use service::{Pulse, Service};
 pub use settings::{Origin, Settings, SettingsError, Shown};
 pub use signals::{Hangup, Signals};
 pub use tasks::{Ended, Outcome, TaskEnd, TaskResult, Tasks};

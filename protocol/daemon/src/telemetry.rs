@@ -3,6 +3,7 @@
 //! Called once by each main, after the settings are loaded. stdout belongs to a command's data and is never
 //! written here. Logging never waits for whoever reads, and never fails: see [`lines`].
 
+mod journal;
 mod lines;
 
 use std::fmt;
@@ -15,7 +16,7 @@ use tracing_subscriber::fmt::MakeWriter;
 use tracing_subscriber::util::SubscriberInitExt;
 use tracing_subscriber::{EnvFilter, filter::ParseError};
 
-use self::lines::Lines;
+use self::{journal::Levelled, lines::Lines};
 
 /// Where this process logs to, once the log has started.
 static LINES: OnceLock<Lines> = OnceLock::new();
@@ -93,10 +94,7 @@ pub fn init(settings: &LogSettings) -> Result<Started, TelemetryError> {
 fn start(settings: &LogSettings) -> Result<Started, TelemetryError> {
     let on_terminal = stderr().is_terminal();
     let lines = Lines::to(stderr())?;
-    let writer = {
-        let lines = lines.clone();
-        move || lines.clone()
-    };
+    let writer = Levelled::for_stderr(lines.clone());
     let installed = match shape(settings.format, on_terminal) {
         Shape::Json => json(settings, writer)?.try_init(),
         Shape::Plain => text(settings, Colour::Off, writer)?.try_init(),

@@ -1,13 +1,13 @@
 //! A link to a member of the cluster: streams, datagrams, and who the other side is.
 //!
-//! The name comes from the peer's certificate, checked under the CA, and never from what the peer says. No type of
-//! the transport shows in this face, so that the same can run over TLS on TCP where UDP is dropped.
+//! The name comes from the peer's certificate, checked under the CA, and never from what the peer says.
 
 use std::net::SocketAddr;
 
 use bytes::Bytes;
 use quinn::SendDatagramError;
 
+use crate::carrier::Carrier;
 use crate::certificate::{self, CertificateError};
 use crate::closed::{self, Closed, code};
 use crate::handshake::{Protocol, presented_chain};
@@ -51,13 +51,18 @@ pub struct Connection {
     inner: quinn::Connection,
     peer: PeerName,
     version: u16,
+    carrier: Carrier,
     message_bytes_max: usize,
 }
 
 // === impl Connection ===
 
 impl Connection {
-    pub(crate) fn of_member(inner: quinn::Connection, limits: &Limits) -> Result<Self, MemberError> {
+    pub(crate) fn of_member(
+        inner: quinn::Connection,
+        carrier: Carrier,
+        limits: &Limits,
+    ) -> Result<Self, MemberError> {
         let Some(Protocol::Member(version)) = Protocol::of(&inner) else {
             return Err(MemberError::NoProtocol);
         };
@@ -67,6 +72,7 @@ impl Connection {
             inner,
             peer,
             version,
+            carrier,
             message_bytes_max: limits.message_bytes_max,
         })
     }
@@ -79,6 +85,11 @@ impl Connection {
     /// The version of the protocol that both sides agreed on.
     pub fn protocol_version(&self) -> u16 {
         self.version
+    }
+
+    /// What carries it.
+    pub fn carrier(&self) -> Carrier {
+        self.carrier
     }
 
     /// Opens a stream; waits while the peer has as many open as it allows. The peer sees it with the first message.

@@ -1,4 +1,4 @@
-//! One UDP socket that both dials and answers.
+//! One UDP socket that both dials and answers, and the tunnels that stand in for it where UDP is dropped.
 //!
 //! Node and coordinator bind one endpoint at start and shut it down last. Accepting is in two steps so that a slow
 //! handshake never holds up the next: [`Endpoint::accept`] in the owner's loop, [`crate::Incoming::establish`] in a task
@@ -7,12 +7,17 @@
 use std::io;
 use std::net::{SocketAddr, UdpSocket};
 use std::sync::{Arc, PoisonError, RwLock};
+use std::time::Duration;
 
-use tokio::time::timeout;
+use tokio::net::{TcpListener, TcpStream};
+use tokio::sync::{Mutex, OwnedSemaphorePermit, Semaphore, mpsc, watch};
+use tokio::task::JoinSet;
+use tokio::time::{sleep, timeout};
 
+use crate::carrier::Carrier;
 use crate::closed::{Closed, SHUTDOWN_WAIT, code};
 use crate::connection::Connection;
-use crate::dial::{ConnectError, dial};
+use crate::dial::{Call, ConnectError};
 use crate::identity::Identity;
 use crate::incoming::Incoming;
 use crate::join::{Joining, renewal_connect};
@@ -20,7 +25,14 @@ use crate::limits::{Limits, LimitsError};
 use crate::name::PeerName;
 use crate::times::Times;
 use crate::tls::{self, Guests, TlsError};
+use crate::tunnel;
 use crate::verifier::Expect;
+
+/// Peers that came by TCP and wait to be accepted.
+const TUNNELLED_MAX: usize = 64;
+
+/// The pause after a failed accept: the system is out of file handles or the like.
+const ACCEPT_PAUSE: Duration = Duration::from_millis(100);
 
 /// Why an endpoint could not be bound.
 #[derive(Debug, thiserror::Error)]
@@ -51,6 +63,14 @@ pub struct Endpoint {
     guests: Guests,
     times: Times,
     limits: Arc<Limits>,
+    tunnels: Arc<Tunnels>,
+}
+
+#[derive(Debug)]
+struct Tunnels {
+    closing: watch::Sender<bool>,
+    arrive: mpsc::Sender<quinn::Incoming>,
+    arrived: Mutex<mpsc::Receiver<quinn::Incoming>>,
 }
 
 // === impl Endpoint ===
@@ -84,7 +104,14 @@ impl Endpoint {
             })
             .map_err(|source| BindError::Address { address, source })?;
         let identity = Arc::new(RwLock::new(identity.clone()));
+        let (arrive, arrived) = mpsc::channel(TUNNELLED_MAX);
+        let tunnels = Tunnels {
+            closing: watch::Sender::new(false),
+            arrive,
+            arrived: Mutex::new(arrived),
+        };
         Ok(Self {
+            tunnels: Arc::new(tunnels),
             socket,
             identity,
             guests,
@@ -112,11 +139,27 @@ impl Endpoint {
             let identity = self.identity.read().unwrap_or_else(PoisonError::into_inner);
             tls::member_client_config(&identity, expected, self.times.clone(), &self.limits)?
         };
-        let name = expected.server_name();
-        let connection = dial(&self.socket, config, address, &name, &self.limits).await?;
-        Connection::of_member(connection, &self.limits).map_err(|error| ConnectError::Refused {
+        let call = Call {
+            config,
             address,
-            reason: Closed::RefusedHere(error.to_string()),
+            server_name: expected.server_name(),
+            limits: &self.limits,
+        };
+        // A node's TCP port is the exam page's, and no office stands between the nodes of a district.
+        let dialled = if matches!(
+            expected,
+            Expect::AnyCoordinator | Expect::Exactly(PeerName::Coordinator(_))
+        ) {
+            call.by_either(&self.socket, Some(self.tunnels.closing.subscribe()))
+                .await?
+        } else {
+            call.by_udp(&self.socket).await?
+        };
+        Connection::of_member(dialled.connection, dialled.carrier, &self.limits).map_err(|error| {
+            ConnectError::Refused {
+                address,
+                reason: Closed::RefusedHere(error.to_string()),
+            }
         })
     }
 
@@ -126,7 +169,11 @@ impl Endpoint {
     /// show that it owns its address.
     pub async fn accept(&self) -> Option<Incoming> {
         loop {
-            let incoming = self.socket.accept().await?;
+            let tunnelled = async { self.tunnels.arrived.lock().await.recv().await };
+            let incoming = tokio::select! {
+                incoming = self.socket.accept() => incoming?,
+                Some(incoming) = tunnelled => return Some(Incoming::new(incoming, Carrier::Tcp, self.limits.clone())),
+            };
             let open = self.socket.open_connections();
             if open >= self.limits.connections_max {
                 tracing::warn!(remote = %incoming.remote_address(), open, "too many links: one is refused");
@@ -135,9 +182,43 @@ impl Endpoint {
                 // It may retry, so this cannot fail; if it did, the incoming link is dropped and so refused.
                 let _ = incoming.retry();
             } else {
-                return Some(Incoming::new(incoming, self.limits.clone()));
+                return Some(Incoming::new(incoming, Carrier::Udp, self.limits.clone()));
             }
         }
+    }
+
+    /// Takes links by TCP too, for as long as this is polled; they come out of [`Self::accept`]. Beyond the most connections that the
+    /// limits allow, further ones are closed.
+    pub async fn answer_tcp(self, listener: TcpListener) {
+        let places = Arc::new(Semaphore::new(self.limits.connections_max));
+        let mut opening = JoinSet::new();
+        loop {
+            let accepted = listener.accept().await;
+            while opening.try_join_next().is_some() {}
+            match (accepted, Arc::clone(&places).try_acquire_owned()) {
+                (Ok((stream, _)), Ok(place)) => {
+                    let limit = self.limits.handshake_timeout();
+                    opening.spawn(timeout(limit, self.clone().take_tunnel(stream, place)));
+                }
+                (Ok((_, remote)), Err(_)) => tracing::warn!(%remote, "too many links by TCP: one is refused"),
+                (Err(error), _) => {
+                    tracing::warn!(%error, "a link by TCP could not be accepted");
+                    sleep(ACCEPT_PAUSE).await;
+                }
+            }
+        }
+    }
+
+    /// Whoever opens a tunnel and sends no link through it is not worth a word: the port is scanned all day.
+    async fn take_tunnel(self, stream: TcpStream, place: OwnedSemaphorePermit) -> Option<()> {
+        let identity = self.identity();
+        let around = tls::tunnel_server_config(&identity).ok()?;
+        let inside = tls::server_config(&identity, self.guests, self.times.clone(), &self.limits).ok()?;
+        let closing = self.tunnels.closing.subscribe();
+        let socket = tunnel::take(stream, (around, inside), closing, place)
+            .await
+            .ok()?;
+        self.tunnels.arrive.send(socket.accept().await?).await.ok()
     }
 
     /// Dials a coordinator for a new certificate; works with one that has expired too, and allows nothing else.
@@ -164,6 +245,7 @@ impl Endpoint {
     /// Closes every link and accepts no more. Returns at once.
     pub fn close(&self) {
         self.socket.close(code::DONE.into(), b"the process stops");
+        self.tunnels.closing.send_replace(true);
     }
 
     /// Closes every link and waits, [`SHUTDOWN_WAIT`] at most, until the peers have heard of it.

@@ -10,8 +10,10 @@ use rustls_pki_types::CertificateDer;
 /// withdrawals, and nodes say why they are not ready. Since 4 coordinators show themselves on each link, and a node says which
 /// documents it holds. Since 5 the feed carries the tokens' former keys, a node may say that it is reached elsewhere, and coordinators
 /// know the commands that wait for the end of an upgrade. Since 6 the CA can be replaced, a node says what certificates it has, and
-/// the centre can have exams opened again.
+/// the centre can have exams opened again. Since 7 the feed carries certificates for browsers, and nodes look at each other and hold
+/// drills.
 pub const MEMBER_PROTOCOLS: &[&str] = &[
+    "pariksha/7",
     "pariksha/6",
     "pariksha/5",
     "pariksha/4",
@@ -25,6 +27,9 @@ pub const JOIN_PROTOCOLS: &[&str] = &["pariksha-join/1"];
 /// The versions of the protocol of renewing a certificate that we speak, the newest first.
 pub const RENEWAL_PROTOCOLS: &[&str] = &["pariksha-renew/1"];
 
+/// The versions of the protocol of looking at the way to the centre that we speak, the newest first.
+pub const PROBE_PROTOCOLS: &[&str] = &["pariksha-probe/1"];
+
 /// What ALPN agreed on.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Protocol {
@@ -34,6 +39,8 @@ pub(crate) enum Protocol {
     Join,
     /// For a new certificate.
     Renewal,
+    /// For a look.
+    Probe,
 }
 
 // === impl Protocol ===
@@ -48,6 +55,9 @@ impl Protocol {
         }
         if RENEWAL_PROTOCOLS.contains(&name.as_str()) {
             return Some(Self::Renewal);
+        }
+        if PROBE_PROTOCOLS.contains(&name.as_str()) {
+            return Some(Self::Probe);
         }
         let known = MEMBER_PROTOCOLS.contains(&name.as_str());
         let (_, version) = name.split_once('/').filter(|_| known)?;

@@ -4,13 +4,17 @@
 //! browser that comes back after a drop skips the expensive half of the handshake. No client certificates: candidates
 //! and ops show who they are by tokens.
 
+use std::net::IpAddr;
 use std::sync::{Arc, PoisonError, RwLock};
 
 use rustls::ServerConfig;
 use rustls::crypto::aws_lc_rs::Ticketer;
+use rustls::server::{ClientHello, ResolvesServerCert};
+use rustls::sign::CertifiedKey;
 use rustls::version::{TLS12, TLS13};
 use rustls_pki_types::pem::PemObject;
-use rustls_pki_types::{CertificateDer, PrivateKeyDer};
+use rustls_pki_types::{CertificateDer, PrivateKeyDer, ServerName};
+use webpki::EndEntityCert;
 
 use crate::tls::provider;
 
@@ -38,13 +42,7 @@ pub fn server_config(
     certificate_chain_pem: &(impl AsRef<[u8]> + ?Sized),
     key_pem: &(impl AsRef<[u8]> + ?Sized),
 ) -> Result<Arc<ServerConfig>, HttpsError> {
-    let chain: Vec<CertificateDer<'static>> = CertificateDer::pem_slice_iter(certificate_chain_pem.as_ref())
-        .collect::<Result<_, _>>()
-        .map_err(HttpsError::Chain)?;
-    if chain.is_empty() {
-        return Err(HttpsError::NoCertificate);
-    }
-    let key = PrivateKeyDer::from_pem_slice(key_pem.as_ref()).map_err(HttpsError::Key)?;
+    let (chain, key) = read(certificate_chain_pem.as_ref(), key_pem.as_ref())?;
     let mut config = ServerConfig::builder_with_provider(provider())
         .with_protocol_versions(&[&TLS13, &TLS12])?
         .with_no_client_auth()
@@ -54,26 +52,117 @@ pub fn server_config(
     Ok(Arc::new(config))
 }
 
+fn read(
+    chain: &[u8],
+    key: &[u8],
+) -> Result<(Vec<CertificateDer<'static>>, PrivateKeyDer<'static>), HttpsError> {
+    let chain: Vec<CertificateDer<'static>> = CertificateDer::pem_slice_iter(chain)
+        .collect::<Result<_, _>>()
+        .map_err(HttpsError::Chain)?;
+    if chain.is_empty() {
+        return Err(HttpsError::NoCertificate);
+    }
+    Ok((
+        chain,
+        PrivateKeyDer::from_pem_slice(key).map_err(HttpsError::Key)?,
+    ))
+}
+
 /// The settings that new connections are accepted with: changed when a certificate was renewed. Clones are the same.
 #[derive(Debug, Clone)]
-pub struct InUse(Arc<RwLock<Arc<ServerConfig>>>);
+pub struct InUse(Arc<RwLock<Shown>>);
+
+#[derive(Debug)]
+struct Shown {
+    own: Arc<ServerConfig>,
+    trusted: Option<Trusted>,
+    both: Arc<ServerConfig>,
+}
+
+/// A certificate that browsers trust, with its key.
+#[derive(Debug, Clone)]
+pub struct Trusted {
+    key: Arc<CertifiedKey>,
+    is_for_an_address: bool,
+}
+
+/// Shows the trusted certificate to who asks for one of its names, and the machine's own to everybody else.
+#[derive(Debug)]
+struct ByName {
+    trusted: Trusted,
+    own: Arc<dyn ResolvesServerCert>,
+}
+
+impl Trusted {
+    /// Of a chain and its key, both in PEM.
+    pub fn of(chain_pem: &str, key_pem: &str) -> Result<Self, HttpsError> {
+        let (chain, key) = read(chain_pem.as_bytes(), key_pem.as_bytes())?;
+        let names = crate::certificate::https_names(chain_pem).unwrap_or_default();
+        Ok(Self {
+            key: Arc::new(CertifiedKey::from_der(chain, key, &provider())?),
+            is_for_an_address: names.iter().any(|name| name.parse::<IpAddr>().is_ok()),
+        })
+    }
+
+    fn is_for(&self, host: &str) -> Option<()> {
+        let leaf = EndEntityCert::try_from(self.key.cert.first()?).ok()?;
+        leaf.verify_is_valid_for_subject_name(&ServerName::try_from(host).ok()?)
+            .ok()
+    }
+}
+
+impl ResolvesServerCert for ByName {
+    fn resolve(&self, hello: ClientHello<'_>) -> Option<Arc<CertifiedKey>> {
+        // A browser that was given an address names no host.
+        let fits = hello
+            .server_name()
+            .map_or(self.trusted.is_for_an_address, |host| {
+                self.trusted.is_for(host).is_some()
+            });
+        if fits {
+            Some(Arc::clone(&self.trusted.key))
+        } else {
+            self.own.resolve(hello)
+        }
+    }
+}
 
 // === impl InUse ===
 
 impl InUse {
     /// These at first.
     pub fn with(settings: Arc<ServerConfig>) -> Self {
-        Self(Arc::new(RwLock::new(settings)))
+        Self(Arc::new(RwLock::new(Shown {
+            own: Arc::clone(&settings),
+            trusted: None,
+            both: settings,
+        })))
     }
 
     /// Those of now.
     pub fn now(&self) -> Arc<ServerConfig> {
-        Arc::clone(&self.0.read().unwrap_or_else(PoisonError::into_inner))
+        Arc::clone(&self.0.read().unwrap_or_else(PoisonError::into_inner).both)
     }
 
     /// From now on these; open connections go on with theirs.
     pub fn change(&self, settings: Arc<ServerConfig>) {
-        *self.0.write().unwrap_or_else(PoisonError::into_inner) = settings;
+        self.update(|shown| shown.own = settings);
+    }
+
+    /// From now on this certificate is shown for its names, in the place of the machine's own.
+    pub fn prefer(&self, trusted: Option<Trusted>) {
+        self.update(|shown| shown.trusted = trusted);
+    }
+
+    fn update(&self, change: impl FnOnce(&mut Shown)) {
+        let mut shown = self.0.write().unwrap_or_else(PoisonError::into_inner);
+        change(&mut shown);
+        let mut both = ServerConfig::clone(&shown.own);
+        if let Some(trusted) = shown.trusted.clone() {
+            let own = Arc::clone(&both.cert_resolver);
+            both.cert_resolver = Arc::new(ByName { trusted, own });
+        }
+        shown.both = Arc::new(both);
     }
 }
 

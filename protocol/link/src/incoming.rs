@@ -8,6 +8,7 @@ use std::sync::Arc;
 
 use tokio::time::timeout;
 
+use crate::carrier::Carrier;
 use crate::closed::{self, Closed, code};
 use crate::connection::{Connection, MemberError};
 use crate::greeting;
@@ -19,6 +20,7 @@ use crate::limits::Limits;
 #[derive(Debug)]
 pub struct Incoming {
     inner: quinn::Incoming,
+    carrier: Carrier,
     limits: Arc<Limits>,
 }
 
@@ -63,8 +65,12 @@ pub enum AcceptError {
 // === impl Incoming ===
 
 impl Incoming {
-    pub(crate) fn new(inner: quinn::Incoming, limits: Arc<Limits>) -> Self {
-        Self { inner, limits }
+    pub(crate) fn new(inner: quinn::Incoming, carrier: Carrier, limits: Arc<Limits>) -> Self {
+        Self {
+            inner,
+            carrier,
+            limits,
+        }
     }
 
     /// Where the peer dials from.
@@ -90,12 +96,15 @@ impl Incoming {
         let accepted = match Protocol::of(&connection) {
             Some(Protocol::Join) => Accepted::Guest(Guest::new(connection.clone(), Wish::Join)),
             Some(Protocol::Renewal) => Accepted::Guest(Guest::new(connection.clone(), Wish::Renewal)),
-            Some(Protocol::Member(_)) | None => Connection::of_member(connection.clone(), &self.limits)
-                .map(Accepted::Member)
-                .map_err(|source| {
-                    closed::close(&connection, code::REFUSED, &source.to_string());
-                    AcceptError::NotAMember { remote, source }
-                })?,
+            Some(Protocol::Probe) => Accepted::Guest(Guest::new(connection.clone(), Wish::Probe)),
+            Some(Protocol::Member(_)) | None => {
+                Connection::of_member(connection.clone(), self.carrier, &self.limits)
+                    .map(Accepted::Member)
+                    .map_err(|source| {
+                        closed::close(&connection, code::REFUSED, &source.to_string());
+                        AcceptError::NotAMember { remote, source }
+                    })?
+            }
         };
         greeting::admit(&connection).await.map_err(failed)?;
         Ok(accepted)

@@ -10,9 +10,11 @@ use std::sync::Arc;
 use serde::{Serialize, de::DeserializeOwned};
 use tokio::time::timeout;
 
+use crate::authorities::Authorities;
+use crate::carrier::Carrier;
 use crate::certificate;
 use crate::closed::{self, Closed, SHUTDOWN_WAIT, code};
-use crate::dial::{ConnectError, dial};
+use crate::dial::{Call, ConnectError};
 use crate::fingerprint::Fingerprint;
 use crate::handshake::presented_chain;
 use crate::identity::Identity;
@@ -20,7 +22,7 @@ use crate::limits::Limits;
 use crate::stream::{FramedStream, StreamError};
 use crate::times::Times;
 use crate::tls;
-use crate::verifier::{Expect, pinned};
+use crate::verifier::{Expect, Trust, pinned};
 
 /// A guest's messages are small: a token, a signing request, a certificate.
 pub const GUEST_MESSAGE_BYTES_MAX: usize = 64 * 1024;
@@ -35,6 +37,17 @@ pub enum Wish {
     Join,
     /// For a certificate in the place of one that ends, or has ended.
     Renewal,
+    /// To see whether the centre can be reached, and what time it is there.
+    Probe,
+}
+
+/// By what a machine knows its cluster.
+#[derive(Debug, Clone)]
+pub enum Known {
+    /// By a token's fingerprint.
+    Pinned(Fingerprint),
+    /// As a member.
+    Trusted(Authorities),
 }
 
 /// The coordinator's end of a link with a machine that has not proved who it is.
@@ -64,7 +77,7 @@ pub async fn join_connect(
         reason: error.to_string(),
     })?;
     let config = tls::join_client_config(fingerprint, limits)?;
-    let (inner, socket) = dial_as_guest(address, config, limits).await?;
+    let (inner, socket) = dial_as_guest(address, config, None, limits).await?;
     let chain = presented_chain(&inner);
     let authority_pem = pinned(&chain, fingerprint)
         .map(certificate::to_pem)
@@ -87,7 +100,7 @@ pub(crate) async fn renewal_connect(
     limits: &Limits,
 ) -> Result<Joining, ConnectError> {
     let config = tls::renewal_client_config(identity, times, limits)?;
-    let (inner, socket) = dial_as_guest(address, config, limits).await?;
+    let (inner, socket) = dial_as_guest(address, config, None, limits).await?;
     Ok(Joining {
         inner,
         socket,
@@ -95,10 +108,34 @@ pub(crate) async fn renewal_connect(
     })
 }
 
+/// Dials a coordinator for a look, by one carrier and whatever this machine's clock says.
+pub async fn probe_connect(
+    address: SocketAddr,
+    known: Known,
+    carrier: Carrier,
+    limits: &Limits,
+) -> Result<Joining, ConnectError> {
+    let trust = match known {
+        Known::Pinned(fingerprint) => Trust::Pinned(fingerprint),
+        Known::Trusted(authorities) => Trust::Member {
+            authorities,
+            expect: Expect::AnyCoordinator,
+        },
+    };
+    let config = tls::probe_client_config(trust, limits)?;
+    let (inner, socket) = dial_as_guest(address, config, Some(carrier), limits).await?;
+    Ok(Joining {
+        inner,
+        socket,
+        authority_pem: String::new(),
+    })
+}
+
 /// Dials from a socket of its own, so that nothing of it stands with the members' links.
 async fn dial_as_guest(
     address: SocketAddr,
     config: quinn::ClientConfig,
+    only_by: Option<Carrier>,
     limits: &Limits,
 ) -> Result<(quinn::Connection, quinn::Endpoint), ConnectError> {
     let own: SocketAddr = match address {
@@ -114,9 +151,18 @@ async fn dial_as_guest(
             address,
             reason: error.to_string(),
         })?;
-    let name = Expect::AnyCoordinator.server_name();
-    let inner = dial(&socket, config, address, &name, limits).await?;
-    Ok((inner, socket))
+    let call = Call {
+        config,
+        address,
+        server_name: Expect::AnyCoordinator.server_name(),
+        limits,
+    };
+    let dialled = match only_by {
+        None => call.by_either(&socket, None).await?,
+        Some(Carrier::Udp) => call.by_udp(&socket).await?,
+        Some(Carrier::Tcp) => call.by_tcp(None).await?,
+    };
+    Ok((dialled.connection, dialled.socket))
 }
 
 // === impl Guest ===

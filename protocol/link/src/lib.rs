@@ -15,7 +15,8 @@
 //!   here too, and issues for the same key and names ([`CertificateAuthority::renew`]).
 //! - **Replacing the CA**: [`CertificateAuthority::successor`] makes the next one; members trust both for a while ([`Authorities`]).
 //! - **Failing**: a link ends with a [`Closed`] that says why; wait by [`Backoff`] and dial again.
-//! - **HTTPS**: [`https::server_config`] for browsers and the ops API.
+//! - **HTTPS**: [`https::server_config`] for browsers and the ops API; [`web`] for certificates that browsers trust.
+//! - **Without UDP**: a coordinator that does not answer is dialled by TCP too ([`Carrier`], [`Endpoint::answer_tcp`]).
 //!
 //! ```text
 //! loop {
@@ -28,12 +29,12 @@
 //! ```
 //!
 //! There is no 0-RTT and no resumption on a link, and nothing here decides what a member may do: that is the caller's,
-//! by the peer's name. No type of quinn shows in the public face, so that the same messages can run over TLS on TCP
-//! where a network drops UDP.
+//! by the peer's name. No type of quinn shows in the public face.
 
 mod authorities;
 mod backoff;
 mod by_name;
+mod carrier;
 mod certificate;
 mod closed;
 mod connection;
@@ -56,12 +57,15 @@ mod stream;
 mod text;
 mod times;
 mod tls;
+mod tunnel;
 mod validity;
 mod verifier;
+pub mod web;
 
 pub use authorities::Authorities;
 pub use backoff::Backoff;
 pub use by_name::{addresses, dialable};
+pub use carrier::Carrier;
 pub use certificate::{CertificateError, https_names, validity_of};
 pub use closed::{Closed, SHUTDOWN_WAIT};
 pub use connection::{Connection, DatagramError, MemberError};
@@ -69,11 +73,13 @@ pub use dial::ConnectError;
 pub use endpoint::{BindError, Endpoint};
 pub use fingerprint::{Fingerprint, FingerprintError};
 pub use framing::{FramingError, MESSAGE_VERSION, MESSAGE_VERSIONS};
-pub use handshake::{JOIN_PROTOCOLS, MEMBER_PROTOCOLS, RENEWAL_PROTOCOLS};
+pub use handshake::{JOIN_PROTOCOLS, MEMBER_PROTOCOLS, PROBE_PROTOCOLS, RENEWAL_PROTOCOLS};
 pub use identity::{CA_FILE, CERTIFICATE_FILE, Identity, IdentityError, KEY_FILE};
 pub use incoming::{AcceptError, Accepted, Incoming};
-pub use join::{GUEST_MESSAGE_BYTES_MAX, GUEST_STREAMS_MAX, Guest, Joining, Wish, join_connect};
-pub use limits::{IDLE_TIMEOUT_MS_MAX, Limits, LimitsError};
+pub use join::{
+    GUEST_MESSAGE_BYTES_MAX, GUEST_STREAMS_MAX, Guest, Joining, Known, Wish, join_connect, probe_connect,
+};
+pub use limits::{IDLE_TIMEOUT_MS_MAX, Limits, LimitsError, TCP_PORT};
 pub use name::{MEMBER_DOMAIN, NameError, PeerName};
 pub use packing::WINDOW_BYTES;
 pub use pki::{CertificateAuthority, HTTPS_NAMES_MAX, PkiError, SIGNING_REQUEST_BYTES_MAX};

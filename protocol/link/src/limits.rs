@@ -2,12 +2,16 @@
 //!
 //! Node and coordinator take this as a section of their configuration and hand it to [`crate::Endpoint::bind`].
 
+use std::net::SocketAddr;
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
 /// No idle time may be longer: a dead peer would be taken for alive.
 pub const IDLE_TIMEOUT_MS_MAX: u64 = 10 * 60 * 1000;
+
+/// The port that offices leave open.
+pub const TCP_PORT: u16 = 443;
 
 /// The bounds and times of a link.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -33,6 +37,8 @@ pub struct Limits {
     pub datagram_buffer_bytes: usize,
     /// The longest message on a stream unless the stream says otherwise. Default 1 MiB.
     pub message_bytes_max: usize,
+    /// The TCP port at which coordinators are dialled too where UDP gets no answer; 0 for none. Default 443.
+    pub tcp_port: u16,
 }
 
 /// Settings that cannot work together.
@@ -55,6 +61,7 @@ impl Default for Limits {
             send_window_bytes: 8 << 20,
             datagram_buffer_bytes: 256 << 10,
             message_bytes_max: crate::stream::MESSAGE_BYTES_MAX,
+            tcp_port: TCP_PORT,
         }
     }
 }
@@ -103,6 +110,13 @@ impl Limits {
             .iter()
             .find(|(holds, _)| !holds)
             .map_or(Ok(()), |(_, rule)| Err(LimitsError(rule)))
+    }
+
+    /// Where the coordinator with this UDP address is found by TCP. On loopback the usual port is somebody else's, and no office drops
+    /// UDP there.
+    pub fn tcp_address(&self, udp: SocketAddr) -> Option<SocketAddr> {
+        let is_off = self.tcp_port == 0 || (self.tcp_port == TCP_PORT && udp.ip().is_loopback());
+        (!is_off).then(|| SocketAddr::new(udp.ip(), self.tcp_port))
     }
 
     pub(crate) fn handshake_timeout(&self) -> Duration {

@@ -248,7 +248,7 @@ impl std::fmt::Debug for CertificateAuthority {
 }
 
 /// A signing request whose signature is right: who made it has the key.
-fn read_request(signing_request_pem: &str) -> Result<CertificateSigningRequestParams, PkiError> {
+pub(crate) fn read_request(signing_request_pem: &str) -> Result<CertificateSigningRequestParams, PkiError> {
     if signing_request_pem.len() > SIGNING_REQUEST_BYTES_MAX {
         let bytes = signing_request_pem.len();
         return Err(PkiError::BadRequest(format!(
@@ -272,7 +272,7 @@ fn authority_params(cluster: &str, validity: Validity) -> Result<CertificatePara
     Ok(params)
 }
 
-fn params_for(validity: Validity) -> Result<CertificateParams, PkiError> {
+pub(crate) fn params_for(validity: Validity) -> Result<CertificateParams, PkiError> {
     let at = |time: SystemTime| {
         rcgen::date_time_ymd(1970, 1, 1) + Duration::from_secs(certificate::unix_time(time).as_secs())
     };
@@ -291,7 +291,7 @@ fn random_serial() -> SerialNumber {
     SerialNumber::from_slice(&bytes)
 }
 
-fn dns_san(name: &str) -> Result<SanType, PkiError> {
+pub(crate) fn dns_san(name: &str) -> Result<SanType, PkiError> {
     let text = name
         .try_into()
         .map_err(|_| refused(name, "it is not an ASCII name"))?;

@@ -4,6 +4,7 @@ mod guests;
 mod members;
 mod streams;
 mod succession;
+mod tunnels;
 
 use std::net::{Ipv4Addr, SocketAddr};
 use std::time::{Duration, SystemTime};

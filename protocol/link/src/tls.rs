@@ -16,7 +16,7 @@ use rustls::server::{NoServerSessionStorage, WebPkiClientVerifier};
 use rustls::version::TLS13;
 
 use crate::fingerprint::Fingerprint;
-use crate::handshake::{JOIN_PROTOCOLS, MEMBER_PROTOCOLS, RENEWAL_PROTOCOLS};
+use crate::handshake::{JOIN_PROTOCOLS, MEMBER_PROTOCOLS, PROBE_PROTOCOLS, RENEWAL_PROTOCOLS};
 use crate::identity::Identity;
 use crate::limits::Limits;
 use crate::times::Times;
@@ -77,9 +77,14 @@ pub(crate) fn server_config(
     tls.session_storage = Arc::new(NoServerSessionStorage {});
     tls.alpn_protocols = match guests {
         Guests::Refused => protocols(MEMBER_PROTOCOLS),
-        Guests::Welcome => [MEMBER_PROTOCOLS, JOIN_PROTOCOLS, RENEWAL_PROTOCOLS]
-            .map(protocols)
-            .concat(),
+        Guests::Welcome => [
+            MEMBER_PROTOCOLS,
+            JOIN_PROTOCOLS,
+            RENEWAL_PROTOCOLS,
+            PROBE_PROTOCOLS,
+        ]
+        .map(protocols)
+        .concat(),
     };
     let mut config = ServerConfig::with_crypto(Arc::new(QuicServerConfig::try_from(tls)?));
     config.transport_config(Arc::new(transport(limits, 0)));
@@ -115,6 +120,26 @@ pub(crate) fn renewal_client_config(
     let (authorities, expect) = (identity.authorities().clone(), Expect::AnyCoordinator);
     let tls = client_builder(Trust::Member { authorities, expect }, times)?.with_no_client_auth();
     client_config(tls, RENEWAL_PROTOCOLS, limits)
+}
+
+pub(crate) fn probe_client_config(trust: Trust, limits: &Limits) -> Result<ClientConfig, TlsError> {
+    let tls = client_builder(Trust::Whenever(Box::new(trust)), Times::default())?.with_no_client_auth();
+    client_config(tls, PROBE_PROTOCOLS, limits)
+}
+
+/// The TLS around a tunnel. It takes any certificate, also that of a firewall which looks inside: the link within trusts nobody for it.
+pub(crate) fn tunnel_client_config() -> Result<Arc<rustls::ClientConfig>, TlsError> {
+    Ok(Arc::new(
+        client_builder(Trust::Anybody, Times::default())?.with_no_client_auth(),
+    ))
+}
+
+pub(crate) fn tunnel_server_config(identity: &Identity) -> Result<Arc<rustls::ServerConfig>, TlsError> {
+    let tls = rustls::ServerConfig::builder_with_provider(provider())
+        .with_protocol_versions(&[&TLS13])?
+        .with_no_client_auth()
+        .with_single_cert(identity.chain(), identity.key().der())?;
+    Ok(Arc::new(tls))
 }
 
 type ClientBuilder = rustls::ConfigBuilder<rustls::ClientConfig, rustls::client::WantsClientCert>;

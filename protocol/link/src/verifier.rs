@@ -1,6 +1,6 @@
 //! Who may answer when we dial: the checks of a server's certificate inside the handshake.
 //!
-//! For who dials us the checks are those of webpki ([`ClientVerifier`]). For who answers there is one verifier with two measures ([`Trust`]): a member judges by the cluster's CA and the expected name, a machine that
+//! For who dials us the checks are those of webpki ([`ClientVerifier`]). For who answers there is one verifier with its measures ([`Trust`]): a member judges by the cluster's CA and the expected name, a machine that
 //! joins knows nothing but the CA's fingerprint. The name that the caller dialled is checked here and not by SNI, because
 //! "any coordinator" is not a host name.
 
@@ -53,6 +53,10 @@ pub(crate) enum Trust {
     },
     /// It is a coordinator, and the CA that it presents has this fingerprint.
     Pinned(Fingerprint),
+    /// As that, whatever the time is: for a look that tells a machine how wrong its clock is.
+    Whenever(Box<Trust>),
+    /// Not at all: for the TLS around a tunnel, never for a link.
+    Anybody,
 }
 
 #[derive(Debug)]
@@ -152,6 +156,10 @@ impl Trust {
         now: UnixTime,
     ) -> Result<(), Refusal> {
         match self {
+            Self::Anybody => Ok(()),
+            Self::Whenever(trust) => {
+                trust.check(end_entity, intermediates, certificate::while_good(end_entity)?)
+            }
             Self::Member { authorities, expect } => check_member(
                 end_entity,
                 intermediates,

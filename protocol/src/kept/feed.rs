@@ -158,6 +158,10 @@ fn documents() {
         ("0a026361", Document::Authorities("ca".into())),
         ("0b010701010203040178", Document::Reopenings(vec![reopening()])),
         ("0c020107020103", Document::Needs(needs())),
+        (
+            "0d01050178",
+            Document::WebCertificates(vec![(NodeId(5), "x".into())]),
+        ),
     ]);
 }
 
@@ -178,6 +182,7 @@ fn keys_of_documents() {
         ("0a", DocumentKey::Authorities),
         ("0b", DocumentKey::Reopenings),
         ("0c02", DocumentKey::Needs(2)),
+        ("0d", DocumentKey::WebCertificates),
     ]);
 }
 

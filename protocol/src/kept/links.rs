@@ -10,10 +10,10 @@ use crate::{
     feed::{Document, DocumentKey, FeedEntry, HeldDocument, NodeEntry, RosterPage},
     frame::{EncodedRecord, FrameBuilder},
     hash::Hash,
-    ids::{CoordinatorId, DeviceTag, NodeId, Revision, Sequence},
+    ids::{CoordinatorId, DeviceTag, NodeId, Revision, Sequence, SittingId},
     record::{Event, Record},
     time::{Instant, When},
-    wire::{centre, chain::Chain, join, peer, renewal},
+    wire::{centre, chain::Chain, join, peer, probe, renewal},
 };
 
 fn certificates() -> renewal::CertificatesInUse {
@@ -23,6 +23,31 @@ fn certificates() -> renewal::CertificatesInUse {
         link_issuer: Hash([3; 32]),
         https_issuer: None,
     }
+}
+
+fn drill() -> peer::Drill {
+    peer::Drill {
+        sitting: SittingId(4),
+        opens: Instant(1),
+        secret: Hash([3; 32]),
+        stage: peer::DrillStage::LineCut,
+    }
+}
+
+#[test]
+fn probes() {
+    // Since then
+    let token = Some((join::Newcomer::Node(NodeId(5)), Hash([3; 32])));
+    check(&[("010005 03x32", probe::Probe { token })]);
+    let answer = probe::ProbeAnswer {
+        now: Instant(1),
+        version: "1".into(),
+        token: Some(Ok(probe::GoodToken {
+            whose: "x".into(),
+            key_check: None,
+        })),
+    };
+    check(&[("0201310100017800", answer)]);
 }
 
 fn word() -> SignedEndorsement {
@@ -133,7 +158,22 @@ fn nodes_of_a_district() {
                 from: Sequence(8),
             },
         ),
+        // Since then
+        ("03", peer::Open::Look),
+        ("040402 03x32 01", peer::Open::Drill(drill())),
     ]);
+    check_variants(&[
+        ("00", peer::DrillStage::Sitting),
+        ("01", peer::DrillStage::LineCut),
+        ("02", peer::DrillStage::Over),
+    ]);
+    check(&[(
+        "0131010178",
+        peer::Seen {
+            version: "1".into(),
+            page_trouble: Some("x".into()),
+        },
+    )]);
     check(&[(
         "056672616d65",
         peer::CopyFrame {
@@ -207,6 +247,7 @@ fn streams_to_the_centre() {
             centre::Open::Lost(vec![sitting()]),
         ),
         ("090204 03x32 00", centre::Open::Certificates(certificates())),
+        ("0a03637372", centre::Open::WebRequest("csr".into())),
     ]);
     let moved = centre::MoveAnswer::Moved {
         https_certificate: None,

@@ -16,7 +16,7 @@ use crate::{
     wire::{chain::Chain, renewal::CertificatesInUse},
 };
 
-pub use crate::feed::{AUTHORITIES_SINCE, FORMER_KEYS_SINCE, GATES_SINCE};
+pub use crate::feed::{AUTHORITIES_SINCE, FORMER_KEYS_SINCE, GATES_SINCE, WEB_SINCE};
 
 /// What a stream is for: the node's first message on it.
 #[numbered]
@@ -58,6 +58,9 @@ pub enum Open {
     Lost(Vec<Sitting>) = 8,
     /// What certificates the node has; answered by a `bool`, whether the centre has noted it. Since [`AUTHORITIES_SINCE`].
     Certificates(CertificatesInUse) = 9,
+    /// A signing request for the name by which candidates reach the node, PEM; answered by a `bool`, whether the centre has noted it.
+    /// Since [`WEB_SINCE`].
+    WebRequest(String) = 10,
 }
 
 /// Sittings in one [`Open::Lost`].

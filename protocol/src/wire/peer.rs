@@ -5,7 +5,9 @@ use numbered::numbered;
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    ids::{LogId, Sequence},
+    hash::Hash,
+    ids::{LogId, Sequence, SittingId},
+    time::Instant,
     watermark::Watermark,
 };
 
@@ -31,6 +33,44 @@ pub enum Open {
         /// From where.
         from: Sequence,
     } = 2,
+    /// Asks how the opener looks from the other side; answered by [`Seen`]. This and what follows since [`super::centre::WEB_SINCE`].
+    Look = 3,
+    /// The other side is to take part in a drill; answered by a `Result<(), String>`.
+    Drill(Drill) = 4,
+}
+
+/// How a node looks from another one.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Seen {
+    /// The version of the program that looked.
+    pub version: String,
+    /// Why the port of the exam page cannot be reached from there.
+    pub page_trouble: Option<String>,
+}
+
+/// A practice exam for simulated candidates that the nodes of a district hold by themselves.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Drill {
+    /// Its number, see [`SittingId::is_drill`].
+    pub sitting: SittingId,
+    /// When it began.
+    pub opens: Instant,
+    /// What its candidates' access codes are made of.
+    pub secret: Hash,
+    /// How far it is.
+    pub stage: DrillStage,
+}
+
+/// How far a drill is.
+#[numbered]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum DrillStage {
+    /// Its candidates may sit.
+    Sitting = 0,
+    /// They sit, and the node does without the centre.
+    LineCut = 1,
+    /// It is over.
+    Over = 2,
 }
 
 /// A frame to be copied.

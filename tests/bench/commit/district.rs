@@ -240,6 +240,7 @@ fn start(directory: &Path, number: u32, endpoint: Endpoint, addresses: [SocketAd
         on_disk: on_disk.clone(),
         links: links.clone(),
         gossip: gossip.clone(),
+        errands: tokio::sync::mpsc::channel(1).0,
     };
     accept::start(acceptor, &tasks);
     let parts = replicate::Parts {

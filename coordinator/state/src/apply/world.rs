@@ -66,6 +66,8 @@ impl State {
                 };
                 registry.move_node(*node, &moved, changes)
             }
+            Command::NoteWebRequest { node, request } => registry.note_web_request(*node, request, changes),
+            Command::SetWebCertificate { node, chain } => registry.set_web_certificate(*node, chain, changes),
             Command::NoteOpsUrl { coordinator, url } => registry.note_ops_url(*coordinator, url, changes),
             Command::NoteCertificates { machine, used } => {
                 registry.note_certificates(*machine, *used, changes)

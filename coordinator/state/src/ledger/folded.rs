@@ -66,7 +66,8 @@ impl Rested {
         let mut all_may = true;
         let unreadable = visit(frame, &mut self.answered, |record| {
             let sitting = record.attempt.sitting;
-            all_may &= sitting != AttemptKey::OF_NO_CANDIDATE.sitting && may_rest(sitting);
+            all_may &=
+                sitting != AttemptKey::OF_NO_CANDIDATE.sitting && (sitting.is_drill() || may_rest(sitting));
         });
         self.end = Watermark::after(frame);
         self.frames += 1;
@@ -158,10 +159,11 @@ impl Folded {
         self.answered.keys().copied()
     }
 
-    /// Whether all of it may rest when these sittings do.
+    /// Whether all of it may rest when these sittings do. Nobody asks for the attempts of a drill, so they hold nothing back.
     pub(crate) fn may_rest(&self, resting: &BTreeSet<SittingId>) -> bool {
-        let may =
-            |sitting: SittingId| sitting == AttemptKey::OF_NO_CANDIDATE.sitting || resting.contains(&sitting);
+        let may = |sitting: SittingId| {
+            sitting == AttemptKey::OF_NO_CANDIDATE.sitting || sitting.is_drill() || resting.contains(&sitting)
+        };
         self.unreadable == 0 && self.awake().all(may)
     }
 

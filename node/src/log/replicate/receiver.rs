@@ -11,7 +11,7 @@ use protocol::{
     },
 };
 use store::StoreError;
-use tokio::task::JoinSet;
+use tokio::{sync::mpsc, task::JoinSet};
 
 use crate::{
     disk_work::disk_work,
@@ -40,15 +40,18 @@ enum ServeError {
     Store(#[from] StoreError),
 }
 
+/// Takes the streams that are not about logs, each with its opener and its first message.
+pub type Errands = mpsc::Sender<(NodeId, Open, FramedStream)>;
+
 /// Serves a peer until its connection ends.
-pub async fn serve(connection: Connection, peer: NodeId, on_disk: LogsOnDisk) {
+pub async fn serve(connection: Connection, peer: NodeId, on_disk: LogsOnDisk, errands: Errands) {
     let mut streams = JoinSet::new();
     loop {
         tokio::select! {
             stream = connection.accept_stream(), if streams.len() < STREAMS_MAX => match stream {
                 Ok(stream) => {
-                    let on_disk = on_disk.clone();
-                    streams.spawn(async move { serve_stream(stream, peer, &on_disk).await });
+                    let (on_disk, errands) = (on_disk.clone(), errands.clone());
+                    streams.spawn(async move { serve_stream(stream, peer, &on_disk, &errands).await });
                 }
                 Err(reason) => {
                     tracing::debug!(%peer, %reason, "a peer's link ended");
@@ -69,6 +72,7 @@ async fn serve_stream(
     mut stream: FramedStream,
     peer: NodeId,
     on_disk: &LogsOnDisk,
+    errands: &Errands,
 ) -> Result<(), ServeError> {
     match stream.recv_message().await? {
         None => Ok(()),
@@ -77,6 +81,11 @@ async fn serve_stream(
         Some(Open::Logs) => {
             stream.send_message(&Logs { logs: on_disk.logs() }).await?;
             Ok(stream.finish()?)
+        }
+        Some(errand @ (Open::Look | Open::Drill(_))) => {
+            // One that finds no room is refused by being dropped.
+            let _ = errands.try_send((peer, errand, stream));
+            Ok(())
         }
         Some(Open::Frames { log, from }) => hand_out(stream, log, from, on_disk).await,
     }

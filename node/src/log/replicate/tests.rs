@@ -86,6 +86,7 @@ fn node_with_earlier(
         on_disk: on_disk.clone(),
         links: links.clone(),
         gossip: gossip.clone(),
+        errands: tokio::sync::mpsc::channel(1).0,
     };
     accept::start(acceptor, &tasks);
     let (copied, copied_seen) = watch::channel(Sequence(0));

@@ -401,6 +401,20 @@ fn of_level_two() -> Vec<Kept> {
             },
         ),
         ("270107", Command::SeeIncidents { ids: vec![7] }),
+        (
+            "28010178",
+            Command::NoteWebRequest {
+                node: NodeId(1),
+                request: "x".into(),
+            },
+        ),
+        (
+            "29010178",
+            Command::SetWebCertificate {
+                node: NodeId(1),
+                chain: "x".into(),
+            },
+        ),
     ]
 }
 

@@ -1,6 +1,6 @@
-//! A candidate as a program: the same API that the page uses, with a memory of every acknowledgement. The simulation
-//! lets many of these sit the sample exam; the whole-system tests let them sit theirs and then compare what each was told
-//! with what the centre holds.
+//! A candidate as a program: the same API that the page uses, with a memory of every acknowledgement. They sit the local
+//! system's sample exam, a node's drill, and the exams of the whole-system tests, which compare what each was told with what the centre
+//! holds.
 
 mod client;
 mod memory;

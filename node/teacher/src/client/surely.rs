@@ -8,7 +8,7 @@ use reqwest::StatusCode;
 use serde_json::Value;
 
 use super::{Client, Refused};
-use crate::teacher::{Given, Saved, SittingView, Started, Submitted};
+use crate::{Given, Saved, SittingView, Started, Submitted};
 
 /// Before another node is asked when one is full: they may all be.
 const FULL_PAUSE: Duration = Duration::from_millis(50);

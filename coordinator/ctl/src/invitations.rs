@@ -1,0 +1,169 @@
+//! `parikshactl node invite`, `coordinator invite` and their `replace`: a token with all that `setup` cannot find out, to be pasted or
+//! carried on a stick.
+
+use std::{fs, path::PathBuf};
+
+use ops_api::{CoordinatorRow, JoinTokenMade, MakeNodeToken, NodeRow};
+use protocol::wire::invitation::{COORDINATORS_MAX, Invitation};
+use upkeep::asking::{EXTENSION, STICK_FOLDER};
+
+use super::{client::Client, failure::Failure, output::Output, times};
+
+/// What goes with a node's invitation.
+#[derive(Debug, clap::Args)]
+pub(super) struct Carried {
+    /// The host name that candidates will type, e.g. mumbai-1.exam.example.org. Certificates that browsers trust need one
+    #[arg(long)]
+    host: Option<String>,
+    /// Also write it to this stick, where `pariksha-node setup` finds it
+    #[arg(long, value_name = "DIR")]
+    stick: Option<PathBuf>,
+    /// With --stick: the node's package, to be copied there too
+    #[arg(long, value_name = "FILE", requires = "stick")]
+    package: Option<PathBuf>,
+}
+
+pub(super) async fn node(
+    asked: MakeNodeToken,
+    carried: Carried,
+    client: &Client,
+    output: &Output,
+) -> Result<(), Failure> {
+    let folder = carried.prepare()?;
+    let made = client.post(&["nodes", "token"], &asked).await?;
+    let invitation = invitation(&made, carried.host, client).await?;
+    show(&made, &invitation, "sudo pariksha-node setup", output)?;
+    if let Some(folder) = folder {
+        let name = asked
+            .name
+            .replace(|sign: char| !sign.is_alphanumeric() && sign != '-', "_");
+        let file = folder.join(format!("{name}.{EXTENSION}"));
+        let written = store::whole_file::replace(&file, format!("{invitation}\n").as_bytes());
+        written.map_err(|error| Failure::file(&file, &error))?;
+        output.note(&format!(
+            "It is on the stick as {}. Whoever has the stick can join as this node.",
+            file.display()
+        ));
+    }
+    Ok(())
+}
+
+/// The new machine gets the old one's name, district and host name.
+pub(super) async fn replace_node(
+    name: &str,
+    removal: &[(&str, String)],
+    mut carried: Carried,
+    client: &Client,
+    output: &Output,
+) -> Result<(), Failure> {
+    carried.prepare()?;
+    let nodes: Vec<NodeRow> = client.get(&["nodes"]).await?;
+    let is_meant =
+        |row: &NodeRow| row.name.to_lowercase() == name.to_lowercase() || row.id.to_string() == name;
+    let old = nodes.into_iter().find(is_meant);
+    let old = old.ok_or_else(|| {
+        Failure::Usage(format!(
+            "there is no node {name}; parikshactl node list shows them"
+        ))
+    })?;
+    client
+        .delete_with(&["nodes", &old.id.to_string()], removal)
+        .await?;
+    output.note(&format!(
+        "{} was removed: nobody listens to its machine any more.",
+        old.name
+    ));
+    carried.host = carried.host.or_else(|| link::web::name_in(&old.candidate_url));
+    let asked = MakeNodeToken {
+        name: old.name,
+        district: old.district,
+    };
+    node(asked, carried, client, output).await
+}
+
+pub(super) async fn coordinator(
+    in_place_of: Option<u64>,
+    client: &Client,
+    output: &Output,
+) -> Result<(), Failure> {
+    if let Some(id) = in_place_of {
+        output
+            .spin(
+                "removing the coordinator",
+                client.delete(&["coordinators", &id.to_string()]),
+            )
+            .await?;
+        output.note(&format!(
+            "Coordinator {id} was removed. If its machine still runs, stop it."
+        ));
+    }
+    let made = client.post(&["coordinators", "token"], &()).await?;
+    let invitation = invitation(&made, None, client).await?;
+    show(
+        &made,
+        &invitation,
+        "sudo pariksha-coordinator setup, with a copy of cluster.key at hand",
+        output,
+    )
+}
+
+impl Carried {
+    /// Does what may fail before anything is changed at the centre. Gives the folder on the stick.
+    fn prepare(&self) -> Result<Option<PathBuf>, Failure> {
+        if let Some(host) = &self.host
+            && link::web::name_in(&format!("https://{host}")) != Some(host.to_lowercase())
+        {
+            return Err(Failure::Usage(format!(
+                "--host {host} is not a host name such as mumbai-1.exam.example.org"
+            )));
+        }
+        let Some(stick) = &self.stick else { return Ok(None) };
+        fs::read_dir(stick).map_err(|error| Failure::file(stick, &error))?;
+        let folder = stick.join(STICK_FOLDER);
+        fs::create_dir_all(&folder).map_err(|error| Failure::file(&folder, &error))?;
+        if let Some(package) = &self.package {
+            // Read first: it may be the one that lies there already.
+            let bytes = fs::read(package).map_err(|error| Failure::file(package, &error))?;
+            let copy = folder.join(package.file_name().unwrap_or_default());
+            store::whole_file::replace_public(&copy, &bytes).map_err(|error| Failure::file(&copy, &error))?;
+        }
+        Ok(Some(folder))
+    }
+}
+
+async fn invitation(
+    made: &JoinTokenMade,
+    host: Option<String>,
+    client: &Client,
+) -> Result<Invitation, Failure> {
+    let rows: Vec<CoordinatorRow> = client.get(&["coordinators"]).await?;
+    Ok(Invitation {
+        token: made
+            .token
+            .parse()
+            .map_err(|_| Failure::Other("the centre's token cannot be read".into()))?,
+        coordinators: rows
+            .into_iter()
+            .map(|row| row.link_address)
+            .take(COORDINATORS_MAX)
+            .collect(),
+        host,
+    })
+}
+
+/// The invitation alone on stdout, so that it can be piped.
+fn show(
+    made: &JoinTokenMade,
+    invitation: &Invitation,
+    command: &str,
+    output: &Output,
+) -> Result<(), Failure> {
+    let all =
+        serde_json::json!({ "invitation": invitation.to_string(), "id": made.id, "expires": made.expires });
+    output.show(&all, |_| invitation.to_string())?;
+    output.note(&format!(
+        "It works once, until {}. On the new machine: {command}",
+        times::shown(made.expires)
+    ));
+    Ok(())
+}

@@ -1,0 +1,245 @@
+//! `pariksha-coordinator backup` and `restore`. A backup counts only once it was restored into a folder beside it.
+
+use std::{
+    fs::{self, File, OpenOptions},
+    io::{BufReader, Write},
+    os::unix::fs::{DirBuilderExt, OpenOptionsExt},
+    path::{Path, PathBuf},
+};
+
+use anyhow::{Context, Result, bail, ensure};
+use daemon::{Clock, SystemClock, stdout};
+use link::{Authorities, Known, Limits};
+use protocol::{time::Instant, wire::renewal::days_until};
+use store::whole_file;
+use upkeep::{Finding, Package, block_on, centre::Way};
+
+use super::{
+    Run, init, own,
+    place::Place,
+    recover,
+    setup::{self, Reached},
+};
+use crate::{
+    authority, backup_file,
+    cluster_key::ClusterKey,
+    raft::{self, RaftSettings, Restored},
+};
+
+/// In the data directory: says by its time when the last backup was made here.
+const MARK: &str = "last-backup";
+
+/// An older one is worth a look.
+const DAYS_MAX: i64 = 7;
+
+const NOT_IN_IT: &str = "It holds neither the cluster key nor ops.json. Without the key it cannot be opened: keep both in a safe, apart from it.";
+
+#[derive(Debug, clap::Args)]
+pub(super) struct Backup {
+    #[command(flatten)]
+    run: Run,
+    /// The file to write, which must not exist; or a folder, in which it is named by day and time
+    #[arg(value_name = "FILE|DIR")]
+    out: PathBuf,
+}
+
+#[derive(Debug, clap::Args)]
+pub(super) struct Restore {
+    /// The file of `pariksha-coordinator backup`
+    file: PathBuf,
+    /// The copy of the cluster key from the safe
+    #[arg(long, value_name = "FILE", default_value = setup::KEY_FILE)]
+    cluster_key: PathBuf,
+    /// Only restore it into a folder for temporary files, say what it holds, and delete that again
+    #[arg(long, conflicts_with = "data")]
+    check: bool,
+    #[command(flatten)]
+    reached: Reached,
+    /// Without the package's service: the data directory to make
+    #[arg(long, value_name = "DIR", requires_all = ["link_address", "ops_address"], conflicts_with_all = ["name", "address"])]
+    data: Option<PathBuf>,
+    /// With --data: the UDP address for nodes and coordinators
+    #[arg(long, value_name = "IP:PORT", requires = "data")]
+    link_address: Option<String>,
+    /// With --data: the TCP address of the ops API
+    #[arg(long, value_name = "IP:PORT", requires = "data")]
+    ops_address: Option<String>,
+    /// With --data: how others reach the link, where that is another address than it is bound to
+    #[arg(long, value_name = "HOST:PORT", requires = "data")]
+    advertise_link_address: Option<String>,
+}
+
+pub(super) fn backup(Backup { run, out }: &Backup) -> Result<()> {
+    let key = ClusterKey::read(&run.settings()?.cluster_key_file)?;
+    let out = if out.is_dir() {
+        out.join(format!(
+            "centre-{}.backup",
+            shown(Instant(SystemClock.wall_ms()), "%Y-%m-%d-%H%M%S")?
+        ))
+    } else {
+        out.clone()
+    };
+    ensure!(
+        !out.exists(),
+        "{} is there already; name another file, or a folder",
+        out.display()
+    );
+    let part = out.with_extension(format!("{}.part", std::process::id()));
+    let made =
+        block_on(fetch(run, &part))?.and_then(|()| checked(&part, &key, &part.with_extension("check")));
+    let held = made
+        .inspect_err(|_| drop(fs::remove_file(&part)))
+        .context("no backup was made")?;
+    fs::rename(&part, &out)?;
+    whole_file::sync_parent(&out)?;
+    whole_file::replace(&run.data.join(MARK), b"")?;
+    let size = fs::metadata(&out)?.len().div_ceil(1024);
+    Ok(stdout::line(format_args!(
+        "{} is written ({size} KiB), and was restored as a check: {}.\n{NOT_IN_IT}",
+        out.display(),
+        held.holds
+    ))?)
+}
+
+pub(super) fn restore(flags: &Restore) -> Result<()> {
+    let key = ClusterKey::read(&flags.cluster_key)?;
+    if flags.check {
+        // Not /tmp, which may lie in memory.
+        let folder = std::env::var_os("TMPDIR").map_or("/var/tmp".into(), PathBuf::from);
+        let held = checked(
+            &flags.file,
+            &key,
+            &folder.join(format!("pariksha-check-{}", std::process::id())),
+        )?;
+        return Ok(stdout::line(format_args!(
+            "It is whole. {}\n{NOT_IN_IT}",
+            told(&held)?
+        ))?);
+    }
+    let place = if let Some(data) = flags.data.clone() {
+        Place {
+            data,
+            link_address: flags.link_address.clone().unwrap_or_default(),
+            advertise_link_address: flags.advertise_link_address.clone(),
+            ops_address: flags.ops_address.clone().unwrap_or_default(),
+            names: Vec::new(),
+        }
+    } else {
+        Package::COORDINATOR.may_be_changed("restore")?;
+        let (place, findings) = flags.reached.checked()?;
+        setup::refuse_faults(&findings)?;
+        place
+    };
+    place.refuse_existing()?;
+    let held = make_centre(flags, &place, &key).inspect_err(|_| {
+        // It was empty before, and the next try wants it so.
+        for entry in place.entries() {
+            let _ = fs::remove_dir_all(&entry).or_else(|_| fs::remove_file(&entry));
+        }
+    })?;
+    stdout::line(format_args!(
+        "{}\nThis machine is the whole centre now. The nodes deliver their newer answers again; what officers did since then must be done \
+         again.\nPlan nothing until `parikshactl status` shows every node as connected.",
+        told(&held)?
+    ))?;
+    match flags.data {
+        Some(_) => Ok(stdout::line(place.how_to_start())?),
+        None => setup::start(),
+    }
+}
+
+/// How long ago a backup was made on this machine.
+pub(super) fn finding(data: &Path, now: Instant) -> Finding {
+    let made = fs::metadata(data.join(MARK)).and_then(|mark| mark.modified());
+    match made.map(|made| days_until(now, made.into()).max(0)) {
+        Ok(days) if days <= DAYS_MAX => {
+            Finding::good("backup", format!("The last one was made {days} days ago."))
+        }
+        Ok(_) | Err(_) => {
+            let said = format!(
+                "None was made on this machine in the last {DAYS_MAX} days. Make one, and carry it elsewhere."
+            );
+            Finding::warning("backup", said, "sudo pariksha-coordinator backup /var/backups")
+        }
+    }
+}
+
+async fn fetch(run: &Run, to: &Path) -> Result<()> {
+    let mut answer = own::get(run, "backup").await?;
+    let file = OpenOptions::new()
+        .write(true)
+        .create_new(true)
+        .mode(0o600)
+        .open(to);
+    let mut file = file.with_context(|| format!("{} cannot be written", to.display()))?;
+    while let Some(bytes) = answer
+        .chunk()
+        .await
+        .context("the coordinator broke it off; its log says why")?
+    {
+        file.write_all(&bytes)
+            .with_context(|| format!("{} cannot be written", to.display()))?;
+    }
+    Ok(file.sync_all()?)
+}
+
+fn checked(file: &Path, key: &ClusterKey, folder: &Path) -> Result<Restored> {
+    fs::DirBuilder::new()
+        .mode(0o700)
+        .create(folder)
+        .with_context(|| format!("{} cannot be made", folder.display()))?;
+    let held = taken(file, key, folder);
+    fs::remove_dir_all(folder)?;
+    held
+}
+
+fn taken(file: &Path, key: &ClusterKey, data: &Path) -> Result<Restored> {
+    let take = || {
+        raft::take_back(
+            data,
+            &RaftSettings::default(),
+            backup_file::opened(key, BufReader::new(File::open(file)?))?,
+        )
+    };
+    take().with_context(|| file.display().to_string())
+}
+
+fn make_centre(flags: &Restore, place: &Place, key: &ClusterKey) -> Result<Restored> {
+    let directory = place.make()?;
+    let held = taken(&flags.file, key, &place.data)?;
+    let known = Known::Trusted(Authorities::from_pem(&held.cluster.ca_certificate)?);
+    if let Some(running) = block_on(Way::to(&held.coordinators, &known, None, &Limits::default()))?
+        .answering()
+        .first()
+    {
+        bail!(
+            "nothing was changed: a coordinator of this centre runs at {running}, and there must never be two centres. It has more than \
+             the backup: replace the lost machines, or give `pariksha-coordinator recover` there"
+        );
+    }
+    let key_file = match flags.data {
+        Some(_) => std::path::absolute(&flags.cluster_key)?,
+        None => setup::install_key(&flags.cluster_key)?,
+    };
+    place.write_config(&key_file)?;
+    recover::make_alone(held.by, &place.data, &Run::at(&place.data).settings()?)?;
+    let ca = authority::opened(&held.cluster, key).map_err(anyhow::Error::msg)?;
+    // Last: its presence says that all of it is whole.
+    init::make_identity(place, &ca, held.by.0, Instant(SystemClock.wall_ms()))?.save(&directory)?;
+    Ok(held)
+}
+
+fn told(held: &Restored) -> Result<String> {
+    let made = shown(held.made, "%-d %B %Y, %H:%M")?;
+    Ok(format!(
+        "The centre {} as of {made}: {}.",
+        held.cluster.name, held.holds
+    ))
+}
+
+fn shown(at: Instant, format: &str) -> Result<String> {
+    Ok(jiff::Timestamp::from_millisecond(at.0)?
+        .in_tz("Asia/Kolkata")?
+        .strftime(format)
+        .to_string())
+}

@@ -1,0 +1,39 @@
+//! `pariksha-coordinator config show`: every setting, its value and where that came from. `config set` changes one.
+
+use anyhow::Result;
+use daemon::stdout;
+use upkeep::Package;
+
+use super::Run;
+use crate::config::{self, CONFIG_FILE, CoordinatorSettings, Overrides};
+
+#[derive(Debug, clap::Args)]
+pub(super) struct Set {
+    #[command(flatten)]
+    run: Run,
+    /// The setting, as `config show` names it
+    key: String,
+    /// Its value
+    value: String,
+}
+
+pub(super) fn show(run: &Run) -> Result<()> {
+    // What cannot be loaded is said first: a wrong value is why people look here.
+    run.settings()?;
+    for shown in run.layers()?.show()? {
+        stdout::line(shown)?;
+    }
+    Ok(())
+}
+
+pub(super) fn set(Set { run, key, value }: &Set) -> Result<()> {
+    Package::COORDINATOR.may_be_read(&run.data)?;
+    let file = run.config.clone().unwrap_or_else(|| run.data.join(CONFIG_FILE));
+    upkeep::setting::set(&file, key, value, |trial| {
+        config::layers(&run.data, Some(trial), &Overrides::default())?.load::<CoordinatorSettings>()?;
+        Ok(())
+    })?;
+    Ok(stdout::line(
+        "It holds from the next start: sudo systemctl restart pariksha-coordinator",
+    )?)
+}

@@ -1,0 +1,190 @@
+//! `pariksha-coordinator doctor`: looks at this machine, asks the running coordinator, and tries the way to the others. It works without
+//! them and without the service, and changes nothing. `support-bundle` writes the same down, with more.
+
+use anyhow::{Result, ensure};
+use daemon::{Clock, SystemClock, stdout};
+use link::{Identity, IdentityError, Known};
+use protocol::time::Instant;
+use upkeep::{
+    Finding, Findings, Package, block_on,
+    bundle::{self, Bundle},
+    centre::Way,
+    machine,
+};
+
+use super::{Run, backup, own};
+use crate::{
+    cluster_key::ClusterKey, config::CoordinatorSettings, ops::Standing, own_certificates::IDENTITY_DIRECTORY,
+};
+
+const PACKAGE: Package = Package::COORDINATOR;
+
+/// With fewer, one machine's failure stops the centre.
+const COORDINATORS_WISHED: usize = 3;
+
+/// Alarms that are shown at most.
+const ALARMS_MAX: usize = 10;
+
+#[derive(Debug, clap::Args)]
+pub(super) struct Doctor {
+    #[command(flatten)]
+    pub(super) run: Run,
+    /// As JSON
+    #[arg(long)]
+    pub(super) json: bool,
+}
+
+#[derive(Debug, clap::Args)]
+pub(super) struct Bundled {
+    #[command(flatten)]
+    run: Run,
+    #[command(flatten)]
+    bundle: bundle::Flags,
+}
+
+pub(super) fn run(Doctor { run, json }: &Doctor) -> Result<()> {
+    let findings = findings(run)?;
+    stdout::line(findings.shown(*json))?;
+    ensure!(findings.are_sound(), "the lines with FAULT say what to do");
+    Ok(())
+}
+
+pub(super) fn bundle(Bundled { run, bundle }: &Bundled) -> Result<()> {
+    PACKAGE.may_be_read(&run.data)?;
+    let mut text = Bundle::default();
+    text.add("doctor", findings(run).map(|found| found.shown(false)));
+    text.add(
+        "status",
+        own::standing(run).and_then(|standing| Ok(serde_json::to_string_pretty(&standing.centre)?)),
+    );
+    let settings = run.layers().and_then(|layers| Ok(layers.show()?));
+    text.add(
+        "settings",
+        settings.map(|all| all.iter().map(ToString::to_string).collect::<Vec<_>>().join("\n")),
+    );
+    text.write(PACKAGE, &run.data, bundle)
+}
+
+fn findings(run: &Run) -> Result<Findings> {
+    let (data, settings) = (&run.data, run.settings()?);
+    let is_packaged = PACKAGE.serves(data);
+    let mut findings = Findings(if is_packaged {
+        PACKAGE.findings()
+    } else {
+        Vec::new()
+    });
+    findings.add(machine::disk(data));
+    let identity = match Identity::load(&data.join(IDENTITY_DIRECTORY)) {
+        Ok(identity) => identity,
+        Err(error) => {
+            let said = match error {
+                IdentityError::Missing(_) => "This machine is no coordinator yet.".to_owned(),
+                other => format!("{other}."),
+            };
+            findings.add([Finding::fault("joined", said, "sudo pariksha-coordinator setup")]);
+            return Ok(findings);
+        }
+    };
+    findings.add(is_packaged.then(|| PACKAGE.starts_with_the_machine()));
+    let standing = own::standing(run).ok();
+    let now = standing
+        .as_ref()
+        .map_or(Instant(SystemClock.wall_ms()), |standing| standing.now);
+    let renew = "sudo systemctl stop pariksha-coordinator && sudo pariksha-coordinator renew && sudo systemctl start pariksha-coordinator";
+    findings.add([
+        machine::certificate(&identity, now, renew),
+        cluster_key(&settings, standing.as_ref()),
+    ]);
+    if let Some(standing) = &standing {
+        findings.add(machine::open_files(PACKAGE, data));
+        findings.add(others(standing, &identity, &settings)?);
+        findings.add([backup::finding(data, now)]);
+    } else {
+        findings.add([machine::silent_service(PACKAGE)]);
+        findings.add(ports(&settings));
+    }
+    Ok(findings)
+}
+
+/// Whether the ports are free that a coordinator needs.
+pub(super) fn ports(settings: &CoordinatorSettings) -> Vec<Finding> {
+    let udp = Vec::from_iter(settings.link.address.parse().ok());
+    let tunnels = udp
+        .iter()
+        .filter_map(|udp| settings.link.limits().tcp_address(*udp));
+    machine::ports(
+        &tunnels
+            .chain(settings.ops.address.parse().ok())
+            .collect::<Vec<_>>(),
+        &udp,
+    )
+}
+
+fn cluster_key(settings: &CoordinatorSettings, standing: Option<&Standing>) -> Finding {
+    let file = settings.cluster_key_file.display();
+    let remedy = format!(
+        "sudo install -o pariksha -m 600 cluster.key {file} && sudo systemctl restart pariksha-coordinator"
+    );
+    match ClusterKey::read(&settings.cluster_key_file) {
+        Err(error) => Finding::fault(
+            "cluster key",
+            format!("{error}. With the copy from the safe:"),
+            remedy,
+        ),
+        Ok(_) if standing.is_some_and(|standing| !standing.key_fits) => Finding::fault(
+            "cluster key",
+            format!("{file} is another centre's. With the copy from the safe:"),
+            remedy,
+        ),
+        Ok(_) => Finding::good("cluster key", format!("{file} is there.")),
+    }
+}
+
+fn others(standing: &Standing, identity: &Identity, settings: &CoordinatorSettings) -> Result<Vec<Finding>> {
+    let (centre, limits) = (&standing.centre, settings.link.limits());
+    let addresses: Vec<String> = centre
+        .coordinators
+        .iter()
+        .map(|row| row.link_address.clone())
+        .collect();
+    let way = block_on(Way::to(
+        &addresses,
+        &Known::Trusted(identity.authorities().clone()),
+        None,
+        &limits,
+    ))?;
+    let mut findings = Vec::from_iter(way.names("echo 'ADDRESS NAME' | sudo tee -a /etc/hosts"));
+    findings.extend(way.lines(Finding::fault));
+    findings.push(way.clock());
+    findings.extend(way.without_tcp(&limits).iter().map(|name| {
+        let said = format!(
+            "{name} cannot be reached at TCP {}, which offices without UDP need. See there who has the port:",
+            limits.tcp_port
+        );
+        Finding::warning(
+            "ports",
+            said,
+            format!("sudo ss -ltnp 'sport = :{}'", limits.tcp_port),
+        )
+    }));
+    if centre.leader.is_none() {
+        let said = "No coordinator leads: more than half of them must run. On each of the others:";
+        findings.push(Finding::fault("centre", said, "sudo pariksha-coordinator doctor"));
+    }
+    if addresses.len() < COORDINATORS_WISHED {
+        let said = format!(
+            "The centre has {} of {COORDINATORS_WISHED} machines, so none of them may fail. Invite the next:",
+            addresses.len()
+        );
+        findings.push(Finding::warning(
+            "centre",
+            said,
+            "sudo parikshactl coordinator invite",
+        ));
+    }
+    let alarms = centre.alarms.iter().take(ALARMS_MAX);
+    findings.extend(
+        alarms.map(|alarm| Finding::warning("alarm", format!("{alarm}."), "sudo parikshactl status")),
+    );
+    Ok(findings)
+}

@@ -1,0 +1,62 @@
+//! Asking the coordinator that runs on this machine; it answers in `ops::own`.
+
+use std::{
+    net::{Ipv4Addr, SocketAddr},
+    time::Duration,
+};
+
+use anyhow::{Context, Result, bail};
+use link::Identity;
+use ops_api::ProblemBody;
+
+use super::Run;
+use crate::{
+    ops::{Standing, own_token},
+    own_certificates::IDENTITY_DIRECTORY,
+};
+
+/// How long it may be silent: the rows of years are read before a backup begins.
+const SILENCE_MAX: Duration = Duration::from_secs(120);
+
+/// How long it may take to say how it stands.
+const STANDING_WITHIN: Duration = Duration::from_secs(20);
+
+/// What it answers at a path below `own/`.
+pub(super) async fn get(run: &Run, path: &str) -> Result<reqwest::Response> {
+    let configured = run.settings()?.ops.address;
+    let identity = Identity::load(&run.data.join(IDENTITY_DIRECTORY))?;
+    let mut address: SocketAddr = configured
+        .parse()
+        .with_context(|| format!("ops.address `{configured}` is not an ip:port"))?;
+    if address.ip().is_unspecified() {
+        address.set_ip(Ipv4Addr::LOCALHOST.into());
+    }
+    let client = reqwest::Client::builder()
+        .tls_certs_only(reqwest::Certificate::from_pem_bundle(
+            identity.authorities().pem().as_bytes(),
+        )?)
+        .resolve("localhost", address)
+        .no_proxy()
+        .read_timeout(SILENCE_MAX)
+        .build()?;
+    let asked = client.get(format!("https://localhost:{}/api/v1/own/{path}", address.port()));
+    let answer = asked.bearer_auth(own_token(&identity)).send().await;
+    let answer = answer.with_context(|| {
+        format!("no coordinator answers at {address}; `pariksha-coordinator doctor` says why")
+    })?;
+    if !answer.status().is_success() {
+        let problem: ProblemBody = answer
+            .json()
+            .await
+            .context("the coordinator refused, and did not say why")?;
+        bail!("the coordinator says: {}", problem.detail);
+    }
+    Ok(answer)
+}
+
+/// How it and its centre stand.
+pub(super) fn standing(run: &Run) -> Result<Standing> {
+    let asked = async { Ok(get(run, "standing").await?.json().await?) };
+    upkeep::block_on(async { tokio::time::timeout(STANDING_WITHIN, asked).await })?
+        .context("the coordinator does not answer in time")?
+}

@@ -1,0 +1,246 @@
+//! `pariksha-coordinator setup`: from the installed package to "Ready", on the first machine of a centre or a further one. Everything that
+//! can be looked at is looked at before anything is written or a token is spent.
+
+use std::{
+    fs,
+    net::{IpAddr, SocketAddr},
+    path::{Path, PathBuf},
+    time::Duration,
+};
+
+use anyhow::{Context, Result, bail, ensure};
+use daemon::stdout;
+use link::{Fingerprint, Known, Limits};
+use ops_api::context_file::{ContextFile, INSTALLED_CONTEXT};
+use protocol::wire::{invitation::Invitation, join::Newcomer};
+use store::whole_file;
+use upkeep::{
+    Finding, Findings, Package, asking, block_on,
+    centre::{self, Way},
+    machine,
+    package::give_to_user,
+    within,
+};
+
+use super::{
+    Run,
+    doctor::{self, Doctor},
+    init::{self, Init},
+    join::{self, Join},
+    own,
+    place::Place,
+};
+use crate::{cluster_key::ClusterKey, config::CoordinatorSettings, own_certificates::IDENTITY_DIRECTORY};
+
+const PACKAGE: Package = Package::COORDINATOR;
+
+/// Where the cluster key lies: outside the data directory, and so outside its copies.
+pub(super) const KEY_FILE: &str = "/etc/pariksha/cluster.key";
+
+const OPS_ADDRESS: &str = "0.0.0.0:7500";
+
+/// How long a newcomer may take to have everything from the others.
+const VOTES_WITHIN: Duration = Duration::from_secs(180);
+
+#[derive(Debug, clap::Args)]
+pub(super) struct Setup {
+    /// For a further machine: the invitation of `parikshactl coordinator invite`, or its file
+    invitation: Option<String>,
+    /// For the first machine: what people call the new centre
+    #[arg(long, value_name = "NAME", conflicts_with = "invitation")]
+    cluster: Option<String>,
+    /// For a further machine: a copy of the first one's /etc/pariksha/cluster.key
+    #[arg(long, value_name = "FILE", conflicts_with = "cluster")]
+    cluster_key: Option<PathBuf>,
+    /// For a further machine: where a coordinator is, beside those of the invitation
+    #[arg(long, value_name = "HOST:PORT", conflicts_with = "cluster")]
+    centre: Vec<String>,
+    #[command(flatten)]
+    reached: Reached,
+}
+
+/// How others reach this machine.
+#[derive(Debug, clap::Args)]
+pub(super) struct Reached {
+    /// The host name by which districts reach this machine. With a name, another machine can take its place unnoticed
+    #[arg(long, value_name = "HOST")]
+    name: Option<String>,
+    /// Without a name: its address, where it has several
+    #[arg(long, value_name = "IP", conflicts_with = "name")]
+    address: Option<IpAddr>,
+}
+
+pub(super) fn run(flags: &Setup) -> Result<()> {
+    PACKAGE.may_be_changed("setup")?;
+    if Path::new(PACKAGE.data)
+        .join(IDENTITY_DIRECTORY)
+        .join(link::CERTIFICATE_FILE)
+        .exists()
+    {
+        stdout::line("This machine is a coordinator already, and keeps its data. No invitation is used.")?;
+        refuse_faults(&Findings(PACKAGE.findings()))?;
+        return start();
+    }
+    let said = match (&flags.cluster, &flags.invitation) {
+        (Some(said), _) | (_, Some(said)) => said.clone(),
+        (None, None) => asking::ask(
+            "On a further machine, paste the invitation. On the first, type what the new centre is called:",
+            "--cluster NAME on the first machine, the invitation on a further one",
+        )?,
+    };
+    let (place, mut findings) = flags.reached.checked()?;
+    if flags.invitation.is_some() || (flags.cluster.is_none() && said.contains("pkj1")) {
+        further(flags, asking::invitation(Some(&said))?, place, &mut findings)?;
+    } else {
+        refuse_faults(&findings)?;
+        fs::create_dir_all(Path::new(KEY_FILE).parent().unwrap_or(Path::new("/")))?;
+        init::found(&Init {
+            place,
+            cluster: said,
+            cluster_key: KEY_FILE.into(),
+        })?;
+        stdout::line(format_args!(
+            "The centre is made. Copy these two files to a safe now; no backup holds them:\n  {KEY_FILE}\n  {INSTALLED_CONTEXT}"
+        ))?;
+    }
+    start()
+}
+
+impl Reached {
+    /// Where the package's coordinator will live, and what speaks against it.
+    pub(super) fn checked(&self) -> Result<(Place, Findings)> {
+        let mut usual = CoordinatorSettings::default();
+        OPS_ADDRESS.clone_into(&mut usual.ops.address);
+        let port = usual.link.address.parse::<SocketAddr>()?.port();
+        let mut findings = Findings(PACKAGE.findings());
+        let advertised = match &self.name {
+            Some(name) => format!("{name}:{port}"),
+            None => SocketAddr::new(asking::address(self.address, &[])?, port).to_string(),
+        };
+        stdout::line("Looking at this machine …")?;
+        if block_on(centre::look_up(&advertised))?.is_empty() {
+            let name = self.name.as_deref().unwrap_or_default();
+            let said =
+                format!("The name {name} is not found. Enter it at the name server, or leave --name out.");
+            findings.add([Finding::fault("DNS", said, format!("getent hosts {name}"))]);
+        }
+        findings.add(machine::disk(PACKAGE.data.as_ref()));
+        findings.add(doctor::ports(&usual));
+        let place = Place {
+            data: PACKAGE.data.into(),
+            link_address: usual.link.address,
+            advertise_link_address: Some(advertised),
+            ops_address: usual.ops.address,
+            names: Vec::new(),
+        };
+        place.refuse_existing()?;
+        Ok((place, findings))
+    }
+}
+
+fn further(flags: &Setup, mut invitation: Invitation, place: Place, findings: &mut Findings) -> Result<()> {
+    let token = invitation.token.clone();
+    ensure!(
+        matches!(token.newcomer, Newcomer::Coordinator(_)),
+        "this invitation is for a node; make one with: parikshactl coordinator invite"
+    );
+    invitation.coordinators.splice(..0, flags.centre.iter().cloned());
+    let key_file = match &flags.cluster_key {
+        Some(file) => file.clone(),
+        None if Path::new(KEY_FILE).exists() => KEY_FILE.into(),
+        None => asking::ask(
+            "Where is the copy of the first machine's cluster.key?",
+            "--cluster-key FILE",
+        )?
+        .into(),
+    };
+    let key = ClusterKey::read(&key_file)?;
+    let known = Known::Pinned(Fingerprint::from(token.ca_fingerprint.0));
+    let way = block_on(Way::to(
+        &invitation.coordinators,
+        &known,
+        Some(&token),
+        &Limits::default(),
+    ))?;
+    findings.add(way.names("sudo pariksha-coordinator setup --centre ADDRESS:7400"));
+    findings.add(way.lines(Finding::fault));
+    findings.add([way.clock()]);
+    findings.add(way.token_finding("sudo parikshactl coordinator invite"));
+    if way
+        .token()
+        .and_then(|token| token.ok()?.key_check)
+        .is_some_and(|check| check != key.check_value())
+    {
+        let said = format!(
+            "{} is not this centre's. Copy {KEY_FILE} from its first machine.",
+            key_file.display()
+        );
+        findings.add([Finding::fault(
+            "cluster key",
+            said,
+            "sudo pariksha-coordinator setup --cluster-key FILE",
+        )]);
+    }
+    refuse_faults(findings)?;
+    let join = Join {
+        place,
+        from: way
+            .answering()
+            .into_iter()
+            .next()
+            .context("no coordinator answers")?,
+        token: token.to_string(),
+        cluster_key: install_key(&key_file)?,
+    };
+    Ok(stdout::line(format_args!(
+        "Joined as {}.",
+        block_on(join::joined(&join))??
+    ))?)
+}
+
+/// Copies the key to where the service reads it. Another key there is never written over: it may be the only copy.
+pub(super) fn install_key(file: &Path) -> Result<PathBuf> {
+    let installed = Path::new(KEY_FILE);
+    if installed.exists() {
+        let is_same = ClusterKey::read(installed)?.check_value() == ClusterKey::read(file)?.check_value();
+        ensure!(
+            is_same,
+            "{KEY_FILE} holds another key; move it away, and give the command again"
+        );
+    } else {
+        fs::create_dir_all(installed.parent().unwrap_or(installed))?;
+        whole_file::create(installed, &fs::read(file)?)?;
+    }
+    Ok(installed.to_owned())
+}
+
+pub(super) fn refuse_faults(findings: &Findings) -> Result<()> {
+    if !findings.are_sound() {
+        stdout::line(findings.shown(false))?;
+        bail!("nothing was changed, and no invitation was used. Mend the above, and give the command again");
+    }
+    Ok(())
+}
+
+/// Starts the service on what was written, and ends with the doctor's word.
+pub(super) fn start() -> Result<()> {
+    let run = Run::at(PACKAGE.data);
+    give_to_user(&run.settings()?.cluster_key_file)?;
+    if let Some(context) = ContextFile::read(&run.data)? {
+        // The first machine's. A copy, because parikshactl writes to it, as root.
+        fs::create_dir_all(Path::new(INSTALLED_CONTEXT).parent().unwrap_or(Path::new("/")))?;
+        context.write_to(INSTALLED_CONTEXT.as_ref())?;
+    }
+    PACKAGE.enable()?;
+    // What is still missing then, the doctor says.
+    within(VOTES_WITHIN, || {
+        own::standing(&run).is_ok_and(|own| {
+            let all = &own.centre.coordinators;
+            own.centre.leader.is_some() && all.iter().any(|row| row.id == own.id && row.voter)
+        })
+    });
+    doctor::run(&Doctor { run, json: false })?;
+    Ok(stdout::line(
+        "Whether all is well, where ops.json is: sudo parikshactl status",
+    )?)
+}

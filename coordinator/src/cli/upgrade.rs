@@ -1,0 +1,43 @@
+//! `pariksha-coordinator upgrade`: the coordinator says when it may be restarted, and with what; the rest is [`upkeep::upgrade`].
+
+use std::{path::Path, process::Command};
+
+use anyhow::{Context, Result, ensure};
+use upkeep::{
+    Hindrance, Package,
+    upgrade::{Flags, Running, upgrade},
+};
+
+use super::{Run, own};
+
+pub(super) fn run(flags: &Flags) -> Result<()> {
+    let package = Package::COORDINATOR;
+    upgrade(package, env!("CARGO_PKG_VERSION"), flags, &Run::at(package.data))
+}
+
+impl Running for Run {
+    fn hindrances(&self) -> Result<Vec<Hindrance>> {
+        Ok(own::standing(self)?.hindrances)
+    }
+
+    fn may_go_to(&self, program: &Path) -> Result<()> {
+        let said = Command::new(program).arg("level").output()?.stdout;
+        let knows = String::from_utf8_lossy(&said).trim().parse::<u16>();
+        let knows = knows.with_context(|| {
+            format!(
+                "nothing was changed: {} does not run on this machine",
+                program.display()
+            )
+        })?;
+        let needed = match own::standing(self) {
+            Ok(standing) => standing.level,
+            // It cannot be asked; what this program knows is enough in any case.
+            Err(_) => state::LEVEL,
+        };
+        ensure!(
+            knows >= needed,
+            "nothing was changed: since `parikshactl upgrade finish` the centre may store what that version cannot read"
+        );
+        Ok(())
+    }
+}

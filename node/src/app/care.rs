@@ -1,0 +1,76 @@
+//! What keeps the node fit over the years: its certificates, its names in the hall, drills, and the other nodes' questions.
+
+use anyhow::Result;
+use daemon::Tasks;
+use link::{Endpoint, FramedStream, https::InUse};
+use protocol::{ids::NodeId, wire::peer::Open};
+use tokio::sync::mpsc;
+
+use super::network::{self, Network};
+use crate::{
+    attempts::Book,
+    config::{DataDirectory, NodeSettings},
+    district_time::DistrictTime,
+    drill::Drills,
+    feed::Feed,
+    http::listener::KEY_FILE,
+    names, neighbours,
+    place::Mover,
+    renewal::{self, CertificateFiles, Renewal},
+    status::CareParts,
+    web::{self, Web},
+};
+
+/// What it stands on.
+pub(super) struct Ground<'a> {
+    pub(super) endpoint: &'a Endpoint,
+    pub(super) network: &'a Network,
+    pub(super) served: Option<InUse>,
+    pub(super) known: (&'a Feed, &'a Book, &'a DistrictTime),
+    pub(super) errands: mpsc::Receiver<(NodeId, Open, FramedStream)>,
+}
+
+impl Ground<'_> {
+    /// Starts all of it, and gives what the operator port asks.
+    pub(super) fn start(
+        self,
+        data: &DataDirectory,
+        settings: &NodeSettings,
+        tasks: &Tasks,
+    ) -> Result<(Renewal, Mover, CareParts)> {
+        let ((feed, book, time), uplink) = (self.known, &self.network.uplink);
+        let files = CertificateFiles::new(data.identity(), self.endpoint.clone(), self.served.clone());
+        let certificates = renewal::Parts {
+            files: files.clone(),
+            uplink: Some(uplink.clone()),
+            coordinators: network::coordinators(&settings.link, feed),
+            feed: feed.clone(),
+            book: book.clone(),
+            time: time.clone(),
+        };
+        let web = self.served.map(|served| {
+            let parts = web::Parts {
+                settings: settings.http.clone(),
+                own_key: data.identity().join(KEY_FILE),
+                served,
+                feed: feed.clone(),
+                book: book.clone(),
+                time: time.clone(),
+            };
+            Web::start(parts, uplink.clone(), tasks)
+        });
+        names::start(&settings.names, book.own(), feed.clone(), tasks);
+        let drills = Drills::start(feed.clone(), book.clone(), time.clone(), uplink.clone(), tasks);
+        neighbours::start(self.errands, feed.clone(), drills.clone(), tasks);
+        let care = CareParts {
+            endpoint: self.endpoint.clone(),
+            web,
+            drills,
+        };
+        Ok((
+            renewal::start(certificates, tasks)?,
+            Mover::new(uplink.clone(), files),
+            care,
+        ))
+    }
+}

@@ -1,0 +1,172 @@
+//! `doctor`: looks at this machine, asks the running node, and tries the way to the centre. It works without a line and without the
+//! service, and changes nothing. `support-bundle` writes the same down, with more.
+
+mod hall;
+
+use anyhow::anyhow;
+use daemon::{Clock, SystemClock, stdout};
+use link::{Identity, IdentityError, Known};
+use protocol::time::Instant;
+use upkeep::{
+    Finding, Findings, Package, block_on,
+    bundle::{self, Bundle},
+    centre::Way,
+    machine,
+};
+
+use super::{Failure, operator_port::Here};
+use crate::{config::NodeSettings, status::Report};
+
+const RENEW: &str = "sudo pariksha-node renew request --out node.request";
+
+/// The flags of `support-bundle`.
+#[derive(Debug, clap::Args)]
+pub(super) struct Bundled {
+    #[command(flatten)]
+    here: Here,
+    #[command(flatten)]
+    bundle: bundle::Flags,
+}
+
+pub(super) fn run(here: &Here) -> Result<(), Failure> {
+    let findings = findings(here)?;
+    stdout::line(findings.shown(here.json))?;
+    if findings.are_sound() {
+        Ok(())
+    } else {
+        Err(anyhow!("the lines with FAULT say what to do").into())
+    }
+}
+
+pub(super) fn bundle(Bundled { here, bundle }: &Bundled) -> Result<(), Failure> {
+    Package::NODE.may_be_read(&here.place.data)?;
+    let mut text = Bundle::default();
+    text.add("doctor", findings(here).map(|found| found.shown(false)));
+    let status = here.status().map_err(|failure| failure.error);
+    text.add(
+        "status",
+        status.and_then(|status| Ok(serde_json::to_string_pretty(&status)?)),
+    );
+    let settings = here.layers().and_then(|layers| Ok(layers.show()?));
+    text.add(
+        "settings",
+        settings.map(|all| all.iter().map(ToString::to_string).collect::<Vec<_>>().join("\n")),
+    );
+    text.add("metrics", metrics(here));
+    Ok(text.write(Package::NODE, &here.place.data, bundle)?)
+}
+
+fn metrics(here: &Here) -> anyhow::Result<String> {
+    let url = format!(
+        "http://{}/metrics",
+        here.address().map_err(|failure| failure.error)?
+    );
+    let client = reqwest::Client::builder()
+        .no_proxy()
+        .timeout(super::operator_port::CARE_MAX)
+        .build()?;
+    Ok(block_on(async { client.get(url).send().await?.text().await })??)
+}
+
+fn findings(here: &Here) -> anyhow::Result<Findings> {
+    let (data, settings) = (here.place.data(), here.layers()?.load::<NodeSettings>()?);
+    let is_packaged = Package::NODE.serves(&data.0);
+    let mut findings = Findings(if is_packaged {
+        Package::NODE.findings()
+    } else {
+        Vec::new()
+    });
+    findings.add(machine::disk(&data.0));
+    findings.add([hall::font(&settings.http)]);
+    let identity = match Identity::load(&data.identity()) {
+        Ok(identity) => identity,
+        Err(error) => {
+            let said = match error {
+                IdentityError::Missing(_) => "This machine is no node yet.".to_owned(),
+                other => format!("{other}."),
+            };
+            findings.add([Finding::fault("joined", said, "sudo pariksha-node setup")]);
+            return Ok(findings);
+        }
+    };
+    findings.add(is_packaged.then(|| Package::NODE.starts_with_the_machine()));
+    let status = here.status().ok();
+    if let Some(status) = &status {
+        findings.add(machine::open_files(Package::NODE, &data.0));
+        findings.add(status.reasons.iter().map(|reason| not_ready(reason)));
+    } else {
+        findings.add([machine::silent_service(Package::NODE)]);
+        findings.add(machine::ports(
+            &[settings.http.https_address, settings.operator.address],
+            &[settings.link.address],
+        ));
+    }
+    let care = status.as_ref().and_then(|_| here.care().ok());
+    let now = care
+        .as_ref()
+        .map_or(Instant(SystemClock.wall_ms()), |care| care.now);
+    findings.add([machine::certificate(&identity, now, RENEW)]);
+    let listed = care.iter().flat_map(|care| &care.coordinators);
+    let mut coordinators: Vec<String> = settings
+        .link
+        .coordinators
+        .iter()
+        .chain(listed.filter(|_| settings.link.follow_directory))
+        .cloned()
+        .collect();
+    coordinators.sort();
+    coordinators.dedup();
+    findings.add(centre(&coordinators, &identity, &settings, status.as_ref())?);
+    if let (Some(care), Some(status)) = (&care, &status) {
+        findings.add(hall::findings(care, status, &settings)?);
+    }
+    Ok(findings)
+}
+
+fn centre(
+    coordinators: &[String],
+    identity: &Identity,
+    settings: &NodeSettings,
+    status: Option<&Report>,
+) -> anyhow::Result<Vec<Finding>> {
+    let known = Known::Trusted(identity.authorities().clone());
+    let way = block_on(Way::to(coordinators, &known, None, &settings.link.limits))?;
+    let by_address = "sudo pariksha-node config set link.coordinators ADDRESS:7400 && sudo systemctl restart pariksha-node";
+    let mut findings = Vec::from_iter(way.names(by_address));
+    // Exams go on without it.
+    findings.extend(way.lines(Finding::warning));
+    findings.push(way.clock());
+    if status.is_some_and(|status| status.wan.state != "connected") && !way.answering().is_empty() {
+        let said =
+            "The centre answers, but this node is not linked to it. Look again in a minute; then see why.";
+        findings.push(Finding::warning(
+            "centre",
+            said,
+            "sudo journalctl -u pariksha-node -n 20",
+        ));
+    }
+    Ok(findings)
+}
+
+/// One of the node's own reasons, with the command that goes with it.
+fn not_ready(reason: &str) -> Finding {
+    let remedies = [
+        ("clock confirm", "sudo pariksha-node clock confirm"),
+        ("renew request", RENEW),
+        (
+            "was removed",
+            "sudo systemctl stop pariksha-node && sudo mv /var/lib/pariksha-node /var/lib/pariksha-node.removed && sudo pariksha-node setup",
+        ),
+        (
+            "this program is",
+            "sudo apt install ./pariksha-node_*.deb && sudo pariksha-node upgrade --exam-days",
+        ),
+        (
+            "the disk",
+            "df -h /var/lib/pariksha-node; df -i /var/lib/pariksha-node",
+        ),
+    ];
+    let remedy = remedies.iter().find(|(words, _)| reason.contains(words));
+    let remedy = remedy.map_or("sudo pariksha-node status", |(_, remedy)| remedy);
+    Finding::fault("exams", format!("Not ready: {reason}."), remedy)
+}

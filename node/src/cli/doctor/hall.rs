@@ -1,0 +1,203 @@
+//! What the doctor finds of the hall: whether its browsers find this node, trust it and can read it, and how the other node stands.
+
+use std::net::SocketAddr;
+
+use protocol::{
+    feed::NodeEntry,
+    wire::{
+        peer::Seen,
+        renewal::{URGENT_DAYS, days_until},
+    },
+};
+use upkeep::{Finding, block_on, centre, machine};
+
+use crate::{
+    config::NodeSettings,
+    http,
+    neighbours::{Unanswered, page_address},
+    status::{Care, Report},
+};
+
+const RENEW: &str = "sudo parikshactl web renew --help";
+
+pub(super) fn font(settings: &http::Settings) -> Finding {
+    if settings.devanagari_font.is_file() {
+        return Finding::good("fonts", "Devanagari is there for computers that lack it.");
+    }
+    let said = "There is no Devanagari font for computers that lack one.";
+    Finding::warning("fonts", said, "sudo apt install fonts-noto-core")
+}
+
+pub(super) fn findings(
+    care: &Care,
+    status: &Report,
+    settings: &NodeSettings,
+) -> anyhow::Result<Vec<Finding>> {
+    let Some(own) = &care.own else {
+        return Ok(Vec::new());
+    };
+    let mut findings = vec![address(own, settings)?, https(care, own, settings)];
+    for (peer, seen) in &care.others {
+        findings.extend(other(own, peer, seen.as_ref(), status));
+    }
+    if care.others.is_empty() {
+        let said = "This district has no second node, so each answer is on one disk at first. On the second machine:";
+        findings.push(Finding::warning("other node", said, "sudo pariksha-node setup"));
+    }
+    Ok(findings)
+}
+
+fn address(own: &NodeEntry, settings: &NodeSettings) -> anyhow::Result<Finding> {
+    let (url, told) = (&own.candidate_url, own.link_address.parse::<SocketAddr>().ok());
+    if let Some(told) = told.filter(|told| !machine::is_here(told.ip())) {
+        let now = machine::addresses()
+            .first()
+            .map_or("ADDRESS".to_owned(), ToString::to_string);
+        let said = format!(
+            "Others look for this node at {}, which is not its address. Give it that address again, or:",
+            told.ip()
+        );
+        let moved = url.replace(&told.ip().to_string(), &now);
+        return Ok(Finding::fault(
+            "address",
+            said,
+            format!("sudo pariksha-node move --public-url {moved}"),
+        ));
+    }
+    let good = Finding::good("address", format!("Candidates open {url}"));
+    let Some(name) = link::web::name_in(url) else {
+        return Ok(good);
+    };
+    let found = block_on(centre::look_up(&format!("{name}:443")))?;
+    if found
+        .iter()
+        .any(|address| machine::is_here(address.ip()) && !address.ip().is_loopback())
+    {
+        return Ok(good);
+    }
+    let here = told.map_or(own.link_address.clone(), |told| told.ip().to_string());
+    if settings.names.answer {
+        let said = format!(
+            "Candidates open {url}. This node answers the name; the hall's computers need {here} as a name server."
+        );
+        return Ok(Finding::good("address", said));
+    }
+    let said = format!(
+        "The name server does not lead {name} to {here}. Enter it there, or let the nodes answer it:"
+    );
+    Ok(Finding::warning(
+        "address",
+        said,
+        "sudo pariksha-node config set names.answer true && sudo systemctl restart pariksha-node",
+    ))
+}
+
+fn https(care: &Care, own: &NodeEntry, settings: &NodeSettings) -> Finding {
+    let remedy = match &settings.http.certificate_file {
+        Some(file) => format!(
+            "sudo -u pariksha openssl x509 -noout -subject -enddate -in {}",
+            file.display()
+        ),
+        None => RENEW.to_owned(),
+    };
+    let who = if remedy == RENEW {
+        "Tell the centre, which begins with this:"
+    } else {
+        "Put a good one there."
+    };
+    let lacks = "Browsers warn, and the page cannot be loaded again while this node is down.";
+    match (
+        &care.web.trouble,
+        care.web.ends.map(|ends| days_until(ends, care.now)),
+    ) {
+        (Some(why), _) => Finding::warning(
+            "https",
+            format!("The newest certificate for browsers is not used: {why}. {who}"),
+            remedy,
+        ),
+        (None, Some(..0)) => Finding::fault(
+            "https",
+            format!("The certificate for browsers has ended. {who}"),
+            remedy,
+        ),
+        (None, Some(days @ 0..=URGENT_DAYS)) => Finding::warning(
+            "https",
+            format!("The certificate for browsers ends in {days} days. {who}"),
+            remedy,
+        ),
+        (None, Some(days)) => Finding::good(
+            "https",
+            format!("The certificate for browsers is good for {days} days."),
+        ),
+        (None, None) if link::web::name_in(&own.candidate_url).is_some() => Finding::warning(
+            "https",
+            format!("There is no certificate that browsers trust. {lacks} {who}"),
+            remedy,
+        ),
+        (None, None) => {
+            let said = format!("{lacks} A certificate that they trust needs a name; ask the centre for one.");
+            Finding::warning("https", said, "sudo pariksha-node move --public-url https://NAME")
+        }
+    }
+}
+
+fn other(
+    own: &NodeEntry,
+    peer: &NodeEntry,
+    seen: Result<&Seen, &Unanswered>,
+    status: &Report,
+) -> Vec<Finding> {
+    let name = &peer.name;
+    let seen = match seen {
+        Ok(seen) => seen,
+        Err(Unanswered::Earlier) => {
+            return vec![Finding::warning(
+                "other node",
+                format!("{name} runs an earlier version. There:"),
+                "sudo pariksha-node upgrade",
+            )];
+        }
+        Err(Unanswered::Silent) => {
+            let said = format!(
+                "{name} does not answer at {} (UDP), so each answer is on one disk at first. There:",
+                peer.link_address
+            );
+            return vec![Finding::warning("other node", said, "sudo pariksha-node doctor")];
+        }
+    };
+    let confirms = status.peers.iter().any(|one| one.id == peer.id && one.confirming);
+    let mut findings = vec![match &seen.page_trouble {
+        _ if !confirms => {
+            let said = format!(
+                "{name} answers, but does not confirm copies: it has just started, or its disk is slow or full. There:"
+            );
+            Finding::warning("other node", said, "sudo pariksha-node doctor")
+        }
+        Some(why) => {
+            let page = page_address(own).unwrap_or_default();
+            let said = format!(
+                "{name} cannot open this node's exam page at {page} ({why}), so the hall cannot either. Open the firewall."
+            );
+            Finding::fault(
+                "other node",
+                said,
+                format!(
+                    "sudo ufw allow {}/tcp",
+                    page.rsplit(':').next().unwrap_or_default()
+                ),
+            )
+        }
+        None => Finding::good(
+            "other node",
+            format!("{name} confirms copies, and reaches this node's exam page."),
+        ),
+    }];
+    if seen.version != status.version {
+        let said = format!(
+            "{name} runs {}, this node {}. At the older one:",
+            seen.version, status.version
+        );
+        findings.push(Finding::warning("version", said, "sudo pariksha-node upgrade"));
+    }
+    findings
+}

@@ -1,0 +1,219 @@
+//! `drill`: simulated candidates sit a practice exam at the district's real nodes, while the line is cut and this node is stopped. Prints a
+//! sheet that says what passed. The nodes' part is [`crate::drill`].
+
+mod class;
+
+use std::{fmt::Write, time::Duration};
+
+use anyhow::{Context, Result, anyhow, ensure};
+use daemon::{stdout, telemetry::say};
+use protocol::{
+    feed::NodeEntry,
+    hash::Hash,
+    ids::SittingId,
+    wire::peer::{Drill, DrillStage},
+};
+use upkeep::{Package, within};
+
+use self::class::Class;
+use super::{
+    Failure,
+    operator_port::{CARE_MAX, Here},
+};
+use crate::status::{Care, Report};
+
+/// How long a link may take to end or to come back.
+const CHANGES_WITHIN: Duration = Duration::from_secs(60);
+
+/// After so long systemd starts the stopped node, should this command have been ended.
+const STOPPED_SECONDS_MAX: u32 = 120;
+
+/// The flags of `drill`.
+#[derive(Debug, clap::Args)]
+pub(super) struct Flags {
+    #[command(flatten)]
+    here: Here,
+}
+
+/// One line of the sheet.
+#[derive(Debug, serde::Serialize)]
+struct Step {
+    what: &'static str,
+    /// None where it could not be tried.
+    passed: Option<bool>,
+    said: String,
+}
+
+struct Run<'a> {
+    here: &'a Here,
+    drill: Drill,
+    class: Class,
+    nodes: Vec<NodeEntry>,
+    steps: Vec<Step>,
+}
+
+pub(super) fn run(Flags { here }: &Flags) -> Result<(), Failure> {
+    let care = here.care()?;
+    let own = care
+        .own
+        .clone()
+        .context("this node has not heard from the centre yet; `pariksha-node doctor` says why")?;
+    let drill = Drill {
+        sitting: SittingId(rand::random_range(SittingId::FIRST_DRILL.0..u32::MAX)),
+        // The other node's time may be a moment behind.
+        opens: care.now.plus_ms(-5_000),
+        secret: Hash(rand::random()),
+        stage: DrillStage::Sitting,
+    };
+    let absent: Vec<String> = here.ask("/drill", &drill, CARE_MAX)?;
+    let others = care.others.iter().map(|(peer, _)| peer.clone());
+    let others = others.filter(|peer| {
+        !absent
+            .iter()
+            .any(|why| why.starts_with(&format!("{}: ", peer.name)))
+    });
+    let nodes: Vec<NodeEntry> = [own].into_iter().chain(others).collect();
+    let mut run = Run {
+        here,
+        drill,
+        class: Class::of(&drill, &nodes)?,
+        nodes,
+        steps: Vec::new(),
+    };
+    run.all(&absent);
+    // It ends by itself where this does not get through.
+    let _ = run.go_to(DrillStage::Over);
+    let passed = run.steps.iter().all(|step| step.passed != Some(false));
+    stdout::line(if here.json {
+        serde_json::to_string_pretty(&serde_json::json!({ "passed": passed, "steps": run.steps }))?
+    } else {
+        sheet(&care, &run, passed)?
+    })?;
+    if passed {
+        Ok(())
+    } else {
+        Err(anyhow!("the drill has failed; `sudo pariksha-node doctor` on each node says what to do").into())
+    }
+}
+
+impl Run<'_> {
+    fn all(&mut self, absent: &[String]) {
+        if !self.step("Candidates sign in and begin", |run| run.class.begin()) {
+            return;
+        }
+        self.step("Each answer is on two disks", |run| {
+            ensure!(absent.is_empty(), "{}", absent.join("; "));
+            ensure!(run.nodes.len() > 1, "this district has no second node");
+            let (all, copied) = run.class.answer_some()?;
+            ensure!(
+                copied == all,
+                "only {copied} of {all} answers were confirmed by both nodes"
+            );
+            Ok(format!("{all} answers"))
+        });
+        self.step("The exam goes on without the line", Self::without_the_line);
+        self.step("The centre gets them when it is back", |run| {
+            run.go_to(DrillStage::Sitting)?;
+            run.class.await_delivery()
+        });
+        let stopped = "The exam goes on without this node";
+        let not_tried = match Package::NODE.may_be_changed("drill") {
+            _ if self.nodes.len() < 2 => Some("there is no other node".to_owned()),
+            Ok(()) if Package::NODE.serves(&self.here.place.data) => None,
+            Ok(()) | Err(_) => Some("it needs the package's service, and sudo".to_owned()),
+        };
+        if let Some(said) = not_tried {
+            self.steps.push(Step {
+                what: stopped,
+                passed: None,
+                said,
+            });
+        } else {
+            self.step(stopped, Self::without_this_node);
+            self.step("This node comes back", Self::back_again);
+        }
+        self.step("All hand in; the centre has every answer", |run| {
+            run.class.await_delivery()?;
+            run.class.hand_in()
+        });
+    }
+
+    fn step(&mut self, what: &'static str, step: impl FnOnce(&mut Self) -> Result<String>) -> bool {
+        if !self.here.json {
+            say(format_args!("{what} …"));
+        }
+        let outcome = step(self);
+        let passed = outcome.is_ok();
+        let said = outcome.unwrap_or_else(|error| format!("{error:#}"));
+        self.steps.push(Step {
+            what,
+            passed: Some(passed),
+            said,
+        });
+        passed
+    }
+
+    fn without_the_line(&mut self) -> Result<String> {
+        self.go_to(DrillStage::LineCut)?;
+        ensure!(
+            self.shows(|status| status.wan.state == "cut"),
+            "the node does not notice the cut"
+        );
+        let (all, _) = self.class.answer_some()?;
+        let waiting = self.class.undelivered()?;
+        ensure!(
+            waiting >= all,
+            "the line was not cut: only {waiting} of {all} answers waited"
+        );
+        Ok(format!("{all} answers waited at the nodes"))
+    }
+
+    fn without_this_node(&mut self) -> Result<String> {
+        Package::NODE.stop_for(STOPPED_SECONDS_MAX)?;
+        let (all, _) = self.class.answer_some()?;
+        Ok(format!("{all} answers at {}", self.nodes[1].name))
+    }
+
+    fn back_again(&mut self) -> Result<String> {
+        Package::NODE.systemctl("start")?;
+        ensure!(
+            self.shows(|status| status.ready && status.durability == "district"),
+            "it is not ready with the other node"
+        );
+        self.go_to(DrillStage::Sitting)?;
+        Ok("it has the other node again".to_owned())
+    }
+
+    fn go_to(&self, stage: DrillStage) -> Result<Vec<String>> {
+        self.here
+            .ask("/drill", &Drill { stage, ..self.drill }, CARE_MAX)
+            .map_err(|failure| failure.error)
+    }
+
+    fn shows(&self, is_so: impl Fn(&Report) -> bool) -> bool {
+        within(CHANGES_WITHIN, || {
+            self.here.status().is_ok_and(|status| is_so(&status))
+        })
+    }
+}
+
+fn sheet(care: &Care, run: &Run<'_>, passed: bool) -> Result<String> {
+    let day = jiff::Timestamp::from_millisecond(care.now.0)?.in_tz("Asia/Kolkata")?;
+    let names: Vec<&str> = run.nodes.iter().map(|node| node.name.as_str()).collect();
+    let mut sheet = format!(
+        "\nPariksha {}: drill at {}, {}\n\n",
+        env!("CARGO_PKG_VERSION"),
+        names.join(" and "),
+        day.strftime("%-d %B %Y, %H:%M")
+    );
+    for Step { what, passed, said } in &run.steps {
+        let verdict = passed.map_or("not tried", |passed| if passed { "passed" } else { "FAILED" });
+        writeln!(sheet, "{verdict:11}{what:42}{said}")?;
+    }
+    let end = match (passed, run.steps.iter().all(|step| step.passed.is_some())) {
+        (true, true) => "The drill has passed.",
+        (true, false) => "The drill has passed, as far as it could be tried.",
+        (false, _) => "The drill has FAILED.",
+    };
+    Ok(format!("{sheet}\n{end}"))
+}

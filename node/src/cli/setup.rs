@@ -1,0 +1,153 @@
+//! `setup`: from the installed package to "Ready". Everything that can be looked at is looked at before the token is spent, so whoever
+//! mends what it names gives the same command again.
+
+use std::{
+    net::{IpAddr, Ipv4Addr, SocketAddr},
+    time::Duration,
+};
+
+use anyhow::{Result, ensure};
+use daemon::stdout;
+use link::{Fingerprint, Known, Limits};
+use protocol::wire::{invitation::Invitation, join::Newcomer};
+use upkeep::{
+    Finding, Findings, Package, asking, block_on,
+    centre::{self, Way},
+    machine, within,
+};
+
+use super::{
+    Failure, doctor,
+    join::{self, Join},
+    operator_port::Here,
+};
+use crate::config::NodeSettings;
+
+/// How long the district's data may take to come.
+const READY_WITHIN: Duration = Duration::from_secs(60);
+
+/// The flags of `setup`.
+#[derive(Debug, clap::Args)]
+pub(super) struct Setup {
+    /// The invitation, or its file. Without it, it is taken from a stick, or asked for.
+    invitation: Option<String>,
+    /// The host name that candidates type, if not that of the invitation.
+    #[arg(long, value_name = "HOST")]
+    name: Option<String>,
+    /// This machine's address in the hall, where it has several.
+    #[arg(long, value_name = "IP")]
+    address: Option<IpAddr>,
+    /// The port of the exam page.
+    #[arg(long, default_value_t = 443, value_parser = clap::value_parser!(u16).range(1..))]
+    port: u16,
+    /// Where a coordinator is, beside those of the invitation.
+    #[arg(long, value_name = "HOST:PORT")]
+    centre: Vec<String>,
+}
+
+pub(super) fn run(flags: &Setup) -> Result<(), Failure> {
+    Package::NODE.may_be_changed("setup")?;
+    let here = Here::packaged();
+    if here.place.data().identity().join(link::CERTIFICATE_FILE).exists() {
+        stdout::line("This machine has joined already, and keeps its data. No invitation is used.")?;
+        ensure_nothing_in_the_way(&here)?;
+    } else {
+        let welcome = join::joined(&checked(flags)?)?;
+        stdout::line(format_args!("Joined as {}. The service starts.", welcome.name))?;
+    }
+    Package::NODE.enable()?;
+    // What is still missing then, the doctor says.
+    within(READY_WITHIN, || {
+        here.status()
+            .is_ok_and(|status| status.ready && status.peers.iter().all(|peer| peer.connected))
+    });
+    doctor::run(&here)
+}
+
+/// An installation by hand may still run on the data, or be what systemd would start.
+fn ensure_nothing_in_the_way(here: &Here) -> Result<()> {
+    let findings = Findings(Package::NODE.findings());
+    ensure!(
+        findings.are_sound(),
+        "nothing was changed.\n{}",
+        findings.shown(false)
+    );
+    let is_ours = Package::NODE.systemctl("is-active").is_ok();
+    ensure!(
+        is_ours || here.status().is_err(),
+        "a node runs here outside the service; stop it when nobody sits"
+    );
+    Ok(())
+}
+
+/// How this machine is to join; an error where something must be mended first.
+fn checked(flags: &Setup) -> Result<Join> {
+    let mut invitation = asking::invitation(flags.invitation.as_deref())?;
+    ensure!(
+        matches!(invitation.token.newcomer, Newcomer::Node(_)),
+        "this invitation is for a coordinator; ask the centre for one of `parikshactl node invite`"
+    );
+    invitation.coordinators.splice(..0, flags.centre.iter().cloned());
+    if invitation.coordinators.is_empty() {
+        invitation.coordinators.push(asking::ask(
+            "Where is the centre (HOST:PORT)?",
+            "--centre HOST:PORT",
+        )?);
+    }
+    let host = flags.name.clone().or_else(|| invitation.host.clone());
+    let named = match &host {
+        Some(host) => block_on(centre::look_up(&format!("{host}:{}", flags.port)))?,
+        None => Vec::new(),
+    };
+    let address = asking::address(
+        flags.address,
+        &named.iter().map(SocketAddr::ip).collect::<Vec<_>>(),
+    )?;
+    stdout::line("Looking at this machine and at the way to the centre …")?;
+    let (usual, https_address) = (
+        NodeSettings::default(),
+        SocketAddr::from((Ipv4Addr::UNSPECIFIED, flags.port)),
+    );
+    let mut findings = Findings(Package::NODE.findings());
+    findings.add(machine::disk(Package::NODE.data.as_ref()));
+    findings.add(machine::ports(
+        &[https_address, usual.operator.address],
+        &[usual.link.address],
+    ));
+    findings.add(way_to_the_centre(&invitation)?);
+    if !findings.are_sound() {
+        stdout::line(findings.shown(false))?;
+        anyhow::bail!(
+            "nothing was changed, and the invitation was not used. Mend the above, and give the command again"
+        );
+    }
+    let host = host.unwrap_or_else(|| address.to_string());
+    let port = if flags.port == 443 {
+        String::new()
+    } else {
+        format!(":{}", flags.port)
+    };
+    Ok(Join {
+        data: Package::NODE.data.into(),
+        token: invitation.token.to_string(),
+        coordinators: invitation.coordinators,
+        link_address: usual.link.address.to_string(),
+        advertise_link_address: Some(SocketAddr::new(address, usual.link.address.port()).to_string()),
+        https_address,
+        plain_address: None,
+        operator_address: usual.operator.address,
+        public_url: Some(format!("https://{}{port}", host.to_ascii_lowercase())),
+        names: vec![address.to_string()],
+    })
+}
+
+fn way_to_the_centre(invitation: &Invitation) -> Result<Vec<Finding>> {
+    let (token, limits) = (&invitation.token, Limits::default());
+    let known = Known::Pinned(Fingerprint::from(token.ca_fingerprint.0));
+    let way = block_on(Way::to(&invitation.coordinators, &known, Some(token), &limits))?;
+    let mut findings = Vec::from_iter(way.names("sudo pariksha-node setup --centre ADDRESS:7400"));
+    findings.extend(way.lines(Finding::fault));
+    findings.push(way.clock());
+    findings.extend(way.token_finding("sudo parikshactl node replace NAME"));
+    Ok(findings)
+}

@@ -1,0 +1,100 @@
+//! What a daemon tells systemd: that it is ready, and again and again that it is alive. Without systemd nothing happens.
+//!
+//! It is alive while its runtime runs tasks and its writer works, idles or refuses: a full disk is no reason to end a process that still
+//! serves and points to others. Only a write that does not come back leaves the watchdog unfed.
+
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, OnceLock};
+
+use sd_notify::NotifyState;
+use tokio::task::JoinSet;
+
+/// The watchdog is fed so often within its time.
+const FEEDS: u32 = 6;
+
+/// Shows whether a thread is still within the same piece of work. Clones are the same.
+#[derive(Debug, Clone, Default)]
+pub struct Pulse(Arc<AtomicU64>);
+
+/// Feeds the watchdog until it is dropped.
+#[derive(Debug)]
+pub struct Service {
+    writer: Arc<OnceLock<Pulse>>,
+    _feeding: JoinSet<()>,
+}
+
+impl Pulse {
+    /// Does work that must end soon.
+    pub fn during<T>(&self, work: impl FnOnce() -> T) -> T {
+        self.0.fetch_add(1, Ordering::Relaxed);
+        let done = work();
+        self.0.fetch_add(1, Ordering::Relaxed);
+        done
+    }
+
+    /// Whether it is within the work in which it was at the look before.
+    fn is_stuck(&self, before: &mut u64) -> bool {
+        let now = self.0.load(Ordering::Relaxed);
+        std::mem::replace(before, now) == now && now % 2 == 1
+    }
+}
+
+impl Service {
+    /// Begins to feed, before the daemon is built: one that starts anew in its own process is watched all the time. Must be called within
+    /// a tokio runtime of several threads.
+    pub fn begin() -> Self {
+        let (writer, mut feeding) = (Arc::<OnceLock<Pulse>>::default(), JoinSet::new());
+        if let Some(limit) = sd_notify::watchdog_enabled() {
+            let writer = Arc::clone(&writer);
+            feeding.spawn(async move {
+                let mut before = 0;
+                loop {
+                    if writer.get().is_some_and(|pulse| pulse.is_stuck(&mut before)) {
+                        tracing::error!("a write to the disk does not come back; if it stays so, systemd starts the program anew");
+                    } else {
+                        tell(NotifyState::Watchdog);
+                    }
+                    tokio::time::sleep(limit / FEEDS).await;
+                }
+            });
+        }
+        Self {
+            writer,
+            _feeding: feeding,
+        }
+    }
+
+    /// It serves from now on; `writer` is the thread that must not get stuck.
+    pub fn ready(&self, writer: Pulse) {
+        self.writer.get_or_init(|| writer);
+        tell(NotifyState::Ready);
+    }
+}
+
+fn tell(state: NotifyState<'_>) {
+    if let Err(error) = sd_notify::notify(&[state]) {
+        tracing::warn!(%error, "systemd cannot be told how this program fares");
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_writer_is_stuck_only_within_one_and_the_same_write() {
+        let (pulse, mut before) = (Pulse::default(), 0);
+        assert!(
+            !pulse.is_stuck(&mut before) && !pulse.is_stuck(&mut before),
+            "idle"
+        );
+        for _ in 0..2 {
+            assert!(
+                !pulse.during(|| pulse.is_stuck(&mut before)),
+                "always busy, with other work"
+            );
+        }
+        assert!(pulse.during(|| !pulse.is_stuck(&mut before) && pulse.is_stuck(&mut before)));
+        assert!(!pulse.is_stuck(&mut before), "it came back");
+    }
+}

@@ -1,0 +1,80 @@
+//! An invitation: a join token with all else that a new machine cannot find out, as one word to be pasted.
+//! `TOKEN@HOST:PORT,HOST:PORT/NAME`; what follows the token may be missing.
+
+use std::{fmt, str::FromStr};
+
+use super::join::{BadToken, JoinToken};
+
+/// Coordinators that an invitation names at most.
+pub const COORDINATORS_MAX: usize = 9;
+
+/// All that `setup` needs.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Invitation {
+    /// The one-time token.
+    pub token: JoinToken,
+    /// Where the coordinators are, `host:port`.
+    pub coordinators: Vec<String>,
+    /// The host name by which candidates are to reach a node.
+    pub host: Option<String>,
+}
+
+impl fmt::Display for Invitation {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}@{}", self.token, self.coordinators.join(","))?;
+        self.host.iter().try_for_each(|host| write!(f, "/{host}"))
+    }
+}
+
+impl FromStr for Invitation {
+    type Err = BadToken;
+
+    /// Mail breaks long lines, and people copy the quotes around them.
+    fn from_str(text: &str) -> Result<Self, BadToken> {
+        let is_noise = |sign: char| sign.is_whitespace() || "\u{feff}\u{200b}\"'“”‘’<>".contains(sign);
+        let text = text.replace(is_noise, "");
+        let (token, rest) = text.split_once('@').unwrap_or((&text, ""));
+        let (coordinators, host) = rest.split_once('/').unwrap_or((rest, ""));
+        let coordinators: Vec<&str> = coordinators.split(',').filter(|one| !one.is_empty()).collect();
+        let has_port = |address: &&str| {
+            let port = address.rsplit_once(':').map(|(_, port)| port.parse::<u16>());
+            matches!(port, Some(Ok(_)))
+        };
+        if coordinators.len() > COORDINATORS_MAX || !coordinators.iter().all(has_port) {
+            return Err(BadToken);
+        }
+        Ok(Self {
+            token: token.parse()?,
+            coordinators: coordinators.into_iter().map(str::to_owned).collect(),
+            host: (!host.is_empty()).then(|| host.to_owned()),
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{hash::Hash, ids::NodeId, wire::join::Newcomer};
+
+    #[test]
+    fn an_invitation_is_read_back_also_as_mail_brings_it_and_a_token_alone_is_one() {
+        let whole = Invitation {
+            token: JoinToken {
+                newcomer: Newcomer::Node(NodeId(7)),
+                secret: [1; 16],
+                ca_fingerprint: Hash([2; 32]),
+            },
+            coordinators: vec!["centre.example:7400".into(), "[2001:db8::1]:7400".into()],
+            host: Some("pune-1.exam.example".into()),
+        };
+        let text = whole.to_string();
+        assert_eq!(text.parse(), Ok(whole.clone()));
+        let mailed = format!("\u{feff} “{}\r\n{}”\r\n", &text[..70], &text[70..]);
+        assert_eq!(mailed.parse(), Ok(whole.clone()));
+        let bare: Invitation = whole.token.to_string().parse().unwrap();
+        assert_eq!((bare.coordinators.len(), bare.host), (0, None));
+        for cut in [60, text.find(":7400").unwrap()] {
+            assert_eq!(text[..cut].parse::<Invitation>(), Err(BadToken));
+        }
+    }
+}

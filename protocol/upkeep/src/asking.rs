@@ -1,0 +1,149 @@
+//! What `setup` cannot find out and asks a person: the invitation, and which address others are to use.
+
+use std::{
+    fs::{self, File},
+    io::{self, BufRead, IsTerminal, Read, Write},
+    net::IpAddr,
+    path::{Path, PathBuf},
+};
+
+use anyhow::{Context, Result, bail, ensure};
+use protocol::wire::invitation::Invitation;
+
+use crate::{machine, system::run};
+
+/// The folder on a stick, as `parikshactl node invite --stick` makes it.
+pub const STICK_FOLDER: &str = "pariksha";
+
+/// How an invitation's file ends.
+pub const EXTENSION: &str = "invitation";
+
+/// Where sticks are mounted, and how deep below.
+const MOUNTS: [(&str, u8); 3] = [("/media", 2), ("/run/media", 2), ("/mnt", 1)];
+
+/// More is no invitation.
+const BYTES_MAX: u64 = 8192;
+
+/// A person's answer to a question; an error that names the flag where nobody is there.
+pub fn ask(question: &str, flag: &str) -> Result<String> {
+    ensure!(
+        io::stdin().is_terminal(),
+        "nobody is at the terminal to be asked: give {flag}"
+    );
+    let mut terminal = io::stderr().lock();
+    write!(terminal, "{question} ")?;
+    terminal.flush()?;
+    let mut answer = String::new();
+    io::stdin().lock().take(BYTES_MAX).read_line(&mut answer)?;
+    ensure!(!answer.trim().is_empty(), "nothing was changed");
+    Ok(answer.trim().to_owned())
+}
+
+/// The invitation that was given, as itself or as a file; else the one on a stick; else one that a person pastes.
+pub fn invitation(given: Option<&str>) -> Result<Invitation> {
+    let text = match given {
+        Some(given) if Path::new(given).is_file() => read(Path::new(given))?,
+        Some(given) => given.to_owned(),
+        None => match on_a_stick()? {
+            Some(file) => read(&file)?,
+            None => ask(
+                "Paste the invitation that the centre sent, and press Enter:",
+                "the invitation after `setup`",
+            )?,
+        },
+    };
+    text.parse().ok().context(
+        "this is not an invitation, nor a file with one. It is one long word that begins with pkj1-: copy all of it, as one line",
+    )
+}
+
+/// By which of its addresses others reach this machine. `likely` ones are taken without a question.
+pub fn address(given: Option<IpAddr>, likely: &[IpAddr]) -> Result<IpAddr> {
+    let own = machine::addresses();
+    let listed = own.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ");
+    let address = match (
+        given.or(likely.iter().copied().find(|one| own.contains(one))),
+        own.as_slice(),
+    ) {
+        (Some(address), _) | (None, &[address]) => address,
+        (None, []) => bail!(
+            "this machine has no address in a network. Plug its cable in; `ip address` shows what it has"
+        ),
+        (None, _) => {
+            let question =
+                format!("This machine has the addresses {listed}. Which one do the other computers use?");
+            let answer = ask(&question, &format!("--address and one of {listed}"))?;
+            answer
+                .parse()
+                .ok()
+                .with_context(|| format!("`{answer}` is none of {listed}"))?
+        }
+    };
+    ensure!(
+        machine::is_here(address) && !address.is_unspecified(),
+        "{address} is not this machine's; it has {listed}"
+    );
+    Ok(address)
+}
+
+fn read(file: &Path) -> Result<String> {
+    let mut bytes = Vec::new();
+    let read = File::open(file).and_then(|file| file.take(BYTES_MAX).read_to_end(&mut bytes));
+    read.with_context(|| format!("{} cannot be read", file.display()))?;
+    // Notepad's "Unicode" has a zero beside each letter, and two bytes before them.
+    bytes.retain(|byte| !matches!(byte, 0 | 0xfe | 0xff));
+    Ok(String::from_utf8_lossy(&bytes).into_owned())
+}
+
+/// The one invitation there, the one with this machine's name, or the one that a person chooses.
+fn on_a_stick() -> Result<Option<PathBuf>> {
+    let mut files: Vec<PathBuf> = MOUNTS
+        .iter()
+        .flat_map(|(mount, depth)| below(Path::new(mount), *depth))
+        .collect();
+    files.sort();
+    let name_of = |file: &PathBuf| {
+        file.file_stem()
+            .unwrap_or_default()
+            .to_string_lossy()
+            .into_owned()
+    };
+    let named = |name: &str| {
+        files
+            .iter()
+            .find(|file| name_of(file).eq_ignore_ascii_case(name))
+            .cloned()
+    };
+    if files.len() <= 1 {
+        return Ok(files.first().cloned());
+    }
+    if let Some(file) = named(&run("hostname", &["-s"]).unwrap_or_default()) {
+        return Ok(Some(file));
+    }
+    let names = files.iter().map(name_of).collect::<Vec<_>>().join(", ");
+    let flag = format!("one invitation after `setup`, such as {}", files[0].display());
+    let answer = ask(
+        &format!("The stick has invitations for {names}. Which is this machine?"),
+        &flag,
+    )?;
+    named(&answer)
+        .with_context(|| format!("`{answer}` is none of {names}"))
+        .map(Some)
+}
+
+fn below(folder: &Path, depth: u8) -> Vec<PathBuf> {
+    let entries = |folder: &Path| {
+        fs::read_dir(folder)
+            .into_iter()
+            .flatten()
+            .flatten()
+            .map(|entry| entry.path())
+    };
+    let here = entries(&folder.join(STICK_FOLDER))
+        .filter(|file| file.extension().is_some_and(|end| end == EXTENSION));
+    let mut found: Vec<PathBuf> = here.collect();
+    if depth > 0 {
+        found.extend(entries(folder).flat_map(|inner| below(&inner, depth - 1)));
+    }
+    found
+}

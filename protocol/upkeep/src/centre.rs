@@ -1,0 +1,300 @@
+//! The way to the centre: whether its names are found, whether it answers by UDP and by TCP, and what its clock says. Changes nothing there.
+
+use std::{net::SocketAddr, time::Duration};
+
+use daemon::{Clock, SystemClock};
+use futures::future::join_all;
+use link::{Carrier, Closed, ConnectError, Known, Limits};
+use protocol::{
+    time::Instant,
+    wire::{
+        join::JoinToken,
+        probe::{GoodToken, Probe, ProbeAnswer},
+    },
+};
+use tokio::time::timeout;
+
+use crate::finding::Finding;
+
+/// How long a name server may take.
+const LOOK_UP_MAX: Duration = Duration::from_secs(6);
+
+/// How long a coordinator may take: a satellite's line needs four seconds.
+const ANSWER_MAX: Duration = Duration::from_secs(8);
+
+/// A clock that is further off is worth a look; ten times as far, it is wrong.
+const CLOCK_OFF_MS_MAX: i64 = 10_000;
+
+/// What came of a look at all coordinators.
+#[derive(Debug)]
+pub struct Way {
+    looks: Vec<Look>,
+    tcp_port: u16,
+}
+
+/// What came of a look at one.
+#[derive(Debug)]
+struct Look {
+    name: String,
+    /// None where the name was not found.
+    found: Option<SocketAddr>,
+    udp: Reply,
+    tcp: Reply,
+}
+
+#[derive(Debug)]
+enum Reply {
+    /// With how far this machine's clock is ahead, in milliseconds.
+    Answer(ProbeAnswer, i64),
+    /// A coordinator of a version that knows no probes.
+    Earlier,
+    /// Somebody answers who is no coordinator of this cluster.
+    Stranger,
+    Silent,
+}
+
+/// The addresses behind `host:port`; none where it is not found in time.
+pub async fn look_up(name: &str) -> Vec<SocketAddr> {
+    let found = timeout(LOOK_UP_MAX, link::addresses(name)).await;
+    let mut found = found.ok().and_then(Result::ok).unwrap_or_default();
+    // Links use IPv4 unless they are told otherwise.
+    found.sort_by_key(SocketAddr::is_ipv6);
+    found
+}
+
+/// The version of the coordinator at `host:port`, if it says one.
+pub async fn version_at(name: &str, known: &Known) -> Option<String> {
+    let address = *look_up(name).await.first()?;
+    match ask(address, known, Carrier::Udp, Probe::default(), &Limits::default()).await {
+        Reply::Answer(answer, _) => Some(answer.version),
+        Reply::Earlier | Reply::Stranger | Reply::Silent => None,
+    }
+}
+
+async fn ask(address: SocketAddr, known: &Known, carrier: Carrier, probe: Probe, limits: &Limits) -> Reply {
+    let asked = async {
+        let link = match link::probe_connect(address, known.clone(), carrier, limits).await {
+            Ok(link) => link,
+            Err(ConnectError::Refused {
+                reason: Closed::NoCommonVersion,
+                ..
+            }) => return Some(Reply::Earlier),
+            Err(ConnectError::Refused {
+                reason: Closed::RefusedHere(_),
+                ..
+            }) => return Some(Reply::Stranger),
+            Err(_) => return None,
+        };
+        let (sent, answer) = (
+            SystemClock.wall_ms(),
+            link.ask::<ProbeAnswer>(&probe).await.ok()??,
+        );
+        let ahead_ms = Instant(sent).since_ms(answer.now);
+        Some(Reply::Answer(answer, ahead_ms))
+    };
+    timeout(ANSWER_MAX, Box::pin(asked))
+        .await
+        .ok()
+        .flatten()
+        .unwrap_or(Reply::Silent)
+}
+
+impl Reply {
+    fn is_there(&self) -> bool {
+        matches!(self, Self::Answer(..) | Self::Earlier)
+    }
+}
+
+impl Way {
+    /// Looks at all of them at once, by both carriers, and has the token looked at.
+    pub async fn to(
+        coordinators: &[String],
+        known: &Known,
+        token: Option<&JoinToken>,
+        limits: &Limits,
+    ) -> Self {
+        let token = token.map(|token| (token.newcomer, JoinToken::secret_hash(&token.secret)));
+        let look = async |name: &String| {
+            let found = look_up(name).await.first().copied();
+            let by = async |carrier| match found {
+                Some(address) => ask(address, known, carrier, Probe { token }, limits).await,
+                None => Reply::Silent,
+            };
+            let (udp, tcp) = tokio::join!(by(Carrier::Udp), by(Carrier::Tcp));
+            Look {
+                name: name.clone(),
+                found,
+                udp,
+                tcp,
+            }
+        };
+        Self {
+            looks: join_all(coordinators.iter().map(look)).await,
+            tcp_port: limits.tcp_port,
+        }
+    }
+
+    /// Those that answer, as they were named.
+    pub fn answering(&self) -> Vec<String> {
+        let there = self
+            .looks
+            .iter()
+            .filter(|look| look.udp.is_there() || look.tcp.is_there());
+        there.map(|look| look.name.clone()).collect()
+    }
+
+    /// Those that answer by UDP and not by TCP, where that is tried.
+    pub fn without_tcp(&self, limits: &Limits) -> Vec<String> {
+        let is_tried = |look: &&Look| look.found.is_some_and(|udp| limits.tcp_address(udp).is_some());
+        let lacking = self.looks.iter().filter(is_tried);
+        let lacking = lacking.filter(|look| look.udp.is_there() && !look.tcp.is_there());
+        lacking.map(|look| look.name.clone()).collect()
+    }
+
+    /// What the centre says of the token. One coordinator that knows it is enough: another may lag behind.
+    pub fn token(&self) -> Option<Result<GoodToken, String>> {
+        let said = self.answers().filter_map(|(answer, _)| answer.token.clone());
+        said.max_by_key(Result::is_ok)
+    }
+
+    /// The same as a finding; `again` makes a new invitation at the centre.
+    pub fn token_finding(&self, again: &str) -> Option<Finding> {
+        Some(match self.token()? {
+            Ok(good) => Finding::good("invitation", format!("For {}.", good.whose)),
+            Err(why) => Finding::fault(
+                "invitation",
+                format!("The centre says: {why}. Ask it for a new invitation; it types this."),
+                again,
+            ),
+        })
+    }
+
+    /// Whether the coordinators' names are found. `by_address` is the remedy that does without names.
+    pub fn names(&self, by_address: &str) -> Option<Finding> {
+        let named = self
+            .looks
+            .iter()
+            .filter(|look| look.name.parse::<SocketAddr>().is_err());
+        let (found, lost): (Vec<&Look>, Vec<&Look>) = named.partition(|look| look.found.is_some());
+        let Some(first) = lost.first() else {
+            return found
+                .first()
+                .map(|_| Finding::good("DNS", "The centre's names are found."));
+        };
+        let said = format!(
+            "{} is not found. Mend the name server in /etc/resolv.conf, or ask the centre for its address and put that for ADDRESS.",
+            first.name
+        );
+        Some(Finding::warning("DNS", said, by_address))
+    }
+
+    /// Whether the centre answers, and by what. Where it does not, that is as grave as `grave` makes it.
+    pub fn lines(&self, grave: fn(&'static str, String, String) -> Finding) -> Vec<Finding> {
+        let (there, all, port) = (self.answering().len(), self.looks.len(), self.tcp_port);
+        let address = self.looks.iter().find_map(|look| look.found);
+        if there == 0 {
+            let is_stranger =
+                |look: &Look| matches!(look.udp, Reply::Stranger) || matches!(look.tcp, Reply::Stranger);
+            let said = match address {
+                _ if self.looks.iter().any(is_stranger) => {
+                    "Another cluster answers at the centre's address. Ask the centre.".to_owned()
+                }
+                Some(address) => format!(
+                    "The centre does not answer. Look at the cable and the router. The firewall must let UDP {} or TCP {port} out to {}.",
+                    address.port(),
+                    address.ip()
+                ),
+                None => "No address of the centre is known.".to_owned(),
+            };
+            let remedy = address.map_or("cat /etc/resolv.conf".to_owned(), |address| {
+                format!("ping -c 3 {}", address.ip())
+            });
+            return vec![grave("centre", said, remedy)];
+        }
+        let udp = if self.looks.iter().any(|look| look.udp.is_there()) {
+            Finding::good("UDP", "It gets through.")
+        } else {
+            let said = format!(
+                "UDP {} is blocked on the way to the centre. The link goes over TCP {port} instead, and is just as safe.",
+                address.map_or(0, |address| address.port())
+            );
+            Finding::good("UDP", said)
+        };
+        vec![
+            Finding::good("centre", format!("{there} of {all} coordinators answer.")),
+            udp,
+        ]
+    }
+
+    /// This machine's clock against the centre's.
+    pub fn clock(&self) -> Finding {
+        let Some(ahead_ms) = self
+            .answers()
+            .map(|(_, ahead_ms)| ahead_ms)
+            .min_by_key(|ms| ms.abs())
+        else {
+            let shown = jiff::Timestamp::from_millisecond(SystemClock.wall_ms())
+                .and_then(|now| now.in_tz("Asia/Kolkata"));
+            let shown = shown
+                .map(|now| now.strftime("%-d %B %Y, %H:%M").to_string())
+                .unwrap_or_default();
+            let said = format!(
+                "It shows {shown} in India, and nobody can be asked. Compare it with a watch, and set it if they differ."
+            );
+            return Finding::warning("clock", said, "sudo timedatectl set-time 'YYYY-MM-DD HH:MM'");
+        };
+        clock_finding(ahead_ms)
+    }
+
+    fn answers(&self) -> impl Iterator<Item = (&ProbeAnswer, i64)> {
+        let replies = self.looks.iter().flat_map(|look| [&look.udp, &look.tcp]);
+        replies.filter_map(|reply| match reply {
+            Reply::Answer(answer, ahead_ms) => Some((answer, *ahead_ms)),
+            Reply::Earlier | Reply::Stranger | Reply::Silent => None,
+        })
+    }
+}
+
+fn clock_finding(ahead_ms: i64) -> Finding {
+    if ahead_ms.abs() <= CLOCK_OFF_MS_MAX {
+        return Finding::good("clock", "It agrees with the centre's.");
+    }
+    let seconds = (ahead_ms.abs() + 500) / 1000;
+    let far = match seconds {
+        ..120 => format!("{seconds} seconds"),
+        120..172_800 => format!("{} h {} min", (seconds + 30) / 3600, (seconds + 30) / 60 % 60),
+        _ => format!("{} days", (seconds + 43_200) / 86_400),
+    };
+    // A step instead of a time: it is still right when somebody types it tomorrow.
+    let (way, step) = if ahead_ms > 0 {
+        ("ahead of", format!("{seconds}s ago"))
+    } else {
+        ("behind", format!("+{seconds}s"))
+    };
+    let remedy = format!(
+        "sudo timedatectl set-ntp false; sudo timedatectl set-time '{step}'; sudo timedatectl set-ntp true"
+    );
+    let said = format!("It is {far} {way} the centre's. Type this once.");
+    if ahead_ms.abs() > 10 * CLOCK_OFF_MS_MAX {
+        Finding::fault("clock", said, remedy)
+    } else {
+        Finding::warning("clock", said, remedy)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::finding::Verdict;
+
+    #[test]
+    fn a_wrong_clock_is_told_how_far_to_step_and_which_way() {
+        assert_eq!(clock_finding(-9_000).verdict, Verdict::Good);
+        assert_eq!(clock_finding(30_000).verdict, Verdict::Warning);
+        let ahead = clock_finding(19_799_700);
+        assert!(ahead.verdict == Verdict::Fault && ahead.said.contains("5 h 30 min ahead"));
+        assert!(ahead.remedy.unwrap().contains("'19800s ago'"));
+        let behind = clock_finding(-400 * 86_400_000);
+        assert!(behind.said.contains("400 days behind") && behind.remedy.unwrap().contains("'+34560000s'"));
+    }
+}

@@ -1,0 +1,123 @@
+//! What a check has found, and how a list of findings is shown. Whatever is not in order has one remedy that can be typed.
+
+use std::fmt;
+
+use serde::Serialize;
+
+/// What one check has found.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct Finding {
+    /// What was looked at, in a word or two.
+    pub subject: &'static str,
+    /// How it stands.
+    pub verdict: Verdict,
+    /// What was found, in sentences.
+    pub said: String,
+    /// The command that helps.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub remedy: Option<String>,
+}
+
+/// How something stands.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Verdict {
+    /// In order.
+    Good,
+    /// Exams can be held, but somebody should look.
+    Warning,
+    /// It must be mended.
+    Fault,
+}
+
+/// All that was found.
+#[derive(Debug, Clone, Default, Serialize)]
+pub struct Findings(pub Vec<Finding>);
+
+impl Finding {
+    /// In order.
+    pub fn good(subject: &'static str, said: impl Into<String>) -> Self {
+        Self {
+            subject,
+            verdict: Verdict::Good,
+            said: said.into(),
+            remedy: None,
+        }
+    }
+
+    /// Exams can be held, but somebody should look.
+    pub fn warning(subject: &'static str, said: impl Into<String>, remedy: impl Into<String>) -> Self {
+        Self {
+            verdict: Verdict::Warning,
+            remedy: Some(remedy.into()),
+            ..Self::good(subject, said)
+        }
+    }
+
+    /// It must be mended.
+    pub fn fault(subject: &'static str, said: impl Into<String>, remedy: impl Into<String>) -> Self {
+        Self {
+            verdict: Verdict::Fault,
+            ..Self::warning(subject, said, remedy)
+        }
+    }
+}
+
+impl Findings {
+    /// Adds some.
+    pub fn add(&mut self, more: impl IntoIterator<Item = Finding>) {
+        self.0.extend(more);
+    }
+
+    /// Whether nothing must be mended.
+    pub fn are_sound(&self) -> bool {
+        self.subjects(Verdict::Fault).is_empty()
+    }
+
+    /// The last line of `setup` and `doctor`.
+    pub fn conclusion(&self) -> String {
+        let (faults, warnings) = (self.subjects(Verdict::Fault), self.subjects(Verdict::Warning));
+        match (faults.as_str(), warnings.as_str()) {
+            ("", "") => "Ready.".to_owned(),
+            ("", _) => format!("Ready. Before an exam, look at: {warnings}."),
+            _ => format!("NOT READY. Mend this first: {faults}."),
+        }
+    }
+
+    /// All of them and the conclusion, for a person or as JSON.
+    pub fn shown(&self, as_json: bool) -> String {
+        if as_json {
+            let all = serde_json::json!({ "ready": self.are_sound(), "findings": self.0 });
+            format!("{all:#}")
+        } else {
+            format!("{self}\n{}", self.conclusion())
+        }
+    }
+
+    fn subjects(&self, verdict: Verdict) -> String {
+        let mut subjects = Vec::new();
+        for finding in self.0.iter().filter(|finding| finding.verdict == verdict) {
+            if !subjects.contains(&finding.subject) {
+                subjects.push(finding.subject);
+            }
+        }
+        subjects.join(", ")
+    }
+}
+
+impl fmt::Display for Findings {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        for finding in &self.0 {
+            let verdict = match finding.verdict {
+                Verdict::Good => "ok",
+                Verdict::Warning => "LOOK",
+                Verdict::Fault => "FAULT",
+            };
+            writeln!(f, "{verdict:6}{:13}{}", finding.subject, finding.said)?;
+            if let Some(remedy) = &finding.remedy {
+                writeln!(f, "{:19}Type: {remedy}", "")?;
+            }
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,150 @@
+//! Why a service is not to be restarted just now. The running service says it, because it knows the sittings; `upgrade` heeds it.
+
+use std::fmt;
+
+use protocol::{sitting::Sitting, time::Instant};
+use serde::{Deserialize, Serialize};
+
+/// So long before a sitting opens people are in the hall, and sign in.
+const NEAR_MS: i64 = 60 * 60_000;
+
+/// So long before and after a sitting nothing is changed unless somebody says so.
+const EXAM_DAYS_MS: i64 = 3 * 24 * 3_600_000;
+
+/// The machines of a district, or of the centre, take turns of this length.
+const TURN_MS: i64 = 10 * 60_000;
+
+/// Why a service is not to be restarted.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Hindrance {
+    /// Somebody sits an exam.
+    Sitting,
+    /// Somebody may begin this sitting now or within the hour.
+    Near(String),
+    /// This sitting is within three days, before or after.
+    ExamDays(String),
+    /// This other machine would not stand in.
+    Alone(String),
+    /// Another machine may switch just now.
+    NotItsTurn,
+    /// One that a later version knows.
+    #[serde(untagged)]
+    Other(serde_json::Value),
+}
+
+/// Who wants the restart, and how much.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Urge {
+    /// A timer.
+    Timer,
+    /// A person.
+    Person,
+    /// One who knows that these are exam days.
+    ExamDays,
+    /// One who must.
+    Force,
+}
+
+impl Hindrance {
+    /// What a sitting means now. `may_begin` says whether anybody has yet to begin it.
+    pub fn of_sitting(sitting: &Sitting, now: Instant, may_begin: impl FnOnce() -> bool) -> Option<Self> {
+        let name = || format!("sitting {} ({})", sitting.id, sitting.title);
+        if now >= sitting.opens.plus_ms(-NEAR_MS) && now < sitting.closes && may_begin() {
+            return Some(Self::Near(name()));
+        }
+        let days = sitting.opens.plus_ms(-EXAM_DAYS_MS)..sitting.closes.plus_ms(EXAM_DAYS_MS);
+        days.contains(&now).then(|| Self::ExamDays(name()))
+    }
+
+    /// Whether it is the turn of the machine that stands at `place` among `machines`.
+    pub fn of_turn(place: usize, machines: usize, now: Instant) -> Option<Self> {
+        let turn = now.0.div_euclid(TURN_MS).rem_euclid(machines.max(1) as i64);
+        (turn != place as i64).then_some(Self::NotItsTurn)
+    }
+
+    /// Whether it keeps this one from restarting. Nobody restarts while somebody sits.
+    pub fn holds_back(&self, urge: Urge) -> bool {
+        match self {
+            Self::Sitting => true,
+            Self::Near(_) | Self::Alone(_) | Self::Other(_) => urge < Urge::Force,
+            Self::ExamDays(_) => urge < Urge::ExamDays,
+            Self::NotItsTurn => urge < Urge::Person,
+        }
+    }
+}
+
+impl fmt::Display for Hindrance {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Sitting => f.write_str("somebody sits an exam"),
+            Self::Near(sitting) => write!(f, "{sitting} is open, or opens within the hour"),
+            Self::ExamDays(sitting) => write!(f, "{sitting} is within three days"),
+            Self::Alone(other) => write!(f, "{other} does not answer, and could not stand in"),
+            Self::NotItsTurn => f.write_str("it is another machine's turn"),
+            Self::Other(other) => write!(f, "the running version says {other}"),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use protocol::{
+        hash::Hash,
+        ids::{PaperId, PaperRef, PaperVersion, SittingId},
+    };
+
+    use super::*;
+
+    const HOUR_MS: i64 = 3_600_000;
+
+    #[test]
+    fn the_nearer_a_sitting_is_the_more_it_takes_to_restart() {
+        let sitting = Sitting {
+            id: SittingId(1),
+            title: String::new(),
+            paper: PaperRef {
+                paper: PaperId(1),
+                version: PaperVersion(1),
+            },
+            opens: Instant(0),
+            closes: Instant(2 * HOUR_MS),
+            duration_ms: 1,
+            districts: Vec::new(),
+            batch: String::new(),
+            order_secret: Hash::ZERO,
+        };
+        let least = |hours: i64, may_begin| {
+            let found = Hindrance::of_sitting(&sitting, Instant(hours * HOUR_MS), || may_begin);
+            let urges = [Urge::Timer, Urge::Person, Urge::ExamDays, Urge::Force];
+            urges
+                .into_iter()
+                .find(|urge| found.as_ref().is_none_or(|found| !found.holds_back(*urge)))
+        };
+        let (timer, days, force) = (Urge::Timer, Urge::ExamDays, Urge::Force);
+        for (hours, urge) in [
+            (-73, timer),
+            (-72, days),
+            (-2, days),
+            (-1, force),
+            (1, force),
+            (2, days),
+            (73, days),
+            (74, timer),
+        ] {
+            assert_eq!(least(hours, true), Some(urge), "{hours}");
+        }
+        assert_eq!(least(1, false), Some(days), "everybody has sat it");
+        assert!(Hindrance::Sitting.holds_back(force));
+    }
+
+    #[test]
+    fn it_is_the_turn_of_one_machine_at_a_time_and_of_each_in_half_an_hour() {
+        let whose = |minute: i64| -> Vec<usize> {
+            (0..3)
+                .filter(|place| Hindrance::of_turn(*place, 3, Instant(minute * 60_000)).is_none())
+                .collect()
+        };
+        assert_eq!([5, 15, 25, 35].map(whose), [[0], [1], [2], [0]]);
+    }
+}

@@ -1,0 +1,28 @@
+//! Keeping a machine: what the commands `setup`, `doctor`, `upgrade`, `config set` and `support-bundle` share at nodes and coordinators.
+//! They run beside the service, mostly as root, and speak to a person who is no expert.
+//!
+//! | module | what |
+//! |---|---|
+//! | [`package`] | where a package puts things, and its service |
+//! | [`finding`] | what a check says, with its remedy |
+//! | [`machine`], [`centre`] | the checks of this machine, and of its way to the centre |
+//! | [`asking`] | what only a person knows: the invitation, an address |
+//! | [`hindrance`], [`versions`], [`upgrade`] | when a service may be restarted; versions side by side; the switch |
+//! | [`setting`], [`bundle`] | changing one setting; all that an engineer needs, in one file |
+
+pub mod asking;
+pub mod bundle;
+pub mod centre;
+pub mod finding;
+pub mod hindrance;
+pub mod machine;
+pub mod package;
+pub mod setting;
+mod system;
+pub mod upgrade;
+pub mod versions;
+
+pub use finding::{Finding, Findings};
+pub use hindrance::Hindrance;
+pub use package::Package;
+pub use system::{block_on, within};

@@ -1,0 +1,265 @@
+//! Checks of this machine alone: disk, ports, addresses, open files, certificates. They need no network and no running service.
+
+use std::{
+    fs::{self, File},
+    io::{self, Write},
+    net::{IpAddr, SocketAddr, TcpListener, UdpSocket},
+    path::Path,
+    time::Duration,
+};
+
+use link::Identity;
+use protocol::{
+    time::Instant,
+    wire::renewal::{ALARM_DAYS, URGENT_DAYS, days_until},
+};
+
+use crate::{finding::Finding, package::Package, system::run};
+
+/// With less room the programs refuse new things, or soon will.
+const FREE_BYTES_MIN: u64 = 256 << 20;
+
+/// With less, a large exam day may not fit.
+const FREE_BYTES_WISHED: u64 = 2 << 30;
+
+/// Writes that are timed.
+const WRITES: usize = 15;
+
+/// Each answer waits for one write; the other node is waited for five times as long.
+const WRITE_MAX: Duration = Duration::from_millis(50);
+
+/// Each candidate's connection is an open file.
+const OPEN_FILES_MIN: u64 = 16_384;
+
+/// What `statfs` says of a file system in memory.
+const TMPFS: u64 = 0x0102_1994;
+
+/// The room and the speed of the disk on which `data` lies, or will.
+pub fn disk(data: &Path) -> Vec<Finding> {
+    let there = data
+        .ancestors()
+        .find(|path| path.exists())
+        .unwrap_or(Path::new("."));
+    let place = there.display();
+    let look = format!("findmnt --target {place}");
+    let stat = match rustix::fs::statvfs(there) {
+        Ok(stat) => stat,
+        Err(error) => return vec![Finding::fault("disk", format!("{place}: {error}."), look)],
+    };
+    let free = stat.f_bavail.saturating_mul(stat.f_frsize);
+    let mount = run("findmnt", &["-n", "-o", "TARGET", "--target", &place.to_string()]);
+    let mount = mount
+        .ok()
+        .and_then(|found| found.lines().last().map(str::to_owned));
+    let largest = format!(
+        "sudo du -xah {} | sort -h | tail -20",
+        mount.as_deref().unwrap_or("/")
+    );
+    let left = format!(
+        "Only {} MiB are free for {place}. Delete large files that are not Pariksha's.",
+        free >> 20
+    );
+    if free < FREE_BYTES_MIN {
+        return vec![Finding::fault("space", left, largest)];
+    }
+    let space = if free < FREE_BYTES_WISHED {
+        Finding::warning("space", left, largest)
+    } else {
+        Finding::good("space", format!("{} GiB are free.", free >> 30))
+    };
+    let is_memory = rustix::fs::statfs(there).is_ok_and(|stat| stat.f_type as u64 == TMPFS);
+    let speed = match write_time(there) {
+        _ if is_memory => Finding::warning(
+            "disk",
+            format!("{place} lies in memory: a power cut would take everything. Use a disk."),
+            look,
+        ),
+        Err(error) => Finding::fault("disk", format!("{place} cannot be written: {error}."), look),
+        Ok(time) if time > WRITE_MAX => {
+            let said = format!(
+                "A write takes {} ms, and every answer waits for one. Use an SSD.",
+                time.as_millis()
+            );
+            Finding::warning("disk", said, "lsblk -o NAME,MODEL,ROTA,MOUNTPOINT")
+        }
+        Ok(time) => Finding::good(
+            "disk",
+            format!("A write takes {:.1} ms.", time.as_secs_f64() * 1000.0),
+        ),
+    };
+    vec![space, speed]
+}
+
+/// The median time of a small write that waits for the disk.
+fn write_time(folder: &Path) -> io::Result<Duration> {
+    let path = folder.join(format!("disk-check-{}", std::process::id()));
+    let mut file = File::create_new(&path)?;
+    fs::remove_file(&path)?;
+    let mut times = Vec::new();
+    for _ in 0..WRITES {
+        let began = tokio::time::Instant::now();
+        file.write_all(&[0; 4096])?;
+        file.sync_data()?;
+        times.push(began.elapsed());
+    }
+    times.sort_unstable();
+    Ok(times[WRITES / 2])
+}
+
+/// Whether the ports are free that a service needs which does not run.
+pub fn ports(tcp: &[SocketAddr], udp: &[SocketAddr]) -> Vec<Finding> {
+    let tcp = tcp
+        .iter()
+        .map(|address| ("TCP", address, TcpListener::bind(address).map(drop)));
+    let udp = udp
+        .iter()
+        .map(|address| ("UDP", address, UdpSocket::bind(address).map(drop)));
+    let (mut free, mut taken) = (Vec::new(), Vec::new());
+    for (kind, address, bound) in tcp.chain(udp) {
+        match bound {
+            Err(error) if error.kind() == io::ErrorKind::AddrInUse => {
+                taken.push(port_is_taken(kind, address.port()));
+            }
+            Err(error) if error.kind() == io::ErrorKind::AddrNotAvailable => {
+                let said = format!(
+                    "The settings name the address {}, which this machine does not have.",
+                    address.ip()
+                );
+                taken.push(Finding::fault("ports", said, "hostname -I"));
+            }
+            // Who is not root cannot try the low ones.
+            Ok(()) | Err(_) => free.push(format!("{kind} {}", address.port())),
+        }
+    }
+    if taken.is_empty() {
+        taken.push(Finding::good("ports", format!("{} are free.", free.join(", "))));
+    }
+    taken
+}
+
+fn port_is_taken(kind: &str, port: u16) -> Finding {
+    let flags = if kind == "TCP" { "-Hltnp" } else { "-Hlunp" };
+    let listening = run("ss", &[flags, &format!("sport = :{port}")]).unwrap_or_default();
+    let process = listening
+        .split("pid=")
+        .nth(1)
+        .and_then(|rest| rest.split(',').next());
+    let group = process.and_then(|process| fs::read_to_string(format!("/proc/{process}/cgroup")).ok());
+    let unit = group.as_deref().and_then(|group| group.trim().rsplit('/').next());
+    if let Some(unit) = unit.filter(|unit| Path::new(unit).extension().is_some_and(|kind| kind == "service"))
+    {
+        let said =
+            format!("{kind} {port} is taken by {unit}. If this machine does not need that, turn it off.");
+        return Finding::fault("ports", said, format!("sudo systemctl disable --now {unit}"));
+    }
+    let said = format!("{kind} {port} is taken by another program. Find it, and end it.");
+    Finding::fault("ports", said, format!("sudo ss {flags} 'sport = :{port}'"))
+}
+
+/// This machine's IPv4 addresses, without loopback.
+pub fn addresses() -> Vec<IpAddr> {
+    let listed = run("hostname", &["-I"]).unwrap_or_default();
+    let all = listed.split_whitespace().filter_map(|word| word.parse().ok());
+    all.filter(IpAddr::is_ipv4).collect()
+}
+
+/// Whether an address is one of this machine's: nobody else's can be listened at.
+pub fn is_here(address: IpAddr) -> bool {
+    UdpSocket::bind((address, 0)).is_ok()
+}
+
+/// How many files the process may open that runs on `data`.
+pub fn open_files(package: Package, data: &Path) -> Option<Finding> {
+    let process: u32 = fs::read_to_string(data.join("running"))
+        .ok()?
+        .trim()
+        .parse()
+        .ok()?;
+    let limits = fs::read_to_string(format!("/proc/{process}/limits")).ok()?;
+    let line = limits
+        .lines()
+        .find_map(|line| line.strip_prefix("Max open files"))?;
+    let allowed: u64 = line.split_whitespace().next()?.parse().ok()?;
+    Some(if allowed < OPEN_FILES_MIN {
+        let said =
+            format!("It may open only {allowed} files, and each connection is one. Set LimitNOFILE=65536.");
+        Finding::warning(
+            "open files",
+            said,
+            format!("sudo systemctl edit {}", package.name),
+        )
+    } else {
+        Finding::good("open files", format!("{allowed} are allowed."))
+    })
+}
+
+/// How long the certificate lasts by which this machine links. `remedy` renews it.
+pub fn certificate(identity: &Identity, now: Instant, remedy: &str) -> Finding {
+    match days_until(identity.validity().not_after.into(), now) {
+        ..0 => Finding::fault(
+            "certificates",
+            "This machine's certificate has ended, or its clock is far ahead.",
+            remedy,
+        ),
+        days @ 0..=URGENT_DAYS => Finding::fault(
+            "certificates",
+            format!("This machine's ends in {days} days."),
+            remedy,
+        ),
+        days if days <= ALARM_DAYS => Finding::warning(
+            "certificates",
+            format!("This machine's ends in {days} days."),
+            remedy,
+        ),
+        days => Finding::good(
+            "certificates",
+            format!("Good for {days} days, and renewed by themselves."),
+        ),
+    }
+}
+
+/// That a service does not answer, and how to go on.
+pub fn silent_service(package: Package) -> Finding {
+    let name = package.name;
+    match run("systemctl", &["show", "--value", "-p", "ActiveState", name]).as_deref() {
+        Ok("active" | "activating") => {
+            let said =
+                "It does not answer: it is starting, or fails again and again. Its last lines say why.";
+            Finding::fault("service", said, format!("sudo journalctl -u {name} -n 20"))
+        }
+        Ok(_) | Err(_) => Finding::fault(
+            "service",
+            "It does not run.",
+            format!("sudo systemctl start {name}"),
+        ),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::finding::Verdict;
+
+    #[test]
+    fn a_port_that_is_taken_is_a_fault_with_a_remedy() {
+        let held = TcpListener::bind("127.0.0.1:0").unwrap();
+        let found = ports(&[held.local_addr().unwrap()], &["127.0.0.1:0".parse().unwrap()]);
+        let [found] = found.as_slice() else {
+            panic!("{found:?}")
+        };
+        assert_eq!(found.verdict, Verdict::Fault);
+        assert!(
+            found
+                .said
+                .starts_with(&format!("TCP {} is taken", held.local_addr().unwrap().port()))
+        );
+        assert!(found.remedy.is_some());
+    }
+
+    #[test]
+    fn the_disk_of_a_folder_that_is_to_come_is_tried_and_nothing_is_left_there() {
+        let folder = tempfile::tempdir().unwrap();
+        assert_eq!(disk(&folder.path().join("not/yet"))[0].subject, "space");
+        assert_eq!(fs::read_dir(folder.path()).unwrap().count(), 0);
+    }
+}

@@ -1,0 +1,177 @@
+//! Where a package puts things, and its service. `deploy/debian` has the same names.
+
+use std::{
+    fs, io,
+    os::unix::fs::{MetadataExt, lchown},
+    path::{Path, PathBuf},
+};
+
+use anyhow::{Context, Result, ensure};
+
+use crate::{finding::Finding, system::run, versions::Versions};
+
+/// As whom the services run.
+pub const USER: &str = "pariksha";
+
+/// One of the two packages with a service.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Package {
+    /// That of the package, its program and its service.
+    pub name: &'static str,
+    /// Its data directory.
+    pub data: &'static str,
+}
+
+impl Package {
+    /// A district's node.
+    pub const NODE: Self = Self {
+        name: "pariksha-node",
+        data: "/var/lib/pariksha-node",
+    };
+
+    /// A coordinator.
+    pub const COORDINATOR: Self = Self {
+        name: "pariksha-coordinator",
+        data: "/var/lib/pariksha-coordinator",
+    };
+
+    /// The versions that lie on this machine.
+    pub fn versions(self) -> Versions {
+        Versions::at(Path::new("/usr/lib").join(self.name), self.name)
+    }
+
+    /// Whether the package's service is what runs on this data.
+    pub fn serves(self, data: &Path) -> bool {
+        data == Path::new(self.data) && self.versions().running().is_some()
+    }
+
+    /// Refuses who is not root, and machines without the package or without systemd.
+    pub fn may_be_changed(self, command: &str) -> Result<()> {
+        let name = self.name;
+        ensure!(
+            self.versions().running().is_some(),
+            "`{command}` is for machines with the package {name}; install it first (docs/operating/install.md)"
+        );
+        ensure!(is_root(), "this needs root: sudo {name} {command}");
+        ensure!(
+            Path::new("/run/systemd/system").is_dir(),
+            "`{command}` needs systemd, which does not run here"
+        );
+        Ok(())
+    }
+
+    /// Refuses who may not look into the data directory, with the remedy.
+    pub fn may_be_read(self, data: &Path) -> Result<()> {
+        let is_closed =
+            fs::read_dir(data).is_err_and(|error| error.kind() == io::ErrorKind::PermissionDenied);
+        ensure!(
+            !is_closed,
+            "{} is closed to this user: put sudo before {}",
+            data.display(),
+            self.name
+        );
+        Ok(())
+    }
+
+    /// `systemctl VERB` for the service. A start waits until the service is ready.
+    pub fn systemctl(self, verb: &str) -> Result<()> {
+        let done = run("systemctl", &[verb, self.name]).map(drop);
+        done.with_context(|| format!("see why with: sudo journalctl -u {} -n 20", self.name))
+    }
+
+    /// Gives the data to the service's user, and has it start now and with the machine.
+    pub fn enable(self) -> Result<()> {
+        give_to_user(Path::new(self.data))?;
+        self.systemctl("enable")?;
+        run(
+            "systemctl",
+            &["enable", "--now", &format!("{}-upgrade.timer", self.name)],
+        )?;
+        self.systemctl("start")
+    }
+
+    /// Stops the service for some seconds at most, whatever becomes of this process.
+    pub fn stop_for(self, seconds: u32) -> Result<()> {
+        let after = format!("--on-active={seconds}");
+        run(
+            "systemd-run",
+            &["--quiet", "--collect", &after, "systemctl", "start", self.name],
+        )?;
+        self.systemctl("stop")
+    }
+
+    /// What a command of root's wrote into the data directory belongs to the service again, which could not read it otherwise.
+    pub fn hand_back(self) -> io::Result<()> {
+        let data = Path::new(self.data);
+        match fs::metadata(data) {
+            Ok(owner) if is_root() && owner.uid() != 0 && self.serves(data) => {
+                give(data, (owner.uid(), owner.gid()))
+            }
+            Ok(_) | Err(_) => Ok(()),
+        }
+    }
+
+    /// Whether the service starts with the machine and as the package means it to, and which version it is.
+    pub fn findings(self) -> Vec<Finding> {
+        let name = self.name;
+        let own_unit = PathBuf::from(format!("/etc/systemd/system/{name}.service"));
+        let own_program = Path::new("/usr/local/bin").join(name);
+        let in_the_way = [own_unit, own_program].into_iter().filter(|path| path.is_file());
+        let mut findings: Vec<Finding> = in_the_way
+            .map(|path| {
+                let said = format!(
+                    "{} is of an installation by hand, and hides the package's.",
+                    path.display()
+                );
+                Finding::fault(
+                    "service",
+                    said,
+                    format!("sudo rm {} && sudo systemctl daemon-reload", path.display()),
+                )
+            })
+            .collect();
+        findings.extend(self.versions().finding());
+        findings
+    }
+
+    /// Whether it starts after a power cut.
+    pub fn starts_with_the_machine(self) -> Finding {
+        match self.systemctl("is-enabled") {
+            Ok(()) => Finding::good("service", "It starts with the machine."),
+            Err(_) => Finding::fault(
+                "service",
+                "It would not start after a power cut.",
+                format!("sudo systemctl enable {}", self.name),
+            ),
+        }
+    }
+}
+
+/// Gives a file, or a directory with all in it, to the services' user.
+pub fn give_to_user(path: &Path) -> Result<()> {
+    let number = |which| Ok::<u32, anyhow::Error>(run("id", &[which, USER])?.parse()?);
+    give(path, (number("-u")?, number("-g")?))
+        .with_context(|| format!("{} cannot be given to {USER}", path.display()))
+}
+
+/// Follows no link. What goes away meanwhile is no error: the service may run.
+fn give(path: &Path, (user, group): (u32, u32)) -> io::Result<()> {
+    let given = || {
+        let found = fs::symlink_metadata(path)?;
+        if found.uid() != user {
+            lchown(path, Some(user), Some(group))?;
+        }
+        if found.is_dir() {
+            fs::read_dir(path)?.try_for_each(|entry| give(&entry?.path(), (user, group)))?;
+        }
+        Ok::<_, io::Error>(())
+    };
+    match given() {
+        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),
+        done => done,
+    }
+}
+
+fn is_root() -> bool {
+    rustix::process::geteuid().is_root()
+}

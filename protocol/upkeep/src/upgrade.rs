@@ -1,0 +1,165 @@
+//! `upgrade`: switches the service to the version that was installed last, or back.
+//!
+//! The other version is tried by a file in `/run`, which no power cut survives. Only when it serves does it become the one that starts.
+
+use std::{
+    fs::{self, File},
+    path::{Path, PathBuf},
+    time::Duration,
+};
+
+use anyhow::{Context, Result, bail};
+use daemon::stdout;
+use rustix::fs::{FlockOperation, flock};
+
+use crate::{
+    hindrance::{Hindrance, Urge},
+    package::Package,
+    system::{run, within},
+};
+
+/// How long a version that has started may take to answer.
+const ANSWERS_WITHIN: Duration = Duration::from_secs(60);
+
+/// The flags of `upgrade`.
+#[derive(Debug, clap::Args)]
+#[expect(clippy::struct_excessive_bools, reason = "flags of a command line")]
+pub struct Flags {
+    /// Go back to the version that ran before
+    #[arg(long)]
+    back: bool,
+    /// Also within three days of a sitting
+    #[arg(long)]
+    exam_days: bool,
+    /// Also within the hour before a sitting, or while another machine is down. Never while somebody sits
+    #[arg(long)]
+    force: bool,
+    /// What the timer gives: switch if nothing speaks against it, else say nothing
+    #[arg(long, hide = true)]
+    when_quiet: bool,
+    /// What the package gives: lay this program beside the other versions
+    #[arg(long, hide = true)]
+    lay: bool,
+}
+
+/// The service as `upgrade` asks it.
+pub trait Running {
+    /// Why it is not to be restarted; an error where it does not answer.
+    fn hindrances(&self) -> Result<Vec<Hindrance>>;
+
+    /// Refuses a program that could not read what is stored by now.
+    fn may_go_to(&self, _program: &Path) -> Result<()> {
+        Ok(())
+    }
+}
+
+/// Carries the command out. `number` is this program's version.
+pub fn upgrade(package: Package, number: &str, flags: &Flags, service: &dyn Running) -> Result<()> {
+    let versions = package.versions();
+    if flags.lay {
+        versions.lay(&std::env::current_exe()?, number)?;
+        return Ok(());
+    }
+    package.may_be_changed("upgrade")?;
+    let lock = File::create(format!("/run/{}-upgrade.lock", package.name))?;
+    flock(&lock, FlockOperation::NonBlockingLockExclusive)
+        .context("another upgrade is under way on this machine")?;
+    let running = versions.running().unwrap_or_default();
+    let wanted = if flags.back {
+        versions.before()
+    } else {
+        versions.waiting()
+    };
+    let Some(wanted) = wanted.filter(|wanted| !(flags.when_quiet && versions.was_left(wanted))) else {
+        if flags.back {
+            bail!("nothing was changed: no other version ran here before {running}");
+        }
+        return Ok(stdout::line(format_args!(
+            "{running} runs, and no other version waits."
+        ))?);
+    };
+    if let Err(why) = may_restart(package, flags.urge(), service) {
+        if flags.when_quiet {
+            return Ok(stdout::line(format_args!("{wanted} waits: {why}"))?);
+        }
+        bail!("nothing was changed, {running} goes on: {why}");
+    }
+    service.may_go_to(&versions.program(&wanted))?;
+    if let Err(error) = try_out(package, &versions.program(&wanted), service) {
+        versions.leave(&wanted)?;
+        end_trial(package)?;
+        package.systemctl("restart")?;
+        return Err(error.context(format!("{wanted} did not start, so {running} runs again")));
+    }
+    if flags.back {
+        versions.leave(&running)?;
+    }
+    versions.switch_to(&wanted)?;
+    end_trial(package)?;
+    Ok(stdout::line(format_args!(
+        "{wanted} runs now, in the place of {running}."
+    ))?)
+}
+
+impl Flags {
+    fn urge(&self) -> Urge {
+        if self.force {
+            Urge::Force
+        } else if self.exam_days {
+            Urge::ExamDays
+        } else if self.when_quiet {
+            Urge::Timer
+        } else {
+            Urge::Person
+        }
+    }
+}
+
+fn may_restart(package: Package, urge: Urge, service: &dyn Running) -> Result<(), String> {
+    let mut hindrances = match service.hindrances() {
+        Ok(hindrances) => hindrances,
+        // Nobody sits at a service that does not run, and another version may be what it needs.
+        Err(_) if urge > Urge::Timer && package.systemctl("is-active").is_err() => Vec::new(),
+        Err(error) => return Err(format!("{error:#}")),
+    };
+    hindrances.retain(|hindrance| hindrance.holds_back(urge));
+    if hindrances.is_empty() {
+        return Ok(());
+    }
+    let is_enough = |urge| hindrances.iter().all(|hindrance| !hindrance.holds_back(urge));
+    let advice = if urge == Urge::Timer {
+        ""
+    } else if is_enough(Urge::ExamDays) {
+        ". To do it all the same, add --exam-days"
+    } else if is_enough(Urge::Force) {
+        ". If it cannot wait, add --force"
+    } else {
+        ". Give the command again when everybody has handed in"
+    };
+    let why: Vec<String> = hindrances.iter().map(ToString::to_string).collect();
+    Err(format!("{}{advice}", why.join("; ")))
+}
+
+fn try_out(package: Package, program: &Path, service: &dyn Running) -> Result<()> {
+    let trial = trial_file(package);
+    fs::create_dir_all(trial.parent().unwrap_or(&trial))?;
+    fs::write(
+        &trial,
+        format!("[Service]\nExecStart=\nExecStart={} run\n", program.display()),
+    )?;
+    run("systemctl", &["daemon-reload"])?;
+    package.systemctl("restart")?;
+    if !within(ANSWERS_WITHIN, || service.hindrances().is_ok()) {
+        bail!("it does not answer");
+    }
+    Ok(())
+}
+
+fn end_trial(package: Package) -> Result<()> {
+    fs::remove_file(trial_file(package))?;
+    run("systemctl", &["daemon-reload"]).map(drop)
+}
+
+fn trial_file(package: Package) -> PathBuf {
+    format!("/run/systemd/system/{}.service.d/trial.conf", package.name).into()
+}

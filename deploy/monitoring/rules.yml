@@ -1,0 +1,80 @@
+# Prometheus rules for a centre. docs/operating/monitor.md says what to do for each; tests/installed causes each.
+groups:
+  - name: pariksha
+    rules:
+      - alert: ParikshaAlive
+        expr: vector(1)
+        labels: { severity: none }
+        annotations:
+          summary: "Monitoring works. Call somebody when this alarm stops."
+          runbook: docs/operating/monitor.md#parikshaalive
+      - alert: ParikshaCoordinatorDown
+        expr: up{job="pariksha"} == 0
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} does not answer."
+          runbook: docs/operating/monitor.md#parikshacoordinatordown
+      - alert: ParikshaNoLeader
+        expr: max(pariksha_coordinator_raft_has_leader) == 0 or max(pariksha_coordinator_coordinators_silent) * 2 > count(up{job="pariksha"}) or sum(up{job="pariksha"}) == 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "The centre takes no changes and no answers. Exams go on."
+          runbook: docs/operating/monitor.md#parikshanoleader
+      - alert: ParikshaCentreDiskLow
+        expr: min by (coordinator) (pariksha_coordinator_disk_free_bytes) < 2 * 1024 ^ 3
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "Coordinator {{ $labels.coordinator }} has less than 2 GiB free."
+          runbook: docs/operating/monitor.md#parikshacentredisklow
+      - alert: ParikshaClockWrong
+        expr: max(pariksha_coordinator_clocks_doubted) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "A coordinator's clock contradicts the others."
+          runbook: docs/operating/monitor.md#parikshaclockwrong
+      - alert: ParikshaNodeSilent
+        expr: 0 < min by (district) (pariksha_coordinator_district_nodes_cut) < max by (district) (pariksha_coordinator_district_nodes)
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "A node of {{ $labels.district }} is not heard, though another is."
+          runbook: docs/operating/monitor.md#parikshanodesilent
+      - alert: ParikshaDistrictSilent
+        expr: 0 < min by (district) (pariksha_coordinator_district_nodes_cut) >= max by (district) (pariksha_coordinator_district_nodes)
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "No node of {{ $labels.district }} is heard."
+          runbook: docs/operating/monitor.md#parikshadistrictsilent
+      - alert: ParikshaNodeNotReady
+        expr: max by (district) (pariksha_coordinator_district_nodes_not_ready) > 0
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "A node of {{ $labels.district }} cannot serve candidates."
+          runbook: docs/operating/monitor.md#parikshanodenotready
+      - alert: ParikshaDeliveryLags
+        expr: min by (district) (pariksha_coordinator_district_lag_milliseconds) > 30000
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: "The centre may lack answers of {{ $labels.district }}."
+          runbook: docs/operating/monitor.md#parikshadeliverylags
+      - alert: ParikshaWebCertificateEnds
+        expr: min by (node) (pariksha_coordinator_web_certificate_days) <= 14
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: "Browsers will warn of {{ $labels.node }} in {{ $value }} days."
+          runbook: docs/operating/monitor.md#parikshawebcertificateends
+      - alert: ParikshaCentreHasAlarms
+        expr: max(pariksha_coordinator_alarms) > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "parikshactl status lists {{ $value }} alarms."
+          runbook: docs/operating/monitor.md#parikshacentrehasalarms

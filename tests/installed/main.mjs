@@ -1,0 +1,43 @@
+// The life of an installed system, in order: each step stands on those before. Started by tests/installed/run.
+// PARIKSHA_STEPS, a regular expression, chooses among the steps after the installation.
+import assert from "node:assert/strict";
+
+import { notTyped } from "./guide.mjs";
+import * as https from "./https.mjs";
+import { theImage } from "./image.mjs";
+import * as install from "./install.mjs";
+import { begin, neverFired } from "./outside.mjs";
+import * as recover from "./recover.mjs";
+import * as upgrade from "./upgrade.mjs";
+
+function allWasTried() {
+  assert.deepEqual(notTyped(), [], "commands of the guide that no step typed");
+  assert.deepEqual(neverFired(), [], "alarms that no step caused");
+}
+
+const installation = [
+  begin, install.theCentre, install.aDistrict, install.anOfficeWithoutUdp, install.anOfficeWhereAllIsWrong, install.monitoring, install.enrol,
+];
+const life = [
+  install.unitsAreHardened, install.drills,
+  https.byAcme, https.inTheBrowser, https.byOtherWays,
+  upgrade.byTheTimer, upgrade.duringADayOfExams,
+  recover.nodesAndLines, recover.disksAndTheWatchdog, recover.bundlesAndTheDashboard, recover.aClockAtTheCentre,
+  recover.aNodeIsStolen, recover.coordinatorsAreLost, recover.allAreLost,
+  upgrade.fromTheReleasedVersion, theImage, allWasTried,
+];
+
+const chosen = new RegExp(process.env.PARIKSHA_STEPS ?? "", "u");
+let failed = 0;
+for (const step of [...installation, ...life.filter(({ name }) => chosen.test(name))]) {
+  const began = performance.now();
+  try {
+    await step();
+    console.log(`passed ${step.name} (${Math.round((performance.now() - began) / 1000)} s)`);
+  } catch (error) {
+    failed++;
+    console.log(`FAILED ${step.name}: ${error.stack}`);
+    if (installation.includes(step)) break;
+  }
+}
+process.exit(failed > 0 ? 1 : 0);

@@ -82,7 +82,7 @@ export async function bundlesAndTheDashboard() {
   for (const [machine, program] of [[machines["mumbai-1"], "pariksha-node"], [desk(), "pariksha-coordinator"]]) {
     await machine.follow(`sudo ${program} support-bundle`);
     const text = await machine.do("cat support.txt");
-    assert.match(text, /===== doctor\nok.*===== status\n\{.*===== journal\n.*Started/su);
+    assert.match(text, /===== doctor\n.*Ready.*===== status\n\{.*===== journal\n.*Started/su);
     const secrets = board.candidates.flatMap((one) => [one.name, one.code, `=${one.number}`]);
     for (const secret of [...secrets, "PRIVATE KEY", "pko1-", '"choice"', "too quick"]) assert.ok(!text.includes(secret), secret);
   }

@@ -111,9 +111,14 @@ fn every_route_and_message_has_its_row_and_every_row_its_tests() {
         messages("protocol/src/wire/centre.rs", "centre", "Up"),
         messages("protocol/src/wire/peer.rs", "peer", "Open"),
         messages("coordinator/src/raft/message.rs", "raft", "Ask"),
-        ["join::JoinRequest", "renewal::RenewalRequest", "gossip datagram"]
-            .map(String::from)
-            .to_vec(),
+        [
+            "probe::Probe",
+            "join::JoinRequest",
+            "renewal::RenewalRequest",
+            "gossip datagram",
+        ]
+        .map(String::from)
+        .to_vec(),
     ];
     let known: BTreeSet<String> = known.into_iter().flatten().collect();
     let listed: BTreeSet<String> = rows.iter().map(|(what, _)| what.clone()).collect();

@@ -4,6 +4,7 @@ mod answers_file;
 mod bad_input;
 mod browser;
 mod cards;
+mod care;
 mod careless;
 mod coordinators;
 mod disks;

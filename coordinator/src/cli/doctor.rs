@@ -100,8 +100,7 @@ fn findings(run: &Run) -> Result<Findings> {
         findings.add(others(standing, &identity, &settings)?);
         findings.add([backup::finding(data, now)]);
     } else {
-        findings.add([machine::silent_service(PACKAGE)]);
-        findings.add(ports(&settings));
+        findings.add(machine::silent_service(PACKAGE, || ports(&settings)));
     }
     Ok(findings)
 }

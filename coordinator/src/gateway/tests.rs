@@ -235,7 +235,19 @@ async fn a_token_joins_one_machine_once() {
     let mut wrong = token.clone();
     wrong.secret[0] ^= 1;
     assert!(cluster.join_node(&wrong).await.is_err());
+    // A probe says whether it can be used, and does not use it.
+    let probed = async |token: &protocol::wire::join::JoinToken| {
+        let known = link::Known::Pinned(token.ca_fingerprint.0.into());
+        let (address, limits) = (
+            [cluster.running.link_address().to_string()],
+            link::Limits::default(),
+        );
+        let way = upkeep::centre::Way::to(&address, &known, Some(token), &limits).await;
+        way.token_finding("").unwrap().verdict == upkeep::Verdict::Good
+    };
+    assert!(!probed(&wrong).await && probed(&token).await);
     cluster.join_node(&token).await.unwrap();
+    assert!(!probed(&token).await);
     let again = cluster.join_node(&token).await.err().unwrap();
     assert!(again.contains("used"), "{again}");
     cluster.stop().await;

@@ -55,7 +55,10 @@ pub async fn show(plan: &Plan, as_json: bool) -> anyhow::Result<()> {
 }
 
 async fn ask_nodes(plan: &Plan) -> anyhow::Result<Vec<(String, Value)>> {
-    let http = reqwest::Client::builder().timeout(ASK_TIMEOUT).build()?;
+    let http = reqwest::Client::builder()
+        .tls_certs_only([])
+        .timeout(ASK_TIMEOUT)
+        .build()?;
     let mut answers = Vec::new();
     for node in plan.nodes() {
         let asked = async {

@@ -110,7 +110,10 @@ impl System {
 
     /// Waits until every node says that it is ready.
     pub async fn wait_until_ready(&mut self) -> anyhow::Result<()> {
-        let http = reqwest::Client::builder().timeout(READY_TIMEOUT).build()?;
+        let http = reqwest::Client::builder()
+            .tls_certs_only([])
+            .timeout(READY_TIMEOUT)
+            .build()?;
         for node in self.plan.nodes() {
             let url = format!("http://{}/readyz", node.operator);
             for tries in 0.. {

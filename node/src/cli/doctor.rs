@@ -61,8 +61,7 @@ fn metrics(here: &Here) -> anyhow::Result<String> {
         "http://{}/metrics",
         here.address().map_err(|failure| failure.error)?
     );
-    let client = reqwest::Client::builder()
-        .no_proxy()
+    let client = super::operator_port::client()
         .timeout(super::operator_port::CARE_MAX)
         .build()?;
     Ok(block_on(async { client.get(url).send().await?.text().await })??)
@@ -95,11 +94,9 @@ fn findings(here: &Here) -> anyhow::Result<Findings> {
         findings.add(machine::open_files(Package::NODE, &data.0));
         findings.add(status.reasons.iter().map(|reason| not_ready(reason)));
     } else {
-        findings.add([machine::silent_service(Package::NODE)]);
-        findings.add(machine::ports(
-            &[settings.http.https_address, settings.operator.address],
-            &[settings.link.address],
-        ));
+        let tcp = [settings.http.https_address, settings.operator.address];
+        let ports = || machine::ports(&tcp, &[settings.link.address]);
+        findings.add(machine::silent_service(Package::NODE, ports));
     }
     let care = status.as_ref().and_then(|_| here.care().ok());
     let now = care

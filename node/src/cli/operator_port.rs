@@ -4,7 +4,7 @@
 use std::{net::SocketAddr, time::Duration};
 
 use anyhow::{Context, anyhow};
-use reqwest::{Client, RequestBuilder, StatusCode};
+use reqwest::{Client, ClientBuilder, RequestBuilder, StatusCode};
 use serde::{Serialize, de::DeserializeOwned};
 
 use super::{FAILURE, Failure, NOT_SOUND, UNREACHABLE, Where, status};
@@ -89,6 +89,11 @@ impl Here {
     }
 }
 
+/// For the operator port, which is plain HTTP. It loads no CA certificates: a small Debian has none.
+pub(super) fn client() -> ClientBuilder {
+    Client::builder().no_proxy().tls_certs_only([])
+}
+
 /// The operator port of a running node.
 pub(super) struct OperatorPort {
     address: SocketAddr,
@@ -98,7 +103,7 @@ pub(super) struct OperatorPort {
 impl OperatorPort {
     /// The port at an address; whoever asks there waits no longer than `answer_max`.
     pub(super) fn at(address: SocketAddr, answer_max: Duration) -> Result<Self, Failure> {
-        let client = Client::builder().no_proxy().timeout(answer_max).build()?;
+        let client = client().timeout(answer_max).build()?;
         Ok(Self { address, client })
     }
 

@@ -76,10 +76,7 @@ pub(super) fn run(flags: &Status) -> Result<(), Failure> {
 }
 
 pub(super) async fn ask(address: SocketAddr) -> anyhow::Result<String> {
-    let client = reqwest::Client::builder()
-        .no_proxy()
-        .timeout(ANSWER_MAX)
-        .build()?;
+    let client = super::operator_port::client().timeout(ANSWER_MAX).build()?;
     let asked = async {
         client
             .get(format!("http://{address}/status"))

@@ -74,6 +74,7 @@ async fn no_page_gives_the_operator_port_a_command() {
         "attempts/extend",
         "attempts/reopen",
         "clock/confirm",
+        "drill",
         "move",
         "renewal/request",
         "renewal/take",

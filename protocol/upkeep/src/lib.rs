@@ -22,7 +22,7 @@ mod system;
 pub mod upgrade;
 pub mod versions;
 
-pub use finding::{Finding, Findings};
+pub use finding::{Finding, Findings, Verdict};
 pub use hindrance::Hindrance;
 pub use package::Package;
 pub use system::{block_on, within};

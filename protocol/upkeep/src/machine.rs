@@ -218,21 +218,24 @@ pub fn certificate(identity: &Identity, now: Instant, remedy: &str) -> Finding {
     }
 }
 
-/// That a service does not answer, and how to go on.
-pub fn silent_service(package: Package) -> Finding {
+/// That a service does not answer, and how to go on. Its `ports` are tried unless it holds them itself.
+pub fn silent_service(package: Package, ports: impl FnOnce() -> Vec<Finding>) -> Vec<Finding> {
     let name = package.name;
-    match run("systemctl", &["show", "--value", "-p", "ActiveState", name]).as_deref() {
-        Ok("active" | "activating") => {
-            let said =
-                "It does not answer: it is starting, or fails again and again. Its last lines say why.";
-            Finding::fault("service", said, format!("sudo journalctl -u {name} -n 20"))
-        }
-        Ok(_) | Err(_) => Finding::fault(
+    let state = run("systemctl", &["show", "--value", "-p", "ActiveState", name]).unwrap_or_default();
+    let mut findings = vec![if matches!(&*state, "active" | "activating") {
+        let said = "It does not answer: it is starting, or fails again and again. Its last lines say why.";
+        Finding::fault("service", said, format!("sudo journalctl -u {name} -n 20"))
+    } else {
+        Finding::fault(
             "service",
             "It does not run.",
             format!("sudo systemctl start {name}"),
-        ),
+        )
+    }];
+    if state != "active" {
+        findings.extend(ports());
     }
+    findings
 }
 
 #[cfg(test)]

@@ -61,7 +61,9 @@ async fn every_path_of_the_operators_api_takes_the_token_alone() {
             assert_ne!(refused, is_open, "{method} {path} with `{wrong}`");
         }
         let status = ask(&cluster.context.token).await;
-        assert_ne!(status, StatusCode::UNAUTHORIZED, "{method} {path}");
+        // These take the token of the coordinator's own machine.
+        let is_own = path.starts_with("/api/v1/own/");
+        assert_eq!(status == StatusCode::UNAUTHORIZED, is_own, "{method} {path}");
     }
     cluster.stop().await;
 }

@@ -96,8 +96,7 @@ fn make(flags: &Export, address: SocketAddr, file: &mut File) -> Result<(), Fail
         .enable_all()
         .build()
         .context("the runtime cannot be started")?;
-    let http = reqwest::Client::builder()
-        .no_proxy()
+    let http = crate::cli::operator_port::client()
         .connect_timeout(CONNECT_MAX)
         .build()?;
     let listed = runtime.block_on(http.get(format!("http://{address}/exports")).send());

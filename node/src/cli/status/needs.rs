@@ -4,7 +4,7 @@ use std::net::SocketAddr;
 
 use anyhow::bail;
 use protocol::needs::Need;
-use reqwest::{Client, StatusCode};
+use reqwest::StatusCode;
 
 use super::ANSWER_MAX;
 use crate::status::{Presence, WithNeeds};
@@ -14,7 +14,7 @@ const NAMED_MAX: usize = 15;
 
 /// The node tells them only to its own user and to root.
 pub(super) async fn ask(address: SocketAddr) -> anyhow::Result<Vec<WithNeeds>> {
-    let client = Client::builder().no_proxy().timeout(ANSWER_MAX).build()?;
+    let client = crate::cli::operator_port::client().timeout(ANSWER_MAX).build()?;
     let answer = client.get(format!("http://{address}/needs")).send().await?;
     match answer.status() {
         StatusCode::NOT_FOUND => bail!("the running node is older than this command; restart it"),

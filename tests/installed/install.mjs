@@ -29,7 +29,7 @@ export async function furtherCoordinator(machine, invitation) {
   machine.write("cluster.key", desk().read("/etc/pariksha/cluster.key"));
   await timed(machine, async () => {
     await machine.follow("sudo apt install ./pariksha-coordinator");
-    return machine.follow("sudo pariksha-coordinator setup INVITATION", { INVITATION: invitation, "centre-2": machine.name });
+    return machine.follow("sudo pariksha-coordinator setup --cluster-key", { "centre-2": machine.name }, `${invitation}\n`);
   });
 }
 
@@ -51,9 +51,13 @@ export async function theCentre() {
   }
   console.log(await timed(desk(), async () => {
     await desk().follow("sudo apt install ./pariksha-coordinator");
-    return desk().follow("sudo pariksha-coordinator setup --cluster");
+    return desk().follow("sudo pariksha-coordinator setup --cluster ");
   }));
-  await furtherCoordinator(machines["centre-2"], await desk().follow("sudo parikshactl coordinator invite"));
+  const [second, its] = [machines["centre-2"], await desk().follow("sudo parikshactl coordinator invite")];
+  await second.follow("sudo apt install ./pariksha-coordinator");
+  await second.do("sudo pariksha-coordinator setup --cluster Mistake");
+  await second.do((await second.try(`sudo pariksha-coordinator setup ${its}`)).all.match(/belongs to another centre.*\n(.*)/u)[1]);
+  await furtherCoordinator(second, its);
 
   const [third, invitation] = [machines["centre-3"], await desk().follow("sudo parikshactl coordinator invite")];
   await third.follow("sudo apt install ./pariksha-coordinator");
@@ -67,12 +71,13 @@ export async function theCentre() {
 export async function aDistrict() {
   await desk().follow("sudo parikshactl district add");
   const first = await invite("mumbai-1", "Mumbai");
-  console.log(await node(machines["mumbai-1"], first));
+  console.log(await node(machines["mumbai-1"], first.replace(/.{72}/gu, "$&\n")));
 
   await desk().do("sudo mkdir -p /media/stick");
   await desk().follow("sudo parikshactl node invite mumbai-2");
   const second = machines["mumbai-2"];
   await second.follow("sudo apt install ./pariksha-node");
+  assert.match((await second.try(`sudo pariksha-node setup ${first.slice(0, -12)}`)).all, /not a whole invitation/u);
   const used = await second.try(`sudo pariksha-node setup ${first}`);
   assert.match(used.all, /FAULT invitation .* used already.*NOT READY/su);
   await sh(`cp -r ${desk().root}/media/stick ${second.root}/media/; cmp ${second.root}/media/stick/pariksha/*.deb ${second.root}/home/it/pariksha-node_*`);

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 
 import { board, desk, fill, furtherCoordinator, machines, makeRoom, node } from "./install.mjs";
+import { Machine } from "./machine.mjs";
 import { allQuiet, fires, query } from "./outside.mjs";
 import { eventually, sh } from "./shell.mjs";
 
@@ -125,6 +126,7 @@ export async function coordinatorsAreLost() {
 
   for (const name of ["centre-2", "centre-3"]) await machines[name].lose();
   await fires("ParikshaNoLeader");
+  assert.match((await desk().try("sudo pariksha-coordinator doctor")).all, /FAULT centre +Nothing can be decided/u);
   await board.answer(1);
   await desk().follow("sudo systemctl stop pariksha-coordinator");
   await desk().follow("sudo pariksha-coordinator recover");
@@ -157,10 +159,27 @@ export async function allAreLost() {
   await board.handIn();
   await arrives("centre-1");
   console.log(await desk().follow("sudo pariksha-coordinator restore centre.backup"));
-  await desk().follow("sudo install -m 600 ops.json");
   await machines["mumbai-2"].follow("sudo pariksha-node config set link.coordinators");
   await machines["mumbai-2"].follow("sudo systemctl restart pariksha-node");
   await eventually(async () => assert.ok((await board.ctl("status")).districts.every(({ wan }) => wan === "connected")));
   await furtherCoordinator(elsewhere, await desk().follow("sudo parikshactl coordinator invite"));
   await board.judge();
+}
+
+export async function aDiskIsCopied() {
+  const [original, copy] = [machines["mumbai-2"], await Machine.fresh("copy", "trixie", 40)];
+  await copy.follow("sudo apt install ./pariksha-node");
+  const clone = () => sh(`cp -a ${original.root}/var/lib/pariksha-node ${copy.root}/var/lib/`);
+  await original.do("sudo systemctl stop pariksha-node");
+  await clone();
+  await original.do("sudo systemctl start pariksha-node");
+  assert.match((await copy.try("sudo pariksha-node setup")).all, /FAULT address .* may be a copy/u);
+  for (const words of ["sudo systemctl disable", "sudo mv"]) await copy.follow(words);
+
+  // With the original gone, the same is a node at another address.
+  await original.lose();
+  await clone();
+  assert.match((await copy.try("sudo pariksha-node setup")).all, /FAULT address +Others look for this node/u);
+  await eventually(async () => assert.match(await copy.follow("sudo pariksha-node move", { "mumbai-1": "mumbai-2" }), /Candidates reach this node/u));
+  await doctor(copy, /mumbai-1 confirms copies, and reaches.*^Ready/msu);
 }

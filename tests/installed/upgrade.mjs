@@ -37,6 +37,7 @@ export async function byTheTimer() {
   const [switched, waiting] = versions[0] === NEXT ? both : both.toReversed();
   await upgrade(switched, "upgrade --back");
   await switched.do("sudo systemctl start pariksha-node-upgrade.service");
+  assert.match((await switched.try("sudo pariksha-node upgrade --back")).all, /nothing was changed/u);
   assert.equal(await runs(switched), THIS, "no timer switches to what somebody left");
 
   await waiting.do("echo 'damaged' | sudo tee /usr/lib/pariksha-node/newest/pariksha-node");

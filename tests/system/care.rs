@@ -62,16 +62,16 @@ async fn says(command: impl AsyncFn() -> anyhow::Result<Output>, words: &[&str])
 }
 
 async fn the_doctors_see_what_is_so(cluster: &Cluster) -> anyhow::Result<()> {
-    let (nodes, first) = (cluster.nodes_of("pune"), cluster.plan.coordinator(1));
+    let (nodes, first) = (cluster.nodes_of("mumbai"), cluster.plan.coordinator(1));
     let doctor = async || at_node(&nodes[0], "doctor").await;
     let whole = [
         "3 of 3 coordinators answer",
-        "pune-2 confirms copies, and reaches",
+        "mumbai-2 confirms copies, and reaches",
         "exit 0",
     ];
     says(doctor, &whole).await?;
     cluster.kill(&nodes[1].name).await?;
-    says(doctor, &["pune-2 does not answer", "exit 0"]).await?;
+    says(doctor, &["mumbai-2 does not answer", "exit 0"]).await?;
     let stopped = async || at_node(&nodes[1], "doctor --json").await;
     says(stopped, &["\"fault\"", "It does not run", "exit 1"]).await?;
     cluster.start_again(&nodes[1].name).await?;
@@ -81,17 +81,19 @@ async fn the_doctors_see_what_is_so(cluster: &Cluster) -> anyhow::Result<()> {
 }
 
 async fn a_drill_passes_and_leaves_no_sitting(cluster: &Cluster) -> anyhow::Result<()> {
-    let drill = at_node(&cluster.nodes_of("pune")[0], "drill --json").await?;
+    let drill = at_node(&cluster.nodes_of("mumbai")[0], "drill --json").await?;
     let sheet: Value = serde_json::from_slice(&drill.stdout).with_context(|| said(&drill))?;
     let steps = sheet["steps"].as_array().context("it has steps")?;
     let passed = steps.iter().filter(|step| step["passed"] == true).count();
     ensure!(sheet["passed"] == true && passed == 5, "{sheet:#}");
+    let status = cluster.node_status(&cluster.nodes_of("mumbai")[0]).await?;
+    ensure!(status["candidates"]["signed_in"] == 0, "{status:#}");
     ensure!(cluster.ctl(&["sitting", "list"]).await? == serde_json::json!([]));
     Ok(())
 }
 
 async fn a_node_serves_a_certificate_of_the_boards_ca(cluster: &Cluster) -> anyhow::Result<()> {
-    let (node, host) = (&cluster.nodes_of("nashik")[1], "nashik-2.exam.example.org");
+    let (node, host) = (&cluster.nodes_of("nashik")[0], "nashik-1.exam.example.org");
     let url = format!("https://{host}:{}", node.https.port());
     let moved = format!("move --public-url {url}");
     says(async || at_node(node, &moved).await, &["exit 0"]).await?;
@@ -165,7 +167,7 @@ async fn a_system_is_checked_drilled_backed_up_and_restored() -> anyhow::Result<
     let (exam, sign_ins) = (Arc::new(Exam::made(6)), crowd::enrol(&cluster, 2).await?);
     let sitting = crowd::open_sitting(&cluster, &exam, "60m").await?;
     crowd::wait_until_startable(&cluster, &sign_ins, sitting).await?;
-    let refused = said(&at_node(&cluster.nodes_of("pune")[0], "drill").await?);
+    let refused = said(&at_node(&cluster.nodes_of("mumbai")[0], "drill").await?);
     ensure!(refused.contains("no drill now"), "{refused}");
 
     // The backup has no answer: the nodes bring them again.

@@ -27,6 +27,8 @@ pub(super) struct Client {
     token: String,
     officer: Option<String>,
     heard: Arc<Mutex<Heard>>,
+    /// Where the addresses were read.
+    file: std::path::PathBuf,
 }
 
 /// What a request carries.
@@ -58,6 +60,7 @@ impl Client {
             token: context.token.clone(),
             officer: None,
             heard: Arc::default(),
+            file: context.path.clone(),
         })
     }
 
@@ -209,8 +212,9 @@ impl Client {
             problems.push("check this machine's date; if the CA was replaced, take a copy of an ops.json that is in use".into());
         }
         Err(Failure::Unreachable(format!(
-            "no coordinator answered: {}",
-            problems.join("; ")
+            "no coordinator answered: {}. These are the `urls` in {}",
+            problems.join("; "),
+            self.file.display()
         )))
     }
 

@@ -24,7 +24,7 @@ pub(super) struct Context {
     /// The bearer token.
     pub(super) token: String,
     /// Where it was read.
-    path: PathBuf,
+    pub(super) path: PathBuf,
 }
 
 /// URLs that a context file names at most.
@@ -40,7 +40,7 @@ impl Context {
         let path = path.or(usual).unwrap_or(Path::new(DEFAULT_FILE)).to_owned();
         let size = std::fs::metadata(&path).map_err(|error| {
             Failure::Usage(format!(
-                "{}: {error}; name the cluster's context with --context FILE or PARIKSHA_OPS (pariksha-coordinator init writes ops.json)",
+                "{}: {error}; name the cluster's context with --context FILE or PARIKSHA_OPS (the first coordinator wrote ops.json; sudo finds it in /etc/pariksha)",
                 path.display()
             ))
         })?;

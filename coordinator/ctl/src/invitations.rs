@@ -33,6 +33,9 @@ pub(super) async fn node(
     let made = client.post(&["nodes", "token"], &asked).await?;
     let invitation = invitation(&made, carried.host, client).await?;
     show(&made, &invitation, "sudo pariksha-node setup", output)?;
+    if invitation.host.is_none() {
+        output.note("It has no host name, so browsers will warn. If the node is to have one, give this again with --host.");
+    }
     if let Some(folder) = folder {
         let name = asked
             .name
@@ -122,6 +125,12 @@ impl Carried {
         let folder = stick.join(STICK_FOLDER);
         fs::create_dir_all(&folder).map_err(|error| Failure::file(&folder, &error))?;
         if let Some(package) = &self.package {
+            let name = package.file_name().unwrap_or_default().to_string_lossy();
+            if !name.starts_with("pariksha-node") {
+                return Err(Failure::Usage(format!(
+                    "--package {name} is not the package pariksha-node"
+                )));
+            }
             // Read first: it may be the one that lies there already.
             let bytes = fs::read(package).map_err(|error| Failure::file(package, &error))?;
             let copy = folder.join(package.file_name().unwrap_or_default());

@@ -149,7 +149,16 @@ pub(super) async fn upgrade(
             .nodes
             .iter()
             .map(|row| vec![row.name.clone(), version(row.version.as_deref())]);
-        let said = if state.finished {
+        let versions = state.coordinators.iter().map(|row| &row.version);
+        let versions = versions.chain(state.nodes.iter().map(|row| &row.version));
+        let is_mixed = versions
+            .flatten()
+            .collect::<std::collections::BTreeSet<_>>()
+            .len()
+            > 1;
+        let said = if state.finished && is_mixed {
+            "Not all machines run the same version yet. Nothing at the centre waits for that."
+        } else if state.finished {
             "The upgrade is finished: the centre uses all that its version can do."
         } else {
             "The upgrade is not finished: each machine can still go back to the version before."

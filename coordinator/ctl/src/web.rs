@@ -179,7 +179,10 @@ fn request_of(row: &WebRow) -> Result<&str, Failure> {
 fn standing(row: &WebRow) -> String {
     match (&row.host, &row.request, row.days_left) {
         (None, ..) => "it has no host name; give it one with `pariksha-node move`".to_owned(),
-        (_, None, _) => "it needs this version, a finished upgrade, and a line to the centre".to_owned(),
+        (_, None, _) => {
+            "its request comes within a minute, once it has this version, a finished upgrade and a line"
+                .to_owned()
+        }
         (.., None) => "none yet".to_owned(),
         (.., left) => format!("{}{}", days(left), if row.due { ", due" } else { "" }),
     }

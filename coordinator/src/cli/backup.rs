@@ -10,6 +10,7 @@ use std::{
 use anyhow::{Context, Result, bail, ensure};
 use daemon::{Clock, SystemClock, stdout};
 use link::{Authorities, Known, Limits};
+use ops_api::context_file::ContextFile;
 use protocol::{time::Instant, wire::renewal::days_until};
 use store::whole_file;
 use upkeep::{Finding, Package, block_on, centre::Way};
@@ -23,6 +24,7 @@ use super::{
 use crate::{
     authority, backup_file,
     cluster_key::ClusterKey,
+    own_certificates::IDENTITY_DIRECTORY,
     raft::{self, RaftSettings, Restored},
 };
 
@@ -50,6 +52,9 @@ pub(super) struct Restore {
     /// The copy of the cluster key from the safe
     #[arg(long, value_name = "FILE", default_value = setup::KEY_FILE)]
     cluster_key: PathBuf,
+    /// The copy of ops.json from the safe. It gets this machine's address, and is put in its place
+    #[arg(long, value_name = "FILE", conflicts_with = "check")]
+    context: Option<PathBuf>,
     /// Only restore it into a folder for temporary files, say what it holds, and delete that again
     #[arg(long, conflicts_with = "data")]
     check: bool,
@@ -70,7 +75,17 @@ pub(super) struct Restore {
 }
 
 pub(super) fn backup(Backup { run, out }: &Backup) -> Result<()> {
-    let key = ClusterKey::read(&run.settings()?.cluster_key_file)?;
+    let settings = run.settings()?;
+    ensure!(
+        run.data.join(IDENTITY_DIRECTORY).exists(),
+        "no backup was made: no coordinator is set up in {}",
+        run.data.display()
+    );
+    ensure!(
+        !std::path::absolute(out)?.starts_with(std::path::absolute(&run.data)?),
+        "no backup was made: it would be lost with the data folder; name another place, such as /var/backups"
+    );
+    let key = ClusterKey::read(&settings.cluster_key_file)?;
     let out = if out.is_dir() {
         out.join(format!(
             "centre-{}.backup",
@@ -206,6 +221,11 @@ fn taken(file: &Path, key: &ClusterKey, data: &Path) -> Result<Restored> {
 
 fn make_centre(flags: &Restore, place: &Place, key: &ClusterKey) -> Result<Restored> {
     let directory = place.make()?;
+    let context = flags
+        .context
+        .as_deref()
+        .map(|file| leading_to(place, file))
+        .transpose()?;
     let held = taken(&flags.file, key, &place.data)?;
     let known = Known::Trusted(Authorities::from_pem(&held.cluster.ca_certificate)?);
     if let Some(running) = block_on(Way::to(&held.coordinators, &known, None, &Limits::default()))?
@@ -222,11 +242,25 @@ fn make_centre(flags: &Restore, place: &Place, key: &ClusterKey) -> Result<Resto
         None => setup::install_key(&flags.cluster_key)?,
     };
     place.write_config(&key_file)?;
+    if let Some((context, carried)) = context.zip(flags.context.as_ref()) {
+        context.write(&place.data)?;
+        // parikshactl takes the one in its folder first. On a stick that cannot be written, it stays as it is.
+        let _ = context.write_to(carried);
+    }
     recover::make_alone(held.by, &place.data, &Run::at(&place.data).settings()?)?;
     let ca = authority::opened(&held.cluster, key).map_err(anyhow::Error::msg)?;
     // Last: its presence says that all of it is whole.
     init::make_identity(place, &ca, held.by.0, Instant(SystemClock.wall_ms()))?.save(&directory)?;
     Ok(held)
+}
+
+/// An `ops.json`, with this place before its other addresses.
+fn leading_to(place: &Place, file: &Path) -> Result<ContextFile> {
+    let read = || anyhow::Ok(serde_json::from_slice::<ContextFile>(&fs::read(file)?)?);
+    let mut context = read().with_context(|| format!("{} is not a copy of ops.json", file.display()))?;
+    context.urls.retain(|url| *url != place.ops_url());
+    context.urls.insert(0, place.ops_url());
+    Ok(context)
 }
 
 fn told(held: &Restored) -> Result<String> {

@@ -166,8 +166,11 @@ fn others(standing: &Standing, identity: &Identity, settings: &CoordinatorSettin
             format!("sudo ss -ltnp 'sport = :{}'", limits.tcp_port),
         )
     }));
-    if centre.leader.is_none() {
-        let said = "No coordinator leads: more than half of them must run. On each of the others:";
+    // One that has lost the others may still take itself for the leader.
+    let voters = || centre.coordinators.iter().filter(|row| row.voter);
+    if centre.leader.is_none() || 2 * voters().filter(|row| row.up).count() <= voters().count() {
+        let said = "Nothing can be decided: more than half of the coordinators must run. If the others are lost for good, see \
+                    \"Two coordinators are lost\" in recover.md. Else, on each of them:";
         findings.push(Finding::fault("centre", said, "sudo pariksha-coordinator doctor"));
     }
     if addresses.len() < COORDINATORS_WISHED {

@@ -45,7 +45,7 @@ pub(super) fn run(recover: &Recover) -> Result<()> {
     let _own = OwnData::take(data, "pariksha-coordinator run")?;
     let recovered = make_alone(CoordinatorId(id), data, &settings)?;
     telemetry::say(format_args!(
-        "Coordinator {id} is the whole centre now, as it was after change {}. Start it, see what is missing, then join further machines with tokens from `parikshactl coordinator token`.",
+        "Coordinator {id} is the whole centre now, as it was after change {}. Start it, see what is missing, then join further machines with `parikshactl coordinator invite`.",
         recovered.last
     ));
     Ok(())

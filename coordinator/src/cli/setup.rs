@@ -77,19 +77,27 @@ pub(super) fn run(flags: &Setup) -> Result<()> {
         .join(link::CERTIFICATE_FILE)
         .exists()
     {
+        if let Some(invitation) = &flags.invitation {
+            PACKAGE.refuse_another_centre(invitation)?;
+        } else if flags.cluster_key.is_some() {
+            PACKAGE.refuse_another_centre(&asking::invitation(None)?.to_string())?;
+        }
         stdout::line("This machine is a coordinator already, and keeps its data. No invitation is used.")?;
         refuse_faults(&Findings(PACKAGE.findings()))?;
         return start();
     }
     let said = match (&flags.cluster, &flags.invitation) {
         (Some(said), _) | (_, Some(said)) => said.clone(),
-        (None, None) => asking::ask(
+        (None, None) if flags.cluster_key.is_some() => asking::invitation(None)?.to_string(),
+        (None, None) => asking::ask_for_invitation(
             "On a further machine, paste the invitation. On the first, type what the new centre is called:",
             "--cluster NAME on the first machine, the invitation on a further one",
         )?,
     };
     let (place, mut findings) = flags.reached.checked()?;
-    if flags.invitation.is_some() || (flags.cluster.is_none() && said.contains("pkj1")) {
+    if flags.invitation.is_some()
+        || (flags.cluster.is_none() && (said.contains("pkj1") || said.contains('@')))
+    {
         further(flags, asking::invitation(Some(&said))?, place, &mut findings)?;
     } else {
         refuse_faults(&findings)?;
@@ -232,6 +240,7 @@ pub(super) fn start() -> Result<()> {
         context.write_to(INSTALLED_CONTEXT.as_ref())?;
     }
     PACKAGE.enable()?;
+    stdout::line("Waiting until it has everything from the others, three minutes at most …")?;
     // What is still missing then, the doctor says.
     within(VOTES_WITHIN, || {
         own::standing(&run).is_ok_and(|own| {

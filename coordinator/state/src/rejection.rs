@@ -64,7 +64,7 @@ pub enum Rejection {
     DistrictNameTaken(String) = 7,
     /// The name is in use.
     #[error(
-        "a node named {0} has joined already; give the new node another name, or first remove the old one: parikshactl node remove {0}"
+        "a node named {0} has joined already; give the new node another name, or first remove the old one: parikshactl node remove {0}. `node replace {0}` removes it and invites the new one"
     )]
     NodeNameTaken(String) = 8,
     /// A node of that name is expected elsewhere.
@@ -76,7 +76,9 @@ pub enum Rejection {
         district: DistrictId,
     } = 9,
     /// No token was made for it, or the secret is another.
-    #[error("the join token is not one that this cluster gave; copy it whole, or have a new one made")]
+    #[error(
+        "the join token is not one that this cluster gave, or a newer one has replaced it; copy it whole, or have a new one made"
+    )]
     JoinUnknown = 10,
     /// Too late.
     #[error("the join token has expired; have a new one made")]

@@ -281,6 +281,10 @@ impl Book {
         // Who has several exams signs in for each of them.
         let mut signed_in = Vec::new();
         self.each(|held| {
+            // One that was broken off would be open for ever.
+            if held.key.sitting.is_drill() {
+                return;
+            }
             signed_in.extend(held.signed_in_here.then_some(held.key.candidate));
             if held.node() == Some(own) {
                 let submitted = held.merged.submission().is_some();

@@ -1,5 +1,6 @@
 //! `config show`: every setting, its value and who set it. `config set` changes one.
 
+use anyhow::ensure;
 use daemon::stdout;
 
 use super::{Failure, Where};
@@ -22,7 +23,7 @@ pub(super) struct Set {
     place: Where,
     /// The setting, as `config show` names it.
     key: String,
-    /// Its value; of a list, the parts with commas between them.
+    /// Its value; of a list, the parts with commas between them. '' gives it its default back.
     value: String,
 }
 
@@ -33,10 +34,69 @@ pub(super) fn set(Set { place, key, value }: &Set) -> Result<(), Failure> {
         .clone()
         .unwrap_or_else(|| place.data().configuration());
     upkeep::setting::set(&file, key, value, |trial| {
-        crate::config::layers(&place.data(), Some(trial))?.load::<NodeSettings>()?;
-        Ok(())
+        usable(key, &crate::config::layers(&place.data(), Some(trial))?.load()?)
     })?;
     Ok(stdout::line(
         "It holds from the next start. When nobody sits: sudo systemctl restart pariksha-node",
     )?)
+}
+
+/// Refuses what would load, and fail only after the restart.
+fn usable(key: &str, settings: &NodeSettings) -> anyhow::Result<()> {
+    let file = match key {
+        "http.certificate_file" => settings.http.certificate_file.as_ref(),
+        "http.key_file" => settings.http.key_file.as_ref(),
+        _ => None,
+    };
+    if let Some(file) = file {
+        let is_hidden = ["/home", "/root", "/tmp"].iter().any(|top| file.starts_with(top));
+        ensure!(
+            file.is_absolute() && file.is_file() && !is_hidden,
+            "the service would not find {}; put the file into /etc/pariksha, and name it there",
+            file.display()
+        );
+    }
+    let is_address = |one: &String| {
+        let parts = one.rsplit_once(':');
+        parts.is_some_and(|(host, port)| {
+            !host.is_empty() && !host.contains('/') && port.parse::<u16>().is_ok()
+        })
+    };
+    let all = &settings.link.coordinators;
+    ensure!(
+        key != "link.coordinators" || (!all.is_empty() && all.iter().all(is_address)),
+        "name each coordinator as HOST:PORT, such as centre-1.example.org:7400"
+    );
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn addresses_and_files_that_would_fail_later_are_refused() {
+        let mut settings = NodeSettings::default();
+        for (address, is_good) in [
+            ("a:7400", true),
+            ("a", false),
+            ("https://a:7500", false),
+            (":1", false),
+        ] {
+            settings.link.coordinators = vec![address.into()];
+            assert_eq!(
+                usable("link.coordinators", &settings).is_ok(),
+                is_good,
+                "{address}"
+            );
+        }
+        for (file, is_good) in [
+            ("/etc/passwd", true),
+            ("/etc/none.pem", false),
+            ("Cargo.toml", false),
+        ] {
+            settings.http.key_file = Some(file.into());
+            assert_eq!(usable("http.key_file", &settings).is_ok(), is_good, "{file}");
+        }
+    }
 }

@@ -103,31 +103,32 @@ fn findings(here: &Here) -> anyhow::Result<Findings> {
         .as_ref()
         .map_or(Instant(SystemClock.wall_ms()), |care| care.now);
     findings.add([machine::certificate(&identity, now, RENEW)]);
-    let listed = care.iter().flat_map(|care| &care.coordinators);
-    let mut coordinators: Vec<String> = settings
-        .link
-        .coordinators
-        .iter()
-        .chain(listed.filter(|_| settings.link.follow_directory))
-        .cloned()
-        .collect();
-    coordinators.sort();
-    coordinators.dedup();
-    findings.add(centre(&coordinators, &identity, &settings, status.as_ref())?);
+    let listed = care.as_ref().filter(|_| settings.link.follow_directory);
+    let listed = listed.map_or(&[][..], |care| &care.coordinators);
+    findings.add(centre(listed, &identity, &settings, status.as_ref())?);
     if let (Some(care), Some(status)) = (&care, &status) {
         findings.add(hall::findings(care, status, &settings)?);
     }
     Ok(findings)
 }
 
+/// By the coordinators that the directory has `listed`; by those of the settings, which may be years old, only if none of these answers.
 fn centre(
-    coordinators: &[String],
+    listed: &[String],
     identity: &Identity,
     settings: &NodeSettings,
     status: Option<&Report>,
 ) -> anyhow::Result<Vec<Finding>> {
     let known = Known::Trusted(identity.authorities().clone());
-    let way = block_on(Way::to(coordinators, &known, None, &settings.link.limits))?;
+    let to = |coordinators| Way::to(coordinators, &known, None, &settings.link.limits);
+    let way = block_on(async {
+        let (listed, set) = tokio::join!(to(listed), to(&settings.link.coordinators));
+        if listed.answering().is_empty() {
+            set
+        } else {
+            listed
+        }
+    })?;
     let by_address = "sudo pariksha-node config set link.coordinators ADDRESS:7400 && sudo systemctl restart pariksha-node";
     let mut findings = Vec::from_iter(way.names(by_address));
     // Exams go on without it.

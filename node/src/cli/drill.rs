@@ -26,7 +26,7 @@ use crate::status::{Care, Report};
 const CHANGES_WITHIN: Duration = Duration::from_secs(60);
 
 /// After so long systemd starts the stopped node, should this command have been ended.
-const STOPPED_SECONDS_MAX: u32 = 120;
+const STOPPED_SECONDS_MAX: u32 = 20;
 
 /// The flags of `drill`.
 #[derive(Debug, clap::Args)]
@@ -118,7 +118,7 @@ impl Run<'_> {
         });
         let stopped = "The exam goes on without this node";
         let not_tried = match Package::NODE.may_be_changed("drill") {
-            _ if self.nodes.len() < 2 => Some("there is no other node".to_owned()),
+            _ if self.nodes.len() < 2 => Some("no other node takes part".to_owned()),
             Ok(()) if Package::NODE.serves(&self.here.place.data) => None,
             Ok(()) | Err(_) => Some("it needs the package's service, and sudo".to_owned()),
         };

@@ -121,7 +121,7 @@ impl OperatorPort {
         let address = self.address;
         let answer = request.send().await.map_err(|error| Failure {
             error: anyhow::Error::new(error).context(format!(
-                "no node answers at {address}; is it running, and is operator.address right?"
+                "no node answers at {address}; is it running? `sudo pariksha-node doctor` says what to do"
             )),
             code: UNREACHABLE,
         })?;

@@ -49,6 +49,9 @@ pub(super) fn run(flags: &Setup) -> Result<(), Failure> {
     Package::NODE.may_be_changed("setup")?;
     let here = Here::packaged();
     if here.place.data().identity().join(link::CERTIFICATE_FILE).exists() {
+        if let Some(invitation) = &flags.invitation {
+            Package::NODE.refuse_another_centre(invitation)?;
+        }
         stdout::line("This machine has joined already, and keeps its data. No invitation is used.")?;
         ensure_nothing_in_the_way(&here)?;
     } else {
@@ -56,6 +59,7 @@ pub(super) fn run(flags: &Setup) -> Result<(), Failure> {
         stdout::line(format_args!("Joined as {}. The service starts.", welcome.name))?;
     }
     Package::NODE.enable()?;
+    stdout::line("Waiting for the centre and the other node, a minute at most …")?;
     // What is still missing then, the doctor says.
     within(READY_WITHIN, || {
         here.status()
@@ -148,6 +152,6 @@ fn way_to_the_centre(invitation: &Invitation) -> Result<Vec<Finding>> {
     let mut findings = Vec::from_iter(way.names("sudo pariksha-node setup --centre ADDRESS:7400"));
     findings.extend(way.lines(Finding::fault));
     findings.push(way.clock());
-    findings.extend(way.token_finding("sudo parikshactl node replace NAME"));
+    findings.extend(way.token_finding("sudo parikshactl node invite NAME --district DISTRICT"));
     Ok(findings)
 }

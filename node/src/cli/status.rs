@@ -86,7 +86,9 @@ pub(super) async fn ask(address: SocketAddr) -> anyhow::Result<String> {
             .text()
             .await
     };
-    let advice = || format!("no node answers at {address}; is it running, and is operator.address right?");
+    let advice = || {
+        format!("no node answers at {address}; is it running? `sudo pariksha-node doctor` says what to do")
+    };
     asked.await.with_context(advice)
 }
 

@@ -1,9 +1,10 @@
 //! An invitation: a join token with all else that a new machine cannot find out, as one word to be pasted.
-//! `TOKEN@HOST:PORT,HOST:PORT/NAME`; what follows the token may be missing.
+//! `TOKEN@HOST:PORT,HOST:PORT/NAME=CHECK`, where `/NAME` may be missing; or a token alone. The check shows what was cut off or mistyped.
 
 use std::{fmt, str::FromStr};
 
 use super::join::{BadToken, JoinToken};
+use crate::hash::Hash;
 
 /// Coordinators that an invitation names at most.
 pub const COORDINATORS_MAX: usize = 9;
@@ -21,9 +22,19 @@ pub struct Invitation {
 
 impl fmt::Display for Invitation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}@{}", self.token, self.coordinators.join(","))?;
-        self.host.iter().try_for_each(|host| write!(f, "/{host}"))
+        let host = self.host.as_ref().map(|host| format!("/{host}"));
+        let text = format!(
+            "{}@{}{}",
+            self.token,
+            self.coordinators.join(","),
+            host.unwrap_or_default()
+        );
+        write!(f, "{text}={}", check_of(&text))
     }
+}
+
+fn check_of(text: &str) -> String {
+    Hash::blake3(text.as_bytes()).to_string()[..6].to_owned()
 }
 
 impl FromStr for Invitation {
@@ -33,7 +44,11 @@ impl FromStr for Invitation {
     fn from_str(text: &str) -> Result<Self, BadToken> {
         let is_noise = |sign: char| sign.is_whitespace() || "\u{feff}\u{200b}\"'“”‘’<>".contains(sign);
         let text = text.replace(is_noise, "");
-        let (token, rest) = text.split_once('@').unwrap_or((&text, ""));
+        let (text, check) = text.split_once('=').unwrap_or((&text, ""));
+        if text.contains('@') && check != check_of(text) {
+            return Err(BadToken);
+        }
+        let (token, rest) = text.split_once('@').unwrap_or((text, ""));
         let (coordinators, host) = rest.split_once('/').unwrap_or((rest, ""));
         let coordinators: Vec<&str> = coordinators.split(',').filter(|one| !one.is_empty()).collect();
         let has_port = |address: &&str| {
@@ -54,7 +69,7 @@ impl FromStr for Invitation {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{hash::Hash, ids::NodeId, wire::join::Newcomer};
+    use crate::{ids::NodeId, wire::join::Newcomer};
 
     #[test]
     fn an_invitation_is_read_back_also_as_mail_brings_it_and_a_token_alone_is_one() {
@@ -73,7 +88,8 @@ mod tests {
         assert_eq!(mailed.parse(), Ok(whole.clone()));
         let bare: Invitation = whole.token.to_string().parse().unwrap();
         assert_eq!((bare.coordinators.len(), bare.host), (0, None));
-        for cut in [60, text.find(":7400").unwrap()] {
+        assert_eq!(text.replace("pune", "pume").parse::<Invitation>(), Err(BadToken));
+        for cut in (0..text.len()).filter(|cut| Some(*cut) != text.find('@')) {
             assert_eq!(text[..cut].parse::<Invitation>(), Err(BadToken));
         }
     }

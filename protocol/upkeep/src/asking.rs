@@ -39,6 +39,18 @@ pub fn ask(question: &str, flag: &str) -> Result<String> {
     Ok(answer.trim().to_owned())
 }
 
+/// The same where the answer may be an invitation, which mail breaks into lines.
+pub fn ask_for_invitation(question: &str, flag: &str) -> Result<String> {
+    let mut text = ask(question, flag)?;
+    while text.contains("pkj1") && text.parse::<Invitation>().is_err() && (text.len() as u64) < BYTES_MAX {
+        match ask("Paste the rest of it, or press Enter:", flag) {
+            Ok(more) => text.push_str(&more),
+            Err(_) => break,
+        }
+    }
+    Ok(text)
+}
+
 /// The invitation that was given, as itself or as a file; else the one on a stick; else one that a person pastes.
 pub fn invitation(given: Option<&str>) -> Result<Invitation> {
     let text = match given {
@@ -46,14 +58,14 @@ pub fn invitation(given: Option<&str>) -> Result<Invitation> {
         Some(given) => given.to_owned(),
         None => match on_a_stick()? {
             Some(file) => read(&file)?,
-            None => ask(
+            None => ask_for_invitation(
                 "Paste the invitation that the centre sent, and press Enter:",
                 "the invitation after `setup`",
             )?,
         },
     };
     text.parse().ok().context(
-        "this is not an invitation, nor a file with one. It is one long word that begins with pkj1-: copy all of it, as one line",
+        "this is not a whole invitation, nor a file with one; nothing was changed. It begins with pkj1-, and ends with = and six signs: copy it again",
     )
 }
 

@@ -163,7 +163,9 @@ impl Way {
             Ok(good) => Finding::good("invitation", format!("For {}.", good.whose)),
             Err(why) => Finding::fault(
                 "invitation",
-                format!("The centre says: {why}. Ask it for a new invitation; it types this."),
+                format!(
+                    "The centre says: {why}. Is it another machine's, or an old one? If you have no other, the centre makes one:"
+                ),
                 again,
             ),
         })
@@ -207,7 +209,7 @@ impl Way {
                 None => "No address of the centre is known.".to_owned(),
             };
             let remedy = address.map_or("cat /etc/resolv.conf".to_owned(), |address| {
-                format!("ping -c 3 {}", address.ip())
+                format!("ip route get {}", address.ip())
             });
             return vec![grave("centre", said, remedy)];
         }

@@ -74,6 +74,11 @@ pub fn disk(data: &Path) -> Vec<Finding> {
             format!("{place} lies in memory: a power cut would take everything. Use a disk."),
             look,
         ),
+        Err(error) if error.kind() == io::ErrorKind::PermissionDenied => Finding::fault(
+            "disk",
+            format!("This user may not write to {place}. Give the command as root:"),
+            "sudo !!",
+        ),
         Err(error) => Finding::fault("disk", format!("{place} cannot be written: {error}."), look),
         Ok(time) if time > WRITE_MAX => {
             let said = format!(

@@ -6,20 +6,24 @@ use anyhow::{Context, Result, ensure};
 use store::whole_file;
 use toml_edit::{DocumentMut, Item, Table, Value};
 
-/// Sets `key` in `file`, if `loads` takes the file that comes of it. A value is TOML, or a text, or texts with commas between them.
+/// Sets `key` in `file`, if `loads` takes the file that comes of it. A value is TOML, or a text, or texts with commas between them;
+/// an empty one gives the setting its default back.
 pub fn set(file: &Path, key: &str, value: &str, loads: impl Fn(&Path) -> Result<()>) -> Result<()> {
     let text = fs::read_to_string(file).with_context(|| format!("{} cannot be read", file.display()))?;
     let document: DocumentMut = text
         .parse()
         .with_context(|| format!("{} is not TOML", file.display()))?;
     let list: Value = value.split(',').map(str::trim).collect();
-    let readings = value
-        .parse::<Value>()
-        .ok()
-        .into_iter()
-        .chain([value.into(), list]);
+    let readings = match value.parse::<Value>() {
+        _ if value.is_empty() => vec![Item::None],
+        parsed => parsed
+            .into_iter()
+            .chain([value.into(), list])
+            .map(Item::Value)
+            .collect(),
+    };
     let trial = file.with_extension("trial.toml");
-    let mut first_refusal = None;
+    let mut refusal = None;
     for reading in readings {
         let changed = with(document.clone(), key, reading)?;
         whole_file::replace(&trial, changed.as_bytes())?;
@@ -27,16 +31,16 @@ pub fn set(file: &Path, key: &str, value: &str, loads: impl Fn(&Path) -> Result<
         fs::remove_file(&trial)?;
         match loaded {
             Ok(()) => return Ok(whole_file::replace_public(file, changed.as_bytes())?),
-            Err(error) => first_refusal = first_refusal.or(Some(error)),
+            // That of a reading which could be loaded says most.
+            Err(error) if refusal.is_none() || !error.is::<daemon::SettingsError>() => refusal = Some(error),
+            Err(_) => {}
         }
     }
-    let why = first_refusal
-        .map(|error| format!("{error:#}"))
-        .unwrap_or_default();
+    let why = refusal.map(|error| format!("{error:#}")).unwrap_or_default();
     anyhow::bail!("nothing was changed: {}", why.replace(".trial.toml", ".toml"))
 }
 
-fn with(mut document: DocumentMut, key: &str, value: Value) -> Result<String> {
+fn with(mut document: DocumentMut, key: &str, value: Item) -> Result<String> {
     let mut item = document.as_item_mut();
     for part in key.split('.') {
         if item.is_none() {
@@ -48,7 +52,7 @@ fn with(mut document: DocumentMut, key: &str, value: Value) -> Result<String> {
         );
         item = &mut item[part];
     }
-    *item = Item::Value(value);
+    *item = value;
     Ok(document.to_string())
 }
 
@@ -74,6 +78,8 @@ mod tests {
         assert!(set(&file, "link.port", "x", wants("never")).is_err());
         assert!(set(&file, "link.port.deeper", "1", wants("")).is_err());
         assert_eq!(fs::read_to_string(&file).unwrap(), before);
+        set(&file, "link.port", "", wants("")).unwrap();
+        assert!(!fs::read_to_string(&file).unwrap().contains("port"));
         assert_eq!(fs::read_dir(folder.path()).unwrap().count(), 1);
     }
 }

@@ -70,9 +70,11 @@ pub fn upgrade(package: Package, number: &str, flags: &Flags, service: &dyn Runn
     } else {
         versions.waiting()
     };
-    let Some(wanted) = wanted.filter(|wanted| !(flags.when_quiet && versions.was_left(wanted))) else {
+    let Some(wanted) =
+        wanted.filter(|wanted| !((flags.when_quiet || flags.back) && versions.was_left(wanted)))
+    else {
         if flags.back {
-            bail!("nothing was changed: no other version ran here before {running}");
+            bail!("nothing was changed: there is no version before {running} to go back to");
         }
         return Ok(stdout::line(format_args!(
             "{running} runs, and no other version waits."

@@ -1,6 +1,9 @@
 //! What the doctor finds of the hall: whether its browsers find this node, trust it and can read it, and how the other node stands.
 
-use std::net::SocketAddr;
+use std::{
+    net::{SocketAddr, TcpStream},
+    time::Duration,
+};
 
 use protocol::{
     feed::NodeEntry,
@@ -9,7 +12,7 @@ use protocol::{
         renewal::{URGENT_DAYS, days_until},
     },
 };
-use upkeep::{Finding, block_on, centre, machine};
+use upkeep::{Finding, Verdict, block_on, centre, machine};
 
 use crate::{
     config::NodeSettings,
@@ -17,6 +20,9 @@ use crate::{
     neighbours::{Unanswered, page_address},
     status::{Care, Report},
 };
+
+/// How long a machine in the same hall may take.
+const ANSWER_MAX: Duration = Duration::from_secs(2);
 
 const RENEW: &str = "sudo parikshactl web renew --help";
 
@@ -37,7 +43,9 @@ pub(super) fn findings(
         return Ok(Vec::new());
     };
     let mut findings = vec![address(own, settings)?, https(care, own, settings)];
-    for (peer, seen) in &care.others {
+    // The others look for this node where it is not: what they see says nothing.
+    let is_elsewhere = findings[0].verdict == Verdict::Fault;
+    for (peer, seen) in care.others.iter().filter(|_| !is_elsewhere) {
         findings.extend(other(own, peer, seen.as_ref(), status));
     }
     if care.others.is_empty() {
@@ -50,6 +58,19 @@ pub(super) fn findings(
 fn address(own: &NodeEntry, settings: &NodeSettings) -> anyhow::Result<Finding> {
     let (url, told) = (&own.candidate_url, own.link_address.parse::<SocketAddr>().ok());
     if let Some(told) = told.filter(|told| !machine::is_here(told.ip())) {
+        let there = page_address(own).and_then(|page| page.parse().ok());
+        if there.is_some_and(|there| TcpStream::connect_timeout(&there, ANSWER_MAX).is_ok()) {
+            let said = format!(
+                "This node is registered at {}, and another machine serves there: this disk may be a copy of that one. A copy must not \
+                 run. Turn it off, and see \"A disk was copied\" in recover.md.",
+                told.ip()
+            );
+            return Ok(Finding::fault(
+                "address",
+                said,
+                "sudo systemctl disable --now pariksha-node",
+            ));
+        }
         let now = machine::addresses()
             .first()
             .map_or("ADDRESS".to_owned(), ToString::to_string);
@@ -94,10 +115,7 @@ fn address(own: &NodeEntry, settings: &NodeSettings) -> anyhow::Result<Finding> 
 
 fn https(care: &Care, own: &NodeEntry, settings: &NodeSettings) -> Finding {
     let remedy = match &settings.http.certificate_file {
-        Some(file) => format!(
-            "sudo -u pariksha openssl x509 -noout -subject -enddate -in {}",
-            file.display()
-        ),
+        Some(file) => format!("sudo install -o pariksha -m 600 CHAIN.pem {}", file.display()),
         None => RENEW.to_owned(),
     };
     let who = if remedy == RENEW {
@@ -176,7 +194,7 @@ fn other(
         Some(why) => {
             let page = page_address(own).unwrap_or_default();
             let said = format!(
-                "{name} cannot open this node's exam page at {page} ({why}), so the hall cannot either. Open the firewall."
+                "{name} cannot open this node's exam page at {page} ({why}), so the hall cannot either. Open the port in the firewall. If that is ufw:"
             );
             Finding::fault(
                 "other node",

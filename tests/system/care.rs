@@ -119,7 +119,7 @@ async fn a_node_serves_a_certificate_of_the_boards_ca(cluster: &Cluster) -> anyh
 async fn only_a_whole_backup_opens_and_only_with_its_key(cluster: &Cluster) -> anyhow::Result<String> {
     let (file, key) = (cluster.path("centre.backup"), cluster.plan.cluster_key());
     let backup = format!("backup {} --data", file.display());
-    let made = said(&given("as-coordinator", &backup, &cluster.plan.coordinator(2).data).await?);
+    let made = said(&given("as-coordinator", &backup, &cluster.plan.coordinator(1).data).await?);
     ensure!(
         made.contains("restored as a check") && made.ends_with("exit 0"),
         "{made}"

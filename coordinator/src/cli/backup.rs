@@ -11,12 +11,12 @@ use anyhow::{Context, Result, bail, ensure};
 use daemon::{Clock, SystemClock, stdout};
 use link::{Authorities, Known, Limits};
 use ops_api::context_file::ContextFile;
-use protocol::{time::Instant, wire::renewal::days_until};
+use protocol::time::Instant;
 use store::whole_file;
-use upkeep::{Finding, Package, block_on, centre::Way};
+use upkeep::{Package, block_on, centre::Way};
 
 use super::{
-    Run, init, own,
+    Run, doctor, init, own,
     place::Place,
     recover,
     setup::{self, Reached},
@@ -27,12 +27,6 @@ use crate::{
     own_certificates::IDENTITY_DIRECTORY,
     raft::{self, RaftSettings, Restored},
 };
-
-/// In the data directory: says by its time when the last backup was made here.
-const MARK: &str = "last-backup";
-
-/// An older one is worth a look.
-const DAYS_MAX: i64 = 7;
 
 const NOT_IN_IT: &str = "It holds neither the cluster key nor ops.json. Without the key it cannot be opened: keep both in a safe, apart from it.";
 
@@ -107,7 +101,7 @@ pub(super) fn backup(Backup { run, out }: &Backup) -> Result<()> {
         .context("no backup was made")?;
     fs::rename(&part, &out)?;
     whole_file::sync_parent(&out)?;
-    whole_file::replace(&run.data.join(MARK), b"")?;
+    whole_file::replace(&run.data.join(doctor::BACKUP_MARK), b"")?;
     let size = fs::metadata(&out)?.len().div_ceil(1024);
     Ok(stdout::line(format_args!(
         "{} is written ({size} KiB), and was restored as a check: {}.\n{NOT_IN_IT}",
@@ -160,22 +154,6 @@ pub(super) fn restore(flags: &Restore) -> Result<()> {
     match flags.data {
         Some(_) => Ok(stdout::line(place.how_to_start())?),
         None => setup::start(),
-    }
-}
-
-/// How long ago a backup was made on this machine.
-pub(super) fn finding(data: &Path, now: Instant) -> Finding {
-    let made = fs::metadata(data.join(MARK)).and_then(|mark| mark.modified());
-    match made.map(|made| days_until(now, made.into()).max(0)) {
-        Ok(days) if days <= DAYS_MAX => {
-            Finding::good("backup", format!("The last one was made {days} days ago."))
-        }
-        Ok(_) | Err(_) => {
-            let said = format!(
-                "None was made on this machine in the last {DAYS_MAX} days. Make one, and carry it elsewhere."
-            );
-            Finding::warning("backup", said, "sudo pariksha-coordinator backup /var/backups")
-        }
     }
 }
 

@@ -1,10 +1,12 @@
 //! `pariksha-coordinator doctor`: looks at this machine, asks the running coordinator, and tries the way to the others. It works without
 //! them and without the service, and changes nothing. `support-bundle` writes the same down, with more.
 
+use std::path::Path;
+
 use anyhow::{Result, ensure};
 use daemon::{Clock, SystemClock, stdout};
 use link::{Identity, IdentityError, Known};
-use protocol::time::Instant;
+use protocol::{time::Instant, wire::renewal::days_until};
 use upkeep::{
     Finding, Findings, Package, block_on,
     bundle::{self, Bundle},
@@ -12,7 +14,7 @@ use upkeep::{
     machine,
 };
 
-use super::{Run, backup, own};
+use super::{Run, own};
 use crate::{
     cluster_key::ClusterKey, config::CoordinatorSettings, ops::Standing, own_certificates::IDENTITY_DIRECTORY,
 };
@@ -24,6 +26,12 @@ const COORDINATORS_WISHED: usize = 3;
 
 /// Alarms that are shown at most.
 const ALARMS_MAX: usize = 10;
+
+/// In the data directory: says by its time when the last backup was made here.
+pub(super) const BACKUP_MARK: &str = "last-backup";
+
+/// An older backup is worth a look.
+const BACKUP_DAYS_MAX: i64 = 7;
 
 #[derive(Debug, clap::Args)]
 pub(super) struct Doctor {
@@ -98,7 +106,7 @@ fn findings(run: &Run) -> Result<Findings> {
     if let Some(standing) = &standing {
         findings.add(machine::open_files(PACKAGE, data));
         findings.add(others(standing, &identity, &settings)?);
-        findings.add([backup::finding(data, now)]);
+        findings.add([last_backup(data, now)]);
     } else {
         findings.add(machine::silent_service(PACKAGE, || ports(&settings)));
     }
@@ -189,4 +197,20 @@ fn others(standing: &Standing, identity: &Identity, settings: &CoordinatorSettin
         alarms.map(|alarm| Finding::warning("alarm", format!("{alarm}."), "sudo parikshactl status")),
     );
     Ok(findings)
+}
+
+/// How long ago a backup was made on this machine.
+fn last_backup(data: &Path, now: Instant) -> Finding {
+    let made = fs::metadata(data.join(BACKUP_MARK)).and_then(|mark| mark.modified());
+    match made.map(|made| days_until(now, made.into()).max(0)) {
+        Ok(days) if days <= BACKUP_DAYS_MAX => {
+            Finding::good("backup", format!("The last one was made {days} days ago."))
+        }
+        Ok(_) | Err(_) => {
+            let said = format!(
+                "None was made on this machine in the last {BACKUP_DAYS_MAX} days. Make one, and carry it elsewhere."
+            );
+            Finding::warning("backup", said, "sudo pariksha-coordinator backup /var/backups")
+        }
+    }
 }

@@ -78,9 +78,9 @@ pub(super) fn run(flags: &Setup) -> Result<()> {
         .exists()
     {
         if let Some(invitation) = &flags.invitation {
-            PACKAGE.refuse_another_centre(invitation)?;
+            asking::refuse_another_centre(PACKAGE, invitation)?;
         } else if flags.cluster_key.is_some() {
-            PACKAGE.refuse_another_centre(&asking::invitation(None)?.to_string())?;
+            asking::refuse_another_centre(PACKAGE, &asking::invitation(None)?.to_string())?;
         }
         stdout::line("This machine is a coordinator already, and keeps its data. No invitation is used.")?;
         refuse_faults(&Findings(PACKAGE.findings()))?;

@@ -3,9 +3,9 @@
 use daemon::machine::{files_alarm, open_files};
 use ops_api::{DistrictStatus, Wan};
 use protocol::ids::CoordinatorId;
-use state::{Fill, State as Centrals};
+use state::{Fill, LEVEL, State as Centrals};
 
-use super::{Api, certificates, incidents, upgrade, web};
+use super::{Api, certificates, incidents, web};
 use crate::authority::is_every_address;
 
 /// From when on a node that is silent beside another is an alarm: one that is started again takes less.
@@ -23,7 +23,7 @@ pub(super) fn alarms(api: &Api, answered: &[CoordinatorId]) -> Vec<String> {
     alarms.extend(api.clock.doubts().iter().map(ToString::to_string));
     alarms.extend(certificates::alarms(api));
     alarms.extend(web::alarms(api));
-    if !upgrade::is_finished(api) {
+    if !is_upgrade_finished(api) {
         alarms.push(
             "some of what this version can do waits until the upgrade is finished: when all machines run well with it, give `parikshactl upgrade finish`. Until then each can go back to the version before"
                 .to_owned(),
@@ -48,6 +48,14 @@ pub(super) fn alarms(api: &Api, answered: &[CoordinatorId]) -> Vec<String> {
         )
     }));
     alarms
+}
+
+/// Whether nothing waits for the end of an upgrade.
+pub(super) fn is_upgrade_finished(api: &Api) -> bool {
+    let (level, is_founded) = api
+        .centre
+        .read(|state: &Centrals| (state.level(), state.cluster().is_some()));
+    level >= LEVEL || !is_founded
 }
 
 /// Nodes of which nothing is heard though another of their district is: fewer are left to fail.

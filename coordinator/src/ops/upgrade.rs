@@ -5,9 +5,9 @@ use axum::extract::State;
 use futures::future::join_all;
 use link::Known;
 use ops_api::{UpgradeNode, UpgradeRow, UpgradeState};
-use state::{Command, LEVEL, State as Centrals};
+use state::{Command, LEVEL};
 
-use super::{Api, problem::Problem, status};
+use super::{Api, alarms, problem::Problem, status};
 
 pub(super) async fn show(State(api): State<Api>) -> axum::Json<UpgradeState> {
     axum::Json(upgrade(&api).await)
@@ -60,16 +60,8 @@ async fn upgrade(api: &Api) -> UpgradeState {
         nodes.collect()
     });
     UpgradeState {
-        finished: is_finished(api),
+        finished: alarms::is_upgrade_finished(api),
         coordinators: join_all(levels.into_iter().map(row)).await,
         nodes,
     }
-}
-
-/// Whether nothing waits for the end of an upgrade.
-pub(super) fn is_finished(api: &Api) -> bool {
-    let (level, is_founded) = api
-        .centre
-        .read(|state: &Centrals| (state.level(), state.cluster().is_some()));
-    level >= LEVEL || !is_founded
 }

@@ -7,7 +7,7 @@ use anyhow::{Context, anyhow};
 use reqwest::{Client, ClientBuilder, RequestBuilder, StatusCode};
 use serde::{Serialize, de::DeserializeOwned};
 
-use super::{FAILURE, Failure, NOT_SOUND, UNREACHABLE, Where, status};
+use super::{FAILURE, Failure, NOT_SOUND, UNREACHABLE, Where};
 use crate::{
     config::NodeSettings,
     status::{Care, Report},
@@ -15,6 +15,9 @@ use crate::{
 
 /// How long the node may take when it asks the other nodes first.
 pub(super) const CARE_MAX: Duration = Duration::from_secs(35);
+
+/// How long it may take to say how it fares.
+pub(super) const STATUS_MAX: Duration = Duration::from_secs(5);
 
 /// Which node is asked, and how its answer is shown.
 #[derive(Debug, clap::Args)]
@@ -56,7 +59,7 @@ impl Here {
             .enable_all()
             .build()
             .context("the runtime cannot be started")?;
-        let text = runtime.block_on(status::ask(self.address()?));
+        let text = runtime.block_on(ask_status(self.address()?));
         let text = text.map_err(|error| Failure {
             error,
             code: UNREACHABLE,
@@ -151,4 +154,22 @@ impl OperatorPort {
             },
         })
     }
+}
+
+/// The node's status as it sends it.
+pub(super) async fn ask_status(address: SocketAddr) -> anyhow::Result<String> {
+    let client = client().timeout(STATUS_MAX).build()?;
+    let asked = async {
+        client
+            .get(format!("http://{address}/status"))
+            .send()
+            .await?
+            .error_for_status()?
+            .text()
+            .await
+    };
+    let advice = || {
+        format!("no node answers at {address}; is it running? `sudo pariksha-node doctor` says what to do")
+    };
+    asked.await.with_context(advice)
 }

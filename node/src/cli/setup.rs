@@ -50,7 +50,7 @@ pub(super) fn run(flags: &Setup) -> Result<(), Failure> {
     let here = Here::packaged();
     if here.place.data().identity().join(link::CERTIFICATE_FILE).exists() {
         if let Some(invitation) = &flags.invitation {
-            Package::NODE.refuse_another_centre(invitation)?;
+            asking::refuse_another_centre(Package::NODE, invitation)?;
         }
         stdout::line("This machine has joined already, and keeps its data. No invitation is used.")?;
         ensure_nothing_in_the_way(&here)?;

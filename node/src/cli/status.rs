@@ -2,22 +2,19 @@
 
 mod needs;
 
-use std::{net::SocketAddr, time::Duration};
+use std::net::SocketAddr;
 
 use anyhow::Context;
 use comfy_table::Table;
 use daemon::stdout;
 use store::disk::SpaceState;
 
-use super::{Failure, UNREACHABLE, Where};
+use super::{Failure, UNREACHABLE, Where, operator_port};
 use crate::{
     config::NodeSettings,
     retention::Kept,
     status::{Certificates, Report},
 };
-
-/// How long the node may take to answer.
-const ANSWER_MAX: Duration = Duration::from_secs(5);
 
 /// The flags of `status`.
 #[derive(Debug, clap::Args)]
@@ -42,10 +39,12 @@ pub(super) fn run(flags: &Status) -> Result<(), Failure> {
         .enable_all()
         .build()
         .context("the runtime cannot be started")?;
-    let text = runtime.block_on(ask(address)).map_err(|error| Failure {
-        error,
-        code: UNREACHABLE,
-    })?;
+    let text = runtime
+        .block_on(operator_port::ask_status(address))
+        .map_err(|error| Failure {
+            error,
+            code: UNREACHABLE,
+        })?;
     if flags.needs {
         let all = runtime.block_on(needs::ask(address))?;
         stdout::line(if flags.json {
@@ -73,23 +72,6 @@ pub(super) fn run(flags: &Status) -> Result<(), Failure> {
         Err(error) => format!("candidates with needs are not shown: {error:#}"),
     })?;
     Ok(())
-}
-
-pub(super) async fn ask(address: SocketAddr) -> anyhow::Result<String> {
-    let client = super::operator_port::client().timeout(ANSWER_MAX).build()?;
-    let asked = async {
-        client
-            .get(format!("http://{address}/status"))
-            .send()
-            .await?
-            .error_for_status()?
-            .text()
-            .await
-    };
-    let advice = || {
-        format!("no node answers at {address}; is it running? `sudo pariksha-node doctor` says what to do")
-    };
-    asked.await.with_context(advice)
 }
 
 fn logs(kept: &Kept) -> String {

@@ -10,7 +10,7 @@ use std::{
 use anyhow::{Context, Result, bail, ensure};
 use protocol::wire::invitation::Invitation;
 
-use crate::{machine, system::run};
+use crate::{machine, package::Package, system::run};
 
 /// The folder on a stick, as `parikshactl node invite --stick` makes it.
 pub const STICK_FOLDER: &str = "pariksha";
@@ -67,6 +67,19 @@ pub fn invitation(given: Option<&str>) -> Result<Invitation> {
     text.parse().ok().context(
         "this is not a whole invitation, nor a file with one; nothing was changed. It begins with pkj1-, and ends with = and six signs: copy it again",
     )
+}
+
+/// Refuses the invitation of another centre than that of this machine, which is set up already.
+pub fn refuse_another_centre(package: Package, given: &str) -> Result<()> {
+    let (Package { name, data }, invited) = (package, invitation(Some(given))?.token);
+    let identity = link::Identity::load(&Path::new(data).join("identity"))?;
+    ensure!(
+        identity.authorities().fingerprint() == invited.ca_fingerprint.0.into(),
+        "nothing was changed: this machine belongs to another centre than the invitation. If it was set up by mistake and holds \
+         no exam, put that aside, and give the command again:\n  sudo systemctl stop {name} && for old in {data} /etc/pariksha; \
+         do [ ! -e $old ] || sudo mv $old $old.$(date +%s); done"
+    );
+    Ok(())
 }
 
 /// By which of its addresses others reach this machine. `likely` ones are taken without a question.

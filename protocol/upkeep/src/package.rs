@@ -8,7 +8,7 @@ use std::{
 
 use anyhow::{Context, Result, ensure};
 
-use crate::{asking, finding::Finding, system::run, versions::Versions};
+use crate::{finding::Finding, system::run, versions::Versions};
 
 /// As whom the services run.
 pub const USER: &str = "pariksha";
@@ -69,19 +69,6 @@ impl Package {
             "{} is closed to this user: put sudo before {}",
             data.display(),
             self.name
-        );
-        Ok(())
-    }
-
-    /// Refuses the invitation of another centre than that of this machine, which is set up already.
-    pub fn refuse_another_centre(self, invitation: &str) -> Result<()> {
-        let (Self { name, data }, invited) = (self, asking::invitation(Some(invitation))?.token);
-        let identity = link::Identity::load(&Path::new(data).join("identity"))?;
-        ensure!(
-            identity.authorities().fingerprint() == invited.ca_fingerprint.0.into(),
-            "nothing was changed: this machine belongs to another centre than the invitation. If it was set up by mistake and holds \
-             no exam, put that aside, and give the command again:\n  sudo systemctl stop {name} && for old in {data} /etc/pariksha; \
-             do [ ! -e $old ] || sudo mv $old $old.$(date +%s); done"
         );
         Ok(())
     }

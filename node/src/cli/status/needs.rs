@@ -6,7 +6,6 @@ use anyhow::bail;
 use protocol::needs::Need;
 use reqwest::StatusCode;
 
-use super::ANSWER_MAX;
 use crate::status::{Presence, WithNeeds};
 
 /// Lines below the node's table, which must stay on the screen.
@@ -14,7 +13,9 @@ const NAMED_MAX: usize = 15;
 
 /// The node tells them only to its own user and to root.
 pub(super) async fn ask(address: SocketAddr) -> anyhow::Result<Vec<WithNeeds>> {
-    let client = crate::cli::operator_port::client().timeout(ANSWER_MAX).build()?;
+    let client = crate::cli::operator_port::client()
+        .timeout(crate::cli::operator_port::STATUS_MAX)
+        .build()?;
     let answer = client.get(format!("http://{address}/needs")).send().await?;
     match answer.status() {
         StatusCode::NOT_FOUND => bail!("the running node is older than this command; restart it"),

@@ -22,7 +22,7 @@ pub(super) async fn show(State(api): State<Api>) -> Result<axum::Json<CaState>, 
 
 pub(super) async fn replace(State(api): State<Api>) -> Result<axum::Json<CaState>, Problem> {
     let (cluster, authorities) = held(&api)?;
-    if !upgrade::is_finished(&api) {
+    if !alarms::is_upgrade_finished(&api) {
         return Err(Problem::conflict(
             "the CA can be replaced when the upgrade is finished: see `parikshactl upgrade show`",
         ));

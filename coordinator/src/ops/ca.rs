@@ -8,11 +8,10 @@ use protocol::{hash::Hash, wire::renewal::days_until};
 use state::{Cluster, Command};
 
 use super::{
-    Api,
+    Api, alarms,
     certificates::{self, Machine},
     extract::Json,
     problem::Problem,
-    upgrade,
 };
 use crate::{authority, cluster_key::Secret};
 

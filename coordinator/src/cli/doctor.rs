@@ -1,7 +1,7 @@
 //! `pariksha-coordinator doctor`: looks at this machine, asks the running coordinator, and tries the way to the others. It works without
 //! them and without the service, and changes nothing. `support-bundle` writes the same down, with more.
 
-use std::path::Path;
+use std::{fs, path::Path};
 
 use anyhow::{Result, ensure};
 use daemon::{Clock, SystemClock, stdout};

@@ -20,6 +20,8 @@ use self::files::Hostile;
 
 /// What a program, and a coordinator above what it had before, may take.
 const MEMORY_KB_MAX: u64 = 200_000;
+/// How long one may take where nothing else is said: programs are built with less care here, on machines with other work.
+const SECONDS_MAX: u64 = 20;
 /// Whatever happens, no longer than this.
 const TIMEOUT: Duration = Duration::from_secs(120);
 
@@ -124,7 +126,7 @@ fn faults_of(ran: &Ran, hostile: &Hostile, is_roster: bool, grown: u64) -> Vec<S
     );
     fault(grown > MEMORY_KB_MAX, format!("took {grown} kB at the centre"));
     fault(
-        seconds_max().is_some_and(|seconds| ran.milliseconds > seconds * 1000),
+        ran.milliseconds > seconds_max() * 1000,
         format!("took {} ms", ran.milliseconds),
     );
     faults
@@ -134,10 +136,9 @@ fn beginning(words: &str) -> String {
     words.chars().take(400).collect()
 }
 
-/// None unless somebody asks: beside other tests, a time says more of the machine than of the program.
-fn seconds_max() -> Option<u64> {
+fn seconds_max() -> u64 {
     let asked = std::env::var("PARIKSHA_HOSTILE_SECONDS").ok();
-    asked.and_then(|text| text.parse().ok())
+    asked.and_then(|text| text.parse().ok()).unwrap_or(SECONDS_MAX)
 }
 
 async fn run(

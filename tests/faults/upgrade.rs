@@ -144,7 +144,9 @@ async fn needs_wait_for_an_old_node(mut machines: Machines<'_>, released: &Path)
     let says = async |path: &str, words: &str| {
         eventually(words, LIMIT, || async {
             let said = async {
-                reqwest::get(format!("http://{operator}/{path}"))
+                local::teacher::Client::http(None)?
+                    .get(format!("http://{operator}/{path}"))
+                    .send()
                     .await?
                     .text()
                     .await

@@ -15,6 +15,7 @@ use local::{
     plan::{NodePlan, PORTS, Plan},
     process::Life,
     relay::Line,
+    teacher::Client,
 };
 use protocol::ids::CandidateId;
 use serde_json::Value;
@@ -316,7 +317,7 @@ impl Cluster {
     /// What a node says of itself on its operator port.
     pub async fn node_status(&self, node: &NodePlan) -> anyhow::Result<Value> {
         let url = format!("http://{}/status", node.operator);
-        Ok(reqwest::Client::new()
+        Ok(Client::http(None)?
             .get(url)
             .timeout(Duration::from_secs(5))
             .send()

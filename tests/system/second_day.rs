@@ -6,7 +6,11 @@ use tokio::process::Command;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_system_goes_on_with_what_is_there_wherever_it_lies() -> anyhow::Result<()> {
-    let mut cluster = Cluster::start().await?;
+    // Many offices set a proxy. This one never answers, and nothing on the same machine goes through it.
+    let proxy = std::net::TcpListener::bind("127.0.0.1:0")?;
+    let address = format!("http://{}", proxy.local_addr()?);
+    let settings = [("HTTP_PROXY", &*address), ("NO_PROXY", "")];
+    let mut cluster = Cluster::start_with(&["--empty"], &settings).await?;
     for officer in ["asha", "vikram"] {
         cluster.ctl(&["officer", "add", officer]).await?;
     }

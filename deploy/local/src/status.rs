@@ -57,6 +57,7 @@ pub async fn show(plan: &Plan, as_json: bool) -> anyhow::Result<()> {
 async fn ask_nodes(plan: &Plan) -> anyhow::Result<Vec<(String, Value)>> {
     let http = reqwest::Client::builder()
         .tls_certs_only([])
+        .no_proxy()
         .timeout(ASK_TIMEOUT)
         .build()?;
     let mut answers = Vec::new();

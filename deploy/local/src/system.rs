@@ -112,6 +112,7 @@ impl System {
     pub async fn wait_until_ready(&mut self) -> anyhow::Result<()> {
         let http = reqwest::Client::builder()
             .tls_certs_only([])
+            .no_proxy()
             .timeout(READY_TIMEOUT)
             .build()?;
         for node in self.plan.nodes() {

@@ -119,17 +119,15 @@ impl Client {
         }
     }
 
-    /// An HTTP client that many candidates may share.
+    /// An HTTP client that many candidates may share. It trusts the CA that is given and no other.
     pub fn http(ca_certificate: Option<&[u8]>) -> Result<reqwest::Client, reqwest::Error> {
-        let builder = reqwest::Client::builder()
+        let trusted = ca_certificate.map(reqwest::Certificate::from_pem_bundle);
+        reqwest::Client::builder()
+            .tls_certs_only(trusted.transpose()?.unwrap_or_default())
+            .no_proxy()
             .timeout(ANSWER_TIMEOUT)
-            .pool_max_idle_per_host(1024);
-        match ca_certificate {
-            Some(pem) => builder
-                .tls_certs_only(reqwest::Certificate::from_pem_bundle(pem)?)
-                .build(),
-            None => builder.build(),
-        }
+            .pool_max_idle_per_host(1024)
+            .build()
     }
 
     /// The node that is asked now.

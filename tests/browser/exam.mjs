@@ -8,7 +8,7 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { test } from "node:test";
-import { DELIVERY_MS, allSaved, go, heading, inBrowser, isAtDistrict, question, setting, shown, somebody } from "./page.mjs";
+import { DELIVERY_MS, WHOLE, allSaved, go, heading, inBrowser, isAtDistrict, question, setting, shown, somebody } from "./page.mjs";
 import { Person } from "./person.mjs";
 
 /** Gives a response by clicking and typing. */
@@ -56,7 +56,7 @@ test("a teacher sits the exam, reloads in the middle, submits and gets a receipt
     const reference = await submits(page, given, count);
     writeFileSync(setting("PARIKSHA_ANSWERS"), JSON.stringify({ responses: Object.fromEntries(given), reference }, null, 1));
     await staysSubmitted(page, reference);
-  });
+  }, WHOLE);
 });
 
 /** Answers the question shown; every third is first answered otherwise. Waits for the district's word. */

@@ -6,7 +6,7 @@ import { writeFileSync } from "node:fs";
 import { test } from "node:test";
 import { isDeepStrictEqual } from "node:util";
 import { answerByKeyboard } from "./keyboard.mjs";
-import { PATIENCE_MS, inBrowser, question, setting, somebody } from "./page.mjs";
+import { PATIENCE_MS, WHOLE, inBrowser, question, setting, somebody } from "./page.mjs";
 import { Person } from "./person.mjs";
 import { standing } from "./standing.mjs";
 
@@ -40,7 +40,7 @@ test("in every kind of question the node holds what the page shows, however it c
       assert.deepEqual(await shown(page), responses[await person.item()], "after a reload");
     }
     writeFileSync(setting("PARIKSHA_ANSWERS"), JSON.stringify({ responses }, null, 1));
-  });
+  }, WHOLE);
 });
 
 /** Gives what asks the node for the response that it holds to an item. */

@@ -5,7 +5,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { chromium } from "playwright-core";
 
-const CHROMIUM = process.env.PARIKSHA_CHROMIUM ?? "/usr/bin/chromium";
+/** Chromium as people have it: for its own warnings, its clipboard, and what it keeps on a disk. */
+export const WHOLE = process.env.PARIKSHA_CHROMIUM ?? "/usr/bin/chromium";
+/** The same engine without a window around it. Making that window takes three seconds of processor time for each device. */
+const SHELL = process.env.PARIKSHA_CHROMIUM ?? "/usr/bin/chromium-headless-shell";
 export const ARGS = [
   "--headless", "--no-sandbox", "--disable-gpu", "--disable-quic", "--no-first-run",
   "--disable-background-networking", "--disable-component-update", "--disable-sync",
@@ -31,7 +34,7 @@ async function prepared(context) {
   return context;
 }
 
-const launch = (args) => ({ executablePath: CHROMIUM, args: [...ARGS, ...args] });
+const launch = (program, args) => ({ executablePath: program, args: [...ARGS, ...args] });
 
 /** Collects what a page complains of: errors that nobody caught, and what its security policy forbade. */
 export function listen(page, complaints) {
@@ -42,11 +45,11 @@ export function listen(page, complaints) {
 }
 
 /**
- * Runs `use(browser)` in one browser; `browser.person(options)` opens a context of its own (a device), which keeps its
+ * Runs `use({ device, browser })` in one browser; `device(options)` opens a context of its own, which keeps its
  * storage while it is open. It must end without a complaint of any page.
  */
-export async function withBrowser(args, use) {
-  const browser = await chromium.launch(launch(args));
+export async function withBrowser(args, use, program = SHELL) {
+  const browser = await chromium.launch(launch(program, args));
   const complaints = [];
   const device = async (options = {}) => {
     const context = await prepared(await browser.newContext({ locale: "en-IN", viewport: DESKTOP, ...options }));
@@ -63,7 +66,7 @@ export async function withBrowser(args, use) {
 
 /** A browser with what it keeps in `profile`, as a device that may be switched off; see `dies`. */
 export async function openProfile(profile, complaints, args = [], options = {}) {
-  const settings = { ...launch(args), locale: "en-IN", viewport: DESKTOP, ...options };
+  const settings = { ...launch(WHOLE, args), locale: "en-IN", viewport: DESKTOP, ...options };
   const context = await prepared(await chromium.launchPersistentContext(profile, settings));
   const page = context.pages()[0] ?? (await context.newPage());
   listen(page, complaints);
@@ -80,10 +83,10 @@ export async function dies(context) {
 }
 
 /** Runs `sit(page)` in a browser of its own; it must end without a complaint, and an error tells what the page showed. */
-export async function inBrowser(sit) {
+export async function inBrowser(sit, program = SHELL) {
   const profile = mkdtempSync(join(tmpdir(), "pariksha-browser-"));
   const complaints = [];
-  const { context, page } = await openProfile(profile, complaints);
+  const { context, page } = await openProfile(profile, complaints, [], { executablePath: program });
   try {
     await telling(page, () => sit(page));
     assert.deepEqual(complaints, []);

@@ -5,7 +5,7 @@ import { test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
 import { addressOf, killNode, servesHttps, somebodyAt, startNode, tell } from "./hall.mjs";
 import { MOUSE } from "./hands.mjs";
-import { telling, withBrowser } from "./page.mjs";
+import { WHOLE, telling, withBrowser } from "./page.mjs";
 import { Person } from "./person.mjs";
 
 const NODES = ["mumbai-1", "mumbai-2"];
@@ -85,5 +85,5 @@ test("after a certificate warning, and under another name, the exam goes on at t
     await startNode(NODES[0]);
     await all((person) => person.hasReceipt());
     people.forEach(tell);
-  });
+  }, WHOLE);
 });

@@ -4,7 +4,7 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { test } from "node:test";
-import { allSaved, inBrowser, isAtDistrict, question, setting, somebody } from "./page.mjs";
+import { WHOLE, allSaved, inBrowser, isAtDistrict, question, setting, somebody } from "./page.mjs";
 import { Person } from "./person.mjs";
 
 const CHARS_MAX = 4_500;
@@ -48,7 +48,7 @@ test("nothing that stands in a field is lost or changed in silence", async () =>
     responses[gaps.item] = { parts: await reloadsWithinALine(person, gaps) };
     await allSaved(page);
     writeFileSync(setting("PARIKSHA_ANSWERS"), JSON.stringify({ responses }, null, 1));
-  });
+  }, WHOLE);
 });
 
 /** The conclusion of an essay stays where something is pasted at its start, and until it fits the earlier text is what counts. */

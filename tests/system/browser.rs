@@ -108,7 +108,9 @@ async fn published_row(cluster: &Cluster, sitting: SittingId, sign_in: &SignIn) 
 
 /// Whether there is a browser; where it must be there, it is a failure that it is not.
 pub(crate) fn is_ready() -> bool {
-    let is_ready = std::path::Path::new("/usr/bin/chromium").exists()
+    let is_ready = ["/usr/bin/chromium", "/usr/bin/chromium-headless-shell"]
+        .iter()
+        .all(|program| std::path::Path::new(program).exists())
         && workspace().join("tests/browser/node_modules").is_dir();
     if !is_ready {
         assert!(

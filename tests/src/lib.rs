@@ -19,4 +19,3 @@ pub mod folder;
 pub mod http;
 pub mod oracle;
 pub mod process;
-pub mod simulation;

@@ -13,6 +13,7 @@ use std::{
 use anyhow::Context;
 use base64::{Engine, engine::general_purpose::STANDARD};
 use flate2::bufread::GzDecoder;
+use memchr::memmem;
 use serde_json::Value;
 use tests::{cluster::Cluster, crowd};
 
@@ -84,9 +85,7 @@ impl Needles {
             return None;
         }
         self.plainly(bytes).or_else(|| {
-            let mut members =
-                (0..bytes.len()).filter(|at| bytes[*at] == GZIP[0] && bytes[*at..].starts_with(&GZIP));
-            members.find_map(|at| {
+            memmem::find_iter(bytes, &GZIP).find_map(|at| {
                 let mut plain = Vec::new();
                 // Much that looks like a member is none.
                 let _ = GzDecoder::new(&bytes[at..])
@@ -97,14 +96,9 @@ impl Needles {
         })
     }
 
-    /// One pass for all needles: they are compared only where the first two bytes of one stand.
     fn plainly(&self, bytes: &[u8]) -> Option<&str> {
-        let mut is_first = vec![false; 1 << 16];
-        for (_, needle) in &self.0 {
-            is_first[pair(needle)] = true;
-        }
-        let mut places = (0..bytes.len().saturating_sub(1)).filter(|at| is_first[pair(&bytes[*at..])]);
-        let found = places.find_map(|at| self.0.iter().find(|(_, needle)| bytes[at..].starts_with(needle)));
+        let mut needles = self.0.iter();
+        let found = needles.find(|(_, needle)| memmem::find(bytes, needle).is_some());
         found.map(|(name, _)| name.as_str())
     }
 }
@@ -119,10 +113,6 @@ fn in_base64(name: &str, bytes: &[u8]) -> Vec<(String, Vec<u8>)> {
             (format!("{name} in base64"), whole)
         })
         .collect()
-}
-
-fn pair(bytes: &[u8]) -> usize {
-    usize::from(u16::from_le_bytes([bytes[0], bytes[1]]))
 }
 
 fn files_below(folder: &Path) -> anyhow::Result<Vec<PathBuf>> {

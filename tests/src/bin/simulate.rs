@@ -1,10 +1,10 @@
-//! Runs the simulation: `cargo run --release -p pariksha-tests --bin simulate -- --seed N --steps M [--seeds K]`. Prints the
+//! Runs the simulation: `cargo run --profile dist -p pariksha-tests --bin simulate -- --seed N --steps M [--seeds K]`. Prints the
 //! history's digest and, last, the counts; ends with 1 when anything went wrong.
 
 use std::process::ExitCode;
 
 use clap::Parser;
-use tests::simulation::{Tally, simulate};
+use simulation::{Tally, simulate};
 
 #[derive(Parser)]
 #[command(about = "Drives the pure rules of two nodes and three coordinators through a seeded storm")]

@@ -1,6 +1,6 @@
 //! The simulation in CI: many short seeds, the same history twice, and rules broken on purpose, which must be noticed.
 
-use tests::simulation::{BrokenRule, Run, simulate};
+use simulation::{BrokenRule, Run, simulate};
 
 /// Seeds of one run in CI; `PARIKSHA_SIMULATION_SEEDS` asks for more.
 const SEEDS: u64 = 2_000;

@@ -161,8 +161,10 @@ test("whose exam it is can always be seen; a reload does not ask, and who is not
       assert.equal(await person.place(), 2);
       await page.evaluate(() => scrollTo(0, document.body.scrollHeight));
       assert.ok((await badge.boundingBox()).y >= 0, "the name is scrolled away");
+      await page.evaluate(watchQuestion);
       await badge.click();
       await page.locator("[data-do=not-me]").waitFor();
+      assert.equal(await page.evaluate(() => globalThis.timeAbove), "", "the time goes later, and the buttons jump");
       assert.equal(await badge.count(), 0);
       await page.locator("[data-do=confirm]").click();
       await question(page).waitFor();
@@ -171,6 +173,14 @@ test("whose exam it is can always be seen; a reload does not ask, and who is not
     await leavesNothingOfWhatMoved(person, await device());
   });
 });
+
+/** Runs in the page: notes what the clock shows at the moment when "Is this you?" comes. */
+function watchQuestion() {
+  const look = () => {
+    if (document.querySelector("[data-do=not-me]")) globalThis.timeAbove ??= document.getElementById("timer").textContent;
+  };
+  new MutationObserver(look).observe(document.getElementById("main"), { childList: true });
+}
 
 /** The exam goes on at another device; after signing out the first one keeps nothing of it. */
 async function leavesNothingOfWhatMoved(person, elsewhere) {

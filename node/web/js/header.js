@@ -46,7 +46,8 @@ export class Header {
     // The minutes of one attempt are not announced for another.
     if (app.attempt !== this.#attempt) this.#before = null;
     this.#attempt = app.attempt;
-    const isRunning = app.attempt && !app.attempt.isSubmitted && !app.attempt.isSealed;
+    // "Is this you?" comes while the attempt is still open. If the time went a moment later, its buttons would jump.
+    const isRunning = app.visit?.isConfirmed && app.attempt && !app.attempt.isSubmitted && !app.attempt.isSealed;
     if (!isRunning) return timer.replaceChildren();
     const { say } = app;
     const left = app.attempt.remaining();

@@ -69,6 +69,22 @@ async fn renew_by_file(cluster: &Cluster, node: &NodePlan) -> anyhow::Result<()>
     Ok(())
 }
 
+/// Sets the clock, and waits until every node has another certificate. Until libfaketime has read its file, all is well by the old day.
+async fn renew_on_day(cluster: &Cluster, clock: &Path, day: u32) -> anyhow::Result<()> {
+    let held = |node: &NodePlan| fs::read(node.data.join("identity/identity.crt"));
+    let nodes = cluster.plan.nodes();
+    let before = nodes.iter().map(held).collect::<Result<Vec<_>, _>>()?;
+    set_clock(clock, day)?;
+    for (node, old) in nodes.iter().zip(before) {
+        eventually(&format!("on day {day} a node renews"), LIMIT, || async {
+            let is_new = held(node).is_ok_and(|now| now != old);
+            is_new.then_some(()).ok_or_else(|| node.name.clone())
+        })
+        .await?;
+    }
+    Ok(())
+}
+
 /// Nashik has no line meanwhile, and its node changes by a file.
 async fn replace_ca(campaign: &Campaign, clock: &Path) -> anyhow::Result<crowd::Memories> {
     let (cluster, node) = (&campaign.cluster, &campaign.cluster.nodes_of("nashik")[0]);
@@ -186,9 +202,7 @@ async fn years_without_a_restart() -> anyhow::Result<()> {
     says(cluster, &["status"], "ACT TODAY. Give it a line", 1).await?;
     cluster.wan("pune", Line::Whole).await?;
     are_renewed(cluster, 390).await?;
-    set_clock(&clock, 750)?;
-    // libfaketime reads its file once a second: until then, all is well by the old day.
-    tokio::time::sleep(Duration::from_secs(2)).await;
+    renew_on_day(cluster, &clock, 750).await?;
     are_renewed(cluster, 750).await?;
 
     let last = crowd::open_sitting(cluster, exam, "60m").await?;

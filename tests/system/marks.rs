@@ -1,7 +1,7 @@
 //! What is right gets its marks, however it was typed and however shares are written; and a corrected key means the choice that the
 //! board's own file has, shows whose marks it changes, and changes none before somebody scores anew.
 
-use std::{collections::BTreeMap, time::Duration};
+use std::{collections::BTreeMap, fs, process::Stdio, time::Duration};
 
 use anyhow::{Context, ensure};
 use base64::{Engine as _, prelude::BASE64_STANDARD};
@@ -17,6 +17,7 @@ use tests::{
     crowd::{self, SignIn, TRIES},
     oracle,
 };
+use tokio::io::AsyncWriteExt;
 
 const ROSTER: &str = "number,name,district,batch\n\
     1,Resident of Kurla,mumbai,written\n2,Resident of Dadar,mumbai,written\n\
@@ -121,7 +122,7 @@ async fn totals(cluster: &Cluster, sitting: SittingId) -> anyhow::Result<BTreeMa
 
 #[tokio::test(flavor = "multi_thread")]
 async fn what_is_right_gets_its_marks_and_a_corrected_key_means_the_boards_own_file() -> anyhow::Result<()> {
-    let cluster = Cluster::start_with(&["--empty"], &EXAMS_REST).await?;
+    let mut cluster = Cluster::start_with(&["--empty"], &EXAMS_REST).await?;
     let sign_ins = crowd::enrol_roster(&cluster, ROSTER.to_owned()).await?;
     let (paper, written) = opened(&cluster, "written.csv", WRITTEN, "written").await?;
     let (river, qti) = opened(&cluster, "river.xml", QTI, "qti").await?;
@@ -162,7 +163,37 @@ async fn what_is_right_gets_its_marks_and_a_corrected_key_means_the_boards_own_f
     );
 
     corrected(&cluster, &river, qti, before).await?;
-    filled_in_marks_stay(&cluster, &sign_ins[4]).await
+    filled_in_marks_stay(&cluster, &sign_ins[4]).await?;
+    somebody_takes_time_to_agree(&mut cluster, &river).await
+}
+
+/// The centre closes a connection that is idle for a minute. Here it is restarted instead, while the question stands on a terminal.
+async fn somebody_takes_time_to_agree(cluster: &mut Cluster, paper: &str) -> anyhow::Result<()> {
+    let command = r#""$PROGRAM" --data "$DATA" ctl paper key correct "$PAPER" "$FILE""#;
+    let screen = cluster.path("screen.txt");
+    let mut terminal = tokio::process::Command::new("script")
+        .args(["--quiet", "--return", "--command", command, "/dev/null"])
+        .envs([("SHELL", "/bin/sh"), ("PAPER", paper)])
+        .envs([("PROGRAM", &cluster.program), ("DATA", &cluster.plan.data)])
+        .env("FILE", cluster.file("back.csv", "item,key\n1,A\n")?)
+        .stdin(Stdio::piped())
+        .stdout(fs::File::create(&screen)?)
+        .kill_on_drop(true)
+        .spawn()?;
+    let shown = || fs::read_to_string(&screen).unwrap_or_default();
+    eventually("it asks", Duration::from_secs(60), || async {
+        shown().contains("[y/N]").then_some(()).ok_or_else(shown)
+    })
+    .await?;
+    cluster.restart().await?;
+    let mut keys = terminal.stdin.take().context("it has a keyboard")?;
+    keys.write_all(b"y\n").await?;
+    ensure!(
+        terminal.wait().await?.success() && shown().contains("version 3"),
+        "{}",
+        shown()
+    );
+    Ok(())
 }
 
 /// `B` is the second choice of the board's file, whatever order candidates saw.
@@ -227,13 +258,13 @@ async fn filled_in_marks_stay(cluster: &Cluster, sign_in: &SignIn) -> anyhow::Re
         &file,
     ];
     ensure!(cluster.ctl_output(&export).await?.status.success());
-    let filled = std::fs::read_to_string(&path)?.replace(",,Because.", ",1,Because.");
+    let filled = fs::read_to_string(&path)?.replace(",,Because.", ",1,Because.");
     ensure!(filled.contains(",1,Because."), "{filled}");
-    std::fs::write(&path, &filled)?;
+    fs::write(&path, &filled)?;
     let again = cluster.ctl_output(&export).await?;
     let said = String::from_utf8_lossy(&again.stderr).into_owned();
     ensure!(!again.status.success() && said.contains("filled in"), "{said}");
-    ensure!(std::fs::read_to_string(&path)? == filled);
+    ensure!(fs::read_to_string(&path)? == filled);
     for marker in ["Asha Patil", "asha  patil", "AshaPatil"] {
         cluster
             .ctl(&["marks", "import", &file, "--marker", marker])

@@ -16,6 +16,8 @@ use super::{context::Context, failure::Failure, heard::Heard};
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
 /// How long a request may take: scoring 40,000 attempts is the longest.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(600);
+/// An idle connection is not used again after so long. The centre closes it after a minute, and a change that meets that has no outcome.
+const IDLE_MAX: Duration = Duration::from_secs(5);
 /// The longest JSON answer that is read.
 const ANSWER_BYTES_MAX: usize = 256 * 1024 * 1024;
 
@@ -52,6 +54,7 @@ impl Client {
             .redirect(reqwest::redirect::Policy::none())
             .connect_timeout(CONNECT_TIMEOUT)
             .timeout(REQUEST_TIMEOUT)
+            .pool_idle_timeout(IDLE_MAX)
             .build()
             .map_err(|error| Failure::Usage(format!("the context cannot be used: {error}")))?;
         Ok(Self {

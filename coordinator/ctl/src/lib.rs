@@ -116,7 +116,9 @@ fn run(arguments: Arguments, output: &Output) -> Result<(), Failure> {
     }
     let context = context::Context::read(arguments.context.as_deref())?;
     let client = Client::new(&context)?;
-    let runtime = tokio::runtime::Builder::new_current_thread()
+    // Connections have a thread of their own: the centre may close one while this thread reads a large file or waits for a person.
+    let runtime = tokio::runtime::Builder::new_multi_thread()
+        .worker_threads(1)
         .enable_all()
         .build()
         .map_err(|error| Failure::Other(format!("cannot start: {error}")))?;

@@ -131,7 +131,9 @@ test("no exam begins before a node has its paper; then it goes on by itself", as
     const person = await Person.at(await device(), somebodyAt("mumbai-1"));
     await person.until("instructions");
     await person.begins();
-    await person.page.getByText("The question paper has not reached the exam server yet").waitFor();
+    // The node's refusal is hidden within a second, because the line above it says the same.
+    await person.page.getByText("The question paper has not reached the exam server yet").waitFor({ state: "attached" });
+    await person.page.getByText("Wait: the paper has not reached the exam server yet. It starts by itself.").waitFor();
     await pictured(person.page, "not-begun");
     assert.equal(await person.page.locator("#timer [role=timer]").count(), 0, "time passes");
     filters["mumbai-2"].behind = node;

@@ -14,7 +14,7 @@ use protocol::{
 };
 use serde_json::Value;
 use tests::{
-    cluster::eventually,
+    cluster::{NODES_WAIT_FOR_EACH_OTHER, eventually},
     crowd::{self, SignIn},
     oracle,
 };
@@ -104,7 +104,8 @@ async fn wan_cut_for_the_whole_exam() -> anyhow::Result<()> {
 /// everybody says the same, and the item is listed for a person.
 #[tokio::test(flavor = "multi_thread")]
 async fn peer_partition() -> anyhow::Result<()> {
-    let campaign = Campaign::start("peer_partition", 8, 30).await?;
+    let campaign = Campaign::start_with("peer_partition", 8, 30, &NODES_WAIT_FOR_EACH_OTHER).await?;
+    campaign.cluster.has_durability("mumbai", "district").await?;
     let sides = sides(&campaign)?;
     let mumbai: Vec<&SignIn> = campaign
         .sign_ins
@@ -124,7 +125,7 @@ async fn peer_partition() -> anyhow::Result<()> {
     ensure!(saved.durability == "district", "{saved:?}");
 
     campaign.cluster.peers("mumbai", Line::Cut).await?;
-    alone(&campaign).await?;
+    campaign.cluster.has_durability("mumbai", "node").await?;
     let crowd = Campaign {
         sign_ins: campaign
             .sign_ins
@@ -188,24 +189,6 @@ fn choice(item: ItemNo, seq: u32, option: u8) -> Given {
         response: Some(Response::Choice(OptionId(option))),
         marked: false,
     }
-}
-
-/// Both nodes say that they stand alone.
-async fn alone(campaign: &Campaign) -> anyhow::Result<()> {
-    eventually("both nodes stand alone", Duration::from_secs(20), || async {
-        for node in campaign.cluster.nodes_of("mumbai") {
-            let status = campaign
-                .cluster
-                .node_status(&node)
-                .await
-                .map_err(|e| e.to_string())?;
-            if status["durability"] != "node" {
-                return Err(format!("{}: {}", node.name, status["durability"]));
-            }
-        }
-        Ok(())
-    })
-    .await
 }
 
 /// Both nodes and the centre hold the same merged attempt of the candidate who sat on both sides.

@@ -21,7 +21,7 @@ use protocol::ids::CandidateId;
 use serde_json::Value;
 use tokio::time::Instant;
 
-use crate::binary::pariksha;
+use crate::binary::{pariksha, workspace};
 
 /// How long a cluster may take to come up on a noisy machine.
 const START_TIMEOUT: Duration = Duration::from_secs(180);
@@ -39,12 +39,18 @@ pub struct Cluster {
     /// What starts it and gives its commands.
     pub program: PathBuf,
     settings: Vec<(String, String)>,
-    /// Removed with everything in it when the test passes; kept when it fails, for a look.
+    /// Removed with everything in it, unless the test panics or `PARIKSHA_KEEP` is set.
     directory: Option<tempfile::TempDir>,
 }
 
 /// Exams rest at the centre from four hours before their end on: nothing that it says may depend on it.
 pub const EXAMS_REST: [(&str, &str); 1] = [("PARIKSHA_COORDINATOR_RAFT__REST_AFTER_MS", "-14400000")];
+
+/// For tests that need an answer confirmed by both nodes: on a busy machine the second one may take longer than a node waits by default.
+pub const NODES_WAIT_FOR_EACH_OTHER: [(&str, &str); 2] = [
+    ("PARIKSHA_NODE_ANSWER_LOG__PEER_WAIT_MS", "2000"),
+    ("PARIKSHA_NODE_PEERS__UNCONFIRMED_MAX_MS", "2000"),
+];
 
 impl Cluster {
     /// Starts an empty cluster.
@@ -314,6 +320,22 @@ impl Cluster {
         Ok(command.output().await?)
     }
 
+    /// Waits until every node of a district says that it confirms answers so: `district` or `node`.
+    pub async fn has_durability(&self, district: &str, durability: &str) -> anyhow::Result<()> {
+        let what = format!("the nodes of {district} say `durability {durability}`");
+        eventually(&what, Duration::from_secs(20), || async {
+            for node in self.nodes_of(district) {
+                let status = self.node_status(&node).await;
+                let status = status.map_err(|error| error.to_string())?;
+                if status["durability"] != durability {
+                    return Err(format!("{}: {}", node.name, status["durability"]));
+                }
+            }
+            Ok(())
+        })
+        .await
+    }
+
     /// What a node says of itself on its operator port.
     pub async fn node_status(&self, node: &NodePlan) -> anyhow::Result<Value> {
         let url = format!("http://{}/status", node.operator);
@@ -381,6 +403,13 @@ impl Drop for Cluster {
             // Nothing to be done when it is gone already.
             let _ = child.wait();
         }
+        if let Err(error) = self
+            .directory
+            .as_ref()
+            .map_or(Ok(()), |own| keep_logs(own.path()))
+        {
+            eprintln!("the logs of the test cannot be kept: {error}");
+        }
         let is_wanted = std::env::var_os("PARIKSHA_KEEP").is_some();
         if (std::thread::panicking() || is_wanted)
             && let Some(directory) = self.directory.take()
@@ -391,6 +420,25 @@ impl Drop for Cluster {
             );
         }
     }
+}
+
+/// Copies the logs to `target/test-logs/TEST`, over those of its last run. A test that fails by returning an error has dropped its
+/// cluster before anybody knows of it, so this is done for every test.
+fn keep_logs(data: &Path) -> std::io::Result<()> {
+    let thread = std::thread::current();
+    // The thread of a test has the test's name.
+    let Some(test) = thread.name().filter(|name| name.contains("::")) else {
+        return Ok(());
+    };
+    let kept = workspace().join("target/test-logs").join(test);
+    std::fs::create_dir_all(&kept)?;
+    for entry in std::fs::read_dir(data)? {
+        let entry = entry?;
+        if entry.file_type()?.is_file() && entry.path().extension() == Some(OsStr::new("log")) {
+            std::fs::copy(entry.path(), kept.join(entry.file_name()))?;
+        }
+    }
+    Ok(())
 }
 
 fn spawn(

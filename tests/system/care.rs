@@ -8,7 +8,7 @@ use local::plan::NodePlan;
 use serde_json::Value;
 use tests::{
     binary::pariksha,
-    cluster::{Cluster, eventually},
+    cluster::{Cluster, NODES_WAIT_FOR_EACH_OTHER, eventually},
     crowd::{self, Pace},
     exam::Exam,
     oracle,
@@ -81,6 +81,7 @@ async fn the_doctors_see_what_is_so(cluster: &Cluster) -> anyhow::Result<()> {
 }
 
 async fn a_drill_passes_and_leaves_no_sitting(cluster: &Cluster) -> anyhow::Result<()> {
+    cluster.has_durability("mumbai", "district").await?;
     let drill = at_node(&cluster.nodes_of("mumbai")[0], "drill --json").await?;
     let sheet: Value = serde_json::from_slice(&drill.stdout).with_context(|| said(&drill))?;
     let steps = sheet["steps"].as_array().context("it has steps")?;
@@ -159,7 +160,7 @@ async fn restored(cluster: &Cluster, backup: &str, data: impl AsRef<OsStr>) -> a
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_system_is_checked_drilled_backed_up_and_restored() -> anyhow::Result<()> {
-    let mut cluster = Cluster::start().await?;
+    let mut cluster = Cluster::start_with(&["--empty"], &NODES_WAIT_FOR_EACH_OTHER).await?;
     the_doctors_see_what_is_so(&cluster).await?;
     a_drill_passes_and_leaves_no_sitting(&cluster).await?;
     a_node_serves_a_certificate_of_the_boards_ca(&cluster).await?;

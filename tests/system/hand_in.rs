@@ -1,8 +1,6 @@
 //! What a candidate handed in is what counts: whatever is saved afterwards, at whichever node, and whichever device was out of
 //! reach then.
 
-use std::time::Duration;
-
 use anyhow::{Context, ensure};
 use local::{
     relay::Line,
@@ -14,7 +12,7 @@ use protocol::{
 };
 use serde_json::Value;
 use tests::{
-    cluster::{Cluster, eventually},
+    cluster::{Cluster, NODES_WAIT_FOR_EACH_OTHER},
     crowd::{self, Memories, SignIn},
     exam::Exam,
     oracle,
@@ -36,11 +34,12 @@ struct Hall {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn what_was_handed_in_is_scored_whatever_is_saved_afterwards() -> anyhow::Result<()> {
-    let cluster = Cluster::start().await?;
+    let cluster = Cluster::start_with(&["--empty"], &NODES_WAIT_FOR_EACH_OTHER).await?;
     let exam = Exam::made(7);
     let sign_ins = crowd::enrol(&cluster, 2).await?;
     let sitting = crowd::open_sitting(&cluster, &exam, "60m").await?;
     crowd::wait_until_startable(&cluster, &sign_ins, sitting).await?;
+    cluster.has_durability("mumbai", "district").await?;
     let urls = address_of(&cluster, "mumbai");
     let sides = urls.try_into().ok().context("mumbai has two nodes")?;
     let hall = Hall {
@@ -56,7 +55,7 @@ async fn what_was_handed_in_is_scored_whatever_is_saved_afterwards() -> anyhow::
     nobody_saves_in_another_district(&hall.cluster, &changes).await?;
 
     hall.cluster.peers("mumbai", Line::Cut).await?;
-    hall.stand_alone().await?;
+    hall.cluster.has_durability("mumbai", "node").await?;
     let handed_in = hall.changes_after_handing_in(one, &mut changes).await?;
     let merged = hall.hands_in_elsewhere(other, &mut moves).await?;
     hall.cluster.peers("mumbai", Line::Whole).await?;
@@ -105,20 +104,6 @@ impl Hall {
         let saved = client.save(&[choice(FIRST, 1, RIGHT)]).await?;
         ensure!(saved.durability == "district", "{saved:?}");
         Ok(client)
-    }
-
-    async fn stand_alone(&self) -> anyhow::Result<()> {
-        eventually("both nodes stand alone", Duration::from_secs(20), || async {
-            for node in self.cluster.nodes_of("mumbai") {
-                let status = self.cluster.node_status(&node).await;
-                let status = status.map_err(|error| error.to_string())?;
-                if status["durability"] != "node" {
-                    return Err(format!("{}: {}", node.name, status["durability"]));
-                }
-            }
-            Ok(())
-        })
-        .await
     }
 
     /// Hands in, hears the right answers, and gives them to the node that has not heard of the hand-in. Gives what must count.

@@ -53,6 +53,28 @@ async fn keep_writing(cluster: &Cluster, disk: &Disk) {
     }
 }
 
+/// A coordinator whose disk filled between its look and its write starts anew, and leaves the outcome of a command unknown meanwhile.
+async fn all_write_again(cluster: &Cluster) -> anyhow::Result<()> {
+    eventually("all coordinators write again", SOON, || async {
+        // Only an entry in Raft's log gets this refusal.
+        let refused = cluster.ctl(&["district", "add", "pune"]).await;
+        let refused = format!("{:#}", refused.err().ok_or("pune was added twice")?);
+        if !refused.contains("exists already") {
+            return Err(refused);
+        }
+        let status = cluster
+            .ctl(&["status"])
+            .await
+            .map_err(|error| error.to_string())?;
+        let rows = &status["coordinators"];
+        (0..3)
+            .all(|index| rows[index]["up"] == true)
+            .then_some(())
+            .ok_or_else(|| rows.to_string())
+    })
+    .await
+}
+
 async fn is_said(cluster: &Cluster, what: &str) -> anyhow::Result<()> {
     eventually(&format!("it is said: {what}"), SOON, || async {
         let status = cluster
@@ -99,6 +121,7 @@ async fn full_disks_of_the_centre() -> anyhow::Result<()> {
     let fills = async {
         disk.leave_free(0);
         is_said(&cluster, "is nearly full").await?;
+        all_write_again(&cluster).await?;
         let another = cluster.file("another.csv", &Exam::made(4).csv)?;
         let refused = cluster
             .ctl_output(&["paper", "import", &another, "--title", "Another"])

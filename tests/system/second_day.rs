@@ -26,7 +26,29 @@ async fn a_system_goes_on_with_what_is_there_wherever_it_lies() -> anyhow::Resul
 
     assert_eq!(cluster.ctl(&["paper", "list"]).await?, before);
     assert_eq!(cluster.ctl(&["sitting", "list"]).await?, serde_json::json!([]));
+    let healed = cluster.local(&["wan", "heal", "Mumbai"]).await?;
+    assert!(healed.status.success(), "as the welcome writes it: {healed:?}");
     the_data_directory_may_stand_on_either_side(&cluster).await
+}
+
+#[tokio::test]
+async fn a_command_to_the_wrong_folder_says_that_no_system_runs_there() -> anyhow::Result<()> {
+    let empty = tempfile::tempdir()?;
+    for command in [&["status"][..], &["ctl", "status"]] {
+        let mut given = Command::new(pariksha());
+        let output = given
+            .arg("--data")
+            .arg(empty.path())
+            .args(command)
+            .output()
+            .await?;
+        let said = String::from_utf8_lossy(&output.stderr);
+        assert!(
+            !output.status.success() && said.contains("no system runs from"),
+            "{said}"
+        );
+    }
+    Ok(())
 }
 
 async fn a_second_copy_says_how_to_reach_the_first(cluster: &Cluster) -> anyhow::Result<()> {

@@ -1,6 +1,10 @@
 //! The command line of the local system.
 
-use std::{ffi::OsString, path::PathBuf, process::ExitCode};
+use std::{
+    ffi::OsString,
+    path::{Path, PathBuf},
+    process::ExitCode,
+};
 
 use anyhow::{Context, bail};
 use clap::{Parser, Subcommand};
@@ -141,7 +145,7 @@ pub fn main_from(arguments: Vec<OsString>) -> ExitCode {
     let parsed = Arguments::parse_from(arguments);
     if let Some(Verb::Ctl { mut arguments }) = parsed.command {
         let data = take_data(&mut arguments).unwrap_or(parsed.data);
-        return Role::Ctl.play(Role::Ctl.with_data(Some(data), arguments).into_iter());
+        return ctl(&data, arguments);
     }
     // A running system says itself on which ports it is.
     let plan = Plan::of_directory(&parsed.data, PORT_BASE);
@@ -164,6 +168,15 @@ pub fn main_from(arguments: Vec<OsString>) -> ExitCode {
     result.map_or_else(|error| failed(&error), |()| ExitCode::SUCCESS)
 }
 
+/// Some commands of `parikshactl` need no system, so its absence is only said after a failure.
+fn ctl(data: &Path, arguments: Vec<OsString>) -> ExitCode {
+    let ended = Role::Ctl.play(Role::Ctl.with_data(Some(data.to_owned()), arguments).into_iter());
+    if ended != ExitCode::SUCCESS && !Plan::of_directory(data, PORT_BASE).control_socket().exists() {
+        daemon::telemetry::say(format_args!("pariksha: {}", control::none_runs(data)));
+    }
+    ended
+}
+
 fn failed(error: &anyhow::Error) -> ExitCode {
     daemon::telemetry::say(format_args!("pariksha: {error:#}"));
     ExitCode::FAILURE
@@ -173,11 +186,11 @@ async fn command(plan: &Plan, verb: Verb) -> anyhow::Result<()> {
     let command = match verb {
         Verb::Wan(what) => Control::Wan {
             line: what.line()?,
-            district: what.district,
+            district: what.district.to_lowercase(),
         },
         Verb::Peer(what) => Control::Peer {
             line: what.line()?,
-            district: what.district,
+            district: what.district.to_lowercase(),
         },
         Verb::Kill { name } => Control::Kill(name),
         Verb::Start { name } => Control::Start(name),

@@ -2,7 +2,11 @@
 //! (whoever may write there may command it; the directory is the user's alone).
 
 use std::{
-    collections::BTreeMap, io::ErrorKind, os::unix::fs::PermissionsExt, path::PathBuf, time::Duration,
+    collections::BTreeMap,
+    io::ErrorKind,
+    os::unix::fs::PermissionsExt,
+    path::{Path, PathBuf},
+    time::Duration,
 };
 
 use anyhow::{Context, bail};
@@ -165,15 +169,20 @@ async fn answer_one(stream: UnixStream, asked: &mpsc::Sender<Asked>) -> anyhow::
     Ok(write.write_all(b"\n").await?)
 }
 
+/// What somebody is told who gives a command to a directory from which no system runs.
+pub(crate) fn none_runs(data: &Path) -> String {
+    format!(
+        "no system runs from {}; start it with `{}`, or name the directory of one that runs with --data",
+        data.display(),
+        to_type(data, "")
+    )
+}
+
 /// Sends one command to the system that runs from a directory.
 pub async fn send(socket: PathBuf, command: &Command) -> anyhow::Result<Answer> {
     let data = socket.parent().unwrap_or(&socket);
     let Ok(stream) = UnixStream::connect(&socket).await else {
-        bail!(
-            "no system runs from {}; start it with `{}`, or name the directory of one that runs with --data",
-            data.display(),
-            to_type(data, "")
-        );
+        bail!(none_runs(data));
     };
     let (read, mut write) = stream.into_split();
     write

@@ -106,7 +106,8 @@ pub async fn with_candidates(system: &mut System, teachers: usize, say: &dyn Fn(
     let in_each = DISTRICTS.map(|(district, _)| sign_ins::of_district(&all, district).count());
     let there = in_each.into_iter().min().unwrap_or(0);
     let sat = most_in_a_district(system, &["open", "submitted"]).await?;
-    let needed = sat as usize + teachers.div_ceil(DISTRICTS.len());
+    // The first of each district is left to people.
+    let needed = 1 + sat as usize + teachers.div_ceil(DISTRICTS.len());
     let are_alone = most_in_a_district(system, &["registered"]).await? as usize == there;
     if there > 0 && needed > there && (are_alone || new_codes(system).exists()) {
         say("registering more candidates for the simulated teachers");

@@ -58,6 +58,9 @@ pub fn start(plan: &Plan, count: usize, tasks: &Tasks) {
 
 async fn run(plan: Plan, count: usize, tasks: Tasks) -> anyhow::Result<()> {
     let hall = Hall::open(&plan)?;
+    stdout::line(format_args!(
+        "{count} simulated teachers now sit the exam, for about two minutes. If you stop before, their exams stay open until their time is over."
+    ))?;
     let counts = Arc::new(Counts::default());
     for _ in 0..count {
         let (hall, counts, stop) = (hall.clone(), Arc::clone(&counts), tasks.child_token());

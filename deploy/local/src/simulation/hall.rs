@@ -40,9 +40,9 @@ impl Hall {
     }
 }
 
-/// The candidates of all districts, one of each after the other.
+/// The candidates of all districts, one of each after the other. The first of each is left to people: the welcome prints their sign-ins.
 fn in_turn(all: &[SignIn]) -> Vec<SignIn> {
-    let mut of_districts = DISTRICTS.map(|(name, _)| sign_ins::of_district(all, name));
+    let mut of_districts = DISTRICTS.map(|(name, _)| sign_ins::of_district(all, name).skip(1));
     let mut order = Vec::with_capacity(all.len());
     loop {
         let before = order.len();
@@ -64,4 +64,30 @@ fn urls(plan: &Plan, district: &str, index: usize) -> Vec<String> {
     (0..nodes.len())
         .map(|offset| url(&nodes[(index + offset) % nodes.len()]))
         .collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use protocol::ids::CandidateId;
+
+    use super::*;
+
+    #[test]
+    fn simulated_teachers_leave_the_printed_sign_ins_alone() {
+        let all = [
+            ("mumbai", 1),
+            ("mumbai", 2),
+            ("mumbai", 3),
+            ("pune", 4),
+            ("pune", 5),
+        ]
+        .map(|(district, number)| SignIn {
+            candidate: CandidateId(number),
+            name: String::new(),
+            district: district.to_owned(),
+            access_code: String::new(),
+        });
+        let taken: Vec<u32> = in_turn(&all).iter().map(|one| one.candidate.0).collect();
+        assert_eq!(taken, [2, 5, 3]);
+    }
 }

@@ -127,11 +127,12 @@ impl Ground {
 
     /// Starts the node on the server's core.
     pub(crate) async fn start(&self, cores: Cores) -> Result<Node> {
-        self.start_in(&self.node.data, self.node.https, cores, &[]).await
+        self.start_in(binary::pariksha(), &self.node.data, self.node.https, cores, &[])
+            .await
     }
 
     /// Starts a second node from a copy of the first one's disk as it is now, on addresses of its own.
-    pub(crate) async fn start_copy(&self, name: &str, cores: Cores) -> Result<Node> {
+    pub(crate) async fn start_copy(&self, program: &Path, name: &str, cores: Cores) -> Result<Node> {
         let data = self.cluster.path(name);
         let copied = Command::new("cp")
             .arg("-a")
@@ -147,17 +148,19 @@ impl Ground {
             ("PARIKSHA_NODE_OPERATOR__ADDRESS", &operator),
             ("PARIKSHA_NODE_LINK__ADDRESS", &link),
         ];
-        self.start_in(&data, addresses[0], cores, &settings).await
+        self.start_in(program, &data, addresses[0], cores, &settings)
+            .await
     }
 
     async fn start_in(
         &self,
+        program: &Path,
         data: &Path,
         https: SocketAddr,
         cores: Cores,
         settings: &[(&str, &str)],
     ) -> Result<Node> {
-        let mut command = cores.server_command(binary::pariksha());
+        let mut command = cores.server_command(program);
         command
             .args(["as-node", "run", "--data"])
             .arg(data)

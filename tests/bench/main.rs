@@ -8,6 +8,7 @@
 #[path = "catchup/backlog.rs"]
 mod backlog;
 mod bare;
+mod builds;
 mod connection;
 mod connections;
 mod cores;
@@ -20,6 +21,7 @@ mod markdown;
 mod overload;
 mod peers;
 mod report;
+mod rivals;
 mod server;
 mod session;
 mod short;
@@ -84,6 +86,8 @@ enum Bench {
     StartUp(start_up::StartUp),
     /// Time per answer with 1, 10, 100 thousand attempts in one node.
     Growth(growth::Growth),
+    /// Time per answer in the build that `cargo run --release` makes, against that of packages.
+    Builds(builds::Builds),
     /// Answers saved at twice the sustainable load, against the peak.
     Overload(overload::Overload),
     /// A short version; fails when a ratio is under 80 % of the recorded one, unless it only prints (as CI does).
@@ -160,6 +164,7 @@ async fn measure(bench: &Bench, options: &Options) -> Result<Vec<Report>> {
         Bench::SignIn(sign_in) => vec![sign_in.run(options).await?],
         Bench::StartUp(start_up) => vec![start_up.run(options).await?],
         Bench::Growth(growth) => vec![growth.run(options).await?],
+        Bench::Builds(builds) => vec![builds.run(options).await?],
         Bench::Overload(overload) => vec![overload.run(options).await?],
     })
 }

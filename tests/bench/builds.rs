@@ -1,0 +1,64 @@
+//! What an answer costs in the program that `cargo run --release` builds, against the one that packages are made of.
+
+use std::path::PathBuf;
+
+use anyhow::Result;
+use tests::binary;
+
+use crate::{
+    Options,
+    ground::Ground,
+    report::Report,
+    rivals::{self, Rival},
+};
+
+/// The load is that of `http`.
+const CONNECTIONS: usize = 64;
+const CANDIDATES: u32 = 6_400;
+
+/// What is asked of it.
+#[derive(Debug, clap::Args)]
+pub(crate) struct Builds {
+    /// `pariksha` as the profile `release` makes it.
+    #[arg(long, value_name = "FILE", default_value = "target/release/pariksha")]
+    release: PathBuf,
+}
+
+impl Builds {
+    pub(crate) async fn run(&self, options: &Options) -> Result<Report> {
+        eprintln!("enrolling {CANDIDATES} candidates");
+        let ground = Ground::with_candidates(CANDIDATES).await?;
+        options.cores().hold_client()?;
+        let start = |name: &str, program| {
+            Rival::start(
+                name.to_owned(),
+                program,
+                &ground,
+                &ground.sign_ins,
+                CONNECTIONS,
+                options,
+            )
+        };
+        let mut both = [
+            start("dist", binary::pariksha()).await?,
+            start("release", &self.release).await?,
+        ];
+        let mut report = Report::new(
+            "builds",
+            "Durable answers over HTTPS, by the profile that built the node",
+        );
+        rivals::take_turns(&mut both, options, &mut report).await?;
+        let [dist, release] = &both;
+        report.ratio(
+            "builds/CPU time, release to dist",
+            None,
+            release
+                .beside(dist)
+                .map(|(release, dist)| release.server_us / dist.server_us),
+        );
+        report.note(format!(
+            "{CONNECTIONS} connections, {CANDIDATES} candidates, one answer a request"
+        ));
+        Ok(report)
+    }
+}

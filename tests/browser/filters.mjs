@@ -130,9 +130,17 @@ test("no exam begins before a node has its paper; then it goes on by itself", as
   await behindFilters(async ({ device }) => {
     const person = await Person.at(await device(), somebodyAt("mumbai-1"));
     await person.until("instructions");
+    // The node's refusal is hidden within a second, because the line above it says the same. So the page itself notes that it was visible.
+    const refusal = "The question paper has not reached the exam server yet";
+    await person.page.evaluate((text) => {
+      const isShown = (notice) => notice.textContent.includes(text) && notice.checkVisibility({ visibilityProperty: true }) && notice.offsetHeight > 0;
+      new MutationObserver(() => {
+        window.wasRefusalShown ||= [...document.querySelectorAll(".notice")].some(isShown);
+      }).observe(document.body, { childList: true, subtree: true, attributes: true });
+    }, refusal);
     await person.begins();
-    // The node's refusal is hidden within a second, because the line above it says the same.
-    await person.page.getByText("The question paper has not reached the exam server yet").waitFor({ state: "attached" });
+    await person.page.getByText(refusal).waitFor({ state: "attached" });
+    assert.ok(await person.page.evaluate(() => window.wasRefusalShown), "the refusal was never visible");
     await person.page.getByText("Wait: the paper has not reached the exam server yet. It starts by itself.").waitFor();
     await pictured(person.page, "not-begun");
     assert.equal(await person.page.locator("#timer [role=timer]").count(), 0, "time passes");

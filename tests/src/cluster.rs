@@ -1,11 +1,13 @@
 //! A real cluster on this machine: the program that a newcomer starts, in a directory and on ports of the test's own,
 //! commanded through its control socket and `parikshactl`. It ends with the test.
 
+mod process;
+
 use std::{
     collections::BTreeMap,
     ffi::OsStr,
     path::{Path, PathBuf},
-    process::{Child, Command, Output, Stdio},
+    process::{Child, Output, Stdio},
     time::Duration,
 };
 
@@ -21,10 +23,8 @@ use protocol::ids::CandidateId;
 use serde_json::Value;
 use tokio::time::Instant;
 
-use crate::binary::{pariksha, workspace};
-
-/// How long a cluster may take to come up on a noisy machine.
-const START_TIMEOUT: Duration = Duration::from_secs(180);
+use self::process::{START_TIMEOUT, keep_logs, spawn, terminate, wait_until_up};
+use crate::binary::pariksha;
 
 /// Ports below the range from which the kernel gives ephemeral ones.
 const PORT_FIRST: u16 = 10_000;
@@ -45,12 +45,6 @@ pub struct Cluster {
 
 /// Exams rest at the centre from four hours before their end on: nothing that it says may depend on it.
 pub const EXAMS_REST: [(&str, &str); 1] = [("PARIKSHA_COORDINATOR_RAFT__REST_AFTER_MS", "-14400000")];
-
-/// For tests that need an answer confirmed by both nodes: on a busy machine the second one may take longer than a node waits by default.
-pub const NODES_WAIT_FOR_EACH_OTHER: [(&str, &str); 2] = [
-    ("PARIKSHA_NODE_ANSWER_LOG__PEER_WAIT_MS", "2000"),
-    ("PARIKSHA_NODE_PEERS__UNCONFIRMED_MAX_MS", "2000"),
-];
 
 impl Cluster {
     /// Starts an empty cluster.
@@ -419,75 +413,6 @@ impl Drop for Cluster {
                 directory.keep().display()
             );
         }
-    }
-}
-
-/// Copies the logs to `target/test-logs/TEST`, over those of its last run. A test that fails by returning an error has dropped its
-/// cluster before anybody knows of it, so this is done for every test.
-fn keep_logs(data: &Path) -> std::io::Result<()> {
-    let thread = std::thread::current();
-    // The thread of a test has the test's name.
-    let Some(test) = thread.name().filter(|name| name.contains("::")) else {
-        return Ok(());
-    };
-    let kept = workspace().join("target/test-logs").join(test);
-    std::fs::create_dir_all(&kept)?;
-    for entry in std::fs::read_dir(data)? {
-        let entry = entry?;
-        if entry.file_type()?.is_file() && entry.path().extension() == Some(OsStr::new("log")) {
-            std::fs::copy(entry.path(), kept.join(entry.file_name()))?;
-        }
-    }
-    Ok(())
-}
-
-fn spawn(
-    program: &Path,
-    plan: &Plan,
-    arguments: &[&str],
-    settings: &[(String, String)],
-) -> anyhow::Result<Child> {
-    let words = std::fs::OpenOptions::new()
-        .create(true)
-        .append(true)
-        .open(plan.data.join("system.log"))?;
-    Command::new(program)
-        .arg("--data")
-        .arg(&plan.data)
-        .args(arguments)
-        .envs(settings.iter().map(|(key, value)| (key, value)))
-        .stdin(Stdio::null())
-        .stdout(words.try_clone()?)
-        .stderr(words)
-        .spawn()
-        .context("the program under test cannot be started")
-}
-
-async fn wait_until_up(child: &mut Child, plan: &Plan) -> anyhow::Result<()> {
-    let begun = Instant::now();
-    loop {
-        // Answered only once everything is up: commands wait until then.
-        let asked = control::send(plan.control_socket(), &Control::Status);
-        if let Ok(Ok(Answer::Status { .. })) = tokio::time::timeout(START_TIMEOUT, asked).await {
-            return Ok(());
-        }
-        if child.try_wait()?.is_some() {
-            bail!(
-                "{}",
-                std::fs::read_to_string(plan.data.join("system.log")).unwrap_or_default()
-            );
-        }
-        anyhow::ensure!(begun.elapsed() < START_TIMEOUT, "not up after {START_TIMEOUT:?}");
-        tokio::time::sleep(Duration::from_millis(100)).await;
-    }
-}
-
-fn terminate(child: &Child) {
-    let pid = i32::try_from(child.id())
-        .ok()
-        .and_then(rustix::process::Pid::from_raw);
-    if let Some(pid) = pid {
-        let _ = rustix::process::kill_process(pid, rustix::process::Signal::TERM);
     }
 }
 

@@ -8,7 +8,7 @@ use local::plan::NodePlan;
 use serde_json::Value;
 use tests::{
     binary::pariksha,
-    cluster::{Cluster, NODES_WAIT_FOR_EACH_OTHER, eventually},
+    cluster::{Cluster, eventually},
     crowd::{self, Pace},
     exam::Exam,
     oracle,
@@ -160,7 +160,7 @@ async fn restored(cluster: &Cluster, backup: &str, data: impl AsRef<OsStr>) -> a
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_system_is_checked_drilled_backed_up_and_restored() -> anyhow::Result<()> {
-    let mut cluster = Cluster::start_with(&["--empty"], &NODES_WAIT_FOR_EACH_OTHER).await?;
+    let mut cluster = Cluster::start().await?;
     the_doctors_see_what_is_so(&cluster).await?;
     a_drill_passes_and_leaves_no_sitting(&cluster).await?;
     a_node_serves_a_certificate_of_the_boards_ca(&cluster).await?;

@@ -11,3 +11,14 @@ pub enum Carrier {
     /// A TLS connection, where a network drops UDP.
     Tcp,
 }
+
+impl Carrier {
+    /// What is left to try when this one does badly.
+    #[must_use]
+    pub fn other(self) -> Self {
+        match self {
+            Self::Udp => Self::Tcp,
+            Self::Tcp => Self::Udp,
+        }
+    }
+}

@@ -13,6 +13,7 @@ use crate::closed::{self, Closed, code};
 use crate::handshake::{Protocol, presented_chain};
 use crate::limits::Limits;
 use crate::name::PeerName;
+use crate::progress::Progress;
 use crate::stream::FramedStream;
 
 /// Why a peer that got through the handshake is not taken for a member.
@@ -92,17 +93,22 @@ impl Connection {
         self.carrier
     }
 
+    /// What this link moves, for timeouts that measure silence.
+    pub fn progress(&self) -> Progress {
+        Progress::new(self.inner.clone())
+    }
+
     /// Opens a stream; waits while the peer has as many open as it allows. The peer sees it with the first message.
     /// Cancel-safe.
     pub async fn open(&self) -> Result<FramedStream, Closed> {
         let streams = self.inner.open_bi().await?;
-        Ok(FramedStream::new(streams, self.message_bytes_max))
+        Ok(FramedStream::new(&self.inner, streams, self.message_bytes_max))
     }
 
     /// The next stream that the peer opens. Cancel-safe.
     pub async fn accept_stream(&self) -> Result<FramedStream, Closed> {
         let streams = self.inner.accept_bi().await?;
-        Ok(FramedStream::new(streams, self.message_bytes_max))
+        Ok(FramedStream::new(&self.inner, streams, self.message_bytes_max))
     }
 
     /// Sends a datagram: may be lost, repeated or overtaken. Never waits; the oldest waiting ones give way.

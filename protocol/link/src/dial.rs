@@ -65,13 +65,27 @@ pub enum ConnectError {
 }
 
 impl Call<'_> {
+    /// By one carrier, or by either.
+    pub(crate) async fn by(
+        &self,
+        only: Option<Carrier>,
+        socket: &quinn::Endpoint,
+        closing: Option<Closing>,
+    ) -> Result<Dialled, ConnectError> {
+        match only {
+            None => self.by_either(socket, closing).await,
+            Some(Carrier::Udp) => self.by_udp(socket).await,
+            Some(Carrier::Tcp) => self.by_tcp(closing).await,
+        }
+    }
+
     /// By UDP alone.
     pub(crate) async fn by_udp(&self, socket: &quinn::Endpoint) -> Result<Dialled, ConnectError> {
         self.through(socket.clone(), self.address, Carrier::Udp).await
     }
 
     /// By TCP alone.
-    pub(crate) async fn by_tcp(&self, closing: Option<Closing>) -> Result<Dialled, ConnectError> {
+    async fn by_tcp(&self, closing: Option<Closing>) -> Result<Dialled, ConnectError> {
         let not_dialled = |address, reason| ConnectError::NotDialled { address, reason };
         let address = self.limits.tcp_address(self.address);
         let address = address.ok_or_else(|| not_dialled(self.address, "TCP is not tried".to_owned()))?;
@@ -83,7 +97,7 @@ impl Call<'_> {
     }
 
     /// By UDP and, while that has no answer, by TCP beside it. What is admitted first stays: a slow line needs its time for either.
-    pub(crate) async fn by_either(
+    async fn by_either(
         &self,
         socket: &quinn::Endpoint,
         closing: Option<Closing>,

@@ -64,6 +64,7 @@ pub struct Endpoint {
     times: Times,
     limits: Arc<Limits>,
     tunnels: Arc<Tunnels>,
+    only_by: Option<Carrier>,
 }
 
 #[derive(Debug)]
@@ -112,6 +113,7 @@ impl Endpoint {
         };
         Ok(Self {
             tunnels: Arc::new(tunnels),
+            only_by: None,
             socket,
             identity,
             guests,
@@ -133,6 +135,15 @@ impl Endpoint {
         self.socket.local_addr()
     }
 
+    /// A clone that dials coordinators by this carrier alone.
+    #[must_use]
+    pub fn only_by(&self, carrier: Carrier) -> Self {
+        Self {
+            only_by: Some(carrier),
+            ..self.clone()
+        }
+    }
+
     /// Dials a member and returns once it has admitted us and is who was expected.
     pub async fn connect(&self, address: SocketAddr, expected: Expect) -> Result<Connection, ConnectError> {
         let config = {
@@ -150,7 +161,7 @@ impl Endpoint {
             expected,
             Expect::AnyCoordinator | Expect::Exactly(PeerName::Coordinator(_))
         ) {
-            call.by_either(&self.socket, Some(self.tunnels.closing.subscribe()))
+            call.by(self.only_by, &self.socket, Some(self.tunnels.closing.subscribe()))
                 .await?
         } else {
             call.by_udp(&self.socket).await?

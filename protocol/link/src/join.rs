@@ -6,6 +6,7 @@
 
 use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr, UdpSocket};
 use std::sync::Arc;
+use std::time::Duration;
 
 use serde::{Serialize, de::DeserializeOwned};
 use tokio::time::timeout;
@@ -26,6 +27,9 @@ use crate::verifier::{Expect, Trust, pinned};
 
 /// A guest's messages are small: a token, a signing request, a certificate.
 pub const GUEST_MESSAGE_BYTES_MAX: usize = 64 * 1024;
+
+/// How long a guest and its coordinator wait for each other after the handshake, in all. The longest message needs 35 s at 16 kbit/s.
+pub const GUEST_TIME_MAX: Duration = Duration::from_secs(45);
 
 /// A guest may have this many streams open at once; joining needs one.
 pub const GUEST_STREAMS_MAX: u8 = 4;
@@ -157,11 +161,7 @@ async fn dial_as_guest(
         server_name: Expect::AnyCoordinator.server_name(),
         limits,
     };
-    let dialled = match only_by {
-        None => call.by_either(&socket, None).await?,
-        Some(Carrier::Udp) => call.by_udp(&socket).await?,
-        Some(Carrier::Tcp) => call.by_tcp(None).await?,
-    };
+    let dialled = call.by(only_by, &socket, None).await?;
     Ok((dialled.connection, dialled.socket))
 }
 
@@ -181,7 +181,11 @@ impl Guest {
     /// The next stream that the guest opens. Cancel-safe.
     pub async fn accept_stream(&self) -> Result<FramedStream, Closed> {
         let streams = self.inner.accept_bi().await?;
-        Ok(FramedStream::with_guest(streams, GUEST_MESSAGE_BYTES_MAX))
+        Ok(FramedStream::with_guest(
+            &self.inner,
+            streams,
+            GUEST_MESSAGE_BYTES_MAX,
+        ))
     }
 
     /// Where the guest dials from.
@@ -211,7 +215,11 @@ impl Joining {
     /// Opens a stream; the coordinator sees it with the first message. Cancel-safe.
     pub async fn open(&self) -> Result<FramedStream, Closed> {
         let streams = self.inner.open_bi().await?;
-        Ok(FramedStream::with_guest(streams, GUEST_MESSAGE_BYTES_MAX))
+        Ok(FramedStream::with_guest(
+            &self.inner,
+            streams,
+            GUEST_MESSAGE_BYTES_MAX,
+        ))
     }
 
     /// Asks the one thing for which a newcomer comes, and closes the link; `None` if the coordinator gives no answer.

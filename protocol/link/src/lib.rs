@@ -9,6 +9,7 @@
 //!   of its own). Both sides read [`Connection::peer`] from the other's certificate.
 //! - **Talking**: a [`Connection`] carries datagrams and any number of [`FramedStream`]s of messages, each with its
 //!   length checked against a cap before it is read, a version byte, and a payload. The caps are [`Limits`].
+//! - **Waiting**: [`Progress::timeout`] bounds a wait by silence, so that a transfer may take as long as its line needs.
 //! - **Joining**: a machine without a certificate calls [`join_connect`] with the CA's [`Fingerprint`]; the coordinator
 //!   gets a [`Guest`], which is another type than a [`Connection`] and has no name.
 //! - **Renewing**: a member calls [`Endpoint::ask_for_renewal`], also when its certificate has expired; the coordinator gets a [`Guest`]
@@ -37,6 +38,7 @@ mod by_name;
 mod carrier;
 mod certificate;
 mod closed;
+mod congestion;
 mod connection;
 mod dial;
 mod endpoint;
@@ -53,6 +55,7 @@ mod name;
 mod packing;
 mod pki;
 mod private_key;
+mod progress;
 mod stream;
 mod text;
 mod times;
@@ -77,13 +80,15 @@ pub use handshake::{JOIN_PROTOCOLS, MEMBER_PROTOCOLS, PROBE_PROTOCOLS, RENEWAL_P
 pub use identity::{CA_FILE, CERTIFICATE_FILE, Identity, IdentityError, KEY_FILE};
 pub use incoming::{AcceptError, Accepted, Incoming};
 pub use join::{
-    GUEST_MESSAGE_BYTES_MAX, GUEST_STREAMS_MAX, Guest, Joining, Known, Wish, join_connect, probe_connect,
+    GUEST_MESSAGE_BYTES_MAX, GUEST_STREAMS_MAX, GUEST_TIME_MAX, Guest, Joining, Known, Wish, join_connect,
+    probe_connect,
 };
 pub use limits::{IDLE_TIMEOUT_MS_MAX, Limits, LimitsError, TCP_PORT};
 pub use name::{MEMBER_DOMAIN, NameError, PeerName};
 pub use packing::WINDOW_BYTES;
 pub use pki::{CertificateAuthority, HTTPS_NAMES_MAX, PkiError, SIGNING_REQUEST_BYTES_MAX};
 pub use private_key::{KeyError, PrivateKey};
+pub use progress::{Progress, SilenceTimer, Silent, Traffic};
 pub use stream::{FramedStream, MESSAGE_BYTES_MAX, RecvHalf, SendHalf, StreamError};
 pub use times::Times;
 pub use tls::{Guests, TlsError};

@@ -21,7 +21,7 @@ pub struct Limits {
     pub keep_alive_ms: u64,
     /// After so long without a sign of life the link counts as lost. Default 30 s, at least twice the keep-alive.
     pub idle_timeout_ms: u64,
-    /// How long a handshake may take, from the first packet to the peer's word of admission. Default 10 s.
+    /// How long a handshake may take, from the first packet to the peer's word of admission. Default 20 s: enough at 16 kbit/s.
     pub handshake_timeout_ms: u64,
     /// How many links may be open at once; more are refused unanswered. Default 2048.
     pub connections_max: usize,
@@ -53,7 +53,7 @@ impl Default for Limits {
         Self {
             keep_alive_ms: 10_000,
             idle_timeout_ms: 30_000,
-            handshake_timeout_ms: 10_000,
+            handshake_timeout_ms: 20_000,
             connections_max: 2048,
             streams_max: 128,
             stream_window_bytes: 2 << 20,

@@ -11,6 +11,7 @@ use serde::de::DeserializeOwned;
 use crate::closed::Closed;
 use crate::framing::{self, Form, FramingError, Parsed};
 use crate::packing::{Packer, Unpacker};
+use crate::progress::Progress;
 
 /// The longest message of a stream by default.
 pub const MESSAGE_BYTES_MAX: usize = 1 << 20;
@@ -81,13 +82,18 @@ pub struct RecvHalf {
     /// Whether packed messages are read: members' are, not those of a machine that has not proved who it is.
     takes_packed: bool,
     unpacker: Option<Unpacker>,
+    progress: Progress,
 }
 
 // === impl FramedStream ===
 
 impl FramedStream {
     /// A stream between members.
-    pub(crate) fn new((stream_out, stream_in): (SendStream, RecvStream), bytes_max: usize) -> Self {
+    pub(crate) fn new(
+        link: &quinn::Connection,
+        (stream_out, stream_in): (SendStream, RecvStream),
+        bytes_max: usize,
+    ) -> Self {
         Self {
             send: SendHalf {
                 stream: stream_out,
@@ -101,13 +107,18 @@ impl FramedStream {
                 bytes_max,
                 takes_packed: true,
                 unpacker: None,
+                progress: Progress::new(link.clone()),
             },
         }
     }
 
     /// A stream with a machine that joins: nothing is packed there.
-    pub(crate) fn with_guest(streams: (SendStream, RecvStream), bytes_max: usize) -> Self {
-        let mut stream = Self::new(streams, bytes_max);
+    pub(crate) fn with_guest(
+        link: &quinn::Connection,
+        streams: (SendStream, RecvStream),
+        bytes_max: usize,
+    ) -> Self {
+        let mut stream = Self::new(link, streams, bytes_max);
         stream.recv.takes_packed = false;
         stream
     }
@@ -127,6 +138,11 @@ impl FramedStream {
             self.send.packer = Some(Packer::new()?);
         }
         Ok(self)
+    }
+
+    /// What the stream's link moves, for timeouts that measure silence.
+    pub fn progress(&self) -> Progress {
+        self.recv.progress()
     }
 
     /// The two halves, for two tasks.
@@ -247,6 +263,11 @@ impl Drop for SendHalf {
 // === impl RecvHalf ===
 
 impl RecvHalf {
+    /// See [`FramedStream::progress`].
+    pub fn progress(&self) -> Progress {
+        self.progress.clone()
+    }
+
     /// The next message; `None` when the peer ended the stream cleanly.
     ///
     /// Cancel-safe: what has come of a message is kept for the next call. A message that is refused stops the stream,

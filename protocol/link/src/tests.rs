@@ -2,6 +2,7 @@
 
 mod guests;
 mod members;
+mod silence;
 mod streams;
 mod succession;
 mod tunnels;

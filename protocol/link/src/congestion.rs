@@ -1,0 +1,89 @@
+//! Congestion control: quinn's CUBIC, which also backs off when the line's queue grows long (`docs/decisions/0028`).
+//!
+//! CUBIC alone sends until a packet is lost. A modem's buffer, or the TCP under a tunnel, holds minutes of a slow line before it loses
+//! one. Heartbeats, the key of a paper and every other user of the line would wait that long.
+
+use std::any::Any;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use quinn::congestion::{Controller, ControllerFactory, CubicConfig};
+use quinn_proto::RttEstimator;
+
+/// A packet that waited longer in queues counts as a lost one.
+const QUEUE_DELAY_MAX: Duration = Duration::from_secs(2);
+
+/// Delay shrinks the window no further than to about this, so that a queue which others fill does not starve the link.
+const WINDOW_FLOOR_BYTES: u64 = 8 * 1024;
+
+/// Makes the controller of each link.
+#[derive(Debug)]
+pub(crate) struct ShortQueueCubic;
+
+struct ShortQueue {
+    cubic: Box<dyn Controller>,
+    acknowledged_bytes: u64,
+}
+
+/// Bytes of the packets that the peer has acknowledged on the present path. quinn tells them to the controller alone.
+pub(crate) fn acknowledged_bytes(link: &quinn::Connection) -> u64 {
+    let controller = link.congestion_state().into_any().downcast::<ShortQueue>();
+    controller.map_or(0, |controller| controller.acknowledged_bytes)
+}
+
+impl ControllerFactory for ShortQueueCubic {
+    fn build(self: Arc<Self>, now: Instant, current_mtu: u16) -> Box<dyn Controller> {
+        let cubic = Arc::new(CubicConfig::default()).build(now, current_mtu);
+        Box::new(ShortQueue {
+            cubic,
+            acknowledged_bytes: 0,
+        })
+    }
+}
+
+impl Controller for ShortQueue {
+    fn on_sent(&mut self, now: Instant, bytes: u64, last_packet_number: u64) {
+        self.cubic.on_sent(now, bytes, last_packet_number);
+    }
+
+    fn on_ack(&mut self, now: Instant, sent: Instant, bytes: u64, app_limited: bool, rtt: &RttEstimator) {
+        self.acknowledged_bytes += bytes;
+        let queued = now.saturating_duration_since(sent).saturating_sub(rtt.min());
+        if queued > QUEUE_DELAY_MAX && self.cubic.window() > WINDOW_FLOOR_BYTES {
+            // CUBIC reacts to one event in each round trip.
+            self.cubic.on_congestion_event(now, sent, false, 0);
+        } else {
+            self.cubic.on_ack(now, sent, bytes, app_limited, rtt);
+        }
+    }
+
+    fn on_end_acks(&mut self, now: Instant, in_flight: u64, app_limited: bool, largest_acked: Option<u64>) {
+        self.cubic.on_end_acks(now, in_flight, app_limited, largest_acked);
+    }
+
+    fn on_congestion_event(&mut self, now: Instant, sent: Instant, is_persistent: bool, lost_bytes: u64) {
+        self.cubic
+            .on_congestion_event(now, sent, is_persistent, lost_bytes);
+    }
+
+    fn on_mtu_update(&mut self, new_mtu: u16) {
+        self.cubic.on_mtu_update(new_mtu);
+    }
+
+    fn window(&self) -> u64 {
+        self.cubic.window()
+    }
+
+    fn clone_box(&self) -> Box<dyn Controller> {
+        let cubic = self.cubic.clone_box();
+        Box::new(Self { cubic, ..*self })
+    }
+
+    fn initial_window(&self) -> u64 {
+        self.cubic.initial_window()
+    }
+
+    fn into_any(self: Box<Self>) -> Box<dyn Any> {
+        self
+    }
+}

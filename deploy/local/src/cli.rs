@@ -12,10 +12,10 @@ use daemon::{CancellationToken, Clock, Hangup, LogSettings, Signals, SystemClock
 
 use crate::{
     commands,
+    conditions::{DELAY_MS_MAX, parse_rate},
     control::{self, Answer, Command as Control},
     fill,
     invocation::DATA_DEFAULT,
-    line::DELAY_MS_MAX,
     plan::{PORT_BASE, PORT_BASE_MAX, Plan},
     ports,
     relay::Line,
@@ -68,7 +68,7 @@ struct Up {
 enum Verb {
     /// Start the system (the same as no command).
     Up,
-    /// Spoil or heal the line between a district and the centre: `wan cut mumbai`, `wan loss mumbai 30`.
+    /// Spoil or heal the line between a district and the centre: `wan cut mumbai`, `wan loss mumbai 30`, `wan rate mumbai 64kbit`.
     Wan(LineArguments),
     /// Spoil or heal the link between the nodes of a district: `peer cut mumbai`.
     Peer(LineArguments),
@@ -104,13 +104,14 @@ enum Verb {
 
 #[derive(Debug, clap::Args)]
 struct LineArguments {
-    /// `deaf`: the district (of a peer link: its first node) hears nothing; `mute`: it is not heard.
+    /// `deaf`: the district (of a peer link: its first node) hears nothing; `mute`: it is not heard. `loss`, `delay` and `rate`
+    /// combine, and end a cut; `heal` ends them all.
     action: Action,
     /// Which district; `all` for the WAN of every one.
     district: String,
-    /// With `loss` in percent, with `delay` in milliseconds, each way.
-    #[arg(required_if_eq_any([("action", "loss"), ("action", "delay")]), value_parser = clap::value_parser!(u16).range(0..=i64::from(DELAY_MS_MAX)))]
-    amount: Option<u16>,
+    /// Each way: with `loss` in percent, with `delay` in milliseconds, with `rate` like `64kbit` or `2mbit`.
+    #[arg(required_if_eq_any([("action", "loss"), ("action", "delay"), ("action", "rate")]))]
+    amount: Option<String>,
 }
 
 #[derive(Debug, Clone, Copy, clap::ValueEnum)]
@@ -121,23 +122,38 @@ enum Action {
     Mute,
     Loss,
     Delay,
+    Rate,
 }
 
 impl LineArguments {
     fn line(&self) -> anyhow::Result<Line> {
-        let amount = self.amount.unwrap_or_default();
+        let amount = self.amount.as_deref().unwrap_or_default();
         Ok(match self.action {
             Action::Cut => Line::Cut,
             Action::Heal => Line::Whole,
             Action::Deaf => Line::Deaf,
             Action::Mute => Line::Mute,
-            Action::Loss => match u8::try_from(amount) {
+            Action::Loss => match amount.parse() {
                 Ok(percent @ 0..=100) => Line::Loss(percent),
+                _ if amount.parse::<u16>().is_err() => {
+                    wrong_usage(format!("a loss is 0 to 100 percent, not {amount}"))
+                }
                 _ => bail!("a loss is 0 to 100 percent, not {amount}"),
             },
-            Action::Delay => Line::Delay(amount),
+            Action::Delay => match amount.parse() {
+                Ok(ms @ 0..=DELAY_MS_MAX) => Line::Delay(ms),
+                _ => wrong_usage(format!(
+                    "a delay is 0 to {DELAY_MS_MAX} milliseconds, not {amount}"
+                )),
+            },
+            Action::Rate => Line::Rate(parse_rate(amount).unwrap_or_else(|error| wrong_usage(error))),
         })
     }
+}
+
+/// Ends the program as clap does for any other wrong argument.
+fn wrong_usage(message: impl std::fmt::Display) -> ! {
+    clap::Error::raw(clap::error::ErrorKind::InvalidValue, format!("{message}\n")).exit()
 }
 
 /// Runs the program.

@@ -82,21 +82,31 @@ fn set_wan(system: &System, district: &str, line: Line) -> anyhow::Result<Answer
     } else {
         vec![district]
     };
-    if !meant.iter().all(|name| system.lines.set_wan(name, line)) {
-        bail!(
-            "there is no district {district}; there are: all, {}",
-            names.join(", ")
-        );
+    let mut by_conditions: BTreeMap<String, Vec<&str>> = BTreeMap::new();
+    for name in meant {
+        let Some(conditions) = system.lines.set_wan(name, line) else {
+            bail!(
+                "there is no district {district}; there are: all, {}",
+                names.join(", ")
+            );
+        };
+        by_conditions
+            .entry(conditions.to_string())
+            .or_default()
+            .push(name);
     }
-    Ok(Answer::Done(format!("the WAN of {} is {line}", meant.join(", "))))
+    let said = by_conditions
+        .iter()
+        .map(|(conditions, names)| format!("the WAN of {} is {conditions}", names.join(", ")));
+    Ok(Answer::Done(said.collect::<Vec<_>>().join("\n")))
 }
 
 fn set_peers(system: &System, district: &str, line: Line) -> anyhow::Result<Answer> {
-    if !system.lines.set_peers(district, line) {
+    let Some(conditions) = system.lines.set_peers(district, line) else {
         bail!("there is no district {district} with several nodes; there is: mumbai");
-    }
+    };
     Ok(Answer::Done(format!(
-        "the link between the nodes of {district} is {line}"
+        "the link between the nodes of {district} is {conditions}"
     )))
 }
 

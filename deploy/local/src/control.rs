@@ -18,7 +18,12 @@ use tokio::{
 };
 
 use crate::{
-    invocation::to_type, line::Traffic, plan::Plan, ports::another_system, process::Life, relay::Line,
+    invocation::to_type,
+    line::{Conditions, Traffic},
+    plan::Plan,
+    ports::another_system,
+    process::Life,
+    relay::Line,
 };
 
 /// The longest command or answer.
@@ -71,7 +76,7 @@ pub enum Answer {
         /// Each process.
         processes: BTreeMap<String, Life>,
         /// Each district's line.
-        wan: BTreeMap<String, Line>,
+        wan: BTreeMap<String, Conditions>,
         /// What each district's line has carried since the start.
         #[serde(default)]
         carried: BTreeMap<String, Traffic>,

@@ -10,6 +10,7 @@
 
 pub mod cli;
 pub mod commands;
+mod conditions;
 pub mod control;
 mod ctl;
 pub mod fill;

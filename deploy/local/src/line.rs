@@ -1,65 +1,43 @@
-//! How a line of the local system is: whole, cut, one-way, lossy, slow. Set by commands, read by the relays for every
+//! How a line of the local system is: cut, one-way, lossy, late, slow. Set by commands, read by the relays for every
 //! datagram. There is one switch for each district's WAN and one for the link between its nodes.
 
 use std::{
     collections::BTreeMap,
-    fmt,
-    sync::{
-        Arc, PoisonError, RwLock,
-        atomic::{AtomicU64, Ordering},
-    },
+    sync::{Arc, Mutex, MutexGuard, PoisonError},
     time::Duration,
 };
 
+use tokio::time::Instant;
+
+pub use crate::conditions::{Conditions, Line, Way};
 use crate::plan::{DISTRICTS, LineName};
 
-/// The longest delay of a line, in milliseconds.
-pub const DELAY_MS_MAX: u16 = 10_000;
+/// What IPv4 and UDP add to each datagram; it takes its time on the line too.
+pub const HEADER_BYTES: u64 = 28;
 
-/// The state of a line.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
-#[serde(rename_all = "lowercase")]
-pub enum Line {
-    /// It carries.
-    Whole,
-    /// It drops everything.
-    Cut,
-    /// The home end hears nothing, and is heard.
-    Deaf,
-    /// The home end is not heard, and hears.
-    Mute,
-    /// So many datagrams of a hundred are lost, each way.
-    Loss(u8),
-    /// Every datagram is so many milliseconds late, each way.
-    Delay(u16),
-}
-
-/// Which way a datagram goes.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Way {
-    /// Away from the home end.
-    FromHome,
-    /// To it.
-    ToHome,
-}
+/// A slow line's router holds what the line carries in this time, or [`QUEUE_BYTES_MIN`] if that is more. The rest is dropped.
+const QUEUE_TIME: Duration = Duration::from_secs(1);
+const QUEUE_BYTES_MIN: u64 = 16 * 1024;
 
 /// The switches of all lines. Clones are the same.
 #[derive(Debug, Clone)]
 pub struct Lines {
-    lines: Arc<BTreeMap<LineName, Switch>>,
+    lines: Arc<BTreeMap<LineName, Mutex<Switch>>>,
 }
 
-#[derive(Debug)]
+/// All relays of a line share it, and so its rate.
+#[derive(Debug, Default)]
 struct Switch {
-    line: RwLock<Line>,
-    from_home: Meter,
-    to_home: Meter,
+    conditions: Conditions,
+    from_home: Direction,
+    to_home: Direction,
 }
 
 #[derive(Debug, Default)]
-struct Meter {
-    datagrams: AtomicU64,
-    bytes: AtomicU64,
+struct Direction {
+    carried: Carried,
+    /// When the last queued datagram will have left.
+    busy_until: Option<Instant>,
 }
 
 /// What a line has carried since the start, one way.
@@ -67,8 +45,11 @@ struct Meter {
 pub struct Carried {
     /// Datagrams.
     pub datagrams: u64,
-    /// Bytes in them, without the headers of IP and UDP (28 bytes a datagram).
+    /// Bytes in them, without [`HEADER_BYTES`].
     pub bytes: u64,
+    /// Bytes that were sent into the line and dropped by its full queue.
+    #[serde(default)]
+    pub dropped_bytes: u64,
 }
 
 /// What a line has carried since the start.
@@ -80,38 +61,6 @@ pub struct Traffic {
     pub to_home: Carried,
 }
 
-// === impl Line ===
-
-impl Line {
-    /// When a datagram arrives that was sent now; `None` when it never does. `dice` is below 100.
-    pub fn delay_of(self, way: Way, dice: u8) -> Option<Duration> {
-        let carries = match self {
-            Self::Whole | Self::Delay(_) => true,
-            Self::Cut => false,
-            Self::Deaf => way == Way::FromHome,
-            Self::Mute => way == Way::ToHome,
-            Self::Loss(percent) => dice >= percent,
-        };
-        carries.then(|| match self {
-            Self::Delay(ms) => Duration::from_millis(ms.into()),
-            _ => Duration::ZERO,
-        })
-    }
-}
-
-impl fmt::Display for Line {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Whole => f.write_str("whole"),
-            Self::Cut => f.write_str("cut"),
-            Self::Deaf => f.write_str("deaf"),
-            Self::Mute => f.write_str("mute"),
-            Self::Loss(percent) => write!(f, "losing {percent} %"),
-            Self::Delay(ms) => write!(f, "{ms} ms late"),
-        }
-    }
-}
-
 // === impl Lines ===
 
 impl Default for Lines {
@@ -121,79 +70,98 @@ impl Default for Lines {
             .iter()
             .filter(|(_, nodes)| nodes.len() > 1)
             .map(|(district, _)| LineName::Peers(district));
-        let whole = |name| {
-            let switch = Switch {
-                line: RwLock::new(Line::Whole),
-                from_home: Meter::default(),
-                to_home: Meter::default(),
-            };
-            (name, switch)
-        };
         Self {
-            lines: Arc::new(wans.chain(peers).map(whole).collect()),
+            lines: Arc::new(wans.chain(peers).map(|name| (name, Mutex::default())).collect()),
         }
     }
 }
 
 impl Lines {
-    /// Sets a district's WAN. `false` when there is no such district.
-    #[must_use]
-    pub fn set_wan(&self, district: &str, line: Line) -> bool {
+    /// Changes a district's WAN and says how it is then. `None` when there is no such district.
+    pub fn set_wan(&self, district: &str, change: Line) -> Option<Conditions> {
         self.set(
             |name| matches!(name, LineName::Wan(known) if *known == district),
-            line,
+            change,
         )
     }
 
-    /// Sets the link between a district's nodes. `false` when there is no district of several nodes by that name.
-    #[must_use]
-    pub fn set_peers(&self, district: &str, line: Line) -> bool {
+    /// The same for the link between a district's nodes. `None` when there is no district of several nodes by that name.
+    pub fn set_peers(&self, district: &str, change: Line) -> Option<Conditions> {
         self.set(
             |name| matches!(name, LineName::Peers(known) if *known == district),
-            line,
+            change,
         )
     }
 
-    fn set(&self, is_meant: impl Fn(&LineName) -> bool, line: Line) -> bool {
-        let Some((_, switch)) = self.lines.iter().find(|(name, _)| is_meant(name)) else {
-            return false;
-        };
-        *switch.line.write().unwrap_or_else(PoisonError::into_inner) = line;
-        true
+    fn set(&self, is_meant: impl Fn(&LineName) -> bool, change: Line) -> Option<Conditions> {
+        let mut switch = self.switch(self.lines.keys().copied().find(is_meant)?)?;
+        switch.conditions = switch.conditions.with(change);
+        Some(switch.conditions)
     }
 
     /// How a line is.
-    pub fn get(&self, name: LineName) -> Line {
-        self.lines.get(&name).map_or(Line::Whole, |switch| {
-            *switch.line.read().unwrap_or_else(PoisonError::into_inner)
-        })
+    pub fn get(&self, name: LineName) -> Conditions {
+        self.switch(name)
+            .map(|switch| switch.conditions)
+            .unwrap_or_default()
     }
 
-    /// Counts a datagram that the line carries.
-    pub(crate) fn count(&self, name: LineName, way: Way, bytes: usize) {
-        if let Some(switch) = self.lines.get(&name) {
-            let meter = match way {
-                Way::FromHome => &switch.from_home,
-                Way::ToHome => &switch.to_home,
-            };
-            meter.datagrams.fetch_add(1, Ordering::Relaxed);
-            meter.bytes.fetch_add(bytes as u64, Ordering::Relaxed);
+    /// Puts a datagram on a line and says when it arrives; `None` when it never does. `dice` is below 100.
+    pub(crate) fn carry(
+        &self,
+        name: LineName,
+        way: Way,
+        bytes: u64,
+        dice: u8,
+        now: Instant,
+    ) -> Option<Instant> {
+        let Some(mut switch) = self.switch(name) else {
+            return Some(now);
+        };
+        let conditions = switch.conditions;
+        if !conditions.carries(way, dice) {
+            return None;
         }
+        let direction = match way {
+            Way::FromHome => &mut switch.from_home,
+            Way::ToHome => &mut switch.to_home,
+        };
+        Some(direction.queue(conditions, bytes, now)? + conditions.delay())
     }
 
     /// What a line has carried.
     pub fn traffic(&self, name: LineName) -> Traffic {
-        let carried = |meter: &Meter| Carried {
-            datagrams: meter.datagrams.load(Ordering::Relaxed),
-            bytes: meter.bytes.load(Ordering::Relaxed),
-        };
-        self.lines
-            .get(&name)
+        self.switch(name)
             .map(|switch| Traffic {
-                from_home: carried(&switch.from_home),
-                to_home: carried(&switch.to_home),
+                from_home: switch.from_home.carried,
+                to_home: switch.to_home.carried,
             })
             .unwrap_or_default()
+    }
+
+    fn switch(&self, name: LineName) -> Option<MutexGuard<'_, Switch>> {
+        let switch = self.lines.get(&name)?;
+        Some(switch.lock().unwrap_or_else(PoisonError::into_inner))
+    }
+}
+
+// === impl Direction ===
+
+impl Direction {
+    /// When the datagram's last bit leaves; `None` when the queue is full.
+    fn queue(&mut self, conditions: Conditions, bytes: u64, now: Instant) -> Option<Instant> {
+        let begins = self
+            .busy_until
+            .filter(|until| *until > now && conditions.has_rate());
+        let begins = begins.unwrap_or(now);
+        if begins - now > QUEUE_TIME.max(conditions.time_for(QUEUE_BYTES_MIN)) {
+            self.carried.dropped_bytes += bytes;
+            return None;
+        }
+        self.carried.datagrams += 1;
+        self.carried.bytes += bytes;
+        self.busy_until = Some(begins + conditions.time_for(bytes + HEADER_BYTES));
+        self.busy_until
     }
 }
 
@@ -202,30 +170,27 @@ mod tests {
     use super::*;
 
     #[test]
-    fn each_kind_of_line_does_to_each_way_what_its_name_says() {
-        let late = |ms| Some(Duration::from_millis(ms));
-        let cases = [
-            (Line::Whole, late(0), late(0)),
-            (Line::Cut, None, None),
-            (Line::Deaf, late(0), None),
-            (Line::Mute, None, late(0)),
-            (Line::Delay(500), late(500), late(500)),
-        ];
-        for (line, from, to) in cases {
-            assert_eq!(line.delay_of(Way::FromHome, 0), from, "{line}");
-            assert_eq!(line.delay_of(Way::ToHome, 0), to, "{line}");
-        }
-        let lost = (0..100).filter(|dice| Line::Loss(30).delay_of(Way::ToHome, *dice).is_none());
-        assert_eq!(lost.count(), 30);
+    fn a_slow_line_carries_its_rate_each_way_and_drops_what_its_queue_cannot_hold() {
+        let (lines, pune, now) = (Lines::default(), LineName::Wan("pune"), Instant::now());
+        lines.set_wan("pune", Line::Rate(80)).unwrap();
+        lines.set_wan("pune", Line::Delay(300)).unwrap();
+        // 1,000 bytes on the line: a tenth of a second each.
+        let arrival = |way| Some((lines.carry(pune, way, 972, 0, now)? - now).as_millis());
+        let arrivals: Vec<u128> = (0..30).filter_map(|_| arrival(Way::FromHome)).collect();
+        assert_eq!(arrivals, (1..=17).map(|n| 300 + 100 * n).collect::<Vec<_>>());
+        assert_eq!(lines.traffic(pune).from_home.dropped_bytes, 13 * 972);
+        assert_eq!(arrival(Way::ToHome), Some(400));
+        lines.set_wan("pune", Line::Whole).unwrap();
+        assert_eq!(arrival(Way::FromHome), Some(0));
     }
 
     #[test]
     fn only_districts_of_several_nodes_have_a_link_to_cut() {
         let lines = Lines::default();
-        assert!(lines.set_peers("mumbai", Line::Cut));
-        assert!(!lines.set_peers("pune", Line::Cut));
-        assert!(!lines.set_wan("atlantis", Line::Cut));
-        assert_eq!(lines.get(LineName::Peers("mumbai")), Line::Cut);
-        assert_eq!(lines.get(LineName::Wan("mumbai")), Line::Whole);
+        assert!(lines.set_peers("mumbai", Line::Cut).is_some());
+        assert!(lines.set_peers("pune", Line::Cut).is_none());
+        assert!(lines.set_wan("atlantis", Line::Cut).is_none());
+        assert_eq!(lines.get(LineName::Peers("mumbai")).to_string(), "cut");
+        assert_eq!(lines.get(LineName::Wan("mumbai")).to_string(), "whole");
     }
 }

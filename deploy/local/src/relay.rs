@@ -1,7 +1,7 @@
 //! The lines of the local system: a UDP relay on each way from a node to a coordinator and before each node that has
 //! peers. What the line's state says is done to every datagram, in silence, as a real line does: nobody is told.
 
-use std::{collections::VecDeque, net::SocketAddr};
+use std::{collections::BTreeMap, net::SocketAddr};
 
 use anyhow::Context;
 use daemon::Tasks;
@@ -32,7 +32,8 @@ pub async fn start(plan: RelayPlan, lines: &Lines, tasks: &Tasks) -> anyhow::Res
         lines: lines.clone(),
         plan,
         speaker: None,
-        held: VecDeque::new(),
+        held: BTreeMap::new(),
+        taken: 0,
     };
     tasks.spawn("relay", relay.carry(tasks.child_token()));
     Ok(())
@@ -47,7 +48,6 @@ enum Side {
 
 /// A datagram on a slow line.
 struct Held {
-    due: Instant,
     to: Side,
     datagram: Vec<u8>,
 }
@@ -59,8 +59,10 @@ struct Relay {
     plan: RelayPlan,
     /// One node dials here, from one socket: the answer goes to whoever spoke last.
     speaker: Option<SocketAddr>,
-    /// In the order of their being due: the delay is the same for all.
-    held: VecDeque<Held>,
+    /// By when they are due, then by `taken`.
+    held: BTreeMap<(Instant, u64), Held>,
+    /// Counts the datagrams that were held.
+    taken: u64,
 }
 
 // === impl Relay ===
@@ -69,7 +71,7 @@ impl Relay {
     async fn carry(mut self, stop: daemon::CancellationToken) -> anyhow::Result<()> {
         let (mut up, mut down) = (vec![0; DATAGRAM_BYTES_MAX], vec![0; DATAGRAM_BYTES_MAX]);
         loop {
-            let due = self.held.front().map(|held| held.due);
+            let due = self.held.first_key_value().map(|((due, _), _)| *due);
             // Errors here are what ICMP told of a closed port: the line itself is whole, so go on.
             tokio::select! {
                 () = stop.cancelled() => return Ok(()),
@@ -93,24 +95,24 @@ impl Relay {
             Way::FromHome
         };
         let dice = rand::rng().random_range(0..100);
-        let delay = self.lines.get(self.plan.line).delay_of(way, dice);
-        if delay.is_some() {
-            self.lines.count(self.plan.line, way, datagram.len());
-        }
-        match delay {
-            Some(delay) if delay.is_zero() && self.held.is_empty() => self.send(to, datagram).await,
-            Some(delay) if self.held.len() < HELD_MAX => self.held.push_back(Held {
-                due: Instant::now() + delay,
-                to,
-                datagram: datagram.to_vec(),
-            }),
+        let now = Instant::now();
+        match self
+            .lines
+            .carry(self.plan.line, way, datagram.len() as u64, dice, now)
+        {
+            Some(due) if due <= now && self.held.is_empty() => self.send(to, datagram).await,
+            Some(due) if self.held.len() < HELD_MAX => {
+                self.taken += 1;
+                let datagram = datagram.to_vec();
+                self.held.insert((due, self.taken), Held { to, datagram });
+            }
             // Lost.
             Some(_) | None => {}
         }
     }
 
     async fn release(&mut self) {
-        if let Some(held) = self.held.pop_front() {
+        if let Some((_, held)) = self.held.pop_first() {
             self.send(held.to, &held.datagram).await;
         }
     }
@@ -179,9 +181,9 @@ mod tests {
     async fn a_cut_line_carries_nothing_and_a_healed_one_carries_again() {
         let bench = bench().await;
         for (line, carried) in [(Line::Whole, true), (Line::Cut, false), (Line::Whole, true)] {
-            assert!(bench.lines.set_wan("mumbai", line));
+            bench.lines.set_wan("mumbai", line).unwrap();
             bench.node.send_to(b"datagram", bench.relay).await.unwrap();
-            assert_eq!(hears(&bench.centre).await, carried, "{line}");
+            assert_eq!(hears(&bench.centre).await, carried, "{line:?}");
         }
         assert!(bench.tasks.stop(Duration::from_secs(2)).await.is_clean());
     }
@@ -189,12 +191,12 @@ mod tests {
     #[tokio::test]
     async fn a_deaf_district_is_heard_and_hears_nothing() {
         let bench = bench().await;
-        assert!(bench.lines.set_wan("mumbai", Line::Deaf));
+        bench.lines.set_wan("mumbai", Line::Deaf).unwrap();
         bench.node.send_to(b"one", bench.relay).await.unwrap();
         let (_, from) = bench.centre.recv_from(&mut [0; 64]).await.unwrap();
         bench.centre.send_to(b"answer", from).await.unwrap();
         assert!(!hears(&bench.node).await);
-        assert!(bench.lines.set_wan("mumbai", Line::Mute));
+        bench.lines.set_wan("mumbai", Line::Mute).unwrap();
         bench.node.send_to(b"two", bench.relay).await.unwrap();
         assert!(!hears(&bench.centre).await);
         bench.centre.send_to(b"answer", from).await.unwrap();
@@ -205,7 +207,7 @@ mod tests {
     #[tokio::test]
     async fn a_slow_line_carries_everything_late_and_in_order() {
         let bench = bench().await;
-        assert!(bench.lines.set_wan("mumbai", Line::Delay(200)));
+        bench.lines.set_wan("mumbai", Line::Delay(200)).unwrap();
         let sent = Instant::now();
         for number in 0..5_u8 {
             bench.node.send_to(&[number], bench.relay).await.unwrap();

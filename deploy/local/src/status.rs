@@ -11,9 +11,9 @@ use serde_json::{Value, json};
 use crate::{
     control::{self, Answer, Command},
     ctl::Ctl,
+    line::Conditions,
     plan::Plan,
     process::Life,
-    relay::Line,
 };
 
 /// How long a node may take to say how it is.
@@ -86,7 +86,7 @@ fn table(headers: &[&str]) -> Table {
 fn node_table(
     plan: &Plan,
     processes: &std::collections::BTreeMap<String, Life>,
-    wan: &std::collections::BTreeMap<String, Line>,
+    wan: &std::collections::BTreeMap<String, Conditions>,
     nodes: &[(String, Value)],
 ) -> Table {
     let mut table = table(&[
@@ -108,7 +108,8 @@ fn node_table(
             processes
                 .get(name)
                 .map_or_else(|| "not started".to_owned(), life_words),
-            wan.get(node.district).map_or_else(String::new, Line::to_string),
+            wan.get(node.district)
+                .map_or_else(String::new, Conditions::to_string),
             of("/candidates/signed_in"),
             of("/candidates/open"),
             of("/candidates/submitted"),

@@ -5,12 +5,9 @@ use std::collections::BTreeMap;
 use anyhow::{Context, Result, bail};
 use local::{
     control::{self, Answer, Command},
-    line::{Carried, Traffic},
+    line::{Carried, HEADER_BYTES, Traffic},
 };
 use tests::{cluster::Cluster, process};
-
-/// What IPv4 and UDP add to each datagram.
-const HEADER_BYTES: u64 = 28;
 
 /// A reading of all counters.
 pub(crate) struct Reading {
@@ -45,6 +42,7 @@ impl Reading {
         let less = |later: Carried, before: Carried| Carried {
             datagrams: later.datagrams - before.datagrams,
             bytes: later.bytes - before.bytes,
+            dropped_bytes: later.dropped_bytes - before.dropped_bytes,
         };
         let cpu = later.cpu_seconds.iter().map(|(name, seconds)| {
             let before = self.cpu_seconds.get(name).copied().unwrap_or_default();

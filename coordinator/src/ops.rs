@@ -5,6 +5,7 @@ mod access;
 mod alarms;
 mod answer_key;
 mod attendance;
+mod bundle;
 mod ca;
 mod certificates;
 mod copies;

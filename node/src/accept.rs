@@ -1,12 +1,13 @@
 //! The acceptor: lets the other nodes of the district in and serves them. Everybody else is turned away: nothing at the
-//! centre dials a node, and other districts' nodes have no business here.
+//! centre dials a node, and other districts' nodes have no business here. One exception: a node that the directory here lacks may offer
+//! a bundle, because the bundle may be what brings the directory.
 
-use std::sync::Arc;
+use std::{sync::Arc, time::Duration};
 
 use daemon::Tasks;
 use link::{Accepted, Connection, Endpoint, Incoming, PeerName};
-use protocol::ids::NodeId;
-use tokio::sync::Semaphore;
+use protocol::{feed::BUNDLES_SINCE, ids::NodeId, wire::peer::Open};
+use tokio::{sync::Semaphore, time::timeout};
 
 use crate::{
     feed::Feed,
@@ -17,6 +18,12 @@ use crate::{
 
 /// Links that peers may hold here at once, handshakes included.
 const LINKS_MAX: usize = 64;
+
+/// How long a node that is not in the directory may take to offer a bundle.
+const OFFER_WITHIN: Duration = Duration::from_secs(2);
+
+/// How long its link may then be silent.
+const OFFER_SILENCE_MAX: Duration = Duration::from_secs(10);
 
 /// What the acceptor works with.
 #[derive(Clone)]
@@ -70,7 +77,14 @@ async fn welcome(incoming: Incoming, parts: Parts) {
         Err(error) => return tracing::warn!(%error, "somebody was not let in"),
     };
     let Some(peer) = peer_of(&connection, &parts.feed, parts.node) else {
-        tracing::warn!(who = %connection.peer(), "not a node of this district: turned away");
+        if hand_over_offer(&connection, &parts.errands).await.is_some() {
+            let _ = connection
+                .progress()
+                .timeout(OFFER_SILENCE_MAX, connection.closed())
+                .await;
+        } else {
+            tracing::warn!(who = %connection.peer(), "not a node of this district: turned away");
+        }
         return connection.close("only nodes of the same district are served here");
     };
     tracing::info!(%peer, "a peer linked to this node");
@@ -85,6 +99,19 @@ async fn welcome(incoming: Incoming, parts: Parts) {
             connection.close("this node is no member of the district any more");
         }
     }
+}
+
+/// Passes a node's first stream on if it offers a bundle. Nothing else on its link is served.
+async fn hand_over_offer(connection: &Connection, errands: &replicate::Errands) -> Option<()> {
+    let (PeerName::Node(id), BUNDLES_SINCE..) = (connection.peer(), connection.protocol_version()) else {
+        return None;
+    };
+    let first = async {
+        let mut stream = connection.accept_stream().await.ok()?;
+        let open: Open = stream.recv_message().await.ok()??;
+        matches!(open, Open::Bundle(_)).then_some((NodeId(id), open, stream))
+    };
+    errands.try_send(timeout(OFFER_WITHIN, first).await.ok()??).ok()
 }
 
 /// Waits until the directory has a peer no more.

@@ -117,7 +117,7 @@ impl App {
             endpoint: &endpoint,
             network: &network,
             served: http.tls(),
-            known: (&feed, attempts.book(), &time),
+            known: (&feed, &attempts, &time),
             errands,
         };
         watch_forks(attempts.log(), &network, &tasks);

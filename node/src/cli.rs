@@ -6,6 +6,7 @@ mod clock;
 mod config;
 mod doctor;
 mod drill;
+mod feed;
 mod join;
 mod log;
 mod moved;
@@ -76,6 +77,9 @@ enum Command {
     /// Verify and export logs.
     #[command(subcommand)]
     Log(log::LogCommand),
+    /// Roster, sittings and papers that are carried here in a file, where there is no line to the centre.
+    #[command(subcommand)]
+    Feed(feed::FeedCommand),
     /// Papers: open one with officers' shares.
     #[command(subcommand)]
     Paper(paper::PaperCommand),
@@ -194,6 +198,7 @@ fn dispatch(command: Command) -> Result<(), Failure> {
         Command::Move(flags) => moved::run(&flags),
         Command::Renew(command) => renew::run(&command),
         Command::Log(command) => log::run(&command),
+        Command::Feed(command) => feed::run(&command),
         Command::Paper(command) => paper::run(&command),
         Command::Photos(command) => photos::run(&command),
         Command::Answers(command) => answers::run(&command),

@@ -164,6 +164,13 @@ impl DistrictTime {
         }
     }
 
+    /// A bundle was made at this time of the centre, see [`TimeCore::not_before`].
+    pub fn not_before(&self, at: Instant) {
+        let clock = &self.shared.clock;
+        let (now_ms, wall_ms) = (clock.monotonic_ms(), clock.wall_ms());
+        self.lock().core.not_before(now_ms, wall_ms, at);
+    }
+
     /// A person has compared this machine's clock with a watch. Gives the time.
     pub fn confirm(&self) -> Result<Instant, ClockIsBehind> {
         let clock = &self.shared.clock;

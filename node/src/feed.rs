@@ -1,7 +1,8 @@
 //! The feed at the node: everything it knows from the centre, on its own disk first and then in memory, so that a node
-//! restarted with the WAN cut serves as before. Read by everybody through [`Feed::catalogue`]; written by the follower
-//! alone. Reading never waits for the network.
+//! restarted with the WAN cut serves as before. Read by everybody through [`Feed::catalogue`]; written by the follower,
+//! and by the import of a bundle. Reading never waits for the network.
 
+mod as_of;
 mod blobs;
 mod catalogue;
 mod document_file;
@@ -9,6 +10,7 @@ pub mod drill;
 mod fetcher;
 mod follower;
 mod former_candidates;
+mod import;
 mod lapsed;
 mod readiness;
 #[cfg(test)]
@@ -34,7 +36,9 @@ use tokio::sync::watch;
 
 pub use catalogue::Catalogue;
 pub use follower::{Settings, start};
+pub use import::{Age, Origin};
 
+use as_of::AsOfFile;
 use blobs::Blobs;
 use document_file::{DocumentFile, Documents, keep_newer};
 use former_candidates::FormerCandidates;
@@ -51,6 +55,7 @@ pub struct Feed {
 #[derive(Debug)]
 struct Shared {
     disk: Mutex<Disk>,
+    imports: Mutex<u64>,
     blobs: Blobs,
     catalogue: RwLock<Arc<Catalogue>>,
     changes: watch::Sender<Revision>,
@@ -68,6 +73,7 @@ struct Disk {
     former: FormerCandidates,
     lapsed: Lapsed,
     unlocked: Unlocked,
+    as_of: AsOfFile,
     /// Whether the centre has removed this node.
     has_left: bool,
     /// In memory alone: a drill does not outlast a restart.
@@ -164,6 +170,7 @@ impl Feed {
             former,
             lapsed,
             unlocked,
+            as_of: AsOfFile::open(&feed),
             has_left: left.exists(),
             drill: None,
         };
@@ -175,6 +182,7 @@ impl Feed {
         Ok(Self {
             shared: Arc::new(Shared {
                 disk: Mutex::new(disk),
+                imports: Mutex::default(),
                 blobs,
                 changes: watch::Sender::new(catalogue.revision),
                 catalogue: RwLock::new(Arc::new(catalogue)),
@@ -250,7 +258,6 @@ impl Feed {
     /// place of the held ones, whatever their revisions, and lets go of those that the centre does not have. Blocks on the disk.
     pub(crate) fn set_right(&self, instead: Vec<FeedEntry>, gone: &[DocumentKey]) -> Result<(), FeedError> {
         let mut disk = self.disk();
-        let before = self.catalogue();
         let is_put_back = |entry: &FeedEntry| {
             let held = disk.documents.get(&entry.document.key());
             held.is_some_and(|held| held.revision >= entry.revision)
@@ -265,18 +272,24 @@ impl Feed {
             gone = gone.len(),
             "the centre does not hold what this node held, as after it was put back from an older copy: what it says now counts"
         );
+        self.rewrite(&mut disk, &instead, gone)
+    }
+
+    /// Puts documents in the place of the held ones and lets go of others, in one write.
+    fn rewrite(&self, disk: &mut Disk, instead: &[FeedEntry], gone: &[DocumentKey]) -> Result<(), FeedError> {
+        let mut documents = disk.documents.clone();
         let has = instead.iter().map(|entry| entry.document.key());
         for key in disk.lapsed.settle(has, gone).map_err(failed("lapsed"))? {
-            disk.documents.remove(&key);
+            documents.remove(&key);
         }
-        for entry in &instead {
-            disk.documents.insert(entry.document.key(), entry.clone());
-        }
-        let catalogue = disk.catalogue(None);
-        disk.former.note(&before, &catalogue).map_err(failed("left"))?;
-        let Disk { file, documents, .. } = &mut *disk;
-        file.write_anew(documents).map_err(failed("documents"))?;
-        self.publish(disk.catalogue(None));
+        documents.extend(instead.iter().map(|entry| (entry.document.key(), entry.clone())));
+        let after = Catalogue::of(&documents, None, Revision(0));
+        disk.former
+            .note(&self.catalogue(), &after)
+            .map_err(failed("left"))?;
+        disk.file.write_anew(&documents).map_err(failed("documents"))?;
+        disk.documents = documents;
+        self.publish(disk.catalogue(Some(&after)));
         instead.iter().for_each(log_change);
         Ok(())
     }
@@ -316,6 +329,7 @@ impl Feed {
             former,
             lapsed,
             unlocked,
+            as_of: _,
             has_left: _,
             drill: _,
         } = &mut *disk;
@@ -392,7 +406,7 @@ impl Feed {
     }
 
     /// Papers that were announced and are not here yet.
-    fn missing_blobs(&self) -> Vec<Hash> {
+    pub(crate) fn missing_blobs(&self) -> Vec<Hash> {
         let catalogue = self.catalogue();
         let blobs = catalogue.papers.values().map(|notice| notice.blob);
         blobs.filter(|hash| self.blob(*hash).is_none()).collect()

@@ -7,6 +7,7 @@
 pub mod accept;
 pub mod app;
 pub mod attempts;
+pub mod bundles;
 pub mod carried_answers;
 pub mod cli;
 pub mod clock_watch;

@@ -13,7 +13,7 @@ use protocol::{
 use serde::de::DeserializeOwned;
 use tokio::{net::TcpStream, sync::mpsc, time::timeout};
 
-use crate::{drill::Drills, feed::Feed, uplink::dial};
+use crate::{bundles::Exchange, drill::Drills, feed::Feed, uplink::dial};
 
 /// How long a node on the same LAN may take to be reached.
 const DIAL_MAX: Duration = Duration::from_secs(4);
@@ -63,10 +63,15 @@ pub fn start(
     mut errands: mpsc::Receiver<(NodeId, Open, FramedStream)>,
     feed: Feed,
     drills: Drills,
+    exchange: Exchange,
     tasks: &Tasks,
 ) {
     tasks.spawn_endless("errands", async move {
         while let Some((peer, open, stream)) = errands.recv().await {
+            if let Open::Bundle(head) = open {
+                exchange.answer(peer, head, stream);
+                continue;
+            }
             let answered = timeout(ANSWER_MAX, answer(peer, open, stream, (&feed, &drills))).await;
             if !matches!(answered, Ok(Ok(()))) {
                 tracing::debug!(%peer, "a peer's question was not answered");

@@ -1,5 +1,5 @@
 //! The operator port: is the process alive, is it ready, its metrics, its status, its logs sealed to the cluster;
-//! and what a person brings to it: officers' shares, answers files, leave to go on at another device, more time. Bound to loopback by
+//! and what a person brings to it: officers' shares, bundles, answers files, leave to go on at another device, more time. Bound to loopback by
 //! default. Nobody signs in here: whoever reaches the port may see how the node fares, and only commands of the node's own user or root
 //! change something, see names or take logs away. Asked by district IT's tools and by `pariksha-node`.
 
@@ -10,6 +10,7 @@ mod exports;
 mod extend_attempts;
 mod figures;
 mod import_answers;
+mod import_bundle;
 mod move_node;
 mod needs;
 mod open_paper;
@@ -68,6 +69,7 @@ pub use exports::ExportableLog;
 pub use extend_attempts::{
     CANDIDATES_MAX, ExtendAnswer, ExtendForm, ExtendedAttempt, MINUTES_MAX, NotExtended,
 };
+pub use import_bundle::ImportedBundle;
 pub use move_node::MoveForm;
 pub use needs::{Presence, WithNeeds};
 pub use open_paper::{OpenPaperAnswer, OpenPaperForm};
@@ -283,6 +285,8 @@ fn commands(own: SocketAddr) -> Router<Arc<Port>> {
             post(confirm_clock::confirm).layer(DefaultBodyLimit::max(UNLOCK_BYTES_MAX)),
         )
         .layer(time_max(REQUEST_TIME_MAX))
+        // It bounds its length and its silence itself.
+        .route("/feed", post(import_bundle::import))
         .merge(exports)
         .merge(imports)
         .merge(extensions)

@@ -35,6 +35,10 @@ pub const AUTHORITIES_SINCE: u16 = 6;
 /// [`crate::wire::peer::Open::Look`] and what follows it, and a coordinator takes [`crate::wire::centre::Open::WebRequest`].
 pub const WEB_SINCE: u16 = 7;
 
+/// The version of the protocol between members since which a node reads [`crate::wire::centre::FeedMessage::AsOf`] and answers
+/// [`crate::wire::peer::Open::Bundle`].
+pub const BUNDLES_SINCE: u16 = 8;
+
 /// A document with its place in the feed.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FeedEntry {

@@ -10,6 +10,7 @@
 //! what was once written against what is read and written today.
 
 pub mod answers_file;
+pub mod bundle;
 pub mod checkpoint;
 pub mod cluster;
 pub mod codec;

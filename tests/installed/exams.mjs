@@ -83,13 +83,15 @@ export class Board {
     }
   }
 
-  /** Everybody begins a new exam. The one before is over by then: its paper is withdrawn, so that this one may be at the same time. */
-  async beginExam() {
+  /** Everybody begins a new exam. The one before is over by then: its paper is withdrawn, so that this one may be at the same time.
+   * `beforeRelease` is given the paper. */
+  async beginExam(beforeRelease) {
     if (this.paper) await this.ctl(`paper withdraw ${this.paper} --reason over`);
     const items = Array.from({ length: ITEMS }, (_, index) => `${index + 1},choice,A,What is ${index} and ${this.sittings.length}?,a,b,c,d`);
     this.desk().write("paper.csv", `item,kind,key,stem,a,b,c,d\n${items.join("\n")}\n`);
     ({ paper: this.paper } = await this.ctl("paper import paper.csv --title Paper"));
     const { id } = await this.ctl(`sitting create --paper ${this.paper} --title Exam --opens now --closes +2h --duration 60m --districts all`);
+    await beforeRelease?.(this.paper);
     await this.ctl(`paper release ${this.paper}`);
     this.sittings.push(id);
     await this.#all((one) => one.begin(id));

@@ -22,7 +22,8 @@ const life = [
   install.unitsAreHardened, install.drills,
   https.byAcme, https.inTheBrowser, https.byOtherWays,
   upgrade.byTheTimer, upgrade.duringADayOfExams,
-  recover.nodesAndLines, recover.disksAndTheWatchdog, recover.bundlesAndTheDashboard, recover.aClockAtTheCentre,
+  recover.nodesAndLines, recover.disksAndTheWatchdog, recover.bundlesAndTheDashboard, recover.anExamWithoutALine,
+  recover.aClockAtTheCentre,
   recover.aNodeIsStolen, recover.coordinatorsAreLost, recover.allAreLost, recover.aDiskIsCopied,
   upgrade.fromTheReleasedVersion, theImage, allWasTried,
 ];

@@ -95,6 +95,35 @@ export async function bundlesAndTheDashboard() {
   }
 }
 
+/** The last section of exam-week.md. */
+export async function anExamWithoutALine() {
+  const nodes = [machines["mumbai-1"], machines["mumbai-2"]];
+  for (const machine of nodes) await machine.drop("ip daddr 10.77.0.11-10.77.0.13");
+  try {
+    await board.beginExam(async (paper) => {
+      await desk().follow("sudo parikshactl district bundle", { pune: "mumbai" });
+      await desk().follow("sudo parikshactl paper shares", { "1v1": paper });
+      nodes[0].write("mumbai.bundle", desk().read("mumbai.bundle"));
+      assert.match(await nodes[0].follow("sudo pariksha-node feed import", { pune: "mumbai" }), /^Imported\.\nmumbai-2 has it too/mu);
+      const words = [1, 3, 5].map((number) => desk().read(`shares/paper-${paper}-share-${number}.txt`).toString().split("\n\n")[1]);
+      for (const machine of nodes) await machine.follow("sudo pariksha-node paper unlock", { "1v1": paper }, `${words.join("\n\n")}\n\n\n`);
+    });
+    await board.answer(2);
+    await board.handIn();
+    for (const machine of nodes) {
+      const [own, file] = [{ "pune-1": machine.name }, `${machine.name}.export`];
+      await machine.follow("sudo pariksha-node log export", own);
+      desk().write(file, machine.read(file));
+      await desk().follow("sudo parikshactl log import", own);
+    }
+    assert.equal((await desk().do(`sudo parikshactl attempt list ${board.sittings.at(-1)}`)).split("\n").length, board.candidates.length);
+  } finally {
+    for (const machine of nodes) await machine.drop();
+  }
+  await board.judge();
+  await board.ctl("incident seen");
+}
+
 export async function aClockAtTheCentre() {
   const machine = machines["centre-2"];
   const library = await machine.do("ls /usr/lib/*/faketime/libfaketimeMT.so.1");

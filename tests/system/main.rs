@@ -19,6 +19,7 @@ mod kinds;
 mod machines;
 mod marks;
 mod needs;
+mod no_line;
 mod qti;
 mod release;
 mod roster;

@@ -13,7 +13,7 @@ use tests::{
 
 use crate::release::Officers;
 
-async fn unlock(node: &NodePlan, shares: &[String]) -> anyhow::Result<Output> {
+pub(crate) async fn unlock(node: &NodePlan, shares: &[String]) -> anyhow::Result<Output> {
     let mut command = tokio::process::Command::new(pariksha());
     command
         .args(["as-node", "paper", "unlock", "--data"])
@@ -57,7 +57,11 @@ async fn planned(cluster: &Cluster) -> anyhow::Result<()> {
 }
 
 /// Two officers have the paper's key dealt to three, of whom two are needed; gives the shares' files.
-async fn deal(cluster: &Cluster, officers: &Officers, folder: &str) -> anyhow::Result<Vec<String>> {
+pub(crate) async fn deal(
+    cluster: &Cluster,
+    officers: &Officers,
+    folder: &str,
+) -> anyhow::Result<Vec<String>> {
     let out = cluster.path(folder).to_string_lossy().into_owned();
     let words = [
         "paper",

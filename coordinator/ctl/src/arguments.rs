@@ -107,6 +107,16 @@ pub(super) enum DistrictCommand {
     },
     /// Lists the districts
     List,
+    /// Writes a district's roster, sittings and papers into a file, for `pariksha-node feed import` where there is no line
+    ///
+    /// Only the nodes that the district has now can read the file. It holds a paper's key only if the paper is released.
+    Bundle {
+        /// The district's name
+        district: String,
+        /// The file to write, e.g. pune.bundle
+        #[arg(long, value_name = "FILE")]
+        out: PathBuf,
+    },
 }
 
 #[derive(Debug, Subcommand)]

@@ -161,6 +161,11 @@ impl<'a> NewFile<'a> {
             .map_err(|error| Failure::file(&self.beside, &error))
     }
 
+    /// Where it lies until it gets its name.
+    pub(super) fn unfinished(&self) -> &Path {
+        &self.beside
+    }
+
     /// Gives the file its name. Where marks that a person filled in would be gone, it does not: they may stand nowhere else.
     pub(super) fn finish(self) -> Result<(), Failure> {
         let filled = marks_in(self.path);

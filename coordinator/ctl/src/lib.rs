@@ -5,6 +5,7 @@
 
 mod arguments;
 mod attempts;
+mod bundle;
 mod capacity;
 mod certificates;
 mod check;

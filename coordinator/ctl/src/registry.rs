@@ -6,7 +6,7 @@ use ops_api::{
 
 use super::{
     arguments::{CoordinatorCommand, DistrictCommand, NodeCommand, UpgradeCommand},
-    certificates,
+    bundle, certificates,
     client::Client,
     failure::Failure,
     invitations,
@@ -24,6 +24,7 @@ pub(super) async fn district(
             let row: DistrictRow = client.post(&["districts"], &AddDistrict { name }).await?;
             output.show(&row, |row| format!("district {} {}", row.id, row.name))
         }
+        DistrictCommand::Bundle { district, out } => bundle::run(&district, &out, client, output).await,
         DistrictCommand::List => {
             let rows: Vec<DistrictRow> = client.get(&["districts"]).await?;
             output.show(&rows, |rows| {

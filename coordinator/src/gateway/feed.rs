@@ -9,7 +9,7 @@ use std::{collections::BTreeMap, time::Duration};
 
 use link::FramedStream;
 use protocol::{
-    feed::{DocumentKey, FeedEntry, HeldDocument},
+    feed::{BUNDLES_SINCE, DocumentKey, FeedEntry, HeldDocument},
     ids::{DistrictId, NodeId, Revision},
     wire::centre::FeedMessage,
 };
@@ -126,6 +126,7 @@ impl Gateway {
             let Some(district) = access::district_of(&self.inner.centre, node) else {
                 return Ok(());
             };
+            let as_of = self.now();
             let (entries, current) = self
                 .inner
                 .centre
@@ -150,6 +151,10 @@ impl Gateway {
                 .is_none_or(|(revision, at): (Revision, Instant)| revision != up_to || at.elapsed() >= idle);
             // One that is cut off from the others is silent, so that its nodes go to another.
             if is_due && self.is_current().await {
+                if version >= BUNDLES_SINCE {
+                    self.in_time(stream.send_message(&FeedMessage::AsOf(as_of)))
+                        .await?;
+                }
                 self.in_time(stream.send_message(&FeedMessage::UpToDate(up_to)))
                     .await?;
                 said = Some((up_to, Instant::now()));

@@ -263,6 +263,7 @@ async fn a_node_gets_what_it_lacks_or_holds_otherwise_and_hears_what_the_centre_
             match hear(&mut feed).await {
                 FeedMessage::Instead(entry) | FeedMessage::Entry(entry) => entries.push(*entry),
                 FeedMessage::Gone(keys) => gone = keys,
+                FeedMessage::AsOf(_) => {}
                 FeedMessage::UpToDate(_) => return (entries, gone),
             }
         }
@@ -296,6 +297,7 @@ async fn the_feed_brings_the_sealed_paper_and_its_key_only_after_the_release() {
     let up_to = loop {
         match hear(&mut feed).await {
             FeedMessage::Entry(entry) => documents.push(entry.document),
+            FeedMessage::AsOf(_) => {}
             FeedMessage::UpToDate(revision) => break revision,
             other => panic!("{other:?} to an old question"),
         }

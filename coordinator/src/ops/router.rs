@@ -10,8 +10,9 @@ use axum::{
 };
 
 use super::{
-    Api, access, ca, certificates, exported, incidents, keys, logs, marks, own, problem::Problem, receipts,
-    reconciliation, registry, release, reopen, results, roster, sittings, status, unsealed, upgrade, web,
+    Api, access, bundle, ca, certificates, exported, incidents, keys, logs, marks, own, problem::Problem,
+    receipts, reconciliation, registry, release, reopen, results, roster, sittings, status, unsealed,
+    upgrade, web,
 };
 use crate::ops::publish as papers;
 
@@ -25,6 +26,7 @@ pub(crate) fn router(api: Api) -> Router {
             "/api/v1/districts",
             get(registry::districts).post(registry::add_district),
         )
+        .route("/api/v1/districts/{district}/bundle", get(bundle::make))
         .route("/api/v1/nodes", get(registry::nodes))
         .route("/api/v1/nodes/token", post(registry::node_token))
         .route("/api/v1/nodes/{node}", delete(registry::remove_node))

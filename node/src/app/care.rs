@@ -1,4 +1,4 @@
-//! What keeps the node fit over the years: its certificates, its names in the hall, drills, and the other nodes' questions.
+//! What keeps the node fit over the years: its certificates, its names in the hall, drills, bundles, and the other nodes' questions.
 
 use anyhow::Result;
 use daemon::Tasks;
@@ -8,13 +8,15 @@ use tokio::sync::mpsc;
 
 use super::network::{self, Network};
 use crate::{
-    attempts::Book,
+    attempts::Attempts,
+    bundles::{self, Bundles, Exchange},
     config::{DataDirectory, NodeSettings},
+    credentials,
     district_time::DistrictTime,
     drill::Drills,
     feed::Feed,
     http::listener::KEY_FILE,
-    names, neighbours,
+    join, names, neighbours,
     place::Mover,
     renewal::{self, CertificateFiles, Renewal},
     status::CareParts,
@@ -26,7 +28,7 @@ pub(super) struct Ground<'a> {
     pub(super) endpoint: &'a Endpoint,
     pub(super) network: &'a Network,
     pub(super) served: Option<InUse>,
-    pub(super) known: (&'a Feed, &'a Book, &'a DistrictTime),
+    pub(super) known: (&'a Feed, &'a Attempts, &'a DistrictTime),
     pub(super) errands: mpsc::Receiver<(NodeId, Open, FramedStream)>,
 }
 
@@ -38,7 +40,8 @@ impl Ground<'_> {
         settings: &NodeSettings,
         tasks: &Tasks,
     ) -> Result<(Renewal, Mover, CareParts)> {
-        let ((feed, book, time), uplink) = (self.known, &self.network.uplink);
+        let ((feed, attempts, time), uplink) = (self.known, &self.network.uplink);
+        let book = attempts.book();
         let files = CertificateFiles::new(data.identity(), self.endpoint.clone(), self.served.clone());
         let certificates = renewal::Parts {
             files: files.clone(),
@@ -61,11 +64,27 @@ impl Ground<'_> {
         });
         names::start(&settings.names, book.own(), feed.clone(), tasks);
         let drills = Drills::start(feed.clone(), book.clone(), time.clone(), uplink.clone(), tasks);
-        neighbours::start(self.errands, feed.clone(), drills.clone(), tasks);
+        let bundles = Bundles::open(bundles::Parts {
+            data: data.0.clone(),
+            credentials: credentials::load(&data.identity())?,
+            signing_key: join::load_signing_key(&data.identity())?,
+            feed: feed.clone(),
+            time: time.clone(),
+            disk: attempts.log().disk().clone(),
+        });
+        let exchange = Exchange::start(bundles, book.own(), self.endpoint.clone(), tasks);
+        neighbours::start(
+            self.errands,
+            feed.clone(),
+            drills.clone(),
+            exchange.clone(),
+            tasks,
+        );
         let care = CareParts {
             endpoint: self.endpoint.clone(),
             web,
             drills,
+            exchange,
         };
         Ok((
             renewal::start(certificates, tasks)?,

@@ -133,6 +133,22 @@ impl TimeCore {
         self
     }
 
+    /// It is at least this late, by the centre's signed word. A machine that has never been told the time goes on from there, as if it had been
+    /// off since: its own clock counts only once somebody confirms it.
+    pub fn not_before(&mut self, monotonic_ms: u64, wall_ms: i64, at: Instant) {
+        if self.confirmed.is_none() && matches!(self.start, Start::Wall) {
+            let floor = Floor {
+                at,
+                wall_ms: at.0,
+                error_ms: CLOCKS_APART_MAX_MS,
+            };
+            *self = Self {
+                known: self.known,
+                ..Self::new(monotonic_ms, wall_ms, Some(floor))
+            };
+        }
+    }
+
     /// District time now; it never runs back.
     pub fn now(&mut self, monotonic_ms: u64) -> Instant {
         self.last = self.last.max(self.told().at(monotonic_ms));

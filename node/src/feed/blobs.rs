@@ -122,6 +122,14 @@ impl Blobs {
         Ok(())
     }
 
+    /// Makes a whole blob durable. `hash` is that of these bytes.
+    pub(super) fn put(&self, hash: Hash, blob: &Bytes) -> io::Result<()> {
+        whole_file::replace(&self.path(hash), blob)?;
+        self.discard(hash);
+        self.remember(hash, blob);
+        Ok(())
+    }
+
     /// Writes blobs anew that somebody deleted, as far as they are remembered; the others are fetched again.
     pub(super) fn put_back(&self) -> io::Result<()> {
         let known: Vec<(Hash, Bytes)> = {

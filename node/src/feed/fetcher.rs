@@ -44,15 +44,15 @@ pub(super) async fn fetch_for_ever(feed: Feed, uplink: Uplink, retry: Duration) 
     let mut changes = feed.changes();
     loop {
         changes.borrow_and_update();
-        let missing = feed.missing_blobs();
-        if missing.is_empty() {
+        if feed.missing_blobs().is_empty() {
             // Either a new announcement or the time to look again.
             let _ = timeout(LOOK_AGAIN, changes.changed()).await;
             continue;
         }
         let connection = uplink.connection().await;
         let mut all_came = true;
-        for hash in missing {
+        // Asked anew: a bundle may have brought them while the line was down.
+        for hash in feed.missing_blobs() {
             match fetch(&feed, &connection, hash).await {
                 Ok(()) => tracing::info!(%hash, "a blob is on this disk"),
                 Err(error) => {
@@ -79,6 +79,11 @@ async fn fetch(feed: &Feed, connection: &Connection, hash: Hash) -> Result<(), F
         match answer {
             Some(BlobAnswer::Chunk(chunk)) if chunk.len() > BLOB_CHUNK_BYTES => {
                 return Err(FetchError::ChunkTooLong(chunk.len()));
+            }
+            // A bundle has brought it meanwhile.
+            Some(_) if feed.blob(hash).is_some() => {
+                feed.shared.blobs.discard(hash);
+                return Ok(());
             }
             Some(BlobAnswer::Chunk(chunk)) => {
                 let feed = feed.clone();

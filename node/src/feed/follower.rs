@@ -9,6 +9,7 @@ use protocol::{
     feed::{DocumentKey, FeedEntry, HeldDocument},
     ids::Revision,
     sitting::Sitting,
+    time::Instant,
     wire::centre::{FORMER_KEYS_SINCE, FeedMessage, GATES_SINCE, HELD_SINCE, LOST_MAX, Open},
 };
 use serde::{Deserialize, Serialize};
@@ -46,6 +47,8 @@ pub(super) enum FollowError {
     Silent,
     #[error("the centre ended the feed")]
     Ended,
+    #[error("a bundle has changed the documents that the centre compared")]
+    Overtaken,
     #[error(transparent)]
     Disk(#[from] FeedError),
 }
@@ -71,7 +74,7 @@ async fn follow_for_ever(feed: Feed, uplink: Uplink, retry: Duration) -> FeedErr
         match follow(&feed, &connection).await {
             Err(FollowError::Disk(error)) => return error,
             Err(FollowError::Silent) => connection.close("the feed fell silent"),
-            Err(error @ (FollowError::Stream(_) | FollowError::Ended)) => {
+            Err(error @ (FollowError::Stream(_) | FollowError::Ended | FollowError::Overtaken)) => {
                 tracing::debug!(%error, "the feed's stream ended");
             }
             Ok(never) => match never {},
@@ -83,13 +86,17 @@ async fn follow_for_ever(feed: Feed, uplink: Uplink, retry: Duration) -> FeedErr
 async fn follow(feed: &Feed, connection: &Connection) -> Result<std::convert::Infallible, FollowError> {
     let mut stream = connection.open().await.map_err(StreamError::from)?;
     let sends_gates = connection.protocol_version() >= GATES_SINCE;
-    let held = {
+    let (imports, held) = {
         let feed = feed.clone();
-        disk_work(move || feed.held()).await
+        disk_work(move || {
+            let imports = feed.imports();
+            (*imports, feed.held())
+        })
+        .await
     };
     // What still comes on the link on which this node was dismissed does not make it a member again.
     let had_left = feed.catalogue().has_left;
-    let mut batch = Batch::beside(&held);
+    let mut batch = Batch::beside(&held, imports);
     let open = if connection.protocol_version() >= HELD_SINCE {
         Open::Follow(held)
     } else {
@@ -97,10 +104,19 @@ async fn follow(feed: &Feed, connection: &Connection) -> Result<std::convert::In
         Open::Feed { after }
     };
     stream.send_message(&open).await?;
+    // Where a bundle told of their loss, the centre has not seen them yet.
+    let lapsed: Vec<_> = feed
+        .catalogue()
+        .lapsed
+        .iter()
+        .copied()
+        .map(DocumentKey::Sitting)
+        .collect();
+    show_lost(feed, connection, &lapsed).await?;
     let ended = receive(feed, connection, &mut stream, &mut batch, (sends_gates, had_left)).await;
     if batch.instead.is_empty() {
         // What came before the line broke off need not come again.
-        store(feed, &mut batch).await?;
+        store(feed, &mut batch, None).await?;
     }
     ended
 }
@@ -112,6 +128,7 @@ async fn receive(
     batch: &mut Batch,
     (sends_gates, had_left): (bool, bool),
 ) -> Result<std::convert::Infallible, FollowError> {
+    let mut as_of = None;
     loop {
         let message = timeout(SILENCE_MAX, stream.recv_message())
             .await
@@ -130,6 +147,10 @@ async fn receive(
                 batch.gone = documents;
                 false
             }
+            Some(FeedMessage::AsOf(at)) => {
+                as_of = Some(at);
+                false
+            }
             Some(FeedMessage::UpToDate(revision)) => {
                 tracing::trace!(revision = revision.0, "the feed is up to date");
                 true
@@ -137,7 +158,7 @@ async fn receive(
             None => return Err(FollowError::Ended),
         };
         if is_caught_up || batch.newer.len() >= BATCH_MAX {
-            store(feed, batch).await?;
+            store(feed, batch, as_of.take()).await?;
             if is_caught_up && sends_gates {
                 mark(feed).await?;
             }
@@ -202,11 +223,14 @@ struct Batch {
     gone: Vec<DocumentKey>,
     /// The newest that this node held when it asked.
     known: Revision,
+    /// [`Feed::imports`] when it asked.
+    imports: u64,
 }
 
 impl Batch {
-    fn beside(held: &[HeldDocument]) -> Self {
+    fn beside(held: &[HeldDocument], imports: u64) -> Self {
         Self {
+            imports,
             newer: Vec::new(),
             instead: Vec::new(),
             gone: Vec::new(),
@@ -225,15 +249,61 @@ impl Batch {
     }
 }
 
-async fn store(feed: &Feed, batch: &mut Batch) -> Result<(), FeedError> {
+/// `as_of` is the centre's time, where it has said that this is all.
+async fn store(feed: &Feed, batch: &mut Batch, as_of: Option<Instant>) -> Result<(), FollowError> {
     let (newer, instead) = (take(&mut batch.newer), take(&mut batch.instead));
-    let gone = take(&mut batch.gone);
+    let (gone, asked_at) = (take(&mut batch.gone), batch.imports);
     let feed = feed.clone();
     disk_work(move || {
+        // On a slow line, what the centre sent minutes ago may be older than a bundle that came since.
+        let imports = feed.imports();
+        if *imports != asked_at {
+            return Err(FollowError::Overtaken);
+        }
         if !instead.is_empty() || !gone.is_empty() {
             feed.set_right(instead, &gone)?;
         }
-        feed.store(newer)
+        feed.store(newer)?;
+        if let Some(at) = as_of {
+            feed.note_as_of(&mut feed.disk(), at);
+        }
+        Ok(())
     })
     .await
+}
+
+#[cfg(test)]
+mod tests {
+    use protocol::ids::CandidateId;
+
+    use super::*;
+    use crate::feed::{
+        Age, Origin,
+        tests::{candidate, page},
+    };
+
+    #[tokio::test]
+    async fn what_was_on_the_line_before_an_import_does_not_undo_it() {
+        let directory = tempfile::tempdir().unwrap();
+        let feed = Feed::open(directory.path()).unwrap();
+        let roster = |revision, name| vec![page(revision, vec![candidate(1, name)])];
+        let name = || feed.catalogue().candidates[&CandidateId(1)].name.clone();
+        let origin = Origin {
+            made: Instant(20_000),
+            revision: Revision(3),
+        };
+        let mut slow = Batch::beside(&[], *feed.imports());
+        slow.instead = roster(2, "Asha");
+        feed.import(origin, roster(3, "Aasha"), origin.made).unwrap();
+        let stored = store(&feed, &mut slow, Some(Instant(10_000))).await;
+        assert!(matches!(stored, Err(FollowError::Overtaken)));
+        assert_eq!(name(), "Aasha");
+
+        // What the centre says after the import counts, and outdates the bundle.
+        let mut next = Batch::beside(&feed.held(), *feed.imports());
+        next.instead = roster(2, "Asha");
+        store(&feed, &mut next, Some(Instant(30_000))).await.unwrap();
+        assert_eq!(name(), "Asha");
+        assert_eq!(feed.age_of(origin, Instant(40_000)), Age::Outdated);
+    }
 }

@@ -57,7 +57,9 @@ fn failures(
     let mut failures: Vec<String> = gate.versions.refuses(program).into_iter().collect();
     let mut needs = |holds: bool, what: &str| {
         if !holds {
-            failures.push(format!("{what}: it comes while the WAN is up"));
+            failures.push(format!(
+                "{what}: it comes while the WAN is up, or with a new bundle"
+            ));
         }
     };
     needs(

@@ -16,12 +16,12 @@ use protocol::{
 use super::*;
 use crate::testbed::{Cluster, Coordinator, district, local, tasks, until, uplink_to};
 
-const PAPER: PaperRef = PaperRef {
+pub(super) const PAPER: PaperRef = PaperRef {
     paper: PaperId(1),
     version: PaperVersion(1),
 };
 
-fn candidate(number: u32, name: &str) -> Candidate {
+pub(super) fn candidate(number: u32, name: &str) -> Candidate {
     Candidate {
         id: CandidateId(number),
         district: DistrictId(1),
@@ -33,7 +33,7 @@ fn candidate(number: u32, name: &str) -> Candidate {
     }
 }
 
-fn page(revision: u64, candidates: Vec<Candidate>) -> FeedEntry {
+pub(super) fn page(revision: u64, candidates: Vec<Candidate>) -> FeedEntry {
     FeedEntry {
         revision: Revision(revision),
         document: Document::Roster(RosterPage { page: 0, candidates }),

@@ -20,13 +20,14 @@ use upkeep::Hindrance;
 
 use super::{Port, said};
 use crate::{
+    bundles::Exchange,
     drill::Drills,
     hindrances,
     neighbours::{self, Unanswered},
     web::{self, Web},
 };
 
-/// What these two work with.
+/// What these two, and the import of a bundle, work with.
 #[derive(Clone)]
 pub struct CareParts {
     /// Dials the other nodes.
@@ -35,6 +36,8 @@ pub struct CareParts {
     pub web: Option<Web>,
     /// This node's part in drills.
     pub drills: Drills,
+    /// Imports bundles and passes them on.
+    pub exchange: Exchange,
 }
 
 /// What somebody needs to know who looks after this node. The command that reads it may be of the next version.

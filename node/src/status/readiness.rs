@@ -18,7 +18,7 @@ pub(super) fn not_ready(parts: &Parts) -> Vec<String> {
         );
     } else if catalogue.district.is_none() {
         reasons.push(
-            "the district's data has not come from the centre yet: check the WAN and link.coordinators"
+            "the district's data has not come from the centre yet: check the WAN and link.coordinators, or import a bundle: pariksha-node feed import"
                 .into(),
         );
     }
@@ -29,7 +29,7 @@ pub(super) fn not_ready(parts: &Parts) -> Vec<String> {
         .count();
     if missing > 0 {
         reasons.push(format!(
-            "{missing} sealed papers have not come yet: they are fetched while the WAN is up"
+            "{missing} sealed papers have not come yet: they are fetched while the WAN is up, or come with a bundle"
         ));
     }
     reasons.extend(parts.feed.not_ready(env!("CARGO_PKG_VERSION"), parts.time.now()));

@@ -75,6 +75,7 @@ async fn no_page_gives_the_operator_port_a_command() {
         "attempts/reopen",
         "clock/confirm",
         "drill",
+        "feed",
         "move",
         "renewal/request",
         "renewal/take",

@@ -11,8 +11,9 @@ use rustls_pki_types::CertificateDer;
 /// documents it holds. Since 5 the feed carries the tokens' former keys, a node may say that it is reached elsewhere, and coordinators
 /// know the commands that wait for the end of an upgrade. Since 6 the CA can be replaced, a node says what certificates it has, and
 /// the centre can have exams opened again. Since 7 the feed carries certificates for browsers, and nodes look at each other and hold
-/// drills.
+/// drills. Since 8 nodes pass bundles on, and the feed says the centre's time.
 pub const MEMBER_PROTOCOLS: &[&str] = &[
+    "pariksha/8",
     "pariksha/7",
     "pariksha/6",
     "pariksha/5",

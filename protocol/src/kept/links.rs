@@ -161,6 +161,12 @@ fn nodes_of_a_district() {
         // Since then
         ("03", peer::Open::Look),
         ("040402 03x32 01", peer::Open::Drill(drill())),
+        ("0503504b42", peer::Open::Bundle(Bytes::from_static(b"PKB"))),
+    ]);
+    check_variants(&[
+        ("00", peer::BundleAnswer::Wanted),
+        ("01", peer::BundleAnswer::Held),
+        ("02026e6f", peer::BundleAnswer::Refused("no".into())),
     ]);
     check_variants(&[
         ("00", peer::DrillStage::Sitting),
@@ -371,6 +377,7 @@ fn the_feed_blobs_and_frames() {
             "03010201",
             centre::FeedMessage::Gone(vec![DocumentKey::Roster(1)]),
         ),
+        ("0402", centre::FeedMessage::AsOf(Instant(1))),
     ]);
     check_variants(&[
         (

@@ -229,6 +229,9 @@ pub enum FeedMessage {
     Instead(Box<FeedEntry>) = 2,
     /// Documents that the centre does not have.
     Gone(Vec<DocumentKey>) = 3,
+    /// The centre's time at which the [`Self::UpToDate`] that follows was true. A node compares it with the time of a bundle. Since
+    /// [`crate::feed::BUNDLES_SINCE`].
+    AsOf(Instant) = 4,
 }
 
 /// From the coordinator, on a blob stream.

@@ -37,6 +37,20 @@ pub enum Open {
     Look = 3,
     /// The other side is to take part in a drill; answered by a `Result<(), String>`.
     Drill(Drill) = 4,
+    /// Offers the bundle with this [head](crate::bundle::Head); answered by a [`BundleAnswer`]. Since [`crate::feed::BUNDLES_SINCE`].
+    Bundle(Bytes) = 5,
+}
+
+/// What a node says to a bundle that it is offered.
+#[numbered]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum BundleAnswer {
+    /// The opener is to send the whole file, as messages of plain bytes, and finish the stream. Another answer follows.
+    Wanted = 0,
+    /// The node has all that the bundle holds, or something newer.
+    Held = 1,
+    /// The node cannot take it; why, in words for people.
+    Refused(String) = 2,
 }
 
 /// How a node looks from another one.

@@ -74,6 +74,8 @@ pub fn wire(bytes: &[u8]) {
     reads_back::<centre::BlobAnswer>(bytes);
     reads_back::<centre::FramesAnswer>(bytes);
     reads_back::<peer::Open>(bytes);
+    reads_back::<peer::BundleAnswer>(bytes);
+    reads_back::<protocol::bundle::BundleHeader>(bytes);
     reads_back::<peer::CopyFrame>(bytes);
     reads_back::<peer::Copied>(bytes);
     reads_back::<peer::Logs>(bytes);

@@ -82,7 +82,7 @@ async fn serve_stream(
             stream.send_message(&Logs { logs: on_disk.logs() }).await?;
             Ok(stream.finish()?)
         }
-        Some(errand @ (Open::Look | Open::Drill(_))) => {
+        Some(errand @ (Open::Look | Open::Drill(_) | Open::Bundle(_))) => {
             // One that finds no room is refused by being dropped.
             let _ = errands.try_send((peer, errand, stream));
             Ok(())

@@ -39,3 +39,20 @@ async fn a_peer_hands_over_its_own_log_alone() {
     assert!(reason.contains("same district"), "{reason}");
     one.stop().await;
 }
+
+/// Its first stream is read, because it may offer a bundle.
+#[tokio::test(flavor = "multi_thread")]
+async fn a_node_that_the_directory_lacks_gets_no_copy_taken() {
+    let (pair, [one, _two]) = Pair::new();
+    let one = pair.start(1, one, TestLog::create(pair.directory(1), 1, 1));
+    let stranger = pair.cluster.endpoint(PeerName::Node(8), 0);
+    let address = one.endpoint.local_addr().unwrap();
+    let link = stranger.connect(address, Expect::AnyNode).await.unwrap();
+    let own = LogId {
+        node: NodeId(8),
+        incarnation: Incarnation(5),
+    };
+    assert_eq!(copied(&link, own).await, None);
+    assert!(link.closed().await.to_string().contains("same district"));
+    one.stop().await;
+}

@@ -1,0 +1,137 @@
+//! One import, from the first byte to the kept file. Beside the documents, which the feed holds in memory anyway, it holds one paper at a
+//! time.
+
+use std::{
+    fs::{self, File},
+    io::{self, BufReader},
+    path::{Path, PathBuf},
+    pin::pin,
+};
+
+use bytes::Bytes;
+use futures::{Stream, StreamExt, TryStreamExt};
+use protocol::{
+    bundle::{BundleError, BundleReader, FileKey, HEAD_BYTES_MAX, Head, Part},
+    feed::FeedEntry,
+    hash::Hash,
+};
+use store::whole_file;
+use tokio::{io::AsyncWriteExt, sync::OwnedMutexGuard};
+
+use super::{Bundles, ImportError, Imported, origin};
+use crate::{disk_work::disk_work, feed::Age};
+
+/// The turn to import, and the file that comes in. Unless that was kept, it is deleted however the import ends.
+struct Incoming {
+    path: PathBuf,
+    _turn: OwnedMutexGuard<()>,
+}
+
+impl Drop for Incoming {
+    fn drop(&mut self) {
+        let _ = fs::remove_file(&self.path);
+    }
+}
+
+impl Bundles {
+    /// Imports the file whose bytes these are. Once the last has come, the import goes on to its end also where the caller stops waiting.
+    pub async fn import(
+        &self,
+        chunks: impl Stream<Item = io::Result<Bytes>>,
+    ) -> Result<Imported, ImportError> {
+        let mut chunks = pin!(chunks.map_err(BundleError::Unreadable).fuse());
+        let mut beginning = Vec::new();
+        while beginning.len() < HEAD_BYTES_MAX
+            && let Some(chunk) = chunks.try_next().await?
+        {
+            beginning.extend_from_slice(&chunk);
+        }
+        let (head, key) = self.admit(&beginning)?;
+        let incoming = Incoming {
+            _turn: self.shared.importing.clone().lock_owned().await,
+            path: self.incoming_path(),
+        };
+        self.check_room(&head)?;
+        let mut file = tokio::fs::File::create(&incoming.path).await?;
+        let (mut left, mut next) = (head.file_bytes(), Some(Bytes::from(beginning)));
+        while let Some(chunk) = next {
+            left = left
+                .checked_sub(chunk.len() as u64)
+                .ok_or(BundleError::Damaged(head.file_bytes()))?;
+            file.write_all(&chunk).await?;
+            next = chunks.try_next().await?;
+        }
+        // Only this reports a failure of the last write.
+        file.flush().await?;
+        file.sync_all().await?;
+        let this = self.clone();
+        disk_work(move || this.apply(&incoming, head, &key)).await
+    }
+
+    pub(super) fn read(&self, path: &Path) -> Result<BundleReader<BufReader<File>>, ImportError> {
+        let file = BufReader::new(File::open(path)?);
+        Ok(BundleReader::open(file, &self.credentials()?.cluster)?)
+    }
+
+    fn apply(&self, incoming: &Incoming, head: Head, key: &FileKey) -> Result<Imported, ImportError> {
+        let (parts, header) = (&self.shared.parts, &head.header);
+        let entries = self.verify(&incoming.path, key)?;
+        let now = self.now();
+        // Before the documents: no sitting appears without its paper, and no exam begins by a clock that nobody has looked at.
+        let papers_added = self.import_papers(&incoming.path, key, parts.feed.age_of(origin(&head), now))?;
+        parts.time.not_before(header.made);
+        let (age, documents_changed) = parts.feed.import(origin(&head), entries, now)?;
+        tracing::info!(made = %header.made, ?age, documents_changed, papers_added, "a bundle was imported");
+        let imported = Imported {
+            district: header.district_name.clone(),
+            made: header.made,
+            contents: header.contents,
+            older: age != Age::Latest,
+            documents_changed,
+            papers_added,
+        };
+        let kept_made = self.shared.kept.borrow().as_ref().map(|kept| kept.header.made);
+        if (age == Age::Latest && documents_changed > 0) || kept_made <= Some(header.made) {
+            match self.keep(incoming) {
+                Ok(()) => drop(self.shared.kept.send_replace(Some(head))),
+                Err(error) => {
+                    tracing::warn!(%error, "the bundle cannot be kept for the district's other nodes");
+                }
+            }
+        }
+        Ok(imported)
+    }
+
+    /// Checks the file to its end, and gives its documents.
+    fn verify(&self, path: &Path, key: &FileKey) -> Result<Vec<FeedEntry>, ImportError> {
+        let mut reader = self.read(path)?;
+        let mut entries = Vec::new();
+        while let Some(piece) = reader.next_piece()? {
+            if let Part::Document(entry) = piece.decrypt(key)? {
+                entries.push(*entry);
+            }
+        }
+        Ok(entries)
+    }
+
+    /// Even an outdated bundle may have a paper that a slow line has only announced.
+    fn import_papers(&self, path: &Path, key: &FileKey, age: Age) -> Result<usize, ImportError> {
+        let feed = &self.shared.parts.feed;
+        let (mut reader, missing) = (self.read(path)?, feed.missing_blobs());
+        let mut added = 0;
+        while let Some(piece) = reader.next_piece()? {
+            if !piece.is_document()
+                && let Part::Paper(sealed) = piece.decrypt(key)?
+                && (age != Age::Outdated || missing.contains(&Hash::blake3(&sealed)))
+            {
+                added += usize::from(feed.import_paper(&sealed)?);
+            }
+        }
+        Ok(added)
+    }
+
+    fn keep(&self, incoming: &Incoming) -> io::Result<()> {
+        fs::rename(&incoming.path, self.kept_path())?;
+        whole_file::sync_parent(&self.kept_path())
+    }
+}

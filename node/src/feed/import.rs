@@ -1,0 +1,133 @@
+//! Takes the documents and papers of a bundle into the feed. Called by [`crate::bundles`] once the whole file was verified. An older bundle
+//! must never undo something newer; `docs/decisions/0030` explains the rule.
+
+#[cfg(test)]
+mod tests;
+
+use std::{
+    collections::BTreeSet,
+    sync::{MutexGuard, PoisonError},
+};
+
+use bytes::Bytes;
+use protocol::{
+    feed::{DocumentKey, FeedEntry},
+    hash::Hash,
+    ids::Revision,
+    time::Instant,
+};
+
+use super::{Disk, Feed, FeedError, as_of::AsOf};
+
+/// Times of the centre that are closer than this have no order: coordinators' clocks differ, and each may lag a little.
+const CLOSE_MS: i64 = 5_000;
+
+/// A time that is further ahead of this node's comes from a wrong clock, here or there. Believed, it would bar all later bundles.
+const AHEAD_MAX_MS: i64 = 3_600_000;
+
+/// Where a bundle stands in the centre's history.
+#[derive(Debug, Clone, Copy)]
+pub struct Origin {
+    /// When it was made, by the centre's clock.
+    pub made: Instant,
+    /// The centre's revision then.
+    pub revision: Revision,
+}
+
+/// How a bundle compares with what the node holds.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Age {
+    /// The node has had the whole feed since. No document is taken.
+    Outdated,
+    /// The node has some newer documents, but perhaps not all older ones. A document is taken where its revision is higher.
+    Overlapping,
+    /// It is the centre's latest word. It replaces the feed, as the centre does on the line.
+    Latest,
+}
+
+/// `held` is the revision of the node's newest document.
+fn age(bundle: Origin, held: Revision, as_of: Option<AsOf>, now: Instant) -> Age {
+    let timed = as_of.filter(|as_of| as_of.at.max(bundle.made).since_ms(now) <= AHEAD_MAX_MS);
+    match timed {
+        Some(as_of) if as_of.at.since_ms(bundle.made) > CLOSE_MS => Age::Outdated,
+        Some(as_of) if bundle.made.since_ms(as_of.at) > CLOSE_MS && as_of.revision == held => Age::Latest,
+        _ if bundle.revision >= held => Age::Latest,
+        _ => Age::Overlapping,
+    }
+}
+
+impl Feed {
+    /// How a bundle compares with the feed just now. May wait for the disk.
+    pub fn age_of(&self, bundle: Origin, now: Instant) -> Age {
+        let disk = self.disk();
+        age(bundle, self.catalogue().revision, disk.as_of.get(), now)
+    }
+
+    /// Takes what is newer among a bundle's documents, all of it or none. Gives how many documents changed. Blocks on the disk.
+    pub fn import(
+        &self,
+        bundle: Origin,
+        mut entries: Vec<FeedEntry>,
+        now: Instant,
+    ) -> Result<(Age, usize), FeedError> {
+        let mut imports = self.imports();
+        let mut disk = self.disk();
+        let age = age(bundle, self.catalogue().revision, disk.as_of.get(), now);
+        let gone = match age {
+            Age::Latest => disk.missing_from(&entries),
+            Age::Outdated | Age::Overlapping => Vec::new(),
+        };
+        entries.retain(|entry| {
+            let key = entry.document.key();
+            let (held, has_lapsed) = (disk.documents.get(&key), disk.lapsed.contains(&key));
+            match age {
+                Age::Outdated => false,
+                Age::Overlapping => !has_lapsed && held.is_none_or(|held| held.revision < entry.revision),
+                Age::Latest => has_lapsed || held != Some(entry),
+            }
+        });
+        let changed = entries.len() + gone.len();
+        if changed > 0 {
+            *imports += 1;
+            self.rewrite(&mut disk, &entries, &gone)?;
+        }
+        if age == Age::Latest {
+            self.note_as_of(&mut disk, bundle.made);
+        }
+        Ok((age, changed))
+    }
+
+    /// Makes a sealed paper durable, unless it is here. Says whether it was new. Blocks on the disk.
+    pub fn import_paper(&self, sealed: &Bytes) -> Result<bool, FeedError> {
+        let hash = Hash::blake3(sealed);
+        if self.blob(hash).is_some() {
+            return Ok(false);
+        }
+        let path = "blobs".into();
+        let stored = self.shared.blobs.put(hash, sealed);
+        stored
+            .map(|()| true)
+            .map_err(|source| FeedError::File { path, source })
+    }
+
+    /// How many imports have changed documents. Taken before the disk's lock; while it is held, no import begins.
+    pub(super) fn imports(&self) -> MutexGuard<'_, u64> {
+        self.shared.imports.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// What is held now was the whole feed at this time of the centre.
+    pub(super) fn note_as_of(&self, disk: &mut Disk, at: Instant) {
+        let revision = self.catalogue().revision;
+        disk.as_of.set(AsOf { at, revision });
+    }
+}
+
+impl Disk {
+    /// The held documents that these lack, but for those that have lapsed before.
+    fn missing_from(&self, entries: &[FeedEntry]) -> Vec<DocumentKey> {
+        let listed: BTreeSet<DocumentKey> = entries.iter().map(|entry| entry.document.key()).collect();
+        let held = self.documents.keys().copied();
+        held.filter(|key| !listed.contains(key) && !self.lapsed.contains(key))
+            .collect()
+    }
+}

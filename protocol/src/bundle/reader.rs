@@ -1,0 +1,211 @@
+//! Reads a bundle piece by piece. Nothing is handed out before the cluster's signature over it was checked.
+
+use std::io::Read;
+
+use bytes::Bytes;
+use ed25519_dalek::SigningKey;
+
+use super::{
+    BundleError, BundleHeader, HEAD_BYTES_MAX, HEAD_CONTEXT, LENGTH_BYTES, MAGIC, PIECE_CONTEXT, Part,
+    SIGNATURE_BYTES, TAG_BYTES, VERSION,
+    cipher::{self, FileKey},
+    signed_text,
+};
+use crate::{
+    checkpoint::{PublicKey, is_signed_by},
+    cluster::{ClusterKeys, Endorsement},
+    codec,
+    feed::BUNDLES_SINCE,
+    hash::Hash,
+    limits::BLOB_BYTES_MAX,
+};
+
+/// The beginning of a bundle, with a signature that was found good.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Head {
+    /// What it says.
+    pub header: BundleHeader,
+    /// As it stands in the file. No two bundles have the same.
+    pub bytes: Bytes,
+}
+
+/// A piece that the cluster signed, still encrypted.
+#[derive(Debug)]
+pub struct Piece {
+    index: u32,
+    offset: u64,
+    is_document: bool,
+    encrypted: Vec<u8>,
+}
+
+/// A bundle that is being read.
+#[derive(Debug)]
+pub struct BundleReader<R> {
+    source: Source<R>,
+    head: Head,
+    id: Hash,
+    signer: PublicKey,
+    next: u32,
+}
+
+/// Knows how far it was read, for errors.
+#[derive(Debug)]
+struct Source<R> {
+    inner: R,
+    offset: u64,
+}
+
+// === impl Head ===
+
+impl Head {
+    /// Reads the head from the first bytes of a file.
+    pub fn parse(bytes: &[u8], cluster: &ClusterKeys) -> Result<Self, BundleError> {
+        Ok(BundleReader::open(bytes, cluster)?.head)
+    }
+
+    /// The length of the whole file.
+    pub fn file_bytes(&self) -> u64 {
+        self.header.body_bytes.saturating_add(self.bytes.len() as u64)
+    }
+
+    /// The file's key, for the node with this endorsement and this secret key.
+    pub fn key_for(&self, node: &Endorsement, secret: &SigningKey) -> Result<FileKey, BundleError> {
+        let header = &self.header;
+        if header.district != node.district {
+            return Err(BundleError::OtherDistrict(header.district_name.clone()));
+        }
+        let own = header.recipients.iter().find(|one| one.node == node.node);
+        own.and_then(|own| cipher::unwrap(&own.wrapped_key, &header.ephemeral, secret))
+            .ok_or_else(|| BundleError::NotARecipient(header.recipient_names().join(", ")))
+    }
+}
+
+// === impl Piece ===
+
+impl Piece {
+    /// Whether it is a document, and no sealed paper.
+    pub fn is_document(&self) -> bool {
+        self.is_document
+    }
+
+    /// What it holds.
+    pub fn decrypt(self, key: &FileKey) -> Result<Part, BundleError> {
+        let damaged = || BundleError::Damaged(self.offset);
+        let plain = key.decrypt(self.index, self.encrypted).ok_or_else(damaged)?;
+        if !self.is_document {
+            return Ok(Part::Paper(plain.into()));
+        }
+        let (since, encoded) = plain.split_first_chunk().ok_or_else(damaged)?;
+        match codec::decode(encoded) {
+            Ok(entry) => Ok(Part::Document(entry)),
+            Err(_) if u16::from_be_bytes(*since) > BUNDLES_SINCE => Ok(Part::Unknown),
+            Err(_) => Err(damaged()),
+        }
+    }
+}
+
+// === impl BundleReader ===
+
+impl<R: Read> BundleReader<R> {
+    /// Reads the head, and checks that this cluster signed it.
+    pub fn open(inner: R, cluster: &ClusterKeys) -> Result<Self, BundleError> {
+        let mut source = Source { inner, offset: 0 };
+        let mut bytes = source.up_to(MAGIC.len())?;
+        if !MAGIC.as_bytes().starts_with(&bytes) {
+            return Err(BundleError::NotABundle);
+        }
+        let [version] = source.array()?;
+        if version != VERSION {
+            return Err(BundleError::Version(version));
+        }
+        let length: [u8; LENGTH_BYTES] = source.array()?;
+        bytes.push(version);
+        bytes.extend(length);
+        let length = u32::from_be_bytes(length) as usize;
+        if length > HEAD_BYTES_MAX - bytes.len() - SIGNATURE_BYTES {
+            return Err(BundleError::Damaged(0));
+        }
+        let encoded = source.exactly(length)?;
+        let signature: [u8; SIGNATURE_BYTES] = source.array()?;
+        let header: BundleHeader = codec::decode(&encoded).map_err(|_| BundleError::Damaged(0))?;
+        bytes.extend(encoded);
+        if header.cluster != cluster.id() {
+            return Err(BundleError::OtherCluster);
+        }
+        if !is_signed_by(&cluster.signing, HEAD_CONTEXT, &bytes, &signature) {
+            return Err(BundleError::Damaged(0));
+        }
+        bytes.extend(signature);
+        Ok(Self {
+            source,
+            id: Hash::blake3(&bytes),
+            head: Head {
+                header,
+                bytes: bytes.into(),
+            },
+            signer: cluster.signing,
+            next: 0,
+        })
+    }
+
+    /// What the bundle says of itself.
+    pub fn head(&self) -> &Head {
+        &self.head
+    }
+
+    /// `None` once all pieces were read and nothing follows them: then the file is whole.
+    pub fn next_piece(&mut self) -> Result<Option<Piece>, BundleError> {
+        let (header, index, offset) = (&self.head.header, self.next, self.source.offset);
+        let damaged = Err(BundleError::Damaged(offset));
+        if index == header.documents.saturating_add(header.contents.papers) {
+            return if self.source.up_to(1)?.is_empty() {
+                Ok(None)
+            } else {
+                damaged
+            };
+        }
+        let length = u32::from_be_bytes(self.source.array()?) as usize;
+        let end = self.source.offset + length as u64 + SIGNATURE_BYTES as u64;
+        if length > BLOB_BYTES_MAX + TAG_BYTES || end > self.head.file_bytes() {
+            return damaged;
+        }
+        let encrypted = self.source.exactly(length)?;
+        let signature: [u8; SIGNATURE_BYTES] = self.source.array()?;
+        let text = signed_text(self.id, index, &encrypted);
+        if !is_signed_by(&self.signer, PIECE_CONTEXT, &text, &signature) {
+            return damaged;
+        }
+        self.next += 1;
+        Ok(Some(Piece {
+            index,
+            offset,
+            is_document: index < header.documents,
+            encrypted,
+        }))
+    }
+}
+
+// === impl Source ===
+
+impl<R: Read> Source<R> {
+    fn up_to(&mut self, length: usize) -> Result<Vec<u8>, BundleError> {
+        let mut bytes = Vec::new();
+        let mut bounded = (&mut self.inner).take(length as u64);
+        bounded.read_to_end(&mut bytes).map_err(BundleError::Unreadable)?;
+        self.offset += bytes.len() as u64;
+        Ok(bytes)
+    }
+
+    fn exactly(&mut self, length: usize) -> Result<Vec<u8>, BundleError> {
+        let bytes = self.up_to(length)?;
+        if bytes.len() < length {
+            return Err(BundleError::CutOff(self.offset));
+        }
+        Ok(bytes)
+    }
+
+    fn array<const N: usize>(&mut self) -> Result<[u8; N], BundleError> {
+        let bytes = self.up_to(N)?;
+        bytes.try_into().map_err(|_| BundleError::CutOff(self.offset))
+    }
+}

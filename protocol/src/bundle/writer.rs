@@ -1,0 +1,159 @@
+//! Makes a bundle piece by piece, so that only one encrypted paper is in memory at a time.
+
+use std::{collections::BTreeSet, iter};
+
+use bytes::Bytes;
+use ed25519_dalek::SigningKey;
+
+use super::{
+    BundleError, BundleHeader, Contents, FILE_BYTES_MAX, HEAD_BYTES_MAX, HEAD_CONTEXT, LENGTH_BYTES, MAGIC,
+    PIECE_CONTEXT, Recipient, SIGNATURE_BYTES, TAG_BYTES, VERSION,
+    cipher::{self, FileKey},
+    signed_text,
+};
+use crate::{
+    checkpoint::sign,
+    cluster::ClusterKeys,
+    codec,
+    export::sealing_public_key,
+    feed::{Document, FeedEntry, NodeEntry},
+    hash::Hash,
+    ids::{DistrictId, Revision},
+    time::Instant,
+};
+
+/// A district's feed at one instant.
+#[derive(Debug, Clone)]
+pub struct Snapshot {
+    /// Whose feed it is.
+    pub district: DistrictId,
+    /// That district's name.
+    pub district_name: String,
+    /// The centre's time when it was read.
+    pub made: Instant,
+    /// The centre's revision then.
+    pub revision: Revision,
+    /// All documents, in the order of their revisions. The directory among them says who can read the bundle.
+    pub entries: Vec<FeedEntry>,
+    /// The sealed papers that the documents announce.
+    pub papers: Vec<Bytes>,
+}
+
+/// The secrets that go into one bundle.
+pub struct Secrets {
+    /// The cluster's Ed25519 key.
+    pub signing: SigningKey,
+    /// Random bytes, never used again: the file's key.
+    pub file_key: [u8; 32],
+    /// Random bytes, never used again: the file's X25519 secret.
+    pub ephemeral: [u8; 32],
+}
+
+/// The bytes of the file: its head, then each piece.
+pub fn write(
+    snapshot: Snapshot,
+    cluster: &ClusterKeys,
+    secrets: Secrets,
+) -> Result<impl Iterator<Item = Vec<u8>> + Send + use<>, BundleError> {
+    let documents = snapshot.entries.iter().map(encode);
+    let mut pieces = documents.collect::<Result<Vec<Bytes>, _>>()?;
+    pieces.extend(snapshot.papers.iter().cloned());
+    let length = |piece: &Bytes| (LENGTH_BYTES + piece.len() + TAG_BYTES + SIGNATURE_BYTES) as u64;
+    let ephemeral = sealing_public_key(&secrets.ephemeral).expect("any 32 bytes are an X25519 secret");
+    let header = BundleHeader {
+        cluster: cluster.id(),
+        district: snapshot.district,
+        made: snapshot.made,
+        revision: snapshot.revision,
+        contents: contents(&snapshot),
+        documents: snapshot.entries.len() as u32,
+        body_bytes: pieces.iter().map(length).sum(),
+        ephemeral,
+        recipients: recipients(&snapshot, &secrets, &ephemeral)?,
+        district_name: snapshot.district_name,
+    };
+    let head = head(&header, &secrets.signing)?;
+    let (id, key) = (Hash::blake3(&head), FileKey::new(&secrets.file_key));
+    let pieces = (0..).zip(pieces).map(move |(index, plain)| {
+        let encrypted = key.encrypt(index, plain.into());
+        let signature = sign(
+            &secrets.signing,
+            PIECE_CONTEXT,
+            &signed_text(id, index, &encrypted),
+        );
+        [
+            &(encrypted.len() as u32).to_be_bytes()[..],
+            &encrypted,
+            &signature,
+        ]
+        .concat()
+    });
+    Ok(iter::once(head).chain(pieces))
+}
+
+fn encode(entry: &FeedEntry) -> Result<Bytes, BundleError> {
+    let encoded = codec::encode(entry).map_err(|_| BundleError::TooLarge)?;
+    Ok([&entry.document.since().to_be_bytes()[..], &encoded]
+        .concat()
+        .into())
+}
+
+fn head(header: &BundleHeader, signing: &SigningKey) -> Result<Vec<u8>, BundleError> {
+    let encoded = codec::encode(header).map_err(|_| BundleError::TooLarge)?;
+    let length = (encoded.len() as u32).to_be_bytes();
+    let mut head = [MAGIC.as_bytes(), &[VERSION], &length, &encoded].concat();
+    head.extend(sign(signing, HEAD_CONTEXT, &head));
+    if head.len() > HEAD_BYTES_MAX || head.len() as u64 + header.body_bytes > FILE_BYTES_MAX {
+        return Err(BundleError::TooLarge);
+    }
+    Ok(head)
+}
+
+fn recipients(
+    snapshot: &Snapshot,
+    secrets: &Secrets,
+    ephemeral: &[u8; 32],
+) -> Result<Vec<Recipient>, BundleError> {
+    let listed = snapshot.entries.iter().flat_map(|entry| match &entry.document {
+        Document::Directory(directory) => directory.nodes.as_slice(),
+        _ => &[],
+    });
+    let recipient = |node: &NodeEntry| {
+        let wrapped = cipher::wrap(
+            &secrets.file_key,
+            (&secrets.ephemeral, ephemeral),
+            &node.signing_key,
+        );
+        Ok(Recipient {
+            node: node.id,
+            name: node.name.clone(),
+            wrapped_key: wrapped.ok_or_else(|| BundleError::BadKey(node.name.clone()))?,
+        })
+    };
+    let own = listed.filter(|node| node.district == snapshot.district);
+    let recipients = own.map(recipient).collect::<Result<Vec<_>, BundleError>>()?;
+    if recipients.is_empty() {
+        return Err(BundleError::NoRecipients);
+    }
+    Ok(recipients)
+}
+
+fn contents(snapshot: &Snapshot) -> Contents {
+    let mut contents = Contents::default();
+    let (mut released, mut withdrawn) = (BTreeSet::new(), BTreeSet::new());
+    for entry in &snapshot.entries {
+        match &entry.document {
+            Document::Roster(page) => contents.candidates += page.candidates.len() as u32,
+            Document::Sitting(_) => contents.sittings += 1,
+            Document::Release(release) => released.extend([release.paper]),
+            Document::Withdrawal(withdrawal) => withdrawn.extend([withdrawal.paper]),
+            _ => {}
+        }
+    }
+    Contents {
+        papers: snapshot.papers.len() as u32,
+        released: released.difference(&withdrawn).count() as u32,
+        withdrawn: withdrawn.len() as u32,
+        ..contents
+    }
+}

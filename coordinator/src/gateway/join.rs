@@ -19,7 +19,7 @@ use protocol::{
 };
 use state::{Command, Outcome, State};
 
-use super::{Gateway, ServeError};
+use super::{Gateway, ServeError, place};
 use crate::{authority, evidence};
 
 /// How long a join waits for coordinators that have not said their host names: they look once a second.
@@ -83,7 +83,7 @@ impl Gateway {
         let certificates = self.certificates(&request)?;
         self.learn_coordinators_hosts().await;
         let signing_key = request.signing_key;
-        let command = Command::Admit {
+        let command = Command::AdmitSharingPrivate {
             newcomer: request.newcomer,
             secret_hash: JoinToken::secret_hash(&request.secret),
             link_address: request.link_address,
@@ -93,7 +93,7 @@ impl Gateway {
             https_names: request.https_names,
         };
         let outcome = self.inner.centre.propose("newcomer", command).await;
-        match outcome.map_err(|error| error.to_string())? {
+        match outcome.map_err(|error| place::refusal(request.newcomer, &error))? {
             Outcome::Joined {
                 newcomer,
                 name,

@@ -4,12 +4,31 @@
 use link::{FramedStream, Validity};
 use protocol::{
     ids::NodeId,
-    wire::centre::{MoveAnswer, NewPlace},
+    wire::{
+        centre::{MoveAnswer, NewPlace},
+        join::Newcomer,
+    },
 };
-use state::Command;
+use state::{Command, Rejection};
 
 use super::{Gateway, ServeError};
-use crate::authority;
+use crate::{authority, raft::ProposeError};
+
+/// What a machine is told whose join or move failed. The stored rejection is that of earlier versions, so the remedy that only this
+/// version has is added here.
+pub(super) fn refusal(machine: Newcomer, error: &ProposeError) -> String {
+    match (machine, error) {
+        (Newcomer::Node(_), ProposeError::Rejected(why @ Rejection::HostOfNode { host, node, district }))
+            if why.is_for_private_address() =>
+        {
+            format!(
+                "`{host}` belongs to node {node} of {district}. Districts may share a private address once the centre's upgrade is \
+             finished: ask the centre to give `parikshactl upgrade finish`, then try again"
+            )
+        }
+        _ => error.to_string(),
+    }
+}
 
 impl Gateway {
     pub(super) async fn move_node(
@@ -32,14 +51,14 @@ impl Gateway {
             .https_csr
             .map(|request| ca.issue_https(&place.https_names, &request, validity));
         let https_certificate = issued.transpose().map_err(|error| error.to_string())?;
-        let command = Command::MoveNode {
+        let command = Command::MoveSharingPrivate {
             node,
             link_address: place.link_address,
             public_url: place.public_url,
             https_names: place.https_names,
         };
         let moved = inner.centre.propose("node", command).await;
-        moved.map_err(|error| error.to_string())?;
+        moved.map_err(|error| refusal(Newcomer::Node(node), &error))?;
         tracing::info!(%node, "a node is reached elsewhere");
         Ok(MoveAnswer::Moved {
             https_certificate,

@@ -305,6 +305,7 @@ fn is_repeatable(command: &Command) -> bool {
         | Command::SetCoordinator { .. }
         | Command::UseJoin { .. }
         | Command::Admit { .. }
+        | Command::AdmitSharingPrivate { .. }
         | Command::NoteHosts { .. }
         | Command::ImportCandidates { .. }
         | Command::Enrol { .. }
@@ -318,6 +319,7 @@ fn is_repeatable(command: &Command) -> bool {
         | Command::FinishUpgrade { .. }
         | Command::RemoveNode { .. }
         | Command::MoveNode { .. }
+        | Command::MoveSharingPrivate { .. }
         | Command::NoteLost { .. }
         | Command::NoteCertificates { .. }
         | Command::NoteOpsUrl { .. }

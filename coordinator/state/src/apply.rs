@@ -48,6 +48,7 @@ impl State {
             | Command::MakeJoin { .. }
             | Command::UseJoin { .. }
             | Command::Admit { .. }
+            | Command::AdmitSharingPrivate { .. }
             | Command::NoteHosts { .. }
             | Command::TakeBack { .. }
             | Command::SetCoordinator { .. }
@@ -58,7 +59,8 @@ impl State {
             | Command::NoteWebRequest { .. }
             | Command::SetWebCertificate { .. }
             | Command::SetAuthorities { .. }
-            | Command::MoveNode { .. } => self.decide_world(&stamped.command, changes),
+            | Command::MoveNode { .. }
+            | Command::MoveSharingPrivate { .. } => self.decide_world(&stamped.command, changes),
             Command::RemoveNode { node, token_key } => {
                 self.registry.remove_node(*node, *token_key, stamped.at, changes)
             }

@@ -43,6 +43,7 @@ pub(crate) fn is_audited(command: &Command) -> bool {
         | Command::MakeJoin { .. }
         | Command::UseJoin { .. }
         | Command::Admit { .. }
+        | Command::AdmitSharingPrivate { .. }
         | Command::ImportCandidates { .. }
         | Command::PublishPaper { .. }
         | Command::CorrectKey { .. }
@@ -64,6 +65,7 @@ pub(crate) fn is_audited(command: &Command) -> bool {
         | Command::FinishUpgrade { .. }
         | Command::RemoveNode { .. }
         | Command::MoveNode { .. }
+        | Command::MoveSharingPrivate { .. }
         | Command::NoteLost { .. }
         | Command::SetAuthorities { .. }
         | Command::Reopen { .. }

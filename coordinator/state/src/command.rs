@@ -359,6 +359,34 @@ pub enum Command {
         /// The chain, PEM.
         chain: String,
     } = 41,
+    /// The same as [`Command::Admit`] where nodes of different districts may have the same private address.
+    AdmitSharingPrivate {
+        /// Who joins.
+        newcomer: Newcomer,
+        /// The hash of the secret it showed.
+        secret_hash: Hash,
+        /// Where others reach it (QUIC).
+        link_address: String,
+        /// A node: where candidates reach it. A coordinator: its ops API.
+        public_url: String,
+        /// The key it signs with.
+        signing_key: PublicKey,
+        /// When it was shown.
+        at: Instant,
+        /// The host names and addresses that its HTTPS certificate is for.
+        https_names: Vec<String>,
+    } = 42,
+    /// The same as [`Command::MoveNode`] where nodes of different districts may have the same private address.
+    MoveSharingPrivate {
+        /// The node that moves.
+        node: NodeId,
+        /// Where peers reach it (QUIC).
+        link_address: String,
+        /// Where candidates reach it.
+        public_url: String,
+        /// The host names and addresses that its HTTPS certificate is for.
+        https_names: Vec<String>,
+    } = 43,
 }
 
 impl Command {
@@ -368,7 +396,7 @@ impl Command {
             Self::InitCluster { .. } => "init cluster",
             Self::AddDistrict { .. } => "add district",
             Self::MakeJoin { .. } => "make join token",
-            Self::UseJoin { .. } | Self::Admit { .. } => "use join token",
+            Self::UseJoin { .. } | Self::Admit { .. } | Self::AdmitSharingPrivate { .. } => "use join token",
             Self::ImportCandidates { .. } => "import candidates",
             Self::PutBlob { .. } => "put blob",
             Self::PublishPaper { .. } => "publish paper",
@@ -394,7 +422,7 @@ impl Command {
             Self::TakeBack { .. } => "take node back",
             Self::FinishUpgrade { .. } => "finish upgrade",
             Self::RemoveNode { .. } => "remove node",
-            Self::MoveNode { .. } => "move node",
+            Self::MoveNode { .. } | Self::MoveSharingPrivate { .. } => "move node",
             Self::NoteLost { .. } => "note lost sittings",
             Self::TakeBackSitting { .. } => "take sitting back",
             Self::NoteOpsUrl { .. } => "note ops address",

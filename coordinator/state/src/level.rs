@@ -2,10 +2,10 @@
 //! back to an earlier program either. So new commands wait until a person has finished the upgrade (`parikshactl upgrade finish`);
 //! until then what is asked is said in the earlier program's words, where it has some.
 
-use crate::{command::Command, state::State};
+use crate::{command::Command, registry::PrivateAddresses, state::State};
 
 /// The level of this program. 0 is that of 18 December 2026.
-pub const LEVEL: u16 = 3;
+pub const LEVEL: u16 = 4;
 
 impl State {
     /// The level that all coordinators of this cluster have.
@@ -17,6 +17,9 @@ impl State {
 impl Command {
     /// The command as coordinators of this level know it. `None` where they have no words for it.
     pub fn at_level(self, level: u16) -> Option<Self> {
+        if level < 4 && PrivateAddresses::of(&self) == PrivateAddresses::Shared {
+            return self.with_exclusive_addresses().at_level(level);
+        }
         if let Self::NoteWebRequest { .. } | Self::SetWebCertificate { .. } = self {
             return (level > 2).then_some(self);
         }
@@ -60,6 +63,41 @@ impl Command {
             | Self::TakeBackSitting { .. } => None,
             // Whoever proposes this has asked all of them.
             known => Some(known),
+        }
+    }
+
+    /// A join or a move under the rule before level 4.
+    fn with_exclusive_addresses(self) -> Self {
+        match self {
+            Self::AdmitSharingPrivate {
+                newcomer,
+                secret_hash,
+                link_address,
+                public_url,
+                signing_key,
+                at,
+                https_names,
+            } => Self::Admit {
+                newcomer,
+                secret_hash,
+                link_address,
+                public_url,
+                signing_key,
+                at,
+                https_names,
+            },
+            Self::MoveSharingPrivate {
+                node,
+                link_address,
+                public_url,
+                https_names,
+            } => Self::MoveNode {
+                node,
+                link_address,
+                public_url,
+                https_names,
+            },
+            other => other,
         }
     }
 }

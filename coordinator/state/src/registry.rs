@@ -31,7 +31,7 @@ use certificates::AuthoritiesRow;
 pub(crate) use consent::Consent;
 pub use consent::{APPROVAL_LIFE_MS, ApprovalRow, AuthorisedRow, OfficerRow, ScheduleRow, WithdrawalRow};
 pub(crate) use gates::{Gates, InTheWay};
-pub(crate) use hosts::HostsRow;
+pub(crate) use hosts::{HostsRow, PrivateAddresses};
 pub(crate) use joins::Shown;
 pub(crate) use left::{LeftRow, Moved};
 pub(crate) use moves::MoveRow;

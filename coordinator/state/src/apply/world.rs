@@ -40,7 +40,7 @@ impl State {
                 secret_hash,
                 expires,
             } => registry.make_join(newcomer, *secret_hash, *expires, changes),
-            Command::UseJoin { .. } | Command::Admit { .. } => {
+            Command::UseJoin { .. } | Command::Admit { .. } | Command::AdmitSharingPrivate { .. } => {
                 let shown = Shown::of(command).ok_or(Rejection::Misrouted)?;
                 registry.use_join(&shown, changes)
             }
@@ -53,17 +53,8 @@ impl State {
                 registry.level.put(changes, (), level);
                 Ok(Outcome::Done)
             }
-            Command::MoveNode {
-                node,
-                link_address,
-                public_url,
-                https_names,
-            } => {
-                let moved = Moved {
-                    link_address,
-                    public_url,
-                    https_names,
-                };
+            Command::MoveNode { node, .. } | Command::MoveSharingPrivate { node, .. } => {
+                let moved = Moved::of(command).ok_or(Rejection::Misrouted)?;
                 registry.move_node(*node, &moved, changes)
             }
             Command::NoteWebRequest { node, request } => registry.note_web_request(*node, request, changes),

@@ -1,6 +1,9 @@
 //! Whose a host name or an address is. A machine that joins says itself how it is reached; what belongs to a coordinator
 //! or to another district's node is refused, because candidates are sent there and certificates are made out for it.
-//! Within a district, a new machine may take over an old one's names. Called by [`Command::Admit`](crate::Command::Admit).
+//! Within a district, a new machine may take over an old one's names. Called when a machine joins or moves.
+//!
+//! A private address means something only inside its office, so nodes of different districts may have the same one. A coordinator's
+//! address is its own even when it is private: every district dials it.
 //!
 //! Loopback is every machine's own. So certificates for it are always fine, and addresses on it are another machine's only
 //! where the port is the same: a whole system on one computer tells its machines apart by their ports.
@@ -16,6 +19,7 @@ use serde::{Deserialize, Serialize};
 use super::{NodeRow, Registry};
 use crate::{
     bounds::{ADDRESS_BYTES_MAX, HOST_NAMES_MAX, count_within, text},
+    command::Command,
     effects::{Changes, Outcome},
     rejection::Rejection,
 };
@@ -24,6 +28,14 @@ use crate::{
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct HostsRow {
     pub(crate) names: Vec<String>,
+}
+
+/// Whether a command lets nodes of different districts have the same private address. Each command keeps the rule that it was given
+/// under, so that a replay comes to the same rows.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum PrivateAddresses {
+    Exclusive,
+    Shared,
 }
 
 /// A host, however it was written.
@@ -54,6 +66,15 @@ struct Place {
 
 /// What is wrong with the text of a host or an address.
 type Flaw = &'static str;
+
+impl PrivateAddresses {
+    pub(crate) fn of(command: &Command) -> Self {
+        match command {
+            Command::AdmitSharingPrivate { .. } | Command::MoveSharingPrivate { .. } => Self::Shared,
+            _ => Self::Exclusive,
+        }
+    }
+}
 
 impl Host {
     fn read(text: &str) -> Result<Self, Flaw> {
@@ -93,6 +114,20 @@ impl Host {
             own if own.is_unspecified() => Self::Any,
             IpAddr::V4(Ipv4Addr::LOCALHOST) | IpAddr::V6(Ipv6Addr::LOCALHOST) => Self::Loopback,
             other => Self::Address(other),
+        }
+    }
+
+    /// Whether it is not routed between offices: RFC 1918, carrier-grade NAT (RFC 6598), link-local, or unique local (RFC 4193).
+    fn is_private(&self) -> bool {
+        match self {
+            Self::Address(IpAddr::V4(address)) => {
+                let is_carrier_nat = matches!(address.octets(), [100, 64..=127, ..]);
+                address.is_private() || address.is_link_local() || is_carrier_nat
+            }
+            Self::Address(IpAddr::V6(address)) => {
+                address.is_unique_local() || address.is_unicast_link_local()
+            }
+            Self::Any | Self::Loopback | Self::Name(_) => false,
         }
     }
 
@@ -191,14 +226,32 @@ impl Told<'_> {
     }
 }
 
+impl Rejection {
+    /// Whether a node was refused for another district's private address, which happens only until the upgrade is finished.
+    pub fn is_for_private_address(&self) -> bool {
+        let Self::HostOfNode { host, .. } = self else {
+            return false;
+        };
+        let place = Place::web(host)
+            .or_else(|_| Place::linked(host))
+            .or_else(|_| Place::named(host));
+        place.is_ok_and(|place| place.host.is_private())
+    }
+}
+
 impl Registry {
     /// Refuses a newcomer that calls something its own that is another machine's.
-    pub(super) fn check_hosts(&self, newcomer: Newcomer, told: &Told<'_>) -> Result<(), Rejection> {
+    pub(super) fn check_hosts(
+        &self,
+        newcomer: Newcomer,
+        told: &Told<'_>,
+        private: PrivateAddresses,
+    ) -> Result<(), Rejection> {
         count_within("names in one certificate", told.names.len(), HOST_NAMES_MAX)?;
         for name in told.names {
             text("a name for the certificate", name, ADDRESS_BYTES_MAX)?;
         }
-        let told = told.places()?;
+        let mut told = told.places()?;
         let taken = |(_, place): &(&str, Place), owned: &[Place]| owned.iter().any(|own| place.is_also(own));
         for (id, row) in self.coordinators.iter().filter(|(_, row)| !row.removed) {
             let owner = Newcomer::Coordinator(*id);
@@ -213,6 +266,9 @@ impl Registry {
             }
         }
         let home = self.home_of(newcomer);
+        if private == PrivateAddresses::Shared && home.is_some() {
+            told.retain(|(_, place)| !place.host.is_private());
+        }
         let elsewhere =
             |(id, row): &(&NodeId, &NodeRow)| Some(row.district) != home && !self.left.contains(id);
         for (id, row) in self.nodes.iter().filter(elsewhere) {
@@ -346,6 +402,25 @@ mod tests {
             Place::linked("0.0.0.0:7411"),
             Place::linked("0.0.0.0:7411")
         ));
+    }
+
+    #[test]
+    fn private_ranges_end_where_their_rfcs_say() {
+        let is_private = |text| Host::read(text).unwrap().is_private();
+        for host in
+            "10.0.0.1 172.16.0.1 172.31.255.254 192.168.1.11 ::ffff:192.168.1.11 100.64.0.1 100.127.255.254 \
+                     169.254.0.7 fc00::1 fd12::1 fe80::1"
+                .split(' ')
+        {
+            assert!(is_private(host), "{host}");
+        }
+        for host in
+            "11.0.0.1 172.15.255.254 172.32.0.1 192.169.0.1 100.63.255.254 100.128.0.1 2001:db8::1 127.0.0.1 \
+                     exam.local"
+                .split(' ')
+        {
+            assert!(!is_private(host), "{host}");
+        }
     }
 
     #[test]

@@ -10,7 +10,7 @@ use protocol::{
     wire::join::Newcomer,
 };
 
-use super::{HostsRow, JoinRow, NodeContact, NodeRow, Registry, hosts::Told};
+use super::{HostsRow, JoinRow, NodeContact, NodeRow, PrivateAddresses, Registry, hosts::Told};
 use crate::{
     bounds::{ADDRESS_BYTES_MAX, COORDINATORS_MAX, NAME_BYTES_MAX, NODES_MAX, room, text},
     command::{Command, NewNewcomer},
@@ -27,6 +27,7 @@ pub(crate) struct Shown<'a> {
     /// For what host names it asks a certificate. `None` in commands of earlier versions, which are applied as they were
     /// then: a coordinator that replays its log must come to the same rows as those that applied them at the time.
     pub(crate) names: Option<&'a [String]>,
+    pub(crate) private: PrivateAddresses,
     pub(crate) signing_key: PublicKey,
     pub(crate) at: Instant,
 }
@@ -48,10 +49,20 @@ impl<'a> Shown<'a> {
                 link_address,
                 public_url,
                 names: None,
+                private: PrivateAddresses::of(command),
                 signing_key: *signing_key,
                 at: *at,
             }),
             Command::Admit {
+                newcomer,
+                secret_hash,
+                link_address,
+                public_url,
+                signing_key,
+                at,
+                https_names,
+            }
+            | Command::AdmitSharingPrivate {
                 newcomer,
                 secret_hash,
                 link_address,
@@ -65,6 +76,7 @@ impl<'a> Shown<'a> {
                 link_address,
                 public_url,
                 names: Some(https_names),
+                private: PrivateAddresses::of(command),
                 signing_key: *signing_key,
                 at: *at,
             }),
@@ -167,7 +179,7 @@ impl Registry {
                 public_url: shown.public_url,
                 names,
             };
-            self.check_hosts(shown.newcomer, &told)?;
+            self.check_hosts(shown.newcomer, &told, shown.private)?;
         }
         let used = JoinRow {
             used_by: Some(shown.signing_key),

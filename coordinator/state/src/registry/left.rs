@@ -10,9 +10,10 @@ use protocol::{
 };
 use serde::{Deserialize, Serialize};
 
-use super::{Cluster, DistrictRow, HostsRow, NodeContact, NodeRow, Registry, hosts::Told};
+use super::{Cluster, DistrictRow, HostsRow, NodeContact, NodeRow, PrivateAddresses, Registry, hosts::Told};
 use crate::{
     bounds::{ADDRESS_BYTES_MAX, text},
+    command::Command,
     effects::{Changes, Outcome},
     rejection::Rejection,
     row::Number,
@@ -39,6 +40,33 @@ pub(crate) struct Moved<'a> {
     pub(crate) link_address: &'a str,
     pub(crate) public_url: &'a str,
     pub(crate) https_names: &'a [String],
+    pub(crate) private: PrivateAddresses,
+}
+
+impl<'a> Moved<'a> {
+    /// What a command to move carries.
+    pub(crate) fn of(command: &'a Command) -> Option<Self> {
+        match command {
+            Command::MoveNode {
+                link_address,
+                public_url,
+                https_names,
+                ..
+            }
+            | Command::MoveSharingPrivate {
+                link_address,
+                public_url,
+                https_names,
+                ..
+            } => Some(Self {
+                link_address,
+                public_url,
+                https_names,
+                private: PrivateAddresses::of(command),
+            }),
+            _ => None,
+        }
+    }
 }
 
 impl Registry {
@@ -140,7 +168,7 @@ impl Registry {
             public_url: moved.public_url,
             names: moved.https_names,
         };
-        self.check_hosts(machine, &told)?;
+        self.check_hosts(machine, &told, moved.private)?;
         let hosts = HostsRow {
             names: moved.https_names.to_vec(),
         };

@@ -358,3 +358,86 @@ fn joins_of_an_earlier_version_are_replayed_as_they_were() {
     world.apply(join(Newcomer::Node(NodeId(2)), b"Pune", 2, 5));
     assert_eq!(world.state.directory().nodes.len(), 2);
 }
+
+fn admit_sharing(newcomer: Newcomer, secret: &[u8], host: &str) -> Command {
+    Command::AdmitSharingPrivate {
+        newcomer,
+        secret_hash: Hash::blake3(secret),
+        link_address: format!("{host}:7411"),
+        public_url: format!("https://{host}"),
+        signing_key: [1; 32],
+        at: Instant(5),
+        https_names: vec![host.into()],
+    }
+}
+
+fn move_sharing(node: NodeId, host: &str) -> Command {
+    Command::MoveSharingPrivate {
+        node,
+        link_address: format!("{host}:7411"),
+        public_url: format!("https://{host}"),
+        https_names: vec![host.into()],
+    }
+}
+
+#[test]
+fn districts_share_private_addresses_and_nothing_else() {
+    let mut world = World::ready();
+    world.apply(admit_sharing(
+        Newcomer::Node(NodeId(1)),
+        b"Mumbai",
+        "192.168.1.11",
+    ));
+    world.apply(admit_sharing(Newcomer::Node(NodeId(2)), b"Pune", "192.168.1.11"));
+    for exclusive in ["exam.example", "203.0.113.7", "[2001:db8::7]"] {
+        world.apply(move_sharing(NodeId(1), exclusive));
+        let refused = world.refused(move_sharing(NodeId(2), exclusive));
+        assert!(matches!(refused, Rejection::HostOfNode { .. }), "{refused}");
+        assert!(!refused.is_for_private_address(), "{refused}");
+    }
+    for node in [NodeId(1), NodeId(2)] {
+        world.apply(move_sharing(node, "[fd00::11]"));
+    }
+    world.apply(coordinator(1, "10.0.0.1:7400"));
+    let refused = world.refused(move_sharing(NodeId(2), "10.0.0.1"));
+    assert!(
+        matches!(refused, Rejection::HostOfCoordinator { .. }),
+        "{refused}"
+    );
+    replay::stands_after_a_restart(&world);
+}
+
+#[test]
+fn a_coordinator_cannot_take_a_nodes_private_address() {
+    let mut world = World::ready();
+    world.apply(admit_sharing(Newcomer::Node(NodeId(1)), b"Mumbai", "10.0.0.7"));
+    let made = world.apply(Command::MakeJoin {
+        newcomer: NewNewcomer::NewCoordinator,
+        secret_hash: Hash::blake3(b"centre"),
+        expires: Instant(100),
+    });
+    let Outcome::Join(newcomer) = made else {
+        panic!("{made:?}")
+    };
+    let refused = world.refused(admit_sharing(newcomer, b"centre", "10.0.0.7"));
+    assert!(matches!(refused, Rejection::HostOfNode { .. }), "{refused}");
+    world.apply(admit_sharing(newcomer, b"centre", "10.0.0.8"));
+}
+
+#[test]
+fn private_addresses_stay_exclusive_until_the_upgrade_is_finished() {
+    let mut world = World::ready();
+    let (mumbai, pune) = (Newcomer::Node(NodeId(1)), Newcomer::Node(NodeId(2)));
+    let before = |command: Command| command.at_level(3).unwrap();
+    world.apply(before(admit_sharing(mumbai, b"Mumbai", "192.168.1.11")));
+    let refused = world.refused(before(admit_sharing(pune, b"Pune", "192.168.1.11")));
+    assert!(refused.is_for_private_address(), "{refused}");
+    world.apply(before(admit_sharing(pune, b"Pune", "192.168.1.12")));
+    let refused = world.refused(before(move_sharing(NodeId(2), "192.168.1.11")));
+    assert!(refused.is_for_private_address(), "{refused}");
+    world.apply(move_sharing(NodeId(2), "192.168.1.11").at_level(4).unwrap());
+
+    let oldest = admit_sharing(pune, b"Pune", "192.168.1.11").at_level(0);
+    assert!(matches!(oldest, Some(Command::UseJoin { .. })), "{oldest:?}");
+    assert_eq!(move_sharing(NodeId(2), "192.168.1.11").at_level(0), None);
+}

@@ -39,6 +39,7 @@ pub(super) fn commands() -> Vec<Kept> {
         since(),
         machines(),
         of_level_two(),
+        sharing_private_addresses(),
     ]
     .concat()
 }
@@ -413,6 +414,33 @@ fn of_level_two() -> Vec<Kept> {
             Command::SetWebCertificate {
                 node: NodeId(1),
                 chain: "x".into(),
+            },
+        ),
+    ]
+}
+
+fn sharing_private_addresses() -> Vec<Kept> {
+    vec![
+        (
+            "2a0002 05x32 0e3132372e302e302e313a373431321668747470733a2f2f3132372e302e302e313a38343434 \
+             07x32 10010e6e617368696b2e6578616d706c65",
+            Command::AdmitSharingPrivate {
+                newcomer: Newcomer::Node(NodeId(2)),
+                secret_hash: Hash([5; 32]),
+                link_address: "127.0.0.1:7412".into(),
+                public_url: "https://127.0.0.1:8444".into(),
+                signing_key: [7; 32],
+                at: Instant(8),
+                https_names: vec!["nashik.example".into()],
+            },
+        ),
+        (
+            "2b010e3132372e302e302e313a373431341668747470733a2f2f3132372e302e302e313a3834343601076e65772e6f6c64",
+            Command::MoveSharingPrivate {
+                node: NodeId(1),
+                link_address: "127.0.0.1:7414".into(),
+                public_url: "https://127.0.0.1:8446".into(),
+                https_names: vec!["new.old".into()],
             },
         ),
     ]

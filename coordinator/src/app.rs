@@ -80,7 +80,7 @@ pub async fn start(
     let times = Times::by(move || vec![authority::system_time(Instant(judge.wall_ms()))]);
     let endpoint = Endpoint::bind_by(address, &identity, Guests::Welcome, times, settings.link.limits())?;
     let link_address = endpoint.local_addr()?;
-    answer_tcp(settings, &endpoint, link_address, &tasks).await;
+    answer_tcp(settings, &endpoint, link_address, &tasks);
     let founding = founding(data)?;
     let advertised = advertised(settings, link_address, &founding).await;
     let centre = raft::start(
@@ -125,11 +125,11 @@ pub async fn start(
 }
 
 /// A port that cannot be had keeps nobody from starting: most nodes come by UDP.
-async fn answer_tcp(settings: &CoordinatorSettings, endpoint: &Endpoint, udp: SocketAddr, tasks: &Tasks) {
+fn answer_tcp(settings: &CoordinatorSettings, endpoint: &Endpoint, udp: SocketAddr, tasks: &Tasks) {
     let Some(address) = settings.link.limits().tcp_address(udp) else {
         return;
     };
-    match tokio::net::TcpListener::bind(address).await {
+    match link::socket::listen(address) {
         Ok(listener) => tasks.spawn_endless("link-tcp", endpoint.clone().answer_tcp(listener)),
         Err(error) => {
             tracing::warn!(%error, %address, "nodes whose network drops UDP cannot reach this coordinator (link.tcp_port)");

@@ -52,12 +52,14 @@ impl Listener {
         connections_max: usize,
         header_within: Duration,
     ) -> Result<Self, ListenerError> {
-        let socket = TcpListener::bind(address)
-            .await
-            .map_err(|source| ListenerError::Bind {
-                address: address.to_owned(),
-                source,
-            })?;
+        let socket = match address.parse() {
+            Ok(address) => link::socket::listen(address),
+            Err(_) => TcpListener::bind(address).await,
+        };
+        let socket = socket.map_err(|source| ListenerError::Bind {
+            address: address.to_owned(),
+            source,
+        })?;
         Ok(Self {
             socket,
             tls,

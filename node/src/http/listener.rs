@@ -75,7 +75,8 @@ impl HttpServer {
     /// Binds HTTPS with the certificate in the identity's directory, and plain HTTP where it is configured.
     pub async fn bind(settings: &Settings, identity: &Path) -> Result<Self, BindError> {
         let tls = InUse::with(tls_config(identity)?);
-        let https = bind(settings.https_address).await?;
+        let address = settings.https_address;
+        let https = link::socket::listen(address).map_err(|source| BindError::Address { address, source })?;
         let plain = Self::bind_plain(settings).await?;
         Ok(Self {
             https: Some((https, tls)),
@@ -186,7 +187,12 @@ impl Door {
                 () = self.shutdown.cancelled() => break,
             };
             match accepted {
-                Ok((stream, address)) => self.admit(&mut connections, stream, address, tls.as_ref()),
+                Ok((stream, address)) => self.admit(
+                    &mut connections,
+                    stream,
+                    link::socket::canonical(address),
+                    tls.as_ref(),
+                ),
                 Err(error) => {
                     tracing::warn!(%error, "a connection could not be accepted");
                     tokio::time::sleep(ACCEPT_RETRY).await;

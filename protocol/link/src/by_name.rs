@@ -1,7 +1,7 @@
 //! Dialling by `host:port`. A name may stand for several machines, some of which are down: each of its addresses is tried.
 
 use std::io;
-use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, UdpSocket};
+use std::net::{IpAddr, SocketAddr};
 use std::time::Duration;
 
 use rand::seq::SliceRandom;
@@ -10,6 +10,7 @@ use tokio::time::sleep;
 
 use crate::connection::Connection;
 use crate::endpoint::Endpoint;
+use crate::socket::{can_dial, source_address};
 use crate::verifier::Expect;
 
 /// Addresses of one name that are tried.
@@ -18,12 +19,14 @@ const ADDRESSES_MAX: usize = 8;
 /// How long an address has before the next one is tried beside it.
 const NEXT_AFTER: Duration = Duration::from_millis(250);
 
-/// The addresses behind `host:port`, in any order, so that not everybody goes to the first.
+/// The addresses behind `host:port`, in any order, so that not everybody goes to the first. Those to which this machine has no route come
+/// last: a line may carry only one of IPv4 and IPv6.
 pub async fn addresses(name: &str) -> io::Result<Vec<SocketAddr>> {
     let mut found: Vec<SocketAddr> = tokio::net::lookup_host(name).await?.collect();
     found.sort_unstable();
     found.dedup();
     found.shuffle(&mut rand::rng());
+    found.sort_by_cached_key(|address| source_address(*address).is_err());
     found.truncate(ADDRESSES_MAX);
     if found.is_empty() {
         return Err(io::Error::other(format!("`{name}` has no address")));
@@ -39,43 +42,33 @@ pub async fn dialable(told: &str, others: &[String]) -> Option<String> {
         Ok(_) | Err(_) => return Some(told.to_owned()),
     };
     for other in others {
-        if let Ok(own) = own_address_towards(other).await {
+        if let Some(own) = own_address_towards(other).await {
             return Some(SocketAddr::new(own, port).to_string());
         }
     }
     None
 }
 
-/// This machine's address as `host:port` sees it: that of the interface by which it is reached. Nothing is sent.
-async fn own_address_towards(name: &str) -> io::Result<IpAddr> {
-    let mut failure = None;
-    for address in addresses(name).await? {
-        let any = if address.is_ipv4() {
-            SocketAddr::from((Ipv4Addr::UNSPECIFIED, 0))
-        } else {
-            SocketAddr::from((Ipv6Addr::UNSPECIFIED, 0))
-        };
-        let own = UdpSocket::bind(any).and_then(|socket| {
-            socket.connect(address)?;
-            socket.local_addr()
-        });
-        match own {
-            Ok(own) => return Ok(own.ip()),
-            Err(error) => failure = Some(error),
-        }
-    }
-    Err(failure.unwrap_or_else(|| io::Error::other(format!("`{name}` has no address"))))
+/// The address of the interface by which `host:port` is reached. IPv4 where there is a choice: the result is the same at each start, and
+/// peers of earlier versions can dial it.
+async fn own_address_towards(name: &str) -> Option<IpAddr> {
+    let found = addresses(name).await.ok()?;
+    let own = found
+        .into_iter()
+        .filter_map(|address| source_address(address).ok());
+    own.min_by_key(IpAddr::is_ipv6)
 }
 
 impl Endpoint {
     /// Dials whoever answers first under a name. The error is a sentence for the log.
     pub async fn connect_to(&self, name: &str, expected: Expect) -> Result<Connection, String> {
         let mut found = addresses(name).await.map_err(|error| error.to_string())?;
-        // A socket of one family cannot dial the other.
         let own = self.local_addr().map_err(|error| error.to_string())?;
-        found.retain(|address| address.is_ipv4() == own.is_ipv4());
+        found.retain(|address| can_dial(own, *address));
         if found.is_empty() {
-            return Err(format!("`{name}` has no address of this machine's kind"));
+            return Err(format!(
+                "`{name}` has no address that can be dialled from {own} (link.address)"
+            ));
         }
         self.connect_any(found, expected).await
     }

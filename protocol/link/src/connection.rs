@@ -158,6 +158,6 @@ impl Connection {
 
     /// Where the peer is; changes when it moves to another network.
     pub fn remote_address(&self) -> SocketAddr {
-        self.inner.remote_address()
+        crate::socket::canonical(self.inner.remote_address())
     }
 }

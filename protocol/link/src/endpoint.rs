@@ -5,7 +5,7 @@
 //! of its own.
 
 use std::io;
-use std::net::{SocketAddr, UdpSocket};
+use std::net::SocketAddr;
 use std::sync::{Arc, PoisonError, RwLock};
 use std::time::Duration;
 
@@ -23,6 +23,7 @@ use crate::incoming::Incoming;
 use crate::join::{Joining, renewal_connect};
 use crate::limits::{Limits, LimitsError};
 use crate::name::PeerName;
+use crate::socket;
 use crate::times::Times;
 use crate::tls::{self, Guests, TlsError};
 use crate::tunnel;
@@ -77,7 +78,7 @@ struct Tunnels {
 // === impl Endpoint ===
 
 impl Endpoint {
-    /// Binds the socket. To be called within a tokio runtime.
+    /// Binds the socket; for "every address" it is dual-stack. To be called within a tokio runtime.
     pub fn bind(
         address: SocketAddr,
         identity: &Identity,
@@ -97,7 +98,7 @@ impl Endpoint {
     ) -> Result<Self, BindError> {
         limits.check()?;
         let server = tls::server_config(identity, guests, times.clone(), &limits)?;
-        let socket = UdpSocket::bind(address)
+        let socket = socket::bind_udp(address)
             .and_then(|socket| {
                 let runtime = Arc::new(quinn::TokioRuntime);
                 let config = quinn::EndpointConfig::default();

@@ -75,7 +75,7 @@ impl Incoming {
 
     /// Where the peer dials from.
     pub fn remote_address(&self) -> SocketAddr {
-        self.inner.remote_address()
+        crate::socket::canonical(self.inner.remote_address())
     }
 
     /// Shakes hands, checks who the peer is and tells it that it is admitted, or why not. Bounded by the handshake

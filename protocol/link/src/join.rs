@@ -190,7 +190,7 @@ impl Guest {
 
     /// Where the guest dials from.
     pub fn remote_address(&self) -> SocketAddr {
-        self.inner.remote_address()
+        crate::socket::canonical(self.inner.remote_address())
     }
 
     /// Closes the link and tells the guest why.

@@ -17,6 +17,7 @@
 //! - **Replacing the CA**: [`CertificateAuthority::successor`] makes the next one; members trust both for a while ([`Authorities`]).
 //! - **Failing**: a link ends with a [`Closed`] that says why; wait by [`Backoff`] and dial again.
 //! - **HTTPS**: [`https::server_config`] for browsers and the ops API; [`web`] for certificates that browsers trust.
+//! - **IPv4 and IPv6**: "every address" is both, for links and for the programs' listeners ([`socket`]).
 //! - **Without UDP**: a coordinator that does not answer is dialled by TCP too ([`Carrier`], [`Endpoint::answer_tcp`]).
 //!
 //! ```text
@@ -56,6 +57,7 @@ mod packing;
 mod pki;
 mod private_key;
 mod progress;
+pub mod socket;
 mod stream;
 mod text;
 mod times;

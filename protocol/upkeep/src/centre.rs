@@ -3,7 +3,7 @@
 use std::{net::SocketAddr, time::Duration};
 
 use daemon::{Clock, SystemClock};
-use futures::future::join_all;
+use futures::{StreamExt, future::join_all, stream::FuturesUnordered};
 use link::{Carrier, Closed, ConnectError, Known, Limits};
 use protocol::{
     time::Instant,
@@ -36,7 +36,7 @@ pub struct Way {
 #[derive(Debug)]
 struct Look {
     name: String,
-    /// None where the name was not found.
+    /// Where it answered, or else its first address. None where the name was not found.
     found: Option<SocketAddr>,
     udp: Reply,
     tcp: Reply,
@@ -56,19 +56,42 @@ enum Reply {
 /// The addresses behind `host:port`; none where it is not found in time.
 pub async fn look_up(name: &str) -> Vec<SocketAddr> {
     let found = timeout(LOOK_UP_MAX, link::addresses(name)).await;
-    let mut found = found.ok().and_then(Result::ok).unwrap_or_default();
-    // Links use IPv4 unless they are told otherwise.
-    found.sort_by_key(SocketAddr::is_ipv6);
-    found
+    found.ok().and_then(Result::ok).unwrap_or_default()
 }
 
 /// The version of the coordinator at `host:port`, if it says one.
 pub async fn version_at(name: &str, known: &Known) -> Option<String> {
-    let address = *look_up(name).await.first()?;
-    match ask(address, known, Carrier::Udp, Probe::default(), &Limits::default()).await {
+    let found = look_up(name).await;
+    match ask_any(&found, known, Carrier::Udp, Probe::default(), &Limits::default())
+        .await
+        .1
+    {
         Reply::Answer(answer, _) => Some(answer.version),
         Reply::Earlier | Reply::Stranger | Reply::Silent => None,
     }
+}
+
+/// Asks at all addresses of a name, as a link does: a line may carry only one of IPv4 and IPv6. Gives the first that answers.
+async fn ask_any(
+    addresses: &[SocketAddr],
+    known: &Known,
+    carrier: Carrier,
+    probe: Probe,
+    limits: &Limits,
+) -> (Option<SocketAddr>, Reply) {
+    let mut asked = FuturesUnordered::new();
+    for address in addresses.iter().copied() {
+        asked.push(async move { (address, ask(address, known, carrier, probe, limits).await) });
+    }
+    let mut otherwise = Reply::Silent;
+    while let Some((address, reply)) = asked.next().await {
+        match reply {
+            Reply::Answer(..) | Reply::Earlier => return (Some(address), reply),
+            Reply::Stranger => otherwise = reply,
+            Reply::Silent => {}
+        }
+    }
+    (None, otherwise)
 }
 
 async fn ask(address: SocketAddr, known: &Known, carrier: Carrier, probe: Probe, limits: &Limits) -> Reply {
@@ -115,15 +138,12 @@ impl Way {
     ) -> Self {
         let token = token.map(|token| (token.newcomer, JoinToken::secret_hash(&token.secret)));
         let look = async |name: &String| {
-            let found = look_up(name).await.first().copied();
-            let by = async |carrier| match found {
-                Some(address) => ask(address, known, carrier, Probe { token }, limits).await,
-                None => Reply::Silent,
-            };
-            let (udp, tcp) = tokio::join!(by(Carrier::Udp), by(Carrier::Tcp));
+            let found = look_up(name).await;
+            let by = |carrier| ask_any(&found, known, carrier, Probe { token }, limits);
+            let ((by_udp, udp), (by_tcp, tcp)) = tokio::join!(by(Carrier::Udp), by(Carrier::Tcp));
             Look {
                 name: name.clone(),
-                found,
+                found: by_udp.or(by_tcp).or(found.first().copied()),
                 udp,
                 tcp,
             }
@@ -141,6 +161,15 @@ impl Way {
             .iter()
             .filter(|look| look.udp.is_there() || look.tcp.is_there());
         there.map(|look| look.name.clone()).collect()
+    }
+
+    /// The addresses at which they answered.
+    pub fn answering_addresses(&self) -> impl Iterator<Item = SocketAddr> {
+        let there = self
+            .looks
+            .iter()
+            .filter(|look| look.udp.is_there() || look.tcp.is_there());
+        there.filter_map(|look| look.found)
     }
 
     /// Those that answer by UDP and not by TCP, where that is tried.

@@ -1,0 +1,120 @@
+//! Dual-stack sockets. "Every address" means both IPv4 and IPv6, whether a configuration writes it `0.0.0.0` or `[::]`. Where IPv6
+//! cannot be had, the socket is IPv4 alone. Any other address is bound as it is given.
+
+use std::io;
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, UdpSocket};
+
+use socket2::{Domain, Socket, Type};
+use tokio::net::TcpListener;
+
+/// Connections that wait to be accepted: the number that std and tokio use.
+const BACKLOG: i32 = 128;
+
+/// Listens for TCP. To be called within a tokio runtime.
+pub fn listen(address: SocketAddr) -> io::Result<TcpListener> {
+    let socket = dual_stack(address, |address| {
+        let socket = open(address, Type::STREAM)?;
+        // A restart must not wait for the connections of the process before.
+        socket.set_reuse_address(true)?;
+        socket.bind(&address.into())?;
+        socket.listen(BACKLOG)?;
+        Ok(socket)
+    })?;
+    socket.set_nonblocking(true)?;
+    TcpListener::from_std(socket.into())
+}
+
+pub(crate) fn bind_udp(address: SocketAddr) -> io::Result<UdpSocket> {
+    dual_stack(address, |address| {
+        let socket = open(address, Type::DGRAM)?;
+        socket.bind(&address.into())?;
+        Ok(socket.into())
+    })
+}
+
+/// Whether a socket that was bound at `own` can send to `other`.
+pub(crate) fn can_dial(own: SocketAddr, other: SocketAddr) -> bool {
+    own.ip() == Ipv6Addr::UNSPECIFIED || own.is_ipv4() == other.is_ipv4()
+}
+
+/// A peer's address as people know it: a dual-stack socket reports IPv4 peers as `::ffff:a.b.c.d`.
+pub fn canonical(mut address: SocketAddr) -> SocketAddr {
+    address.set_ip(address.ip().to_canonical());
+    address
+}
+
+/// The address from which this machine sends to another; an error where it has no route there. Nothing is sent.
+pub fn source_address(towards: SocketAddr) -> io::Result<IpAddr> {
+    let socket = open(towards, Type::DGRAM)?;
+    socket.connect(&towards.into())?;
+    Ok(UdpSocket::from(socket).local_addr()?.ip())
+}
+
+fn open(address: SocketAddr, kind: Type) -> io::Result<Socket> {
+    let socket = Socket::new(Domain::for_address(address), kind, None)?;
+    if address.is_ipv6() {
+        // The default is the administrator's: `net.ipv6.bindv6only`.
+        socket.set_only_v6(false)?;
+    }
+    Ok(socket)
+}
+
+/// Falls back after any error: the kernel may lack IPv6, or another program may hold the port for IPv6 alone.
+fn dual_stack<T>(address: SocketAddr, bind: impl Fn(SocketAddr) -> io::Result<T>) -> io::Result<T> {
+    if !address.ip().is_unspecified() {
+        return bind(address);
+    }
+    let port = address.port();
+    bind((Ipv6Addr::UNSPECIFIED, port).into()).or_else(|error| {
+        let bound = bind((Ipv4Addr::UNSPECIFIED, port).into())?;
+        tracing::info!(%error, port, "IPv6 is not available: this port is open for IPv4 alone");
+        Ok(bound)
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn address(text: &str) -> SocketAddr {
+        text.parse().unwrap()
+    }
+
+    #[test]
+    fn every_address_is_both_families_unless_the_kernel_lacks_ipv6() {
+        let without_ipv6 = |address: SocketAddr| match address {
+            SocketAddr::V4(_) => Ok(address),
+            SocketAddr::V6(_) => Err(io::ErrorKind::Unsupported.into()),
+        };
+        for every in ["0.0.0.0:7411", "[::]:7411"].map(address) {
+            assert_eq!(dual_stack(every, Ok).unwrap(), address("[::]:7411"));
+            assert_eq!(dual_stack(every, without_ipv6).unwrap(), address("0.0.0.0:7411"));
+        }
+        let one = address("10.0.0.7:7411");
+        assert_eq!(dual_stack(one, Ok).unwrap(), one);
+        assert!(dual_stack(address("[fd00::7]:7411"), without_ipv6).is_err());
+    }
+
+    #[tokio::test]
+    async fn a_port_that_is_taken_for_ipv4_is_an_error_and_not_half_a_socket() {
+        let udp = UdpSocket::bind("127.0.0.1:0").unwrap();
+        let tcp = listen(address("127.0.0.1:0")).unwrap();
+        let every = |taken: SocketAddr| SocketAddr::from((Ipv4Addr::UNSPECIFIED, taken.port()));
+        let errors = [
+            bind_udp(every(udp.local_addr().unwrap())).unwrap_err(),
+            listen(every(tcp.local_addr().unwrap())).unwrap_err(),
+        ];
+        assert_eq!(errors.map(|error| error.kind()), [io::ErrorKind::AddrInUse; 2]);
+    }
+
+    #[test]
+    fn only_a_dual_stack_socket_dials_the_other_family() {
+        let (four, six) = (address("10.0.0.1:7400"), address("[fd00::1]:7400"));
+        let dials = |own| [four, six].map(|other| can_dial(address(own), other));
+        assert_eq!(dials("[::]:7411"), [true, true]);
+        assert_eq!(dials("0.0.0.0:7411"), [true, false]);
+        assert_eq!(dials("[fd00::7]:7411"), [false, true]);
+        assert_eq!(canonical(address("[::ffff:10.0.0.1]:7400")), four);
+        assert_eq!(canonical(six), six);
+    }
+}

@@ -14,6 +14,7 @@ use crate::{
     gossip::Gossip,
     links::Links,
     log::{on_disk::LogsOnDisk, replicate},
+    occupant,
 };
 
 /// Links that peers may hold here at once, handshakes included.
@@ -76,6 +77,9 @@ async fn welcome(incoming: Incoming, parts: Parts) {
         Ok(Accepted::Guest(guest)) => return guest.close("a node takes no guests; join at a coordinator"),
         Err(error) => return tracing::warn!(%error, "somebody was not let in"),
     };
+    if connection.peer() == PeerName::Node(parts.node.0) {
+        return connection.close(&occupant::OWN_CLOSE_REASON);
+    }
     let Some(peer) = peer_of(&connection, &parts.feed, parts.node) else {
         if hand_over_offer(&connection, &parts.errands).await.is_some() {
             let _ = connection

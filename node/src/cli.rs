@@ -8,6 +8,7 @@ mod doctor;
 mod drill;
 mod feed;
 mod join;
+mod link_host;
 mod log;
 mod moved;
 mod operator_port;

@@ -27,6 +27,7 @@ pub mod links;
 pub mod log;
 pub mod names;
 pub mod neighbours;
+pub mod occupant;
 pub mod photos;
 pub mod place;
 pub mod refetch;

@@ -20,6 +20,7 @@ mod machines;
 mod marks;
 mod needs;
 mod no_line;
+mod offices;
 mod qti;
 mod release;
 mod roster;

@@ -1,7 +1,11 @@
 //! `doctor`: looks at this machine, asks the running node, and tries the way to the centre. It works without a line and without the
 //! service, and changes nothing. `support-bundle` writes the same down, with more.
 
+mod address;
 mod hall;
+mod names;
+
+use std::net::SocketAddr;
 
 use anyhow::anyhow;
 use daemon::{Clock, SystemClock, stdout};
@@ -135,15 +139,30 @@ fn centre(
     findings.extend(way.lines(Finding::warning));
     findings.push(way.clock());
     if status.is_some_and(|status| status.wan.state != "connected") && !way.answering().is_empty() {
-        let said =
-            "The centre answers, but this node is not linked to it. Look again in a minute; then see why.";
-        findings.push(Finding::warning(
-            "centre",
-            said,
-            "sudo journalctl -u pariksha-node -n 20",
-        ));
+        findings.push(not_linked(&way, settings.link.address));
     }
     Ok(findings)
+}
+
+/// The probes have sockets of their own, so they may get through where a link that is bound to one address cannot.
+fn not_linked(way: &Way, bound: SocketAddr) -> Finding {
+    if !bound.ip().is_unspecified()
+        && way
+            .answering_addresses()
+            .all(|address| address.is_ipv4() != bound.is_ipv4())
+    {
+        let family = if bound.is_ipv4() { "IPv6" } else { "IPv4" };
+        let said = format!(
+            "The centre answers by {family}, which this node cannot use while link.address is {bound}."
+        );
+        let remedy = format!(
+            "sudo pariksha-node config set link.address 0.0.0.0:{} && sudo systemctl restart pariksha-node",
+            bound.port()
+        );
+        return Finding::warning("centre", said, remedy);
+    }
+    let said = "The centre answers, but this node is not linked to it. Look again in a minute; then see why.";
+    Finding::warning("centre", said, "sudo journalctl -u pariksha-node -n 20")
 }
 
 /// One of the node's own reasons, with the command that goes with it.

@@ -10,7 +10,7 @@ use anyhow::{Context, bail};
 use daemon::stdout;
 use link::Limits;
 
-use super::Failure;
+use super::{Failure, link_host};
 use crate::join::{self, Request, Welcome};
 
 /// The flags of `join`.
@@ -25,7 +25,8 @@ pub(super) struct Join {
     /// A coordinator to join at and to deliver to; may be given several times.
     #[arg(long = "coordinator", value_name = "HOST:PORT", required = true)]
     pub(super) coordinators: Vec<String>,
-    /// Where this node links (UDP). Peers are told the same address; for 0.0.0.0 that by which this machine reaches the centre.
+    /// Where this node links (UDP). Peers are told the same address; for 0.0.0.0 (all of IPv4 and IPv6) that of --public-url if it is this
+    /// machine's, else that by which it reaches the centre.
     #[arg(long, value_name = "HOST:PORT", default_value = "0.0.0.0:7411")]
     pub(super) link_address: String,
     /// How peers reach the link, where that is another address than it is bound to (a NAT, a relay).
@@ -135,11 +136,27 @@ async fn advertised(flags: &Join) -> anyhow::Result<String> {
         .advertise_link_address
         .as_ref()
         .unwrap_or(&flags.link_address);
-    reachable(named, &flags.coordinators).await
+    reachable(named, flags.public_url.as_deref(), &flags.coordinators).await
 }
 
-/// Where peers are told to reach this node. "Every address" is none: then it is that of the interface that reaches the centre.
-pub(super) async fn reachable(named: &str, coordinators: &[String]) -> anyhow::Result<String> {
+/// The port of `0.0.0.0:PORT` or `[::]:PORT`.
+pub(super) fn port_on_every_address(named: &str) -> Option<u16> {
+    let address: SocketAddr = named.parse().ok()?;
+    address.ip().is_unspecified().then_some(address.port())
+}
+
+/// Where peers are told to reach this node. "Every address" is none: then it is where candidates reach it, or else that of the interface
+/// that reaches the centre.
+pub(super) async fn reachable(
+    named: &str,
+    public_url: Option<&str>,
+    coordinators: &[String],
+) -> anyhow::Result<String> {
+    if let Some((port, url)) = port_on_every_address(named).zip(public_url)
+        && let Some(host) = link_host::of_url(url).await
+    {
+        return Ok(format!("{host}:{port}"));
+    }
     let reached = link::dialable(named, coordinators).await;
     reached.with_context(|| {
         let port = named.rsplit_once(':').map_or("7411", |(_, port)| port);

@@ -2,10 +2,11 @@
 
 use std::time::Duration;
 
-use anyhow::{Context, bail};
+use anyhow::anyhow;
 use daemon::stdout;
+use upkeep::block_on;
 
-use super::{Failure, join, operator_port::Here};
+use super::{Failure, join, link_host, operator_port::Here};
 use crate::{config::NodeSettings, status::MoveForm};
 
 /// How long the node may take: it asks the centre.
@@ -19,7 +20,7 @@ pub(super) struct Move {
     /// How candidates reach this node now, e.g. https://10.2.0.5:8443.
     #[arg(long, value_name = "URL")]
     public_url: String,
-    /// How the other node reaches the link, if not at the address by which this machine reaches the centre.
+    /// How the other node reaches the link, if not as before. Where the machine has lost that address, its new one in the hall is taken.
     #[arg(long, value_name = "HOST:PORT")]
     advertise_link_address: Option<String>,
     /// A further host name or address that the HTTPS certificate shall be for; may be given several times.
@@ -33,7 +34,7 @@ pub(super) fn run(flags: &Move) -> Result<(), Failure> {
     flags.here.status()?;
     let settings: NodeSettings = flags.here.layers()?.load()?;
     let form = MoveForm {
-        link_address: link_address(flags, &settings)?,
+        link_address: link_address(flags, &settings, &public_url)?,
         https_names: join::https_names(&flags.names, settings.http.https_address, &public_url),
         public_url,
     };
@@ -49,18 +50,23 @@ pub(super) fn run(flags: &Move) -> Result<(), Failure> {
     Ok(())
 }
 
-fn link_address(flags: &Move, settings: &NodeSettings) -> anyhow::Result<String> {
+fn link_address(flags: &Move, settings: &NodeSettings, public_url: &str) -> Result<String, Failure> {
     let named = flags.advertise_link_address.clone();
     let named = named.unwrap_or_else(|| settings.link.address.to_string());
     if named
         .rsplit_once(':')
         .is_none_or(|(_, port)| port.parse::<u16>().is_err())
     {
-        bail!("--advertise-link-address {named} is not HOST:PORT");
+        return Err(anyhow!("--advertise-link-address {named} is not HOST:PORT").into());
     }
-    let runtime = tokio::runtime::Builder::new_current_thread()
-        .enable_all()
-        .build()
-        .context("the runtime cannot be started")?;
-    runtime.block_on(join::reachable(&named, &settings.link.coordinators))
+    if let Some(port) = join::port_on_every_address(&named)
+        && let Some(host) = block_on(link_host::of_member(&flags.here.care()?))?
+    {
+        return Ok(format!("{host}:{port}"));
+    }
+    Ok(block_on(join::reachable(
+        &named,
+        Some(public_url),
+        &settings.link.coordinators,
+    ))??)
 }

@@ -19,6 +19,7 @@ use upkeep::{
 use super::{
     Failure, doctor,
     join::{self, Join},
+    link_host,
     operator_port::Here,
 };
 use crate::config::NodeSettings;
@@ -125,7 +126,7 @@ fn checked(flags: &Setup) -> Result<Join> {
             "nothing was changed, and the invitation was not used. Mend the above, and give the command again"
         );
     }
-    let host = host.unwrap_or_else(|| address.to_string());
+    let host = host.unwrap_or_else(|| link_host::as_host(address));
     let port = if flags.port == 443 {
         String::new()
     } else {

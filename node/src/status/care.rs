@@ -1,6 +1,6 @@
 //! `GET /care` and `POST /drill`: what `doctor`, `upgrade` and `drill` ask of the running node. Both ask the district's other nodes first.
 
-use std::sync::Arc;
+use std::{net::SocketAddr, sync::Arc};
 
 use axum::{
     Json,
@@ -16,7 +16,7 @@ use protocol::{
     wire::peer::{Drill, Open, Seen},
 };
 use serde::{Deserialize, Serialize};
-use upkeep::Hindrance;
+use upkeep::{Hindrance, machine};
 
 use super::{Port, said};
 use crate::{
@@ -24,6 +24,7 @@ use crate::{
     drill::Drills,
     hindrances,
     neighbours::{self, Unanswered},
+    occupant::{self, Occupant},
     web::{self, Web},
 };
 
@@ -49,6 +50,9 @@ pub struct Care {
     pub own: Option<NodeEntry>,
     /// The district's other nodes, and how this one looks from each.
     pub others: Vec<(NodeEntry, Result<Seen, Unanswered>)>,
+    /// Who answers at this node's registered address. Absent while the machine has that address, and from earlier versions.
+    #[serde(default)]
+    pub occupant: Option<Occupant>,
     /// Where the directory has the coordinators.
     pub coordinators: Vec<String>,
     /// The certificate that browsers trust.
@@ -68,7 +72,15 @@ pub(super) async fn show(State(port): State<Arc<Port>>) -> Response {
             neighbours::ask(&care.endpoint, peer, Open::Look).await,
         )
     };
-    let others = join_all(catalogue.peers_of(parts.node).into_iter().map(look)).await;
+    let peers = catalogue.peers_of(parts.node);
+    let occupant = async {
+        let registered: SocketAddr = catalogue.node(parts.node)?.link_address.parse().ok()?;
+        if machine::is_here(registered.ip()) {
+            return None;
+        }
+        Some(occupant::at(registered, &care.endpoint, parts.node, &peers).await)
+    };
+    let (others, occupant) = tokio::join!(join_all(peers.iter().copied().map(look)), occupant);
     // Last, so that it is as new as can be when somebody restarts the node.
     let now = parts.time.now();
     let mut hindrances = hindrances::of_exams(&catalogue, parts.attempts.book(), now);
@@ -80,6 +92,7 @@ pub(super) async fn show(State(port): State<Arc<Port>>) -> Response {
         now,
         own: catalogue.node(parts.node).cloned(),
         others,
+        occupant,
         coordinators: catalogue
             .directory
             .coordinators

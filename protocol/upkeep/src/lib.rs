@@ -6,6 +6,7 @@
 //! | [`package`] | where a package puts things, and its service |
 //! | [`finding`] | what a check says, with its remedy |
 //! | [`machine`], [`centre`] | the checks of this machine, and of its way to the centre |
+//! | [`network`] | the networks that this machine is plugged into |
 //! | [`asking`] | what only a person knows: the invitation, an address |
 //! | [`hindrance`], [`versions`], [`upgrade`] | when a service may be restarted; versions side by side; the switch |
 //! | [`setting`], [`bundle`] | changing one setting; all that an engineer needs, in one file |
@@ -16,6 +17,7 @@ pub mod centre;
 pub mod finding;
 pub mod hindrance;
 pub mod machine;
+pub mod network;
 pub mod package;
 pub mod setting;
 mod system;

@@ -14,7 +14,7 @@ use protocol::{
     wire::renewal::{ALARM_DAYS, URGENT_DAYS, days_until},
 };
 
-use crate::{finding::Finding, package::Package, system::run};
+use crate::{finding::Finding, network, package::Package, system::run};
 
 /// With less room the programs refuse new things, or soon will.
 const FREE_BYTES_MIN: u64 = 256 << 20;
@@ -123,7 +123,8 @@ pub fn ports(tcp: &[SocketAddr], udp: &[SocketAddr]) -> Vec<Finding> {
     for (kind, address, bound) in tcp.chain(udp) {
         match bound {
             Err(error) if error.kind() == io::ErrorKind::AddrInUse => {
-                taken.push(port_is_taken(kind, address.port()));
+                let (said, remedy) = port_holder(kind, *address);
+                taken.push(Finding::fault("ports", said, remedy));
             }
             Err(error) if error.kind() == io::ErrorKind::AddrNotAvailable => {
                 let said = format!(
@@ -142,30 +143,54 @@ pub fn ports(tcp: &[SocketAddr], udp: &[SocketAddr]) -> Vec<Finding> {
     taken
 }
 
-fn port_is_taken(kind: &str, port: u16) -> Finding {
+/// Which program has a port of this `kind`, "TCP" or "UDP", as a sentence; and the command that frees it.
+pub fn port_holder(kind: &str, address: SocketAddr) -> (String, String) {
+    let port = address.port();
     let flags = if kind == "TCP" { "-Hltnp" } else { "-Hlunp" };
     let listening = run("ss", &[flags, &format!("sport = :{port}")]).unwrap_or_default();
-    let process = listening
-        .split("pid=")
-        .nth(1)
-        .and_then(|rest| rest.split(',').next());
+    let process = process_at(&listening, address);
     let group = process.and_then(|process| fs::read_to_string(format!("/proc/{process}/cgroup")).ok());
     let unit = group.as_deref().and_then(|group| group.trim().rsplit('/').next());
     if let Some(unit) = unit.filter(|unit| Path::new(unit).extension().is_some_and(|kind| kind == "service"))
     {
         let said =
             format!("{kind} {port} is taken by {unit}. If this machine does not need that, turn it off.");
-        return Finding::fault("ports", said, format!("sudo systemctl disable --now {unit}"));
+        return (said, format!("sudo systemctl disable --now {unit}"));
     }
     let said = format!("{kind} {port} is taken by another program. Find it, and end it.");
-    Finding::fault("ports", said, format!("sudo ss {flags} 'sport = :{port}'"))
+    (said, format!("sudo ss {flags} 'sport = :{port}'"))
 }
 
-/// This machine's IPv4 addresses, without loopback.
+/// The process in the lines of `ss` whose socket is in the way of an address. One at another address is not: systemd-resolved has port 53
+/// at 127.0.0.53.
+fn process_at(listening: &str, address: SocketAddr) -> Option<&str> {
+    let is_in_the_way = |line: &&str| {
+        let local = line
+            .split_whitespace()
+            .nth(3)
+            .and_then(|local| local.rsplit_once(':'));
+        let host = local
+            .and_then(|(host, _)| host.split('%').next())
+            .unwrap_or_default();
+        let Ok(held) = host.trim_matches(['[', ']']).parse::<IpAddr>() else {
+            return host == "*";
+        };
+        held == address.ip() || held.is_unspecified() || address.ip().is_unspecified()
+    };
+    let line = listening.lines().find(is_in_the_way)?;
+    line.split("pid=").nth(1)?.split(',').next()
+}
+
+/// This machine's IPv4 addresses, without loopback; its IPv6 addresses where it has none.
 pub fn addresses() -> Vec<IpAddr> {
     let listed = run("hostname", &["-I"]).unwrap_or_default();
     let all = listed.split_whitespace().filter_map(|word| word.parse().ok());
-    all.filter(IpAddr::is_ipv4).collect()
+    let ipv4: Vec<IpAddr> = all.filter(IpAddr::is_ipv4).collect();
+    if ipv4.is_empty() {
+        network::stable_ipv6_addresses()
+    } else {
+        ipv4
+    }
 }
 
 /// Whether an address is one of this machine's: nobody else's can be listened at.
@@ -262,6 +287,20 @@ mod tests {
                 .starts_with(&format!("TCP {} is taken", held.local_addr().unwrap().port()))
         );
         assert!(found.remedy.is_some());
+    }
+
+    #[test]
+    fn a_program_at_another_address_is_not_blamed_for_a_port() {
+        let stub = "UNCONN 0 0 127.0.0.53%lo:53 0.0.0.0:* users:((\"systemd-resolve\",pid=7,fd=13))\n";
+        let (one, every) = ("192.168.1.11:53".parse().unwrap(), "0.0.0.0:53".parse().unwrap());
+        assert_eq!(
+            (process_at(stub, one), process_at(stub, every)),
+            (None, Some("7"))
+        );
+        for held in ["192.168.1.11", "0.0.0.0", "*", "[::]"] {
+            let both = format!("{stub}UNCONN 0 0 {held}:53 *:* users:((\"dnsmasq\",pid=8,fd=4))");
+            assert_eq!(process_at(&both, one), Some("8"), "{held}");
+        }
     }
 
     #[test]

@@ -1,10 +1,5 @@
 //! What the doctor finds of the hall: whether its browsers find this node, trust it and can read it, and how the other node stands.
 
-use std::{
-    net::{SocketAddr, TcpStream},
-    time::Duration,
-};
-
 use protocol::{
     feed::NodeEntry,
     wire::{
@@ -12,17 +7,15 @@ use protocol::{
         renewal::{URGENT_DAYS, days_until},
     },
 };
-use upkeep::{Finding, Verdict, block_on, centre, machine};
+use upkeep::{Finding, Verdict, block_on};
 
+use super::{address, names};
 use crate::{
     config::NodeSettings,
     http,
     neighbours::{Unanswered, page_address},
     status::{Care, Report},
 };
-
-/// How long a machine in the same hall may take.
-const ANSWER_MAX: Duration = Duration::from_secs(2);
 
 const RENEW: &str = "sudo parikshactl web renew --help";
 
@@ -42,9 +35,16 @@ pub(super) fn findings(
     let Some(own) = &care.own else {
         return Ok(Vec::new());
     };
-    let mut findings = vec![address(own, settings)?, https(care, own, settings)];
+    let mut findings = vec![
+        block_on(address::finding(care, own, settings))?,
+        https(care, own, settings),
+    ];
     // The others look for this node where it is not: what they see says nothing.
     let is_elsewhere = findings[0].verdict == Verdict::Fault;
+    if settings.names.answer && !is_elsewhere {
+        let peers: Vec<&NodeEntry> = care.others.iter().map(|(peer, _)| peer).collect();
+        findings.push(block_on(names::finding(&settings.names, own, &peers))?);
+    }
     for (peer, seen) in care.others.iter().filter(|_| !is_elsewhere) {
         findings.extend(other(own, peer, seen.as_ref(), status));
     }
@@ -53,64 +53,6 @@ pub(super) fn findings(
         findings.push(Finding::warning("other node", said, "sudo pariksha-node setup"));
     }
     Ok(findings)
-}
-
-fn address(own: &NodeEntry, settings: &NodeSettings) -> anyhow::Result<Finding> {
-    let (url, told) = (&own.candidate_url, own.link_address.parse::<SocketAddr>().ok());
-    if let Some(told) = told.filter(|told| !machine::is_here(told.ip())) {
-        let there = page_address(own).and_then(|page| page.parse().ok());
-        if there.is_some_and(|there| TcpStream::connect_timeout(&there, ANSWER_MAX).is_ok()) {
-            let said = format!(
-                "This node is registered at {}, and another machine serves there: this disk may be a copy of that one. A copy must not \
-                 run. Turn it off, and see \"A disk was copied\" in recover.md.",
-                told.ip()
-            );
-            return Ok(Finding::fault(
-                "address",
-                said,
-                "sudo systemctl disable --now pariksha-node",
-            ));
-        }
-        let now = machine::addresses()
-            .first()
-            .map_or("ADDRESS".to_owned(), ToString::to_string);
-        let said = format!(
-            "Others look for this node at {}, which is not its address. Give it that address again, or:",
-            told.ip()
-        );
-        let moved = url.replace(&told.ip().to_string(), &now);
-        return Ok(Finding::fault(
-            "address",
-            said,
-            format!("sudo pariksha-node move --public-url {moved}"),
-        ));
-    }
-    let good = Finding::good("address", format!("Candidates open {url}"));
-    let Some(name) = link::web::name_in(url) else {
-        return Ok(good);
-    };
-    let found = block_on(centre::look_up(&format!("{name}:443")))?;
-    if found
-        .iter()
-        .any(|address| machine::is_here(address.ip()) && !address.ip().is_loopback())
-    {
-        return Ok(good);
-    }
-    let here = told.map_or(own.link_address.clone(), |told| told.ip().to_string());
-    if settings.names.answer {
-        let said = format!(
-            "Candidates open {url}. This node answers the name; the hall's computers need {here} as a name server."
-        );
-        return Ok(Finding::good("address", said));
-    }
-    let said = format!(
-        "The name server does not lead {name} to {here}. Enter it there, or let the nodes answer it:"
-    );
-    Ok(Finding::warning(
-        "address",
-        said,
-        "sudo pariksha-node config set names.answer true && sudo systemctl restart pariksha-node",
-    ))
 }
 
 fn https(care: &Care, own: &NodeEntry, settings: &NodeSettings) -> Finding {

@@ -1,0 +1,89 @@
+//! Whether this node is where the directory says, and whether the hall's name server knows it.
+
+use std::net::{IpAddr, SocketAddr};
+
+use protocol::feed::NodeEntry;
+use upkeep::{Finding, machine};
+
+use crate::{cli::link_host, config::NodeSettings, occupant::Occupant, status::Care};
+
+const SUBJECT: &str = "address";
+
+pub(super) async fn finding(care: &Care, own: &NodeEntry, settings: &NodeSettings) -> Finding {
+    let url = &own.candidate_url;
+    let registered = own
+        .link_address
+        .parse::<SocketAddr>()
+        .ok()
+        .map(|address| address.ip());
+    let good = Finding::good(SUBJECT, format!("Candidates open {url}"));
+    if care.occupant == Some(Occupant::Itself) {
+        return good;
+    }
+    if let Some(lost) = registered.filter(|address| !machine::is_here(*address)) {
+        return elsewhere(lost, care, own).await;
+    }
+    if let Some(lost) = lost_address_in(url) {
+        let said = format!(
+            "Candidates are sent to {lost}, which is not this machine's address. Unless a router leads them here, give it that address again, or:"
+        );
+        return Finding::warning(SUBJECT, said, move_command(care, url).await);
+    }
+    // What the node answers itself has a finding of its own.
+    let Some(name) = link::web::name_in(url).filter(|_| !settings.names.answer) else {
+        return good;
+    };
+    if link_host::own_address_of(&name).await.is_some() {
+        return good;
+    }
+    let here = link_host::host_of(&own.link_address);
+    Finding::warning(
+        SUBJECT,
+        format!(
+            "The name server does not lead {name} to {here}. Enter it there, or let the nodes answer it:"
+        ),
+        "sudo pariksha-node config set names.answer true && sudo systemctl restart pariksha-node",
+    )
+}
+
+async fn elsewhere(lost: IpAddr, care: &Care, own: &NodeEntry) -> Finding {
+    let advice = match &care.occupant {
+        Some(Occupant::Copy) => {
+            let said = format!(
+                "This node is registered at {lost}, and another machine runs there as {}: this disk may be a copy of that one. A copy \
+                 must not run. Turn it off, and see \"A disk was copied\" in recover.md.",
+                own.name
+            );
+            return Finding::fault(SUBJECT, said, "sudo systemctl disable --now pariksha-node");
+        }
+        Some(Occupant::Peer(peer)) => format!(
+            "{peer} has it now. Have the router give each node a fixed address. Give both their old ones again, or ask the doctor at {peer} too, and here:"
+        ),
+        Some(Occupant::Nobody | Occupant::Itself) => "Give it that address again, or:".to_owned(),
+        // The running node is of an earlier version, and has not looked.
+        None => "If its disk was copied from a node that still runs, see recover.md. Otherwise give it that address again, or:".to_owned(),
+    };
+    let said = format!("Others look for this node at {lost}, which is not its address. {advice}");
+    Finding::fault(SUBJECT, said, move_command(care, &own.candidate_url).await)
+}
+
+/// The address in a URL, if it has one and that is not this machine's.
+fn lost_address_in(url: &str) -> Option<IpAddr> {
+    let url = reqwest::Url::parse(url).ok()?;
+    let address = url.host_str()?.trim_matches(['[', ']']).parse().ok()?;
+    (!machine::is_here(address)).then_some(address)
+}
+
+async fn move_command(care: &Care, url: &str) -> String {
+    let mut url = url.to_owned();
+    if let Some(lost) = lost_address_in(&url) {
+        // Among several cards in unknown networks, only a person knows the hall's.
+        let only = || match machine::addresses()[..] {
+            [only] => link_host::as_host(only),
+            _ => "ADDRESS".to_owned(),
+        };
+        let now = link_host::of_member(care).await.unwrap_or_else(only);
+        url = url.replacen(&link_host::as_host(lost), &now, 1);
+    }
+    format!("sudo pariksha-node move --public-url {url}")
+}

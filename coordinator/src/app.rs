@@ -200,6 +200,7 @@ fn serve(
         metrics,
         uploads: Arc::new(tokio::sync::Semaphore::new(settings.ops.uploads_max)),
         uploads_max: settings.ops.uploads_max,
+        body_silence: Duration::from_millis(settings.ops.read_timeout_ms),
         own_url: own_url.as_str().into(),
     };
     tasks.spawn("ops", listener.serve(ops::router(api), tasks.child_token()));

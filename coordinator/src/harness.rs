@@ -98,10 +98,15 @@ impl Cluster {
 
     /// The same; its ops API has these names too.
     pub(crate) async fn start_named(names: &[&str]) -> Self {
+        Self::start_with(names, |_| ()).await
+    }
+
+    /// The same, with the settings that `change` makes.
+    pub(crate) async fn start_with(names: &[&str], change: impl FnOnce(&mut CoordinatorSettings)) -> Self {
         let directory = tempfile::tempdir().unwrap();
         let data = directory.path().join("data");
         cli::init_for_test(&data, &directory.path().join("cluster.key"), names).unwrap();
-        let (running, shutdown) = run(&data).await;
+        let (running, shutdown) = run_with(&data, change).await;
         let mut context = ContextFile::read(&data).unwrap().unwrap();
         context.urls = vec![format!("https://{}", running.ops_address())];
         let cluster = Self {
@@ -300,12 +305,20 @@ impl Cluster {
 
 /// Runs the coordinator of a data directory.
 pub(crate) async fn run(data: &Path) -> (Running, CancellationToken) {
+    run_with(data, |_| ()).await
+}
+
+async fn run_with(
+    data: &Path,
+    change: impl FnOnce(&mut CoordinatorSettings),
+) -> (Running, CancellationToken) {
     let layers = config::layers(data, None, &Overrides::default()).unwrap();
     let mut settings: CoordinatorSettings = layers.load().unwrap();
     // One voter needs no patience, and a second may join it on a busy machine.
     settings.raft.heartbeat_ms = 50;
     settings.raft.election_min_ms = 600;
     settings.raft.election_max_ms = 900;
+    change(&mut settings);
     let shutdown = CancellationToken::new();
     let running = app::start(&settings, data, Arc::new(SystemClock), shutdown.clone())
         .await

@@ -59,7 +59,7 @@ use problem::Problem;
 pub(crate) use router::router;
 
 /// How long a coordinator that forwarded a change waits until it has applied it itself, so that the caller's next
-/// request here sees it.
+/// request here sees it. One that is catching up waits for as long as entries come.
 const SEEN_WITHIN: Duration = Duration::from_secs(5);
 
 /// The ops API's settings.
@@ -74,7 +74,7 @@ pub struct OpsSettings {
     pub connections_max: usize,
     /// Uploads (each up to 64 MiB in memory) handled at once. Default 4.
     pub uploads_max: usize,
-    /// How long a request's header, and then its body, may take. Default 60 s.
+    /// How long a request's header may take, and how long its body may pause. Default 60 s.
     pub read_timeout_ms: u64,
 }
 
@@ -113,6 +113,8 @@ pub(crate) struct Api {
     pub(crate) figures: Figures,
     pub(crate) uploads: Arc<tokio::sync::Semaphore>,
     pub(crate) uploads_max: usize,
+    /// See [`OpsSettings::read_timeout_ms`].
+    pub(crate) body_silence: Duration,
     /// This coordinator's own address for operators.
     pub(crate) own_url: Arc<str>,
 }
@@ -165,7 +167,12 @@ impl Api {
                 applied.changed().await.ok()?;
             }
         };
-        let found = tokio::time::timeout(SEEN_WITHIN, seen).await.ok().flatten();
+        let found = if let Ok(found) = tokio::time::timeout(SEEN_WITHIN, seen).await {
+            found
+        } else {
+            self.centre.catch_up(SEEN_WITHIN).await;
+            self.centre.read(&look)
+        };
         found.ok_or_else(|| {
             Problem::unavailable("the change was made, but this coordinator lags behind; ask again")
         })

@@ -5,19 +5,25 @@
 //!
 //! | file | what |
 //! |---|---|
-//! | `wal`, `log_store` | votes and entries, on the disk before they are answered |
+//! | `wal`, `log_store`, `purge` | votes and entries, on the disk before they are answered and until nobody needs them |
 //! | `state_disk`, `restore`, `state_machine`, `snapshot` | the state on the disk and in memory, applied in one durable batch |
 //! | `message`, `peers`, `network`, `server` | coordinators talking to each other over the link |
+//! | `appender`, `target`, `activity` | transfers that take long, and the waits that depend on them |
+//! | `lag`, `lag_history` | how long each coordinator has been behind |
 //! | `own`, `roll_call`, `guard`, `others` | who runs, how far, and whether a disk was put back or copied |
 //! | `centre`, `awake`, `proposer`, `membership` | what the rest of the coordinator calls |
 //! | `backup` | the state and all frames as a row of pieces, and back |
 //! | `recover` | what a person does to a coordinator that does not run |
 
+mod activity;
+mod appender;
 mod awake;
 mod backup;
 mod centre;
 mod files;
 mod guard;
+mod lag;
+mod lag_history;
 mod log_store;
 mod membership;
 mod message;
@@ -27,6 +33,7 @@ mod own;
 mod peers;
 mod progress;
 mod proposer;
+mod purge;
 mod recent;
 mod recover;
 mod restore;
@@ -38,6 +45,7 @@ mod start;
 mod state_disk;
 mod state_machine;
 mod tally;
+mod target;
 mod types;
 mod wal;
 

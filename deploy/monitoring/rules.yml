@@ -22,6 +22,13 @@ groups:
         annotations:
           summary: "The centre takes no changes and no answers. Exams go on."
           runbook: docs/operating/monitor.md#parikshanoleader
+      - alert: ParikshaCoordinatorLags
+        expr: max by (coordinator) (pariksha_coordinator_raft_lag_seconds) >= 10
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "Coordinator {{ $labels.coordinator }} is {{ $value }} seconds behind the others."
+          runbook: docs/operating/monitor.md#parikshacoordinatorlags
       - alert: ParikshaCentreDiskLow
         expr: min by (coordinator) (pariksha_coordinator_disk_free_bytes) < 2 * 1024 ^ 3
         for: 5m

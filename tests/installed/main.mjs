@@ -23,7 +23,7 @@ const life = [
   https.byAcme, https.inTheBrowser, https.byOtherWays,
   upgrade.byTheTimer, upgrade.duringADayOfExams,
   recover.nodesAndLines, recover.disksAndTheWatchdog, recover.bundlesAndTheDashboard, recover.anExamWithoutALine,
-  recover.aClockAtTheCentre,
+  recover.aClockAtTheCentre, recover.aSlowLineAtTheCentre,
   recover.aNodeIsStolen, recover.coordinatorsAreLost, recover.allAreLost, recover.aDiskIsCopied,
   upgrade.fromTheReleasedVersion, theImage, allWasTried,
 ];

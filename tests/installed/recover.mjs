@@ -1,5 +1,6 @@
 // docs/operating/recover.md, backup.md and monitor.md: each thing breaks, its alarm fires, and the guide's commands bring it back.
 import assert from "node:assert/strict";
+import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
 
 import { board, desk, fill, furtherCoordinator, machines, makeRoom, node } from "./install.mjs";
@@ -133,6 +134,23 @@ export async function aClockAtTheCentre() {
   } finally {
     await override(machine, "pariksha-coordinator", "");
   }
+}
+
+export async function aSlowLineAtTheCentre() {
+  const leader = await eventually(async () => (await board.ctl("status")).leader ?? assert.fail("nobody leads"));
+  const { id } = machines[leader === 3 ? "centre-2" : "centre-3"];
+  await desk().do("mkdir long");
+  desk().write("long/noise.png", Buffer.concat([Buffer.from("89504e470d0a1a0a", "hex"), randomBytes(1_500_000)]));
+  desk().write("long/paper.csv", "item,kind,key,stem,a,b\n1,choice,a,Which? [noise.png: noise],x,y\n");
+  await sh(`tc qdisc add dev ${id} root tbf rate 256kbit burst 4kb latency 400ms`);
+  try {
+    await board.ctl("paper import long --title Long");
+    await fires("ParikshaCoordinatorLags");
+    assert.match((await desk().try("sudo parikshactl status")).all, /coordinator \d lags \d+ s/u);
+  } finally {
+    await sh(`tc qdisc delete dev ${id} root`);
+  }
+  await eventually(async () => assert.deepEqual(await query("pariksha_coordinator_raft_lag_seconds >= 10"), []));
 }
 
 export async function aNodeIsStolen() {

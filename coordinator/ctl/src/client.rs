@@ -10,12 +10,12 @@ use ops_api::{CA_HEADER, COORDINATORS_HEADER, ProblemBody, REMOVED};
 use reqwest::{Method, Response, Url, header};
 use serde::{Serialize, de::DeserializeOwned};
 
-use super::{context::Context, failure::Failure, heard::Heard};
+use super::{context::Context, failure::Failure, heard::Heard, upload::Upload};
 
-/// How long a coordinator may take to answer the telephone.
-const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
-/// How long a request may take: scoring 40,000 attempts is the longest.
-const REQUEST_TIMEOUT: Duration = Duration::from_secs(600);
+/// How long a coordinator may take to accept the connection. The TLS handshake alone takes 2 s at 16 kbit/s.
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
+/// How long a request may move no byte either way: scoring 40,000 attempts is the longest. TCP's keep-alive finds a dead line sooner.
+const SILENCE_MAX: Duration = Duration::from_secs(600);
 /// An idle connection is not used again after so long. The centre closes it after a minute, and a change that meets that has no outcome.
 const IDLE_MAX: Duration = Duration::from_secs(5);
 /// The longest JSON answer that is read.
@@ -53,7 +53,6 @@ impl Client {
             .no_proxy()
             .redirect(reqwest::redirect::Policy::none())
             .connect_timeout(CONNECT_TIMEOUT)
-            .timeout(REQUEST_TIMEOUT)
             .pool_idle_timeout(IDLE_MAX)
             .build()
             .map_err(|error| Failure::Usage(format!("the context cannot be used: {error}")))?;
@@ -179,7 +178,9 @@ impl Client {
         let mut problems = Vec::new();
         for base in &self.urls {
             let url = address(base, path, query);
-            match self.request(method.clone(), url, body.clone()).send().await {
+            let (request, upload) = self.request(method.clone(), url, body.clone());
+            let answer = upload.timeout(SILENCE_MAX, request.send()).await;
+            match answer.ok_or(None).and_then(|answer| answer.map_err(Some)) {
                 Ok(response) if response.status().is_success() => {
                     self.note(&response);
                     return Ok(response);
@@ -197,9 +198,10 @@ impl Client {
                     problems.push(format!("{base}: {failure}"));
                 }
                 Err(error) => {
-                    problems.push(format!("{base}: {}", sentence(&error)));
+                    let why = error.as_ref().map_or_else(silence, sentence);
+                    problems.push(format!("{base}: {why}"));
                     self.lock().silent.push(base.clone());
-                    if method != Method::GET && !error.is_connect() {
+                    if method != Method::GET && !error.is_some_and(|error| error.is_connect()) {
                         problems.push(
                             "it is not known whether the change was made; look before you repeat it".into(),
                         );
@@ -221,22 +223,21 @@ impl Client {
         )))
     }
 
-    fn request(&self, method: Method, url: Url, body: Body) -> reqwest::RequestBuilder {
+    fn request(&self, method: Method, url: Url, body: Body) -> (reqwest::RequestBuilder, Upload) {
         let request = self.http.request(method, url).bearer_auth(&self.token);
         let request = match &self.officer {
             Some(officer) => request.header("pariksha-officer", officer),
             None => request,
         };
-        match body {
-            Body::Empty => request,
-            Body::Json(bytes) => request
-                .header(header::CONTENT_TYPE, "application/json")
-                .body(bytes),
-            Body::Bytes(bytes) => request
-                .header(header::CONTENT_TYPE, "application/octet-stream")
-                .body(bytes),
-            Body::Csv(bytes) => request.header(header::CONTENT_TYPE, "text/csv").body(bytes),
-        }
+        let upload = Upload::new();
+        let (kind, bytes) = match body {
+            Body::Empty => return (request, upload),
+            Body::Json(bytes) => ("application/json", bytes.into()),
+            Body::Bytes(bytes) => ("application/octet-stream", bytes),
+            Body::Csv(bytes) => ("text/csv", bytes.into()),
+        };
+        let request = request.header(header::CONTENT_TYPE, kind);
+        (request.body(upload.body(bytes)), upload)
     }
 }
 
@@ -289,10 +290,15 @@ async fn bounded(mut response: Response) -> Result<Vec<u8>, Failure> {
 
 /// The next piece of a long answer.
 pub(super) async fn piece(response: &mut Response) -> Result<Option<bytes::Bytes>, Failure> {
-    response
-        .chunk()
-        .await
-        .map_err(|error| Failure::Unreachable(format!("the answer broke off: {}", sentence(&error))))
+    let piece = tokio::time::timeout(SILENCE_MAX, response.chunk()).await;
+    piece
+        .map_err(|_| silence())
+        .and_then(|piece| piece.map_err(|error| sentence(&error)))
+        .map_err(|why| Failure::Unreachable(format!("the answer broke off: {why}")))
+}
+
+fn silence() -> String {
+    format!("nothing was sent or received for {} s", SILENCE_MAX.as_secs())
 }
 
 /// An error with its causes, which say more than its first line.

@@ -34,6 +34,7 @@ mod sittings;
 mod status;
 mod table_file;
 mod times;
+mod upload;
 mod web;
 
 use std::{ffi::OsString, process::ExitCode};

@@ -39,7 +39,7 @@ pub(super) const KEY_FILE: &str = "/etc/pariksha/cluster.key";
 
 const OPS_ADDRESS: &str = "0.0.0.0:7500";
 
-/// How long a newcomer may take to have everything from the others.
+/// How long `setup` waits for a newcomer to have everything from the others. The service goes on after that.
 const VOTES_WITHIN: Duration = Duration::from_secs(180);
 
 #[derive(Debug, clap::Args)]
@@ -242,12 +242,17 @@ pub(super) fn start() -> Result<()> {
     PACKAGE.enable()?;
     stdout::line("Waiting until it has everything from the others, three minutes at most …")?;
     // What is still missing then, the doctor says.
-    within(VOTES_WITHIN, || {
+    let votes = within(VOTES_WITHIN, || {
         own::standing(&run).is_ok_and(|own| {
             let all = &own.centre.coordinators;
             own.centre.leader.is_some() && all.iter().any(|row| row.id == own.id && row.voter)
         })
     });
+    if !votes {
+        stdout::line(
+            "It does not have everything yet. Over a slow line that takes longer and goes on by itself: ask the doctor again later.",
+        )?;
+    }
     doctor::run(&Doctor { run, json: false })?;
     Ok(stdout::line(
         "Whether all is well, where ops.json is: sudo parikshactl status",

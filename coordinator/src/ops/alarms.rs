@@ -20,6 +20,7 @@ pub(super) fn alarms(api: &Api, answered: &[CoordinatorId]) -> Vec<String> {
     let files = open_files().and_then(files_alarm);
     alarms.extend(files.map(|alarm| format!("coordinator {}: {alarm}", api.centre.id())));
     alarms.extend(api.centre.troubles());
+    alarms.extend(lagging(api));
     alarms.extend(api.clock.doubts().iter().map(ToString::to_string));
     alarms.extend(certificates::alarms(api));
     alarms.extend(web::alarms(api));
@@ -90,6 +91,21 @@ fn lost(state: &Centrals) -> Option<String> {
             numbers.join(", ")
         )
     })
+}
+
+/// Coordinators that run and stay behind the others.
+fn lagging(api: &Api) -> Vec<String> {
+    /// The roll call alone accounts for two.
+    const ALARM_AFTER_SECONDS: u64 = 10;
+    let lags = api.centre.lags().into_iter();
+    lags.filter(|(_, lag)| lag.as_secs() >= ALARM_AFTER_SECONDS)
+        .map(|(id, lag)| {
+            format!(
+                "coordinator {id} lags {} s behind the others. It catches up by itself; if another fails before that, releases and deliveries wait for it. If this lasts, check its line and its disk",
+                lag.as_secs()
+            )
+        })
+        .collect()
 }
 
 /// Bounds that years of use reach.

@@ -18,11 +18,6 @@ use super::{Api, problem::Problem};
 /// JSON bodies: a chunk of a roster with the longest names.
 const JSON_BYTES_MAX: usize = 2 * 1024 * 1024;
 
-/// How long a body may take.
-const BODY_WITHIN: Duration = Duration::from_secs(60);
-/// How long an upload of 64 MiB may take.
-const UPLOAD_WITHIN: Duration = Duration::from_secs(300);
-
 /// A JSON body.
 pub(super) struct Json<T>(pub(super) T);
 
@@ -38,8 +33,8 @@ pub(super) struct Upload {
 impl<T: DeserializeOwned> FromRequest<Api> for Json<T> {
     type Rejection = Problem;
 
-    async fn from_request(request: Request, _: &Api) -> Result<Self, Problem> {
-        let bytes = read(request.into_body(), JSON_BYTES_MAX, BODY_WITHIN).await?;
+    async fn from_request(request: Request, api: &Api) -> Result<Self, Problem> {
+        let bytes = read(request.into_body(), JSON_BYTES_MAX, api.body_silence).await?;
         serde_json::from_slice(&bytes).map(Self).map_err(|error| {
             Problem::bad_request(format!("the body is not the JSON that is expected: {error}"))
         })
@@ -63,18 +58,23 @@ impl FromRequest<Api> for Upload {
     async fn from_request(request: Request, api: &Api) -> Result<Self, Problem> {
         let place = api.uploads.clone().try_acquire_owned();
         let place = place.map_err(|_| Problem::unavailable("other uploads are under way; send it again"))?;
-        let bytes = read(request.into_body(), UPLOAD_BYTES_MAX, UPLOAD_WITHIN).await?;
+        let bytes = read(request.into_body(), UPLOAD_BYTES_MAX, api.body_silence).await?;
         Ok(Self { bytes, _place: place })
     }
 }
 
-async fn read(body: Body, max: usize, within: Duration) -> Result<Bytes, Problem> {
-    let collected = tokio::time::timeout(within, Limited::new(body, max).collect()).await;
-    match collected {
-        Ok(Ok(collected)) => Ok(collected.to_bytes()),
-        Ok(Err(error)) if error.is::<LengthLimitError>() => Err(Problem::too_large(max)),
-        Ok(Err(error)) => Err(Problem::bad_request(format!("the body broke off: {error}"))),
-        Err(_) => Err(Problem::too_slow()),
+/// A body may take any time while it keeps coming: only a caller that has shown the token gets here.
+async fn read(body: Body, max: usize, silence: Duration) -> Result<Bytes, Problem> {
+    let mut bytes = Vec::new();
+    let mut body = Limited::new(body, max);
+    loop {
+        match tokio::time::timeout(silence, body.frame()).await {
+            Ok(None) => return Ok(bytes.into()),
+            Ok(Some(Ok(frame))) => bytes.extend_from_slice(&frame.into_data().unwrap_or_default()),
+            Ok(Some(Err(error))) if error.is::<LengthLimitError>() => return Err(Problem::too_large(max)),
+            Ok(Some(Err(error))) => return Err(Problem::bad_request(format!("the body broke off: {error}"))),
+            Err(_) => return Err(Problem::too_slow()),
+        }
     }
 }
 
@@ -115,4 +115,27 @@ pub(super) fn unknown_sitting(sitting: SittingId) -> Problem {
     Problem::not_found(format!(
         "there is no sitting {sitting}; parikshactl sitting list shows them"
     ))
+}
+
+#[cfg(test)]
+mod tests {
+    use std::convert::Infallible;
+
+    use axum::{http::StatusCode, response::IntoResponse};
+    use futures::{StreamExt, stream};
+
+    use super::*;
+
+    #[tokio::test]
+    async fn a_body_that_stops_coming_is_too_slow_and_a_long_one_too_large() {
+        let pieces = || stream::iter(["ab", "cd"]).map(Ok::<_, Infallible>);
+        let silence = Duration::from_millis(50);
+        let status = |read: Result<Bytes, Problem>| read.map_err(|problem| problem.into_response().status());
+        let whole = read(Body::from_stream(pieces()), 4, silence).await;
+        assert_eq!(status(whole), Ok("abcd".into()));
+        let long = read(Body::from_stream(pieces()), 3, silence).await;
+        assert_eq!(status(long), Err(StatusCode::PAYLOAD_TOO_LARGE));
+        let stalled = read(Body::from_stream(pieces().chain(stream::pending())), 4, silence).await;
+        assert_eq!(status(stalled), Err(StatusCode::REQUEST_TIMEOUT));
+    }
 }

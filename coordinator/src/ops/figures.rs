@@ -42,6 +42,7 @@ struct RaftFigures {
     purged: Gauge,
     proposals: Gauge,
     lag: Family<Coordinator, Gauge>,
+    lag_seconds: Family<Coordinator, Gauge>,
 }
 
 #[derive(Debug, Clone)]
@@ -94,7 +95,7 @@ impl Figures {
         }
     }
 
-    /// Sets all of them. Waits for the other coordinators' answers, 0.8 s at most.
+    /// Sets all of them. Waits for the other coordinators' answers: 0.8 s for a silent one, 4 s behind a busy line.
     pub(super) async fn set(&self, api: &Api) {
         self.raft.set(api);
         let glance = status::glance(api).await;
@@ -155,6 +156,10 @@ impl RaftFigures {
                 "raft_replication_lag_entries",
                 "Entries that a coordinator lacks of the leader's log; only the leader knows it",
             ),
+            lag_seconds: metrics.gauges(
+                "raft_lag_seconds",
+                "How long a coordinator has lacked an entry that another has applied",
+            ),
         }
     }
 
@@ -168,6 +173,11 @@ impl RaftFigures {
         self.snapshot.set(whole(progress.snapshot));
         self.purged.set(whole(progress.purged));
         self.proposals.set(whole(progress.proposals));
+        self.lag_seconds.clear();
+        for (id, lag) in api.centre.lags() {
+            let gauge = self.lag_seconds.get_or_create(&[("coordinator", id.0)]);
+            gauge.set(whole(lag.as_secs()));
+        }
         // What an earlier leader knew of the others is no longer so.
         self.lag.clear();
         if api.centre.is_leader() {

@@ -85,9 +85,9 @@ impl Problem {
         Self::new(StatusCode::PAYLOAD_TOO_LARGE, "too-large", detail)
     }
 
-    /// The body came too slowly.
+    /// The body stopped coming.
     pub(crate) fn too_slow() -> Self {
-        let detail = "the body did not come in time; send it again over a better connection";
+        let detail = "the body stopped coming; send it again over a better connection";
         Self::new(StatusCode::REQUEST_TIMEOUT, "too-slow", detail)
     }
 

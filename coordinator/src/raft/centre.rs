@@ -3,7 +3,7 @@
 
 use std::{
     iter,
-    sync::{Arc, RwLock},
+    sync::{Arc, Mutex, RwLock},
     time::Duration,
 };
 
@@ -23,8 +23,10 @@ use tokio::{
 };
 
 use super::{
+    activity::Activity,
     files::RaftFiles,
     guard::Guard,
+    lag_history::LagHistory,
     message::{Answer, Ask, LEVEL_KNOWN_SINCE, ROLL_CALL_SINCE},
     others::Others,
     peers::Peers,
@@ -38,8 +40,11 @@ use crate::{
     sessions::{NodeReasons, NodeSession},
 };
 
-/// How long another coordinator may take to tell its sessions: status pages do not wait for the dead.
+/// How long another coordinator may be silent when it is asked for its sessions: status pages do not wait for the dead.
 const SESSIONS_WITHIN: Duration = Duration::from_millis(800);
+
+/// How long they wait at most where the link is busy: less than Prometheus gives a scrape.
+const SESSIONS_TIME_MAX: Duration = Duration::from_secs(4);
 
 /// The centre as this coordinator knows it.
 #[derive(Clone)]
@@ -60,6 +65,11 @@ pub(super) struct Inner {
     pub(super) guard: RwLock<Guard>,
     pub(super) files: RaftFiles,
     pub(super) changing: Arc<tokio::sync::Mutex<()>>,
+    /// Transfers to followers, while this coordinator leads.
+    pub(super) sending: Activity,
+    /// Transfers from the leader.
+    pub(super) receiving: Activity,
+    pub(super) lag_history: Mutex<LagHistory>,
     pub(super) tasks: Tasks,
 }
 
@@ -181,7 +191,9 @@ impl Centre {
             if peers.version(leader, &address).await.ok()? < ROLL_CALL_SINCE {
                 return None;
             }
-            let asked = peers.ask(leader, &address, &Ask::ReadFrom, SESSIONS_WITHIN).await;
+            let asked = peers
+                .transfer(leader, &address, &Ask::ReadFrom, SESSIONS_WITHIN)
+                .await;
             asked.ok()?
         };
         match answer {
@@ -256,18 +268,13 @@ impl Centre {
         ))
     }
 
-    /// The sessions of all other coordinators; `None` for one that did not answer within 0.8 s.
+    /// The sessions of all other coordinators; `None` for one that did not answer in time.
     pub async fn sessions_of_others(&self) -> Vec<(CoordinatorId, Option<Vec<NodeSession>>)> {
         let others = self.members().into_iter().filter(|member| member.id != self.id());
         join_all(others.map(|member| async move {
-            let answer = self
-                .inner
-                .peers
-                .ask(member.id, &member.link_address, &Ask::Sessions, SESSIONS_WITHIN)
-                .await;
-            let sessions = match answer {
-                Ok(Answer::Sessions(sessions)) => Some(sessions),
-                Ok(_) | Err(_) => None,
+            let sessions = match self.ask_for_status(&member, &Ask::Sessions).await {
+                Some(Answer::Sessions(sessions)) => Some(sessions),
+                Some(_) | None => None,
             };
             (member.id, sessions)
         }))
@@ -290,7 +297,7 @@ impl Centre {
         join_all(asked).await
     }
 
-    /// Why nodes that are linked to the other coordinators are not ready, as far as those answered within 0.8 s.
+    /// Why nodes that are linked to the other coordinators are not ready, as far as those answered in time.
     pub async fn not_ready_at_others(&self) -> Vec<NodeReasons> {
         let others = self.members().into_iter().filter(|member| member.id != self.id());
         let asked = join_all(others.map(|member| async move {
@@ -300,15 +307,19 @@ impl Centre {
             if !matches!(knows, Ok(Ok(version)) if version >= GATES_SINCE) {
                 return Vec::new();
             }
-            match peers
-                .ask(member.id, &member.link_address, &Ask::NotReady, SESSIONS_WITHIN)
-                .await
-            {
-                Ok(Answer::NotReady(reasons)) => reasons,
-                Ok(_) | Err(_) => Vec::new(),
+            match self.ask_for_status(&member, &Ask::NotReady).await {
+                Some(Answer::NotReady(reasons)) => reasons,
+                Some(_) | None => Vec::new(),
             }
         }));
         asked.await.into_iter().flatten().collect()
+    }
+
+    /// The answer grows with the number of nodes, and may queue behind a transfer.
+    async fn ask_for_status(&self, member: &Member, ask: &Ask) -> Option<Answer> {
+        let peers = &self.inner.peers;
+        let asked = peers.transfer(member.id, &member.link_address, ask, SESSIONS_WITHIN);
+        timeout(SESSIONS_TIME_MAX, asked).await.ok()?.ok()
     }
 
     /// What another coordinator's clocks show; `None` when it did not answer within 0.8 s.

@@ -20,16 +20,14 @@ use super::{
     centre::{Centre, Member, MemberRole},
     message::{Answer, Ask, Change},
     others::is_every_address,
+    types::EntryId,
 };
 
-/// How long a newcomer may take to catch up before the change is given up; a snapshot with its frames goes in here.
-const CATCH_UP_WITHIN: Duration = Duration::from_secs(600);
+/// How long a change of the members may take while no entries and no snapshot are on their way.
+const CHANGE_SILENCE: Duration = Duration::from_secs(30);
 
-/// How long one asks another coordinator to admit it: longer than the catching up, which happens inside.
+/// How long one waits for the answer to being admitted. The leader goes on after that, and is asked again.
 const ADMIT_WITHIN: Duration = Duration::from_secs(620);
-
-/// How long taking a member out may take.
-const REMOVE_WITHIN: Duration = Duration::from_secs(30);
 
 impl Centre {
     /// Changes the members as leader; one change at a time. It goes on to its end when the asker goes away: a change
@@ -56,11 +54,7 @@ impl Centre {
     }
 
     async fn carry_out(&self, change: Change) -> Answer {
-        let within = match &change {
-            Change::Add { .. } => CATCH_UP_WITHIN,
-            Change::Remove { .. } | Change::Finish | Change::Move { .. } => REMOVE_WITHIN,
-        };
-        let changed = timeout(within, async {
+        let changed = self.inner.sending.timeout(CHANGE_SILENCE, async {
             match change {
                 Change::Add { id, link_address } => self.add_here(id, link_address).await,
                 Change::Remove { id } => self.remove_here(id).await,
@@ -69,10 +63,10 @@ impl Centre {
             }
         });
         match changed.await {
-            Ok(Ok(())) => Answer::Done,
-            Ok(Err(_)) if !self.is_leader() => Answer::NotLeader(self.leader()),
-            Ok(Err(why)) => Answer::Refused(why),
-            Err(_) => Answer::Refused(format!("it took longer than {} s", within.as_secs())),
+            Some(Ok(())) => Answer::Done,
+            Some(Err(_)) if !self.is_leader() => Answer::NotLeader(self.leader()),
+            Some(Err(why)) => Answer::Refused(why),
+            None => Answer::Refused(format!("it made no progress for {} s", CHANGE_SILENCE.as_secs())),
         }
     }
 
@@ -129,7 +123,7 @@ impl Centre {
             // One that leaves hears of the change's first half alone.
             !votes || (id == own && membership.get_joint_config().len() > 1)
         });
-        timeout(REMOVE_WITHIN, out).await.is_ok_and(|out| out.is_ok())
+        timeout(CHANGE_SILENCE, out).await.is_ok_and(|out| out.is_ok())
     }
 
     /// Whether the members are between an old and a new set of voters.
@@ -151,15 +145,27 @@ impl Centre {
     async fn add_here(&self, id: CoordinatorId, link_address: String) -> Result<(), String> {
         let raft = &self.inner.raft;
         tracing::info!(coordinator = %id, link_address, "a coordinator is brought up to date to become a voter");
-        raft.add_learner(id.0, BasicNode::new(link_address), true)
-            .await
-            .map_err(|error| error.to_string())?;
+        let added = raft.add_learner(id.0, BasicNode::new(link_address), false).await;
+        self.wait_for_learner(id, added.map_err(|error| error.to_string())?.log_id)
+            .await?;
         let voters = ChangeMembers::AddVoterIds(BTreeSet::from([id.0]));
         raft.change_membership(voters, true)
             .await
             .map_err(|error| error.to_string())?;
         tracing::info!(coordinator = %id, "a coordinator votes now");
         Ok(())
+    }
+
+    /// Waits until a learner has this entry. openraft's own wait ends while thousands are missing, and each change of the members
+    /// starts a snapshot that is in flight anew.
+    async fn wait_for_learner(&self, id: CoordinatorId, entry: EntryId) -> Result<(), String> {
+        let mut metrics = self.inner.raft.metrics();
+        let ended = metrics.wait_for(|metrics| match &metrics.replication {
+            Some(matched) => matched.get(&id.0).copied().flatten() >= Some(entry),
+            // It leads no more, which the next step finds out.
+            None => true,
+        });
+        ended.await.map(drop).map_err(|error| error.to_string())
     }
 
     async fn remove_here(&self, id: CoordinatorId) -> Result<(), String> {

@@ -15,8 +15,11 @@ use crate::{
     sessions::{NodeReasons, NodeSession},
 };
 
-/// Bytes of a snapshot in one message.
-pub(super) const SNAPSHOT_CHUNK_BYTES: usize = 512 * 1024;
+/// Bytes of a snapshot that are taken in one message.
+pub(super) const SNAPSHOT_CHUNK_BYTES_MAX: usize = 512 * 1024;
+
+/// Bytes of a snapshot that are sent in one message. A receiver of link version 7 or older waits 10 s for each.
+pub(super) const SNAPSHOT_CHUNK_BYTES: usize = 16 * 1024;
 
 /// Bytes of frames that are asked for at once.
 pub(super) const FRAMES_BYTES: usize = 512 * 1024;
@@ -31,6 +34,9 @@ pub(super) const LEVELS_SINCE: u16 = 5;
 /// The version since which a coordinator knows all commands of [`state::LEVEL`]. A new level needs a new version.
 pub(super) const LEVEL_KNOWN_SINCE: u16 = 8;
 const _: () = assert!(state::LEVEL == 4, "say since which version this level is known");
+
+/// Entries for a follower; without any, a heartbeat.
+pub(super) type Append = AppendEntriesRequest<TypeConfig>;
 
 /// What a coordinator says of itself.
 #[derive(Debug, Clone, Serialize, Deserialize)]
@@ -67,7 +73,7 @@ pub(super) enum Ask {
     /// Raft: stand for election.
     Vote(VoteRequest<u64>) = 0,
     /// Raft: append entries, or the heartbeat.
-    Append(AppendEntriesRequest<TypeConfig>) = 1,
+    Append(Append) = 1,
     /// Raft: take over a snapshot. So many bytes of it follow as raw messages; any number of [`Answer::Working`] come
     /// before the answer.
     Snapshot(SnapshotOffer) = 2,
@@ -196,6 +202,21 @@ pub(super) enum Answer {
     ReadFrom(u64) = 16,
     /// Who spoke lately, and where from.
     Places(Vec<(CoordinatorId, String)>) = 17,
+}
+
+/// The heartbeat beside a long transfer. It names no entry, so it fits every log and commits nothing.
+pub(super) fn transfer_heartbeat(vote: Vote) -> Append {
+    Append {
+        vote,
+        prev_log_id: None,
+        leader_commit: None,
+        entries: Vec::new(),
+    }
+}
+
+/// Whether an append brings entries, or is the heartbeat beside a transfer.
+pub(super) fn is_transfer(append: &Append) -> bool {
+    !append.entries.is_empty() || (append.prev_log_id.is_none() && append.leader_commit.is_none())
 }
 
 impl Answer {

@@ -3,6 +3,7 @@
 
 use std::{future::Future, time::Duration};
 
+use link::StreamError;
 use openraft::{
     AnyError, BasicNode, OptionalSend, RaftNetwork, RaftNetworkFactory,
     error::{
@@ -11,23 +12,22 @@ use openraft::{
     },
     network::RPCOption,
     raft::{
-        AppendEntriesRequest, AppendEntriesResponse, InstallSnapshotRequest, InstallSnapshotResponse,
-        SnapshotResponse, VoteRequest, VoteResponse,
+        AppendEntriesResponse, InstallSnapshotRequest, InstallSnapshotResponse, SnapshotResponse,
+        VoteRequest, VoteResponse,
     },
 };
 use protocol::ids::CoordinatorId;
-use tokio::time::timeout;
 
 use super::{
-    message::{Answer, Ask, SNAPSHOT_CHUNK_BYTES, SnapshotOffer},
+    activity::Activity,
+    appender::Appender,
+    message::{Answer, Append, Ask, SNAPSHOT_CHUNK_BYTES, SnapshotOffer, transfer_heartbeat},
     peers::{AskError, Peers},
     snapshot::Made,
     state_machine::Machine,
+    target::{TRANSFER_SILENCE, Target},
     types::{Snapshot, SnapshotMeta, TypeConfig, Vote},
 };
-
-/// A receiver of a snapshot that shows no sign of work for so long is given up; openraft tries again.
-const SNAPSHOT_SILENCE: Duration = Duration::from_secs(10);
 
 type RpcError<E = openraft::error::Infallible> = RPCError<u64, BasicNode, RaftError<u64, E>>;
 
@@ -35,13 +35,14 @@ type RpcError<E = openraft::error::Infallible> = RPCError<u64, BasicNode, RaftEr
 pub(super) struct Network {
     pub(super) peers: Peers,
     pub(super) machine: Machine,
+    pub(super) heartbeat_every: Duration,
+    pub(super) sending: Activity,
 }
 
 /// Calls one coordinator.
 pub(super) struct Caller {
-    peers: Peers,
-    id: CoordinatorId,
-    address: String,
+    target: Target,
+    appender: Appender,
     machine: Machine,
     /// A snapshot that has not arrived yet: it is not made anew for each try.
     unsent: Option<Made>,
@@ -51,10 +52,16 @@ impl RaftNetworkFactory<TypeConfig> for Network {
     type Network = Caller;
 
     async fn new_client(&mut self, target: u64, node: &BasicNode) -> Caller {
-        Caller {
+        let target = Target {
             peers: self.peers.clone(),
             id: CoordinatorId(target),
             address: node.addr.clone(),
+            heartbeat_every: self.heartbeat_every,
+            sending: self.sending.clone(),
+        };
+        Caller {
+            appender: Appender::new(target.clone()),
+            target,
             machine: self.machine.clone(),
             unsent: None,
         }
@@ -62,19 +69,6 @@ impl RaftNetworkFactory<TypeConfig> for Network {
 }
 
 impl Caller {
-    async fn call(&self, ask: &Ask, option: &RPCOption) -> Result<Answer, RpcError> {
-        match self
-            .peers
-            .ask(self.id, &self.address, ask, option.hard_ttl())
-            .await
-        {
-            Ok(Answer::Failed(why)) => Err(RPCError::Unreachable(unreachable(why))),
-            Ok(answer) => Ok(answer),
-            Err(error @ AskError::Unreachable { .. }) => Err(RPCError::Unreachable(Unreachable::new(&error))),
-            Err(error @ AskError::Unanswered { .. }) => Err(RPCError::Network(NetworkError::new(&error))),
-        }
-    }
-
     /// A snapshot that goes at least as far as openraft thinks. The receiver passes over entries that it is then sent again.
     async fn snapshot(&mut self, vote: Vote, least: &SnapshotMeta) -> Result<Made, String> {
         if let Some(made) = self
@@ -101,17 +95,22 @@ impl Caller {
     }
 
     async fn send_snapshot(&mut self, vote: Vote, least: SnapshotMeta) -> Result<Vote, AskError> {
-        let id = self.id;
+        let id = self.target.id;
         let unanswered = |why: String| AskError::Unanswered { id, why };
-        // None is made for a machine that is off.
-        self.peers.version(id, &self.address).await?;
+        // None is made for a machine that is off or would refuse it.
+        let asked = self.target.append(transfer_heartbeat(vote)).await?;
+        if let AppendEntriesResponse::HigherVote(higher) = asked {
+            return Ok(higher);
+        }
         let Made { meta, bytes } = self.snapshot(vote, &least).await.map_err(unanswered)?;
         let offer = SnapshotOffer {
             vote,
             meta,
             bytes: bytes.len() as u64,
         };
-        let mut stream = self.peers.open(id, &self.address).await?;
+        let mut stream = self.target.peers.open(id, &self.target.address).await?;
+        let progress = stream.progress();
+        let silent = |silent: link::Silent| unanswered(silent.to_string());
         let sending = async {
             stream.send_message(&Ask::Snapshot(offer)).await?;
             for start in (0..bytes.len()).step_by(SNAPSHOT_CHUNK_BYTES) {
@@ -120,16 +119,19 @@ impl Caller {
             }
             stream.finish()
         };
-        sending
+        let sent = progress
+            .timeout(TRANSFER_SILENCE, sending)
             .await
-            .map_err(|error: link::StreamError| unanswered(error.to_string()))?;
+            .map_err(silent)?;
+        sent.map_err(|error: StreamError| unanswered(error.to_string()))?;
         loop {
-            let answer = timeout(SNAPSHOT_SILENCE, stream.recv_message::<Answer>())
-                .await
-                .map_err(|_| unanswered(format!("no sign of work for {} s", SNAPSHOT_SILENCE.as_secs())))?
-                .map_err(|error| unanswered(error.to_string()))?;
-            match answer {
-                Some(Answer::Working) => self.peers.heard(id, true),
+            let answer = progress.timeout(TRANSFER_SILENCE, stream.recv_message::<Answer>());
+            let answer = answer.await.map_err(silent)?;
+            match answer.map_err(|error| unanswered(error.to_string()))? {
+                Some(Answer::Working) => {
+                    self.target.peers.heard(id, true);
+                    self.target.sending.record();
+                }
                 Some(Answer::Snapshot(vote)) => return Ok(vote),
                 Some(Answer::Failed(why)) => return Err(unanswered(why)),
                 Some(_) | None => return Err(unanswered("it gave no answer to the snapshot".to_owned())),
@@ -138,24 +140,26 @@ impl Caller {
     }
 }
 
-fn unreachable(why: String) -> Unreachable {
-    Unreachable::from(AnyError::error(why))
-}
-
-fn odd() -> NetworkError {
-    NetworkError::from(AnyError::error("an answer to another question"))
+/// openraft pauses before it calls an unreachable coordinator again.
+fn rpc_error(error: &AskError) -> RpcError {
+    match error {
+        AskError::Unreachable { .. } => RPCError::Unreachable(Unreachable::new(error)),
+        AskError::Unanswered { .. } => RPCError::Network(NetworkError::new(error)),
+    }
 }
 
 impl RaftNetwork<TypeConfig> for Caller {
     async fn append_entries(
         &mut self,
-        rpc: AppendEntriesRequest<TypeConfig>,
+        rpc: Append,
         option: RPCOption,
     ) -> Result<AppendEntriesResponse<u64>, RpcError> {
-        match self.call(&Ask::Append(rpc), &option).await? {
-            Answer::Append(response) => Ok(response),
-            _ => Err(RPCError::Network(odd())),
-        }
+        let appended = if rpc.entries.is_empty() {
+            self.target.heartbeat(rpc, option.hard_ttl()).await
+        } else {
+            self.appender.append(rpc).await
+        };
+        appended.map_err(|error| rpc_error(&error))
     }
 
     async fn vote(
@@ -163,9 +167,13 @@ impl RaftNetwork<TypeConfig> for Caller {
         rpc: VoteRequest<u64>,
         option: RPCOption,
     ) -> Result<VoteResponse<u64>, RpcError> {
-        match self.call(&Ask::Vote(rpc), &option).await? {
-            Answer::Vote(response) => Ok(response),
-            _ => Err(RPCError::Network(odd())),
+        let Target {
+            peers, id, address, ..
+        } = &self.target;
+        match peers.ask(*id, address, &Ask::Vote(rpc), option.hard_ttl()).await {
+            Ok(Answer::Vote(response)) => Ok(response),
+            Ok(other) => Err(rpc_error(&self.target.unexpected(other))),
+            Err(error) => Err(rpc_error(&error)),
         }
     }
 
@@ -175,9 +183,9 @@ impl RaftNetwork<TypeConfig> for Caller {
         _option: RPCOption,
     ) -> Result<InstallSnapshotResponse<u64>, RpcError<InstallSnapshotError>> {
         // openraft calls this only from its own `full_snapshot`, which is replaced below.
-        Err(RPCError::Unreachable(unreachable(
-            "snapshots go whole, by full_snapshot".to_owned(),
-        )))
+        Err(RPCError::Unreachable(Unreachable::from(AnyError::error(
+            "snapshots go whole, by full_snapshot",
+        ))))
     }
 
     async fn full_snapshot(
@@ -187,9 +195,11 @@ impl RaftNetwork<TypeConfig> for Caller {
         cancel: impl Future<Output = ReplicationClosed> + OptionalSend + 'static,
         _option: RPCOption,
     ) -> Result<SnapshotResponse<u64>, StreamingError<TypeConfig, Fatal<u64>>> {
+        let target = self.target.clone();
         let sent = tokio::select! {
             closed = cancel => return Err(StreamingError::Closed(closed)),
             sent = self.send_snapshot(vote, snapshot.meta) => sent,
+            higher = target.keep_following(vote) => Ok(higher),
         };
         match sent {
             Ok(vote) => {

@@ -55,6 +55,8 @@ struct Known {
     link_address: String,
     /// The furthest that it was heard to be.
     applied: Option<EntryId>,
+    /// How far it said last that it is: less than that after its disk was emptied.
+    applied_now: u64,
     /// In which life it spoke last, and when.
     spoke: Option<(u64, Instant)>,
     space: Option<Space>,
@@ -207,6 +209,7 @@ impl Others {
             known.link_address.clone_from(&said.link_address);
         }
         known.applied = known.applied.max(said.applied);
+        known.applied_now = said.applied.map_or(0, |entry| entry.index);
         known.spoke = Some((said.life, Instant::now()));
         known.space = said.space;
         had
@@ -231,7 +234,7 @@ impl Others {
     pub(super) fn applied(&self, id: CoordinatorId) -> Option<u64> {
         let book = self.lock();
         let known = book.known.get(&id)?;
-        known.applied.filter(|_| known.speaks()).map(|entry| entry.index)
+        known.speaks().then_some(known.applied_now)
     }
 
     /// How the disks are of those that spoke lately.

@@ -9,11 +9,11 @@ use std::{
 };
 
 use daemon::Tasks;
-use link::{Connection, Endpoint, Expect, FramedStream, PeerName, StreamError};
+use link::{Connection, Endpoint, Expect, FramedStream, PeerName, Progress, StreamError};
 use protocol::ids::CoordinatorId;
 use tokio::{
     sync::watch,
-    time::{Instant, timeout},
+    time::{Instant, sleep_until, timeout},
 };
 
 use super::{
@@ -25,15 +25,19 @@ use crate::raft::own::Own;
 /// After a failed dial nobody dials that coordinator again for so long.
 const REDIAL_AFTER: Duration = Duration::from_millis(500);
 
+/// How long a dial may take once the name is looked up. The link's own limit is sized for a district's line; a coordinator that moved
+/// is dialled at its other address only after this.
+const DIAL_WITHIN: Duration = Duration::from_secs(10);
+
 /// How long a question waits for the link, before anything is sent; the dialling itself goes on.
 const LINK_WITHIN: Duration = Duration::from_secs(1);
 
-/// So many questions in a row without an answer in time, and nothing heard for [`SILENCE`], and the link is taken for
+/// So many questions in a row without an answer in time, and no packet received for [`SILENCE`], and the link is taken for
 /// dead: a peer that was killed and came back does not know the old link, and QUIC itself would notice only after its
 /// idle time.
 const SILENCES_MAX: u32 = 3;
 
-/// See [`SILENCES_MAX`]; longer than a receiver of a snapshot is silent.
+/// See [`SILENCES_MAX`].
 const SILENCE: Duration = Duration::from_secs(3);
 
 /// A peer that links to us, owes us an answer and has given none for so long was restarted.
@@ -45,7 +49,7 @@ pub(super) const PEER_MESSAGE_BYTES_MAX: usize = protocol::limits::MESSAGE_BYTES
 /// Why a question was not answered.
 #[derive(Debug, Clone, thiserror::Error)]
 pub(super) enum AskError {
-    /// It was never sent.
+    /// It was never sent, or refused.
     #[error("coordinator {id} cannot be reached: {why}")]
     Unreachable { id: CoordinatorId, why: String },
     /// It may have been received.
@@ -74,6 +78,8 @@ struct Link {
     state: LinkState,
     silences: u32,
     answered: Option<Instant>,
+    /// The bytes that the link had received, and when that was first seen.
+    received: (u64, Instant),
 }
 
 #[derive(Debug, Clone)]
@@ -84,8 +90,18 @@ enum LinkState {
 }
 
 impl Link {
+    /// Late answers do not make a link silent: on a slow line they queue behind a transfer.
     fn is_silent_for(&self, time: Duration) -> bool {
-        self.answered.is_none_or(|at| at.elapsed() > time)
+        self.received.1.elapsed() > time
+    }
+
+    fn look_at_traffic(&mut self) {
+        if let LinkState::Up(connection) = &self.state {
+            let bytes = connection.progress().traffic().received_bytes;
+            if bytes != self.received.0 {
+                self.received = (bytes, Instant::now());
+            }
+        }
     }
 
     fn drop_it(&mut self, why: &str) {
@@ -111,7 +127,11 @@ impl Peers {
         }
     }
 
-    /// Asks one question and waits for its one answer.
+    pub(super) fn own(&self) -> &Own {
+        &self.own
+    }
+
+    /// Asks a short question, whose short answer is of use only within a fixed time.
     pub(super) async fn ask(
         &self,
         id: CoordinatorId,
@@ -119,41 +139,49 @@ impl Peers {
         ask: &Ask,
         within: Duration,
     ) -> Result<Answer, AskError> {
-        let mut sent = false;
+        let deadline = Instant::now() + within;
+        self.ask_until(id, address, ask, within, |_| sleep_until(deadline))
+            .await
+    }
+
+    /// Asks where the question or the answer may be long, and waits for as long as the link moves data.
+    pub(super) async fn transfer(
+        &self,
+        id: CoordinatorId,
+        address: &str,
+        ask: &Ask,
+        silence: Duration,
+    ) -> Result<Answer, AskError> {
+        let expired = |progress: Progress| async move { progress.timer(silence).expired().await };
+        self.ask_until(id, address, ask, silence, expired).await
+    }
+
+    /// Asks one question and waits for its one answer until `expired` ends.
+    pub(super) async fn ask_until<Expired: Future<Output = ()>>(
+        &self,
+        id: CoordinatorId,
+        address: &str,
+        ask: &Ask,
+        link_within: Duration,
+        expired: impl FnOnce(Progress) -> Expired,
+    ) -> Result<Answer, AskError> {
         let asking = async {
-            let opening = timeout(LINK_WITHIN.min(within), self.open(id, address)).await;
-            let mut stream = opening.unwrap_or_else(|_| {
-                Err(AskError::Unreachable {
-                    id,
-                    why: "it does not answer to being dialled".to_owned(),
-                })
-            })?;
-            sent = true;
-            exchange(&mut stream, ask)
-                .await
-                .map_err(|error| AskError::Unanswered {
-                    id,
-                    why: error.to_string(),
-                })
-        };
-        let answer = timeout(within, asking).await;
-        match answer {
-            Ok(answer) => {
-                self.heard(id, answer.is_ok());
-                answer
-            }
-            Err(_) if sent => {
-                self.heard(id, false);
-                Err(AskError::Unanswered {
-                    id,
-                    why: format!("nothing came within {} ms", within.as_millis()),
-                })
-            }
-            Err(_) => Err(AskError::Unreachable {
+            let opening = timeout(LINK_WITHIN.min(link_within), self.open(id, address)).await;
+            let mut stream = opening.map_err(|_| AskError::Unreachable {
                 id,
-                why: format!("no link within {} ms", within.as_millis()),
-            }),
-        }
+                why: "it does not answer to being dialled".to_owned(),
+            })??;
+            let expired = expired(stream.progress());
+            let answer = tokio::select! {
+                biased;
+                answer = exchange(&mut stream, ask) => answer.map_err(|error| error.to_string()),
+                () = expired => Err("nothing came in time".to_owned()),
+            };
+            answer.map_err(|why| AskError::Unanswered { id, why })
+        };
+        let answer = asking.await;
+        self.heard(id, answer.is_ok());
+        answer
     }
 
     /// A stream to a coordinator, for questions with more than one message.
@@ -181,6 +209,7 @@ impl Peers {
     pub(super) fn heard(&self, id: CoordinatorId, answered: bool) {
         let mut links = self.lock();
         let Some(link) = links.get_mut(&id) else { return };
+        link.look_at_traffic();
         if answered {
             link.silences = 0;
             link.answered = Some(Instant::now());
@@ -237,6 +266,7 @@ impl Peers {
             },
             silences: 0,
             answered: None,
+            received: (0, Instant::now()),
         });
         let moved = link.listed != address && link.address != address;
         address.clone_into(&mut link.listed);
@@ -288,7 +318,16 @@ impl Peers {
 
     async fn connect(&self, id: CoordinatorId, address: &str) -> Result<Connection, String> {
         let expected = Expect::Exactly(PeerName::Coordinator(id.0));
-        let connection = self.endpoint.connect_to(address, expected).await?;
+        // The dial looks the name up again, which may take as long.
+        let began = Instant::now();
+        link::addresses(address)
+            .await
+            .map_err(|error| error.to_string())?;
+        let dialled = timeout(
+            began.elapsed() + DIAL_WITHIN,
+            self.endpoint.connect_to(address, expected),
+        );
+        let connection = dialled.await.map_err(|_| "it does not answer")??;
         if connection.protocol_version() >= ROLL_CALL_SINCE {
             self.show_itself(&connection).await?;
         }
@@ -303,7 +342,7 @@ impl Peers {
             let answer = exchange(&mut stream, &Ask::Here(presence)).await;
             answer.map_err(|error| error.to_string())
         };
-        match timeout(LINK_WITHIN, shown).await {
+        match connection.progress().timeout(LINK_WITHIN, shown).await {
             Ok(Ok(Answer::Here(word))) => Ok(word),
             Ok(Ok(Answer::Failed(why)) | Err(why)) => Err(why),
             Ok(Ok(_)) => Err("it gave an answer to another question".to_owned()),

@@ -1,9 +1,10 @@
 //! Proposing a command at any coordinator: to Raft where this one leads, else to the leader, with patience while there
-//! is none, within one bound of time. A command whose fate is unknown is proposed again only if twice is the same as
+//! is none. The time is bounded, but not while entries are on their way over a slow line. A command whose fate is unknown is proposed again only if twice is the same as
 //! once; otherwise the caller is told.
 
 use std::time::Duration;
 
+use link::Progress;
 use openraft::error::ClientWriteError;
 use protocol::{codec, ids::CoordinatorId};
 use state::{Command, Outcome, Rejection, ScoreRow, Stamped, State};
@@ -165,23 +166,24 @@ impl Centre {
             }
         }
         let mut answers = Vec::with_capacity(waiting.len());
+        let silence = self.inner.settings.propose_timeout().saturating_sub(ANSWER_TIME);
         for written in waiting {
-            match timeout_at(deadline, written).await {
-                Ok(Ok(Ok(written))) => match written.data.0 {
+            match self.inner.sending.timeout_at(deadline, silence, written).await {
+                Some(Ok(Ok(written))) => match written.data.0 {
                     Some(answer) => answers.push(answer),
                     None => return Try::Uncertain("the entry was applied without an answer".to_owned()),
                 },
-                Ok(Ok(Err(ClientWriteError::ForwardToLeader(forward)))) => {
+                Some(Ok(Err(ClientWriteError::ForwardToLeader(forward)))) => {
                     let leader = forward.leader_id.map(CoordinatorId);
                     let why = format!("coordinator {} does not lead", self.id());
                     // What was answered before may be carried out twice: several commands are repeatable.
                     return Try::NotLeader(leader, why);
                 }
-                Ok(Ok(Err(ClientWriteError::ChangeMembershipError(error)))) => {
+                Some(Ok(Err(ClientWriteError::ChangeMembershipError(error)))) => {
                     return Try::Uncertain(error.to_string());
                 }
-                Ok(Err(_)) => return Try::Stopped("Raft gives no more answers".to_owned()),
-                Err(_) => return Try::Uncertain("no majority confirmed it in time".to_owned()),
+                Some(Err(_)) => return Try::Stopped("Raft gives no more answers".to_owned()),
+                None => return Try::Uncertain("no majority confirmed it in time".to_owned()),
             }
         }
         Try::Done(answers)
@@ -245,7 +247,13 @@ impl Centre {
             // A leader that died is silent; by the end of an election there is another to ask.
             within = within.min(Duration::from_millis(self.inner.settings.election_max_ms));
         }
-        match self.inner.peers.ask(leader, address, ask, within).await {
+        // The command goes up on our link, and its entry comes back on the leader's, behind all that is still missing here.
+        let expired = |progress: Progress| async move {
+            progress.timer(within).expired().await;
+            self.inner.receiving.stalled(within).await;
+        };
+        let peers = &self.inner.peers;
+        match peers.ask_until(leader, address, ask, within, expired).await {
             Ok(Answer::NotLeader(hint)) => Err(Try::NotLeader(
                 hint,
                 format!("coordinator {leader} does not lead any more"),

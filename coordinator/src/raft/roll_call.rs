@@ -67,6 +67,7 @@ impl Centre {
             let greeted = others.iter().map(|(id, address)| self.greet(*id, address));
             let heard = join_all(greeted).await;
             self.learn(&heard, begun.elapsed());
+            self.measure_lags();
             self.look_for_silent(&others).await;
             let may_stand = self.guard().may_stand(self.last_entry());
             self.inner.raft.runtime_config().elect(may_stand);

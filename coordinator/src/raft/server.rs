@@ -10,18 +10,15 @@ use protocol::{
     watermark::{Continuity, Watermark},
 };
 use state::State;
-use tokio::{
-    sync::Semaphore,
-    task::JoinSet,
-    time::{interval, timeout},
-};
+use tokio::{sync::Semaphore, task::JoinSet, time::interval};
 
 use super::{
     centre::Centre,
-    message::{Answer, Ask, FRAMES_BYTES, SNAPSHOT_CHUNK_BYTES, SnapshotOffer},
+    message::{Answer, Append, Ask, FRAMES_BYTES, SNAPSHOT_CHUNK_BYTES_MAX, SnapshotOffer, is_transfer},
     peers::PEER_MESSAGE_BYTES_MAX,
     roll_call::Speaker,
     snapshot::{self, Made, SNAPSHOT_BYTES_MAX},
+    target::TRANSFER_SILENCE,
     types::{SnapshotMeta, Vote},
 };
 use crate::visitors::Visitors;
@@ -29,14 +26,8 @@ use crate::visitors::Visitors;
 /// Streams of one link that are served at once.
 const STREAMS_MAX: usize = 64;
 
-/// How long a question, and each piece of a snapshot, may take to come.
-const RECEIVE_WITHIN: Duration = Duration::from_secs(10);
-
 /// How often the sender of a snapshot hears that it is being worked on.
 const WORKING_EVERY: Duration = Duration::from_secs(1);
-
-/// How long fetching some frames from the sender of a snapshot may take.
-const FETCH_WITHIN: Duration = Duration::from_secs(10);
 
 /// Serves a coordinator's link until it ends.
 pub(crate) async fn serve(
@@ -76,7 +67,11 @@ async fn answer(
     visitors: &dyn Visitors,
     mut stream: FramedStream,
 ) -> Result<(), StreamError> {
-    let Ok(asked) = timeout(RECEIVE_WITHIN, stream.recv_message::<Ask>()).await else {
+    let progress = stream.progress();
+    let Ok(asked) = progress
+        .timeout(TRANSFER_SILENCE, stream.recv_message::<Ask>())
+        .await
+    else {
         return Ok(());
     };
     let Some(ask) = asked? else { return Ok(()) };
@@ -98,15 +93,7 @@ async fn answer(
                 .await
                 .map_or_else(failed, Answer::Vote),
         },
-        Ask::Append(entries) => match centre.guard().refuses_lead(&entries.vote) {
-            Some(why) => Answer::Failed(why),
-            None => centre
-                .inner
-                .raft
-                .append_entries(entries)
-                .await
-                .map_or_else(failed, Answer::Append),
-        },
+        Ask::Append(entries) => append(centre, entries).await,
         Ask::Snapshot(offer) => match centre.guard().refuses_lead(&offer.vote) {
             Some(why) => Answer::Failed(why),
             None => take_over(centre, peer, offer, &mut stream).await?,
@@ -148,6 +135,17 @@ fn failed(error: impl std::fmt::Display) -> Answer {
     Answer::Failed(error.to_string())
 }
 
+async fn append(centre: &Centre, entries: Append) -> Answer {
+    if let Some(why) = centre.guard().refuses_lead(&entries.vote) {
+        return Answer::Failed(why);
+    }
+    if is_transfer(&entries) {
+        centre.inner.receiving.record();
+    }
+    let appended = centre.inner.raft.append_entries(entries).await;
+    appended.map_or_else(failed, Answer::Append)
+}
+
 /// Takes over a snapshot: its bytes, then the frames that it names, then the installing; the sender hears every
 /// second that it goes on.
 async fn take_over(
@@ -168,11 +166,11 @@ async fn take_over(
     }
     let mut bytes = Vec::new();
     while (bytes.len() as u64) < offer.bytes {
-        let piece = timeout(RECEIVE_WITHIN, stream.recv()).await;
+        let piece = stream.progress().timeout(TRANSFER_SILENCE, stream.recv()).await;
         let Ok(Some(piece)) = piece.unwrap_or(Ok(None)) else {
             return Ok(Answer::Failed("the snapshot broke off".to_owned()));
         };
-        if piece.is_empty() || piece.len() > SNAPSHOT_CHUNK_BYTES {
+        if piece.is_empty() || piece.len() > SNAPSHOT_CHUNK_BYTES_MAX {
             return Ok(Answer::Failed(
                 "a piece of the snapshot is empty or too long".to_owned(),
             ));
@@ -298,7 +296,11 @@ async fn fetch_some(
         log,
         from: at.sequence.next(),
     };
-    let answer = centre.inner.peers.ask(from, address, &ask, FETCH_WITHIN).await;
+    let answer = centre
+        .inner
+        .peers
+        .transfer(from, address, &ask, TRANSFER_SILENCE)
+        .await;
     let bytes = match answer.map_err(|error| error.to_string())? {
         Answer::Frames(bytes) if !bytes.is_empty() => bytes,
         Answer::Failed(why) => return Err(why),

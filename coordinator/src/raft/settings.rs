@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct RaftSettings {
-    /// How often the leader shows that it lives; also how long it waits for the answer to an append. Default 300 ms.
+    /// How often the leader shows that it lives; also how long it waits for a majority to confirm its lead. Default 300 ms.
     pub heartbeat_ms: u64,
     /// A follower that hears nothing for this long stands for election. Default 1500 ms.
     pub election_min_ms: u64,
@@ -17,11 +17,13 @@ pub struct RaftSettings {
     pub election_max_ms: u64,
     /// After so many entries a snapshot is made and what lies before it is purged. Default 2000.
     pub snapshot_after_entries: u64,
-    /// Entries that are kept although a snapshot covers them, for followers that lag a little. Default 500.
+    /// Entries that are kept although a snapshot covers them, for followers that were away a moment. More are kept for one that is catching
+    /// up. Default 500.
     pub entries_kept: u64,
     /// The size at which the log goes on in a new file. Default 16 MiB.
     pub segment_bytes: u64,
-    /// How long a proposal may take in all, elections and forwarding included. Default 10 s.
+    /// How long a proposal may take, elections and forwarding included. It waits longer while entries or a snapshot are on their way
+    /// to a coordinator. Default 10 s.
     pub propose_timeout_ms: u64,
     /// Proposals under way at once; more are answered "busy". Default 256.
     pub proposals_max: usize,
@@ -75,7 +77,8 @@ impl RaftSettings {
             election_timeout_min: self.election_min_ms,
             election_timeout_max: self.election_max_ms,
             snapshot_policy: SnapshotPolicy::LogsSinceLast(self.snapshot_after_entries),
-            max_in_snapshot_log_to_keep: self.entries_kept,
+            // `purge` shortens the log.
+            max_in_snapshot_log_to_keep: u64::MAX,
             replication_lag_threshold: self.snapshot_after_entries + self.entries_kept,
             max_payload_entries: 64,
             // The roll call lets it stand once it is known not to be an older copy.

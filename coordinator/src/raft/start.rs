@@ -7,7 +7,7 @@
 use std::{
     fs, io,
     path::{Path, PathBuf},
-    sync::{Arc, OnceLock, RwLock},
+    sync::{Arc, Mutex, OnceLock, RwLock},
     time::Duration,
 };
 
@@ -19,6 +19,7 @@ use store::{OpenError, disk::Disk, whole_file};
 use tokio::sync::Semaphore;
 
 use super::{
+    activity::Activity,
     centre::{Centre, Inner},
     files::RaftFiles,
     guard::{Floor, Guard},
@@ -48,7 +49,7 @@ This is what the exam centre knows: papers, rosters, ANSWERS, marks. Delete noth
 
 const ASIDE_DIRECTORY: &str = "set-aside";
 
-/// How often a leader looks whether the members are as they should be.
+/// How often a leader looks whether the members are as they should be, and whether a follower needs fewer entries.
 const TIDY_EVERY: Duration = Duration::from_secs(2);
 
 /// How a coordinator without members comes to be one.
@@ -194,9 +195,12 @@ async fn assemble(start: Start, opened: Opened, tasks: &Tasks) -> Result<Centre,
         metrics: OnceLock::new(),
     });
     let peers = Peers::new(start.endpoint, own.clone(), others.clone(), tasks.clone());
+    let sending = Activity::default();
     let network = Network {
         peers: peers.clone(),
         machine: machine.clone(),
+        heartbeat_every: Duration::from_millis(start.settings.heartbeat_ms),
+        sending: sending.clone(),
     };
     let files = RaftFiles {
         id: start.id,
@@ -228,6 +232,9 @@ async fn assemble(start: Start, opened: Opened, tasks: &Tasks) -> Result<Centre,
         guard: RwLock::new(guard),
         files,
         changing: Arc::default(),
+        sending,
+        receiving: Activity::default(),
+        lag_history: Mutex::default(),
         tasks: tasks.clone(),
     };
     Ok(Centre {
@@ -371,18 +378,22 @@ pub(super) fn set_mark(data: &Path) -> io::Result<()> {
     Ok(())
 }
 
-/// Ends the daemon when Raft has ended, and Raft when the daemon ends. Sets the mark once the log has begun, and, as
+/// Ends the daemon when Raft has ended, and Raft when the daemon ends. Sets the mark once the log has begun, purges the log, and, as
 /// leader, keeps the members as they should be.
 async fn watch_over(centre: Centre, data: PathBuf, tasks: Tasks) -> Result<(), StartError> {
     let stop = tasks.shutdown_token();
     let raft = &centre.inner.raft;
     let mut metrics = raft.metrics();
-    let mut marked = false;
+    let (mut marked, mut purged_for) = (false, None);
     let mut ticks = tokio::time::interval(TIDY_EVERY);
     loop {
-        let (running, begun) = {
+        let (running, begun, snapshot) = {
             let metrics = metrics.borrow_and_update();
-            (metrics.running_state.clone(), metrics.last_log_index.is_some())
+            (
+                metrics.running_state.clone(),
+                metrics.last_log_index.is_some(),
+                metrics.snapshot,
+            )
         };
         running.map_err(|fatal| StartError::Raft(fatal.to_string()))?;
         if begun && !marked {
@@ -392,6 +403,9 @@ async fn watch_over(centre: Centre, data: PathBuf, tasks: Tasks) -> Result<(), S
             })?;
             marked = true;
         }
+        if std::mem::replace(&mut purged_for, snapshot) != snapshot {
+            centre.purge_log().await;
+        }
         tokio::select! {
             () = stop.cancelled() => break,
             changed = metrics.changed() => if changed.is_err() { break },
@@ -400,6 +414,7 @@ async fn watch_over(centre: Centre, data: PathBuf, tasks: Tasks) -> Result<(), S
                     return Err(StartError::Deleted);
                 }
                 centre.tidy_members();
+                centre.purge_log().await;
             }
         }
     }

@@ -4,7 +4,9 @@ mod cluster;
 mod images;
 mod kept;
 mod members;
+mod relay;
 mod rest;
+mod slow_line;
 mod storage;
 mod writer;
 
@@ -195,6 +197,10 @@ async fn a_voter_that_was_away_longer_than_the_log_reaches_takes_a_snapshot_over
         };
         cluster.give(leader, district).await;
     }
+    eventually("the log is purged", || {
+        cluster.centre(leader).progress().purged > 60
+    })
+    .await;
     cluster.start(away).await;
     cluster.give(away, node.frames(1, 10)).await;
     let content = cluster.agreed(&THREE).await;

@@ -26,7 +26,7 @@ use state::{Command, NewNewcomer, Outcome, State};
 use store::disk::Disk;
 use tempfile::TempDir;
 
-use super::writer::Writer;
+use super::{relay::Relay, writer::Writer};
 use crate::{
     accept::{self},
     clock::ClockReading,
@@ -85,7 +85,12 @@ impl Running {
 pub(super) struct Cluster {
     authority: CertificateAuthority,
     dir: TempDir,
+    /// Where the others reach each.
     addresses: BTreeMap<u64, SocketAddr>,
+    /// What each binds: the same, unless there is a relay.
+    bound: BTreeMap<u64, SocketAddr>,
+    relay: Option<Relay>,
+    settings: RaftSettings,
     identities: BTreeMap<u64, Identity>,
     running: BTreeMap<u64, Running>,
 }
@@ -142,10 +147,26 @@ pub(super) fn settings() -> RaftSettings {
 impl Cluster {
     /// A cluster of so many voters.
     pub(super) async fn of(voters: u64) -> Self {
+        Self::new(voters, settings(), None).await
+    }
+
+    /// The same, with all links through a relay that can slow one coordinator's down.
+    pub(super) async fn behind_a_relay(voters: u64, settings: RaftSettings) -> Self {
+        Self::new(voters, settings, Some(Relay::new())).await
+    }
+
+    pub(super) fn relay(&self) -> &Relay {
+        self.relay.as_ref().unwrap()
+    }
+
+    async fn new(voters: u64, settings: RaftSettings, relay: Option<Relay>) -> Self {
         let mut cluster = Self {
             authority: CertificateAuthority::generate("test", now()).unwrap(),
             dir: tempfile::tempdir().unwrap(),
             addresses: BTreeMap::new(),
+            bound: BTreeMap::new(),
+            relay,
+            settings,
             identities: BTreeMap::new(),
             running: BTreeMap::new(),
         };
@@ -240,7 +261,11 @@ impl Cluster {
     fn bind_address(&mut self, id: u64) {
         self.addresses.entry(id).or_insert_with(|| {
             let socket = std::net::UdpSocket::bind((Ipv4Addr::LOCALHOST, 0)).unwrap();
-            socket.local_addr().unwrap()
+            let bound = socket.local_addr().unwrap();
+            self.bound.insert(id, bound);
+            self.relay
+                .as_mut()
+                .map_or(bound, |relay| relay.connect(id, bound))
         });
     }
 
@@ -272,7 +297,7 @@ impl Cluster {
 
     pub(super) async fn try_start(&mut self, id: u64, founding: Founding) -> Result<(), StartError> {
         self.bind_address(id);
-        let running = self.run(id, self.data(id), self.addresses[&id], founding).await?;
+        let running = self.run(id, self.data(id), self.bound[&id], founding).await?;
         self.running.insert(id, running);
         Ok(())
     }
@@ -305,7 +330,7 @@ impl Cluster {
         let with = Start {
             id: CoordinatorId(id),
             data,
-            settings: settings(),
+            settings: self.settings.clone(),
             founding,
             endpoint: endpoint.clone(),
             link_address: self.addresses[&id].to_string(),
@@ -329,7 +354,7 @@ impl Cluster {
             store::durable::Durable::open(&state, &store::Settings::default()).is_ok()
         })
         .await;
-        let address = self.addresses[&id];
+        let address = self.bound[&id];
         eventually("the port is free", || std::net::UdpSocket::bind(address).is_ok()).await;
     }
 

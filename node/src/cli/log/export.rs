@@ -33,6 +33,9 @@ use crate::{config::NodeSettings, export::Maker, status::ExportableLog};
 /// How long the operator port may take to answer at all.
 const CONNECT_MAX: Duration = Duration::from_secs(2);
 
+/// How long the node may send nothing; the export as a whole may take any time.
+const SILENCE_MAX: Duration = Duration::from_secs(120);
+
 /// What is in the file.
 #[derive(Debug, Serialize)]
 struct Exportation {
@@ -98,8 +101,10 @@ fn make(flags: &Export, address: SocketAddr, file: &mut File) -> Result<(), Fail
         .context("the runtime cannot be started")?;
     let http = crate::cli::operator_port::client()
         .connect_timeout(CONNECT_MAX)
+        .read_timeout(SILENCE_MAX)
         .build()?;
-    let listed = runtime.block_on(http.get(format!("http://{address}/exports")).send());
+    // The timer of the request needs the runtime from the start.
+    let listed = runtime.block_on(async { http.get(format!("http://{address}/exports")).send().await });
     match listed {
         Ok(answer) => Ok(runtime.block_on(from_running(flags, &http, address, answer, file))?),
         Err(error) if error.is_connect() => from_stopped(flags, file),

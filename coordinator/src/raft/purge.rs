@@ -1,0 +1,50 @@
+//! Shortening the log. openraft would do it after each snapshot, whatever a follower still needs. On a slow line the log would then
+//! have moved on whenever a snapshot has arrived, and the whole state would be sent again and again.
+
+use std::time::Duration;
+
+use protocol::ids::CoordinatorId;
+use store::disk::SpaceState;
+
+use super::centre::Centre;
+
+/// Entries that are kept for a follower at most, beyond [`super::RaftSettings::entries_kept`].
+const ENTRIES_HELD_MAX: u64 = 100_000;
+
+impl Centre {
+    /// Purges what a snapshot covers, but not what a follower that answers still lacks, while the disk has room.
+    pub(super) async fn purge_log(&self) {
+        let Self { inner } = self;
+        let metrics = inner.raft.metrics().borrow().clone();
+        let covered = metrics.snapshot.map_or(0, |entry| entry.index);
+        let lately = Duration::from_millis(inner.settings.election_max_ms);
+        let followers = metrics.replication.iter().flatten();
+        let slowest = followers
+            .filter(|(id, _)| inner.peers.answered_within(CoordinatorId(**id), lately))
+            .map(|(_, matched)| matched.map_or(0, |entry| entry.index))
+            .min()
+            .filter(|_| inner.own.disk.space().state == SpaceState::Ample);
+        let upto = purge_upto(covered.saturating_sub(inner.settings.entries_kept), slowest);
+        if upto > metrics.purged.map_or(0, |entry| entry.index) {
+            // It fails only when Raft has ended, which the caller watches.
+            let _ = inner.raft.trigger().purge_log(upto).await;
+        }
+    }
+}
+
+fn purge_upto(due: u64, slowest: Option<u64>) -> u64 {
+    slowest.map_or(due, |has| has.clamp(due.saturating_sub(ENTRIES_HELD_MAX), due))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn entries_are_held_for_a_follower_up_to_a_bound() {
+        assert_eq!(purge_upto(900, None), 900);
+        assert_eq!(purge_upto(900, Some(950)), 900);
+        assert_eq!(purge_upto(900, Some(30)), 30);
+        assert_eq!(purge_upto(ENTRIES_HELD_MAX + 900, Some(30)), 900);
+    }
+}

@@ -9,7 +9,10 @@ use std::{
 /// The open TCP connections of this machine: who has them stands in each line.
 const TABLES: [&str; 2] = ["/proc/net/tcp", "/proc/net/tcp6"];
 
-/// The number of the user whose program connected from `client` to our `port`; `None` where no program of this machine did.
+/// The state `TCP_ESTABLISHED`. A socket that its program has closed stays in the table for a while, as root's.
+const ESTABLISHED: &str = "01";
+
+/// The number of the user whose program connected from `client` to our `port`; `None` where no program of this machine has that connection open.
 pub fn of_connection(client: SocketAddr, port: u16) -> io::Result<Option<u32>> {
     for table in TABLES {
         let text = match fs::read_to_string(table) {
@@ -46,9 +49,10 @@ fn user_of(line: &str, client: SocketAddr, port: u16) -> Option<u32> {
     let (own, other) = (address(fields.next()?)?, address(fields.next()?)?);
     let is_it = own.port() == client.port()
         && own.ip().to_canonical() == client.ip().to_canonical()
-        && other.port() == port;
-    // State, queues, timers and retransmissions stand between.
-    is_it.then(|| fields.nth(4)?.parse().ok()).flatten()
+        && other.port() == port
+        && fields.next()? == ESTABLISHED;
+    // Queues, timers and retransmissions stand between.
+    is_it.then(|| fields.nth(3)?.parse().ok()).flatten()
 }
 
 /// `0100007F:1CF4`: each group of four bytes in the machine's order.
@@ -72,7 +76,7 @@ fn address(text: &str) -> Option<SocketAddr> {
 
 #[cfg(test)]
 mod tests {
-    use std::net::{TcpListener, TcpStream};
+    use std::net::{Shutdown, TcpListener, TcpStream};
 
     use super::*;
 
@@ -90,6 +94,9 @@ mod tests {
             assert_eq!(user, rustix::process::geteuid().as_raw());
             assert!(is_trusted(user) && !is_trusted(user + 1));
             assert_eq!(of_connection(from, port ^ 1).unwrap(), None);
+            client.shutdown(Shutdown::Both).unwrap();
+            drop(client);
+            assert_eq!(of_connection(from, port).unwrap(), None, "it is closed");
         }
     }
 
@@ -99,6 +106,10 @@ mod tests {
         let client = "127.0.0.1:7412".parse().unwrap();
         if cfg!(target_endian = "little") {
             assert_eq!(user_of(line, client, 40_000), Some(1_000));
+        }
+        // FIN_WAIT1, FIN_WAIT2, TIME_WAIT, CLOSE_WAIT
+        for state in [" 04 ", " 05 ", " 06 ", " 08 "] {
+            assert_eq!(user_of(&line.replace(" 01 ", state), client, 40_000), None);
         }
         assert_eq!(
             user_of("  sl  local_address rem_address   st", client, 40_000),

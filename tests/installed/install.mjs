@@ -142,6 +142,8 @@ export async function unitsAreHardened() {
     const memory = await machines[name].do(`sudo grep VmRSS /proc/${await machines[name].service(unit, "MainPID")}/status`);
     console.log(`  ${unit} on ${machines[name].suite}: exposure ${exposure}, ${memory.replace(/\s+/u, " ")}`);
     assert.ok(Number(exposure) <= 2);
+    assert.match(await machines[name].do("systemd-analyze cat-config systemd/sleep.conf"), /^AllowSuspend=no$/mu);
+    assert.match(machines[name].read(`/etc/needrestart/conf.d/${unit}.conf`).toString(), new RegExp(`override_rc.*${unit}.* = 0;`, "u"));
   }
 }
 

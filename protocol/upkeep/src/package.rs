@@ -93,9 +93,19 @@ impl Package {
     /// Stops the service for some seconds at most, whatever becomes of this process.
     pub fn stop_for(self, seconds: u32) -> Result<()> {
         let after = format!("--on-active={seconds}");
+        // By default systemd lets a timer be up to a minute late.
+        let exact = "--timer-property=AccuracySec=100ms";
         run(
             "systemd-run",
-            &["--quiet", "--collect", &after, "systemctl", "start", self.name],
+            &[
+                "--quiet",
+                "--collect",
+                &after,
+                exact,
+                "systemctl",
+                "start",
+                self.name,
+            ],
         )?;
         self.systemctl("stop")
     }

@@ -88,6 +88,7 @@ fn ask(shown: Instant, consequence: &str) -> anyhow::Result<()> {
         return Ok(());
     }
     bail!(
-        "nothing was confirmed. Set the clock right, for example: sudo timedatectl set-time '2027-01-31 09:45'. Then give this command again"
+        "nothing was confirmed. {}\nThen give this command again",
+        upkeep::centre::set_clock_by_hand()
     )
 }

@@ -68,7 +68,8 @@ fn remedy(behind: ClockIsBehind) -> String {
         |at| at.strftime("%A, %-d %B %Y, %H:%M").to_string(),
     );
     format!(
-        "this machine's clock is behind: this node knows that it was {certain} in India already. Set the clock right, for example: sudo timedatectl set-time '2027-01-31 09:45'. Then give this command again"
+        "this machine's clock is behind: this node knows that it was {certain} in India already. {}\nThen give this command again",
+        upkeep::centre::set_clock_by_hand()
     )
 }
 

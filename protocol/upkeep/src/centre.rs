@@ -272,7 +272,7 @@ impl Way {
             let said = format!(
                 "It shows {shown} in India, and nobody can be asked. Compare it with a watch, and set it if they differ."
             );
-            return Finding::warning("clock", said, "sudo timedatectl set-time 'YYYY-MM-DD HH:MM'");
+            return Finding::warning("clock", said, set_clock("YYYY-MM-DD HH:MM"));
         };
         clock_finding(ahead_ms)
     }
@@ -284,6 +284,22 @@ impl Way {
             Reply::Earlier | Reply::Stranger | Reply::Silent => None,
         })
     }
+}
+
+/// The command that sets this machine's clock to `time`, in India. `set-time` alone is refused while NTP is on, also
+/// where no time server can be reached. The machine's own zone is often UTC, and Debian 12's systemd refuses a zone within the time.
+pub fn set_clock(time: &str) -> String {
+    format!(
+        "sudo timedatectl set-ntp false; sudo TZ=Asia/Kolkata timedatectl set-time '{time}'; sudo timedatectl set-ntp true"
+    )
+}
+
+/// What to tell a person who has a watch and no line.
+pub fn set_clock_by_hand() -> String {
+    format!(
+        "Set the clock right, for example: {}",
+        set_clock("2027-01-31 09:45")
+    )
 }
 
 fn clock_finding(ahead_ms: i64) -> Finding {
@@ -302,9 +318,7 @@ fn clock_finding(ahead_ms: i64) -> Finding {
     } else {
         ("behind", format!("+{seconds}s"))
     };
-    let remedy = format!(
-        "sudo timedatectl set-ntp false; sudo timedatectl set-time '{step}'; sudo timedatectl set-ntp true"
-    );
+    let remedy = set_clock(&step);
     let said = format!("It is {far} {way} the centre's. Type this once.");
     if ahead_ms.abs() > 10 * CLOCK_OFF_MS_MAX {
         Finding::fault("clock", said, remedy)

@@ -38,6 +38,11 @@ pub(super) async fn ca(command: CaCommand, client: &Client, output: &Output) -> 
         write(out, "-----BEGIN CERTIFICATE", &state.certificate)?;
     }
     output.show(&state, text)?;
+    if let CaCommand::Replace = command {
+        output.note(
+            "Give the new CA to Prometheus now, and to the halls' browsers that have the old one: parikshactl ca show --out FILE. Until then Prometheus and Firefox may refuse the new certificates.",
+        );
+    }
     if let CaCommand::Finish = command {
         output.note(
             "If the CA was replaced since the last backup of the centre, make a new one now: nodes do not trust the old one.",

@@ -75,8 +75,8 @@ impl CertificateAuthority {
         Self::from_pem(&certificate.pem(), &key.to_pem())
     }
 
-    /// The authority that takes this one's place, with a new key; it trusts this one too. `cluster` is as it was at first: under the
-    /// same subject, the handover does not count as a CA below this one, which may have none.
+    /// The authority that takes this one's place, with a new key; it trusts this one too. `cluster` is as it was at first: a CA of an
+    /// earlier version may have no CA below it, and under the same subject most verifiers do not count the handover as one.
     pub fn successor(&self, cluster: &str, now: SystemTime) -> Result<Self, PkiError> {
         let key = PrivateKey::generate()?;
         let mut validity = Validity::authority(now);
@@ -267,7 +267,8 @@ fn authority_params(cluster: &str, validity: Validity) -> Result<CertificatePara
     let mut params = params_for(validity)?;
     let name = DnValue::Utf8String(format!("Pariksha CA {cluster}"));
     params.distinguished_name.push(DnType::CommonName, name);
-    params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
+    // Room for the handover: Go and Firefox count it, though RFC 5280 exempts a certificate with its issuer's subject.
+    params.is_ca = IsCa::Ca(BasicConstraints::Constrained(1));
     params.key_usages = vec![KeyUsagePurpose::KeyCertSign, KeyUsagePurpose::CrlSign];
     Ok(params)
 }

@@ -33,6 +33,17 @@ fn an_authority_survives_its_pem() {
 }
 
 #[test]
+fn an_authority_has_room_for_its_handover_where_a_verifier_counts_that() {
+    let first = authority();
+    let second = first.successor("test", now()).unwrap();
+    for authority in [first, second] {
+        let (_, read) = x509_parser::parse_x509_certificate(authority.authorities.issuing()).unwrap();
+        let constraints = read.basic_constraints().unwrap().unwrap();
+        assert_eq!(constraints.value.path_len_constraint, Some(1));
+    }
+}
+
+#[test]
 fn a_key_of_another_authority_is_refused() {
     let refusal = CertificateAuthority::from_pem(authority().certificate_pem(), &authority().key_pem());
     assert!(matches!(refusal, Err(PkiError::KeyMismatch)));

@@ -16,7 +16,8 @@ groups:
           summary: "{{ $labels.instance }} does not answer."
           runbook: docs/operating/monitor.md#parikshacoordinatordown
       - alert: ParikshaNoLeader
-        expr: max(pariksha_coordinator_raft_has_leader) == 0 or max(pariksha_coordinator_coordinators_silent) * 2 > count(up{job="pariksha"}) or sum(up{job="pariksha"}) == 0
+        # The centre works if one coordinator knows a leader and reaches a majority. One that is cut off may still take itself for the leader.
+        expr: absent(pariksha_coordinator_raft_has_leader == 1 and pariksha_coordinator_coordinators_silent * 2 < scalar(count(up{job="pariksha"})))
         for: 1m
         labels: { severity: critical }
         annotations:

@@ -27,6 +27,7 @@ use crate::{
     config::{self, CoordinatorSettings},
     founding_file,
     gateway::Gateway,
+    last_heard,
     leader_duties::LeaderDuties,
     members_file::MembersFile,
     ops::{self, Api, Listener},
@@ -186,6 +187,8 @@ fn serve(
         settings.gateway.clone(),
         &metrics,
     );
+    let keeper = last_heard::Keeper::open(data, gateway.book(), centre.clone(), clock.clone());
+    tasks.spawn("last-heard", keeper.run(tasks.child_token()));
     let watch = clock_watch::run(clock.clone(), centre.clone(), tasks.child_token());
     tasks.spawn("clock-watch", watch);
     accept::spawn(tasks, endpoint, centre.clone(), Arc::new(gateway.clone()));

@@ -25,7 +25,11 @@ use std::{sync::Arc, time::Duration};
 use daemon::{Clock, Metrics};
 use futures::{FutureExt, future::BoxFuture};
 use link::{Connection, FramedStream, Guest, StreamError};
-use protocol::{ids::NodeId, time::Instant, wire::centre::Open};
+use protocol::{
+    ids::NodeId,
+    time::Instant,
+    wire::centre::{HEALTH_SINCE, Open},
+};
 use serde::{Deserialize, Serialize};
 use tokio::{sync::Mutex, task::JoinSet, time::timeout};
 
@@ -33,7 +37,7 @@ use crate::{
     clock::{CentreClock, ClockReading},
     cluster_key::ClusterKey,
     raft::Centre,
-    sessions::{NodeReasons, NodeSession, Sessions},
+    sessions::{NodeHealth, NodeReasons, NodeSession, Sessions},
     visitors::Visitors,
 };
 use figures::{Counted, Figures};
@@ -122,6 +126,11 @@ impl Gateway {
         }
     }
 
+    /// Where it notes what nodes say.
+    pub(crate) fn book(&self) -> Sessions {
+        self.inner.sessions.clone()
+    }
+
     fn now(&self) -> Instant {
         Instant(self.inner.clock.wall_ms())
     }
@@ -153,6 +162,10 @@ impl Gateway {
         tracing::info!(%node, remote = %connection.remote_address(), "a node is linked");
         let mut streams = JoinSet::new();
         let version = connection.protocol_version();
+        if version < HEALTH_SINCE {
+            // It may have gone back to an earlier program: what the later one said is not kept true.
+            self.inner.sessions.set_health(node, None, self.now());
+        }
         for (open, stream) in opened {
             streams.spawn(self.clone().serve_opened(node, version, open, stream));
         }
@@ -243,5 +256,9 @@ impl Visitors for Gateway {
 
     fn not_ready(&self) -> Vec<NodeReasons> {
         self.inner.sessions.reasons()
+    }
+
+    fn health(&self) -> Vec<NodeHealth> {
+        self.inner.sessions.health()
     }
 }

@@ -18,6 +18,7 @@ mod founding_file;
 pub mod gateway;
 #[cfg(test)]
 mod harness;
+mod last_heard;
 mod leader_duties;
 mod lost_file;
 mod members_file;

@@ -12,6 +12,7 @@ mod copies;
 mod exported;
 mod extract;
 mod figures;
+mod health;
 mod incidents;
 mod keys;
 mod listener;
@@ -52,6 +53,7 @@ use crate::{
     own_certificates::OwnCertificates,
     raft::{Centre, short},
 };
+pub(crate) use alarms::{COORDINATORS_WISHED, TOO_FEW};
 pub(crate) use figures::Figures;
 pub use listener::{Listener, ListenerError};
 pub(crate) use own::{Standing, own_token};

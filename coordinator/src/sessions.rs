@@ -1,6 +1,6 @@
-//! Who is linked to this coordinator and what each node last said of itself. Kept in memory only: what counts is in the
-//! state; this is what status pages show. Written by the ship streams, read by the ops API and, over the coordinators'
-//! own link, by the other coordinators.
+//! Who is linked to this coordinator and what each node last said of itself. What counts is in the state; this is what
+//! status pages show. Written by the ship streams, read by the ops API and, over the coordinators' own link, by the other
+//! coordinators. `last_heard` carries it over restarts.
 
 use std::{
     collections::BTreeMap,
@@ -11,11 +11,11 @@ use protocol::{
     checkpoint::Checkpoint,
     ids::NodeId,
     time::Instant,
-    wire::centre::{Counts, REASON_BYTES_MAX, REASONS_MAX, Report},
+    wire::centre::{Counts, HEALTH_SITTINGS_MAX, Health, REASON_BYTES_MAX, REASONS_MAX, Report},
 };
 use serde::{Deserialize, Serialize};
 
-/// What one coordinator knows of one node since the coordinator started. Sent between coordinators.
+/// What one coordinator knows of one node. Sent between coordinators.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NodeSession {
     /// Which node.
@@ -46,6 +46,24 @@ pub struct NodeReasons {
     pub reasons: Vec<String>,
 }
 
+/// What a node last said of its health. The latest counts, as with [`NodeReasons`].
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct NodeHealth {
+    /// The node that said it.
+    pub node: NodeId,
+    /// When: it has been so since then at least.
+    pub told: Instant,
+    /// None where it linked with a program that does not say it.
+    pub health: Option<Health>,
+}
+
+/// The last words of all nodes, whichever coordinator heard them.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct LastHeard {
+    pub(crate) sessions: Vec<NodeSession>,
+    pub(crate) health: Vec<NodeHealth>,
+}
+
 /// All sessions of this coordinator. Clones are the same book. Bounded by the number of registered nodes: only they link.
 #[derive(Debug, Clone, Default)]
 pub struct Sessions {
@@ -53,6 +71,10 @@ pub struct Sessions {
     /// What a node said last of another log than that of its session: a copy of it may be writing that one.
     before: Arc<Mutex<BTreeMap<NodeId, NodeSession>>>,
     not_ready: Arc<Mutex<BTreeMap<NodeId, NodeReasons>>>,
+    /// Also what other coordinators were told.
+    health: Arc<Mutex<BTreeMap<NodeId, NodeHealth>>>,
+    /// Sessions from before this coordinator's start, and of the others. They have no links.
+    remembered: Arc<Mutex<BTreeMap<NodeId, NodeSession>>>,
 }
 
 /// Counts one link of a node for as long as it lives.
@@ -83,7 +105,7 @@ impl Sessions {
                     links: 0,
                     ..session.clone()
                 };
-                self.before_lock().insert(node, last);
+                locked(&self.before).insert(node, last);
             }
             session.last_heard = now;
             session.checkpoint = Some(report.checkpoint.checkpoint);
@@ -103,37 +125,63 @@ impl Sessions {
             *reason = kept.map(|(_, c)| c).filter(|c| !c.is_control()).collect();
         }
         let said = NodeReasons { node, told, reasons };
-        self.reasons_lock().insert(node, said);
+        locked(&self.not_ready).insert(node, said);
     }
 
     /// What nodes that are linked here gave as reasons why they are not ready; a node that said it is ready has none.
     pub fn reasons(&self) -> Vec<NodeReasons> {
-        let linked: Vec<NodeId> = self
-            .lock()
+        let linked: Vec<NodeId> = locked(&self.book)
             .values()
             .filter(|one| one.links > 0)
             .map(|one| one.node)
             .collect();
-        let reasons = self.reasons_lock();
+        let reasons = locked(&self.not_ready);
         linked
             .into_iter()
             .filter_map(|node| reasons.get(&node).cloned())
             .collect()
     }
 
-    /// All sessions, by node; before them what nodes said last of other logs. [`freshest`] makes one of each node's.
+    /// A node said how it is, or linked with a program that cannot; bounded, whatever it sends.
+    pub fn set_health(&self, node: NodeId, mut health: Option<Health>, told: Instant) {
+        if let Some(health) = &mut health {
+            health.sittings.truncate(HEALTH_SITTINGS_MAX);
+        }
+        locked(&self.health).insert(node, NodeHealth { node, told, health });
+    }
+
+    /// The last health of each node, linked or not.
+    pub fn health(&self) -> Vec<NodeHealth> {
+        locked(&self.health).values().cloned().collect()
+    }
+
+    /// All sessions, by node; before them those that are remembered, and what nodes said last of other logs. [`freshest`] makes
+    /// one of each node's.
     pub fn list(&self) -> Vec<NodeSession> {
-        let mut all: Vec<NodeSession> = self.before_lock().values().cloned().collect();
-        all.extend(self.lock().values().cloned());
+        let mut all: Vec<NodeSession> = locked(&self.remembered).values().cloned().collect();
+        all.extend(locked(&self.before).values().cloned());
+        all.extend(locked(&self.book).values().cloned());
         all
     }
 
-    fn before_lock(&self) -> MutexGuard<'_, BTreeMap<NodeId, NodeSession>> {
-        self.before.lock().unwrap_or_else(PoisonError::into_inner)
+    /// Adds what was heard earlier or elsewhere, and gives all that is known now. Keeps only what `is_valid` says of a node and the
+    /// time of its words.
+    pub(crate) fn remember(&self, heard: LastHeard, is_valid: impl Fn(NodeId, Instant) -> bool) -> LastHeard {
+        let reports = self.list().into_iter().chain(heard.sessions);
+        let reports = reports.filter(|one| one.checkpoint.is_some() && is_valid(one.node, one.last_heard));
+        let sessions = freshest(reports.map(|one| NodeSession { links: 0, ..one }));
+        locked(&self.remembered).clone_from(&sessions);
+        let mut health = locked(&self.health);
+        let said = std::mem::take(&mut *health).into_values().chain(heard.health);
+        *health = latest_health(said.filter(|one| is_valid(one.node, one.told)));
+        LastHeard {
+            sessions: sessions.into_values().collect(),
+            health: health.values().cloned().collect(),
+        }
     }
 
     fn with(&self, node: NodeId, now: Instant, change: impl FnOnce(&mut NodeSession)) {
-        let mut book = self.lock();
+        let mut book = locked(&self.book);
         change(book.entry(node).or_insert_with(|| NodeSession {
             node,
             links: 0,
@@ -144,19 +192,15 @@ impl Sessions {
             version: String::new(),
         }));
     }
+}
 
-    fn reasons_lock(&self) -> MutexGuard<'_, BTreeMap<NodeId, NodeReasons>> {
-        self.not_ready.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
-    fn lock(&self) -> MutexGuard<'_, BTreeMap<NodeId, NodeSession>> {
-        self.book.lock().unwrap_or_else(PoisonError::into_inner)
-    }
+fn locked<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 impl Drop for LinkOpen {
     fn drop(&mut self) {
-        if let Some(session) = self.sessions.lock().get_mut(&self.node) {
+        if let Some(session) = locked(&self.sessions.book).get_mut(&self.node) {
             session.links = session.links.saturating_sub(1);
         }
     }
@@ -184,8 +228,20 @@ pub fn freshest(all: impl IntoIterator<Item = NodeSession>) -> BTreeMap<NodeId, 
     freshest
 }
 
+/// Of several words of a node the latest.
+pub fn latest_health(said: impl IntoIterator<Item = NodeHealth>) -> BTreeMap<NodeId, NodeHealth> {
+    let mut said: Vec<NodeHealth> = said.into_iter().collect();
+    said.sort_by_key(|one| one.told);
+    said.into_iter().map(|one| (one.node, one)).collect()
+}
+
 #[cfg(test)]
 mod tests {
+    use protocol::{
+        ids::{Incarnation, LogId},
+        watermark::Watermark,
+    };
+
     use super::*;
 
     #[test]
@@ -197,6 +253,45 @@ mod tests {
         drop(one);
         drop(two);
         assert_eq!(sessions.list()[0].links, 0);
+    }
+
+    #[test]
+    fn what_others_heard_is_remembered_without_links_and_never_over_something_later() {
+        let node = NodeId(1);
+        let heard = |at: i64| LastHeard {
+            sessions: vec![NodeSession {
+                node,
+                links: 1,
+                last_heard: Instant(at),
+                checkpoint: Some(Checkpoint {
+                    log: LogId {
+                        node,
+                        incarnation: Incarnation(1),
+                    },
+                    head: Watermark::default(),
+                    at: Instant(at),
+                }),
+                lag_ms: 0,
+                counts: Counts::default(),
+                version: String::new(),
+            }],
+            health: vec![NodeHealth {
+                node,
+                told: Instant(at),
+                health: None,
+            }],
+        };
+        let sessions = Sessions::default();
+        for (at, kept) in [(50, 50), (70, 70), (60, 70), (9_000, 70)] {
+            sessions.remember(heard(at), |_, at| at <= Instant(100));
+            let known = &freshest(sessions.list())[&node];
+            assert_eq!((known.last_heard, known.links), (Instant(kept), 0));
+            assert_eq!(sessions.health()[0].told, Instant(kept));
+        }
+        assert_eq!(
+            sessions.remember(LastHeard::default(), |_, _| false),
+            LastHeard::default()
+        );
     }
 
     #[test]

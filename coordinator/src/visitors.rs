@@ -7,7 +7,7 @@ use protocol::ids::NodeId;
 
 use crate::{
     clock::ClockReading,
-    sessions::{NodeReasons, NodeSession},
+    sessions::{NodeHealth, NodeReasons, NodeSession},
 };
 
 /// Who serves the peers that are not coordinators.
@@ -26,6 +26,11 @@ pub trait Visitors: Send + Sync + 'static {
 
     /// Why the nodes linked to this coordinator are not ready, as they said.
     fn not_ready(&self) -> Vec<NodeReasons> {
+        Vec::new()
+    }
+
+    /// What nodes last said of their health, as far as this coordinator knows.
+    fn health(&self) -> Vec<NodeHealth> {
         Vec::new()
     }
 }

@@ -16,6 +16,7 @@ use protocol::{
     ids::{LogId, Sequence},
     time::Instant,
     watermark::Watermark,
+    wire::centre::Health,
 };
 use serde::{Deserialize, Serialize};
 use tokio::sync::watch;
@@ -69,12 +70,15 @@ pub struct WanStatus {
     pub fork: Option<Sequence>,
 }
 
+/// Why the node is not ready, and its health.
+type Readiness = (Vec<String>, Health);
+
 /// What is known of deliveries. Clones are the same.
 #[derive(Debug, Clone)]
 pub struct Ship {
     status: watch::Receiver<WanStatus>,
     deliveries: Arc<RwLock<Deliveries>>,
-    not_ready: Arc<watch::Sender<Option<Vec<String>>>>,
+    not_ready: Arc<watch::Sender<Option<Readiness>>>,
 }
 
 impl Ship {
@@ -103,11 +107,12 @@ impl Ship {
         deliveries.watermark(log, mark, 0);
     }
 
-    /// Has the centre told why this node is not ready; nothing when it is. Told again on every new stream.
-    pub fn tell(&self, reasons: Vec<String>) {
+    /// Has the centre told why this node is not ready (nothing when it is), and its health. Told again on every new stream.
+    pub fn tell(&self, reasons: Vec<String>, health: Health) {
+        let now = Some((reasons, health));
         self.not_ready.send_if_modified(|told| {
-            let is_new = told.as_ref() != Some(&reasons);
-            *told = Some(reasons);
+            let is_new = *told != now;
+            *told = now;
             is_new
         });
     }

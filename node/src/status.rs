@@ -390,7 +390,7 @@ async fn metrics(State(port): State<Arc<Port>>) -> Response {
 /// Keeps what the centre is told of this node's readiness true.
 async fn tell_centre(parts: Parts) {
     loop {
-        parts.ship.tell(not_ready(&parts));
+        parts.ship.tell(not_ready(&parts), readiness::health(&parts));
         tokio::time::sleep(TELL_EVERY).await;
     }
 }

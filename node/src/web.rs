@@ -61,8 +61,15 @@ pub struct Standing {
 #[derive(Clone)]
 pub struct Web {
     parts: Arc<Parts>,
-    /// With the chain that is shown.
-    shown: Arc<Mutex<(Standing, String)>>,
+    shown: Arc<Mutex<Shown>>,
+}
+
+#[derive(Default)]
+struct Shown {
+    standing: Standing,
+    chain: String,
+    /// When the newest certificate for this node's name ends, whether or not it is shown.
+    newest_ends: Option<Instant>,
 }
 
 impl Web {
@@ -90,15 +97,33 @@ impl Web {
         self.shown
             .lock()
             .unwrap_or_else(PoisonError::into_inner)
-            .0
+            .standing
             .clone()
+    }
+
+    /// What to tell a person once the certificate has expired. After a restart it is not shown any more, and browsers warn of the cluster's.
+    pub fn expiry(&self) -> Option<String> {
+        let shown = self.shown.lock().unwrap_or_else(PoisonError::into_inner);
+        let ends = shown.standing.ends.or(shown.newest_ends)?;
+        (ends <= self.parts.time.now()).then(|| {
+            let remedy = match &self.parts.settings.certificate_file {
+                Some(file) => format!("put a new one into {}", file.display()),
+                None => "the centre renews it with `parikshactl web renew`".to_owned(),
+            };
+            format!("its certificate for browsers has ended, so they warn of the exam page: {remedy}")
+        })
     }
 
     fn settle(&self, may_change: impl FnOnce() -> bool) {
         let mut shown = self.shown.lock().unwrap_or_else(PoisonError::into_inner);
-        let (standing, chain) = &mut *shown;
+        let Shown {
+            standing,
+            chain,
+            newest_ends,
+        } = &mut *shown;
         let has_ended = standing.ends.is_some_and(|ends| ends < self.parts.time.now());
         let changed = self.newest().and_then(|newest| {
+            *newest_ends = newest.as_ref().and_then(|(newest, _)| self.end_of(newest));
             let Some((newest, key)) = newest.filter(|(newest, _)| newest != chain) else {
                 return Ok(());
             };
@@ -150,6 +175,14 @@ impl Web {
             ensure!(web::is_for(chain, &name), "it is not for the name {name}");
         }
         Ok((trusted, ends))
+    }
+
+    /// None for a chain that cannot be read, or is for a name that this node has no more.
+    fn end_of(&self, chain: &str) -> Option<Instant> {
+        let ends = link::validity_of(chain).ok()?.not_after.into();
+        let is_own_file = self.parts.settings.certificate_file.is_some();
+        let fits = self.name().map_or(is_own_file, |name| web::is_for(chain, &name));
+        fits.then_some(ends)
     }
 
     /// By which candidates reach this node, where that is a name.

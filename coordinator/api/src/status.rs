@@ -38,7 +38,7 @@ pub enum Wan {
     Connected,
     /// Not heard of.
     Cut,
-    /// Never heard of since the coordinators started.
+    /// Never heard of.
     Never,
 }
 
@@ -72,7 +72,7 @@ pub struct NodeStatus {
     pub name: String,
     /// Its link.
     pub wan: Wan,
-    /// How long ago it was heard of.
+    /// How long ago it was heard of; none where it never was, or no coordinator remembers when.
     pub last_heard_seconds: Option<f64>,
     /// Answers it acknowledged.
     pub acknowledged: u64,
@@ -88,4 +88,10 @@ pub struct NodeStatus {
     /// Days until the first of its certificates ends, as it said last.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub certificate_days: Option<i64>,
+    /// Whether another node confirms its answers, so that each is on two disks. None while it is not heard, or does not say.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub replicated: Option<bool>,
+    /// Sittings that have not closed, and of which it has not confirmed that it holds them with their paper.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub missing_sittings: Vec<u32>,
 }

@@ -25,7 +25,7 @@ pub struct UpgradeState {
 pub struct UpgradeNode {
     /// Its name.
     pub name: String,
-    /// Its program's version, where it was heard since the coordinators started.
+    /// Its program's version, as it was when the node was heard last.
     pub version: Option<String>,
 }
 

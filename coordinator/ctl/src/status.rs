@@ -1,6 +1,6 @@
 //! `parikshactl status`: coordinators and districts at a glance.
 
-use ops_api::{DistrictStatus, Status, Wan};
+use ops_api::{DistrictStatus, NodeStatus, Status, Wan};
 
 use super::{
     certificates,
@@ -63,6 +63,7 @@ fn districts(rows: &[DistrictStatus]) -> String {
         "lag s",
         "heard s ago",
         "certificate",
+        "disks",
     ];
     let mut lines = Vec::new();
     for row in rows {
@@ -79,6 +80,7 @@ fn districts(rows: &[DistrictStatus]) -> String {
             format!("{:.1}", row.lag_seconds),
             String::new(),
             String::new(),
+            String::new(),
         ]);
         lines.extend(row.nodes.iter().map(|node| {
             let mut line = vec![format!("  {}", node.name), wan(node.wan).to_owned()];
@@ -87,14 +89,24 @@ fn districts(rows: &[DistrictStatus]) -> String {
                 node.acknowledged.to_string(),
                 node.delivered.to_string(),
                 format!("{:.1}", node.lag_seconds),
-                node.last_heard_seconds
-                    .map_or_else(|| "never".to_owned(), |ago| format!("{ago:.0}")),
+                heard(node),
                 certificates::days(node.certificate_days),
+                node.replicated
+                    .map_or("?", |is_so| if is_so { "2" } else { "1" })
+                    .to_owned(),
             ]);
             line
         }));
     }
     table(&header, lines)
+}
+
+fn heard(node: &NodeStatus) -> String {
+    match (node.last_heard_seconds, node.wan) {
+        (Some(ago), _) => format!("{ago:.0}"),
+        (None, Wan::Never) => "never".to_owned(),
+        (None, Wan::Cut | Wan::Connected) => "?".to_owned(),
+    }
 }
 
 /// A district is not cut off while one of its nodes is heard.

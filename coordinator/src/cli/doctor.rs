@@ -16,13 +16,13 @@ use upkeep::{
 
 use super::{Run, own};
 use crate::{
-    cluster_key::ClusterKey, config::CoordinatorSettings, ops::Standing, own_certificates::IDENTITY_DIRECTORY,
+    cluster_key::ClusterKey,
+    config::CoordinatorSettings,
+    ops::{COORDINATORS_WISHED, Standing, TOO_FEW},
+    own_certificates::IDENTITY_DIRECTORY,
 };
 
 const PACKAGE: Package = Package::COORDINATOR;
-
-/// With fewer, one machine's failure stops the centre.
-const COORDINATORS_WISHED: usize = 3;
 
 /// Alarms that are shown at most.
 const ALARMS_MAX: usize = 10;
@@ -192,7 +192,11 @@ fn others(standing: &Standing, identity: &Identity, settings: &CoordinatorSettin
             "sudo parikshactl coordinator invite",
         ));
     }
-    let alarms = centre.alarms.iter().take(ALARMS_MAX);
+    let alarms = centre
+        .alarms
+        .iter()
+        .filter(|alarm| !alarm.starts_with(TOO_FEW))
+        .take(ALARMS_MAX);
     findings.extend(
         alarms.map(|alarm| Finding::warning("alarm", format!("{alarm}."), "sudo parikshactl status")),
     );

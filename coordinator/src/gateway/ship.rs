@@ -78,6 +78,10 @@ impl Gateway {
                 }
                 Up::Frames { log, frames } => self.take(batches, log, self.checked(node, log, frames)),
                 Up::Chain(chain) => self.take(batches, chain.log(), self.checked_chain(node, &chain)),
+                Up::Health(health) => {
+                    self.inner.sessions.set_health(node, Some(health), self.now());
+                    None
+                }
                 Up::NotReady(reasons) => {
                     self.inner.sessions.not_ready(node, reasons, self.now());
                     None

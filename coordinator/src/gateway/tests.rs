@@ -4,6 +4,7 @@ mod access;
 mod correction;
 mod cut_off;
 mod formulas;
+mod health;
 mod joining;
 mod leaving;
 mod lost;
@@ -382,11 +383,16 @@ async fn the_metrics_show_raft_the_gateway_and_the_districts_and_a_node_that_goe
         "district_nodes{district=\"Pune\"} 1",
         "district_nodes_cut{district=\"Pune\"} 0",
         "district_answers_delivered{district=\"Pune\"} 4",
-        "alarms 0",
+        "alarms 1",
         "clocks_doubted 0",
     ] {
         steps::until_shown(&cluster, line).await;
     }
+    let alarms = cluster.get::<Status>("status").await.alarms;
+    assert!(
+        alarms[0].starts_with("too few coordinators: the centre has 1 of 3"),
+        "{alarms:?}"
+    );
     let known: Reconciliation = cluster.get("sittings/1/reconciliation").await;
     assert_eq!(known.districts[0].not_known, [""; 0]);
 

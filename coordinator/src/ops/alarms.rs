@@ -6,10 +6,16 @@ use protocol::ids::CoordinatorId;
 use state::{Fill, LEVEL, State as Centrals};
 
 use super::{Api, certificates, incidents, web};
-use crate::authority::is_every_address;
+use crate::{authority::is_every_address, raft::MemberRole};
 
 /// From when on a node that is silent beside another is an alarm: one that is started again takes less.
 const ALONE_AFTER_SECONDS: f64 = 120.0;
+
+/// With fewer coordinators, the loss of one stops the centre.
+pub(crate) const COORDINATORS_WISHED: usize = 3;
+
+/// How the alarm for fewer begins. The doctor has a finding of its own for it.
+pub(crate) const TOO_FEW: &str = "too few coordinators";
 
 /// Those of the centre as a whole; `answered` are the coordinators that did.
 pub(super) fn alarms(api: &Api, answered: &[CoordinatorId]) -> Vec<String> {
@@ -37,6 +43,10 @@ pub(super) fn alarms(api: &Api, answered: &[CoordinatorId]) -> Vec<String> {
             api.centre.members().len()
         ));
     }
+    let members = api.centre.members().into_iter();
+    alarms.extend(too_few(
+        members.filter(|member| member.role == MemberRole::Voter).count(),
+    ));
     let silent = api
         .centre
         .members()
@@ -49,6 +59,15 @@ pub(super) fn alarms(api: &Api, answered: &[CoordinatorId]) -> Vec<String> {
         )
     }));
     alarms
+}
+
+/// A coordinator that is still joining knows of no voter, and says nothing.
+fn too_few(voters: usize) -> Option<String> {
+    (1..COORDINATORS_WISHED).contains(&voters).then(|| {
+        format!(
+            "{TOO_FEW}: the centre has {voters} of {COORDINATORS_WISHED}, so it stops when one fails. Add the next: `parikshactl coordinator invite`"
+        )
+    })
 }
 
 /// Whether nothing waits for the end of an upgrade.
@@ -153,4 +172,17 @@ fn unreachable(state: &Centrals) -> Vec<String> {
             format!("{name} is registered at {address}, where no other machine finds it: {remedy}")
         })
         .collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn one_or_two_coordinators_are_too_few() {
+        assert_eq!(
+            [0, 1, 2, 3, 5].map(|voters| too_few(voters).is_some()),
+            [false, true, true, false, false]
+        );
+    }
 }

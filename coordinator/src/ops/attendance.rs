@@ -217,6 +217,8 @@ mod tests {
             version: String::new(),
             not_ready: Vec::new(),
             certificate_days: None,
+            replicated: None,
+            missing_sittings: Vec::new(),
         };
         DistrictStatus {
             id: 1,

@@ -17,6 +17,7 @@ use super::{
     alarms::{alarms, alone},
     attendance::{self, Attendance},
     certificates, copies,
+    health::Healths,
 };
 use crate::{
     raft::MemberRole,
@@ -38,7 +39,8 @@ pub(super) async fn glance(api: &Api) -> Status {
 }
 
 async fn status_with(api: &Api, attendance: &Attendance) -> Status {
-    let ((heard, answered), said) = tokio::join!(sessions_and_answers(api), reasons(api));
+    let ((heard, answered), said, healths) =
+        tokio::join!(sessions_and_answers(api), reasons(api), Healths::of(api));
     let now = api.now();
     let twice = running_twice(api, &heard, now).await;
     let sessions = freshest(heard);
@@ -47,6 +49,7 @@ async fn status_with(api: &Api, attendance: &Attendance) -> Status {
             let mut nodes = node_statuses(state, id, &sessions, now);
             for node in &mut nodes {
                 node.not_ready = not_ready(state, id, node, &said, now);
+                healths.fill_in(state, id, node, now);
             }
             district_status(id, &row.name, attendance.in_district(id), nodes)
         };
@@ -57,6 +60,7 @@ async fn status_with(api: &Api, attendance: &Attendance) -> Status {
         attendance::quiet_minutes(api, sessions.get(&node)?)
     }));
     alarms.extend(districts.iter().flat_map(alone));
+    alarms.extend(api.centre.read(|state| healths.alarms(state, &districts, now)));
     let nodes = districts.iter().flat_map(|district| &district.nodes);
     alarms.extend(
         nodes
@@ -238,6 +242,8 @@ fn node_status(
             version: String::new(),
             not_ready: Vec::new(),
             certificate_days,
+            replicated: None,
+            missing_sittings: Vec::new(),
         };
     };
     let present = session.checkpoint.map(|checkpoint| checkpoint.log);
@@ -258,6 +264,8 @@ fn node_status(
         version: session.version.clone(),
         not_ready: Vec::new(),
         certificate_days,
+        replicated: None,
+        missing_sittings: Vec::new(),
     }
 }
 
@@ -330,6 +338,8 @@ mod tests {
             version: String::new(),
             not_ready: Vec::new(),
             certificate_days: None,
+            replicated: None,
+            missing_sittings: Vec::new(),
         };
         let told = |first, second| {
             let nodes = vec![node("pune-1", first, Some(0.5)), node("pune-2", Wan::Cut, second)];

@@ -14,7 +14,7 @@ use protocol::{
     frame::Frame,
     ids::{CoordinatorId, LogId, Sequence},
     time::Instant,
-    wire::centre::GATES_SINCE,
+    wire::centre::{GATES_SINCE, HEALTH_SINCE},
 };
 use state::{Alarm, State};
 use tokio::{
@@ -37,7 +37,7 @@ use super::{
 use crate::{
     clock::ClockReading,
     raft::{own::Own, state_disk::StateDiskError},
-    sessions::{NodeReasons, NodeSession},
+    sessions::{NodeHealth, NodeReasons, NodeSession},
 };
 
 /// How long another coordinator may be silent when it is asked for its sessions: status pages do not wait for the dead.
@@ -299,18 +299,35 @@ impl Centre {
 
     /// Why nodes that are linked to the other coordinators are not ready, as far as those answered in time.
     pub async fn not_ready_at_others(&self) -> Vec<NodeReasons> {
+        let answers = self.ask_others(&Ask::NotReady, GATES_SINCE).await;
+        let reasons = answers.into_iter().flat_map(|answer| match answer {
+            Answer::NotReady(reasons) => reasons,
+            _ => Vec::new(),
+        });
+        reasons.collect()
+    }
+
+    /// What the other coordinators know of the nodes' health, as far as they answered in time.
+    pub async fn health_at_others(&self) -> Vec<NodeHealth> {
+        let answers = self.ask_others(&Ask::Health, HEALTH_SINCE).await;
+        let health = answers.into_iter().flat_map(|answer| match answer {
+            Answer::Health(health) => health,
+            _ => Vec::new(),
+        });
+        health.collect()
+    }
+
+    /// The answers of those that speak version `since` of the protocol or a later one.
+    async fn ask_others(&self, ask: &Ask, since: u16) -> Vec<Answer> {
         let others = self.members().into_iter().filter(|member| member.id != self.id());
         let asked = join_all(others.map(|member| async move {
             let peers = &self.inner.peers;
             let version = peers.version(member.id, &member.link_address);
             let knows = timeout(SESSIONS_WITHIN, version).await;
-            if !matches!(knows, Ok(Ok(version)) if version >= GATES_SINCE) {
-                return Vec::new();
+            if !matches!(knows, Ok(Ok(version)) if version >= since) {
+                return None;
             }
-            match self.ask_for_status(&member, &Ask::NotReady).await {
-                Some(Answer::NotReady(reasons)) => reasons,
-                Some(_) | None => Vec::new(),
-            }
+            self.ask_for_status(&member, ask).await
         }));
         asked.await.into_iter().flatten().collect()
     }

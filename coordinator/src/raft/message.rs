@@ -12,7 +12,7 @@ use store::disk::Space;
 use super::types::{EntryId, SnapshotMeta, TypeConfig, Vote};
 use crate::{
     clock::ClockReading,
-    sessions::{NodeReasons, NodeSession},
+    sessions::{NodeHealth, NodeReasons, NodeSession},
 };
 
 /// Bytes of a snapshot that are taken in one message.
@@ -122,6 +122,8 @@ pub(super) enum Ask {
     ReadFrom = 12,
     /// Where the coordinators are that speak to the asked one. Since [`LEVELS_SINCE`].
     Places = 13,
+    /// What nodes last said of their health. Since [`protocol::wire::centre::HEALTH_SINCE`].
+    Health = 14,
 }
 
 /// A change of the members, asked of the leader.
@@ -202,6 +204,8 @@ pub(super) enum Answer {
     ReadFrom(u64) = 16,
     /// Who spoke lately, and where from.
     Places(Vec<(CoordinatorId, String)>) = 17,
+    /// Of each node that it knows it of.
+    Health(Vec<NodeHealth>) = 18,
 }
 
 /// The heartbeat beside a long transfer. It names no entry, so it fits every log and commits nothing.

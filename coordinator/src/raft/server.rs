@@ -113,6 +113,7 @@ async fn answer(
         }
         Ask::Sessions => Answer::Sessions(visitors.sessions()),
         Ask::Clock => Answer::Clock(visitors.clock()),
+        Ask::Health => Answer::Health(visitors.health()),
         Ask::NotReady => Answer::NotReady(visitors.not_ready()),
         Ask::Admit {
             link_address,

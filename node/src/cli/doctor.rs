@@ -170,6 +170,7 @@ fn not_ready(reason: &str) -> Finding {
     let remedies = [
         ("clock confirm", "sudo pariksha-node clock confirm"),
         ("renew request", RENEW),
+        ("web renew", "sudo parikshactl web renew --help"),
         (
             "was removed",
             "sudo systemctl stop pariksha-node && sudo mv /var/lib/pariksha-node /var/lib/pariksha-node.removed && sudo pariksha-node setup",

@@ -12,7 +12,7 @@ use protocol::{
     ids::{CoordinatorId, LogId, Sequence},
     limits::ENTRY_BYTES_MAX,
     time::ClockSample,
-    wire::centre::{Down, GATES_SINCE, Open, REASONS_MAX, Refusal, Up},
+    wire::centre::{Down, GATES_SINCE, HEALTH_SINCE, Open, REASONS_MAX, Refusal, Up},
 };
 use store::{StoreError, frames::FrameReader};
 use tokio::{
@@ -21,7 +21,7 @@ use tokio::{
 };
 
 use super::{
-    Settings, Ship, WanStatus,
+    Readiness, Settings, Ship, WanStatus,
     deliveries::Deliveries,
     lag::Lag,
     reporter::Reporter,
@@ -77,7 +77,7 @@ struct Shipper {
     deliveries: Arc<RwLock<Deliveries>>,
     status: watch::Sender<WanStatus>,
     lag: Lag,
-    not_ready: watch::Receiver<Option<Vec<String>>>,
+    not_ready: watch::Receiver<Option<Readiness>>,
 }
 
 impl Shipper {
@@ -167,7 +167,7 @@ impl Shipper {
                     }
                     self.report(&mut session).await?;
                     if takes_reasons {
-                        self.tell(&mut session).await?;
+                        self.tell(&mut session, connection.protocol_version()).await?;
                     }
                 }
                 () = std::future::ready(()), if work.is_some() => {
@@ -227,13 +227,16 @@ impl Shipper {
             .await
     }
 
-    /// Says why the node is not ready, where that has changed. It is not answered; the report before it is.
-    async fn tell(&mut self, session: &mut Session) -> Result<(), ShipError> {
+    /// Says why the node is not ready, and its health, where one has changed. It is not answered; the report before it is.
+    async fn tell(&mut self, session: &mut Session, version: u16) -> Result<(), ShipError> {
         let due = self.not_ready.has_changed().unwrap_or(false);
         let reasons = due.then(|| self.not_ready.borrow_and_update().clone()).flatten();
         match reasons {
-            Some(mut reasons) => {
+            Some((mut reasons, health)) => {
                 reasons.truncate(REASONS_MAX);
+                if version >= HEALTH_SINCE {
+                    session.send(&Up::Health(health)).await?;
+                }
                 session.send(&Up::NotReady(reasons)).await
             }
             None => Ok(()),

@@ -1,10 +1,14 @@
-//! Whether this node is ready, and if not, why.
+//! Whether this node is ready, and if not, why. It is for people and monitoring: no candidate is turned away because of it.
 
 use daemon::machine::{files_alarm, open_files};
+use protocol::wire::centre::{HEALTH_SITTINGS_MAX, Health};
 use store::disk::Disk;
 
 use super::Parts;
-use crate::district_time::{DistrictTime, Doubt};
+use crate::{
+    district_time::{DistrictTime, Doubt},
+    web::Web,
+};
 
 /// Why candidates cannot be served, in sentences for district IT. A cut WAN is no reason.
 pub(super) fn not_ready(parts: &Parts) -> Vec<String> {
@@ -35,12 +39,32 @@ pub(super) fn not_ready(parts: &Parts) -> Vec<String> {
     reasons.extend(parts.feed.not_ready(env!("CARGO_PKG_VERSION"), parts.time.now()));
     reasons.extend(clock_reason(&parts.time));
     reasons.extend(parts.renewal.standing().urgent(parts.time.now()));
+    let web = parts.care.as_ref().and_then(|care| care.web.as_ref());
+    reasons.extend(web.and_then(Web::expiry));
     if let Some(fork) = parts.ship.status().borrow().fork {
         reasons.push(format!(
             "the centre holds another history of this node's log from sequence {fork} on: its disk was set back or copied; it begins a new log by itself"
         ));
     }
     reasons
+}
+
+/// What the centre is told beside the reasons.
+pub(super) fn health(parts: &Parts) -> Health {
+    let (catalogue, now) = (parts.feed.catalogue(), parts.time.now());
+    let all = catalogue.sittings.values();
+    let mut coming: Vec<_> = all
+        .filter(|sitting| !sitting.id.is_drill() && now < sitting.closes)
+        .collect();
+    coming.sort_by_key(|sitting| sitting.opens);
+    let held = coming.into_iter().filter_map(|sitting| {
+        let blob = catalogue.papers.get(&sitting.paper)?.blob;
+        parts.feed.blob(blob).map(|_| (sitting.id, blob))
+    });
+    Health {
+        is_replicated: *parts.attempts.log().live_peers().borrow() > 0,
+        sittings: held.take(HEALTH_SITTINGS_MAX).collect(),
+    }
 }
 
 /// A machine that was off knows the time only once somebody stands for it.

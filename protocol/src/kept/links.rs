@@ -306,6 +306,13 @@ fn what_goes_up() {
             "0401086e6f207061706572",
             centre::Up::NotReady(vec!["no paper".into()]),
         ),
+        (
+            "05 01 01 07 09x32",
+            centre::Up::Health(centre::Health {
+                is_replicated: true,
+                sittings: vec![(SittingId(7), Hash([9; 32]))],
+            }),
+        ),
     ]);
 }
 

@@ -9,7 +9,7 @@ use crate::{
     cluster::SignedEndorsement,
     feed::{DocumentKey, FeedEntry, HeldDocument, NodeEntry},
     hash::Hash,
-    ids::{LogId, Revision, Sequence},
+    ids::{LogId, Revision, Sequence, SittingId},
     sitting::Sitting,
     time::Instant,
     watermark::Watermark,
@@ -123,6 +123,23 @@ pub enum Up {
     /// Why the node cannot serve candidates; empty when it can. Sent when it changes and when a stream begins, on links of
     /// protocol version 3 and later ([`GATES_SINCE`]); not answered.
     NotReady(Vec<String>) = 4,
+    /// What the centre cannot see by itself. Sent when it changes and when a stream begins, since [`HEALTH_SINCE`]; not answered.
+    Health(Health) = 5,
+}
+
+/// The version of the protocol between members since which a node sends [`Up::Health`], and coordinators pass it on to each other.
+pub const HEALTH_SINCE: u16 = 8;
+
+/// Sittings in one [`Health`]: those that open first.
+pub const HEALTH_SITTINGS_MAX: usize = 500;
+
+/// How well a node is prepared to lose its line or its disk.
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+pub struct Health {
+    /// Whether another node confirms this one's answers, so that each is on two disks.
+    pub is_replicated: bool,
+    /// The sittings that have not closed and whose sealed paper is on its disk, with that paper's hash.
+    pub sittings: Vec<(SittingId, Hash)>,
 }
 
 /// The version of the protocol between members since which a coordinator takes [`Up::Chain`].

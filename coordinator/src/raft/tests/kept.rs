@@ -25,7 +25,7 @@ use crate::{
         message::{Answer, Ask, Change, Presence, SnapshotOffer, Word},
         types::{Entry, EntryId, Membership, SnapshotMeta, TypeConfig, Vote},
     },
-    sessions::{NodeReasons, NodeSession},
+    sessions::{NodeHealth, NodeReasons, NodeSession},
 };
 
 /// A message that is compared as it is printed: not all of openraft's can be compared otherwise.
@@ -106,6 +106,14 @@ fn presence() -> Presence {
     }
 }
 
+fn health() -> NodeHealth {
+    NodeHealth {
+        node: NodeId(5),
+        told: Instant(7),
+        health: Some(protocol::wire::centre::Health::default()),
+    }
+}
+
 fn session() -> NodeSession {
     let counts = Counts {
         signed_in: 1,
@@ -168,6 +176,7 @@ fn every_question() {
         ("0b 05 03613a31 01060309 070201 0104030201", Ask::Here(presence())),
         ("0c", Ask::ReadFrom),
         ("0d", Ask::Places),
+        ("0e", Ask::Health),
     ];
     check_variants(&table.map(|(bytes, ask)| (bytes, Printed(ask))));
 }
@@ -245,6 +254,7 @@ fn every_answer() {
             "11 01 04 03613a31",
             Answer::Places(vec![(CoordinatorId(4), "a:1".into())]),
         ),
+        ("12 01 050e 01 0000", Answer::Health(vec![health()])),
     ];
     check_variants(&table.map(|(bytes, answer)| (bytes, Printed(answer))));
 }

@@ -2,7 +2,7 @@
 //! Coordinators go to `raft`, nodes and guests to the [`Visitors`] that the gateway provides. Nothing is decided here
 //! but who is who; what a peer may do is its handler's.
 
-use std::{sync::Arc, time::Duration};
+use std::sync::Arc;
 
 use daemon::Tasks;
 use link::{Accepted, Endpoint, Guest, Incoming, PeerName};
@@ -19,9 +19,6 @@ const HANDSHAKES_MAX: usize = 64;
 
 /// Guests served at once: joining is rare, and a stranger may try it.
 const GUESTS_MAX: usize = 16;
-
-/// How long a guest may take in all.
-const GUEST_TIME: Duration = Duration::from_secs(30);
 
 /// Starts the loop that answers the endpoint. It ends with the tasks' shutdown token, or with the endpoint.
 pub fn spawn(tasks: &Tasks, endpoint: Endpoint, centre: Centre, visitors: Arc<dyn Visitors>) {
@@ -107,7 +104,7 @@ impl Door {
             );
             return;
         };
-        if tokio::time::timeout(GUEST_TIME, self.visitors.guest(guest))
+        if tokio::time::timeout(link::GUEST_TIME_MAX, self.visitors.guest(guest))
             .await
             .is_err()
         {

@@ -24,14 +24,14 @@ use std::{sync::Arc, time::Duration};
 
 use daemon::{Clock, Metrics};
 use futures::{FutureExt, future::BoxFuture};
-use link::{Connection, FramedStream, Guest, StreamError};
+use link::{Connection, FramedStream, Guest, Silent, StreamError};
 use protocol::{
     ids::NodeId,
     time::Instant,
     wire::centre::{HEALTH_SINCE, Open},
 };
 use serde::{Deserialize, Serialize};
-use tokio::{sync::Mutex, task::JoinSet, time::timeout};
+use tokio::{sync::Mutex, task::JoinSet};
 
 use crate::{
     clock::{CentreClock, ClockReading},
@@ -55,7 +55,7 @@ const REMOVED: &str = "this node was removed from the cluster; join the machine 
 pub struct GatewaySettings {
     /// Streams of one link that are served at once; a node uses a handful. Default 32.
     pub streams_max: usize,
-    /// How long a stream's first message may take, and any message to be taken by the node. Default 10 s.
+    /// How long a node's link may be silent while a stream's first message is due, or one waits to be taken. Default 10 s.
     pub stream_timeout_ms: u64,
     /// How often an idle feed says that nothing is new. Default 2 s.
     pub feed_idle_ms: u64,
@@ -97,7 +97,7 @@ enum ServeError {
     #[error(transparent)]
     Stream(#[from] StreamError),
     #[error("the node took or sent nothing for too long")]
-    Timeout,
+    Timeout(#[from] Silent),
     #[error("the node ended the stream before it said what it is for")]
     Nothing,
 }
@@ -170,13 +170,21 @@ impl Gateway {
             streams.spawn(self.clone().serve_opened(node, version, open, stream));
         }
         let mut looks = tokio::time::interval(STILL_MEMBER_EVERY);
+        let mut traffic = connection.progress().traffic();
         loop {
             tokio::select! {
                 Some(_ended) = streams.join_next() => {}
-                _ = looks.tick() => if access::district_of(&self.inner.centre, node).is_none() {
-                    tracing::warn!(%node, "a node was removed");
-                    return connection.dismiss(REMOVED);
-                },
+                _ = looks.tick() => {
+                    if access::district_of(&self.inner.centre, node).is_none() {
+                        tracing::warn!(%node, "a node was removed");
+                        return connection.dismiss(REMOVED);
+                    }
+                    // On a slow line the node's reports wait behind its frames.
+                    let before = std::mem::replace(&mut traffic, connection.progress().traffic());
+                    if traffic.since(before).is_transfer() {
+                        self.inner.sessions.transferred(node, self.now());
+                    }
+                }
                 stream = connection.accept_stream() => match stream {
                     Ok(stream) if streams.len() < self.inner.settings.streams_max => {
                         streams.spawn(self.clone().serve_stream(node, version, stream));
@@ -226,14 +234,19 @@ impl Gateway {
     }
 
     async fn first_message(&self, stream: &mut FramedStream) -> Result<Open, ServeError> {
-        let first = self.in_time(stream.recv_message()).await?;
+        let first = stream
+            .progress()
+            .timeout(self.stream_timeout(), stream.recv_message())
+            .await??;
         first.ok_or(ServeError::Nothing)
     }
 
-    /// Bounds one step of a stream, so that a node that stands still holds nothing.
-    async fn in_time<T>(&self, step: impl Future<Output = Result<T, StreamError>>) -> Result<T, ServeError> {
-        let done = timeout(self.stream_timeout(), step).await;
-        Ok(done.map_err(|_| ServeError::Timeout)??)
+    /// Sends a message to a node. A node that stands still holds nothing; one on a slow line has all the time that it needs.
+    async fn send(&self, stream: &mut FramedStream, message: &impl Serialize) -> Result<(), ServeError> {
+        Ok(stream
+            .progress()
+            .timeout(self.stream_timeout(), stream.send_message(message))
+            .await??)
     }
 }
 

@@ -22,7 +22,7 @@ pub struct NodeSession {
     pub node: NodeId,
     /// How many of its links to this coordinator are open now.
     pub links: u32,
-    /// The coordinator's wall clock when the node's last report came.
+    /// The coordinator's wall clock when the node's last report came, or its link last moved data.
     pub last_heard: Instant,
     /// How far the node's own log goes, by its signed word.
     pub checkpoint: Option<Checkpoint>,
@@ -113,6 +113,11 @@ impl Sessions {
             session.counts = report.counts;
             session.version.clone_from(&report.version);
         });
+    }
+
+    /// A node's link moved data, so the node is there, whatever its reports wait behind.
+    pub fn transferred(&self, node: NodeId, now: Instant) {
+        self.with(node, now, |session| session.last_heard = now);
     }
 
     /// A node said why it is not ready; bounded, whatever it sends.

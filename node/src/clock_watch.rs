@@ -2,17 +2,21 @@
 //! coordinators for the time now and then, and at once when a word is doubted or was the first one; and it hands over what
 //! the district's nodes tell each other by gossip. Nothing waits for it.
 
-use std::{collections::BTreeMap, time::Duration};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+    time::Duration,
+};
 
 use daemon::Tasks;
-use futures::future::join_all;
+use futures::{StreamExt, stream::FuturesUnordered};
 use link::{Connection, Endpoint, Expect, PeerName, StreamError};
 use protocol::{
     ids::{CoordinatorId, NodeId},
     time::ClockSample,
     wire::centre::{Down, Open, Up},
 };
-use tokio::time::{Instant, MissedTickBehavior, interval, timeout};
+use tokio::time::{Instant, MissedTickBehavior, interval};
 
 use crate::{
     coordinators::Coordinators,
@@ -20,7 +24,6 @@ use crate::{
     feed::Feed,
     gossip::Gossip,
     ship::{Reporter, Ship},
-    uplink::dial,
 };
 
 /// How often gossip is looked at, and whether somebody is to be asked.
@@ -32,8 +35,8 @@ const ASK_EVERY: Duration = Duration::from_secs(600);
 /// How often while one is.
 const ASK_IN_DOUBT_EVERY: Duration = Duration::from_secs(5);
 
-/// How long one coordinator may take to be reached, and then to answer: a satellite's line needs four seconds for the first.
-const ANSWER_WITHIN: Duration = Duration::from_secs(8);
+/// How long a coordinator's link may be silent before it tells the time.
+const SILENCE_MAX: Duration = Duration::from_secs(8);
 
 /// What the watch works with.
 pub struct Parts {
@@ -56,14 +59,14 @@ pub struct Parts {
 /// Starts the watch.
 pub fn start(parts: Parts, tasks: &Tasks) {
     let watch = Watch {
-        parts,
+        parts: Arc::new(parts),
         heard: BTreeMap::new(),
     };
     tasks.spawn_endless("time-watch", watch.run());
 }
 
 struct Watch {
-    parts: Parts,
+    parts: Arc<Parts>,
     /// The last word of each peer, so that none is taken for a new one.
     heard: BTreeMap<NodeId, (u64, u64)>,
 }
@@ -84,9 +87,15 @@ impl Watch {
         let mut looks = interval(LOOK_EVERY);
         looks.set_missed_tick_behavior(MissedTickBehavior::Delay);
         let mut asked = Instant::now();
+        // On a slow line a handshake takes long. Neither the other coordinators nor gossip wait for it.
+        let (mut asking, mut unanswered) = (FuturesUnordered::new(), BTreeSet::new());
         loop {
             let wanted = tokio::select! {
                 _ = looks.tick() => false,
+                Some(address) = asking.next() => {
+                    unanswered.remove(&address);
+                    continue;
+                }
                 () = self.parts.time.witnesses_wanted() => true,
             };
             self.count_coordinators();
@@ -98,7 +107,15 @@ impl Watch {
             };
             // Before the first measurement there is nothing to compare, and the uplink dials already.
             if wanted || (self.parts.time.is_measured() && asked.elapsed() >= every) {
-                self.ask_all().await;
+                for address in self.parts.coordinators.addresses() {
+                    if unanswered.insert(address.clone()) {
+                        let parts = Arc::clone(&self.parts);
+                        asking.push(async move {
+                            parts.ask_at(&address).await;
+                            address
+                        });
+                    }
+                }
                 asked = Instant::now();
             }
         }
@@ -131,21 +148,11 @@ impl Watch {
             }
         }
     }
+}
 
-    async fn ask_all(&self) {
-        let addresses = self.parts.coordinators.addresses();
-        join_all(addresses.iter().map(|address| self.ask_at(address))).await;
-    }
-
+impl Parts {
     async fn ask_at(&self, address: &str) {
-        match dial(
-            &self.parts.endpoint,
-            address,
-            Expect::AnyCoordinator,
-            ANSWER_WITHIN,
-        )
-        .await
-        {
+        match self.endpoint.connect_to(address, Expect::AnyCoordinator).await {
             Ok(connection) => {
                 if let Err(error) = self.ask(&connection).await {
                     tracing::debug!(address, %error, "a coordinator was not asked for the time");
@@ -163,25 +170,26 @@ impl Watch {
         let asking = async {
             let mut stream = connection.open().await.map_err(StreamError::from)?;
             stream.send_message(&Open::Ship).await?;
-            let lag_ms = self.parts.ship.status().borrow().lag_ms;
-            let report = self.parts.reporter.report(lag_ms);
+            let lag_ms = self.ship.status().borrow().lag_ms;
+            let report = self.reporter.report(lag_ms);
             stream.send_message(&Up::Report(report)).await?;
             while let Some(answer) = stream.recv_message::<Down>().await? {
                 if let Down::Time { asked_ms, now } = answer {
                     return Ok(Some(ClockSample {
                         sent_ms: asked_ms,
                         theirs: now,
-                        heard_ms: self.parts.time.monotonic_ms(),
+                        heard_ms: self.time.monotonic_ms(),
                     }));
                 }
             }
             Ok::<_, StreamError>(None)
         };
-        let sample = timeout(ANSWER_WITHIN, asking)
+        let sample = connection
+            .progress()
+            .timeout(SILENCE_MAX, asking)
             .await
             .map_err(|_| AskError::Silent)??;
-        self.parts
-            .time
+        self.time
             .observe(sample.ok_or(AskError::Silent)?, CoordinatorId(id));
         Ok(())
     }

@@ -8,7 +8,6 @@ use std::{
     net::SocketAddr,
     os::unix::fs::OpenOptionsExt,
     path::{Path, PathBuf},
-    time::Duration,
 };
 
 use ed25519_dalek::SigningKey;
@@ -33,9 +32,6 @@ pub const HTTPS_KEY_FILE: &str = "https.key";
 pub const SIGNING_KEY_FILE: &str = "signing.key";
 /// The node's configuration, below the data directory.
 pub const CONFIGURATION_FILE: &str = "node.toml";
-
-/// How long one coordinator may take to answer.
-const ANSWER_MAX: Duration = Duration::from_secs(15);
 
 /// What `pariksha-node join` was told.
 #[derive(Debug, Clone)]
@@ -205,8 +201,7 @@ async fn ask_any(
             }
         };
         for address in found {
-            let answer = timeout(ANSWER_MAX, ask(address, token, message, limits)).await;
-            match answer.unwrap_or_else(|_| Err("it did not answer in time".to_owned())) {
+            match ask(address, token, message, limits).await {
                 Ok(JoinAnswer::Joined(joined)) => return Ok(*joined),
                 Ok(JoinAnswer::Refused(why)) => return Err(JoinError::Refused(why)),
                 Err(reason) => failures.push(format!("\n  {name}: {reason}")),
@@ -226,7 +221,10 @@ async fn ask(
     let joining = join_connect(address, pin, limits)
         .await
         .map_err(|error| error.to_string())?;
-    let answer = joining.ask(message).await.map_err(|error| error.to_string())?;
+    let answer = timeout(link::GUEST_TIME_MAX, joining.ask(message)).await;
+    let answer = answer
+        .map_err(|_| "it did not answer in time")?
+        .map_err(|error| error.to_string())?;
     answer.ok_or_else(|| "it ended the stream without an answer".to_owned())
 }
 

@@ -19,7 +19,7 @@ use protocol::{
     wire::centre::{Down, Open, Refusal, Up},
 };
 use store::{frames::Salvage, whole_file};
-use tokio::time::{sleep, timeout};
+use tokio::time::sleep;
 
 use crate::{
     attempts::Book,
@@ -196,7 +196,7 @@ impl Parts {
             stream.send_message(&Up::Frames { log, frames }).await?;
             stream.recv_message::<Down>().await
         };
-        match timeout(SILENCE_MAX, shown).await {
+        match connection.progress().timeout(SILENCE_MAX, shown).await {
             Ok(Ok(Some(Down::Refused {
                 reason: Refusal::Fork(at),
                 ..

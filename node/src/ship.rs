@@ -1,6 +1,8 @@
 //! Shipping: this node's frames go up to the centre, unchanged, and so do its copies of peers' logs that nobody else
 //! delivers. Status pages and receipts ask [`Ship`] what the centre holds; no request ever waits for it.
 
+mod backlog;
+mod batch_size;
 pub mod cursor;
 pub mod deliveries;
 mod lag;
@@ -12,8 +14,9 @@ mod tests;
 
 use std::sync::{Arc, RwLock};
 
+use link::Carrier;
 use protocol::{
-    ids::{LogId, Sequence},
+    ids::{LogId, NodeId, Sequence},
     time::Instant,
     watermark::Watermark,
     wire::centre::Health,
@@ -21,6 +24,7 @@ use protocol::{
 use serde::{Deserialize, Serialize};
 use tokio::sync::watch;
 
+pub use backlog::Backlog;
 pub use reporter::Reporter;
 pub use shipper::{Parts, start};
 
@@ -30,16 +34,17 @@ use deliveries::Deliveries;
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Settings {
-    /// Bytes of frames in one message to the centre, at most 256 KiB.
+    /// Bytes of frames in one message to the centre, at most 256 KiB. On a slow line fewer: what it carries in a second.
     pub batch_bytes_max: usize,
     /// How often the node reports to the centre and measures its clock, in milliseconds.
     pub report_every_ms: u64,
-    /// Without an answer for so long the WAN counts as cut and another coordinator is dialled, in milliseconds.
+    /// When the link neither answers nor moves data for so long, the WAN counts as cut and another coordinator is dialled, in milliseconds.
     pub silence_max_ms: u64,
     /// A coordinator that refuses frames as busy for so long is left for another, in milliseconds: it may be cut off from
     /// the majority. Longer than an election.
     pub busy_max_ms: u64,
-    /// A copy of a peer's log is shipped when the centre lacks frames of it and got none for so long, in milliseconds.
+    /// A copy of a peer's log is shipped when the centre lacks frames of it and got none for so long, in milliseconds. While
+    /// the peer says that it is linked to the centre, it has two minutes.
     pub copy_patience_ms: u64,
 }
 
@@ -68,6 +73,10 @@ pub struct WanStatus {
     pub since: Instant,
     /// The centre holds another history of this node's log from this sequence on: a person must act.
     pub fork: Option<Sequence>,
+    /// What carries the link; `None` while the centre does not answer.
+    pub carrier: Option<Carrier>,
+    /// `None` while the line keeps up, and while the centre does not answer.
+    pub backlog: Option<Backlog>,
 }
 
 /// Why the node is not ready, and its health.
@@ -91,6 +100,8 @@ impl Ship {
             lag_ms: 0,
             since: Instant(0),
             fork: None,
+            carrier: None,
+            backlog: None,
         };
         Self {
             status: watch::channel(status).1,
@@ -105,6 +116,15 @@ impl Ship {
         let mut deliveries = self.deliveries.write().unwrap();
         deliveries.head(log, mark.sequence, 0);
         deliveries.watermark(log, mark, 0);
+    }
+
+    /// These peers say that they are linked to the centre, so they deliver their logs themselves.
+    pub fn set_linked_peers(&self, peers: Vec<NodeId>) {
+        let mut deliveries = self
+            .deliveries
+            .write()
+            .unwrap_or_else(std::sync::PoisonError::into_inner);
+        deliveries.set_linked_peers(peers);
     }
 
     /// Has the centre told why this node is not ready (nothing when it is), and its health. Told again on every new stream.

@@ -61,12 +61,15 @@ const OLD: Duration = Duration::from_secs(1_000 * 24 * 3_600);
 /// One cluster's CA.
 pub(crate) struct Cluster {
     pub(crate) authority: CertificateAuthority,
+    /// Where its nodes dial by TCP; 0 for nowhere.
+    pub(crate) tcp_port: u16,
 }
 
 impl Cluster {
     pub(crate) fn new() -> Self {
         Self {
             authority: CertificateAuthority::generate("test", now() - OLD).unwrap(),
+            tcp_port: 0,
         }
     }
 
@@ -89,6 +92,7 @@ impl Cluster {
             keep_alive_ms: 500,
             idle_timeout_ms: 2_000,
             handshake_timeout_ms: 2_000,
+            tcp_port: self.tcp_port,
             ..Limits::default()
         };
         let identity = self.identity(name);

@@ -3,18 +3,23 @@
 //!
 //! A coordinator that does not answer soon is still waited for while the next ones are dialled: over a satellite an answer takes
 //! longer than anybody should lose on one that is dead. Who answers first is taken.
+//!
+//! A link that stalls again and again, or that is slow while a transfer waits, is replaced by one on the other carrier.
+
+mod carrier_choice;
 
 use std::{net::SocketAddr, time::Duration};
 
 use daemon::{CancellationToken, Tasks};
 use futures::{FutureExt, StreamExt, future::BoxFuture, stream::FuturesUnordered};
-use link::{Backoff, Closed, Connection, Endpoint, Expect, Limits};
+use link::{Backoff, Carrier, Closed, Connection, Endpoint, Expect, Limits};
 use serde::{Deserialize, Serialize};
 use tokio::{
     sync::watch,
-    time::{sleep, timeout},
+    time::{Instant, sleep, timeout},
 };
 
+use self::carrier_choice::CarrierChoice;
 use crate::coordinators::Coordinators;
 
 /// A connection that held for so long was a success: the back-off begins anew.
@@ -25,6 +30,15 @@ const WAIT_MAX: Duration = Duration::from_secs(5);
 
 /// A node that was removed asks again so seldom: the centre may be put back from a copy in which it is a member.
 const AFTER_DISMISSAL: Duration = Duration::from_secs(60);
+
+/// So many dials may be pending, or one for each coordinator. More would clog a slow line at the moment when it comes back.
+const DIALS_MIN: usize = 3;
+
+/// How long TCP has for itself where it is preferred. TCP, TLS and the link's own handshake take five round trips.
+const HEAD_START: Duration = Duration::from_secs(6);
+
+/// How often in `rate_window_ms` it is checked that a transfer still waits.
+const LOOKS_PER_WINDOW: u32 = 15;
 
 /// The `[link]` part of the configuration.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -39,6 +53,8 @@ pub struct Settings {
     pub follow_directory: bool,
     /// How long one coordinator has for itself before the next is dialled too, in milliseconds.
     pub dial_timeout_ms: u64,
+    /// How long a transfer is watched before a slow link is tried by the other carrier (UDP or TCP), in milliseconds.
+    pub rate_window_ms: u64,
     /// Bounds and times of every link of this node.
     pub limits: Limits,
 }
@@ -50,6 +66,7 @@ impl Default for Settings {
             coordinators: Vec::new(),
             follow_directory: true,
             dial_timeout_ms: 3_000,
+            rate_window_ms: 15_000,
             limits: Limits::default(),
         }
     }
@@ -63,6 +80,16 @@ pub struct Uplink {
     /// Why the last dial or link ended.
     failure: watch::Receiver<String>,
     is_cut: watch::Sender<bool>,
+    /// Has one receiver for each [`Transfer`].
+    transfers: watch::Sender<()>,
+    /// Changes when a user closes the link because it fell silent.
+    stalls: watch::Sender<()>,
+}
+
+/// While one lives, somebody has more to move than the link has moved: the link's rate is then the line's.
+#[derive(Debug)]
+pub struct Transfer {
+    _counted: watch::Receiver<()>,
 }
 
 impl Uplink {
@@ -79,6 +106,21 @@ impl Uplink {
                 // The dialler has stopped, so the process is stopping; whoever waits here watches for that too.
                 std::future::pending::<()>().await;
             }
+        }
+    }
+
+    /// Announces a transfer.
+    pub fn transfer(&self) -> Transfer {
+        Transfer {
+            _counted: self.transfers.subscribe(),
+        }
+    }
+
+    /// Closes a link on which the centre fell silent.
+    pub fn close_stalled(&self, connection: &Connection, reason: &str) {
+        if connection.close_reason().is_none() {
+            self.stalls.send_replace(());
+            connection.close(reason);
         }
     }
 
@@ -112,7 +154,11 @@ pub fn start(settings: &Settings, coordinators: Coordinators, endpoint: Endpoint
     let (failed, failure) = watch::channel(String::new());
     let shutdown = tasks.shutdown_token();
     let is_cut = watch::Sender::new(false);
+    let (transfers, stalls) = (watch::Sender::new(()), watch::Sender::new(()));
     let dialler = Dialler {
+        rate_window: Duration::from_millis(settings.rate_window_ms.max(1)),
+        transfers: transfers.clone(),
+        stalls: stalls.clone(),
         next_after: Duration::from_millis(settings.dial_timeout_ms),
         coordinators,
         endpoint,
@@ -126,10 +172,15 @@ pub fn start(settings: &Settings, coordinators: Coordinators, endpoint: Endpoint
         dismissals,
         failure,
         is_cut,
+        transfers,
+        stalls,
     }
 }
 
 struct Dialler {
+    rate_window: Duration,
+    transfers: watch::Sender<()>,
+    stalls: watch::Sender<()>,
     next_after: Duration,
     coordinators: Coordinators,
     endpoint: Endpoint,
@@ -166,6 +217,7 @@ impl Dialler {
         let mut turn: usize = rand::random_range(0..usize::MAX);
         let mut dials = Dials::new();
         let mut has_said = false;
+        let mut choice = CarrierChoice::default();
         loop {
             let addresses = self.coordinators.addresses();
             if addresses.is_empty() && !has_said {
@@ -174,11 +226,19 @@ impl Dialler {
                     "no coordinator is known (link.coordinators): this node works, but delivers nothing"
                 );
             }
-            if let Some(address) = addresses.get(turn % addresses.len().max(1)) {
-                dials.push(self.dial(address.clone()).boxed());
+            let has_room = dials.len() < addresses.len().max(DIALS_MIN);
+            let address = addresses.get(turn % addresses.len().max(1)).filter(|_| has_room);
+            turn = turn.wrapping_add(has_room.into());
+            let mut linked = None;
+            if let Some(address) = address.filter(|_| choice.prefers_tcp(Instant::now())) {
+                let mut by_tcp = Dials::from_iter([self.dial(address.clone(), Some(Carrier::Tcp)).boxed()]);
+                linked = first_of(&mut by_tcp, HEAD_START, Patience::WhileDialling).await;
+                dials.extend(by_tcp);
             }
-            turn = turn.wrapping_add(1);
-            let mut linked = first_of(&mut dials, self.next_after, Patience::WhileDialling).await;
+            if linked.is_none() {
+                dials.extend(address.map(|address| self.dial(address.clone(), None).boxed()));
+                linked = first_of(&mut dials, self.next_after, Patience::WhileDialling).await;
+            }
             if linked.is_none() {
                 let wait = backoff.next(rand::random());
                 linked = first_of(&mut dials, wait, Patience::ToTheEnd).await;
@@ -188,7 +248,7 @@ impl Dialler {
             };
             dials.clear();
             tracing::info!(coordinator = %connection.peer(), address, by = ?connection.carrier(), "linked to the centre");
-            if self.hold(connection).await {
+            if self.hold(&address, connection, &mut choice).await {
                 backoff.reset();
             }
             sleep(backoff.next(rand::random())).await;
@@ -196,8 +256,14 @@ impl Dialler {
     }
 
     /// Ends with the handshake's own time. Which coordinator it was, and its link.
-    fn dial(&self, address: String) -> impl Future<Output = Option<Linked>> + Send + 'static {
-        let (endpoint, failed) = (self.endpoint.clone(), self.failed.clone());
+    fn dial(
+        &self,
+        address: String,
+        only_by: Option<Carrier>,
+    ) -> impl Future<Output = Option<Linked>> + Send + 'static {
+        let endpoint =
+            only_by.map_or_else(|| self.endpoint.clone(), |carrier| self.endpoint.only_by(carrier));
+        let failed = self.failed.clone();
         async move {
             match endpoint.connect_to(&address, Expect::AnyCoordinator).await {
                 Ok(connection) => Some((address, connection)),
@@ -211,10 +277,24 @@ impl Dialler {
     }
 
     /// Publishes the connection until it ends; says whether it held for a while.
-    async fn hold(&self, connection: Connection) -> bool {
-        let began = tokio::time::Instant::now();
+    async fn hold(&self, address: &str, mut connection: Connection, choice: &mut CarrierChoice) -> bool {
+        let began = Instant::now();
+        let stalls = self.stalls.subscribe();
         self.current.send_replace(Some(connection.clone()));
-        let reason = connection.closed().await;
+        let reason = loop {
+            tokio::select! {
+                reason = connection.closed() => break reason,
+                other = self.by_other_carrier(address, &connection, choice) => {
+                    tracing::info!(address, by = ?other.carrier(), "the link was slow; it goes on by the other carrier");
+                    choice.changed_to(other.carrier(), Instant::now());
+                    self.current.send_replace(Some(other.clone()));
+                    std::mem::replace(&mut connection, other).close("the other carrier takes over");
+                }
+            }
+        };
+        if reason == Closed::TimedOut || stalls.has_changed().unwrap_or(false) {
+            choice.stalled(connection.carrier(), began, Instant::now());
+        }
         self.failed.send_replace(reason.to_string());
         self.current.send_replace(None);
         if matches!(reason, Closed::Dismissed(_)) {
@@ -223,6 +303,39 @@ impl Dialler {
         }
         tracing::warn!(coordinator = %connection.peer(), %reason, "the link to the centre ended");
         began.elapsed() >= HELD
+    }
+
+    /// A link to the same coordinator, once the present one is so slow that the other carrier is worth a try.
+    async fn by_other_carrier(
+        &self,
+        address: &str,
+        present: &Connection,
+        choice: &mut CarrierChoice,
+    ) -> Connection {
+        loop {
+            let rate = self.rate_of_transfers(present).await;
+            if choice.should_change(present.carrier(), rate, Instant::now())
+                && let Some((_, other)) = self
+                    .dial(address.to_owned(), Some(present.carrier().other()))
+                    .await
+            {
+                return other;
+            }
+        }
+    }
+
+    /// Bytes a second that the link moved, both ways, in the next window during all of which a transfer waited.
+    async fn rate_of_transfers(&self, connection: &Connection) -> u64 {
+        let progress = connection.progress();
+        let (mut since, mut before) = (Instant::now(), progress.traffic());
+        while since.elapsed() < self.rate_window {
+            sleep(self.rate_window / LOOKS_PER_WINDOW).await;
+            if self.transfers.receiver_count() == 0 {
+                (since, before) = (Instant::now(), progress.traffic());
+            }
+        }
+        let moved = progress.traffic().since(before);
+        ((moved.acknowledged_bytes + moved.received_bytes) as f64 / since.elapsed().as_secs_f64()) as u64
     }
 }
 

@@ -20,7 +20,7 @@ use protocol::{
     wire::centre::{Open, WEB_SINCE},
 };
 use serde::{Deserialize, Serialize};
-use tokio::time::{sleep, timeout};
+use tokio::time::sleep;
 
 use crate::{
     attempts::Book, disk_work::disk_work, district_time::DistrictTime, feed::Feed, http, uplink::Uplink,
@@ -199,7 +199,11 @@ impl Web {
             while connection.close_reason().is_none() {
                 let name = self.name().filter(|_| connection.protocol_version() >= WEB_SINCE);
                 if let Some(name) = name.filter(|name| Some(name) != noted.as_ref()) {
-                    match timeout(TELL_WITHIN, self.ask(&connection, name.clone())).await {
+                    match connection
+                        .progress()
+                        .timeout(TELL_WITHIN, self.ask(&connection, name.clone()))
+                        .await
+                    {
                         Ok(Some(true)) => noted = Some(name),
                         _ => sleep(TELL_WITHIN).await,
                     }

@@ -88,12 +88,12 @@ impl Gateway {
             let entry = FeedEntry { revision, document };
             if held != Some(HeldDocument::of(&entry)) {
                 let instead = FeedMessage::Instead(Box::new(entry));
-                self.in_time(stream.send_message(&instead)).await?;
+                self.send(stream, &instead).await?;
             }
         }
         if !held.is_empty() {
             let gone = FeedMessage::Gone(held.into_keys().collect());
-            self.in_time(stream.send_message(&gone)).await?;
+            self.send(stream, &gone).await?;
         }
         Ok(current)
     }
@@ -138,7 +138,7 @@ impl Gateway {
                     // It could not be read there; a node that was updated asks for it.
                     continue;
                 }
-                self.in_time(stream.send_message(&FeedMessage::Entry(Box::new(entry))))
+                self.send(&mut stream, &FeedMessage::Entry(Box::new(entry)))
                     .await?;
             }
             if more {
@@ -152,11 +152,9 @@ impl Gateway {
             // One that is cut off from the others is silent, so that its nodes go to another.
             if is_due && self.is_current().await {
                 if version >= BUNDLES_SINCE {
-                    self.in_time(stream.send_message(&FeedMessage::AsOf(as_of)))
-                        .await?;
+                    self.send(&mut stream, &FeedMessage::AsOf(as_of)).await?;
                 }
-                self.in_time(stream.send_message(&FeedMessage::UpToDate(up_to)))
-                    .await?;
+                self.send(&mut stream, &FeedMessage::UpToDate(up_to)).await?;
                 said = Some((up_to, Instant::now()));
                 after = up_to;
             }

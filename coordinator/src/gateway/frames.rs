@@ -11,8 +11,8 @@ use protocol::{
 use super::{Gateway, ServeError, access};
 use crate::pieces::pieces;
 
-/// Bytes of frames in one message: a quarter of what a message may have.
-const FRAMES_BYTES: usize = 256 * 1024;
+/// Bytes of frames in one message. A node keeps whole messages only, so a slow line that breaks loses at most this.
+const FRAMES_BYTES: usize = 64 * 1024;
 
 /// Logs that are named in one answer: some 400 KiB. A district has a few nodes with a few lives each.
 const LOGS_MAX: usize = 8_000;
@@ -45,8 +45,7 @@ impl Gateway {
             };
             end = frames.last().map_or(end, Watermark::after);
             let frames = frames.iter().map(|frame| frame.bytes().clone()).collect();
-            self.in_time(stream.send_message(&FramesAnswer::Frames(frames)))
-                .await?;
+            self.send(&mut stream, &FramesAnswer::Frames(frames)).await?;
         }
     }
 
@@ -54,12 +53,12 @@ impl Gateway {
     pub(super) async fn logs(self, node: NodeId, mut stream: FramedStream) -> Result<(), ServeError> {
         let mut logs = access::logs_of_district(&self.inner.centre, node);
         logs.truncate(LOGS_MAX);
-        self.in_time(stream.send_message(&Logs { logs })).await?;
+        self.send(&mut stream, &Logs { logs }).await?;
         Ok(stream.finish()?)
     }
 
     async fn end_frames(&self, stream: &mut FramedStream, end: Watermark) -> Result<(), ServeError> {
-        self.in_time(stream.send_message(&FramesAnswer::End(end))).await?;
+        self.send(stream, &FramesAnswer::End(end)).await?;
         Ok(stream.finish()?)
     }
 }

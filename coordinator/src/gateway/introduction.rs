@@ -15,8 +15,8 @@ use tokio::time::{Instant, timeout_at};
 use super::{Gateway, access};
 use crate::evidence;
 
-/// A node introduces itself first; another stream may overtake that.
-const INTRODUCED_WITHIN: Duration = Duration::from_secs(3);
+/// A node introduces itself first; another stream may overtake that, and at 16 kbit/s that one takes some seconds.
+const INTRODUCED_WITHIN: Duration = Duration::from_secs(15);
 
 /// How long this coordinator may take to learn what the leader has written.
 const KNOWN_WITHIN: Duration = Duration::from_secs(5);

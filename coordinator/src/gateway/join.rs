@@ -47,10 +47,7 @@ impl Gateway {
 
     /// Answers one request; gives back why it was refused, if it was.
     async fn answer_newcomer(&self, mut stream: FramedStream) -> Result<Option<String>, ServeError> {
-        let request: JoinRequest = self
-            .in_time(stream.recv_message())
-            .await?
-            .ok_or(ServeError::Nothing)?;
+        let request: JoinRequest = stream.recv_message().await?.ok_or(ServeError::Nothing)?;
         let newcomer = request.newcomer;
         let (answer, refused) = match self.join(request).await {
             Ok(joined) => {
@@ -59,19 +56,16 @@ impl Gateway {
             }
             Err(reason) => (JoinAnswer::Refused(reason.clone()), Some(reason)),
         };
-        self.in_time(stream.send_message(&answer)).await?;
+        stream.send_message(&answer).await?;
         stream.finish()?;
         Ok(refused)
     }
 
     /// The same for who has joined.
     async fn answer_member(&self, mut stream: FramedStream) -> Result<Option<String>, ServeError> {
-        let request: RenewalRequest = self
-            .in_time(stream.recv_message())
-            .await?
-            .ok_or(ServeError::Nothing)?;
+        let request: RenewalRequest = stream.recv_message().await?.ok_or(ServeError::Nothing)?;
         let answer = self.renewal_for(&request);
-        self.in_time(stream.send_message(&answer)).await?;
+        stream.send_message(&answer).await?;
         stream.finish()?;
         Ok(match answer {
             RenewalAnswer::Refused(why) => Some(why),

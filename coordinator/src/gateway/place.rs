@@ -38,7 +38,7 @@ impl Gateway {
         mut stream: FramedStream,
     ) -> Result<(), ServeError> {
         let answer = self.moved(node, place).await.unwrap_or_else(MoveAnswer::Refused);
-        self.in_time(stream.send_message(&answer)).await?;
+        self.send(&mut stream, &answer).await?;
         Ok(stream.finish()?)
     }
 

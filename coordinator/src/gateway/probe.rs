@@ -14,10 +14,7 @@ use super::{Gateway, ServeError};
 
 impl Gateway {
     pub(super) async fn answer_probe(&self, mut stream: FramedStream) -> Result<(), ServeError> {
-        let probe: Probe = self
-            .in_time(stream.recv_message())
-            .await?
-            .ok_or(ServeError::Nothing)?;
+        let probe: Probe = stream.recv_message().await?.ok_or(ServeError::Nothing)?;
         let token = probe
             .token
             .map(|token| self.inner.centre.read(|state| self.judge(state, token)));
@@ -26,7 +23,7 @@ impl Gateway {
             version: env!("CARGO_PKG_VERSION").to_owned(),
             token: token.map(|token| token.map_err(|why| why.to_string())),
         };
-        self.in_time(stream.send_message(&answer)).await?;
+        stream.send_message(&answer).await?;
         Ok(stream.finish()?)
     }
 

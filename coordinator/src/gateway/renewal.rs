@@ -21,7 +21,7 @@ impl Gateway {
         mut stream: FramedStream,
     ) -> Result<(), ServeError> {
         let is_noted = authority::note_in_use(&self.inner.centre, Newcomer::Node(node), used).await;
-        self.in_time(stream.send_message(&is_noted)).await?;
+        self.send(&mut stream, &is_noted).await?;
         Ok(stream.finish()?)
     }
 

@@ -2,7 +2,7 @@
 //! are answered at once, whatever waits for Raft: they are the node's heartbeat and its clock.
 
 use bytes::Bytes;
-use link::{FramedStream, RecvHalf, SendHalf};
+use link::{FramedStream, Progress, RecvHalf, SendHalf};
 use protocol::{
     checkpoint::SignedCheckpoint,
     frame::Frame,
@@ -45,6 +45,7 @@ struct Heard {
 
 impl Gateway {
     pub(super) async fn ship(self, node: NodeId, stream: FramedStream) -> Result<(), ServeError> {
+        let progress = stream.progress();
         let (send, recv) = stream.split();
         let (answers, waiting_answers) = mpsc::channel(ANSWERS_MAX);
         let (batches, waiting_batches) = mpsc::channel(self.inner.settings.batches_max);
@@ -52,7 +53,7 @@ impl Gateway {
         // All end together: the reader when the node is gone, the others when its channels close or they fail.
         tokio::select! {
             ended = self.read_ups(node, recv, &batches, (&answers, &notes)) => ended,
-            ended = self.send_downs(send, waiting_answers) => ended,
+            ended = self.send_downs(send, &progress, waiting_answers) => ended,
             () = self.propose_batches(node, waiting_batches, &answers) => Ok(()),
             () = self.note_heads(node, waiting_notes) => Ok(()),
         }
@@ -117,10 +118,13 @@ impl Gateway {
     async fn send_downs(
         &self,
         mut send: SendHalf,
+        progress: &Progress,
         mut answers: mpsc::Receiver<Down>,
     ) -> Result<(), ServeError> {
         while let Some(answer) = answers.recv().await {
-            self.in_time(send.send_message(&answer)).await?;
+            progress
+                .timeout(self.stream_timeout(), send.send_message(&answer))
+                .await??;
         }
         Ok(())
     }

@@ -33,7 +33,7 @@ impl Gateway {
             }
             Ok(_) | Err(_) => false,
         };
-        self.in_time(stream.send_message(&is_noted)).await?;
+        self.send(&mut stream, &is_noted).await?;
         Ok(stream.finish()?)
     }
 }

@@ -116,10 +116,21 @@ fn node_table(
             of("/acknowledged"),
             of("/delivered"),
             of("/lag_seconds"),
-            of("/wan/state"),
+            wan_words(status),
         ]);
     }
     table
+}
+
+/// With the rate and the time that is left, while a backlog drains.
+fn wan_words(node: &Value) -> String {
+    let number = |name: &str| node["wan"]["backlog"][name].as_u64();
+    let state = words(node.pointer("/wan/state"));
+    match (number("rate_kbit"), number("seconds_left")) {
+        (Some(rate), Some(seconds)) => format!("{state}, {rate} kbit/s, through in {seconds} s"),
+        (Some(rate), None) => format!("{state}, {rate} kbit/s, behind"),
+        (None, _) => state,
+    }
 }
 
 fn district_table(centre: &Value) -> Table {

@@ -1,6 +1,6 @@
 //! What links to others: the uplink with feed and shipping, the district's peers with copies and gossip.
 
-use std::sync::Arc;
+use std::{sync::Arc, time::Duration};
 
 use anyhow::Result;
 use daemon::Tasks;
@@ -29,6 +29,9 @@ use crate::{
     ship::{self, Reporter, Ship},
     uplink::{self, Uplink},
 };
+
+/// Peers gossip once a second.
+const LINKED_PEERS_EVERY: Duration = Duration::from_millis(500);
 
 /// What links to others.
 pub(super) struct Network {
@@ -79,6 +82,7 @@ impl Network {
             vitals: vitals_of(own.node, &attempts, &time, &feed, &ship),
         };
         let gossip = gossip::start(parts, tasks);
+        tasks.spawn_endless("linked-peers", watch_linked_peers(gossip.clone(), ship.clone()));
         let parts = clock_watch::Parts {
             time: time.clone(),
             endpoint: endpoint.clone(),
@@ -137,6 +141,16 @@ async fn leave_when_dismissed(mut uplink: Uplink, feed: Feed) {
         if let Err(error) = disk_work(move || feed.leave()).await {
             tracing::error!(%error, "that this node was removed cannot be noted; it is heard again");
         }
+    }
+}
+
+/// Tells the shipper which peers deliver their logs themselves.
+async fn watch_linked_peers(gossip: Gossip, ship: Ship) {
+    loop {
+        let members = gossip.members().into_iter();
+        let linked = members.filter(|peer| peer.up && peer.vitals.is_some_and(|vitals| vitals.wan_connected));
+        ship.set_linked_peers(linked.map(|peer| peer.node).collect());
+        tokio::time::sleep(LINKED_PEERS_EVERY).await;
     }
 }
 

@@ -19,7 +19,7 @@ use upkeep::{
 };
 
 use super::{Failure, operator_port::Here};
-use crate::{config::NodeSettings, status::Report};
+use crate::{config::NodeSettings, ship::Backlog, status::Report};
 
 const RENEW: &str = "sudo pariksha-node renew request --out node.request";
 
@@ -138,6 +138,7 @@ fn centre(
     // Exams go on without it.
     findings.extend(way.lines(Finding::warning));
     findings.push(way.clock());
+    findings.extend(status.and_then(|status| status.wan.backlog).map(slow_line));
     if status.is_some_and(|status| status.wan.state != "connected") && !way.answering().is_empty() {
         findings.push(not_linked(&way, settings.link.address));
     }
@@ -163,6 +164,14 @@ fn not_linked(way: &Way, bound: SocketAddr) -> Finding {
     }
     let said = "The centre answers, but this node is not linked to it. Look again in a minute; then see why.";
     Finding::warning("centre", said, "sudo journalctl -u pariksha-node -n 20")
+}
+
+/// No answer is at risk, but the centre cannot score what it lacks.
+fn slow_line(backlog: Backlog) -> Finding {
+    let said = format!(
+        "The line does not keep up: {backlog}. Leave this machine on. If that takes too long, carry the answers on a stick:"
+    );
+    Finding::warning("line", said, "sudo pariksha-node log export --out answers.pkx")
 }
 
 /// One of the node's own reasons, with the command that goes with it.

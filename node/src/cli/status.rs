@@ -109,6 +109,15 @@ fn certificates(held: &Certificates) -> String {
     }
 }
 
+fn wan(report: &Report) -> String {
+    let by = match report.wan.carrier {
+        Some(link::Carrier::Tcp) => " by TCP",
+        Some(link::Carrier::Udp) | None => "",
+    };
+    let backlog = report.wan.backlog.map(|backlog| format!("\n{backlog}"));
+    format!("{}{by}{}", report.wan.state, backlog.unwrap_or_default())
+}
+
 fn table(report: &Report) -> Table {
     let mut table = Table::new();
     let district = report
@@ -128,7 +137,7 @@ fn table(report: &Report) -> Table {
         ),
         ("acknowledged", report.acknowledged.to_string()),
         ("lag", format!("{:.1} s", report.lag_seconds)),
-        ("WAN", report.wan.state.clone()),
+        ("WAN", wan(report)),
         ("durability", report.durability.clone()),
         (
             "space",

@@ -14,14 +14,11 @@ use tokio::time::timeout;
 use super::{Feed, blobs::BlobError};
 use crate::{disk_work::disk_work, uplink::Uplink};
 
-/// Without a chunk for so long the stream is dead.
+/// When the link moves nothing for so long, the stream is dead.
 const SILENCE_MAX: Duration = Duration::from_secs(10);
 
 /// Looked for again after so long even when nothing was announced: a blob may be found damaged when it is read.
 const LOOK_AGAIN: Duration = Duration::from_secs(30);
-
-/// Urgency of blob streams on the link: below frames and documents.
-const PRIORITY: i32 = -1;
 
 #[derive(Debug, thiserror::Error)]
 enum FetchError {
@@ -51,6 +48,7 @@ pub(super) async fn fetch_for_ever(feed: Feed, uplink: Uplink, retry: Duration) 
         }
         let connection = uplink.connection().await;
         let mut all_came = true;
+        let transfer = uplink.transfer();
         // Asked anew: a bundle may have brought them while the line was down.
         for hash in feed.missing_blobs() {
             match fetch(&feed, &connection, hash).await {
@@ -61,6 +59,7 @@ pub(super) async fn fetch_for_ever(feed: Feed, uplink: Uplink, retry: Duration) 
                 }
             }
         }
+        drop(transfer);
         if !all_came {
             tokio::time::sleep(retry).await;
         }
@@ -69,11 +68,12 @@ pub(super) async fn fetch_for_ever(feed: Feed, uplink: Uplink, retry: Duration) 
 
 async fn fetch(feed: &Feed, connection: &Connection, hash: Hash) -> Result<(), FetchError> {
     let (mut send, mut recv) = connection.open().await.map_err(StreamError::from)?.split();
-    send.set_priority(PRIORITY);
     let offset = feed.shared.blobs.fetched_bytes(hash);
     send.send_message(&Open::Blob { hash, offset }).await?;
     loop {
-        let answer = timeout(SILENCE_MAX, recv.recv_message())
+        let answer = connection
+            .progress()
+            .timeout(SILENCE_MAX, recv.recv_message())
             .await
             .map_err(|_| FetchError::Silent)??;
         match answer {

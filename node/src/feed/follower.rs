@@ -13,7 +13,6 @@ use protocol::{
     wire::centre::{FORMER_KEYS_SINCE, FeedMessage, GATES_SINCE, HELD_SINCE, LOST_MAX, Open},
 };
 use serde::{Deserialize, Serialize};
-use tokio::time::timeout;
 
 use super::{Feed, FeedError, fetcher};
 use crate::{disk_work::disk_work, uplink::Uplink};
@@ -21,7 +20,7 @@ use crate::{disk_work::disk_work, uplink::Uplink};
 /// Documents that are made durable together.
 const BATCH_MAX: usize = 64;
 
-/// The coordinator says every two seconds that it is up to date; without a word for so long the stream is dead.
+/// The coordinator says every two seconds that it is up to date; when the link moves nothing for so long, the stream is dead.
 const SILENCE_MAX: Duration = Duration::from_secs(10);
 
 /// The `[feed]` part of the configuration.
@@ -73,7 +72,7 @@ async fn follow_for_ever(feed: Feed, uplink: Uplink, retry: Duration) -> FeedErr
         let connection = uplink.connection().await;
         match follow(&feed, &connection).await {
             Err(FollowError::Disk(error)) => return error,
-            Err(FollowError::Silent) => connection.close("the feed fell silent"),
+            Err(FollowError::Silent) => uplink.close_stalled(&connection, "the feed fell silent"),
             Err(error @ (FollowError::Stream(_) | FollowError::Ended | FollowError::Overtaken)) => {
                 tracing::debug!(%error, "the feed's stream ended");
             }
@@ -130,7 +129,9 @@ async fn receive(
 ) -> Result<std::convert::Infallible, FollowError> {
     let mut as_of = None;
     loop {
-        let message = timeout(SILENCE_MAX, stream.recv_message())
+        let message = connection
+            .progress()
+            .timeout(SILENCE_MAX, stream.recv_message())
             .await
             .map_err(|_| FollowError::Silent)??;
         let is_caught_up = match message {

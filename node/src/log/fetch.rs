@@ -11,7 +11,6 @@ use protocol::{
     wire::{centre::FramesAnswer, peer::Logs},
 };
 use serde::Serialize;
-use tokio::time::timeout;
 
 use super::on_disk::{Copies, CopyError};
 use crate::disk_work::disk_work;
@@ -44,7 +43,9 @@ pub(crate) async fn logs(
         stream.send_message(question).await?;
         stream.recv_message().await?.ok_or(FetchError::CutOff)
     };
-    timeout(silence_max, asked)
+    connection
+        .progress()
+        .timeout(silence_max, asked)
         .await
         .map_err(|_| FetchError::Silent)?
 }
@@ -60,7 +61,9 @@ pub(crate) async fn frames(
     let mut stream = connection.open().await.map_err(StreamError::from)?;
     stream.send_message(question).await?;
     loop {
-        let answer = timeout(silence_max, stream.recv_message())
+        let answer = connection
+            .progress()
+            .timeout(silence_max, stream.recv_message())
             .await
             .map_err(|_| FetchError::Silent)??;
         match answer.ok_or(FetchError::CutOff)? {

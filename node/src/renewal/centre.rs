@@ -15,8 +15,8 @@ use tokio::{
 use super::standing::Standing;
 use crate::{coordinators::Coordinators, uplink::Uplink};
 
-/// How long one coordinator may take to answer.
-const ANSWER_MAX: Duration = Duration::from_secs(15);
+/// How long the link may be silent before the centre has noted which certificates are in use.
+const SILENCE_MAX: Duration = Duration::from_secs(15);
 
 /// When a centre is told again that could not note it.
 const TELL_AGAIN: Duration = Duration::from_secs(5);
@@ -31,12 +31,14 @@ pub(super) async fn ask_any(
     for name in coordinators.addresses() {
         let found = link::addresses(&name).await.unwrap_or_default();
         for address in found {
-            let asked = async {
-                let asking = endpoint.ask_for_renewal(address).await;
-                let asking = asking.map_err(|error| error.to_string())?;
-                asking.ask(request).await.map_err(|error| error.to_string())
+            let answer = match endpoint.ask_for_renewal(address).await {
+                Ok(asking) => timeout(link::GUEST_TIME_MAX, asking.ask(request)).await,
+                Err(error) => {
+                    failures.push(format!("{name}: {error}"));
+                    continue;
+                }
             };
-            match timeout(ANSWER_MAX, asked).await {
+            match answer {
                 Ok(Ok(Some(RenewalAnswer::Renewed(renewed)))) => return Ok(renewed),
                 Ok(Ok(Some(RenewalAnswer::Refused(why)))) => return Err(why),
                 Ok(Ok(None)) | Err(_) => failures.push(format!("{name} did not answer")),
@@ -56,7 +58,11 @@ pub(super) async fn keep_told(uplink: Uplink, mut standing: watch::Receiver<Stan
         let connection = uplink.connection().await;
         let used = standing.borrow_and_update().used;
         let is_done = connection.protocol_version() < AUTHORITIES_SINCE
-            || timeout(ANSWER_MAX, tell(&connection, used)).await == Ok(Some(true));
+            || connection
+                .progress()
+                .timeout(SILENCE_MAX, tell(&connection, used))
+                .await
+                == Ok(Some(true));
         tokio::select! {
             Ok(()) = standing.changed() => {}
             _ = connection.closed() => {}

@@ -39,11 +39,18 @@ impl Cursor {
 
     /// From where to send next, if anything may be sent now. `head` is how far the log goes here.
     pub fn next(&self, head: Sequence, now_ms: u64) -> Option<Sequence> {
-        let may = self.is_known
-            && self.fork.is_none()
-            && now_ms >= self.rests_until_ms
-            && self.in_flight.len() < IN_FLIGHT_MAX;
+        let may = self.is_deliverable() && now_ms >= self.rests_until_ms && !self.is_window_full();
         (may && self.sent < head).then(|| self.sent.next())
+    }
+
+    /// Whether the centre has said on this connection how far it is, and holds no other history.
+    pub fn is_deliverable(&self) -> bool {
+        self.is_known && self.fork.is_none()
+    }
+
+    /// Whether as many batches are unanswered as may be.
+    pub fn is_window_full(&self) -> bool {
+        self.in_flight.len() >= IN_FLIGHT_MAX
     }
 
     /// How many records were not sent yet.

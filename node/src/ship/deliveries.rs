@@ -1,12 +1,13 @@
 //! How far the centre has every log on this disk: one cursor each, and who is next. Pure.
 //!
 //! The own log goes first: copies are sent only when it has nothing to send, and only those of which the centre lacks
-//! frames and has got none for a while, because their own nodes deliver them otherwise.
+//! frames and has got none for a while, because their own nodes deliver them otherwise. The nodes of a district share one line, so a
+//! copy that is sent beside its original halves the rate of both.
 
 use std::collections::BTreeMap;
 
 use protocol::{
-    ids::{LogId, Sequence},
+    ids::{LogId, NodeId, Sequence},
     watermark::Watermark,
     wire::centre::Refusal,
 };
@@ -20,12 +21,17 @@ pub const LINGER_MS: u64 = 50;
 /// So many records wait for nothing.
 const COMPANY: u64 = 512;
 
+/// How long the centre may get nothing of a linked peer's log before its copy is shipped, in milliseconds. The largest frame needs a
+/// minute when two nodes share 16 kbit/s.
+const LINKED_PEER_PATIENCE_MS: u64 = 120_000;
+
 /// All cursors.
 #[derive(Debug)]
 pub struct Deliveries {
     own: LogId,
     patience_ms: u64,
     logs: BTreeMap<LogId, Tracked>,
+    linked_peers: Vec<NodeId>,
 }
 
 #[derive(Debug, Default)]
@@ -36,6 +42,8 @@ struct Tracked {
     lacking_since_ms: Option<u64>,
     /// Since when a record has waited to be sent.
     unsent_since_ms: Option<u64>,
+    /// Its own node was linked again after the last batch left here: that node goes on with it.
+    is_handed_back: bool,
 }
 
 impl Tracked {
@@ -75,6 +83,7 @@ impl Deliveries {
             own,
             patience_ms,
             logs,
+            linked_peers: Vec::new(),
         }
     }
 
@@ -90,6 +99,17 @@ impl Deliveries {
     pub fn keep_only(&mut self, others: &[LogId]) {
         let own = self.own;
         self.logs.retain(|log, _| *log == own || others.contains(log));
+    }
+
+    /// These peers are linked to the centre, by their own word.
+    pub fn set_linked_peers(&mut self, peers: Vec<NodeId>) {
+        for (log, tracked) in &mut self.logs {
+            if peers.contains(&log.node) && !self.linked_peers.contains(&log.node) {
+                tracked.is_handed_back = true;
+                tracked.lacking_since_ms = None;
+            }
+        }
+        self.linked_peers = peers;
     }
 
     /// A new connection: the centre must be asked how far it has every log.
@@ -119,6 +139,7 @@ impl Deliveries {
     pub fn sent(&mut self, log: LogId, last: Sequence) {
         if let Some(tracked) = self.logs.get_mut(&log) {
             tracked.cursor.sent(last);
+            tracked.is_handed_back = false;
             if tracked.cursor.unsent(tracked.head) == 0 {
                 tracked.unsent_since_ms = None;
             }
@@ -138,6 +159,11 @@ impl Deliveries {
             .find_map(|(log, tracked)| Some((*log, tracked.next(now_ms)?)))
     }
 
+    /// Whether some log has as many batches unanswered as it may.
+    pub fn is_any_window_full(&self) -> bool {
+        self.logs.values().any(|tracked| tracked.cursor.is_window_full())
+    }
+
     /// How long until something of the own log that may be sent has waited enough; `None` when there is nothing.
     pub fn wakes_in_ms(&self, now_ms: u64) -> Option<u64> {
         let own = self.logs.get(&self.own)?;
@@ -148,11 +174,16 @@ impl Deliveries {
 
     /// Whether nobody else delivers this log. An earlier log of this node has nobody else.
     fn is_orphan(&self, log: LogId, tracked: &Tracked, now_ms: u64) -> bool {
+        let patience_ms = if self.linked_peers.contains(&log.node) {
+            self.patience_ms.max(LINKED_PEER_PATIENCE_MS)
+        } else {
+            self.patience_ms
+        };
         log.node == self.own.node
             || tracked
                 .lacking_since_ms
-                .is_some_and(|since| now_ms.saturating_sub(since) >= self.patience_ms)
-            || tracked.cursor.is_under_way()
+                .is_some_and(|since| now_ms.saturating_sub(since) >= patience_ms)
+            || (tracked.cursor.is_under_way() && !tracked.is_handed_back)
     }
 
     /// Every log that is tracked.
@@ -166,6 +197,17 @@ impl Deliveries {
         let others = self.logs.iter().filter(|(log, _)| **log != self.own);
         let lacking = others.filter(|(_, tracked)| tracked.cursor.delivered().sequence < tracked.head);
         lacking.map(|(log, _)| *log).collect()
+    }
+
+    /// The logs of which the centre lacks frames that it would take, each with how far it has them.
+    pub fn behind(&self) -> Vec<(LogId, Sequence)> {
+        let behind = self
+            .logs
+            .iter()
+            .filter(|(_, tracked)| tracked.is_behind() && tracked.cursor.is_deliverable());
+        behind
+            .map(|(log, tracked)| (*log, tracked.cursor.delivered().sequence))
+            .collect()
     }
 
     /// How far the centre holds a log, as far as was heard.
@@ -263,6 +305,22 @@ mod tests {
         deliveries.sent(PEER, Sequence(4));
         deliveries.delivered_to(PEER, mark(2), 3_100);
         assert_eq!(deliveries.next(3_101), Some((PEER, Sequence(5))));
+    }
+
+    #[test]
+    fn a_linked_peer_delivers_its_log_itself_unless_nothing_of_it_arrives_for_minutes() {
+        let mut deliveries = deliveries_of(&[(PEER, 10)]);
+        deliveries.sent(PEER, Sequence(2));
+        assert_eq!(deliveries.next(4_000), Some((PEER, Sequence(3))));
+        deliveries.set_linked_peers(vec![PEER.node]);
+        deliveries.head(PEER, Sequence(10), 4_000);
+        assert_eq!(deliveries.next(60_000), None);
+        let later = 4_000 + LINKED_PEER_PATIENCE_MS;
+        assert_eq!(deliveries.next(later), Some((PEER, Sequence(3))));
+        deliveries.sent(PEER, Sequence(4));
+        deliveries.delivered_to(PEER, mark(2), later);
+        deliveries.set_linked_peers(vec![PEER.node]);
+        assert_eq!(deliveries.next(later), Some((PEER, Sequence(5))));
     }
 
     #[test]

@@ -1,8 +1,8 @@
-//! One stream to one coordinator: what is sent must be answered in time.
+//! One stream to one coordinator: what is sent must be answered before the link falls silent.
 
 use std::time::Duration;
 
-use link::{PeerName, RecvHalf, SendHalf, StreamError};
+use link::{PeerName, Progress, RecvHalf, SendHalf, SilenceTimer, Silent, StreamError};
 use protocol::{
     frame::Frame,
     ids::{CoordinatorId, LogId},
@@ -12,7 +12,9 @@ use protocol::{
     },
 };
 use store::StoreError;
-use tokio::time::timeout;
+
+use super::{backlog::BacklogMeter, batch_size::BatchSize};
+use crate::uplink::Transfer;
 
 /// Why a connection was given up; the next one goes on from what the centre holds.
 #[derive(Debug, thiserror::Error)]
@@ -22,7 +24,7 @@ pub(super) enum ShipError {
     #[error("the centre ended the stream")]
     Ended,
     #[error("the centre did not answer")]
-    Silent,
+    Silent(#[from] Silent),
     #[error(
         "this coordinator has been too busy to take frames for too long; it may be cut off from the others"
     )]
@@ -36,26 +38,76 @@ pub(super) enum ShipError {
 /// Logs that are asked for in one message; a coordinator answers for twice as many.
 const LOGS_AT_ONCE: usize = 512;
 
-/// One connection's stream, and when it must have answered.
+/// One connection's stream, and what is known of its line.
 pub(super) struct Session {
-    pub(super) send: SendHalf,
-    pub(super) silence: Duration,
-    pub(super) answer_by: Option<tokio::time::Instant>,
+    send: SendHalf,
+    progress: Progress,
+    silence: Duration,
+    /// Runs while an answer is due.
+    unanswered: Option<SilenceTimer>,
+    /// A second report would only queue behind the first, and on a slow line reports would crowd out the frames.
+    pub(super) is_report_unanswered: bool,
     /// Since when it has refused frames as busy and taken none.
     pub(super) busy_since_ms: Option<u64>,
     /// Whose clock it is that answers.
     pub(super) coordinator: CoordinatorId,
+    pub(super) batch_size: BatchSize,
+    pub(super) backlog: BacklogMeter,
+    /// Held while batches wait for the line.
+    pub(super) transfer: Option<Transfer>,
 }
 
 impl Session {
+    pub(super) fn new(
+        send: SendHalf,
+        progress: Progress,
+        coordinator: CoordinatorId,
+        silence: Duration,
+        batch_bytes_max: usize,
+    ) -> Self {
+        Self {
+            send,
+            progress,
+            silence,
+            unanswered: None,
+            is_report_unanswered: false,
+            busy_since_ms: None,
+            coordinator,
+            batch_size: BatchSize::up_to(batch_bytes_max),
+            backlog: BacklogMeter::default(),
+            transfer: None,
+        }
+    }
+
     /// Sends one message; the wait for room on the link is bounded too.
     pub(super) async fn send(&mut self, message: &Up) -> Result<(), ShipError> {
-        timeout(self.silence, self.send.send_message(message))
-            .await
-            .map_err(|_| ShipError::Silent)??;
-        self.answer_by
-            .get_or_insert(tokio::time::Instant::now() + self.silence);
+        let sending = self.send.send_message(message);
+        self.progress.timeout(self.silence, sending).await??;
+        self.is_report_unanswered |= matches!(message, Up::Report(_));
+        self.unanswered
+            .get_or_insert_with(|| self.progress.timer(self.silence));
         Ok(())
+    }
+
+    /// An answer came.
+    pub(super) fn answered(&mut self, answer: &Down) {
+        self.is_report_unanswered &= !matches!(answer, Down::Time { .. });
+        self.unanswered = self
+            .is_report_unanswered
+            .then(|| self.progress.timer(self.silence));
+    }
+
+    /// Returns when an answer is due and the link is silent. Cancel-safe.
+    pub(super) async fn fell_silent(&mut self) {
+        match &mut self.unanswered {
+            Some(timer) => timer.expired().await,
+            None => std::future::pending().await,
+        }
+    }
+
+    /// Bytes that the line has carried to the centre on this link.
+    pub(super) fn acknowledged_bytes(&self) -> u64 {
+        self.progress.traffic().acknowledged_bytes
     }
 
     /// Asks how far the centre has these logs; as many at a time as it answers for.
@@ -68,6 +120,7 @@ impl Session {
 
     /// Frames were refused. What time mends by itself is loud only the first time.
     pub(super) fn refused(&mut self, log: LogId, reason: &Refusal, now_ms: u64) {
+        self.batch_size.refused(log);
         match reason {
             Refusal::Fork(_) | Refusal::Damaged(_) => {
                 tracing::error!(%log, %reason, "the centre refused frames");

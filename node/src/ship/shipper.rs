@@ -7,7 +7,7 @@ use std::{
 };
 
 use daemon::{CancellationToken, Tasks};
-use link::{Connection, PeerName, StreamError};
+use link::{Carrier, Connection, PeerName, Silent, StreamError};
 use protocol::{
     ids::{CoordinatorId, LogId, Sequence},
     limits::ENTRY_BYTES_MAX,
@@ -17,7 +17,7 @@ use protocol::{
 use store::{StoreError, frames::FrameReader};
 use tokio::{
     sync::watch,
-    time::{MissedTickBehavior, interval, sleep, sleep_until, timeout},
+    time::{MissedTickBehavior, interval, sleep, timeout},
 };
 
 use super::{
@@ -50,6 +50,8 @@ pub fn start(settings: Settings, parts: Parts, tasks: &Tasks) -> Ship {
         lag_ms: 0,
         since: parts.time.now(),
         fork: None,
+        carrier: None,
+        backlog: None,
     };
     let (status, receiver) = watch::channel(first);
     let deliveries = Arc::new(RwLock::new(deliveries));
@@ -86,7 +88,7 @@ impl Shipper {
             () = shutdown.cancelled() => Ok(()),
             error = self.ship_for_ever() => Err(error),
         };
-        self.set_connected(false);
+        self.set_carrier(None);
         result
     }
 
@@ -101,11 +103,15 @@ impl Shipper {
                 Err(ShipError::Store(error)) => return error,
                 Err(error) => {
                     tracing::warn!(coordinator = %connection.peer(), %error, "shipping stopped; another coordinator is dialled");
-                    connection.close("shipping stopped");
+                    if matches!(error, ShipError::Silent(_)) {
+                        self.parts.uplink.close_stalled(&connection, "shipping stalled");
+                    } else {
+                        connection.close("shipping stopped");
+                    }
                 }
                 Ok(never) => match never {},
             }
-            self.set_connected(false);
+            self.set_carrier(None);
         }
     }
 
@@ -125,20 +131,15 @@ impl Shipper {
         let PeerName::Coordinator(id) = connection.peer() else {
             return Err(ShipError::NotACoordinator(connection.peer()));
         };
-        let coordinator = CoordinatorId(id);
-        let silence = Duration::from_millis(self.settings.silence_max_ms);
-        let opened = timeout(silence, connection.open())
-            .await
-            .map_err(|_| ShipError::Silent)?;
+        let (progress, silence) = (
+            connection.progress(),
+            Duration::from_millis(self.settings.silence_max_ms),
+        );
+        let opened = progress.timeout(silence, connection.open()).await?;
         let (mut send, mut recv) = opened.map_err(StreamError::from)?.packed()?.split();
         send.send_message(&Open::Ship).await?;
-        let mut session = Session {
-            send,
-            silence,
-            answer_by: None,
-            busy_since_ms: None,
-            coordinator,
-        };
+        let batch_bytes_max = self.settings.batch_bytes_max.min(ENTRY_BYTES_MAX);
+        let mut session = Session::new(send, progress, CoordinatorId(id), silence, batch_bytes_max);
         let takes_reasons = connection.protocol_version() >= GATES_SINCE;
         self.not_ready.mark_changed();
         self.deliveries().reconnected();
@@ -154,13 +155,13 @@ impl Shipper {
                 let deliveries = self.deliveries();
                 (deliveries.next(now_ms), deliveries.wakes_in_ms(now_ms))
             };
-            let answer_by = session.answer_by;
             tokio::select! {
                 biased;
-                answer = receive(&mut recv) => self.hear(answer?, &mut session),
-                () = sleep_until(answer_by.unwrap_or_else(tokio::time::Instant::now)), if answer_by.is_some() => {
-                    return Err(ShipError::Silent);
+                answer = receive(&mut recv) => {
+                    self.hear(answer?, &mut session);
+                    self.set_carrier(Some(connection.carrier()));
                 }
+                () = session.fell_silent() => return Err(Silent.into()),
                 _ = ticks.tick() => {
                     if session.is_busy_too_long(self.now_ms(), self.settings.busy_max_ms) {
                         return Err(ShipError::Busy);
@@ -196,7 +197,7 @@ impl Shipper {
         let Some(reader) = self.reader(log) else {
             return Ok(());
         };
-        let bytes_max = self.settings.batch_bytes_max.min(ENTRY_BYTES_MAX);
+        let bytes_max = session.batch_size.bytes();
         let is_own = log == self.parts.on_disk.own.reader.id();
         let frames = match disk_work(move || reader.read(from, bytes_max)).await {
             Ok(frames) => frames,
@@ -213,18 +214,40 @@ impl Shipper {
         };
         session.send(&message_of(log, &frames)).await?;
         self.deliveries().sent(log, last);
+        let bytes = frames.iter().map(|frame| frame.bytes().len()).sum();
+        session.batch_size.sent(log, last, bytes, self.now_ms());
         Ok(())
     }
 
     async fn report(&mut self, session: &mut Session) -> Result<(), ShipError> {
         self.look_at_logs();
         self.refresh().await?;
+        self.measure_backlog(session).await;
+        if session.is_report_unanswered {
+            return Ok(());
+        }
         let unfinished = self.deliveries().unfinished();
         session.ask_for(&unfinished).await?;
         let lag_ms = self.status.borrow().lag_ms;
         session
             .send(&Up::Report(self.parts.reporter.report(lag_ms)))
             .await
+    }
+
+    async fn measure_backlog(&self, session: &mut Session) {
+        let behind = self.deliveries().behind().into_iter();
+        let behind = behind.filter_map(|(log, delivered)| Some((self.reader(log)?, delivered)));
+        let acknowledged_bytes = session.acknowledged_bytes();
+        let backlog = session
+            .backlog
+            .update(behind.collect(), acknowledged_bytes, self.now_ms())
+            .await;
+        // While the centre is busy, or the other node has the backlog, the rate says nothing of this link.
+        let waits_for_the_line =
+            backlog.is_some() && session.busy_since_ms.is_none() && self.deliveries().is_any_window_full();
+        session.transfer = waits_for_the_line.then(|| self.parts.uplink.transfer());
+        self.status
+            .send_if_modified(|status| std::mem::replace(&mut status.backlog, backlog) != backlog);
     }
 
     /// Says why the node is not ready, and its health, where one has changed. It is not answered; the report before it is.
@@ -245,7 +268,7 @@ impl Shipper {
 
     fn hear(&mut self, answer: Down, session: &mut Session) {
         let now_ms = self.now_ms();
-        session.answer_by = None;
+        session.answered(&answer);
         match answer {
             Down::Watermarks(watermarks) => {
                 for (log, watermark) in watermarks {
@@ -255,6 +278,7 @@ impl Shipper {
             }
             Down::Delivered { log, watermark } => {
                 session.busy_since_ms = None;
+                session.batch_size.delivered(log, watermark.sequence, now_ms);
                 self.deliveries().delivered_to(log, watermark, now_ms);
             }
             Down::Refused { log, reason } => {
@@ -271,7 +295,6 @@ impl Shipper {
             }
         }
         self.note_fork();
-        self.set_connected(true);
     }
 
     /// A fork is told at once: nothing more must be acknowledged under this life.
@@ -347,14 +370,17 @@ impl Shipper {
         Ok(())
     }
 
-    fn set_connected(&self, connected: bool) {
-        let since = self.parts.time.now();
+    /// By what the centre answers; `None` when it does not.
+    fn set_carrier(&self, carrier: Option<Carrier>) {
+        let (connected, since) = (carrier.is_some(), self.parts.time.now());
         self.status.send_if_modified(|status| {
             let changed = status.connected != connected;
             if changed {
                 *status = WanStatus {
                     connected,
                     since,
+                    carrier,
+                    backlog: None,
                     ..*status
                 };
                 tracing::info!(connected, "the WAN changed");

@@ -203,6 +203,40 @@ async fn a_coordinator_that_stays_busy_is_left_for_another() {
     shipping.stop().await;
 }
 
+/// A firewall before `to` that lets each handshake pass, and of the rest only small datagrams.
+async fn drop_large_datagrams(socket: tokio::net::UdpSocket, to: SocketAddr) {
+    let (mut datagram, mut node) = ([0; 2_000], to);
+    while let Ok((length, from)) = socket.recv_from(&mut datagram).await {
+        let is_handshake = datagram[0] & 0x80 != 0;
+        if from == to {
+            let _ = socket.send_to(&datagram[..length], node).await;
+        } else if is_handshake || length < 500 {
+            node = from;
+            let _ = socket.send_to(&datagram[..length], to).await;
+        }
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn udp_that_passes_the_handshake_and_then_stalls_is_left_for_tcp() {
+    let (mut cluster, directory) = (Cluster::new(), tempfile::tempdir().unwrap());
+    let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
+    cluster.tcp_port = listener.local_addr().unwrap().port();
+    let mut coordinator = Coordinator::start(&cluster, 0, Arc::default());
+    coordinator.answer_tcp(listener);
+    let firewall = tokio::net::UdpSocket::bind("127.0.0.1:0").await.unwrap();
+    let mut log = TestLog::create(directory.path(), 1, 1);
+    log.append(1_000);
+    let shipping = ship_to(&cluster, log.own(), Vec::new(), &[firewall.local_addr().unwrap()]);
+    let status = shipping.ship.status();
+    tokio::select! {
+        () = drop_large_datagrams(firewall, coordinator.address) => panic!("the firewall's socket failed"),
+        () = until("the log is delivered", || status.borrow().delivered == log.head()) => {}
+    }
+    assert_eq!(status.borrow().carrier, Some(Carrier::Tcp));
+    shipping.stop().await;
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn a_coordinator_whose_clock_jumps_moves_no_time_and_is_told_of() {
     let (cluster, directory) = (Cluster::new(), tempfile::tempdir().unwrap());

@@ -8,6 +8,7 @@ use super::Parts;
 pub(super) struct Figures {
     wan_connected: Gauge,
     lag_ms: Gauge,
+    backlog_bytes: Gauge,
     head: Gauge,
     delivered: Gauge,
     peers_confirming: Gauge,
@@ -36,6 +37,7 @@ impl Figures {
                 "lag_milliseconds",
                 "Age of the oldest record that the centre does not hold",
             ),
+            backlog_bytes: metrics.gauge("backlog_bytes", "Bytes of frames that wait for a line that is up and does not keep up"),
             head: metrics.gauge("log_head", "Last sequence of this node's log"),
             delivered: metrics.gauge(
                 "log_delivered",
@@ -85,6 +87,8 @@ impl Figures {
         self.disk_full.set(i64::from(log.disk().too_full().is_some()));
         self.wan_connected.set(i64::from(wan.connected));
         self.lag_ms.set(wan.lag_ms as i64);
+        self.backlog_bytes
+            .set(wan.backlog.map_or(0, |backlog| backlog.bytes as i64));
         self.head.set(parts.on_disk.own.reader.head().sequence.0 as i64);
         self.delivered.set(wan.delivered.sequence.0 as i64);
         self.peers_confirming.set(*log.live_peers().borrow() as i64);

@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use store::disk::SpaceState;
 
 use super::{Parts, not_ready};
-use crate::{district_time::DistrictTime, retention::Kept};
+use crate::{district_time::DistrictTime, retention::Kept, ship::Backlog};
 
 /// The node's status.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
@@ -77,6 +77,12 @@ pub struct Wan {
     pub state: String,
     /// Since when, in milliseconds since 1970 (UTC).
     pub since: i64,
+    /// `udp` or `tcp`, while it is connected.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub carrier: Option<link::Carrier>,
+    /// Only while it is connected and the line does not keep up.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub backlog: Option<Backlog>,
 }
 
 /// Another node of the district.
@@ -206,6 +212,8 @@ impl Report {
             wan: Wan {
                 state: state.to_owned(),
                 since: wan.since.0,
+                carrier: wan.carrier,
+                backlog: wan.backlog,
             },
             durability: durability.to_owned(),
             peers: peers(parts),

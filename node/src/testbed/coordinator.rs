@@ -94,7 +94,7 @@ pub(crate) struct Coordinator {
     pub(crate) held: Arc<Mutex<Held>>,
     pub(crate) address: SocketAddr,
     endpoint: Endpoint,
-    _tasks: JoinSet<()>,
+    tasks: JoinSet<()>,
 }
 
 impl Drop for Coordinator {
@@ -128,8 +128,13 @@ impl Coordinator {
             held,
             address,
             endpoint,
-            _tasks: tasks,
+            tasks,
         }
+    }
+
+    /// Takes links by TCP too.
+    pub(crate) fn answer_tcp(&mut self, listener: tokio::net::TcpListener) {
+        self.tasks.spawn(self.endpoint.clone().answer_tcp(listener));
     }
 
     pub(crate) fn held<T>(&self, look: impl FnOnce(&mut Held) -> T) -> T {

@@ -26,6 +26,12 @@ use crate::verifier::{ClientVerifier, Expect, PeerVerifier, Trust};
 /// A server admits a client with one short stream of its own; a client opens none.
 const GREETING_STREAMS_MAX: u8 = 1;
 
+/// The round trip that a dial assumes until it has measured one: QUIC's own default. It sends its first packet again after three.
+const FIRST_RTT: Duration = Duration::from_millis(333);
+
+/// The same over a district's line. At 16 kbit/s the first answer takes two seconds, and earlier repeats would clog the line.
+const WAN_FIRST_RTT: Duration = Duration::from_secs(1);
+
 /// Whether machines that have no certificate yet may link in order to join.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Guests {
@@ -102,7 +108,13 @@ pub(crate) fn member_client_config(
     let authorities = identity.authorities().clone();
     let tls = client_builder(Trust::Member { authorities, expect }, times)?
         .with_client_auth_cert(identity.chain(), identity.key().der())?;
-    client_config(tls, MEMBER_PROTOCOLS, limits)
+    // Only a node takes any coordinator.
+    let first_rtt = if expect == Expect::AnyCoordinator {
+        WAN_FIRST_RTT
+    } else {
+        FIRST_RTT
+    };
+    client_config(tls, MEMBER_PROTOCOLS, limits, first_rtt)
 }
 
 pub(crate) fn join_client_config(
@@ -110,7 +122,7 @@ pub(crate) fn join_client_config(
     limits: &Limits,
 ) -> Result<ClientConfig, TlsError> {
     let tls = client_builder(Trust::Pinned(fingerprint), Times::default())?.with_no_client_auth();
-    client_config(tls, JOIN_PROTOCOLS, limits)
+    client_config(tls, JOIN_PROTOCOLS, limits, WAN_FIRST_RTT)
 }
 
 pub(crate) fn renewal_client_config(
@@ -120,12 +132,12 @@ pub(crate) fn renewal_client_config(
 ) -> Result<ClientConfig, TlsError> {
     let (authorities, expect) = (identity.authorities().clone(), Expect::AnyCoordinator);
     let tls = client_builder(Trust::Member { authorities, expect }, times)?.with_no_client_auth();
-    client_config(tls, RENEWAL_PROTOCOLS, limits)
+    client_config(tls, RENEWAL_PROTOCOLS, limits, WAN_FIRST_RTT)
 }
 
 pub(crate) fn probe_client_config(trust: Trust, limits: &Limits) -> Result<ClientConfig, TlsError> {
     let tls = client_builder(Trust::Whenever(Box::new(trust)), Times::default())?.with_no_client_auth();
-    client_config(tls, PROBE_PROTOCOLS, limits)
+    client_config(tls, PROBE_PROTOCOLS, limits, WAN_FIRST_RTT)
 }
 
 /// The TLS around a tunnel. It takes any certificate, also that of a firewall which looks inside: the link within trusts nobody for it.
@@ -162,12 +174,15 @@ fn client_config(
     mut tls: rustls::ClientConfig,
     speaks: &[&str],
     limits: &Limits,
+    first_rtt: Duration,
 ) -> Result<ClientConfig, TlsError> {
     tls.resumption = Resumption::disabled();
     tls.enable_early_data = false;
     tls.alpn_protocols = protocols(speaks);
     let mut config = ClientConfig::new(Arc::new(QuicClientConfig::try_from(tls)?));
-    config.transport_config(Arc::new(transport(limits, GREETING_STREAMS_MAX)));
+    let mut transport = transport(limits, GREETING_STREAMS_MAX);
+    transport.initial_rtt(first_rtt);
+    config.transport_config(Arc::new(transport));
     Ok(config)
 }
 
@@ -202,7 +217,7 @@ pub(crate) fn anonymous_member(
     let tls = client_builder(Trust::Pinned(*fingerprint), Times::default())
         .unwrap()
         .with_no_client_auth();
-    let config = client_config(tls, MEMBER_PROTOCOLS, limits).unwrap();
+    let config = client_config(tls, MEMBER_PROTOCOLS, limits, FIRST_RTT).unwrap();
     (
         config,
         quinn::Endpoint::client((std::net::Ipv4Addr::LOCALHOST, 0).into()).unwrap(),

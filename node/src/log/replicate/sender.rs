@@ -21,7 +21,7 @@ use crate::disk_work::disk_work;
 /// Bytes that are read from the disk at a time while a peer catches up.
 const CATCH_UP_BYTES: usize = 512 * 1024;
 
-/// The peer must say within this time how far it is.
+/// The peer must say how far it is before the link has been silent for this time.
 const FIRST_ANSWER_MAX: Duration = Duration::from_secs(5);
 
 /// For so long a peer may be ahead of this disk.
@@ -78,7 +78,9 @@ pub(super) async fn begin(
     let (mut send, recv) = connection.open().await.map_err(StreamError::from)?.split();
     send.send_message(&Open::Copy { log, head }).await?;
     let mut answers = Answers { recv };
-    let from = timeout(FIRST_ANSWER_MAX, answers.next())
+    let from = connection
+        .progress()
+        .timeout(FIRST_ANSWER_MAX, answers.next())
         .await
         .map_err(|_| SendError::Silent)??;
     Ok(Copying { send, answers, from })

@@ -8,5 +8,6 @@ mod disk;
 mod identity;
 mod network;
 mod process;
+mod slow_lines;
 mod upgrade;
 mod years;

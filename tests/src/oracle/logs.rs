@@ -22,6 +22,8 @@ pub struct CentralLog {
     pub watermark: Watermark,
     /// Every record by sequence.
     pub records: BTreeMap<Sequence, Record>,
+    /// Its frames, in order.
+    pub frames: Vec<Frame>,
 }
 
 /// Reads every log from the centre and checks each chain from its first frame.
@@ -71,6 +73,7 @@ fn read_frames(name: &str, mut bytes: &[u8]) -> anyhow::Result<CentralLog> {
                 "{name}: sequence {sequence} is there twice"
             );
         }
+        log.frames.push(frame);
         bytes = rest;
     }
     ensure!(bytes.is_empty(), "the export ends in the middle of a length");

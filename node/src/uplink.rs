@@ -31,9 +31,6 @@ const WAIT_MAX: Duration = Duration::from_secs(5);
 /// A node that was removed asks again so seldom: the centre may be put back from a copy in which it is a member.
 const AFTER_DISMISSAL: Duration = Duration::from_secs(60);
 
-/// So many dials may be pending, or one for each coordinator. More would clog a slow line at the moment when it comes back.
-const DIALS_MIN: usize = 3;
-
 /// How long TCP has for itself where it is preferred. TCP, TLS and the link's own handshake take five round trips.
 const HEAD_START: Duration = Duration::from_secs(6);
 
@@ -226,9 +223,8 @@ impl Dialler {
                     "no coordinator is known (link.coordinators): this node works, but delivers nothing"
                 );
             }
-            let has_room = dials.len() < addresses.len().max(DIALS_MIN);
-            let address = addresses.get(turn % addresses.len().max(1)).filter(|_| has_room);
-            turn = turn.wrapping_add(has_room.into());
+            let address = addresses.get(turn % addresses.len().max(1));
+            turn = turn.wrapping_add(1);
             let mut linked = None;
             if let Some(address) = address.filter(|_| choice.prefers_tcp(Instant::now())) {
                 let mut by_tcp = Dials::from_iter([self.dial(address.clone(), Some(Carrier::Tcp)).boxed()]);

@@ -126,6 +126,10 @@ fn centre(
     let known = Known::Trusted(identity.authorities().clone());
     let to = |coordinators| Way::to(coordinators, &known, None, &settings.link.limits);
     let way = block_on(async {
+        // Each look costs a slow line some seconds.
+        if settings.link.coordinators.iter().all(|set| listed.contains(set)) {
+            return to(listed).await;
+        }
         let (listed, set) = tokio::join!(to(listed), to(&settings.link.coordinators));
         if listed.answering().is_empty() {
             set

@@ -1,13 +1,15 @@
-//! Congestion control: quinn's CUBIC, which also backs off when the line's queue grows long (`docs/decisions/0028`).
+//! Congestion control: quinn's NewReno, which also backs off when the line's queue grows long (`docs/decisions/0028`).
 //!
-//! CUBIC alone sends until a packet is lost. A modem's buffer, or the TCP under a tunnel, holds minutes of a slow line before it loses
+//! NewReno alone sends until a packet is lost. A modem's buffer, or the TCP under a tunnel, holds minutes of a slow line before it loses
 //! one. Heartbeats, the key of a paper and every other user of the line would wait that long.
+//!
+//! quinn's default, CUBIC, grows by the clock. With round trips of seconds it overshoots: at 64 kbit/s a quarter of its bytes were dropped.
 
 use std::any::Any;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use quinn::congestion::{Controller, ControllerFactory, CubicConfig};
+use quinn::congestion::{Controller, ControllerFactory, NewRenoConfig};
 use quinn_proto::RttEstimator;
 
 /// A packet that waited longer in queues counts as a lost one.
@@ -16,12 +18,15 @@ const QUEUE_DELAY_MAX: Duration = Duration::from_secs(2);
 /// Delay shrinks the window no further than to about this, so that a queue which others fill does not starve the link.
 const WINDOW_FLOOR_BYTES: u64 = 8 * 1024;
 
+/// What is left of the window after a loss. Half would leave a line with a short queue idle.
+const AFTER_LOSS: f32 = 0.7;
+
 /// Makes the controller of each link.
 #[derive(Debug)]
-pub(crate) struct ShortQueueCubic;
+pub(crate) struct ShortQueueFactory;
 
 struct ShortQueue {
-    cubic: Box<dyn Controller>,
+    reno: Box<dyn Controller>,
     acknowledged_bytes: u64,
 }
 
@@ -31,11 +36,13 @@ pub(crate) fn acknowledged_bytes(link: &quinn::Connection) -> u64 {
     controller.map_or(0, |controller| controller.acknowledged_bytes)
 }
 
-impl ControllerFactory for ShortQueueCubic {
+impl ControllerFactory for ShortQueueFactory {
     fn build(self: Arc<Self>, now: Instant, current_mtu: u16) -> Box<dyn Controller> {
-        let cubic = Arc::new(CubicConfig::default()).build(now, current_mtu);
+        let mut config = NewRenoConfig::default();
+        config.loss_reduction_factor(AFTER_LOSS);
+        let reno = Arc::new(config).build(now, current_mtu);
         Box::new(ShortQueue {
-            cubic,
+            reno,
             acknowledged_bytes: 0,
         })
     }
@@ -43,44 +50,44 @@ impl ControllerFactory for ShortQueueCubic {
 
 impl Controller for ShortQueue {
     fn on_sent(&mut self, now: Instant, bytes: u64, last_packet_number: u64) {
-        self.cubic.on_sent(now, bytes, last_packet_number);
+        self.reno.on_sent(now, bytes, last_packet_number);
     }
 
     fn on_ack(&mut self, now: Instant, sent: Instant, bytes: u64, app_limited: bool, rtt: &RttEstimator) {
         self.acknowledged_bytes += bytes;
         let queued = now.saturating_duration_since(sent).saturating_sub(rtt.min());
-        if queued > QUEUE_DELAY_MAX && self.cubic.window() > WINDOW_FLOOR_BYTES {
-            // CUBIC reacts to one event in each round trip.
-            self.cubic.on_congestion_event(now, sent, false, 0);
+        if queued > QUEUE_DELAY_MAX && self.reno.window() > WINDOW_FLOOR_BYTES {
+            // NewReno reacts to one event in each round trip.
+            self.reno.on_congestion_event(now, sent, false, 0);
         } else {
-            self.cubic.on_ack(now, sent, bytes, app_limited, rtt);
+            self.reno.on_ack(now, sent, bytes, app_limited, rtt);
         }
     }
 
     fn on_end_acks(&mut self, now: Instant, in_flight: u64, app_limited: bool, largest_acked: Option<u64>) {
-        self.cubic.on_end_acks(now, in_flight, app_limited, largest_acked);
+        self.reno.on_end_acks(now, in_flight, app_limited, largest_acked);
     }
 
     fn on_congestion_event(&mut self, now: Instant, sent: Instant, is_persistent: bool, lost_bytes: u64) {
-        self.cubic
+        self.reno
             .on_congestion_event(now, sent, is_persistent, lost_bytes);
     }
 
     fn on_mtu_update(&mut self, new_mtu: u16) {
-        self.cubic.on_mtu_update(new_mtu);
+        self.reno.on_mtu_update(new_mtu);
     }
 
     fn window(&self) -> u64 {
-        self.cubic.window()
+        self.reno.window()
     }
 
     fn clone_box(&self) -> Box<dyn Controller> {
-        let cubic = self.cubic.clone_box();
-        Box::new(Self { cubic, ..*self })
+        let reno = self.reno.clone_box();
+        Box::new(Self { reno, ..*self })
     }
 
     fn initial_window(&self) -> u64 {
-        self.cubic.initial_window()
+        self.reno.initial_window()
     }
 
     fn into_any(self: Box<Self>) -> Box<dyn Any> {

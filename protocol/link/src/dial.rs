@@ -89,7 +89,7 @@ impl Call<'_> {
         let not_dialled = |address, reason| ConnectError::NotDialled { address, reason };
         let address = self.limits.tcp_address(self.address);
         let address = address.ok_or_else(|| not_dialled(self.address, "TCP is not tried".to_owned()))?;
-        let socket = timeout(self.limits.handshake_timeout(), tunnel::open(address, closing))
+        let socket = timeout(self.limits.first_answer_timeout(), tunnel::open(address, closing))
             .await
             .unwrap_or_else(|late| Err(late.into()))
             .map_err(|error| not_dialled(address, format!("TCP: {error}")))?;
@@ -147,7 +147,7 @@ pub(crate) async fn dial(
     server_name: &str,
     limits: &Limits,
 ) -> Result<quinn::Connection, ConnectError> {
-    let connecting = socket
+    let mut connecting = socket
         .connect_with(config, address, server_name)
         .map_err(|error| ConnectError::NotDialled {
             address,
@@ -160,16 +160,20 @@ pub(crate) async fn dial(
         },
         reason => ConnectError::Refused { address, reason },
     };
+    let unanswered = |within: Duration| ConnectError::Unanswered {
+        address,
+        milliseconds: within.as_millis() as u64,
+    };
+    let (first_answer_within, whole_within) = (limits.first_answer_timeout(), limits.handshake_timeout());
     let handshake = async {
-        let connection = connecting.await.map_err(Closed::from)?;
-        greeting::await_admission(&connection).await?;
+        // Why it failed, if it did, is told by the connection.
+        let first_answer = timeout(first_answer_within, connecting.handshake_data()).await;
+        drop(first_answer.map_err(|_| unanswered(first_answer_within))?);
+        let connection = connecting.await.map_err(|error| refused(error.into()))?;
+        greeting::await_admission(&connection).await.map_err(refused)?;
         Ok(connection)
     };
-    match timeout(limits.handshake_timeout(), handshake).await {
-        Ok(outcome) => outcome.map_err(refused),
-        Err(_) => Err(ConnectError::Unanswered {
-            address,
-            milliseconds: limits.handshake_timeout_ms,
-        }),
-    }
+    timeout(whole_within, handshake)
+        .await
+        .unwrap_or_else(|_| Err(unanswered(whole_within)))
 }

@@ -10,6 +10,9 @@ use serde::{Deserialize, Serialize};
 /// No idle time may be longer: a dead peer would be taken for alive.
 pub const IDLE_TIMEOUT_MS_MAX: u64 = 10 * 60 * 1000;
 
+/// A satellite's line needs four seconds for the first answer, and a lost packet three more.
+const FIRST_ANSWER_MIN: Duration = Duration::from_secs(10);
+
 /// The port that offices leave open.
 pub const TCP_PORT: u16 = 443;
 
@@ -21,7 +24,8 @@ pub struct Limits {
     pub keep_alive_ms: u64,
     /// After so long without a sign of life the link counts as lost. Default 30 s, at least twice the keep-alive.
     pub idle_timeout_ms: u64,
-    /// How long a handshake may take, from the first packet to the peer's word of admission. Default 20 s: enough at 16 kbit/s.
+    /// How long a handshake may take, from the first packet to the peer's word of admission. Default 30 s: enough for several
+    /// at once at 16 kbit/s. A peer that does not answer at all is given up after a third of it, but no sooner than after 10 s.
     pub handshake_timeout_ms: u64,
     /// How many links may be open at once; more are refused unanswered. Default 2048.
     pub connections_max: usize,
@@ -53,7 +57,7 @@ impl Default for Limits {
         Self {
             keep_alive_ms: 10_000,
             idle_timeout_ms: 30_000,
-            handshake_timeout_ms: 20_000,
+            handshake_timeout_ms: 30_000,
             connections_max: 2048,
             streams_max: 128,
             stream_window_bytes: 2 << 20,
@@ -121,6 +125,11 @@ impl Limits {
 
     pub(crate) fn handshake_timeout(&self) -> Duration {
         Duration::from_millis(self.handshake_timeout_ms)
+    }
+
+    pub(crate) fn first_answer_timeout(&self) -> Duration {
+        let whole = self.handshake_timeout();
+        (whole / 3).max(FIRST_ANSWER_MIN).min(whole)
     }
 }
 

@@ -15,7 +15,7 @@ use rustls::crypto::CryptoProvider;
 use rustls::server::{NoServerSessionStorage, WebPkiClientVerifier};
 use rustls::version::TLS13;
 
-use crate::congestion::ShortQueueCubic;
+use crate::congestion::ShortQueueFactory;
 use crate::fingerprint::Fingerprint;
 use crate::handshake::{JOIN_PROTOCOLS, MEMBER_PROTOCOLS, PROBE_PROTOCOLS, RENEWAL_PROTOCOLS};
 use crate::identity::Identity;
@@ -195,7 +195,7 @@ fn transport(limits: &Limits, uni_streams_max: u8) -> TransportConfig {
         .expect("the limits were checked: at most ten minutes");
     let mut transport = TransportConfig::default();
     transport
-        .congestion_controller_factory(Arc::new(ShortQueueCubic))
+        .congestion_controller_factory(Arc::new(ShortQueueFactory))
         .keep_alive_interval(Some(Duration::from_millis(limits.keep_alive_ms)))
         .max_idle_timeout(Some(idle))
         .max_concurrent_bidi_streams(limits.streams_max.into())

@@ -19,9 +19,6 @@ use crate::finding::Finding;
 /// How long a name server may take.
 const LOOK_UP_MAX: Duration = Duration::from_secs(6);
 
-/// How long a coordinator may take: a satellite's line needs four seconds.
-const ANSWER_MAX: Duration = Duration::from_secs(8);
-
 /// A clock that is further off is worth a look; ten times as far, it is wrong.
 const CLOCK_OFF_MS_MAX: i64 = 10_000;
 
@@ -95,31 +92,26 @@ async fn ask_any(
 }
 
 async fn ask(address: SocketAddr, known: &Known, carrier: Carrier, probe: Probe, limits: &Limits) -> Reply {
-    let asked = async {
-        let link = match link::probe_connect(address, known.clone(), carrier, limits).await {
-            Ok(link) => link,
-            Err(ConnectError::Refused {
-                reason: Closed::NoCommonVersion,
-                ..
-            }) => return Some(Reply::Earlier),
-            Err(ConnectError::Refused {
-                reason: Closed::RefusedHere(_),
-                ..
-            }) => return Some(Reply::Stranger),
-            Err(_) => return None,
-        };
-        let (sent, answer) = (
-            SystemClock.wall_ms(),
-            link.ask::<ProbeAnswer>(&probe).await.ok()??,
-        );
-        let ahead_ms = Instant(sent).since_ms(answer.now);
-        Some(Reply::Answer(answer, ahead_ms))
+    let link = match Box::pin(link::probe_connect(address, known.clone(), carrier, limits)).await {
+        Ok(link) => link,
+        Err(ConnectError::Refused {
+            reason: Closed::NoCommonVersion,
+            ..
+        }) => return Reply::Earlier,
+        Err(ConnectError::Refused {
+            reason: Closed::RefusedHere(_),
+            ..
+        }) => return Reply::Stranger,
+        Err(_) => return Reply::Silent,
     };
-    timeout(ANSWER_MAX, Box::pin(asked))
-        .await
-        .ok()
-        .flatten()
-        .unwrap_or(Reply::Silent)
+    let sent = Instant(SystemClock.wall_ms());
+    match timeout(link::GUEST_TIME_MAX, link.ask::<ProbeAnswer>(&probe)).await {
+        Ok(Ok(Some(answer))) => {
+            let ahead_ms = sent.since_ms(answer.now);
+            Reply::Answer(answer, ahead_ms)
+        }
+        Ok(Ok(None) | Err(_)) | Err(_) => Reply::Silent,
+    }
 }
 
 impl Reply {

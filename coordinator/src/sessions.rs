@@ -51,8 +51,10 @@ pub struct NodeReasons {
 pub struct NodeHealth {
     /// The node that said it.
     pub node: NodeId,
-    /// When: it has been so since then at least.
+    /// When it said so.
     pub told: Instant,
+    /// Its `is_replicated` has been the same since then at least.
+    pub since: Instant,
     /// None where it linked with a program that does not say it.
     pub health: Option<Health>,
 }
@@ -152,7 +154,21 @@ impl Sessions {
         if let Some(health) = &mut health {
             health.sittings.truncate(HEALTH_SITTINGS_MAX);
         }
-        locked(&self.health).insert(node, NodeHealth { node, told, health });
+        let is_replicated = |health: &Option<Health>| health.as_ref().map(|health| health.is_replicated);
+        let mut all = locked(&self.health);
+        let same = all
+            .get(&node)
+            .filter(|before| is_replicated(&before.health) == is_replicated(&health));
+        let since = same.map_or(told, |before| before.since);
+        all.insert(
+            node,
+            NodeHealth {
+                node,
+                told,
+                since,
+                health,
+            },
+        );
     }
 
     /// The last health of each node, linked or not.
@@ -283,6 +299,7 @@ mod tests {
             health: vec![NodeHealth {
                 node,
                 told: Instant(at),
+                since: Instant(at),
                 health: None,
             }],
         };

@@ -91,6 +91,9 @@ pub struct NodeStatus {
     /// Whether another node confirms its answers, so that each is on two disks. None while it is not heard, or does not say.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub replicated: Option<bool>,
+    /// Only while it is heard and its line does not keep up.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub slow_line: Option<protocol::wire::centre::SlowLine>,
     /// Sittings that have not closed, and of which it has not confirmed that it holds them with their paper.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub missing_sittings: Vec<u32>,

@@ -33,11 +33,25 @@ fn text(status: &Status) -> String {
         None => "there is no leader just now: changes wait\n",
     };
     format!(
-        "{}\n\n{}\n\n{}{leader}{alarms}",
+        "{}\n\n{}\n\n{}{}{leader}{alarms}",
         registry::coordinators(&status.coordinators),
         districts(&status.districts),
+        slow_lines(&status.districts),
         not_ready(&status.districts)
     )
+}
+
+/// A line for each node whose line does not keep up.
+fn slow_lines(districts: &[DistrictStatus]) -> String {
+    let nodes = districts.iter().flat_map(|district| &district.nodes);
+    let lines = nodes.filter_map(|node| {
+        let waiting = node.acknowledged.saturating_sub(node.delivered);
+        Some(format!(
+            "slow line: {}: {waiting} answers wait; {}\n",
+            node.name, node.slow_line?
+        ))
+    });
+    lines.collect()
 }
 
 /// A line for each reason why a node is not ready.

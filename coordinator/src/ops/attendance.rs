@@ -218,6 +218,7 @@ mod tests {
             not_ready: Vec::new(),
             certificate_days: None,
             replicated: None,
+            slow_line: None,
             missing_sittings: Vec::new(),
         };
         DistrictStatus {

@@ -28,12 +28,12 @@ impl Healths {
         Self(latest_health(others.into_iter().chain(api.gateway.health())))
     }
 
-    /// Sets `replicated` and `missing_sittings`.
+    /// Sets `replicated`, `slow_line` and `missing_sittings`.
     pub(super) fn fill_in(&self, state: &State, district: DistrictId, node: &mut NodeStatus, now: Instant) {
         let health = self.0.get(&NodeId(node.id)).and_then(|said| said.health.as_ref());
-        node.replicated = health
-            .filter(|_| node.wan == Wan::Connected)
-            .map(|health| health.is_replicated);
+        let present = health.filter(|_| node.wan == Wan::Connected);
+        node.replicated = present.map(|health| health.is_replicated);
+        node.slow_line = present.and_then(|health| health.slow_line);
         if health.is_none() && !node.version.is_empty() {
             // It has reported, with a program that does not say what it holds.
             return;
@@ -57,7 +57,7 @@ impl Healths {
         let heard = || district.nodes.iter().filter(|node| node.wan == Wan::Connected);
         let has_lasted = |node: &NodeStatus| {
             let said = self.0.get(&NodeId(node.id));
-            said.is_some_and(|said| now.since_ms(said.told) >= UNREPLICATED_AFTER_MS)
+            said.is_some_and(|said| now.since_ms(said.since) >= UNREPLICATED_AFTER_MS)
         };
         let alone = heard().filter(|node| node.replicated == Some(false) && has_lasted(node));
         let names: Vec<&str> = alone.map(|node| node.name.as_str()).collect();

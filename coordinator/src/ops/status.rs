@@ -243,6 +243,7 @@ fn node_status(
             not_ready: Vec::new(),
             certificate_days,
             replicated: None,
+            slow_line: None,
             missing_sittings: Vec::new(),
         };
     };
@@ -265,6 +266,7 @@ fn node_status(
         not_ready: Vec::new(),
         certificate_days,
         replicated: None,
+        slow_line: None,
         missing_sittings: Vec::new(),
     }
 }
@@ -339,6 +341,7 @@ mod tests {
             not_ready: Vec::new(),
             certificate_days: None,
             replicated: None,
+            slow_line: None,
             missing_sittings: Vec::new(),
         };
         let told = |first, second| {

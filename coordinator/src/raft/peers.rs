@@ -25,10 +25,6 @@ use crate::raft::own::Own;
 /// After a failed dial nobody dials that coordinator again for so long.
 const REDIAL_AFTER: Duration = Duration::from_millis(500);
 
-/// How long a dial may take once the name is looked up. The link's own limit is sized for a district's line; a coordinator that moved
-/// is dialled at its other address only after this.
-const DIAL_WITHIN: Duration = Duration::from_secs(10);
-
 /// How long a question waits for the link, before anything is sent; the dialling itself goes on.
 const LINK_WITHIN: Duration = Duration::from_secs(1);
 
@@ -318,16 +314,7 @@ impl Peers {
 
     async fn connect(&self, id: CoordinatorId, address: &str) -> Result<Connection, String> {
         let expected = Expect::Exactly(PeerName::Coordinator(id.0));
-        // The dial looks the name up again, which may take as long.
-        let began = Instant::now();
-        link::addresses(address)
-            .await
-            .map_err(|error| error.to_string())?;
-        let dialled = timeout(
-            began.elapsed() + DIAL_WITHIN,
-            self.endpoint.connect_to(address, expected),
-        );
-        let connection = dialled.await.map_err(|_| "it does not answer")??;
+        let connection = self.endpoint.connect_to(address, expected).await?;
         if connection.protocol_version() >= ROLL_CALL_SINCE {
             self.show_itself(&connection).await?;
         }

@@ -175,7 +175,7 @@ fn slow_line(backlog: Backlog) -> Finding {
     let said = format!(
         "The line does not keep up: {backlog}. Leave this machine on. If that takes too long, carry the answers on a stick:"
     );
-    Finding::warning("line", said, "sudo pariksha-node log export --out answers.pkx")
+    Finding::warning("line", said, "sudo pariksha-node log export --out answers.export")
 }
 
 /// One of the node's own reasons, with the command that goes with it.

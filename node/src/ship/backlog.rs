@@ -4,7 +4,10 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use protocol::ids::{LogId, Sequence};
+use protocol::{
+    ids::{LogId, Sequence},
+    wire::centre::SlowLine,
+};
 use serde::{Deserialize, Serialize};
 use store::frames::FrameReader;
 
@@ -146,18 +149,22 @@ impl Measured {
     }
 }
 
+impl Backlog {
+    /// What the centre is told; `None` until the rate is measured.
+    pub fn slow_line(self) -> Option<SlowLine> {
+        Some(SlowLine {
+            rate_kbit: self.rate_kbit?,
+            seconds_left: self.seconds_left,
+        })
+    }
+}
+
 impl std::fmt::Display for Backlog {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(f, "{} KiB wait for the centre", self.bytes.div_ceil(1024))?;
-        let Some(rate_kbit) = self.rate_kbit else {
-            return f.write_str("; the rate is being measured");
-        };
-        write!(f, "; at {rate_kbit} kbit/s ")?;
-        match self.seconds_left {
-            None => f.write_str("they do not get fewer"),
-            Some(seconds @ ..120) => write!(f, "they are through in about {seconds} s"),
-            Some(seconds @ ..7_200) => write!(f, "they are through in about {} min", seconds / 60),
-            Some(seconds) => write!(f, "they are through in about {} hours", seconds / 3_600),
+        write!(f, "{} KiB wait for the centre; ", self.bytes.div_ceil(1024))?;
+        match self.slow_line() {
+            Some(line) => line.fmt(f),
+            None => f.write_str("the rate is being measured"),
         }
     }
 }

@@ -166,9 +166,14 @@ impl Shipper {
                     if session.is_busy_too_long(self.now_ms(), self.settings.busy_max_ms) {
                         return Err(ShipError::Busy);
                     }
-                    self.report(&mut session).await?;
-                    if takes_reasons {
-                        self.tell(&mut session, connection.protocol_version()).await?;
+                    self.look_at_logs();
+                    self.refresh().await?;
+                    self.measure_backlog(&mut session).await;
+                    if !session.is_report_unanswered {
+                        self.report(&mut session).await?;
+                        if takes_reasons {
+                            self.tell(&mut session, connection.protocol_version()).await?;
+                        }
                     }
                 }
                 () = std::future::ready(()), if work.is_some() => {
@@ -219,13 +224,7 @@ impl Shipper {
         Ok(())
     }
 
-    async fn report(&mut self, session: &mut Session) -> Result<(), ShipError> {
-        self.look_at_logs();
-        self.refresh().await?;
-        self.measure_backlog(session).await;
-        if session.is_report_unanswered {
-            return Ok(());
-        }
+    async fn report(&self, session: &mut Session) -> Result<(), ShipError> {
         let unfinished = self.deliveries().unfinished();
         session.ask_for(&unfinished).await?;
         let lag_ms = self.status.borrow().lag_ms;

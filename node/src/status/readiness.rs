@@ -64,6 +64,12 @@ pub(super) fn health(parts: &Parts) -> Health {
     Health {
         is_replicated: *parts.attempts.log().live_peers().borrow() > 0,
         sittings: held.take(HEALTH_SITTINGS_MAX).collect(),
+        slow_line: parts
+            .ship
+            .status()
+            .borrow()
+            .backlog
+            .and_then(crate::ship::Backlog::slow_line),
     }
 }
 

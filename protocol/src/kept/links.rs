@@ -307,10 +307,14 @@ fn what_goes_up() {
             centre::Up::NotReady(vec!["no paper".into()]),
         ),
         (
-            "05 01 01 07 09x32",
+            "05 01 01 07 09x32 01 40 0109",
             centre::Up::Health(centre::Health {
                 is_replicated: true,
                 sittings: vec![(SittingId(7), Hash([9; 32]))],
+                slow_line: Some(centre::SlowLine {
+                    rate_kbit: 64,
+                    seconds_left: Some(9),
+                }),
             }),
         ),
     ]);

@@ -140,6 +140,29 @@ pub struct Health {
     pub is_replicated: bool,
     /// The sittings that have not closed and whose sealed paper is on its disk, with that paper's hash.
     pub sittings: Vec<(SittingId, Hash)>,
+    /// `None` while its line keeps up.
+    pub slow_line: Option<SlowLine>,
+}
+
+/// How a backlog goes through a line that does not keep up.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SlowLine {
+    /// What the line carries for this node towards the centre.
+    pub rate_kbit: u64,
+    /// When the backlog will be through; `None` while it does not shrink.
+    pub seconds_left: Option<u64>,
+}
+
+impl std::fmt::Display for SlowLine {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(f, "at {} kbit/s ", self.rate_kbit)?;
+        match self.seconds_left {
+            None => f.write_str("they do not get fewer"),
+            Some(seconds @ ..120) => write!(f, "they are through in about {seconds} s"),
+            Some(seconds @ ..7_200) => write!(f, "they are through in about {} min", seconds / 60),
+            Some(seconds) => write!(f, "they are through in about {} hours", seconds / 3_600),
+        }
+    }
 }
 
 /// The version of the protocol between members since which a coordinator takes [`Up::Chain`].

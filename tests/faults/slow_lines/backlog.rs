@@ -14,7 +14,7 @@ use protocol::{
 use rand::{Rng, SeedableRng, rngs::StdRng, seq::IndexedRandom};
 use serde_json::Value;
 use tests::{
-    cluster::Cluster,
+    cluster::{Cluster, eventually},
     crowd::{self, Memories, SignIn, TRIES},
     oracle::{self, CentralLogs},
 };
@@ -69,7 +69,8 @@ async fn a_backlog_goes_through_every_slow_line_once() -> anyhow::Result<()> {
         .await?;
     }
 
-    let drained = try_join_all(LINES.map(|(district, kbit, _)| drain(&cluster, district, kbit))).await?;
+    let draining = try_join_all(LINES.map(|(district, kbit, _)| drain(&cluster, district, kbit)));
+    let (drained, ()) = tokio::try_join!(draining, centre_shows_a_slow_line(&cluster))?;
 
     let counts = oracle::acknowledged_is_there(&cluster, &memories, sitting).await?;
     assert_eq!(counts.acknowledged, sign_ins.len() * usize::from(TICKS + 1));
@@ -200,6 +201,25 @@ async fn drain(cluster: &Cluster, district: &str, kbit: u32) -> anyhow::Result<D
         // Often enough for the time to be right within a percent.
         sleep(Duration::from_millis((16_000 / u64::from(kbit)).clamp(50, 500))).await;
     }
+}
+
+async fn centre_shows_a_slow_line(cluster: &Cluster) -> anyhow::Result<()> {
+    eventually("the centre shows a slow line", patience(), || async {
+        // Seldom: each look is a process, and takes the machine from those that are timed.
+        sleep(Duration::from_secs(2)).await;
+        let output = cluster
+            .local(&["ctl", "status"])
+            .await
+            .map_err(|error| error.to_string())?;
+        let status = String::from_utf8_lossy(&output.stdout);
+        let mut lines = status.lines().filter(|line| line.starts_with("slow line: "));
+        if lines.any(|line| line.contains(" kbit/s they are through in about ")) {
+            Ok(())
+        } else {
+            Err(status.into_owned())
+        }
+    })
+    .await
 }
 
 /// The least that the district's backlog could have on the line: the centre's own copy of it, compressed in one piece, without any

@@ -29,6 +29,7 @@ async fn cut_after(cluster: &Cluster, node: &Node, sittings: Option<Vec<(Sitting
             &Up::Health(Health {
                 is_replicated: false,
                 sittings,
+                slow_line: None,
             }),
         )
         .await;

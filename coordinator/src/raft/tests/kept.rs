@@ -110,6 +110,7 @@ fn health() -> NodeHealth {
     NodeHealth {
         node: NodeId(5),
         told: Instant(7),
+        since: Instant(3),
         health: Some(protocol::wire::centre::Health::default()),
     }
 }
@@ -254,7 +255,7 @@ fn every_answer() {
             "11 01 04 03613a31",
             Answer::Places(vec![(CoordinatorId(4), "a:1".into())]),
         ),
-        ("12 01 050e 01 0000", Answer::Health(vec![health()])),
+        ("12 01 050e 06 01 000000", Answer::Health(vec![health()])),
     ];
     check_variants(&table.map(|(bytes, answer)| (bytes, Printed(answer))));
 }

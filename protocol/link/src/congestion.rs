@@ -28,6 +28,7 @@ pub(crate) struct ShortQueueFactory;
 struct ShortQueue {
     reno: Box<dyn Controller>,
     acknowledged_bytes: u64,
+    first_ack: Option<Instant>,
 }
 
 /// Bytes of the packets that the peer has acknowledged on the present path. quinn tells them to the controller alone.
@@ -44,6 +45,7 @@ impl ControllerFactory for ShortQueueFactory {
         Box::new(ShortQueue {
             reno,
             acknowledged_bytes: 0,
+            first_ack: None,
         })
     }
 }
@@ -55,6 +57,7 @@ impl Controller for ShortQueue {
 
     fn on_ack(&mut self, now: Instant, sent: Instant, bytes: u64, app_limited: bool, rtt: &RttEstimator) {
         self.acknowledged_bytes += bytes;
+        self.first_ack.get_or_insert(now);
         let queued = now.saturating_duration_since(sent).saturating_sub(rtt.min());
         if queued > QUEUE_DELAY_MAX && self.reno.window() > WINDOW_FLOOR_BYTES {
             // NewReno reacts to one event in each round trip.
@@ -69,8 +72,11 @@ impl Controller for ShortQueue {
     }
 
     fn on_congestion_event(&mut self, now: Instant, sent: Instant, is_persistent: bool, lost_bytes: u64) {
-        self.reno
-            .on_congestion_event(now, sent, is_persistent, lost_bytes);
+        // After an outage the first packets of a dial went into a dead line. Their loss would end slow start before it begins.
+        if self.first_ack.is_some_and(|first| sent >= first) {
+            self.reno
+                .on_congestion_event(now, sent, is_persistent, lost_bytes);
+        }
     }
 
     fn on_mtu_update(&mut self, new_mtu: u16) {

@@ -73,6 +73,11 @@ impl DataDirectory {
         self.0.join("removed")
     }
 
+    /// How far the centre had this node's logs when it last said so.
+    pub fn delivered(&self) -> PathBuf {
+        self.0.join("delivered.json")
+    }
+
     /// Candidates' photos.
     pub fn photos(&self) -> PathBuf {
         self.0.join("photos")

@@ -131,7 +131,9 @@ pub enum Unlocking {
 #[derive(Debug, thiserror::Error)]
 pub enum UnlockError {
     /// No sitting of this district has it.
-    #[error("this node has no paper {0}; is it the right number, and the right district?")]
+    #[error(
+        "this node has no paper {0}; is it the right number, and the right district? Without a line, import a bundle first: pariksha-node feed import FILE"
+    )]
     Unknown(PaperRef),
     /// Nothing to compare the key with.
     #[error(
@@ -410,6 +412,20 @@ impl Feed {
         let catalogue = self.catalogue();
         let blobs = catalogue.papers.values().map(|notice| notice.blob);
         blobs.filter(|hash| self.blob(*hash).is_none()).collect()
+    }
+
+    /// Bytes of announced papers that have not come yet.
+    pub(crate) fn missing_bytes(&self) -> u64 {
+        let catalogue = self.catalogue();
+        let missing = catalogue
+            .papers
+            .values()
+            .filter(|notice| self.blob(notice.blob).is_none());
+        missing
+            .map(|notice| {
+                u64::from(notice.bytes).saturating_sub(self.shared.blobs.fetched_bytes(notice.blob))
+            })
+            .sum()
     }
 
     fn publish(&self, catalogue: Catalogue) {

@@ -124,6 +124,13 @@ impl<'a> NewFile<'a> {
     /// Refuses the place of a workbook: somebody made it, and this writes none.
     pub(super) fn create(path: &'a Path) -> Result<Self, Failure> {
         check_name(path)?;
+        if path.is_dir() {
+            let error = std::io::Error::new(
+                std::io::ErrorKind::IsADirectory,
+                "it is a folder; name a file in it",
+            );
+            return Err(Failure::file(path, &error));
+        }
         if read_input(path).is_ok_and(|held| held.starts_with(WORKBOOK)) {
             return Err(Failure::Usage(format!(
                 "{} is a workbook that would be written over; name another file",

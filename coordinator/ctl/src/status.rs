@@ -45,7 +45,8 @@ fn text(status: &Status) -> String {
 fn slow_lines(districts: &[DistrictStatus]) -> String {
     let nodes = districts.iter().flat_map(|district| &district.nodes);
     let lines = nodes.filter_map(|node| {
-        let waiting = node.acknowledged.saturating_sub(node.delivered);
+        let waiting =
+            Some(node.acknowledged.saturating_sub(node.delivered)).filter(|answers| *answers > 0)?;
         Some(format!(
             "slow line: {}: {waiting} answers wait; {}\n",
             node.name, node.slow_line?

@@ -71,18 +71,18 @@ impl Network {
             uplink: uplink.clone(),
             time: time.clone(),
             reporter: reporter.clone(),
+            delivered_file: data.delivered(),
         };
         let ship = ship::start(settings.ship.clone(), parts, tasks);
-        let links = Links::default();
+        let (links, node) = (Links::default(), own.node);
         let generation = gossip::next_generation(&data.generation(), time.now())?;
-        let node = own.node;
         let parts = gossip::Parts {
             own: Member { node, generation },
             links: links.clone(),
             vitals: vitals_of(own.node, &attempts, &time, &feed, &ship),
         };
         let gossip = gossip::start(parts, tasks);
-        tasks.spawn_endless("linked-peers", watch_linked_peers(gossip.clone(), ship.clone()));
+        watch_linked_peers(gossip.clone(), ship.clone(), tasks);
         let parts = clock_watch::Parts {
             time: time.clone(),
             endpoint: endpoint.clone(),
@@ -145,13 +145,16 @@ async fn leave_when_dismissed(mut uplink: Uplink, feed: Feed) {
 }
 
 /// Tells the shipper which peers deliver their logs themselves.
-async fn watch_linked_peers(gossip: Gossip, ship: Ship) {
-    loop {
-        let members = gossip.members().into_iter();
-        let linked = members.filter(|peer| peer.up && peer.vitals.is_some_and(|vitals| vitals.wan_connected));
-        ship.set_linked_peers(linked.map(|peer| peer.node).collect());
-        tokio::time::sleep(LINKED_PEERS_EVERY).await;
-    }
+fn watch_linked_peers(gossip: Gossip, ship: Ship, tasks: &Tasks) {
+    tasks.spawn_endless("linked-peers", async move {
+        loop {
+            let members = gossip.members().into_iter();
+            let linked =
+                members.filter(|peer| peer.up && peer.vitals.is_some_and(|vitals| vitals.wan_connected));
+            ship.set_linked_peers(linked.map(|peer| peer.node).collect());
+            tokio::time::sleep(LINKED_PEERS_EVERY).await;
+        }
+    });
 }
 
 /// Whom this node dials: those of its file, and those that the centre's directory has now.

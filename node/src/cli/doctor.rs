@@ -123,6 +123,10 @@ fn centre(
     settings: &NodeSettings,
     status: Option<&Report>,
 ) -> anyhow::Result<Vec<Finding>> {
+    if let Some(backlog) = status.and_then(|status| status.wan.backlog) {
+        // The centre answers, and probes would take the line from the answers for half a minute.
+        return Ok(vec![slow_line(backlog)]);
+    }
     let known = Known::Trusted(identity.authorities().clone());
     let to = |coordinators| Way::to(coordinators, &known, None, &settings.link.limits);
     let way = block_on(async {
@@ -142,7 +146,6 @@ fn centre(
     // Exams go on without it.
     findings.extend(way.lines(Finding::warning));
     findings.push(way.clock());
-    findings.extend(status.and_then(|status| status.wan.backlog).map(slow_line));
     if status.is_some_and(|status| status.wan.state != "connected") && !way.answering().is_empty() {
         findings.push(not_linked(&way, settings.link.address));
     }

@@ -109,6 +109,26 @@ fn certificates(held: &Certificates) -> String {
     }
 }
 
+fn papers(report: &Report) -> String {
+    let feed = &report.feed;
+    let coming = match feed.blobs_missing {
+        0 => String::new(),
+        papers => format!(
+            ", {papers} on the way ({} KiB to come)",
+            feed.bytes_missing.div_ceil(1024)
+        ),
+    };
+    let released = match feed.open_papers.as_slice() {
+        [] => "none".to_owned(),
+        [.., a, b, c] if feed.open_papers.len() > 3 => format!("{a}, {b}, {c} and earlier ones"),
+        papers => papers.join(", "),
+    };
+    format!(
+        "{} here{coming}; released: {released}",
+        feed.papers - feed.blobs_missing
+    )
+}
+
 fn wan(report: &Report) -> String {
     let by = match report.wan.carrier {
         Some(link::Carrier::Tcp) => " by TCP",
@@ -135,6 +155,7 @@ fn table(report: &Report) -> Table {
                 candidates.known, candidates.signed_in, candidates.open, candidates.submitted
             ),
         ),
+        ("papers", papers(report)),
         ("acknowledged", report.acknowledged.to_string()),
         ("lag", format!("{:.1} s", report.lag_seconds)),
         ("WAN", wan(report)),

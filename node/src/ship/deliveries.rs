@@ -218,6 +218,17 @@ impl Deliveries {
             .unwrap_or_default()
     }
 
+    /// Up to where nothing of a log waits; `None` until the centre has spoken of it. Of an earlier log that the centre holds
+    /// otherwise nothing will be delivered, so nothing waits.
+    pub fn settled(&self, log: &LogId) -> Option<Sequence> {
+        let tracked = self.logs.get(log)?;
+        if tracked.cursor.fork().is_some() && *log != self.own {
+            return Some(tracked.head);
+        }
+        let delivered = tracked.cursor.delivered().sequence;
+        (tracked.cursor.is_deliverable() || delivered > Sequence(0)).then_some(delivered)
+    }
+
     /// Where the centre holds another history of the own log, if it does.
     pub fn own_fork(&self) -> Option<Sequence> {
         self.logs.get(&self.own).and_then(|own| own.cursor.fork())

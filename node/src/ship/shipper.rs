@@ -2,6 +2,7 @@
 //! decided by [`Deliveries`]; here is only the sending, the report once a second, and noticing that nobody answers.
 
 use std::{
+    path::PathBuf,
     sync::{Arc, PoisonError, RwLock, RwLockWriteGuard},
     time::Duration,
 };
@@ -39,6 +40,8 @@ pub struct Parts {
     pub time: DistrictTime,
     /// Says how this node fares.
     pub reporter: Reporter,
+    /// Where it is noted how far the centre has this node's logs, for the lag after a restart.
+    pub delivered_file: PathBuf,
 }
 
 /// Starts the shipper.
@@ -63,10 +66,10 @@ pub fn start(settings: Settings, parts: Parts, tasks: &Tasks) -> Ship {
     };
     let shipper = Shipper {
         settings,
+        lag: Lag::open(parts.delivered_file.clone()),
         parts,
         deliveries,
         status,
-        lag: Lag::default(),
         not_ready: told,
     };
     tasks.spawn("shipper", shipper.run(tasks.shutdown_token()));
@@ -346,16 +349,19 @@ impl Shipper {
 
     /// Computes the status anew.
     async fn refresh(&mut self) -> Result<(), StoreError> {
-        let (own, head) = (
-            self.parts.on_disk.own.reader.id(),
-            self.parts.on_disk.own.reader.head(),
-        );
-        let delivered = self.deliveries().delivered(&own);
-        let reader = self.parts.on_disk.own.reader.clone();
-        let lag_ms = self
-            .lag
-            .behind(reader, delivered.sequence, head.sequence, self.parts.time.now())
-            .await?;
+        let present = self.parts.on_disk.own.reader.clone();
+        let delivered = self.deliveries().delivered(&present.id());
+        let mut earlier = self.parts.on_disk.others();
+        earlier.retain(|log| log.id().node == present.id().node);
+        let deliveries = &self.deliveries;
+        let said = |log: &FrameReader| {
+            deliveries
+                .read()
+                .unwrap_or_else(PoisonError::into_inner)
+                .settled(&log.id())
+        };
+        let lag_ms = self.lag.of(present, earlier, said, self.parts.time.now()).await?;
+        self.lag.save(self.now_ms()).await;
         let fork = self.deliveries().own_fork();
         self.status.send_if_modified(|status| {
             let next = WanStatus {

@@ -53,6 +53,7 @@ fn ship_to(cluster: &Cluster, own: OwnLog, others: Vec<FrameReader>, addresses: 
         },
         uplink: uplink_to(addresses, endpoint, &tasks),
         time: time.clone(),
+        delivered_file: directory.path().join("delivered.json"),
     };
     Shipping {
         ship: start(settings, parts, &tasks),

@@ -141,6 +141,12 @@ pub struct FeedReport {
     #[serde(default)]
     pub withdrawn: usize,
     pub blobs_missing: usize,
+    /// What is still to come of those papers.
+    #[serde(default)]
+    pub bytes_missing: u64,
+    /// Papers whose key is here, and that are not withdrawn.
+    #[serde(default)]
+    pub open_papers: Vec<String>,
 }
 
 /// District time.
@@ -279,12 +285,17 @@ fn space(parts: &Parts) -> SpaceReport {
 fn feed(parts: &Parts) -> FeedReport {
     let catalogue = parts.feed.catalogue();
     let papers = catalogue.papers.values();
+    let mut open_papers: Vec<_> = catalogue.releases.keys().collect();
+    open_papers.retain(|paper| !catalogue.withdrawn.contains_key(paper));
+    open_papers.sort_unstable();
     FeedReport {
         revision: catalogue.revision,
         sittings: catalogue.sittings.len() - catalogue.lapsed.len(),
         papers: catalogue.papers.len(),
         released: catalogue.releases.len(),
         withdrawn: catalogue.withdrawn.len(),
+        bytes_missing: parts.feed.missing_bytes(),
+        open_papers: open_papers.into_iter().map(ToString::to_string).collect(),
         blobs_missing: papers
             .filter(|notice| parts.feed.blob(notice.blob).is_none())
             .count(),

@@ -16,8 +16,9 @@ const POLL_EVERY: Duration = Duration::from_millis(250);
 /// So many bytes between two looks are a transfer. QUIC fills its packets, and the smallest full one has 1,200 bytes.
 const FULL_PACKET_BYTES: u64 = 1_100;
 
-/// Allowed on top of the silence: one for question and answer, two to notice and repair a lost packet.
-const ROUND_TRIPS: u32 = 3;
+/// Allowed on top of the silence: one for question and answer, and 1 + 2 + 4 for QUIC's probes after losses in a row. With three, a line
+/// that loses a tenth of its packets was taken for cut every minute.
+const ROUND_TRIPS: u32 = 8;
 
 /// What a link has moved. Clones watch the same link.
 #[derive(Debug, Clone)]
@@ -71,7 +72,7 @@ impl Progress {
         }
     }
 
-    /// Like [`tokio::time::timeout`], but the time begins anew whenever the link moves data, and three round trips are allowed on top.
+    /// Like [`tokio::time::timeout`], but the time begins anew whenever the link moves data, and eight round trips are allowed on top.
     /// Only for peers that have proved who they are: a stranger could hold the wait open for ever.
     pub async fn timeout<T>(&self, silence: Duration, future: impl Future<Output = T>) -> Result<T, Silent> {
         tokio::select! {

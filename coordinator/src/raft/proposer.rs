@@ -310,6 +310,9 @@ fn is_repeatable(command: &Command) -> bool {
         Command::Frames { .. }
         | Command::Release { .. }
         | Command::RecordScores { .. }
+        | Command::RecordScoreInputs { .. }
+        | Command::DecideReview { .. }
+        | Command::CorrectNames { .. }
         | Command::SetCoordinator { .. }
         | Command::UseJoin { .. }
         | Command::Admit { .. }

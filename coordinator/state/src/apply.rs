@@ -6,6 +6,7 @@ mod deliver;
 mod heads;
 mod marks;
 mod papers;
+mod roster;
 mod scores;
 mod world;
 
@@ -24,7 +25,10 @@ impl State {
     /// Applies a command. The same commands in the same order give the same rows and frames, on every coordinator.
     pub fn apply(&mut self, stamped: &Stamped) -> Effects {
         let mut changes = Changes::default();
-        let outcome = self.decide(stamped, &mut changes);
+        let outcome = match self.registry.initialised() {
+            Err(rejection) if !matches!(stamped.command, Command::InitCluster { .. }) => Err(rejection),
+            Ok(_) | Err(_) => self.decide(stamped, &mut changes),
+        };
         self.ledger.recalled.clear();
         if let Ok(outcome) = &outcome
             && is_audited(&stamped.command)
@@ -39,9 +43,6 @@ impl State {
     }
 
     fn decide(&mut self, stamped: &Stamped, changes: &mut Changes) -> Result<Outcome, Rejection> {
-        if !matches!(stamped.command, Command::InitCluster { .. }) {
-            self.registry.initialised()?;
-        }
         match &stamped.command {
             Command::InitCluster { .. }
             | Command::AddDistrict { .. }
@@ -64,7 +65,11 @@ impl State {
             Command::RemoveNode { node, token_key } => {
                 self.registry.remove_node(*node, *token_key, stamped.at, changes)
             }
-            Command::ImportCandidates { candidates } => self.registry.import_candidates(candidates, changes),
+            Command::ImportCandidates { .. }
+            | Command::Enrol { .. }
+            | Command::EnrolPastWithdrawn { .. }
+            | Command::MoveLater { .. }
+            | Command::SetNeeds { .. } => self.decide_roster(stamped, changes),
             Command::PutBlob { .. }
             | Command::PublishPaper { .. }
             | Command::CorrectKey { .. }
@@ -77,7 +82,10 @@ impl State {
                 };
                 self.deliver(frames, bringer, changes)
             }
-            Command::RecordScores { .. } => self.record_scores(stamped, changes),
+            Command::RecordScores { .. }
+            | Command::RecordScoreInputs { .. }
+            | Command::DecideReview { .. }
+            | Command::CorrectNames { .. } => self.decide_results(stamped, changes),
             Command::SetEvidenceKeys(keys) => self.evidence.set_keys(keys, changes),
             Command::NoteHead(signed) => Ok(self.note_head(signed, stamped.at, changes)),
             Command::AssignMarks { .. } | Command::SetTolerance { .. } => self.decide_marks(stamped, changes),
@@ -94,12 +102,6 @@ impl State {
                 let rule = InTheWay::NotWithdrawn;
                 self.registry.plan_sitting(sitting, versions, rule, changes)
             }
-            Command::Enrol { candidates } => self.registry.enrol(candidates, InTheWay::Every, changes),
-            Command::EnrolPastWithdrawn { candidates } => {
-                self.registry.enrol(candidates, InTheWay::NotWithdrawn, changes)
-            }
-            Command::MoveLater { moves } => self.registry.move_later(moves, changes),
-            Command::SetNeeds { candidates } => self.registry.set_needs(candidates, changes),
             Command::Reopen { district, order } => {
                 self.registry.reopen(*district, order, stamped.at, changes)
             }

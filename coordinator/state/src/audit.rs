@@ -36,6 +36,7 @@ pub(crate) fn is_audited(command: &Command) -> bool {
         | Command::NoteOpsUrl { .. }
         | Command::NoteWebRequest { .. }
         | Command::NoteHosts { .. }
+        | Command::RecordScoreInputs { .. }
         | Command::SetGate { .. } => false,
         Command::RecordScores { last, .. } => *last,
         Command::InitCluster { .. }
@@ -54,6 +55,8 @@ pub(crate) fn is_audited(command: &Command) -> bool {
         | Command::SetEvidenceKeys(_)
         | Command::AssignMarks { .. }
         | Command::SetTolerance { .. }
+        | Command::DecideReview { .. }
+        | Command::CorrectNames { .. }
         | Command::Decide { .. }
         | Command::PlanSitting { .. }
         | Command::Enrol { .. }

@@ -10,7 +10,7 @@ pub const TITLE_BYTES_MAX: usize = 360;
 pub const ADDRESS_BYTES_MAX: usize = 256;
 /// Host names of one machine: those of its certificate, which carries 64, and those of its settings.
 pub const HOST_NAMES_MAX: usize = 128;
-/// Bytes of the reason why an exam is opened again: 130 letters of Devanagari. It fits a node's note.
+/// Bytes of the reason that a person gives for an act: 130 letters of Devanagari. It fits a node's note.
 pub const REASON_BYTES_MAX: usize = 390;
 /// Orders to open exams again that have not lapsed, in one district. Their document stays under 300 KB.
 pub const REOPENINGS_MAX: usize = 500;
@@ -61,6 +61,14 @@ pub const MARKS_PER_COMMAND_MAX: usize = 500;
 pub const MARKS_PER_SCRIPT_MAX: usize = 32;
 /// Scripts with marks, of all sittings: some 250 bytes each with two marks.
 pub const MARKED_SCRIPTS_MAX: usize = 1_000_000;
+/// Answers on which a person decided, of all sittings. A sitting of 40,000 has a handful.
+pub const DECIDED_ITEMS_MAX: usize = 1_000_000;
+/// Decisions on one answer, changes of mind included.
+pub const DECISIONS_PER_ITEM_MAX: usize = 32;
+/// Registrations that one candidate number had before. It gains at most one after each sitting.
+pub const FORMER_REGISTRATIONS_MAX: usize = 1000;
+/// Names that were corrected in results, of all sittings.
+pub const CORRECTED_NAMES_MAX: usize = 1_000_000;
 /// Characters of a decimal number in a score.
 pub const DECIMAL_BYTES_MAX: usize = 40;
 /// Officers over the cluster's life.

@@ -13,7 +13,10 @@ use protocol::{
     feed::{CoordinatorEntry, KeyCheck, NodeEntry, Reopening},
     gate::{SittingGate, VersionRange},
     hash::Hash,
-    ids::{CandidateId, CoordinatorId, DistrictId, ItemNo, KeyVersion, NodeId, PaperId, PaperRef, SittingId},
+    ids::{
+        AttemptKey, CandidateId, CoordinatorId, DistrictId, ItemNo, KeyVersion, NodeId, PaperId, PaperRef,
+        SittingId,
+    },
     merge::LatePolicy,
     needs::Needs,
     outline::Outline,
@@ -24,7 +27,10 @@ use protocol::{
 };
 use serde::{Deserialize, Serialize};
 
-pub use self::content::{EvidenceKeys, NewMark, NewNewcomer, NewSitting, ScoreRow};
+pub use self::content::{
+    CorrectedName, EvidenceKeys, NewDecision, NewMark, NewNewcomer, NewSitting, Ruling, ScoreInputs,
+    ScoreRecord, ScoreRow,
+};
 use crate::{act::Act, script::MarkerRole};
 
 /// A command with the leader's time and who asked for it.
@@ -387,6 +393,33 @@ pub enum Command {
         /// The host names and addresses that its HTTPS certificate is for.
         https_names: Vec<String>,
     } = 43,
+    /// Records what a set of scores was computed from.
+    RecordScoreInputs {
+        /// The sitting that was scored.
+        sitting: SittingId,
+        /// The version of the answer key that was used.
+        key_version: KeyVersion,
+        /// Whether late answers counted.
+        policy: LatePolicy,
+        /// Replaces the set's earlier record.
+        record: ScoreRecord,
+    } = 44,
+    /// Decides an answer under review. The proposer has checked the ruling against the attempt.
+    DecideReview {
+        /// The attempt that has the answer.
+        attempt: AttemptKey,
+        /// The item that was answered.
+        item: ItemNo,
+        /// What counts, and why.
+        decision: NewDecision,
+    } = 45,
+    /// Corrects names and roll numbers in the results of one sitting. The roster stays as it is.
+    CorrectNames {
+        /// The sitting whose results change.
+        sitting: SittingId,
+        /// At most [`protocol::limits::ROSTER_PAGE_MAX`].
+        names: Vec<(CandidateId, CorrectedName)>,
+    } = 46,
 }
 
 impl Command {
@@ -405,6 +438,9 @@ impl Command {
             Self::Release { .. } => "release paper",
             Self::Frames { .. } => "frames",
             Self::RecordScores { .. } => "record scores",
+            Self::RecordScoreInputs { .. } => "record inputs of scores",
+            Self::DecideReview { .. } => "decide answer under review",
+            Self::CorrectNames { .. } => "correct names in results",
             Self::SetCoordinator { .. } => "set coordinator",
             Self::RemoveCoordinator { .. } => "remove coordinator",
             Self::SetEvidenceKeys(_) => "set evidence keys",

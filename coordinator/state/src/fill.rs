@@ -4,8 +4,8 @@ use protocol::ids::NodeId;
 
 use crate::{
     bounds::{
-        BLOBS_BYTES_MAX, CANDIDATES_MAX, LOGS_PER_NODE_MAX, MARKED_SCRIPTS_MAX, NODES_MAX, PAPERS_MAX,
-        SITTINGS_MAX,
+        BLOBS_BYTES_MAX, CANDIDATES_MAX, CORRECTED_NAMES_MAX, LOGS_PER_NODE_MAX, MARKED_SCRIPTS_MAX,
+        NODES_MAX, PAPERS_MAX, SITTINGS_MAX,
     },
     state::State,
 };
@@ -48,6 +48,12 @@ impl State {
                 None,
                 self.marks.scripts.len(),
                 MARKED_SCRIPTS_MAX,
+            ),
+            fill(
+                "corrected names",
+                None,
+                self.roster_history.corrections.len(),
+                CORRECTED_NAMES_MAX,
             ),
             fill(
                 "nodes, removed ones included",

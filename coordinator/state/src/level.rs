@@ -5,18 +5,26 @@
 use crate::{command::Command, registry::PrivateAddresses, state::State};
 
 /// The level of this program. 0 is that of 18 December 2026.
-pub const LEVEL: u16 = 4;
+pub const LEVEL: u16 = 5;
 
 impl State {
     /// The level that all coordinators of this cluster have.
     pub fn level(&self) -> u16 {
         self.registry.level.get(&()).copied().unwrap_or_default()
     }
+
+    /// Whether all coordinators record what scores were computed from, and who the candidates of past sittings were.
+    pub fn keeps_result_records(&self) -> bool {
+        self.level() >= 5
+    }
 }
 
 impl Command {
     /// The command as coordinators of this level know it. `None` where they have no words for it.
     pub fn at_level(self, level: u16) -> Option<Self> {
+        if let Self::RecordScoreInputs { .. } | Self::DecideReview { .. } | Self::CorrectNames { .. } = self {
+            return (level >= 5).then_some(self);
+        }
         if level < 4 && PrivateAddresses::of(&self) == PrivateAddresses::Shared {
             return self.with_exclusive_addresses().at_level(level);
         }

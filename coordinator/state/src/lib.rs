@@ -25,6 +25,7 @@ mod blobs;
 pub mod bounds;
 mod check;
 mod command;
+mod decisions;
 mod effects;
 mod evidence;
 mod feed;
@@ -40,6 +41,7 @@ mod registry;
 mod rejection;
 mod rest;
 mod restore;
+mod roster_history;
 mod row;
 mod scores;
 mod script;
@@ -49,7 +51,11 @@ mod table;
 pub use act::{Act, Decision};
 pub use alarm::{Alarm, AlarmKind};
 pub use audit::AuditEntry;
-pub use command::{Command, EvidenceKeys, NewMark, NewNewcomer, NewSitting, ScoreRow, Stamped};
+pub use command::{
+    Command, CorrectedName, EvidenceKeys, NewDecision, NewMark, NewNewcomer, NewSitting, Ruling, ScoreInputs,
+    ScoreRecord, ScoreRow, Stamped,
+};
+pub use decisions::{ReviewDecision, subject};
 pub use effects::{Delivery, Effects, Outcome, Row};
 pub use fill::Fill;
 pub use incidents::Incident;
@@ -65,6 +71,7 @@ pub use registry::{
 };
 pub use rejection::{Rejection, RejectionKind};
 pub use rest::{Recalled, Rest};
+pub use roster_history::Person;
 pub use scores::{ScoreSet, ScoreSetKey};
 pub use script::{MarkerRole, ScriptId};
 pub use state::State;

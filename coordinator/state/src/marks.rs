@@ -185,6 +185,15 @@ impl ManualMarks {
         Ok(Outcome::Done)
     }
 
+    /// How many entries the history of a sitting's marks has. It must grow with everything that can change a decided mark, except for
+    /// tolerances and keys: scores are out of date only if it grew ([`crate::ScoreInputs`]).
+    pub(crate) fn entries(&self, sitting: SittingId) -> u64 {
+        let first = ((sitting, ItemNo(0)), ScriptId(0));
+        let last = ((sitting, ItemNo(u16::MAX)), ScriptId(u64::MAX));
+        let scripts = self.scripts.range(first..=last);
+        scripts.map(|(_, row)| row.given.len() as u64).sum()
+    }
+
     /// The marked scripts of an item.
     pub(crate) fn of(&self, of: OfItem) -> impl Iterator<Item = (ScriptId, &ScriptMarks)> {
         self.scripts

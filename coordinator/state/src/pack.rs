@@ -61,6 +61,11 @@ pub fn pack_of(key: &[u8]) -> Option<Vec<u8>> {
         | Tag::Web
         | Tag::Needs
         | Tag::NeedsPages
+        | Tag::ScoreRecords
+        | Tag::Decisions
+        | Tag::RosterSnapshots
+        | Tag::NumberHistories
+        | Tag::CorrectedNames
         | Tag::Lost => None,
     }
 }

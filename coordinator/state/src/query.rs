@@ -6,6 +6,7 @@ mod exams;
 mod logs;
 mod marks;
 mod papers;
+mod people;
 mod scores;
 
 use std::ops::Bound;
@@ -129,7 +130,7 @@ impl State {
             .map(|(_, row)| &row.candidate)
     }
 
-    /// The candidates that a sitting is for, by number.
+    /// The candidates that a sitting is for by the current roster, by number.
     pub fn rostered(&self, sitting: &Sitting) -> impl Iterator<Item = (CandidateId, &Candidate)> {
         self.registry.rostered(sitting)
     }

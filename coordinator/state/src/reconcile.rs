@@ -180,7 +180,7 @@ impl Draft<'_> {
 
     fn count_rostered(&mut self) {
         let state = self.state;
-        for (id, candidate) in state.registry.rostered(self.sitting) {
+        for (id, candidate) in state.rostered_people(self.sitting) {
             let attempt = state.attempts.get(protocol::ids::AttemptKey {
                 sitting: self.sitting.id,
                 candidate: id,
@@ -202,8 +202,7 @@ impl Draft<'_> {
     /// The committed side, and attempts of candidates that the sitting is not for.
     fn count_others(&mut self) {
         let state = self.state;
-        let rostered: BTreeSet<CandidateId> =
-            state.registry.rostered(self.sitting).map(|(id, _)| id).collect();
+        let rostered: BTreeSet<CandidateId> = state.rostered_people(self.sitting).map(|(id, _)| id).collect();
         for (&id, attempt) in state.attempts.of(self.sitting.id).into_iter().flatten() {
             for (node, answers) in attempt.answers() {
                 let district = self.district_of_node(node);
@@ -211,7 +210,7 @@ impl Draft<'_> {
             }
             let took_part = attempt.rest().started.is_some() || attempt.has_items();
             if took_part && !rostered.contains(&id) {
-                let home = state.candidate(id).map(|candidate| candidate.district);
+                let home = state.person(self.sitting.id, id).map(|person| person.district);
                 let at = attempt
                     .answers()
                     .next()
@@ -241,6 +240,7 @@ impl Draft<'_> {
             .scores
             .and_then(|key| Some((key.policy, self.state.scores.get(key, id)?)));
         let is_scored = self.scores.is_some();
+        let (decisions, of) = (&self.state.decisions, (self.sitting.id, id));
         let counts = self.district(district);
         if !started && !attempt.items.is_empty() {
             counts.differs(id, "has answers but no start");
@@ -260,15 +260,23 @@ impl Draft<'_> {
         match score {
             Some((policy, row)) if started => {
                 counts.scored += 1;
-                if row.digest != attempt.digest(policy) {
-                    counts.differs(
-                        id,
-                        "was scored before all answers were in; score the sitting again",
-                    );
+                // After a decision the digest may differ for that reason: the coordinator's staleness check says which.
+                if decisions.items_of(of).next().is_none() && row.digest != attempt.digest(policy) {
+                    counts.differs(id, score_again(policy));
                 }
             }
             None if started && is_scored => counts.differs(id, "started but is not scored"),
             Some(_) | None => {}
+        }
+        let is_undecided = |item: &ItemNo| {
+            let policies = [LatePolicy::InTimeOnly, LatePolicy::CountLate].into_iter();
+            let mut registers = policies.filter_map(|policy| attempt.counting(policy).register(*item));
+            registers.any(|held| held.decided().is_none() && decisions.on((of, *item), held).is_none())
+        };
+        if let Some(items) = named(attempt.under_review().filter(is_undecided)) {
+            let what =
+                format!("gave different answers under one number for item {items}; a person must decide");
+            counts.differs(id, what);
         }
         for what in uncounted(&attempt) {
             counts.differs(id, what);
@@ -298,12 +306,18 @@ impl Draft<'_> {
     }
 }
 
+fn score_again(policy: LatePolicy) -> &'static str {
+    match policy {
+        LatePolicy::InTimeOnly => "was scored before all answers were in; score the sitting again",
+        LatePolicy::CountLate => {
+            "was scored before all answers were in; score the sitting again, counting late answers as before"
+        }
+    }
+}
+
 /// Answers that are kept and do not count by themselves, a sentence for each reason.
 fn uncounted(attempt: &MergedAttempt) -> impl Iterator<Item = String> {
     let aside = attempt.set_aside();
-    let disputed = named(attempt.under_review()).map(|items| {
-        format!("gave different answers under one number for item {items}; a person must decide")
-    });
     let after = named(aside.after)
         .map(|items| format!("answered item {items} after handing in; what was handed in counts"));
     let before = named(aside.before).map(|items| {
@@ -318,7 +332,7 @@ fn uncounted(attempt: &MergedAttempt) -> impl Iterator<Item = String> {
              that answer does not count, a person must look"
         )
     });
-    [disputed, after, before, overtaken].into_iter().flatten()
+    [after, before, overtaken].into_iter().flatten()
 }
 
 /// Items as a list; `None` where there are none.

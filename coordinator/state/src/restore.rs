@@ -85,6 +85,11 @@ impl State {
             .chain(registry.needs_pages.rows())
             .chain(registry.seen.rows())
             .chain(registry.web.rows())
+            .chain(self.scores.records.rows())
+            .chain(self.decisions.items.rows())
+            .chain(self.roster_history.snapshots.rows())
+            .chain(self.roster_history.numbers.rows())
+            .chain(self.roster_history.corrections.rows())
     }
 
     fn consent_rows(&self) -> impl Iterator<Item = (Vec<u8>, Vec<u8>)> {
@@ -132,6 +137,11 @@ impl State {
             Tag::Forks => self.ledger.forks.load(key, value),
             Tag::ScoreSets => self.scores.sets.load(key, value),
             Tag::Scores => self.scores.rows.load(key, value),
+            Tag::ScoreRecords => self.scores.records.load(key, value),
+            Tag::Decisions => self.decisions.items.load(key, value),
+            Tag::RosterSnapshots => self.roster_history.snapshots.load(key, value),
+            Tag::NumberHistories => self.roster_history.numbers.load(key, value),
+            Tag::CorrectedNames => self.roster_history.corrections.load(key, value),
             Tag::Alarms => self.alarms.load(key, value),
             Tag::Audit => self.audit.load(key, value),
             Tag::Evidence => self.evidence.keys.load(key, value),

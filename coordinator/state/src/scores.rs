@@ -15,7 +15,7 @@ use crate::{
         DECIMAL_BYTES_MAX, NAME_BYTES_MAX, SCORE_ITEMS_BYTES_MAX, SCORES_BYTES_PER_COMMAND_MAX,
         SCORES_PER_COMMAND_MAX, count_within, size, text,
     },
-    command::{ScoreRow, Stamped},
+    command::{ScoreRecord, ScoreRow, Stamped},
     effects::{Changes, Outcome},
     rejection::Rejection,
     row::RowKey,
@@ -94,6 +94,8 @@ pub struct ScoreSet {
 pub(crate) struct Scores {
     pub(crate) sets: Table<ScoreSetKey, ScoreSet>,
     pub(crate) rows: Table<(ScoreSetKey, CandidateId), ScoreRow>,
+    /// What each set was computed from. Sets from before level 5 have no record.
+    pub(crate) records: Table<ScoreSetKey, ScoreRecord>,
     /// How many rows each set has; follows from them.
     pub(crate) counts: BTreeMap<ScoreSetKey, u32>,
     /// Sittings whose rows are on the disk alone.
@@ -105,6 +107,7 @@ impl Scores {
         Self {
             sets: Table::new(Tag::ScoreSets),
             rows: Table::new(Tag::Scores),
+            records: Table::new(Tag::ScoreRecords),
             counts: BTreeMap::new(),
             resting: BTreeSet::new(),
         }
@@ -185,9 +188,20 @@ impl Scores {
         self.awake(key).get(&(key, candidate))
     }
 
+    /// Whether any candidate of a sitting was ever scored.
+    pub(crate) fn has_any(&self, sitting: SittingId) -> bool {
+        self.sets_of(sitting).any(|(key, _)| self.count(*key) > 0)
+    }
+
     /// All sets of a sitting, by key version.
     pub(crate) fn sets_of(&self, sitting: SittingId) -> impl Iterator<Item = (&ScoreSetKey, &ScoreSet)> {
-        self.sets.iter().filter(move |(key, _)| key.sitting == sitting)
+        let first = ScoreSetKey {
+            sitting,
+            key_version: KeyVersion(0),
+            policy: LatePolicy::InTimeOnly,
+        };
+        let sets = self.sets.range(first..);
+        sets.take_while(move |(key, _)| key.sitting == sitting)
     }
 
     /// The set that stands: the one finished last; of two at once, that of the newer key.

@@ -5,10 +5,12 @@ use crate::{
     attempt::Attempts,
     audit::AuditEntry,
     blobs::Blobs,
+    decisions::Decisions,
     evidence::Evidence,
     ledger::Ledger,
     marks::ManualMarks,
     registry::Registry,
+    roster_history::RosterHistory,
     row::Number,
     scores::Scores,
     table::{Table, Tag},
@@ -26,6 +28,8 @@ pub struct State {
     pub(crate) audit: Table<Number, AuditEntry>,
     pub(crate) evidence: Evidence,
     pub(crate) marks: ManualMarks,
+    pub(crate) decisions: Decisions,
+    pub(crate) roster_history: RosterHistory,
 }
 
 impl Default for State {
@@ -47,6 +51,8 @@ impl State {
             audit: Table::new(Tag::Audit),
             evidence: Evidence::new(),
             marks: ManualMarks::new(),
+            decisions: Decisions::new(),
+            roster_history: RosterHistory::new(),
         }
     }
 }

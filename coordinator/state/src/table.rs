@@ -63,10 +63,15 @@ pub(crate) enum Tag {
     NeedsPages = 44,
     Seen = 45,
     Web = 46,
+    ScoreRecords = 47,
+    Decisions = 48,
+    RosterSnapshots = 49,
+    NumberHistories = 50,
+    CorrectedNames = 51,
 }
 
 impl Tag {
-    const ALL: [Self; 46] = [
+    const ALL: [Self; 51] = [
         Self::Counters,
         Self::Cluster,
         Self::Districts,
@@ -113,6 +118,11 @@ impl Tag {
         Self::NeedsPages,
         Self::Seen,
         Self::Web,
+        Self::ScoreRecords,
+        Self::Decisions,
+        Self::RosterSnapshots,
+        Self::NumberHistories,
+        Self::CorrectedNames,
     ];
 
     /// The table that a row's first byte names.

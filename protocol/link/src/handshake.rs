@@ -5,14 +5,9 @@
 use quinn::crypto::rustls::HandshakeData;
 use rustls_pki_types::CertificateDer;
 
-/// The versions of the protocol between members that we speak, the newest first. Since 2 messages may be packed, frames may
-/// come as a chain, and coordinators may propose several entries at once. Since 3 the feed carries gates, check values and
-/// withdrawals, and nodes say why they are not ready. Since 4 coordinators show themselves on each link, and a node says which
-/// documents it holds. Since 5 the feed carries the tokens' former keys, a node may say that it is reached elsewhere, and coordinators
-/// know the commands that wait for the end of an upgrade. Since 6 the CA can be replaced, a node says what certificates it has, and
-/// the centre can have exams opened again. Since 7 the feed carries certificates for browsers, and nodes look at each other and hold
-/// drills. Since 8 nodes pass bundles on, and the feed says the centre's time.
+/// The versions of the protocol between members that we speak, the newest first. `docs/PROTOCOL.md` says what each one adds.
 pub const MEMBER_PROTOCOLS: &[&str] = &[
+    "pariksha/9",
     "pariksha/8",
     "pariksha/7",
     "pariksha/6",

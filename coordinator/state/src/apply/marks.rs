@@ -40,7 +40,7 @@ impl State {
         }
     }
 
-    fn known_item(&self, sitting: SittingId, item: ItemNo) -> Result<OfItem, Rejection> {
+    pub(super) fn known_item(&self, sitting: SittingId, item: ItemNo) -> Result<OfItem, Rejection> {
         let known = self.sitting(sitting).ok_or(Rejection::UnknownSitting(sitting))?;
         let paper = self.registry.known_paper(known.paper)?;
         if paper.outline.items.contains_key(&item) {

@@ -1,4 +1,9 @@
-//! Scores: only of sittings and by answer keys that there are.
+//! Scores and what else makes a result: only of sittings, items and answer keys that there are.
+
+use protocol::{
+    ids::{KeyVersion, SittingId},
+    merge::LatePolicy,
+};
 
 use crate::{
     command::{Command, Stamped},
@@ -9,38 +14,71 @@ use crate::{
 };
 
 impl State {
-    pub(super) fn record_scores(
+    pub(super) fn decide_results(
         &mut self,
         stamped: &Stamped,
         changes: &mut Changes,
     ) -> Result<Outcome, Rejection> {
-        let Command::RecordScores {
+        match &stamped.command {
+            Command::RecordScores {
+                sitting,
+                key_version,
+                policy,
+                scores,
+                last,
+            } => {
+                let set = self.known_set(*sitting, *key_version, *policy)?;
+                self.scores.record(set, scores, *last, stamped, changes)
+            }
+            Command::RecordScoreInputs {
+                sitting,
+                key_version,
+                policy,
+                record,
+            } => {
+                let set = self.known_set(*sitting, *key_version, *policy)?;
+                self.scores.records.put(changes, set, *record);
+                Ok(Outcome::Done)
+            }
+            Command::DecideReview {
+                attempt,
+                item,
+                decision,
+            } => {
+                self.known_item(attempt.sitting, *item)?;
+                let item = ((attempt.sitting, attempt.candidate), *item);
+                self.decisions.add(item, decision, stamped, changes)
+            }
+            Command::CorrectNames { sitting, names } => {
+                self.sitting(*sitting)
+                    .ok_or(Rejection::UnknownSitting(*sitting))?;
+                self.roster_history.correct(*sitting, names, changes)
+            }
+            // `decide` lists every command.
+            _ => Err(Rejection::Misrouted),
+        }
+    }
+
+    fn known_set(
+        &self,
+        sitting: SittingId,
+        key_version: KeyVersion,
+        policy: LatePolicy,
+    ) -> Result<ScoreSetKey, Rejection> {
+        let paper = self
+            .sitting(sitting)
+            .ok_or(Rejection::UnknownSitting(sitting))?
+            .paper;
+        if !self.registry.answer_keys.contains(&(paper, key_version)) {
+            return Err(Rejection::UnknownKey {
+                paper,
+                version: key_version,
+            });
+        }
+        Ok(ScoreSetKey {
             sitting,
             key_version,
             policy,
-            scores,
-            last,
-        } = &stamped.command
-        else {
-            return Err(Rejection::Misrouted);
-        };
-        let row = self
-            .registry
-            .sittings
-            .get(sitting)
-            .ok_or(Rejection::UnknownSitting(*sitting))?;
-        let paper = row.sitting.paper;
-        if !self.registry.answer_keys.contains(&(paper, *key_version)) {
-            return Err(Rejection::UnknownKey {
-                paper,
-                version: *key_version,
-            });
-        }
-        let key = ScoreSetKey {
-            sitting: *sitting,
-            key_version: *key_version,
-            policy: *policy,
-        };
-        self.scores.record(key, scores, *last, stamped, changes)
+        })
     }
 }

@@ -113,6 +113,61 @@ pub struct ScoreRow {
     pub items: Bytes,
 }
 
+/// What a sitting's scores depend on, beside the key and the policy that name their set. It is read without the attempts, and changes
+/// with anything that could change a score.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ScoreInputs {
+    /// A hash of how far each log goes that has records of the sitting.
+    pub logs: Hash,
+    /// How many entries the history of the sitting's marks has.
+    pub marks: u64,
+    /// A hash of the sitting's tolerances.
+    pub tolerances: Hash,
+    /// How many decisions were made on answers under review.
+    pub decisions: u64,
+}
+
+/// What a set of scores was computed from.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ScoreRecord {
+    /// The inputs as they were when the scoring began.
+    pub inputs: ScoreInputs,
+    /// A checksum of the rows that the scoring produced. It differs from the stored rows' if two scorings overlapped.
+    pub rows: Hash,
+    /// How many of the scored attempts were not handed in.
+    pub open: u32,
+}
+
+/// A person's decision on an answer under review.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct NewDecision {
+    /// The answers that the person saw: see [`crate::subject`].
+    pub subject: Hash,
+    /// What counts.
+    pub ruling: Ruling,
+    /// Why, in the person's words.
+    pub reason: String,
+}
+
+/// What counts for an answer under review.
+#[numbered]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Ruling {
+    /// Of several answers, the one at this index of the register's versions.
+    Answer(u8) = 0,
+    /// These marks, as decimal text, for an answer that the key cannot judge.
+    Marks(String) = 1,
+}
+
+/// How a candidate is named in the results of one sitting.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CorrectedName {
+    /// The name as it is shown.
+    pub name: String,
+    /// The roll number as it is shown; may be empty.
+    pub roll: String,
+}
+
 /// The cluster's keys for endorsements and exported logs.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct EvidenceKeys {

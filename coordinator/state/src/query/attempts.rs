@@ -1,26 +1,48 @@
 //! The merged attempts, sitting by sitting: all of them or none.
 
 use protocol::{
-    ids::{AttemptKey, CandidateId, SittingId},
-    merge::{LatePolicy, MergedAttempt},
+    ids::{AttemptKey, CandidateId, ItemNo, SittingId},
+    merge::{LatePolicy, MergedAttempt, Register},
 };
 
 use crate::{
     attempt::{OfSitting, PackedAttempt},
+    decisions::{Decisions, ReviewDecision},
     state::State,
 };
 
 /// The attempts of one sitting.
 #[derive(Debug, Clone, Copy)]
 pub struct SittingAttempts<'a> {
+    sitting: SittingId,
     held: Option<&'a OfSitting>,
+    decisions: &'a Decisions,
 }
 
 impl State {
     /// The attempts of a sitting; `None` while they rest on the disk.
     pub fn attempts_of(&self, sitting: SittingId) -> Option<SittingAttempts<'_>> {
-        let held = self.attempts.of(sitting);
-        (!self.attempts.rests(sitting)).then_some(SittingAttempts { held })
+        (!self.attempts.rests(sitting)).then_some(SittingAttempts {
+            sitting,
+            held: self.attempts.of(sitting),
+            decisions: &self.decisions,
+        })
+    }
+
+    /// The items of an attempt on which a person ever decided anything.
+    pub fn decided_items(&self, attempt: AttemptKey) -> impl Iterator<Item = ItemNo> {
+        self.decisions.items_of((attempt.sitting, attempt.candidate))
+    }
+
+    /// The decision that applies to the answers in an item's register.
+    pub fn decision(
+        &self,
+        attempt: AttemptKey,
+        item: ItemNo,
+        register: &Register,
+    ) -> Option<&ReviewDecision> {
+        self.decisions
+            .on(((attempt.sitting, attempt.candidate), item), register)
     }
 
     /// How far an attempt is: everything but its answers. Where the sitting rests, only what came since.
@@ -30,15 +52,21 @@ impl State {
 }
 
 impl<'a> SittingAttempts<'a> {
-    /// A candidate's.
+    /// Everybody who has an attempt, by number, whether the roster has them or not.
+    pub fn candidates(self) -> Vec<CandidateId> {
+        self.held.into_iter().flat_map(OfSitting::keys).copied().collect()
+    }
+
+    /// A candidate's attempt as the nodes' records say, without people's decisions.
     pub fn get(self, candidate: CandidateId) -> Option<MergedAttempt> {
         self.held?.get(&candidate).map(PackedAttempt::unpack)
     }
 
-    /// The same with what counts under a policy alone: what scoring asks for, at half the cost of the whole.
+    /// The same with what counts under a policy alone, and with people's decisions applied: what scoring asks for, at half the cost of the
+    /// whole.
     pub fn counting(self, candidate: CandidateId, policy: LatePolicy) -> Option<MergedAttempt> {
-        let attempt = self.held?.get(&candidate)?;
-        Some(attempt.unpack_under(policy))
+        let attempt = self.held?.get(&candidate)?.unpack_under(policy);
+        Some(self.decisions.resolve((self.sitting, candidate), attempt, policy))
     }
 
     /// The attempts of these candidates, with what counts under a policy alone.

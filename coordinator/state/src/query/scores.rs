@@ -2,10 +2,14 @@
 
 use std::ops::Bound;
 
-use protocol::ids::{CandidateId, SittingId};
+use protocol::{
+    hash::Hash,
+    ids::{CandidateId, ItemNo, SittingId},
+};
 
 use crate::{
-    command::ScoreRow,
+    command::{ScoreInputs, ScoreRecord, ScoreRow},
+    row::{RowKey as _, value_bytes},
     scores::{ScoreSet, ScoreSetKey},
     state::State,
 };
@@ -39,6 +43,29 @@ impl State {
             .awake(set)
             .range((Bound::Excluded((set, candidate)), last));
         rows.map(|(_, row)| row)
+    }
+
+    /// What a set was computed from; `None` for a set from before level 5.
+    pub fn score_record(&self, set: ScoreSetKey) -> Option<ScoreRecord> {
+        self.scores.records.get(&set).copied()
+    }
+
+    /// What a scoring of the sitting would be computed from now. The sitting may rest.
+    pub fn score_inputs(&self, sitting: SittingId) -> ScoreInputs {
+        let mut logs = Vec::new();
+        for (log, folded) in &self.ledger.folded {
+            if folded.sittings().any(|held| held == sitting) {
+                (*log, folded.last()).write(&mut logs);
+            }
+        }
+        let items = (sitting, ItemNo(0))..=(sitting, ItemNo(u16::MAX));
+        let tolerances: Vec<_> = self.marks.tolerances.range(items).collect();
+        ScoreInputs {
+            logs: Hash::blake3(&logs),
+            marks: self.marks.entries(sitting),
+            tolerances: Hash::blake3(&value_bytes(&tolerances)),
+            decisions: self.decisions.count(sitting),
+        }
     }
 
     /// How many candidates have a score in a set.

@@ -1,7 +1,9 @@
 //! Bytes of what the centre stores and coordinators send each other. Those above a line `// Since then` were written by the
 //! program of commit 13700c9.
 
+mod acts;
 mod answers;
 mod commands;
+mod level_five;
 mod rows;
 mod samples;

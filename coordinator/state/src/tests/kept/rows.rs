@@ -2,10 +2,13 @@
 
 use std::collections::BTreeSet;
 
-use protocol::{codec::kept::bytes, hash::Hash, time::Instant};
+use protocol::{codec::kept::bytes, hash::Hash, roster::Candidate, time::Instant};
 
-use super::commands::{SINCE, commands};
-use crate::{Stamped, State, table::Tag};
+use super::{
+    commands::{SINCE, commands},
+    samples::candidate,
+};
+use crate::{Command, Stamped, State, table::Tag};
 
 type Row = (Vec<u8>, Vec<u8>);
 
@@ -19,6 +22,22 @@ fn apply(state: &mut State, is_wanted: impl Fn(u8) -> bool) {
         };
         let outcome = state.apply(&stamped).outcome;
         assert!(outcome.is_ok(), "{text}: {outcome:?}");
+    }
+}
+
+/// The roster's history is written only from level 5 on.
+fn rename_at_level_five(state: &mut State) {
+    let candidates = vec![Candidate {
+        name: "Other".into(),
+        ..candidate(1)
+    }];
+    for command in [Command::FinishUpgrade { level: 5 }, Command::Enrol { candidates }] {
+        let stamped = Stamped {
+            at: Instant(100),
+            by: "ops".into(),
+            command,
+        };
+        assert!(state.apply(&stamped).outcome.is_ok());
     }
 }
 
@@ -43,6 +62,8 @@ fn the_commands_of_then_leave_the_rows_of_then() {
     let rows: BTreeSet<Row> = state.rows().collect();
     assert_eq!(Hash::blake3(&all).to_string(), ALL_ROWS, "{rows:x?}");
     apply(&mut state, |number| number >= SINCE);
+    let rows: BTreeSet<Row> = rows.into_iter().chain(state.rows()).collect();
+    rename_at_level_five(&mut state);
     let rows: BTreeSet<Row> = rows.into_iter().chain(state.rows()).collect();
     for (key, value) in kept() {
         let of_table: Vec<&Row> = rows.iter().filter(|(other, _)| other[0] == key[0]).collect();
@@ -121,4 +142,9 @@ const ROWS: &[&str] = &[
     "2c000100000000, 012a",
     "2d 00x7 07, 01",
     "2e00000001, 01017801782b",
+    "2f00000001000201, 01 01x32 02 03x32 04 05x32 06",
+    "3000000001000000010001, 0101 07x32 00010178036f707376",
+    "3100000001, 0101",
+    "3200000001, 010001010b43616e646964617465203100010141",
+    "330000000100000001, 01014e0152",
 ];

@@ -1,0 +1,197 @@
+//! The roster as it was for sittings that are past, so that a result keeps the person whom it was made for when a later roster gives the
+//! number to somebody else.
+//!
+//! Copy on write: the first roster change after a sitting has closed or was scored gives that sitting the next [`Generation`]. From then
+//! on, each candidate's registration is saved before it is overwritten, once a generation. A sitting without a generation reads the
+//! current roster.
+
+use protocol::{
+    ids::{CandidateId, DistrictId, SittingId},
+    limits::ROSTER_PAGE_MAX,
+    roster::Candidate,
+};
+use serde::{Deserialize, Serialize};
+
+use crate::{
+    bounds::{
+        CORRECTED_NAMES_MAX, FORMER_REGISTRATIONS_MAX, NAME_BYTES_MAX, TITLE_BYTES_MAX, count_within,
+        optional_text, room, text,
+    },
+    command::CorrectedName,
+    effects::{Changes, Outcome},
+    rejection::Rejection,
+    table::{Table, Tag},
+};
+
+/// Numbers the snapshots of the roster from 1.
+type Generation = u32;
+
+/// Who has a candidate number for one sitting.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Person<'a> {
+    /// The name as it is shown.
+    pub name: &'a str,
+    /// The roll number as it is shown; may be empty.
+    pub roll: &'a str,
+    /// The district in which they were registered.
+    pub district: DistrictId,
+    /// The batch in which they were registered; may be empty.
+    pub batch: &'a str,
+}
+
+/// A stored [`Person`].
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Registration {
+    name: String,
+    roll: String,
+    district: DistrictId,
+    batch: String,
+}
+
+/// What is saved of one candidate number.
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+pub(crate) struct NumberHistory {
+    /// The newest snapshot that does not have the number; 0 if all have it.
+    enrolled_after: Generation,
+    /// Overwritten registrations, oldest first, each with the newest snapshot that has it.
+    former: Vec<(Generation, Registration)>,
+}
+
+/// A roster entry that a command changes, with what it held before; `None` for a new number.
+pub(crate) type Overwritten = (CandidateId, Option<Registration>);
+
+/// The snapshots of the roster, and the corrections made to them.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct RosterHistory {
+    pub(crate) snapshots: Table<SittingId, Generation>,
+    pub(crate) numbers: Table<CandidateId, NumberHistory>,
+    pub(crate) corrections: Table<(SittingId, CandidateId), CorrectedName>,
+}
+
+impl<'a> From<&'a Candidate> for Person<'a> {
+    fn from(candidate: &'a Candidate) -> Self {
+        Self {
+            name: &candidate.name,
+            roll: &candidate.roll,
+            district: candidate.district,
+            batch: &candidate.batch,
+        }
+    }
+}
+
+impl From<Person<'_>> for Registration {
+    fn from(person: Person<'_>) -> Self {
+        Self {
+            name: person.name.to_owned(),
+            roll: person.roll.to_owned(),
+            district: person.district,
+            batch: person.batch.to_owned(),
+        }
+    }
+}
+
+impl Registration {
+    fn person(&self) -> Person<'_> {
+        Person {
+            name: &self.name,
+            roll: &self.roll,
+            district: self.district,
+            batch: &self.batch,
+        }
+    }
+}
+
+impl RosterHistory {
+    pub(crate) fn new() -> Self {
+        Self {
+            snapshots: Table::new(Tag::RosterSnapshots),
+            numbers: Table::new(Tag::NumberHistories),
+            corrections: Table::new(Tag::CorrectedNames),
+        }
+    }
+
+    /// Refuses a change for which [`Self::save`] would have no room.
+    pub(crate) fn check_room(&self, overwritten: &[Overwritten]) -> Result<(), Rejection> {
+        overwritten.iter().try_for_each(|(id, _)| {
+            let saved = self.numbers.get(id).map_or(0, |history| history.former.len());
+            room(
+                "former registrations of one number",
+                saved,
+                FORMER_REGISTRATIONS_MAX,
+            )
+        })
+    }
+
+    /// Saves what a roster change overwrote, for the sittings that are `past`.
+    pub(crate) fn save(&mut self, past: &[SittingId], overwritten: Vec<Overwritten>, changes: &mut Changes) {
+        if overwritten.is_empty() {
+            return;
+        }
+        let newest = self.snapshots.values().copied().max().unwrap_or_default();
+        let mut generation = newest;
+        for sitting in past {
+            if !self.snapshots.contains(sitting) {
+                generation = newest + 1;
+                self.snapshots.put(changes, *sitting, generation);
+            }
+        }
+        if generation == 0 {
+            return;
+        }
+        for (id, before) in overwritten {
+            let mut history = self.numbers.get(&id).cloned().unwrap_or_default();
+            match before {
+                None => history.enrolled_after = generation,
+                Some(_)
+                    if history
+                        .former
+                        .last()
+                        .is_some_and(|(saved, _)| *saved == generation) =>
+                {
+                    continue;
+                }
+                Some(before) => history.former.push((generation, before)),
+            }
+            self.numbers.put(changes, id, history);
+        }
+    }
+
+    /// Who had the number for a sitting. For a number that was enrolled later, who had it first.
+    pub(crate) fn person<'a>(&'a self, sitting: SittingId, current: &'a Candidate) -> Person<'a> {
+        let saved = self.snapshots.get(&sitting).and_then(|snapshot| {
+            let former = &self.numbers.get(&current.id)?.former;
+            former.iter().find(|(generation, _)| generation >= snapshot)
+        });
+        let person = saved.map_or_else(|| current.into(), |(_, saved)| saved.person());
+        match self.corrections.get(&(sitting, current.id)) {
+            Some(CorrectedName { name, roll }) => Person { name, roll, ..person },
+            None => person,
+        }
+    }
+
+    /// Whether a number came into the roster only after the sitting was past.
+    pub(crate) fn is_later(&self, sitting: SittingId, id: CandidateId) -> bool {
+        let both = self.snapshots.get(&sitting).zip(self.numbers.get(&id));
+        both.is_some_and(|(snapshot, history)| history.enrolled_after >= *snapshot)
+    }
+
+    /// Takes all corrections or none. The caller has checked that the sitting exists.
+    pub(crate) fn correct(
+        &mut self,
+        sitting: SittingId,
+        names: &[(CandidateId, CorrectedName)],
+        changes: &mut Changes,
+    ) -> Result<Outcome, Rejection> {
+        count_within("names in one command", names.len(), ROSTER_PAGE_MAX)?;
+        let all = self.corrections.len() + names.len();
+        count_within("corrected names", all, CORRECTED_NAMES_MAX)?;
+        for (_, corrected) in names {
+            text("a candidate's name", &corrected.name, TITLE_BYTES_MAX)?;
+            optional_text("a roll number", &corrected.roll, NAME_BYTES_MAX)?;
+        }
+        for (id, corrected) in names {
+            self.corrections.put(changes, (sitting, *id), corrected.clone());
+        }
+        Ok(Outcome::Done)
+    }
+}

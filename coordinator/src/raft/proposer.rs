@@ -343,6 +343,7 @@ fn is_repeatable(command: &Command) -> bool {
         | Command::SetEvidenceKeys(_)
         | Command::NoteHead(_)
         | Command::AssignMarks { .. }
+        | Command::WithdrawMarks { .. }
         | Command::SetTolerance { .. } => true,
         Command::AddDistrict { .. }
         | Command::MakeJoin { .. }

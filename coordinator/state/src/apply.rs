@@ -88,7 +88,9 @@ impl State {
             | Command::CorrectNames { .. } => self.decide_results(stamped, changes),
             Command::SetEvidenceKeys(keys) => self.evidence.set_keys(keys, changes),
             Command::NoteHead(signed) => Ok(self.note_head(signed, stamped.at, changes)),
-            Command::AssignMarks { .. } | Command::SetTolerance { .. } => self.decide_marks(stamped, changes),
+            Command::AssignMarks { .. } | Command::WithdrawMarks { .. } | Command::SetTolerance { .. } => {
+                self.decide_marks(stamped, changes)
+            }
             Command::Decide { act, officer } => {
                 self.registry.decide(act, officer.as_deref(), stamped.at, changes)
             }

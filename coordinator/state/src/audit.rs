@@ -54,6 +54,7 @@ pub(crate) fn is_audited(command: &Command) -> bool {
         | Command::RemoveCoordinator { .. }
         | Command::SetEvidenceKeys(_)
         | Command::AssignMarks { .. }
+        | Command::WithdrawMarks { .. }
         | Command::SetTolerance { .. }
         | Command::DecideReview { .. }
         | Command::CorrectNames { .. }

@@ -57,8 +57,10 @@ pub const SCORE_ITEMS_BYTES_MAX: usize = 16 * 1024;
 pub const SCORES_BYTES_PER_COMMAND_MAX: usize = 512 * 1024;
 /// Marks of one command.
 pub const MARKS_PER_COMMAND_MAX: usize = 500;
-/// Marks that one script was ever given, changes of mind included.
+/// Marks of one script that are not withdrawn, changes of mind included.
 pub const MARKS_PER_SCRIPT_MAX: usize = 32;
+/// Withdrawn marks of one script: a full history can be withdrawn twice.
+pub const WITHDRAWN_PER_SCRIPT_MAX: usize = 2 * MARKS_PER_SCRIPT_MAX;
 /// Scripts with marks, of all sittings: some 250 bytes each with two marks.
 pub const MARKED_SCRIPTS_MAX: usize = 1_000_000;
 /// Answers on which a person decided, of all sittings. A sitting of 40,000 has a handful.

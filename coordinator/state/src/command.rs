@@ -31,7 +31,10 @@ pub use self::content::{
     CorrectedName, EvidenceKeys, NewDecision, NewMark, NewNewcomer, NewSitting, Ruling, ScoreInputs,
     ScoreRecord, ScoreRow,
 };
-use crate::{act::Act, script::MarkerRole};
+use crate::{
+    act::Act,
+    script::{MarkerRole, ScriptId},
+};
 
 /// A command with the leader's time and who asked for it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -197,7 +200,7 @@ pub enum Command {
         sitting: SittingId,
         /// Of which item.
         item: ItemNo,
-        /// Marks, decimal.
+        /// Written like [`crate::GivenMark::marks`].
         tolerance: String,
     } = 17,
     /// Something that two officers decide together, where there are officers; the proposer has checked the token. Answered
@@ -420,6 +423,19 @@ pub enum Command {
         /// At most [`protocol::limits::ROSTER_PAGE_MAX`].
         names: Vec<(CandidateId, CorrectedName)>,
     } = 46,
+    /// Marks that were imported by mistake count no more. Answered by [`crate::Outcome::MarksWithdrawn`].
+    WithdrawMarks {
+        /// The sitting that has the scripts.
+        sitting: SittingId,
+        /// The item that they answer.
+        item: ItemNo,
+        /// The name under which the marks stand.
+        marker: String,
+        /// Why, in the operator's words.
+        reason: String,
+        /// Each mark by its script and the time it was given; at most [`crate::bounds::MARKS_PER_COMMAND_MAX`].
+        marks: Vec<(ScriptId, Instant)>,
+    } = 47,
 }
 
 impl Command {
@@ -446,6 +462,7 @@ impl Command {
             Self::SetEvidenceKeys(_) => "set evidence keys",
             Self::NoteHead(_) => "note head",
             Self::AssignMarks { .. } => "assign marks",
+            Self::WithdrawMarks { .. } => "withdraw marks",
             Self::SetTolerance { .. } => "set tolerance",
             Self::Decide { act, .. } => act.name(),
             Self::SetCheck(_) => "set check value",

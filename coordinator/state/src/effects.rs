@@ -91,6 +91,15 @@ pub enum Outcome {
     } = 11,
     /// What came of an approval.
     Decided(Decision) = 12,
+    /// How many marks count no more.
+    MarksWithdrawn {
+        /// The name under which they stood, for the audit.
+        marker: String,
+        /// The marks under that name.
+        withdrawn: u32,
+        /// Scripts that lost their moderator's mark with them.
+        moderations: u32,
+    } = 13,
 }
 
 /// How one log's frames were taken.

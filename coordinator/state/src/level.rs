@@ -22,7 +22,11 @@ impl State {
 impl Command {
     /// The command as coordinators of this level know it. `None` where they have no words for it.
     pub fn at_level(self, level: u16) -> Option<Self> {
-        if let Self::RecordScoreInputs { .. } | Self::DecideReview { .. } | Self::CorrectNames { .. } = self {
+        if let Self::RecordScoreInputs { .. }
+        | Self::DecideReview { .. }
+        | Self::CorrectNames { .. }
+        | Self::WithdrawMarks { .. } = self
+        {
             return (level >= 5).then_some(self);
         }
         if level < 4 && PrivateAddresses::of(&self) == PrivateAddresses::Shared {

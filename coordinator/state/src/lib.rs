@@ -61,7 +61,7 @@ pub use fill::Fill;
 pub use incidents::Incident;
 pub use ledger::{Fork, RefoldError, Rested};
 pub use level::LEVEL;
-pub use marks::{GivenMark, MARKERS, ScriptMarks, Tolerance};
+pub use marks::{GivenMark, MARKERS, ScriptMarks, Tolerance, WithdrawnMark};
 pub use pack::{pack_of, set_of};
 pub use query::{LogCounts, SittingAttempts};
 pub use reconcile::{Difference, DistrictReconciliation, Reconciliation};

@@ -1,10 +1,12 @@
 //! Marks that people give to responses that no rule can judge: who gave what to which script and when. Two markers a
 //! script, blind of each other, and a moderator where they differ. Decimals are text; whether two marks differ by more
 //! than the tolerance is decided where they are read (`content::manual`), never here. Nothing is overwritten: a change of
-//! mind is one more entry.
+//! mind is one more entry, and a withdrawn mark moves to a table of its own.
 //!
 //! A script is named by [`ScriptId`], which the caller makes from the candidate and the very response: marks never apply
 //! to a response that was not read. Who the candidate is stands nowhere here.
+
+use std::collections::BTreeMap;
 
 use protocol::{
     ids::{ItemNo, SittingId},
@@ -15,7 +17,7 @@ use serde::{Deserialize, Serialize};
 use crate::{
     bounds::{
         DECIMAL_BYTES_MAX, MARKED_SCRIPTS_MAX, MARKS_PER_COMMAND_MAX, MARKS_PER_SCRIPT_MAX, NAME_BYTES_MAX,
-        count_within, room, text,
+        REASON_BYTES_MAX, WITHDRAWN_PER_SCRIPT_MAX, count_within, room, text,
     },
     command::{NewMark, Stamped},
     effects::{Changes, Outcome},
@@ -34,13 +36,24 @@ pub struct GivenMark {
     pub marker: String,
     /// As what.
     pub role: MarkerRole,
-    /// Marks, decimal.
+    /// The marks and the worth that they are out of, `3/10`; only `3` if stored below command level 5.
     pub marks: String,
     /// When.
     pub at: Instant,
 }
 
-/// All marks that a script was ever given, in their order.
+/// A mark that counts no more.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct WithdrawnMark {
+    /// The mark as it was given.
+    pub given: GivenMark,
+    /// When it was withdrawn.
+    pub at: Instant,
+    /// Why, in the operator's words.
+    pub reason: String,
+}
+
+/// All marks that a script was given and that are not withdrawn, in their order.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct ScriptMarks {
     /// They.
@@ -50,7 +63,7 @@ pub struct ScriptMarks {
 /// How far two markers may differ for an item.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Tolerance {
-    /// Marks, decimal.
+    /// Written like [`GivenMark::marks`].
     pub marks: String,
 }
 
@@ -89,6 +102,19 @@ impl ScriptMarks {
             .is_none_or(|held| held.marks != new.marks)
     }
 
+    /// Takes out the marks that this person gave at these times, and returns them.
+    fn take_out(&mut self, marker: &str, times: &[Instant]) -> Vec<GivenMark> {
+        let is_named = |given: &mut GivenMark| given.marker == marker && times.contains(&given.at);
+        self.given.extract_if(.., is_named).collect()
+    }
+
+    /// A moderator decides between two markers. Without them the decision has no basis, and would keep a new marker out.
+    fn take_out_baseless_moderations(&mut self) -> Vec<GivenMark> {
+        let is_baseless = self.markers().len() < MARKERS;
+        let is_named = |given: &mut GivenMark| is_baseless && given.role == MarkerRole::Moderator;
+        self.given.extract_if(.., is_named).collect()
+    }
+
     /// Whether this person may give marks to this script now.
     pub fn admits(&self, script: ScriptId, marker: &str, role: MarkerRole) -> Result<(), Rejection> {
         let named = || marker.to_owned();
@@ -120,6 +146,8 @@ pub(crate) type OfItem = (SittingId, ItemNo);
 pub(crate) struct ManualMarks {
     pub(crate) scripts: Table<(OfItem, ScriptId), ScriptMarks>,
     pub(crate) tolerances: Table<OfItem, Tolerance>,
+    /// A script that has a row here keeps its row in `scripts`, even if that is empty.
+    pub(crate) withdrawn: Table<(OfItem, ScriptId), Vec<WithdrawnMark>>,
 }
 
 impl ManualMarks {
@@ -127,6 +155,7 @@ impl ManualMarks {
         Self {
             scripts: Table::new(Tag::Marks),
             tolerances: Table::new(Tag::Tolerances),
+            withdrawn: Table::new(Tag::WithdrawnMarks),
         }
     }
 
@@ -173,6 +202,57 @@ impl ManualMarks {
         })
     }
 
+    /// Withdraws all of these marks or none. Those that are not there are passed over, so the command can be repeated.
+    pub(crate) fn withdraw(
+        &mut self,
+        of: OfItem,
+        (marker, reason): (&str, &str),
+        marks: &[(ScriptId, Instant)],
+        at: Instant,
+        changes: &mut Changes,
+    ) -> Result<Outcome, Rejection> {
+        text("the marker's name", marker, NAME_BYTES_MAX)?;
+        text("the reason", reason, REASON_BYTES_MAX)?;
+        count_within("marks in one command", marks.len(), MARKS_PER_COMMAND_MAX)?;
+        let mut by_script: BTreeMap<ScriptId, Vec<Instant>> = BTreeMap::new();
+        for (script, given_at) in marks {
+            by_script.entry(*script).or_default().push(*given_at);
+        }
+        let (mut withdrawn, mut moderations, mut rows) = (0, 0, Vec::new());
+        for (script, times) in by_script {
+            let key = (of, script);
+            let mut row = self.scripts.get(&key).cloned().unwrap_or_default();
+            let own = row.take_out(marker, &times);
+            if own.is_empty() {
+                continue;
+            }
+            let baseless = row.take_out_baseless_moderations();
+            withdrawn += own.len() as u32;
+            moderations += u32::from(!baseless.is_empty());
+            let mut history = self.withdrawn.get(&key).cloned().unwrap_or_default();
+            history.extend(own.into_iter().chain(baseless).map(|given| WithdrawnMark {
+                given,
+                at,
+                reason: reason.to_owned(),
+            }));
+            count_within(
+                "withdrawn marks of one script",
+                history.len(),
+                WITHDRAWN_PER_SCRIPT_MAX,
+            )?;
+            rows.push((key, row, history));
+        }
+        for (key, row, history) in rows {
+            self.scripts.put(changes, key, row);
+            self.withdrawn.put(changes, key, history);
+        }
+        Ok(Outcome::MarksWithdrawn {
+            marker: marker.to_owned(),
+            withdrawn,
+            moderations,
+        })
+    }
+
     pub(crate) fn tolerate(
         &mut self,
         of: OfItem,
@@ -190,8 +270,10 @@ impl ManualMarks {
     pub(crate) fn entries(&self, sitting: SittingId) -> u64 {
         let first = ((sitting, ItemNo(0)), ScriptId(0));
         let last = ((sitting, ItemNo(u16::MAX)), ScriptId(u64::MAX));
-        let scripts = self.scripts.range(first..=last);
-        scripts.map(|(_, row)| row.given.len() as u64).sum()
+        let given = self.scripts.range(first..=last).map(|(_, row)| row.given.len());
+        // A withdrawn mark is two entries: it was given, and it was withdrawn.
+        let withdrawn = self.withdrawn.range(first..=last).map(|(_, row)| 2 * row.len());
+        given.chain(withdrawn).sum::<usize>() as u64
     }
 
     /// The marked scripts of an item.

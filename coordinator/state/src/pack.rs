@@ -39,6 +39,7 @@ pub fn pack_of(key: &[u8]) -> Option<Vec<u8>> {
         | Tag::Evidence
         | Tag::Heads
         | Tag::Marks
+        | Tag::WithdrawnMarks
         | Tag::Tolerances
         | Tag::Officers
         | Tag::Approvals

@@ -90,6 +90,7 @@ impl State {
             .chain(self.roster_history.snapshots.rows())
             .chain(self.roster_history.numbers.rows())
             .chain(self.roster_history.corrections.rows())
+            .chain(self.marks.withdrawn.rows())
     }
 
     fn consent_rows(&self) -> impl Iterator<Item = (Vec<u8>, Vec<u8>)> {
@@ -147,6 +148,7 @@ impl State {
             Tag::Evidence => self.evidence.keys.load(key, value),
             Tag::Heads => self.evidence.heads.load(key, value),
             Tag::Marks => self.marks.scripts.load(key, value),
+            Tag::WithdrawnMarks => self.marks.withdrawn.load(key, value),
             Tag::Tolerances => self.marks.tolerances.load(key, value),
             Tag::Officers => registry.consent.officers.load(key, value),
             Tag::Approvals => registry.consent.approvals.load(key, value),

@@ -68,10 +68,11 @@ pub(crate) enum Tag {
     RosterSnapshots = 49,
     NumberHistories = 50,
     CorrectedNames = 51,
+    WithdrawnMarks = 52,
 }
 
 impl Tag {
-    const ALL: [Self; 51] = [
+    const ALL: [Self; 52] = [
         Self::Counters,
         Self::Cluster,
         Self::Districts,
@@ -123,6 +124,7 @@ impl Tag {
         Self::RosterSnapshots,
         Self::NumberHistories,
         Self::CorrectedNames,
+        Self::WithdrawnMarks,
     ];
 
     /// The table that a row's first byte names.

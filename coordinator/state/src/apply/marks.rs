@@ -27,6 +27,17 @@ impl State {
                 let of = self.known_item(*sitting, *item)?;
                 self.marks.assign(of, (marker, *role), marks, stamped, changes)
             }
+            Command::WithdrawMarks {
+                sitting,
+                item,
+                marker,
+                reason,
+                marks,
+            } => {
+                let of = self.known_item(*sitting, *item)?;
+                self.marks
+                    .withdraw(of, (marker, reason), marks, stamped.at, changes)
+            }
             Command::SetTolerance {
                 sitting,
                 item,

@@ -86,7 +86,7 @@ impl NewSitting {
 pub struct NewMark {
     /// For which.
     pub script: ScriptId,
-    /// Marks, decimal.
+    /// Written like [`crate::GivenMark::marks`].
     pub marks: String,
 }
 

@@ -2,12 +2,22 @@
 
 use protocol::ids::{ItemNo, SittingId};
 
-use crate::{marks::ScriptMarks, script::ScriptId, state::State};
+use crate::{
+    marks::{ScriptMarks, WithdrawnMark},
+    script::ScriptId,
+    state::State,
+};
 
 impl State {
     /// The marks of a script; `None` before the first.
     pub fn script_marks(&self, sitting: SittingId, item: ItemNo, script: ScriptId) -> Option<&ScriptMarks> {
         self.marks.scripts.get(&((sitting, item), script))
+    }
+
+    /// The marks of a script that count no more, in the order of their withdrawal.
+    pub fn withdrawn_marks(&self, sitting: SittingId, item: ItemNo, script: ScriptId) -> &[WithdrawnMark] {
+        let held = self.marks.withdrawn.get(&((sitting, item), script));
+        held.map_or(&[], Vec::as_slice)
     }
 
     /// The marked scripts of an item, by id.
@@ -32,7 +42,7 @@ impl State {
         rows.map(|(((_, item), script), row)| (*item, *script, row))
     }
 
-    /// How far two markers may differ for an item, decimal; `None` when it was never said.
+    /// How far two markers may differ for an item, as it is stored; `None` when it was never said.
     pub fn tolerance(&self, sitting: SittingId, item: ItemNo) -> Option<&str> {
         let held = self.marks.tolerances.get(&(sitting, item))?;
         Some(&held.marks)

@@ -5,7 +5,7 @@ use protocol::ids::{ItemNo, SittingId};
 use super::{SITTING, World};
 use crate::{
     Command, MarkerRole, NewMark, Outcome, Rejection, ScriptId, State,
-    bounds::{MARKS_PER_COMMAND_MAX, MARKS_PER_SCRIPT_MAX},
+    bounds::{MARKS_PER_COMMAND_MAX, MARKS_PER_SCRIPT_MAX, WITHDRAWN_PER_SCRIPT_MAX},
 };
 
 const ITEM: ItemNo = ItemNo(2);
@@ -149,6 +149,78 @@ fn marks_need_a_sitting_that_has_the_item_and_survive_a_restart() {
     assert_eq!(restored, world.state);
     assert_eq!(restored.tolerance(SITTING, ITEM), Some("0.5"));
     assert_eq!(restored.marked_scripts(SITTING, ITEM).count(), 1);
+}
+
+/// Withdraws the latest mark under this name.
+fn withdrawal(state: &State, marker: &str, reason: &str) -> Command {
+    let given = state
+        .script_marks(SITTING, ITEM, SCRIPT)
+        .into_iter()
+        .flat_map(|row| &row.given);
+    let latest = given.rev().find(|given| given.marker == marker);
+    Command::WithdrawMarks {
+        sitting: SITTING,
+        item: ITEM,
+        marker: marker.into(),
+        reason: reason.into(),
+        marks: latest.map(|given| (SCRIPT, given.at)).into_iter().collect(),
+    }
+}
+
+#[test]
+fn a_withdrawn_mark_frees_its_place_takes_the_moderation_with_it_and_stays_in_the_history() {
+    let mut world = World::ready();
+    for command in [one("A", "3"), one("B", "5"), moderated("M", "4")] {
+        world.apply(command);
+    }
+    let before = world.state.score_inputs(SITTING).marks;
+    let command = withdrawal(&world.state, "B", "the wrong file");
+    assert_eq!(command.clone().at_level(4), None);
+    let outcome = |count| Outcome::MarksWithdrawn {
+        marker: "B".into(),
+        withdrawn: count,
+        moderations: count,
+    };
+    assert_eq!(world.apply(command.clone()), outcome(1));
+    assert_eq!(world.state.audit().last().unwrap().what, "withdraw marks");
+    assert!(
+        world.state.score_inputs(SITTING).marks > before,
+        "scores are out of date"
+    );
+    assert_eq!(world.apply(command), outcome(0), "twice is the same as once");
+    world.apply(one("C", "3"));
+    let markers = vec![("A".into(), "3".into()), ("C".into(), "3".into())];
+    assert_eq!(said(&world.state), (markers, None));
+    let restored = State::restore(world.disk.clone()).unwrap();
+    assert_eq!(restored, world.state);
+    let history = restored.withdrawn_marks(SITTING, ITEM, SCRIPT).iter();
+    let history: Vec<(&str, &str)> = history.map(|one| (&*one.given.marker, &*one.reason)).collect();
+    assert_eq!(history, [("B", "the wrong file"), ("M", "the wrong file")]);
+}
+
+#[test]
+fn withdrawing_a_change_of_mind_brings_the_earlier_mark_back_and_leaves_the_moderation() {
+    let mut world = World::ready();
+    for command in [one("A", "3"), one("B", "5"), one("B", "9"), moderated("M", "4")] {
+        world.apply(command);
+    }
+    world.apply(withdrawal(&world.state, "B", "the wrong file"));
+    let markers = vec![("A".into(), "3".into()), ("B".into(), "5".into())];
+    assert_eq!(said(&world.state), (markers, Some("4".into())));
+}
+
+#[test]
+fn a_withdrawal_needs_a_reason_and_its_history_is_bounded() {
+    let mut world = World::ready();
+    world.apply(one("A", "3"));
+    let refusal = world.refused(withdrawal(&world.state, "A", " "));
+    assert!(matches!(refusal, Rejection::Empty { .. }));
+    for _ in 0..WITHDRAWN_PER_SCRIPT_MAX {
+        world.apply(withdrawal(&world.state, "A", "again"));
+        world.apply(one("A", "3"));
+    }
+    let refusal = world.refused(withdrawal(&world.state, "A", "again"));
+    assert!(matches!(refusal, Rejection::TooMany { .. }));
 }
 
 #[test]

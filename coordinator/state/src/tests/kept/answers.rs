@@ -80,6 +80,15 @@ fn outcomes() {
             },
         ),
         ("0c0101780441736861", Outcome::Decided(waits.clone())),
+        // Since then
+        (
+            "0d01410201",
+            Outcome::MarksWithdrawn {
+                marker: "A".into(),
+                withdrawn: 2,
+                moderations: 1,
+            },
+        ),
     ]);
     check_variants(&[
         ("000178", Decision::Done { what: "x".into() }),

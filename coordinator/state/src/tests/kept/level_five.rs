@@ -4,10 +4,11 @@ use protocol::{
     hash::Hash,
     ids::{AttemptKey, CandidateId, KeyVersion},
     merge::LatePolicy,
+    time::Instant,
 };
 
 use super::samples::{ITEM, SITTING};
-use crate::{Command, CorrectedName, NewDecision, Ruling, ScoreInputs, ScoreRecord};
+use crate::{Command, CorrectedName, NewDecision, Ruling, ScoreInputs, ScoreRecord, ScriptId};
 
 pub(super) fn commands() -> Vec<(&'static str, Command)> {
     let inputs = ScoreInputs {
@@ -54,6 +55,16 @@ pub(super) fn commands() -> Vec<(&'static str, Command)> {
             Command::CorrectNames {
                 sitting: SITTING,
                 names: vec![(CandidateId(1), name)],
+            },
+        ),
+        (
+            "2f01010141017801ab2c",
+            Command::WithdrawMarks {
+                sitting: SITTING,
+                item: ITEM,
+                marker: "A".into(),
+                reason: "x".into(),
+                marks: vec![(ScriptId(0xab), Instant(22))],
             },
         ),
     ]

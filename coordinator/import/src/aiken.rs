@@ -4,8 +4,10 @@
 
 use super::{
     draft::{Draft, DraftOption, Fraction, Interaction, Markup, Passage, Passages},
-    drafts::{Drafts, Reason, Refusal, refused_question},
+    drafts::{DRAFTS_MAX, Drafts, Reason, Refusal, refused_file, refused_question},
     fault::excerpt,
+    gift, numbering,
+    raw_text::Topic,
     text_file,
 };
 
@@ -60,24 +62,93 @@ struct Reading<'a> {
 /// Reads a file; its texts are in this language.
 pub fn read(bytes: &[u8], language: &str) -> Result<Drafts, Refusal> {
     let text = text_file::text(bytes)?;
+    let blocks = blocks(&text)?;
+    let stems: Vec<String> = blocks
+        .iter()
+        .map(|block| Reading::of(&block.lines).stem.join("\n"))
+        .collect();
+    let are_numbered = numbering::are_numbered(stems.iter().map(String::as_str));
     let mut drafts = Drafts::default();
-    let mut lines: Vec<(u64, &str)> = Vec::new();
-    for (number, line) in (1..).zip(text.lines()) {
-        let line = line.trim();
-        if let Some(answer) = answer_in(line) {
+    for ((place, block), stem) in (1..).zip(&blocks).zip(&stems) {
+        let stem = if are_numbered || numbering::number_of(stem) == Some(place) {
+            numbering::without_number(stem)
+        } else {
+            numbering::without_certain_number(stem)
+        };
+        let questions = questions_in(&block.lines);
+        for (index, lines) in questions.iter().enumerate() {
             drafts.check_room()?;
-            let place = drafts.drafts.len() + drafts.refused.len() + drafts.more_refused + 1;
-            let reading = Reading::of(&lines).without_number(place);
-            drafts.add(reading.finish(Some(answer), number, language));
-            lines.clear();
-        } else if !line.is_empty() {
-            lines.push((number, line));
+            let mut reading = Reading::of(lines);
+            let is_last = index + 1 == questions.len();
+            if is_last && index > 0 {
+                reading.fault = Some((reading.line, Reason::AfterUnanswered(questions[index - 1][0].0)));
+            }
+            drafts.add(reading.finish(stem, block.answer.filter(|_| is_last), language));
         }
     }
-    if let Some((line, _)) = lines.first() {
-        drafts.add(Reading::of(&lines).finish(None, *line, language));
-    }
     drafts.not_empty()
+}
+
+/// A line's number and its text.
+type Line<'a> = (u64, &'a str);
+
+/// The lines that are not blank up to an answer, and that answer; the last lines of a file may have none.
+#[derive(Default)]
+struct Block<'a> {
+    lines: Vec<Line<'a>>,
+    answer: Option<Line<'a>>,
+}
+
+fn blocks(text: &str) -> Result<Vec<Block<'_>>, Refusal> {
+    let mut blocks = Vec::new();
+    let mut block = Block::default();
+    for (number, line) in (1..).zip(text.lines().map(str::trim)) {
+        if let Some(answer) = answer_in(line) {
+            if blocks.len() == DRAFTS_MAX {
+                return Err(refused_file(&Reason::TooManyQuestions));
+            }
+            block.answer = Some((number, answer));
+            blocks.push(std::mem::take(&mut block));
+        } else if !line.is_empty() {
+            block.lines.push((number, line));
+        }
+    }
+    blocks.extend((!block.lines.is_empty()).then_some(block));
+    Ok(blocks)
+}
+
+/// The lines of each question in a block. There are several where an answer is missing: options, a text, and options from A again.
+fn questions_in<'a, 'b>(lines: &'b [Line<'a>]) -> Vec<&'b [Line<'a>]> {
+    let is_small = has_small_letters(lines);
+    let mut questions = Vec::new();
+    let (mut start, mut last_option) = (0, None);
+    for (place, (_, line)) in lines.iter().enumerate() {
+        match (option_in(line, is_small), last_option) {
+            (Some(('A', _)), Some((last, 'B'..))) if last + 1 < place => {
+                let follows_gap = |line: &usize| lines[*line].0 > lines[*line - 1].0 + 1;
+                let next = (last + 1..place).find(follows_gap).unwrap_or(place - 1);
+                questions.push(&lines[start..next]);
+                (start, last_option) = (next, Some((place, 'A')));
+            }
+            // A question's first line is its text, whatever it begins with.
+            (Some((letter @ 'A', _)), _) | (Some((letter, _)), Some(_)) if place > 0 => {
+                last_option = Some((place, letter));
+            }
+            _ => {}
+        }
+    }
+    questions.push(&lines[start..]);
+    questions
+}
+
+fn has_small_letters(lines: &[Line<'_>]) -> bool {
+    !lines.iter().any(|(_, line)| option_in(line, false).is_some())
+}
+
+/// Whether a line is a note of the author, such as `Explanation: …`, or a category of GIFT.
+fn is_remark(line: &str) -> bool {
+    let label = line.split_once(':').map(|(label, _)| label.trim().to_lowercase());
+    label.is_some_and(|label| REMARKS.contains(&label.as_str())) || gift::category_in(line).is_some()
 }
 
 /// `A.` or `A)` and what follows; behind a bracket also without a blank.
@@ -92,9 +163,9 @@ fn option_in(line: &str, is_small: bool) -> Option<(char, &str)> {
 }
 
 impl<'a> Reading<'a> {
-    fn of(lines: &[(u64, &'a str)]) -> Self {
+    fn of(lines: &[Line<'a>]) -> Self {
         let mut reading = Self {
-            is_small: !lines.iter().any(|(_, line)| option_in(line, false).is_some()),
+            is_small: has_small_letters(lines),
             ..Self::default()
         };
         for (number, line) in lines {
@@ -103,21 +174,11 @@ impl<'a> Reading<'a> {
         reading
     }
 
-    /// Without the question's own number, which would stand in another place for each candidate.
-    fn without_number(mut self, place: usize) -> Self {
-        if let Some(first) = self.stem.first_mut() {
-            let numbered = [format!("{place}. "), format!("{place}) ")];
-            let bare = numbered
-                .iter()
-                .find_map(|number| first.strip_prefix(number.as_str()));
-            *first = bare.unwrap_or(first);
-        }
-        self
-    }
-
     fn take(&mut self, line: &'a str, number: u64) {
-        let label = line.split_once(':').map(|(label, _)| label.trim().to_lowercase());
-        if label.is_some_and(|label| self.stem.is_empty() && REMARKS.contains(&label.as_str())) {
+        if self.stem.is_empty() && gift::begins_with_name(line) {
+            self.fail(number, Reason::NameInAiken);
+        }
+        if (self.stem.is_empty() && is_remark(line)) || gift::category_in(line).is_some() {
             self.fail(number, Reason::Remark(excerpt(line)));
         }
         if self.line == 0 {
@@ -150,21 +211,29 @@ impl<'a> Reading<'a> {
         self.fault.get_or_insert((line, reason));
     }
 
-    fn finish(mut self, answer: Option<&str>, answer_line: u64, language: &str) -> Result<Draft, Refusal> {
-        let name = self.stem.first().copied().unwrap_or_default();
+    /// The draft with this text, which is the question without its number.
+    fn finish(mut self, stem: &str, answer: Option<Line<'_>>, language: &str) -> Result<Draft, Refusal> {
+        let name = self
+            .stem
+            .iter()
+            .find(|line| !is_remark(line))
+            .or(self.stem.first());
+        let name = name.copied().unwrap_or_default();
         let refused = |(line, reason)| refused_question(line, name, &reason);
         if let Some(fault) = self.fault.take() {
             return Err(refused(fault));
         }
-        let begin = if self.line == 0 { answer_line } else { self.line };
+        let begin = answer
+            .filter(|_| self.line == 0)
+            .map_or(self.line, |(line, _)| line);
         if self.stem.is_empty() {
             return Err(refused((begin, Reason::NoStem)));
         }
-        let answer = answer.ok_or_else(|| refused((begin, Reason::NoAnswerLine)))?;
+        let (answer_line, answer) = answer.ok_or_else(|| refused((begin, Reason::NoAnswerLine)))?;
         let right = self
             .place_of(answer)
             .ok_or_else(|| refused((answer_line, Reason::NoSuchOption(excerpt(answer)))))?;
-        self.draft(begin, right, language)
+        self.draft(begin, stem, right, language)
             .map_err(|reason| refused((begin, reason)))
     }
 
@@ -177,8 +246,10 @@ impl<'a> Reading<'a> {
         (place < self.options.len()).then_some(place)
     }
 
-    fn draft(&self, line: u64, right: usize, language: &str) -> Result<Draft, Reason> {
+    fn draft(&self, line: u64, stem: &str, right: usize, language: &str) -> Result<Draft, Reason> {
+        let topic = Topic::of([stem]);
         let texts = |part: &'static str, text: &str| {
+            topic.check_html(text).map_err(|raw| Reason::Raw(part, raw))?;
             let passage =
                 Passage::new(Markup::Plain, text).map_err(|fault| Reason::Passage { part, fault })?;
             Ok::<_, Reason>(Passages::from([(language.to_owned(), passage)]))
@@ -195,7 +266,7 @@ impl<'a> Reading<'a> {
             })
         });
         let options = options.collect::<Result<Vec<DraftOption>, Reason>>()?;
-        let stem = texts("the question", &self.stem.join("\n"))?;
+        let stem = texts("the question", stem)?;
         let mut draft = Draft::new(line, stem, Interaction::Choice(options));
         if self.has_gap {
             let remark = "goes over a blank line, so that a heading or a remark above it is shown too; delete what is no part of the question";

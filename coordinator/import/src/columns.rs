@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 
 use protocol::limits::OPTIONS_MAX;
 
-pub(crate) use self::name::{DEVANAGARI, Plain, alphabet, bare_option, language_code};
+pub(crate) use self::name::{DEVANAGARI, KeyStyle, Plain, alphabet, bare_option, language_code};
 use self::name::{Meaning, Name, column_name};
 use super::{
     fault::{ImportErrors, Problem, excerpt},
@@ -35,6 +35,8 @@ pub(crate) struct Columns {
     pub(crate) count: usize,
     /// Whether the options have numbers, so that the key names them by these.
     pub(crate) are_options_numbered: bool,
+    /// How the keys name options, where the name of their column says it.
+    pub(crate) key_style: Option<KeyStyle>,
     /// Whether letters before the options' texts are only their letters.
     pub(crate) are_options_lettered: bool,
     /// Whether numbers before the questions' texts are only their numbers.
@@ -109,7 +111,7 @@ impl Columns {
 
     /// Whether a first line looks like a row of the form without a header.
     pub(crate) fn are_six_in(row: &Row) -> bool {
-        row.cells.len() == 6 && matches!(row.cell(5), "A" | "B" | "C" | "D")
+        row.cells.len() == 6 && matches!(bare_option(row.cell(5)), "A" | "B" | "C" | "D")
     }
 
     /// Reads the header; columns that name no language are in this one.
@@ -132,6 +134,7 @@ impl Columns {
                 continue;
             };
             columns.are_options_numbered |= named.is_numbered;
+            columns.key_style = columns.key_style.or(name::key_style(name));
             columns.by_name.insert(named.own, index);
             if columns.put(named.meaning, index).is_some() {
                 errors.add(row.line, name, &Problem::ColumnTwice);

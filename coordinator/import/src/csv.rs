@@ -10,7 +10,7 @@
 //! | `kind` | `choice`, `choices`, `number`, `text`, `order`, `match` or `long` | `choice` |
 //! | `marks` | marks for a right response, e.g. `1` or `0.5` | 1 |
 //! | `penalty` | marks taken for a wrong response, without a sign | 0 |
-//! | `key` | `B`; `A;C`; `3.5` or `3.4..3.6`, both ends included; more in [`super::key_text`] | required, but for `match` and `long` |
+//! | `key` | `B`, or the option's text; `A;C`; `3.5` or `3.4..3.6`, both ends included; more in [`super::key_text`] | required, but for `match` and `long` |
 //! | `also` | what is accepted besides the key | nothing |
 //! | `case` | `yes` where capitals of a text must be as in the key | `no` |
 //! | `fixed` | `yes` where all options keep their place, or the letters of those that do | the candidate's own order |
@@ -25,6 +25,8 @@
 //! Texts may show pictures and tables ([`super::item`]). A file without such a line whose rows are
 //! `question,A,B,C,D,letter` is recognised too: one choice, one mark, no penalty.
 
+mod script;
+
 use std::collections::{BTreeMap, BTreeSet};
 
 use protocol::{ids::ItemNo, limits::ITEMS_MAX, paper::Item};
@@ -35,10 +37,9 @@ use super::{
     beside::{self, Beside},
     check,
     columns::{Columns, Plain, alphabet, bare_option, letter},
-    draft::Passage,
     drafts::Drafts,
     fault::{ImportErrors, Problem, RowError},
-    item::{self, ItemRow, Told},
+    item::{self, ItemRow, KeyEvidence, Told},
     questions::Questions,
     section_names::{self, SectionNames},
     table::{self, Row, Table},
@@ -154,16 +155,20 @@ fn read(bytes: &[u8], language: &str) -> Result<Read, ImportErrors> {
     // One more for the columns' names.
     let mut table = table::read(bytes, ITEMS_MAX + 1, &Columns::are_named_by)?;
     let (mut columns, first) = columns_of(&table, language)?;
+    table.check_unplaced()?;
     let mut warnings = ImportErrors::default();
     prepare(&mut table, &mut columns, first, &mut warnings);
     let mut errors = table.errors.clone();
+    let keys = KeyEvidence::of(&table.rows[first..], &columns);
     let mut rows = BTreeMap::new();
+    let mut taken = Vec::new();
     for (place, row) in (1..).zip(&table.rows[first..]) {
         let told = Told {
             errors: &mut errors,
             warnings: &mut warnings,
         };
-        if let Some(read) = item::read(row, place, &columns, told) {
+        if let Some(read) = item::read(row, place, &columns, &keys, told) {
+            taken.push(row);
             keep(read, &mut rows, &mut errors);
         }
     }
@@ -173,7 +178,8 @@ fn read(bytes: &[u8], language: &str) -> Result<Read, ImportErrors> {
         warnings: &mut warnings,
     };
     let section_names = section_names::of_rows(rows.values(), &columns, &mut told);
-    check_script(&rows, &columns, language, &mut warnings);
+    script::check_english(&rows, &columns, language, &mut warnings);
+    script::check_devanagari(&taken, &columns, &mut warnings);
     let in_section = |row: &&ItemRow| row.draft.category.is_some();
     if rows.values().any(|row| in_section(&row))
         && let Some(without) = rows.values().find(|row| !in_section(row))
@@ -244,25 +250,6 @@ fn do_numbers_begin_again(rows: &[Row], columns: &Columns) -> bool {
         .collect();
     let numbers: BTreeSet<&String> = in_sections.iter().map(|(_, number)| number).collect();
     in_sections.len() == rows.len() && numbers.len() < rows.len()
-}
-
-/// A paper that calls itself English though nobody wrote a Latin letter into it.
-fn check_script(
-    rows: &BTreeMap<ItemNo, ItemRow>,
-    columns: &Columns,
-    language: &str,
-    warnings: &mut ImportErrors,
-) {
-    let stems: String = rows
-        .values()
-        .filter_map(|row| row.draft.stem.get(&columns.main))
-        .map(Passage::text)
-        .collect();
-    let is_devanagari = |letter: char| ('\u{900}'..='\u{97f}').contains(&letter);
-    let has_latin = stems.contains(|letter: char| letter.is_ascii_alphabetic());
-    if language == "en" && columns.main == "en" && !has_latin && stems.contains(is_devanagari) {
-        warnings.add(0, "", &Problem::NotEnglish);
-    }
 }
 
 pub(crate) fn check_title(title: &str) -> Result<(), ImportErrors> {

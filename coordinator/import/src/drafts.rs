@@ -5,6 +5,7 @@ use qti::{marks::NotMarks, xml::XmlFault};
 use super::{
     draft::{Draft, NotAFraction, PassageFault},
     fault::excerpt,
+    raw_text::RawText,
 };
 
 /// Questions of one file.
@@ -20,9 +21,9 @@ const NAME_WORDS_MAX: usize = 30;
 pub struct Drafts {
     /// In the file's order.
     pub drafts: Vec<Draft>,
-    /// What was not taken; by line, at most [`REFUSALS_MAX`].
+    /// What was not taken; by line. All of it is listed, so that a partial import can name what it leaves out.
     pub refused: Vec<Refusal>,
-    /// How many more were not taken.
+    /// How many more faults a table has than are listed.
     pub more_refused: usize,
 }
 
@@ -55,8 +56,7 @@ impl Drafts {
     pub(crate) fn add(&mut self, draft: Result<Draft, Refusal>) {
         match draft {
             Ok(draft) => self.drafts.push(draft),
-            Err(refusal) if self.refused.len() < REFUSALS_MAX => self.refused.push(refusal),
-            Err(_) => self.more_refused += 1,
+            Err(refusal) => self.refused.push(refusal),
         }
     }
 
@@ -107,6 +107,8 @@ pub(crate) enum Reason {
     // A question's texts and numbers.
     #[error("{part}: {fault}")]
     Passage { part: &'static str, fault: PassageFault },
+    #[error("{0}: {1}")]
+    Raw(&'static str, RawText),
     #[error("the text holds parts for several languages (multilang); give a file for each language")]
     Multilang,
     #[error("{0}")]
@@ -144,15 +146,29 @@ pub(crate) enum Reason {
     PairWithoutAnswer(String),
     #[error("the name between :: and :: is not closed; close it")]
     OpenTitle,
+    #[error(
+        "a blank line is missing: lines {0} to {1} hold more than one question or name. Begin each question after a blank line, with its ::name:: first and one pair of braces; write \\: for a colon in the text"
+    )]
+    NoBlankLine(u64, u64),
+    #[error(
+        "`$CATEGORY:` stands within the question, and candidates would see it; give the category a line of its own"
+    )]
+    CategoryInText,
     // Aiken.
     #[error("`{0}` is no part of a question, and candidates would see it; delete the line")]
     Remark(String),
+    #[error("this format has no names, and candidates would see it; delete the ::name:: before the question")]
+    NameInAiken,
     #[error(
         "`{0}` stands after the options and is not `ANSWER: ` with a letter; each question ends with such a line"
     )]
     NotAnAnswerLine(String),
     #[error("the question has no line `ANSWER: ` with a letter; write it after the options")]
     NoAnswerLine,
+    #[error(
+        "it cannot be told from the question in line {0}, which has no line `ANSWER: ` with a letter; write that line"
+    )]
+    AfterUnanswered(u64),
     #[error(
         "option {found} stands where option {expected} belongs; options follow each other from A, each on its own line"
     )]

@@ -194,6 +194,14 @@ pub(crate) enum Problem {
     #[error("a chart or a drawing lies on {0}, which candidates would not see; put a picture of it there")]
     Shape(String),
     #[error(
+        "{0} lies on {1}, which candidates would not see; delete it, and type what it says into the cell (½, x², √2) or put a picture of it there"
+    )]
+    Object(&'static str, String),
+    #[error(
+        "a picture or a drawing is tied to no cell, so that its question is not known; delete it, or insert it again on its question's row"
+    )]
+    Unanchored,
+    #[error(
         "names a picture without showing it; write the name in brackets, with what it shows: [map.png: the rivers of Pune]"
     )]
     PictureOnlyNamed,
@@ -238,6 +246,10 @@ pub(crate) enum Problem {
     NotUtf8,
     #[error("the row cannot be read as CSV ({0}); check its commas and quotes")]
     Csv(String),
+    #[error(
+        "a quote is not closed, so that lines {0} to {1} are one row and none of them is read; close it, and write a quote within a text twice"
+    )]
+    OpenQuote(u64, u64),
     #[error(
         "the file unpacks to more than {0} MiB; split it, or save the sheet as `CSV UTF-8`, which takes less"
     )]
@@ -305,6 +317,14 @@ pub(crate) enum Problem {
         "the questions are written in Devanagari, but the paper would call itself English; give --language mr or hi, or write the language behind the columns' names (stem_mr)"
     )]
     NotEnglish,
+    #[error(
+        "`{text}` should be {language} but has only Latin words{others}; if it was typed in a font such as Kruti Dev, convert it to Unicode. If everybody reads the question in one language, name that in the column `only`"
+    )]
+    OnlyLatin {
+        text: String,
+        language: &'static str,
+        others: String,
+    },
     #[error(
         "`{0}` is one text, which a candidate must type whole; write the sign | between several that are accepted"
     )]

@@ -1,6 +1,7 @@
 //! One row of a paper's file as a draft. All faults of the row are collected before it is given up.
 
 mod answer;
+mod keys;
 mod option;
 mod pairs;
 mod rich;
@@ -11,12 +12,15 @@ use std::sync::Arc;
 use protocol::{ids::ItemNo, paper::Text};
 use qti::marks::Marks;
 
+pub(crate) use self::keys::KeyEvidence;
 use super::{
     columns::{Columns, Plain},
     draft::{AttachedFile, Draft, Interaction, Passages},
     fault::{ImportErrors, Problem, excerpt},
     limits::SECTION_CHARS_MAX,
     names::compared,
+    numbering,
+    raw_text::Topic,
     table::Row,
 };
 
@@ -65,6 +69,18 @@ const KINDS: [(Kind, &[&str]); 7] = [
 ];
 
 impl Kind {
+    /// The kind that a cell names.
+    fn named(cell: &str) -> Option<Self> {
+        let name = compared(cell);
+        let known = KINDS.iter().find(|(_, names)| names.contains(&name.as_str()));
+        known.map(|(kind, _)| *kind)
+    }
+
+    /// Whether the key names options.
+    fn has_options_in_key(self) -> bool {
+        matches!(self, Self::Choice | Self::Choices | Self::Order)
+    }
+
     /// Whether the columns from `a` on hold what is chosen, ordered or matched.
     fn has_options(self) -> bool {
         !matches!(self, Self::Number | Self::Text | Self::Long)
@@ -81,6 +97,8 @@ pub(crate) struct Told<'a> {
 struct Reading<'a> {
     row: &'a Row,
     columns: &'a Columns,
+    keys: &'a KeyEvidence,
+    topic: Topic,
     told: Told<'a>,
 }
 
@@ -93,9 +111,23 @@ pub(crate) struct ItemRow {
 }
 
 /// Reads one row; `place` is its place in the file, from 1. `None` when something was wrong, which is then told.
-pub(crate) fn read(row: &Row, place: usize, columns: &Columns, told: Told<'_>) -> Option<ItemRow> {
+pub(crate) fn read(
+    row: &Row,
+    place: usize,
+    columns: &Columns,
+    keys: &KeyEvidence,
+    told: Told<'_>,
+) -> Option<ItemRow> {
     let before = told.errors.count();
-    let mut reading = Reading { row, columns, told };
+    let stems = columns.texts.values().filter_map(|texts| texts.stem);
+    let topic = Topic::of(stems.map(|stem| row.cell(stem)));
+    let mut reading = Reading {
+        row,
+        columns,
+        keys,
+        topic,
+        told,
+    };
     if !reading.check() {
         return None;
     }
@@ -162,11 +194,7 @@ pub(crate) fn are_options_lettered(rows: &[Row], columns: &Columns) -> bool {
 /// Whether every question begins with a number, and the numbers rise: `1. Which river …`, `2. Which town …`.
 pub(crate) fn are_stems_numbered(rows: &[Row], columns: &Columns) -> bool {
     let stem = columns.texts.get(&columns.main).and_then(|main| main.stem);
-    let numbers = rows
-        .iter()
-        .map(|row| Some(option::after_number(row.cell(stem?))?.0));
-    let numbers: Option<Vec<u32>> = numbers.collect();
-    numbers.is_some_and(|numbers| numbers.len() > 1 && numbers.windows(2).all(|pair| pair[0] < pair[1]))
+    stem.is_some_and(|stem| numbering::are_numbered(rows.iter().map(|row| row.cell(stem))))
 }
 
 impl Reading<'_> {
@@ -241,13 +269,12 @@ impl Reading<'_> {
 
     fn kind(&mut self) -> Option<Kind> {
         let text = self.cell(self.columns.place(Plain::Kind)).to_owned();
-        let name = compared(&text);
-        let known = KINDS.iter().find(|(_, names)| names.contains(&name.as_str()));
+        let known = Kind::named(&text);
         if known.is_none() {
             let expected = "a kind of item; write choice, choices, number, text, order, match or long";
             self.fault("kind", &Problem::not_a(&text, expected));
         }
-        known.map(|(kind, _)| *kind)
+        known
     }
 
     fn marks(&mut self, name: &str, column: Plain, default: Marks) -> Marks {
@@ -322,22 +349,29 @@ impl Reading<'_> {
         }
     }
 
+    /// A cell that says what is right, as [`crate::key_text`] reads it.
+    fn key_cell(&mut self, name: &str, column: Plain, kind: Kind) -> Option<String> {
+        let place = self.columns.place(column);
+        if kind == Kind::Number {
+            return Some(self.number_cell(place));
+        }
+        if kind.has_options_in_key() {
+            let letters = self.keys.letters(self.row, self.columns, kind, column);
+            return letters
+                .map_err(|fault| self.fault(name, &Problem::Told(fault.to_string())))
+                .ok();
+        }
+        let text = self.cell(place).to_owned();
+        self.check_raw(name, &text);
+        Some(text)
+    }
+
     /// How the item is answered, and what is right.
     fn interaction(&mut self, kind: Kind, options: Vec<Passages>) -> Option<Interaction> {
         let expected = "yes or no; write yes where capitals must be as in the key";
         let is_case_sensitive = self.says("case", Plain::Case, expected).unwrap_or(false);
-        let read = |column: Plain| {
-            let column = self.columns.place(column);
-            let cell = self.cell(column);
-            match kind {
-                Kind::Number => self.number_cell(column),
-                kind if kind.has_options() => {
-                    option::lettered(cell, self.columns.are_options_numbered, self.columns.letters)
-                }
-                _ => cell.to_owned(),
-            }
-        };
-        let (key, also) = (read(Plain::Key), read(Plain::Also));
+        let key = self.key_cell("key", Plain::Key, kind);
+        let (key, also) = key.zip(self.key_cell("also", Plain::Also, kind))?;
         let has_separator = [";", ",", "/", "\n", " or ", " किंवा ", " या "]
             .iter()
             .any(|separator| key.contains(separator));

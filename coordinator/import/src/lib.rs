@@ -44,8 +44,10 @@ mod limits;
 pub mod marks;
 mod names;
 mod number_range;
+mod numbering;
 mod order;
 mod questions;
+mod raw_text;
 mod section_names;
 #[cfg(test)]
 mod shared_data;

@@ -119,6 +119,11 @@ fn of_drafts(read: Result<Drafts, Refusal>, source: &Source<'_>) -> Result<Partl
         errors.errors.push(RowError::from(finding));
     }
     questions.left_out = questions.errors.errors.iter().map(|error| error.line).collect();
+    let neighbours = drafts
+        .drafts
+        .windows(2)
+        .filter(|pair| pair[0].line == pair[1].line);
+    questions.shared_lines = neighbours.map(|pair| pair[0].line).collect();
     for (no, draft) in (1..=u16::MAX).map(ItemNo).zip(&drafts.drafts) {
         questions.take(draft, no);
     }
@@ -184,5 +189,7 @@ fn of_qti(package: &Package, source: &Source<'_>) -> Result<PartlyImported, Impo
     })
 }
 
+#[cfg(test)]
+mod partial_tests;
 #[cfg(test)]
 mod tests;

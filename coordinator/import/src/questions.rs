@@ -68,6 +68,8 @@ pub(crate) struct Questions {
     pub(crate) warnings: ImportErrors,
     /// Lines whose questions are left out, because an error says why already.
     pub(crate) left_out: BTreeSet<u64>,
+    /// Lines in which several questions begin, as in XML without line ends: such a line names none of them.
+    pub(crate) shared_lines: BTreeSet<u64>,
     pub(crate) section_names: SectionNames,
     delivered: Vec<Delivered>,
     /// The pictures of all of them, each once.
@@ -87,7 +89,15 @@ impl Questions {
     /// Makes an item of a draft, or an error. Returns the item.
     pub(crate) fn take(&mut self, draft: &Draft, no: ItemNo) -> Option<&Item> {
         match delivered(draft, no, &mut self.seen) {
-            Ok(_) if self.left_out.contains(&draft.line) => None,
+            Ok(_) if self.left_out.contains(&draft.line) => {
+                if self.shared_lines.contains(&draft.line) {
+                    self.refuse(
+                        draft,
+                        "a question in its line has a mistake, and all in that line are left out",
+                    );
+                }
+                None
+            }
             Ok(mut made) => {
                 for finding in sound::alike(&made.item, draft.line) {
                     self.warnings.add(draft.line, "", &Problem::Told(finding.problem));
@@ -97,13 +107,17 @@ impl Questions {
                 self.delivered.last().map(|made| &made.item)
             }
             Err(why) => {
-                let name = draft.name();
-                let name: Vec<&str> = name.split_whitespace().take(8).collect();
-                let problem = Problem::Told(format!("question `{}`: {why}", name.join(" ")));
-                self.errors.add(draft.line, "", &problem);
+                self.refuse(draft, &why.to_string());
                 None
             }
         }
+    }
+
+    fn refuse(&mut self, draft: &Draft, why: &str) {
+        let name = draft.name();
+        let name: Vec<&str> = name.split_whitespace().take(8).collect();
+        let problem = Problem::Told(format!("question `{}`: {why}", name.join(" ")));
+        self.errors.add(draft.line, "", &problem);
     }
 
     /// The paper of what was taken; its first language is that of the title. Sections have these minimums.

@@ -229,7 +229,9 @@ impl FileReport {
         report.findings.extend(check::findings(&read.drafts));
         report.findings.sort_by_key(|finding| finding.line);
         report.findings.truncate(check::FINDINGS_MAX);
-        (report.refused, report.more_refused) = (read.refused, read.more_refused);
+        report.more_refused = read.more_refused + read.refused.len().saturating_sub(REFUSALS_MAX);
+        report.refused = read.refused;
+        report.refused.truncate(REFUSALS_MAX);
         report
     }
 

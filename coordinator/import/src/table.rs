@@ -162,6 +162,8 @@ pub(crate) struct Table {
     pub(crate) rows: Vec<Row>,
     /// Columns that a person does not see, by their places.
     pub(crate) hidden_columns: Vec<usize>,
+    /// What lies on the sheet without a cell. It counts where questions are read.
+    unplaced: Vec<Problem>,
     pub(crate) errors: ImportErrors,
 }
 
@@ -231,6 +233,18 @@ impl Table {
             }
             Some(_) | None => Err(self.errors.clone()),
         }
+    }
+
+    /// Refuses a sheet on which something lies that may belong to any row.
+    pub(crate) fn check_unplaced(&self) -> Result<(), ImportErrors> {
+        let Some(problem) = self.unplaced.first() else {
+            return Ok(());
+        };
+        let mut errors = ImportErrors::only(0, problem);
+        for error in &mut errors.errors {
+            error.place = format!("Sheet \"{}\"", self.sheet.as_deref().unwrap_or_default());
+        }
+        Err(errors)
     }
 
     /// Finds what was typed in these columns for a font that shows other letters; they are in one language.

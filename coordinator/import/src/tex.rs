@@ -1,34 +1,56 @@
-//! Formulas that are written for TeX (`\frac{1}{2}`, `$x^2$`, `\(x = 3\)`): candidates would read the signs themselves.
+//! Formulas that are written for TeX (`\frac{1}{2}`, `$x + 2$`, `\(x = 3\)`): candidates would read the signs themselves. Prices,
+//! paths and the `$` of reasoning questions (`P $ Q`) are no formulas.
 
-/// What somebody who wrote one does instead.
-pub(crate) const INSTEAD: &str =
-    "a formula is written as for TeX, which is not shown; write ½, x² or √2 as they are, or use HTML";
+/// What somebody who wrote one does instead, in every format.
+pub(crate) const INSTEAD: &str = "a formula is written as for TeX, which is not shown; write it without TeX's \
+     dollar signs and backslashes, e.g. x + 2 = 5, ½, (a + b)/c, x² or √2";
+
+/// Commands that need no braces. Any other word between a backslash and a brace is a command too.
+const COMMANDS: &str = "frac dfrac tfrac cfrac sqrt times div cdot cdots ldots dots pm mp le leq ge geq ne neq approx equiv sim \
+     cong propto infty circ degree angle triangle perp parallel sum prod int partial nabla in notin subset subseteq cup cap \
+     emptyset forall exists therefore because to rightarrow leftarrow leftrightarrow rightleftharpoons implies left right quad \
+     displaystyle overline bar vec hat alpha beta gamma delta epsilon varepsilon zeta eta theta kappa lambda mu nu xi pi rho sigma \
+     tau phi varphi chi psi omega";
+
+/// Words that belong to formulas, with or without a backslash.
+pub(crate) const FUNCTIONS: [&str; 13] = [
+    "sin", "cos", "tan", "cot", "sec", "cosec", "csc", "log", "exp", "lim", "mod", "min", "max",
+];
 
 /// Whether a text has such a formula.
 pub(crate) fn is_in(text: &str) -> bool {
-    if !text.contains(['\\', '$']) {
-        return false;
-    }
-    ["\\frac", "\\sqrt"].iter().any(|sign| text.contains(sign))
-        || is_between(text, "\\(", "\\)", &['^', '_', '=', '\\'])
-        || is_between(text, "\\[", "\\]", &['^', '_', '=', '\\'])
-        || between_dollars(text).any(|inside| inside.contains(['^', '\\']))
+    ["^{", "_{", "[/tex]", "[/latex]"]
+        .iter()
+        .any(|sign| text.contains(sign))
+        || text.split_whitespace().any(has_command)
+        || has_bracketed(text, "\\(", "\\)")
+        || has_bracketed(text, "\\[", "\\]")
+        || has_dollars(text)
 }
 
-/// What stands between a dollar sign and the next, whichever of the two opens.
-fn between_dollars(text: &str) -> impl Iterator<Item = &str> {
-    let pieces = text.matches('$').count();
-    text.split('$').take(pieces).skip(1)
+fn has_command(word: &str) -> bool {
+    let drive = word
+        .split_once(":\\")
+        .map(|(drive, _)| drive.trim_start_matches(['(', '"', '\'']));
+    let is_path = drive.is_some_and(|drive| drive.len() == 1);
+    let is_command = |after: &str| {
+        let rest = after.trim_start_matches(|letter: char| letter.is_ascii_alphabetic());
+        let name = &after[..after.len() - rest.len()];
+        let mut known = COMMANDS.split(' ').chain(FUNCTIONS);
+        // A single letter before a brace is a regular expression: `\d{3}`.
+        name.len() > 1 && (rest.starts_with('{') || known.any(|known| known.eq_ignore_ascii_case(name)))
+    };
+    !is_path && word.split('\\').skip(1).any(is_command)
 }
 
-/// Whether one of these signs stands somewhere between two others.
-fn is_between(text: &str, open: &str, close: &str, signs: &[char]) -> bool {
+/// Whether something stands between these brackets. A quoted word between them is a regular expression: `'\(a\)'`.
+fn has_bracketed(text: &str, open: &str, close: &str) -> bool {
     let mut rest = text;
-    while let Some((inside, after)) = rest
-        .split_once(open)
-        .and_then(|(_, after)| after.split_once(close))
+    while let Some((before, opened)) = rest.split_once(open)
+        && let Some((inside, after)) = opened.split_once(close)
     {
-        if inside.contains(signs) {
+        let is_pattern = before.ends_with(['\'', '"', '/']) && !inside.contains(['^', '_', '=', '\\', ' ']);
+        if !is_pattern && !inside.trim().is_empty() {
             return true;
         }
         rest = after;
@@ -36,16 +58,127 @@ fn is_between(text: &str, open: &str, close: &str, signs: &[char]) -> bool {
     false
 }
 
+/// Whether a formula stands between a dollar sign and the next, whichever of the two opens.
+fn has_dollars(text: &str) -> bool {
+    let pieces: Vec<&str> = text.split('$').collect();
+    let is_displayed = |pieces: &[&str]| matches!(pieces, [_, "", inside, "", _] if inside.contains(char::is_alphanumeric) && !has_prose(inside));
+    pieces.windows(5).any(is_displayed)
+        || pieces
+            .windows(3)
+            .any(|pieces| is_formula(pieces[0], pieces[1], pieces[2]))
+}
+
+/// Whether the text between two dollar signs is a formula, by itself and by what stands around them.
+fn is_formula(before: &str, inside: &str, after: &str) -> bool {
+    let is_digit = |letter: char| letter.is_ascii_digit();
+    let are_prices = inside.trim_start().starts_with(is_digit) && after.trim_start().starts_with(is_digit);
+    if inside.contains('\\') || (inside.contains('^') && !(are_prices && has_prose(inside))) {
+        return true;
+    }
+    let bare = inside.trim();
+    if has_prose(inside) || !bare.contains(char::is_alphanumeric) || bare.contains(['#', '@', '&', '\n']) {
+        return false;
+    }
+    // `H$_2$O`, `$n$th`
+    if (inside.starts_with('_') && inside.ends_with(is_digit))
+        || (inside.len() == 1 && after.starts_with("th"))
+    {
+        return true;
+    }
+    let is_whole = bare.starts_with(|first: char| first.is_alphanumeric() || "([{|-+√".contains(first))
+        && bare.ends_with(|last: char| last.is_alphanumeric() || ")]}|!'%°".contains(last));
+    if bare == inside {
+        return is_whole
+            && !before.ends_with(char::is_alphanumeric)
+            && !after.starts_with(char::is_alphanumeric);
+    }
+    // With spaces the sign is more often an operator or a currency: `a $ b = b $ a`, `$ 5 + x = y + $ 2`.
+    let is_operand = |word: &str| {
+        word.starts_with(is_digit) || word.chars().filter(|letter| letter.is_alphabetic()).count() == 1
+    };
+    let is_spaced = inside.starts_with(' ') && inside.ends_with(' ');
+    let has_operands = [
+        before.split_whitespace().next_back(),
+        after.split_whitespace().next(),
+    ]
+    .into_iter()
+    .any(|word| word.is_some_and(is_operand));
+    is_whole && is_spaced && bare.contains(['=', '_', '+', '<', '>']) && !has_operands
+}
+
+/// Whether a text has words of a sentence among others. One word alone may be a product: `abc`.
+fn has_prose(text: &str) -> bool {
+    let is_word = |word: &str| {
+        let word = word.trim_matches(|letter: char| letter.is_ascii_punctuation());
+        let is_latin = word.len() > 2 && word.bytes().all(|byte| byte.is_ascii_lowercase());
+        let is_indic =
+            word.contains(|letter| ('\u{900}'..='\u{dff}').contains(&letter) && char::is_alphabetic(letter));
+        is_indic || ["or", "to"].contains(&word) || (is_latin && !FUNCTIONS.contains(&word))
+    };
+    text.contains(char::is_whitespace) && text.split_whitespace().any(is_word)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
 
     #[test]
-    fn formulas_are_told_from_prices_and_patterns() {
-        for text in ["$\\frac{1}{4}$", "How much is $x^2$?", "\\(x = 3\\)", "\\[a_1\\]"] {
+    fn formulas_are_found_however_they_are_marked() {
+        for text in [
+            "$\\frac{1}{4}$",
+            "How much is $x^2$?",
+            "If $x + 2 = 5$, find it.",
+            "What is $x$?",
+            "Solve $ 2x = 6 $ now.",
+            "What is $H_2O$?",
+            "H$_2$O",
+            "the $n$th term",
+            "$x$ ची किंमत किती?",
+            "$$a + b$$",
+            "A pen costs $5. Find $y$.",
+            "\\(x = 3\\)",
+            "\\(7 - 2\\)",
+            "\\(x\\)",
+            "\\[a_1\\]",
+            "\\dfrac{1}{2} of 8",
+            "\\mathbb{R}",
+            "3 \\times 4",
+            "2\\pi r",
+            "10^{-3}",
+            "[tex]x[/tex]",
+        ] {
             assert!(is_in(text), "{text}");
         }
-        for text in ["It costs $5, not $6", "2^3", "grep '\\(a\\)'", "C:\\temp"] {
+    }
+
+    #[test]
+    fn prices_paths_and_codes_are_no_formulas() {
+        for text in [
+            "It costs $5, not $6",
+            "$5 + $6 = $11",
+            "$ 5 + $ 6 = $ 11",
+            "$5-$10",
+            "5$ or 6$",
+            "$5 or 6$",
+            "US$5 = AU$7",
+            "Price ($) and tax ($)",
+            "पेन $5 आणि वही $6",
+            "From $5 he saves 2^3 cents and earns $6",
+            "If P $ Q means P is the father of Q, what is R $ S?",
+            "If a $ b = b $ a, find 4 $ 2 + 3 $ 1.",
+            "'$' means '+' and '#' means '$'",
+            "R$T5$K",
+            "$3#7$",
+            "=SUM($A$1:$B$2)",
+            "echo $a.$b;",
+            "$$$",
+            "2^3",
+            "grep '\\(a\\)'",
+            "\\d{3}",
+            "printf(\"a\\tb\\n\")",
+            "C:\\temp\\in",
+            "A \\ B",
+        ] {
             assert!(!is_in(text), "{text}");
         }
     }

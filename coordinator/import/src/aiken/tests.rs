@@ -68,3 +68,47 @@ fn other_words_for_the_answer_are_understood_before_a_letter_alone() {
     let drafts = read.unwrap_or_else(|refusal| panic!("{refusal}"));
     assert_eq!((drafts.drafts.len(), drafts.refused.len()), (2, 0));
 }
+
+fn stems(numbers: &[&str]) -> Vec<String> {
+    let questions = numbers
+        .iter()
+        .map(|number| format!("{number}Which?\nA. x\nB. y\nANSWER: A\n"));
+    let read = drafts(&questions.collect::<String>());
+    read.drafts.iter().map(|draft| draft.stem["en"].text()).collect()
+}
+
+#[test]
+fn the_numbers_of_questions_are_taken_off_as_in_tables() {
+    for numbers in [
+        ["Q1. ", "Q2. "],
+        ["21) ", "22) "],
+        ["Question 4:\n", "Question 5:\n"],
+        ["1. ", ""],
+        ["", "Q.9. "],
+    ] {
+        assert_eq!(stems(&numbers), ["Which?"; 2]);
+    }
+    assert_eq!(stems(&["1947. ", ""]), ["1947. Which?", "Which?"]);
+    assert_eq!(
+        stems(&["1. It flows.\n2. It is long.\n"]),
+        ["1. It flows.\n2. It is long.\nWhich?"]
+    );
+}
+
+#[test]
+fn a_missing_answer_names_every_question_that_is_lost_with_it() {
+    let read = drafts(
+        "One?\nA. a\nB. b\n\nTwo?\nA. a\nB. b\nAnswer - B\nThree?\nA. a\nB. b\nANSWER: A\nFour?\nA. a\nB. b\nANSWER: B\n",
+    );
+    let named: Vec<&str> = read.refused.iter().map(|refusal| refusal.what.as_str()).collect();
+    assert_eq!(named, ["question `One?`", "question `Two?`", "question `Three?`"]);
+    assert_eq!(read.drafts.len(), 1);
+}
+
+#[test]
+fn a_category_or_a_name_of_gift_is_no_part_of_a_question() {
+    for first in ["$CATEGORY: Rivers\n", "::r1:: "] {
+        let read = drafts(&format!("{first}Which?\nA. x\nB. y\nANSWER: A\n"));
+        assert!(read.refused[0].why.contains("candidates would see it"));
+    }
+}

@@ -205,7 +205,7 @@ const REFUSED: [(&str, &[&str]); 15] = [
     (
         "aiken-explanation.txt",
         &[
-            "line 5: question `Explanation: It has 1465 km.`: `Explanation: It has 1465 km.` is no part of a question",
+            "line 5: question `Which river flows west?`: `Explanation: It has 1465 km.` is no part of a question",
         ],
     ),
     (

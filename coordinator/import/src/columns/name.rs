@@ -66,6 +66,18 @@ const USUAL: [Usual; 14] = [
     ("stem", &["question", "questions", "question text", "प्रश्न"]),
 ];
 
+/// Names of the key's column that say how it names options.
+const KEY_STYLES: [(KeyStyle, &[&str]); 2] = [
+    (
+        KeyStyle::Positions,
+        &["answer position", "correct answer position", "key position"],
+    ),
+    (
+        KeyStyle::Texts,
+        &["answer text", "correct answer text", "key text"],
+    ),
+];
+
 /// What people write for themselves beside the questions.
 const NEEDLESS: [&str; 37] = [
     "remark",
@@ -128,6 +140,15 @@ const LANGUAGES: [(&str, &str); 8] = [
 /// The letters that papers in Marathi and in Hindi give to options, in their order.
 pub(crate) const DEVANAGARI: [&str; 3] = ["अबकडइफ", "कखगघङच", "अबसद"];
 
+/// How keys name options.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum KeyStyle {
+    /// By letter or number: `B`, `2`.
+    Positions,
+    /// By what they say: `Godavari`.
+    Texts,
+}
+
 /// A column's name, understood.
 pub(super) struct Name {
     pub(super) meaning: Meaning,
@@ -181,6 +202,15 @@ const PLAIN: [(&str, Plain); 12] = [
 /// Whether a column holds what candidates never see, and is passed over.
 pub(super) fn is_needless(written: &str) -> bool {
     NEEDLESS.contains(&compared(written).as_str())
+}
+
+/// How the keys are meant, where this is a name of their column that says so.
+pub(super) fn key_style(written: &str) -> Option<KeyStyle> {
+    let name = compared(written);
+    let found = KEY_STYLES
+        .iter()
+        .find(|(_, names)| names.contains(&name.as_str()));
+    found.map(|(style, _)| *style)
 }
 
 /// What an option is called without the word before it: `B` of `Option B`.
@@ -268,6 +298,7 @@ impl Name {
                 let place = letters.position(|one| option == one.to_string());
                 place.map_or_else(|| option.to_owned(), |place| letter(place).to_string())
             }
+            (None, None) if key_style(written).is_some() => "key".to_owned(),
             (None, None) => own_name(&cell, &USUAL)
                 .or_else(|| own_name(written, &USUAL))?
                 .to_owned(),

@@ -19,10 +19,11 @@ pub(crate) use content::{Seen, file_named};
 use qti::picture::NotAPicture;
 
 use self::{content::Writer, keys::Rule};
-use super::{Draft, Fraction, Interaction, Passages, option_name};
+use super::{Draft, Fraction, Interaction, Passage, Passages, option_name};
 use crate::{
     limits::{OPTION_CHARS_MAX, PICTURES_BYTES_MAX, SECTION_CHARS_MAX, SHORT_TEXT_CHARS_MAX, STEM_CHARS_MAX},
     order::is_about_others,
+    raw_text::{self, RawText, Topic},
     tex::INSTEAD,
 };
 
@@ -54,6 +55,14 @@ pub enum Undeliverable {
     /// Formulas that only TeX shows.
     #[error("{0}: {INSTEAD}")]
     Tex(String),
+    /// A character that only one font shows.
+    #[error("{part}: {why}")]
+    Character {
+        /// The text that has it.
+        part: String,
+        /// Which character it is, and what to do.
+        why: String,
+    },
     /// Markdown.
     #[error("{0}: Markdown with markup in it is not shown; write plain text or HTML")]
     Markdown(String),
@@ -111,6 +120,19 @@ pub enum Undeliverable {
     Language(String),
 }
 
+impl Undeliverable {
+    fn raw(part: &str, raw: &RawText) -> Self {
+        let part = part.to_owned();
+        match raw {
+            RawText::Tex => Self::Tex(part),
+            RawText::Character { .. } | RawText::Html(_) => Self::Character {
+                part,
+                why: raw.to_string(),
+            },
+        }
+    }
+}
+
 /// An item that can be delivered.
 pub(crate) struct Delivered {
     pub(crate) item: Item,
@@ -127,7 +149,9 @@ pub fn item_of(draft: &Draft, no: ItemNo) -> Result<(Item, ItemKey), Undeliverab
 
 /// The same with the pictures that it shows, of which others before may have shown some.
 pub(crate) fn delivered(draft: &Draft, no: ItemNo, seen: &mut Seen) -> Result<Delivered, Undeliverable> {
-    let mut writer = Writer::new(&draft.files, seen);
+    let topic = Topic::of(draft.stem.values().map(Passage::text));
+    check_other_texts(draft, topic)?;
+    let mut writer = Writer::new(&draft.files, topic, seen);
     let stem = writer.content("the question", &draft.stem, STEM_CHARS_MAX)?;
     let about = writer
         .content("the passage", &draft.about, STEM_CHARS_MAX)?
@@ -156,6 +180,19 @@ pub(crate) fn delivered(draft: &Draft, no: ItemNo, seen: &mut Seen) -> Result<De
         key,
         pictures: writer.pictures,
     })
+}
+
+/// Checks the texts that are no content: the section's name, and the answers that candidates must type.
+fn check_other_texts(draft: &Draft, topic: Topic) -> Result<(), Undeliverable> {
+    let section = draft.category.as_deref().unwrap_or_default();
+    raw_text::check_characters(section).map_err(|raw| Undeliverable::raw("the section", &raw))?;
+    let Interaction::ShortText { accepted, .. } = &draft.interaction else {
+        return Ok(());
+    };
+    let checked = accepted
+        .iter()
+        .try_for_each(|answer| topic.check(&answer.text.text()));
+    checked.map_err(|raw| Undeliverable::raw("an answer", &raw))
 }
 
 /// The section's name: of a category's path in Moodle what a person named, as much from its end as fits.

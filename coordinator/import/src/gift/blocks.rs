@@ -1,119 +1,133 @@
-//! A GIFT file as blocks between blank lines, comments taken out, each line's number kept.
+//! A GIFT file as categories and blocks of one question each, comments taken out, each line's number kept. A block ends at a blank
+//! line, at a category, and where a `::name::` begins the line after its answers.
 
-/// One block: a question, a category, or comments alone.
-pub(super) struct Block<'a> {
+use std::iter::Peekable;
+
+use super::{
+    rich::unescaped,
+    starts::{after_category, begins_with_name, has_question},
+};
+
+/// What stands next in a file.
+pub(super) enum Entry {
+    /// The category of the questions that follow.
+    Category(String),
+    Question(Block),
+}
+
+/// The lines of one question, or of several between which a blank line is missing.
+#[derive(Default)]
+pub(super) struct Block {
     /// Its lines without comments.
     pub(super) text: String,
-    /// The file's line of each line of `text`.
-    lines: Vec<u64>,
+    /// Where each line begins in `text`, and its number in the file.
+    lines: Vec<(usize, u64)>,
     /// From a comment: `[id:…]`.
     pub(super) id: Option<String>,
     /// From comments: `[tag:…]`.
     pub(super) tags: Vec<String>,
     /// From a comment: `[marks:…]`, which only Pariksha reads.
     pub(super) marks: Option<String>,
-    /// The lines that are not in `text` yet.
-    rest: Vec<(u64, &'a str)>,
+    /// Whether its last brace closes.
+    is_answered: bool,
 }
 
 /// Tags of one question.
 const TAGS_MAX: usize = 50;
 /// Characters of a question's name in a message.
 const NAME_CHARS: usize = 60;
-const CATEGORY: &str = "$CATEGORY:";
 
-/// The blocks of a file.
-pub(super) fn blocks(text: &str) -> impl Iterator<Item = Block<'_>> {
-    let mut lines = (1u64..).zip(text.lines()).peekable();
-    std::iter::from_fn(move || {
-        while lines.next_if(|(_, line)| is_blank(line)).is_some() {}
-        lines.peek()?;
-        let mut block = Vec::new();
-        while let Some(line) = lines.next_if(|(_, line)| !is_blank(line)) {
-            block.push(line);
-        }
-        Some(Block::of(block))
-    })
+/// The categories and questions of a file.
+pub(super) fn entries(text: &str) -> impl Iterator<Item = Entry> {
+    // Files that were joined have a byte order mark where each began.
+    let lines = text
+        .lines()
+        .map(|line| line.trim_start_matches(['\u{feff}', '\u{200b}']));
+    Entries {
+        lines: (1..).zip(lines).peekable(),
+        comments: Vec::new(),
+    }
 }
 
-fn is_blank(line: &str) -> bool {
-    line.trim().is_empty()
+struct Entries<'a, Lines: Iterator> {
+    lines: Peekable<Lines>,
+    /// Comments that belong to the next line of a question, or else to the question that they follow.
+    comments: Vec<&'a str>,
 }
 
-impl<'a> Block<'a> {
-    fn of(lines: Vec<(u64, &'a str)>) -> Self {
-        let (mut id, mut marks, mut tags) = (None, None, Vec::new());
-        let mut rest = Vec::with_capacity(lines.len());
-        for (number, line) in lines {
-            let Some(comment) = line.trim_start().strip_prefix("//") else {
-                rest.push((number, line));
-                continue;
-            };
-            for mark in comment
-                .split('[')
-                .skip(1)
-                .filter_map(|mark| mark.split(']').next())
-            {
-                match mark.split_once(':') {
-                    Some(("id", value)) => id = Some(value.trim().to_owned()),
-                    Some(("marks", value)) => marks = Some(value.trim().to_owned()),
-                    Some(("tag", value)) if tags.len() < TAGS_MAX => tags.push(value.trim().to_owned()),
-                    Some(_) | None => {}
-                }
+impl<'a, Lines: Iterator<Item = (u64, &'a str)>> Iterator for Entries<'a, Lines> {
+    type Item = Entry;
+
+    fn next(&mut self) -> Option<Entry> {
+        let mut block = Block::default();
+        while let Some(&(number, line)) = self.lines.peek() {
+            let category = category_of(line);
+            let has_text = !block.lines.is_empty();
+            if has_text && (category.is_some() || (block.is_answered && begins_with_name(line))) {
+                return Some(Entry::Question(block));
+            }
+            self.lines.next();
+            if let Some(category) = category {
+                return Some(Entry::Category(category.to_owned()));
+            } else if let Some(comment) = line.trim_start().strip_prefix("//") {
+                self.comments.push(comment);
+            } else if !line.trim().is_empty() {
+                block.take_comments(&mut self.comments);
+                block.push(number, line);
+            } else if has_text {
+                break;
+            } else {
+                self.comments.clear();
             }
         }
-        let mut block = Self {
-            text: String::new(),
-            lines: Vec::new(),
-            id,
-            tags,
-            marks,
-            rest,
-        };
-        block.fill();
-        block
+        block.take_comments(&mut self.comments);
+        (!block.lines.is_empty()).then_some(Entry::Question(block))
+    }
+}
+
+/// The category that a line names. A line that goes on with a question names none: it is refused with that question.
+fn category_of(line: &str) -> Option<&str> {
+    let line = line.trim();
+    let name = after_category(line).or_else(|| line.strip_prefix("$CATEGORY "))?;
+    (!has_question(name)).then(|| name.trim())
+}
+
+impl Block {
+    fn push(&mut self, number: u64, line: &str) {
+        if !self.lines.is_empty() {
+            self.text.push('\n');
+        }
+        self.lines.push((self.text.len(), number));
+        self.text.push_str(line);
+        let braces = unescaped(line).filter(|(_, character)| matches!(character, '{' | '}'));
+        if let Some((_, last)) = braces.last() {
+            self.is_answered = last == '}';
+        }
     }
 
-    fn fill(&mut self) {
-        let texts: Vec<&str> = self.rest.iter().map(|(_, line)| *line).collect();
-        self.text = texts.join("\n");
-        self.lines = self.rest.iter().map(|(number, _)| *number).collect();
-    }
-
-    /// Takes a first line that names a category out of the block.
-    pub(super) fn take_category(&mut self) -> Option<String> {
-        let (_, first) = self.rest.first()?;
-        let category = first.trim().strip_prefix(CATEGORY)?.trim().to_owned();
-        self.rest.remove(0);
-        self.fill();
-        Some(category)
-    }
-
-    /// Whether no question is in it.
-    pub(super) fn is_empty(&self) -> bool {
-        self.rest.is_empty()
+    fn take_comments(&mut self, comments: &mut Vec<&str>) {
+        let marks = comments.drain(..).flat_map(|comment| comment.split('[').skip(1));
+        for mark in marks.filter_map(|mark| mark.split(']').next()) {
+            match mark.split_once(':') {
+                Some(("id", value)) => self.id = Some(value.trim().to_owned()),
+                Some(("marks", value)) => self.marks = Some(value.trim().to_owned()),
+                Some(("tag", value)) if self.tags.len() < TAGS_MAX => self.tags.push(value.trim().to_owned()),
+                Some(_) | None => {}
+            }
+        }
     }
 
     /// The file's line of a place in the text.
     pub(super) fn line_at(&self, place: usize) -> u64 {
-        let before = self
-            .text
-            .bytes()
-            .take(place)
-            .filter(|byte| *byte == b'\n')
-            .count();
-        self.lines.get(before).or(self.lines.last()).copied().unwrap_or(0)
+        let begun = self.lines.partition_point(|(start, _)| *start <= place);
+        self.lines[..begun].last().map_or(0, |(_, number)| *number)
     }
 
-    /// How a message names it: the beginning of its text.
-    pub(super) fn name(&self) -> String {
-        let first = self.text.lines().next().unwrap_or_default();
-        let name = first.trim().trim_start_matches("::");
-        name.split("::")
-            .next()
-            .unwrap_or_default()
-            .chars()
-            .take(NAME_CHARS)
-            .collect()
+    /// How a message names the question that begins at this place: by its name, or the beginning of its text.
+    pub(super) fn name_at(&self, place: usize) -> String {
+        let text = self.text[place..].trim_start().trim_start_matches("::");
+        let line = text.chars().take_while(|letter| *letter != '\n');
+        let line: String = line.take(NAME_CHARS).collect();
+        line.split("::").next().unwrap_or_default().trim_end().to_owned()
     }
 }

@@ -145,7 +145,7 @@ fn bounds_are_kept() {
             .contains("no question")
     );
     let read = drafts(&"x {\n\n".repeat(300));
-    assert_eq!((read.refused.len(), read.more_refused), (200, 100));
+    assert_eq!((read.refused.len(), read.more_refused), (300, 0));
 }
 
 proptest! {

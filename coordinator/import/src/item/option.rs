@@ -31,20 +31,6 @@ pub(super) fn without_letters<'a>(options: &[impl AsRef<str> + 'a]) -> Option<Ve
     LETTERS.iter().find_map(all)
 }
 
-/// The number before a question, and the question: `1. Which`, `Q. 2) Which`, `प्र. ३. कोणती`.
-pub(super) fn after_number(text: &str) -> Option<(u32, &str)> {
-    let bare = ["Q.", "Q ", "q.", "Q", "प्र."]
-        .iter()
-        .find_map(|word| text.strip_prefix(word));
-    let bare = bare.unwrap_or(text).trim_start();
-    let end = bare.find(|letter| digits::digit(letter).is_none())?;
-    let number = digits::plain(&bare[..end]).parse().ok()?;
-    // `1.5 kg` is no number of a question.
-    let rest = bare[end..].strip_prefix(['.', ')'])?;
-    let rest = rest.strip_prefix(char::is_whitespace)?.trim_start();
-    (!rest.is_empty()).then_some((number, rest))
-}
-
 fn after_letter(text: &str, letter: char) -> Option<String> {
     if let Some((sign, _)) = SIGNS
         .iter()

@@ -6,8 +6,8 @@ use crate::{
     draft::{Markup, Passage, Passages},
     fault::{Problem, excerpt},
     limits::{OPTION_CHARS_MAX, STEM_CHARS_MAX},
+    numbering,
     table::Laid,
-    tex,
 };
 
 /// A text's column in one language.
@@ -71,10 +71,10 @@ impl<'a> Reading<'a> {
             let name = columns.text_name(base, language);
             let column = column_of(texts);
             let text = self.bounded(&name, column, STEM_CHARS_MAX);
-            let has_number = columns.are_stems_numbered && base == "stem";
-            let text = match option::after_number(&text).filter(|_| has_number) {
-                Some((_, bare)) => bare.to_owned(),
-                None => text,
+            let text = match base {
+                "stem" if columns.are_stems_numbered => numbering::without_number(&text).to_owned(),
+                "stem" => numbering::without_certain_number(&text).to_owned(),
+                _ => text,
             };
             let is_foreign = only.is_some_and(|only| only != language);
             if is_foreign && !text.is_empty() {
@@ -239,9 +239,14 @@ impl<'a> Reading<'a> {
         if held > max {
             self.fault(name, &Problem::TooLong { held, max });
         }
-        if tex::is_in(&text) {
-            self.fault(name, &Problem::Told(tex::INSTEAD.to_owned()));
-        }
+        self.check_raw(name, &text);
         text
+    }
+
+    /// Refuses a cell with something that candidates would see raw, or would have to type so.
+    pub(super) fn check_raw(&mut self, name: &str, text: &str) {
+        if let Err(raw) = self.topic.check(text).and_then(|()| self.topic.check_html(text)) {
+            self.fault(name, &Problem::Told(raw.to_string()));
+        }
     }
 }

@@ -1,5 +1,9 @@
 //! What lies on a workbook's sheets: pictures, with the words that describe them, and what is no picture but shows something all the
-//! same, such as text boxes and charts.
+//! same, such as text boxes, charts and equations. Only comments and controls are passed over.
+
+mod objects;
+#[cfg(test)]
+mod tests;
 
 use std::{collections::BTreeMap, sync::Arc};
 
@@ -8,6 +12,7 @@ use qti::{
     xml::{self, Element},
 };
 
+use self::objects::{EQUATION, Objects, Role};
 use super::column_letters;
 use crate::{
     beside::is_picture,
@@ -20,6 +25,14 @@ const ROW_POINTS: f64 = 15.0;
 const ROW_PART_MIN: f64 = 0.75;
 /// Drawings are measured in units of 1/12,700 of a point.
 const UNITS_A_POINT: f64 = 12_700.0;
+
+/// Everything on one sheet.
+#[derive(Default)]
+pub(super) struct Drawings {
+    pub(super) on_cells: Vec<Drawn>,
+    /// What is tied to no cell.
+    pub(super) unplaced: Vec<Problem>,
+}
 
 /// Something that lies on a cell; both places from 0.
 pub(super) struct Drawn {
@@ -43,13 +56,15 @@ pub(super) enum What {
 }
 
 /// Everything on the sheets, by their names.
-pub(super) fn read(archive: &Archive) -> Result<BTreeMap<String, Vec<Drawn>>, Problem> {
+pub(super) fn read(archive: &Archive) -> Result<BTreeMap<String, Drawings>, Problem> {
     let mut drawn = BTreeMap::new();
     let mut media = Media {
         archive,
         held: BTreeMap::new(),
     };
-    let has_drawings = archive.files().any(|(path, _)| path.starts_with("xl/drawings/"));
+    let has_drawings = archive
+        .files()
+        .any(|(path, _)| path.starts_with("xl/drawings/") || path.starts_with("xl/embeddings/"));
     let Some(workbook) = archive.get("xl/workbook.xml").filter(|_| has_drawings) else {
         return Ok(drawn);
     };
@@ -61,23 +76,54 @@ pub(super) fn read(archive: &Archive) -> Result<BTreeMap<String, Vec<Drawn>>, Pr
         let Some(part) = by_id(sheet, ":id").and_then(|id| parts.get(id)) else {
             continue;
         };
-        let mut found = Vec::new();
-        for drawing in relations(archive, part)?.values() {
-            // Comments lie there too, in another form (`vmlDrawing1.vml`).
-            let is_drawing = drawing.starts_with("xl/drawings/drawing");
-            if let Some(content) = archive.get(drawing).filter(|_| is_drawing) {
-                let pictures = relations(archive, drawing)?;
-                let anchors = parsed(content)?;
-                let heights = Heights::of(archive.get(part).unwrap_or_default());
-                let drawn = anchors
-                    .elements()
-                    .filter_map(|anchor| of(anchor, &pictures, &mut media));
-                found.extend(drawn.map(|(drawn, offset)| drawn.on_row_below(offset, &heights)));
-            }
-        }
+        let found = of_sheet(part, &mut media)?;
         drawn.insert(sheet.attribute("name").unwrap_or_default().to_owned(), found);
     }
     Ok(drawn)
+}
+
+fn of_sheet(part: &str, media: &mut Media<'_>) -> Result<Drawings, Problem> {
+    let archive = media.archive;
+    let sheet = archive.get(part).unwrap_or_default();
+    let related = relations(archive, part)?;
+    let with_ending = |ending: &'static str| {
+        let is_drawing = move |path: &&String| path.starts_with("xl/drawings/") && path.ends_with(ending);
+        related
+            .values()
+            .filter(is_drawing)
+            .filter_map(|path| Some((path, archive.get(path)?)))
+    };
+    let mut objects = Objects::of(sheet, with_ending(".vml").map(|(_, content)| content));
+    let mut found = Drawings::default();
+    for (path, content) in with_ending(".xml") {
+        let pictures = relations(archive, path)?;
+        let heights = Heights::of(sheet);
+        for anchor in anchors(&parsed(content)?) {
+            if anchor.first("from").is_none() {
+                found.unplaced.push(Problem::Unanchored);
+            } else if let Some((drawn, offset)) = of(anchor, &pictures, media, &mut objects) {
+                found.on_cells.push(drawn.on_row_below(offset, &heights));
+            }
+        }
+    }
+    let (on_cells, unplaced) = objects.rest();
+    found.on_cells.extend(on_cells);
+    found.unplaced.extend(unplaced);
+    Ok(found)
+}
+
+/// The anchors of a drawing. Excel wraps those that its older versions do not know, with a substitute for these versions.
+fn anchors(parent: &Element) -> Vec<&Element> {
+    let mut found = Vec::new();
+    for element in parent.elements() {
+        if element.name == "AlternateContent" {
+            let mut versions = element.elements().map(anchors);
+            found.extend(versions.find(|anchors| !anchors.is_empty()).unwrap_or_default());
+        } else if element.name.ends_with("Anchor") {
+            found.push(element);
+        }
+    }
+    found
 }
 
 fn parsed(part: &[u8]) -> Result<Element, Problem> {
@@ -192,17 +238,26 @@ impl Heights {
 }
 
 /// What lies on a cell, and how many points below its upper edge it begins.
-fn of(anchor: &Element, pictures: &BTreeMap<String, String>, media: &mut Media<'_>) -> Option<(Drawn, f64)> {
+fn of(
+    anchor: &Element,
+    pictures: &BTreeMap<String, String>,
+    media: &mut Media<'_>,
+    objects: &mut Objects,
+) -> Option<(Drawn, f64)> {
     let from = anchor.first("from")?;
     let place = |name| {
         from.first(name)
             .and_then(|place| place.text().trim().parse::<u32>().ok())
     };
     let (row, column) = (place("row")?, place("col")? as usize);
-    let cell = format!("{}{}", column_letters(column), row + 1);
-    let what = match within(anchor, "pic") {
-        Some(picture) => of_picture(picture, &cell, pictures, media),
-        None => What::Other(other(anchor, cell)?),
+    let cell = format!("{}{}", column_letters(column), u64::from(row) + 1);
+    let id = within(anchor, "cNvPr").and_then(|shape| shape.attribute("id"));
+    let picture = within(anchor, "pic").filter(|_| shapes_in(anchor) == 1);
+    let what = match (id.and_then(|id| objects.take(id)), picture) {
+        (Some(Role::Embedded(what)), _) => What::Other(Problem::Object(what, cell)),
+        (_, Some(picture)) => of_picture(picture, &cell, pictures, media),
+        (Some(Role::Control), None) => return None,
+        (None, None) => What::Other(other(anchor, cell)?),
     };
     let offset = f64::from(place("rowOff").unwrap_or(0)) / UNITS_A_POINT;
     let to = anchor.first("to").and_then(|to| to.first("row"));
@@ -250,14 +305,25 @@ fn of_picture(
     }
 }
 
+/// How many shapes an element shows: a group has several, and its picture alone is not what a person sees.
+fn shapes_in(element: &Element) -> usize {
+    match element.name.as_str() {
+        "pic" | "sp" | "cxnSp" | "graphicFrame" | "contentPart" => 1,
+        "AlternateContent" => element.elements().map(shapes_in).max().unwrap_or(0),
+        _ => element.elements().map(shapes_in).sum(),
+    }
+}
+
 /// What is no picture; `None` for what shows nothing.
 fn other(anchor: &Element, cell: String) -> Option<Problem> {
+    if within(anchor, "oMath").is_some() {
+        return Some(Problem::Object(EQUATION, cell));
+    }
     let text: String = within(anchor, "txBody").map(Element::text).unwrap_or_default();
     if !text.trim().is_empty() {
         return Some(Problem::TextBox(cell, excerpt(text.trim())));
     }
-    let shows = ["sp", "graphicFrame", "grpSp", "cxnSp"]
-        .iter()
-        .any(|name| within(anchor, name).is_some());
+    let is_frame = |name: &str| matches!(name, "from" | "to" | "ext" | "clientData");
+    let shows = anchor.elements().any(|element| !is_frame(&element.name));
     shows.then_some(Problem::Shape(cell))
 }

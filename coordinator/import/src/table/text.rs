@@ -90,6 +90,7 @@ fn separator_line(text: &[u8]) -> (Option<u8>, &[u8], u64) {
 struct Rows<'a> {
     text: &'a [u8],
     reader: csv::Reader<&'a [u8]>,
+    separator: u8,
     record: ByteRecord,
     lines_before: u64,
     is_over: bool,
@@ -105,6 +106,7 @@ impl<'a> Rows<'a> {
         Self {
             text,
             reader,
+            separator,
             record: ByteRecord::new(),
             lines_before,
             is_over: false,
@@ -122,7 +124,18 @@ impl Iterator for Rows<'_> {
         let before = self.reader.position().clone();
         let line = before.line() + self.lines_before;
         match self.reader.read_byte_record(&mut self.record) {
-            Ok(true) => Some(row(&self.record, line + blank_lines(self.text, before.byte()))),
+            Ok(true) => {
+                let line = line + blank_lines(self.text, before.byte());
+                let written = self
+                    .text
+                    .get(before.byte() as usize..self.reader.position().byte() as usize);
+                let written = written.unwrap_or_default().trim_ascii();
+                if has_runaway_quote(written, self.separator) {
+                    let last = line + written.split(|byte| *byte == b'\n').skip(1).count() as u64;
+                    return Some(Err((line, Problem::OpenQuote(line, last))));
+                }
+                Some(row(&self.record, line))
+            }
             Ok(false) => None,
             Err(error) => {
                 // Reading from memory fails for no transient reason: what follows cannot be trusted.
@@ -131,6 +144,29 @@ impl Iterator for Rows<'_> {
             }
         }
     }
+}
+
+/// Whether a quoted cell of a row goes over a line's end and does not end as a cell does. It has then swallowed the rows below.
+fn has_runaway_quote(row: &[u8], separator: u8) -> bool {
+    let mut bytes = row.iter().copied().peekable();
+    while bytes.peek().is_some() {
+        if bytes.next_if_eq(&b'"').is_some() {
+            let mut has_lines = false;
+            loop {
+                match bytes.next() {
+                    None => return has_lines,
+                    Some(b'"') if bytes.next_if_eq(&b'"').is_none() => break,
+                    Some(byte) => has_lines |= byte == b'\n',
+                }
+            }
+            while bytes.next_if_eq(&b' ').is_some() {}
+            if has_lines && bytes.peek().is_some_and(|next| *next != separator) {
+                return true;
+            }
+        }
+        bytes.find(|byte| *byte == separator);
+    }
+    false
 }
 
 /// The reader's place is before the line ends and blank lines that it skips; how many lines those are.

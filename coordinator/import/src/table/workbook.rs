@@ -12,7 +12,7 @@ use rust_decimal::Decimal;
 
 use super::{
     IsHeader, Laid, ROW_CELLS_MAX, Row, TITLE_ROWS_MAX, Table, bounded_text, column_letters,
-    drawings::{self, Drawn, What},
+    drawings::{self, Drawings, Drawn, What},
     lost, number_format, signs,
 };
 use crate::fault::{ImportErrors, Problem};
@@ -80,7 +80,7 @@ type Found = (Table, bool);
 fn tables(
     bytes: Vec<u8>,
     has_merged: bool,
-    mut drawn: BTreeMap<String, Vec<Drawn>>,
+    mut drawn: BTreeMap<String, Drawings>,
     rows_max: usize,
     is_header: IsHeader<'_>,
 ) -> Result<Result<Vec<Found>, ImportErrors>, XlsxError> {
@@ -104,8 +104,11 @@ fn tables(
         if let Err(problem) = table.fill(&merged) {
             return Ok(Err(ImportErrors::only(0, &problem)));
         }
-        let has_columns = table.begin_with(is_header) && table.rows.len() > 1;
-        table.lay(drawn.remove(&name).unwrap_or_default(), &merged);
+        let header_rows = usize::from(table.begin_with(is_header));
+        let has_columns = header_rows > 0 && table.rows.len() > 1;
+        let drawings = drawn.remove(&name).unwrap_or_default();
+        table.lay(drawings.on_cells, &merged, header_rows);
+        table.unplaced = drawings.unplaced;
         tables.push((table, has_columns));
     }
     Ok(Ok(tables))
@@ -173,8 +176,8 @@ fn rows(workbook: &mut Xlsx<Cursor<Vec<u8>>>, name: &str, rows_max: usize) -> Re
 impl Table {
     /// Gives each row what lies on it. What lies where nobody wrote belongs to the row above, as far as that is one of the table.
     /// What lies on a merged cell lies on all its rows.
-    fn lay(&mut self, drawn: Vec<Drawn>, merged: &[Dimensions]) {
-        let header = self.rows.first().map_or(0, |row| row.line);
+    fn lay(&mut self, drawn: Vec<Drawn>, merged: &[Dimensions], header_rows: usize) {
+        let header = self.rows[..header_rows].first().map_or(0, |row| row.line);
         for (number, mut one) in (1..).zip(drawn) {
             // What touches the columns' names from below lies on the first question.
             if u64::from(one.row) + 1 == header && one.last_row > one.row {
@@ -182,7 +185,7 @@ impl Table {
             }
             let line = u64::from(one.row) + 1;
             let place = self.rows.partition_point(|row| row.line <= line);
-            if place < 2 {
+            if place <= header_rows {
                 continue;
             }
             let cell = format!("{}{line}", column_letters(one.column));
@@ -311,7 +314,9 @@ fn text_of(text: &str, style: Option<&Style>) -> Result<Shown, Problem> {
     let font = style
         .and_then(|style| style.font.as_ref())
         .and_then(|font| font.name.as_ref());
-    let is_latin = text.contains(|letter: char| letter.is_ascii_alphabetic());
+    // In the font Symbol `³` shows as ≥ and `´` as ×; only `°` and `±` stay what they are.
+    let is_latin =
+        text.contains(|letter: char| letter.is_ascii_alphabetic() || matches!(letter, '¡'..='¯' | '²'..='ÿ'));
     if let Some(font) = font.filter(|font| is_latin && lost::is_legacy(font)) {
         return Err(Problem::LegacyFont(format!("the font {font}")));
     }

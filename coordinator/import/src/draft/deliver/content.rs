@@ -13,8 +13,8 @@ use super::Undeliverable;
 use crate::{
     draft::{AttachedFile, Passage, Passages, Shown},
     limits::PICTURES_BYTES_MAX,
+    raw_text::Topic,
     sanitise::{of_plain, plain_of},
-    tex,
 };
 
 /// A text in every language: plain, and as it is formatted where it is.
@@ -59,15 +59,17 @@ impl Seen {
 /// Turns texts into content, and keeps the pictures that it meets.
 pub(super) struct Writer<'a> {
     files: &'a [AttachedFile],
+    topic: Topic,
     seen: &'a mut Seen,
     pub(super) pictures: BTreeMap<String, Picture>,
     bytes: usize,
 }
 
 impl<'a> Writer<'a> {
-    pub(super) fn new(files: &'a [AttachedFile], seen: &'a mut Seen) -> Self {
+    pub(super) fn new(files: &'a [AttachedFile], topic: Topic, seen: &'a mut Seen) -> Self {
         Self {
             files,
+            topic,
             seen,
             pictures: BTreeMap::new(),
             bytes: 0,
@@ -84,9 +86,9 @@ impl<'a> Writer<'a> {
         let (mut text, mut body) = (Text::new(), Flow::new());
         for (language, passage) in passages {
             let (plain, nodes) = self.one(part, passage)?;
-            if tex::is_in(&plain) {
-                return Err(Undeliverable::Tex(part.to_owned()));
-            }
+            self.topic
+                .check(&plain)
+                .map_err(|raw| Undeliverable::raw(part, &raw))?;
             let held = plain.chars().count();
             match held {
                 // A picture without words is a finding of the check, not nothing.

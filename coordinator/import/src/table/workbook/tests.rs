@@ -115,3 +115,19 @@ fn formatting_within_a_cell_is_kept_and_that_of_a_whole_cell_is_not() {
     let formatted: Vec<&str> = row.formatted.values().map(String::as_str).collect();
     assert_eq!(formatted, ["x<sup>a</sup>", "a &lt; <u>b<br>c</u>"]);
 }
+
+#[test]
+fn a_sign_that_the_font_symbol_shows_as_another_is_refused() {
+    let mut workbook = Workbook::new();
+    let symbol = Format::new().set_font_name("Symbol");
+    let sheet = workbook.add_worksheet();
+    sheet
+        .write_row_with_format(0, 0, ["90°", "5 ³ 3"], &symbol)
+        .unwrap();
+    let row = &table(&mut workbook).unwrap().rows[0];
+    assert_eq!(row.cells, ["90°"]);
+    assert_eq!(
+        row.faults,
+        [(1, Problem::LegacyFont("the font Symbol".to_owned()))]
+    );
+}

@@ -1,0 +1,139 @@
+//! Whether the keys of a table name options by their positions (`B`, `2`) or by their texts (`Godavari`). With the options 3, 4, 5
+//! and 6 the key `3` can be either, so the whole file decides. Where it does not, the row is refused: a key is never guessed.
+
+mod readings;
+
+use std::collections::BTreeSet;
+
+use self::readings::{Notation, Readings, Selection};
+use super::{Kind, option};
+use crate::{
+    columns::{Columns, KeyStyle, Plain},
+    fault::excerpt,
+    table::Row,
+};
+
+/// Why a key cannot be read.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub(crate) enum KeyFault {
+    #[error(
+        "`{key}` can be a position or the text of an option, and the other keys do not tell which; write `{by_position}` for the \
+         position or `{by_text}` for the text, or name the key's column `Answer position` or `Answer text` for the whole file"
+    )]
+    Ambiguous {
+        key: String,
+        by_position: String,
+        by_text: String,
+    },
+    #[error(
+        "`{key}` is the text of an option, but the key in line {line} is a position; write all keys in one way, or write `{by_text}` here"
+    )]
+    TextAmongPositions { key: String, line: u64, by_text: String },
+    #[error(
+        "`{0}` is not the text of exactly one option, as the keys of this file are; copy the option's text, or name the option, e.g. \
+         `Option B`"
+    )]
+    NotAText(String),
+}
+
+/// What the keys of one file say about how they are meant. Only a key that can be read in one way counts.
+#[derive(Default)]
+pub(crate) struct KeyEvidence {
+    /// How many keys can only be texts.
+    texts: usize,
+    /// The lines of the keys that can only be positions.
+    position_lines: Vec<u64>,
+    /// How those are written. A letter in one row does not prove that a number in another is a position.
+    notations: BTreeSet<Notation>,
+}
+
+impl KeyEvidence {
+    pub(crate) fn of(rows: &[Row], columns: &Columns) -> Self {
+        let mut evidence = Self::default();
+        for row in rows.iter().filter(|row| !row.is_hidden) {
+            let kind = columns.place(Plain::Kind).map_or("", |column| row.cell(column));
+            let Some(kind) = Kind::named(kind).filter(|kind| kind.has_options_in_key()) else {
+                continue;
+            };
+            for column in [Plain::Key, Plain::Also] {
+                let readings = Readings::of(row, columns, kind, column);
+                match (readings.position, readings.text) {
+                    (None, Some(_)) => evidence.texts += 1,
+                    (Some((_, notation)), None) if notation != Notation::Labelled => {
+                        evidence.position_lines.push(row.line);
+                        evidence.notations.insert(notation);
+                    }
+                    _ => {}
+                }
+            }
+        }
+        evidence
+    }
+
+    /// A cell of the column `key` or `also`, with Latin letters for the options that it names. What names none is passed on for
+    /// [`crate::key_text`] to refuse.
+    pub(super) fn letters(
+        &self,
+        row: &Row,
+        columns: &Columns,
+        kind: Kind,
+        column: Plain,
+    ) -> Result<String, KeyFault> {
+        let cell = columns.place(column).map_or("", |column| row.cell(column));
+        if cell.is_empty() {
+            return Ok(String::new());
+        }
+        let as_written = || {
+            Ok(option::lettered(
+                cell,
+                columns.are_options_numbered,
+                columns.letters,
+            ))
+        };
+        let Readings { position, text } = Readings::of(row, columns, kind, column);
+        let key = excerpt(cell);
+        let are_mostly_texts = self.texts > self.position_lines.len();
+        match (columns.key_style, position, text) {
+            (Some(KeyStyle::Positions), Some((position, _)), _) => Ok(position.letters()),
+            (Some(KeyStyle::Texts), _, Some(text)) => Ok(text.letters()),
+            (Some(KeyStyle::Positions), None, _) | (_, Some((_, Notation::Labelled)), _) => as_written(),
+            (Some(KeyStyle::Texts), _, None) => Err(KeyFault::NotAText(key)),
+            (None, _, None) if are_mostly_texts => Err(KeyFault::NotAText(key)),
+            (None, _, None) => as_written(),
+            (None, None, Some(text)) => match self.position_lines.first() {
+                Some(line) if !are_mostly_texts => Err(KeyFault::TextAmongPositions {
+                    key,
+                    line: *line,
+                    by_text: text.labelled(),
+                }),
+                Some(_) | None => Ok(text.letters()),
+            },
+            (None, Some((position, _)), Some(text)) if position == text => Ok(text.letters()),
+            (None, Some((position, notation)), Some(text)) => match self.style_of(notation) {
+                Some(KeyStyle::Positions) => as_written(),
+                Some(KeyStyle::Texts) => Ok(text.letters()),
+                None => Err(ambiguous(key, &position, &text)),
+            },
+        }
+    }
+
+    /// How a key in this notation is meant, where no key of the file speaks against it.
+    fn style_of(&self, notation: Notation) -> Option<KeyStyle> {
+        if self.texts == 0 {
+            self.notations.contains(&notation).then_some(KeyStyle::Positions)
+        } else {
+            self.position_lines.is_empty().then_some(KeyStyle::Texts)
+        }
+    }
+}
+
+fn ambiguous(key: String, position: &Selection, text: &Selection) -> KeyFault {
+    KeyFault::Ambiguous {
+        key,
+        by_position: position.labelled(),
+        by_text: text.labelled(),
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -3,6 +3,8 @@
 use protocol::ids::{CandidateId, SittingId};
 use serde::{Deserialize, Serialize};
 
+use crate::InputError;
+
 /// Candidates that are named with their marks; the others are counted.
 pub const CHANGES_NAMED_MAX: usize = 1_000;
 
@@ -19,6 +21,21 @@ pub struct KeyCorrected {
     pub dropped: u64,
     /// Items that are a bonus now.
     pub bonus: u64,
+    /// What was taken but looks like a slip.
+    #[serde(default)]
+    pub warnings: Vec<InputError>,
+    /// The paper's sittings whose scores were computed under an earlier key.
+    #[serde(default)]
+    pub score_again: Vec<ScoreAgain>,
+}
+
+/// A sitting that must be scored again for a corrected key to count.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct ScoreAgain {
+    /// The sitting's number.
+    pub sitting: SittingId,
+    /// Whether its scores count late answers, so that the next ones should too.
+    pub count_late: bool,
 }
 
 /// What a correction would do; nothing was changed.
@@ -35,6 +52,9 @@ pub struct KeyPreview {
     /// Whether nothing of this is told yet, because somebody may sit the paper.
     #[serde(default)]
     pub is_hidden: bool,
+    /// What would be taken but looks like a slip.
+    #[serde(default)]
+    pub warnings: Vec<InputError>,
 }
 
 /// What is right for an item before and after, in the question's own words.

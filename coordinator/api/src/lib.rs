@@ -27,7 +27,7 @@ pub use certificates::{CA_HEADER, CaMachine, CaState, NodeRenewed, Trusted, ca_m
 pub use evidence::{ClusterRow, ImportedPart, ReceiptAnswer, ReceiptQuestion, SignedHead};
 pub use incidents::{IncidentRow, SeeIncidents};
 pub use input::{InputError, input_errors};
-pub use keys::{CHANGES_NAMED_MAX, KeyChange, KeyCorrected, KeyEffect, KeyPreview, MarksChange};
+pub use keys::{CHANGES_NAMED_MAX, KeyChange, KeyCorrected, KeyEffect, KeyPreview, MarksChange, ScoreAgain};
 pub use marks::{MarkingRow, MarksTaken, SetTolerance};
 pub use release::{
     AddOfficer, Decided, MakeShares, OfficerRow, ScheduleRequest, ShareRow, SharesMade, WithdrawRequest,

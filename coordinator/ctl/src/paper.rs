@@ -97,7 +97,11 @@ pub(super) async fn run(command: PaperCommand, client: &Client, output: &Output)
             language,
             keep_order,
         } => sealed::compare(&paper, &file, (format, language, keep_order), client, output).await,
-        PaperCommand::Export { paper, out } => sealed::export(&paper, &out, client, output).await,
+        PaperCommand::Export {
+            paper,
+            out,
+            count_all,
+        } => sealed::export(&paper, &out, count_all, client, output).await,
         PaperCommand::Key(KeyCommand::Correct {
             paper,
             file,

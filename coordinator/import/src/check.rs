@@ -5,6 +5,7 @@ mod key;
 mod languages;
 mod letters;
 mod neighbours;
+pub(crate) mod rules;
 mod same;
 pub(crate) mod sound;
 mod spoken;
@@ -65,6 +66,7 @@ impl From<Finding> for RowError {
 /// Checks the drafts of one file against each other; at most [`FINDINGS_MAX`] findings, by line.
 pub fn findings(drafts: &[Draft]) -> Vec<Finding> {
     let mut found = of_table(drafts.iter());
+    found.extend(rules::minimums_of_drafts(drafts));
     for draft in drafts {
         found.extend(same::options(draft));
         found.extend(key::missing(draft));

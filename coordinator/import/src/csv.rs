@@ -42,6 +42,7 @@ use super::{
     item::{self, ItemRow, KeyEvidence, Told},
     questions::Questions,
     section_names::{self, SectionNames},
+    section_numbers,
     table::{self, Row, Table},
 };
 
@@ -72,6 +73,7 @@ pub(crate) fn paper_beside(
     let mut questions = Questions::after(read.errors);
     questions.warnings = read.warnings;
     questions.section_names = read.section_names;
+    questions.layout.numbers = read.section_numbers;
     beside::attach(read.rows.values_mut().map(|row| &mut row.draft), beside);
     let found = check::of_table(read.rows.values().map(|row| &row.draft));
     questions
@@ -147,6 +149,7 @@ struct Read {
     languages: Vec<String>,
     rows: BTreeMap<ItemNo, ItemRow>,
     section_names: SectionNames,
+    section_numbers: BTreeMap<ItemNo, String>,
     errors: ImportErrors,
     warnings: ImportErrors,
 }
@@ -157,7 +160,7 @@ fn read(bytes: &[u8], language: &str) -> Result<Read, ImportErrors> {
     let (mut columns, first) = columns_of(&table, language)?;
     table.check_unplaced()?;
     let mut warnings = ImportErrors::default();
-    prepare(&mut table, &mut columns, first, &mut warnings);
+    let section_numbers = prepare(&mut table, &mut columns, first, &mut warnings);
     let mut errors = table.errors.clone();
     let keys = KeyEvidence::of(&table.rows[first..], &columns);
     let mut rows = BTreeMap::new();
@@ -196,13 +199,20 @@ fn read(bytes: &[u8], language: &str) -> Result<Read, ImportErrors> {
         main: columns.main,
         rows,
         section_names,
+        section_numbers,
         errors,
         warnings,
     })
 }
 
-/// What the rows say together: which letters stand before options, what is repeated from above, whose numbers begin again.
-fn prepare(table: &mut Table, columns: &mut Columns, first: usize, warnings: &mut ImportErrors) {
+/// What the rows say together: which letters stand before options, what is repeated from above, whose numbers begin again. Returns
+/// those numbers.
+fn prepare(
+    table: &mut Table,
+    columns: &mut Columns,
+    first: usize,
+    warnings: &mut ImportErrors,
+) -> BTreeMap<ItemNo, String> {
     let repeated = [Plain::Section, Plain::Kind, Plain::Marks, Plain::Penalty];
     let mut repeated: Vec<usize> = repeated.iter().filter_map(|one| columns.place(*one)).collect();
     repeated.extend(columns.texts.values().filter_map(|texts| texts.passage));
@@ -232,10 +242,16 @@ fn prepare(table: &mut Table, columns: &mut Columns, first: usize, warnings: &mu
             warnings.add(header, name, &Problem::HiddenColumn);
         }
     }
-    if do_numbers_begin_again(&table.rows[first..], columns) {
-        columns.forget(Plain::Item);
-        warnings.add(header, "item", &Problem::NumbersAgain);
-    }
+    let rows = &table.rows[first..];
+    let Some(item) = columns
+        .place(Plain::Item)
+        .filter(|_| do_numbers_begin_again(rows, columns))
+    else {
+        return BTreeMap::new();
+    };
+    columns.forget(Plain::Item);
+    warnings.add(header, "item", &Problem::NumbersAgain);
+    section_numbers::of_rows(rows, item)
 }
 
 /// Whether each section counts its own questions, as printed papers do: then the same number stands in several sections, and never

@@ -13,7 +13,7 @@ use qti::html::{ELEMENTS, MATH_ELEMENTS};
 use serde::{Deserialize, Serialize};
 
 use super::{
-    check::sound,
+    check::{Finding, rules, sound},
     fault::{ImportErrors, Problem, RowError},
     questions::Imported,
 };
@@ -90,8 +90,15 @@ pub(crate) fn paper(bytes: &[u8], title: &str) -> Result<Imported, ImportErrors>
     paper.title = Text::from([(main, title.trim().to_owned())]);
     key.check(&paper.outline())
         .map_err(|error| refused(error.to_string()))?;
-    let warnings = sound::in_paper(&paper).map(RowError::from).collect();
+    let warnings = findings(&paper, &key).into_iter().map(RowError::from).collect();
     Ok(Imported { paper, key, warnings })
+}
+
+/// What a person should look at before the paper is used again.
+pub(crate) fn findings(paper: &Paper, key: &AnswerKey) -> Vec<Finding> {
+    sound::in_paper(paper)
+        .chain(rules::carried_over(paper, key))
+        .collect()
 }
 
 /// An element that no importer keeps.
@@ -139,6 +146,7 @@ fn foreign_in(nodes: &[Node]) -> Option<String> {
 mod tests {
     use super::*;
     use crate::{
+        key_correction::correct_paper,
         paper::{Source, read},
         template::TABLE,
     };
@@ -152,6 +160,42 @@ mod tests {
             title,
         };
         read(source).map_err(|errors| errors.to_string())
+    }
+
+    #[test]
+    fn check_and_import_name_what_last_years_corrections_left_in_a_paper() {
+        let table =
+            "section,minimum,key,stem,a,b\nS,3,A,One?,p,q\nS,,A,Two?,p,q\nS,,A,Three?,p,q\nT,,A,Four?,p,q\n";
+        let Imported { paper, key, .. } = import(table.as_bytes(), "T").unwrap();
+        let warnings = |key: &AnswerKey| {
+            let file = serde_json::to_vec(&ExportedPaper::new(paper.clone(), Some(key.clone()))).unwrap();
+            let imported = import(&file, "T").unwrap().warnings;
+            let checked = crate::report::report(crate::format::Format::Exported, &file, "en");
+            assert!(checked.is_good());
+            let checked: Vec<RowError> = checked.findings.into_iter().map(RowError::from).collect();
+            assert_eq!(checked, imported);
+            imported.iter().map(ToString::to_string).collect::<Vec<_>>()
+        };
+        let corrected = |csv: &str| correct_paper(&key, &paper, csv.as_bytes()).unwrap().key;
+        assert_eq!(warnings(&corrected("item,key\n1,B\n")), [""; 0]);
+
+        let mut last_year = corrected("item,dropped,bonus\n2,yes,\n3,,yes\n4,,yes\n");
+        let named = warnings(&last_year);
+        assert!(
+            named[0].starts_with("question 2 is still marked `dropped`") && named[0].contains("--count-all")
+        );
+        assert!(
+            named[1].starts_with("questions 3, 4 are still marked `bonus`"),
+            "{named:?}"
+        );
+        assert!(named[2].contains("`S` asks for at least 3 marks"), "{named:?}");
+        last_year.count_all();
+        assert_eq!(last_year, key);
+
+        let worth = warnings(&corrected("item,marks\n4,2\n"));
+        assert!(
+            worth[0].starts_with("question 4 shows candidates 1 marks, but a correction made it worth 2")
+        );
     }
 
     #[test]

@@ -353,7 +353,9 @@ pub(crate) enum Problem {
     KeyRangeEmpty(String),
     #[error("`{0}` is not an order of all options; write their letters with semicolons between, e.g. C;A;B")]
     KeyNotAnOrder(String),
-    #[error("`{0}` is no list of pairs that the item has; write row-column by their places, e.g. 1-2;2-1")]
+    #[error(
+        "`{0}` is no pair that the item has; write pairs in their words, e.g. Pune -> Mutha, or by their places in the paper's file, e.g. 1-2;2-1"
+    )]
     KeyNotPairs(String),
     #[error("an item of several parts has a key of its own; only dropped, bonus, marks can be changed")]
     KeyOfParts,

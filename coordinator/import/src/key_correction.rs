@@ -1,30 +1,38 @@
 //! A corrected answer key from a spreadsheet: the ops API calls it with the key that is held. It gives a whole new key and
-//! says how much was changed, never what was right before.
+//! says how much was changed. Its errors and warnings never tell what was right before, nor quote a question.
 //!
-//! | column | what | when left out |
-//! |---|---|---|
-//! | `item` | the item's number | required, but for a section's row |
-//! | `key` | what is right, as [`super::key_text`] has it | as before |
-//! | `also` | another key that is accepted as well, or what brings a share of the marks, `Delhi=50%`; the word `none` removes those that were | as before |
-//! | `dropped`, `bonus` | `yes` or `no` | as before |
-//! | `marks`, `penalty` | marks for a right response; taken for a wrong one | as before |
-//! | `case` | `yes` where capitals of a text must be as in the key | `no` |
-//! | `section`, `minimum` | in a row without an item: the least that the section asks for; `none` for nothing | as before |
+//! **An empty or absent cell changes nothing**, and neither does a dash.
+//!
+//! | column | what |
+//! |---|---|
+//! | `item` | the item's number; required, but for a row that only sets a section's minimum |
+//! | `section` | the section that the item stands in; where the paper's file numbered each section anew, `item` is that number |
+//! | `key` | what is right, as [`super::key_text`] has it; for an essay only `none`, which takes a key away |
+//! | `also` | another key that is accepted as well, or what brings a share of the marks, `Delhi=50%`; `none` removes those that were |
+//! | `dropped`, `bonus` | `yes` or `no` |
+//! | `marks`, `penalty` | marks for a right response; taken for a wrong one |
+//! | `case` | whether capitals matter in the row's texts; in a row without any, in all texts of the item |
+//! | `minimum` | the least that the row's section asks for; `none` for nothing |
+
+mod cells;
+mod item;
+mod numbering;
+mod pairs;
 
 use std::collections::BTreeMap;
 
-use papers::answer_key::{ALSO_MAX, AnswerKey, ItemKey, Key, NamedKey, Standing};
-use protocol::{
-    ids::ItemNo,
-    limits::ITEMS_MAX,
-    outline::{ItemOutline, KindOf, Outline},
-};
+use papers::answer_key::{AnswerKey, Standing};
+use protocol::{ids::ItemNo, limits::ITEMS_MAX, outline::Outline, paper::Paper};
 use qti::marks::Marks;
 
+use self::{
+    cells::{Cells, Fault},
+    item::Question,
+    numbering::Numbering,
+};
 use super::{
-    fault::{ImportErrors, Problem},
-    key_names::renamed,
-    key_text::{Capitals, key_of, with_shares},
+    check::rules,
+    fault::{ImportErrors, Problem, RowError},
     names::{self, Usual},
     table::{self, Row},
 };
@@ -57,64 +65,81 @@ const USUAL: [Usual; 10] = [
     ("minimum", &[]),
 ];
 
+/// The columns that say something of one item.
+const ITEM_COLUMNS: [&str; 7] = ["key", "also", "dropped", "bonus", "marks", "penalty", "case"];
+
 /// A corrected key, and how much is new in it.
 #[derive(Debug, PartialEq, Eq)]
 pub struct Corrected {
     /// The whole key.
     pub key: AnswerKey,
-    /// Items whose rows changed something.
+    /// Rows that changed something.
     pub changed: usize,
     /// Items that are dropped now, whenever that was said.
     pub dropped: usize,
     /// Items that are a bonus now.
     pub bonus: usize,
+    /// What was taken but looks like a slip.
+    pub warnings: Vec<RowError>,
 }
 
-/// Applies a file to a key. Taken whole or not at all.
+/// Applies a file to a paper's key. Taken whole or not at all.
+pub fn correct_paper(held: &AnswerKey, paper: &Paper, bytes: &[u8]) -> Result<Corrected, ImportErrors> {
+    apply(held, &paper.outline(), Some(paper), bytes)
+}
+
+/// The same for a caller who lacks the paper's texts. Pairs cannot be named by their words then, and an essay that has a key is
+/// not known as one.
 pub fn correct(held: &AnswerKey, outline: &Outline, bytes: &[u8]) -> Result<Corrected, ImportErrors> {
+    apply(held, outline, None, bytes)
+}
+
+fn apply(
+    held: &AnswerKey,
+    outline: &Outline,
+    paper: Option<&Paper>,
+    bytes: &[u8],
+) -> Result<Corrected, ImportErrors> {
     // Each item and each section can have a row, and one row names the columns.
-    let table = table::read(bytes, 2 * ITEMS_MAX + 1, &|row| names::are_in(row, &USUAL))?;
+    let mut table = table::read(bytes, 2 * ITEMS_MAX + 1, &|row| names::are_in(row, &USUAL))?;
+    let columns = columns(table.first()?.0)?;
+    table.repeat(columns.get("section").copied().as_slice());
     let (first, rows) = table.first()?;
-    let columns = columns(first)?;
     let mut errors = table.errors.clone();
-    let mut key = held.clone();
-    let mut lines: BTreeMap<ItemNo, u64> = BTreeMap::new();
+    let rows: Vec<Cells<'_>> = rows
+        .iter()
+        .filter(|row| row.check(&mut errors, |place| names::name_at(&columns, place)))
+        .map(|row| Cells::new(row, &columns))
+        .collect();
+    let mut warnings = ImportErrors::default();
+    let mut correction = Correction {
+        numbering: Numbering::of_file(held, paper, &rows, &mut warnings),
+        outline,
+        paper,
+        key: held.clone(),
+        item_lines: BTreeMap::new(),
+        minimum_lines: BTreeMap::new(),
+        warnings,
+    };
     let mut changed = 0;
-    for row in rows {
-        if !row.check(&mut errors, |place| names::name_at(&columns, place)) {
-            continue;
-        }
-        let reading = Reading {
-            row,
-            columns: &columns,
-        };
-        match reading.apply(&mut key, outline, &mut lines) {
-            Ok(true) => changed += 1,
-            Ok(false) => {}
-            Err((column, problem)) => errors.add(row.line, column, &problem),
+    for row in &rows {
+        match correction.apply(row) {
+            Ok(is_changed) => changed += usize::from(is_changed),
+            Err((column, problem)) => errors.add(row.line(), column, &problem),
         }
     }
     if rows.is_empty() && errors.is_empty() {
         errors.add(first.line, "", &Problem::Empty);
     }
-    errors.sort();
-    table.place(&mut errors, |name| columns.get(name).copied());
-    if !errors.is_empty() {
-        return Err(errors);
+    for list in [&mut errors, &mut correction.warnings] {
+        list.sort();
+        table.place(list, |name| columns.get(name).copied());
     }
-    let count = |standing| {
-        key.items
-            .values()
-            .filter(|item| item.standing == standing)
-            .count()
-    };
-    let (dropped, bonus) = (count(Standing::Dropped), count(Standing::Bonus));
-    Ok(Corrected {
-        key,
-        changed,
-        dropped,
-        bonus,
-    })
+    if errors.is_empty() {
+        Ok(correction.finish(changed))
+    } else {
+        Err(errors)
+    }
 }
 
 /// Where each column stands, by its name.
@@ -130,183 +155,111 @@ fn columns(header: &Row) -> Result<BTreeMap<&'static str, usize>, ImportErrors> 
     }
 }
 
-/// A fault and the column that it stands in.
-type Misplaced = (&'static str, Problem);
-
-struct Reading<'a> {
-    row: &'a Row,
-    columns: &'a BTreeMap<&'static str, usize>,
+/// A key while a file's rows are applied to it.
+struct Correction<'a> {
+    numbering: Numbering<'a>,
+    outline: &'a Outline,
+    paper: Option<&'a Paper>,
+    key: AnswerKey,
+    /// The line that named each item.
+    item_lines: BTreeMap<ItemNo, u64>,
+    /// The line that first set each section's minimum, by the section's place in the key.
+    minimum_lines: BTreeMap<usize, u64>,
+    warnings: ImportErrors,
 }
 
-impl Reading<'_> {
-    fn cell(&self, name: &str) -> &str {
-        self.columns.get(name).map_or("", |place| self.row.cell(*place))
-    }
-
-    /// A cell that holds a number.
-    fn number(&self, name: &str) -> String {
-        let place = self.columns.get(name);
-        place.map_or_else(String::new, |place| self.row.number(*place))
-    }
-
+impl Correction<'_> {
     /// Whether the row changed anything.
-    fn apply(
-        &self,
-        key: &mut AnswerKey,
-        outline: &Outline,
-        lines: &mut BTreeMap<ItemNo, u64>,
-    ) -> Result<bool, Misplaced> {
-        if self.cell("item").is_empty() {
-            return self.section(key);
+    fn apply(&mut self, row: &Cells<'_>) -> Result<bool, Fault> {
+        let section = self.numbering.section(row)?;
+        if row.text("item").is_empty() {
+            return self.apply_to_section(row, section);
         }
-        let text = self.number("item");
-        let no = text.parse().map(ItemNo).ok();
-        let found = no.and_then(|no| Some((no, outline.items.get(&no)?, key.items.get(&no)?.clone())));
-        let (no, item, held) = found.ok_or_else(|| {
-            (
-                "item",
-                Problem::not_a(&text, "an item of this paper; write its number"),
-            )
-        })?;
-        if let Some(first) = lines.insert(no, self.row.line) {
-            let number = u32::from(no.0);
-            let twice = Problem::Twice {
-                what: "item",
-                number,
-                first,
-            };
-            return Err(("item", twice));
+        let no = self.numbering.item(row, section)?;
+        let is_item_changed = self.apply_to_item(row, no)?;
+        let section = section.or_else(|| self.numbering.section_of(no));
+        Ok(self.set_minimum(row, section)? || is_item_changed)
+    }
+
+    fn apply_to_section(&mut self, row: &Cells<'_>, section: Option<usize>) -> Result<bool, Fault> {
+        let is_about_item = ITEM_COLUMNS.iter().any(|column| !row.text(column).is_empty());
+        if is_about_item {
+            return Err(("item", Problem::EmptyCell("write the item's number")));
         }
-        let made = self.item(&held, item)?;
-        let is_changed = made != held;
-        key.items.insert(no, made);
+        if section.is_none() {
+            let remedy = "write the item's number, or a section's name";
+            return Err(("item", Problem::EmptyCell(remedy)));
+        }
+        if row.text("minimum").is_empty() {
+            let remedy = "write the section's minimum, or none";
+            return Err(("minimum", Problem::EmptyCell(remedy)));
+        }
+        self.set_minimum(row, section)
+    }
+
+    fn apply_to_item(&mut self, row: &Cells<'_>, no: ItemNo) -> Result<bool, Fault> {
+        if let Some(first) = self.item_lines.insert(no, row.line()) {
+            let (what, number) = ("item", u32::from(no.0));
+            return Err(("item", Problem::Twice { what, number, first }));
+        }
+        let found = self.outline.items.get(&no).zip(self.key.items.get(&no));
+        let (outline, held) = found.ok_or_else(|| numbering::no_such_item(row))?;
+        let pair_lines = self.key.layout.as_ref().and_then(|layout| layout.pairs.get(&no));
+        let question = Question {
+            outline,
+            held,
+            item: self
+                .paper
+                .and_then(|paper| paper.items.iter().find(|item| item.no == no)),
+            names: held.key.names(),
+            pair_lines: pair_lines.map(Vec::as_slice),
+        };
+        let corrected = question.corrected(row, &mut self.warnings)?;
+        let is_changed = corrected != *held;
+        self.key.items.insert(no, corrected);
         Ok(is_changed)
     }
 
-    fn item(&self, held: &ItemKey, outline: &ItemOutline) -> Result<ItemKey, Misplaced> {
-        let mut item = held.clone();
-        item.marks = self.marks("marks", held.marks)?;
-        item.penalty = self.marks("penalty", held.penalty)?;
-        if item.marks != held.marks {
-            item.key.set_marks(item.marks);
-        }
-        let capitals = if self.says("case")? == Some(true) {
-            Capitals::Matter
-        } else {
-            Capitals::DoNotMatter
+    fn set_minimum(&mut self, row: &Cells<'_>, section: Option<usize>) -> Result<bool, Fault> {
+        let minimum: Option<Marks> = match row.text("minimum") {
+            "" => return Ok(false),
+            _ if row.says_none("minimum") => None,
+            _ => row.marks("minimum")?,
         };
-        let names = held.key.names();
-        let read = |column: &'static str| {
-            let cell = match &names {
-                Some(names) => renamed(outline, names, self.cell(column)),
-                None if outline.kind == KindOf::Number => Ok(self.number(column)),
-                None => Ok(self.cell(column).to_owned()),
-            };
-            cell.and_then(|cell| key_of(outline, &cell, item.marks, capitals))
-                .map_err(|problem| (column, problem))
-        };
-        if !self.cell("key").is_empty() {
-            let key = read("key")?;
-            item.key = match &names {
-                Some(names) => Key::Named(Box::new(NamedKey {
-                    key,
-                    names: names.clone(),
-                })),
-                None => key,
-            };
-        }
-        if matches!(item.key, Key::Program(_)) && (item.marks, item.penalty) != (held.marks, held.penalty) {
-            return Err(("marks", Problem::MarksOfRules));
-        }
-        match self.cell("also") {
-            "" => {}
-            "none" => item.also.clear(),
-            also => {
-                let shared = with_shares(&item.key, also, outline).map_err(|problem| ("also", problem))?;
-                if let Some(key) = shared {
-                    item.key = key;
-                } else {
-                    let other = read("also")?;
-                    if !item.also.contains(&other) {
-                        item.also.push(other);
-                    }
-                }
-                if item.also.len() > ALSO_MAX {
-                    return Err(("also", Problem::TooManyAccepted(ALSO_MAX)));
-                }
-            }
-        }
-        item.standing = self.standing(held.standing)?;
-        if item.fits(outline) {
-            Ok(item)
-        } else {
-            Err((
-                "key",
-                Problem::not_a(self.cell("key"), "a key that fits the item"),
-            ))
-        }
-    }
-
-    fn standing(&self, held: Standing) -> Result<Standing, Misplaced> {
-        let (dropped, bonus) = (self.says("dropped")?, self.says("bonus")?);
-        match (dropped, bonus) {
-            (Some(true), Some(true)) => {
-                let why = "an item is either dropped or a bonus";
-                Err(("bonus", Problem::KeyNotEmpty(why)))
-            }
-            (Some(true), _) => Ok(Standing::Dropped),
-            (_, Some(true)) => Ok(Standing::Bonus),
-            (Some(false), _) if held == Standing::Dropped => Ok(Standing::Counts),
-            (_, Some(false)) if held == Standing::Bonus => Ok(Standing::Counts),
-            _ => Ok(held),
-        }
-    }
-
-    fn says(&self, name: &'static str) -> Result<Option<bool>, Misplaced> {
-        match self.cell(name).to_ascii_lowercase().as_str() {
-            "" => Ok(None),
-            "yes" => Ok(Some(true)),
-            "no" => Ok(Some(false)),
-            other => Err((name, Problem::not_a(other, "yes or no"))),
-        }
-    }
-
-    fn marks(&self, name: &'static str, held: Marks) -> Result<Marks, Misplaced> {
-        match self.number(name).as_str() {
-            "" => Ok(held),
-            text => text.parse().map_err(|error| (name, Problem::Marks(error))),
-        }
-    }
-
-    fn section(&self, key: &mut AnswerKey) -> Result<bool, Misplaced> {
-        let name = self.cell("section");
-        let section = key.sections.iter_mut().find(|section| section.name == name);
-        let Some(section) = section else {
-            let problem = if name.is_empty() {
-                return Err((
-                    "item",
-                    Problem::EmptyCell("write the item's number, or a section's name"),
-                ));
-            } else {
-                Problem::not_a(name, "a section of this paper")
-            };
-            return Err(("section", problem));
-        };
-        let minimum = match self.number("minimum").as_str() {
-            "" => {
-                return Err((
-                    "minimum",
-                    Problem::EmptyCell("write the section's minimum, or none"),
-                ));
-            }
-            "none" => None,
-            text => Some(text.parse().map_err(|error| ("minimum", Problem::Marks(error)))?),
-        };
+        let place = section.ok_or(("minimum", Problem::MinimumWithoutSection))?;
+        let section = &mut self.key.sections[place];
+        let first = *self.minimum_lines.entry(place).or_insert(row.line());
         let is_changed = section.minimum != minimum;
+        if is_changed && first != row.line() {
+            return Err(("minimum", Problem::OtherMinimum(section.name.clone(), first)));
+        }
         section.minimum = minimum;
         Ok(is_changed)
     }
+
+    fn finish(self, changed: usize) -> Corrected {
+        let key = self.key;
+        let essays = self.paper.map(|paper| rules::essays_with_keys(paper, &key));
+        let findings = essays.into_iter().flatten().chain(rules::minimums(&key));
+        let mut warnings = self.warnings.errors;
+        warnings.extend(findings.map(RowError::from));
+        let count = |standing| {
+            key.items
+                .values()
+                .filter(|item| item.standing == standing)
+                .count()
+        };
+        Corrected {
+            changed,
+            dropped: count(Standing::Dropped),
+            bonus: count(Standing::Bonus),
+            warnings,
+            key,
+        }
+    }
 }
 
+#[cfg(test)]
+mod after_exam_tests;
 #[cfg(test)]
 mod tests;

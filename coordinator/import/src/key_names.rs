@@ -2,7 +2,7 @@
 //! second). Candidates see them in another order, by which [`super::key_text`] reads a cell; here the one becomes the other.
 
 use papers::answer_key::{FileName, FileNames};
-use protocol::outline::{ItemOutline, KindOf};
+use protocol::ids::OptionId;
 
 use super::{
     columns::letter,
@@ -12,41 +12,34 @@ use super::{
 /// Choices that an error names.
 const NAMED_MAX: usize = 12;
 
-/// The cell as an item without names would have it.
-pub(super) fn renamed(item: &ItemOutline, names: &FileNames, cell: &str) -> Result<String, Problem> {
+/// A cell that names options, as an item without names would have it.
+pub(super) fn renamed(names: &FileNames, cell: &str) -> Result<String, Problem> {
     let piece = |piece: &str| -> Result<String, Problem> {
         let share = piece.ends_with('%').then(|| piece.rfind('=')).flatten();
         let (name, share) = piece.split_at(share.unwrap_or(piece.len()));
-        let name = name.trim();
-        Ok(match &item.kind {
-            KindOf::Pairs { .. } => pair(names, name)?,
-            _ => letter(find(&names.first, name)?).to_string() + share,
-        })
+        Ok(letter(find(&names.first, name.trim())?).to_string() + share)
     };
-    match &item.kind {
-        KindOf::Choice { .. }
-        | KindOf::Choices { .. }
-        | KindOf::Select { .. }
-        | KindOf::Order { .. }
-        | KindOf::Pairs { .. } => {
-            let pieces: Result<Vec<String>, Problem> = cell.split(';').map(|one| piece(one.trim())).collect();
-            Ok(pieces?.join(";"))
-        }
-        KindOf::Number | KindOf::Text { .. } | KindOf::Parts(_) => Ok(cell.to_owned()),
-    }
+    let pieces: Result<Vec<String>, Problem> = cell.split(';').map(|one| piece(one.trim())).collect();
+    Ok(pieces?.join(";"))
 }
 
 /// `A B` by the identifiers, as QTI writes a pair, or `1-2` by the places.
-fn pair(names: &FileNames, pair: &str) -> Result<String, Problem> {
-    let by_name = pair.split_once(char::is_whitespace);
-    let (first, second) = by_name
+pub(super) fn pair(names: &FileNames, pair: &str) -> Result<(OptionId, OptionId), Problem> {
+    let (first, second) = pair
+        .split_once(" - ")
+        .or_else(|| pair.split_once(char::is_whitespace))
         .or_else(|| pair.split_once('-'))
         .ok_or_else(|| Problem::KeyNotPairs(excerpt(pair)))?;
-    let (first, second) = (
-        find(&names.first, first.trim())?,
-        find(&names.second, second.trim())?,
-    );
-    Ok(format!("{}-{}", first + 1, second + 1))
+    Ok((
+        id_of(&names.first, first.trim())?,
+        id_of(&names.second, second.trim())?,
+    ))
+}
+
+/// The id in the paper of the choice that has this identifier or place in the file.
+pub(super) fn id_of(names: &[FileName], given: &str) -> Result<OptionId, Problem> {
+    // No item has that many choices, and a key that names one does not fit it.
+    find(names, given).map(|index| OptionId(u8::try_from(index + 1).unwrap_or(u8::MAX)))
 }
 
 /// Which choice is meant, from 0: by its identifier, else by its place in the file, as a letter or a number.

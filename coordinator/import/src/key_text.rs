@@ -7,7 +7,7 @@
 //! | a number | `3.5` or `3.4..3.6`; several `3.4..3.6;3..4=50%` |
 //! | a text | `New Delhi`; several `New Delhi\|Delhi*=50%`; `*` at the beginning or end stands for any text |
 //! | an order | `C;A;B` |
-//! | pairs | `1-2;2-1`: row and column by their places |
+//! | pairs | `1-2;2-1`: row and column by their ids in the paper |
 
 use std::collections::{BTreeMap, BTreeSet};
 

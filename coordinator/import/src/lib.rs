@@ -49,6 +49,7 @@ mod order;
 mod questions;
 mod raw_text;
 mod section_names;
+mod section_numbers;
 #[cfg(test)]
 mod shared_data;
 pub mod spreadsheet;

@@ -6,7 +6,7 @@ mod tests;
 
 use std::collections::BTreeMap;
 
-use papers::{AnswerKey, ItemKey, Key, Marks};
+use papers::{AnswerKey, ItemKey, Key, Marks, answer_key::FileLayout};
 use qti::{Judged, Package, Refusals, assemble};
 
 use super::{
@@ -46,6 +46,7 @@ pub fn paper_partly(package: &Package, language: &str, title: &str) -> Result<Pa
             .into_iter()
             .map(|(no, judged)| (no, item_key(judged)))
             .collect(),
+        layout: Some(FileLayout::default()),
     };
     let mut warnings: Vec<RowError> = assembled.warnings.into_iter().map(RowError::from).collect();
     warnings.extend(sound::in_paper(&assembled.paper).map(RowError::from));

@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use papers::answer_key::{AnswerKey, Section};
+use papers::answer_key::{AnswerKey, FileLayout, Section};
 use protocol::{
     ids::{ItemNo, PaperId, PaperRef, PaperVersion},
     limits::ITEMS_MAX,
@@ -12,7 +12,7 @@ use protocol::{
 use qti::marks::Marks;
 
 use super::{
-    check::sound,
+    check::{rules, sound},
     draft::{Delivered, Draft, Seen, delivered},
     fault::{ImportErrors, Problem, RowError},
     limits::PICTURES_BYTES_MAX,
@@ -71,6 +71,7 @@ pub(crate) struct Questions {
     /// Lines in which several questions begin, as in XML without line ends: such a line names none of them.
     pub(crate) shared_lines: BTreeSet<u64>,
     pub(crate) section_names: SectionNames,
+    pub(crate) layout: FileLayout,
     delivered: Vec<Delivered>,
     /// The pictures of all of them, each once.
     pictures: BTreeMap<String, Picture>,
@@ -101,6 +102,9 @@ impl Questions {
             Ok(mut made) => {
                 for finding in sound::alike(&made.item, draft.line) {
                     self.warnings.add(draft.line, "", &Problem::Told(finding.problem));
+                }
+                if !made.pair_lines.is_empty() {
+                    self.layout.pairs.insert(no, std::mem::take(&mut made.pair_lines));
                 }
                 self.pictures.append(&mut made.pictures);
                 self.delivered.push(made);
@@ -162,6 +166,7 @@ impl Questions {
             paper,
             items: keys,
             sections: sections_of(&items, minimums),
+            layout: Some(self.layout),
         };
         let mut paper = Paper {
             paper,
@@ -175,7 +180,8 @@ impl Questions {
         for (section, names) in self.section_names {
             paper.name_section(&section, names);
         }
-        let warnings = self.warnings.errors;
+        let mut warnings = self.warnings.errors;
+        warnings.extend(rules::minimums(&key).into_iter().map(RowError::from));
         Ok(PartlyImported {
             imported: Imported { paper, key, warnings },
             errors: self.errors,

@@ -139,7 +139,7 @@ fn exported(bytes: &[u8]) -> FileReport {
     let mut report = FileReport::empty(format, Outcome::Imported);
     report.items = imported.paper.items.len();
     report.deliverable = report.items;
-    report.findings = check::sound::in_paper(&imported.paper).collect();
+    report.findings = exported_paper::findings(&imported.paper, &imported.key);
     for item in imported.paper.outline().items.values() {
         *report
             .interactions

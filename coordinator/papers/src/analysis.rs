@@ -19,6 +19,7 @@ use std::collections::BTreeMap;
 
 use protocol::{
     ids::{CandidateId, DistrictId, ItemNo},
+    paper::{Item, ItemKind, Paper},
     response::Response,
 };
 use rust_decimal::{Decimal, RoundingStrategy};
@@ -27,7 +28,10 @@ use serde::{Deserialize, Serialize};
 pub use labels::LABELS_MAX;
 pub use order::ItemOrder;
 
-use crate::scoring::ItemScore;
+use crate::{
+    answer_key::{AnswerKey, ItemKey, Wording},
+    scoring::ItemScore,
+};
 use item::Sums;
 
 /// Of the upper and the lower group, in hundredths of the candidates.
@@ -111,6 +115,9 @@ pub struct GivenReport {
     /// An option's number, a number, an order (`3,1,2`), a pair (`1-2`), a part's (`2:3`); `other` for all beyond
     /// [`LABELS_MAX`].
     pub given: String,
+    /// The same in the question's words, where the numbers in `given` are not the places in the paper's file.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub words: String,
     /// By how many.
     pub candidates: u32,
     /// What these have in total, on average.
@@ -201,10 +208,41 @@ impl Analysis {
             .map(|(no, sums)| sums.report(*no, knows_order))
             .collect()
     }
+
+    /// The same with [`GivenReport::words`] for pairs, and for options that the paper has in another order than its file.
+    pub fn report_in_words(&self, paper: &Paper, key: &AnswerKey) -> Vec<ItemReport> {
+        let wording = Wording {
+            languages: &paper.languages,
+        };
+        let mut reports = self.report();
+        for (report, sums) in reports.iter_mut().zip(self.items.values()) {
+            let item = paper.items.iter().find(|item| item.no == report.item);
+            let Some((item, key)) = item.zip(key.items.get(&report.item)) else {
+                continue;
+            };
+            if is_reordered(item, key) {
+                for given in &mut report.given {
+                    given.words = sums
+                        .given
+                        .words(&given.given, &item.kind, &wording)
+                        .unwrap_or_default();
+                }
+            }
+        }
+        reports
+    }
 }
 
-#[cfg(test)]
-mod tests;
+/// Whether the ids of an item's options may differ from their places in the file that it came from.
+fn is_reordered(item: &Item, key: &ItemKey) -> bool {
+    match item.kind {
+        ItemKind::Match(_) | ItemKind::Associate(_) | ItemKind::Gaps(_) | ItemKind::Parts(_) => true,
+        _ => key
+            .key
+            .names()
+            .is_some_and(|names| (1..=u8::MAX).zip(&names.first).any(|(id, name)| name.place != id)),
+    }
+}
 
 /// With the places that are reported, always all of them.
 fn places(value: Decimal) -> String {
@@ -213,3 +251,6 @@ fn places(value: Decimal) -> String {
     let rounded = if rounded.is_zero() { Decimal::ZERO } else { rounded };
     format!("{rounded:.4}")
 }
+
+#[cfg(test)]
+mod tests;

@@ -3,6 +3,7 @@
 //! a log line or a feed document.
 
 mod key;
+mod layout;
 mod rules;
 mod share;
 mod words;
@@ -24,8 +25,10 @@ use rust_decimal::Decimal;
 use serde::{Deserialize, Serialize};
 
 pub use key::{ACCEPTED_MAX, Key, NamedKey, NumberShare, PairsKey, TextShare, TextsKey};
+pub use layout::{FileLayout, PairLine};
 pub use rules::{SECTIONS_MAX, Section, Standing};
 pub use share::{NotAShare, SHARE_PLACES_MAX, Share};
+pub(crate) use words::Wording;
 pub use words::words;
 
 /// The first bytes of a stored answer key: name and format version.
@@ -57,6 +60,9 @@ pub struct AnswerKey {
     /// The paper's sections, where it has any.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub sections: Vec<Section>,
+    /// How the paper's file numbered items and pairs; `None` where a version that did not keep this imported the paper.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub layout: Option<FileLayout>,
 }
 
 /// What is right for one item and what it is worth.
@@ -158,6 +164,18 @@ impl AnswerKey {
             .values()
             .filter(|item| item.standing != Standing::Dropped);
         counted.map(|item| item.marks.decimal()).sum()
+    }
+
+    /// Lets dropped and bonus items count again, as they must when the paper is used for another exam.
+    pub fn count_all(&mut self) {
+        for item in self.items.values_mut() {
+            item.standing = Standing::Counts;
+        }
+    }
+
+    /// The number that an item has within its section in the paper's file, where numbers begin again in each.
+    pub fn number_in_section(&self, no: ItemNo) -> Option<&str> {
+        self.layout.as_ref()?.numbers.get(&no).map(String::as_str)
     }
 
     fn has_rules(&self) -> bool {

@@ -5,10 +5,11 @@
 mod effect;
 
 use axum::extract::{Path, State};
-use import::key_correction::{Corrected, correct};
-use ops_api::{KeyCorrected, KeyPreview};
+use import::key_correction::{Corrected, correct_paper};
+use ops_api::{InputError, KeyCorrected, KeyPreview, ScoreAgain};
 use protocol::{
     ids::{KeyVersion, PaperRef},
+    merge::LatePolicy,
     outline::Outline,
 };
 use state::{Command, Outcome};
@@ -20,7 +21,7 @@ use super::{
     problem::Problem,
     publish, unsealed,
 };
-use crate::cluster_key::{ClusterKey, Secret};
+use crate::cluster_key::Secret;
 
 /// What a correction would do. Changes nothing, and shows nothing of the key while somebody may sit.
 pub(super) async fn preview_key(
@@ -32,13 +33,16 @@ pub(super) async fn preview_key(
     let held = held(&api, paper)?;
     let work = move || {
         let before = answer_key::open(&api.cluster_key, paper, &held.wrapped)?;
-        let after = correct(&before, &held.outline, &upload.bytes)?.key;
+        let texts = publish::opened(&api, paper)?;
+        let corrected = correct_paper(&before, &texts, &upload.bytes)?;
+        let after = corrected.key;
+        let mut warnings: Vec<_> = corrected.warnings.into_iter().map(InputError::from).collect();
         let is_hidden = !unsealed::is_over(&api, paper);
         let (changes, sittings) = if is_hidden {
             // Whether a file changes anything would tell what is right.
             (vec![unsealed::not_yet()], Vec::new())
         } else {
-            let texts = publish::opened(&api, paper)?;
+            warnings.extend(effect::replaced_whole(&before, &after));
             (
                 effect::changes(&texts, &before, &after),
                 effect::effects(&api, paper, &before, &after)?,
@@ -50,6 +54,7 @@ pub(super) async fn preview_key(
             changes,
             sittings,
             is_hidden,
+            warnings,
         })
     };
     Ok(axum::Json(long::work(work).await??))
@@ -70,8 +75,8 @@ pub(super) async fn correct_key(
     let paper = paper_ref(&paper)?;
     let held = held(&api, paper)?;
     let before = held.version;
-    let (cluster_key, bytes) = (api.cluster_key.clone(), upload.bytes.clone());
-    let (corrected, wrapped) = long::work(move || corrected(&cluster_key, paper, &held, &bytes)).await??;
+    let (worker, bytes) = (api.clone(), upload.bytes.clone());
+    let (corrected, wrapped) = long::work(move || corrected(&worker, paper, &held, &bytes)).await??;
     drop(upload);
     if corrected.changed == 0 {
         return Err(Problem::conflict(
@@ -102,7 +107,22 @@ pub(super) async fn correct_key(
         changed: corrected.changed as u64,
         dropped: corrected.dropped as u64,
         bonus: corrected.bonus as u64,
+        warnings: corrected.warnings.into_iter().map(InputError::from).collect(),
+        score_again: score_again(&api, paper),
     }))
+}
+
+/// The paper's sittings that have scores, each with the board's decision on late answers.
+fn score_again(api: &Api, paper: PaperRef) -> Vec<ScoreAgain> {
+    api.centre.read(|state| {
+        let sittings = state.sittings().filter(|sitting| sitting.paper == paper);
+        let sets = sittings.filter_map(|sitting| state.standing_scores(sitting.id));
+        sets.map(|set| ScoreAgain {
+            sitting: set.sitting,
+            count_late: set.policy == LatePolicy::CountLate,
+        })
+        .collect()
+    })
 }
 
 async fn propose(api: &Api, paper: PaperRef, wrapped_answer_key: Vec<u8>) -> Result<KeyVersion, Problem> {
@@ -133,20 +153,16 @@ fn held(api: &Api, paper: PaperRef) -> Result<Held, Problem> {
     })
 }
 
-fn corrected(
-    cluster_key: &ClusterKey,
-    paper: PaperRef,
-    held: &Held,
-    file: &[u8],
-) -> Result<(Corrected, Vec<u8>), Problem> {
-    let key = answer_key::open(cluster_key, paper, &held.wrapped)?;
-    let corrected = correct(&key, &held.outline, file)?;
+fn corrected(api: &Api, paper: PaperRef, held: &Held, file: &[u8]) -> Result<(Corrected, Vec<u8>), Problem> {
+    let key = answer_key::open(&api.cluster_key, paper, &held.wrapped)?;
+    let corrected = correct_paper(&key, &publish::opened(api, paper)?, file)?;
     corrected
         .key
         .check(&held.outline)
         .map_err(|error| Problem::conflict(error.to_string()))?;
     let bytes = corrected.key.to_bytes().map_err(Problem::fault)?;
-    let wrapped = cluster_key
+    let wrapped = api
+        .cluster_key
         .wrap(Secret::Answers(paper), &bytes)
         .map_err(Problem::fault)?;
     Ok((corrected, wrapped))

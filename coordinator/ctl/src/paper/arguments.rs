@@ -152,6 +152,9 @@ pub(crate) enum PaperCommand {
         /// Into this file (created with mode 0600)
         #[arg(long, value_name = "FILE")]
         out: PathBuf,
+        /// For another exam: dropped and bonus questions count again, and corrected keys stay
+        #[arg(long)]
+        count_all: bool,
     },
     /// Lists papers and their versions
     List,
@@ -166,9 +169,10 @@ pub(crate) enum KeyCommand {
     /// First it shows what was right and what will be, in the question's own words, and whose marks that changes. In a
     /// terminal it asks before the new key stands.
     ///
-    /// Columns: item, key, also (another accepted key), dropped, bonus (yes or no), marks, penalty, case; section and
-    /// minimum in a row without an item. What is left empty stays. `paper template --format key` writes an example.
-    /// Score the sitting again afterwards: results under earlier versions are kept.
+    /// Columns: item, key, also (another accepted key), dropped, bonus (yes or no), marks, penalty, case, section,
+    /// minimum. What is left empty stays. Pairs are written in words (Pune -> Mutha;Nashik -> Godavari) or by their places
+    /// in the paper's file (1-2;2-1). The key `none` gives an essay back to its markers. `paper template --format key`
+    /// writes an example. Score the sitting again afterwards: results under earlier versions are kept.
     Correct {
         /// The paper's version, e.g. 1v1
         paper: String,

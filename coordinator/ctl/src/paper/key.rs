@@ -2,8 +2,9 @@
 
 use std::path::Path;
 
-use ops_api::{KeyChange, KeyCorrected, KeyEffect, KeyPreview, MarksChange};
+use ops_api::{KeyChange, KeyCorrected, KeyEffect, KeyPreview, MarksChange, ScoreAgain};
 
+use super::trial::told;
 use crate::{client::Client, failure::Failure, files, output::Output};
 
 /// Candidates of a sitting that a person is shown; `--json` has more.
@@ -21,9 +22,14 @@ pub(super) async fn correct(
     let work = client.post_csv(&path, &[], csv.clone());
     let preview: KeyPreview = output.spin("comparing the keys", work).await?;
     if dry_run {
-        return output.show(&preview, described);
+        output.show(&preview, described)?;
+    } else {
+        output.note(&described(&preview));
     }
-    output.note(&described(&preview));
+    told(output, "look at these:", &preview.warnings);
+    if dry_run {
+        return Ok(());
+    }
     if !yes && !preview.changes.is_empty() && !output.agreed("Make this the answer key?") {
         return Err(Failure::Other("nothing was changed".to_owned()));
     }
@@ -34,11 +40,24 @@ pub(super) async fn correct(
 }
 
 fn correction(corrected: &KeyCorrected) -> String {
-    format!(
-        "paper {}: version {} of the answer key, {} rows changed something; {} items are dropped, {} are a bonus. \
-         `result score` counts by it from now on; results under earlier versions are kept.",
+    let done = format!(
+        "paper {}: version {} of the answer key, {} rows changed something; {} items are dropped, {} are a bonus.",
         corrected.paper, corrected.key_version, corrected.changed, corrected.dropped, corrected.bonus
+    );
+    if corrected.score_again.is_empty() {
+        return format!("{done} Scores are computed by it from now on.");
+    }
+    let commands: Vec<String> = corrected.score_again.iter().map(score_command).collect();
+    format!(
+        "{done} Results under earlier versions are kept, and stand until you score again:\n{}",
+        commands.join("\n")
     )
+}
+
+/// The command that scores a sitting as the board last did.
+fn score_command(again: &ScoreAgain) -> String {
+    let late = if again.count_late { " --count-late" } else { "" };
+    format!("  parikshactl result score {}{late}", again.sitting)
 }
 
 fn described(preview: &KeyPreview) -> String {
@@ -96,4 +115,24 @@ pub(crate) fn marks_change(change: &MarksChange) -> String {
         "  {} ({}): {from} becomes {}{why}",
         change.candidate, change.name, change.to
     )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_advice_to_score_again_keeps_each_sittings_decision_on_late_answers() {
+        let json = r#"{"paper":"1v1","key_version":2,"changed":1,"dropped":0,"bonus":0,
+            "score_again":[{"sitting":1,"count_late":true},{"sitting":2,"count_late":false}]}"#;
+        let advice = correction(&serde_json::from_str(json).unwrap());
+        let commands: Vec<&str> = advice.lines().skip(1).map(str::trim).collect();
+        assert_eq!(
+            commands,
+            [
+                "parikshactl result score 1 --count-late",
+                "parikshactl result score 2"
+            ]
+        );
+    }
 }

@@ -5,7 +5,7 @@ mod html;
 
 use papers::{
     ItemKey, Key,
-    answer_key::{AnswerKey, words},
+    answer_key::{AnswerKey, FileName, PairLine, words},
 };
 use protocol::{
     ids::OptionId,
@@ -68,7 +68,6 @@ pub(super) fn page(paper: &Paper, key: Option<&AnswerKey>, has_solutions: bool) 
             }
             page.push_str("</h2>");
         }
-        let key = key.and_then(|key| key.items.get(&item.no));
         page.push_str(&question(item, key, &writer));
     }
     if let Some(key) = key.filter(|_| has_solutions) {
@@ -90,7 +89,7 @@ fn summary(paper: &Paper) -> String {
     format!("{number}{} questions; {order}.", paper.items.len())
 }
 
-fn question(item: &Item, key: Option<&ItemKey>, writer: &Writer<'_>) -> String {
+fn question(item: &Item, key: Option<&AnswerKey>, writer: &Writer<'_>) -> String {
     let languages = &writer.paper.languages;
     let penalty = match item.penalty.as_str() {
         "0" => String::new(),
@@ -101,8 +100,12 @@ fn question(item: &Item, key: Option<&ItemKey>, writer: &Writer<'_>) -> String {
     } else {
         ""
     };
+    let in_section = key
+        .and_then(|key| key.number_in_section(item.no))
+        .map(|number| format!(" (number {} in its section)", escaped(number)))
+        .unwrap_or_default();
     let mut html = format!(
-        "<article><h3>{}</h3><p class=\"worth\">{} {}{penalty}; {}{fixed}</p><table>",
+        "<article><h3>{}{in_section}</h3><p class=\"worth\">{} {}{penalty}; {}{fixed}</p><table>",
         item.no,
         escaped(&item.marks),
         if item.marks == "1" { "mark" } else { "marks" },
@@ -124,11 +127,12 @@ fn question(item: &Item, key: Option<&ItemKey>, writer: &Writer<'_>) -> String {
         body: &item.body,
     });
     let mut answers = answers(&item.kind);
-    if let Some(letters) = file_letters(item, key) {
+    if let Some(letters) = key.and_then(|key| file_letters(item, key.items.get(&item.no)?)) {
         for (line, letter) in answers.iter_mut().zip(letters) {
-            line.letter = letter.to_string();
+            line.letter = letter;
         }
-        answers.sort_by(|one, other| one.letter.cmp(&other.letter));
+        // Numbered rows first, by their numbers, and then what has letters.
+        answers.sort_by_cached_key(|line| (line.letter.parse().unwrap_or(u16::MAX), line.letter.clone()));
     }
     lines.extend(answers);
     for line in lines {
@@ -156,20 +160,25 @@ fn asked(item: &Item) -> &'static str {
     }
 }
 
-/// The letters that the options have in their file, where the paper has them in another order: by these a key is corrected.
-fn file_letters(item: &Item, key: Option<&ItemKey>) -> Option<Vec<char>> {
-    let names = key?.key.names()?.first;
-    let is_list = matches!(
-        item.kind,
-        KindOf::Choice(_) | KindOf::Choices(_) | KindOf::Select(_) | KindOf::Order(_)
-    );
-    let letters = names.iter().map(|name| match name.place {
-        place @ 1..=26 => Some(char::from(b'A' + place - 1)),
-        _ => None,
-    });
-    letters
-        .collect::<Option<Vec<char>>>()
-        .filter(|letters| is_list && letters.len() == item.kind.options().len())
+/// What each line of [`answers`] is called in its QTI file, where the paper has them in another order: by these a key is corrected.
+fn file_letters(item: &Item, key: &ItemKey) -> Option<Vec<String>> {
+    let names = key.key.names()?;
+    let letter = |name: &FileName| {
+        (1..=26)
+            .contains(&name.place)
+            .then(|| char::from(b'A' + name.place - 1).to_string())
+    };
+    let number = |name: &FileName| (name.place > 0).then(|| name.place.to_string());
+    let letters: Option<Vec<String>> = match item.kind {
+        KindOf::Match(_) => names
+            .first
+            .iter()
+            .map(number)
+            .chain(names.second.iter().map(letter))
+            .collect(),
+        _ => names.first.iter().map(letter).collect(),
+    };
+    letters.filter(|letters| letters.len() == answers(&item.kind).len())
 }
 
 /// What can be chosen, with its letters.
@@ -233,7 +242,12 @@ fn solutions(paper: &Paper, key: &AnswerKey) -> String {
         let letters = key
             .items
             .get(&item.no)
-            .map(|key| letters(item, key))
+            .map(
+                |item_key| match key.layout.as_ref().and_then(|layout| layout.pairs.get(&item.no)) {
+                    Some(lines) => pair_places(lines, item_key),
+                    None => letters(item, item_key),
+                },
+            )
             .unwrap_or_default();
         row(&item.no.to_string(), &letters, &right.unwrap_or_default());
     }
@@ -246,14 +260,14 @@ fn solutions(paper: &Paper, key: &AnswerKey) -> String {
 
 /// The letters of the right options, as they stand in this proof.
 fn letters(item: &Item, key: &ItemKey) -> String {
-    let own = file_letters(item, Some(key));
+    let own = file_letters(item, key);
     let letter = |option: &OptionId| {
         let place = item.kind.options().iter().position(|one| one.id == *option)?;
         if let Some(letters) = &own {
-            return letters.get(place).copied();
+            return letters.get(place).cloned();
         }
         let place = u8::try_from(place).ok().filter(|place| *place < 26)?;
-        Some(char::from(b'A' + place))
+        Some(char::from(b'A' + place).to_string())
     };
     match key.key.itself() {
         Key::Choice(right) => letter(right).into_iter().collect(),
@@ -261,6 +275,20 @@ fn letters(item: &Item, key: &ItemKey) -> String {
         Key::Order(right) => right.iter().filter_map(letter).collect(),
         _ => String::new(),
     }
+}
+
+/// The right pairs by their places in the paper's file, as a correction writes them. The question itself lists the answers in
+/// another order, because the file's would give the solution away.
+fn pair_places(lines: &[PairLine], key: &ItemKey) -> String {
+    let Key::Pairs(right) = &key.key else {
+        return String::new();
+    };
+    let places = right.pairs.iter().filter_map(|(row, column)| {
+        let left = lines.iter().position(|line| line.row == Some(*row))?;
+        let right = lines.iter().position(|line| line.column == *column)?;
+        Some(format!("{}-{}", left + 1, right + 1))
+    });
+    format!("in the file: {}", places.collect::<Vec<_>>().join(";"))
 }
 
 #[cfg(test)]
@@ -292,6 +320,70 @@ mod tests {
         assert!(key.contains("<tr><th>1</th><td>B</td><td>Godavari (1 marks)</td></tr>"));
         assert_eq!(questions.matches("Sunita keeps two goats").count(), 2);
         assert!(!page(&imported.paper, Some(&imported.key), false).contains("Answer key"));
+    }
+
+    fn page_of(name: &str, text: &str) -> String {
+        let source = Source {
+            name,
+            bytes: text.as_bytes(),
+            format: None,
+            language: "en",
+            title: "T",
+        };
+        let imported = read(source).expect("the test's file is sound");
+        page(&imported.paper, Some(&imported.key), true)
+    }
+
+    #[test]
+    fn the_key_has_pairs_in_words_and_questions_have_the_numbers_of_their_sections() {
+        let table = "section,item,kind,key,stem,a,b\nS,1,choice,A,One?,x,y\nT,1,match,,Two?,Pune -> Mutha,Nashik -> Godavari\n";
+        let page = page_of("paper.csv", table);
+        assert!(page.contains("<h3>2 (number 1 in its section)</h3>"), "{page}");
+        assert!(
+            page.contains("<td>in the file: 1-1;2-2</td><td>Pune with Mutha, Nashik with Godavari"),
+            "{page}"
+        );
+        assert!(
+            page.contains("<th>A</th><td lang=\"en\" dir=\"auto\">Godavari"),
+            "{page}"
+        );
+    }
+
+    #[test]
+    fn shuffled_pairs_have_the_numbers_and_letters_of_their_file() {
+        let set = |words: [&str; 4]| {
+            let choices = words.map(|word| {
+                [
+                    "<simpleAssociableChoice matchMax='1' identifier='",
+                    word,
+                    "'>",
+                    word,
+                    "</simpleAssociableChoice>",
+                ]
+                .concat()
+            });
+            format!("<simpleMatchSet>{}</simpleMatchSet>", choices.concat())
+        };
+        let (towns, rivers) = (
+            ["Pune", "Nashik", "Sangli", "Surat"],
+            ["Mutha", "Godavari", "Krishna", "Tapi"],
+        );
+        let item = format!(
+            "<assessmentItem identifier='i' title='t'><responseDeclaration identifier='RESPONSE' cardinality='multiple' \
+             baseType='directedPair'><correctResponse><value>Pune Mutha</value></correctResponse></responseDeclaration>\
+             <outcomeDeclaration identifier='SCORE' cardinality='single' baseType='float'/><itemBody>\
+             <matchInteraction responseIdentifier='RESPONSE' shuffle='true' maxAssociations='4'><prompt>Match.</prompt>{}{}\
+             </matchInteraction></itemBody><responseProcessing \
+             template='http://www.imsglobal.org/question/qti_v2p1/rptemplates/match_correct'/></assessmentItem>",
+            set(towns),
+            set(rivers)
+        );
+        let lines = "1234ABCD".chars().zip(towns.iter().chain(&rivers));
+        let lines: Vec<String> = lines
+            .map(|(label, word)| format!("<tr><th>{label}</th><td lang=\"en\" dir=\"auto\">{word}</td></tr>"))
+            .collect();
+        let page = page_of("item.xml", &item);
+        assert!(page.contains(&lines.concat()), "{page}");
     }
 
     #[test]

@@ -80,10 +80,22 @@ pub(super) async fn compare(
     }
 }
 
-/// Writes the paper with its corrected key into a file that can be imported again.
-pub(super) async fn export(paper: &str, out: &Path, client: &Client, output: &Output) -> Result<(), Failure> {
-    let bytes = content(paper, client, output).await?;
-    let has_key = read(&bytes)?.key.is_some();
+/// Writes the paper with its corrected key into a file that can be imported again. With `count_all` no question in it is
+/// dropped or a bonus.
+pub(super) async fn export(
+    paper: &str,
+    out: &Path,
+    count_all: bool,
+    client: &Client,
+    output: &Output,
+) -> Result<(), Failure> {
+    let mut bytes = content(paper, client, output).await?;
+    let mut exported = read(&bytes)?;
+    let has_key = exported.key.is_some();
+    if let Some(key) = exported.key.as_mut().filter(|_| count_all) {
+        key.count_all();
+        bytes = serde_json::to_vec(&exported).map_err(|error| Failure::Other(error.to_string()))?;
+    }
     let mut file = NewFile::replacing(out, BEGINNING)?;
     file.write(&bytes)?;
     file.finish()?;

@@ -89,7 +89,14 @@ fn row(item: &ItemReport, given_max: usize) -> Vec<String> {
         .given
         .iter()
         .take(given_max)
-        .map(|given| format!("{} ({}, {})", given.given, given.candidates, given.mean_total))
+        .map(|given| {
+            let answer = if given.words.is_empty() {
+                &given.given
+            } else {
+                &given.words
+            };
+            format!("{answer} ({}, {})", given.candidates, given.mean_total)
+        })
         .collect();
     vec![
         item.item.to_string(),

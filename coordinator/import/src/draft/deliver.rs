@@ -7,7 +7,7 @@ mod pairs;
 
 use std::collections::BTreeMap;
 
-use papers::answer_key::{ItemKey, Key};
+use papers::answer_key::{ItemKey, Key, PairLine};
 use protocol::{
     ids::{ItemNo, OptionId},
     limits::{OPTIONS_MAX, TEXT_CHARS_MAX},
@@ -139,6 +139,8 @@ pub(crate) struct Delivered {
     /// What it is about, with others.
     pub(crate) about: Flow,
     pub(crate) key: ItemKey,
+    /// The lines of a matching item as its file orders them.
+    pub(crate) pair_lines: Vec<PairLine>,
     pub(crate) pictures: BTreeMap<String, Picture>,
 }
 
@@ -178,6 +180,7 @@ pub(crate) fn delivered(draft: &Draft, no: ItemNo, seen: &mut Seen) -> Result<De
         item,
         about,
         key,
+        pair_lines: pairs::in_file_order(&draft.interaction),
         pictures: writer.pictures,
     })
 }

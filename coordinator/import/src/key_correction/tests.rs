@@ -1,3 +1,4 @@
+use papers::Key;
 use protocol::ids::OptionId;
 
 use super::*;

@@ -1,11 +1,17 @@
 //! What was given for an item, as short labels that can be counted: the table of distractors.
 
-use std::collections::BTreeMap;
+use std::{collections::BTreeMap, fmt};
 
-use protocol::response::{Response, ResponseOf};
+use protocol::{
+    ids::{OptionId, PartNo},
+    paper::{ItemKind, KindOf},
+    response::{Response, ResponseOf},
+};
+use qti::{number::Number, typed::comparable};
 use rust_decimal::Decimal;
 
 use super::{GivenReport, places};
+use crate::answer_key::Wording;
 
 /// Different labels that are counted for one item; numbers and orders can be anything.
 pub const LABELS_MAX: usize = 200;
@@ -16,61 +22,185 @@ const OTHER: &str = "other";
 /// How often what was given, and by candidates with which total.
 #[derive(Debug, Default)]
 pub(super) struct Given {
-    labels: BTreeMap<String, (u32, Decimal)>,
+    labels: BTreeMap<String, Tally>,
+}
+
+#[derive(Debug)]
+struct Tally {
+    /// `None` for the tally of [`OTHER`].
+    label: Option<Label>,
+    candidates: u32,
+    total: Decimal,
+}
+
+/// One thing that is counted, with the part of the item that it was given for.
+#[derive(Debug)]
+struct Label {
+    part: Option<PartNo>,
+    value: Value,
+}
+
+#[derive(Debug)]
+enum Value {
+    Option(OptionId),
+    Number(String),
+    Order(Vec<OptionId>),
+    Pair(OptionId, OptionId),
 }
 
 impl Given {
     pub(super) fn add(&mut self, response: &Response, total: Decimal) {
-        for label in of_response(response) {
-            let is_known = self.labels.contains_key(&label) || self.labels.len() < LABELS_MAX;
-            let label = if is_known { label } else { OTHER.to_owned() };
-            let held = self.labels.entry(label).or_default();
-            held.0 += 1;
-            held.1 += total;
+        for label in labels(response) {
+            let text = label.to_string();
+            let is_counted = self.labels.contains_key(&text) || self.labels.len() < LABELS_MAX;
+            let (text, label) = if is_counted {
+                (text, Some(label))
+            } else {
+                (OTHER.to_owned(), None)
+            };
+            let tally = self.labels.entry(text).or_insert(Tally {
+                label,
+                candidates: 0,
+                total: Decimal::ZERO,
+            });
+            tally.candidates += 1;
+            tally.total += total;
         }
     }
 
     /// The most frequent first.
     pub(super) fn report(&self) -> Vec<GivenReport> {
-        let mut rows: Vec<(&String, &(u32, Decimal))> = self.labels.iter().collect();
-        rows.sort_by_key(|(_, (count, _))| std::cmp::Reverse(*count));
-        let row = |(label, (count, total)): (&String, &(u32, Decimal))| GivenReport {
-            given: label.clone(),
-            candidates: *count,
-            mean_total: places(*total / Decimal::from(*count)),
+        let mut rows: Vec<(&String, &Tally)> = self.labels.iter().collect();
+        rows.sort_by_key(|(_, tally)| std::cmp::Reverse(tally.candidates));
+        let row = |(text, tally): (&String, &Tally)| GivenReport {
+            given: text.clone(),
+            words: String::new(),
+            candidates: tally.candidates,
+            mean_total: places(tally.total / Decimal::from(tally.candidates)),
         };
         rows.into_iter().map(row).collect()
     }
-}
 
-fn of_response(response: &Response) -> Vec<String> {
-    match response {
-        ResponseOf::Parts(parts) => parts
-            .iter()
-            .flat_map(|(part, given)| {
-                let labels = of_simple(given, |never| match *never {});
-                labels.into_iter().map(move |label| format!("{part}:{label}"))
-            })
-            .collect(),
-        other => of_simple(other, |_| Vec::new()),
+    /// What a label of the report stands for in an item of this kind; `None` where the label says it itself.
+    pub(super) fn words(&self, text: &str, kind: &ItemKind, wording: &Wording<'_>) -> Option<String> {
+        let Label { part, value } = self.labels.get(text)?.label.as_ref()?;
+        match (part, kind) {
+            (Some(part), KindOf::Parts(parts)) => {
+                let kind = &parts.get(usize::from(part.0).checked_sub(1)?)?.kind;
+                Some(format!("{part}:{}", value.words(kind, wording)?))
+            }
+            _ => value.words(kind, wording),
+        }
     }
 }
 
-fn of_simple<P>(response: &ResponseOf<P>, of_parts: impl FnOnce(&P) -> Vec<String>) -> Vec<String> {
-    match response {
-        ResponseOf::Choice(option) => vec![option.to_string()],
-        ResponseOf::Choices(chosen) => chosen.iter().map(ToString::to_string).collect(),
-        ResponseOf::Number(number) => vec![number.clone()],
-        // A text may be anybody's own words; nothing is learnt from counting them.
-        ResponseOf::Text(_) => Vec::new(),
-        ResponseOf::Order(order) => {
-            let options: Vec<String> = order.iter().map(ToString::to_string).collect();
-            vec![options.join(",")]
+impl Value {
+    fn words<P>(&self, kind: &KindOf<P>, wording: &Wording<'_>) -> Option<String> {
+        match self {
+            Self::Option(option) => Some(wording.first(kind, *option)),
+            Self::Number(_) => None,
+            Self::Order(order) => Some(wording.order(kind, order)),
+            Self::Pair(first, second) => Some(wording.pair(kind, *first, *second)),
         }
+    }
+}
+
+impl fmt::Display for Label {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if let Some(part) = self.part {
+            write!(f, "{part}:")?;
+        }
+        match &self.value {
+            Value::Option(option) => write!(f, "{option}"),
+            Value::Number(number) => f.write_str(number),
+            Value::Order(order) => {
+                let options: Vec<String> = order.iter().map(ToString::to_string).collect();
+                f.write_str(&options.join(","))
+            }
+            Value::Pair(first, second) => write!(f, "{first}-{second}"),
+        }
+    }
+}
+
+fn labels(response: &Response) -> Vec<Label> {
+    let label = |part| move |value| Label { part, value };
+    match response {
+        ResponseOf::Parts(parts) => parts
+            .iter()
+            .flat_map(|(part, given)| values(given).into_iter().map(label(Some(*part))))
+            .collect(),
+        other => values(other).into_iter().map(label(None)).collect(),
+    }
+}
+
+fn values<P>(response: &ResponseOf<P>) -> Vec<Value> {
+    match response {
+        ResponseOf::Choice(option) => vec![Value::Option(*option)],
+        ResponseOf::Choices(chosen) => chosen.iter().copied().map(Value::Option).collect(),
+        ResponseOf::Number(typed) => {
+            // One value is one answer, however it was typed.
+            let number = comparable(typed).parse::<Number>();
+            vec![Value::Number(
+                number.map_or_else(|_| typed.clone(), |number| number.to_string()),
+            )]
+        }
+        ResponseOf::Order(order) => vec![Value::Order(order.clone())],
         ResponseOf::Pairs(pairs) => pairs
             .iter()
-            .map(|(one, other)| format!("{one}-{other}"))
+            .map(|(first, second)| Value::Pair(*first, *second))
             .collect(),
-        ResponseOf::Parts(parts) => of_parts(parts),
+        // A text may be anybody's own words; nothing is learnt from counting them. Parts have no parts.
+        ResponseOf::Text(_) | ResponseOf::Parts(_) => Vec::new(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn counted(responses: &[Response]) -> Vec<String> {
+        let mut given = Given::default();
+        for response in responses {
+            given.add(response, Decimal::ONE);
+        }
+        let rows = given.report().into_iter();
+        rows.map(|row| format!("{} by {}", row.given, row.candidates))
+            .collect()
+    }
+
+    #[test]
+    fn one_number_is_one_answer_however_it_is_written() {
+        let typed = [
+            "2.5", "2.50", "02.5", "+2.5", "२.५", "-0", "0.0", ".0", "25", "-2.5",
+        ];
+        let responses = typed.map(|typed| Response::Number(typed.to_owned()));
+        assert_eq!(
+            counted(&responses),
+            ["2.5 by 5", "0 by 3", "-2.5 by 1", "25 by 1"]
+        );
+    }
+
+    #[test]
+    fn only_an_ordering_question_tells_orders_apart() {
+        let counted = |json: [&str; 2]| counted(&json.map(|json| serde_json::from_str(json).unwrap()));
+        assert_eq!(
+            counted([r#"{"choices":[1,3]}"#, r#"{"choices":[3,1]}"#]),
+            ["1 by 2", "3 by 2"]
+        );
+        assert_eq!(
+            counted([r#"{"pairs":[[1,2],[2,1]]}"#, r#"{"pairs":[[2,1],[1,2]]}"#]),
+            ["1-2 by 2", "2-1 by 2"]
+        );
+        assert_eq!(
+            counted([r#"{"order":[1,2]}"#, r#"{"order":[2,1]}"#]),
+            ["1,2 by 1", "2,1 by 1"]
+        );
+        assert_eq!(
+            counted([
+                r#"{"parts":{"2":{"number":"7."}}}"#,
+                r#"{"parts":{"2":{"number":"07"}}}"#
+            ]),
+            ["2:7 by 2"]
+        );
     }
 }

@@ -23,6 +23,7 @@ fn answer_key() -> AnswerKey {
         paper: paper(),
         items: (1..).map(ItemNo).zip(keys.map(item)).collect(),
         sections: Vec::new(),
+        layout: None,
     }
 }
 

@@ -12,9 +12,9 @@ use super::{FileNames, ItemKey, Key, Share, Standing};
 /// Characters of one answer's text.
 const CHARS_MAX: usize = 120;
 
-/// Where the texts stand.
-struct Wording<'a> {
-    languages: &'a [String],
+/// Names an item's options by their texts, in the first of these languages that has them.
+pub(crate) struct Wording<'a> {
+    pub(crate) languages: &'a [String],
 }
 
 /// What is right for an item, in the first of these languages that has it.
@@ -59,7 +59,7 @@ impl Wording<'_> {
     }
 
     /// An option, or what stands first in a pair.
-    fn first<P>(&self, kind: &KindOf<P>, option: OptionId) -> String {
+    pub(crate) fn first<P>(&self, kind: &KindOf<P>, option: OptionId) -> String {
         match kind {
             KindOf::Match(matched) => self.listed(&matched.rows, option),
             KindOf::Gaps(gaps) => self.listed(&gaps.words, option),
@@ -78,6 +78,15 @@ impl Wording<'_> {
             KindOf::Gaps(_) => format!("gap {option}"),
             other => self.listed(other.options(), option),
         }
+    }
+
+    pub(crate) fn pair<P>(&self, kind: &KindOf<P>, first: OptionId, second: OptionId) -> String {
+        format!("{} with {}", self.first(kind, first), self.second(kind, second))
+    }
+
+    pub(crate) fn order<P>(&self, kind: &KindOf<P>, order: &[OptionId]) -> String {
+        let options: Vec<String> = order.iter().map(|option| self.first(kind, *option)).collect();
+        options.join(", then ")
     }
 
     fn key(&self, kind: &ItemKind, key: &Key) -> String {
@@ -105,20 +114,20 @@ impl Wording<'_> {
                 joined(&mut numbers.iter().map(range), ", ")
             }
             Key::Texts(texts) => {
-                let accepted = texts.accepted.iter();
-                joined(
-                    &mut accepted.map(|one| with_share(&cut(&one.text), one.share)),
-                    " | ",
-                )
-            }
-            Key::Order(order) => joined(
-                &mut order.iter().map(|option| self.first(kind, *option)),
-                ", then ",
-            ),
-            Key::Pairs(pairs) => {
-                let pair = |(one, other): &(OptionId, OptionId)| {
-                    format!("{} with {}", self.first(kind, *one), self.second(kind, *other))
+                let mut accepted = texts
+                    .accepted
+                    .iter()
+                    .map(|one| with_share(&cut(&one.text), one.share));
+                let case = if texts.is_case_sensitive {
+                    ", capitals matter"
+                } else {
+                    ""
                 };
+                joined(&mut accepted, " | ") + case
+            }
+            Key::Order(order) => self.order(kind, order),
+            Key::Pairs(pairs) => {
+                let pair = |(one, other): &(OptionId, OptionId)| self.pair(kind, *one, *other);
                 joined(&mut pairs.pairs.iter().map(pair), ", ")
             }
             Key::ByHand => "marked by people".to_owned(),
@@ -157,11 +166,7 @@ impl Wording<'_> {
             Scalar::Identifier(one) => option(&names.first, one).map(|option| self.first(kind, option)),
             Scalar::Pair(one, other) | Scalar::DirectedPair(one, other) => {
                 let (first, second) = (option(&names.first, one)?, option(&names.second, other)?);
-                Some(format!(
-                    "{} with {}",
-                    self.first(kind, first),
-                    self.second(kind, second)
-                ))
+                Some(self.pair(kind, first, second))
             }
             _ => None,
         });

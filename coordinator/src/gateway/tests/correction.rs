@@ -1,7 +1,7 @@
 //! A key that is corrected after the exam: results under it are new, and those under the key before stay readable.
 
 use bytes::Bytes;
-use ops_api::{KeyPreview, PaperRow, ResultRow, ScoreSetRow};
+use ops_api::{KeyCorrected, KeyPreview, PaperRow, ResultRow, ScoreSetRow};
 use protocol::{
     ids::{AttemptKey, CandidateId, PaperId, PaperRef, SittingId},
     record::Event,
@@ -85,6 +85,21 @@ async fn a_corrected_key_scores_anew_and_a_faulty_correction_changes_nothing() {
         let rows: Vec<ResultRow> = cluster.get(&path).await;
         assert_eq!((rows[0].key_version, rows[0].total.as_str()), (version, total));
     }
+
+    // The board counts late answers from now on, and the advice after the next correction says so.
+    assert_eq!(cluster.ctl(&["result", "score", "1", "--count-late"]).await, 0);
+    let request = cluster.http().post(cluster.url("papers/1v1/key"));
+    let request = request
+        .bearer_auth(&cluster.context.token)
+        .body("item,key,dropped\n3,-,yes\n");
+    let corrected: KeyCorrected = request.send().await.unwrap().json().await.unwrap();
+    let again = &corrected.score_again[0];
+    assert_eq!((again.sitting, again.count_late), (SittingId(1), true));
+    assert!(
+        corrected.warnings[0]
+            .problem
+            .starts_with("a dash changes nothing")
+    );
     cluster.stop().await;
 }
 

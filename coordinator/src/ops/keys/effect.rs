@@ -3,9 +3,9 @@
 
 use std::sync::Arc;
 
-use ops_api::{CHANGES_NAMED_MAX, KeyChange, KeyEffect, MarksChange};
+use ops_api::{CHANGES_NAMED_MAX, InputError, KeyChange, KeyEffect, MarksChange};
 use papers::{
-    AnswerKey,
+    AnswerKey, ItemKey, Key,
     answer_key::{Section, words},
 };
 use protocol::{
@@ -27,11 +27,22 @@ const QUESTION_CHARS_MAX: usize = 80;
 pub(super) fn changes(paper: &Paper, before: &AnswerKey, after: &AnswerKey) -> Vec<KeyChange> {
     let differing = paper.items.iter().filter_map(|item| {
         let (old, new) = (before.items.get(&item.no)?, after.items.get(&item.no)?);
+        let described = |key: &ItemKey| {
+            let words = words(item, key, &paper.languages);
+            if old.penalty == new.penalty {
+                words
+            } else {
+                format!("{words}, penalty {}", key.penalty)
+            }
+        };
         (old != new).then(|| KeyChange {
-            what: format!("item {}", item.no),
+            what: match after.number_in_section(item.no) {
+                Some(number) => format!("item {}, number {number} in {}", item.no, item.section),
+                None => format!("item {}", item.no),
+            },
             question: question(item, &paper.languages),
-            before: words(item, old, &paper.languages),
-            after: words(item, new, &paper.languages),
+            before: described(old),
+            after: described(new),
         })
     });
     let least = |section: &Section| match section.minimum {
@@ -48,6 +59,36 @@ pub(super) fn changes(paper: &Paper, before: &AnswerKey, after: &AnswerKey) -> V
             after: least(new),
         });
     differing.chain(sections).collect()
+}
+
+/// Warnings for keys that accepted several answers or gave part of the marks, and no longer do.
+pub(super) fn replaced_whole(before: &AnswerKey, after: &AnswerKey) -> Vec<InputError> {
+    let has_alternatives = |item: &ItemKey| match item.key.itself() {
+        Key::Shares(_) | Key::Sum(_) | Key::Numbers(_) => true,
+        Key::Texts(texts) => texts.accepted.len() > 1,
+        _ => false,
+    };
+    let warnings = before.items.iter().filter_map(|(no, old)| {
+        let new = after.items.get(no)?;
+        let lost = match (&old.key, &new.key) {
+            (Key::Program(_), Key::Program(_)) | (_, Key::ByHand) => return None,
+            (Key::Program(_), _) => {
+                "its own rules (QTI), with any other answers or shares of the marks in them"
+            }
+            _ if has_alternatives(old) && !has_alternatives(new) => {
+                "all answers and shares of the marks that it had"
+            }
+            _ => return None,
+        };
+        Some(InputError {
+            line: 0,
+            column: String::new(),
+            problem: format!(
+                "item {no}: the new key replaces {lost}; write those that stay into the column `key` too"
+            ),
+        })
+    });
+    warnings.collect()
 }
 
 fn question(item: &Item, languages: &[String]) -> String {

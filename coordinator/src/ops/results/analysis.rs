@@ -6,12 +6,14 @@ use std::collections::BTreeMap;
 use axum::extract::{Path, State};
 use ops_api::AnalysisRow;
 use papers::{
+    AnswerKey,
     analysis::{Analysis, Groups, ItemOrder, Taken},
     scoring::decode_items,
 };
 use protocol::{
     ids::{CandidateId, DistrictId, ItemNo, SittingId},
     merge::{LatePolicy, MergedAttempt},
+    paper::Paper,
     response::Response,
 };
 use rust_decimal::Decimal;
@@ -45,17 +47,17 @@ pub(in crate::ops) async fn analyse(
     let sitting = known_sitting(&api, &sitting)?;
     let set = chosen(&api, sitting, query)?;
     let (key, _) = scorer::answer_key(&api.centre, &api.cluster_key, sitting, Some(set.key_version))?;
+    let row = long::work(move || analysed(&api, set, &key)).await??;
+    Ok(axum::Json(row))
+}
+
+fn analysed(api: &Api, set: ScoreSetKey, key: &AnswerKey) -> Result<AnalysisRow, Problem> {
+    let (paper, order) = paper_and_order(api, set.sitting)?;
     let maxima = key
         .items
         .iter()
         .map(|(no, item)| (*no, item.marks.decimal()))
         .collect();
-    let row = long::work(move || analysed(&api, set, maxima)).await??;
-    Ok(axum::Json(row))
-}
-
-fn analysed(api: &Api, set: ScoreSetKey, maxima: BTreeMap<ItemNo, Decimal>) -> Result<AnalysisRow, Problem> {
-    let order = order(api, set.sitting)?;
     let attempts = api.centre.wake(set.sitting)?;
     let mut totals = Vec::new();
     for row in scored::pages(&api.centre, set, CANDIDATES)?.flatten() {
@@ -75,7 +77,7 @@ fn analysed(api: &Api, set: ScoreSetKey, maxima: BTreeMap<ItemNo, Decimal>) -> R
         policy: policy_name(set.policy).to_owned(),
         candidates: analysis.candidates(),
         districts,
-        items: analysis.report(),
+        items: analysis.report_in_words(&paper, key),
     })
 }
 
@@ -117,10 +119,11 @@ fn add(
     Ok(())
 }
 
-/// The order of the sitting's items, which the sealed paper knows.
-fn order(api: &Api, sitting: SittingId) -> Result<ItemOrder, Problem> {
+/// The sitting's paper, opened, and the order in which candidates met its items.
+fn paper_and_order(api: &Api, sitting: SittingId) -> Result<(Paper, ItemOrder), Problem> {
     let found = api.centre.read(|state| state.sitting(sitting).cloned());
     let sitting = found.ok_or_else(|| unknown_sitting(sitting))?;
     let paper = publish::opened(api, sitting.paper)?;
-    Ok(ItemOrder::of(&paper, sitting.order_secret))
+    let order = ItemOrder::of(&paper, sitting.order_secret);
+    Ok((paper, order))
 }

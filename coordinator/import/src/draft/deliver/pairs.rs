@@ -1,9 +1,9 @@
 //! Pairs as rows and columns. The columns stand in the order of their texts, which says nothing of what is right; equal
 //! ones stand once.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
-use papers::answer_key::{Key, PairsKey};
+use papers::answer_key::{Key, PairLine, PairsKey};
 use protocol::{
     ids::OptionId,
     limits::NAMED_MAX,
@@ -13,7 +13,7 @@ use qti::marks::Marks;
 
 use super::{Undeliverable, content::Writer};
 use crate::{
-    draft::{Pair, Passage, Passages},
+    draft::{Interaction, Pair, Passage, Passages},
     limits::OPTION_CHARS_MAX,
 };
 
@@ -55,6 +55,31 @@ pub(super) fn of_rows(
         })
         .collect();
     matched(&lines, main, marks, writer)
+}
+
+/// The file's lines by the ids that [`matched`] gives their halves; none for what is not matched.
+pub(super) fn in_file_order(interaction: &Interaction) -> Vec<PairLine> {
+    let lines: Vec<(bool, String)> = match interaction {
+        Interaction::Matching(pairs) => pairs
+            .iter()
+            .map(|pair| (pair.prompt.is_some(), pair.answer.sense()))
+            .collect(),
+        Interaction::MatchingRows(rows) => rows
+            .iter()
+            .map(|(row, column)| (row.is_some(), main(column)))
+            .collect(),
+        _ => Vec::new(),
+    };
+    let names: BTreeSet<&String> = lines.iter().map(|(_, name)| name).collect();
+    let columns: BTreeMap<&String, OptionId> = names.into_iter().zip((1..=u8::MAX).map(OptionId)).collect();
+    let mut rows = (1..=u8::MAX).map(OptionId);
+    let line = |(has_row, name): &(bool, String)| {
+        Some(PairLine {
+            row: has_row.then(|| rows.next()).flatten(),
+            column: *columns.get(name)?,
+        })
+    };
+    lines.iter().filter_map(line).collect()
 }
 
 /// What a text says in its language, without differences of spacing.

@@ -1,0 +1,27 @@
+//! How the board's file numbered what the paper numbers otherwise. A correction speaks of the file, because that is what the
+//! board has before it. The order of pairs tells what is right, so this stays with the answer key and out of the paper.
+
+use std::collections::BTreeMap;
+
+use protocol::ids::{ItemNo, OptionId};
+use serde::{Deserialize, Serialize};
+
+/// The numbering of the file that a paper was imported from. Scoring never reads it.
+#[derive(Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+pub struct FileLayout {
+    /// Each item's number within its section; empty unless the file's numbers begin again in each section.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub numbers: BTreeMap<ItemNo, String>,
+    /// The lines of each matching item in the file's order. QTI items have [`super::FileNames`] instead.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub pairs: BTreeMap<ItemNo, Vec<PairLine>>,
+}
+
+/// One line of a matching item, such as `Pune -> Mutha`, by the ids that its halves have in the paper.
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PairLine {
+    /// The left half; `None` for a line that only offers a wrong answer.
+    pub row: Option<OptionId>,
+    /// The right half. Lines with equal answers share one column.
+    pub column: OptionId,
+}

@@ -38,10 +38,10 @@ pub(crate) enum RawText {
     )]
     Html(String),
     #[error(
-        "the character U+{:04X} after `{before}` has a meaning only in the font that it was typed in, such as Symbol, or stands for \
+        "the character U+{:04X} in `{context}` has a meaning only in the font that it was typed in, such as Symbol, or stands for \
          something that was lost; type the sign itself there, e.g. π, √ or ≤", u32::from(*.character)
     )]
-    Character { character: char, before: String },
+    Character { character: char, context: String },
 }
 
 /// Which kinds of code a question is about, so that its texts may show them.
@@ -90,9 +90,9 @@ pub(crate) fn check_characters(text: &str) -> Result<(), RawText> {
     let Some((place, character)) = text.char_indices().find(|(_, letter)| is_raw(*letter)) else {
         return Ok(());
     };
-    let start = text[..place].char_indices().rev().take(20).last();
-    let before = text[start.map_or(place, |(start, _)| start)..place].to_owned();
-    Err(RawText::Character { character, before })
+    let start = text[..place].char_indices().rev().take(15).last();
+    let context = excerpt(&text[start.map_or(place, |(start, _)| start)..]).replace(is_raw, "□");
+    Err(RawText::Character { character, context })
 }
 
 /// The first piece of HTML that formats a text. A tag that is only named, as in the option `<b>`, formats nothing.

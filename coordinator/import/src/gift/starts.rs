@@ -1,6 +1,6 @@
 //! Where questions begin in a text that should hold one. GIFT needs a blank line between two, and people forget it.
 
-use super::rich::{find, unescaped};
+use super::rich::unescaped;
 
 /// What begins the line of a category.
 const CATEGORY: &str = "$CATEGORY";
@@ -80,13 +80,11 @@ fn name_at(text: &str, place: usize) -> Option<usize> {
     if text[..place].ends_with(char::is_alphanumeric) || rest.starts_with(":::") {
         return None;
     }
-    let line_end = rest
-        .char_indices()
+    let mut line = unescaped(rest)
         .take(NAME_CHARS_MAX)
-        .take_while(|(_, letter)| *letter != '\n')
-        .last();
-    let line = &rest[..line_end.map_or(0, |(last, letter)| last + letter.len_utf8())];
-    let name = &line[..find(line, "::")?];
+        .take_while(|(_, letter)| *letter != '\n');
+    let (length, _) = line.find(|(place, _)| rest[*place..].starts_with("::"))?;
+    let name = &rest[..length];
     let end = place + name.len() + 4;
     let start = text[..place]
         .char_indices()

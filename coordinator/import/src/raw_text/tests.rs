@@ -103,7 +103,7 @@ fn tags_that_format_are_told_from_signs_and_from_tags_that_are_only_named() {
 #[test]
 fn a_character_of_a_symbol_font_is_refused_in_every_text_format_and_the_sign_itself_is_not() {
     for file in files("Which is the circumference?", "2\u{f070}r") {
-        assert_refused(&file, "U+F070");
+        assert_refused(&file, "U+F070 in `2□r`");
     }
     for file in files("What is \u{fffc}?", "one") {
         assert_refused(&file, "U+FFFC");

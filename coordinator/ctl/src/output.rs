@@ -70,21 +70,33 @@ impl Output {
     }
 
     /// Lines of an input that were not taken.
-    #[expect(clippy::unused_self, reason = "all output goes through here")]
     pub(super) fn input_errors(&self, errors: &[InputError]) {
-        for error in errors.iter().take(ERRORS_SHOWN_MAX) {
+        self.all_input_errors(&errors[..errors.len().min(ERRORS_SHOWN_MAX)]);
+        if errors.len() > ERRORS_SHOWN_MAX {
+            say(format_args!(
+                "  and {} more (--json lists all)",
+                errors.len() - ERRORS_SHOWN_MAX
+            ));
+        }
+    }
+
+    /// The questions that a command left out, under a heading. None is omitted: the command has succeeded, and nobody runs it again.
+    pub(super) fn left_out(&self, heading: &str, errors: &[InputError]) {
+        if !errors.is_empty() {
+            self.note(heading);
+            self.all_input_errors(errors);
+        }
+    }
+
+    #[expect(clippy::unused_self, reason = "all output goes through here")]
+    fn all_input_errors(&self, errors: &[InputError]) {
+        for error in errors {
             let place = match (error.line, error.column.as_str()) {
                 (0, _) => String::new(),
                 (line, "") => format!("line {line}: "),
                 (line, column) => format!("line {line}, {column}: "),
             };
             say(format_args!("  {place}{}", error.problem));
-        }
-        if errors.len() > ERRORS_SHOWN_MAX {
-            say(format_args!(
-                "  and {} more (--json lists all)",
-                errors.len() - ERRORS_SHOWN_MAX
-            ));
         }
     }
 

@@ -154,10 +154,8 @@ async fn import(command: PaperCommand, client: &Client, output: &Output) -> Resu
     query.extend(keep_order.map(|kept| ("keep_order", kept.name().to_owned())));
     let work = client.post_file(&["papers"], &query, input.bytes);
     let imported: PaperImported = output.spin("importing and sealing the paper", work).await?;
-    if !imported.skipped.is_empty() {
-        output.note(&format!("{} lines were left out:", imported.skipped.len()));
-        output.input_errors(&imported.skipped);
-    }
+    let heading = format!("{} lines were left out:", imported.skipped.len());
+    output.left_out(&heading, &imported.skipped);
     trial::told(output, "look at these:", &imported.warnings);
     output.show(&imported, |imported| papers(std::slice::from_ref(&imported.row)))
 }

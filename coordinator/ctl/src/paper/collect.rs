@@ -56,7 +56,7 @@ pub(super) fn run(
     let mut file = NewFile::replacing(out, BEGINNING)?;
     file.write(&bytes)?;
     file.finish()?;
-    told(output, "left out:", &collected.skipped);
+    output.left_out("left out:", &collected.skipped);
     told(output, "look at these:", &collected.warnings);
     output.show(&collected, |collected| {
         let out = out.display();

@@ -107,7 +107,7 @@ pub(super) fn run(input: &Input, wish: &Wish<'_>, output: &Output) -> Result<(),
         warnings: imported.warnings.into_iter().map(InputError::from).collect(),
         skipped: input_errors(partly.errors),
     };
-    told(output, "would be left out:", &trial.skipped);
+    output.left_out("would be left out:", &trial.skipped);
     told(output, "look at these:", &trial.warnings);
     output.show(&trial, text)
 }

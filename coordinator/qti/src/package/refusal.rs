@@ -26,7 +26,7 @@ pub struct Refusal {
 /// Everything that was refused.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Refusals {
-    /// In the order of the paper, at most 200.
+    /// In the order of the paper. Beyond 200 only the first of each file, so that every item that is left out is named.
     pub refused: Vec<Refusal>,
     /// How many more there are.
     pub more: usize,
@@ -34,7 +34,8 @@ pub struct Refusals {
 
 impl Refusals {
     pub(super) fn add(&mut self, refusal: Refusal) {
-        if self.refused.len() < REFUSALS_MAX {
+        let is_first_of_file = self.refused.last().is_none_or(|last| last.file != refusal.file);
+        if self.refused.len() < REFUSALS_MAX || is_first_of_file {
             self.refused.push(refusal);
         } else {
             self.more += 1;
@@ -114,3 +115,20 @@ impl fmt::Display for Refusals {
 }
 
 impl std::error::Error for Refusals {}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_refused_file_is_named_however_many_there_are() {
+        let mut refusals = Refusals::default();
+        for item in 0..REFUSALS_MAX {
+            for why in ["one fault", "another"] {
+                refusals.add(Refusal::file(&format!("{item}.xml"), why));
+            }
+        }
+        assert_eq!((refusals.refused.len(), refusals.more), (300, 100));
+        assert_eq!(refusals.refused[299].file, "199.xml");
+    }
+}

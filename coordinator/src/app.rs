@@ -200,6 +200,7 @@ fn serve(
         clock,
         certificates: certificates.clone(),
         figures: ops::Figures::register(&metrics),
+        staleness: crate::staleness::Staleness::new(centre.clone(), cluster_key.clone()),
         metrics,
         uploads: Arc::new(tokio::sync::Semaphore::new(settings.ops.uploads_max)),
         uploads_max: settings.ops.uploads_max,

@@ -52,6 +52,7 @@ use crate::{
     gateway::Gateway,
     own_certificates::OwnCertificates,
     raft::{Centre, short},
+    staleness::Staleness,
 };
 pub(crate) use alarms::{COORDINATORS_WISHED, TOO_FEW};
 pub(crate) use figures::Figures;
@@ -113,6 +114,7 @@ pub(crate) struct Api {
     pub(crate) certificates: OwnCertificates,
     pub(crate) metrics: Metrics,
     pub(crate) figures: Figures,
+    pub(crate) staleness: Staleness,
     pub(crate) uploads: Arc<tokio::sync::Semaphore>,
     pub(crate) uploads_max: usize,
     /// See [`OpsSettings::read_timeout_ms`].

@@ -4,17 +4,16 @@
 use std::collections::BTreeMap;
 
 use ops_api::{
-    AttemptRow, DistrictRow, ForkRow, FrameHex, LogRow, NodeRow, PaperRow, ResponseRow, ResultRow,
-    SignedHead, SittingRow, SubmissionRow,
+    AttemptRow, DistrictRow, ForkRow, FrameHex, LogRow, NodeRow, PaperRow, ResponseRow, SignedHead,
+    SittingRow, SubmissionRow,
 };
 use protocol::{
     frame::Frame,
     ids::{CandidateId, DistrictId, ItemNo, LogId},
     merge::{LatePolicy, MergedAttempt, Register},
-    roster::Candidate,
     sitting::Sitting,
 };
-use state::{ScoreSetKey, State};
+use state::State;
 
 /// Candidates that are looked at under one lock of the state, so that applying never waits long.
 pub(crate) const CANDIDATES_AT_ONCE: usize = 500;
@@ -219,49 +218,4 @@ pub(crate) fn policy_name(policy: LatePolicy) -> &'static str {
         LatePolicy::InTimeOnly => "in-time-only",
         LatePolicy::CountLate => "count-late",
     }
-}
-
-/// A score with whose it is; `items` are the score's own.
-pub(crate) fn result_row(
-    state: &State,
-    set: ScoreSetKey,
-    score: &state::ScoreRow,
-    items: &ItemsRead,
-) -> ResultRow {
-    let candidate = state.candidate(score.candidate);
-    let of = |text: fn(&Candidate) -> &str| {
-        candidate
-            .map(|candidate| text(candidate).to_owned())
-            .unwrap_or_default()
-    };
-    ResultRow {
-        candidate: score.candidate,
-        roll: of(|candidate| &candidate.roll),
-        name: of(|candidate| &candidate.name),
-        district: candidate
-            .map(|candidate| district_name(state, candidate.district))
-            .unwrap_or_default(),
-        total: score.total.clone(),
-        max: score.max.clone(),
-        right: score.right,
-        wrong: score.wrong,
-        omitted: score.omitted,
-        review: score.review,
-        digest: score.digest.to_string(),
-        key_version: set.key_version.0,
-        policy: policy_name(set.policy).to_owned(),
-        partial: items.counts.partial,
-        unmarked: items.counts.unmarked,
-        dropped: items.counts.dropped,
-        bonus: items.counts.bonus,
-        sections: items.sections.clone(),
-        below_minimum: items.below_minimum.clone(),
-    }
-}
-
-/// What a score's items say beyond its own counts.
-pub(crate) struct ItemsRead {
-    pub(crate) counts: papers::scoring::Counts,
-    pub(crate) sections: String,
-    pub(crate) below_minimum: String,
 }

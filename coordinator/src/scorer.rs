@@ -6,17 +6,21 @@ use std::sync::Arc;
 use futures::{StreamExt as _, TryStreamExt as _, stream};
 use papers::{AnswerKey, ManualMarks};
 use protocol::{
+    hash::Hash,
     ids::{CandidateId, KeyVersion, SittingId},
     merge::{LatePolicy, MergedAttempt},
 };
-use state::{Command, ScoreRow};
+use state::{Command, ScoreRecord, ScoreRow, ScoreSetKey, State, bounds::SCORES_BYTES_PER_COMMAND_MAX};
 
 use crate::{
     cluster_key::{ClusterKey, Secret},
-    query::{self, CANDIDATES_AT_ONCE},
+    query::CANDIDATES_AT_ONCE,
     raft::{Awake, Centre, ProposeError, StateDiskError},
     scripts::Scripts,
 };
+
+/// Who stands in the audit log for scores.
+const BY: &str = "scorer";
 
 /// Pieces that are scored at once, or are scored and wait to be recorded.
 const SCORED_AHEAD: usize = 2;
@@ -66,54 +70,90 @@ pub struct Tally {
     pub under_review: u64,
 }
 
-/// Scores every started attempt of a sitting by the latest answer key and records the results. Some pieces are scored
-/// ahead and several are under way to Raft at once; the set is finished only when all of them are recorded.
+/// Scores every started attempt of a sitting by the latest answer key and records the results, with what they were computed from. Some
+/// pieces are scored ahead and several are under way to Raft at once; the set is finished only when all of them are recorded.
 pub async fn score_sitting(
     centre: &Centre,
     cluster_key: &ClusterKey,
     sitting: SittingId,
     policy: LatePolicy,
 ) -> Result<Tally, ScoreError> {
+    // Read first: whatever changes from here on makes the record differ, and the set is then compared row by row.
+    let inputs = centre.read(|state| state.score_inputs(sitting));
     let (key, key_version) = answer_key(centre, cluster_key, sitting, None)?;
-    let attempts = Arc::new(centre.awake(sitting).await?);
-    let rules = Arc::new(Rules {
-        scripts: Scripts::new(&attempts, cluster_key, &key),
+    let scorer = Arc::new(Scorer::new(
+        centre.awake(sitting).await?,
+        cluster_key,
         key,
-        attempts,
-    });
-    let scoring = Scoring {
+        policy,
+    ));
+    let set = ScoreSetKey {
         sitting,
         key_version,
         policy,
     };
-    let candidates = centre.read(query::candidate_ids);
+    let candidates = scorer.candidates();
     let pieces = stream::iter(candidates.chunks(CANDIDATES_AT_ONCE).map(<[_]>::to_vec));
-    let tally = pieces
-        .map(|piece| score_piece(&rules, scoring, piece))
+    let sums = pieces
+        .map(|piece| score_piece(Arc::clone(&scorer), piece))
         .buffered(SCORED_AHEAD)
-        .map(|scores| async { scoring.record_piece(centre, scores?).await })
+        .map(|batch| async { record_batch(centre, set, batch?).await })
         .buffer_unordered(RECORDED_AT_ONCE)
-        .try_fold(Tally::default(), async |tally, piece| Ok(tally.with(piece)))
+        .try_fold(Sums::default(), async |sums, batch| Ok(sums.with(&batch)))
         .await?;
-    scoring.record(centre, Arc::default(), Part::Last).await?;
-    let tally = Tally { key_version, ..tally };
+    // The roster could add scores for unregistered numbers and is no input of the record, so such a set goes without.
+    if !sums.has_unregistered && centre.read(State::keeps_result_records) {
+        let record = ScoreRecord {
+            inputs,
+            rows: sums.checksum.hash(),
+            open: sums.open,
+        };
+        let command = Command::RecordScoreInputs {
+            sitting,
+            key_version,
+            policy,
+            record,
+        };
+        centre.propose(BY, command).await?;
+    }
+    record(centre, set, &[], Part::Last).await?;
+    let tally = Tally {
+        key_version,
+        ..sums.tally
+    };
     tracing::info!(%sitting, %key_version, scored = tally.scored, "a sitting was scored");
     Ok(tally)
 }
 
-/// What is scored, and by what.
-struct Rules {
+/// Scores the attempts of one sitting in memory, by one key and policy.
+pub(crate) struct Scorer {
     key: AnswerKey,
+    policy: LatePolicy,
     scripts: Scripts,
     attempts: Arc<Awake>,
 }
 
-/// What is being scored.
-#[derive(Debug, Clone, Copy)]
-struct Scoring {
-    sitting: SittingId,
-    key_version: KeyVersion,
-    policy: LatePolicy,
+/// The scores of some candidates.
+#[derive(Debug, Default)]
+pub(crate) struct Batch {
+    pub(crate) rows: Vec<ScoreRow>,
+    /// How many of these attempts are not handed in.
+    pub(crate) open: u32,
+    /// Numbers that began the exam and that the roster lacks. They get no score.
+    pub(crate) unregistered: Vec<CandidateId>,
+}
+
+/// A checksum of a set's rows that does not depend on their order.
+#[derive(Debug, Clone, Copy, Default)]
+pub(crate) struct RowsChecksum([u8; 32]);
+
+/// What the recorded batches add up to.
+#[derive(Debug, Default)]
+struct Sums {
+    tally: Tally,
+    checksum: RowsChecksum,
+    open: u32,
+    has_unregistered: bool,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -122,70 +162,125 @@ enum Part {
     Last,
 }
 
-impl Scoring {
-    async fn record_piece(self, centre: &Centre, scores: Arc<[ScoreRow]>) -> Result<Tally, ScoreError> {
-        let tally = Tally {
-            key_version: self.key_version,
-            scored: scores.len() as u64,
-            under_review: scores.iter().filter(|row| row.review > 0).count() as u64,
-        };
-        if !scores.is_empty() {
-            self.record(centre, scores, Part::More).await?;
-        }
-        Ok(tally)
-    }
-
-    async fn record(self, centre: &Centre, scores: Arc<[ScoreRow]>, part: Part) -> Result<(), ProposeError> {
-        let command = Command::RecordScores {
-            sitting: self.sitting,
-            key_version: self.key_version,
-            policy: self.policy,
-            scores,
-            last: part == Part::Last,
-        };
-        centre.propose("scorer", command).await.map(drop)
-    }
-}
-
-impl Tally {
-    fn with(self, piece: Self) -> Self {
+impl Scorer {
+    pub(crate) fn new(attempts: Awake, cluster_key: &ClusterKey, key: AnswerKey, policy: LatePolicy) -> Self {
+        let attempts = Arc::new(attempts);
         Self {
-            scored: self.scored + piece.scored,
-            under_review: self.under_review + piece.under_review,
-            ..self
+            scripts: Scripts::new(&attempts, cluster_key, &key),
+            key,
+            policy,
+            attempts,
         }
+    }
+
+    pub(crate) fn key(&self) -> &AnswerKey {
+        &self.key
+    }
+
+    /// Reads the state, in which the sitting's scores are loaded.
+    pub(crate) fn read<T>(&self, read: impl FnOnce(&State) -> T) -> T {
+        self.attempts.read(|state, _| read(state))
+    }
+
+    /// Everybody who has an attempt, by number.
+    pub(crate) fn candidates(&self) -> Vec<CandidateId> {
+        self.attempts.read(|_, attempts| attempts.candidates())
+    }
+
+    /// Scores those of these candidates who began. Blocks. The state is read in small pieces, so that applying hardly waits.
+    pub(crate) fn score(&self, candidates: &[CandidateId]) -> Result<Batch, ScoreError> {
+        let mut batch = Batch::default();
+        for some in candidates.chunks(READ_AT_ONCE) {
+            let mut to_score = Vec::with_capacity(some.len());
+            self.attempts.read(|state, attempts| {
+                for (candidate, attempt) in attempts.counting_of(some, self.policy) {
+                    match (attempt.started, state.candidate(candidate)) {
+                        (None, _) => {}
+                        (Some(_), None) => batch.unregistered.push(candidate),
+                        (Some(_), Some(_)) => {
+                            let marks = self.scripts.marks(state, candidate, &attempt, self.policy);
+                            to_score.push((candidate, attempt, marks));
+                        }
+                    }
+                }
+            });
+            for (candidate, attempt, marks) in to_score {
+                batch.open += u32::from(attempt.submission().is_none());
+                batch
+                    .rows
+                    .push(score_row(&self.key, candidate, &attempt, self.policy, &marks)?);
+            }
+        }
+        Ok(batch)
     }
 }
 
-/// An attempt and what people gave to its scripts.
-type ToScore = (CandidateId, MergedAttempt, ManualMarks);
-
-/// Scores a piece on a thread that may take its time. The state is read in smaller pieces, so that applying, which records
-/// the piece before this one, hardly waits.
-async fn score_piece(
-    rules: &Arc<Rules>,
-    scoring: Scoring,
-    candidates: Vec<CandidateId>,
-) -> Result<Arc<[ScoreRow]>, ScoreError> {
-    let rules = Arc::clone(rules);
-    let score = move || {
-        let mut rows = Vec::with_capacity(candidates.len());
-        for some in candidates.chunks(READ_AT_ONCE) {
-            let attempts: Vec<ToScore> = rules.attempts.read(|state, attempts| {
-                let attempts = attempts.counting_of(some, scoring.policy);
-                let marked = |(candidate, attempt)| {
-                    let marks = rules.scripts.marks(state, candidate, &attempt, scoring.policy);
-                    (candidate, attempt, marks)
-                };
-                attempts.into_iter().map(marked).collect()
-            });
-            rows.extend(score_attempts(&rules.key, &attempts, scoring.policy)?);
+impl RowsChecksum {
+    pub(crate) fn add(&mut self, row: &ScoreRow) {
+        let mut hasher = blake3::Hasher::new();
+        // The other fields follow from these.
+        hasher
+            .update(&row.candidate.0.to_be_bytes())
+            .update(row.digest.as_bytes())
+            .update(&row.items);
+        for (sum, byte) in self.0.iter_mut().zip(hasher.finalize().as_bytes()) {
+            *sum ^= byte;
         }
-        Ok(rows.into())
-    };
-    tokio::task::spawn_blocking(score)
+    }
+
+    pub(crate) fn hash(self) -> Hash {
+        Hash(self.0)
+    }
+}
+
+impl Sums {
+    fn with(mut self, batch: &Batch) -> Self {
+        for row in &batch.rows {
+            self.checksum.add(row);
+            self.tally.scored += 1;
+            self.tally.under_review += u64::from(row.review > 0);
+        }
+        self.open += batch.open;
+        self.has_unregistered |= !batch.unregistered.is_empty();
+        self
+    }
+}
+
+async fn score_piece(scorer: Arc<Scorer>, candidates: Vec<CandidateId>) -> Result<Batch, ScoreError> {
+    tokio::task::spawn_blocking(move || scorer.score(&candidates))
         .await
         .unwrap_or_else(|error| Err(ScoreError::Failed(error.to_string())))
+}
+
+/// The rows of a long paper take several commands.
+async fn record_batch(centre: &Centre, set: ScoreSetKey, batch: Batch) -> Result<Batch, ScoreError> {
+    let row_bytes_max = batch
+        .rows
+        .iter()
+        .map(|row| row.items.len())
+        .max()
+        .unwrap_or_default();
+    let rows_per_command = (SCORES_BYTES_PER_COMMAND_MAX / row_bytes_max.max(1)).max(1);
+    for rows in batch.rows.chunks(rows_per_command) {
+        record(centre, set, rows, Part::More).await?;
+    }
+    Ok(batch)
+}
+
+async fn record(
+    centre: &Centre,
+    set: ScoreSetKey,
+    rows: &[ScoreRow],
+    part: Part,
+) -> Result<(), ProposeError> {
+    let command = Command::RecordScores {
+        sitting: set.sitting,
+        key_version: set.key_version,
+        policy: set.policy,
+        scores: rows.into(),
+        last: part == Part::Last,
+    };
+    centre.propose(BY, command).await.map(drop)
 }
 
 /// A version of a sitting's answer key; the latest where none is asked for.
@@ -210,19 +305,6 @@ pub(crate) fn answer_key(
         .map_err(|error| unusable(error.to_string()))?;
     let key = AnswerKey::from_bytes(&bytes).map_err(|error| unusable(error.to_string()))?;
     Ok((key, version))
-}
-
-fn score_attempts(
-    key: &AnswerKey,
-    attempts: &[ToScore],
-    policy: LatePolicy,
-) -> Result<Vec<ScoreRow>, ScoreError> {
-    let started = attempts
-        .iter()
-        .filter(|(_, attempt, _)| attempt.started.is_some());
-    started
-        .map(|(candidate, attempt, marks)| score_row(key, *candidate, attempt, policy, marks))
-        .collect()
 }
 
 fn score_row(

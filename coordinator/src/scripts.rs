@@ -9,11 +9,11 @@ use std::{collections::BTreeMap, sync::Arc};
 
 use papers::{AnswerKey, Key, ManualMarks, Marks, manual, scoring::is_blank};
 use protocol::{
-    ids::{CandidateId, ItemNo, SittingId},
+    ids::{AttemptKey, CandidateId, ItemNo, SittingId},
     merge::{LatePolicy, MergedAttempt},
     response::Response,
 };
-use state::{MarkerRole, ScriptId, ScriptMarks, SittingAttempts, State};
+use state::{MarkerRole, Ruling, ScriptId, ScriptMarks, SittingAttempts, State};
 
 use crate::{
     cluster_key::ClusterKey,
@@ -99,7 +99,7 @@ impl Scripts {
         ScriptId(u64::from_be_bytes(name))
     }
 
-    /// The decided marks of a candidate's scripts.
+    /// The marks that people gave to a candidate: the decided ones of scripts, and those for answers that the key cannot judge.
     pub(crate) fn marks(
         &self,
         state: &State,
@@ -107,8 +107,19 @@ impl Scripts {
         attempt: &MergedAttempt,
         policy: LatePolicy,
     ) -> ManualMarks {
+        let of = AttemptKey {
+            sitting: self.sitting,
+            candidate,
+        };
+        let reviewed = state.decided_items(of).filter_map(|no| {
+            let register = attempt.counting(policy).register(no)?;
+            match &state.decision(of, no, register)?.decision.ruling {
+                Ruling::Marks(marks) => Some((no, marks.parse().ok()?)),
+                Ruling::Answer(_) => None,
+            }
+        });
         if self.items.is_empty() {
-            return ManualMarks::new();
+            return reviewed.collect();
         }
         let decided = attempt.responses(policy).filter_map(|(no, response)| {
             let rules = self.items.get(&no)?;
@@ -116,7 +127,7 @@ impl Scripts {
             let held = state.script_marks(self.sitting, no, script)?;
             Some((no, marking(held, *rules).marks()?))
         });
-        decided.collect()
+        decided.chain(reviewed).collect()
     }
 
     /// The scripts of an item in the order of their names, which says nothing of the candidates. Reads all attempts of the

@@ -169,7 +169,41 @@ async fn peer_partition() -> anyhow::Result<()> {
         review.contains("a person must decide"),
         "the item is not listed: {review}"
     );
-    judge_but(&crowd, memories, &split_one).await
+    judge_but(&crowd, memories, &split_one).await?;
+    a_person_decides(&crowd).await
+}
+
+/// The decision makes the scores out of date. `--json` does not hide that, and the advice keeps counting late answers.
+async fn a_person_decides(campaign: &Campaign) -> anyhow::Result<()> {
+    let (cluster, sitting) = (&campaign.cluster, campaign.sitting.to_string());
+    let score = ["result", "score", &sitting, "--count-late"];
+    ensure!(cluster.ctl(&score).await?["under_review"] == 1);
+    let case = &cluster.ctl(&["result", "review", &sitting]).await?[0];
+    let (candidate, item) = (case["candidate"].to_string(), case["item"].to_string());
+    let answer = case["answers"][1]["id"]
+        .as_str()
+        .context("two answers are shown")?;
+    let decide = [
+        "result", "decide", &sitting, &candidate, &item, "--answer", answer, "--reason", "moved",
+    ];
+    cluster.ctl(&decide).await?;
+    for command in [
+        &["export"][..],
+        &["analyse"],
+        &["versions"],
+        &["normalise", "--sittings"],
+    ] {
+        let output = cluster
+            .ctl_output(&[&["result"], command, &[&sitting]].concat())
+            .await?;
+        let warned = String::from_utf8_lossy(&output.stderr);
+        ensure!(
+            output.status.success() && warned.contains("out of date") && warned.contains(&score.join(" ")),
+            "result {command:?}: {warned}"
+        );
+    }
+    ensure!(cluster.ctl(&score).await?["under_review"] == 0);
+    Ok(())
 }
 
 /// Mumbai's two nodes.

@@ -67,4 +67,10 @@ pub struct ReceiptAnswer {
     /// Items that count besides what was handed in: another node had acknowledged them before.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub counts_besides: Vec<u16>,
+    /// What a reader of the sitting's scores must know.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub warnings: Vec<crate::ScoreWarning>,
+    /// The policy of those scores; absent before the scoring.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub policy: Option<String>,
 }

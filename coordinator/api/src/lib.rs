@@ -12,10 +12,12 @@ pub mod officer_secret;
 mod release;
 mod reopen;
 mod results;
+mod review;
 mod scores;
 mod status;
 pub mod tables;
 mod upgrade;
+mod warnings;
 mod web;
 
 use std::collections::BTreeMap;
@@ -37,9 +39,13 @@ pub use results::{
     AttemptRow, Difference, ReconciledDistrict, Reconciliation, ResponseRow, ResultRow, ScoreRequest, Scored,
     SubmissionRow,
 };
+pub use review::{
+    CorrectNames, Decide, DecisionRow, NameCorrection, NamesCorrected, PastSitting, ReviewAnswer, ReviewRow,
+};
 pub use scores::{AnalysisRow, ChangedItem, ChangedRow, ScoreSetRow};
 pub use status::{CandidateCounts, DistrictStatus, NodeStatus, Status, Wan};
 pub use upgrade::{COORDINATORS_HEADER, REMOVED, UpgradeNode, UpgradeRow, UpgradeState};
+pub use warnings::{ScoreWarning, WARNINGS_HEADER, WarningKind};
 pub use web::{WebChain, WebRow};
 
 /// The longest body that is taken: a roster or a paper as CSV.
@@ -166,13 +172,16 @@ pub struct RosterChunk {
 }
 
 /// What became of a chunk.
-#[derive(Debug, Clone, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub struct RosterTaken {
     /// Candidates in it.
     pub imported: u64,
     /// Whose open exam it concerns, as far as the centre has heard.
     #[serde(default)]
     pub concerned: Vec<Concerned>,
+    /// The past sittings of those whose name or roll number changes.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub past: Vec<PastSitting>,
 }
 
 /// Somebody who sits an exam while their entry changes.

@@ -6,7 +6,7 @@ use protocol::{
 };
 use serde::{Deserialize, Serialize};
 
-use super::MarksChange;
+use super::{MarksChange, ScoreWarning};
 
 /// How a sitting is to be scored.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
@@ -33,6 +33,9 @@ pub struct Scored {
     /// The first of them, at most [`super::CHANGES_NAMED_MAX`], and what it comes from.
     #[serde(default)]
     pub changes: Vec<MarksChange>,
+    /// What a reader of the new scores must know.
+    #[serde(default)]
+    pub warnings: Vec<ScoreWarning>,
 }
 
 /// One candidate's result.
@@ -82,6 +85,12 @@ pub struct ResultRow {
     /// The sections below their minimum, with `; ` between.
     #[serde(default)]
     pub below_minimum: String,
+    /// Why the scores are out of date; empty if they are current.
+    #[serde(default)]
+    pub outdated: String,
+    /// The kinds of the other warnings that concern the whole set, with `; ` between.
+    #[serde(default)]
+    pub warnings: String,
 }
 
 /// One response of a merged attempt.
@@ -149,10 +158,16 @@ pub struct AttemptRow {
 pub struct Reconciliation {
     /// Which sitting.
     pub sitting: SittingId,
-    /// Whether every district balances.
+    /// Whether every district balances and the scores are current.
     pub balances: bool,
     /// By district.
     pub districts: Vec<ReconciledDistrict>,
+    /// The policy of the scores that stand; `null` before the scoring.
+    #[serde(default)]
+    pub policy: Option<String>,
+    /// What a reader of those scores must know.
+    #[serde(default)]
+    pub warnings: Vec<ScoreWarning>,
 }
 
 /// One district of a reconciliation.

@@ -6,6 +6,8 @@ use papers::analysis::ItemReport;
 use protocol::ids::{CandidateId, ItemNo, SittingId};
 use serde::{Deserialize, Serialize};
 
+use super::ScoreWarning;
+
 /// One set of scores of a sitting.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ScoreSetRow {
@@ -19,9 +21,12 @@ pub struct ScoreSetRow {
     pub rows: u32,
     /// Whether it is the one that counts: finished last.
     pub stands: bool,
-    /// Of the one that stands: what happened after it was made, so that the sitting should be scored again.
+    /// Of the one that stands: why it is out of date. Absent if it is current.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub outdated: Option<String>,
+    /// All that a reader of it must know, whether it stands or not.
+    #[serde(default)]
+    pub warnings: Vec<ScoreWarning>,
 }
 
 /// A candidate whose score differs between two sets; one line of the NDJSON.
@@ -67,4 +72,7 @@ pub struct AnalysisRow {
     pub districts: BTreeMap<u16, String>,
     /// By item.
     pub items: Vec<ItemReport>,
+    /// What a reader of the analysed scores must know.
+    #[serde(default)]
+    pub warnings: Vec<ScoreWarning>,
 }

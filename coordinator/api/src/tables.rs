@@ -49,6 +49,8 @@ pub const RESULTS: Table = Table {
         ("bonus", Whole),
         ("sections", Text),
         ("below_minimum", Text),
+        ("outdated", Text),
+        ("warnings", Text),
     ],
 };
 
@@ -64,6 +66,7 @@ pub const RESPONSES: Table = Table {
         ("given_at_ms", Whole),
         ("marked_for_review", Whole),
         ("script", Text),
+        ("decision", Text),
     ],
 };
 
@@ -120,6 +123,9 @@ pub const NORMALISED: Table = Table {
         ("review", Whole),
         ("key_version", Whole),
         ("policy", Text),
+        ("below_minimum", Text),
+        ("outdated", Text),
+        ("warnings", Text),
     ],
 };
 

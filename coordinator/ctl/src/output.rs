@@ -58,6 +58,12 @@ impl Output {
         }
     }
 
+    /// A warning on stderr. `--json` does not hide it: a script's log must show it too.
+    #[expect(clippy::unused_self, reason = "all output goes through here")]
+    pub(super) fn warn(&self, text: &str) {
+        say(format_args!("WARNING: {text}"));
+    }
+
     /// Asks a person; nobody who could answer means yes, as scripts expect.
     pub(super) fn agreed(&self, question: &str) -> bool {
         if self.json || !std::io::stdin().is_terminal() || !std::io::stderr().is_terminal() {

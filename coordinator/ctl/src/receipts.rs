@@ -70,10 +70,12 @@ pub(super) fn verify(file: &Path, cluster_key: &str, output: &Output) -> Result<
 /// Asks the centre.
 pub(super) async fn check(file: &Path, client: &Client, output: &Output) -> Result<(), Failure> {
     let form = read(file)?;
-    signed(&form)?;
+    let sitting = signed(&form)?.receipt.attempt.sitting;
     let question = ReceiptQuestion { receipt: form };
     let answer: ReceiptAnswer = client.post(&["receipts", "check"], &question).await?;
     output.show(&answer, sentences)?;
+    let policy = answer.policy.as_deref().unwrap_or_default();
+    crate::results::warnings::show(sitting, policy, &answer.warnings, output);
     if answer.differences.is_empty() {
         return Ok(());
     }

@@ -3,11 +3,14 @@
 mod analysis;
 mod arguments;
 mod export;
+pub(crate) mod names;
+mod review;
 mod sets;
+pub(crate) mod warnings;
 
 use std::fmt::Write;
 
-use ops_api::{Reconciliation, ScoreRequest, Scored};
+use ops_api::{Decide, NameCorrection, Reconciliation, ScoreRequest, Scored, WarningKind};
 use protocol::ids::SittingId;
 
 use super::{
@@ -25,18 +28,9 @@ use arguments::{ExportFormat, ExportWish};
 const CHANGES_SHOWN_MAX: usize = 20;
 
 pub(super) async fn run(command: ResultCommand, client: &Client, output: &Output) -> Result<(), Failure> {
-    let shown = match &command {
-        ResultCommand::Export(wish) if wish.key_version.is_none() => std::slice::from_ref(&wish.sitting),
-        ResultCommand::Normalise { sittings, .. } => sittings,
-        _ => &[],
-    };
-    sets::warn_if_outdated(shown, client, output).await;
     match command {
         ResultCommand::Score { sitting, count_late } => {
-            let path = ["sittings", &sitting.to_string(), "score"];
-            let request = ScoreRequest { count_late };
-            let scored: Scored = output.spin("scoring", client.post(&path, &request)).await?;
-            output.show(&scored, tallied)
+            score(sitting, &ScoreRequest { count_late }, client, output).await
         }
         ResultCommand::Export(wish) => match &wish.dir {
             Some(folder) => export::folder(&wish, folder, client, output).await,
@@ -47,9 +41,13 @@ pub(super) async fn run(command: ResultCommand, client: &Client, output: &Output
             sets::compare(sitting, (from, to), client, output).await
         }
         ResultCommand::Normalise { sittings, out } => {
-            let sittings: Vec<String> = sittings.iter().map(ToString::to_string).collect();
-            let query = [("sittings", sittings.join(","))];
-            save(&["normalised"], &query, out.as_deref(), client, output).await
+            let numbers: Vec<String> = sittings.iter().map(ToString::to_string).collect();
+            let query = [("sittings", numbers.join(","))];
+            save(&["normalised"], &query, out.as_deref(), client, output).await?;
+            for sitting in sittings {
+                warnings::fetch(sitting, None, client, output).await;
+            }
+            Ok(())
         }
         ResultCommand::Analyse {
             sitting,
@@ -57,7 +55,69 @@ pub(super) async fn run(command: ResultCommand, client: &Client, output: &Output
             out,
         } => analysis::analyse(sitting, key_version, out.as_deref(), client, output).await,
         ResultCommand::Reconcile { sitting } => reconcile(sitting, client, output).await,
+        ResultCommand::Review { sitting } => review::list(sitting, client, output).await,
+        ResultCommand::Decide {
+            sitting,
+            candidate,
+            item,
+            answer,
+            marks,
+            reason,
+        } => {
+            let request = Decide {
+                candidate,
+                item,
+                answer,
+                marks,
+                reason,
+            };
+            review::decide(sitting, &request, client, output).await
+        }
+        ResultCommand::CorrectName {
+            sitting,
+            candidate,
+            name,
+            roll,
+        } => {
+            names::correct_one(
+                sitting,
+                NameCorrection {
+                    candidate,
+                    name,
+                    roll,
+                },
+                client,
+                output,
+            )
+            .await
+        }
     }
+}
+
+async fn score(
+    sitting: SittingId,
+    request: &ScoreRequest,
+    client: &Client,
+    output: &Output,
+) -> Result<(), Failure> {
+    let path = ["sittings", &sitting.to_string(), "score"];
+    let scored: Scored = output.spin("scoring", client.post(&path, request)).await?;
+    output.show(&scored, tallied)?;
+    let mut shown = scored.warnings;
+    for dropped in shown
+        .iter_mut()
+        .filter(|warning| warning.kind == WarningKind::Policy)
+    {
+        let again = warnings::score_again(sitting, warnings::COUNT_LATE);
+        dropped.text = format!("{}. To count them again: {again}", dropped.text);
+    }
+    let policy = if request.count_late {
+        warnings::COUNT_LATE
+    } else {
+        ""
+    };
+    warnings::show(sitting, policy, &shown, output);
+    Ok(())
 }
 
 fn tallied(scored: &Scored) -> String {
@@ -105,13 +165,24 @@ async fn one_table(wish: &ExportWish, client: &Client, output: &Output) -> Resul
         wish.key_version
             .map(|version| ("key_version", version.to_string())),
     );
-    save(&path, &query, wish.out.as_deref(), client, output).await
+    save(&path, &query, wish.out.as_deref(), client, output).await?;
+    warnings::fetch(wish.sitting, wish.key_version, client, output).await;
+    Ok(())
 }
 
 async fn reconcile(sitting: SittingId, client: &Client, output: &Output) -> Result<(), Failure> {
     let path = ["sittings", &sitting.to_string(), "reconciliation"];
     let report: Reconciliation = output.spin("reconciling", client.get(&path)).await?;
     output.show(&report, text)?;
+    // The report itself lists what is open or missing.
+    let mut shown = report.warnings.clone();
+    shown.retain(|warning| !matches!(warning.kind, WarningKind::Open | WarningKind::Unregistered));
+    warnings::show(
+        sitting,
+        report.policy.as_deref().unwrap_or_default(),
+        &shown,
+        output,
+    );
     if report.balances {
         return Ok(());
     }

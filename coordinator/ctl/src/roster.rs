@@ -5,6 +5,7 @@ mod arguments;
 mod cards;
 mod codes;
 mod difference;
+mod past;
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -12,9 +13,12 @@ use std::{
 };
 
 use import::roster::{self, Roster, RosterRow};
-use ops_api::{Concerned, DistrictRow, InputError, Registered, RosterChunk, RosterEntry, RosterTaken};
+use ops_api::{
+    Concerned, DistrictRow, InputError, NamesCorrected, PastSitting, Registered, RosterChunk, RosterEntry,
+    RosterTaken,
+};
 use protocol::{
-    ids::{CandidateId, DistrictId},
+    ids::{CandidateId, DistrictId, SittingId},
     limits::ROSTER_PAGE_MAX,
 };
 
@@ -41,6 +45,9 @@ struct Done {
     #[serde(flatten)]
     difference: Difference,
     concerned: Vec<Concerned>,
+    /// Past sittings of renamed candidates, without those that were corrected.
+    past: Vec<PastSitting>,
+    corrected_results: BTreeMap<SittingId, NamesCorrected>,
 }
 
 /// What an import would do.
@@ -49,6 +56,7 @@ struct Previewed {
     #[serde(flatten)]
     difference: Difference,
     concerned: Vec<Concerned>,
+    past: Vec<PastSitting>,
 }
 
 /// What the command line asked for.
@@ -57,6 +65,7 @@ struct Wish {
     partial: bool,
     codes: Option<PathBuf>,
     replace_codes: bool,
+    correct_results: Vec<SittingId>,
 }
 
 /// A file that was read.
@@ -88,12 +97,14 @@ pub(super) async fn run(command: RosterCommand, client: &Client, output: &Output
             partial,
             codes,
             replace_codes,
+            correct_results,
         } => {
             let wish = Wish {
                 file,
                 partial,
                 codes,
                 replace_codes,
+                correct_results,
             };
             let done = import(&wish, client, output).await?;
             show(&done, output)
@@ -122,8 +133,14 @@ fn show(done: &Done, output: &Output) -> Result<(), Failure> {
             made + &kept
         });
         let told = described(&done.difference, &done.concerned);
-        format!("{} candidates imported{codes}\n{told}", done.imported)
-    })
+        let corrected = done.corrected_results.iter().map(|(sitting, names)| {
+            format!("sitting {sitting}: {} of its results corrected", names.corrected)
+        });
+        let lines = [format!("{} candidates imported{codes}", done.imported), told];
+        lines.into_iter().chain(corrected).collect::<Vec<_>>().join("\n")
+    })?;
+    past::warn(&done.past, output);
+    Ok(())
 }
 
 /// What an import of the file would change. Sends nothing.
@@ -142,14 +159,17 @@ async fn preview(file: &Path, client: &Client, output: &Output) -> Result<(), Fa
     let rows: Vec<&RosterRow> = rows
         .filter(|row| read.known.contains_key(&row.number.0))
         .collect();
-    let (_, concerned) = send(&["roster", "preview"], &rows, &read.known, client, output).await?;
+    let RosterTaken { concerned, past, .. } =
+        send(&["roster", "preview"], &rows, &read.known, client, output).await?;
     let previewed = Previewed {
         difference,
         concerned,
+        past,
     };
     output.show(&previewed, |previewed| {
         described(&previewed.difference, &previewed.concerned)
     })?;
+    past::warn(&previewed.past, output);
     if read.errors.is_empty() {
         return Ok(());
     }
@@ -285,6 +305,7 @@ fn held(entry: RosterEntry) -> RosterRow {
 }
 
 async fn import(wish: &Wish, client: &Client, output: &Output) -> Result<Done, Failure> {
+    past::check(&wish.correct_results, client).await?;
     let read = read(&wish.file, client, output).await?;
     let difference = read.difference();
     let Read {
@@ -310,7 +331,7 @@ async fn import(wish: &Wish, client: &Client, output: &Output) -> Result<Done, F
     };
     let all: Vec<&RosterRow> = rows.iter().collect();
     let sent = send(&["roster"], &all, &known, client, output).await;
-    let (imported, concerned) = sent.inspect_err(|_| {
+    let mut taken = sent.inspect_err(|_| {
         if let Some(path) = &codes_file {
             output.note(&format!(
                 "the import broke off; finish it by importing {}, then {} again",
@@ -319,14 +340,20 @@ async fn import(wish: &Wish, client: &Client, output: &Output) -> Result<Done, F
             ));
         }
     })?;
+    let corrected_results = past::correct(&wish.correct_results, &rows, client).await?;
+    taken
+        .past
+        .retain(|past| !corrected_results.contains_key(&past.sitting));
     Ok(Done {
-        imported,
+        imported: taken.imported,
         codes_made: made.len(),
         codes_kept: rows.iter().filter(|row| row.access_code.is_none()).count(),
         codes_file,
         skipped,
         difference,
-        concerned,
+        concerned: taken.concerned,
+        past: taken.past,
+        corrected_results,
     })
 }
 
@@ -351,18 +378,19 @@ async fn send(
     known: &Known,
     client: &Client,
     output: &Output,
-) -> Result<(u64, Vec<Concerned>), Failure> {
+) -> Result<RosterTaken, Failure> {
     let progress = output.bar(Some(rows.len() as u64), "sending candidates");
-    let (mut imported, mut concerned) = (0, Vec::new());
+    let mut all = RosterTaken::default();
     for chunk in rows.chunks(ROSTER_PAGE_MAX) {
         let candidates = chunk.iter().map(|row| entry(row, known)).collect();
         let taken: RosterTaken = client.post(path, &RosterChunk { candidates }).await?;
-        imported += taken.imported;
-        concerned.extend(taken.concerned);
+        all.imported += taken.imported;
+        all.concerned.extend(taken.concerned);
+        past::add(&mut all.past, taken.past);
         progress.inc(chunk.len() as u64);
     }
     progress.finish_and_clear();
-    Ok((imported, concerned))
+    Ok(all)
 }
 
 fn entry(row: &RosterRow, known: &Known) -> RosterEntry {

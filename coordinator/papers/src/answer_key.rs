@@ -29,7 +29,7 @@ pub use layout::{FileLayout, PairLine};
 pub use rules::{SECTIONS_MAX, Section, Standing};
 pub use share::{NotAShare, SHARE_PLACES_MAX, Share};
 pub(crate) use words::Wording;
-pub use words::words;
+pub use words::{response_words, words};
 
 /// The first bytes of a stored answer key: name and format version.
 const MAGIC: [u8; 4] = *b"PKA\x01";

@@ -5,6 +5,7 @@
 mod effect;
 
 use axum::extract::{Path, State};
+pub(super) use effect::question;
 use import::key_correction::{Corrected, correct_paper};
 use ops_api::{InputError, KeyCorrected, KeyPreview, ScoreAgain};
 use protocol::{

@@ -9,7 +9,8 @@ use protocol::{
     receipt::{Receipt, SignedReceipt},
 };
 
-use super::{Api, extract::Json, long, problem::Problem};
+use super::{Api, extract::Json, long, problem::Problem, results};
+use crate::query::policy_name;
 
 pub(super) async fn check(
     State(api): State<Api>,
@@ -24,10 +25,14 @@ pub(super) async fn check(
         Ok::<_, Problem>((contradicted, centre.wake(receipt.attempt.sitting)?))
     };
     let (contradicted, attempts) = long::work(look).await??;
-    Ok(axum::Json(attempts.read(|state, attempts| {
+    let mut answer = attempts.read(|state, attempts| {
         let attempt = attempts.get(signed.receipt.attempt.candidate);
         answer(state, attempt, &signed, contradicted)
-    })))
+    });
+    if let Some(set) = api.centre.read(|state| state.standing_scores(attempts.sitting())) {
+        answer.warnings = results::warnings::of(&api, set).await?;
+    }
+    Ok(axum::Json(answer))
 }
 
 /// `contradicted`: whether the log is held as far as the receipt's mark and says otherwise.
@@ -92,6 +97,8 @@ fn answer(
         total: score.map(|score| score.total.clone()),
         differences,
         counts_besides: besides.map(|item| item.0).collect(),
+        warnings: Vec::new(),
+        policy: set.map(|set| policy_name(set.policy).to_owned()),
     }
 }
 

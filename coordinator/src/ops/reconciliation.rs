@@ -3,18 +3,19 @@
 use std::{collections::BTreeMap, time::Duration};
 
 use axum::extract::{Path, State};
-use ops_api::{Difference, ReconciledDistrict, Reconciliation};
+use ops_api::{Difference, ReconciledDistrict, Reconciliation, ScoreWarning, WarningKind};
 use protocol::{
-    ids::{DistrictId, LogId, NodeId, Sequence},
+    ids::{DistrictId, LogId, NodeId, Sequence, SittingId},
     time::Instant,
 };
 use state::State as Centrals;
 
-use super::{Api, problem::Problem, status};
+use super::{Api, long, problem::Problem, status};
 use crate::{
     ops::extract::{known_sitting, unknown_sitting},
     query,
     sessions::NodeSession,
+    staleness,
 };
 
 /// How long scoring and reconciling wait for what nodes say they have handed over and this coordinator has not applied
@@ -33,17 +34,52 @@ pub(super) async fn reconcile(
     arrival(&api, &heads).await;
     let now = api.now();
     let attempts = api.centre.awake(sitting).await?;
+    let standing = api.centre.read(|state| state.standing_scores(sitting));
+    let warnings = match standing {
+        Some(set) => {
+            let staleness = api.staleness.clone();
+            long::work(move || staleness.warnings(set)).await??
+        }
+        None => Vec::from_iter(api.centre.read(|state| staleness::withdrawal(state, sitting))),
+    };
     let report = attempts.read(|state, _| {
-        let report = state.reconcile_with(sitting, &heads)?;
+        let mut report = state.reconcile_with(sitting, &heads)?;
+        if let Some(why) = ScoreWarning::why_outdated(&warnings) {
+            report.mark_outdated(&why);
+        }
         let districts = report.districts.iter();
         let districts = districts.map(|district| reconciled(state, district, &sessions, now));
         Some(Reconciliation {
             sitting,
             balances: report.balances(),
             districts: districts.collect(),
+            policy: standing.map(|set| query::policy_name(set.policy).to_owned()),
+            warnings,
         })
     });
     report.map(axum::Json).ok_or_else(|| unknown_sitting(sitting))
+}
+
+/// A warning if nodes of the sitting's districts are not heard: their candidates may be missing from its scores altogether.
+pub(super) async fn unheard(api: &Api, sitting: SittingId) -> Option<ScoreWarning> {
+    let (sessions, now) = (status::all_sessions(api).await, api.now());
+    let names: Vec<String> = api.centre.read(|state| {
+        let districts = state
+            .sitting(sitting)
+            .into_iter()
+            .flat_map(|sitting| &sitting.districts);
+        let unheard = districts.filter(|district| !not_known(state, **district, &sessions, now).is_empty());
+        unheard
+            .map(|district| query::district_name(state, *district))
+            .collect()
+    });
+    (!names.is_empty()).then(|| {
+        let text = format!(
+            "nodes in {} are not heard, and may hold more answers",
+            names.join(", ")
+        );
+        ScoreWarning::new(WarningKind::Unheard, text)
+    })
 }
 
 /// Waits a little until all that the nodes say they have is here.

@@ -3,13 +3,15 @@
 mod analysis;
 mod changes;
 mod events;
+pub(super) mod names;
 mod normalised;
 mod responses;
+pub(super) mod review;
 mod rows;
-mod scored;
 mod set;
 mod tables;
 mod versions;
+pub(super) mod warnings;
 
 use axum::{
     extract::{Path, State},
@@ -52,11 +54,15 @@ pub(super) async fn score(
     let of = api.clone();
     let before = long::work(move || changes::Before::of(&of, sitting)).await??;
     let tally = scorer::score_sitting(&api.centre, &api.cluster_key, sitting, policy).await?;
-    api.seen(|state| {
-        let standing = state.standing_scores(sitting)?;
-        (standing.key_version == tally.key_version && standing.policy == policy).then_some(())
-    })
-    .await?;
+    let set = api
+        .seen(|state| {
+            let standing = state.standing_scores(sitting)?;
+            (standing.key_version == tally.key_version && standing.policy == policy).then_some(standing)
+        })
+        .await?;
+    let mut warnings = warnings::of(&api, set).await?;
+    warnings.extend(before.late_answers_dropped(policy));
+    warnings.extend(reconciliation::unheard(&api, sitting).await);
     let (changed, changes) = long::work(move || before.compared(&api)).await??;
     Ok(axum::Json(Scored {
         sitting,
@@ -65,6 +71,7 @@ pub(super) async fn score(
         under_review: tally.under_review,
         changed,
         changes,
+        warnings,
     }))
 }
 
@@ -83,17 +90,9 @@ impl From<ScoreError> for Problem {
 #[derive(Debug, Deserialize)]
 pub(super) struct ExportQuery {
     #[serde(default)]
-    format: Format,
+    format: rows::Format,
     key_version: Option<u16>,
     count_late: Option<bool>,
-}
-
-#[derive(Debug, Clone, Copy, Default, Deserialize)]
-#[serde(rename_all = "lowercase")]
-enum Format {
-    Csv,
-    #[default]
-    Json,
 }
 
 /// The results of a set, the standing one where none is named: candidates that were scored, by number.
@@ -108,12 +107,7 @@ pub(super) async fn export(
         count_late: query.count_late,
     };
     let set = set::chosen(&api, sitting, named)?;
-    let key = rows::key(&api, set)?;
-    long::work(move || match query.format {
-        Format::Json => rows::json(api, set, key),
-        Format::Csv => rows::csv(api, set, key),
-    })
-    .await?
+    rows::respond(api, set, query.format).await
 }
 
 /// Merged attempts, one JSON object a line, read from the state in pieces while they are sent.

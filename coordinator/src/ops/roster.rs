@@ -3,6 +3,7 @@
 
 mod concerned;
 mod needs;
+mod past;
 
 use axum::extract::State;
 use import::spreadsheet;
@@ -82,6 +83,7 @@ pub(super) async fn take(
     let wanted = checked(&api, chunk)?;
     let imported = wanted.len() as u64;
     let now = api.now();
+    let past = api.centre.read(|state| past::sittings(state, &wanted, now));
     let (candidates, moves, concerned) = api.centre.read(|state| {
         let concerned = wanted
             .iter()
@@ -107,7 +109,11 @@ pub(super) async fn take(
         api.seen(|state| (state.candidate(last.id) == Some(&last)).then_some(()))
             .await?;
     }
-    Ok(axum::Json(RosterTaken { imported, concerned }))
+    Ok(axum::Json(RosterTaken {
+        imported,
+        concerned,
+        past,
+    }))
 }
 
 /// Whom a chunk would concern; changes nothing.
@@ -127,6 +133,7 @@ pub(super) async fn preview(
     Ok(axum::Json(RosterTaken {
         imported: 0,
         concerned,
+        past: api.centre.read(|state| past::sittings(state, &wanted, now)),
     }))
 }
 

@@ -104,6 +104,11 @@ fn of_sittings() -> Router<Api> {
         .route("/api/v1/sittings/{sitting}/compare", get(results::compare))
         .route("/api/v1/sittings/{sitting}/analysis", get(results::analyse))
         .route("/api/v1/sittings/{sitting}/tables/{table}", get(results::table))
+        .route(
+            "/api/v1/sittings/{sitting}/review",
+            get(results::review::list).post(results::review::decide),
+        )
+        .route("/api/v1/sittings/{sitting}/names", post(results::names::correct))
         .route("/api/v1/normalised", get(results::normalise))
         .route("/api/v1/sittings/{sitting}/marks", get(marks::status))
         .route("/api/v1/sittings/{sitting}/tolerance", post(marks::tolerate))

@@ -39,6 +39,13 @@ impl Centre {
         self.inner.machine.contradicts(log, said)
     }
 
+    /// Evicts now what is over and nobody reads. Blocks.
+    pub fn evict_unused(&self) {
+        if let Err(error) = self.inner.machine.let_rest() {
+            tracing::warn!(%error, "exams that are over could not be put to rest");
+        }
+    }
+
     /// Lets rest what is over, again and again.
     pub(super) async fn let_rest(self) {
         let after_ms = u64::try_from(self.inner.settings.rest_after_ms).unwrap_or_default();
@@ -46,11 +53,9 @@ impl Centre {
         let mut looks = tokio::time::interval(every);
         loop {
             looks.tick().await;
-            let machine = self.inner.machine.clone();
-            match tokio::task::spawn_blocking(move || machine.let_rest()).await {
-                Ok(Ok(())) => {}
-                Ok(Err(error)) => tracing::warn!(%error, "exams that are over could not be put to rest"),
-                Err(error) => tracing::warn!(%error, "exams that are over could not be put to rest"),
+            let centre = self.clone();
+            if let Err(error) = tokio::task::spawn_blocking(move || centre.evict_unused()).await {
+                tracing::warn!(%error, "exams that are over could not be put to rest");
             }
         }
     }

@@ -82,6 +82,14 @@ impl Reconciliation {
     pub fn balances(&self) -> bool {
         self.districts.iter().all(DistrictReconciliation::balances)
     }
+
+    /// Adds the difference that the scores are out of date, once: to the first district that has scores, or else the first of all.
+    pub fn mark_outdated(&mut self, why: &str) {
+        let first = self.districts.iter().position(|district| district.scored > 0);
+        if let Some(district) = self.districts.get_mut(first.unwrap_or_default()) {
+            district.differs(None, format!("the scores of the sitting are out of date: {why}"));
+        }
+    }
 }
 
 /// A reconciliation that is being drawn up.

@@ -36,6 +36,7 @@ mod reconciliation;
 mod registry;
 mod replay;
 mod rest;
+mod roster_history;
 mod scores;
 mod years;
 

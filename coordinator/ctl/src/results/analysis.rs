@@ -2,10 +2,11 @@
 
 use std::path::Path;
 
-use ops_api::AnalysisRow;
+use ops_api::{AnalysisRow, ScoreWarning};
 use papers::analysis::ItemReport;
 use protocol::ids::SittingId;
 
+use super::warnings;
 use crate::{
     client::Client,
     failure::Failure,
@@ -48,19 +49,26 @@ pub(super) async fn analyse(
         .map(|version| ("key_version", version.to_string()))
         .collect();
     let report: AnalysisRow = output.spin("analysing", client.get_with(&path, &query)).await?;
-    let Some(out) = out else {
-        return output.show(&report, text);
-    };
+    match out {
+        Some(out) => save(&report, out, output)?,
+        None => output.show(&report, text)?,
+    }
+    warnings::fetch(sitting, key_version, client, output).await;
+    Ok(())
+}
+
+fn save(report: &AnalysisRow, out: &Path, output: &Output) -> Result<(), Failure> {
     if table_file::is_wanted(out) {
-        table_file::create(out, &workbook(&report)?)?;
+        table_file::create(out, &workbook(report)?)?;
     } else {
-        let json = serde_json::to_vec_pretty(&report).map_err(|error| Failure::Other(error.to_string()))?;
+        let json = serde_json::to_vec_pretty(report).map_err(|error| Failure::Other(error.to_string()))?;
         let mut file = NewFile::create(out)?;
         file.write(&json)?;
         file.finish()?;
     }
     output.note(&format!(
-        "the analysis of sitting {sitting} is in {}",
+        "the analysis of sitting {} is in {}",
+        report.sitting,
         out.display()
     ));
     Ok(())
@@ -75,9 +83,16 @@ fn text(report: &AnalysisRow) -> String {
 }
 
 fn workbook(report: &AnalysisRow) -> Result<Vec<u8>, Failure> {
-    let mut sheet = Sheet::new(HEADER.into_iter().map(|name| (name, name != GIVEN)))?;
+    let columns = HEADER.into_iter().map(|name| (name, name != GIVEN));
+    let mut sheet = Sheet::new(columns.chain([("outdated", false)]))?;
+    let outdated = ScoreWarning::why_outdated(&report.warnings).unwrap_or_default();
     for item in &report.items {
-        sheet.add(row(item, GIVEN_WRITTEN).iter().map(String::as_str))?;
+        sheet.add(
+            row(item, GIVEN_WRITTEN)
+                .iter()
+                .chain([&outdated])
+                .map(String::as_str),
+        )?;
     }
     sheet.finish()
 }

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use clap::{Args, Subcommand, ValueEnum};
-use protocol::ids::SittingId;
+use protocol::ids::{CandidateId, ItemNo, SittingId};
 
 /// Scores, exports, comparisons.
 #[derive(Debug, Subcommand)]
@@ -54,10 +54,46 @@ pub(crate) enum ResultCommand {
         #[arg(long, value_name = "FILE")]
         out: Option<PathBuf>,
     },
-    /// Checks for each district that every candidate and every acknowledged answer is accounted for
+    /// Checks for each district that every candidate and every acknowledged answer is accounted for, and that the scores are current
     Reconcile {
         /// The sitting's number
         sitting: SittingId,
+    },
+    /// Shows the answers that wait for a person's decision, because devices disagree or the key cannot judge them
+    Review {
+        /// The sitting's number
+        sitting: SittingId,
+    },
+    /// Decides an answer under review; a later decision replaces an earlier one, and both are kept
+    Decide {
+        /// The sitting's number
+        sitting: SittingId,
+        /// The candidate's number
+        candidate: CandidateId,
+        /// The question's number in the paper
+        item: ItemNo,
+        /// The answer that counts, by its id in `result review`
+        #[arg(long, value_name = "ID", required_unless_present = "marks")]
+        answer: Option<String>,
+        /// The marks for an answer that the key cannot judge
+        #[arg(long)]
+        marks: Option<String>,
+        /// The reason, for the record: up to 130 letters of Marathi or Hindi, 390 of English
+        #[arg(long)]
+        reason: String,
+    },
+    /// Corrects one candidate's name or roll number in the results of a sitting, and leaves the roster as it is
+    CorrectName {
+        /// The sitting's number
+        sitting: SittingId,
+        /// The candidate's number
+        candidate: CandidateId,
+        /// The right name
+        #[arg(long, required_unless_present = "roll")]
+        name: Option<String>,
+        /// The right roll number
+        #[arg(long)]
+        roll: Option<String>,
     },
 }
 

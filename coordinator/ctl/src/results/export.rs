@@ -13,14 +13,14 @@ use std::{
 };
 
 use ops_api::{
-    ClusterRow, ScoreSetRow,
+    ClusterRow, ScoreSetRow, ScoreWarning,
     tables::{self, Table},
 };
 use serde::{Deserialize, Serialize};
 
 use super::{
     arguments::{ExportFormat, ExportWish},
-    sets,
+    sets, warnings,
 };
 use crate::{
     client::{self, Client},
@@ -57,6 +57,12 @@ pub(crate) struct Manifest {
     pub(crate) format: String,
     /// The files.
     pub(crate) files: Vec<FileEntry>,
+    /// Why the scores were out of date when the last file was written; `null` if they were current.
+    #[serde(default)]
+    pub(crate) outdated: Option<String>,
+    /// All warnings about the scores at that time.
+    #[serde(default)]
+    pub(crate) warnings: Vec<ScoreWarning>,
 }
 
 /// One file of an export.
@@ -87,7 +93,7 @@ pub(super) async fn folder(
         ));
     }
     prepare(folder)?;
-    let set = chosen(wish, client).await?;
+    let set = chosen(wish, &sets::list(wish.sitting, client).await?)?;
     let cluster: ClusterRow = client.get(&["cluster"]).await?;
     let mut files = Vec::new();
     for table in tables::EXPORTED {
@@ -95,7 +101,9 @@ pub(super) async fn folder(
         let file = write_table(wish, &set, &table, (folder, format), client);
         files.push(output.spin(&what, file).await?);
     }
-    if chosen(wish, client).await? != set {
+    let all = sets::list(wish.sitting, client).await?;
+    let now = chosen(wish, &all)?;
+    if (now.key_version, &now.policy, now.finished) != (set.key_version, &set.policy, set.finished) {
         for file in &files {
             let _ = std::fs::remove_file(folder.join(&file.name));
         }
@@ -114,9 +122,13 @@ pub(super) async fn folder(
         finished: set.finished.unwrap_or_default(),
         format: format.ending().to_owned(),
         files,
+        outdated: ScoreWarning::why_outdated(&sets::warnings(&now)),
+        warnings: sets::warnings(&now),
     };
     write_manifest(folder, &manifest)?;
-    output.show(&manifest, |manifest| text(folder, manifest))
+    output.show(&manifest, |manifest| text(folder, manifest))?;
+    warnings::about(wish.sitting, &now, &all, output);
+    Ok(())
 }
 
 /// The folder, made when it is not there. Nothing in it is ever overwritten.
@@ -137,13 +149,8 @@ fn prepare(folder: &Path) -> Result<(), Failure> {
 }
 
 /// The finished set that is meant.
-async fn chosen(wish: &ExportWish, client: &Client) -> Result<ScoreSetRow, Failure> {
-    let sets = sets::list(wish.sitting, client).await?;
-    let meant = |set: &ScoreSetRow| match wish.key_version {
-        None => set.stands,
-        Some(version) => set.key_version == version && set.finished.is_some(),
-    };
-    let found = sets.into_iter().filter(meant).max_by_key(|set| set.finished);
+fn chosen(wish: &ExportWish, all: &[ScoreSetRow]) -> Result<ScoreSetRow, Failure> {
+    let found = sets::meant(all, wish.key_version).cloned();
     found.ok_or_else(|| {
         Failure::Other(format!(
             "sitting {} has no finished scores of that kind; parikshactl result versions {} lists what there is",
@@ -162,7 +169,7 @@ async fn write_table(
     let path = ["sittings", &wish.sitting.to_string(), "tables", table.name];
     let query = [
         ("key_version", set.key_version.to_string()),
-        ("count_late", (set.policy == "count-late").to_string()),
+        ("count_late", (set.policy == warnings::COUNT_LATE).to_string()),
     ];
     let mut response = client.stream(&path, &query).await?;
     let name = format!("{}.{}", table.name, format.ending());

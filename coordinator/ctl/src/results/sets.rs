@@ -1,8 +1,9 @@
 //! `parikshactl result versions` and `compare`.
 
-use ops_api::{ChangedItem, ChangedRow, ScoreSetRow};
+use ops_api::{ChangedItem, ChangedRow, ScoreSetRow, ScoreWarning, WarningKind};
 use protocol::ids::SittingId;
 
+use super::warnings;
 use crate::{
     client::{self, Client},
     failure::Failure,
@@ -15,10 +16,34 @@ pub(super) async fn list(sitting: SittingId, client: &Client) -> Result<Vec<Scor
     client.get(&["sittings", &sitting.to_string(), "versions"]).await
 }
 
+/// The finished set of this key version, or the one that stands; as the centre chooses it.
+pub(super) fn meant(sets: &[ScoreSetRow], key_version: Option<u16>) -> Option<&ScoreSetRow> {
+    let is_meant = |set: &&ScoreSetRow| match key_version {
+        None => set.stands,
+        Some(version) => set.key_version == version && set.finished.is_some(),
+    };
+    sets.iter().filter(is_meant).max_by_key(|set| set.finished)
+}
+
+/// A set's warnings. A centre of an earlier version gives only `outdated`.
+pub(super) fn warnings(set: &ScoreSetRow) -> Vec<ScoreWarning> {
+    match &set.outdated {
+        Some(why) if set.warnings.is_empty() => vec![ScoreWarning::new(WarningKind::Key, why)],
+        _ => set.warnings.clone(),
+    }
+}
+
 pub(super) async fn versions(sitting: SittingId, client: &Client, output: &Output) -> Result<(), Failure> {
     let rows = list(sitting, client).await?;
     output.show(&rows, |rows| {
-        let header = ["answer key", "policy", "finished", "candidates", "stands"];
+        let header = [
+            "answer key",
+            "policy",
+            "finished",
+            "candidates",
+            "stands",
+            "out of date",
+        ];
         let row = |row: &ScoreSetRow| {
             vec![
                 row.key_version.to_string(),
@@ -26,10 +51,20 @@ pub(super) async fn versions(sitting: SittingId, client: &Client, output: &Outpu
                 row.finished.map_or_else(|| "not yet".to_owned(), times::shown),
                 row.rows.to_string(),
                 if row.stands { "yes" } else { "" }.to_owned(),
+                if warnings(row).iter().any(|warning| warning.outdated) {
+                    "yes"
+                } else {
+                    ""
+                }
+                .to_owned(),
             ]
         };
         table(&header, rows.iter().map(row))
-    })
+    })?;
+    if let Some(standing) = meant(&rows, None) {
+        warnings::about(sitting, standing, &rows, output);
+    }
+    Ok(())
 }
 
 /// Prints each line as it comes.
@@ -59,6 +94,16 @@ pub(super) async fn compare(
     output.note(&format!(
         "{changed} candidates of sitting {sitting} have other marks by answer key version {to} than by {from}"
     ));
+    let all = list(sitting, client).await?;
+    if let (Some(before), Some(after)) = (meant(&all, Some(from)), meant(&all, Some(to))) {
+        if before.policy != after.policy {
+            output.warn(&format!(
+                "late answers make differences too: version {from} was scored {}, and version {to} {}",
+                before.policy, after.policy
+            ));
+        }
+        warnings::about(sitting, after, &all, output);
+    }
     Ok(())
 }
 
@@ -84,17 +129,4 @@ fn sentence(row: &ChangedRow) -> String {
         shown(&row.to),
         items.join(", ")
     )
-}
-
-/// Warns of scores that should be made again. Where the centre cannot say, the command itself tells why.
-pub(super) async fn warn_if_outdated(sittings: &[SittingId], client: &Client, output: &Output) {
-    for sitting in sittings {
-        let sets: Vec<ScoreSetRow> = client
-            .get(&["sittings", &sitting.to_string(), "versions"])
-            .await
-            .unwrap_or_default();
-        if let Some(why) = sets.into_iter().find_map(|set| set.outdated) {
-            output.note(&format!("WARNING: after sitting {sitting} was scored, {why}. Score it again: parikshactl result score {sitting}"));
-        }
-    }
 }

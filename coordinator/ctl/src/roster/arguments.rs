@@ -3,6 +3,7 @@
 use std::path::PathBuf;
 
 use clap::Subcommand;
+use protocol::ids::SittingId;
 
 use super::cards::CardsWish;
 
@@ -29,6 +30,9 @@ pub(crate) enum RosterCommand {
         /// Make a new code for registered candidates too: their printed codes stop working
         #[arg(long, requires = "codes")]
         replace_codes: bool,
+        /// The file corrects the names of people who sat these sittings: their results take its names and roll numbers too
+        #[arg(long, value_name = "SITTINGS", value_delimiter = ',')]
+        correct_results: Vec<SittingId>,
     },
     /// Shows what an import of the file would change, and its errors; changes nothing
     Preview {

@@ -4,6 +4,7 @@
 use protocol::{
     ids::OptionId,
     paper::{Choice, Item, ItemKind, KindOf, Text},
+    response::{Response, ResponseOf},
 };
 use qti::{ProgramKey, value::Scalar};
 
@@ -28,6 +29,19 @@ pub fn words(item: &Item, key: &ItemKey, languages: &[String]) -> String {
     let keys = std::iter::once(&key.key).chain(&key.also);
     let each: Vec<String> = keys.map(|key| wording.key(&item.kind, key)).collect();
     format!("{} ({} marks)", each.join(" or "), key.marks)
+}
+
+/// What a candidate answered, in the words of the question. A typed text is given whole.
+pub fn response_words(item: &Item, response: &Response, languages: &[String]) -> String {
+    let wording = Wording { languages };
+    let (ItemKind::Parts(parts), Response::Parts(answered)) = (&item.kind, response) else {
+        return wording.response(&item.kind, response);
+    };
+    let each = answered.iter().filter_map(|(no, response)| {
+        let part = parts.get(usize::from(no.0).checked_sub(1)?)?;
+        Some(format!("part {no}: {}", wording.response(&part.kind, response)))
+    });
+    each.collect::<Vec<_>>().join("\n")
 }
 
 fn cut(text: &str) -> String {
@@ -134,6 +148,21 @@ impl Wording<'_> {
             Key::Program(rules) => self.program(kind, rules),
             // `itself` looked into it.
             Key::Named(_) => String::new(),
+        }
+    }
+
+    fn response<P, R>(&self, kind: &KindOf<P>, response: &ResponseOf<R>) -> String {
+        let option = |option: &OptionId| self.first(kind, *option);
+        let pair = |(one, other): &(OptionId, OptionId)| {
+            format!("{} with {}", option(one), self.second(kind, *other))
+        };
+        match response {
+            ResponseOf::Choice(chosen) => option(chosen),
+            ResponseOf::Choices(chosen) => chosen.iter().map(option).collect::<Vec<_>>().join(" + "),
+            ResponseOf::Number(typed) | ResponseOf::Text(typed) => typed.clone(),
+            ResponseOf::Order(order) => order.iter().map(option).collect::<Vec<_>>().join(", then "),
+            ResponseOf::Pairs(pairs) => pairs.iter().map(pair).collect::<Vec<_>>().join(", "),
+            ResponseOf::Parts(_) => "answers to parts that the question does not have".to_owned(),
         }
     }
 

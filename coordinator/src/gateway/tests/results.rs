@@ -1,9 +1,12 @@
 //! From responses that people mark to a rescored, compared, normalised, analysed and exported sitting: a real cluster, a
 //! real link, `parikshactl` as operators use it.
 
+mod board;
 mod files;
+mod property;
 mod sitting;
 mod size;
+mod warnings;
 
 use std::collections::BTreeMap;
 

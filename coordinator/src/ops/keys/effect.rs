@@ -91,7 +91,8 @@ pub(super) fn replaced_whole(before: &AnswerKey, after: &AnswerKey) -> Vec<Input
     warnings.collect()
 }
 
-fn question(item: &Item, languages: &[String]) -> String {
+/// The beginning of a question, on one line.
+pub(in crate::ops) fn question(item: &Item, languages: &[String]) -> String {
     let text = languages.iter().find_map(|language| item.stem.get(language));
     let text = text.or_else(|| item.stem.values().next());
     let words = text
@@ -160,11 +161,13 @@ fn effect(
                 let marks = scripts
                     .each_ref()
                     .map(|scripts| scripts.marks(state, candidate, &attempt, policy));
-                (state.candidate(candidate).cloned(), attempt, marks)
+                let person = state.person(effect.sitting, candidate);
+                let person = person.map(|person| (person.roll.to_owned(), person.name.to_owned()));
+                (candidate, person, attempt, marks)
             });
             marked.collect::<Vec<_>>()
         });
-        for (candidate, attempt, [old, new]) in attempts {
+        for (candidate, person, attempt, [old, new]) in attempts {
             let from = papers::score_with(before, &attempt, policy, &old);
             let to = papers::score_with(after, &attempt, policy, &new);
             match to.total.cmp(&from.total) {
@@ -175,11 +178,11 @@ fn effect(
                 std::cmp::Ordering::Greater => effect.gain += 1,
                 std::cmp::Ordering::Less => effect.lose += 1,
             }
-            if let Some(candidate) = candidate.filter(|_| effect.candidates.len() < CHANGES_NAMED_MAX) {
+            if let Some((roll, name)) = person.filter(|_| effect.candidates.len() < CHANGES_NAMED_MAX) {
                 effect.candidates.push(MarksChange {
-                    candidate: candidate.id,
-                    roll: candidate.roll,
-                    name: candidate.name,
+                    candidate,
+                    roll,
+                    name,
                     from: Some(from.total_text()),
                     to: to.total_text(),
                     why: String::new(),

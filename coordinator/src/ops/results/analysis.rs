@@ -20,8 +20,8 @@ use rust_decimal::Decimal;
 use state::{ScoreRow, ScoreSetKey};
 
 use super::{
-    scored,
     set::{SetQuery, chosen},
+    warnings,
 };
 use crate::{
     ops::{
@@ -33,7 +33,7 @@ use crate::{
     },
     query::policy_name,
     raft::Awake,
-    scorer,
+    score_pages, scorer,
 };
 
 /// Candidates that are looked at in one turn of the state.
@@ -47,8 +47,10 @@ pub(in crate::ops) async fn analyse(
     let sitting = known_sitting(&api, &sitting)?;
     let set = chosen(&api, sitting, query)?;
     let (key, _) = scorer::answer_key(&api.centre, &api.cluster_key, sitting, Some(set.key_version))?;
+    let _attempts = api.centre.awake(sitting).await?;
+    let warnings = warnings::of(&api, set).await?;
     let row = long::work(move || analysed(&api, set, &key)).await??;
-    Ok(axum::Json(row))
+    Ok(axum::Json(AnalysisRow { warnings, ..row }))
 }
 
 fn analysed(api: &Api, set: ScoreSetKey, key: &AnswerKey) -> Result<AnalysisRow, Problem> {
@@ -60,11 +62,11 @@ fn analysed(api: &Api, set: ScoreSetKey, key: &AnswerKey) -> Result<AnalysisRow,
         .collect();
     let attempts = api.centre.wake(set.sitting)?;
     let mut totals = Vec::new();
-    for row in scored::pages(&api.centre, set, CANDIDATES)?.flatten() {
+    for row in score_pages::pages(&api.centre, set, CANDIDATES)?.flatten() {
         totals.push((total(&row)?, row.candidate));
     }
     let mut analysis = Analysis::new(maxima, Groups::of(totals));
-    for rows in scored::pages(&api.centre, set, CANDIDATES)? {
+    for rows in score_pages::pages(&api.centre, set, CANDIDATES)? {
         add(&attempts, set.policy, &order, &rows, &mut analysis)?;
     }
     let districts = api.centre.read(|state| {
@@ -78,6 +80,7 @@ fn analysed(api: &Api, set: ScoreSetKey, key: &AnswerKey) -> Result<AnalysisRow,
         candidates: analysis.candidates(),
         districts,
         items: analysis.report_in_words(&paper, key),
+        warnings: Vec::new(),
     })
 }
 
@@ -93,9 +96,15 @@ fn add(
     analysis: &mut Analysis,
 ) -> Result<(), Problem> {
     let numbers: Vec<CandidateId> = rows.iter().map(|row| row.candidate).collect();
+    let sitting = attempts.sitting();
     let (attempts, districts) = attempts.read(|state, attempts| {
         let attempts = attempts.counting_of(&numbers, policy);
-        let district = |id: &CandidateId| state.candidate(*id).map(|of| of.district).unwrap_or_default();
+        let district = |id: &CandidateId| {
+            state
+                .person(sitting, *id)
+                .map(|of| of.district)
+                .unwrap_or_default()
+        };
         let districts: Vec<DistrictId> = numbers.iter().map(district).collect();
         (attempts, districts)
     });

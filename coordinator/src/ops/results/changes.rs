@@ -2,17 +2,19 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ops_api::{CHANGES_NAMED_MAX, MarksChange};
+use ops_api::{CHANGES_NAMED_MAX, MarksChange, ScoreWarning, WarningKind};
 use papers::{ItemKey, Key, scoring::decode_items};
-use protocol::ids::{CandidateId, ItemNo, SittingId};
+use protocol::{
+    ids::{AttemptKey, CandidateId, ItemNo, SittingId},
+    merge::LatePolicy,
+};
 use rust_decimal::Decimal;
 use state::{ScoreRow, ScoreSetKey, State};
 
-use super::scored;
 use crate::{
     ops::{Api, problem::Problem},
     query::CANDIDATES_AT_ONCE,
-    scorer,
+    score_pages, scorer,
 };
 
 /// The results that stood when the scoring began. The same set may be written over by it, so its rows are kept here.
@@ -27,10 +29,17 @@ impl Before {
         let set = api.centre.read(|state| state.standing_scores(sitting));
         let mut rows = BTreeMap::new();
         if let Some(set) = set {
-            let scored = scored::pages(&api.centre, set, CANDIDATES_AT_ONCE)?.flatten();
+            let scored = score_pages::pages(&api.centre, set, CANDIDATES_AT_ONCE)?.flatten();
             rows.extend(scored.map(|row| (row.candidate, row)));
         }
         Ok(Self { sitting, set, rows })
+    }
+
+    /// A warning if those results counted late answers and this policy does not.
+    pub(super) fn late_answers_dropped(&self, policy: LatePolicy) -> Option<ScoreWarning> {
+        let text = "the scores that stood until now counted late answers, and these do not";
+        (self.set?.policy == LatePolicy::CountLate && policy == LatePolicy::InTimeOnly)
+            .then(|| ScoreWarning::new(WarningKind::Policy, text))
     }
 
     /// How many totals differ now, and the first of them. Nothing differs where nothing stood.
@@ -49,15 +58,23 @@ impl Before {
             new: new.items,
         };
         let (mut count, mut changes) = (0, Vec::new());
-        for row in scored::pages(&api.centre, now, CANDIDATES_AT_ONCE)?.flatten() {
+        for row in score_pages::pages(&api.centre, now, CANDIDATES_AT_ONCE)?.flatten() {
             let held = self.rows.get(&row.candidate);
             if held.is_some_and(|held| is_same(&held.total, &row.total)) {
                 continue;
             }
             count += 1;
             if changes.len() < CHANGES_NAMED_MAX {
-                let why = reasons.of(held, &row);
-                changes.push(api.centre.read(|state| change(state, held, &row, why)));
+                let attempt = AttemptKey {
+                    sitting: self.sitting,
+                    candidate: row.candidate,
+                };
+                let decided: Vec<ItemNo> = api.centre.read(|state| state.decided_items(attempt).collect());
+                let why = reasons.of(held, &row, &decided);
+                changes.push(
+                    api.centre
+                        .read(|state| change(state, self.sitting, held, &row, why)),
+                );
             }
         }
         Ok((count, changes))
@@ -69,12 +86,18 @@ fn is_same(one: &str, other: &str) -> bool {
     one == other || (number(one).is_some() && number(one) == number(other))
 }
 
-fn change(state: &State, held: Option<&ScoreRow>, row: &ScoreRow, why: String) -> MarksChange {
-    let candidate = state.candidate(row.candidate);
+fn change(
+    state: &State,
+    sitting: SittingId,
+    held: Option<&ScoreRow>,
+    row: &ScoreRow,
+    why: String,
+) -> MarksChange {
+    let candidate = state.person(sitting, row.candidate);
     MarksChange {
         candidate: row.candidate,
-        roll: candidate.map(|one| one.roll.clone()).unwrap_or_default(),
-        name: candidate.map(|one| one.name.clone()).unwrap_or_default(),
+        roll: candidate.map(|one| one.roll.to_owned()).unwrap_or_default(),
+        name: candidate.map(|one| one.name.to_owned()).unwrap_or_default(),
         from: held.map(|held| held.total.clone()),
         to: row.total.clone(),
         why,
@@ -94,13 +117,14 @@ struct Reasons {
 enum Reason {
     Key,
     People,
+    Decision,
     Answers,
     Exactness,
 }
 
 impl Reasons {
     /// Every reason why a total is another.
-    fn of(&self, held: Option<&ScoreRow>, row: &ScoreRow) -> String {
+    fn of(&self, held: Option<&ScoreRow>, row: &ScoreRow, decided: &[ItemNo]) -> String {
         let Some(held) = held else {
             return "not scored before".to_owned();
         };
@@ -109,7 +133,7 @@ impl Reasons {
         let differing = new.iter().filter(|(no, item)| old.get(no) != Some(item));
         let has_other_answers = held.digest != row.digest;
         let reasons: BTreeSet<Reason> = differing
-            .map(|(no, _)| self.of_item(*no, has_other_answers))
+            .map(|(no, _)| self.of_item(*no, has_other_answers, decided))
             .collect();
         let words: Vec<String> = reasons.into_iter().map(|reason| self.words(reason)).collect();
         if words.is_empty() {
@@ -118,12 +142,14 @@ impl Reasons {
         words.join("; ")
     }
 
-    fn of_item(&self, no: ItemNo, has_other_answers: bool) -> Reason {
+    fn of_item(&self, no: ItemNo, has_other_answers: bool, decided: &[ItemNo]) -> Reason {
         let key = self.new.get(&no);
         if self.old.get(&no) != key {
             Reason::Key
         } else if key.is_some_and(|item| matches!(item.key, Key::ByHand)) {
             Reason::People
+        } else if decided.contains(&no) && self.before.policy == self.now.policy {
+            Reason::Decision
         } else if has_other_answers {
             Reason::Answers
         } else {
@@ -139,6 +165,7 @@ impl Reasons {
                 now.key_version, before.key_version
             ),
             Reason::People => "marks that people gave".to_owned(),
+            Reason::Decision => "a decision on an answer under review".to_owned(),
             Reason::Answers if before.policy == now.policy => {
                 "other answers count now: more arrived, or time was given".to_owned()
             }
@@ -154,7 +181,7 @@ impl Reasons {
 #[cfg(test)]
 mod tests {
     use papers::{ItemScore, Verdict};
-    use protocol::{hash::Hash, ids::KeyVersion, merge::LatePolicy};
+    use protocol::{hash::Hash, ids::KeyVersion};
 
     use super::*;
 
@@ -209,7 +236,7 @@ mod tests {
         let held = row(1, [0, 0]);
         let key = "the answer key, version 2 instead of 1";
         let people = "marks that people gave";
-        let of = |row: ScoreRow| reasons.of(Some(&held), &row);
+        let of = |row: ScoreRow| reasons.of(Some(&held), &row, &[]);
         assert_eq!(of(row(1, [4, 0])), key);
         assert_eq!(of(row(1, [0, 3])), people);
         assert_eq!(of(row(1, [4, 3])), format!("{key}; {people}"));
@@ -218,7 +245,17 @@ mod tests {
             old: [(ItemNo(1), one)].into(),
             ..reasons
         };
-        assert!(same.of(Some(&held), &row(2, [4, 0])).contains("other answers"));
-        assert!(same.of(Some(&held), &row(1, [4, 0])).contains("more exactly"));
+        assert!(
+            same.of(Some(&held), &row(2, [4, 0]), &[])
+                .contains("other answers")
+        );
+        assert!(
+            same.of(Some(&held), &row(1, [4, 0]), &[])
+                .contains("more exactly")
+        );
+        assert!(
+            same.of(Some(&held), &row(2, [4, 0]), &[ItemNo(1)])
+                .contains("a decision")
+        );
     }
 }

@@ -10,8 +10,9 @@ use serde::Deserialize;
 use state::ScoreSetKey;
 
 use super::{
-    scored,
+    rows::Results,
     set::{SetQuery, chosen},
+    warnings::{self, WarningCells},
 };
 use crate::{
     ops::{
@@ -20,8 +21,10 @@ use crate::{
         long,
         problem::Problem,
     },
-    query::{self, CANDIDATES_AT_ONCE, policy_name},
+    pieces::PieceError,
+    query::CANDIDATES_AT_ONCE,
     raft::ScoresAwake,
+    score_pages,
 };
 
 /// Slots of one list.
@@ -52,14 +55,25 @@ pub(in crate::ops) async fn normalise(
             "at most {SITTINGS_MAX} sittings make one list"
         )));
     }
-    let (of, asked) = (api.clone(), sets.clone());
-    let (list, awake) = long::work(move || placed(&of, &asked)).await??;
+    let (mut results, mut all_warnings) = (BTreeMap::new(), Vec::new());
+    for (sitting, set) in &sets {
+        let warnings = warnings::of(&api, *set).await?;
+        results.insert(
+            *sitting,
+            Results::new(api.clone(), *set, WarningCells::of(&warnings))?,
+        );
+        all_warnings.push((*sitting, warnings));
+    }
+    let (list, awake) = long::work(move || placed(&api, &sets)).await??;
     let rows = long::split(list, CANDIDATES_AT_ONCE).map(move |some| {
         let _until_the_last_row = &awake;
-        let rows = |state: &state::State| some.iter().map(|placed| row(state, &sets, placed)).collect();
-        Ok(api.centre.read(rows))
+        some.iter().map(|placed| row(&results, placed)).collect()
     });
-    Ok(long::table(NORMALISED.header(), rows))
+    let mut response = long::table(NORMALISED.header(), rows);
+    for (sitting, warnings) in all_warnings {
+        response = warnings::announce(response, sitting, &warnings);
+    }
+    Ok(response)
 }
 
 type Sets = BTreeMap<SittingId, ScoreSetKey>;
@@ -76,7 +90,7 @@ fn placed(api: &Api, sets: &Sets) -> Result<(Vec<Placed>, Vec<ScoresAwake>), Pro
 
 fn slot(api: &Api, set: ScoreSetKey) -> Result<Vec<Sat>, Problem> {
     let mut slot = Vec::new();
-    for page in scored::pages(&api.centre, set, CANDIDATES_AT_ONCE)? {
+    for page in score_pages::pages(&api.centre, set, CANDIDATES_AT_ONCE)? {
         for row in page {
             slot.push(Sat {
                 candidate: row.candidate,
@@ -92,29 +106,30 @@ fn slot(api: &Api, set: ScoreSetKey) -> Result<Vec<Sat>, Problem> {
     Ok(slot)
 }
 
-fn row(state: &state::State, sets: &Sets, placed: &Placed) -> Vec<String> {
-    let candidate = state.candidate(placed.sat.candidate);
-    let set = sets.get(&placed.sitting);
-    let review = set
-        .and_then(|set| state.score(*set, placed.sat.candidate))
-        .map_or(0, |row| row.review);
-    vec![
+fn row(results: &BTreeMap<SittingId, Results>, placed: &Placed) -> Result<Vec<String>, PieceError> {
+    let results = results
+        .get(&placed.sitting)
+        .ok_or("a sitting that was not asked for is on the list")?;
+    let result = results
+        .row_of(placed.sat.candidate)?
+        .ok_or("a ranked candidate has no score")?;
+    Ok(vec![
         placed.rank.to_string(),
         placed.percentile.text(),
         placed.sat.candidate.to_string(),
-        candidate.map(|of| of.roll.clone()).unwrap_or_default(),
-        candidate.map(|of| of.name.clone()).unwrap_or_default(),
-        candidate
-            .map(|of| query::district_name(state, of.district))
-            .unwrap_or_default(),
+        result.roll,
+        result.name,
+        result.district,
         placed.sitting.to_string(),
         placed.sat.total.normalize().to_string(),
         placed.sat.wrong.to_string(),
         placed.at_most.to_string(),
         placed.slot.to_string(),
-        review.to_string(),
-        set.map(|set| set.key_version.to_string()).unwrap_or_default(),
-        set.map(|set| policy_name(set.policy).to_owned())
-            .unwrap_or_default(),
-    ]
+        result.review.to_string(),
+        result.key_version.to_string(),
+        result.policy,
+        result.below_minimum,
+        result.outdated,
+        result.warnings,
+    ])
 }

@@ -1,6 +1,6 @@
 //! What every scored candidate gave for every item, and what it brought.
 
-use std::sync::Arc;
+use std::{collections::BTreeMap, sync::Arc};
 
 use axum::response::Response;
 use ops_api::tables::RESPONSES;
@@ -11,11 +11,11 @@ use protocol::{
 };
 use state::{ScoreRow, ScoreSetKey};
 
-use super::scored;
+use super::warnings;
 use crate::{
     ops::{Api, long, problem::Problem},
     pieces::PieceError,
-    scorer,
+    score_pages, scorer,
     scripts::Scripts,
 };
 
@@ -26,36 +26,39 @@ const CANDIDATES: usize = 50;
 pub(super) async fn csv(api: &Api, set: ScoreSetKey) -> Result<Response, Problem> {
     let (key, _) = scorer::answer_key(&api.centre, &api.cluster_key, set.sitting, Some(set.key_version))?;
     let attempts = Arc::new(api.centre.awake(set.sitting).await?);
+    let warnings = warnings::of(api, set).await?;
     let scripts = Scripts::new(&attempts, &api.cluster_key, &key);
-    let pages = scored::pages(&api.centre, set, CANDIDATES)?;
+    let pages = score_pages::pages(&api.centre, set, CANDIDATES)?;
     let rows = pages.map(move |scores| {
         let numbers: Vec<CandidateId> = scores.iter().map(|row| row.candidate).collect();
-        let attempts = attempts.read(|_, attempts| attempts.counting_of(&numbers, set.policy));
+        let counting = attempts.read(|_, attempts| attempts.counting_of(&numbers, set.policy));
         let mut rows = Vec::new();
-        for (candidate, attempt) in &attempts {
-            let score = scores.iter().find(|row| row.candidate == *candidate);
-            rows.extend(of_candidate(&scripts, set, score, *candidate, attempt)?);
+        for (candidate, attempt) in &counting {
+            let Some(score) = scores.iter().find(|row| row.candidate == *candidate) else {
+                continue;
+            };
+            let reasons = attempts.read(|_, attempts| attempts.reasons(*candidate, set.policy));
+            rows.extend(of_candidate(&scripts, set, score, attempt, &reasons)?);
         }
         Ok(rows)
     });
-    Ok(long::table(RESPONSES.header(), rows))
+    let response = long::table(RESPONSES.header(), rows);
+    Ok(warnings::announce(response, set.sitting, &warnings))
 }
 
 fn of_candidate(
     scripts: &Scripts,
     set: ScoreSetKey,
-    score: Option<&ScoreRow>,
-    candidate: CandidateId,
+    score: &ScoreRow,
     attempt: &MergedAttempt,
+    reasons: &BTreeMap<ItemNo, String>,
 ) -> Result<Vec<Vec<String>>, PieceError> {
-    let Some(score) = score else {
-        return Ok(Vec::new());
-    };
-    let items = decode_items(&score.items)?;
     let counting = attempt.counting(set.policy);
-    let rows = items
-        .iter()
-        .map(|(item, score)| row(scripts, candidate, *item, score, counting.register(*item)));
+    let rows = decode_items(&score.items)?.into_iter().map(|(item, brought)| {
+        let mut cells = row(scripts, score.candidate, item, &brought, counting.register(item));
+        cells.push(reasons.get(&item).cloned().unwrap_or_default());
+        cells
+    });
     Ok(rows.collect())
 }
 

@@ -6,31 +6,51 @@ use axum::response::Response;
 use ops_api::{ResultRow, tables::RESULTS};
 use papers::{
     AnswerKey,
-    scoring::{self, counts_of, decode_items},
+    scoring::{self, SectionScore, counts_of, decode_items},
 };
+use protocol::ids::CandidateId;
+use serde::Deserialize;
 use state::{ScoreRow, ScoreSetKey};
 
-use super::scored;
+use super::warnings::{self, WarningCells};
 use crate::{
     ops::{Api, long, problem::Problem},
     pieces::PieceError,
-    query::{self, CANDIDATES_AT_ONCE, ItemsRead},
-    scorer,
+    query::{self, CANDIDATES_AT_ONCE},
+    score_pages, scorer,
 };
 
-/// The answer key that a set was scored by: it knows the sections.
-pub(super) fn key(api: &Api, set: ScoreSetKey) -> Result<AnswerKey, Problem> {
-    let (key, _) = scorer::answer_key(&api.centre, &api.cluster_key, set.sitting, Some(set.key_version))?;
-    Ok(key)
+#[derive(Debug, Clone, Copy, Default, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub(super) enum Format {
+    Csv,
+    #[default]
+    Json,
 }
 
-/// As CSV.
-pub(super) fn csv(api: Api, set: ScoreSetKey, key: AnswerKey) -> Result<Response, Problem> {
-    let pages = scored::pages(&api.centre, set, CANDIDATES_AT_ONCE)?;
-    let rows = pages.map(move |scores| {
-        let rows = of(&api, &key, set, &scores)?;
-        Ok(rows.into_iter().map(cells).collect())
+/// Makes the result rows of one set.
+pub(super) struct Results {
+    api: Api,
+    set: ScoreSetKey,
+    /// The key that the set was scored by: it knows the sections.
+    key: AnswerKey,
+    cells: WarningCells,
+}
+
+/// The results of a set, with its warnings.
+pub(super) async fn respond(api: Api, set: ScoreSetKey, format: Format) -> Result<Response, Problem> {
+    let warnings = warnings::of(&api, set).await?;
+    let results = Results::new(api, set, WarningCells::of(&warnings))?;
+    let response = long::work(move || match format {
+        Format::Csv => csv(results),
+        Format::Json => json(results),
     });
+    Ok(warnings::announce(response.await??, set.sitting, &warnings))
+}
+
+fn csv(results: Results) -> Result<Response, Problem> {
+    let pages = score_pages::pages(&results.api.centre, results.set, CANDIDATES_AT_ONCE)?;
+    let rows = pages.map(move |scores| scores.iter().map(|score| results.row(score).map(cells)).collect());
     Ok(long::table(RESULTS.header(), rows))
 }
 
@@ -56,18 +76,20 @@ fn cells(row: ResultRow) -> Vec<String> {
         row.bonus.to_string(),
         row.sections,
         row.below_minimum,
+        row.outdated,
+        row.warnings,
     ]
 }
 
 /// One array.
-pub(super) fn json(api: Api, set: ScoreSetKey, key: AnswerKey) -> Result<Response, Problem> {
+fn json(results: Results) -> Result<Response, Problem> {
     let mut before = "\n";
-    let pages = scored::pages(&api.centre, set, CANDIDATES_AT_ONCE)?;
+    let pages = score_pages::pages(&results.api.centre, results.set, CANDIDATES_AT_ONCE)?;
     let rows = pages.map(move |scores| {
         let mut json = Vec::new();
-        for row in of(&api, &key, set, &scores)? {
+        for score in &scores {
             json.extend_from_slice(before.as_bytes());
-            serde_json::to_writer(&mut json, &row)?;
+            serde_json::to_writer(&mut json, &results.row(score)?)?;
             before = ",\n";
         }
         Ok(json)
@@ -79,45 +101,68 @@ pub(super) fn json(api: Api, set: ScoreSetKey, key: AnswerKey) -> Result<Respons
     ))
 }
 
-fn of(
-    api: &Api,
-    key: &AnswerKey,
-    set: ScoreSetKey,
-    scores: &[ScoreRow],
-) -> Result<Vec<ResultRow>, PieceError> {
-    let items: Vec<ItemsRead> = scores
-        .iter()
-        .map(|score| read_items(key, score))
-        .collect::<Result<_, _>>()?;
-    Ok(api.centre.read(|state| {
-        let pairs = scores.iter().zip(&items);
-        pairs
-            .map(|(score, items)| query::result_row(state, set, score, items))
-            .collect()
-    }))
+impl Results {
+    pub(super) fn new(api: Api, set: ScoreSetKey, cells: WarningCells) -> Result<Self, Problem> {
+        let (key, _) = scorer::answer_key(&api.centre, &api.cluster_key, set.sitting, Some(set.key_version))?;
+        Ok(Self { api, set, key, cells })
+    }
+
+    /// The row of a candidate who has a score in the set. The scores must be loaded.
+    pub(super) fn row_of(&self, candidate: CandidateId) -> Result<Option<ResultRow>, PieceError> {
+        let score = self
+            .api
+            .centre
+            .read(|state| state.score(self.set, candidate).cloned());
+        score.map(|score| self.row(&score)).transpose()
+    }
+
+    fn row(&self, score: &ScoreRow) -> Result<ResultRow, PieceError> {
+        let items = decode_items(&score.items)?;
+        let (counts, sections) = (counts_of(&items), scoring::sections(&self.key, &items));
+        let below = sections.iter().filter(|section| section.is_below);
+        let below: Vec<&str> = below.map(|section| section.name.as_str()).collect();
+        let person = self.api.centre.read(|state| {
+            let person = state.person(self.set.sitting, score.candidate)?;
+            let district = query::district_name(state, person.district);
+            Some((person.roll.to_owned(), person.name.to_owned(), district))
+        });
+        let (roll, name, district) = person.unwrap_or_default();
+        Ok(ResultRow {
+            candidate: score.candidate,
+            roll,
+            name,
+            district,
+            total: score.total.clone(),
+            max: score.max.clone(),
+            right: score.right,
+            wrong: score.wrong,
+            omitted: score.omitted,
+            review: score.review,
+            digest: score.digest.to_string(),
+            key_version: self.set.key_version.0,
+            policy: query::policy_name(self.set.policy).to_owned(),
+            partial: counts.partial,
+            unmarked: counts.unmarked,
+            dropped: counts.dropped,
+            bonus: counts.bonus,
+            sections: section_totals(&sections),
+            below_minimum: below.join("; "),
+            outdated: self.cells.outdated.clone(),
+            warnings: self.cells.warnings.clone(),
+        })
+    }
 }
 
-fn read_items(key: &AnswerKey, score: &ScoreRow) -> Result<ItemsRead, PieceError> {
-    let items = decode_items(&score.items)?;
-    let sections = scoring::sections(key, &items);
-    let below: Vec<&str> = sections
-        .iter()
-        .filter(|of| of.is_below)
-        .map(|of| of.name.as_str())
-        .collect();
+/// A JSON object; empty text for a paper without sections.
+fn section_totals(sections: &[SectionScore]) -> String {
     let totals: serde_json::Map<String, serde_json::Value> = sections
         .iter()
-        .map(|of| (of.name.clone(), of.total.normalize().to_string().into()))
+        .map(|section| (section.name.clone(), section.total.normalize().to_string().into()))
         .collect();
-    Ok(ItemsRead {
-        counts: counts_of(&items),
-        below_minimum: below.join("; "),
-        sections: if totals.is_empty() {
-            String::new()
-        } else {
-            serde_json::Value::Object(totals).to_string()
-        },
-    })
+    if totals.is_empty() {
+        return String::new();
+    }
+    serde_json::Value::Object(totals).to_string()
 }
 
 #[cfg(test)]
@@ -132,6 +177,7 @@ mod tests {
             "candidate": 1, "roll": "R", "name": "N", "district": "D", "total": "-1.25", "max": "2", "right": 3,
             "wrong": 4, "omitted": 5, "review": 6, "digest": "d", "key_version": 7, "policy": "in-time-only",
             "partial": 8, "unmarked": 9, "dropped": 10, "bonus": 11, "sections": "S", "below_minimum": "B",
+            "outdated": "O", "warnings": "W",
         }))
         .unwrap();
         let mut csv = csv::Writer::from_writer(Vec::new());

@@ -30,11 +30,7 @@ pub(in crate::ops) async fn table(
     let sitting = known_sitting(&api, &sitting)?;
     let set = || set::chosen(&api, sitting, query);
     match table.as_str() {
-        name if name == RESULTS.name => {
-            let set = set()?;
-            let key = rows::key(&api, set)?;
-            long::work(move || rows::csv(api, set, key)).await?
-        }
+        name if name == RESULTS.name => rows::respond(api.clone(), set()?, rows::Format::Csv).await,
         name if name == RESPONSES.name => responses::csv(&api, set()?).await,
         name if name == EVENTS.name => Ok(events::csv(&api, sitting)),
         name if name == MARKS.name => Ok(marks(api, sitting)),

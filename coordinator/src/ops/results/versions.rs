@@ -6,7 +6,7 @@ use axum::{
     extract::{Path, State},
     response::Response,
 };
-use ops_api::{ChangedItem, ChangedRow, ScoreSetRow};
+use ops_api::{ChangedItem, ChangedRow, ScoreSetRow, ScoreWarning};
 use papers::scoring::{ItemScore, decode_items};
 use protocol::ids::{CandidateId, ItemNo, SittingId};
 use rust_decimal::Decimal;
@@ -14,8 +14,8 @@ use serde::Deserialize;
 use state::{ScoreRow, ScoreSetKey};
 
 use super::{
-    scored,
     set::{SetQuery, chosen},
+    warnings,
 };
 use crate::{
     ops::{
@@ -23,10 +23,10 @@ use crate::{
         extract::{Query, known_sitting},
         long,
         problem::Problem,
-        progress,
     },
     pieces::PieceError,
     query::{CANDIDATES_AT_ONCE, policy_name},
+    score_pages,
 };
 
 /// Every set of a sitting, finished or not.
@@ -35,42 +35,31 @@ pub(in crate::ops) async fn list(
     Path(sitting): Path<String>,
 ) -> Result<axum::Json<Vec<ScoreSetRow>>, Problem> {
     let sitting = known_sitting(&api, &sitting)?;
-    let outdated = outdated(&api, sitting);
-    let rows = api.centre.read(|state| {
+    let sets: Vec<(ScoreSetKey, ScoreSetRow)> = api.centre.read(|state| {
         let standing = state.standing_scores(sitting);
-        let row = |(key, set): (ScoreSetKey, &state::ScoreSet)| ScoreSetRow {
-            key_version: key.key_version.0,
-            policy: policy_name(key.policy).to_owned(),
-            finished: set.finished.map(|at| at.0),
-            rows: state.score_count(key),
-            stands: standing == Some(key),
-            outdated: outdated.filter(|_| standing == Some(key)).map(str::to_owned),
+        let row = |(key, set): (ScoreSetKey, &state::ScoreSet)| {
+            let row = ScoreSetRow {
+                key_version: key.key_version.0,
+                policy: policy_name(key.policy).to_owned(),
+                finished: set.finished.map(|at| at.0),
+                rows: state.score_count(key),
+                stands: standing == Some(key),
+                outdated: None,
+                warnings: Vec::new(),
+            };
+            (key, row)
         };
         state.score_sets(sitting).map(row).collect()
     });
+    let mut rows = Vec::with_capacity(sets.len());
+    for (set, mut row) in sets {
+        if row.finished.is_some() {
+            row.warnings = warnings::of(&api, set).await?;
+            row.outdated = ScoreWarning::why_outdated(&row.warnings).filter(|_| row.stands);
+        }
+        rows.push(row);
+    }
     Ok(axum::Json(rows))
-}
-
-/// What people changed since the scores were made that stand. The reconciliation compares every answer; this is a glance.
-fn outdated(api: &Api, sitting: SittingId) -> Option<&'static str> {
-    let (is_key_old, finished) = api.centre.read(|state| {
-        let standing = state.standing_scores(sitting)?;
-        let (_, set) = state.score_sets(sitting).find(|(key, _)| *key == standing)?;
-        let newest = state.paper(state.sitting(sitting)?.paper)?.key_version;
-        Some((standing.key_version < newest, set.finished?))
-    })?;
-    if is_key_old {
-        return Some("its answer key was corrected");
-    }
-    if progress::any(api, sitting, |attempt| {
-        !attempt.reopened.is_empty() && attempt.submission().is_none()
-    }) {
-        return Some("an exam that was opened again went on, and is not handed in yet. Wait for that");
-    }
-    progress::any(api, sitting, |attempt| {
-        !attempt.reopened.is_empty() && attempt.submission().is_some_and(|last| last.at > finished)
-    })
-    .then_some("an exam that was opened again went on")
 }
 
 #[derive(Debug, Deserialize)]
@@ -96,9 +85,10 @@ pub(in crate::ops) async fn compare(
         chosen(&api, sitting, query)
     };
     let (from, to) = (of(query.from)?, of(query.to)?);
+    let warnings = warnings::of(&api, to).await?;
     // The second set has everybody of the first, and who started in what arrived since: scores are never taken back.
     let centre = api.centre.clone();
-    let pages = long::work(move || scored::pages(&centre, to, CANDIDATES_AT_ONCE)).await??;
+    let pages = long::work(move || score_pages::pages(&centre, to, CANDIDATES_AT_ONCE)).await??;
     let lines = pages.map(move |rows| {
         let mut lines = Vec::new();
         for row in &rows {
@@ -109,7 +99,7 @@ pub(in crate::ops) async fn compare(
             {
                 continue;
             }
-            let changed = changed(&api, held.as_ref(), row)?;
+            let changed = changed(&api, sitting, held.as_ref(), row)?;
             if changed.from != changed.to || !changed.items.is_empty() {
                 serde_json::to_writer(&mut lines, &changed)?;
                 lines.push(b'\n');
@@ -117,10 +107,16 @@ pub(in crate::ops) async fn compare(
         }
         Ok(lines)
     });
-    Ok(long::answer("application/x-ndjson", lines))
+    let response = long::answer("application/x-ndjson", lines);
+    Ok(warnings::announce(response, sitting, &warnings))
 }
 
-fn changed(api: &Api, from: Option<&ScoreRow>, to: &ScoreRow) -> Result<ChangedRow, PieceError> {
+fn changed(
+    api: &Api,
+    sitting: SittingId,
+    from: Option<&ScoreRow>,
+    to: &ScoreRow,
+) -> Result<ChangedRow, PieceError> {
     let items = |row: &ScoreRow| decode_items(&row.items);
     let before = from.map(items).transpose()?.unwrap_or_default();
     let after = items(to)?;
@@ -139,7 +135,7 @@ fn changed(api: &Api, from: Option<&ScoreRow>, to: &ScoreRow) -> Result<ChangedR
     };
     Ok(ChangedRow {
         candidate: to.candidate,
-        roll: roll(api, to.candidate),
+        roll: roll(api, sitting, to.candidate),
         from: from.map(|row| row.total.clone()),
         to: Some(to.total.clone()),
         difference,
@@ -147,7 +143,7 @@ fn changed(api: &Api, from: Option<&ScoreRow>, to: &ScoreRow) -> Result<ChangedR
     })
 }
 
-fn roll(api: &Api, candidate: CandidateId) -> String {
-    let roll = |state: &state::State| Some(state.candidate(candidate)?.roll.clone());
+fn roll(api: &Api, sitting: SittingId, candidate: CandidateId) -> String {
+    let roll = |state: &state::State| Some(state.person(sitting, candidate)?.roll.to_owned());
     api.centre.read(roll).unwrap_or_default()
 }

@@ -1,5 +1,7 @@
 //! The merged attempts, sitting by sitting: all of them or none.
 
+use std::collections::BTreeMap;
+
 use protocol::{
     ids::{AttemptKey, CandidateId, ItemNo, SittingId},
     merge::{LatePolicy, MergedAttempt, Register},
@@ -67,6 +69,20 @@ impl<'a> SittingAttempts<'a> {
     pub fn counting(self, candidate: CandidateId, policy: LatePolicy) -> Option<MergedAttempt> {
         let attempt = self.held?.get(&candidate)?.unpack_under(policy);
         Some(self.decisions.resolve((self.sitting, candidate), attempt, policy))
+    }
+
+    /// The reasons of the decisions that apply to a candidate's answers under a policy, by item.
+    pub fn reasons(self, candidate: CandidateId, policy: LatePolicy) -> BTreeMap<ItemNo, String> {
+        let of = (self.sitting, candidate);
+        let reason = |item: ItemNo| {
+            let decided = [self.counting(candidate, policy)?, self.get(candidate)?];
+            let mut registers = decided
+                .iter()
+                .filter_map(|attempt| attempt.counting(policy).register(item));
+            let made = registers.find_map(|register| self.decisions.on((of, item), register))?;
+            Some((item, made.decision.reason.clone()))
+        };
+        self.decisions.items_of(of).filter_map(reason).collect()
     }
 
     /// The attempts of these candidates, with what counts under a policy alone.

@@ -9,7 +9,7 @@ use state::{ScoreRow, ScoreSetKey};
 use crate::raft::{Centre, StateDiskError};
 
 /// `at_once` candidates a page. All scores of the sitting are awake for as long as the answer lives; waking them blocks.
-pub(super) fn pages(
+pub(crate) fn pages(
     centre: &Centre,
     set: ScoreSetKey,
     at_once: usize,

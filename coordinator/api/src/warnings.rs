@@ -1,0 +1,78 @@
+//! What whoever reads a set of scores must know before relying on it.
+
+use serde::{Deserialize, Serialize};
+
+/// On every table and stream of scores: `sitting=kind` for each warning, with commas between. Absent if there is none.
+pub const WARNINGS_HEADER: &str = "pariksha-warnings";
+
+/// One warning about the scores of a sitting.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ScoreWarning {
+    /// What it is about, for programs.
+    pub kind: WarningKind,
+    /// Whether the scores are out of date, so that the sitting must be scored again.
+    pub outdated: bool,
+    /// The same for a person, as a clause about the sitting. It names no command.
+    pub text: String,
+}
+
+/// What a warning is about. The first five make scores out of date.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum WarningKind {
+    /// The answer key has a newer version.
+    Key,
+    /// Other answers count now.
+    Answers,
+    /// Markers or a moderator changed marks.
+    Marks,
+    /// A tolerance changed which marks agree.
+    Tolerance,
+    /// A person decided an answer under review.
+    Decisions,
+    /// This version of the program scores the same inputs differently.
+    Rules,
+    /// The paper was withdrawn.
+    Withdrawn,
+    /// Some attempts are not handed in.
+    Open,
+    /// Some answers wait for a person.
+    Review,
+    /// Some attempts are of numbers that the roster lacks, and have no score.
+    Unregistered,
+    /// The roster names some of the candidates differently now.
+    Roster,
+    /// Another set of scores treats late answers differently.
+    Policy,
+    /// A node is not heard, and may hold more answers.
+    Unheard,
+    /// A kind of a newer version.
+    #[serde(other)]
+    Other,
+}
+
+impl ScoreWarning {
+    /// A warning that is `outdated` or not as its kind says.
+    pub fn new(kind: WarningKind, text: impl Into<String>) -> Self {
+        Self {
+            kind,
+            outdated: kind <= WarningKind::Decisions,
+            text: text.into(),
+        }
+    }
+
+    /// Why the scores are out of date; `None` if they are current.
+    pub fn why_outdated(warnings: &[Self]) -> Option<String> {
+        let outdated = warnings.iter().filter(|warning| warning.outdated);
+        let texts: Vec<&str> = outdated.map(|warning| warning.text.as_str()).collect();
+        (!texts.is_empty()).then(|| texts.join("; "))
+    }
+}
+
+impl WarningKind {
+    /// Its name as in JSON.
+    pub fn name(self) -> String {
+        let json = serde_json::to_value(self).unwrap_or_default();
+        json.as_str().unwrap_or_default().to_owned()
+    }
+}

@@ -1,0 +1,43 @@
+//! Corrections of names in results: `parikshactl result correct-name`, and `roster import --correct-results`.
+
+use ops_api::{CorrectNames, NameCorrection, NamesCorrected};
+use protocol::{ids::SittingId, limits::ROSTER_PAGE_MAX};
+
+use crate::{client::Client, failure::Failure, output::Output};
+
+/// Sends corrections in chunks, and adds up what they did.
+pub(crate) async fn correct(
+    sitting: SittingId,
+    corrections: &[NameCorrection],
+    client: &Client,
+) -> Result<NamesCorrected, Failure> {
+    let path = ["sittings", &sitting.to_string(), "names"];
+    let mut all = NamesCorrected::default();
+    for chunk in corrections.chunks(ROSTER_PAGE_MAX) {
+        let candidates = chunk.to_vec();
+        let done: NamesCorrected = client.post(&path, &CorrectNames { candidates }).await?;
+        all.corrected += done.corrected;
+        all.unchanged += done.unchanged;
+        all.absent += done.absent;
+    }
+    Ok(all)
+}
+
+pub(super) async fn correct_one(
+    sitting: SittingId,
+    correction: NameCorrection,
+    client: &Client,
+    output: &Output,
+) -> Result<(), Failure> {
+    let candidate = correction.candidate;
+    let done = correct(sitting, &[correction], client).await?;
+    if done.absent > 0 {
+        return Err(Failure::Usage(format!(
+            "candidate {candidate} did not sit sitting {sitting}; give the number in the column `candidate` of its results"
+        )));
+    }
+    output.show(&done, |done| match done.corrected {
+        0 => format!("the results of sitting {sitting} name candidate {candidate} so already"),
+        _ => format!("candidate {candidate} is corrected in the results of sitting {sitting}; the roster stays as it is"),
+    })
+}

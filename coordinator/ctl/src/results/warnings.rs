@@ -1,0 +1,93 @@
+//! Warnings about scores, on stderr whatever form the output has, each with the command that helps.
+
+use ops_api::{ScoreSetRow, ScoreWarning, WarningKind};
+use protocol::ids::SittingId;
+
+use super::sets;
+use crate::{client::Client, output::Output};
+
+/// The policy under which late answers count, as the API names it.
+pub(super) const COUNT_LATE: &str = "count-late";
+
+/// Warns about the set that a command has just read: that of this key version, or the one that stands.
+pub(super) async fn fetch(sitting: SittingId, key_version: Option<u16>, client: &Client, output: &Output) {
+    match sets::list(sitting, client).await {
+        Ok(all) => {
+            if let Some(set) = sets::meant(&all, key_version) {
+                about(sitting, set, &all, output);
+            }
+        }
+        Err(failure) => output.warn(&format!(
+            "it is not known whether the scores of sitting {sitting} are current: {failure}"
+        )),
+    }
+}
+
+/// Warns about one of a sitting's sets.
+pub(super) fn about(sitting: SittingId, set: &ScoreSetRow, all: &[ScoreSetRow], output: &Output) {
+    let standing = sets::meant(all, None).unwrap_or(set);
+    let warnings = sets::warnings(set);
+    if set.key_version < standing.key_version {
+        output.warn(&format!(
+            "these scores of sitting {sitting} are out of date: they are by answer key version {}, and those that stand by version {}",
+            set.key_version, standing.key_version
+        ));
+        let others: Vec<ScoreWarning> = warnings.into_iter().filter(|warning| !warning.outdated).collect();
+        return show(sitting, &standing.policy, &others, output);
+    }
+    show(sitting, &standing.policy, &warnings, output);
+}
+
+/// `policy` is that of the scores that stand: the advice must not undo the board's decision on late answers.
+pub(crate) fn show(sitting: SittingId, policy: &str, warnings: &[ScoreWarning], output: &Output) {
+    for line in lines(sitting, policy, warnings) {
+        output.warn(&line);
+    }
+}
+
+/// The command that scores a sitting again as it was scored before.
+pub(super) fn score_again(sitting: SittingId, policy: &str) -> String {
+    let flag = if policy == COUNT_LATE { " --count-late" } else { "" };
+    format!("parikshactl result score {sitting}{flag}")
+}
+
+fn lines(sitting: SittingId, policy: &str, warnings: &[ScoreWarning]) -> Vec<String> {
+    let score = score_again(sitting, policy);
+    let outdated = ScoreWarning::why_outdated(warnings).map(|why| {
+        format!("the scores of sitting {sitting} are out of date. After it was scored, {why}. Score it again: {score}")
+    });
+    let others = warnings.iter().filter(|warning| !warning.outdated).map(|warning| {
+        let advice = match warning.kind {
+            WarningKind::Rules => format!(". To take the new marks: {score}"),
+            WarningKind::Open | WarningKind::Unheard => {
+                format!(". Publish nothing until it balances: parikshactl result reconcile {sitting}")
+            }
+            WarningKind::Review => {
+                format!(". See: parikshactl marks status {sitting}, parikshactl result review {sitting}")
+            }
+            WarningKind::Unregistered => format!(". Import them, then: {score}"),
+            WarningKind::Roster => {
+                format!(". If a spelling was wrong: parikshactl roster import FILE --correct-results {sitting}")
+            }
+            _ => String::new(),
+        };
+        format!("sitting {sitting}: {}{advice}", warning.text)
+    });
+    outdated.into_iter().chain(others).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_advice_keeps_the_policy_on_late_answers() {
+        let warnings = [ScoreWarning::new(
+            WarningKind::Key,
+            "its answer key was corrected",
+        )];
+        let advice = |policy| lines(SittingId(3), policy, &warnings).concat();
+        assert!(advice(COUNT_LATE).ends_with("parikshactl result score 3 --count-late"));
+        assert!(advice("in-time-only").ends_with("parikshactl result score 3"));
+    }
+}

@@ -1,0 +1,69 @@
+//! Corrections of names and roll numbers in the results of a past sitting, which the roster no longer reaches.
+
+use axum::extract::{Path, State};
+use import::spreadsheet;
+use ops_api::{CorrectNames, NamesCorrected};
+use protocol::{ids::AttemptKey, limits::ROSTER_PAGE_MAX};
+use state::{Command, CorrectedName};
+
+use crate::ops::{
+    Api,
+    extract::{Json, known_sitting},
+    problem::Problem,
+};
+
+pub(in crate::ops) async fn correct(
+    State(api): State<Api>,
+    Path(sitting): Path<String>,
+    Json(request): Json<CorrectNames>,
+) -> Result<axum::Json<NamesCorrected>, Problem> {
+    let sitting = known_sitting(&api, &sitting)?;
+    check(&request)?;
+    let attempts = api.centre.awake(sitting).await?;
+    let (mut done, mut names) = (NamesCorrected::default(), Vec::new());
+    attempts.read(|state, _| {
+        for wanted in request.candidates {
+            let candidate = wanted.candidate;
+            let has_sat = state.progress(AttemptKey { sitting, candidate }).is_some();
+            let Some(person) = state.person(sitting, candidate).filter(|_| has_sat) else {
+                done.absent += 1;
+                continue;
+            };
+            let name = wanted.name.as_deref().map_or(person.name, str::trim).to_owned();
+            let roll = wanted.roll.as_deref().map_or(person.roll, str::trim).to_owned();
+            if name == person.name && roll == person.roll {
+                done.unchanged += 1;
+            } else {
+                done.corrected += 1;
+                names.push((candidate, CorrectedName { name, roll }));
+            }
+        }
+    });
+    if let Some((candidate, last)) = names.last().cloned() {
+        api.propose(Command::CorrectNames { sitting, names }).await?;
+        api.seen(|state| {
+            let person = state.person(sitting, candidate)?;
+            (person.name == last.name && person.roll == last.roll).then_some(())
+        })
+        .await?;
+    }
+    Ok(axum::Json(done))
+}
+
+fn check(request: &CorrectNames) -> Result<(), Problem> {
+    if request.candidates.len() > ROSTER_PAGE_MAX {
+        return Err(Problem::bad_request(format!(
+            "at most {ROSTER_PAGE_MAX} candidates a request; send it in chunks"
+        )));
+    }
+    let formula = request.candidates.iter().find(|wanted| {
+        let mut texts = wanted.name.iter().chain(&wanted.roll);
+        texts.any(|text| spreadsheet::is_formula(text.trim()))
+    });
+    formula.map_or(Ok(()), |wanted| {
+        Err(Problem::bad_request(format!(
+            "candidate {}: a spreadsheet would take this for a formula; take the sign at its beginning out",
+            wanted.candidate
+        )))
+    })
+}

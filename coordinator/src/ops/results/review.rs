@@ -1,0 +1,280 @@
+//! Answers that no rule can score, and people's decisions on them. The list never says which answer is right: the decision is about what
+//! the candidate meant.
+
+use axum::extract::{Path, State};
+use ops_api::{Decide, DecisionRow, ReviewAnswer, ReviewRow};
+use papers::{AnswerKey, Marks, Verdict, answer_key::response_words};
+use protocol::{
+    ids::{AttemptKey, CandidateId, ItemNo, SittingId},
+    merge::{LatePolicy, MergedAttempt, Register},
+    paper::Paper,
+    response::Response,
+};
+use state::{Command, NewDecision, Ruling, subject};
+
+use crate::{
+    ops::{
+        Api,
+        extract::{Json, known_sitting, unknown_sitting},
+        keys::question,
+        long,
+        problem::Problem,
+        publish,
+    },
+    raft::Awake,
+    scorer,
+};
+
+/// Hexadecimal digits of an answer's id that come from its subject. They only tell apart the answers that one item ever had.
+const ID_DIGITS: usize = 6;
+
+/// The answers of one item that wait for a person, or did.
+struct Case {
+    attempt: AttemptKey,
+    item: ItemNo,
+    register: Register,
+    /// Whether these answers count only if late ones do.
+    is_late: bool,
+}
+
+/// Finds the cases of a sitting by its newest key.
+struct Reviewer {
+    attempts: Awake,
+    key: AnswerKey,
+    /// `None` while it is not released: a district may have opened it with shares.
+    paper: Option<Paper>,
+}
+
+/// All cases of a sitting, decided ones too.
+pub(in crate::ops) async fn list(
+    State(api): State<Api>,
+    Path(sitting): Path<String>,
+) -> Result<axum::Json<Vec<ReviewRow>>, Problem> {
+    let sitting = known_sitting(&api, &sitting)?;
+    let work = move || {
+        let reviewer = Reviewer::new(&api, sitting)?;
+        let candidates = reviewer.attempts.read(|_, attempts| attempts.candidates());
+        let cases = candidates
+            .into_iter()
+            .flat_map(|candidate| reviewer.cases(candidate));
+        Ok::<_, Problem>(cases.map(|case| reviewer.row(&case)).collect())
+    };
+    Ok(axum::Json(long::work(work).await??))
+}
+
+/// Decides one case, and shows it as it is then.
+pub(in crate::ops) async fn decide(
+    State(api): State<Api>,
+    Path(sitting): Path<String>,
+    Json(request): Json<Decide>,
+) -> Result<axum::Json<ReviewRow>, Problem> {
+    let sitting = known_sitting(&api, &sitting)?;
+    let of = api.clone();
+    let reviewer = long::work(move || Reviewer::new(&of, sitting)).await??;
+    let (case, ruling) = reviewer.ruling(&request)?;
+    let decision = NewDecision {
+        subject: subject(&case.register),
+        ruling,
+        reason: request.reason.trim().to_owned(),
+    };
+    api.propose(Command::DecideReview {
+        attempt: case.attempt,
+        item: case.item,
+        decision: decision.clone(),
+    })
+    .await?;
+    api.seen(|state| {
+        let made = state.decision(case.attempt, case.item, &case.register)?;
+        (made.decision == decision).then_some(())
+    })
+    .await?;
+    Ok(axum::Json(reviewer.row(&case)))
+}
+
+impl Case {
+    fn answer_id(&self, index: usize) -> String {
+        let digits: String = subject(&self.register)
+            .to_string()
+            .chars()
+            .take(ID_DIGITS)
+            .collect();
+        format!("{digits}-{}", index + 1)
+    }
+
+    fn is_dispute(&self) -> bool {
+        self.register.decided().is_none()
+    }
+}
+
+impl Reviewer {
+    fn new(api: &Api, sitting: SittingId) -> Result<Self, Problem> {
+        let paper = api.centre.read(|state| {
+            let paper = state.sitting(sitting)?.paper;
+            Some(state.is_released(paper).then_some(paper))
+        });
+        let released = paper.ok_or_else(|| unknown_sitting(sitting))?;
+        Ok(Self {
+            attempts: api.centre.wake(sitting)?,
+            key: scorer::answer_key(&api.centre, &api.cluster_key, sitting, None)?.0,
+            paper: released.map(|paper| publish::opened(api, paper)).transpose()?,
+        })
+    }
+
+    /// A candidate's cases under both policies, by item.
+    fn cases(&self, candidate: CandidateId) -> Vec<Case> {
+        let sitting = self.attempts.sitting();
+        let mut cases: Vec<Case> = Vec::new();
+        for policy in [LatePolicy::InTimeOnly, LatePolicy::CountLate] {
+            let both = self
+                .attempts
+                .read(|_, attempts| attempts.get(candidate).zip(attempts.counting(candidate, policy)));
+            // A dispute is seen before its decision; an answer that the key cannot judge, after it.
+            for attempt in both.into_iter().flat_map(<[MergedAttempt; 2]>::from) {
+                for (item, register) in self.unscorable(&attempt, policy) {
+                    if !cases
+                        .iter()
+                        .any(|case| case.item == item && case.register == register)
+                    {
+                        cases.push(Case {
+                            attempt: AttemptKey { sitting, candidate },
+                            item,
+                            register,
+                            is_late: policy == LatePolicy::CountLate,
+                        });
+                    }
+                }
+            }
+        }
+        cases.sort_by_key(|case| case.item);
+        cases
+    }
+
+    /// Disputes on dropped and bonus items change no mark, but the reconciliation lists them until they are decided.
+    fn unscorable(&self, attempt: &MergedAttempt, policy: LatePolicy) -> Vec<(ItemNo, Register)> {
+        let (score, counting) = (
+            papers::score(&self.key, attempt, policy),
+            attempt.counting(policy),
+        );
+        let unscorable = score.items.into_iter().filter_map(|(item, score)| {
+            let register = counting.register(item)?;
+            (score.verdict == Verdict::Review || register.decided().is_none())
+                .then(|| (item, register.clone()))
+        });
+        unscorable.collect()
+    }
+
+    fn ruling(&self, request: &Decide) -> Result<(Case, Ruling), Problem> {
+        let (candidate, item) = (request.candidate, request.item);
+        let mut cases = self.cases(candidate);
+        cases.retain(|case| case.item == item);
+        if cases.is_empty() {
+            return Err(Problem::not_found(format!(
+                "candidate {candidate} has no answer to item {item} that waits for a decision; look at the list of answers under review"
+            )));
+        }
+        let (case, index) = chosen(cases, request.answer.as_deref())?;
+        let max = self.max(item);
+        let ruling = match (case.is_dispute(), request.marks.as_deref()) {
+            (true, None) => Ruling::Answer(index),
+            (true, Some(_)) => {
+                return Err(Problem::bad_request(
+                    "two devices disagree here: name the answer that counts, and the key gives the marks",
+                ));
+            }
+            (false, marks) => {
+                let marks = marks.and_then(|marks| marks.trim().parse::<Marks>().ok());
+                let marks = marks.filter(|marks| *marks <= max).ok_or_else(|| {
+                    Problem::bad_request(format!(
+                        "the key cannot judge this answer: give it marks from 0 to {max}"
+                    ))
+                })?;
+                Ruling::Marks(marks.to_string())
+            }
+        };
+        Ok((case, ruling))
+    }
+
+    fn max(&self, item: ItemNo) -> Marks {
+        self.key.items.get(&item).map_or(Marks::ZERO, |key| key.marks)
+    }
+
+    fn row(&self, case: &Case) -> ReviewRow {
+        let worded = self.paper.as_ref().and_then(|paper| {
+            let item = paper.items.iter().find(|item| item.no == case.item)?;
+            Some((item, paper.languages.as_slice()))
+        });
+        let words = |response: &Response| match worded {
+            Some((item, languages)) => response_words(item, response, languages),
+            None => serde_json::to_string(response).unwrap_or_default(),
+        };
+        let answers = case
+            .register
+            .versions
+            .iter()
+            .enumerate()
+            .map(|(index, version)| ReviewAnswer {
+                id: case.answer_id(index),
+                response: version.content.response.clone(),
+                words: version
+                    .content
+                    .response
+                    .as_ref()
+                    .map_or_else(|| "no answer".to_owned(), words),
+                device: version.content.device.0,
+                at: version.at.0,
+                late: case.is_late,
+            });
+        let made = self
+            .attempts
+            .read(|state, _| state.decision(case.attempt, case.item, &case.register).cloned());
+        ReviewRow {
+            candidate: case.attempt.candidate,
+            item: case.item,
+            question: worded
+                .map(|(item, languages)| question(item, languages))
+                .unwrap_or_default(),
+            max: self.max(case.item).to_string(),
+            answers: answers.collect(),
+            decision: made.map(|made| {
+                let (index, marks) = match made.decision.ruling {
+                    Ruling::Answer(index) => (index.into(), None),
+                    Ruling::Marks(marks) => (0, Some(marks)),
+                };
+                DecisionRow {
+                    answer: case.answer_id(index),
+                    marks,
+                    reason: made.decision.reason,
+                    by: made.by,
+                    at: made.at.0,
+                }
+            }),
+        }
+    }
+}
+
+/// The case that has the answer of this id, and its index there. An item with one answer needs no id.
+fn chosen(mut cases: Vec<Case>, id: Option<&str>) -> Result<(Case, u8), Problem> {
+    let answers: Vec<(String, usize, u8)> = cases
+        .iter()
+        .enumerate()
+        .flat_map(|(place, case)| {
+            let indices = (0..).zip(&case.register.versions);
+            indices.map(move |(index, _): (u8, _)| (case.answer_id(index.into()), place, index))
+        })
+        .collect();
+    let found = match (id, answers.as_slice()) {
+        (None, [only]) => Some(only),
+        (None, _) => None,
+        (Some(id), _) => answers
+            .iter()
+            .find(|(known, ..)| known.eq_ignore_ascii_case(id.trim())),
+    };
+    let Some((_, place, index)) = found else {
+        let ids: Vec<&str> = answers.iter().map(|(id, ..)| id.as_str()).collect();
+        return Err(Problem::conflict(format!(
+            "name the answer by its id in the list of answers under review; this item has {}",
+            ids.join(", ")
+        )));
+    };
+    Ok((cases.swap_remove(*place), *index))
+}

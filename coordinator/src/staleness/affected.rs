@@ -1,0 +1,41 @@
+//! The candidates whom a warning is about: how many, and the first few by number.
+
+use std::fmt;
+
+use protocol::ids::CandidateId;
+
+/// Numbers that a warning names.
+const NAMED_MAX: usize = 5;
+
+/// Shown as `2 candidates (201, 202)`.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub(super) struct Affected {
+    count: usize,
+    first: Vec<CandidateId>,
+}
+
+impl Affected {
+    pub(super) fn add(&mut self, candidate: CandidateId) {
+        self.count += 1;
+        if self.first.len() < NAMED_MAX {
+            self.first.push(candidate);
+        }
+    }
+
+    /// `None` if it is nobody.
+    pub(super) fn any(&self) -> Option<&Self> {
+        (self.count > 0).then_some(self)
+    }
+}
+
+impl fmt::Display for Affected {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let numbers: Vec<String> = self.first.iter().map(ToString::to_string).collect();
+        let numbers = numbers.join(", ");
+        match self.count {
+            1 => write!(f, "candidate {numbers}"),
+            count if count <= NAMED_MAX => write!(f, "{count} candidates ({numbers})"),
+            count => write!(f, "{count} candidates ({numbers} and others)"),
+        }
+    }
+}

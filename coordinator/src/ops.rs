@@ -1,5 +1,5 @@
 //! The ops API: HTTPS with a bearer token, the same at every coordinator; changes are forwarded to the leader.
-//! Documented in `docs/api/ops.md`. Handlers parse, propose, read; the rules are the state's.
+//! Documented in `docs/reference/ops-api.md`. Handlers parse, propose, read; the rules are the state's.
 
 mod access;
 mod alarms;

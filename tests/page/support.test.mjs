@@ -49,7 +49,7 @@ test("styles use only what every good browser has", () => {
 });
 
 test("the docs name the list", () => {
-  for (const name of ["docs/PAGE.md", "docs/guides/invigilator.md"]) assert.ok(read(name).replace(/\s+/gu, " ").includes(LIST), name);
+  for (const name of ["docs/developing/page.md", "docs/guides/invigilator.md"]) assert.ok(read(name).replace(/\s+/gu, " ").includes(LIST), name);
 });
 
 test("a style that is too new is found", () => {

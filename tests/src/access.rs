@@ -1,5 +1,5 @@
-//! Holds docs/ACCESS.md against the sources: every route and every message of the links has a row, no row is left over, and
-//! every test that a row names is there. And docs/api/ops.md: it describes every route of the operators' API, and no other.
+//! Holds docs/reference/permissions.md against the sources: every route and every message of the links has a row, no row is left over, and
+//! every test that a row names is there. And docs/reference/ops-api.md: it describes every route of the operators' API, and no other.
 //! The same for the description of the candidates' API.
 
 use std::{
@@ -100,7 +100,7 @@ fn functions(directory: &Path, found: &mut BTreeSet<String>) {
 
 #[test]
 fn every_route_and_message_has_its_row_and_every_row_its_tests() {
-    let page_of_access = source("docs/ACCESS.md");
+    let page_of_access = source("docs/reference/permissions.md");
     let rows = rows(&page_of_access);
     let known = [
         routes("node/src/http/routes.rs", "/api"),
@@ -124,10 +124,13 @@ fn every_route_and_message_has_its_row_and_every_row_its_tests() {
     let listed: BTreeSet<String> = rows.iter().map(|(what, _)| what.clone()).collect();
     let missing: Vec<_> = known.difference(&listed).collect();
     let left_over: Vec<_> = listed.difference(&known).collect();
-    assert!(missing.is_empty(), "docs/ACCESS.md lacks {missing:?}");
+    assert!(
+        missing.is_empty(),
+        "docs/reference/permissions.md lacks {missing:?}"
+    );
     assert!(
         left_over.is_empty(),
-        "docs/ACCESS.md lists what there is not: {left_over:?}"
+        "docs/reference/permissions.md lists what there is not: {left_over:?}"
     );
 
     let mut tests = BTreeSet::new();
@@ -143,7 +146,7 @@ fn every_route_and_message_has_its_row_and_every_row_its_tests() {
 
 #[test]
 fn the_page_of_the_operators_api_describes_each_route() {
-    let page = source("docs/api/ops.md");
+    let page = source("docs/reference/ops-api.md");
     let described: Vec<String> = rows(&page).into_iter().map(|(route, _)| route).collect();
     let mut known = routes("coordinator/src/ops/router.rs", "");
     let mut sorted = described.clone();
@@ -151,13 +154,13 @@ fn the_page_of_the_operators_api_describes_each_route() {
     sorted.sort();
     assert_eq!(
         sorted, known,
-        "docs/api/ops.md describes what coordinator/src/ops/router.rs has"
+        "docs/reference/ops-api.md describes what coordinator/src/ops/router.rs has"
     );
 }
 
 #[test]
 fn the_description_of_the_candidates_api_has_each_route() {
-    let text = source("docs/api/candidate.openapi.json");
+    let text = source("docs/reference/candidate.openapi.json");
     let description: serde_json::Value = serde_json::from_str(&text).unwrap();
     let mut described = BTreeSet::from(["GET /openapi.json".to_owned()]);
     for (path, methods) in description["paths"].as_object().unwrap() {

@@ -17,7 +17,7 @@ use tokio::time::Instant;
 
 /// Releases that are timed.
 const RUNS: usize = 8;
-/// What docs/RELEASE.md promises. The fastest run is held to it: other work on the machine only ever adds time.
+/// What docs/guides/release.md promises. The fastest run is held to it: other work on the machine only ever adds time.
 const WITHIN: Duration = Duration::from_secs(2);
 
 /// Two officers, each with a file that holds their token.

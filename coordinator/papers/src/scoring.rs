@@ -1,7 +1,7 @@
 //! Scoring: a pure function of answer key, merged attempt and late policy. The scorer calls it; its result goes through
 //! Raft as a value, so replicas never compute scores of their own. Items are exact; their sum is rounded once, to four places.
 //!
-//! The rules, per item (`docs/SCORING.md` has an example of each):
+//! The rules, per item (`docs/reference/scoring.md` has an example of each):
 //! - no response, or a cleared one: **omitted**, no marks, no penalty;
 //! - one choice: right gives the marks, wrong takes the penalty; with shares an option brings (or takes) its own;
 //! - several choices: all or nothing, exactly the right set; or the sum of the chosen options' shares, never below nothing;

@@ -3,7 +3,7 @@
 //! A file is read as XML ([`xml`]), its rules are compiled once into a [`Program`] ([`compile`]), and that is run on
 //! each candidate's [`Responses`] ([`evaluate`]) or on the outcomes of a test's items ([`evaluate_test`]). [`examine`] says
 //! of any file what it is, which interactions it has, and what in it cannot be taken. What QTI has and this module does
-//! not is refused by name and line, never left out; docs/QTI.md lists it.
+//! not is refused by name and line, never left out; docs/reference/qti.md lists it.
 //!
 //! Programs hold correct responses: they stay at the coordinators.
 //!

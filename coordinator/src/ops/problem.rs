@@ -65,7 +65,7 @@ impl Problem {
 
     /// The path exists for another method.
     pub(crate) fn method() -> Self {
-        let detail = "this path does not take that method; docs/api/ops.md lists them";
+        let detail = "this path does not take that method; docs/reference/ops-api.md lists them";
         Self::new(StatusCode::METHOD_NOT_ALLOWED, "method-not-allowed", detail)
     }
 

@@ -1,4 +1,4 @@
-//! Which path is answered by what. `docs/api/ops.md` lists the same.
+//! Which path is answered by what. `docs/reference/ops-api.md` lists the same.
 
 use axum::{
     Router,
@@ -75,7 +75,9 @@ pub(crate) fn router(api: Api) -> Router {
         .merge(of_this_machine(&api))
         .route("/healthz", get(|| async { "ok\n" }))
         .route("/readyz", get(readyz))
-        .fallback(|| async { Problem::not_found("there is nothing here; docs/api/ops.md lists the paths") })
+        .fallback(|| async {
+            Problem::not_found("there is nothing here; docs/reference/ops-api.md lists the paths")
+        })
         .method_not_allowed_fallback(|| async { Problem::method() })
         .layer(middleware::from_fn(daemon::hear_out::hear_out))
         .with_state(api)

@@ -1,4 +1,4 @@
-//! The JSON of the candidates' API, in and out, as `docs/api/candidate.openapi.json` describes it.
+//! The JSON of the candidates' API, in and out, as `docs/reference/candidate.openapi.json` describes it.
 
 mod answer_text;
 mod receipt;

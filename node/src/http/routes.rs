@@ -2,7 +2,7 @@
 //! connection for each request. Nothing here waits but the handlers.
 //!
 //! Saves are nine of ten requests, so [`Routes::answer`] gives them to their handler directly; everything else is found in the
-//! [`table`], whose boxed layers cost more than a save's own work (docs/PERFORMANCE.md has the figures).
+//! [`table`], whose boxed layers cost more than a save's own work (docs/developing/measurements.md has the figures).
 
 use std::sync::Arc;
 
@@ -36,7 +36,7 @@ use super::{
 const API: &str = "/api/";
 
 /// The description that clients are written from.
-const OPENAPI: &str = include_str!("../../../docs/api/candidate.openapi.json");
+const OPENAPI: &str = include_str!("../../../docs/reference/candidate.openapi.json");
 
 /// What candidates' devices ask of the node, and who answers it.
 pub(super) struct Routes {

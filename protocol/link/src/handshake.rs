@@ -5,7 +5,7 @@
 use quinn::crypto::rustls::HandshakeData;
 use rustls_pki_types::CertificateDer;
 
-/// The versions of the protocol between members that we speak, the newest first. `docs/PROTOCOL.md` says what each one adds.
+/// The versions of the protocol between members that we speak, the newest first. `docs/reference/protocol.md` says what each one adds.
 pub const MEMBER_PROTOCOLS: &[&str] = &[
     "pariksha/9",
     "pariksha/8",

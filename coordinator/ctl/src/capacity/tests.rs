@@ -89,7 +89,7 @@ fn every_figure_is_named_once_and_says_why() {
 /// `PARIKSHA_WRITE=1 cargo test -p pariksha-ctl capacity` writes it anew.
 #[test]
 fn the_page_shows_what_the_command_prints() {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/CAPACITY.md");
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/operating/capacity.md");
     let page = std::fs::read_to_string(&path).unwrap();
     let mut expected = page.clone();
     for need in [REFERENCE, STATE] {
@@ -112,6 +112,6 @@ fn the_page_shows_what_the_command_prints() {
     }
     assert!(
         page == expected || std::env::var_os("PARIKSHA_WRITE").is_some(),
-        "docs/CAPACITY.md is older than the figures: PARIKSHA_WRITE=1 cargo test -p pariksha-ctl capacity"
+        "docs/operating/capacity.md is older than the figures: PARIKSHA_WRITE=1 cargo test -p pariksha-ctl capacity"
     );
 }

@@ -1,4 +1,4 @@
-//! The examples of `docs/SCORING.md`, read as a spreadsheet writes their keys: what is promised there is what is given.
+//! The examples of `docs/reference/scoring.md`, read as a spreadsheet writes their keys: what is promised there is what is given.
 
 use papers::score;
 use protocol::{

@@ -1,4 +1,4 @@
-//! Who may ask the centre what: docs/ACCESS.md. Wrong callers are refused, right ones served.
+//! Who may ask the centre what: docs/reference/permissions.md. Wrong callers are refused, right ones served.
 
 use link::{Fingerprint, Limits, join_connect};
 use ops_api::Status;

@@ -171,7 +171,7 @@ impl Reasons {
             }
             Reason::Answers => "late answers count otherwise than before".to_owned(),
             Reason::Exactness => {
-                "this version compares typed answers, or adds shares up, more exactly (docs/SCORING.md)"
+                "this version compares typed answers, or adds shares up, more exactly (docs/reference/scoring.md)"
                     .to_owned()
             }
         }

@@ -1,4 +1,4 @@
-//! Who may call the candidates' API, and whose exam they see: what docs/ACCESS.md says.
+//! Who may call the candidates' API, and whose exam they see: what docs/reference/permissions.md says.
 
 use protocol::{feed::Document, ids::CandidateId, roster::access_code_hash};
 use reqwest::{Method, StatusCode};

@@ -1,4 +1,4 @@
-//! What a node takes from a peer: docs/ACCESS.md.
+//! What a node takes from a peer: docs/reference/permissions.md.
 
 use link::{Connection, Expect};
 use protocol::{

@@ -5,16 +5,19 @@
 //! can make. So nobody who marks can tell whose it is, and a mark never counts for another response than the one that was
 //! read: when more of an attempt arrives, its script is a new one.
 
+mod rules;
+
 use std::{collections::BTreeMap, sync::Arc};
 
-use papers::{AnswerKey, Key, ManualMarks, Marks, manual, scoring::is_blank};
+use papers::{AnswerKey, Key, ManualMarks, scoring::is_blank};
 use protocol::{
     ids::{AttemptKey, CandidateId, ItemNo, SittingId},
     merge::{LatePolicy, MergedAttempt},
     response::Response,
 };
-use state::{MarkerRole, Ruling, ScriptId, ScriptMarks, SittingAttempts, State};
+use state::{MarkerRole, Ruling, ScriptId, SittingAttempts, State};
 
+pub(crate) use self::rules::{ByHand, KeyVersions};
 use crate::{
     cluster_key::ClusterKey,
     query::{self, CANDIDATES_AT_ONCE},
@@ -33,15 +36,6 @@ pub(crate) struct Scripts {
     items: BTreeMap<ItemNo, ByHand>,
 }
 
-/// The rules of one item.
-#[derive(Debug, Clone, Copy)]
-pub(crate) struct ByHand {
-    /// The greatest marks.
-    pub(crate) max: Marks,
-    /// How far two markers may differ.
-    pub(crate) tolerance: Marks,
-}
-
 /// A script and whose it is: for coordinators alone.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Script {
@@ -53,21 +47,17 @@ impl Scripts {
     /// The items that this key leaves to people.
     pub(crate) fn new(attempts: &Arc<Awake>, cluster_key: &ClusterKey, key: &AnswerKey) -> Self {
         let sitting = attempts.sitting();
-        let by_hand = key
-            .items
-            .iter()
-            .filter(|(_, item)| matches!(item.key, Key::ByHand));
-        let items = attempts.read(|state, _| {
-            let rules = |(no, item): (&ItemNo, &papers::ItemKey)| {
-                let tolerance = state.tolerance(sitting, *no).and_then(|text| text.parse().ok());
-                let rules = ByHand {
-                    max: item.marks,
-                    tolerance: tolerance.unwrap_or(Marks::ZERO),
-                };
-                (*no, rules)
-            };
-            by_hand.map(rules).collect()
-        });
+        let is_by_hand = |item: &papers::ItemKey| matches!(item.key, Key::ByHand);
+        let mut items = BTreeMap::new();
+        if key.items.values().any(is_by_hand) {
+            let versions = attempts.read(|state, _| KeyVersions::of(state, sitting));
+            let mut worths = versions.worths(cluster_key);
+            for (no, item) in key.items.iter().filter(|(_, item)| is_by_hand(item)) {
+                let worths = worths.remove(no).unwrap_or_default();
+                let rules = attempts.read(|state, _| ByHand::new(state, (sitting, *no), item.marks, worths));
+                items.insert(*no, rules);
+            }
+        }
         Self {
             naming: cluster_key.derived(CONTEXT),
             sitting,
@@ -77,13 +67,13 @@ impl Scripts {
     }
 
     /// The items, by number.
-    pub(crate) fn items(&self) -> impl Iterator<Item = (ItemNo, ByHand)> {
-        self.items.iter().map(|(no, rules)| (*no, *rules))
+    pub(crate) fn items(&self) -> impl Iterator<Item = (ItemNo, &ByHand)> {
+        self.items.iter().map(|(no, rules)| (*no, rules))
     }
 
     /// The rules of an item; `None` when nobody marks it by hand.
-    pub(crate) fn item(&self, item: ItemNo) -> Option<ByHand> {
-        self.items.get(&item).copied()
+    pub(crate) fn item(&self, item: ItemNo) -> Option<&ByHand> {
+        self.items.get(&item)
     }
 
     /// What a response is called.
@@ -100,6 +90,7 @@ impl Scripts {
     }
 
     /// The marks that people gave to a candidate: the decided ones of scripts, and those for answers that the key cannot judge.
+    /// All are scaled to what the items are worth under this key.
     pub(crate) fn marks(
         &self,
         state: &State,
@@ -125,7 +116,7 @@ impl Scripts {
             let rules = self.items.get(&no)?;
             let script = self.name(candidate, no, response);
             let held = state.script_marks(self.sitting, no, script)?;
-            Some((no, marking(held, *rules).marks()?))
+            Some((no, rules.marking(held).marks()?))
         });
         decided.chain(reviewed).collect()
     }
@@ -167,16 +158,6 @@ impl Scripts {
         };
         given.into_iter().map(script).collect()
     }
-}
-
-/// Where a script stands. Marks come into the state only when they are marks; were they not, a person would look.
-pub(crate) fn marking(held: &ScriptMarks, rules: ByHand) -> manual::Marking {
-    let markers: Vec<&str> = held.markers().iter().map(|given| given.marks.as_str()).collect();
-    let moderator = held.moderation().map(|given| given.marks.as_str());
-    manual::marking(&markers, moderator, rules.tolerance).unwrap_or_else(|error| {
-        tracing::error!(%error, "a mark in the state is not marks");
-        manual::Marking::Differs
-    })
 }
 
 /// As what a request says that somebody marks.

@@ -30,7 +30,7 @@ pub use evidence::{ClusterRow, ImportedPart, ReceiptAnswer, ReceiptQuestion, Sig
 pub use incidents::{IncidentRow, SeeIncidents};
 pub use input::{InputError, input_errors};
 pub use keys::{CHANGES_NAMED_MAX, KeyChange, KeyCorrected, KeyEffect, KeyPreview, MarksChange, ScoreAgain};
-pub use marks::{MarkingRow, MarksTaken, SetTolerance};
+pub use marks::{ChangedMark, MarkedQuestion, MarkingRow, MarksTaken, MarksWithdrawn, SetTolerance};
 pub use release::{
     AddOfficer, Decided, MakeShares, OfficerRow, ScheduleRequest, ShareRow, SharesMade, WithdrawRequest,
 };

@@ -29,7 +29,7 @@ pub struct MarkingRow {
 }
 
 /// How a file of marks was taken.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct MarksTaken {
     /// New ones, and changes of mind.
     pub taken: u64,
@@ -37,6 +37,49 @@ pub struct MarksTaken {
     pub unchanged: u64,
     /// Lines without marks.
     pub empty: u64,
+    /// Every mark that the file replaced with another.
+    #[serde(default)]
+    pub changed: Vec<ChangedMark>,
+    /// What a person should check although the file was taken.
+    #[serde(default)]
+    pub warnings: Vec<String>,
+}
+
+/// A mark that counts in place of another. Both are out of what the item is worth now.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ChangedMark {
+    /// The item that the script answers.
+    pub item: ItemNo,
+    /// The script's 16 hexadecimal digits.
+    pub script: String,
+    /// The mark that counted before.
+    pub from: String,
+    /// The mark that counts now.
+    pub to: String,
+}
+
+/// What came of withdrawing a person's marks.
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+pub struct MarksWithdrawn {
+    /// The name as the centre has it.
+    pub marker: String,
+    /// How many marks under that name count no more.
+    pub withdrawn: u64,
+    /// Moderators' marks that were withdrawn with them, because their scripts no longer have two markers.
+    pub moderations: u64,
+    /// Earlier marks that count again.
+    pub changed: Vec<ChangedMark>,
+}
+
+/// A question as plain text, for the people who mark it.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct MarkedQuestion {
+    /// The question in each language of the paper, the main one first.
+    pub question: Vec<String>,
+    /// The passage that it is about, likewise; empty if it has none.
+    pub passage: Vec<String>,
+    /// Whether candidates also saw pictures, of which the texts have only the descriptions.
+    pub has_pictures: bool,
 }
 
 /// How far two markers may differ for an item.

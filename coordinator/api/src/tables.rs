@@ -102,6 +102,9 @@ pub const MARKS: Table = Table {
         ("marker", Text),
         ("marks", MARKS_COLUMN),
         ("at_ms", Whole),
+        ("max", MARKS_COLUMN),
+        ("withdrawn_at_ms", Whole),
+        ("withdrawn_reason", Text),
     ],
 };
 

@@ -1,12 +1,19 @@
 //! `parikshactl marks`: scripts for markers, marks back from them, how far the marking is.
 
+mod workbook;
+mod wrapping;
+
 use std::path::{Path, PathBuf};
 
 use clap::Subcommand;
+use daemon::telemetry::say;
 use import::marks;
-use ops_api::{MarkingRow, MarksTaken, SetTolerance, input_errors};
+use ops_api::{
+    ChangedMark, MarkedQuestion, MarkingRow, MarksTaken, MarksWithdrawn, SetTolerance, input_errors,
+};
 use protocol::ids::{ItemNo, SittingId};
 
+use self::workbook::MarkerWorkbook;
 use super::{
     client::{self, Client},
     failure::Failure,
@@ -27,7 +34,7 @@ pub(super) enum MarksCommand {
         sitting: SittingId,
         /// The item's number
         item: ItemNo,
-        /// Who marks: always the same name for the same person
+        /// Who marks: always the same name for the same person. The file is imported under this name only
         #[arg(long)]
         marker: String,
         /// What a moderator must decide
@@ -36,14 +43,14 @@ pub(super) enum MarksCommand {
         /// With responses that came after the deadline
         #[arg(long)]
         count_late: bool,
-        /// Into a file (created with mode 0600) instead of stdout; a workbook where its name ends in .xlsx
+        /// Into a file (created with mode 0600) instead of stdout; a workbook with the question where its name ends in .xlsx
         #[arg(long, value_name = "FILE")]
         out: Option<PathBuf>,
     },
     /// Takes a file of `marks export` back with its column `marks` filled in; all of it or nothing
     ///
     /// Lines without marks are left for later. A mark that differs from an earlier one of the same marker is a change of
-    /// mind; both are kept.
+    /// mind; it is listed, and both are kept. An older file that would bring back a corrected mark is refused.
     Import {
         /// The file
         file: PathBuf,
@@ -53,6 +60,28 @@ pub(super) enum MarksCommand {
         /// As the moderator
         #[arg(long)]
         moderate: bool,
+        /// Takes the file even if it brings back marks that were corrected since
+        #[arg(long)]
+        overwrite: bool,
+    },
+    /// Withdraws marks that were imported by mistake, which frees their place for another marker
+    ///
+    /// The marks stay in the table `marks` of the export, with the reason. If a response is left with fewer than two
+    /// markers, its moderator's mark is withdrawn too.
+    Withdraw {
+        /// The sitting's number
+        sitting: SittingId,
+        /// The item's number
+        item: ItemNo,
+        /// The name under which the marks were imported
+        #[arg(long)]
+        marker: String,
+        /// Why they must not count
+        #[arg(long)]
+        reason: String,
+        /// Only the marks of this imported file, instead of all under that name; marks that it replaced count again
+        #[arg(long, value_name = "FILE")]
+        file: Option<PathBuf>,
     },
     /// Says of each item marked by hand how many responses are done, differ, are moderated
     Status {
@@ -89,13 +118,40 @@ pub(super) async fn run(command: MarksCommand, client: &Client, output: &Output)
                 ("moderate", moderate.to_string()),
                 ("count_late", count_late.to_string()),
             ];
-            save(&path, &query, out.as_deref(), client, output).await
+            match out.as_deref() {
+                Some(out) if table_file::is_wanted(out) => {
+                    save_workbook(&path, &query, out, client, output).await
+                }
+                out => save(&path, &query, out, client, output).await,
+            }
         }
         MarksCommand::Import {
             file,
             marker,
             moderate,
-        } => import(&file, marker, moderate, client, output).await,
+            overwrite,
+        } => {
+            let query = [
+                ("marker", marker),
+                ("moderate", moderate.to_string()),
+                ("overwrite", overwrite.to_string()),
+            ];
+            import(&file, &query, client, output).await
+        }
+        MarksCommand::Withdraw {
+            sitting,
+            item,
+            marker,
+            reason,
+            file,
+        } => {
+            let query = [
+                ("marker", marker),
+                ("reason", reason),
+                ("all", file.is_none().to_string()),
+            ];
+            withdraw((sitting, item), &query, file.as_deref(), client, output).await
+        }
         MarksCommand::Status { sitting, count_late } => {
             let path = ["sittings", &sitting.to_string(), "marks"];
             let query = [("count_late", count_late.to_string())];
@@ -144,23 +200,110 @@ pub(super) async fn save(
     Ok(())
 }
 
+/// Writes the scripts into a workbook for reading, with their question if the centre gives it.
+async fn save_workbook(
+    path: &[&str],
+    query: &[(&str, String)],
+    out: &Path,
+    client: &Client,
+    output: &Output,
+) -> Result<(), Failure> {
+    let mut response = output.spin("asking", client.stream(path, query)).await?;
+    let question = match client
+        .get::<MarkedQuestion>(&[path, &["question"]].concat())
+        .await
+    {
+        Ok(question) => Some(question),
+        Err(Failure::Refused(problem)) => {
+            say(format_args!(
+                "warning: the workbook lacks the question: {}",
+                problem.detail
+            ));
+            None
+        }
+        Err(failure) => return Err(failure),
+    };
+    if question.as_ref().is_some_and(|question| question.has_pictures) {
+        say(format_args!(
+            "warning: the workbook lacks the question's pictures; give the marker a copy of them"
+        ));
+    }
+    let begin = |names: &csv::StringRecord| MarkerWorkbook::new(names, question.clone());
+    let workbook = table_file::fill(&mut response, out, begin, MarkerWorkbook::add).await?;
+    table_file::create(out, &workbook.finish()?)?;
+    output.note(&format!("it is in {}", out.display()));
+    Ok(())
+}
+
 async fn import(
     file: &Path,
-    marker: String,
-    moderate: bool,
+    query: &[(&str, String)],
     client: &Client,
     output: &Output,
 ) -> Result<(), Failure> {
     let slim = without_responses(&read_input(file)?)?;
-    let query = [("marker", marker), ("moderate", moderate.to_string())];
-    let sent = client.post_csv(&["marks"], &query, slim);
+    let sent = client.post_csv(&["marks"], query, slim);
     let taken: MarksTaken = output.spin("taking marks", sent).await?;
+    for warning in &taken.warnings {
+        say(format_args!("warning: {warning}"));
+    }
     output.show(&taken, |taken| {
         format!(
-            "{} marks taken, {} given before, {} lines without marks",
-            taken.taken, taken.unchanged, taken.empty
+            "{} marks taken, {} given before, {} lines without marks{}",
+            taken.taken,
+            taken.unchanged,
+            taken.empty,
+            changes("these marks were replaced", &taken.changed)
         )
     })
+}
+
+async fn withdraw(
+    (sitting, item): (SittingId, ItemNo),
+    query: &[(&str, String)],
+    file: Option<&Path>,
+    client: &Client,
+    output: &Output,
+) -> Result<(), Failure> {
+    let slim = file
+        .map(|file| without_responses(&read_input(file)?))
+        .transpose()?;
+    let path = [
+        "sittings",
+        &sitting.to_string(),
+        "scripts",
+        &item.to_string(),
+        "withdraw",
+    ];
+    let sent = client.post_csv(&path, query, slim.unwrap_or_default());
+    let done: MarksWithdrawn = output.spin("withdrawing marks", sent).await?;
+    output.show(&done, |done| {
+        let moderations = match done.moderations {
+            0 => String::new(),
+            count => format!(", and with them {count} marks of moderators, whose responses no longer have two markers"),
+        };
+        format!(
+            "item {item}: {} marks of {} withdrawn{moderations}{}\nresults change when you score sitting {sitting} again",
+            done.withdrawn,
+            done.marker,
+            changes("these earlier marks count again", &done.changed)
+        )
+    })
+}
+
+/// Further lines that name each changed mark under a heading; nothing if there is none.
+fn changes(heading: &str, changed: &[ChangedMark]) -> String {
+    if changed.is_empty() {
+        return String::new();
+    }
+    let line = |one: &ChangedMark| {
+        format!(
+            "  item {}, script {}: {} becomes {}",
+            one.item, one.script, one.from, one.to
+        )
+    };
+    let lines: Vec<String> = changed.iter().map(line).collect();
+    format!("\n{heading}:\n{}", lines.join("\n"))
 }
 
 /// What the centre needs of the file: neither the responses nor what else a marker wrote beside them.
@@ -171,12 +314,19 @@ fn without_responses(file: &[u8]) -> Result<Vec<u8>, Failure> {
     })?;
     let mut slim = csv::Writer::from_writer(Vec::new());
     let failed = |error: csv::Error| Failure::Other(error.to_string());
-    slim.write_record(["sitting", "item", "script", "marks", "line"])
-        .map_err(failed)?;
+    slim.write_record([
+        "sitting", "item", "script", "marks", "line", "max", "marker", "revision",
+    ])
+    .map_err(failed)?;
     for script in scripts {
         let line = script.line.to_string();
-        slim.write_record([script.sitting, script.item, script.script, script.marks, line])
-            .map_err(failed)?;
+        let origin = [script.max, script.marker, script.revision];
+        slim.write_record(
+            [script.sitting, script.item, script.script, script.marks, line]
+                .iter()
+                .chain(&origin),
+        )
+        .map_err(failed)?;
     }
     slim.into_inner()
         .map_err(|error| Failure::Other(error.to_string()))
@@ -225,7 +375,8 @@ mod tests {
         let file = "\u{feff}Script,response,marks,item,sitting,remark\n\
             00000000000000ab,\"two\nlines\",3,2,1,good\n00000000000000ac,x,,2,1\n";
         let slim = String::from_utf8(without_responses(file.as_bytes()).unwrap()).unwrap();
-        let expected = "sitting,item,script,marks,line\n1,2,00000000000000ab,3,2\n1,2,00000000000000ac,,4\n";
+        let expected = "sitting,item,script,marks,line,max,marker,revision\n\
+            1,2,00000000000000ab,3,2,,,\n1,2,00000000000000ac,,4,,,\n";
         assert_eq!(slim, expected);
         let saved = without_responses(file.replace('\n', "\r\n").as_bytes()).unwrap();
         assert_eq!(String::from_utf8(saved).unwrap(), expected);

@@ -5,6 +5,7 @@ mod whole_rows;
 
 use std::path::Path;
 
+use csv::StringRecord;
 use import::spreadsheet;
 use ops_api::tables::{Column, Table};
 use reqwest::Response;
@@ -13,9 +14,6 @@ use store::whole_file;
 
 pub(crate) use self::whole_rows::WholeRows;
 use super::{client, failure::Failure};
-
-/// Columns that people compute with, in tables that [`ops_api::tables`] does not describe.
-const NUMBERS: [&str; 4] = ["sitting", "item", "max", "marks"];
 
 /// Whether somebody wants a workbook.
 pub(crate) fn is_wanted(path: &Path) -> bool {
@@ -98,8 +96,20 @@ impl Sheet {
 
 /// Writes a long answer in CSV into a new workbook.
 pub(crate) async fn save(response: &mut Response, path: &Path) -> Result<(), Failure> {
+    let begin = |names: &StringRecord| Sheet::new(names.iter().map(|name| (name, is_number(name))));
+    let sheet = fill(response, path, begin, |sheet, record| sheet.add(record)).await?;
+    create(path, &sheet.finish()?)
+}
+
+/// Reads a long answer in CSV: `begin` makes a sheet from its header line, and `add` gets each further row.
+pub(crate) async fn fill<S>(
+    response: &mut Response,
+    path: &Path,
+    begin: impl Fn(&StringRecord) -> Result<S, Failure>,
+    add: impl Fn(&mut S, &StringRecord) -> Result<(), Failure>,
+) -> Result<S, Failure> {
     let mut rows = WholeRows::default();
-    let mut sheet: Option<Sheet> = None;
+    let mut sheet: Option<S> = None;
     while let Some(piece) = client::piece(response).await? {
         let whole = rows.take(&piece).map_err(|error| Failure::file(path, &error))?;
         let mut csv = csv::ReaderBuilder::new()
@@ -109,14 +119,13 @@ pub(crate) async fn save(response: &mut Response, path: &Path) -> Result<(), Fai
         for record in csv.records() {
             let record = record.map_err(|error| Failure::Other(error.to_string()))?;
             match &mut sheet {
-                Some(sheet) => sheet.add(&record)?,
-                None => sheet = Some(Sheet::new(record.iter().map(|name| (name, is_number(name))))?),
+                Some(sheet) => add(sheet, &record)?,
+                None => sheet = Some(begin(&record)?),
             }
         }
     }
     let sheet = sheet.filter(|_| rows.are_over());
-    let sheet = sheet.ok_or_else(|| Failure::Other("the table broke off; export it again".to_owned()))?;
-    create(path, &sheet.finish()?)
+    sheet.ok_or_else(|| Failure::Other("the table broke off; export it again".to_owned()))
 }
 
 /// Whether a column is one of numbers.
@@ -125,8 +134,7 @@ fn is_number(name: &str) -> bool {
         .iter()
         .chain([&ops_api::tables::NORMALISED]);
     let mut columns = described.flat_map(|table| table.columns);
-    let is_described = columns.any(|(known, column)| *known == name && *column != Column::Text);
-    is_described || NUMBERS.contains(&name)
+    columns.any(|(known, column)| *known == name && *column != Column::Text)
 }
 
 /// Writes a file that is not there yet: a workbook may hold what somebody typed into it.

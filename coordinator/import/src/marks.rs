@@ -1,6 +1,8 @@
 //! Marks that come back from a marker, in the file of `parikshactl marks export` as their program saved it. `parikshactl`
 //! takes out of it what the centre needs: neither the responses nor what else somebody wrote beside them.
 
+use std::collections::BTreeSet;
+
 use super::{
     fault::{ImportErrors, Problem},
     names::{self, Usual},
@@ -31,6 +33,12 @@ pub struct MarkedScript {
     pub script: String,
     /// What the marker gave; empty for nothing yet.
     pub marks: String,
+    /// What the item was worth at the export. This and the next two are empty where the file does not say.
+    pub max: String,
+    /// For whom the file was exported.
+    pub marker: String,
+    /// How many marks that person had given to the script by then.
+    pub revision: String,
 }
 
 /// Reads a file.
@@ -56,9 +64,15 @@ pub fn read(bytes: &[u8]) -> Result<Vec<MarkedScript>, ImportErrors> {
     let mut scripts = Vec::with_capacity(rows.len());
     if let [sitting, item, script, marks] = places[..] {
         let name_at = |place| names::own_name(header.cell(place), &USUAL);
+        let [max, marker, revision] = ["max", "marker", "revision"].map(place_of);
         for row in rows {
-            if row.cell(script).is_empty() && !row.cell(marks).is_empty() {
-                if !row.is_total() {
+            if row.cell(script).is_empty()
+                && !row
+                    .faults
+                    .iter()
+                    .any(|(place, _)| [script, marks].contains(place))
+            {
+                if !row.cell(marks).is_empty() && !row.is_total() {
                     errors.add(row.line, "script", &Problem::EmptyCell(WHOSE));
                 }
                 continue;
@@ -76,16 +90,36 @@ pub fn read(bytes: &[u8]) -> Result<Vec<MarkedScript>, ImportErrors> {
                 item: row.number(item),
                 script: row.cell(script).to_owned(),
                 marks: row.number(marks),
+                max: max.map(|place| row.number(place)).unwrap_or_default(),
+                marker: marker
+                    .map(|place| readable_name(row.cell(place)))
+                    .unwrap_or_default(),
+                revision: revision.map(|place| row.number(place)).unwrap_or_default(),
             });
         }
     }
     errors.sort();
     table.place(&mut errors, place_of);
     if errors.is_empty() {
-        Ok(scripts)
+        Ok(without_continuations(scripts))
     } else {
         Err(errors)
     }
+}
+
+/// A name whose letters were lost when the file was saved names nobody. The marks beside it are still good.
+fn readable_name(cell: &str) -> String {
+    let is_lost = cell.contains(['?', char::REPLACEMENT_CHARACTER]);
+    if is_lost { String::new() } else { cell.to_owned() }
+}
+
+/// In a workbook a long response takes several rows, and its mark may stand in any of them. The others are not scripts
+/// that wait for a mark.
+fn without_continuations(mut scripts: Vec<MarkedScript>) -> Vec<MarkedScript> {
+    let marked = scripts.iter().filter(|one| !one.marks.is_empty());
+    let mut seen: BTreeSet<String> = marked.map(|one| one.script.clone()).collect();
+    scripts.retain(|one| !one.marks.is_empty() || seen.insert(one.script.clone()));
+    scripts
 }
 
 /// Whether a spreadsheet took a script's name for a number, and left out what begins it: names have sixteen letters and digits.
@@ -107,5 +141,32 @@ mod tests {
             told.contains("line 3, column script: is empty; write the script's name"),
             "{told}"
         );
+    }
+
+    #[test]
+    fn a_remark_below_the_table_and_further_rows_of_a_response_are_no_scripts() {
+        let file = "sitting,item,script,marks,response\n\
+            1,2,00000000000000ab,,It begins\n1,2,00000000000000ab,3,and ends.\n\
+            1,2,00000000000000ac,,It begins\n1,2,00000000000000ac,,and ends.\n,,,,Checked on Monday\n";
+        let scripts = read(file.as_bytes()).unwrap();
+        let lines: Vec<(u64, &str)> = scripts.iter().map(|one| (one.line, one.marks.as_str())).collect();
+        assert_eq!(lines, [(3, "3"), (4, "")]);
+    }
+
+    #[test]
+    fn a_markers_name_that_was_lost_in_saving_names_nobody() {
+        let named = |name: &[u8]| {
+            let file = [
+                b"sitting,item,script,marks,marker\n1,2,00000000000000ab,3,",
+                name,
+                b"\n",
+            ]
+            .concat();
+            read(&file).unwrap().remove(0).marker
+        };
+        assert_eq!(named("आशा पाटील".as_bytes()), "आशा पाटील");
+        for lost in [b"??? ?????", "à¤†à¤¶à¤¾".as_bytes(), b"??? P"] {
+            assert_eq!(named(lost), "");
+        }
     }
 }

@@ -16,7 +16,8 @@ use ammonia::{Builder, UrlRelative};
 use protocol::paper::Node;
 use qti::html::ELEMENTS;
 
-pub(crate) use nodes::{of_plain, plain_of};
+pub(crate) use nodes::of_plain;
+pub use nodes::plain_of;
 
 use self::tags::{Tag, tags};
 

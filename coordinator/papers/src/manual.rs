@@ -2,13 +2,20 @@
 //! and the ops API call it with what the state holds; nothing here knows whose the script is.
 //!
 //! The rule: the moderator's mark stands where there is one. Two markers who differ by no more than the tolerance agree,
-//! and the mark is half of their sum, exactly. Everything else waits for a person.
+//! and the mark is half of their sum, exactly. Everything else waits for a person. Marks and tolerance are shares of the
+//! item's worth, and are scaled when a corrected key changes it.
 
+mod mark;
+
+pub use mark::{Mark, WorthHistory};
 use qti::{
-    marks::{Marks, NotMarks},
+    marks::{Marks, rounded},
     typed::comparable,
 };
 use rust_decimal::Decimal;
+
+/// Decimal places of a scaled mark in a score: as many as a share has, so that thirds add up and the total is rounded once.
+const SCALED_PLACES: u32 = 14;
 
 /// Where a script stands.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -41,35 +48,42 @@ pub fn is_same_person(one: &str, other: &str) -> bool {
     letters(one) == letters(other)
 }
 
-/// Where a script stands that these marks were given to: at most two markers' and the moderator's.
-pub fn marking(markers: &[&str], moderator: Option<&str>, tolerance: Marks) -> Result<Marking, NotMarks> {
-    if let Some(marks) = moderator {
-        return Ok(Marking::Moderated(marks.parse::<Marks>()?.decimal()));
+/// Where a script stands under a key by which its item is worth `max`. It has at most two markers' marks and a moderator's.
+pub fn marking(markers: &[Mark], moderator: Option<Mark>, tolerance: Mark, max: Marks) -> Marking {
+    if let Some(marks) = moderator.and_then(|mark| mark.scaled(max)) {
+        return Marking::Moderated(marks.round_dp(SCALED_PLACES));
     }
-    Ok(match markers {
-        [] => Marking::New,
-        [_] => Marking::Once,
-        [first, second, ..] => {
-            let (first, second) = (
-                first.parse::<Marks>()?.decimal(),
-                second.parse::<Marks>()?.decimal(),
-            );
-            if (first - second).abs() <= tolerance.decimal() {
-                // Four places halved are five: exact.
-                Marking::Agreed((first + second) / Decimal::TWO)
+    let mut scaled = markers.iter().filter_map(|mark| mark.scaled(max));
+    match (scaled.next(), scaled.next()) {
+        (None, _) => Marking::New,
+        (Some(_), None) => Marking::Once,
+        (Some(first), Some(second)) => {
+            // Compared as people see them: a third of 10 is the 3.3333 that somebody typed.
+            let visible = |marks: Decimal| rounded(marks.round_dp(SCALED_PLACES));
+            if visible((first - second).abs()) <= visible(tolerance.scaled(max).unwrap_or_default()) {
+                Marking::Agreed(((first + second) / Decimal::TWO).round_dp(SCALED_PLACES))
             } else {
                 Marking::Differs
             }
         }
-    })
+    }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
+    /// Marks out of 10, for an item that is still worth 10.
     fn of(markers: &[&str], moderator: Option<&str>, tolerance: &str) -> Marking {
-        marking(markers, moderator, tolerance.parse().unwrap()).unwrap()
+        at_worth("10", markers, moderator, tolerance)
+    }
+
+    /// Marks are out of 10 unless they say otherwise.
+    fn at_worth(max: &str, markers: &[&str], moderator: Option<&str>, tolerance: &str) -> Marking {
+        let mark = |text: &str| Mark::parse(text, |_| "10".parse().ok()).expect("a mark");
+        let markers: Vec<Mark> = markers.iter().copied().map(mark).collect();
+        let max = max.parse().expect("marks");
+        marking(&markers, moderator.map(mark), mark(tolerance), max)
     }
 
     fn decimal(text: &str) -> Decimal {
@@ -114,8 +128,46 @@ mod tests {
     }
 
     #[test]
-    fn what_is_not_marks_is_an_error_and_never_nothing() {
-        assert!(marking(&["3", "five"], None, Marks::ZERO).is_err());
-        assert!(marking(&["3", "5"], Some("-1"), Marks::ZERO).is_err());
+    fn marks_are_scaled_to_another_worth() {
+        for (given, of_5, of_20) in [("10", "5", "20"), ("5", "2.5", "10"), ("2", "1", "4")] {
+            for (max, scaled) in [("5", of_5), ("20", of_20)] {
+                let agreed = at_worth(max, &[given, given], None, "0");
+                assert_eq!(agreed, Marking::Agreed(decimal(scaled)));
+                let moderated = at_worth(max, &["0", "1"], Some(given), "0");
+                assert_eq!(moderated, Marking::Moderated(decimal(scaled)));
+            }
+        }
+    }
+
+    #[test]
+    fn another_worth_does_not_change_who_agrees() {
+        for max in ["1", "3", "7", "20", "1000"] {
+            assert!(
+                at_worth(max, &["1/3", "2/3"], None, "1/3").marks().is_some(),
+                "{max}"
+            );
+            assert!(at_worth(max, &["3", "4"], None, "1").marks().is_some(), "{max}");
+            assert_eq!(at_worth(max, &["3", "4.5"], None, "1"), Marking::Differs, "{max}");
+        }
+    }
+
+    #[test]
+    fn marks_from_before_and_after_a_correction_are_compared_as_shares() {
+        assert_eq!(
+            at_worth("5", &["4/10", "2/5"], None, "0"),
+            Marking::Agreed(decimal("2"))
+        );
+        assert_eq!(at_worth("5", &["4/10", "4/5"], None, "0"), Marking::Differs);
+        let thirds = at_worth("10", &["1/3", "3.3333/10"], None, "0").marks();
+        assert_eq!(thirds.map(rounded), Some(decimal("3.3333")));
+    }
+
+    #[test]
+    fn a_mark_given_while_the_item_was_worth_nothing_is_no_mark_once_it_is_worth_something() {
+        assert_eq!(
+            at_worth("0", &["0/0", "0/0"], None, "0"),
+            Marking::Agreed(Decimal::ZERO)
+        );
+        assert_eq!(at_worth("5", &["0/0", "0/0"], None, "0"), Marking::New);
     }
 }

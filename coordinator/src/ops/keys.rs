@@ -52,7 +52,7 @@ pub(super) async fn preview_key(
         Ok::<_, Problem>(KeyPreview {
             paper: paper.to_string(),
             key_version: held.version.0,
-            changes,
+            changes: [changes, super::marks::scalings(&before, &after)].concat(),
             sittings,
             is_hidden,
             warnings,

@@ -1,29 +1,31 @@
 //! Manual marks: how far the marking is, scripts for markers, marks back from them. Markers see responses and items;
 //! whose a script is, and what others gave to it, leaves the centre only where a moderator must decide.
 
+mod checking;
+mod file;
+mod history;
+mod question;
 mod scripts;
 mod taking;
+mod withdrawing;
 
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    sync::Arc,
-};
+use std::{collections::BTreeSet, sync::Arc};
 
 use axum::extract::{Path, State};
-use ops_api::{MarkingRow, SetTolerance};
+use ops_api::{KeyChange, MarkingRow, SetTolerance};
 use papers::{
-    Marks,
-    manual::{Marking, is_same_person},
+    AnswerKey, Key, Marks,
+    manual::{Mark, Marking, is_same_person},
 };
-use protocol::{
-    ids::{ItemNo, SittingId},
-    merge::LatePolicy,
-};
+use protocol::ids::{ItemNo, SittingId};
 use serde::Deserialize;
-use state::{Command, MARKERS, MarkerRole, ScriptMarks};
+use state::{Command, GivenMark, MARKERS, MarkerRole, ScriptId, ScriptMarks};
 
+pub(super) use history::history;
+pub(super) use question::question;
 pub(super) use scripts::scripts;
 pub(super) use taking::take;
+pub(super) use withdrawing::withdraw;
 
 use super::{
     Api,
@@ -34,9 +36,13 @@ use super::{
 };
 use crate::{
     ops::extract::known_sitting,
+    raft::ProposeError,
     scorer,
-    scripts::{ByHand, Script, Scripts, marking},
+    scripts::{ByHand, Script, Scripts},
 };
+
+/// The command level from which all coordinators read marks and tolerances that name their worth ([`Mark`]).
+const WORTH_LEVEL: u16 = 5;
 
 /// Which responses are marked: those that count with or without late ones.
 #[derive(Debug, Clone, Copy, Deserialize)]
@@ -52,6 +58,11 @@ async fn by_hand(api: &Api, sitting: SittingId) -> Result<Scripts, Problem> {
     Ok(Scripts::new(&attempts, &api.cluster_key, &key))
 }
 
+fn item_number(item: &str) -> Result<ItemNo, Problem> {
+    item.parse()
+        .map_err(|_| Problem::bad_request(format!("`{item}` is not an item's number")))
+}
+
 fn not_by_hand(sitting: SittingId, item: ItemNo) -> Problem {
     Problem::conflict(format!(
         "item {item} of sitting {sitting} is not marked by hand; parikshactl marks status {sitting} lists those that are"
@@ -61,17 +72,20 @@ fn not_by_hand(sitting: SittingId, item: ItemNo) -> Problem {
 /// The name by which a person has marked an item already, whatever capitals and blanks it is typed with now: under two names one
 /// person would be two markers who agree.
 fn known_as(api: &Api, sitting: SittingId, item: ItemNo, marker: &str) -> String {
+    let names = marker_names(api, sitting, item);
+    let same = || names.iter().find(|name| is_same_person(name, marker));
+    let known = names.get(marker).or_else(same).cloned();
+    known.unwrap_or_else(|| marker.split_whitespace().collect::<Vec<_>>().join(" "))
+}
+
+/// The names under which marks for an item stand.
+fn marker_names(api: &Api, sitting: SittingId, item: ItemNo) -> BTreeSet<String> {
     api.centre.read(|state| {
         let given = state
             .marked_scripts(sitting, item)
             .flat_map(|(_, held)| &held.given);
         let names: BTreeSet<&str> = given.map(|given| given.marker.as_str()).collect();
-        let same = || names.iter().find(|name| is_same_person(name, marker));
-        let known = names.get(marker).or_else(same);
-        known.map_or_else(
-            || marker.split_whitespace().collect::<Vec<_>>().join(" "),
-            |name| (*name).to_owned(),
-        )
+        names.into_iter().map(str::to_owned).collect()
     })
 }
 
@@ -84,12 +98,11 @@ pub(super) async fn status(
     let sitting = known_sitting(&api, &sitting)?;
     let scripts = Arc::new(by_hand(&api, sitting).await?);
     let work = move || {
-        let items: Vec<(ItemNo, ByHand)> = scripts.items().collect();
         let row = |(item, rules)| {
             let all = scripts.of(item, policy_of(query.count_late));
             marking_row(&api, (sitting, item), rules, &all)
         };
-        items.into_iter().map(row).collect()
+        scripts.items().map(row).collect()
     };
     Ok(axum::Json(long::work(work).await?))
 }
@@ -97,13 +110,13 @@ pub(super) async fn status(
 fn marking_row(
     api: &Api,
     (sitting, item): (SittingId, ItemNo),
-    rules: ByHand,
+    rules: &ByHand,
     scripts: &[Script],
 ) -> MarkingRow {
     let mut row = MarkingRow {
         item,
         max: rules.max.to_string(),
-        tolerance: rules.tolerance.to_string(),
+        tolerance: rules.tolerance.shown(rules.max).unwrap_or_default().to_string(),
         scripts: scripts.len() as u32,
         new: 0,
         once: 0,
@@ -116,7 +129,7 @@ fn marking_row(
     for script in scripts {
         let held = |state: &state::State| {
             let held = state.script_marks(sitting, item, script.id)?;
-            Some(marking(held, rules))
+            (!held.given.is_empty()).then(|| rules.marking(held))
         };
         let standing = api.centre.read(held);
         marked += u32::from(standing.is_some());
@@ -129,9 +142,10 @@ fn marking_row(
         };
         *count += 1;
     }
-    let held = api
-        .centre
-        .read(|state| state.marked_scripts(sitting, item).count());
+    let held = api.centre.read(|state| {
+        let scripts = state.marked_scripts(sitting, item);
+        scripts.filter(|(_, held)| !held.given.is_empty()).count()
+    });
     row.outdated = (held as u32).saturating_sub(marked);
     row
 }
@@ -144,30 +158,64 @@ pub(super) async fn tolerate(
 ) -> Result<axum::Json<SetTolerance>, Problem> {
     let sitting = known_sitting(&api, &sitting)?;
     let scripts = by_hand(&api, sitting).await?;
-    if scripts.item(request.item).is_none() {
-        return Err(not_by_hand(sitting, request.item));
-    }
-    let tolerance: Marks = request
+    let item = request.item;
+    let rules = scripts.item(item).ok_or_else(|| not_by_hand(sitting, item))?;
+    let marks: Marks = request
         .tolerance
         .parse()
         .map_err(|error: qti::marks::NotMarks| Problem::bad_request(error.to_string()))?;
-    let tolerance = tolerance.to_string();
+    let out_of = rules.max;
+    let stored = api.centre.read(|state| {
+        if state.level() >= WORTH_LEVEL {
+            Ok(Mark { marks, out_of }.to_string())
+        } else if rules.first_worth(state, sitting, item) == out_of {
+            Ok(marks.to_string())
+        } else {
+            Err(ProposeError::UpgradeNotFinished(
+                "a tolerance for an item whose worth has changed",
+            ))
+        }
+    })?;
     api.propose(Command::SetTolerance {
         sitting,
-        item: request.item,
-        tolerance: tolerance.clone(),
+        item,
+        tolerance: stored.clone(),
     })
     .await?;
-    api.seen(|state| (state.tolerance(sitting, request.item)? == tolerance).then_some(()))
+    api.seen(|state| (state.tolerance(sitting, item)? == stored).then_some(()))
         .await?;
-    Ok(axum::Json(SetTolerance {
-        item: request.item,
-        tolerance,
-    }))
+    let tolerance = marks.to_string();
+    Ok(axum::Json(SetTolerance { item, tolerance }))
+}
+
+/// What the preview of a corrected key says about marks by people. Candidates see an item's worth, so this tells nothing
+/// of the key and is said while somebody may still sit.
+pub(super) fn scalings(before: &AnswerKey, after: &AnswerKey) -> Vec<KeyChange> {
+    let by_hand = after
+        .items
+        .iter()
+        .filter(|(_, item)| matches!(item.key, Key::ByHand));
+    let scalings = by_hand.filter_map(|(no, item)| {
+        let (old, new) = (before.items.get(no)?.marks, item.marks);
+        let effect = if old == Marks::ZERO {
+            "marks given out of 0 do not count, and must be given again".to_owned()
+        } else {
+            format!(
+                "the tolerance and all marks given so far are scaled: {old} of {old} becomes {new} of {new}"
+            )
+        };
+        (old != new).then(|| KeyChange {
+            what: format!("marks by people for item {no}"),
+            question: String::new(),
+            before: format!("out of {old}"),
+            after: format!("out of {new}; {effect}"),
+        })
+    });
+    scalings.collect()
 }
 
 /// Whether a script waits for this person.
-fn is_open_to(held: Option<&ScriptMarks>, marker: &str, role: MarkerRole, rules: ByHand) -> bool {
+fn is_open_to(held: Option<&ScriptMarks>, marker: &str, role: MarkerRole, rules: &ByHand) -> bool {
     match (role, held) {
         (MarkerRole::Marker, None) => true,
         (MarkerRole::Moderator, None) => false,
@@ -178,25 +226,34 @@ fn is_open_to(held: Option<&ScriptMarks>, marker: &str, role: MarkerRole, rules:
         }
         (MarkerRole::Moderator, Some(held)) => {
             let is_own = held.markers().iter().any(|given| given.marker == marker);
-            !is_own && matches!(marking(held, rules), Marking::Differs | Marking::Moderated(_))
+            !is_own && matches!(rules.marking(held), Marking::Differs | Marking::Moderated(_))
         }
     }
 }
 
-/// The scripts of the items that a file names, by item: what its lines may speak of.
-fn known_scripts(
-    scripts: &Scripts,
-    items: impl Iterator<Item = ItemNo>,
-    policies: &[LatePolicy],
-) -> BTreeMap<ItemNo, Vec<Script>> {
-    let of = |item| {
-        let mut all: Vec<Script> = policies
-            .iter()
-            .flat_map(|policy| scripts.of(item, *policy))
-            .collect();
-        all.sort_unstable();
-        all.dedup();
-        (item, all)
-    };
-    items.map(of).collect()
+/// The marks that a new mark of this person would follow, oldest first: a marker's own, or those of all moderators.
+fn predecessors<'a>(
+    given: impl IntoIterator<Item = &'a GivenMark>,
+    marker: &str,
+    role: MarkerRole,
+) -> Vec<&'a GivenMark> {
+    let is_in_line =
+        |given: &&GivenMark| given.role == role && (role == MarkerRole::Moderator || given.marker == marker);
+    given.into_iter().filter(is_in_line).collect()
+}
+
+/// How many such marks a script ever had. An exported file carries the number, which shows later whether the file is older
+/// than a mark; it tells a marker nothing about the other one.
+fn revision(
+    state: &state::State,
+    (sitting, item, script): (SittingId, ItemNo, ScriptId),
+    marker: &str,
+    role: MarkerRole,
+) -> usize {
+    let held = state.script_marks(sitting, item, script).into_iter();
+    let withdrawn = state.withdrawn_marks(sitting, item, script).iter();
+    let all = held
+        .flat_map(|held| &held.given)
+        .chain(withdrawn.map(|one| &one.given));
+    predecessors(all, marker, role).len()
 }

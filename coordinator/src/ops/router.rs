@@ -115,6 +115,14 @@ fn of_sittings() -> Router<Api> {
         .route("/api/v1/sittings/{sitting}/marks", get(marks::status))
         .route("/api/v1/sittings/{sitting}/tolerance", post(marks::tolerate))
         .route("/api/v1/sittings/{sitting}/scripts/{item}", get(marks::scripts))
+        .route(
+            "/api/v1/sittings/{sitting}/scripts/{item}/question",
+            get(marks::question),
+        )
+        .route(
+            "/api/v1/sittings/{sitting}/scripts/{item}/withdraw",
+            post(marks::withdraw),
+        )
         .route("/api/v1/marks", post(marks::take))
         .route(
             "/api/v1/sittings/{sitting}/reconciliation",

@@ -164,7 +164,7 @@ fn attributes(tag: &Tag<'_>, element: &str) -> BTreeMap<String, String> {
 }
 
 /// The plain text of content: lines for blocks, words for pictures.
-pub(crate) fn plain_of(nodes: &[Node]) -> String {
+pub fn plain_of(nodes: &[Node]) -> String {
     let mut text = String::new();
     write_plain(nodes, &mut text);
     let lines: Vec<&str> = text

@@ -3,6 +3,7 @@
 
 mod board;
 mod files;
+mod marks;
 mod property;
 mod sitting;
 mod size;

@@ -10,9 +10,9 @@ use protocol::{
     response::Response,
 };
 use serde::Deserialize;
-use state::MarkerRole;
+use state::{GivenMark, MarkerRole, bounds::NAME_BYTES_MAX};
 
-use super::{by_hand, is_open_to, known_as, not_by_hand};
+use super::{by_hand, is_open_to, item_number, known_as, not_by_hand, revision};
 use crate::{
     ops::{
         Api,
@@ -30,6 +30,8 @@ const SCRIPTS_AT_ONCE: usize = 50;
 /// The columns; those of a moderator go on with what the two markers gave.
 const HEADER: &str = "sitting,item,max,script,marks,response";
 const MODERATOR: &str = ",first,second";
+/// The last columns say for whom the file was made and how old it is.
+const ORIGIN: &str = ",marker,revision";
 
 #[derive(Debug, Deserialize)]
 pub(in crate::ops) struct ScriptsQuery {
@@ -57,12 +59,20 @@ pub(in crate::ops) async fn scripts(
     Query(mut query): Query<ScriptsQuery>,
 ) -> Result<Answer, Problem> {
     let sitting = known_sitting(&api, &sitting)?;
-    let item: ItemNo = item
-        .parse()
-        .map_err(|_| Problem::bad_request(format!("`{item}` is not an item's number")))?;
+    let item = item_number(&item)?;
     let scripts = by_hand(&api, sitting).await?;
-    let rules = scripts.item(item).ok_or_else(|| not_by_hand(sitting, item))?;
+    let rules = scripts
+        .item(item)
+        .ok_or_else(|| not_by_hand(sitting, item))?
+        .clone();
     query.marker = known_as(&api, sitting, item, &query.marker);
+    // The file would name a marker whose marks no import takes.
+    if query.marker.len() > NAME_BYTES_MAX {
+        return Err(Problem::bad_request(format!(
+            "the marker's name has {} bytes, at most {NAME_BYTES_MAX} are taken; use a shorter form of it",
+            query.marker.len()
+        )));
+    }
     let asked = Asked {
         api,
         scripts,
@@ -72,9 +82,9 @@ pub(in crate::ops) async fn scripts(
         query,
     };
     let header = if asked.query.moderate {
-        format!("{HEADER}{MODERATOR}\n")
+        format!("{HEADER}{MODERATOR}{ORIGIN}\n")
     } else {
-        format!("{HEADER}\n")
+        format!("{HEADER}{ORIGIN}\n")
     };
     let (open, asked) = long::work(move || (asked.open(), asked)).await?;
     let rows = long::split(open, SCRIPTS_AT_ONCE).map(move |some| Ok(asked.page(&some)));
@@ -92,7 +102,7 @@ impl Asked {
         scripts.retain(|script| {
             self.api.centre.read(|state| {
                 let held = state.script_marks(self.sitting, self.item, script.id);
-                is_open_to(held, &self.query.marker, self.role(), self.rules)
+                is_open_to(held, &self.query.marker, self.role(), &self.rules)
             })
         });
         scripts
@@ -110,25 +120,27 @@ impl Asked {
     }
 
     fn row(&self, script: &Script, response: &Response) -> Vec<String> {
-        let (own, two) = self.api.centre.read(|state| {
-            let held = state.script_marks(self.sitting, self.item, script.id);
-            let own = held.and_then(|held| held.by(&self.query.marker, self.role()));
-            let two = held.map(|held| held.markers().iter().map(|given| given.marks.clone()).collect());
-            (own.map(|given| given.marks.clone()), two)
+        let (marker, role) = (&self.query.marker, self.role());
+        let (held, revision) = self.api.centre.read(|state| {
+            let held = state.script_marks(self.sitting, self.item, script.id).cloned();
+            let revision = revision(state, (self.sitting, self.item, script.id), marker, role);
+            (held.unwrap_or_default(), revision)
         });
+        let scaled = |given: &GivenMark| self.rules.shown(self.rules.mark(given));
         let mut row = vec![
             self.sitting.to_string(),
             self.item.to_string(),
             self.rules.max.to_string(),
             script.id.to_string(),
-            own.unwrap_or_default(),
+            held.by(marker, role).map(scaled).unwrap_or_default(),
             shown(response),
         ];
         if self.query.moderate {
-            let mut two: Vec<String> = two.unwrap_or_default();
+            let mut two: Vec<String> = held.markers().into_iter().map(scaled).collect();
             two.resize(state::MARKERS, String::new());
             row.append(&mut two);
         }
+        row.extend([marker.clone(), revision.to_string()]);
         row
     }
 }

@@ -9,7 +9,7 @@ mod rules;
 
 use std::{collections::BTreeMap, sync::Arc};
 
-use papers::{AnswerKey, Key, ManualMarks, scoring::is_blank};
+use papers::{AnswerKey, Key, ManualMarks, Marks, manual::Mark, scoring::is_blank};
 use protocol::{
     ids::{AttemptKey, CandidateId, ItemNo, SittingId},
     merge::{LatePolicy, MergedAttempt},
@@ -34,6 +34,8 @@ pub(crate) struct Scripts {
     attempts: Arc<Awake>,
     /// What each brings at most, and how far markers may differ.
     items: BTreeMap<ItemNo, ByHand>,
+    /// What every item of the key is worth, for the marks that a review gave.
+    worths: BTreeMap<ItemNo, Marks>,
 }
 
 /// A script and whose it is: for coordinators alone.
@@ -63,6 +65,7 @@ impl Scripts {
             sitting,
             attempts: Arc::clone(attempts),
             items,
+            worths: key.items.iter().map(|(no, item)| (*no, item.marks)).collect(),
         }
     }
 
@@ -105,7 +108,9 @@ impl Scripts {
         let reviewed = state.decided_items(of).filter_map(|no| {
             let register = attempt.counting(policy).register(no)?;
             match &state.decision(of, no, register)?.decision.ruling {
-                Ruling::Marks(marks) => Some((no, marks.parse().ok()?)),
+                Ruling::Marks(stored) => {
+                    Some((no, Mark::parse(stored, |_| None)?.scored(*self.worths.get(&no)?)?))
+                }
                 Ruling::Answer(_) => None,
             }
         });

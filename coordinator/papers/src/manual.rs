@@ -50,8 +50,8 @@ pub fn is_same_person(one: &str, other: &str) -> bool {
 
 /// Where a script stands under a key by which its item is worth `max`. It has at most two markers' marks and a moderator's.
 pub fn marking(markers: &[Mark], moderator: Option<Mark>, tolerance: Mark, max: Marks) -> Marking {
-    if let Some(marks) = moderator.and_then(|mark| mark.scaled(max)) {
-        return Marking::Moderated(marks.round_dp(SCALED_PLACES));
+    if let Some(marks) = moderator.and_then(|mark| mark.scored(max)) {
+        return Marking::Moderated(marks);
     }
     let mut scaled = markers.iter().filter_map(|mark| mark.scaled(max));
     match (scaled.next(), scaled.next()) {

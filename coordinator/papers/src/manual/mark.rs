@@ -42,6 +42,11 @@ impl Mark {
         (self.marks.decimal() * max.decimal()).checked_div(self.out_of.decimal())
     }
 
+    /// The scaled mark as it enters a score.
+    pub fn scored(self, max: Marks) -> Option<Decimal> {
+        self.scaled(max).map(|marks| marks.round_dp(super::SCALED_PLACES))
+    }
+
     /// The scaled mark as people are shown it, with at most four places.
     pub fn shown(self, max: Marks) -> Option<Decimal> {
         self.scaled(max).map(rounded)

@@ -3,7 +3,7 @@
 
 use axum::extract::{Path, State};
 use ops_api::{Decide, DecisionRow, ReviewAnswer, ReviewRow};
-use papers::{AnswerKey, Marks, Verdict, answer_key::response_words};
+use papers::{AnswerKey, Marks, Verdict, answer_key::response_words, manual::Mark};
 use protocol::{
     ids::{AttemptKey, CandidateId, ItemNo, SittingId},
     merge::{LatePolicy, MergedAttempt, Register},
@@ -188,7 +188,7 @@ impl Reviewer {
                         "the key cannot judge this answer: give it marks from 0 to {max}"
                     ))
                 })?;
-                Ruling::Marks(marks.to_string())
+                Ruling::Marks(Mark { marks, out_of: max }.to_string())
             }
         };
         Ok((case, ruling))
@@ -238,7 +238,11 @@ impl Reviewer {
             decision: made.map(|made| {
                 let (index, marks) = match made.decision.ruling {
                     Ruling::Answer(index) => (index.into(), None),
-                    Ruling::Marks(marks) => (0, Some(marks)),
+                    Ruling::Marks(stored) => {
+                        let shown =
+                            Mark::parse(&stored, |_| None).and_then(|mark| mark.shown(self.max(case.item)));
+                        (0, shown.map(|marks| marks.to_string()))
+                    }
                 };
                 DecisionRow {
                     answer: case.answer_id(index),

@@ -10,7 +10,7 @@ use super::{events, responses, rows, set};
 use crate::ops::{
     Api,
     extract::{Query, known_sitting},
-    long, marks,
+    marks,
     problem::Problem,
 };
 

@@ -155,7 +155,7 @@ pub struct NewDecision {
 pub enum Ruling {
     /// Of several answers, the one at this index of the register's versions.
     Answer(u8) = 0,
-    /// These marks, as decimal text, for an answer that the key cannot judge.
+    /// These marks, written like [`crate::GivenMark::marks`], for an answer that the key cannot judge.
     Marks(String) = 1,
 }
 

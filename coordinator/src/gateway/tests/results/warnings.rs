@@ -340,5 +340,8 @@ async fn a_chosen_essay_goes_to_the_markers_and_an_answer_that_no_key_judges_get
     assert_eq!(board.ctl("result decide 2 201 1 --marks 1.5 --reason x").await, 0);
     assert_eq!(board.score(false).await.under_review, 0);
     assert_eq!(board.exports().await.totals(), ["5.5"]);
+    board.correct_key("item,marks\n1,1\n").await;
+    board.score(false).await;
+    assert_eq!(board.exports().await.totals(), ["4.75"], "1.5 of 2 is 0.75 of 1");
     board.stop().await;
 }

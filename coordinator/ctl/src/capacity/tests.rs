@@ -100,11 +100,8 @@ fn the_page_shows_what_the_command_prints() {
         let (before, rest) = expected.split_once(&begin).expect("the page shows this command");
         let (_, after) = rest.split_once("\n```\n").expect("the block ends");
         let plan = plan(need);
-        // The assumptions are the same for both: they stand once.
-        let shown = match need.candidates {
-            40_000 => text(&plan),
-            _ => text(&plan).replace(&assumptions(&plan), ""),
-        };
+        // The page leaves the long table of assumptions to the command.
+        let shown = text(&plan).replace(&assumptions(&plan), "");
         expected = format!("{before}{begin}{}\n```\n{after}", shown.trim_end());
     }
     if std::env::var_os("PARIKSHA_WRITE").is_some() {

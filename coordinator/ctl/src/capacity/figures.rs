@@ -58,7 +58,7 @@ figures! {
         "the current one, and the one before until the centre and the peer have it and its retention is over";
     // A district's node.
     CANDIDATES_PER_NODE = 12_000.0, "candidates", Measured, "candidates that one node serves",
-        "docs/developing/swarm.md: a sign-in rush and a start rush of 12,000 within 60 s at one node; more was not tried";
+        "docs/developing/measurements.md: a sign-in rush and a start rush of 12,000 within 60 s at one node; more was not tried";
     SPARE_NODES = 1.0, "nodes", Assumed, "nodes that may fail in a district",
         "no acknowledged answer is lost with any one node";
     HTTPS_ANSWERS = 46_500.0, "1/s a core", Measured, "durable answers over HTTPS",
@@ -70,7 +70,7 @@ figures! {
     CONNECTION_BYTES = 24_600.0, "B", Measured, "memory of a signed-in connection",
         "docs/developing/measurements.md: 24.0 KB for an idle one, over TLS";
     ANSWER_MEMORY_BYTES = 77.0, "B", Measured, "memory of one merged answer",
-        "docs/developing/architecture.md: 7.7 KB for an attempt of 100 answers";
+        "docs/developing/measurements.md: 7.7 KB for an attempt of 100 answers";
     NODE_BASE_MEMORY_MB = 1_024.0, "MB", Assumed, "memory of a node besides",
         "operating system, page cache, sled's caches";
     NODE_DISK_BYTES = 320.0, "B", Measured, "disk of one answer in one log",
@@ -89,7 +89,7 @@ figures! {
     ITEM_BYTES = 300.0, "B", Assumed, "sealed bytes of an item",
         "one language, compressed before it is sealed";
     FIRST_LOAD_BYTES = 38_300.0, "B", Measured, "first load of page and paper",
-        "docs/developing/page.md: 38.3 KB with heads, without TLS; 100 items in one language";
+        "docs/developing/measurements.md: 38.3 KB with heads, without TLS; 100 items in one language";
     // The centre.
     COORDINATORS = 3.0, "coordinators", Assumed, "coordinators of one cluster",
         "one may fail";

@@ -1,6 +1,6 @@
 // The last resort: every answer that was given here to an attempt as an encrypted file, which an invigilator carries to a node of the district
 // (`pariksha-node answers import`). Whoever finds it learns nothing; nobody without the attempt's key can make one. The format is
-// that of docs/developing/reliability.md, "The answers file".
+// that of docs/reference/protocol.md, "The answers file".
 import { digest } from "../attempt/digest.js";
 
 /** @typedef {import("../attempt/attempt.js").Attempt} Attempt */

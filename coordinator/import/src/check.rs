@@ -77,12 +77,20 @@ pub fn findings(drafts: &[Draft]) -> Vec<Finding> {
                 .map(|remark| Finding::warns(draft, remark.clone())),
         );
     }
-    found.sort_by_key(|finding| finding.line);
-    found.truncate(FINDINGS_MAX);
+    limit(&mut found);
     found
 }
 
-/// The same without what the reader of tables says itself.
+/// Keeps at most [`FINDINGS_MAX`], by line. Warnings are dropped first, so that no number of them hides a finding that blocks.
+pub(crate) fn limit(findings: &mut Vec<Finding>) {
+    if findings.len() > FINDINGS_MAX {
+        findings.sort_by_key(|finding| (finding.severity == Severity::Warns, finding.line));
+        findings.truncate(FINDINGS_MAX);
+    }
+    findings.sort_by_key(|finding| finding.line);
+}
+
+/// The same as [`findings`] without what the reader of tables says itself.
 pub(crate) fn of_table<'a>(drafts: impl Iterator<Item = &'a Draft> + Clone) -> Vec<Finding> {
     let mut found = same::stems(drafts.clone());
     found.extend(neighbours::sections(drafts.clone()));
@@ -93,8 +101,7 @@ pub(crate) fn of_table<'a>(drafts: impl Iterator<Item = &'a Draft> + Clone) -> V
         found.extend(languages::differences(draft, &languages));
         found.extend(languages::images(draft));
     }
-    found.sort_by_key(|finding| finding.line);
-    found.truncate(FINDINGS_MAX);
+    limit(&mut found);
     found
 }
 

@@ -227,8 +227,7 @@ impl FileReport {
             report.add(draft, no, &mut seen);
         }
         report.findings.extend(check::findings(&read.drafts));
-        report.findings.sort_by_key(|finding| finding.line);
-        report.findings.truncate(check::FINDINGS_MAX);
+        check::limit(&mut report.findings);
         report.more_refused = read.more_refused + read.refused.len().saturating_sub(REFUSALS_MAX);
         report.refused = read.refused;
         report.refused.truncate(REFUSALS_MAX);

@@ -122,3 +122,15 @@ fn the_local_systems_sample_paper_has_nothing_that_blocks() {
     assert_eq!(drafts.drafts.len(), 30);
     assert_eq!(found(&drafts.drafts), []);
 }
+
+#[test]
+fn no_number_of_warnings_hides_a_finding_that_blocks() {
+    let text = "Longest river?{=Godavari ~Tapi}\n\nHighest hill?{=Kalsubai ~Kalsubai}\n";
+    let mut drafts = gift::read(text.as_bytes(), "en").unwrap().drafts;
+    drafts[0].remarks = vec!["a remark".to_owned(); FINDINGS_MAX];
+    let found = found(&drafts);
+    assert_eq!(
+        (found.len(), found[FINDINGS_MAX - 1].0),
+        (FINDINGS_MAX, Severity::Blocks)
+    );
+}

@@ -203,3 +203,13 @@ fn a_key_for_a_qti_item_keeps_the_penalty_of_its_rules() {
     assert_eq!(penalty("item,key\n1,B\n"), "0.25");
     assert_eq!(penalty("item,key,penalty\n1,B,0\n"), "0");
 }
+
+#[test]
+fn a_letter_that_is_also_the_text_of_another_option_is_warned_of() {
+    let exam = Exam::of_table(
+        "item,answer position,stem,a,b,c\n1,A,Blood group?,O,A,B\n2,A,River?,Tapi,Mula,Bhima\n",
+    );
+    let corrected = exam.corrected("item,key\n1,B\n2,B\n");
+    corrected.assert_warns(&["also the text of another option"]);
+    assert_eq!(corrected.right(), ["A", "Mula"]);
+}

@@ -167,6 +167,15 @@ impl Question<'_> {
         Ok(())
     }
 
+    /// Blood group `B` among the options `O`, `A`, `B`; or `3` among the options 3, 4, 5 of a QTI item.
+    fn is_text_of_another_option(&self, cell: &str, key: &Key) -> bool {
+        let (Some(item), Key::Choice(chosen)) = (self.item, key.itself()) else {
+            return false;
+        };
+        let mut others = item.kind.options().iter().filter(|option| option.id != *chosen);
+        others.any(|option| option.text.values().any(|text| text.trim() == cell))
+    }
+
     /// What may be meant otherwise in the row's cell `key`, of which `key` was made.
     fn doubt(&self, row: &Cells<'_>, key: &Key) -> Option<String> {
         let cell = row.text("key");
@@ -188,6 +197,13 @@ impl Question<'_> {
         if is_text && NO_KEY.contains(&compared(cell).as_str()) {
             return Some(format!(
                 "`{}` is taken as the text that candidates must type; leave the cell empty if the key stays as it is",
+                excerpt(cell)
+            ));
+        }
+        if self.is_text_of_another_option(cell, key) {
+            return Some(format!(
+                "`{}` is taken as an option's place in the paper's file, and it is also the text of another option; check that \
+                 the place is meant",
                 excerpt(cell)
             ));
         }

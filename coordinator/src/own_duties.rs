@@ -95,9 +95,9 @@ impl OwnDuties {
     async fn insist(&self, by: &str, command: Command) {
         while let Err(error) = self.centre.propose(by, command.clone()).await {
             if let ProposeError::Rejected(why) = error {
-                return tracing::warn!(command = command.name(), %why, "the centre says no");
+                return tracing::warn!(command = command.spec().name, %why, "the centre says no");
             }
-            tracing::warn!(command = command.name(), %error, "the centre could not be asked yet");
+            tracing::warn!(command = command.spec().name, %error, "the centre could not be asked yet");
             tokio::time::sleep(EVERY).await;
         }
     }

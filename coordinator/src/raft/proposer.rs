@@ -96,16 +96,16 @@ impl Centre {
     ) -> Result<Vec<Result<Outcome, Rejection>>, ProposeError> {
         let level = self.read(State::level);
         let known = commands.into_iter().map(|command| {
-            let name = command.name();
+            let name = command.spec().name;
             command
                 .at_level(level)
                 .ok_or(ProposeError::UpgradeNotFinished(name))
         });
         let commands = known.collect::<Result<Vec<Command>, _>>()?;
-        let repeatable = commands.iter().all(is_repeatable);
+        let idempotent = commands.iter().all(|command| command.spec().is_idempotent);
         debug_assert!(
-            repeatable || commands.len() == 1,
-            "several commands are repeatable"
+            idempotent || commands.len() == 1,
+            "several commands are idempotent"
         );
         let bytes = commands.iter().map(bytes_of).fold(0, usize::saturating_add);
         if bytes > COMMAND_BYTES_MAX {
@@ -132,7 +132,7 @@ impl Centre {
             let (hint, why, taken) = match tried {
                 Try::Done(answers) => return Ok(answers),
                 Try::Stopped(why) => return Err(ProposeError::Stopped(why)),
-                Try::Uncertain(why) if !repeatable => return Err(ProposeError::Uncertain(why)),
+                Try::Uncertain(why) if !idempotent => return Err(ProposeError::Uncertain(why)),
                 Try::Uncertain(why) => (None, why, true),
                 Try::NotLeader(hint, why) => (hint, why, false),
             };
@@ -176,7 +176,7 @@ impl Centre {
                 Some(Ok(Err(ClientWriteError::ForwardToLeader(forward)))) => {
                     let leader = forward.leader_id.map(CoordinatorId);
                     let why = format!("coordinator {} does not lead", self.id());
-                    // What was answered before may be carried out twice: several commands are repeatable.
+                    // What was answered before may be carried out twice: several commands are idempotent.
                     return Try::NotLeader(leader, why);
                 }
                 Some(Ok(Err(ClientWriteError::ChangeMembershipError(error)))) => {
@@ -204,7 +204,7 @@ impl Centre {
             command: command.clone(),
         };
         match self
-            .ask_to_propose(leader, &address, &ask, is_repeatable(command), deadline)
+            .ask_to_propose(leader, &address, &ask, command.spec().is_idempotent, deadline)
             .await
         {
             Ok(Answer::Proposed(answer)) => Try::Done(vec![answer]),
@@ -239,11 +239,11 @@ impl Centre {
         leader: CoordinatorId,
         address: &str,
         ask: &Ask,
-        is_repeatable: bool,
+        is_idempotent: bool,
         deadline: Instant,
     ) -> Result<Answer, Try> {
         let mut within = deadline.saturating_duration_since(Instant::now());
-        if is_repeatable {
+        if is_idempotent {
             // A leader that died is silent; by the end of an election there is another to ask.
             within = within.min(Duration::from_millis(self.inner.settings.election_max_ms));
         }
@@ -301,59 +301,5 @@ fn bytes_of(command: &Command) -> usize {
             scores.iter().map(|score| bytes(score) + SCORE_BYTES_MAX).sum()
         }
         other => codec::encode(other).map_or(usize::MAX, |bytes| bytes.len()),
-    }
-}
-
-/// Whether carrying a command out twice changes no more than once.
-fn is_repeatable(command: &Command) -> bool {
-    match command {
-        Command::Frames { .. }
-        | Command::Release { .. }
-        | Command::RecordScores { .. }
-        | Command::RecordScoreInputs { .. }
-        | Command::DecideReview { .. }
-        | Command::CorrectNames { .. }
-        | Command::SetCoordinator { .. }
-        | Command::UseJoin { .. }
-        | Command::Admit { .. }
-        | Command::AdmitSharingPrivate { .. }
-        | Command::NoteHosts { .. }
-        | Command::ImportCandidates { .. }
-        | Command::Enrol { .. }
-        | Command::EnrolPastWithdrawn { .. }
-        | Command::MoveLater { .. }
-        | Command::SetNeeds { .. }
-        | Command::SeeIncidents { .. }
-        | Command::NoteWebRequest { .. }
-        | Command::SetWebCertificate { .. }
-        | Command::TakeBack { .. }
-        | Command::FinishUpgrade { .. }
-        | Command::RemoveNode { .. }
-        | Command::MoveNode { .. }
-        | Command::MoveSharingPrivate { .. }
-        | Command::NoteLost { .. }
-        | Command::NoteCertificates { .. }
-        | Command::NoteOpsUrl { .. }
-        | Command::SetAuthorities { .. }
-        | Command::Reopen { .. }
-        | Command::TakeBackSitting { .. }
-        | Command::SetCheck(_)
-        | Command::SetGate { .. }
-        | Command::InitCluster { .. }
-        | Command::SetEvidenceKeys(_)
-        | Command::NoteHead(_)
-        | Command::AssignMarks { .. }
-        | Command::WithdrawMarks { .. }
-        | Command::SetTolerance { .. } => true,
-        Command::AddDistrict { .. }
-        | Command::MakeJoin { .. }
-        | Command::PutBlob { .. }
-        | Command::PublishPaper { .. }
-        | Command::CorrectKey { .. }
-        | Command::CreateSitting(_)
-        | Command::PlanSitting { .. }
-        | Command::PlanPastWithdrawn { .. }
-        | Command::Decide { .. }
-        | Command::RemoveCoordinator { .. } => false,
     }
 }

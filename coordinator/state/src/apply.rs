@@ -13,7 +13,7 @@ mod world;
 use deliver::Bringer;
 
 use crate::{
-    audit::{enter, is_audited},
+    audit::enter,
     command::{Command, Stamped},
     effects::{Changes, Effects, Outcome},
     registry::InTheWay,
@@ -31,7 +31,7 @@ impl State {
         };
         self.ledger.recalled.clear();
         if let Ok(outcome) = &outcome
-            && is_audited(&stamped.command)
+            && stamped.command.spec().is_audited
         {
             let next = self.registry.count(&mut changes, |counters| {
                 counters.audit += 1;

@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     bounds::{AUDIT_MAX, NAME_BYTES_MAX},
-    command::{Command, Stamped},
+    command::Stamped,
     effects::{Changes, Outcome},
     row::Number,
     table::Table,
@@ -25,60 +25,6 @@ pub struct AuditEntry {
     pub outcome: String,
 }
 
-/// Whether a command stands in the audit.
-pub(crate) fn is_audited(command: &Command) -> bool {
-    match command {
-        Command::Frames { .. }
-        | Command::PutBlob { .. }
-        | Command::NoteHead(_)
-        | Command::SetCheck(_)
-        | Command::NoteCertificates { .. }
-        | Command::NoteOpsUrl { .. }
-        | Command::NoteWebRequest { .. }
-        | Command::NoteHosts { .. }
-        | Command::RecordScoreInputs { .. }
-        | Command::SetGate { .. } => false,
-        Command::RecordScores { last, .. } => *last,
-        Command::InitCluster { .. }
-        | Command::AddDistrict { .. }
-        | Command::MakeJoin { .. }
-        | Command::UseJoin { .. }
-        | Command::Admit { .. }
-        | Command::AdmitSharingPrivate { .. }
-        | Command::ImportCandidates { .. }
-        | Command::PublishPaper { .. }
-        | Command::CorrectKey { .. }
-        | Command::CreateSitting(_)
-        | Command::Release { .. }
-        | Command::SetCoordinator { .. }
-        | Command::RemoveCoordinator { .. }
-        | Command::SetEvidenceKeys(_)
-        | Command::AssignMarks { .. }
-        | Command::WithdrawMarks { .. }
-        | Command::SetTolerance { .. }
-        | Command::DecideReview { .. }
-        | Command::CorrectNames { .. }
-        | Command::Decide { .. }
-        | Command::PlanSitting { .. }
-        | Command::Enrol { .. }
-        | Command::MoveLater { .. }
-        | Command::SetNeeds { .. }
-        | Command::SeeIncidents { .. }
-        | Command::SetWebCertificate { .. }
-        | Command::TakeBack { .. }
-        | Command::FinishUpgrade { .. }
-        | Command::RemoveNode { .. }
-        | Command::MoveNode { .. }
-        | Command::MoveSharingPrivate { .. }
-        | Command::NoteLost { .. }
-        | Command::SetAuthorities { .. }
-        | Command::Reopen { .. }
-        | Command::TakeBackSitting { .. }
-        | Command::PlanPastWithdrawn { .. }
-        | Command::EnrolPastWithdrawn { .. } => true,
-    }
-}
-
 /// Writes an entry under the next number.
 pub(crate) fn enter(
     audit: &mut Table<Number, AuditEntry>,
@@ -90,7 +36,7 @@ pub(crate) fn enter(
     let entry = AuditEntry {
         at: stamped.at,
         by: stamped.by.chars().take(NAME_BYTES_MAX).collect(),
-        what: stamped.command.name().into(),
+        what: stamped.command.spec().name.into(),
         outcome: format!("{outcome:?}").chars().take(400).collect(),
     };
     audit.put(changes, Number(next), entry);

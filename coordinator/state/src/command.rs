@@ -1,8 +1,9 @@
 //! Everything that may change the centre's state. A command goes through Raft and is applied by every coordinator, so it
 //! carries all that is needed to decide: time, secrets, hashes. The numbers of the variants and the
-//! order of their fields are the stored format: a new variant takes the next number.
+//! order of their fields are the stored format: a new variant takes the next number, and a row in [`spec`].
 
 mod content;
+mod spec;
 
 use std::{fmt, sync::Arc};
 
@@ -31,6 +32,7 @@ pub use self::content::{
     CorrectedName, EvidenceKeys, NewDecision, NewMark, NewNewcomer, NewSitting, Ruling, ScoreInputs,
     ScoreRecord, ScoreRow,
 };
+pub use self::spec::CommandSpec;
 use crate::{
     act::Act,
     script::{MarkerRole, ScriptId},
@@ -438,62 +440,9 @@ pub enum Command {
     } = 47,
 }
 
-impl Command {
-    /// Its name, for logs and the audit.
-    pub fn name(&self) -> &'static str {
-        match self {
-            Self::InitCluster { .. } => "init cluster",
-            Self::AddDistrict { .. } => "add district",
-            Self::MakeJoin { .. } => "make join token",
-            Self::UseJoin { .. } | Self::Admit { .. } | Self::AdmitSharingPrivate { .. } => "use join token",
-            Self::ImportCandidates { .. } => "import candidates",
-            Self::PutBlob { .. } => "put blob",
-            Self::PublishPaper { .. } => "publish paper",
-            Self::CorrectKey { .. } => "correct answer key",
-            Self::CreateSitting(_) => "create sitting",
-            Self::Release { .. } => "release paper",
-            Self::Frames { .. } => "frames",
-            Self::RecordScores { .. } => "record scores",
-            Self::RecordScoreInputs { .. } => "record inputs of scores",
-            Self::DecideReview { .. } => "decide answer under review",
-            Self::CorrectNames { .. } => "correct names in results",
-            Self::SetCoordinator { .. } => "set coordinator",
-            Self::RemoveCoordinator { .. } => "remove coordinator",
-            Self::SetEvidenceKeys(_) => "set evidence keys",
-            Self::NoteHead(_) => "note head",
-            Self::AssignMarks { .. } => "assign marks",
-            Self::WithdrawMarks { .. } => "withdraw marks",
-            Self::SetTolerance { .. } => "set tolerance",
-            Self::Decide { act, .. } => act.name(),
-            Self::SetCheck(_) => "set check value",
-            Self::SetGate { .. } => "set gate",
-            Self::PlanSitting { .. } => "plan sitting",
-            Self::Enrol { .. } => "enrol candidates",
-            Self::NoteHosts { .. } => "note host names",
-            Self::MoveLater { .. } => "move candidates later",
-            Self::PlanPastWithdrawn { .. } => "plan sitting past withdrawn papers",
-            Self::TakeBack { .. } => "take node back",
-            Self::FinishUpgrade { .. } => "finish upgrade",
-            Self::RemoveNode { .. } => "remove node",
-            Self::MoveNode { .. } | Self::MoveSharingPrivate { .. } => "move node",
-            Self::NoteLost { .. } => "note lost sittings",
-            Self::TakeBackSitting { .. } => "take sitting back",
-            Self::NoteOpsUrl { .. } => "note ops address",
-            Self::SeeIncidents { .. } => "see incidents",
-            Self::NoteWebRequest { .. } => "note web request",
-            Self::SetWebCertificate { .. } => "set web certificate",
-            Self::SetNeeds { .. } => "set needs of candidates",
-            Self::NoteCertificates { .. } => "note certificates",
-            Self::SetAuthorities { .. } => "set certificate authorities",
-            Self::Reopen { .. } => "open exam again",
-            Self::EnrolPastWithdrawn { .. } => "enrol candidates past withdrawn papers",
-        }
-    }
-}
-
 /// Only the name: commands carry keys and answers, which never stand in a log file.
 impl fmt::Debug for Command {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "Command({})", self.name())
+        write!(f, "Command({})", self.spec().name)
     }
 }

@@ -2,7 +2,7 @@
 //! back to an earlier program either. So new commands wait until a person has finished the upgrade (`parikshactl upgrade finish`);
 //! until then what is asked is said in the earlier program's words, where it has some.
 
-use crate::{command::Command, registry::PrivateAddresses, state::State};
+use crate::{command::Command, state::State};
 
 /// The level of this program. 0 is that of 18 December 2026.
 pub const LEVEL: u16 = 5;
@@ -22,65 +22,15 @@ impl State {
 impl Command {
     /// The command as coordinators of this level know it. `None` where they have no words for it.
     pub fn at_level(self, level: u16) -> Option<Self> {
-        if let Self::RecordScoreInputs { .. }
-        | Self::DecideReview { .. }
-        | Self::CorrectNames { .. }
-        | Self::WithdrawMarks { .. } = self
-        {
-            return (level >= 5).then_some(self);
-        }
-        if level < 4 && PrivateAddresses::of(&self) == PrivateAddresses::Shared {
-            return self.with_exclusive_addresses().at_level(level);
-        }
-        if let Self::NoteWebRequest { .. } | Self::SetWebCertificate { .. } = self {
-            return (level > 2).then_some(self);
-        }
-        if let Self::NoteCertificates { .. }
-        | Self::NoteOpsUrl { .. }
-        | Self::SetNeeds { .. }
-        | Self::SeeIncidents { .. }
-        | Self::SetAuthorities { .. }
-        | Self::Reopen { .. } = self
-        {
-            return (level > 1).then_some(self);
-        }
-        if level > 0 {
+        if self.spec().level <= level {
             return Some(self);
         }
-        match self {
-            Self::Admit {
-                newcomer,
-                secret_hash,
-                link_address,
-                public_url,
-                signing_key,
-                at,
-                https_names: _,
-            } => Some(Self::UseJoin {
-                newcomer,
-                secret_hash,
-                link_address,
-                public_url,
-                signing_key,
-                at,
-            }),
-            Self::PlanPastWithdrawn { sitting, versions } => Some(Self::PlanSitting { sitting, versions }),
-            Self::EnrolPastWithdrawn { candidates } => Some(Self::Enrol { candidates }),
-            Self::NoteHosts { .. }
-            | Self::MoveLater { .. }
-            | Self::TakeBack { .. }
-            | Self::RemoveNode { .. }
-            | Self::MoveNode { .. }
-            | Self::NoteLost { .. }
-            | Self::TakeBackSitting { .. } => None,
-            // Whoever proposes this has asked all of them.
-            known => Some(known),
-        }
+        self.predecessor()?.at_level(level)
     }
 
-    /// A join or a move under the rule before level 4.
-    fn with_exclusive_addresses(self) -> Self {
-        match self {
+    /// The command of a lower level that does nearly the same, under an earlier rule.
+    fn predecessor(self) -> Option<Self> {
+        Some(match self {
             Self::AdmitSharingPrivate {
                 newcomer,
                 secret_hash,
@@ -98,6 +48,22 @@ impl Command {
                 at,
                 https_names,
             },
+            Self::Admit {
+                newcomer,
+                secret_hash,
+                link_address,
+                public_url,
+                signing_key,
+                at,
+                https_names: _,
+            } => Self::UseJoin {
+                newcomer,
+                secret_hash,
+                link_address,
+                public_url,
+                signing_key,
+                at,
+            },
             Self::MoveSharingPrivate {
                 node,
                 link_address,
@@ -109,8 +75,11 @@ impl Command {
                 public_url,
                 https_names,
             },
-            other => other,
-        }
+            Self::PlanPastWithdrawn { sitting, versions } => Self::PlanSitting { sitting, versions },
+            Self::EnrolPastWithdrawn { candidates } => Self::Enrol { candidates },
+            // Without a predecessor it waits for the upgrade, which is safe for any new command.
+            _ => return None,
+        })
     }
 }
 

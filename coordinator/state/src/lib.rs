@@ -52,8 +52,8 @@ pub use act::{Act, Decision};
 pub use alarm::{Alarm, AlarmKind};
 pub use audit::AuditEntry;
 pub use command::{
-    Command, CorrectedName, EvidenceKeys, NewDecision, NewMark, NewNewcomer, NewSitting, Ruling, ScoreInputs,
-    ScoreRecord, ScoreRow, Stamped,
+    Command, CommandSpec, CorrectedName, EvidenceKeys, NewDecision, NewMark, NewNewcomer, NewSitting, Ruling,
+    ScoreInputs, ScoreRecord, ScoreRow, Stamped,
 };
 pub use decisions::{ReviewDecision, subject};
 pub use effects::{Delivery, Effects, Outcome, Row};

@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 use protocol::{
-    codec::kept::check_variants,
+    codec::kept::{bytes, check_variants},
     feed::{CoordinatorEntry, KeyCheck, NodeEntry, Reopening},
     hash::Hash,
     ids::{AttemptKey, CandidateId, CoordinatorId, GrantId, NodeId, SittingId},
@@ -444,4 +444,22 @@ fn sharing_private_addresses() -> Vec<Kept> {
             },
         ),
     ]
+}
+
+/// Commands are numbered in the order in which they came, so a new one with an old level shows here.
+#[test]
+fn each_command_has_the_level_of_the_version_that_brought_it() {
+    for (text, command) in commands() {
+        let level = match bytes(text)[0] {
+            ..SINCE | 29 => 0,
+            SINCE..=33 => 1,
+            34..=39 => 2,
+            40..=41 => 3,
+            42..=43 => 4,
+            44..=47 => 5,
+            _ => panic!("say here which level {command:?} has; a released level takes no more commands"),
+        };
+        assert_eq!(command.spec().level, level, "{command:?}");
+        assert!(level <= crate::LEVEL);
+    }
 }

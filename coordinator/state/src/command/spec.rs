@@ -1,0 +1,91 @@
+//! What holds for each command, declared once: its name, its level, whether it may be retried, and whether it is audited. The match has no
+//! wildcard, so a new command does not compile until all four are said.
+
+use super::Command;
+
+/// The properties of one command.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct CommandSpec {
+    /// For logs and the audit log.
+    pub name: &'static str,
+    /// The cluster level from which on every coordinator knows it: see [`crate::LEVEL`].
+    pub level: u16,
+    /// Whether applying it twice changes no more than applying it once. Only then it is retried when its outcome is unknown.
+    pub is_idempotent: bool,
+    /// Whether it gets an entry in the audit log. Frames, blobs and what machines report of themselves have records of their own.
+    pub is_audited: bool,
+}
+
+#[derive(PartialEq, Eq)]
+enum Retry {
+    Idempotent,
+    AtMostOnce,
+}
+
+#[derive(PartialEq, Eq)]
+enum Audit {
+    Audited,
+    Unaudited,
+}
+
+impl Command {
+    /// Its name, level, idempotence and audit.
+    #[rustfmt::skip]
+    pub fn spec(&self) -> CommandSpec {
+        use {Audit::{Audited, Unaudited}, Retry::{AtMostOnce, Idempotent}};
+        let (name, level, retry, audit) = match self {
+            Self::InitCluster { .. } => ("init cluster", 0, Idempotent, Audited),
+            Self::AddDistrict { .. } => ("add district", 0, AtMostOnce, Audited),
+            Self::MakeJoin { .. } => ("make join token", 0, AtMostOnce, Audited),
+            Self::UseJoin { .. } => ("use join token", 0, Idempotent, Audited),
+            Self::ImportCandidates { .. } => ("import candidates", 0, Idempotent, Audited),
+            Self::PutBlob { .. } => ("put blob", 0, AtMostOnce, Unaudited),
+            Self::PublishPaper { .. } => ("publish paper", 0, AtMostOnce, Audited),
+            Self::CorrectKey { .. } => ("correct answer key", 0, AtMostOnce, Audited),
+            Self::CreateSitting(_) => ("create sitting", 0, AtMostOnce, Audited),
+            Self::Release { .. } => ("release paper", 0, Idempotent, Audited),
+            Self::Frames { .. } => ("frames", 0, Idempotent, Unaudited),
+            // A scoring stands in the audit log once.
+            Self::RecordScores { last: true, .. } => ("record scores", 0, Idempotent, Audited),
+            Self::RecordScores { .. } => ("record scores", 0, Idempotent, Unaudited),
+            Self::SetCoordinator { .. } => ("set coordinator", 0, Idempotent, Audited),
+            Self::RemoveCoordinator { .. } => ("remove coordinator", 0, AtMostOnce, Audited),
+            Self::SetEvidenceKeys(_) => ("set evidence keys", 0, Idempotent, Audited),
+            Self::NoteHead(_) => ("note head", 0, Idempotent, Unaudited),
+            Self::AssignMarks { .. } => ("assign marks", 0, Idempotent, Audited),
+            Self::SetTolerance { .. } => ("set tolerance", 0, Idempotent, Audited),
+            Self::Decide { act, .. } => (act.name(), 0, AtMostOnce, Audited),
+            Self::SetCheck(_) => ("set check value", 0, Idempotent, Unaudited),
+            Self::SetGate { .. } => ("set gate", 0, Idempotent, Unaudited),
+            Self::PlanSitting { .. } => ("plan sitting", 0, AtMostOnce, Audited),
+            Self::Enrol { .. } => ("enrol candidates", 0, Idempotent, Audited),
+            Self::Admit { .. } => ("use join token", 1, Idempotent, Audited),
+            Self::NoteHosts { .. } => ("note host names", 1, Idempotent, Unaudited),
+            Self::MoveLater { .. } => ("move candidates later", 1, Idempotent, Audited),
+            Self::PlanPastWithdrawn { .. } => ("plan sitting past withdrawn papers", 1, AtMostOnce, Audited),
+            Self::EnrolPastWithdrawn { .. } => ("enrol candidates past withdrawn papers", 1, Idempotent, Audited),
+            Self::TakeBack { .. } => ("take node back", 1, Idempotent, Audited),
+            // Whoever proposes it has asked every coordinator whether it knows the command.
+            Self::FinishUpgrade { .. } => ("finish upgrade", 0, Idempotent, Audited),
+            Self::RemoveNode { .. } => ("remove node", 1, Idempotent, Audited),
+            Self::MoveNode { .. } => ("move node", 1, Idempotent, Audited),
+            Self::NoteLost { .. } => ("note lost sittings", 1, Idempotent, Audited),
+            Self::TakeBackSitting { .. } => ("take sitting back", 1, Idempotent, Audited),
+            Self::NoteCertificates { .. } => ("note certificates", 2, Idempotent, Unaudited),
+            Self::SetAuthorities { .. } => ("set certificate authorities", 2, Idempotent, Audited),
+            Self::Reopen { .. } => ("open exam again", 2, Idempotent, Audited),
+            Self::NoteOpsUrl { .. } => ("note ops address", 2, Idempotent, Unaudited),
+            Self::SetNeeds { .. } => ("set needs of candidates", 2, Idempotent, Audited),
+            Self::SeeIncidents { .. } => ("see incidents", 2, Idempotent, Audited),
+            Self::NoteWebRequest { .. } => ("note web request", 3, Idempotent, Unaudited),
+            Self::SetWebCertificate { .. } => ("set web certificate", 3, Idempotent, Audited),
+            Self::AdmitSharingPrivate { .. } => ("use join token", 4, Idempotent, Audited),
+            Self::MoveSharingPrivate { .. } => ("move node", 4, Idempotent, Audited),
+            Self::RecordScoreInputs { .. } => ("record inputs of scores", 5, Idempotent, Unaudited),
+            Self::DecideReview { .. } => ("decide answer under review", 5, Idempotent, Audited),
+            Self::CorrectNames { .. } => ("correct names in results", 5, Idempotent, Audited),
+            Self::WithdrawMarks { .. } => ("withdraw marks", 5, Idempotent, Audited),
+        };
+        CommandSpec { name, level, is_idempotent: retry == Idempotent, is_audited: audit == Audited }
+    }
+}

@@ -44,14 +44,15 @@ pub(super) async fn reconcile(
     };
     let report = attempts.read(|state, _| {
         let mut report = state.reconcile_with(sitting, &heads)?;
-        if let Some(why) = ScoreWarning::why_outdated(&warnings) {
-            report.mark_outdated(&why);
+        let is_outdated = warnings.iter().any(|warning| warning.outdated);
+        if is_outdated {
+            report.mark_outdated();
         }
         let districts = report.districts.iter();
         let districts = districts.map(|district| reconciled(state, district, &sessions, now));
         Some(Reconciliation {
             sitting,
-            balances: report.balances(),
+            balances: report.balances() && !is_outdated,
             districts: districts.collect(),
             policy: standing.map(|set| query::policy_name(set.policy).to_owned()),
             warnings,

@@ -83,11 +83,10 @@ impl Reconciliation {
         self.districts.iter().all(DistrictReconciliation::balances)
     }
 
-    /// Adds the difference that the scores are out of date, once: to the first district that has scores, or else the first of all.
-    pub fn mark_outdated(&mut self, why: &str) {
-        let first = self.districts.iter().position(|district| district.scored > 0);
-        if let Some(district) = self.districts.get_mut(first.unwrap_or_default()) {
-            district.differs(None, format!("the scores of the sitting are out of date: {why}"));
+    /// Adds the difference that the scores are out of date to each district in which somebody sat: one changed mark moves ranks in all.
+    pub fn mark_outdated(&mut self) {
+        for district in self.districts.iter_mut().filter(|district| district.started > 0) {
+            district.differs(None, "the scores of the sitting are out of date");
         }
     }
 }

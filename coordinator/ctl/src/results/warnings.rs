@@ -60,7 +60,7 @@ fn lines(sitting: SittingId, policy: &str, warnings: &[ScoreWarning]) -> Vec<Str
         let advice = match warning.kind {
             WarningKind::Rules => format!(". To take the new marks: {score}"),
             WarningKind::Open | WarningKind::Unheard => {
-                format!(". Publish nothing until it balances: parikshactl result reconcile {sitting}")
+                format!(". Before you publish, see: parikshactl result reconcile {sitting}")
             }
             WarningKind::Review => {
                 format!(". See: parikshactl marks status {sitting}, parikshactl result review {sitting}")

@@ -3,18 +3,24 @@
 //!
 //! What stays: paragraphs, line ends, emphasis, sub- and superscript, lists, tables, code, quotes, headings, images, and
 //! the direction and language of a text. What goes: scripts, styles, frames, forms, links (their text stays), classes,
-//! ids, event handlers, and every address that is not a plain file name within the import.
+//! ids, event handlers, and every address that is not a plain file name within the import. Before styles, classes and
+//! fonts go, [`qti::markup`] rewrites what they mean; what it cannot rewrite is named, and the question is refused.
 
 mod flat;
 mod nodes;
 mod tags;
+mod tree;
+mod unseen;
 mod written;
 
 use std::{borrow::Cow, collections::HashSet, sync::LazyLock};
 
 use ammonia::{Builder, UrlRelative};
 use protocol::paper::Node;
-use qti::html::ELEMENTS;
+use qti::{
+    html::{ELEMENTS, synonym},
+    markup::{Loss, Stylesheet, restyle},
+};
 
 pub(crate) use nodes::of_plain;
 pub use nodes::plain_of;
@@ -22,9 +28,9 @@ pub use nodes::plain_of;
 use self::tags::{Tag, tags};
 
 /// Elements whose loss takes nothing from what a candidate reads.
-const HARMLESS: [&str; 18] = [
-    "html", "head", "body", "meta", "link", "title", "style", "script", "font", "center", "a", "colgroup",
-    "col", "section", "article", "main", "tt", "nobr",
+const HARMLESS: [&str; 13] = [
+    "html", "head", "body", "meta", "link", "title", "style", "script", "font", "a", "colgroup", "col",
+    "nobr",
 ];
 
 /// Tags of one passage; real ones have dozens.
@@ -46,6 +52,7 @@ const MOODLE_FILE: &str = "@@PLUGINFILE@@/";
 pub struct Fragment {
     html: String,
     dropped: Vec<String>,
+    loss: Option<Box<Loss>>,
 }
 
 /// An image that a fragment shows.
@@ -66,8 +73,38 @@ fn is_shown(name: &str) -> bool {
 pub fn fragment(written: &str) -> Option<Fragment> {
     let written = written::meant(written);
     let dropped = dropped_in(&written)?;
-    let html = SANITISER.clean(&written).to_string();
-    Some(Fragment { html, dropped })
+    let restyled = match unseen::check(&written) {
+        Ok(()) if is_unstyled(&written) => Ok(Cow::Borrowed(written.as_str())),
+        Ok(()) => without_styles(&written)?.map(Cow::Owned),
+        Err(loss) => Err(loss),
+    };
+    // A text with a loss is never delivered; it is kept whole, so that messages can quote it.
+    let html = SANITISER
+        .clean(restyled.as_deref().unwrap_or(&written))
+        .to_string();
+    let loss = restyled.err().map(Box::new);
+    Some(Fragment { html, dropped, loss })
+}
+
+/// Whether there is nothing to rewrite, as in most texts. Rewriting takes longer than all the rest.
+fn is_unstyled(html: &str) -> bool {
+    tags(html).all(|tag| is_shown(tag.name) && matches!(tag.attributes.trim(), "" | "/"))
+}
+
+/// HTML that says the same without styles, classes and fonts; `None` where it is too deep.
+fn without_styles(html: &str) -> Option<Result<String, Loss>> {
+    let mut body = tree::parse(html)?;
+    if let Err(lost) = restyle(&mut body, &Stylesheet::parse(&unseen::css(html))) {
+        return Some(Err(lost.loss));
+    }
+    let mut rewritten = String::new();
+    tree::write(&body, &mut rewritten);
+    Some(Ok(rewritten))
+}
+
+/// The same for Moodle's own format, in which the end of a line is shown.
+pub(crate) fn fragment_with_lines(written: &str) -> Option<Fragment> {
+    fragment(&written::with_breaks(&written::meant(written)))
 }
 
 impl Fragment {
@@ -81,6 +118,11 @@ impl Fragment {
         &self.dropped
     }
 
+    /// A style, font, class or object that was taken out and may have meant something to a reader.
+    pub fn loss(&self) -> Option<&Loss> {
+        self.loss.as_deref()
+    }
+
     /// What there is to read in it.
     pub fn text(&self) -> String {
         flat::text(&self.html)
@@ -91,9 +133,9 @@ impl Fragment {
         flat::text_with_powers(&self.html)
     }
 
-    /// Whether it shows nothing.
+    /// Whether its author saw nothing in it.
     pub fn is_empty(&self) -> bool {
-        self.images().is_empty() && self.text().trim().is_empty()
+        self.loss.is_none() && self.images().is_empty() && self.text().trim().is_empty()
     }
 
     /// The images that it shows.
@@ -138,8 +180,9 @@ fn dropped_in(written: &str) -> Option<Vec<String>> {
         if number >= TAGS_MAX || depth > DEPTH_MAX {
             return None;
         }
-        // Word processors leave elements of their own name spaces, with a colon.
-        let is_known = is_shown(&name) || HARMLESS.contains(&name.as_str()) || name.contains(':');
+        let is_known = is_shown(synonym(&name).unwrap_or(&name))
+            || HARMLESS.contains(&name.as_str())
+            || unseen::is_around_text(&name);
         if !is_known && !dropped.contains(&name) {
             dropped.push(name);
         }
@@ -181,5 +224,7 @@ fn file_name(address: &str) -> Option<&str> {
     is_plain.then_some(name)
 }
 
+#[cfg(test)]
+mod pasted_tests;
 #[cfg(test)]
 mod tests;

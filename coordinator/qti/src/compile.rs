@@ -1,6 +1,7 @@
 //! From XML to a [`Program`]: one pass over the declarations, one over the rules. Every fault is kept with its line; a
 //! program is made only if there is none, so nothing that was not understood is ever scored.
 
+mod attributes;
 mod declarations;
 mod expressions;
 mod references;
@@ -62,6 +63,10 @@ pub(super) fn compile_normalised(normalised: &Normalised) -> Result<Program, Fau
         compiler.references(root);
     }
     let program = compiler.program(root);
+    // The attributes of an element that is refused itself need no message.
+    if compiler.faults.is_empty() {
+        compiler.check_attributes(root);
+    }
     if compiler.faults.is_empty() {
         Ok(Program {
             variables: compiler.variables,

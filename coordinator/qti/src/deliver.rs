@@ -21,6 +21,7 @@ mod reason;
 mod room;
 mod rules;
 mod shape;
+mod styles;
 #[cfg(test)]
 mod tests;
 mod walk;
@@ -45,8 +46,10 @@ use walk::{Met, Walk};
 
 use self::answered::Answered;
 use super::{
+    body::interactions,
     compile::compile_normalised,
     evaluate::evaluate,
+    examine::keys::without_choice,
     fault::Faults,
     names::Normalised,
     program::{Program, Remark, Role},
@@ -94,7 +97,7 @@ pub(crate) fn item(normalised: &Normalised, wanted: Wanted<'_>) -> Result<Delive
     let mut walk = Walk::new(wanted.source, &program, wanted.language, seed);
     walk.templates = values_of_templates(&program, root)?;
     let body = match root.first("itemBody") {
-        Some(body) => walk.content(body, Place::TOP),
+        Some(body) => walk.styled_content(root, body, Place::TOP),
         None => Vec::new(),
     };
     let has_rules = !(program.response_rules.is_empty() && program.outcome_rules.is_empty());
@@ -184,12 +187,18 @@ fn values_of_templates(program: &Program, root: &Element) -> Result<BTreeMap<Str
 
 fn remark_on_item(walk: &mut Walk<'_>, root: &Element) {
     if root.first("stylesheet").is_some() {
-        walk.remark(root.line, "its stylesheet is not used: papers look alike");
+        walk.remark(
+            root.line,
+            "the colours and layout of its stylesheet are not used: papers look alike",
+        );
     }
     if root.first("companionMaterialsInfo").is_some() {
         walk.remark(root.line, "it names materials beside it (a calculator, a ruler): give them to the candidates, or remove that");
     }
     let program = walk.program;
+    for remark in without_choice(root, program, &interactions(root, &mut Faults::default())) {
+        walk.remark(remark.line, remark.text);
+    }
     for (id, variable) in program.variables.iter().enumerate() {
         let id = super::program::VariableId(u16::try_from(id).unwrap_or(u16::MAX));
         let is_filled = walk.parts.iter().any(|(_, answered, _)| {
@@ -239,13 +248,18 @@ impl Content {
     }
 }
 
-/// The content of elements in which nothing is answered: rubrics, shared stimuli.
-pub(crate) fn content(elements: &[&Element], wanted: Wanted<'_>) -> Result<Content, Faults> {
+/// The content of elements in which nothing is answered: rubrics, shared stimuli. A rubric names its own stylesheets; those of a
+/// stimulus stand in its `root`.
+pub(crate) fn content(
+    elements: &[&Element],
+    root: Option<&Element>,
+    wanted: Wanted<'_>,
+) -> Result<Content, Faults> {
     let nothing = Program::default();
     let mut walk = Walk::new(wanted.source, &nothing, wanted.language, String::new());
     let mut nodes = Vec::new();
     for element in elements {
-        nodes.extend(walk.content(element, Place::TOP.inside()));
+        nodes.extend(walk.styled_content(root.unwrap_or(element), element, Place::TOP.inside()));
     }
     if !walk.faults.is_empty() {
         return Err(walk.faults);

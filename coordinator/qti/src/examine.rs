@@ -1,6 +1,6 @@
 //! Says of any file of QTI what it is and whether it can be taken: for `parikshactl paper check`.
 
-mod keys;
+pub(crate) mod keys;
 
 use serde::{Deserialize, Serialize};
 

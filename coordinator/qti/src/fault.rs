@@ -82,6 +82,14 @@ pub(crate) enum Problem {
     OnlyInTests(String),
     #[error("`{0}` has a meaning in items only; a test cannot use it")]
     OnlyInItems(String),
+    #[error(
+        "`{element}` has the attribute `{attribute}`, which QTI does not know, so that the score would be another than its author saw; remove it, or write the rule with QTI's own expressions"
+    )]
+    UnknownAttribute { element: String, attribute: String },
+    #[error(
+        "the first entry of an `interpolationTable` that is reached counts, so that greater ones after it never do; write the greatest first"
+    )]
+    RisingTable,
     #[error("`{element}` lacks the attribute `{attribute}`; add it")]
     MissingAttribute {
         element: String,

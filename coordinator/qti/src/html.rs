@@ -75,6 +75,62 @@ pub const MATH_ELEMENTS: [&str; 27] = [
     "mtd",
 ];
 
+/// Attributes of MathML that are kept.
+pub(crate) const MATH_ATTRIBUTES: [&str; 27] = [
+    "display",
+    "displaystyle",
+    "scriptlevel",
+    "mathvariant",
+    "stretchy",
+    "symmetric",
+    "fence",
+    "separator",
+    "form",
+    "accent",
+    "accentunder",
+    "lspace",
+    "rspace",
+    "minsize",
+    "maxsize",
+    "linethickness",
+    "columnalign",
+    "rowalign",
+    "columnspan",
+    "rowspan",
+    "width",
+    "height",
+    "depth",
+    "voffset",
+    "notation",
+    "dir",
+    "lang",
+];
+
+/// Elements that a text keeps under the name of another, which looks the same.
+pub const SYNONYMS: [(&str, &[&str]); 5] = [
+    ("i", &["cite", "dfn", "var"]),
+    ("code", &["kbd", "samp", "tt"]),
+    ("u", &["ins"]),
+    ("s", &["del", "strike"]),
+    (
+        "div",
+        &[
+            "address",
+            "article",
+            "aside",
+            "center",
+            "figure",
+            "figcaption",
+            "footer",
+            "header",
+            "hgroup",
+            "main",
+            "nav",
+            "section",
+        ],
+    ),
+];
+
 /// Elements that stand on lines of their own.
 const BLOCKS: [&str; 24] = [
     "p",
@@ -105,6 +161,12 @@ const BLOCKS: [&str; 24] = [
 
 /// Columns or rows that a cell may span.
 const SPAN_MAX: u16 = 100;
+
+/// The name under which an element is kept, where that is not its own.
+pub fn synonym(name: &str) -> Option<&'static str> {
+    let found = SYNONYMS.iter().find(|(_, others)| others.contains(&name));
+    found.map(|(kept, _)| *kept)
+}
 
 /// Whether an element stands on lines of its own.
 pub fn is_block(name: &str) -> bool {

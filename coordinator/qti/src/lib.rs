@@ -8,7 +8,7 @@
 //! Programs hold correct responses: they stay at the coordinators.
 //!
 //! What every importer of questions needs lies here too, below all others: [`archive`], [`mod@xml`], the elements that a text may
-//! have ([`html`]), [`picture`]s, [`marks`], [`number`]s, and when two typed texts are the same ([`typed`]).
+//! have ([`html`]) and what its styles mean ([`markup`]), [`picture`]s, [`marks`], [`number`]s, and when two typed texts are the same ([`typed`]).
 
 pub mod archive;
 #[macro_use]
@@ -27,6 +27,7 @@ pub mod html;
 mod literal;
 mod mapping;
 pub mod marks;
+pub mod markup;
 mod names;
 pub mod number;
 mod operators;

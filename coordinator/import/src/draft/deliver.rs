@@ -16,7 +16,7 @@ use protocol::{
 use rust_decimal::Decimal;
 
 pub(crate) use content::{Seen, file_named};
-use qti::picture::NotAPicture;
+use qti::{markup::Loss, picture::NotAPicture};
 
 use self::{content::Writer, keys::Rule};
 use super::{Draft, Fraction, Interaction, Passage, Passages, option_name};
@@ -43,6 +43,14 @@ pub enum Undeliverable {
         part: String,
         /// Which element.
         element: String,
+    },
+    /// A style, a font or an object that is not shown.
+    #[error("{part}: {loss}")]
+    Lost {
+        /// The text that has it: the question, or an option.
+        part: String,
+        /// What candidates would miss.
+        loss: Loss,
     },
     /// Elements within elements.
     #[error("{part}: its elements stand more than {max} deep within each other; simplify it")]

@@ -148,10 +148,7 @@ fn shown(markup: Markup, written: &str) -> Result<Shown, PassageFault> {
             Shown::Plain(words.join(" "))
         }
         Markup::Html => Shown::Html(sanitise::fragment(written).ok_or(PassageFault::TooNested)?),
-        Markup::Moodle => {
-            let lines = written.replace('\n', "<br>");
-            Shown::Html(sanitise::fragment(&lines).ok_or(PassageFault::TooNested)?)
-        }
+        Markup::Moodle => Shown::Html(sanitise::fragment_with_lines(written).ok_or(PassageFault::TooNested)?),
     };
     Ok(shown)
 }

@@ -70,15 +70,18 @@ fn tag_at(rest: &str, start: usize) -> Option<Tag<'_>> {
     })
 }
 
-/// How far the attributes go: to the first `>` outside quotes.
+/// How far the attributes go: to the first `>` outside a quoted value.
 fn attributes_length(text: &str) -> usize {
-    let mut quote = None;
+    let (mut quote, mut follows_equals) = (None, false);
     for (place, byte) in text.bytes().enumerate() {
         match (quote, byte) {
             (None, b'>') => return place,
-            (None, b'"' | b'\'') => quote = Some(byte),
+            (None, b'"' | b'\'') if follows_equals => quote = Some(byte),
             (Some(open), _) if open == byte => quote = None,
             (None | Some(_), _) => {}
+        }
+        if !byte.is_ascii_whitespace() {
+            follows_equals = byte == b'=';
         }
     }
     text.len()

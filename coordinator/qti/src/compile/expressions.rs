@@ -4,7 +4,7 @@
 use super::{
     Compiler,
     declarations::{base_type, literal_of},
-    tables::table,
+    tables::{rises, table},
 };
 use crate::{
     fault::{Fault, Problem},
@@ -187,6 +187,11 @@ impl Compiler {
         else {
             return Err(wrong_count(element, "one expression and one table"));
         };
+        // No standard says what this means here: some engines sort the entries, some draw a line through them.
+        if rises(&table) {
+            self.check_attributes_within(element);
+            return Err(Problem::RisingTable.at(element.line));
+        }
         let source = self.expression(source, depth + 1)?;
         Ok(Expression::Apply(Operator::Lookup(table), vec![source]))
     }

@@ -21,15 +21,10 @@ impl Compiler {
             variable.areas = Some(area_mapping(element)?);
         }
         variable.table = table(declaration, variable.base)?;
-        if let (Some(Table::Interpolation { entries, .. }), Some(element)) =
-            (&variable.table, declaration.first("interpolationTable"))
-            && entries.windows(2).any(|pair| pair[1].0 > pair[0].0)
+        if let Some(element) = declaration.first("interpolationTable")
+            && variable.table.as_ref().is_some_and(rises)
         {
-            self.remark(
-                element.line,
-                "the first entry of an `interpolationTable` that is reached counts, so that greater ones after it never do; write \
-                 the greatest first",
-            );
+            self.remark(element.line, Problem::RisingTable.to_string());
         }
         Ok(())
     }
@@ -64,6 +59,11 @@ impl Compiler {
             bounds: bounds(tag)?,
         })
     }
+}
+
+/// Whether an `interpolationTable` has entries that can never be reached.
+pub(super) fn rises(table: &Table) -> bool {
+    matches!(table, Table::Interpolation { entries, .. } if entries.windows(2).any(|pair| pair[1].0 > pair[0].0))
 }
 
 fn area_mapping(element: &Element) -> Result<AreaMapping, Fault> {
@@ -127,6 +127,9 @@ fn entries_of<'a>(element: &'a Element, name: &'a str) -> Result<impl Iterator<I
     if element.elements_named(name).count() > ENTRIES_MAX {
         let (what, max) = ("entries of one table", ENTRIES_MAX);
         return Err(Problem::TooMany { what, max }.at(element.line));
+    }
+    if let Some(other) = element.elements().find(|entry| entry.name != name) {
+        return Err(Problem::Misplaced(other.name.clone()).at(other.line));
     }
     Ok(element.elements_named(name))
 }

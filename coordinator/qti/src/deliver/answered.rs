@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value as Json;
 
 use super::file_names::{FileName, FileNames};
-use crate::{number::Number, real::Real};
+use crate::{number::Number, real::Real, value::Scalar};
 
 /// An interaction: the variable that it fills, and how.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -99,6 +99,27 @@ impl Answered {
             (Form::Number(scale), ResponseOf::Number(text)) => number(*scale, text),
             (Form::Text, ResponseOf::Text(text)) => Ok(Json::from(text.as_str())),
             _ => Err(BeyondLimits),
+        }
+    }
+
+    /// Whether these values lie on the slider's scale, and use no choice more often than it may be used.
+    pub(crate) fn admits(&self, values: &[Scalar]) -> bool {
+        let is_within = |name: &Name| {
+            let uses = values.iter().filter(|value| match value {
+                Scalar::Pair(one, other) | Scalar::DirectedPair(one, other) => {
+                    *one == name.identifier || *other == name.identifier
+                }
+                _ => false,
+            });
+            name.uses_max == 0 || uses.count() <= usize::from(name.uses_max)
+        };
+        match &self.form {
+            Form::Pairs { from, to, .. } => from.iter().chain(to).all(is_within),
+            Form::Together { of, .. } => of.iter().all(is_within),
+            Form::Number(Some(scale)) => values
+                .iter()
+                .all(|value| Real::parse(&value.to_string()).is_some_and(|number| scale.holds(number))),
+            Form::Options(_) | Form::Number(None) | Form::Text => true,
         }
     }
 

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use crate::{
-    html::{ELEMENTS, MATH_ELEMENTS, is_layout},
+    html::{ELEMENTS, MATH_ATTRIBUTES, MATH_ELEMENTS, is_layout, synonym},
     xml::Element,
 };
 
@@ -22,37 +22,6 @@ pub(super) enum Treatment {
     /// It is not known, or cannot be shown.
     Refused,
 }
-
-/// Attributes of MathML that are kept.
-const MATH_ATTRIBUTES: [&str; 27] = [
-    "display",
-    "displaystyle",
-    "scriptlevel",
-    "mathvariant",
-    "stretchy",
-    "symmetric",
-    "fence",
-    "separator",
-    "form",
-    "accent",
-    "accentunder",
-    "lspace",
-    "rspace",
-    "minsize",
-    "maxsize",
-    "linethickness",
-    "columnalign",
-    "rowalign",
-    "columnspan",
-    "rowspan",
-    "width",
-    "height",
-    "depth",
-    "voffset",
-    "notation",
-    "dir",
-    "lang",
-];
 
 /// Characters of an attribute's value.
 const VALUE_CHARS_MAX: usize = 40;
@@ -82,17 +51,11 @@ pub(super) fn treatment(element: &Element, math: bool) -> Treatment {
     match name {
         "abbr" | "acronym" | "label" | "big" | "font" | "a" | "contentBody" | "stimulusBody" | "time"
         | "data" => Treatment::Opened,
-        "cite" | "dfn" | "var" => Treatment::Kept("i"),
-        "kbd" | "samp" | "tt" => Treatment::Kept("code"),
-        "ins" => Treatment::Kept("u"),
-        "del" | "strike" => Treatment::Kept("s"),
-        "address" | "article" | "aside" | "center" | "figure" | "figcaption" | "footer" | "header"
-        | "hgroup" | "main" | "nav" | "section" => Treatment::Kept("div"),
         "col" | "colgroup" | "stylesheet" | "catalogInfo" | "param" | "wbr" => Treatment::Dropped,
         "audio" | "video" | "track" | "source" | "embed" | "iframe" | "script" | "canvas" | "applet" => {
             Treatment::Media
         }
-        _ => Treatment::Refused,
+        _ => synonym(name).map_or(Treatment::Refused, Treatment::Kept),
     }
 }
 

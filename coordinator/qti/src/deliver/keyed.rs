@@ -1,10 +1,11 @@
 //! Who judges an item, its rules or a person, and what it is worth at most.
 
 use protocol::paper::{Item, ItemKind};
+use rust_decimal::Decimal;
 
 use super::{
     answered::Answered,
-    program_key::ProgramKey,
+    program_key::{NotScored, ProgramKey},
     reason::Reason,
     worth::{self, SCORE},
 };
@@ -17,6 +18,18 @@ use crate::{
     value::{BaseType, Cardinality},
     xml::Element,
 };
+
+/// The least share of an item's marks that rounded parts add up to: three times 0.33 is 99 %, seven times 0.14 is 98 %.
+const ROUNDED_PERCENT_MIN: i64 = 98;
+
+/// Pieces of the remarks that name a rule of standard QTI which can never give marks. The rule is scored as QTI says, and a person decides.
+const CAUSES: [&str; 5] = [
+    "write the greatest first",
+    "has its container first",
+    "always gives 0",
+    "every answer is worth 0",
+    "no interaction fills",
+];
 
 /// Who judges an item, and what it is worth.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -70,10 +83,37 @@ pub(super) fn judged(
     if let Some(score) = rules.for_nothing().filter(|score| !score.is_zero()) {
         return Err(refused(Reason::ForNothing(score.to_string())));
     }
+    let difference = check_key(&rules, marks, remarks).map_err(refused)?;
+    remarks.extend(difference.map(|text| Remark {
+        line: root.line,
+        text,
+    }));
     Ok(Judged {
         rules: Some(Box::new(rules)),
         marks,
     })
+}
+
+/// Refuses an item whose key does not earn its marks: a proof shows the two side by side. Returns a remark instead where the key
+/// earns more, misses them only by the rounding of its shares, or where another remark names the rule that is at fault.
+fn check_key(rules: &ProgramKey, marks: Marks, remarks: &[Remark]) -> Result<Option<String>, Reason> {
+    let earned = match rules.for_key() {
+        None => return Ok(None),
+        Some(Ok(earned)) => earned,
+        Some(Err(NotScored::Form)) => return Err(Reason::KeyBeyondLimits),
+        Some(Err(error)) => return Err(Reason::Evaluation(error.to_string())),
+    };
+    let least = marks.decimal() * Decimal::new(ROUNDED_PERCENT_MIN, 2);
+    let difference = Reason::KeyEarns {
+        earned: earned.to_string(),
+        marks: marks.to_string(),
+    };
+    let mut remarks = remarks.iter().chain(&rules.program().remarks);
+    let has_cause = remarks.any(|remark| CAUSES.iter().any(|cause| remark.text.contains(cause)));
+    if earned < least && !has_cause {
+        return Err(difference);
+    }
+    Ok((earned != marks.decimal()).then(|| difference.to_string()))
 }
 
 fn check_score(program: &Program) -> Result<(), Reason> {

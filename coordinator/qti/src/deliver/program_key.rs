@@ -101,6 +101,25 @@ impl ProgramKey {
         self.answered.iter().map(correct).collect()
     }
 
+    /// What the rules give for the key that proofs show; `None` where a part has no key to show.
+    pub(super) fn for_key(&self) -> Option<Result<Decimal, NotScored>> {
+        let mut given = Map::new();
+        for one in &self.answered {
+            let (_, variable) = self.program.find(&one.variable)?;
+            let key = best_of(variable);
+            if key.is_null() {
+                return None;
+            }
+            // The best values of a mapping may be alternatives, which nobody gives all at once.
+            if !variable.correct.is_null() && !one.admits(key.members()) {
+                return Some(Err(NotScored::Form));
+            }
+            let members = key.members().iter().map(|member| Json::from(member.to_string()));
+            put(&mut given, one, members.collect());
+        }
+        Some(self.score(&Responses::from_json(&self.program, &given)))
+    }
+
     /// What the rules say of an item that nobody answered.
     pub(super) fn for_nothing(&self) -> Option<Decimal> {
         let mut given = Map::new();
@@ -131,9 +150,12 @@ impl ProgramKey {
 
     /// The marks that a response brings by the rules, exactly; below zero where the rules take marks.
     pub fn marks(&self, response: &Response) -> Result<Decimal, NotScored> {
-        let responses = self.responses(response)?;
+        self.score(&self.responses(response)?)
+    }
+
+    fn score(&self, responses: &Responses) -> Result<Decimal, NotScored> {
         // No rule of a deliverable item draws by chance: any seed gives the same.
-        let outcomes = evaluate(&self.program, &responses, 0)?;
+        let outcomes = evaluate(&self.program, responses, 0)?;
         let score = outcomes.values.get(SCORE).and_then(Value::number);
         self.weighed(score.unwrap_or(Real::ZERO))
             .ok_or(NotScored::BeyondMarks)

@@ -107,6 +107,14 @@ pub(crate) enum Reason {
         "its rules give {0} for no response, but an item that is left out brings nothing; let them give 0 then"
     )]
     ForNothing(String),
+    #[error(
+        "its correct response earns {earned} by its rules, but the item is worth {marks}; correct the response, the rules, or MAXSCORE and normalMaximum"
+    )]
+    KeyEarns { earned: String, marks: String },
+    #[error(
+        "no candidate can give its correct response: it is not on the slider's scale, or uses a choice more often than matchMax allows; correct one of them"
+    )]
+    KeyBeyondLimits,
     #[error("the rules cannot be evaluated ({0})")]
     Evaluation(String),
     // Pictures.

@@ -1,9 +1,11 @@
 //! Items become what candidates see and what judges them; what cannot be delivered is refused by name.
 
+mod keys;
 mod kinds;
 mod random;
 mod refused;
 mod shared;
+mod styles;
 
 use protocol::{
     paper::{Item, ItemKind},

@@ -24,7 +24,7 @@ const OF_CHOICES: [&str; 10] = [
 ];
 
 /// A remark for each name in a key that no choice has.
-pub(super) fn without_choice(root: &Element, program: &Program, interactions: &[Interaction]) -> Vec<Remark> {
+pub(crate) fn without_choice(root: &Element, program: &Program, interactions: &[Interaction]) -> Vec<Remark> {
     let mut remarks = Vec::new();
     for interaction in interactions
         .iter()

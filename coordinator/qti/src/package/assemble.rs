@@ -243,7 +243,8 @@ impl<'a> Builder<'a> {
 
     /// What stands above an item: the sections' rubrics, then its shared stimuli.
     fn above(&self, wish: &Wish<'_>, stimuli: &[(String, u32)]) -> Result<deliver::Content, Faults> {
-        let mut content = deliver::content(wish.rubrics, self.wanted(wish.rubrics_folder, wish.weight))?;
+        let mut content =
+            deliver::content(wish.rubrics, None, self.wanted(wish.rubrics_folder, wish.weight))?;
         for (href, line) in stimuli {
             let missing = || {
                 let problem = format!(
@@ -267,7 +268,11 @@ impl<'a> Builder<'a> {
                 .root
                 .first("stimulusBody")
                 .ok_or_else(|| refused("it has no stimulusBody"))?;
-            let more = deliver::content(&[body], self.wanted(folder_of(&path), wish.weight));
+            let more = deliver::content(
+                &[body],
+                Some(&read.root),
+                self.wanted(folder_of(&path), wish.weight),
+            );
             content.add(more.map_err(|faults| refused(&faults.to_string()))?);
         }
         Ok(content)

@@ -138,6 +138,12 @@ impl<'a> Writer<'a> {
             Shown::Unrendered => return Err(Undeliverable::Markdown(part.to_owned())),
             Shown::Html(fragment) => fragment,
         };
+        if let Some(loss) = fragment.loss() {
+            return Err(Undeliverable::Lost {
+                part: part.to_owned(),
+                loss: loss.clone(),
+            });
+        }
         if let Ok(plain) = fragment.plain() {
             return Ok((plain, None));
         }

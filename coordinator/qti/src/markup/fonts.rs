@@ -1,0 +1,125 @@
+//! Fonts by their names. A paper has one font, so a text may lose its own only if that draws the characters that were typed.
+//! Fonts from before Unicode (Kruti Dev, DevLys, Shree-Dev and hundreds more) do not, and no list of them is complete: the list here
+//! is of those that do.
+
+use super::Loss;
+use crate::fault::excerpt;
+
+/// The first words of the names of fonts that draw what was typed.
+const USUAL: &str = "abadi adobe agency akshar aleo algerian american amiko andale annapurna aparajita apple aptos archivo arial arimo arya \
+    assistant avenir bahnschrift baloo barlow baskerville batang bell berlin bitstream bitter biryani blinkmacsystemfont bodoni book bookman \
+    bradley britannic broadway brush cabin caladea calibri californian calisto cambria candara cantarell carlito castellar centaur century \
+    chalkboard charter cmbx cmr cmti cochin comfortaa comic computer consolas constantia cooper copperplate corbel courier cousine \
+    crimson cursive david dejavu dengxian didot dosis droid dubai ebrima eczar ek elephant eras fantasy figtree fira footlight forte franklin \
+    freemono freesans freeserif frutiger futura gabriola gadugi garamond gargi gautami geneva georgia gill gisha goudy grandview gulim halant \
+    helvetica hind hoefler ibm impact inconsolata inter iskoola josefin kaiti kalam kalimati kalinga karla karma kartika khand kohinoor kokila \
+    laila latha latin lato leelawadee lexend liberation libre linux lohit lora lucida maiandra malgun mangal manrope martel meiryo menlo \
+    merriweather microsoft mingliu minion modern monaco monospace monotype montserrat mukta mulish myriad nakula neue nimbus nirmala noto \
+    nunito nyala optima oswald outfit oxygen palanquin palatino papyrus perpetua playfair pmingliu poppins pragati proxima quattrocento \
+    quicksand raavi rajdhani raleway roboto rockwell rubik sahadeva sakal samyak san sarala seaford segoe sf shobhika shonar shruti siddhanta \
+    simhei simsun sitka skeena slack söhne stix sylfaen system tahoma teko tenorite times tinos tiro titillium trebuchet tunga tw ubuntu \
+    univers utsaah verdana vijaya vrinda webkit yantramanav yatra yu";
+
+/// Words that only fonts for Unicode have in their names.
+const USUAL_ANYWHERE: &str = "sans serif mono unicode gothic mincho ui shell nastaleeq nastaliq arabic";
+
+/// Names that PDF files write without spaces: `TimesNewRomanPSMT`.
+const USUAL_JOINED: [&str; 6] = ["times", "arial", "calibri", "cambria", "helvetica", "courier"];
+
+/// Pieces of the names of fonts in which digits and punctuation are signs too.
+const OF_SIGNS: [&str; 7] = [
+    "dings", "dingbat", "symbol", "sorts", "mt extra", "marlett", "outlook",
+];
+
+/// What the font Symbol draws for the codes from 0x20; `NO_SIGN` stands for pieces of large brackets and roots.
+const SYMBOL_LOW: &str =
+    " !∀#∃%&∋()∗+,−./0123456789:;<=>?≅ΑΒΧΔΕΦΓΗΙϑΚΛΜΝΟΠΘΡΣΤΥςΩΞΨΖ[∴]⊥_\0αβχδεφγηιϕκλμνοπθρστυϖωξψζ{|}∼";
+/// The same from 0xA0.
+const SYMBOL_HIGH: &str =
+    "\u{a0}ϒ′≤⁄∞ƒ♣♦♥♠↔←↑→↓°±″≥×∝∂•÷≠≡≈…\0\0↵ℵℑℜ℘⊗⊕∅∩∪⊃⊇⊄⊂⊆∈∉∠∇®©™∏√⋅¬∧∨⇔⇐⇑⇒⇓◊⟨®©™∑\0\0\0\0\0\0\0\0\0\0\0⟩∫";
+const NO_SIGN: char = '\0';
+
+/// Word moves the codes of a font of signs by this much, into the private use area.
+const PRIVATE_OFFSET: u32 = 0xF000;
+
+/// What a font does to the characters of a text.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub(super) enum Font {
+    /// It draws them.
+    #[default]
+    Usual,
+    /// Symbol: it draws Greek letters and signs of mathematics, which Unicode has too.
+    Symbol,
+    /// It draws pictures for them, as Wingdings does.
+    Signs(String),
+    /// It may draw other letters for Latin ones.
+    Unknown(String),
+}
+
+impl Font {
+    /// The first font of a `font-family`, which is the one that its author saw; `None` where it names none.
+    pub(super) fn of(families: &str) -> Option<Self> {
+        let name = families.split(',').next().unwrap_or_default();
+        let name = name.trim_matches(|c: char| c.is_whitespace() || matches!(c, '"' | '\''));
+        let lower = name.to_lowercase();
+        let mut words = lower
+            .split(|c: char| !c.is_alphabetic())
+            .filter(|word| !word.is_empty());
+        let first = words.clone().next()?;
+        let is_in = |list: &str, word: &str| list.split(' ').any(|known| known == word);
+        let is_usual = is_in(USUAL, first)
+            || USUAL_JOINED.iter().any(|usual| first.starts_with(usual))
+            || words.any(|word| is_in(USUAL_ANYWHERE, word));
+        // Segoe UI Symbol and Noto Sans Symbols have their signs at Unicode's places.
+        let has_signs =
+            OF_SIGNS.iter().any(|piece| lower.contains(piece)) && !matches!(first, "segoe" | "noto");
+        Some(match first {
+            "inherit" | "unset" | "revert" | "var" => return None,
+            "symbol" | "symbolmt" => Self::Symbol,
+            _ if has_signs => Self::Signs(excerpt(name)),
+            _ if is_usual || first == "initial" => Self::Usual,
+            _ => Self::Unknown(excerpt(name)),
+        })
+    }
+
+    /// The text in Unicode, as this font draws it.
+    pub(super) fn draw(&self, text: &str) -> Result<String, Loss> {
+        let loss = |font: &str| Loss::Font {
+            font: font.to_owned(),
+            text: excerpt(text.trim()),
+        };
+        // Such fonts have 256 characters; all others come from a font for Unicode.
+        let mut own = text.chars().filter(|c| !c.is_whitespace() && code(*c).is_some());
+        match self {
+            Self::Symbol => {
+                let drawn: Option<String> = text.chars().map(symbol).collect();
+                drawn.ok_or_else(|| loss("Symbol"))
+            }
+            Self::Signs(font) if own.clone().next().is_some() => Err(loss(font)),
+            Self::Unknown(font) if own.any(|c| c.is_alphabetic() || !c.is_ascii()) => Err(loss(font)),
+            Self::Usual | Self::Signs(_) | Self::Unknown(_) => Ok(text.to_owned()),
+        }
+    }
+}
+
+/// Whether Unicode leaves the meaning of this character to each font.
+pub(super) fn is_private(character: char) -> bool {
+    matches!(character, '\u{e000}'..='\u{f8ff}' | '\u{f0000}'..)
+}
+
+/// The place of a character in a font of 256.
+fn code(character: char) -> Option<u8> {
+    let code = u32::from(character);
+    u8::try_from(code.checked_sub(PRIVATE_OFFSET).unwrap_or(code)).ok()
+}
+
+fn symbol(character: char) -> Option<char> {
+    let drawn = match code(character) {
+        _ if character.is_whitespace() => Some(character),
+        Some(code @ 0xA0..) => SYMBOL_HIGH.chars().nth(usize::from(code - 0xA0)),
+        Some(code @ 0x20..) => SYMBOL_LOW.chars().nth(usize::from(code - 0x20)),
+        Some(_) => None,
+        None => Some(character),
+    };
+    drawn.filter(|drawn| *drawn != NO_SIGN)
+}

@@ -1,6 +1,7 @@
 //! `parikshactl paper check`: what a file or a folder of questions is worth, before anything is imported. Asks nobody and
-//! changes nothing.
+//! changes nothing. Its reports name every question's faults; whether a paper can be made is left to the import ([`importable`]).
 
+mod importable;
 pub(super) mod walk;
 
 use std::{
@@ -75,6 +76,7 @@ fn checked(path: &Path, language: &str, output: &Output) -> Result<Checked, Fail
         files.extend(read);
         bar.inc(1);
     }
+    importable::confirm(path, language, &mut files);
     bar.finish_and_clear();
     Ok(Checked::of(files))
 }
@@ -102,13 +104,7 @@ fn check(entry: Entry, language: &str) -> Result<Vec<CheckedFile>, Failure> {
     read_on(&mut file, &mut bytes, max + 1, &path)?;
     if format != Format::Package {
         let folder = path.parent().unwrap_or(Path::new(""));
-        let beside = |name: &str| {
-            let path = folder.join(name);
-            // As in the walk, links are not followed.
-            let is_file = std::fs::symlink_metadata(&path).is_ok_and(|held| held.is_file());
-            is_file.then(|| read_input(&path).ok()).flatten()
-        };
-        let mut report = report_beside(format, &bytes, language, &beside);
+        let mut report = report_beside(format, &bytes, language, &|name| beside(folder, name));
         report.check_references(|name| folder.join(name).is_file());
         return alone(path, report);
     }
@@ -122,6 +118,13 @@ fn check(entry: Entry, language: &str) -> Result<Vec<CheckedFile>, Failure> {
             Ok(inner.into_iter().map(within).collect())
         }
     }
+}
+
+/// A file that a text names. As in the walk, links are not followed.
+fn beside(folder: &Path, name: &str) -> Option<Vec<u8>> {
+    let path = folder.join(name);
+    let is_file = std::fs::symlink_metadata(&path).is_ok_and(|held| held.is_file());
+    is_file.then(|| read_input(&path).ok()).flatten()
 }
 
 fn open(path: &Path) -> Result<(File, u64), Failure> {

@@ -47,6 +47,11 @@ pub fn read_partly(source: Source<'_>) -> Result<PartlyImported, ImportErrors> {
     read_beside(source, &beside::nothing)
 }
 
+/// Imports a file whole with the pictures that lie beside it, as its folder would be imported if it held no other questions.
+pub fn read_with(source: Source<'_>, beside: Beside<'_>) -> Result<Imported, ImportErrors> {
+    read_beside(source, beside)?.whole()
+}
+
 fn read_beside(source: Source<'_>, beside: Beside<'_>) -> Result<PartlyImported, ImportErrors> {
     let format = format_of(&source)?;
     if source.bytes.len() > format.bytes_max() {

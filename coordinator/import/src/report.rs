@@ -17,11 +17,13 @@ use super::{
     beside::{self, Beside, held_beside},
     check::{self, Finding, Severity},
     csv,
-    draft::{Draft, Seen, delivered},
+    draft::{Draft, Passage, Seen, delivered},
     drafts::{Drafts, REFUSALS_MAX, Reason, Refusal, refused_file, refused_question},
     exported_paper,
+    fault::{ImportErrors, RowError},
     format::{Format, Recognised, recognise},
     gift, moodle,
+    table::legacy_font,
 };
 
 /// The greatest archive that is opened, in bytes as it is stored.
@@ -115,14 +117,25 @@ pub(crate) fn has_tags(format: Format) -> bool {
 pub(crate) fn drafts_of(format: Format, bytes: &[u8], language: &str) -> Result<Drafts, Refusal> {
     match format {
         Format::Csv | Format::Xlsx => Ok(csv::drafts_in(bytes, language)),
-        Format::Gift => gift::read(bytes, language),
-        Format::Aiken => aiken::read(bytes, language),
-        Format::MoodleXml => moodle::read(bytes, language),
+        Format::Gift => gift::read(bytes, language).map(remark_on_fonts),
+        Format::Aiken => aiken::read(bytes, language).map(remark_on_fonts),
+        Format::MoodleXml => moodle::read(bytes, language).map(remark_on_fonts),
         Format::Package => Err(refused_file(&Reason::ArchiveWithin)),
         Format::Exported | Format::QtiItem | Format::QtiTest | Format::QtiManifest | Format::QtiPart => {
             Err(refused_file(&Reason::NoTags))
         }
     }
+}
+
+/// Warns of questions that were typed for a legacy font whose name an editor has removed. Tables refuse them column by column.
+fn remark_on_fonts(mut read: Drafts) -> Drafts {
+    let stem = |draft: &Draft| draft.stem.values().map(Passage::text).collect();
+    let stems: Vec<String> = read.drafts.iter().map(stem).collect();
+    for place in legacy_font(stems.iter().map(String::as_str)) {
+        let remark = "seems to be typed for a font such as Kruti Dev, and candidates would see Latin letters; convert the text to Unicode";
+        read.drafts[place].remarks.push(remark.to_owned());
+    }
+    read
 }
 
 /// A paper that a centre gave back.
@@ -175,7 +188,8 @@ pub fn package(bytes: &[u8], language: &str) -> Result<Vec<(String, FileReport)>
 }
 
 impl FileReport {
-    fn empty(format: Option<Format>, outcome: Outcome) -> Self {
+    /// A report without questions or findings.
+    pub fn empty(format: Option<Format>, outcome: Outcome) -> Self {
         Self {
             format,
             outcome,
@@ -269,10 +283,29 @@ impl FileReport {
         self.findings.extend(found);
     }
 
-    /// Whether it can be used as it is.
+    /// Adds why an import refuses the file. Where its questions were read, they stay read and cannot be delivered.
+    pub fn refuse(&mut self, errors: ImportErrors) {
+        self.more_refused += errors.more + errors.errors.len().saturating_sub(REFUSALS_MAX);
+        let refusal = |error: RowError| Refusal {
+            what: "the import".to_owned(),
+            ..error.into()
+        };
+        let listed = if self.outcome == Outcome::Imported {
+            &mut self.undeliverable
+        } else {
+            &mut self.refused
+        };
+        listed.extend(errors.errors.into_iter().take(REFUSALS_MAX).map(refusal));
+        if self.outcome == Outcome::Skipped {
+            self.outcome = Outcome::Refused;
+        }
+    }
+
+    /// Whether all of it can be delivered, and no finding blocks.
     pub fn is_good(&self) -> bool {
         let is_read = matches!(self.outcome, Outcome::Imported | Outcome::Skipped);
         is_read
+            && self.undeliverable.is_empty()
             && self
                 .findings
                 .iter()

@@ -25,7 +25,7 @@ use super::{
     digits,
     fault::{ImportErrors, Problem},
 };
-pub(crate) use lost::{date_instead, has_lost_letters, is_shortened_number, short_date_instead};
+pub(crate) use lost::{date_instead, has_lost_letters, is_shortened_number, legacy_font, short_date_instead};
 pub(crate) use text::{has_columns, read as read_text};
 pub(crate) use workbook::read as read_workbook;
 
@@ -251,7 +251,7 @@ impl Table {
     pub(crate) fn check_fonts(&mut self, columns: &[usize]) {
         let cells = (0..self.rows.len()).flat_map(|row| columns.iter().map(move |column| (row, *column)));
         let texts = cells.clone().map(|(row, column)| self.rows[row].cell(column));
-        let found = lost::legacy_font(texts);
+        let found = legacy_font(texts);
         let cells: Vec<(usize, usize)> = cells.filter(|_| !found.is_empty()).collect();
         for (row, column) in found.into_iter().map(|place| cells[place]) {
             let font = "a font such as Kruti Dev".to_owned();

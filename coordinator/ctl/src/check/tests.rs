@@ -88,7 +88,7 @@ fn a_folder_is_reported_file_by_file_in_order() {
         "{}",
         text(&checked)
     );
-    assert_eq!(code(folder.path()), 0);
+    assert_eq!(code(folder.path()), 5, "a question cannot be delivered");
     let json = serde_json::to_value(&checked).unwrap();
     assert_eq!(
         json["files"][1]["interactions"],
@@ -117,6 +117,126 @@ fn the_exit_code_says_whether_something_must_be_corrected() {
     );
     assert_eq!(code(&at("missing")), 1);
     assert_eq!(exit_code(["parikshactl", "paper", "check"].map(Into::into)), 2);
+}
+
+fn import_code(path: &Path) -> u8 {
+    let path = path.display().to_string();
+    let arguments = [
+        "parikshactl",
+        "--json",
+        "paper",
+        "import",
+        &path,
+        "--title",
+        "T",
+        "--dry-run",
+    ];
+    exit_code(arguments.map(Into::into))
+}
+
+#[test]
+fn the_check_passes_nothing_that_the_import_refuses() {
+    let moodle = |text: &str| {
+        format!(
+            "<quiz><question type='essay'><questiontext format='html'><text><![CDATA[{text}]]></text></questiontext></question></quiz>"
+        )
+    };
+    let item = |rules: &str| {
+        format!(
+            "<assessmentItem identifier='i' title='t'><responseDeclaration identifier='RESPONSE' cardinality='single' baseType='string'>\
+             <correctResponse><value>a</value></correctResponse></responseDeclaration>\
+             <itemBody><p>Q <textEntryInteraction responseIdentifier='RESPONSE'/></p></itemBody>{rules}</assessmentItem>"
+        )
+    };
+    let (formula, pictured) = (
+        moodle("<math><mn>1</mn></math>"),
+        moodle("<img src='a.png' alt='A map'>"),
+    );
+    let scored = item("<responseProcessing template='match_correct'/>");
+    let many: Vec<String> = (0..501).map(|number| format!("Q{number} {{T}}")).collect();
+    let two = [("a.gift", "Q {T}"), ("b.gift", "R {T}")].map(|(name, text)| (name.to_owned(), text.into()));
+    let two = import::folder::packed(&two.into()).unwrap();
+    let folder = folder(&[
+        ("formula.xml", formula.as_bytes()),
+        ("description.gift", b"Only a text"),
+        ("category.gift", b"$CATEGORY: a"),
+        ("many.gift", many.join("\n\n").as_bytes()),
+        ("two.zip", &two),
+        ("without-rules.xml", item("").as_bytes()),
+        (
+            "imsmanifest.xml",
+            b"<manifest identifier='m'><resources/></manifest>",
+        ),
+        ("nothing/readme.md", b"x"),
+        ("pictured/q.xml", pictured.as_bytes()),
+        ("pictured/a.png", b"\x89PNG\r\n\x1a\nrest"),
+        ("good.gift", b"Q {T}"),
+        ("good.xml", scored.as_bytes()),
+        ("twice.csv", b"key,stem,a,b\nA,Q,x,y\nA,Q,x,y\n"),
+    ]);
+    for (name, expected) in [
+        ("formula.xml", (5, 5)),
+        ("description.gift", (5, 5)),
+        ("category.gift", (5, 5)),
+        ("many.gift", (5, 5)),
+        ("two.zip", (5, 5)),
+        ("without-rules.xml", (5, 5)),
+        ("imsmanifest.xml", (5, 5)),
+        ("nothing", (5, 5)),
+        ("pictured/q.xml", (5, 5)),
+        ("pictured", (0, 0)),
+        ("good.gift", (0, 0)),
+        ("good.xml", (0, 0)),
+        // A table is imported with its findings listed.
+        ("twice.csv", (5, 0)),
+    ] {
+        let path = folder.path().join(name);
+        assert_eq!((code(&path), import_code(&path)), expected, "{name}");
+    }
+    let told = text(&look(&folder.path().join("many.gift")));
+    assert!(
+        told.contains("the import: at most 500 questions make a paper"),
+        "{told}"
+    );
+}
+
+#[test]
+fn a_bank_passes_when_each_of_its_files_can_be_imported() {
+    let pictured: &[u8] = b"[html]Q <img src\\=\"a.png\" alt\\=\"A map\"> {T}";
+    let folder = folder(&[
+        ("good/a.gift", pictured),
+        ("good/a.png", b"\x89PNG\r\n\x1a\nrest"),
+        ("good/b.gift", b"R {T}"),
+        ("bad/a.gift", b"Q {T}"),
+        ("bad/b.gift", b"$CATEGORY: a"),
+    ]);
+    assert_eq!(code(&folder.path().join("good")), 0);
+    assert_eq!(code(&folder.path().join("bad")), 5);
+}
+
+#[test]
+fn no_sample_file_passes_the_check_and_is_refused_by_the_import() {
+    let Some(shared) = shared_data() else { return };
+    let mut passed = 0;
+    for entry in entries(&shared).unwrap() {
+        let checked = look(&entry.path);
+        if checked.files.iter().all(|file| file.report.is_good()) {
+            assert_eq!(import_code(&entry.path), 0, "{}", entry.path.display());
+            passed += 1;
+        }
+    }
+    assert!(passed > 100, "{passed}");
+}
+
+fn shared_data() -> Option<PathBuf> {
+    let above = Path::new(env!("CARGO_MANIFEST_DIR")).ancestors();
+    let shared = above
+        .map(|above| above.join("shared/data"))
+        .find(|path| path.is_dir());
+    if shared.is_none() {
+        println!("skipped: the folder shared/data is not there");
+    }
+    shared
 }
 
 #[test]
@@ -216,14 +336,7 @@ fn hostile_files_are_refused_by_name() {
 
 #[test]
 fn every_file_of_other_peoples_questions_is_imported_or_refused_by_name() {
-    let above = Path::new(env!("CARGO_MANIFEST_DIR")).ancestors();
-    let Some(shared) = above
-        .map(|above| above.join("shared/data"))
-        .find(|path| path.is_dir())
-    else {
-        println!("skipped: the folder shared/data is not there");
-        return;
-    };
+    let Some(shared) = shared_data() else { return };
     let mut counts: BTreeMap<String, [usize; 4]> = BTreeMap::new();
     for file in look(&shared).files {
         let below = file.path.strip_prefix(&shared).unwrap();

@@ -6,6 +6,7 @@ use std::{collections::BTreeMap, path::Path};
 use import::{
     folder::packed,
     format::{Format, HEAD_BYTES, Recognised, recognise},
+    paper::Source,
 };
 use ops_api::UPLOAD_BYTES_MAX;
 
@@ -15,6 +16,19 @@ use crate::{check::walk::entries, failure::Failure, files::read_input};
 pub(crate) struct Input {
     pub(crate) format: Format,
     pub(crate) bytes: Vec<u8>,
+}
+
+impl Input {
+    /// The file as the importer takes it, in `paper import --dry-run` and in `paper check` alike.
+    pub(crate) fn source<'a>(&'a self, language: &'a str, title: &'a str) -> Source<'a> {
+        Source {
+            name: "",
+            bytes: &self.bytes,
+            format: Some(self.format),
+            language,
+            title,
+        }
+    }
 }
 
 /// Reads a file or a folder.

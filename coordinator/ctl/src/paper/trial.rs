@@ -3,11 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use import::{
-    Kept,
-    csv::Imported,
-    paper::{self, Source},
-};
+use import::{Kept, csv::Imported, paper};
 use ops_api::{InputError, input_errors};
 use papers::answer_key::words;
 use protocol::paper::{Item, ItemKind, KindOf, PaperOrder};
@@ -54,13 +50,7 @@ pub(super) struct Wish<'a> {
 
 /// Reads and shows; with `partial` what would be left out is listed, without it that is a failure.
 pub(super) fn run(input: &Input, wish: &Wish<'_>, output: &Output) -> Result<(), Failure> {
-    let source = Source {
-        name: "",
-        bytes: &input.bytes,
-        format: Some(input.format),
-        language: wish.language,
-        title: wish.title,
-    };
+    let source = input.source(wish.language, wish.title);
     let refused = |errors| Failure::Input {
         message: "nothing would be published".to_owned(),
         errors: input_errors(errors),

@@ -38,6 +38,15 @@ fn a_report_counts_what_was_read_refused_and_cannot_be_delivered() {
 }
 
 #[test]
+fn questions_that_lost_the_name_of_their_legacy_font_are_named() {
+    let findings = |text: &str| report(Format::Gift, text.as_bytes(), "hi").findings;
+    let typed = findings("Hkkjr ,d ns'k gS {T}\n\nfnYyh ,d 'kgj gS {T}");
+    assert_eq!(typed.len(), 2);
+    assert!(typed[1].line == 3 && typed[1].problem.contains("Kruti Dev"));
+    assert_eq!(findings("India is a country. {T}\n\nDelhi is a town. {T}"), []);
+}
+
+#[test]
 fn files_that_are_not_read_say_why() {
     assert!(
         report(Format::Package, b"", "en").refused[0]

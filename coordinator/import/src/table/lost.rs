@@ -95,7 +95,7 @@ pub(super) fn is_legacy(font: &str) -> bool {
 }
 
 /// Texts of one column, or of one language: the places of those that were typed for such a font, where some surely were.
-pub(super) fn legacy_font<'a>(texts: impl Iterator<Item = &'a str> + Clone) -> Vec<usize> {
+pub(crate) fn legacy_font<'a>(texts: impl Iterator<Item = &'a str> + Clone) -> Vec<usize> {
     let is_latin = |text: &str| text.is_ascii() && text.contains(|letter: char| letter.is_ascii_alphabetic());
     let is_sure = |text: &&str| LEGACY_PIECES.iter().any(|piece| text.contains(piece));
     let latin = texts.clone().filter(|text| is_latin(text));

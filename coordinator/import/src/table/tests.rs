@@ -120,7 +120,7 @@ fn text_that_was_lost_is_told_from_text_that_is_meant() {
     assert_eq!(bounded_text("\u{202a}270151\u{202c}").as_deref(), Ok("270151"));
     // A joiner within a word changes how it is written.
     assert_eq!(bounded_text("र्\u{200d}य").as_deref(), Ok("र्\u{200d}य"));
-    let legacy = |names: &[&'static str]| lost::legacy_font(names.iter().copied());
+    let legacy = |names: &[&'static str]| legacy_font(names.iter().copied());
     assert_eq!(legacy(&["vk'kk ikVhy", "jes'k tk/ko", "lquhrk eksjs"]), [0, 1, 2]);
     assert!(legacy(&["Sean O'keefe", "Asha Patil", "Ravi", "Meera"]).is_empty());
     assert!(

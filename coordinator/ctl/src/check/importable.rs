@@ -1,0 +1,73 @@
+//! The last word of `paper check`: what its reports find good is given to the importer, exactly as `paper import --dry-run` gives it.
+//! So the check cannot pass what the import refuses, whichever rules either of them has.
+
+use std::{
+    collections::BTreeSet,
+    path::{Path, PathBuf},
+};
+
+use import::{
+    ImportErrors, RowError,
+    format::Format,
+    paper,
+    report::{FileReport, Outcome},
+};
+
+use super::{CheckedFile, beside};
+use crate::paper::input;
+
+/// The import needs a title, and the check has none.
+const TITLE: &str = "checked";
+
+/// Adds the import's refusals to the reports of everything at this path.
+pub(super) fn confirm(path: &Path, language: &str, files: &mut Vec<CheckedFile>) {
+    let papers = papers(path, files);
+    // A bank is not imported whole, but file by file, each with the pictures beside it.
+    let is_bank = papers.len() > 1;
+    for paper in if is_bank { papers } else { [path.to_owned()].into() } {
+        let mut own = files.iter().filter(|file| file.path.starts_with(&paper));
+        if !own.all(|file| file.report.is_good()) {
+            continue;
+        }
+        let folder = paper.parent().filter(|_| is_bank);
+        let Err(errors) = import(&paper, folder, language) else {
+            continue;
+        };
+        if let Some(file) = files.iter_mut().find(|file| file.path == paper) {
+            file.report.refuse(errors);
+        } else {
+            let mut report = FileReport::empty(Some(Format::Package), Outcome::Refused);
+            report.refuse(errors);
+            files.push(CheckedFile { path: paper, report });
+        }
+    }
+}
+
+/// What papers are made of below a folder: files, archives, and the folders of QTI's manifests. QTI files without a manifest make one
+/// paper together, so they add none to the folder itself.
+fn papers(path: &Path, files: &[CheckedFile]) -> BTreeSet<PathBuf> {
+    let mut papers = BTreeSet::new();
+    for file in files.iter().filter(|_| path.is_dir()) {
+        let on_disk = file.path.ancestors().find(|above| above.is_file());
+        match (on_disk, file.report.format) {
+            (Some(archive), _) if archive != file.path => papers.extend([archive.to_owned()]),
+            (_, Some(Format::QtiManifest)) => papers.extend(file.path.parent().map(Path::to_owned)),
+            (_, Some(Format::QtiItem | Format::QtiTest | Format::QtiPart) | None) => {}
+            (_, Some(_)) => papers.extend([file.path.clone()]),
+        }
+    }
+    papers
+}
+
+fn import(path: &Path, folder: Option<&Path>, language: &str) -> Result<(), ImportErrors> {
+    let input = input::read(path, None).map_err(|failure| ImportErrors {
+        errors: vec![RowError {
+            line: 0,
+            column: String::new(),
+            problem: failure.to_string(),
+            place: String::new(),
+        }],
+        more: 0,
+    })?;
+    paper::read_with(input.source(language, TITLE), &|name| beside(folder?, name)).map(drop)
+}

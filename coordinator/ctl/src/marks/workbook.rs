@@ -121,7 +121,7 @@ impl MarkerWorkbook {
 
     /// The file's bytes.
     pub(super) fn finish(mut self) -> Result<Vec<u8>, Failure> {
-        self.close_table().map_err(failed)?;
+        self.flush_last_row().map_err(failed)?;
         self.validate_marks().map_err(failed)?;
         if let Some(question) = &self.question {
             write_question(self.workbook.add_worksheet(), question).map_err(failed)?;
@@ -173,14 +173,11 @@ impl MarkerWorkbook {
         Ok(())
     }
 
-    /// Draws the line below the last response. The sheet must end in such a row without a height of its own:
-    /// `rust_xlsxwriter` 0.102 writes a last row that has one twice, which makes the sheet invalid.
-    fn close_table(&mut self) -> Result<(), XlsxError> {
+    /// Makes `rust_xlsxwriter` write the last row now, by touching the next one. Left to the end, version 0.102 writes a
+    /// row that has a height twice, which makes the sheet invalid.
+    fn flush_last_row(&mut self) -> Result<(), XlsxError> {
         let sheet = self.workbook.worksheet_from_index(0)?;
-        let line = Format::new().set_border_top(FormatBorder::Thin);
-        for (index, _) in (0..).zip(&self.columns) {
-            sheet.write_blank(self.rows, index, &line)?;
-        }
+        sheet.write_number(self.rows, 0, 0)?.clear_cell(self.rows, 0);
         Ok(())
     }
 
@@ -297,11 +294,11 @@ mod tests {
         assert!(sheet.contains("(the response has 4 rows)") && sheet.contains("(row 4 of 4)"));
         let rows = sheet.split("<row r=\"").skip(1);
         let rows: Vec<&str> = rows.filter_map(|rest| rest.split('"').next()).collect();
-        assert_eq!(
-            rows,
-            ["1", "2", "3", "4", "5", "6", "7"],
+        assert!(
+            rows.is_sorted_by(|one, next| one < next),
             "no row is written twice"
         );
+        assert!(sheet.contains("r=\"A6\"") && !sheet.contains("r=\"A7\""));
         let heights = sheet.split(" ht=\"").skip(1);
         let heights: Vec<f64> = heights
             .map(|rest| rest.split('"').next().unwrap().parse().unwrap())

@@ -21,7 +21,7 @@ use protocol::ids::{ItemNo, SittingId};
 use serde::Deserialize;
 use state::{Command, GivenMark, MARKERS, MarkerRole, ScriptId, ScriptMarks};
 
-pub(super) use history::history;
+pub(super) use history::{Withdrawn, history};
 pub(super) use question::question;
 pub(super) use scripts::scripts;
 pub(super) use taking::take;

@@ -170,6 +170,7 @@ async fn write_table(
     let query = [
         ("key_version", set.key_version.to_string()),
         ("count_late", (set.policy == warnings::COUNT_LATE).to_string()),
+        ("all_columns", true.to_string()),
     ];
     let mut response = client.stream(&path, &query).await?;
     let name = format!("{}.{}", table.name, format.ending());

@@ -19,15 +19,24 @@ type Place = (ItemNo, ScriptId);
 
 type Worths = BTreeMap<ItemNo, WorthHistory>;
 
+/// Whether the table has rows for withdrawn marks.
+#[derive(Debug, Clone, Copy)]
+pub(in crate::ops) enum Withdrawn {
+    Listed,
+    LeftOut,
+}
+
 /// The table as CSV, by item, script and time.
-pub(in crate::ops) fn history(api: Api, sitting: SittingId) -> Response {
+pub(in crate::ops) fn history(api: Api, sitting: SittingId, withdrawn: Withdrawn) -> Response {
     let versions = api.centre.read(|state| KeyVersions::of(state, sitting));
     let worths = versions.worths(&api.cluster_key);
     let mut next = Some((ItemNo(0), ScriptId(0)));
     let pages = iter::from_fn(move || {
         let from = next?;
         let rows;
-        (rows, next) = api.centre.read(|state| page(state, sitting, &worths, from));
+        (rows, next) = api
+            .centre
+            .read(|state| page(state, sitting, &worths, withdrawn, from));
         Some(Ok(rows))
     });
     long::table(MARKS.header(), pages)
@@ -37,6 +46,7 @@ fn page(
     state: &State,
     sitting: SittingId,
     worths: &Worths,
+    withdrawn: Withdrawn,
     from: Place,
 ) -> (Vec<Vec<String>>, Option<Place>) {
     let mut rows = Vec::new();
@@ -45,7 +55,10 @@ fn page(
         if count == CANDIDATES_AT_ONCE {
             return (rows, Some((item, script)));
         }
-        let withdrawn = state.withdrawn_marks(sitting, item, script);
+        let withdrawn = match withdrawn {
+            Withdrawn::Listed => state.withdrawn_marks(sitting, item, script),
+            Withdrawn::LeftOut => &[],
+        };
         let mut all: Vec<_> = held.given.iter().map(|given| (given, None)).collect();
         for one in withdrawn {
             let place = all.partition_point(|(given, _)| given.at <= one.given.at);

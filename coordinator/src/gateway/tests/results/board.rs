@@ -252,7 +252,8 @@ impl Board {
 
     /// A table of the current sitting, and the header with its warnings.
     pub(super) async fn table(&self, name: &str) -> (Vec<Row>, String) {
-        self.csv(self.url(&format!("tables/{name}"))).await
+        self.csv(self.url(&format!("tables/{name}?all_columns=true")))
+            .await
     }
 
     async fn csv(&self, url: String) -> (Vec<Row>, String) {

@@ -134,12 +134,18 @@ async fn one_file_is_not_two_markers_and_a_wrong_import_can_be_withdrawn() {
     let taken = take(&cluster, "ravi", &of_ravi).await.unwrap();
     assert_eq!((taken.taken, taken.warnings.len()), (3, 0));
     assert_eq!(status(&cluster).await, [3, 0, 0, 2, 1, 0]);
-    let history = table(&cluster, "marks").await;
+    let history = table(&cluster, "marks?all_columns=true").await;
     let of_one: Vec<[&str; 2]> = history[..3]
         .iter()
         .map(|row| [&*row["marker"], &*row["withdrawn_reason"]])
         .collect();
     assert_eq!(of_one, [["A. Sha", ""], ["aasha", "a slip"], ["ravi", ""]]);
+    let for_earlier_programs = table(&cluster, "marks").await;
+    assert!(
+        for_earlier_programs
+            .iter()
+            .all(|row| row.len() == 6 && row["marker"] != "aasha")
+    );
 
     // The same slip over marks that are real: only the file's marks go, and the real ones count again.
     assert_eq!(take(&cluster, "ravi", &unnamed).await.unwrap().changed.len(), 1);
@@ -241,7 +247,7 @@ async fn marks_and_tolerance_follow_an_essays_worth() {
         column(&exported(&cluster, "ravi", &[]).await, "marks"),
         ["20", "12"]
     );
-    let history = table(&cluster, "marks").await;
+    let history = table(&cluster, "marks?all_columns=true").await;
     let moderated = history.iter().find(|row| row["marker"] == "head").unwrap();
     assert_eq!([&moderated["marks"], &moderated["max"]], ["1", "5"]);
     cluster.stop().await;

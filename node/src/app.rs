@@ -7,6 +7,7 @@
 //! endpoint.
 
 mod care;
+pub mod config;
 mod introduction;
 mod keeping;
 mod network;
@@ -29,19 +30,21 @@ use self::{
     storage::Storage,
 };
 use crate::{
+    admin,
+    app::config::{DataDirectory, NodeSettings},
     attempts::{Attempts, entitled, expiry, ordered},
-    config::{DataDirectory, NodeSettings},
+    clock::DistrictTime,
     disk_work::disk_work,
-    district_time::DistrictTime,
-    export::{Exporter, Maker},
     feed::Feed,
-    http::{HttpServer, Served},
-    join,
+    http::{HttpServer, Served, photos::Photos},
+    identity::{join, renewal},
     log::{ForkMark, Log, LogFiles, on_disk::LogsOnDisk},
-    neighbours,
-    photos::Photos,
-    refetch::Refetch,
-    renewal, status, uplink,
+    peers::requests,
+    storage::{
+        export::{Exporter, Maker},
+        refetch::Refetch,
+    },
+    uplink,
 };
 
 pub use self::keeping::NewDay;
@@ -111,7 +114,7 @@ impl App {
             storage.feed.clone(),
             storage.attempts.clone(),
         );
-        let (asked, errands) = tokio::sync::mpsc::channel(neighbours::ERRANDS_MAX);
+        let (asked, errands) = tokio::sync::mpsc::channel(requests::ERRANDS_MAX);
         let network = Network::start(data, settings, &own, &endpoint, storage, asked, &tasks)?;
         let ground = care::Ground {
             endpoint: &endpoint,
@@ -131,7 +134,7 @@ impl App {
         let exporter = exporter_of(own.maker, &on_disk, &time);
         let (https, plain) = (http.https_address(), http.plain_address());
         let (renewal, mover, care) = ground.start(data, settings, &tasks)?;
-        let parts = status::Parts {
+        let parts = admin::Parts {
             mover: Some(mover),
             care: Some(care),
             node: own.node,
@@ -147,7 +150,7 @@ impl App {
             renewal,
             exporter,
         };
-        let operator = status::start(&settings.operator, parts, &tasks).await?;
+        let operator = admin::start(&settings.operator, parts, &tasks).await?;
         // Last: whoever reaches a candidates' port finds everything behind it.
         http.start(&served, &tasks, closing.drop_guard());
         let link = endpoint.local_addr()?;

@@ -3,20 +3,23 @@
 //! replication of every frame that was copied. Knows neither HTTP nor the WAN.
 
 pub mod book;
+pub mod eligibility;
 pub mod entitled;
 pub mod expiry;
+pub mod handle;
 pub mod ordered;
 mod over;
+pub mod restart_blockers;
 pub mod rules;
-pub mod service;
 pub mod slot;
+pub mod tokens;
 pub mod unlocks;
 
 use serde::{Deserialize, Serialize};
 
 pub use book::Book;
+pub use handle::{Attempts, DeviceNumber, Extension, Failure, HandedIn, NO_SEQUENCE, NotUnlocked, Saved};
 pub use over::Over;
-pub use service::{Attempts, DeviceNumber, Extension, Failure, HandedIn, NO_SEQUENCE, NotUnlocked, Saved};
 
 /// The `[attempts]` part of the configuration.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

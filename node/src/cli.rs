@@ -27,7 +27,7 @@ use clap::{CommandFactory, Parser, Subcommand};
 use clap_complete::Shell;
 use upkeep::Package;
 
-use crate::config::DataDirectory;
+use crate::app::config::DataDirectory;
 
 /// Something went wrong; a sentence on stderr says what.
 const FAILURE: u8 = 1;
@@ -139,7 +139,7 @@ impl Where {
 
     fn layers(&self) -> anyhow::Result<daemon::Settings> {
         Package::NODE.may_be_read(&self.data)?;
-        Ok(crate::config::layers(&self.data(), self.config.as_deref())?)
+        Ok(crate::app::config::layers(&self.data(), self.config.as_deref())?)
     }
 }
 

@@ -4,6 +4,7 @@
 
 mod as_of;
 mod blobs;
+pub mod bundles;
 mod catalogue;
 mod document_file;
 pub mod drill;

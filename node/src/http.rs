@@ -16,6 +16,7 @@ mod look_again;
 pub mod measure;
 mod other_nodes;
 pub mod page;
+pub mod photos;
 pub mod problem;
 mod routes;
 pub mod served;

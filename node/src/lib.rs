@@ -4,41 +4,21 @@
 //! and at a peer, and only then it is acknowledged. Nothing on that way waits for the WAN; what goes over it (frames up,
 //! the feed down) runs beside it. [`app`] builds all parts in order, owns their handles and stops them in order.
 
-pub mod accept;
+pub mod admin;
 pub mod app;
 pub mod attempts;
-pub mod bundles;
-pub mod carried_answers;
 pub mod cli;
-pub mod clock_watch;
-pub mod config;
-pub mod coordinators;
-pub mod credentials;
+pub mod clock;
 mod disk_work;
-pub mod district_time;
-pub mod drill;
-pub mod export;
+pub mod dns;
 pub mod feed;
-pub mod gossip;
-pub mod hindrances;
 pub mod http;
-pub mod join;
-pub mod links;
+pub mod identity;
 pub mod log;
-pub mod names;
-pub mod neighbours;
-pub mod occupant;
-pub mod photos;
-pub mod place;
-pub mod refetch;
-pub mod renewal;
-pub mod retention;
-pub mod salvage;
+pub mod peers;
+pub mod service;
 pub mod ship;
-pub mod status;
+pub mod storage;
 #[cfg(test)]
 mod testbed;
-pub mod tokens;
 pub mod uplink;
-pub mod web;
-pub mod who_sits;

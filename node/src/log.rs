@@ -15,7 +15,6 @@ pub mod handle;
 mod life;
 pub mod on_disk;
 pub mod open;
-pub mod replicate;
 mod request;
 
 use std::sync::Arc;

@@ -3,6 +3,7 @@
 
 mod backlog;
 mod batch_size;
+pub mod clock_sync;
 pub mod cursor;
 pub mod deliveries;
 mod lag;

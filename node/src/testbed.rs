@@ -29,11 +29,12 @@ pub(crate) use coordinator::{Coordinator, Held};
 
 use crate::{
     attempts::{self, Attempts, Book},
-    coordinators::Coordinators,
-    district_time::DistrictTime,
-    log::on_disk::{Copies, OwnLog, Removed},
-    log::{self, Fold, Opening},
-    uplink::{self, Uplink},
+    clock::DistrictTime,
+    log::{
+        self, Fold, Opening,
+        on_disk::{Copies, OwnLog, Removed},
+    },
+    uplink::{self, Uplink, coordinators::Coordinators},
 };
 
 pub(crate) fn local(port: u16) -> SocketAddr {

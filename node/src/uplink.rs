@@ -7,6 +7,7 @@
 //! A link that stalls again and again, or that is slow while a transfer waits, is replaced by one on the other carrier.
 
 mod carrier_choice;
+pub mod coordinators;
 
 use std::{net::SocketAddr, time::Duration};
 
@@ -20,7 +21,7 @@ use tokio::{
 };
 
 use self::carrier_choice::CarrierChoice;
-use crate::coordinators::Coordinators;
+use crate::uplink::coordinators::Coordinators;
 
 /// A connection that held for so long was a success: the back-off begins anew.
 const HELD: Duration = Duration::from_secs(5);

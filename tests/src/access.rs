@@ -105,7 +105,7 @@ fn every_route_and_message_has_its_row_and_every_row_its_tests() {
     let known = [
         routes("node/src/http/routes.rs", "/api"),
         page(),
-        routes("node/src/status.rs", ""),
+        routes("node/src/admin.rs", ""),
         routes("coordinator/src/ops/router.rs", ""),
         messages("protocol/src/wire/centre.rs", "centre", "Open"),
         messages("protocol/src/wire/centre.rs", "centre", "Up"),

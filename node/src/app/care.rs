@@ -8,19 +8,23 @@ use tokio::sync::mpsc;
 
 use super::network::{self, Network};
 use crate::{
+    admin::CareParts,
+    app::config::{DataDirectory, NodeSettings},
     attempts::Attempts,
-    bundles::{self, Bundles, Exchange},
-    config::{DataDirectory, NodeSettings},
-    credentials,
-    district_time::DistrictTime,
-    drill::Drills,
-    feed::Feed,
+    clock::DistrictTime,
+    dns,
+    feed::{
+        Feed,
+        bundles::{self, Bundles, Exchange},
+    },
     http::listener::KEY_FILE,
-    join, names, neighbours,
-    place::Mover,
-    renewal::{self, CertificateFiles, Renewal},
-    status::CareParts,
-    web::{self, Web},
+    identity::{
+        credentials, join,
+        relocation::Mover,
+        renewal::{self, CertificateFiles, Renewal},
+        web_certificate::{self, Web},
+    },
+    peers::{drill::Drills, requests},
 };
 
 /// What it stands on.
@@ -52,7 +56,7 @@ impl Ground<'_> {
             time: time.clone(),
         };
         let web = self.served.map(|served| {
-            let parts = web::Parts {
+            let parts = web_certificate::Parts {
                 settings: settings.http.clone(),
                 own_key: data.identity().join(KEY_FILE),
                 served,
@@ -62,7 +66,7 @@ impl Ground<'_> {
             };
             Web::start(parts, uplink.clone(), tasks)
         });
-        names::start(&settings.names, book.own(), feed.clone(), tasks);
+        dns::start(&settings.names, book.own(), feed.clone(), tasks);
         let drills = Drills::start(feed.clone(), book.clone(), time.clone(), uplink.clone(), tasks);
         let bundles = Bundles::open(bundles::Parts {
             data: data.0.clone(),
@@ -73,7 +77,7 @@ impl Ground<'_> {
             disk: attempts.log().disk().clone(),
         });
         let exchange = Exchange::start(bundles, book.own(), self.endpoint.clone(), tasks);
-        neighbours::start(
+        requests::start(
             self.errands,
             feed.clone(),
             drills.clone(),

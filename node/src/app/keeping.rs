@@ -17,12 +17,12 @@ use tokio::time::timeout;
 use super::Own;
 use crate::{
     attempts::Attempts,
+    clock::DistrictTime,
     disk_work::disk_work,
-    district_time::DistrictTime,
     feed::Feed,
     log::{LogFiles, day, on_disk::LogsOnDisk, open::begun_at},
-    retention::{self, Retention},
     ship::Ship,
+    storage::retention::{self, Retention},
 };
 
 /// How often it is asked whether the night has come.

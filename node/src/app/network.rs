@@ -9,25 +9,25 @@ use protocol::ids::NodeId;
 
 use super::{Own, introduction, storage::Storage};
 use crate::{
-    accept,
+    app::config::{DataDirectory, NodeSettings},
     attempts::Attempts,
-    clock_watch,
-    config::{DataDirectory, NodeSettings},
-    coordinators::Coordinators,
-    credentials,
+    clock::DistrictTime,
     disk_work::disk_work,
-    district_time::DistrictTime,
     feed::{self, Feed},
-    gossip::{self, Gossip, Member, Vitals},
-    links::Links,
-    log::{
-        on_disk::LogsOnDisk,
-        replicate::{self, Peers},
+    identity::credentials,
+    log::on_disk::LogsOnDisk,
+    peers::{
+        acceptor,
+        gossip::{self, Gossip, Member, Vitals},
+        links::Links,
+        replication::{self, Peers},
     },
-    refetch::{self, Refetch},
-    salvage,
-    ship::{self, Reporter, Ship},
-    uplink::{self, Uplink},
+    ship::{self, Reporter, Ship, clock_sync},
+    storage::{
+        refetch::{self, Refetch},
+        salvage,
+    },
+    uplink::{self, Uplink, coordinators::Coordinators},
 };
 
 /// Peers gossip once a second.
@@ -49,7 +49,7 @@ impl Network {
         own: &Own,
         endpoint: &Endpoint,
         storage: Storage,
-        errands: replicate::Errands,
+        errands: replication::Errands,
         tasks: &Tasks,
     ) -> Result<Self> {
         let reporter = reporter_of(own, &storage);
@@ -83,7 +83,7 @@ impl Network {
         };
         let gossip = gossip::start(parts, tasks);
         watch_linked_peers(gossip.clone(), ship.clone(), tasks);
-        let parts = clock_watch::Parts {
+        let parts = clock_sync::Parts {
             time: time.clone(),
             endpoint: endpoint.clone(),
             coordinators: known,
@@ -92,8 +92,8 @@ impl Network {
             reporter,
             ship: ship.clone(),
         };
-        clock_watch::start(parts, tasks);
-        let parts = replicate::Parts {
+        clock_sync::start(parts, tasks);
+        let parts = replication::Parts {
             node: own.node,
             endpoint: endpoint.clone(),
             feed: feed.clone(),
@@ -104,8 +104,8 @@ impl Network {
             copied: progress.copied,
             live_peers: progress.live_peers,
         };
-        let peers = replicate::start(settings.peers.clone(), parts, tasks);
-        let parts = accept::Parts {
+        let peers = replication::start(settings.peers.clone(), parts, tasks);
+        let parts = acceptor::Parts {
             node: own.node,
             endpoint: endpoint.clone(),
             feed,
@@ -114,7 +114,7 @@ impl Network {
             gossip: gossip.clone(),
             errands,
         };
-        accept::start(parts, tasks);
+        acceptor::start(parts, tasks);
         Ok(Self {
             gossip,
             peers,

@@ -8,15 +8,15 @@ use daemon::{CancellationToken, Tasks};
 
 use super::Own;
 use crate::{
+    app::config::{DataDirectory, NodeSettings},
     attempts::{Attempts, Book, book::Rebuilding},
-    config::{DataDirectory, NodeSettings},
-    district_time::DistrictTime,
+    clock::DistrictTime,
     feed::Feed,
     log::{
         self, Fold, Opened, Opening, PeerProgress,
         on_disk::{Copies, LogsOnDisk, Removed},
     },
-    salvage,
+    storage::salvage,
 };
 
 /// What lies on the disk, opened.

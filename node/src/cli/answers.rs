@@ -15,8 +15,8 @@ use serde::Serialize;
 
 use super::{FAILURE, Failure, NOT_SOUND, UNREACHABLE, Where, operator_port::OperatorPort};
 use crate::{
-    carried_answers::{HandedIn, Imported},
-    config::NodeSettings,
+    app::config::NodeSettings,
+    service::answers_file::{HandedIn, Imported},
 };
 
 /// How long the node may take for one file, with its own limit within.

@@ -4,7 +4,7 @@ use anyhow::ensure;
 use daemon::stdout;
 
 use super::{Failure, Where};
-use crate::config::NodeSettings;
+use crate::app::config::NodeSettings;
 
 pub(super) fn show(place: &Where) -> Result<(), Failure> {
     let layers = place.layers()?;
@@ -34,7 +34,10 @@ pub(super) fn set(Set { place, key, value }: &Set) -> Result<(), Failure> {
         .clone()
         .unwrap_or_else(|| place.data().configuration());
     upkeep::setting::set(&file, key, value, |trial| {
-        usable(key, &crate::config::layers(&place.data(), Some(trial))?.load()?)
+        usable(
+            key,
+            &crate::app::config::layers(&place.data(), Some(trial))?.load()?,
+        )
     })?;
     Ok(stdout::line(
         "It holds from the next start. When nobody sits: sudo systemctl restart pariksha-node",

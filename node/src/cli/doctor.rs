@@ -19,7 +19,7 @@ use upkeep::{
 };
 
 use super::{Failure, operator_port::Here};
-use crate::{config::NodeSettings, ship::Backlog, status::Report};
+use crate::{admin::Report, app::config::NodeSettings, ship::Backlog};
 
 const RENEW: &str = "sudo pariksha-node renew request --out node.request";
 

@@ -1,5 +1,5 @@
 //! `drill`: simulated candidates sit a practice exam at the district's real nodes, while the line is cut and this node is stopped. Prints a
-//! sheet that says what passed. The nodes' part is [`crate::drill`].
+//! sheet that says what passed. The nodes' part is [`crate::peers::drill`].
 
 mod class;
 
@@ -20,7 +20,7 @@ use super::{
     Failure,
     operator_port::{CARE_MAX, Here},
 };
-use crate::status::{Care, Report};
+use crate::admin::{Care, Report};
 
 /// How long a link may take to end or to come back.
 const CHANGES_WITHIN: Duration = Duration::from_secs(60);

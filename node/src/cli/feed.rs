@@ -17,7 +17,7 @@ use hyper::body::Frame;
 use protocol::bundle::FILE_BYTES_MAX;
 
 use super::{Failure, operator_port::Here};
-use crate::{bundles::Delivery, status::ImportedBundle};
+use crate::{admin::ImportedBundle, feed::bundles::Delivery};
 
 /// Enough for the largest bundle from a stick that reads 1 MB a second.
 const ANSWER_MAX: Duration = Duration::from_secs(30 * 60);

@@ -11,7 +11,7 @@ use daemon::stdout;
 use link::Limits;
 
 use super::{Failure, link_host};
-use crate::join::{self, Request, Welcome};
+use crate::identity::join::{self, Request, Welcome};
 
 /// The flags of `join`.
 #[derive(Debug, clap::Args)]
@@ -204,7 +204,7 @@ mod tests {
     use clap::Parser;
 
     use super::*;
-    use crate::config::{DataDirectory, NodeSettings, layers};
+    use crate::app::config::{DataDirectory, NodeSettings, layers};
 
     #[derive(Parser)]
     struct Line {

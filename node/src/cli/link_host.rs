@@ -7,7 +7,7 @@ use link::socket::source_address;
 use protocol::feed::NodeEntry;
 use upkeep::{centre::look_up, machine, network::Routes};
 
-use crate::status::Care;
+use crate::admin::Care;
 
 /// The host of `host:port`, an IPv6 address with its brackets.
 pub(super) fn host_of(address: &str) -> &str {

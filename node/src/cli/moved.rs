@@ -7,7 +7,7 @@ use daemon::stdout;
 use upkeep::block_on;
 
 use super::{Failure, join, link_host, operator_port::Here};
-use crate::{config::NodeSettings, status::MoveForm};
+use crate::{admin::MoveForm, app::config::NodeSettings};
 
 /// How long the node may take: it asks the centre.
 const ANSWER_MAX: Duration = Duration::from_secs(35);

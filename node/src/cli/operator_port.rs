@@ -9,8 +9,8 @@ use serde::{Serialize, de::DeserializeOwned};
 
 use super::{FAILURE, Failure, NOT_SOUND, UNREACHABLE, Where};
 use crate::{
-    config::NodeSettings,
-    status::{Care, Report},
+    admin::{Care, Report},
+    app::config::NodeSettings,
 };
 
 /// How long the node may take when it asks the other nodes first.

@@ -14,8 +14,8 @@ use protocol::shares::{OFFICERS_MAX, Share};
 
 use super::{Failure, Where, operator_port::OperatorPort};
 use crate::{
-    config::NodeSettings,
-    status::{OpenPaperAnswer, OpenPaperForm},
+    admin::{OpenPaperAnswer, OpenPaperForm},
+    app::config::NodeSettings,
 };
 
 /// How long the node may take to answer.

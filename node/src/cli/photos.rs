@@ -12,7 +12,7 @@ use protocol::ids::CandidateId;
 use serde::Serialize;
 
 use super::{Failure, NOT_SOUND, Where};
-use crate::photos::{Photo, Photos};
+use crate::http::photos::{Photo, Photos};
 
 /// What is left out is listed up to here; `--json` has all.
 const LISTED_MAX: usize = 50;

@@ -14,7 +14,7 @@ use serde::de::DeserializeOwned;
 use store::whole_file;
 
 use super::{Failure, operator_port::Here};
-use crate::status::Certificates;
+use crate::admin::Certificates;
 
 /// How long the node may take to answer.
 const ANSWER_MAX: Duration = Duration::from_secs(10);

@@ -13,7 +13,10 @@ use super::{
     Failure, Where,
     restart::{self, Reasons},
 };
-use crate::{app::App, config::NodeSettings, log::LogFiles};
+use crate::{
+    app::{App, config::NodeSettings},
+    log::LogFiles,
+};
 
 /// How often deleted logs are written anew where the disk had no room.
 const PUT_BACK_AGAIN: Duration = Duration::from_secs(2);

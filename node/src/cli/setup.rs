@@ -22,7 +22,7 @@ use super::{
     link_host,
     operator_port::Here,
 };
-use crate::config::NodeSettings;
+use crate::app::config::NodeSettings;
 
 /// How long the district's data may take to come.
 const READY_WITHIN: Duration = Duration::from_secs(60);

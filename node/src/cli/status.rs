@@ -11,9 +11,9 @@ use store::disk::SpaceState;
 
 use super::{Failure, UNREACHABLE, Where, operator_port};
 use crate::{
-    config::NodeSettings,
-    retention::Kept,
-    status::{Certificates, Report},
+    admin::{Certificates, Report},
+    app::config::NodeSettings,
+    storage::retention::Kept,
 };
 
 /// The flags of `status`.

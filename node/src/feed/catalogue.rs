@@ -32,7 +32,7 @@ pub struct Catalogue {
     pub directory: Directory,
     /// The district's candidates. Shared between revisions, because it is large and changes seldom.
     pub candidates: Arc<HashMap<CandidateId, Candidate>>,
-    /// Who stood in the roster before, see [`crate::who_sits`].
+    /// Who stood in the roster before, see [`crate::attempts::eligibility`].
     pub former_candidates: Arc<HashMap<CandidateId, Candidate>>,
     /// Needs beside extra time, of those who have any. Personal: never logged.
     pub needs: HashMap<CandidateId, Needs>,
@@ -48,7 +48,7 @@ pub struct Catalogue {
     pub checks: HashMap<PaperRef, Hash>,
     /// Papers that must not be sat any more, and why. Their keys are not among `releases`.
     pub withdrawn: HashMap<PaperRef, String>,
-    /// Sittings that the centre has no more, see [`crate::who_sits`].
+    /// Sittings that the centre has no more, see [`crate::attempts::eligibility`].
     pub lapsed: BTreeSet<SittingId>,
     /// Whom members trust, PEM, once the cluster's CA was replaced.
     pub authorities: Option<String>,

@@ -1,6 +1,6 @@
 //! Candidates who left this district's roster, as they last stood in it: who sits an exam then must be known here until it is
 //! over, also after a restart with the WAN cut. Kept beside the feed's documents. Used by [`super::Feed`]; who of them may still
-//! do something is [`crate::who_sits`]'s to say.
+//! do something is [`crate::attempts::eligibility`]'s to say.
 
 use std::{
     collections::HashMap,

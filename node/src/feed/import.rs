@@ -1,4 +1,4 @@
-//! Takes the documents and papers of a bundle into the feed. Called by [`crate::bundles`] once the whole file was verified. An older bundle
+//! Takes the documents and papers of a bundle into the feed. Called by [`crate::feed::bundles`] once the whole file was verified. An older bundle
 //! must never undo something newer; `docs/decisions/0030` explains the rule.
 
 #[cfg(test)]

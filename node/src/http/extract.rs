@@ -21,7 +21,7 @@ use super::{
     problem::{Problem, TOKEN_EXPIRED},
     served::{Served, of_this_district, token_keys},
 };
-use crate::{feed::Catalogue, tokens::GIVES_FOR_MS};
+use crate::{attempts::tokens::GIVES_FOR_MS, feed::Catalogue};
 
 /// Where a connection came from; the listener puts it into each request.
 #[derive(Debug, Clone, Copy)]

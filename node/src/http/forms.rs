@@ -22,9 +22,11 @@ use protocol::{
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    attempts::slot::{Held, Place as At},
+    attempts::{
+        slot::{Held, Place as At},
+        tokens::StartSecret,
+    },
     log::Durability,
-    tokens::StartSecret,
 };
 
 /// `POST sign-in`.

@@ -11,7 +11,7 @@ use super::{
     problem::{Problem, sends_away},
     served::Served,
 };
-use crate::{feed::Catalogue, gossip::MemberView};
+use crate::{feed::Catalogue, peers::gossip::MemberView};
 
 /// The addresses of the other nodes: those that the ring takes for alive first, then by what waits and is open there.
 fn least_loaded(catalogue: &Catalogue, own: protocol::ids::NodeId, members: &[MemberView]) -> Vec<String> {

@@ -17,9 +17,9 @@ use crate::{
     attempts::{
         Failure,
         rules::{AnswerRefusal, SaveRefusal, StartRefusal, SubmitRefusal},
+        tokens::TokenError,
     },
     log::AppendError,
-    tokens::TokenError,
 };
 
 /// What clients are told to wait when the node has more to do than it can: somewhere between, so that they do not all

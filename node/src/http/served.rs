@@ -14,14 +14,15 @@ use protocol::{
 
 use super::{Settings, admission::Admission, limiter::Limiter, measure::Measured, problem::Problem};
 use crate::{
-    attempts::Attempts,
+    attempts::{
+        Attempts, eligibility,
+        tokens::{self, Keys, Verified},
+    },
     feed::{Catalogue, Feed},
-    gossip::Gossip,
+    http::photos::Photos,
     log::on_disk::LogsOnDisk,
-    photos::Photos,
+    peers::gossip::Gossip,
     ship::Ship,
-    tokens::{self, Keys, Verified},
-    who_sits,
 };
 
 /// The parts of the node behind the handlers. Clones are the same.
@@ -202,7 +203,7 @@ pub(super) fn sitting_of<'a>(
     }
     let sitting = catalogue.sittings.get(&id);
     let theirs = sitting
-        .filter(|sitting| who_sits::is_theirs(catalogue, served.attempts().book(), sitting, candidate));
+        .filter(|sitting| eligibility::is_theirs(catalogue, served.attempts().book(), sitting, candidate));
     theirs.ok_or_else(|| Problem::no_such_sitting(id))
 }
 
@@ -218,7 +219,7 @@ pub(super) fn candidate<'a>(
     catalogue: &'a Catalogue,
     claims: &Claims,
 ) -> Result<&'a Candidate, Problem> {
-    let candidate = who_sits::candidate(catalogue, served.attempts().book(), claims.candidate);
+    let candidate = eligibility::candidate(catalogue, served.attempts().book(), claims.candidate);
     candidate.ok_or_else(Problem::not_registered)
 }
 

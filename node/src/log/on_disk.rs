@@ -1,5 +1,5 @@
 //! Every log that lies on this disk: the own one, its earlier lives, the copies of others. Asked by the streams to peers,
-//! by the shipper and by the status page. The only place where a log leaves the disk; [`crate::retention`] says when.
+//! by the shipper and by the status page. The only place where a log leaves the disk; [`crate::storage::retention`] says when.
 
 mod copies;
 mod heard;

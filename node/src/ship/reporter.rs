@@ -7,7 +7,7 @@ use ed25519_dalek::SigningKey;
 use protocol::{checkpoint::Checkpoint, wire::centre::Report};
 use store::frames::FrameReader;
 
-use crate::{attempts::Book, district_time::DistrictTime};
+use crate::{attempts::Book, clock::DistrictTime};
 
 /// Makes reports. Clones are the same.
 #[derive(Clone)]

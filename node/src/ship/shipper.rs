@@ -28,7 +28,7 @@ use super::{
     reporter::Reporter,
     session::{Session, ShipError, message_of, receive},
 };
-use crate::{disk_work::disk_work, district_time::DistrictTime, log::on_disk::LogsOnDisk, uplink::Uplink};
+use crate::{clock::DistrictTime, disk_work::disk_work, log::on_disk::LogsOnDisk, uplink::Uplink};
 
 /// What the shipper works with.
 pub struct Parts {

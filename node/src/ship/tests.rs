@@ -15,7 +15,7 @@ use store::frames::FrameReader;
 use super::*;
 use crate::{
     attempts::Book,
-    district_time::DistrictTime,
+    clock::DistrictTime,
     log::on_disk::{LogsOnDisk, OwnLog},
     testbed::{Cluster, Coordinator, Held, TestLog, copies_in, frame, tasks, until, uplink_to},
 };

@@ -12,16 +12,13 @@ use anyhow::{Context, Result, ensure};
 use daemon::{CancellationToken, SystemClock, Tasks};
 use link::{CertificateAuthority, Endpoint, Guests, Identity, Limits, PeerName, PrivateKey, Validity};
 use node::{
-    accept,
-    district_time::DistrictTime,
+    clock::DistrictTime,
     feed::Feed,
-    gossip,
-    links::Links,
     log::{
         Durability,
         on_disk::{Copies, EarlierLogs, LogsOnDisk, Removed},
-        replicate,
     },
+    peers::{acceptor, gossip, links::Links, replication},
 };
 use protocol::{
     feed::{Directory, District, Document, FeedEntry, NodeEntry},
@@ -233,7 +230,7 @@ fn start(directory: &Path, number: u32, endpoint: Endpoint, addresses: [SocketAd
         },
         &tasks,
     );
-    let acceptor = accept::Parts {
+    let acceptor = acceptor::Parts {
         node: NodeId(number),
         endpoint: endpoint.clone(),
         feed: feed.clone(),
@@ -242,8 +239,8 @@ fn start(directory: &Path, number: u32, endpoint: Endpoint, addresses: [SocketAd
         gossip: gossip.clone(),
         errands: tokio::sync::mpsc::channel(1).0,
     };
-    accept::start(acceptor, &tasks);
-    let parts = replicate::Parts {
+    acceptor::start(acceptor, &tasks);
+    let parts = replication::Parts {
         node: NodeId(number),
         endpoint: endpoint.clone(),
         feed,
@@ -254,7 +251,7 @@ fn start(directory: &Path, number: u32, endpoint: Endpoint, addresses: [SocketAd
         copied: peers.copied,
         live_peers: peers.live_peers,
     };
-    replicate::start(replicate::Settings::default(), parts, &tasks);
+    replication::start(replication::Settings::default(), parts, &tasks);
     Ok(Node {
         log,
         tasks,

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use node::{
     attempts::Book,
-    district_time::{Floor, TimeCore, Verdict},
+    clock::{Floor, TimeCore, Verdict},
     ship::deliveries::Deliveries,
 };
 use protocol::{

@@ -1,6 +1,6 @@
 //! What a node does every so often: keeps its time, hands in attempts whose time is over, looks after its links.
 
-use node::{attempts::rules::decide_expiry, district_time::Floor};
+use node::{attempts::rules::decide_expiry, clock::Floor};
 
 use super::{
     committer::{Asked, QUEUE_MAX},

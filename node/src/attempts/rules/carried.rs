@@ -1,5 +1,5 @@
 //! Responses that are carried to the node in a file instead of being sent: they come long after they were given, often
-//! when the node has had them already. Pure, like the other rules; asked by [`crate::carried_answers`].
+//! when the node has had them already. Pure, like the other rules; asked by [`crate::service::answers_file`].
 
 use protocol::outline::Outline;
 

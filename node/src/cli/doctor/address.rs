@@ -5,7 +5,7 @@ use std::net::{IpAddr, SocketAddr};
 use protocol::feed::NodeEntry;
 use upkeep::{Finding, machine};
 
-use crate::{cli::link_host, config::NodeSettings, occupant::Occupant, status::Care};
+use crate::{admin::Care, app::config::NodeSettings, cli::link_host, peers::occupant::Occupant};
 
 const SUBJECT: &str = "address";
 

@@ -11,10 +11,10 @@ use upkeep::{Finding, Verdict, block_on};
 
 use super::{address, names};
 use crate::{
-    config::NodeSettings,
+    admin::{Care, Report},
+    app::config::NodeSettings,
     http,
-    neighbours::{Unanswered, page_address},
-    status::{Care, Report},
+    peers::requests::{Unanswered, page_address},
 };
 
 const RENEW: &str = "sudo parikshactl web renew --help";

@@ -10,7 +10,7 @@ use simple_dns::{CLASS, Name, Packet, Question, TYPE, rdata::RData};
 use tokio::{net::UdpSocket, time::timeout};
 use upkeep::{Finding, Package, machine};
 
-use crate::names::{Settings, View};
+use crate::dns::{Settings, View};
 
 const SUBJECT: &str = "names";
 

@@ -15,7 +15,7 @@ use upkeep::within;
 
 use crate::{
     feed::drill::{ITEMS, KIND, sign_ins},
-    neighbours::page_address,
+    peers::requests::page_address,
 };
 
 /// How often a call is tried, at one node after the other.

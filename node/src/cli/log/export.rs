@@ -28,7 +28,7 @@ use super::{
     Export,
     place::{Progress, logs_in, scratch},
 };
-use crate::{config::NodeSettings, export::Maker, status::ExportableLog};
+use crate::{admin::ExportableLog, app::config::NodeSettings, storage::export::Maker};
 
 /// How long the operator port may take to answer at all.
 const CONNECT_MAX: Duration = Duration::from_secs(2);

@@ -9,13 +9,13 @@ use axum::{
 use protocol::ids::{PaperId, PaperRef, PaperVersion};
 
 use crate::{
+    attempts::eligibility::is_theirs,
     http::{
         extract::SignedIn,
         page::{is_unchanged, quoted},
         problem::Problem,
         served::{Served, candidate, not_withdrawn},
     },
-    who_sits::is_theirs,
 };
 
 /// A paper's version never changes.

@@ -17,6 +17,7 @@ use protocol::{
 
 use super::sittings::{Lobby, candidate_form};
 use crate::{
+    attempts::eligibility,
     feed::Catalogue,
     http::{
         extract::{JsonBody, PeerAddress},
@@ -24,7 +25,6 @@ use crate::{
         problem::Problem,
         served::{Served, district},
     },
-    who_sits,
 };
 
 /// A sign-in this long before a sitting opens is noted as one for that sitting.
@@ -87,7 +87,7 @@ fn whose<'a>(
     address: IpAddr,
     form: &SignInForm,
 ) -> Result<&'a Candidate, Problem> {
-    let known = who_sits::candidate(catalogue, served.attempts().book(), form.candidate);
+    let known = eligibility::candidate(catalogue, served.attempts().book(), form.candidate);
     let is_right = is_access_code(&district.code_key, known.unwrap_or(&NOBODY), &form.access_code);
     let Some(candidate) = known.filter(|_| is_right) else {
         served.limiter().wrong_code(address, form.candidate)?;
@@ -106,7 +106,7 @@ fn current_attempts(
 ) -> Vec<AttemptKey> {
     let is_current = |sitting: &Sitting| {
         let ends = deadline::at_start(sitting, sitting.closes, candidate.extra_permille);
-        who_sits::is_theirs(catalogue, served.attempts().book(), sitting, candidate)
+        eligibility::is_theirs(catalogue, served.attempts().book(), sitting, candidate)
             && now <= ends.max(sitting.closes)
             && now >= sitting.opens.plus_ms(-AHEAD_MS)
     };

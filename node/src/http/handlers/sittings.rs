@@ -19,7 +19,7 @@ use protocol::{
 };
 
 use crate::{
-    attempts::slot::Held,
+    attempts::{eligibility::is_theirs, slot::Held},
     disk_work::disk_work,
     feed::Catalogue,
     http::{
@@ -30,7 +30,6 @@ use crate::{
         problem::Problem,
         served::{Served, candidate},
     },
-    who_sits::is_theirs,
 };
 
 /// When to look again, where an answer has no body.

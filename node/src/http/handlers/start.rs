@@ -24,6 +24,7 @@ use crate::{
         DeviceNumber, Failure,
         rules::{Elsewhere, ReleaseState, StartRefusal, StartRequest, sees_questions},
         slot::Held,
+        tokens::{Device, Keys, Shown},
     },
     feed::Catalogue,
     http::{
@@ -32,7 +33,6 @@ use crate::{
         problem::Problem,
         served::{Served, candidate, district, not_withdrawn, notice, sitting_of, token_keys},
     },
-    tokens::{Device, Keys, Shown},
 };
 
 /// Starts, resumes or moves the candidate's attempt.

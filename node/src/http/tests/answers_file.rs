@@ -17,8 +17,8 @@ use serde_json::{Value, json};
 
 use super::node::{CANDIDATE, HOUR_MS, KEY, Node, documents};
 use crate::{
-    carried_answers::{HandedIn, ImportError, Imported, Importer},
     http::Settings,
+    service::answers_file::{HandedIn, ImportError, Imported, Importer},
 };
 
 const DAY: Duration = Duration::from_secs(24 * 3_600);

@@ -9,8 +9,8 @@ use reqwest::{Method, StatusCode};
 use serde_json::Value;
 
 use super::node::{Answer, CANDIDATE, CODE, HOUR_MS, Node, OPENS, SEALED, documents, sealed_paper, send};
-use crate::{
-    http::Settings,
+use crate::http::{
+    Settings,
     photos::{Photo, Photos},
 };
 

@@ -28,15 +28,14 @@ use serde_json::{Value, json};
 
 use crate::{
     attempts::{Attempts, Book, expiry},
-    district_time::DistrictTime,
+    clock::DistrictTime,
     feed::Feed,
-    gossip::Gossip,
-    http::{HttpServer, Served, Settings},
+    http::{HttpServer, Served, Settings, photos::Photos},
     log::{
         self, Fold, Opened, Opening, PeerProgress,
         on_disk::{EarlierLogs, LogsOnDisk},
     },
-    photos::Photos,
+    peers::gossip::Gossip,
     ship::Ship,
     testbed::copies_in,
 };

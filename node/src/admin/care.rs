@@ -1,0 +1,126 @@
+//! `GET /care` and `POST /drill`: what `doctor`, `upgrade` and `drill` ask of the running node. Both ask the district's other nodes first.
+
+use std::{net::SocketAddr, sync::Arc};
+
+use axum::{
+    Json,
+    extract::State,
+    http::StatusCode,
+    response::{IntoResponse, Response},
+};
+use futures::future::join_all;
+use link::Endpoint;
+use protocol::{
+    feed::NodeEntry,
+    time::Instant,
+    wire::peer::{Drill, Open, Seen},
+};
+use serde::{Deserialize, Serialize};
+use upkeep::{Hindrance, machine};
+
+use super::{Port, said};
+use crate::{
+    attempts::restart_blockers,
+    feed::bundles::Exchange,
+    identity::web_certificate::{self, Web},
+    peers::{
+        drill::Drills,
+        occupant::{self, Occupant},
+        requests::{self, Unanswered},
+    },
+};
+
+/// What these two, and the import of a bundle, work with.
+#[derive(Clone)]
+pub struct CareParts {
+    /// Dials the other nodes.
+    pub endpoint: Endpoint,
+    /// The certificate that browsers trust; none where no HTTPS is served.
+    pub web: Option<Web>,
+    /// This node's part in drills.
+    pub drills: Drills,
+    /// Imports bundles and passes them on.
+    pub exchange: Exchange,
+}
+
+/// What somebody needs to know who looks after this node. The command that reads it may be of the next version.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct Care {
+    /// District time.
+    pub now: Instant,
+    /// This node in the directory, once that has come.
+    pub own: Option<NodeEntry>,
+    /// The district's other nodes, and how this one looks from each.
+    pub others: Vec<(NodeEntry, Result<Seen, Unanswered>)>,
+    /// Who answers at this node's registered address. Absent while the machine has that address, and from earlier versions.
+    #[serde(default)]
+    pub occupant: Option<Occupant>,
+    /// Where the directory has the coordinators.
+    pub coordinators: Vec<String>,
+    /// The certificate that browsers trust.
+    pub web: web_certificate::Standing,
+    /// Why it is not to be restarted.
+    pub hindrances: Vec<Hindrance>,
+}
+
+pub(super) async fn show(State(port): State<Arc<Port>>) -> Response {
+    let (parts, Some(care)) = (&port.parts, &port.parts.care) else {
+        return StatusCode::NOT_FOUND.into_response();
+    };
+    let catalogue = parts.feed.catalogue();
+    let look = async |peer: &NodeEntry| {
+        (
+            peer.clone(),
+            requests::ask(&care.endpoint, peer, Open::Look).await,
+        )
+    };
+    let peers = catalogue.peers_of(parts.node);
+    let occupant = async {
+        let registered: SocketAddr = catalogue.node(parts.node)?.link_address.parse().ok()?;
+        if machine::is_here(registered.ip()) {
+            return None;
+        }
+        Some(occupant::at(registered, &care.endpoint, parts.node, &peers).await)
+    };
+    let (others, occupant) = tokio::join!(join_all(peers.iter().copied().map(look)), occupant);
+    // Last, so that it is as new as can be when somebody restarts the node.
+    let now = parts.time.now();
+    let mut hindrances = restart_blockers::of_exams(&catalogue, parts.attempts.book(), now);
+    let silent = others.iter().filter(|(_, seen)| *seen == Err(Unanswered::Silent));
+    hindrances.extend(silent.map(|(peer, _)| Hindrance::Alone(peer.name.clone())));
+    let place = others.iter().filter(|(peer, _)| peer.id < parts.node).count();
+    hindrances.extend(Hindrance::of_turn(place, others.len() + 1, now));
+    Json(Care {
+        now,
+        own: catalogue.node(parts.node).cloned(),
+        others,
+        occupant,
+        coordinators: catalogue
+            .directory
+            .coordinators
+            .iter()
+            .map(|one| one.link_address.clone())
+            .collect(),
+        web: care.web.as_ref().map(Web::standing).unwrap_or_default(),
+        hindrances,
+    })
+    .into_response()
+}
+
+/// Takes this node and the others to a stage. Answers why others did not follow.
+pub(super) async fn drill(State(port): State<Arc<Port>>, Json(drill): Json<Drill>) -> Response {
+    let Some(care) = &port.parts.care else {
+        return StatusCode::NOT_FOUND.into_response();
+    };
+    if let Err(why) = care.drills.follow(drill).await {
+        return said(StatusCode::CONFLICT, &why);
+    }
+    let catalogue = port.parts.feed.catalogue();
+    let tell = async |peer: &NodeEntry| {
+        let answer = requests::ask::<Result<(), String>>(&care.endpoint, peer, Open::Drill(drill)).await;
+        let refusal = answer.unwrap_or_else(|why| Err(why.to_string())).err();
+        refusal.map(|why| format!("{}: {why}", peer.name))
+    };
+    let refusals = join_all(catalogue.peers_of(port.parts.node).into_iter().map(tell)).await;
+    Json(refusals.into_iter().flatten().collect::<Vec<String>>()).into_response()
+}

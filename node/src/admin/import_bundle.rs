@@ -1,0 +1,62 @@
+//! `POST /feed`: a bundle that somebody carried here from the centre. Asked by `pariksha-node feed import` on this machine.
+
+use std::{io, sync::Arc, time::Duration};
+
+use axum::{
+    Json,
+    body::Body,
+    extract::State,
+    http::StatusCode,
+    response::{IntoResponse, Response},
+};
+use futures::{TryStreamExt, stream};
+use serde::{Deserialize, Serialize};
+
+use super::{Port, not_ready, said};
+use crate::feed::bundles::{ImportError, Imported, PeerDelivery};
+
+/// A stick may be slow. One that gives nothing for so long must not keep other imports waiting.
+const SILENCE_MAX: Duration = Duration::from_secs(60);
+
+/// How long the person waits to hear whether the other nodes have the bundle.
+const DELIVERY_WITHIN: Duration = Duration::from_secs(15);
+
+/// What the person who brought a bundle is told.
+#[derive(Debug, Serialize, Deserialize)]
+pub struct ImportedBundle {
+    /// What it changed here.
+    #[serde(flatten)]
+    pub imported: Imported,
+    /// How far it is at the district's other nodes.
+    pub peers: Vec<PeerDelivery>,
+    /// Why this node still cannot serve candidates.
+    pub not_ready: Vec<String>,
+}
+
+pub(super) async fn import(State(port): State<Arc<Port>>, body: Body) -> Response {
+    let Some(care) = &port.parts.care else {
+        return StatusCode::NOT_FOUND.into_response();
+    };
+    let chunks = stream::try_unfold(body.into_data_stream(), |mut body| async move {
+        let chunk = tokio::time::timeout(SILENCE_MAX, body.try_next()).await?;
+        Ok(chunk.map_err(io::Error::other)?.map(|chunk| (chunk, body)))
+    });
+    match care.exchange.bundles().import(chunks).await {
+        Ok(imported) => Json(ImportedBundle {
+            imported,
+            peers: care.exchange.deliveries(DELIVERY_WITHIN).await,
+            not_ready: not_ready(&port.parts),
+        })
+        .into_response(),
+        Err(error) => {
+            tracing::warn!(%error, "a bundle was not imported");
+            let status = match error {
+                ImportError::File(_) => StatusCode::UNPROCESSABLE_ENTITY,
+                ImportError::NoCredentials | ImportError::Removed => StatusCode::CONFLICT,
+                ImportError::NoRoom(_) => StatusCode::INSUFFICIENT_STORAGE,
+                ImportError::Disk(_) | ImportError::Feed(_) => StatusCode::INTERNAL_SERVER_ERROR,
+            };
+            said(status, &error.to_string())
+        }
+    }
+}

@@ -1,0 +1,54 @@
+//! `POST /move`: this node is reached elsewhere. Asked by `pariksha-node move` on this machine.
+
+use std::sync::Arc;
+
+use axum::{
+    Json,
+    extract::State,
+    http::StatusCode,
+    response::{IntoResponse, Response},
+};
+use serde::{Deserialize, Serialize};
+
+use super::{Port, said};
+use crate::identity::relocation::MoveError;
+
+/// Where it is reached from now on.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct MoveForm {
+    /// By peers, `host:port`.
+    pub link_address: String,
+    /// By candidates, `https://host:port`.
+    pub public_url: String,
+    /// Host names and addresses for the HTTPS certificate.
+    pub https_names: Vec<String>,
+}
+
+pub(super) async fn move_node(State(port): State<Arc<Port>>, Json(form): Json<MoveForm>) -> Response {
+    let Some(mover) = &port.parts.mover else {
+        return said(StatusCode::SERVICE_UNAVAILABLE, &MoveError::NoCentre.to_string());
+    };
+    let MoveForm {
+        link_address,
+        public_url,
+        https_names,
+    } = form.clone();
+    match mover.move_to(link_address, public_url, https_names).await {
+        Ok(()) => {
+            tracing::warn!(
+                link = form.link_address,
+                url = form.public_url,
+                "this node is reached elsewhere"
+            );
+            Json(form).into_response()
+        }
+        Err(error) => {
+            let status = match error {
+                MoveError::NoCentre | MoveError::EarlierCentre => StatusCode::SERVICE_UNAVAILABLE,
+                MoveError::Refused(_) | MoveError::Certificate(_) => StatusCode::CONFLICT,
+            };
+            said(status, &error.to_string())
+        }
+    }
+}

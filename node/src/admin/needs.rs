@@ -1,0 +1,97 @@
+//! `GET /needs`: who has which needs, for the invigilator. Personal data: so it is asked by commands alone, and is no part of
+//! `GET /status`, which monitoring reads.
+
+use std::sync::Arc;
+
+use axum::{Json, extract::State};
+use protocol::{
+    ids::{AttemptKey, CandidateId},
+    needs::Needs,
+    roster::Candidate,
+    sitting::Sitting,
+    time::Instant,
+};
+use serde::{Deserialize, Serialize};
+
+use super::Port;
+use crate::{
+    attempts::{Book, eligibility},
+    feed::Catalogue,
+};
+
+/// Somebody is expected this long before their sitting opens: a hall is prepared on the day before.
+const AHEAD_MS: i64 = 24 * 3_600_000;
+
+/// A candidate who has needs.
+#[derive(Debug, Serialize, Deserialize)]
+pub struct WithNeeds {
+    /// Who.
+    pub candidate: CandidateId,
+    /// Their name.
+    pub name: String,
+    /// Their roll number.
+    pub roll: String,
+    /// Their batch.
+    pub batch: String,
+    /// What the roster says now.
+    pub needs: Needs,
+    /// Extra time in thousandths of the duration.
+    pub extra_permille: u16,
+    /// None for who has nothing to sit within a day.
+    pub presence: Option<Presence>,
+}
+
+/// How near somebody is to sitting an exam, the nearest first.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Presence {
+    /// Their exam is open.
+    Answering,
+    /// They have signed in, and not begun.
+    SignedIn,
+    /// They have not signed in.
+    Expected,
+}
+
+pub(super) async fn list(State(port): State<Arc<Port>>) -> Json<Vec<WithNeeds>> {
+    let (catalogue, attempts) = (port.parts.feed.catalogue(), &port.parts.attempts);
+    let now = attempts.when().at;
+    let with_needs = |one: &Candidate| {
+        let needs = catalogue.needs_of(one);
+        (!needs.is_empty()).then(|| WithNeeds {
+            candidate: one.id,
+            name: one.name.clone(),
+            roll: one.roll.clone(),
+            batch: one.batch.clone(),
+            needs,
+            extra_permille: one.extra_permille,
+            presence: presence(&catalogue, attempts.book(), one, now),
+        })
+    };
+    let mut all: Vec<_> = catalogue.candidates.values().filter_map(with_needs).collect();
+    all.sort_by_key(|one| (one.presence.is_none(), one.presence, one.candidate));
+    Json(all)
+}
+
+fn presence(catalogue: &Catalogue, book: &Book, candidate: &Candidate, now: Instant) -> Option<Presence> {
+    let at = |sitting: &Sitting| {
+        let may_begin = sitting.opens.plus_ms(-AHEAD_MS) <= now && now < sitting.closes;
+        let key = AttemptKey {
+            sitting: sitting.id,
+            candidate: candidate.id,
+        };
+        let Some(slot) = book.get(key) else {
+            return may_begin.then_some(Presence::Expected);
+        };
+        slot.read(|held| match (held.merged.started, held.merged.signed_in) {
+            (Some(_), _) => held.merged.submission().is_none().then_some(Presence::Answering),
+            (None, Some(_)) => may_begin.then_some(Presence::SignedIn),
+            (None, None) => may_begin.then_some(Presence::Expected),
+        })
+    };
+    let theirs = catalogue.sittings.values().filter(|sitting| {
+        eligibility::is_theirs(catalogue, book, sitting, candidate)
+            && !catalogue.withdrawn.contains_key(&sitting.paper)
+    });
+    theirs.filter_map(at).min()
+}

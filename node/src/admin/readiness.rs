@@ -1,0 +1,106 @@
+//! Whether this node is ready, and if not, why. It is for people and monitoring: no candidate is turned away because of it.
+
+use daemon::machine::{files_alarm, open_files};
+use protocol::wire::centre::{HEALTH_SITTINGS_MAX, Health};
+use store::disk::Disk;
+
+use super::Parts;
+use crate::{
+    clock::{DistrictTime, Doubt},
+    identity::web_certificate::Web,
+};
+
+/// Why candidates cannot be served, in sentences for district IT. A cut WAN is no reason.
+pub(super) fn not_ready(parts: &Parts) -> Vec<String> {
+    let mut reasons = disk_reasons(parts.attempts.log().disk());
+    reasons.extend(open_files().and_then(files_alarm));
+    let catalogue = parts.feed.catalogue();
+    if catalogue.has_left {
+        reasons.push(
+            "this node was removed from the cluster and serves nobody: join the machine with a new token"
+                .into(),
+        );
+    } else if catalogue.district.is_none() {
+        reasons.push(
+            "the district's data has not come from the centre yet: check the WAN and link.coordinators, or import a bundle: pariksha-node feed import"
+                .into(),
+        );
+    }
+    let missing = catalogue
+        .papers
+        .values()
+        .filter(|notice| parts.feed.blob(notice.blob).is_none())
+        .count();
+    if missing > 0 {
+        reasons.push(format!(
+            "{missing} sealed papers have not come yet: they are fetched while the WAN is up, or come with a bundle"
+        ));
+    }
+    reasons.extend(parts.feed.not_ready(env!("CARGO_PKG_VERSION"), parts.time.now()));
+    reasons.extend(clock_reason(&parts.time));
+    reasons.extend(parts.renewal.standing().urgent(parts.time.now()));
+    let web = parts.care.as_ref().and_then(|care| care.web.as_ref());
+    reasons.extend(web.and_then(Web::expiry));
+    if let Some(fork) = parts.ship.status().borrow().fork {
+        reasons.push(format!(
+            "the centre holds another history of this node's log from sequence {fork} on: its disk was set back or copied; it begins a new log by itself"
+        ));
+    }
+    reasons
+}
+
+/// What the centre is told beside the reasons.
+pub(super) fn health(parts: &Parts) -> Health {
+    let (catalogue, now) = (parts.feed.catalogue(), parts.time.now());
+    let all = catalogue.sittings.values();
+    let mut coming: Vec<_> = all
+        .filter(|sitting| !sitting.id.is_drill() && now < sitting.closes)
+        .collect();
+    coming.sort_by_key(|sitting| sitting.opens);
+    let held = coming.into_iter().filter_map(|sitting| {
+        let blob = catalogue.papers.get(&sitting.paper)?.blob;
+        parts.feed.blob(blob).map(|_| (sitting.id, blob))
+    });
+    Health {
+        is_replicated: *parts.attempts.log().live_peers().borrow() > 0,
+        sittings: held.take(HEALTH_SITTINGS_MAX).collect(),
+        slow_line: parts
+            .ship
+            .status()
+            .borrow()
+            .backlog
+            .and_then(crate::ship::Backlog::slow_line),
+    }
+}
+
+/// A machine that was off knows the time only once somebody stands for it.
+fn clock_reason(time: &DistrictTime) -> Option<String> {
+    if time.is_measured() {
+        return None;
+    }
+    let mut doubts = time.doubts().into_iter();
+    let is_contradicted = doubts.any(|doubt| matches!(doubt, Doubt::Coordinator { .. }));
+    let why = if is_contradicted {
+        "the coordinators' time contradicts what this node kept over its restart"
+    } else if time.is_in_question() {
+        "this machine was off, and its clock is not confirmed: the centre or another node does that by itself when it can be reached"
+    } else {
+        return None;
+    };
+    Some(format!(
+        "{why}. Until then no exam begins here. Compare the clock with a watch, and confirm it: pariksha-node clock confirm"
+    ))
+}
+
+fn disk_reasons(disk: &Disk) -> Vec<String> {
+    let full = disk
+        .too_full()
+        .map(|free| format!("the disk has {free} bytes left: new answers are refused; make room on it"));
+    let files = disk.few_files().map(|files| {
+        format!(
+            "the disk can hold only {files} more files, however small: this node may not start again; delete files that \
+             are not its own (df -i counts them)"
+        )
+    });
+    full.into_iter().chain(files).collect()
+}

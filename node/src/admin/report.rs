@@ -1,0 +1,325 @@
+//! What `/status` says, as JSON. `pariksha-node status` reads it back, so both stand on this one type.
+
+use protocol::{
+    hash::Hash,
+    ids::{DistrictId, LogId, NodeId, Revision, Sequence},
+    watermark::Watermark,
+    wire::renewal::days_until,
+};
+use serde::{Deserialize, Serialize};
+use store::disk::SpaceState;
+
+use super::{Parts, not_ready};
+use crate::{clock::DistrictTime, ship::Backlog, storage::retention::Kept};
+
+/// The node's status.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[allow(missing_docs, reason = "the names are the JSON's; what needs words has them")]
+pub struct Report {
+    pub node: NodeReport,
+    /// `None` until the first feed came.
+    pub district: Option<DistrictReport>,
+    pub candidates: Candidates,
+    /// Answers acknowledged from this node's log.
+    pub acknowledged: u64,
+    /// How many of these the centre holds, as far as was heard since the start.
+    pub delivered: u64,
+    /// Age of the oldest record that the centre does not hold.
+    pub lag_seconds: f64,
+    pub wan: Wan,
+    /// `district` while a peer confirms, `node` while acknowledgements stand on this disk alone.
+    pub durability: String,
+    pub peers: Vec<Peer>,
+    pub log: LogReport,
+    /// Earlier lives of its log: sealed, kept, delivered.
+    pub earlier: Vec<LogReport>,
+    pub copies: Vec<LogReport>,
+    pub space: SpaceReport,
+    pub feed: FeedReport,
+    pub clock: Clock,
+    #[serde(default)]
+    pub certificates: Certificates,
+    pub ready: bool,
+    pub reasons: Vec<String>,
+    pub version: String,
+}
+
+/// This node.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[allow(missing_docs, reason = "the names are the JSON's")]
+pub struct NodeReport {
+    pub id: NodeId,
+    pub name: String,
+}
+
+/// Its district.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[allow(missing_docs, reason = "the names are the JSON's")]
+pub struct DistrictReport {
+    pub id: DistrictId,
+    pub name: String,
+}
+
+/// Counts of candidates: `known` in the roster, the others at this node.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[allow(missing_docs, reason = "the names are the JSON's")]
+pub struct Candidates {
+    pub known: usize,
+    pub signed_in: u32,
+    pub open: u32,
+    pub submitted: u32,
+}
+
+/// The way to the centre.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Wan {
+    /// `connected` or `cut`.
+    pub state: String,
+    /// Since when, in milliseconds since 1970 (UTC).
+    pub since: i64,
+    /// `udp` or `tcp`, while it is connected.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub carrier: Option<link::Carrier>,
+    /// Only while it is connected and the line does not keep up.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub backlog: Option<Backlog>,
+}
+
+/// Another node of the district.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[allow(missing_docs, reason = "the names are the JSON's; what needs words has them")]
+pub struct Peer {
+    pub id: NodeId,
+    pub name: String,
+    pub url: String,
+    pub connected: bool,
+    /// Whether acknowledgements wait for it.
+    pub confirming: bool,
+    /// How far it has this node's log.
+    pub copied: Sequence,
+    /// Whether the ring takes it for alive; `None` when it was never heard of there.
+    pub up: Option<bool>,
+    pub open_attempts: Option<u32>,
+}
+
+/// A log on this disk.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[allow(missing_docs, reason = "the names are the JSON's")]
+pub struct LogReport {
+    pub id: String,
+    pub head: Sequence,
+    /// The hash of the frame that ends there: equal hashes mean equal logs.
+    pub hash: Hash,
+    pub delivered: Sequence,
+}
+
+/// The room on the disk: below `high_water` free bytes new answers are refused.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[allow(missing_docs, reason = "the names are the JSON's")]
+pub struct SpaceReport {
+    pub free_bytes: u64,
+    pub high_water: u64,
+    pub ballast: u64,
+    pub state: SpaceState,
+    /// How many files can still be made, where they are few.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub free_files: Option<u64>,
+    /// What lies on it and what retention frees.
+    #[serde(default)]
+    pub logs: Kept,
+}
+
+/// The feed.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[allow(missing_docs, reason = "the names are the JSON's")]
+pub struct FeedReport {
+    pub revision: Revision,
+    pub sittings: usize,
+    pub papers: usize,
+    pub released: usize,
+    /// Papers that must not be sat any more.
+    #[serde(default)]
+    pub withdrawn: usize,
+    pub blobs_missing: usize,
+    /// What is still to come of those papers.
+    #[serde(default)]
+    pub bytes_missing: u64,
+    /// Papers whose key is here, and that are not withdrawn.
+    #[serde(default)]
+    pub open_papers: Vec<String>,
+}
+
+/// District time.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[allow(missing_docs, reason = "the names are the JSON's")]
+pub struct Clock {
+    pub error_ms: u32,
+    pub measured: bool,
+    pub offset_ms: i64,
+    /// Clocks that contradict district time, in sentences; what such a coordinator says does not count.
+    pub doubts: Vec<String>,
+}
+
+/// Days until its certificates end. They are renewed by themselves.
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+pub struct Certificates {
+    /// That by which it links to the centre and to peers.
+    pub link_days: i64,
+    /// That which browsers see.
+    pub https_days: i64,
+    /// Why the last renewal that was due did not come about.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub trouble: Option<String>,
+    /// What somebody must do, where one ends within 60 days.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub alarm: Option<String>,
+}
+
+impl Report {
+    /// The status now.
+    pub(super) fn of(parts: &Parts) -> Self {
+        let catalogue = parts.feed.catalogue();
+        let book = parts.attempts.book();
+        let counts = book.counts();
+        let wan = *parts.ship.status().borrow();
+        let reasons = not_ready(parts);
+        let name = catalogue
+            .node(parts.node)
+            .map(|entry| entry.name.clone())
+            .unwrap_or_default();
+        let own = &parts.on_disk.own.reader;
+        let log = |id: LogId, head: Watermark| LogReport {
+            id: id.to_string(),
+            head: head.sequence,
+            hash: head.hash,
+            delivered: parts.ship.watermark(&id).sequence,
+        };
+        let state = if wan.connected { "connected" } else { "cut" };
+        let durability = if *parts.attempts.log().live_peers().borrow() > 0 {
+            "district"
+        } else {
+            "node"
+        };
+        Self {
+            node: NodeReport { id: parts.node, name },
+            district: catalogue.district.as_ref().map(|it| DistrictReport {
+                id: it.id,
+                name: it.name.clone(),
+            }),
+            candidates: Candidates {
+                known: catalogue.candidates.len(),
+                signed_in: counts.signed_in,
+                open: counts.open,
+                submitted: counts.submitted,
+            },
+            acknowledged: counts.acknowledged,
+            delivered: book.acknowledged_up_to(|log| parts.ship.watermark(log).sequence),
+            lag_seconds: (wan.lag_ms / 100) as f64 / 10.0,
+            wan: Wan {
+                state: state.to_owned(),
+                since: wan.since.0,
+                carrier: wan.carrier,
+                backlog: wan.backlog,
+            },
+            durability: durability.to_owned(),
+            peers: peers(parts),
+            log: log(own.id(), own.head()),
+            earlier: parts
+                .on_disk
+                .earlier
+                .readers()
+                .iter()
+                // Where the centre or a peer had more of it than this disk, the copy is longer.
+                .map(|life| log(life.id(), parts.on_disk.mark(&life.id())))
+                .collect(),
+            copies: parts
+                .on_disk
+                .copies
+                .logs()
+                .into_iter()
+                .map(|(id, mark)| log(id, mark))
+                .collect(),
+            space: space(parts),
+            feed: feed(parts),
+            clock: clock(&parts.time),
+            certificates: certificates(parts),
+            ready: reasons.is_empty(),
+            reasons,
+            version: env!("CARGO_PKG_VERSION").to_owned(),
+        }
+    }
+}
+
+fn clock(time: &DistrictTime) -> Clock {
+    Clock {
+        error_ms: time.error_ms(),
+        measured: time.is_measured(),
+        offset_ms: time.offset_ms(),
+        doubts: time.doubts().iter().map(ToString::to_string).collect(),
+    }
+}
+
+pub(super) fn certificates(parts: &Parts) -> Certificates {
+    let (standing, now) = (parts.renewal.standing(), parts.time.now());
+    Certificates {
+        link_days: days_until(standing.used.link_ends, now),
+        https_days: days_until(standing.used.https_ends, now),
+        alarm: standing.alarm(now),
+        trouble: standing.trouble,
+    }
+}
+
+fn space(parts: &Parts) -> SpaceReport {
+    let disk = parts.attempts.log().disk();
+    let space = disk.space();
+    SpaceReport {
+        free_bytes: space.free_bytes,
+        high_water: space.high_water,
+        ballast: space.ballast,
+        state: space.state,
+        free_files: disk.few_files(),
+        logs: parts.retention.kept(),
+    }
+}
+
+fn feed(parts: &Parts) -> FeedReport {
+    let catalogue = parts.feed.catalogue();
+    let papers = catalogue.papers.values();
+    let mut open_papers: Vec<_> = catalogue.releases.keys().collect();
+    open_papers.retain(|paper| !catalogue.withdrawn.contains_key(paper));
+    open_papers.sort_unstable();
+    FeedReport {
+        revision: catalogue.revision,
+        sittings: catalogue.sittings.len() - catalogue.lapsed.len(),
+        papers: catalogue.papers.len(),
+        released: catalogue.releases.len(),
+        withdrawn: catalogue.withdrawn.len(),
+        bytes_missing: parts.feed.missing_bytes(),
+        open_papers: open_papers.into_iter().map(ToString::to_string).collect(),
+        blobs_missing: papers
+            .filter(|notice| parts.feed.blob(notice.blob).is_none())
+            .count(),
+    }
+}
+
+fn peers(parts: &Parts) -> Vec<Peer> {
+    let catalogue = parts.feed.catalogue();
+    let members = parts.gossip.members();
+    let peer = |view: crate::peers::replication::PeerView| {
+        let entry = catalogue.node(view.node);
+        let member = members.iter().find(|member| member.node == view.node);
+        Peer {
+            id: view.node,
+            name: entry.map(|entry| entry.name.clone()).unwrap_or_default(),
+            url: entry.map(|entry| entry.candidate_url.clone()).unwrap_or_default(),
+            connected: view.connected,
+            confirming: view.confirming,
+            copied: view.copied,
+            up: member.map(|member| member.up),
+            open_attempts: member
+                .and_then(|member| member.vitals)
+                .map(|vitals| vitals.open_attempts),
+        }
+    };
+    parts.peers.views().into_iter().map(peer).collect()
+}

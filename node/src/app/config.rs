@@ -1,0 +1,101 @@
+//! The node's configuration: made of each part's own settings, so that a part's bounds stand beside its code.
+
+use std::path::{Path, PathBuf};
+
+use serde::{Deserialize, Serialize};
+
+/// What begins the name of an environment variable that sets something: `PARIKSHA_NODE_HTTP__HTTPS_ADDRESS`.
+pub const ENVIRONMENT_PREFIX: &str = "PARIKSHA_NODE_";
+
+/// The configuration file in the data directory, written by `join`.
+pub const FILE: &str = "node.toml";
+
+/// Variables that begin with the prefix and are flags of the command line, not settings.
+const FLAGS: [&str; 2] = ["PARIKSHA_NODE_DATA", "PARIKSHA_NODE_CONFIG"];
+
+/// All settings of a node.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[serde(deny_unknown_fields, default)]
+pub struct NodeSettings {
+    /// What is logged, and how.
+    pub log: daemon::LogSettings,
+    /// The candidates' listeners.
+    pub http: crate::http::Settings,
+    /// Answering the district's names in the hall.
+    pub names: crate::dns::Settings,
+    /// The operator's port.
+    pub operator: crate::admin::Settings,
+    /// The links to the centre and to peers.
+    pub link: crate::uplink::Settings,
+    /// Following the feed.
+    pub feed: crate::feed::Settings,
+    /// Shipping frames to the centre.
+    pub ship: crate::ship::Settings,
+    /// Copying logs within the district.
+    pub peers: crate::peers::replication::Settings,
+    /// The answer log.
+    pub answer_log: crate::log::Settings,
+    /// How long logs stay on this disk.
+    pub retention: crate::storage::retention::Settings,
+    /// How stores are opened.
+    pub store: store::Settings,
+    /// Attempts.
+    pub attempts: crate::attempts::Settings,
+}
+
+/// Where a node's data lies.
+#[derive(Debug, Clone)]
+pub struct DataDirectory(pub PathBuf);
+
+impl DataDirectory {
+    /// Certificates and keys.
+    pub fn identity(&self) -> PathBuf {
+        self.0.join("identity")
+    }
+
+    /// The own log's lives. Machines of before 20 December 2026 call it `log`, which invites people to make room there.
+    pub fn answers(&self) -> PathBuf {
+        let before = self.0.join("log");
+        if before.is_dir() {
+            before
+        } else {
+            self.0.join("answers")
+        }
+    }
+
+    /// Copies of peers' logs.
+    pub fn copies(&self) -> PathBuf {
+        self.0.join("copies")
+    }
+
+    /// Tombstones of logs that were removed.
+    pub fn removed(&self) -> PathBuf {
+        self.0.join("removed")
+    }
+
+    /// How far the centre had this node's logs when it last said so.
+    pub fn delivered(&self) -> PathBuf {
+        self.0.join("delivered.json")
+    }
+
+    /// Candidates' photos.
+    pub fn photos(&self) -> PathBuf {
+        self.0.join("photos")
+    }
+
+    /// The configuration file.
+    pub fn configuration(&self) -> PathBuf {
+        self.0.join(FILE)
+    }
+}
+
+/// The layers of a node's configuration: defaults, then the file, then the environment. Without a file of its own it is
+/// the one in the data directory, if there is one.
+pub fn layers(data: &DataDirectory, file: Option<&Path>) -> Result<daemon::Settings, daemon::SettingsError> {
+    let settings = daemon::Settings::with_defaults(&NodeSettings::default())?.except_variables(&FLAGS);
+    let settings = match file {
+        Some(file) => settings.file(file)?,
+        None => settings.file_if_present(&data.configuration())?,
+    };
+    settings.environment(ENVIRONMENT_PREFIX)
+}

@@ -1,0 +1,40 @@
+//! What the exams of this district have against a restart of this node, or against a drill.
+
+use protocol::{ids::AttemptKey, time::Instant};
+use upkeep::Hindrance;
+
+use crate::{
+    attempts::{Book, Over, eligibility},
+    feed::Catalogue,
+};
+
+/// Sittings that are named at most.
+const NAMED_MAX: usize = 3;
+
+/// Who sits at the other node counts too: this one holds their copies. A drill is no exam.
+pub fn of_exams(catalogue: &Catalogue, book: &Book, now: Instant) -> Vec<Hindrance> {
+    let begun = book.select(|held| !held.key.sitting.is_drill() && held.merged.submission().is_none());
+    let sits = begun.into_iter().any(|key| book.over(key, now) == Over::Open);
+    let planned = catalogue.sittings.values().filter(|sitting| {
+        !sitting.id.is_drill()
+            && !catalogue.lapsed.contains(&sitting.id)
+            && !catalogue.withdrawn.contains_key(&sitting.paper)
+    });
+    let mut found: Vec<Hindrance> = planned
+        .filter_map(|sitting| {
+            let key = |candidate| AttemptKey {
+                sitting: sitting.id,
+                candidate,
+            };
+            let may_begin =
+                || eligibility::sitting_out(catalogue, book, sitting).any(|one| !book.has_begun(key(one)));
+            Hindrance::of_sitting(sitting, now, may_begin)
+        })
+        .collect();
+    found.sort_by_key(|one| !matches!(one, Hindrance::Near(_)));
+    found.truncate(NAMED_MAX);
+    sits.then_some(Hindrance::Sitting)
+        .into_iter()
+        .chain(found)
+        .collect()
+}

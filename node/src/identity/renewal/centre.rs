@@ -1,0 +1,79 @@
+//! What this node says to the centre about certificates: it asks for new ones, and tells which it has.
+
+use std::time::Duration;
+
+use link::{Connection, Endpoint};
+use protocol::wire::{
+    centre::{AUTHORITIES_SINCE, Open},
+    renewal::{CertificatesInUse, RenewalAnswer, RenewalRequest, Renewed},
+};
+use tokio::{
+    sync::watch,
+    time::{sleep, timeout},
+};
+
+use super::standing::Standing;
+use crate::uplink::{Uplink, coordinators::Coordinators};
+
+/// How long the link may be silent before the centre has noted which certificates are in use.
+const SILENCE_MAX: Duration = Duration::from_secs(15);
+
+/// When a centre is told again that could not note it.
+const TELL_AGAIN: Duration = Duration::from_secs(5);
+
+/// Asks one coordinator after the other, also with a certificate that has ended.
+pub(super) async fn ask_any(
+    endpoint: &Endpoint,
+    coordinators: &Coordinators,
+    request: &RenewalRequest,
+) -> Result<Renewed, String> {
+    let mut failures = Vec::new();
+    for name in coordinators.addresses() {
+        let found = link::addresses(&name).await.unwrap_or_default();
+        for address in found {
+            let answer = match endpoint.ask_for_renewal(address).await {
+                Ok(asking) => timeout(link::GUEST_TIME_MAX, asking.ask(request)).await,
+                Err(error) => {
+                    failures.push(format!("{name}: {error}"));
+                    continue;
+                }
+            };
+            match answer {
+                Ok(Ok(Some(RenewalAnswer::Renewed(renewed)))) => return Ok(renewed),
+                Ok(Ok(Some(RenewalAnswer::Refused(why)))) => return Err(why),
+                Ok(Ok(None)) | Err(_) => failures.push(format!("{name} did not answer")),
+                Ok(Err(why)) => failures.push(format!("{name}: {why}")),
+            }
+        }
+    }
+    if failures.is_empty() {
+        return Err("no coordinator can be found: see link.coordinators".to_owned());
+    }
+    Err(failures.join("; "))
+}
+
+/// Tells on each new link and after each change: the centre warns of their end, and drops a CA only when nobody needs it.
+pub(super) async fn keep_told(uplink: Uplink, mut standing: watch::Receiver<Standing>) {
+    loop {
+        let connection = uplink.connection().await;
+        let used = standing.borrow_and_update().used;
+        let is_done = connection.protocol_version() < AUTHORITIES_SINCE
+            || connection
+                .progress()
+                .timeout(SILENCE_MAX, tell(&connection, used))
+                .await
+                == Ok(Some(true));
+        tokio::select! {
+            Ok(()) = standing.changed() => {}
+            _ = connection.closed() => {}
+            () = sleep(TELL_AGAIN), if !is_done => {}
+        }
+    }
+}
+
+async fn tell(connection: &Connection, used: CertificatesInUse) -> Option<bool> {
+    let mut stream = connection.open().await.ok()?;
+    stream.send_message(&Open::Certificates(used)).await.ok()?;
+    stream.finish().ok()?;
+    stream.recv_message().await.ok()?
+}

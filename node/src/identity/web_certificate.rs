@@ -1,0 +1,223 @@
+//! The certificate that browsers trust, beside the cluster's own: from files that somebody put here, or from the centre by the feed. For the
+//! latter the node asks with a signing request; its key never leaves it.
+
+use std::{
+    fs,
+    path::PathBuf,
+    sync::{Arc, Mutex, PoisonError},
+    time::Duration,
+};
+
+use anyhow::{Context, Result, bail, ensure};
+use daemon::Tasks;
+use link::{
+    Connection, PrivateKey,
+    https::{InUse, Trusted},
+    web,
+};
+use protocol::{
+    time::Instant,
+    wire::centre::{Open, WEB_SINCE},
+};
+use serde::{Deserialize, Serialize};
+use tokio::time::sleep;
+
+use crate::{attempts::Book, clock::DistrictTime, disk_work::disk_work, feed::Feed, http, uplink::Uplink};
+
+/// How often files and feed are looked at.
+const LOOK_EVERY: Duration = Duration::from_secs(2);
+
+/// How long the centre may take to note a request, and when it is asked again.
+const TELL_WITHIN: Duration = Duration::from_secs(10);
+
+/// What it works with.
+pub struct Parts {
+    /// Says which files.
+    pub settings: http::Settings,
+    /// The key of the cluster's HTTPS certificate, which is that of the centre's too.
+    pub own_key: PathBuf,
+    /// What browsers are shown.
+    pub served: InUse,
+    /// Has the centre's certificate, and this node's name.
+    pub feed: Feed,
+    /// Knows who sits.
+    pub book: Book,
+    /// The time.
+    pub time: DistrictTime,
+}
+
+/// How it stands.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Standing {
+    /// When the certificate ends that is shown; none where there is only the cluster's.
+    pub ends: Option<Instant>,
+    /// Why the newest one is not used.
+    pub trouble: Option<String>,
+}
+
+/// Keeps the right certificate shown. Clones are the same.
+#[derive(Clone)]
+pub struct Web {
+    parts: Arc<Parts>,
+    shown: Arc<Mutex<Shown>>,
+}
+
+#[derive(Default)]
+struct Shown {
+    standing: Standing,
+    chain: String,
+    /// When the newest certificate for this node's name ends, whether or not it is shown.
+    newest_ends: Option<Instant>,
+}
+
+impl Web {
+    /// Shows what there is at once, and starts the tasks. Blocks on the disk.
+    pub fn start(parts: Parts, uplink: Uplink, tasks: &Tasks) -> Self {
+        let web = Self {
+            parts: Arc::new(parts),
+            shown: Arc::default(),
+        };
+        web.settle(|| true);
+        let tended = web.clone();
+        tasks.tend("web-certificate", LOOK_EVERY, move |_| {
+            let Parts {
+                settings, book, time, ..
+            } = &*tended.parts;
+            // Where the halls do not trust its CA, another certificate is another warning, which stops every answer.
+            tended.settle(|| settings.certificate_file.is_some() || !book.is_any_open(time.now()));
+        });
+        tasks.spawn_endless("web-request", web.clone().keep_asking(uplink));
+        web
+    }
+
+    /// Now.
+    pub fn standing(&self) -> Standing {
+        self.shown
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
+            .standing
+            .clone()
+    }
+
+    /// What to tell a person once the certificate has expired. After a restart it is not shown any more, and browsers warn of the cluster's.
+    pub fn expiry(&self) -> Option<String> {
+        let shown = self.shown.lock().unwrap_or_else(PoisonError::into_inner);
+        let ends = shown.standing.ends.or(shown.newest_ends)?;
+        (ends <= self.parts.time.now()).then(|| {
+            let remedy = match &self.parts.settings.certificate_file {
+                Some(file) => format!("put a new one into {}", file.display()),
+                None => "the centre renews it with `parikshactl web renew`".to_owned(),
+            };
+            format!("its certificate for browsers has ended, so they warn of the exam page: {remedy}")
+        })
+    }
+
+    fn settle(&self, may_change: impl FnOnce() -> bool) {
+        let mut shown = self.shown.lock().unwrap_or_else(PoisonError::into_inner);
+        let Shown {
+            standing,
+            chain,
+            newest_ends,
+        } = &mut *shown;
+        let has_ended = standing.ends.is_some_and(|ends| ends < self.parts.time.now());
+        let changed = self.newest().and_then(|newest| {
+            *newest_ends = newest.as_ref().and_then(|(newest, _)| self.end_of(newest));
+            let Some((newest, key)) = newest.filter(|(newest, _)| newest != chain) else {
+                return Ok(());
+            };
+            let (trusted, ends) = self.usable(&newest, &key)?;
+            if has_ended || may_change() {
+                self.parts.served.prefer(Some(trusted));
+                tracing::info!("browsers see the certificate that they trust from now on");
+                (standing.ends, *chain) = (Some(ends), newest);
+            }
+            Ok(())
+        });
+        let trouble = changed.err().map(|error| format!("{error:#}"));
+        if let Some(why) = trouble.as_ref().filter(|_| trouble != standing.trouble) {
+            tracing::warn!(
+                reason = why,
+                "a certificate for browsers cannot be used; they see the one before"
+            );
+        }
+        standing.trouble = trouble;
+    }
+
+    /// The chain and its key.
+    fn newest(&self) -> Result<Option<(String, String)>> {
+        let read = |path: &PathBuf| fs::read_to_string(path).with_context(|| path.display().to_string());
+        let Parts {
+            settings,
+            own_key,
+            feed,
+            book,
+            ..
+        } = &*self.parts;
+        Ok(match (&settings.certificate_file, &settings.key_file) {
+            (Some(chain), Some(key)) => Some((read(chain)?, read(key)?)),
+            (Some(_), None) | (None, Some(_)) => {
+                bail!("http.certificate_file and http.key_file are needed together")
+            }
+            (None, None) => match feed.catalogue().web.get(&book.own()) {
+                Some(chain) => Some((chain.clone(), read(own_key)?)),
+                None => None,
+            },
+        })
+    }
+
+    fn usable(&self, chain: &str, key: &str) -> Result<(Trusted, Instant)> {
+        let trusted = Trusted::of(chain, key)?;
+        let ends: Instant = link::validity_of(chain)?.not_after.into();
+        ensure!(ends > self.parts.time.now(), "it has ended");
+        if let Some(name) = self.name() {
+            ensure!(web::is_for(chain, &name), "it is not for the name {name}");
+        }
+        Ok((trusted, ends))
+    }
+
+    /// None for a chain that cannot be read, or is for a name that this node has no more.
+    fn end_of(&self, chain: &str) -> Option<Instant> {
+        let ends = link::validity_of(chain).ok()?.not_after.into();
+        let is_own_file = self.parts.settings.certificate_file.is_some();
+        let fits = self.name().map_or(is_own_file, |name| web::is_for(chain, &name));
+        fits.then_some(ends)
+    }
+
+    /// By which candidates reach this node, where that is a name.
+    fn name(&self) -> Option<String> {
+        let catalogue = self.parts.feed.catalogue();
+        web::name_in(&catalogue.node(self.parts.book.own())?.candidate_url)
+    }
+
+    /// Asks on each new link and for each new name: the centre may have been put back from a copy.
+    async fn keep_asking(self, uplink: Uplink) {
+        loop {
+            let connection = uplink.connection().await;
+            let mut noted = None;
+            while connection.close_reason().is_none() {
+                let name = self.name().filter(|_| connection.protocol_version() >= WEB_SINCE);
+                if let Some(name) = name.filter(|name| Some(name) != noted.as_ref()) {
+                    match connection
+                        .progress()
+                        .timeout(TELL_WITHIN, self.ask(&connection, name.clone()))
+                        .await
+                    {
+                        Ok(Some(true)) => noted = Some(name),
+                        _ => sleep(TELL_WITHIN).await,
+                    }
+                }
+                sleep(LOOK_EVERY).await;
+            }
+        }
+    }
+
+    async fn ask(&self, connection: &Connection, name: String) -> Option<bool> {
+        let path = self.parts.own_key.clone();
+        let key = PrivateKey::from_pem(&disk_work(move || fs::read_to_string(path)).await.ok()?).ok()?;
+        let request = web::Request::make(&key, &name).ok()?;
+        let mut stream = connection.open().await.ok()?;
+        stream.send_message(&Open::WebRequest(request)).await.ok()?;
+        stream.finish().ok()?;
+        stream.recv_message().await.ok()?
+    }
+}

@@ -1,0 +1,91 @@
+//! This node's part in a drill (`docs/decisions/0025`): it holds the drill's sitting, and does without the centre while it is told to.
+//! `pariksha-node drill` leads it. It begins only far from real exams, and ends by itself.
+
+use std::time::Duration;
+
+use daemon::Tasks;
+use protocol::wire::peer::{Drill, DrillStage};
+use tokio::sync::watch;
+use upkeep::hindrance::Urge;
+
+use crate::{
+    attempts::{Book, restart_blockers},
+    clock::DistrictTime,
+    disk_work::disk_work,
+    feed::{Feed, drill::LASTS_MS},
+    uplink::Uplink,
+};
+
+/// How often it is looked whether the drill's time is over.
+const LOOK_EVERY: Duration = Duration::from_secs(5);
+
+/// Takes part in drills. Clones are the same.
+#[derive(Debug, Clone)]
+pub struct Drills {
+    feed: Feed,
+    book: Book,
+    time: DistrictTime,
+    uplink: Uplink,
+    current: watch::Sender<Option<Drill>>,
+}
+
+impl Drills {
+    /// Starts the task that ends a drill whose leader went away.
+    pub fn start(feed: Feed, book: Book, time: DistrictTime, uplink: Uplink, tasks: &Tasks) -> Self {
+        let drills = Self {
+            feed,
+            book,
+            time,
+            uplink,
+            current: watch::Sender::new(None),
+        };
+        let watched = drills.clone();
+        tasks.spawn_endless("drill", async move {
+            loop {
+                tokio::time::sleep(LOOK_EVERY).await;
+                let current = *watched.current.borrow();
+                if current.is_some_and(|drill| !watched.is_in_time(&drill)) {
+                    watched.hold(None).await;
+                }
+            }
+        });
+        drills
+    }
+
+    /// Goes to the stage of this drill; why not, in words.
+    pub async fn follow(&self, drill: Drill) -> Result<(), String> {
+        let current = *self.current.borrow();
+        if current.is_some_and(|current| current.sitting != drill.sitting) {
+            return Err("another drill is under way; it ends by itself within ten minutes".to_owned());
+        }
+        if drill.stage == DrillStage::Over {
+            self.hold(None).await;
+            return Ok(());
+        }
+        if !drill.sitting.is_drill() || !self.is_in_time(&drill) {
+            return Err("the drill's time is over, or the nodes' clocks differ".to_owned());
+        }
+        let hindrances = restart_blockers::of_exams(&self.feed.catalogue(), &self.book, self.time.now());
+        if let Some(why) = hindrances.iter().find(|why| why.holds_back(Urge::ExamDays)) {
+            return Err(format!("no drill now: {why}"));
+        }
+        self.hold(Some(drill)).await;
+        Ok(())
+    }
+
+    fn is_in_time(&self, drill: &Drill) -> bool {
+        self.time.now().since_ms(drill.opens).abs() < LASTS_MS.into()
+    }
+
+    async fn hold(&self, drill: Option<Drill>) {
+        tracing::info!(stage = ?drill.map(|drill| drill.stage), "a drill");
+        self.current.send_replace(drill);
+        if drill.is_some_and(|drill| drill.stage == DrillStage::LineCut) {
+            self.uplink.cut();
+        } else {
+            self.uplink.heal();
+        }
+        let feed = self.feed.clone();
+        disk_work(move || feed.hold_drill(drill)).await;
+    }
+}

@@ -1,0 +1,118 @@
+//! What the nodes of a district ask each other when a person looks after them: how one looks from the other, and to take part in a drill.
+//! Each question has a link of its own, so that it shows what a new one meets.
+
+use std::time::Duration;
+
+use daemon::Tasks;
+use link::{Endpoint, Expect, FramedStream, PeerName, StreamError};
+use protocol::{
+    feed::{NodeEntry, WEB_SINCE},
+    ids::NodeId,
+    wire::peer::{Open, Seen},
+};
+use serde::de::DeserializeOwned;
+use tokio::{net::TcpStream, sync::mpsc, time::timeout};
+
+use crate::{
+    feed::{Feed, bundles::Exchange},
+    peers::drill::Drills,
+    uplink::dial,
+};
+
+/// How long a node on the same LAN may take to be reached.
+const DIAL_MAX: Duration = Duration::from_secs(4);
+
+/// How long it may take to answer; it dials this one meanwhile.
+const ANSWER_MAX: Duration = Duration::from_secs(10);
+
+/// Questions that wait.
+pub const ERRANDS_MAX: usize = 8;
+
+/// Why another node gave no answer.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error, serde::Serialize, serde::Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Unanswered {
+    /// It was not reached.
+    #[error("it does not answer")]
+    Silent,
+    /// It runs, and does not know the question.
+    #[error("it runs an earlier version")]
+    Earlier,
+}
+
+/// Asks one of them.
+pub async fn ask<T: DeserializeOwned>(
+    endpoint: &Endpoint,
+    peer: &NodeEntry,
+    open: Open,
+) -> Result<T, Unanswered> {
+    let expected = Expect::Exactly(PeerName::Node(peer.id.0));
+    let connection = dial(endpoint, &peer.link_address, expected, DIAL_MAX).await;
+    let connection = connection.map_err(|_| Unanswered::Silent)?;
+    if connection.protocol_version() < WEB_SINCE {
+        return Err(Unanswered::Earlier);
+    }
+    let asked = async {
+        let mut stream = connection.open().await.ok()?;
+        stream.send_message(&open).await.ok()?;
+        stream.recv_message().await.ok()?
+    };
+    let answer = timeout(ANSWER_MAX, asked).await;
+    connection.close("it has its answer");
+    answer.ok().flatten().ok_or(Unanswered::Silent)
+}
+
+/// Starts the task that answers them, one after the other.
+pub fn start(
+    mut errands: mpsc::Receiver<(NodeId, Open, FramedStream)>,
+    feed: Feed,
+    drills: Drills,
+    exchange: Exchange,
+    tasks: &Tasks,
+) {
+    tasks.spawn_endless("errands", async move {
+        while let Some((peer, open, stream)) = errands.recv().await {
+            if let Open::Bundle(head) = open {
+                exchange.answer(peer, head, stream);
+                continue;
+            }
+            let answered = timeout(ANSWER_MAX, answer(peer, open, stream, (&feed, &drills))).await;
+            if !matches!(answered, Ok(Ok(()))) {
+                tracing::debug!(%peer, "a peer's question was not answered");
+            }
+        }
+        // The acceptor has stopped, so the process is stopping.
+        std::future::pending::<()>().await;
+    });
+}
+
+async fn answer(
+    peer: NodeId,
+    open: Open,
+    mut stream: FramedStream,
+    (feed, drills): (&Feed, &Drills),
+) -> Result<(), StreamError> {
+    if let Open::Drill(drill) = open {
+        stream.send_message(&drills.follow(drill).await).await?;
+    } else {
+        let page = feed.catalogue().node(peer).and_then(page_address);
+        let reached = timeout(DIAL_MAX, TcpStream::connect(page.unwrap_or_default())).await;
+        let seen = Seen {
+            version: env!("CARGO_PKG_VERSION").to_owned(),
+            page_trouble: reached
+                .unwrap_or_else(|late| Err(late.into()))
+                .err()
+                .map(|error| error.kind().to_string()),
+        };
+        stream.send_message(&seen).await?;
+    }
+    stream.finish()
+}
+
+/// Where a node's exam page is, `host:port`, without the help of a name server: the host is that of its link.
+pub fn page_address(node: &NodeEntry) -> Option<String> {
+    let port = reqwest::Url::parse(&node.candidate_url)
+        .ok()?
+        .port_or_known_default()?;
+    Some(format!("{}:{port}", node.link_address.rsplit_once(':')?.0))
+}

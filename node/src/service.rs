@@ -1,0 +1,3 @@
+//! The invigilator's operations.
+
+pub mod answers_file;

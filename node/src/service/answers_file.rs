@@ -1,0 +1,271 @@
+//! Answers that an invigilator carries here in a file, because the candidate's device reaches no node
+//! ([`protocol::answers_file`]). Asked by the operator port. What is in a file goes the way of every save: the same rules
+//! judge it, and it is durable when the import says so. So a file may be imported twice, and at several nodes.
+//!
+//! A file is authenticated by its key; each response by the token of the stay in which it was given. A token that has
+//! only expired is good for some days more: the file may have been found late.
+
+mod report;
+mod stays;
+
+use std::collections::BTreeMap;
+
+use bytes::Bytes;
+use protocol::{
+    answers_file::{self, AnswersFile, AnswersFileError, KeptResponse, ToldResponse},
+    hash::Hash,
+    ids::{AttemptKey, PaperRef, SittingId},
+    outline::Outline,
+    receipt::Receipt,
+};
+
+pub use report::{HandedIn, Imported, RefusedResponse};
+
+use self::stays::Stays;
+use crate::{
+    attempts::{
+        Attempts, Failure,
+        rules::{AnswerRequest, SaveRefusal, Sender, SubmitRefusal, SubmitRequest, compare_answers},
+        tokens::Keys,
+    },
+    disk_work::disk_work,
+    feed::Feed,
+    log::AppendError,
+};
+
+/// Responses that are made durable together, as in a request of the page.
+const BATCH_MAX: usize = 200;
+
+/// Applies answers files. Clones are the same.
+#[derive(Debug, Clone)]
+pub struct Importer {
+    attempts: Attempts,
+    feed: Feed,
+}
+
+/// Why a file was not imported, or not to its end: it may be imported again.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum ImportError {
+    /// The file.
+    #[error(transparent)]
+    File(#[from] AnswersFileError),
+    /// The feed has not come.
+    #[error("this node has not heard from the centre yet; import the file at another node, or wait")]
+    NotReady,
+    /// Another district's, or one that is long over.
+    #[error("this node has no sitting {0}; import the file at a node of the candidate's district")]
+    NoSitting(SittingId),
+    /// Its paper is not known.
+    #[error(
+        "this node does not know paper {0} yet; import the file at another node of the district, or wait"
+    )]
+    NoPaper(PaperRef),
+    /// The log did not take it.
+    #[error("{0}; import the file again, what was saved before is not saved twice")]
+    Log(#[from] AppendError),
+}
+
+/// What every part of an import stands on.
+struct Sheet<'a> {
+    key: AttemptKey,
+    outline: &'a Outline,
+}
+
+/// Opens a file that was sealed under any of these keys.
+fn opened(keys: &[Hash], file: &Bytes) -> Result<(AttemptKey, AnswersFile), AnswersFileError> {
+    let mut opened = Err(AnswersFileError::DoesNotOpen);
+    for key in keys {
+        opened = answers_file::open(key, file);
+        if opened != Err(AnswersFileError::DoesNotOpen) {
+            break;
+        }
+    }
+    opened
+}
+
+// === impl Importer ===
+
+impl Importer {
+    /// An importer into these attempts.
+    pub fn new(attempts: Attempts, feed: Feed) -> Self {
+        Self { attempts, feed }
+    }
+
+    /// Opens a file and applies what is in it; durable when it returns.
+    pub async fn import(&self, file: Bytes) -> Result<Imported, ImportError> {
+        let catalogue = self.feed.catalogue();
+        let district = catalogue.district.as_ref().ok_or(ImportError::NotReady)?;
+        let keys = Keys {
+            own: &district.token_key,
+            former: &catalogue.former_keys,
+        };
+        let former = keys.former.iter().map(|former| former.key);
+        let any: Vec<Hash> = std::iter::once(*keys.own).chain(former).collect();
+        // Unpacking some megabytes would keep candidates waiting.
+        let (key, file) = disk_work(move || opened(&any, &file)).await?;
+        let sitting = catalogue.sittings.get(&key.sitting);
+        let paper = sitting.ok_or(ImportError::NoSitting(key.sitting))?.paper;
+        let notice = catalogue.papers.get(&paper).ok_or(ImportError::NoPaper(paper))?;
+        let sheet = Sheet {
+            key,
+            outline: &notice.outline,
+        };
+        let stays = Stays::of(&file.tokens, keys, key, self.attempts.when().at);
+        let mut imported = Imported::of(key, file.made_at);
+        let applied = self.apply(&sheet, &file, &stays, &mut imported).await;
+        // Also what was saved before the log took no more.
+        self.note(&imported).await;
+        applied.map(|()| imported)
+    }
+
+    async fn apply(
+        &self,
+        sheet: &Sheet<'_>,
+        file: &AnswersFile,
+        stays: &Stays,
+        imported: &mut Imported,
+    ) -> Result<(), ImportError> {
+        let own = in_stays(&file.responses)
+            .into_iter()
+            .map(|(number, requests)| (stays.get(number), requests));
+        // What other stays gave is proved by the last one, which was told it.
+        let told = (stays.latest(), file.told.iter().map(told).collect());
+        for (stay, requests) in own.chain([told]) {
+            match stay {
+                Ok(sender) => self.save(sheet, &sender, &requests, imported).await?,
+                Err(fault) => imported.refuse_all(&requests, fault),
+            }
+        }
+        imported.handed_in = self.hand_in(sheet.key, file, stays).await?;
+        Ok(())
+    }
+
+    async fn save(
+        &self,
+        sheet: &Sheet<'_>,
+        sender: &Sender,
+        requests: &[AnswerRequest],
+        imported: &mut Imported,
+    ) -> Result<(), ImportError> {
+        let slot = self.attempts.book().slot(sheet.key);
+        let mut batches: Vec<&[AnswerRequest]> = requests.chunks(BATCH_MAX).rev().collect();
+        while let Some(batch) = batches.pop() {
+            // Before: what comes after the hand-in is kept, and would be found here afterwards.
+            let held = slot.read(|held| compare_answers(held, sheet.outline, sender, batch));
+            let saving = self.attempts.save(sheet.key, sheet.outline, sender, batch);
+            match saving.await {
+                Ok(saved) => {
+                    imported.note_durability(saved.durability);
+                    let verdicts = saved.answers.into_iter().map(|(verdict, _)| verdict);
+                    imported.note(batch, verdicts, None);
+                }
+                Err(Failure::Refused(refusal @ SaveRefusal::Submitted)) => {
+                    imported.note(batch, held, Some(&refusal));
+                }
+                // Long texts: fewer of them fit into one commit.
+                Err(Failure::Log(AppendError::TooLarge)) if batch.len() > 1 => {
+                    let (first, rest) = batch.split_at(batch.len() / 2);
+                    batches.extend([rest, first]);
+                }
+                Err(Failure::Log(error)) => return Err(error.into()),
+            }
+        }
+        Ok(())
+    }
+
+    async fn hand_in(
+        &self,
+        key: AttemptKey,
+        file: &AnswersFile,
+        stays: &Stays,
+    ) -> Result<HandedIn, ImportError> {
+        let Some(id) = file.submission else {
+            return Ok(HandedIn::NotAsked);
+        };
+        let refused = |why: &dyn std::fmt::Display| Ok(HandedIn::Refused { why: why.to_string() });
+        let Some(digest) = file.digest else {
+            return refused(&"the file does not say what was handed in (it has no digest)");
+        };
+        let epoch = match stays.latest() {
+            Ok(stay) => stay.epoch,
+            Err(fault) => return refused(&fault),
+        };
+        let standing = self.attempts.book().slot(key);
+        let was_handed_in = standing.read(|held| held.merged.submission().is_some());
+        let request = SubmitRequest { id, digest, epoch };
+        match self.attempts.submit(key, request).await {
+            Ok(handed_in) => {
+                let Receipt { digest: stands, .. } = handed_in.receipt.receipt;
+                let reference = handed_in.receipt.receipt.reference();
+                Ok(match was_handed_in {
+                    false => HandedIn::Now { reference },
+                    true if stands == digest => HandedIn::Already { reference },
+                    true => HandedIn::Otherwise { reference },
+                })
+            }
+            Err(Failure::Refused(SubmitRefusal::NotStarted)) => refused(&NOT_STARTED),
+            Err(Failure::Refused(SubmitRefusal::DigestDiffers { .. })) => refused(&OTHER_ANSWERS),
+            Err(Failure::Refused(SubmitRefusal::OpenElsewhere)) => refused(&GONE_ON),
+            Err(Failure::Log(error)) => Err(error.into()),
+        }
+    }
+
+    /// What came by a file stands in the log under the node's own name, for whoever looks into an attempt later.
+    async fn note(&self, imported: &Imported) {
+        if !imported.has_changed_anything() {
+            return;
+        }
+        tracing::warn!(
+            candidate = %imported.candidate, sitting = %imported.sitting, saved = imported.saved,
+            "answers were imported from a file"
+        );
+        if let Err(error) = self
+            .attempts
+            .note_incident(&imported.note_text(), rand::random())
+            .await
+        {
+            tracing::error!(%error, "the import of a file could not be noted in the log");
+        }
+    }
+}
+
+const NOT_STARTED: &str = "this node does not know that the exam was started, so it cannot hand it in; the answers are \
+     kept. Import the file again when this node is linked with the district's others, or at one of them";
+
+const OTHER_ANSWERS: &str = "the candidate handed in other answers than this node holds now: some are missing here, came \
+     late, or were changed at another device. The answers are kept, and the attempt stays open until its deadline";
+
+const GONE_ON: &str = "the candidate went on at another device since this file was made, and hands in there; the answers \
+     are kept";
+
+fn given(kept: &KeptResponse) -> AnswerRequest {
+    AnswerRequest {
+        item: kept.item,
+        seq: kept.seq,
+        response: kept.response.clone(),
+        marked: kept.marked,
+        epoch: None,
+    }
+}
+
+fn told(told: &ToldResponse) -> AnswerRequest {
+    AnswerRequest {
+        item: told.item,
+        seq: told.seq,
+        response: told.response.clone(),
+        marked: told.marked,
+        epoch: Some(told.epoch),
+    }
+}
+
+/// The responses by the stay that gave them, the earliest first, each stay's in the order in which they were given.
+fn in_stays(responses: &[KeptResponse]) -> BTreeMap<u16, Vec<AnswerRequest>> {
+    let mut stays: BTreeMap<u16, Vec<AnswerRequest>> = BTreeMap::new();
+    for response in responses {
+        stays.entry(response.epoch).or_default().push(given(response));
+    }
+    for requests in stays.values_mut() {
+        requests.sort_by_key(|request| request.seq);
+    }
+    stays
+}

@@ -1,27 +1,21 @@
-//! The operator port: is the process alive, is it ready, its metrics, its status, its logs sealed to the cluster;
-//! and what a person brings to it: officers' shares, bundles, answers files, leave to go on at another device, more time. Bound to loopback by
-//! default. Nobody signs in here: whoever reaches the port may see how the node fares, and only commands of the node's own user or root
-//! change something, see names or take logs away. Asked by district IT's tools and by `pariksha-node`.
+//! The operator port: health, readiness, metrics and status for monitoring, and the routes behind `pariksha-node`'s commands.
+//! Those of invigilators are a thin adapter over [`crate::service`]; those of district IT (renewal, a move, bundles, exports,
+//! drills) call the module that does the work.
+//!
+//! It binds to loopback by default, and nobody signs in. Whoever reaches it may see how the node is doing. Only the node's own
+//! user or root may change something, see names or export logs.
 
 mod care;
-mod confirm_clock;
-mod exams_meant;
 mod exports;
-mod extend_attempts;
 mod figures;
-mod import_answers;
 mod import_bundle;
 mod move_node;
-mod needs;
-mod open_paper;
+mod operations;
 mod readiness;
 mod renew;
-mod reopen_attempt;
 mod report;
 #[cfg(test)]
 mod tests;
-mod tries;
-mod unlock_attempt;
 
 use std::{
     io,
@@ -32,7 +26,7 @@ use std::{
 
 use axum::{
     Json, Router,
-    extract::{ConnectInfo, DefaultBodyLimit, Request, State},
+    extract::{ConnectInfo, DefaultBodyLimit, FromRef, Request, State},
     http::{
         HeaderMap, StatusCode,
         header::{CONTENT_TYPE, ORIGIN},
@@ -56,28 +50,19 @@ use crate::{
     identity::{relocation::Mover, renewal::Renewal},
     log::on_disk::LogsOnDisk,
     peers::{gossip::Gossip, replication::Peers},
-    service::answers_file::Importer,
+    service::{Caller, Service},
     ship::Ship,
     storage::{export::Exporter, retention::Retention},
 };
 
 pub use care::{Care, CareParts};
-pub use confirm_clock::{ConfirmClockForm, ConfirmedClock};
 pub use exports::ExportableLog;
-pub use extend_attempts::{
-    CANDIDATES_MAX, ExtendAnswer, ExtendForm, ExtendedAttempt, MINUTES_MAX, NotExtended,
-};
 pub use import_bundle::ImportedBundle;
 pub use move_node::MoveForm;
-pub use needs::{Presence, WithNeeds};
-pub use open_paper::{OpenPaperAnswer, OpenPaperForm};
-pub use reopen_attempt::{ReopenForm, ReopenedAttempt};
 pub use report::{Certificates, Report};
-pub use unlock_attempt::{UnlockAnswer, UnlockForm, UnlockedAttempt};
 
 use figures::Figures;
 use readiness::not_ready;
-use tries::Tries;
 
 /// Requests that are answered at once.
 const REQUESTS_MAX: usize = 16;
@@ -94,23 +79,8 @@ const UNLOCK_BYTES_MAX: usize = 1024;
 /// A request with a reason.
 const REOPEN_BYTES_MAX: usize = 8 * 1024;
 
-/// Openings of a paper that are tried in one minute.
-const PAPERS_OPENED_MAX: usize = 10;
-
-/// Answers files that are imported in one minute: a large room's.
-const IMPORTS_MAX: usize = 120;
-
-/// Exams that are unlocked for another device in one minute: a large room's.
-const UNLOCKED_MAX: usize = 120;
-
-/// Exams that are opened again in one minute: more than a room submits by mistake.
-const REOPENED_MAX: usize = 120;
-
 /// A request that names the candidates of a large centre.
 const EXTEND_BYTES_MAX: usize = 32 * 1024;
-
-/// Grants of more time in one minute, each for as many candidates as are named.
-const EXTENSIONS_MAX: usize = 60;
 
 /// An import's answers are made durable one batch after the other, on a slow disk too.
 const IMPORT_TIME_MAX: Duration = Duration::from_secs(60);
@@ -153,6 +123,8 @@ pub struct Parts {
     pub feed: Feed,
     /// The attempts that it has heard of.
     pub attempts: Attempts,
+    /// Runs the invigilator's operations.
+    pub service: Service,
     /// Its clock.
     pub time: DistrictTime,
     /// How it stands with the centre.
@@ -199,22 +171,8 @@ pub async fn start(settings: &Settings, parts: Parts, tasks: &Tasks) -> Result<S
         tracing::warn!(%address, "the operator port is open to other machines: anybody there can read the status");
     }
     let figures = Figures::register(&parts.metrics);
-    let importer = Importer::new(parts.attempts.clone(), parts.feed.clone());
     tasks.spawn_endless("readiness", tell_centre(parts.clone()));
-    let router = router(
-        address,
-        Arc::new(Port {
-            parts,
-            figures,
-            importer,
-            papers_opened: Tries::of(PAPERS_OPENED_MAX),
-            imports: Tries::of(IMPORTS_MAX),
-            unlocked: Tries::of(UNLOCKED_MAX),
-            extensions: Tries::of(EXTENSIONS_MAX),
-            reopened: Tries::of(REOPENED_MAX),
-            tasks: tasks.clone(),
-        }),
-    );
+    let router = router(address, Arc::new(Port { parts, figures }));
     let shutdown = tasks.shutdown_token();
     tasks.spawn("operator-port", async move {
         axum::serve(
@@ -230,23 +188,22 @@ pub async fn start(settings: &Settings, parts: Parts, tasks: &Tasks) -> Result<S
 struct Port {
     parts: Parts,
     figures: Figures,
-    importer: Importer,
-    papers_opened: Tries,
-    imports: Tries,
-    unlocked: Tries,
-    extensions: Tries,
-    reopened: Tries,
-    tasks: Tasks,
 }
 
-/// What only the node's own user may ask.
+impl FromRef<Arc<Port>> for Service {
+    fn from_ref(port: &Arc<Port>) -> Self {
+        port.parts.service.clone()
+    }
+}
+
+/// The routes that only the node's own user or root may call. Whoever passes that check is [`Caller::Operator`].
 fn commands(own: SocketAddr) -> Router<Arc<Port>> {
     let imports = Router::new()
-        .route("/answers", post(import_answers::import))
+        .route("/answers", post(operations::import_answers))
         .layer(DefaultBodyLimit::max(answers_file::FILE_BYTES_MAX))
         .layer(time_max(IMPORT_TIME_MAX));
     let extensions = Router::new()
-        .route("/attempts/extend", post(extend_attempts::extend))
+        .route("/attempts/extend", post(operations::extend))
         .layer(DefaultBodyLimit::max(EXTEND_BYTES_MAX))
         .layer(time_max(EXTEND_TIME_MAX));
     let moves = Router::new()
@@ -265,22 +222,22 @@ fn commands(own: SocketAddr) -> Router<Arc<Port>> {
         .route("/exports/{log}", get(exports::file))
         .layer(time_max(REQUEST_TIME_MAX));
     Router::new()
-        .route("/needs", get(needs::list))
+        .route("/needs", get(operations::needs))
         .route(
             "/papers/{paper}/unlock",
-            post(open_paper::open).layer(DefaultBodyLimit::max(OPEN_PAPER_BYTES_MAX)),
+            post(operations::open_paper).layer(DefaultBodyLimit::max(OPEN_PAPER_BYTES_MAX)),
         )
         .route(
             "/attempts/unlock",
-            post(unlock_attempt::unlock).layer(DefaultBodyLimit::max(UNLOCK_BYTES_MAX)),
+            post(operations::unlock).layer(DefaultBodyLimit::max(UNLOCK_BYTES_MAX)),
         )
         .route(
             "/attempts/reopen",
-            post(reopen_attempt::reopen).layer(DefaultBodyLimit::max(REOPEN_BYTES_MAX)),
+            post(operations::reopen).layer(DefaultBodyLimit::max(REOPEN_BYTES_MAX)),
         )
         .route(
             "/clock/confirm",
-            post(confirm_clock::confirm).layer(DefaultBodyLimit::max(UNLOCK_BYTES_MAX)),
+            post(operations::confirm_clock).layer(DefaultBodyLimit::max(UNLOCK_BYTES_MAX)),
         )
         .layer(time_max(REQUEST_TIME_MAX))
         // It bounds its length and its silence itself.
@@ -291,15 +248,16 @@ fn commands(own: SocketAddr) -> Router<Arc<Port>> {
         .merge(moves)
         .merge(renewals)
         .route_layer(middleware::from_fn(
-            move |ConnectInfo(from): ConnectInfo<SocketAddr>, request: Request, next: Next| async move {
+            move |ConnectInfo(from): ConnectInfo<SocketAddr>, mut request: Request, next: Next| async move {
                 let may_ask = match refusal(from.ip(), own.ip(), request.headers()) {
                     Some(sentence) => Err(sentence.to_owned()),
                     None => disk_work(move || is_own_user(from, own.port())).await,
                 };
-                match may_ask {
-                    Err(sentence) => said(StatusCode::FORBIDDEN, &sentence),
-                    Ok(()) => next.run(request).await,
+                if let Err(sentence) = may_ask {
+                    return plain_text(StatusCode::FORBIDDEN, &sentence);
                 }
+                request.extensions_mut().insert(Caller::Operator);
+                next.run(request).await
             },
         ))
 }
@@ -357,8 +315,8 @@ fn is_own_user(from: SocketAddr, port: u16) -> Result<(), String> {
     }
 }
 
-/// A status and a sentence for whoever asked.
-fn said(status: StatusCode, sentence: &str) -> Response {
+/// A response whose body is one line of text, which the command prints as it is.
+fn plain_text(status: StatusCode, sentence: &str) -> Response {
     (status, format!("{sentence}\n")).into_response()
 }
 

@@ -40,6 +40,7 @@ use crate::{
     identity::{join, renewal},
     log::{ForkMark, Log, LogFiles, on_disk::LogsOnDisk},
     peers::requests,
+    service::Service,
     storage::{
         export::{Exporter, Maker},
         refetch::Refetch,
@@ -131,10 +132,11 @@ impl App {
         let (retention, ends) = keeping.start(&settings.retention, &tasks);
         let served = served_of(&own, &attempts, &feed, &on_disk, &network, &metrics, settings)
             .with_photos(Photos::at(data.photos()));
-        let exporter = exporter_of(own.maker, &on_disk, &time);
         let (https, plain) = (http.https_address(), http.plain_address());
         let (renewal, mover, care) = ground.start(data, settings, &tasks)?;
         let parts = admin::Parts {
+            service: Service::new(attempts.clone(), feed.clone(), time.clone(), tasks.clone()),
+            exporter: exporter_of(own.maker, &on_disk, &time),
             mover: Some(mover),
             care: Some(care),
             node: own.node,
@@ -148,7 +150,6 @@ impl App {
             metrics,
             retention,
             renewal,
-            exporter,
         };
         let operator = admin::start(&settings.operator, parts, &tasks).await?;
         // Last: whoever reaches a candidates' port finds everything behind it.

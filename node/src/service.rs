@@ -1,3 +1,125 @@
-//! The invigilator's operations.
+//! The invigilator's operations: unlock, extend, reopen, open a paper, import an answers file, confirm the clock, list needs.
+//!
+//! Each is a method of [`Service`] from a [`Caller`] and a request to a typed result or an [`Error`]. An adapter, such as the
+//! operator port in [`crate::admin`], authenticates the caller and turns the outcome into its own kind of reply. Nothing here
+//! knows HTTP, a terminal or the users of the machine.
 
 pub mod answers_file;
+mod confirm_clock;
+mod error;
+mod extend;
+mod lookup;
+mod needs;
+mod open_paper;
+mod rate_limiter;
+mod reopen;
+mod unlock;
+
+use std::sync::Arc;
+
+use bytes::Bytes;
+use daemon::Tasks;
+use tokio::sync::oneshot;
+
+pub use confirm_clock::{ConfirmClockForm, ConfirmedClock};
+pub use error::Error;
+pub use extend::{CANDIDATES_MAX, ExtendAnswer, ExtendForm, ExtendedAttempt, MINUTES_MAX, NotExtended};
+pub use needs::{Presence, WithNeeds};
+pub use open_paper::{OpenPaperAnswer, OpenPaperForm};
+pub use reopen::{ReopenForm, ReopenedAttempt};
+pub use unlock::{UnlockAnswer, UnlockForm, UnlockedAttempt};
+
+use self::{
+    answers_file::{Imported, Importer},
+    rate_limiter::RateLimiter,
+};
+use crate::{attempts::Attempts, clock::DistrictTime, feed::Feed, log::AppendError};
+
+/// Who asks for an operation. The adapter that makes one has authenticated them.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
+pub enum Caller {
+    /// Somebody who administers this node. They may ask for every operation, about every candidate.
+    Operator,
+}
+
+/// The operations that are rate-limited, each by itself and for each caller.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
+pub(crate) enum Operation {
+    OpenPaper,
+    ImportAnswers,
+    Unlock,
+    Extend,
+    Reopen,
+}
+
+impl Operation {
+    /// How many calls a minute are allowed, and what the next caller is told. 120 is enough for a large room.
+    pub(crate) fn limit(self) -> (usize, &'static str) {
+        match self {
+            Self::OpenPaper => (10, "too many tries; wait a minute and try again"),
+            Self::ImportAnswers => (120, "too many files; wait a minute and import the rest"),
+            Self::Unlock => (120, "too many were unlocked; wait a minute and unlock the rest"),
+            Self::Extend => (
+                60,
+                "too many at once; wait a minute, and name several candidates in one command",
+            ),
+            Self::Reopen => (120, "too many were opened again; wait a minute"),
+        }
+    }
+}
+
+/// Runs the invigilator's operations. Clones share their rate limits.
+#[derive(Clone)]
+pub struct Service {
+    attempts: Attempts,
+    feed: Feed,
+    time: DistrictTime,
+    tasks: Tasks,
+    limiter: Arc<RateLimiter<(Caller, Operation)>>,
+}
+
+impl Service {
+    /// `tasks` owns the operations that must finish even when their caller has gone.
+    pub fn new(attempts: Attempts, feed: Feed, time: DistrictTime, tasks: Tasks) -> Self {
+        Self {
+            attempts,
+            feed,
+            time,
+            tasks,
+            limiter: Arc::new(RateLimiter::new()),
+        }
+    }
+
+    /// Imports a sealed answers file. The result has counts and reasons, never a candidate's answer.
+    pub async fn import_answers(&self, caller: Caller, file: Bytes) -> Result<Imported, Error> {
+        self.admit(caller, Operation::ImportAnswers)?;
+        let importer = Importer::new(self.attempts.clone(), self.feed.clone());
+        let imported = self.run_to_completion("import", async move { importer.import(file).await });
+        let imported = imported.await.unwrap_or(Err(AppendError::Stopped.into()));
+        Ok(imported.inspect_err(|error| tracing::warn!(%error, "a file of answers was not imported"))?)
+    }
+
+    /// Counts a call against the caller's rate limit.
+    fn admit(&self, caller: Caller, operation: Operation) -> Result<(), Error> {
+        let (calls_max, advice) = operation.limit();
+        let is_allowed = self
+            .limiter
+            .try_acquire((caller, operation), calls_max, self.time.monotonic_ms());
+        is_allowed.then_some(()).ok_or(Error::RateLimited(advice))
+    }
+
+    /// Runs `work` in a task, so that a caller who hangs up cannot cancel it between a change and the note about it.
+    /// Returns `None` when the node is stopping.
+    async fn run_to_completion<T: Send + 'static>(
+        &self,
+        name: &'static str,
+        work: impl Future<Output = T> + Send + 'static,
+    ) -> Option<T> {
+        let (sender, receiver) = oneshot::channel();
+        self.tasks.spawn_brief(name, async move {
+            // If the caller has gone, the outcome is in the log alone.
+            let _ = sender.send(work.await);
+        });
+        receiver.await.ok()
+    }
+}

@@ -18,7 +18,7 @@ use protocol::{
 use serde::{Deserialize, Serialize};
 use upkeep::{Hindrance, machine};
 
-use super::{Port, said};
+use super::{Port, plain_text};
 use crate::{
     attempts::restart_blockers,
     feed::bundles::Exchange,
@@ -113,7 +113,7 @@ pub(super) async fn drill(State(port): State<Arc<Port>>, Json(drill): Json<Drill
         return StatusCode::NOT_FOUND.into_response();
     };
     if let Err(why) = care.drills.follow(drill).await {
-        return said(StatusCode::CONFLICT, &why);
+        return plain_text(StatusCode::CONFLICT, &why);
     }
     let catalogue = port.parts.feed.catalogue();
     let tell = async |peer: &NodeEntry| {

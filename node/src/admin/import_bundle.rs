@@ -12,7 +12,7 @@ use axum::{
 use futures::{TryStreamExt, stream};
 use serde::{Deserialize, Serialize};
 
-use super::{Port, not_ready, said};
+use super::{Port, not_ready, plain_text};
 use crate::feed::bundles::{ImportError, Imported, PeerDelivery};
 
 /// A stick may be slow. One that gives nothing for so long must not keep other imports waiting.
@@ -56,7 +56,7 @@ pub(super) async fn import(State(port): State<Arc<Port>>, body: Body) -> Respons
                 ImportError::NoRoom(_) => StatusCode::INSUFFICIENT_STORAGE,
                 ImportError::Disk(_) | ImportError::Feed(_) => StatusCode::INTERNAL_SERVER_ERROR,
             };
-            said(status, &error.to_string())
+            plain_text(status, &error.to_string())
         }
     }
 }

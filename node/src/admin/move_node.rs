@@ -10,7 +10,7 @@ use axum::{
 };
 use serde::{Deserialize, Serialize};
 
-use super::{Port, said};
+use super::{Port, plain_text};
 use crate::identity::relocation::MoveError;
 
 /// Where it is reached from now on.
@@ -27,7 +27,7 @@ pub struct MoveForm {
 
 pub(super) async fn move_node(State(port): State<Arc<Port>>, Json(form): Json<MoveForm>) -> Response {
     let Some(mover) = &port.parts.mover else {
-        return said(StatusCode::SERVICE_UNAVAILABLE, &MoveError::NoCentre.to_string());
+        return plain_text(StatusCode::SERVICE_UNAVAILABLE, &MoveError::NoCentre.to_string());
     };
     let MoveForm {
         link_address,
@@ -48,7 +48,7 @@ pub(super) async fn move_node(State(port): State<Arc<Port>>, Json(form): Json<Mo
                 MoveError::NoCentre | MoveError::EarlierCentre => StatusCode::SERVICE_UNAVAILABLE,
                 MoveError::Refused(_) | MoveError::Certificate(_) => StatusCode::CONFLICT,
             };
-            said(status, &error.to_string())
+            plain_text(status, &error.to_string())
         }
     }
 }

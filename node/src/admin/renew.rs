@@ -10,18 +10,18 @@ use axum::{
 };
 use protocol::wire::renewal::Renewed;
 
-use super::{Port, report, said};
+use super::{Port, plain_text, report};
 
 pub(super) async fn request(State(port): State<Arc<Port>>) -> Response {
     match port.parts.renewal.request().await {
         Ok(request) => Json(request).into_response(),
-        Err(error) => said(StatusCode::CONFLICT, &format!("{error:#}")),
+        Err(error) => plain_text(StatusCode::CONFLICT, &format!("{error:#}")),
     }
 }
 
 pub(super) async fn take(State(port): State<Arc<Port>>, Json(renewed): Json<Renewed>) -> Response {
     match port.parts.renewal.take_carried(renewed).await {
         Ok(()) => Json(report::certificates(&port.parts)).into_response(),
-        Err(error) => said(StatusCode::CONFLICT, &format!("not taken: {error:#}")),
+        Err(error) => plain_text(StatusCode::CONFLICT, &format!("not taken: {error:#}")),
     }
 }

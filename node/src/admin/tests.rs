@@ -7,6 +7,7 @@ use super::*;
 use crate::{
     log::on_disk::EarlierLogs,
     peers::gossip::Gossip,
+    service::Operation,
     testbed::{TestLog, attempts_in, copies_in, district, local, tasks},
 };
 
@@ -185,7 +186,7 @@ async fn files_are_taken_from_commands_alone_and_not_without_end(address: Socket
     let long = vec![0; 32 * answers_file::FILE_BYTES_MAX];
     assert_eq!(send(long.clone(), None).await.0, 413);
     assert_eq!(send(long, Some("http://localhost:8080")).await.0, 403);
-    for _ in 0..IMPORTS_MAX {
+    for _ in 0..Operation::ImportAnswers.limit().0 {
         let (status, words) = send(vec![0; 9], None).await;
         assert!(
             status == 422 && words.contains("this is not a file of answers"),
@@ -197,10 +198,12 @@ async fn files_are_taken_from_commands_alone_and_not_without_end(address: Socket
 
 fn parts(directory: &std::path::Path, feed: &Feed, log: &TestLog, tasks: &Tasks) -> Parts {
     let time = DistrictTime::open(&directory.join("floor"), Arc::new(SystemClock)).unwrap();
+    let attempts = attempts_in(directory, NodeId(1), &time, tasks);
     Parts {
         node: NodeId(1),
         feed: feed.clone(),
-        attempts: attempts_in(directory, NodeId(1), &time, tasks),
+        service: Service::new(attempts.clone(), feed.clone(), time.clone(), tasks.clone()),
+        attempts,
         time,
         ship: Ship::idle(log.id()),
         on_disk: LogsOnDisk {

@@ -10,7 +10,7 @@ use daemon::{Clock, SystemClock, stdout};
 use protocol::time::Instant;
 
 use super::{Failure, attempt, operator_port::Here};
-use crate::admin::{ConfirmClockForm, ConfirmedClock};
+use crate::service::{ConfirmClockForm, ConfirmedClock};
 
 /// How long the node may take to answer.
 const ANSWER_MAX: Duration = Duration::from_secs(10);

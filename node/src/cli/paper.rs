@@ -14,8 +14,8 @@ use protocol::shares::{OFFICERS_MAX, Share};
 
 use super::{Failure, Where, operator_port::OperatorPort};
 use crate::{
-    admin::{OpenPaperAnswer, OpenPaperForm},
     app::config::NodeSettings,
+    service::{OpenPaperAnswer, OpenPaperForm},
 };
 
 /// How long the node may take to answer.

@@ -1,5 +1,5 @@
 //! Answers that an invigilator carries here in a file, because the candidate's device reaches no node
-//! ([`protocol::answers_file`]). Asked by the operator port. What is in a file goes the way of every save: the same rules
+//! ([`protocol::answers_file`]). What is in a file goes the way of every save: the same rules
 //! judge it, and it is durable when the import says so. So a file may be imported twice, and at several nodes.
 //!
 //! A file is authenticated by its key; each response by the token of the stay in which it was given. A token that has

@@ -7,7 +7,7 @@ use daemon::stdout;
 use protocol::ids::{CandidateId, SittingId};
 
 use super::{super::NOT_SOUND, Failure, Here, clock};
-use crate::admin::{CANDIDATES_MAX, ExtendAnswer, ExtendForm, ExtendedAttempt, MINUTES_MAX};
+use crate::service::{CANDIDATES_MAX, ExtendAnswer, ExtendForm, ExtendedAttempt, MINUTES_MAX};
 
 /// How long the node may take for a whole district, with its own limit within.
 const ANSWER_MAX: Duration = Duration::from_secs(70);

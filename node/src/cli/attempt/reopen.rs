@@ -6,7 +6,7 @@ use daemon::stdout;
 use protocol::ids::{CandidateId, SittingId};
 
 use super::{Failure, Here, clock};
-use crate::admin::{MINUTES_MAX, ReopenForm, ReopenedAttempt};
+use crate::service::{MINUTES_MAX, ReopenForm, ReopenedAttempt};
 
 /// How long the node may take to answer.
 const ANSWER_MAX: Duration = Duration::from_secs(10);

@@ -7,8 +7,8 @@ use protocol::ids::{CandidateId, SittingId};
 
 use super::{Failure, Here, clock};
 use crate::{
-    admin::{UnlockAnswer, UnlockForm},
     attempts::DeviceNumber,
+    service::{UnlockAnswer, UnlockForm},
 };
 
 /// How long the node may take to answer.

@@ -6,7 +6,7 @@ use anyhow::bail;
 use protocol::needs::Need;
 use reqwest::StatusCode;
 
-use crate::admin::{Presence, WithNeeds};
+use crate::service::{Presence, WithNeeds};
 
 /// Lines below the node's table, which must stay on the screen.
 const NAMED_MAX: usize = 15;

@@ -1,9 +1,6 @@
-//! `GET /needs`: who has which needs, for the invigilator. Personal data: so it is asked by commands alone, and is no part of
-//! `GET /status`, which monitoring reads.
+//! The list of candidates with special needs, for the invigilator. It is personal data, so it is no part of the status that
+//! monitoring reads.
 
-use std::sync::Arc;
-
-use axum::{Json, extract::State};
 use protocol::{
     ids::{AttemptKey, CandidateId},
     needs::Needs,
@@ -13,7 +10,7 @@ use protocol::{
 };
 use serde::{Deserialize, Serialize};
 
-use super::Port;
+use super::{Caller, Service};
 use crate::{
     attempts::{Book, eligibility},
     feed::Catalogue,
@@ -53,24 +50,27 @@ pub enum Presence {
     Expected,
 }
 
-pub(super) async fn list(State(port): State<Arc<Port>>) -> Json<Vec<WithNeeds>> {
-    let (catalogue, attempts) = (port.parts.feed.catalogue(), &port.parts.attempts);
-    let now = attempts.when().at;
-    let with_needs = |one: &Candidate| {
-        let needs = catalogue.needs_of(one);
-        (!needs.is_empty()).then(|| WithNeeds {
-            candidate: one.id,
-            name: one.name.clone(),
-            roll: one.roll.clone(),
-            batch: one.batch.clone(),
-            needs,
-            extra_permille: one.extra_permille,
-            presence: presence(&catalogue, attempts.book(), one, now),
-        })
-    };
-    let mut all: Vec<_> = catalogue.candidates.values().filter_map(with_needs).collect();
-    all.sort_by_key(|one| (one.presence.is_none(), one.presence, one.candidate));
-    Json(all)
+impl Service {
+    /// Lists the candidates who have needs, those nearest to sitting first. Any caller may.
+    pub fn needs(&self, _: Caller) -> Vec<WithNeeds> {
+        let (catalogue, attempts) = (self.feed.catalogue(), &self.attempts);
+        let now = attempts.when().at;
+        let with_needs = |one: &Candidate| {
+            let needs = catalogue.needs_of(one);
+            (!needs.is_empty()).then(|| WithNeeds {
+                candidate: one.id,
+                name: one.name.clone(),
+                roll: one.roll.clone(),
+                batch: one.batch.clone(),
+                needs,
+                extra_permille: one.extra_permille,
+                presence: presence(&catalogue, attempts.book(), one, now),
+            })
+        };
+        let mut all: Vec<_> = catalogue.candidates.values().filter_map(with_needs).collect();
+        all.sort_by_key(|one| (one.presence.is_none(), one.presence, one.candidate));
+        all
+    }
 }
 
 fn presence(catalogue: &Catalogue, book: &Book, candidate: &Candidate, now: Instant) -> Option<Presence> {

@@ -1,26 +1,18 @@
-//! `POST /attempts/extend`: an invigilator gives candidates more time than planned, after a power cut for example. Asked by
-//! `pariksha-node attempt extend` on this machine. Each attempt's log says how much, and one note says why.
+//! Extensions: an invigilator gives candidates more time than planned, for example after a power cut. Each attempt's records
+//! say how much, and one note says why.
 
-use std::{cmp::Reverse, collections::BTreeSet, sync::Arc};
+use std::{cmp::Reverse, collections::BTreeSet};
 
-use axum::{
-    Json,
-    extract::State,
-    http::StatusCode,
-    response::{IntoResponse, Response},
-};
 use futures::StreamExt;
 use protocol::{
     ids::{AttemptKey, CandidateId, SittingId},
     time::Instant,
 };
 use serde::{Deserialize, Serialize};
-use tokio::sync::oneshot;
 
 use super::{
-    Port,
-    exams_meant::{exams_of, none_open},
-    said,
+    Caller, Error, Operation, Service,
+    lookup::{exams_of, none_open},
 };
 use crate::{
     attempts::{
@@ -105,37 +97,27 @@ struct Refused {
     by: Option<ExtendRefusal>,
 }
 
-pub(super) async fn extend(State(port): State<Arc<Port>>, Json(form): Json<ExtendForm>) -> Response {
-    if let Err(sentence) = check(&form) {
-        return said(StatusCode::BAD_REQUEST, &sentence);
-    }
-    if !port.extensions.take(port.parts.time.monotonic_ms()) {
-        return said(
-            StatusCode::TOO_MANY_REQUESTS,
-            "too many at once; wait a minute, and name several candidates in one command",
-        );
-    }
-    // It goes on where whoever gave the command does not wait, so that the reason is noted.
-    let (told, granted) = oneshot::channel();
-    port.tasks.clone().spawn_brief("extension", async move {
-        let answer = grant(&port, &form).await;
-        note(&port, &form, &answer).await;
-        // Nobody waits any more: then it stands in the log alone.
-        let _ = told.send(answer);
-    });
-    match granted.await {
-        Ok(answer) if answer.extended.is_empty() && answer.refused.is_empty() => said(
-            StatusCode::CONFLICT,
-            "nobody has an open exam in this sitting, as far as this node has heard",
-        ),
-        Ok(answer) => Json(answer).into_response(),
-        Err(_) => said(StatusCode::SERVICE_UNAVAILABLE, "the node is stopping"),
+impl Service {
+    /// Grants more time. Candidates who cannot get it are listed in the result; they do not fail the others.
+    pub async fn extend(&self, caller: Caller, form: ExtendForm) -> Result<ExtendAnswer, Error> {
+        check(&form).map_err(Error::Invalid)?;
+        self.admit(caller, Operation::Extend)?;
+        let service = self.clone();
+        let granted = self.run_to_completion("extension", async move {
+            let answer = grant(&service, &form).await;
+            note(&service, &form, &answer).await;
+            answer
+        });
+        let answer = granted.await.ok_or(Error::Stopping)?;
+        if answer.extended.is_empty() && answer.refused.is_empty() {
+            return Err(Error::NobodyToExtend);
+        }
+        Ok(answer)
     }
 }
 
-async fn grant(port: &Port, form: &ExtendForm) -> ExtendAnswer {
-    let catalogue = port.parts.feed.catalogue();
-    let attempts = &port.parts.attempts;
+async fn grant(service: &Service, form: &ExtendForm) -> ExtendAnswer {
+    let (catalogue, attempts) = (service.feed.catalogue(), &service.attempts);
     let everybody = form.candidates.is_empty();
     let asked: BTreeSet<CandidateId> = if everybody {
         let sitting = form.sitting.and_then(|sitting| catalogue.sittings.get(&sitting));
@@ -244,7 +226,7 @@ where
 }
 
 /// Why there was more time stays in the log and reaches the centre with it.
-async fn note(port: &Port, form: &ExtendForm, answer: &ExtendAnswer) {
+async fn note(service: &Service, form: &ExtendForm, answer: &ExtendAnswer) {
     let fresh = answer.extended.iter().filter(|extended| !extended.already);
     let candidates: Vec<String> = fresh.map(|extended| extended.candidate.to_string()).collect();
     if candidates.is_empty() {
@@ -261,13 +243,15 @@ async fn note(port: &Port, form: &ExtendForm, answer: &ExtendAnswer) {
         "{minutes} minutes more than planned{what} were granted at this node, because: {why}; to {count} candidates: {}",
         candidates.join(", ")
     );
-    if let Err(error) = port.parts.attempts.note_incident(&note, rand::random()).await {
+    if let Err(error) = service.attempts.note_incident(&note, rand::random()).await {
         tracing::error!(%error, "why there was more time could not be noted in the log");
     }
 }
 
 #[cfg(test)]
 mod tests {
+    use std::sync::Arc;
+
     use protocol::{
         hash::Hash,
         ids::{DistrictId, NodeId, PaperId, PaperRef, PaperVersion},

@@ -1,14 +1,5 @@
-//! `POST /attempts/unlock`: an invigilator lets another device go on with a candidate's exam, once. Asked by
-//! `pariksha-node attempt unlock` on this machine.
+//! Unlocking: an invigilator lets another device continue a candidate's exam, once.
 
-use std::sync::Arc;
-
-use axum::{
-    Json,
-    extract::State,
-    http::StatusCode,
-    response::{IntoResponse, Response},
-};
 use protocol::{
     ids::{AttemptKey, CandidateId, SittingId},
     time::Instant,
@@ -16,12 +7,11 @@ use protocol::{
 use serde::{Deserialize, Serialize};
 
 use super::{
-    Port,
-    exams_meant::{Refusal, exams_of, none_open},
-    said,
+    Caller, Error, Operation, Service,
+    lookup::{exams_of, none_open},
 };
 use crate::{
-    attempts::{Book, DeviceNumber, NotUnlocked, slot::Held},
+    attempts::{Attempts, Book, DeviceNumber, NotUnlocked, slot::Held},
     feed::Catalogue,
 };
 
@@ -66,28 +56,14 @@ pub struct UnlockedAttempt {
     pub last_answer: Option<Instant>,
 }
 
-pub(super) async fn unlock(State(port): State<Arc<Port>>, Json(form): Json<UnlockForm>) -> Response {
-    if !port.unlocked.take(port.parts.time.monotonic_ms()) {
-        return said(
-            StatusCode::TOO_MANY_REQUESTS,
-            "too many were unlocked; wait a minute and unlock the rest",
-        );
-    }
-    let parts = &port.parts;
-    let attempts = &parts.attempts;
-    let unlock = |key, device| attempts.unlock_for(key, device);
-    match unlocked(&parts.feed.catalogue(), attempts.book(), &form, unlock) {
-        Ok(answer) => {
-            note(&port, &answer).await;
-            Json(answer).into_response()
-        }
-        Err(refusal) => {
-            let status = match refusal {
-                Refusal::NoCandidate(_) | Refusal::NoSitting(..) => StatusCode::NOT_FOUND,
-                Refusal::NoneOpen(..) | Refusal::NotUnlocked(..) => StatusCode::CONFLICT,
-            };
-            said(status, &refusal.to_string())
-        }
+impl Service {
+    /// Unlocks the candidate's open attempts for another device, and notes that in the log.
+    pub async fn unlock(&self, caller: Caller, form: &UnlockForm) -> Result<UnlockAnswer, Error> {
+        self.admit(caller, Operation::Unlock)?;
+        let unlock = |key, device| self.attempts.unlock_for(key, device);
+        let answer = unlocked(&self.feed.catalogue(), self.attempts.book(), form, unlock)?;
+        note(&self.attempts, &answer).await;
+        Ok(answer)
     }
 }
 
@@ -97,7 +73,7 @@ fn unlocked(
     book: &Book,
     form: &UnlockForm,
     unlock: impl Fn(AttemptKey, Option<DeviceNumber>) -> Result<Instant, NotUnlocked>,
-) -> Result<UnlockAnswer, Refusal> {
+) -> Result<UnlockAnswer, Error> {
     let (candidate, sittings) = exams_of(catalogue, book, form.candidate, form.sitting)?;
     let mut unlocked = Vec::new();
     let mut refused = Vec::new();
@@ -116,7 +92,7 @@ fn unlocked(
             }),
             Err(why @ (NotUnlocked::SeveralWait { .. } | NotUnlocked::NotWaiting(_))) => {
                 let name = candidate.name.clone();
-                unclear = Some(Refusal::NotUnlocked(candidate.id, name, why.to_string()));
+                unclear = Some(Error::NotUnlocked(candidate.id, name, why.to_string()));
             }
             Err(why) => refused.push(format!("sitting {}: {why}", sitting.id)),
         }
@@ -133,7 +109,7 @@ fn unlocked(
 }
 
 /// Who was unlocked stays in the log and reaches the centre with it.
-async fn note(port: &Port, answer: &UnlockAnswer) {
+async fn note(attempts: &Attempts, answer: &UnlockAnswer) {
     let sittings: Vec<String> = answer
         .unlocked
         .iter()
@@ -144,13 +120,15 @@ async fn note(port: &Port, answer: &UnlockAnswer) {
     let note = format!(
         "the exam of candidate {candidate} (sitting {sittings}) was unlocked at this node for another device"
     );
-    if let Err(error) = port.parts.attempts.note_incident(&note, rand::random()).await {
+    if let Err(error) = attempts.note_incident(&note, rand::random()).await {
         tracing::error!(%candidate, %error, "the unlocking of an exam could not be noted in the log");
     }
 }
 
 #[cfg(test)]
 mod tests {
+    use std::sync::Arc;
+
     use protocol::{
         hash::Hash,
         ids::{DistrictId, NodeId, PaperId, PaperRef, PaperVersion},

@@ -1,0 +1,54 @@
+//! Why an operation was refused or failed. Adapters match on it to choose a status and to add their own advice.
+
+use protocol::{
+    ids::{CandidateId, SittingId},
+    time::Instant,
+};
+
+use super::answers_file::ImportError;
+use crate::{attempts::rules::ReopenRefusal, feed::UnlockError, log::AppendError};
+
+/// An operation's failure, worded for the invigilator. A candidate's id is followed by their name.
+#[derive(Debug, thiserror::Error)]
+#[allow(missing_docs, reason = "the messages describe the variants")]
+pub enum Error {
+    /// The request is wrong whatever the node's state.
+    #[error("{0}")]
+    Invalid(String),
+    #[error("{0}")]
+    RateLimited(&'static str),
+    #[error(
+        "there is no candidate {0} at this node: is the number right, and is this a node of their district?"
+    )]
+    NoCandidate(CandidateId),
+    #[error("candidate {0} ({1}) has no sitting {2}")]
+    NoSitting(CandidateId, String, SittingId),
+    #[error("candidate {0} ({1}) has no open exam at this node: {2}")]
+    NoneOpen(CandidateId, String, String),
+    #[error("the exam of candidate {0} ({1}) was not unlocked: {2}")]
+    NotUnlocked(CandidateId, String, String),
+    #[error("the exam of candidate {0} ({1}) is not opened again: {2}")]
+    NotReopened(CandidateId, String, ReopenRefusal),
+    #[error("nobody has an open exam in this sitting, as far as this node has heard")]
+    NobodyToExtend,
+    #[error("this machine's clock was set meanwhile")]
+    ClockWasSet,
+    #[error("this machine's clock is behind: this node knows that it was {} in India already", in_india(*.0))]
+    ClockIsBehind(Instant),
+    #[error("the node is stopping")]
+    Stopping,
+    #[error(transparent)]
+    Paper(#[from] UnlockError),
+    #[error(transparent)]
+    AnswersFile(#[from] ImportError),
+    #[error(transparent)]
+    Log(#[from] AppendError),
+}
+
+fn in_india(at: Instant) -> String {
+    let zoned = jiff::Timestamp::from_millisecond(at.0).and_then(|at| at.in_tz("Asia/Kolkata"));
+    zoned.map_or_else(
+        |_| at.to_string(),
+        |at| at.strftime("%A, %-d %B %Y, %H:%M").to_string(),
+    )
+}

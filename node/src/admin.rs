@@ -117,7 +117,7 @@ impl Default for Settings {
 /// What is reported on, and what people have it do.
 #[derive(Clone)]
 pub struct Parts {
-    /// This node.
+    /// The id under which the directory lists this node.
     pub node: NodeId,
     /// What it knows from the centre.
     pub feed: Feed,
@@ -125,25 +125,25 @@ pub struct Parts {
     pub attempts: Attempts,
     /// Runs the invigilator's operations.
     pub service: Service,
-    /// Its clock.
+    /// District time, and how far it can be trusted.
     pub time: DistrictTime,
     /// How it stands with the centre.
     pub ship: Ship,
     /// Its logs and copies.
     pub on_disk: LogsOnDisk,
-    /// Its peers.
+    /// How far each peer has copied this node's log.
     pub peers: Peers,
-    /// The ring.
+    /// Which peers gossip takes to be alive.
     pub gossip: Gossip,
     /// What retention frees of its disk.
     pub retention: Retention,
-    /// Its certificates.
+    /// Renews the node's certificates and says when they end.
     pub renewal: Renewal,
     /// Says where it is reached; none where nobody can be told.
     pub mover: Option<Mover>,
     /// For who looks after it; none where nobody can be asked.
     pub care: Option<CareParts>,
-    /// Its metrics.
+    /// The registry that `/metrics` encodes.
     pub metrics: Metrics,
     /// What makes exported logs; none when the cluster has not given its word for this node.
     pub exporter: Option<Exporter>,

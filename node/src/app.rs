@@ -77,7 +77,7 @@ pub struct Addresses {
     pub plain: Option<SocketAddr>,
     /// The operator port.
     pub operator: SocketAddr,
-    /// The link.
+    /// Where the district's other nodes connect.
     pub link: SocketAddr,
 }
 

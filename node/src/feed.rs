@@ -112,7 +112,7 @@ pub enum FeedError {
     /// A file or directory.
     #[error("{path}: {source}; check the disk's space and that the directory belongs to the node's user")]
     File {
-        /// Which.
+        /// The file or directory that could not be used.
         path: PathBuf,
         /// What the operating system said.
         source: io::Error,
@@ -144,10 +144,10 @@ pub enum UnlockError {
     /// It must not be sat any more.
     #[error("paper {0} was withdrawn by the centre; it is not opened")]
     Withdrawn(PaperRef),
-    /// The shares.
+    /// The shares do not yield the paper's key.
     #[error(transparent)]
     Shares(#[from] SharesError),
-    /// The disk.
+    /// The key was recovered but could not be written to the disk.
     #[error("the paper's key cannot be kept: {0}; check the disk's space and permissions")]
     Disk(#[from] io::Error),
 }

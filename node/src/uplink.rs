@@ -127,7 +127,7 @@ impl Uplink {
         self.is_cut.send_replace(true);
     }
 
-    /// Dials again.
+    /// Ends a [`Self::cut`], so that coordinators are dialled again.
     pub fn heal(&self) {
         self.is_cut.send_replace(false);
     }
@@ -346,7 +346,7 @@ type Dials = FuturesUnordered<BoxFuture<'static, Option<Linked>>>;
 enum Patience {
     /// Until all have failed.
     WhileDialling,
-    /// Also then.
+    /// Until the time is up, even if every dial has failed.
     ToTheEnd,
 }
 

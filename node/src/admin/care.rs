@@ -46,7 +46,7 @@ pub struct CareParts {
 /// What somebody needs to know who looks after this node. The command that reads it may be of the next version.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct Care {
-    /// District time.
+    /// District time when this was put together.
     pub now: Instant,
     /// This node in the directory, once that has come.
     pub own: Option<NodeEntry>,

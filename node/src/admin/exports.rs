@@ -18,7 +18,7 @@ use super::Port;
 /// A log that can be exported.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ExportableLog {
-    /// Its name.
+    /// The log's id as text, which `/exports/{log}` takes.
     pub log: String,
     /// How far it goes.
     pub sequence: Sequence,

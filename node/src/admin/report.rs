@@ -44,7 +44,7 @@ pub struct Report {
     pub version: String,
 }
 
-/// This node.
+/// The node that reports. Its name is empty until the directory has come.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[allow(missing_docs, reason = "the names are the JSON's")]
 pub struct NodeReport {
@@ -52,7 +52,7 @@ pub struct NodeReport {
     pub name: String,
 }
 
-/// Its district.
+/// The district that the node serves, as the feed names it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[allow(missing_docs, reason = "the names are the JSON's")]
 pub struct DistrictReport {
@@ -129,7 +129,7 @@ pub struct SpaceReport {
     pub logs: Kept,
 }
 
-/// The feed.
+/// What the node has received from the centre, and what is still missing.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[allow(missing_docs, reason = "the names are the JSON's")]
 pub struct FeedReport {
@@ -149,7 +149,7 @@ pub struct FeedReport {
     pub open_papers: Vec<String>,
 }
 
-/// District time.
+/// How well district time is known, and how far it is from the machine's clock.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[allow(missing_docs, reason = "the names are the JSON's")]
 pub struct Clock {

@@ -39,7 +39,7 @@ pub struct NodeSettings {
     pub retention: crate::storage::retention::Settings,
     /// How stores are opened.
     pub store: store::Settings,
-    /// Attempts.
+    /// How attempts expire, and whether a move to another device needs an unlock.
     pub attempts: crate::attempts::Settings,
 }
 
@@ -78,7 +78,7 @@ impl DataDirectory {
         self.0.join("delivered.json")
     }
 
-    /// Candidates' photos.
+    /// The directory of the photos that district IT imported.
     pub fn photos(&self) -> PathBuf {
         self.0.join("photos")
     }

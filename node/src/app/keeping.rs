@@ -153,7 +153,7 @@ async fn first_record(reader: &FrameReader) -> Option<Instant> {
 mod tests {
     use super::*;
 
-    /// 2027-01-31T02:30:00+05:30.
+    /// Half past two in India on 31 January 2027.
     const NIGHT: Instant = Instant(1_801_342_800_000);
 
     #[test]

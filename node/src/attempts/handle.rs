@@ -83,7 +83,7 @@ pub struct Saved {
 /// A submission that stands, and its receipt by this node.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct HandedIn {
-    /// The receipt.
+    /// The candidate's signed proof of the submission.
     pub receipt: SignedReceipt,
     /// Whether another submission than the one asked for stands.
     pub already: bool,

@@ -29,7 +29,7 @@ pub struct Place {
 pub struct Answer {
     /// The greatest epoch and seq that were seen.
     pub epoch: Epoch,
-    /// See `epoch`.
+    /// The greatest sequence number that was seen within `epoch`.
     pub seq: ResponseSeq,
     /// Whether it was late.
     pub late: bool,
@@ -37,10 +37,10 @@ pub struct Answer {
     pub place: Place,
 }
 
-/// One attempt.
+/// One attempt's state in memory, merged from every log on this node.
 #[derive(Debug, Clone)]
 pub struct Held {
-    /// Whose.
+    /// The sitting and the candidate that identify the attempt.
     pub key: AttemptKey,
     /// What it is.
     pub merged: MergedAttempt,

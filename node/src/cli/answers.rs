@@ -39,7 +39,7 @@ pub(super) struct Import {
     /// The operator port, if it is not the configured one.
     #[arg(long, value_name = "IP:PORT")]
     operator_address: Option<SocketAddr>,
-    /// As JSON.
+    /// Print the result as JSON.
     #[arg(long)]
     json: bool,
 }

@@ -46,7 +46,7 @@ pub(super) struct Verify {
     /// Where the copies of directories go meanwhile, if not into the system's place for temporary files.
     #[arg(long, value_name = "DIR")]
     scratch: Option<PathBuf>,
-    /// As JSON.
+    /// Print the result as JSON.
     #[arg(long)]
     json: bool,
 }
@@ -70,7 +70,7 @@ pub(super) struct Export {
     /// The operator port, if it is not the configured one.
     #[arg(long, value_name = "IP:PORT")]
     operator_address: Option<std::net::SocketAddr>,
-    /// As JSON.
+    /// Print the result as JSON.
     #[arg(long)]
     json: bool,
 }

@@ -27,7 +27,7 @@ pub(super) struct Here {
     /// The operator port, if it is not the configured one.
     #[arg(long, value_name = "IP:PORT")]
     operator_address: Option<SocketAddr>,
-    /// As JSON.
+    /// Print the result as JSON.
     #[arg(long)]
     pub(super) json: bool,
 }

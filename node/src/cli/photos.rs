@@ -31,7 +31,7 @@ pub(super) struct Import {
     /// Photos, or folders of photos
     #[arg(required = true, value_name = "FILE|FOLDER")]
     paths: Vec<PathBuf>,
-    /// As JSON.
+    /// Print the result as JSON.
     #[arg(long)]
     json: bool,
 }

@@ -27,7 +27,7 @@ pub(super) struct Status {
     /// Only the candidates with needs (time, scribe, letters, contrast, reader), and all of them.
     #[arg(long)]
     needs: bool,
-    /// As JSON.
+    /// Print the result as JSON.
     #[arg(long)]
     json: bool,
 }

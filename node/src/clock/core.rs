@@ -62,7 +62,7 @@ enum Start {
 /// Who stands for the time since the start.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum By {
-    /// A coordinator.
+    /// A coordinator's time was measured and accepted.
     Centre,
     /// This machine, which has run on since; a node of the district that had its own time measured; or a person with a watch. A
     /// coordinator's first word is judged as if nobody had.

@@ -9,14 +9,14 @@ use protocol::ids::{CoordinatorId, NodeId};
 pub enum Doubt {
     /// A coordinator's: what it says is set aside.
     Coordinator {
-        /// Which.
+        /// The coordinator whose clock disagrees.
         id: CoordinatorId,
         /// Negative: it is behind.
         ahead_ms: i64,
     },
     /// The district time of another node of the district.
     Peer {
-        /// Which.
+        /// The peer whose clock disagrees.
         id: NodeId,
         /// Negative: it is behind.
         ahead_ms: i64,

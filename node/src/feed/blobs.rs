@@ -34,7 +34,7 @@ struct Cache {
 /// Why fetched bytes were not kept.
 #[derive(Debug, thiserror::Error)]
 pub(super) enum BlobError {
-    /// Disk trouble.
+    /// Writing the blob's file failed.
     #[error("the blob {0} cannot be written: {1}; check the disk's space and permissions")]
     File(Hash, io::Error),
     /// Longer than any blob.

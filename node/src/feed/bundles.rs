@@ -46,7 +46,7 @@ pub struct Parts {
     pub data: PathBuf,
     /// The cluster's keys and this node's place in it; none where it joined before clusters had keys.
     pub credentials: Option<Credentials>,
-    /// Decrypts bundles.
+    /// The node's private key, which decrypts the bundles addressed to it.
     pub signing_key: SigningKey,
     /// Takes their documents and papers.
     pub feed: Feed,

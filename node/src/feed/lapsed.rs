@@ -26,7 +26,7 @@ pub(super) struct Lapsed {
     held: Held,
 }
 
-/// The file.
+/// What is stored in the file of lapsed documents.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 struct Held {
     /// Another number each time that the centre was found to be put back: the same revision says something else then.

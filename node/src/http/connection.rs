@@ -43,7 +43,7 @@ const GOODBYE: Duration = Duration::from_secs(1);
 /// Who has connected.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Peer {
-    /// From where.
+    /// The remote address of the TCP connection.
     pub(super) address: SocketAddr,
     /// How it is met.
     pub(super) welcome: Welcome,
@@ -52,7 +52,7 @@ pub(super) struct Peer {
 /// Whether there is room for a connection.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Welcome {
-    /// There is.
+    /// The connection is within the limit and is served as usual.
     Served,
     /// There is none: its first request is told so, and it is closed.
     TurnedAway,

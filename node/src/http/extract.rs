@@ -38,7 +38,7 @@ pub struct SignedIn(pub Claims);
 /// The claims of an attempt's token.
 #[derive(Debug)]
 pub struct OnAttempt {
-    /// All claims.
+    /// Everything that the verified token asserts.
     pub claims: Claims,
     /// Those about the attempt.
     pub attempt: AttemptClaim,
@@ -90,7 +90,7 @@ impl OnAttempt {
         is_own.then_some(epoch).ok_or_else(Problem::not_started)
     }
 
-    /// Which attempt.
+    /// The sitting and the candidate that the token was issued for.
     pub fn key(&self) -> AttemptKey {
         AttemptKey {
             sitting: self.attempt.sitting,

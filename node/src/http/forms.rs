@@ -29,7 +29,7 @@ use crate::{
     log::Durability,
 };
 
-/// `POST sign-in`.
+/// The body of `POST sign-in`.
 #[derive(Debug, Deserialize)]
 pub struct SignInForm {
     /// The number on the admit card.
@@ -38,7 +38,7 @@ pub struct SignInForm {
     pub access_code: String,
 }
 
-/// Its answer.
+/// The reply to `POST sign-in`.
 #[derive(Debug, Serialize)]
 pub struct SignInAnswer {
     /// For `Authorization: Bearer`.
@@ -47,7 +47,7 @@ pub struct SignInAnswer {
     pub device: DeviceTag,
     /// Who signed in.
     pub candidate: CandidateForm,
-    /// District time.
+    /// District time when the reply was made, by which the page sets its timer.
     pub server_time: Instant,
     /// The district's nodes, this one first.
     pub nodes: Vec<NodeForm>,
@@ -57,16 +57,16 @@ pub struct SignInAnswer {
     pub look_again_ms: u32,
 }
 
-/// A candidate.
+/// The candidate who signed in, as the roster has them.
 #[derive(Debug, Serialize)]
 pub struct CandidateForm {
-    /// Number.
+    /// The number with which the candidate signs in.
     pub id: CandidateId,
-    /// Name.
+    /// The full name, by which the candidate sees that the exam is theirs.
     pub name: String,
-    /// Roll number.
+    /// The roll number that the board gave the candidate.
     pub roll: String,
-    /// District.
+    /// The district whose roster lists the candidate.
     pub district: DistrictId,
     /// Whether `GET photo` has a photo.
     pub photo: bool,
@@ -78,13 +78,13 @@ pub struct CandidateForm {
 /// A node that a page may go to.
 #[derive(Debug, Serialize)]
 pub struct NodeForm {
-    /// Its name.
+    /// The node's name in the directory.
     pub name: String,
-    /// Its address.
+    /// The URL at which candidates reach the node.
     pub url: String,
 }
 
-/// `POST sittings/{id}/start`.
+/// The body of `POST sittings/{id}/start`.
 #[derive(Debug, Default, Deserialize)]
 pub struct StartForm {
     /// Take the attempt over from another device.
@@ -96,20 +96,20 @@ pub struct StartForm {
     pub begin: Option<StartSecret>,
 }
 
-/// Its answer.
+/// The reply to `POST sittings/{id}/start`.
 #[derive(Debug, Serialize)]
 pub struct StartAnswer {
     /// The attempt's token.
     pub token: String,
     /// The device's stay.
     pub epoch: Epoch,
-    /// Since when.
+    /// When the attempt was started, in district time.
     pub started: Instant,
-    /// Until when.
+    /// When the attempt ends, in district time and with all extra time.
     pub deadline: Instant,
-    /// District time.
+    /// District time when the reply was made, by which the page sets its timer.
     pub server_time: Instant,
-    /// The paper.
+    /// The paper and the version of it that is sat.
     pub paper: PaperRef,
     /// Its AES-256 key, base64; empty where only the receipt is given.
     pub key: String,
@@ -139,7 +139,7 @@ pub struct HeldResponse {
     pub item: ItemNo,
     /// With which seq.
     pub seq: ResponseSeq,
-    /// What.
+    /// The candidate's answer; `None` if they cleared it.
     pub response: Option<Response>,
     /// Whether marked for review.
     pub marked: bool,
@@ -152,7 +152,7 @@ pub struct HeldResponse {
     pub late: bool,
 }
 
-/// `POST attempt/responses`.
+/// The body of `POST attempt/responses`.
 #[derive(Debug, PartialEq, Eq, Deserialize)]
 pub struct ResponsesForm {
     /// 1 to [`RESPONSES_MAX`].
@@ -162,7 +162,7 @@ pub struct ResponsesForm {
 /// Responses in one request.
 pub const RESPONSES_MAX: usize = 200;
 
-/// One response.
+/// A change to one item's answer or to its mark for review.
 #[derive(Debug, PartialEq, Eq, Deserialize)]
 pub struct ResponseForm {
     /// To which item.
@@ -180,7 +180,7 @@ pub struct ResponseForm {
     pub given: Option<Instant>,
 }
 
-/// Its answer.
+/// The reply to `POST attempt/responses`.
 #[derive(Debug, Serialize)]
 pub struct ResponsesAnswer<'a> {
     /// On how many disks all of it is.
@@ -191,7 +191,7 @@ pub struct ResponsesAnswer<'a> {
     pub refused: Vec<RefusedForm>,
     /// The attempt's deadline.
     pub deadline: Instant,
-    /// District time.
+    /// District time when the reply was made, by which the page sets its timer.
     pub server_time: Instant,
     /// Whether this device still holds the attempt.
     pub epoch_current: bool,
@@ -236,24 +236,24 @@ pub struct RefusedForm {
     pub item: ItemNo,
     /// With which seq.
     pub seq: ResponseSeq,
-    /// A slug.
+    /// A stable name for the kind of refusal, which programs can match on.
     pub problem: &'static str,
     /// What to do.
     pub detail: String,
 }
 
-/// `GET attempt`.
+/// The reply to `GET attempt`.
 #[derive(Debug, Serialize)]
 pub struct AttemptAnswer {
-    /// Which sitting.
+    /// The sitting that the attempt belongs to.
     pub sitting: SittingId,
     /// Which device holds it.
     pub epoch: Epoch,
-    /// Since when.
+    /// When the attempt was started, in district time.
     pub started: Instant,
-    /// Until when.
+    /// When the attempt ends, in district time and with all extra time.
     pub deadline: Instant,
-    /// District time.
+    /// District time when the reply was made, by which the page sets its timer.
     pub server_time: Instant,
     /// What is held.
     pub responses: Vec<HeldResponse>,
@@ -268,7 +268,7 @@ pub struct AttemptAnswer {
     pub withdrawn: Option<String>,
 }
 
-/// `POST attempt/submit`.
+/// The body of `POST attempt/submit`.
 #[derive(Debug, Deserialize)]
 pub struct SubmitForm {
     /// 32 hexadecimal digits, minted when the review opens.

@@ -78,7 +78,7 @@ pub struct TooMany {
 /// Whose session: a candidate at a device.
 type Session = (CandidateId, DeviceTag);
 
-/// All buckets.
+/// The token buckets that rate-limit candidates' requests.
 pub struct Limiter {
     sign_in_addresses: Buckets<IpAddr>,
     wrong_code_addresses: Buckets<IpAddr>,
@@ -125,7 +125,7 @@ impl<K: Hash + Eq + Clone> Buckets<K> {
 }
 
 impl Limiter {
-    /// Full buckets.
+    /// Makes a limiter whose buckets are all full.
     pub fn new(settings: &Settings) -> Self {
         Self {
             sign_in_addresses: Buckets::new(settings.sign_in_per_address),
@@ -156,22 +156,22 @@ impl Limiter {
         self.noted_sign_ins.take(&candidate).is_ok()
     }
 
-    /// A start.
+    /// Counts a start of an attempt against the session's limit.
     pub fn start(&self, claims: &Claims) -> Result<(), TooMany> {
         self.starts.take(&session(claims))
     }
 
-    /// A submission.
+    /// Counts a submission against the session's limit.
     pub fn submit(&self, claims: &Claims) -> Result<(), TooMany> {
         self.submits.take(&session(claims))
     }
 
-    /// A save.
+    /// Counts a save of responses against the session's limit.
     pub fn save(&self, claims: &Claims) -> Result<(), TooMany> {
         self.saves.take(&session(claims))
     }
 
-    /// A read.
+    /// Counts a read-only request against the session's limit.
     pub fn read(&self, claims: &Claims) -> Result<(), TooMany> {
         self.reads.take(&session(claims))
     }

@@ -27,7 +27,7 @@ use super::{
 
 /// The certificate that browsers see, in the identity's directory.
 pub const CERTIFICATE_FILE: &str = "https.crt";
-/// Its key.
+/// The file in the identity directory that holds the HTTPS certificate's private key.
 pub const KEY_FILE: &str = "https.key";
 
 /// Connections beyond the bound that are told so at one time; still further ones are closed without a word.
@@ -44,7 +44,7 @@ pub enum BindError {
         "TCP {address} cannot be bound: {source}; another process may use it, or the address is not this machine's"
     )]
     Address {
-        /// Which.
+        /// The address that could not be bound.
         address: SocketAddr,
         /// What the operating system said.
         source: io::Error,
@@ -55,7 +55,7 @@ pub enum BindError {
     /// The certificate or its key.
     #[error("{path}: {problem}; join the cluster, or put a PEM certificate and its PKCS #8 key there")]
     Certificate {
-        /// Which file.
+        /// The certificate or key file that could not be used.
         path: PathBuf,
         /// What is wrong.
         problem: String,

@@ -14,7 +14,7 @@ pub const SAVE_ROUTE: &str = "/api/v1/attempt/responses";
 type Route = [(&'static str, String); 1];
 type RouteAndStatus = [(&'static str, String); 2];
 
-/// The figures.
+/// The metrics of the candidates' ports, for requests and for connections.
 #[derive(Debug, Clone)]
 pub struct Measured {
     requests: Family<RouteAndStatus, Counter>,

@@ -224,7 +224,7 @@ pub(super) fn is_unchanged(headers: &HeaderMap, tag: &HeaderValue) -> bool {
     })
 }
 
-/// An ETag.
+/// Puts `text` in quotation marks, as an `ETag` header requires.
 pub(super) fn quoted(text: &str) -> HeaderValue {
     HeaderValue::try_from(format!("\"{text}\""))
         .expect("a hash in hex has only characters that a header takes")

@@ -21,11 +21,11 @@ pub struct Photos(PathBuf);
 /// What browsers show and boards have.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Format {
-    /// JPEG.
+    /// Served as `image/jpeg`.
     Jpeg,
-    /// PNG.
+    /// Served as `image/png`.
     Png,
-    /// WebP.
+    /// Served as `image/webp`.
     Webp,
 }
 
@@ -47,7 +47,7 @@ pub enum PhotoError {
     /// It is something else, whatever its name says.
     #[error("it is no JPEG, PNG or WebP picture")]
     NoPhoto,
-    /// Disk trouble.
+    /// Reading or writing the photo's file failed.
     #[error(transparent)]
     File(#[from] io::Error),
 }

@@ -122,7 +122,7 @@ impl Problem {
         )
     }
 
-    /// No token.
+    /// The request needs a token and carries none.
     pub fn not_signed_in() -> Self {
         let detail = "this needs the token that sign-in gave, as \"Authorization: Bearer ...\"";
         Self::new("not-signed-in", "Not signed in", StatusCode::UNAUTHORIZED, detail)

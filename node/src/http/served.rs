@@ -103,12 +103,12 @@ impl Served {
         self.endorsement.as_deref()
     }
 
-    /// The attempts.
+    /// The handle through which handlers read and change attempts.
     pub fn attempts(&self) -> &Attempts {
         &self.parts.attempts
     }
 
-    /// The feed.
+    /// What the node knows from the centre: roster, sittings and papers.
     pub fn feed(&self) -> &Feed {
         &self.parts.feed
     }
@@ -132,7 +132,7 @@ impl Served {
         &self.parts.measured
     }
 
-    /// The settings.
+    /// The `[http]` part of the configuration.
     pub fn settings(&self) -> &Settings {
         &self.parts.settings
     }

@@ -9,7 +9,7 @@ use protocol::{
 };
 use serde::{Deserialize, Serialize};
 
-/// Below `identity/`.
+/// The name of the credentials' file in the identity directory.
 pub const CLUSTER_FILE: &str = "cluster.json";
 
 #[derive(Serialize, Deserialize)]

@@ -53,11 +53,11 @@ pub struct Request {
 /// What this node is from now on.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Welcome {
-    /// Its number.
+    /// The id that the centre gave the node.
     pub node: NodeId,
-    /// Its name.
+    /// The name under which the directory lists the node.
     pub name: String,
-    /// Its district.
+    /// The district that the node was admitted to.
     pub district: DistrictId,
     /// The coordinators, as the centre lists them.
     pub coordinators: Vec<(CoordinatorId, String)>,
@@ -98,7 +98,7 @@ pub enum JoinError {
     /// A file could not be written.
     #[error("{path}: {source}; check the disk's space and permissions, then ask for a new token")]
     File {
-        /// Which.
+        /// The file or directory that could not be used.
         path: PathBuf,
         /// What the operating system said.
         source: io::Error,

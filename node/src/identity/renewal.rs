@@ -45,7 +45,7 @@ const LAST_MS: i64 = (URGENT_DAYS + 1) * DAY_MS;
 
 /// What it works with.
 pub struct Parts {
-    /// The certificates.
+    /// The certificates on the disk, which a renewal replaces.
     pub files: CertificateFiles,
     /// The way to the centre; none where nobody is told.
     pub uplink: Option<Uplink>,
@@ -55,7 +55,7 @@ pub struct Parts {
     pub feed: Feed,
     /// Knows who sits.
     pub book: Book,
-    /// The time.
+    /// Decides when a renewal is due.
     pub time: DistrictTime,
 }
 
@@ -95,7 +95,7 @@ impl Renewal {
         })
     }
 
-    /// Now.
+    /// When the certificates in use end, and why the last renewal failed if it did.
     pub fn standing(&self) -> Standing {
         self.standing.borrow().clone()
     }

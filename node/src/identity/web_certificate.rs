@@ -42,7 +42,7 @@ pub struct Parts {
     pub feed: Feed,
     /// Knows who sits.
     pub book: Book,
-    /// The time.
+    /// Decides whether a certificate has expired.
     pub time: DistrictTime,
 }
 
@@ -90,7 +90,7 @@ impl Web {
         web
     }
 
-    /// Now.
+    /// When the served certificate ends, and why a newer one is not used.
     pub fn standing(&self) -> Standing {
         self.shown
             .lock()

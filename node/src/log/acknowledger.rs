@@ -26,7 +26,7 @@ pub(super) struct Written {
     pub(super) since: Instant,
 }
 
-/// Tells callers.
+/// The task that answers appends once their frame is durable enough.
 pub(super) struct Acknowledger {
     pub(super) log: LogId,
     pub(super) written: mpsc::Receiver<Written>,

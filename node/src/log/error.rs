@@ -8,15 +8,15 @@ use std::{
 /// Why the log does not open.
 #[derive(Debug, thiserror::Error)]
 pub enum OpenError {
-    /// A store.
+    /// A log's store could not be opened.
     #[error(transparent)]
     Store(#[from] store::OpenError),
-    /// A file.
+    /// A file or directory beside the stores could not be used.
     #[error(
         "{path}: {source}; check that the disk has room and can hold more files (df -h, df -i), and that the directory belongs to the node's user"
     )]
     File {
-        /// Which.
+        /// The path that the operating system refused.
         path: PathBuf,
         /// What the operating system said.
         source: io::Error,

@@ -23,7 +23,7 @@ pub(super) struct Batch {
     bytes: usize,
 }
 
-/// Makes batches.
+/// The task that groups waiting appends into batches for group commit.
 pub(super) struct Gatherer {
     requests: mpsc::Receiver<Request>,
     /// The committer's word that it can take a batch.

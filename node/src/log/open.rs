@@ -70,13 +70,13 @@ pub enum Fold<'a> {
 pub struct Opening<'a> {
     /// The directory of all lives.
     pub directory: &'a Path,
-    /// This node.
+    /// The node whose log is opened or begun.
     pub node: NodeId,
     /// District time now, for the name of a quarantine and the day.
     pub now: Instant,
     /// Asked once everything was shown to the fold: whether a log of an earlier day may end now.
     pub may_end: &'a dyn Fn() -> bool,
-    /// Bounds.
+    /// The limits on queues, waiting and disk space.
     pub settings: &'a Settings,
     /// How stores are opened.
     pub store: &'a store::Settings,
@@ -86,7 +86,7 @@ pub struct Opening<'a> {
 
 /// The log, ready.
 pub struct Opened {
-    /// The handle.
+    /// The handle through which records are appended.
     pub log: Log,
     /// The logs of this node's earlier lives that lie on this disk: to be shipped and copied like the current one.
     pub earlier: Vec<FrameReader>,

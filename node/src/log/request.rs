@@ -31,7 +31,7 @@ pub(super) struct Append {
 /// Where records were put and how safe they are.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Committed {
-    /// The log.
+    /// The log that holds the records.
     pub log: LogId,
     /// The sequence of the first record; the others follow it without a gap.
     pub first: Sequence,

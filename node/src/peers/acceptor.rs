@@ -27,7 +27,7 @@ const OFFER_SILENCE_MAX: Duration = Duration::from_secs(10);
 /// What the acceptor works with.
 #[derive(Clone)]
 pub struct Parts {
-    /// This node.
+    /// The id under which the directory lists this node.
     pub node: NodeId,
     /// Where peers dial.
     pub endpoint: Endpoint,

@@ -24,7 +24,7 @@ pub use vitals::Vitals;
 /// A member of the ring, as this node sees it.
 #[derive(Debug, Clone, PartialEq, Eq, serde::Serialize)]
 pub struct MemberView {
-    /// Which node.
+    /// The peer that this view describes.
     pub node: NodeId,
     /// Whether the ring takes it for alive.
     pub up: bool,

@@ -46,7 +46,7 @@ pub struct Importer {
 /// Why a file was not imported, or not to its end: it may be imported again.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ImportError {
-    /// The file.
+    /// The file is damaged, or no key of this district opens it.
     #[error(transparent)]
     File(#[from] AnswersFileError),
     /// The feed has not come.

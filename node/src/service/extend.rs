@@ -63,9 +63,9 @@ pub struct ExtendAnswer {
 /// An attempt that has the time.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ExtendedAttempt {
-    /// The candidate.
+    /// The candidate who got more time.
     pub candidate: CandidateId,
-    /// Their name.
+    /// The name in the roster, by which the invigilator checks that it is the right person.
     pub name: String,
     /// Their roll number.
     pub roll: String,
@@ -85,9 +85,9 @@ pub struct ExtendedAttempt {
 /// A candidate whose time is as it was.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NotExtended {
-    /// The candidate.
+    /// The candidate who did not get more time.
     pub candidate: CandidateId,
-    /// Why.
+    /// The reason, as a sentence for the invigilator.
     pub why: String,
 }
 

@@ -22,13 +22,13 @@ const AHEAD_MS: i64 = 24 * 3_600_000;
 /// A candidate who has needs.
 #[derive(Debug, Serialize, Deserialize)]
 pub struct WithNeeds {
-    /// Who.
+    /// The number with which the candidate signs in.
     pub candidate: CandidateId,
-    /// Their name.
+    /// The name in the roster, by which the invigilator checks that it is the right person.
     pub name: String,
     /// Their roll number.
     pub roll: String,
-    /// Their batch.
+    /// The roster's batch, which decides the candidate's sittings.
     pub batch: String,
     /// What the roster says now.
     pub needs: Needs,

@@ -20,7 +20,7 @@ pub struct OpenPaperForm {
 /// What came of it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct OpenPaperAnswer {
-    /// The paper.
+    /// The paper and its version, written like `1v1`.
     pub paper: String,
     /// Whether it was open before.
     pub already: bool,

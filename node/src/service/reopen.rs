@@ -15,7 +15,7 @@ use crate::attempts::{Failure, rules::ReopenRefusal};
 #[derive(Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ReopenForm {
-    /// Whose.
+    /// The candidate who submitted by mistake.
     pub candidate: CandidateId,
     /// In which sitting; in the one that they began last where none is named.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -30,9 +30,9 @@ pub struct ReopenForm {
 /// An exam that is open again.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ReopenedAttempt {
-    /// The candidate.
+    /// The candidate who can continue.
     pub candidate: CandidateId,
-    /// Their name.
+    /// The name in the roster, by which the invigilator checks that it is the right person.
     pub name: String,
     /// Their roll number.
     pub roll: String,

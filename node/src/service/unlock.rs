@@ -19,7 +19,7 @@ use crate::{
 #[derive(Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct UnlockForm {
-    /// The candidate.
+    /// The candidate who needs another device.
     pub candidate: CandidateId,
     /// In which sitting; in all where none is named.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -32,9 +32,9 @@ pub struct UnlockForm {
 /// What was unlocked.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct UnlockAnswer {
-    /// The candidate.
+    /// The candidate whose attempts were unlocked.
     pub candidate: CandidateId,
-    /// Their name.
+    /// The name in the roster, by which the invigilator checks that it is the right person.
     pub name: String,
     /// Their roll number.
     pub roll: String,
@@ -47,7 +47,7 @@ pub struct UnlockAnswer {
 pub struct UnlockedAttempt {
     /// In which sitting.
     pub sitting: SittingId,
-    /// Its title.
+    /// The sitting's title, as the candidate sees it.
     pub title: String,
     /// Until when, in district time.
     pub until: Instant,

@@ -25,7 +25,7 @@ const COMPANY: u64 = 512;
 /// minute when two nodes share 16 kbit/s.
 const LINKED_PEER_PATIENCE_MS: u64 = 120_000;
 
-/// All cursors.
+/// Tracks how far each log has been delivered, and picks what to ship next.
 #[derive(Debug)]
 pub struct Deliveries {
     own: LogId,

@@ -31,7 +31,7 @@ const SILENCE_MAX: Duration = Duration::from_secs(5);
 
 /// What refetching works with.
 pub struct Parts {
-    /// This node.
+    /// The id under which the directory lists this node.
     pub node: NodeId,
     /// The link to the centre.
     pub uplink: Uplink,
@@ -56,7 +56,7 @@ impl Refetch {
     }
 }
 
-/// Starts refetching.
+/// Starts the task that fetches from the centre the frames that this disk lacks.
 pub fn start(parts: Parts, tasks: &Tasks) -> Refetch {
     let (done, rounds) = watch::channel(0);
     let fetcher = Fetcher {

@@ -56,7 +56,7 @@ pub struct Pending {
 
 /// What the salvager works with.
 pub struct Parts {
-    /// This node.
+    /// The id under which the directory lists this node.
     pub node: NodeId,
     /// What was found at the start.
     pub pending: Vec<Pending>,
@@ -66,7 +66,7 @@ pub struct Parts {
     pub on_disk: LogsOnDisk,
     /// Says when all has come that can come.
     pub refetch: Refetch,
-    /// Takes evidence.
+    /// The link over which conflicting frames go to the centre as evidence.
     pub uplink: Uplink,
 }
 

@@ -51,7 +51,7 @@ pub enum NotUnlocked {
          that page loaded again)"
     )]
     SeveralWait {
-        /// How many.
+        /// The number of devices that wait for this attempt.
         count: usize,
     },
     /// The number was mistyped, or the page was closed.

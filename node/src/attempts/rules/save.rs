@@ -56,9 +56,9 @@ pub enum AnswerRefusal {
     /// The device used the seq for something else.
     #[error("seq {seq} of item {item} was used for another response already; give each change a greater seq")]
     SequenceReused {
-        /// The item.
+        /// The item that both responses answer.
         item: ItemNo,
-        /// The seq.
+        /// The sequence number that the device used twice.
         seq: ResponseSeq,
     },
     /// Sequence numbers count from 1.

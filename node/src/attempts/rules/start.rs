@@ -35,7 +35,7 @@ pub struct StartRequest<'a> {
 /// What to do when another device holds the attempt.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Elsewhere {
-    /// Say so.
+    /// Refuse the start and tell the candidate about the other device.
     Refuse,
     /// Take it over.
     Move,
@@ -50,14 +50,14 @@ pub enum ReleaseState {
     Released,
     /// It is, but the sealed paper has not come yet.
     NoPaper,
-    /// Not yet.
+    /// The key has not reached this node yet.
     Sealed,
 }
 
 /// Why an attempt cannot be begun or gone on with.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum StartRefusal {
-    /// Too early.
+    /// The sitting's window has not opened.
     #[error("this sitting has not opened yet; try again when it does")]
     NotOpen {
         /// How long until then.
@@ -73,7 +73,7 @@ pub enum StartRefusal {
         "the paper has not come to this node yet; stay on this page, the exam will start as soon as it has, or use another node"
     )]
     NoPaper,
-    /// Too late.
+    /// The window in which an attempt can be started has closed.
     #[error("this sitting is over; an attempt cannot be started any more")]
     Closed,
     /// Another device holds it.

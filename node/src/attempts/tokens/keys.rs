@@ -5,7 +5,7 @@ use protocol::{feed::FormerTokenKey, hash::Hash, time::Instant, token::Claims};
 
 use super::{TokenError, open_at_any_time};
 
-/// Such keys.
+/// The current token key, and the retired ones that are still accepted.
 #[derive(Debug, Clone, Copy)]
 pub struct Keys<'a> {
     /// The one that seals.

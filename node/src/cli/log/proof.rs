@@ -27,7 +27,7 @@ pub(super) struct Proof {
 /// A part of a listed log that is in nothing that was verified.
 #[derive(Debug, PartialEq, Eq, Serialize)]
 pub(super) struct Missing {
-    /// Which log.
+    /// The id of the log that has the gap.
     pub log: String,
     /// The first sequence that is missing.
     pub from: u64,

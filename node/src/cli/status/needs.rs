@@ -30,7 +30,7 @@ pub(super) fn briefly(all: &[WithNeeds]) -> String {
     told(all.len(), near.take(NAMED_MAX))
 }
 
-/// Everybody.
+/// Lists every candidate who has needs, however far off their sitting is.
 pub(super) fn fully(all: &[WithNeeds]) -> String {
     told(all.len(), all.iter())
 }

@@ -10,7 +10,7 @@ pub struct SubmittedForm {
     pub receipt: ReceiptForm,
     /// To read out.
     pub reference: String,
-    /// When.
+    /// When the attempt was submitted, in district time.
     pub submitted_at: Instant,
     /// Items with a response.
     pub answered: u16,
@@ -23,14 +23,14 @@ pub struct SubmittedForm {
     pub already: bool,
 }
 
-/// `POST receipts/check`.
+/// The body of `POST receipts/check`.
 #[derive(Debug, Deserialize)]
 pub struct CheckForm {
     /// The receipt as it was given.
     pub receipt: ReceiptForm,
 }
 
-/// Its answer.
+/// The reply to `POST receipts/check`.
 #[derive(Debug, Serialize)]
 pub struct CheckAnswer {
     /// Whether a node of the state signed it.
@@ -39,7 +39,7 @@ pub struct CheckAnswer {
     pub held: bool,
     /// Whether the centre has it.
     pub delivered: bool,
-    /// In words.
+    /// The verdict as a sentence for the person who checks.
     pub detail: String,
 }
 
@@ -47,7 +47,7 @@ pub struct CheckAnswer {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum SignatureState {
-    /// It does.
+    /// The signature matches the receipt and the key of a node.
     Valid,
     /// It does not.
     Invalid,

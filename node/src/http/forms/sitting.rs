@@ -9,10 +9,10 @@ use serde::Serialize;
 
 use super::CandidateForm;
 
-/// `GET sittings`.
+/// The reply to `GET sittings`.
 #[derive(Debug, Serialize)]
 pub struct SittingsAnswer {
-    /// District time.
+    /// District time when the reply was made, by which the page sets its timer.
     pub server_time: Instant,
     /// How far it may be off.
     pub clock_error_ms: u32,
@@ -27,15 +27,15 @@ pub struct SittingsAnswer {
 /// A sitting as its candidate sees it.
 #[derive(Debug, Serialize)]
 pub struct SittingForm {
-    /// Number.
+    /// The id that `POST sittings/{id}/start` takes.
     pub id: SittingId,
-    /// Title.
+    /// The name under which the page lists the sitting.
     pub title: String,
-    /// The paper.
+    /// The paper and the version of it that is sat.
     pub paper: PaperRef,
-    /// From when.
+    /// The earliest start, in district time.
     pub opens: Instant,
-    /// Until when.
+    /// The end of the sitting's window, before extra time.
     pub closes: Instant,
     /// Before extra time.
     pub duration_ms: u32,
@@ -43,7 +43,7 @@ pub struct SittingForm {
     pub extra_ms: i64,
     /// What the candidate can do.
     pub state: SittingState,
-    /// Once started.
+    /// When the candidate's attempt ends; `None` until it is started.
     pub deadline: Option<Instant>,
     /// Whether the key is here.
     pub released: bool,
@@ -55,15 +55,15 @@ pub struct SittingForm {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum SittingState {
-    /// Wait.
+    /// The candidate must wait before they can start.
     Waiting,
-    /// Start.
+    /// The candidate can start now.
     Open,
-    /// Go on.
+    /// The candidate has an open attempt and can continue it.
     Started,
     /// Look at the receipt.
     Submitted,
-    /// Nothing.
+    /// The window has closed and the candidate cannot start any more.
     Closed,
     /// Nothing: the paper must not be sat any more.
     Withdrawn,
@@ -72,9 +72,9 @@ pub enum SittingState {
 /// A sealed paper.
 #[derive(Debug, Serialize)]
 pub struct SealedForm {
-    /// Its path.
+    /// The path at this node from which the page downloads it.
     pub url: String,
-    /// Its length.
+    /// The size of the download in bytes.
     pub bytes: u32,
     /// BLAKE3 of its bytes.
     pub hash: Hash,

@@ -18,7 +18,7 @@ use crate::{
     },
 };
 
-/// Hands in.
+/// Submits the attempt and replies with its receipt.
 pub async fn submit(
     State(served): State<Served>,
     Giving(token): Giving,

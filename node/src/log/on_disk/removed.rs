@@ -39,7 +39,7 @@ const TOMBSTONE_BYTES_MAX: u64 = 256;
 /// What is left of a log.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Tombstone {
-    /// Which.
+    /// The log that was removed from this disk.
     pub log: LogId,
     /// How far it went; the centre and a peer had it up to here.
     pub head: Watermark,

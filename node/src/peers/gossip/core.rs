@@ -41,7 +41,7 @@ pub(super) struct Effects {
     pub(super) changed: Vec<(NodeId, bool)>,
 }
 
-/// The ring.
+/// The state machine of the SWIM membership protocol, without I/O.
 pub(super) struct Core {
     foca: Foca<Member, BincodeCodec, Randomness, VitalsHandler>,
     runtime: AccumulatingRuntime<Member>,

@@ -13,7 +13,7 @@ use store::whole_file;
 /// A member of the ring.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Member {
-    /// Which node.
+    /// The node's id, which stays the same across restarts.
     pub node: NodeId,
     /// Which of its lives.
     pub generation: u64,

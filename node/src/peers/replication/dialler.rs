@@ -39,9 +39,9 @@ const OFFER_AGAIN: Duration = Duration::from_secs(30);
 
 /// What replication works with.
 pub struct Parts {
-    /// This node.
+    /// The id under which the directory lists this node.
     pub node: NodeId,
-    /// Dials.
+    /// The endpoint from which peers are dialled.
     pub endpoint: Endpoint,
     /// Says who the peers are.
     pub feed: Feed,

@@ -11,7 +11,7 @@ use tokio::sync::watch;
 /// A peer, for status pages.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PeerView {
-    /// Which.
+    /// The peer that this view describes.
     pub node: NodeId,
     /// Whether it is linked.
     pub connected: bool,

@@ -17,7 +17,7 @@ use crate::{
 /// What came of a file's import.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Imported {
-    /// Whose.
+    /// The candidate whose answers the file holds.
     pub candidate: CandidateId,
     /// In which sitting.
     pub sitting: SittingId,

@@ -22,7 +22,7 @@ pub(super) enum StayFault {
     /// It cannot be opened, or is of something else.
     #[error("the file does not prove stay {0} of the attempt: its token is not one of this attempt")]
     Foreign(u16),
-    /// Too old.
+    /// The stay's token expired too long ago to vouch for its responses.
     #[error("the token of stay {0} expired more than 7 days ago")]
     Expired(u16),
 }

@@ -41,13 +41,13 @@ const PAUSE: Duration = Duration::from_secs(1);
 /// What the keeper works with.
 #[derive(Clone)]
 pub struct Parts {
-    /// This node.
+    /// The id under which the directory lists this node.
     pub node: NodeId,
     /// Says who the other nodes of the district are.
     pub feed: Feed,
     /// Every log that lies here.
     pub on_disk: LogsOnDisk,
-    /// Says when.
+    /// Decides whether the retention period has passed.
     pub time: DistrictTime,
     /// Knows how far the centre holds a log.
     pub ship: Ship,

@@ -38,7 +38,7 @@ pub struct Facts {
 pub enum Verdict {
     /// It may be removed.
     Remove,
-    /// It stays.
+    /// The log stays on the disk for this reason.
     Keep(Why),
 }
 

@@ -10,10 +10,10 @@ use super::COPIES_MAX;
 /// Why a frame was not copied.
 #[derive(Debug, thiserror::Error)]
 pub enum CopyError {
-    /// The directory.
+    /// The directory of the copies could not be used.
     #[error("{path}: {source}; check the disk's space and that the directory belongs to the node's user")]
     File {
-        /// Which.
+        /// The path that the operating system refused.
         path: PathBuf,
         /// What the operating system said.
         source: io::Error,
@@ -21,9 +21,9 @@ pub enum CopyError {
     /// A new copy could not be made.
     #[error("a copy of log {log} cannot be made: {source}")]
     Open {
-        /// Which log.
+        /// The log that was to be copied.
         log: LogId,
-        /// Why.
+        /// Why its store could not be opened.
         source: OpenError,
     },
     /// The copy cannot be written.
@@ -32,7 +32,7 @@ pub enum CopyError {
     /// Frames between are missing.
     #[error("frames of log {log} are missing before sequence {first}")]
     Gap {
-        /// Which log.
+        /// The log whose copy would have a gap.
         log: LogId,
         /// Where the frame begins.
         first: Sequence,
@@ -42,12 +42,12 @@ pub enum CopyError {
         "log {log} comes with another history at sequence {first} than was copied before; both are kept where they are"
     )]
     Fork {
-        /// Which log.
+        /// The log that has two histories.
         log: LogId,
-        /// Where.
+        /// The first sequence of the frame that conflicts.
         first: Sequence,
     },
-    /// Too many.
+    /// The limit on copied logs is reached.
     #[error("{COPIES_MAX} logs are copied here already; log {0} is not taken until one of them yields")]
     TooMany(LogId),
     /// It goes on after retention has removed it.
@@ -55,7 +55,7 @@ pub enum CopyError {
         "log {log} was complete at sequence {head} when it was removed here, and goes on: its node must begin a new one"
     )]
     Removed {
-        /// Which log.
+        /// The log that retention removed.
         log: LogId,
         /// Where it ended.
         head: Sequence,

@@ -7,8 +7,8 @@
 
 mod care;
 mod exports;
-mod figures;
 mod import_bundle;
+mod metrics;
 mod move_node;
 mod operations;
 mod readiness;
@@ -61,7 +61,7 @@ pub use import_bundle::ImportedBundle;
 pub use move_node::MoveForm;
 pub use report::{Certificates, Report};
 
-use figures::Figures;
+use metrics::Figures;
 use readiness::not_ready;
 
 /// Requests that are answered at once.

@@ -6,10 +6,10 @@
 //! Order of stopping: listeners and links hear the token; when the last request has ended the log is closed; then the
 //! endpoint.
 
-mod care;
 pub mod config;
 mod introduction;
-mod keeping;
+mod log_lifecycle;
+mod maintenance;
 mod network;
 mod storage;
 #[cfg(test)]
@@ -25,7 +25,7 @@ use protocol::ids::{NodeId, Sequence};
 use store::kept::Kept;
 
 use self::{
-    keeping::{Ends, Keeping},
+    log_lifecycle::{Ends, Keeping},
     network::Network,
     storage::Storage,
 };
@@ -48,7 +48,7 @@ use crate::{
     uplink,
 };
 
-pub use self::keeping::NewDay;
+pub use self::log_lifecycle::NewDay;
 
 /// How long everything may take to end after a stop: requests drain first, then the log closes.
 const STOP_GRACE: Duration = Duration::from_secs(15);
@@ -117,7 +117,7 @@ impl App {
         );
         let (asked, errands) = tokio::sync::mpsc::channel(requests::ERRANDS_MAX);
         let network = Network::start(data, settings, &own, &endpoint, storage, asked, &tasks)?;
-        let ground = care::Ground {
+        let ground = maintenance::Ground {
             endpoint: &endpoint,
             network: &network,
             served: http.tls(),

@@ -13,7 +13,7 @@ mod headers;
 pub mod limiter;
 pub mod listener;
 mod look_again;
-pub mod measure;
+pub mod metrics;
 mod other_nodes;
 pub mod page;
 pub mod photos;

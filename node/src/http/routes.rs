@@ -25,7 +25,7 @@ use super::{
     extract::PeerAddress,
     handlers,
     headers::{Kind, guard},
-    measure::{self, SAVE_ROUTE},
+    metrics::{self, SAVE_ROUTE},
     other_nodes,
     page::{self, Page},
     problem::Problem,
@@ -159,7 +159,7 @@ fn table(served: Served) -> Router {
         .nest("/api", api)
         .fallback(page::serve)
         .layer(Extension(files))
-        .layer(from_fn(measure::note_route))
+        .layer(from_fn(metrics::note_route))
         .with_state(served)
 }
 

@@ -12,7 +12,7 @@ use protocol::{
     token::Claims,
 };
 
-use super::{Settings, admission::Admission, limiter::Limiter, measure::Measured, problem::Problem};
+use super::{Settings, admission::Admission, limiter::Limiter, metrics::Measured, problem::Problem};
 use crate::{
     attempts::{
         Attempts, eligibility,

@@ -4,7 +4,7 @@
 
 mod centre;
 mod files;
-mod standing;
+mod status;
 
 use std::{
     sync::Arc,
@@ -20,7 +20,7 @@ use protocol::{
 };
 use tokio::{sync::watch, time::sleep};
 
-pub use self::{files::CertificateFiles, standing::Standing};
+pub use self::{files::CertificateFiles, status::Standing};
 use crate::{
     attempts::Book,
     clock::DistrictTime,

@@ -2,7 +2,7 @@
 //! by the shipper and by the status page. The only place where a log leaves the disk; [`crate::storage::retention`] says when.
 
 mod copies;
-mod heard;
+mod peer_watermarks;
 mod removed;
 
 use std::sync::{Arc, PoisonError, RwLock};
@@ -17,7 +17,7 @@ use tokio::sync::{broadcast, watch};
 
 pub use self::{
     copies::{COPIES_MAX, Copies, CopyError},
-    heard::{Furthest, Heard},
+    peer_watermarks::{Furthest, Heard},
     removed::{Removed, RemovedError, Tombstone},
 };
 pub(crate) use removed::REMOVING;

@@ -6,7 +6,7 @@ use std::time::Duration;
 use daemon::Tasks;
 use protocol::wire::peer::{Drill, DrillStage};
 use tokio::sync::watch;
-use upkeep::hindrance::Urge;
+use upkeep::restart_blocker::Urge;
 
 use crate::{
     attempts::{Book, restart_blockers},

@@ -1,6 +1,6 @@
 //! The candidate API over HTTP, with failover: a node that does not answer is left for the next one that was named.
 
-mod surely;
+mod retry;
 
 use std::time::Duration;
 

@@ -8,23 +8,23 @@
 //! | [`machine`], [`centre`] | the checks of this machine, and of its way to the centre |
 //! | [`network`] | the networks that this machine is plugged into |
 //! | [`asking`] | what only a person knows: the invitation, an address |
-//! | [`hindrance`], [`versions`], [`upgrade`] | when a service may be restarted; versions side by side; the switch |
+//! | [`restart_blocker`], [`versions`], [`upgrade`] | when a service may be restarted; versions side by side; the switch |
 //! | [`setting`], [`bundle`] | changing one setting; all that an engineer needs, in one file |
 
 pub mod asking;
 pub mod bundle;
 pub mod centre;
 pub mod finding;
-pub mod hindrance;
 pub mod machine;
 pub mod network;
 pub mod package;
+pub mod restart_blocker;
 pub mod setting;
 mod system;
 pub mod upgrade;
 pub mod versions;
 
 pub use finding::{Finding, Findings, Verdict};
-pub use hindrance::Hindrance;
 pub use package::Package;
+pub use restart_blocker::Hindrance;
 pub use system::{block_on, within};

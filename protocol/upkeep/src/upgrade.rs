@@ -13,8 +13,8 @@ use daemon::stdout;
 use rustix::fs::{FlockOperation, flock};
 
 use crate::{
-    hindrance::{Hindrance, Urge},
     package::Package,
+    restart_blocker::{Hindrance, Urge},
     system::{run, within},
 };
 

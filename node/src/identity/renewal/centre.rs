@@ -12,7 +12,7 @@ use tokio::{
     time::{sleep, timeout},
 };
 
-use super::standing::Standing;
+use super::status::Standing;
 use crate::uplink::{Uplink, coordinators::Coordinators};
 
 /// How long the link may be silent before the centre has noted which certificates are in use.

@@ -47,7 +47,7 @@ use crate::{
     clock::DistrictTime,
     disk_work::disk_work,
     feed::Feed,
-    identity::{relocation::Mover, renewal::Renewal},
+    identity::{relocation::Relocator, renewal::Renewal},
     log::on_disk::LogsOnDisk,
     peers::{gossip::Gossip, replication::Peers},
     service::{Caller, Service},
@@ -55,13 +55,13 @@ use crate::{
     storage::{export::Exporter, retention::Retention},
 };
 
-pub use care::{Care, CareParts};
+pub use care::{Care, CareDeps};
 pub use exports::ExportableLog;
 pub use import_bundle::ImportedBundle;
 pub use move_node::MoveForm;
 pub use report::{Certificates, Report};
 
-use metrics::Figures;
+use metrics::Gauges;
 use readiness::not_ready;
 
 /// Requests that are answered at once.
@@ -95,7 +95,7 @@ const MOVE_BYTES_MAX: usize = 32 * 1024;
 const MOVE_TIME_MAX: Duration = Duration::from_secs(30);
 
 /// How often the reasons why the node is not ready are worked out for the centre.
-const TELL_EVERY: Duration = Duration::from_secs(1);
+const REPORT_EVERY: Duration = Duration::from_secs(1);
 
 /// The `[operator]` part of the configuration.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -116,7 +116,7 @@ impl Default for Settings {
 
 /// What is reported on, and what people have it do.
 #[derive(Clone)]
-pub struct Parts {
+pub struct Deps {
     /// The id under which the directory lists this node.
     pub node: NodeId,
     /// What it knows from the centre.
@@ -140,9 +140,9 @@ pub struct Parts {
     /// Renews the node's certificates and says when they end.
     pub renewal: Renewal,
     /// Says where it is reached; none where nobody can be told.
-    pub mover: Option<Mover>,
+    pub relocator: Option<Relocator>,
     /// For who looks after it; none where nobody can be asked.
-    pub care: Option<CareParts>,
+    pub care: Option<CareDeps>,
     /// The registry that `/metrics` encodes.
     pub metrics: Metrics,
     /// What makes exported logs; none when the cluster has not given its word for this node.
@@ -160,7 +160,7 @@ pub struct StatusError {
 }
 
 /// Starts the operator port; gives the address with the real port.
-pub async fn start(settings: &Settings, parts: Parts, tasks: &Tasks) -> Result<SocketAddr, StatusError> {
+pub async fn start(settings: &Settings, deps: Deps, tasks: &Tasks) -> Result<SocketAddr, StatusError> {
     let failed = |source| StatusError {
         address: settings.address,
         source,
@@ -170,9 +170,9 @@ pub async fn start(settings: &Settings, parts: Parts, tasks: &Tasks) -> Result<S
     if !address.ip().is_loopback() {
         tracing::warn!(%address, "the operator port is open to other machines: anybody there can read the status");
     }
-    let figures = Figures::register(&parts.metrics);
-    tasks.spawn_endless("readiness", tell_centre(parts.clone()));
-    let router = router(address, Arc::new(Port { parts, figures }));
+    let gauges = Gauges::register(&deps.metrics);
+    tasks.spawn_endless("readiness", report_readiness_loop(deps.clone()));
+    let router = router(address, Arc::new(Port { deps, gauges }));
     let shutdown = tasks.shutdown_token();
     tasks.spawn("operator-port", async move {
         axum::serve(
@@ -186,13 +186,13 @@ pub async fn start(settings: &Settings, parts: Parts, tasks: &Tasks) -> Result<S
 }
 
 struct Port {
-    parts: Parts,
-    figures: Figures,
+    deps: Deps,
+    gauges: Gauges,
 }
 
 impl FromRef<Arc<Port>> for Service {
     fn from_ref(port: &Arc<Port>) -> Self {
-        port.parts.service.clone()
+        port.deps.service.clone()
     }
 }
 
@@ -272,7 +272,7 @@ fn router(own: SocketAddr, port: Arc<Port>) -> Router {
         .route("/metrics", get(metrics))
         .route(
             "/status",
-            get(async |State(port): State<Arc<Port>>| Json(Report::of(&port.parts))),
+            get(async |State(port): State<Arc<Port>>| Json(Report::of(&port.deps))),
         )
         .layer(time_max(REQUEST_TIME_MAX))
         .merge(commands(own))
@@ -321,7 +321,7 @@ fn plain_text(status: StatusCode, sentence: &str) -> Response {
 }
 
 async fn readyz(State(port): State<Arc<Port>>) -> Response {
-    let reasons = not_ready(&port.parts);
+    let reasons = not_ready(&port.deps);
     let status = if reasons.is_empty() {
         StatusCode::OK
     } else {
@@ -335,18 +335,19 @@ async fn readyz(State(port): State<Arc<Port>>) -> Response {
 }
 
 async fn metrics(State(port): State<Arc<Port>>) -> Response {
-    port.figures.set(&port.parts);
+    port.gauges.set(&port.deps);
     (
         [(CONTENT_TYPE, daemon::metrics::CONTENT_TYPE)],
-        port.parts.metrics.encode(),
+        port.deps.metrics.encode(),
     )
         .into_response()
 }
 
 /// Keeps what the centre is told of this node's readiness true.
-async fn tell_centre(parts: Parts) {
+async fn report_readiness_loop(deps: Deps) {
     loop {
-        parts.ship.tell(not_ready(&parts), readiness::health(&parts));
-        tokio::time::sleep(TELL_EVERY).await;
+        deps.ship
+            .set_readiness(not_ready(&deps), readiness::health(&deps));
+        tokio::time::sleep(REPORT_EVERY).await;
     }
 }

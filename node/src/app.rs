@@ -25,7 +25,7 @@ use protocol::ids::{NodeId, Sequence};
 use store::kept::Kept;
 
 use self::{
-    log_lifecycle::{Ends, Keeping},
+    log_lifecycle::{LogLifecycle, RestartCauses},
     network::Network,
     storage::Storage,
 };
@@ -42,7 +42,7 @@ use crate::{
     peers::requests,
     service::Service,
     storage::{
-        export::{Exporter, Maker},
+        export::{ExportSigner, Exporter},
         refetch::Refetch,
     },
     uplink,
@@ -65,7 +65,7 @@ pub struct App {
     endpoint: Endpoint,
     addresses: Addresses,
     log: Log,
-    ends: Ends,
+    ends: RestartCauses,
 }
 
 /// Where it listens, with the real ports.
@@ -87,7 +87,7 @@ struct Own {
     identity: Identity,
     signing_key: SigningKey,
     /// What makes its exported logs; none when it joined before the cluster gave its word.
-    maker: Option<Maker>,
+    maker: Option<ExportSigner>,
 }
 
 // === impl App ===
@@ -115,29 +115,29 @@ impl App {
             storage.feed.clone(),
             storage.attempts.clone(),
         );
-        let (asked, errands) = tokio::sync::mpsc::channel(requests::ERRANDS_MAX);
+        let (asked, peer_requests) = tokio::sync::mpsc::channel(requests::ERRANDS_MAX);
         let network = Network::start(data, settings, &own, &endpoint, storage, asked, &tasks)?;
-        let ground = maintenance::Ground {
+        let maintenance = maintenance::Maintenance {
             endpoint: &endpoint,
             network: &network,
             served: http.tls(),
             known: (&feed, &attempts, &time),
-            errands,
+            peer_requests,
         };
         watch_forks(attempts.log(), &network, &tasks);
         await_refetch(&settings.link, attempts.log(), &network.refetch).await;
         put_files_back(data, feed.clone(), &tasks)?;
         watch_attempts(&attempts, settings, &feed, &tasks);
-        let keeping = Keeping::over(&own, (&feed, &on_disk, &time), &attempts, &network.ship);
-        let (retention, ends) = keeping.start(&settings.retention, &tasks);
+        let lifecycle = LogLifecycle::over(&own, (&feed, &on_disk, &time), &attempts, &network.ship);
+        let (retention, ends) = lifecycle.start(&settings.retention, &tasks);
         let served = served_of(&own, &attempts, &feed, &on_disk, &network, &metrics, settings)
             .with_photos(Photos::at(data.photos()));
         let (https, plain) = (http.https_address(), http.plain_address());
-        let (renewal, mover, care) = ground.start(data, settings, &tasks)?;
-        let parts = admin::Parts {
+        let (renewal, relocator, care) = maintenance.start(data, settings, &tasks)?;
+        let deps = admin::Deps {
             service: Service::new(attempts.clone(), feed.clone(), time.clone(), tasks.clone()),
             exporter: exporter_of(own.maker, &on_disk, &time),
-            mover: Some(mover),
+            relocator: Some(relocator),
             care: Some(care),
             node: own.node,
             attempts: attempts.clone(),
@@ -151,7 +151,7 @@ impl App {
             retention,
             renewal,
         };
-        let operator = admin::start(&settings.operator, parts, &tasks).await?;
+        let operator = admin::start(&settings.operator, deps, &tasks).await?;
         // Last: whoever reaches a candidates' port finds everything behind it.
         http.start(&served, &tasks, closing.drop_guard());
         let link = endpoint.local_addr()?;
@@ -286,7 +286,7 @@ impl Own {
         Ok(Self {
             node: NodeId(node),
             signing_key: join::load_signing_key(&data.identity())?,
-            maker: Maker::load(&data.identity())?,
+            maker: ExportSigner::load(&data.identity())?,
             identity,
         })
     }
@@ -318,7 +318,7 @@ fn served_of(
 }
 
 /// What makes exported logs, where the cluster gave its word for this node.
-fn exporter_of(maker: Option<Maker>, on_disk: &LogsOnDisk, time: &DistrictTime) -> Option<Exporter> {
+fn exporter_of(maker: Option<ExportSigner>, on_disk: &LogsOnDisk, time: &DistrictTime) -> Option<Exporter> {
     maker.map(|maker| Exporter::new(maker, on_disk.clone(), time.clone()))
 }
 

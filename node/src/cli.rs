@@ -56,7 +56,7 @@ enum Command {
     /// Make this machine a node, with the invitation from the centre: looks at everything first, and starts the service.
     Setup(setup::Setup),
     /// Look at this machine, the other node and the way to the centre, and name a remedy for what is not in order.
-    Doctor(operator_port::Here),
+    Doctor(operator_port::NodeArgs),
     /// Let simulated candidates sit a practice exam here, cut the line, stop this node, and print what passed.
     Drill(drill::Flags),
     /// Switch the service to the version that was installed last, or back.
@@ -64,7 +64,7 @@ enum Command {
     /// Write all that an engineer needs into one file, without names, codes or answers.
     SupportBundle(doctor::Bundled),
     /// Run the node until SIGTERM or Ctrl-C.
-    Run(Where),
+    Run(PathArgs),
     /// Join a cluster: once in this node's life, with the token of `parikshactl node token`.
     Join(join::Join),
     /// Say that this node is reached elsewhere from now on: its office moved, or its network got other numbers.
@@ -108,14 +108,14 @@ enum Command {
 #[derive(Debug, Subcommand)]
 enum ConfigCommand {
     /// Show every setting, its value and where that came from.
-    Show(Where),
+    Show(PathArgs),
     /// Change one setting in the configuration file.
     Set(config::Set),
 }
 
 /// Where the node's data and configuration lie.
 #[derive(Debug, Clone, clap::Args)]
-struct Where {
+struct PathArgs {
     /// The data directory.
     #[arg(long, value_name = "DIR", env = "PARIKSHA_NODE_DATA", default_value = Package::NODE.data)]
     data: PathBuf,
@@ -124,7 +124,7 @@ struct Where {
     config: Option<PathBuf>,
 }
 
-impl Where {
+impl PathArgs {
     /// Where the package's service has them.
     fn packaged() -> Self {
         Self {

@@ -27,7 +27,7 @@ use tokio::sync::watch;
 
 pub use backlog::Backlog;
 pub use reporter::Reporter;
-pub use shipper::{Parts, start};
+pub use shipper::{Deps, start};
 
 use deliveries::Deliveries;
 
@@ -113,7 +113,7 @@ impl Ship {
 
     /// As if the centre had said how far it holds a log.
     #[cfg(test)]
-    pub(crate) fn heard(&self, log: LogId, mark: Watermark) {
+    pub(crate) fn advance_watermark(&self, log: LogId, mark: Watermark) {
         let mut deliveries = self.deliveries.write().unwrap();
         deliveries.head(log, mark.sequence, 0);
         deliveries.watermark(log, mark, 0);
@@ -129,11 +129,11 @@ impl Ship {
     }
 
     /// Has the centre told why this node is not ready (nothing when it is), and its health. Told again on every new stream.
-    pub fn tell(&self, reasons: Vec<String>, health: Health) {
+    pub fn set_readiness(&self, reasons: Vec<String>, health: Health) {
         let now = Some((reasons, health));
-        self.not_ready.send_if_modified(|told| {
-            let is_new = *told != now;
-            *told = now;
+        self.not_ready.send_if_modified(|current| {
+            let is_new = *current != now;
+            *current = now;
             is_new
         });
     }

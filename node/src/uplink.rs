@@ -199,7 +199,7 @@ impl Dialler {
     async fn dial_unless(&self, mut is_cut: watch::Receiver<bool>) {
         loop {
             tokio::select! {
-                () = self.dial_for_ever() => {}
+                () = self.dial_loop() => {}
                 true = async { is_cut.wait_for(|is_cut| *is_cut).await.is_ok() } => {}
             }
             if let Some(connection) = self.current.send_replace(None) {
@@ -210,7 +210,7 @@ impl Dialler {
         }
     }
 
-    async fn dial_for_ever(&self) {
+    async fn dial_loop(&self) {
         let mut backoff = Backoff::new(Duration::from_millis(50), Duration::from_millis(250), WAIT_MAX);
         let mut turn: usize = rand::random_range(0..usize::MAX);
         let mut dials = Dials::new();

@@ -223,7 +223,7 @@ async fn node_cloned() -> anyhow::Result<()> {
         let memory = client.memory.clone();
         *client = crowd::client(vec![format!("http://localhost:{plain}")], sign_in)?;
         client.memory = memory;
-        client.sign_in_surely(TRIES).await?;
+        client.sign_in_with_retry(TRIES).await?;
         take_over(client, few.campaign.sitting, seq).await?;
     }
     for _ in 0..4 {

@@ -240,8 +240,8 @@ pub async fn sit(
 ) -> anyhow::Result<Memory> {
     let mut random = StdRng::seed_from_u64(seed);
     tokio::time::sleep(pace.arrive_within.mul_f64(random.random())).await;
-    client.sign_in_surely(TRIES).await.context("sign-in")?;
-    let started = client.start_surely(sitting, TRIES).await.context("start")?;
+    client.sign_in_with_retry(TRIES).await.context("sign-in")?;
+    let started = client.start_with_retry(sitting, TRIES).await.context("start")?;
     let order: Vec<_> = started.order.iter().map(|place| place.item).collect();
     let mut seq = started.next_seq;
     let changes = order.len() * pace.change_percent / 100;
@@ -262,14 +262,17 @@ pub async fn sit(
             });
             seq += 1;
         }
-        let saved = client.save_surely(&responses, TRIES).await.context("save")?;
+        let saved = client.save_with_retry(&responses, TRIES).await.context("save")?;
         anyhow::ensure!(saved.refused.is_empty(), "refused: {:?}", saved.refused);
         progress
             .acknowledged
             .fetch_add(saved.acknowledged.len() as u64, Ordering::Relaxed);
     }
     let submission = submission_id(&mut random);
-    client.submit_surely(&submission, TRIES).await.context("submit")?;
+    client
+        .submit_with_retry(&submission, TRIES)
+        .await
+        .context("submit")?;
     progress.submitted.fetch_add(1, Ordering::Relaxed);
     Ok(client.memory)
 }

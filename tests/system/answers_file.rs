@@ -91,7 +91,7 @@ async fn device_that_lost_the_district(
     exam: &Exam,
 ) -> anyhow::Result<Device> {
     let mut client = crowd::client(crowd::addresses(cluster, sign_in), sign_in)?;
-    client.sign_in_surely(crowd::TRIES).await?;
+    client.sign_in_with_retry(crowd::TRIES).await?;
     let path = format!("sittings/{sitting}/start");
     let started: Value = client.call(Method::POST, &path, Some(json!({}))).await?;
     client.set_token(text(&started, "token")?);
@@ -105,7 +105,7 @@ async fn device_that_lost_the_district(
             marked: false,
         })
         .collect();
-    client.save_surely(&given[..SENT], crowd::TRIES).await?;
+    client.save_with_retry(&given[..SENT], crowd::TRIES).await?;
     Ok(Device {
         client,
         started,

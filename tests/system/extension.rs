@@ -39,8 +39,8 @@ impl Sitter {
         exam: &Arc<Exam>,
     ) -> anyhow::Result<Self> {
         let mut client = crowd::client(crowd::addresses(cluster, sign_in), sign_in)?;
-        client.sign_in_surely(TRIES).await?;
-        client.start_surely(sitting, TRIES).await?;
+        client.sign_in_with_retry(TRIES).await?;
+        client.start_with_retry(sitting, TRIES).await?;
         Ok(Self {
             client,
             exam: Arc::clone(exam),
@@ -60,7 +60,7 @@ impl Sitter {
             response: Some(any_response(&known.kind, &mut self.random)),
             marked: false,
         };
-        let saved = self.client.save_surely(&[given], TRIES).await?;
+        let saved = self.client.save_with_retry(&[given], TRIES).await?;
         ensure!(saved.refused.is_empty(), "{:?}", saved.refused);
         Ok(())
     }
@@ -78,7 +78,7 @@ impl Sitter {
     async fn hands_in(&mut self) -> anyhow::Result<()> {
         let candidate = self.client.memory.candidate;
         let submission = format!("{:032x}", candidate.0);
-        self.client.submit_surely(&submission, TRIES).await?;
+        self.client.submit_with_retry(&submission, TRIES).await?;
         ensure!(self.standing().await?.1.as_deref() == Some("candidate"));
         Ok(())
     }

@@ -66,7 +66,7 @@ async fn sits(
     answers: impl Fn(&dyn Fn(&str) -> OptionId) -> Vec<Response>,
 ) -> anyhow::Result<()> {
     let mut client: Client = crowd::client(crowd::addresses(cluster, sign_in), sign_in)?;
-    client.sign_in_surely(TRIES).await?;
+    client.sign_in_with_retry(TRIES).await?;
     let released = || async {
         let views = client.sittings().await.map_err(|error| error.to_string())?;
         let is_there = views.iter().any(|view| view.id == sitting && view.released);
@@ -77,7 +77,7 @@ async fn sits(
         }
     };
     eventually("the paper is released here", Duration::from_secs(60), released).await?;
-    let started = client.start_surely(sitting, TRIES).await?;
+    let started = client.start_with_retry(sitting, TRIES).await?;
     let sealed = client
         .paper(&paper.replace('v', "/"))
         .await
@@ -99,11 +99,13 @@ async fn sits(
             response: Some(response),
             marked: false,
         };
-        let saved = client.save_surely(&[given], TRIES).await?;
+        let saved = client.save_with_retry(&[given], TRIES).await?;
         ensure!(saved.refused.is_empty(), "{:?}", saved.refused);
     }
     let mut random = StdRng::seed_from_u64(u64::from(sign_in.candidate.0));
-    client.submit_surely(&submission_id(&mut random), TRIES).await?;
+    client
+        .submit_with_retry(&submission_id(&mut random), TRIES)
+        .await?;
     Ok(())
 }
 

@@ -86,8 +86,8 @@ async fn a_qti_package_is_sat_by_fifty_candidates_and_scored_as_its_rules_say() 
 async fn sit(cluster: &Cluster, sign_in: &SignIn, sitting: SittingId) -> anyhow::Result<(u64, Decimal)> {
     let mut random = StdRng::seed_from_u64(sign_in.candidate.0.into());
     let mut client = crowd::client(crowd::addresses(cluster, sign_in), sign_in)?;
-    client.sign_in_surely(TRIES).await?;
-    let started = client.start_surely(sitting, TRIES).await?;
+    client.sign_in_with_retry(TRIES).await?;
+    let started = client.start_with_retry(sitting, TRIES).await?;
     let sealed = client
         .paper("1/1")
         .await
@@ -105,10 +105,12 @@ async fn sit(cluster: &Cluster, sign_in: &SignIn, sitting: SittingId) -> anyhow:
             response: response.clone(),
             marked: false,
         };
-        let saved = client.save_surely(&[one], TRIES).await?;
+        let saved = client.save_with_retry(&[one], TRIES).await?;
         ensure!(saved.refused.is_empty(), "refused: {:?}", saved.refused);
     }
-    client.submit_surely(&submission_id(&mut random), TRIES).await?;
+    client
+        .submit_with_retry(&submission_id(&mut random), TRIES)
+        .await?;
     Ok((sign_in.candidate.0.into(), worth(&paper, &given)?))
 }
 

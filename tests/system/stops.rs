@@ -43,8 +43,8 @@ pub(super) async fn ends_a_node(
     let node = cluster.plan.nodes().into_iter().find(|node| node.name == NODE);
     let node = node.context("it is planned")?;
     let mut client = crowd::client(crowd::addresses(cluster, sign_in), sign_in)?;
-    client.sign_in_surely(TRIES).await?;
-    let started = client.start_surely(sitting, TRIES).await?;
+    client.sign_in_with_retry(TRIES).await?;
+    let started = client.start_with_retry(sitting, TRIES).await?;
     let (item, known) = exam.items.iter().next().context("an item")?;
     let mut random = StdRng::seed_from_u64(1);
     let (mut starts, mut peak) = (Vec::new(), 0);
@@ -55,7 +55,7 @@ pub(super) async fn ends_a_node(
             response: Some(any_response(&known.kind, &mut random)),
             marked: false,
         };
-        client.save_surely(&[given], TRIES).await?;
+        client.save_with_retry(&[given], TRIES).await?;
         cluster.kill(NODE).await?;
         let begun = Instant::now();
         cluster.start_again(NODE).await?;
@@ -72,7 +72,7 @@ pub(super) async fn ends_a_node(
         ensure!(peak < MEMORY_KIB_MAX, "after {stop} stops it takes {peak} KiB");
     }
     let submission = submission_id(&mut random);
-    client.submit_surely(&submission, TRIES).await?;
+    client.submit_with_retry(&submission, TRIES).await?;
     let middle = |some: &[Duration]| {
         let mut some = some.to_vec();
         some.sort_unstable();

@@ -4,7 +4,7 @@ use std::{path::Path, process::Command};
 
 use anyhow::{Context, Result, ensure};
 use upkeep::{
-    Hindrance, Package,
+    Package, RestartBlocker,
     upgrade::{Flags, Running, upgrade},
 };
 
@@ -16,7 +16,7 @@ pub(super) fn run(flags: &Flags) -> Result<()> {
 }
 
 impl Running for Run {
-    fn hindrances(&self) -> Result<Vec<Hindrance>> {
+    fn restart_blockers(&self) -> Result<Vec<RestartBlocker>> {
         Ok(own::standing(self)?.hindrances)
     }
 

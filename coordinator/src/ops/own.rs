@@ -11,7 +11,7 @@ use link::Identity;
 use ops_api::Status;
 use protocol::time::Instant;
 use serde::{Deserialize, Serialize};
-use upkeep::Hindrance;
+use upkeep::RestartBlocker;
 
 use super::{Api, long, problem::Problem, status};
 use crate::{authority, backup_file};
@@ -26,7 +26,7 @@ pub(crate) struct Standing {
     /// Whether its cluster key opens what the cluster keeps under it.
     pub(crate) key_fits: bool,
     pub(crate) centre: Status,
-    pub(crate) hindrances: Vec<Hindrance>,
+    pub(crate) hindrances: Vec<RestartBlocker>,
 }
 
 /// The token of the machine with this identity.
@@ -60,18 +60,18 @@ pub(super) async fn standing(State(api): State<Api>) -> Result<axum::Json<Standi
     let sits = sessions
         .values()
         .any(|node| node.counts.open > 0 && status::is_connected(node, now));
-    let mut hindrances = Vec::from_iter(sits.then_some(Hindrance::Sitting));
+    let mut hindrances = Vec::from_iter(sits.then_some(RestartBlocker::Sitting));
     hindrances.extend(api.centre.read(|state| {
         let planned = state
             .sittings()
             .filter(|sitting| state.withdrawal(sitting.paper).is_none());
-        let found = planned.filter_map(|sitting| Hindrance::of_sitting(sitting, now, || true));
-        found.min_by_key(|one| !matches!(one, Hindrance::Near(_)))
+        let found = planned.filter_map(|sitting| RestartBlocker::of_sitting(sitting, now, || true));
+        found.min_by_key(|one| !matches!(one, RestartBlocker::Near(_)))
     }));
     let silent = centre.coordinators.iter().filter(|row| !row.up);
-    hindrances.extend(silent.map(|row| Hindrance::Alone(format!("coordinator {}", row.id))));
+    hindrances.extend(silent.map(|row| RestartBlocker::Alone(format!("coordinator {}", row.id))));
     let place = centre.coordinators.iter().filter(|row| row.id < id).count();
-    hindrances.extend(Hindrance::of_turn(place, centre.coordinators.len(), now));
+    hindrances.extend(RestartBlocker::of_turn(place, centre.coordinators.len(), now));
     Ok(axum::Json(Standing {
         id,
         now,

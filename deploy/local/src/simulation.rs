@@ -122,7 +122,10 @@ async fn sit(mut hall: Hall, counts: &Counts) -> anyhow::Result<()> {
         };
         answer_all(&mut client, &started, &mut random, counts).await?;
         let submission = submission_id(&mut random);
-        client.submit_surely(&submission, TRIES).await.context("submit")?;
+        client
+            .submit_with_retry(&submission, TRIES)
+            .await
+            .context("submit")?;
         counts.submitted.fetch_add(1, Ordering::Relaxed);
         return Ok(());
     }
@@ -132,10 +135,10 @@ async fn sit(mut hall: Hall, counts: &Counts) -> anyhow::Result<()> {
 
 /// Starts the candidate's exam as soon as it can be; nothing when there is none for them any more.
 async fn start_when_possible(client: &mut Client) -> anyhow::Result<Option<Started>> {
-    let mut sittings = client.sign_in_surely(TRIES).await.context("sign-in")?;
+    let mut sittings = client.sign_in_with_retry(TRIES).await.context("sign-in")?;
     loop {
         match next_step(&sittings) {
-            Step::Start(sitting) => match client.start_surely(sitting, TRIES).await {
+            Step::Start(sitting) => match client.start_with_retry(sitting, TRIES).await {
                 Err(refused) if COMES_LATER.contains(&refused.slug()) => {}
                 // In an earlier run, or in a browser.
                 Err(refused) if IS_ELSEWHERE.contains(&refused.slug()) => return Ok(None),
@@ -147,7 +150,7 @@ async fn start_when_possible(client: &mut Client) -> anyhow::Result<Option<Start
         tokio::time::sleep(LOOK_AGAIN).await;
         sittings = match client.sittings().await {
             Ok(sittings) => sittings,
-            Err(_) => client.sign_in_surely(TRIES).await.context("sign-in")?,
+            Err(_) => client.sign_in_with_retry(TRIES).await.context("sign-in")?,
         };
     }
 }
@@ -186,7 +189,7 @@ async fn answer_all(
             response: Some(response),
             marked: random.random_bool(0.1),
         };
-        let saved = client.save_surely(&[given], TRIES).await.context("save")?;
+        let saved = client.save_with_retry(&[given], TRIES).await.context("save")?;
         anyhow::ensure!(
             saved.refused.is_empty(),
             "a response was refused: {:?}",

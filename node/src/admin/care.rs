@@ -16,13 +16,13 @@ use protocol::{
     wire::peer::{Drill, Open, Seen},
 };
 use serde::{Deserialize, Serialize};
-use upkeep::{Hindrance, machine};
+use upkeep::{RestartBlocker, machine};
 
 use super::{Port, plain_text};
 use crate::{
     attempts::restart_blockers,
     feed::bundles::Exchange,
-    identity::web_certificate::{self, Web},
+    identity::web_certificate::{self, WebCertificate},
     peers::{
         drill::Drills,
         occupant::{self, Occupant},
@@ -32,11 +32,11 @@ use crate::{
 
 /// What these two, and the import of a bundle, work with.
 #[derive(Clone)]
-pub struct CareParts {
+pub struct CareDeps {
     /// Dials the other nodes.
     pub endpoint: Endpoint,
     /// The certificate that browsers trust; none where no HTTPS is served.
-    pub web: Option<Web>,
+    pub web: Option<WebCertificate>,
     /// This node's part in drills.
     pub drills: Drills,
     /// Imports bundles and passes them on.
@@ -58,41 +58,41 @@ pub struct Care {
     /// Where the directory has the coordinators.
     pub coordinators: Vec<String>,
     /// The certificate that browsers trust.
-    pub web: web_certificate::Standing,
+    pub web: web_certificate::WebCertificateStatus,
     /// Why it is not to be restarted.
-    pub hindrances: Vec<Hindrance>,
+    pub hindrances: Vec<RestartBlocker>,
 }
 
 pub(super) async fn show(State(port): State<Arc<Port>>) -> Response {
-    let (parts, Some(care)) = (&port.parts, &port.parts.care) else {
+    let (deps, Some(care)) = (&port.deps, &port.deps.care) else {
         return StatusCode::NOT_FOUND.into_response();
     };
-    let catalogue = parts.feed.catalogue();
+    let catalogue = deps.feed.catalogue();
     let look = async |peer: &NodeEntry| {
         (
             peer.clone(),
             requests::ask(&care.endpoint, peer, Open::Look).await,
         )
     };
-    let peers = catalogue.peers_of(parts.node);
+    let peers = catalogue.peers_of(deps.node);
     let occupant = async {
-        let registered: SocketAddr = catalogue.node(parts.node)?.link_address.parse().ok()?;
+        let registered: SocketAddr = catalogue.node(deps.node)?.link_address.parse().ok()?;
         if machine::is_here(registered.ip()) {
             return None;
         }
-        Some(occupant::at(registered, &care.endpoint, parts.node, &peers).await)
+        Some(occupant::at(registered, &care.endpoint, deps.node, &peers).await)
     };
     let (others, occupant) = tokio::join!(join_all(peers.iter().copied().map(look)), occupant);
     // Last, so that it is as new as can be when somebody restarts the node.
-    let now = parts.time.now();
-    let mut hindrances = restart_blockers::of_exams(&catalogue, parts.attempts.book(), now);
+    let now = deps.time.now();
+    let mut hindrances = restart_blockers::of_exams(&catalogue, deps.attempts.book(), now);
     let silent = others.iter().filter(|(_, seen)| *seen == Err(Unanswered::Silent));
-    hindrances.extend(silent.map(|(peer, _)| Hindrance::Alone(peer.name.clone())));
-    let place = others.iter().filter(|(peer, _)| peer.id < parts.node).count();
-    hindrances.extend(Hindrance::of_turn(place, others.len() + 1, now));
+    hindrances.extend(silent.map(|(peer, _)| RestartBlocker::Alone(peer.name.clone())));
+    let place = others.iter().filter(|(peer, _)| peer.id < deps.node).count();
+    hindrances.extend(RestartBlocker::of_turn(place, others.len() + 1, now));
     Json(Care {
         now,
-        own: catalogue.node(parts.node).cloned(),
+        own: catalogue.node(deps.node).cloned(),
         others,
         occupant,
         coordinators: catalogue
@@ -101,7 +101,7 @@ pub(super) async fn show(State(port): State<Arc<Port>>) -> Response {
             .iter()
             .map(|one| one.link_address.clone())
             .collect(),
-        web: care.web.as_ref().map(Web::standing).unwrap_or_default(),
+        web: care.web.as_ref().map(WebCertificate::status).unwrap_or_default(),
         hindrances,
     })
     .into_response()
@@ -109,18 +109,18 @@ pub(super) async fn show(State(port): State<Arc<Port>>) -> Response {
 
 /// Takes this node and the others to a stage. Answers why others did not follow.
 pub(super) async fn drill(State(port): State<Arc<Port>>, Json(drill): Json<Drill>) -> Response {
-    let Some(care) = &port.parts.care else {
+    let Some(care) = &port.deps.care else {
         return StatusCode::NOT_FOUND.into_response();
     };
     if let Err(why) = care.drills.follow(drill).await {
         return plain_text(StatusCode::CONFLICT, &why);
     }
-    let catalogue = port.parts.feed.catalogue();
+    let catalogue = port.deps.feed.catalogue();
     let tell = async |peer: &NodeEntry| {
         let answer = requests::ask::<Result<(), String>>(&care.endpoint, peer, Open::Drill(drill)).await;
         let refusal = answer.unwrap_or_else(|why| Err(why.to_string())).err();
         refusal.map(|why| format!("{}: {why}", peer.name))
     };
-    let refusals = join_all(catalogue.peers_of(port.parts.node).into_iter().map(tell)).await;
+    let refusals = join_all(catalogue.peers_of(port.deps.node).into_iter().map(tell)).await;
     Json(refusals.into_iter().flatten().collect::<Vec<String>>()).into_response()
 }

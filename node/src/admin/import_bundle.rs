@@ -34,7 +34,7 @@ pub struct ImportedBundle {
 }
 
 pub(super) async fn import(State(port): State<Arc<Port>>, body: Body) -> Response {
-    let Some(care) = &port.parts.care else {
+    let Some(care) = &port.deps.care else {
         return StatusCode::NOT_FOUND.into_response();
     };
     let chunks = stream::try_unfold(body.into_data_stream(), |mut body| async move {
@@ -45,7 +45,7 @@ pub(super) async fn import(State(port): State<Arc<Port>>, body: Body) -> Respons
         Ok(imported) => Json(ImportedBundle {
             imported,
             peers: care.exchange.deliveries(DELIVERY_WITHIN).await,
-            not_ready: not_ready(&port.parts),
+            not_ready: not_ready(&port.deps),
         })
         .into_response(),
         Err(error) => {

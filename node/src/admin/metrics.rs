@@ -2,10 +2,10 @@
 
 use daemon::{Metrics, metrics::Gauge};
 
-use super::Parts;
+use super::Deps;
 
 /// This part's gauges.
-pub(super) struct Figures {
+pub(super) struct Gauges {
     wan_connected: Gauge,
     lag_ms: Gauge,
     backlog_bytes: Gauge,
@@ -26,7 +26,7 @@ pub(super) struct Figures {
     certificate_days: Gauge,
 }
 
-impl Figures {
+impl Gauges {
     pub(super) fn register(metrics: &Metrics) -> Self {
         Self {
             wan_connected: metrics.gauge(
@@ -74,11 +74,11 @@ impl Figures {
         }
     }
 
-    pub(super) fn set(&self, parts: &Parts) {
-        let wan = *parts.ship.status().borrow();
-        let counts = parts.attempts.book().counts();
-        let catalogue = parts.feed.catalogue();
-        let log = parts.attempts.log();
+    pub(super) fn set(&self, deps: &Deps) {
+        let wan = *deps.ship.status().borrow();
+        let counts = deps.attempts.book().counts();
+        let catalogue = deps.feed.catalogue();
+        let log = deps.attempts.log();
         let space = log.disk().space();
         self.disk_free_bytes
             .set(i64::try_from(space.free_bytes).unwrap_or(i64::MAX));
@@ -89,19 +89,19 @@ impl Figures {
         self.lag_ms.set(wan.lag_ms as i64);
         self.backlog_bytes
             .set(wan.backlog.map_or(0, |backlog| backlog.bytes as i64));
-        self.head.set(parts.on_disk.own.reader.head().sequence.0 as i64);
+        self.head.set(deps.on_disk.own.reader.head().sequence.0 as i64);
         self.delivered.set(wan.delivered.sequence.0 as i64);
         self.peers_confirming.set(*log.live_peers().borrow() as i64);
-        self.clock_error_ms.set(i64::from(parts.time.error_ms()));
+        self.clock_error_ms.set(i64::from(deps.time.error_ms()));
         self.clocks_doubted
-            .set(i64::try_from(parts.time.doubts().len()).unwrap_or(i64::MAX));
+            .set(i64::try_from(deps.time.doubts().len()).unwrap_or(i64::MAX));
         self.feed_revision.set(catalogue.revision.0 as i64);
         self.candidates.set(catalogue.candidates.len() as i64);
         self.signed_in.set(i64::from(counts.signed_in));
         self.open_attempts.set(i64::from(counts.open));
         self.submitted.set(i64::from(counts.submitted));
         self.acknowledged.set(counts.acknowledged as i64);
-        let used = parts.renewal.standing().used;
-        self.certificate_days.set(used.days_left(parts.time.now()));
+        let used = deps.renewal.status().used;
+        self.certificate_days.set(used.days_left(deps.time.now()));
     }
 }

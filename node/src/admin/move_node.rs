@@ -26,7 +26,7 @@ pub struct MoveForm {
 }
 
 pub(super) async fn move_node(State(port): State<Arc<Port>>, Json(form): Json<MoveForm>) -> Response {
-    let Some(mover) = &port.parts.mover else {
+    let Some(relocator) = &port.deps.relocator else {
         return plain_text(StatusCode::SERVICE_UNAVAILABLE, &MoveError::NoCentre.to_string());
     };
     let MoveForm {
@@ -34,7 +34,7 @@ pub(super) async fn move_node(State(port): State<Arc<Port>>, Json(form): Json<Mo
         public_url,
         https_names,
     } = form.clone();
-    match mover.move_to(link_address, public_url, https_names).await {
+    match relocator.move_to(link_address, public_url, https_names).await {
         Ok(()) => {
             tracing::warn!(
                 link = form.link_address,

@@ -4,17 +4,17 @@ use daemon::machine::{files_alarm, open_files};
 use protocol::wire::centre::{HEALTH_SITTINGS_MAX, Health};
 use store::disk::Disk;
 
-use super::Parts;
+use super::Deps;
 use crate::{
     clock::{DistrictTime, Doubt},
-    identity::web_certificate::Web,
+    identity::web_certificate::WebCertificate,
 };
 
 /// Why candidates cannot be served, in sentences for district IT. A cut WAN is no reason.
-pub(super) fn not_ready(parts: &Parts) -> Vec<String> {
-    let mut reasons = disk_reasons(parts.attempts.log().disk());
+pub(super) fn not_ready(deps: &Deps) -> Vec<String> {
+    let mut reasons = disk_reasons(deps.attempts.log().disk());
     reasons.extend(open_files().and_then(files_alarm));
-    let catalogue = parts.feed.catalogue();
+    let catalogue = deps.feed.catalogue();
     if catalogue.has_left {
         reasons.push(
             "this node was removed from the cluster and serves nobody: join the machine with a new token"
@@ -29,19 +29,19 @@ pub(super) fn not_ready(parts: &Parts) -> Vec<String> {
     let missing = catalogue
         .papers
         .values()
-        .filter(|notice| parts.feed.blob(notice.blob).is_none())
+        .filter(|notice| deps.feed.blob(notice.blob).is_none())
         .count();
     if missing > 0 {
         reasons.push(format!(
             "{missing} sealed papers have not come yet: they are fetched while the WAN is up, or come with a bundle"
         ));
     }
-    reasons.extend(parts.feed.not_ready(env!("CARGO_PKG_VERSION"), parts.time.now()));
-    reasons.extend(clock_reason(&parts.time));
-    reasons.extend(parts.renewal.standing().urgent(parts.time.now()));
-    let web = parts.care.as_ref().and_then(|care| care.web.as_ref());
-    reasons.extend(web.and_then(Web::expiry));
-    if let Some(fork) = parts.ship.status().borrow().fork {
+    reasons.extend(deps.feed.not_ready(env!("CARGO_PKG_VERSION"), deps.time.now()));
+    reasons.extend(clock_reason(&deps.time));
+    reasons.extend(deps.renewal.status().urgent(deps.time.now()));
+    let web = deps.care.as_ref().and_then(|care| care.web.as_ref());
+    reasons.extend(web.and_then(WebCertificate::expiry));
+    if let Some(fork) = deps.ship.status().borrow().fork {
         reasons.push(format!(
             "the centre holds another history of this node's log from sequence {fork} on: its disk was set back or copied; it begins a new log by itself"
         ));
@@ -50,8 +50,8 @@ pub(super) fn not_ready(parts: &Parts) -> Vec<String> {
 }
 
 /// What the centre is told beside the reasons.
-pub(super) fn health(parts: &Parts) -> Health {
-    let (catalogue, now) = (parts.feed.catalogue(), parts.time.now());
+pub(super) fn health(deps: &Deps) -> Health {
+    let (catalogue, now) = (deps.feed.catalogue(), deps.time.now());
     let all = catalogue.sittings.values();
     let mut coming: Vec<_> = all
         .filter(|sitting| !sitting.id.is_drill() && now < sitting.closes)
@@ -59,12 +59,12 @@ pub(super) fn health(parts: &Parts) -> Health {
     coming.sort_by_key(|sitting| sitting.opens);
     let held = coming.into_iter().filter_map(|sitting| {
         let blob = catalogue.papers.get(&sitting.paper)?.blob;
-        parts.feed.blob(blob).map(|_| (sitting.id, blob))
+        deps.feed.blob(blob).map(|_| (sitting.id, blob))
     });
     Health {
-        is_replicated: *parts.attempts.log().live_peers().borrow() > 0,
+        is_replicated: *deps.attempts.log().live_peers().borrow() > 0,
         sittings: held.take(HEALTH_SITTINGS_MAX).collect(),
-        slow_line: parts
+        slow_line: deps
             .ship
             .status()
             .borrow()

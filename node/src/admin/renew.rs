@@ -13,15 +13,15 @@ use protocol::wire::renewal::Renewed;
 use super::{Port, plain_text, report};
 
 pub(super) async fn request(State(port): State<Arc<Port>>) -> Response {
-    match port.parts.renewal.request().await {
+    match port.deps.renewal.request().await {
         Ok(request) => Json(request).into_response(),
         Err(error) => plain_text(StatusCode::CONFLICT, &format!("{error:#}")),
     }
 }
 
 pub(super) async fn take(State(port): State<Arc<Port>>, Json(renewed): Json<Renewed>) -> Response {
-    match port.parts.renewal.take_carried(renewed).await {
-        Ok(()) => Json(report::certificates(&port.parts)).into_response(),
+    match port.deps.renewal.take_carried(renewed).await {
+        Ok(()) => Json(report::certificates(&port.deps)).into_response(),
         Err(error) => plain_text(StatusCode::CONFLICT, &format!("not taken: {error:#}")),
     }
 }

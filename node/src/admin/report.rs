@@ -9,8 +9,8 @@ use protocol::{
 use serde::{Deserialize, Serialize};
 use store::disk::SpaceState;
 
-use super::{Parts, not_ready};
-use crate::{clock::DistrictTime, ship::Backlog, storage::retention::Kept};
+use super::{Deps, not_ready};
+use crate::{clock::DistrictTime, ship::Backlog, storage::retention::RetentionReport};
 
 /// The node's status.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
@@ -126,7 +126,7 @@ pub struct SpaceReport {
     pub free_files: Option<u64>,
     /// What lies on it and what retention frees.
     #[serde(default)]
-    pub logs: Kept,
+    pub logs: RetentionReport,
 }
 
 /// What the node has received from the centre, and what is still missing.
@@ -177,31 +177,31 @@ pub struct Certificates {
 
 impl Report {
     /// The status now.
-    pub(super) fn of(parts: &Parts) -> Self {
-        let catalogue = parts.feed.catalogue();
-        let book = parts.attempts.book();
+    pub(super) fn of(deps: &Deps) -> Self {
+        let catalogue = deps.feed.catalogue();
+        let book = deps.attempts.book();
         let counts = book.counts();
-        let wan = *parts.ship.status().borrow();
-        let reasons = not_ready(parts);
+        let wan = *deps.ship.status().borrow();
+        let reasons = not_ready(deps);
         let name = catalogue
-            .node(parts.node)
+            .node(deps.node)
             .map(|entry| entry.name.clone())
             .unwrap_or_default();
-        let own = &parts.on_disk.own.reader;
+        let own = &deps.on_disk.own.reader;
         let log = |id: LogId, head: Watermark| LogReport {
             id: id.to_string(),
             head: head.sequence,
             hash: head.hash,
-            delivered: parts.ship.watermark(&id).sequence,
+            delivered: deps.ship.watermark(&id).sequence,
         };
         let state = if wan.connected { "connected" } else { "cut" };
-        let durability = if *parts.attempts.log().live_peers().borrow() > 0 {
+        let durability = if *deps.attempts.log().live_peers().borrow() > 0 {
             "district"
         } else {
             "node"
         };
         Self {
-            node: NodeReport { id: parts.node, name },
+            node: NodeReport { id: deps.node, name },
             district: catalogue.district.as_ref().map(|it| DistrictReport {
                 id: it.id,
                 name: it.name.clone(),
@@ -213,7 +213,7 @@ impl Report {
                 submitted: counts.submitted,
             },
             acknowledged: counts.acknowledged,
-            delivered: book.acknowledged_up_to(|log| parts.ship.watermark(log).sequence),
+            delivered: book.acknowledged_up_to(|log| deps.ship.watermark(log).sequence),
             lag_seconds: (wan.lag_ms / 100) as f64 / 10.0,
             wan: Wan {
                 state: state.to_owned(),
@@ -222,27 +222,27 @@ impl Report {
                 backlog: wan.backlog,
             },
             durability: durability.to_owned(),
-            peers: peers(parts),
+            peers: peers(deps),
             log: log(own.id(), own.head()),
-            earlier: parts
+            earlier: deps
                 .on_disk
                 .earlier
                 .readers()
                 .iter()
                 // Where the centre or a peer had more of it than this disk, the copy is longer.
-                .map(|life| log(life.id(), parts.on_disk.mark(&life.id())))
+                .map(|life| log(life.id(), deps.on_disk.mark(&life.id())))
                 .collect(),
-            copies: parts
+            copies: deps
                 .on_disk
                 .copies
                 .logs()
                 .into_iter()
                 .map(|(id, mark)| log(id, mark))
                 .collect(),
-            space: space(parts),
-            feed: feed(parts),
-            clock: clock(&parts.time),
-            certificates: certificates(parts),
+            space: space(deps),
+            feed: feed(deps),
+            clock: clock(&deps.time),
+            certificates: certificates(deps),
             ready: reasons.is_empty(),
             reasons,
             version: env!("CARGO_PKG_VERSION").to_owned(),
@@ -259,18 +259,18 @@ fn clock(time: &DistrictTime) -> Clock {
     }
 }
 
-pub(super) fn certificates(parts: &Parts) -> Certificates {
-    let (standing, now) = (parts.renewal.standing(), parts.time.now());
+pub(super) fn certificates(deps: &Deps) -> Certificates {
+    let (status, now) = (deps.renewal.status(), deps.time.now());
     Certificates {
-        link_days: days_until(standing.used.link_ends, now),
-        https_days: days_until(standing.used.https_ends, now),
-        alarm: standing.alarm(now),
-        trouble: standing.trouble,
+        link_days: days_until(status.used.link_ends, now),
+        https_days: days_until(status.used.https_ends, now),
+        alarm: status.alarm(now),
+        trouble: status.trouble,
     }
 }
 
-fn space(parts: &Parts) -> SpaceReport {
-    let disk = parts.attempts.log().disk();
+fn space(deps: &Deps) -> SpaceReport {
+    let disk = deps.attempts.log().disk();
     let space = disk.space();
     SpaceReport {
         free_bytes: space.free_bytes,
@@ -278,12 +278,12 @@ fn space(parts: &Parts) -> SpaceReport {
         ballast: space.ballast,
         state: space.state,
         free_files: disk.few_files(),
-        logs: parts.retention.kept(),
+        logs: deps.retention.kept(),
     }
 }
 
-fn feed(parts: &Parts) -> FeedReport {
-    let catalogue = parts.feed.catalogue();
+fn feed(deps: &Deps) -> FeedReport {
+    let catalogue = deps.feed.catalogue();
     let papers = catalogue.papers.values();
     let mut open_papers: Vec<_> = catalogue.releases.keys().collect();
     open_papers.retain(|paper| !catalogue.withdrawn.contains_key(paper));
@@ -294,17 +294,17 @@ fn feed(parts: &Parts) -> FeedReport {
         papers: catalogue.papers.len(),
         released: catalogue.releases.len(),
         withdrawn: catalogue.withdrawn.len(),
-        bytes_missing: parts.feed.missing_bytes(),
+        bytes_missing: deps.feed.missing_bytes(),
         open_papers: open_papers.into_iter().map(ToString::to_string).collect(),
         blobs_missing: papers
-            .filter(|notice| parts.feed.blob(notice.blob).is_none())
+            .filter(|notice| deps.feed.blob(notice.blob).is_none())
             .count(),
     }
 }
 
-fn peers(parts: &Parts) -> Vec<Peer> {
-    let catalogue = parts.feed.catalogue();
-    let members = parts.gossip.members();
+fn peers(deps: &Deps) -> Vec<Peer> {
+    let catalogue = deps.feed.catalogue();
+    let members = deps.gossip.members();
     let peer = |view: crate::peers::replication::PeerView| {
         let entry = catalogue.node(view.node);
         let member = members.iter().find(|member| member.node == view.node);
@@ -321,5 +321,5 @@ fn peers(parts: &Parts) -> Vec<Peer> {
                 .map(|vitals| vitals.open_attempts),
         }
     };
-    parts.peers.views().into_iter().map(peer).collect()
+    deps.peers.views().into_iter().map(peer).collect()
 }

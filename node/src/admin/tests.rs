@@ -17,9 +17,9 @@ async fn the_port_tells_what_is_so() {
     let mut log = TestLog::create(directory.path(), 1, 1);
     log.append(4);
     let feed = Feed::open(directory.path()).unwrap();
-    let parts = parts(directory.path(), &feed, &log, &tasks);
+    let deps = deps(directory.path(), &feed, &log, &tasks);
     let settings = Settings { address: local(0) };
-    let address = start(&settings, parts, &tasks).await.unwrap();
+    let address = start(&settings, deps, &tasks).await.unwrap();
     let ask = async |path: &str| {
         let answer = reqwest::get(format!("http://{address}{path}")).await.unwrap();
         (answer.status().as_u16(), answer.text().await.unwrap())
@@ -65,8 +65,8 @@ async fn no_page_gives_the_operator_port_a_command() {
     let (directory, tasks) = (tempfile::tempdir().unwrap(), tasks());
     let log = TestLog::create(directory.path(), 1, 1);
     let feed = Feed::open(directory.path()).unwrap();
-    let parts = parts(directory.path(), &feed, &log, &tasks);
-    let address = start(&Settings { address: local(0) }, parts, &tasks)
+    let deps = deps(directory.path(), &feed, &log, &tasks);
+    let address = start(&Settings { address: local(0) }, deps, &tasks)
         .await
         .unwrap();
     for path in [
@@ -196,10 +196,10 @@ async fn files_are_taken_from_commands_alone_and_not_without_end(address: Socket
     assert_eq!(send(vec![0; 9], None).await.0, 429);
 }
 
-fn parts(directory: &std::path::Path, feed: &Feed, log: &TestLog, tasks: &Tasks) -> Parts {
+fn deps(directory: &std::path::Path, feed: &Feed, log: &TestLog, tasks: &Tasks) -> Deps {
     let time = DistrictTime::open(&directory.join("floor"), Arc::new(SystemClock)).unwrap();
     let attempts = attempts_in(directory, NodeId(1), &time, tasks);
-    Parts {
+    Deps {
         node: NodeId(1),
         feed: feed.clone(),
         service: Service::new(attempts.clone(), feed.clone(), time.clone(), tasks.clone()),
@@ -216,7 +216,7 @@ fn parts(directory: &std::path::Path, feed: &Feed, log: &TestLog, tasks: &Tasks)
         retention: Retention::idle(),
         renewal: Renewal::idle(tempfile::tempdir().unwrap().path()),
         metrics: Metrics::new("pariksha_node"),
-        mover: None,
+        relocator: None,
         care: None,
         exporter: None,
     }

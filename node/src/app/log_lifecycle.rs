@@ -29,7 +29,7 @@ use crate::{
 const LOOK_EVERY: Duration = Duration::from_secs(60);
 
 /// What the keeping of logs stands on.
-pub(super) struct Keeping<'a> {
+pub(super) struct LogLifecycle<'a> {
     own: &'a Own,
     feed: &'a Feed,
     on_disk: &'a LogsOnDisk,
@@ -52,14 +52,14 @@ impl NewDay {
 }
 
 /// Why the program may be started anew once it has ended.
-pub(super) struct Ends {
+pub(super) struct RestartCauses {
     pub(super) new_day: NewDay,
     pub(super) files: LogFiles,
 }
 
 /// What is known when it is asked whether a running node is to begin its new log now.
 #[derive(Debug, Clone, Copy)]
-struct Night {
+struct RotationFacts {
     /// When the first record of the log was made.
     begun: Option<Instant>,
     now: Instant,
@@ -68,7 +68,7 @@ struct Night {
     is_any_open: bool,
 }
 
-impl Night {
+impl RotationFacts {
     fn is_time(&self) -> bool {
         self.is_measured
             && day::is_of_an_earlier_day(self.begun, self.now)
@@ -77,7 +77,7 @@ impl Night {
     }
 }
 
-impl<'a> Keeping<'a> {
+impl<'a> LogLifecycle<'a> {
     pub(super) fn over(
         own: &'a Own,
         (feed, on_disk, time): (&'a Feed, &'a LogsOnDisk, &'a DistrictTime),
@@ -95,8 +95,8 @@ impl<'a> Keeping<'a> {
     }
 
     /// Starts the keeper, and the watch for the night when the settings want it.
-    pub(super) fn start(&self, settings: &retention::Settings, tasks: &Tasks) -> (Retention, Ends) {
-        let parts = retention::Parts {
+    pub(super) fn start(&self, settings: &retention::Settings, tasks: &Tasks) -> (Retention, RestartCauses) {
+        let deps = retention::Deps {
             node: self.own.node,
             feed: self.feed.clone(),
             on_disk: self.on_disk.clone(),
@@ -104,7 +104,7 @@ impl<'a> Keeping<'a> {
             ship: self.ship.clone(),
             book: self.attempts.book().clone(),
         };
-        let ends = Ends {
+        let ends = RestartCauses {
             new_day: NewDay::default(),
             files: LogFiles::of(self.on_disk.clone()),
         };
@@ -112,7 +112,7 @@ impl<'a> Keeping<'a> {
         if settings.new_log_at_night {
             self.watch_the_night(ends.new_day.clone(), tasks);
         }
-        (retention::start(settings.clone(), parts, tasks), ends)
+        (retention::start(settings.clone(), deps, tasks), ends)
     }
 
     fn watch_the_night(&self, new_day: NewDay, tasks: &Tasks) {
@@ -125,7 +125,7 @@ impl<'a> Keeping<'a> {
                     begun = first_record(&reader).await;
                 }
                 let now = time.now();
-                let night = Night {
+                let night = RotationFacts {
                     begun,
                     now,
                     is_measured: time.is_measured(),
@@ -158,7 +158,7 @@ mod tests {
 
     #[test]
     fn a_running_node_begins_its_new_log_only_at_night_when_nobody_sits() {
-        let night = Night {
+        let night = RotationFacts {
             begun: Some(NIGHT.plus_ms(-4 * 3_600_000)),
             now: NIGHT,
             is_measured: true,
@@ -167,20 +167,20 @@ mod tests {
         };
         assert!(night.is_time());
         let not = [
-            Night { begun: None, ..night },
-            Night {
+            RotationFacts { begun: None, ..night },
+            RotationFacts {
                 begun: Some(NIGHT.plus_ms(-3_600_000)),
                 ..night
             },
-            Night {
+            RotationFacts {
                 now: NIGHT.plus_ms(8 * 3_600_000),
                 ..night
             },
-            Night {
+            RotationFacts {
                 is_measured: false,
                 ..night
             },
-            Night {
+            RotationFacts {
                 is_any_open: true,
                 ..night
             },

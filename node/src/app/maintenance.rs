@@ -8,7 +8,7 @@ use tokio::sync::mpsc;
 
 use super::network::{self, Network};
 use crate::{
-    admin::CareParts,
+    admin::CareDeps,
     app::config::{DataDirectory, NodeSettings},
     attempts::Attempts,
     clock::DistrictTime,
@@ -20,34 +20,34 @@ use crate::{
     http::listener::KEY_FILE,
     identity::{
         credentials, join,
-        relocation::Mover,
+        relocation::Relocator,
         renewal::{self, CertificateFiles, Renewal},
-        web_certificate::{self, Web},
+        web_certificate::{self, WebCertificate},
     },
     peers::{drill::Drills, requests},
 };
 
 /// What it stands on.
-pub(super) struct Ground<'a> {
+pub(super) struct Maintenance<'a> {
     pub(super) endpoint: &'a Endpoint,
     pub(super) network: &'a Network,
     pub(super) served: Option<InUse>,
     pub(super) known: (&'a Feed, &'a Attempts, &'a DistrictTime),
-    pub(super) errands: mpsc::Receiver<(NodeId, Open, FramedStream)>,
+    pub(super) peer_requests: mpsc::Receiver<(NodeId, Open, FramedStream)>,
 }
 
-impl Ground<'_> {
+impl Maintenance<'_> {
     /// Starts all of it, and gives what the operator port asks.
     pub(super) fn start(
         self,
         data: &DataDirectory,
         settings: &NodeSettings,
         tasks: &Tasks,
-    ) -> Result<(Renewal, Mover, CareParts)> {
+    ) -> Result<(Renewal, Relocator, CareDeps)> {
         let ((feed, attempts, time), uplink) = (self.known, &self.network.uplink);
         let book = attempts.book();
         let files = CertificateFiles::new(data.identity(), self.endpoint.clone(), self.served.clone());
-        let certificates = renewal::Parts {
+        let certificates = renewal::Deps {
             files: files.clone(),
             uplink: Some(uplink.clone()),
             coordinators: network::coordinators(&settings.link, feed),
@@ -56,7 +56,7 @@ impl Ground<'_> {
             time: time.clone(),
         };
         let web = self.served.map(|served| {
-            let parts = web_certificate::Parts {
+            let deps = web_certificate::Deps {
                 settings: settings.http.clone(),
                 own_key: data.identity().join(KEY_FILE),
                 served,
@@ -64,11 +64,11 @@ impl Ground<'_> {
                 book: book.clone(),
                 time: time.clone(),
             };
-            Web::start(parts, uplink.clone(), tasks)
+            WebCertificate::start(deps, uplink.clone(), tasks)
         });
         dns::start(&settings.names, book.own(), feed.clone(), tasks);
         let drills = Drills::start(feed.clone(), book.clone(), time.clone(), uplink.clone(), tasks);
-        let bundles = Bundles::open(bundles::Parts {
+        let bundles = Bundles::open(bundles::Deps {
             data: data.0.clone(),
             credentials: credentials::load(&data.identity())?,
             signing_key: join::load_signing_key(&data.identity())?,
@@ -78,13 +78,13 @@ impl Ground<'_> {
         });
         let exchange = Exchange::start(bundles, book.own(), self.endpoint.clone(), tasks);
         requests::start(
-            self.errands,
+            self.peer_requests,
             feed.clone(),
             drills.clone(),
             exchange.clone(),
             tasks,
         );
-        let care = CareParts {
+        let care = CareDeps {
             endpoint: self.endpoint.clone(),
             web,
             drills,
@@ -92,7 +92,7 @@ impl Ground<'_> {
         };
         Ok((
             renewal::start(certificates, tasks)?,
-            Mover::new(uplink.clone(), files),
+            Relocator::new(uplink.clone(), files),
             care,
         ))
     }

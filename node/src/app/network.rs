@@ -49,7 +49,7 @@ impl Network {
         own: &Own,
         endpoint: &Endpoint,
         storage: Storage,
-        errands: replication::Errands,
+        peer_requests: replication::PeerRequests,
         tasks: &Tasks,
     ) -> Result<Self> {
         let reporter = reporter_of(own, &storage);
@@ -66,24 +66,24 @@ impl Network {
         feed::start(&settings.feed, feed.clone(), uplink.clone(), tasks);
         introduce(data, own, &feed, &uplink, tasks)?;
         let refetch = start_refetch(own, &on_disk, &uplink, pending, &attempts, tasks);
-        let parts = ship::Parts {
+        let deps = ship::Deps {
             on_disk: on_disk.clone(),
             uplink: uplink.clone(),
             time: time.clone(),
             reporter: reporter.clone(),
             delivered_file: data.delivered(),
         };
-        let ship = ship::start(settings.ship.clone(), parts, tasks);
+        let ship = ship::start(settings.ship.clone(), deps, tasks);
         let (links, node) = (Links::default(), own.node);
         let generation = gossip::next_generation(&data.generation(), time.now())?;
-        let parts = gossip::Parts {
+        let deps = gossip::Deps {
             own: Member { node, generation },
             links: links.clone(),
             vitals: vitals_of(own.node, &attempts, &time, &feed, &ship),
         };
-        let gossip = gossip::start(parts, tasks);
+        let gossip = gossip::start(deps, tasks);
         watch_linked_peers(gossip.clone(), ship.clone(), tasks);
-        let parts = clock_sync::Parts {
+        let deps = clock_sync::Deps {
             time: time.clone(),
             endpoint: endpoint.clone(),
             coordinators: known,
@@ -92,8 +92,8 @@ impl Network {
             reporter,
             ship: ship.clone(),
         };
-        clock_sync::start(parts, tasks);
-        let parts = replication::Parts {
+        clock_sync::start(deps, tasks);
+        let deps = replication::Deps {
             node: own.node,
             endpoint: endpoint.clone(),
             feed: feed.clone(),
@@ -104,17 +104,17 @@ impl Network {
             copied: progress.copied,
             live_peers: progress.live_peers,
         };
-        let peers = replication::start(settings.peers.clone(), parts, tasks);
-        let parts = acceptor::Parts {
+        let peers = replication::start(settings.peers.clone(), deps, tasks);
+        let deps = acceptor::Deps {
             node: own.node,
             endpoint: endpoint.clone(),
             feed,
             on_disk,
             links,
             gossip: gossip.clone(),
-            errands,
+            peer_requests,
         };
-        acceptor::start(parts, tasks);
+        acceptor::start(deps, tasks);
         Ok(Self {
             gossip,
             peers,
@@ -189,13 +189,13 @@ fn start_refetch(
     attempts: &Attempts,
     tasks: &Tasks,
 ) -> Refetch {
-    let parts = refetch::Parts {
+    let deps = refetch::Deps {
         node: own.node,
         uplink: uplink.clone(),
         on_disk: on_disk.clone(),
     };
-    let refetch = refetch::start(parts, tasks);
-    let parts = salvage::Parts {
+    let refetch = refetch::start(deps, tasks);
+    let deps = salvage::Deps {
         node: own.node,
         pending,
         log: attempts.log().clone(),
@@ -203,7 +203,7 @@ fn start_refetch(
         refetch: refetch.clone(),
         uplink: uplink.clone(),
     };
-    salvage::start(parts, tasks);
+    salvage::start(deps, tasks);
     refetch
 }
 

@@ -38,7 +38,7 @@ pub fn is_theirs(catalogue: &Catalogue, book: &Book, sitting: &Sitting, candidat
 }
 
 /// Everybody whose sitting it is.
-pub fn sitting_out<'a>(
+pub fn candidates_of<'a>(
     catalogue: &'a Catalogue,
     book: &'a Book,
     sitting: &'a Sitting,

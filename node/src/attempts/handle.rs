@@ -290,13 +290,13 @@ impl Attempts {
         let own = self.book.own();
         // Noting it here may move its time, so what stands is read again after that.
         for _ in 0..2 {
-            let standing = slot.read(|held| {
+            let existing = slot.read(|held| {
                 let submitted = held.merged.submission()?.clone();
                 let place = held.own_place_of(&submitted.submission.id, own);
                 let place = place.and_then(|place| Some((place, held.frame_of(place)?)));
                 Some((submitted, place, held.merged.started?.paper))
             });
-            let Some((submitted, place, paper)) = standing else {
+            let Some((submitted, place, paper)) = existing else {
                 return Ok(None);
             };
             let Some((place, checkpoint)) = place else {

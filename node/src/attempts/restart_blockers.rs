@@ -1,7 +1,7 @@
 //! What the exams of this district have against a restart of this node, or against a drill.
 
 use protocol::{ids::AttemptKey, time::Instant};
-use upkeep::Hindrance;
+use upkeep::RestartBlocker;
 
 use crate::{
     attempts::{Book, Over, eligibility},
@@ -12,7 +12,7 @@ use crate::{
 const NAMED_MAX: usize = 3;
 
 /// Who sits at the other node counts too: this one holds their copies. A drill is no exam.
-pub fn of_exams(catalogue: &Catalogue, book: &Book, now: Instant) -> Vec<Hindrance> {
+pub fn of_exams(catalogue: &Catalogue, book: &Book, now: Instant) -> Vec<RestartBlocker> {
     let begun = book.select(|held| !held.key.sitting.is_drill() && held.merged.submission().is_none());
     let sits = begun.into_iter().any(|key| book.over(key, now) == Over::Open);
     let planned = catalogue.sittings.values().filter(|sitting| {
@@ -20,20 +20,20 @@ pub fn of_exams(catalogue: &Catalogue, book: &Book, now: Instant) -> Vec<Hindran
             && !catalogue.lapsed.contains(&sitting.id)
             && !catalogue.withdrawn.contains_key(&sitting.paper)
     });
-    let mut found: Vec<Hindrance> = planned
+    let mut found: Vec<RestartBlocker> = planned
         .filter_map(|sitting| {
             let key = |candidate| AttemptKey {
                 sitting: sitting.id,
                 candidate,
             };
             let may_begin =
-                || eligibility::sitting_out(catalogue, book, sitting).any(|one| !book.has_begun(key(one)));
-            Hindrance::of_sitting(sitting, now, may_begin)
+                || eligibility::candidates_of(catalogue, book, sitting).any(|one| !book.has_begun(key(one)));
+            RestartBlocker::of_sitting(sitting, now, may_begin)
         })
         .collect();
-    found.sort_by_key(|one| !matches!(one, Hindrance::Near(_)));
+    found.sort_by_key(|one| !matches!(one, RestartBlocker::Near(_)));
     found.truncate(NAMED_MAX);
-    sits.then_some(Hindrance::Sitting)
+    sits.then_some(RestartBlocker::Sitting)
         .into_iter()
         .chain(found)
         .collect()

@@ -12,7 +12,7 @@ use pasetors::{
 };
 use protocol::{hash::Hash, token::Claims};
 
-pub use device::{Device, Shown, StartSecret};
+pub use device::{Device, DeviceProof, StartSecret};
 pub use keys::Keys;
 pub use verified::Verified;
 

@@ -29,14 +29,14 @@ pub struct Unlocks {
 
 #[derive(Debug, Default)]
 struct Held {
-    leaves: HashMap<AttemptKey, Leave>,
+    leaves: HashMap<AttemptKey, Permit>,
     /// With when they asked last, the latest at the end.
     waiting: HashMap<AttemptKey, Vec<(DeviceTag, u64)>>,
 }
 
 /// An invigilator's leave to move an attempt.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Leave {
+pub struct Permit {
     until: u64,
     /// To which device; `None` for the first that asks, where none waited.
     device: Option<DeviceTag>,
@@ -50,7 +50,7 @@ impl Unlocks {
         let has_room = leaves.len() < UNLOCKED_MAX || leaves.contains_key(&key);
         if has_room {
             let until = now_ms.saturating_add(UNLOCKED_MS);
-            leaves.insert(key, Leave { until, device });
+            leaves.insert(key, Permit { until, device });
         }
         has_room
     }
@@ -95,7 +95,7 @@ impl Unlocks {
     }
 
     /// Ends what was unlocked, because it is used; gives what [`Unlocks::give_back`] takes.
-    pub fn take(&self, key: AttemptKey) -> Option<Leave> {
+    pub fn take(&self, key: AttemptKey) -> Option<Permit> {
         let mut held = self.lock();
         let leave = held.leaves.remove(&key)?;
         if let Some(devices) = held.waiting.get_mut(&key) {
@@ -105,7 +105,7 @@ impl Unlocks {
     }
 
     /// Undoes [`Unlocks::take`]: the move did not come about.
-    pub fn give_back(&self, key: AttemptKey, leave: Leave) {
+    pub fn give_back(&self, key: AttemptKey, leave: Permit) {
         self.lock().leaves.entry(key).or_insert(leave);
     }
 

@@ -13,7 +13,7 @@ use daemon::stdout;
 use protocol::answers_file::FILE_BYTES_MAX;
 use serde::Serialize;
 
-use super::{FAILURE, Failure, NOT_SOUND, UNREACHABLE, Where, operator_port::OperatorPort};
+use super::{FAILURE, Failure, NOT_SOUND, PathArgs, UNREACHABLE, operator_port::OperatorPort};
 use crate::{
     app::config::NodeSettings,
     service::answers_file::{HandedIn, Imported},
@@ -32,7 +32,7 @@ pub(super) enum AnswersCommand {
 #[derive(Debug, clap::Args)]
 pub(super) struct Import {
     #[command(flatten)]
-    place: Where,
+    place: PathArgs,
     /// The files, as the exam page saved them: pariksha-CANDIDATE-SITTING.answers
     #[arg(required = true, value_name = "FILE")]
     files: Vec<PathBuf>,
@@ -69,7 +69,7 @@ pub(super) fn run(command: &AnswersCommand) -> Result<(), Failure> {
     for file in &flags.files {
         let outcome = Outcome::of(file, runtime.block_on(import(&port, file)));
         if !flags.json {
-            tell(&outcome)?;
+            print_result(&outcome)?;
         }
         let is_over = outcome.code == UNREACHABLE;
         outcomes.push(outcome);
@@ -116,7 +116,7 @@ impl Outcome {
     }
 }
 
-fn tell(outcome: &Outcome) -> anyhow::Result<()> {
+fn print_result(outcome: &Outcome) -> anyhow::Result<()> {
     let file = outcome.file.display();
     if let Some(error) = &outcome.error {
         stdout::line(format_args!("{file}: not imported: {error}"))?;

@@ -6,7 +6,7 @@ mod unlock;
 
 use protocol::time::Instant;
 
-use super::{Failure, operator_port::Here};
+use super::{Failure, operator_port::NodeArgs};
 
 #[derive(Debug, clap::Subcommand)]
 pub(super) enum AttemptCommand {

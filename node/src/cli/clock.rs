@@ -9,7 +9,7 @@ use anyhow::{Context, bail};
 use daemon::{Clock, SystemClock, stdout};
 use protocol::time::Instant;
 
-use super::{Failure, attempt, operator_port::Here};
+use super::{Failure, attempt, operator_port::NodeArgs};
 use crate::service::{ConfirmClockForm, ConfirmedClock};
 
 /// How long the node may take to answer.
@@ -25,7 +25,7 @@ pub(super) enum ClockCommand {
 #[derive(Debug, clap::Args)]
 pub(super) struct Confirm {
     #[command(flatten)]
-    here: Here,
+    here: NodeArgs,
     /// You have compared day, hour and minute already: nothing is asked.
     #[arg(long)]
     yes: bool,

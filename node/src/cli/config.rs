@@ -3,10 +3,10 @@
 use anyhow::ensure;
 use daemon::stdout;
 
-use super::{Failure, Where};
+use super::{Failure, PathArgs};
 use crate::app::config::NodeSettings;
 
-pub(super) fn show(place: &Where) -> Result<(), Failure> {
+pub(super) fn show(place: &PathArgs) -> Result<(), Failure> {
     let layers = place.layers()?;
     // What cannot be loaded is said first: a wrong value is why people look here.
     layers.load::<NodeSettings>()?;
@@ -20,7 +20,7 @@ pub(super) fn show(place: &Where) -> Result<(), Failure> {
 #[derive(Debug, clap::Args)]
 pub(super) struct Set {
     #[command(flatten)]
-    place: Where,
+    place: PathArgs,
     /// The setting, as `config show` names it.
     key: String,
     /// Its value; of a list, the parts with commas between them. '' gives it its default back.

@@ -18,7 +18,7 @@ use upkeep::{
     machine,
 };
 
-use super::{Failure, operator_port::Here};
+use super::{Failure, operator_port::NodeArgs};
 use crate::{admin::Report, app::config::NodeSettings, ship::Backlog};
 
 const RENEW: &str = "sudo pariksha-node renew request --out node.request";
@@ -27,12 +27,12 @@ const RENEW: &str = "sudo pariksha-node renew request --out node.request";
 #[derive(Debug, clap::Args)]
 pub(super) struct Bundled {
     #[command(flatten)]
-    here: Here,
+    here: NodeArgs,
     #[command(flatten)]
     bundle: bundle::Flags,
 }
 
-pub(super) fn run(here: &Here) -> Result<(), Failure> {
+pub(super) fn run(here: &NodeArgs) -> Result<(), Failure> {
     let findings = findings(here)?;
     stdout::line(findings.shown(here.json))?;
     if findings.are_sound() {
@@ -60,7 +60,7 @@ pub(super) fn bundle(Bundled { here, bundle }: &Bundled) -> Result<(), Failure> 
     Ok(text.write(Package::NODE, &here.place.data, bundle)?)
 }
 
-fn metrics(here: &Here) -> anyhow::Result<String> {
+fn metrics(here: &NodeArgs) -> anyhow::Result<String> {
     let url = format!(
         "http://{}/metrics",
         here.address().map_err(|failure| failure.error)?
@@ -71,7 +71,7 @@ fn metrics(here: &Here) -> anyhow::Result<String> {
     Ok(block_on(async { client.get(url).send().await?.text().await })??)
 }
 
-fn findings(here: &Here) -> anyhow::Result<Findings> {
+fn findings(here: &NodeArgs) -> anyhow::Result<Findings> {
     let (data, settings) = (here.place.data(), here.layers()?.load::<NodeSettings>()?);
     let is_packaged = Package::NODE.serves(&data.0);
     let mut findings = Findings(if is_packaged {
@@ -84,11 +84,11 @@ fn findings(here: &Here) -> anyhow::Result<Findings> {
     let identity = match Identity::load(&data.identity()) {
         Ok(identity) => identity,
         Err(error) => {
-            let said = match error {
+            let message = match error {
                 IdentityError::Missing(_) => "This machine is no node yet.".to_owned(),
                 other => format!("{other}."),
             };
-            findings.add([Finding::fault("joined", said, "sudo pariksha-node setup")]);
+            findings.add([Finding::fault("joined", message, "sudo pariksha-node setup")]);
             return Ok(findings);
         }
     };
@@ -160,25 +160,30 @@ fn not_linked(way: &Way, bound: SocketAddr) -> Finding {
             .all(|address| address.is_ipv4() != bound.is_ipv4())
     {
         let family = if bound.is_ipv4() { "IPv6" } else { "IPv4" };
-        let said = format!(
+        let message = format!(
             "The centre answers by {family}, which this node cannot use while link.address is {bound}."
         );
         let remedy = format!(
             "sudo pariksha-node config set link.address 0.0.0.0:{} && sudo systemctl restart pariksha-node",
             bound.port()
         );
-        return Finding::warning("centre", said, remedy);
+        return Finding::warning("centre", message, remedy);
     }
-    let said = "The centre answers, but this node is not linked to it. Look again in a minute; then see why.";
-    Finding::warning("centre", said, "sudo journalctl -u pariksha-node -n 20")
+    let message =
+        "The centre answers, but this node is not linked to it. Look again in a minute; then see why.";
+    Finding::warning("centre", message, "sudo journalctl -u pariksha-node -n 20")
 }
 
 /// No answer is at risk, but the centre cannot score what it lacks.
 fn slow_line(backlog: Backlog) -> Finding {
-    let said = format!(
+    let message = format!(
         "The line does not keep up: {backlog}. Leave this machine on. If that takes too long, carry the answers on a stick:"
     );
-    Finding::warning("line", said, "sudo pariksha-node log export --out answers.export")
+    Finding::warning(
+        "line",
+        message,
+        "sudo pariksha-node log export --out answers.export",
+    )
 }
 
 /// One of the node's own reasons, with the command that goes with it.

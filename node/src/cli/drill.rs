@@ -18,7 +18,7 @@ use upkeep::{Package, within};
 use self::class::Class;
 use super::{
     Failure,
-    operator_port::{CARE_MAX, Here},
+    operator_port::{CARE_MAX, NodeArgs},
 };
 use crate::admin::{Care, Report};
 
@@ -32,7 +32,7 @@ const STOPPED_SECONDS_MAX: u32 = 20;
 #[derive(Debug, clap::Args)]
 pub(super) struct Flags {
     #[command(flatten)]
-    here: Here,
+    here: NodeArgs,
 }
 
 /// One line of the sheet.
@@ -45,7 +45,7 @@ struct Step {
 }
 
 struct Run<'a> {
-    here: &'a Here,
+    here: &'a NodeArgs,
     drill: Drill,
     class: Class,
     nodes: Vec<NodeEntry>,

@@ -16,7 +16,7 @@ use http_body_util::StreamBody;
 use hyper::body::Frame;
 use protocol::bundle::FILE_BYTES_MAX;
 
-use super::{Failure, operator_port::Here};
+use super::{Failure, operator_port::NodeArgs};
 use crate::{admin::ImportedBundle, feed::bundles::Delivery};
 
 /// Enough for the largest bundle from a stick that reads 1 MB a second.
@@ -36,7 +36,7 @@ pub(super) enum FeedCommand {
 #[derive(Debug, clap::Args)]
 pub(super) struct Import {
     #[command(flatten)]
-    here: Here,
+    here: NodeArgs,
     /// The bundle, e.g. /media/stick/pune.bundle
     file: PathBuf,
 }

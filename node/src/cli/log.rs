@@ -17,7 +17,7 @@ use protocol::{
     ids::{LogId, Sequence},
 };
 
-use super::{Failure, Where};
+use super::{Failure, PathArgs};
 
 #[derive(Debug, Subcommand)]
 pub(super) enum LogCommand {
@@ -54,7 +54,7 @@ pub(super) struct Verify {
 #[derive(Debug, clap::Args)]
 pub(super) struct Export {
     #[command(flatten)]
-    place: Where,
+    place: PathArgs,
     /// Only this log; all that are here when it is not said.
     #[arg(long, value_name = "LOG")]
     log: Option<LogId>,

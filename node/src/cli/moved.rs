@@ -6,7 +6,7 @@ use anyhow::anyhow;
 use daemon::stdout;
 use upkeep::block_on;
 
-use super::{Failure, join, link_host, operator_port::Here};
+use super::{Failure, join, link_host, operator_port::NodeArgs};
 use crate::{admin::MoveForm, app::config::NodeSettings};
 
 /// How long the node may take: it asks the centre.
@@ -16,7 +16,7 @@ const ANSWER_MAX: Duration = Duration::from_secs(35);
 #[derive(Debug, clap::Args)]
 pub(super) struct Move {
     #[command(flatten)]
-    here: Here,
+    here: NodeArgs,
     /// How candidates reach this node now, e.g. https://10.2.0.5:8443.
     #[arg(long, value_name = "URL")]
     public_url: String,

@@ -7,7 +7,7 @@ use anyhow::{Context, anyhow};
 use reqwest::{Client, ClientBuilder, RequestBuilder, StatusCode};
 use serde::{Serialize, de::DeserializeOwned};
 
-use super::{FAILURE, Failure, NOT_SOUND, UNREACHABLE, Where};
+use super::{FAILURE, Failure, NOT_SOUND, PathArgs, UNREACHABLE};
 use crate::{
     admin::{Care, Report},
     app::config::NodeSettings,
@@ -21,9 +21,9 @@ pub(super) const STATUS_MAX: Duration = Duration::from_secs(5);
 
 /// Which node is asked, and how its answer is shown.
 #[derive(Debug, clap::Args)]
-pub(super) struct Here {
+pub(super) struct NodeArgs {
     #[command(flatten)]
-    pub(super) place: Where,
+    pub(super) place: PathArgs,
     /// The operator port, if it is not the configured one.
     #[arg(long, value_name = "IP:PORT")]
     operator_address: Option<SocketAddr>,
@@ -32,11 +32,11 @@ pub(super) struct Here {
     pub(super) json: bool,
 }
 
-impl Here {
+impl NodeArgs {
     /// The package's service.
     pub(super) fn packaged() -> Self {
         Self {
-            place: Where::packaged(),
+            place: PathArgs::packaged(),
             operator_address: None,
             json: false,
         }

@@ -12,7 +12,7 @@ use anyhow::{Context, bail};
 use daemon::stdout;
 use protocol::shares::{OFFICERS_MAX, Share};
 
-use super::{Failure, Where, operator_port::OperatorPort};
+use super::{Failure, PathArgs, operator_port::OperatorPort};
 use crate::{
     app::config::NodeSettings,
     service::{OpenPaperAnswer, OpenPaperForm},
@@ -34,7 +34,7 @@ pub(super) enum PaperCommand {
 #[derive(Debug, clap::Args)]
 pub(super) struct Unlock {
     #[command(flatten)]
-    place: Where,
+    place: PathArgs,
     /// The paper's version, e.g. 1v1.
     paper: String,
     /// A file with one share, as `parikshactl paper shares` wrote it; may be given several times. Without it the words are

@@ -11,7 +11,7 @@ use daemon::stdout;
 use protocol::ids::CandidateId;
 use serde::Serialize;
 
-use super::{Failure, NOT_SOUND, Where};
+use super::{Failure, NOT_SOUND, PathArgs};
 use crate::http::photos::{Photo, Photos};
 
 /// What is left out is listed up to here; `--json` has all.
@@ -27,7 +27,7 @@ pub(super) enum PhotosCommand {
 #[derive(Debug, clap::Args)]
 pub(super) struct Import {
     #[command(flatten)]
-    place: Where,
+    place: PathArgs,
     /// Photos, or folders of photos
     #[arg(required = true, value_name = "FILE|FOLDER")]
     paths: Vec<PathBuf>,
@@ -75,7 +75,7 @@ pub(super) fn run(command: &PhotosCommand) -> Result<(), Failure> {
     if flags.json {
         stdout::line(serde_json::to_string_pretty(&done)?)?;
     } else {
-        tell(&done)?;
+        print_result(&done)?;
     }
     if done.left_out.is_empty() {
         return Ok(());
@@ -105,7 +105,7 @@ fn import(photos: &Photos, file: &Path) -> anyhow::Result<()> {
     Ok(photos.keep(CandidateId(number), &photo)?)
 }
 
-fn tell(done: &Done) -> io::Result<()> {
+fn print_result(done: &Done) -> io::Result<()> {
     stdout::line(format_args!("{} photos are kept at this node", done.kept))?;
     for LeftOut { file, why } in done.left_out.iter().take(LISTED_MAX) {
         stdout::line(format_args!("  {}: left out: {why}", file.display()))?;

@@ -13,7 +13,7 @@ use protocol::wire::renewal::{CARRIED_BYTES_MAX, RenewalRequest, Renewed};
 use serde::de::DeserializeOwned;
 use store::whole_file;
 
-use super::{Failure, operator_port::Here};
+use super::{Failure, operator_port::NodeArgs};
 use crate::admin::Certificates;
 
 /// How long the node may take to answer.
@@ -25,7 +25,7 @@ pub(super) enum RenewCommand {
     /// Write a request, for `parikshactl node renew` at the centre.
     Request {
         #[command(flatten)]
-        here: Here,
+        here: NodeArgs,
         /// The file to write.
         #[arg(long, value_name = "FILE")]
         out: PathBuf,
@@ -33,21 +33,21 @@ pub(super) enum RenewCommand {
     /// Take the centre's answer. The node goes on running.
     Take {
         #[command(flatten)]
-        here: Here,
+        here: NodeArgs,
         /// The file that `parikshactl node renew` wrote.
         file: PathBuf,
     },
 }
 
 pub(super) fn run(command: &RenewCommand) -> Result<(), Failure> {
-    let said = match command {
+    let message = match command {
         RenewCommand::Request { here, out } => request(here, out)?,
         RenewCommand::Take { here, file } => take(here, file)?,
     };
-    Ok(stdout::line(said)?)
+    Ok(stdout::line(message)?)
 }
 
-fn request(here: &Here, out: &Path) -> Result<String, Failure> {
+fn request(here: &NodeArgs, out: &Path) -> Result<String, Failure> {
     let name = out.display().to_string();
     if out.exists() {
         return Err(anyhow!("{name} is there already, and was left as it is; name a new file").into());
@@ -62,7 +62,7 @@ fn request(here: &Here, out: &Path) -> Result<String, Failure> {
     })
 }
 
-fn take(here: &Here, file: &Path) -> Result<String, Failure> {
+fn take(here: &NodeArgs, file: &Path) -> Result<String, Failure> {
     let renewed: Renewed = read(file)?.with_context(|| format!("{} is not the centre's answer, or not all of it; `parikshactl node renew` makes that of a request", file.display()))?;
     let now: Certificates = here.ask("/renewal/take", &renewed, ANSWER_MAX)?;
     if here.json {

@@ -13,7 +13,7 @@ const BEGAN_ANEW: &str = "PARIKSHA_BEGAN_ANEW";
 
 /// Why the program begins anew.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Why {
+pub(super) enum RestartReason {
     /// Somebody holds another history of its log: a new one is needed.
     Forked,
     /// Its log's files were deleted and written anew.
@@ -31,23 +31,23 @@ pub(super) struct Reasons {
 }
 
 /// Whether it does. Whoever asked the process to stop meanwhile is obeyed: the new log begins at the next start.
-pub(super) fn why(reasons: Reasons, was_asked_to_stop: bool) -> Option<Why> {
+pub(super) fn why(reasons: Reasons, was_asked_to_stop: bool) -> Option<RestartReason> {
     let whys = [
-        (reasons.forked, Why::Forked),
-        (reasons.deleted, Why::Deleted),
-        (reasons.new_day, Why::NewDay),
+        (reasons.forked, RestartReason::Forked),
+        (reasons.deleted, RestartReason::Deleted),
+        (reasons.new_day, RestartReason::NewDay),
     ];
     let why = whys.into_iter().find(|(holds, _)| *holds);
     why.filter(|_| !was_asked_to_stop).map(|(_, why)| why)
 }
 
 /// Runs the program again. Comes back only when that failed.
-pub(super) fn begin(why: Why) -> Failure {
+pub(super) fn begin(why: RestartReason) -> Failure {
     let forks = match (why, std::env::var(BEGAN_ANEW)) {
-        (Why::Forked, Ok(before)) => before.parse().unwrap_or(0) + 1,
-        (Why::Forked, Err(_)) => 1,
+        (RestartReason::Forked, Ok(before)) => before.parse().unwrap_or(0) + 1,
+        (RestartReason::Forked, Err(_)) => 1,
         // A whole day went by in peace.
-        (Why::NewDay | Why::Deleted, _) => 0,
+        (RestartReason::NewDay | RestartReason::Deleted, _) => 0,
     };
     if forks > FORKS_MAX {
         return anyhow::anyhow!(
@@ -82,14 +82,14 @@ mod tests {
             deleted: true,
             new_day: true,
         };
-        assert_eq!(why(all, false), Some(Why::Forked), "forks are counted");
+        assert_eq!(why(all, false), Some(RestartReason::Forked), "forks are counted");
         let others = Reasons { forked: false, ..all };
-        assert_eq!(why(others, false), Some(Why::Deleted));
+        assert_eq!(why(others, false), Some(RestartReason::Deleted));
         let new_day = Reasons {
             deleted: false,
             ..others
         };
-        assert_eq!(why(new_day, false), Some(Why::NewDay));
+        assert_eq!(why(new_day, false), Some(RestartReason::NewDay));
         assert_eq!(why(Reasons::default(), false), None);
         for reasons in [all, others, new_day] {
             assert_eq!(why(reasons, true), None);
@@ -129,10 +129,10 @@ mod tests {
             .stderr(Stdio::inherit())
             .output()
             .unwrap();
-        let said = String::from_utf8_lossy(&run.stdout);
+        let message = String::from_utf8_lossy(&run.stdout);
         assert!(
-            run.status.success() && said.contains("\nbegan anew"),
-            "{:?}: {said}",
+            run.status.success() && message.contains("\nbegan anew"),
+            "{:?}: {message}",
             run.status
         );
     }

@@ -10,7 +10,7 @@ use daemon::{
 use store::SyncMode;
 
 use super::{
-    Failure, Where,
+    Failure, PathArgs,
     restart::{self, Reasons},
 };
 use crate::{
@@ -28,7 +28,7 @@ const WITHOUT_SYNC: &str = "PARIKSHA_TEST_WITHOUT_SYNC";
 const HARNESS: &str = "PARIKSHA_TEST_HARNESS";
 const HARNESS_VALUE: &str = "answers-may-be-lost";
 
-pub(super) fn run(place: &Where) -> Result<(), Failure> {
+pub(super) fn run(place: &PathArgs) -> Result<(), Failure> {
     let mut settings: NodeSettings = place.layers()?.load()?;
     daemon::telemetry::init(&settings.log)?;
     let _own = OwnData::take(&place.data().0, "pariksha-node run")?;

@@ -20,7 +20,7 @@ use super::{
     Failure, doctor,
     join::{self, Join},
     link_host,
-    operator_port::Here,
+    operator_port::NodeArgs,
 };
 use crate::app::config::NodeSettings;
 
@@ -48,7 +48,7 @@ pub(super) struct Setup {
 
 pub(super) fn run(flags: &Setup) -> Result<(), Failure> {
     Package::NODE.may_be_changed("setup")?;
-    let here = Here::packaged();
+    let here = NodeArgs::packaged();
     if here.place.data().identity().join(link::CERTIFICATE_FILE).exists() {
         if let Some(invitation) = &flags.invitation {
             asking::refuse_another_centre(Package::NODE, invitation)?;
@@ -70,7 +70,7 @@ pub(super) fn run(flags: &Setup) -> Result<(), Failure> {
 }
 
 /// An installation by hand may still run on the data, or be what systemd would start.
-fn ensure_nothing_in_the_way(here: &Here) -> Result<()> {
+fn ensure_nothing_in_the_way(here: &NodeArgs) -> Result<()> {
     let findings = Findings(Package::NODE.findings());
     ensure!(
         findings.are_sound(),

@@ -9,7 +9,7 @@ use comfy_table::Table;
 use daemon::stdout;
 use store::disk::SpaceState;
 
-use super::{Failure, UNREACHABLE, Where, operator_port};
+use super::{Failure, PathArgs, UNREACHABLE, operator_port};
 use crate::{
     admin::{Certificates, Report},
     app::config::NodeSettings,
@@ -20,7 +20,7 @@ use crate::{
 #[derive(Debug, clap::Args)]
 pub(super) struct Status {
     #[command(flatten)]
-    place: Where,
+    place: PathArgs,
     /// The operator port, if it is not the configured one.
     #[arg(long, value_name = "IP:PORT")]
     operator_address: Option<SocketAddr>,

@@ -1,23 +1,23 @@
 //! `upgrade`: the node says when it may be restarted; the rest is [`upkeep::upgrade`].
 
 use upkeep::{
-    Hindrance, Package,
+    Package, RestartBlocker,
     upgrade::{Flags, Running, upgrade},
 };
 
-use super::{Failure, operator_port::Here};
+use super::{Failure, operator_port::NodeArgs};
 
 pub(super) fn run(flags: &Flags) -> Result<(), Failure> {
     Ok(upgrade(
         Package::NODE,
         env!("CARGO_PKG_VERSION"),
         flags,
-        &Here::packaged(),
+        &NodeArgs::packaged(),
     )?)
 }
 
-impl Running for Here {
-    fn hindrances(&self) -> anyhow::Result<Vec<Hindrance>> {
+impl Running for NodeArgs {
+    fn restart_blockers(&self) -> anyhow::Result<Vec<RestartBlocker>> {
         Ok(self.care().map_err(|failure| failure.error)?.hindrances)
     }
 }

@@ -33,7 +33,7 @@ pub struct Bundles {
 }
 
 struct Shared {
-    parts: Parts,
+    deps: Deps,
     /// The head of the file that is kept.
     kept: watch::Sender<Option<Head>>,
     /// Held for a whole import: there is one file for what comes in.
@@ -41,7 +41,7 @@ struct Shared {
 }
 
 /// What importing works with.
-pub struct Parts {
+pub struct Deps {
     /// The node's data directory.
     pub data: PathBuf,
     /// The cluster's keys and this node's place in it; none where it joined before clusters had keys.
@@ -104,10 +104,10 @@ pub enum ImportError {
 
 impl Bundles {
     /// Finds the bundle that was kept. Blocks: call it at start, before candidates are served.
-    pub fn open(parts: Parts) -> Self {
+    pub fn open(deps: Deps) -> Self {
         let bundles = Self {
             shared: Arc::new(Shared {
-                parts,
+                deps,
                 kept: watch::Sender::new(None),
                 importing: Arc::default(),
             }),
@@ -115,7 +115,7 @@ impl Bundles {
         // What a stop in the middle of an import left; usually nothing.
         let _ = std::fs::remove_file(bundles.incoming_path());
         if let Ok(reader) = bundles.read(&bundles.kept_path()) {
-            bundles.shared.parts.time.not_before(reader.head().header.made);
+            bundles.shared.deps.time.not_before(reader.head().header.made);
             bundles.shared.kept.send_replace(Some(reader.head().clone()));
         }
         bundles
@@ -123,10 +123,10 @@ impl Bundles {
 
     /// Checks that the first bytes of a file are the head of a bundle for this node.
     fn admit(&self, beginning: &[u8]) -> Result<(Head, FileKey), ImportError> {
-        let (parts, credentials) = (&self.shared.parts, self.credentials()?);
+        let (deps, credentials) = (&self.shared.deps, self.credentials()?);
         let head = Head::parse(beginning, &credentials.cluster)?;
-        let key = head.key_for(&credentials.endorsement.endorsement, &parts.signing_key)?;
-        if parts.feed.catalogue().has_left {
+        let key = head.key_for(&credentials.endorsement.endorsement, &deps.signing_key)?;
+        if deps.feed.catalogue().has_left {
             return Err(ImportError::Removed);
         }
         Ok((head, key))
@@ -134,7 +134,7 @@ impl Bundles {
 
     /// The file is stored, and then what it holds.
     fn check_room(&self, head: &Head) -> Result<(), ImportError> {
-        let space = self.shared.parts.disk.space();
+        let space = self.shared.deps.disk.space();
         let needed = head
             .file_bytes()
             .saturating_mul(2)
@@ -146,13 +146,13 @@ impl Bundles {
     }
 
     fn credentials(&self) -> Result<&Credentials, ImportError> {
-        let credentials = self.shared.parts.credentials.as_ref();
+        let credentials = self.shared.deps.credentials.as_ref();
         credentials.ok_or(ImportError::NoCredentials)
     }
 
     /// The latest that it may be now: after a power cut, district time stands where it was until somebody confirms the clock.
     fn now(&self) -> Instant {
-        let time = &self.shared.parts.time;
+        let time = &self.shared.deps.time;
         time.may_be().into_iter().fold(time.now(), Instant::max)
     }
 
@@ -166,7 +166,7 @@ impl Bundles {
 
     /// That of the feed, which only the node's user may read.
     fn directory(&self) -> PathBuf {
-        self.shared.parts.data.join("feed")
+        self.shared.deps.data.join("feed")
     }
 }
 

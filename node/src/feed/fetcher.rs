@@ -37,7 +37,7 @@ enum FetchError {
 }
 
 /// Fetches what is missing.
-pub(super) async fn fetch_for_ever(feed: Feed, uplink: Uplink, retry: Duration) {
+pub(super) async fn fetch_loop(feed: Feed, uplink: Uplink, retry: Duration) {
     let mut changes = feed.changes();
     loop {
         changes.borrow_and_update();

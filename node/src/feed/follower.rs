@@ -56,18 +56,18 @@ pub(super) enum FollowError {
 pub fn start(settings: &Settings, feed: Feed, uplink: Uplink, tasks: &Tasks) {
     let retry = Duration::from_millis(settings.retry_ms);
     let shutdown = tasks.shutdown_token();
-    let fetching = fetcher::fetch_for_ever(feed.clone(), uplink.clone(), retry);
+    let fetching = fetcher::fetch_loop(feed.clone(), uplink.clone(), retry);
     tasks.spawn_endless("feed-blobs", fetching);
     tasks.spawn("feed-follower", async move {
         tokio::select! {
             () = shutdown.cancelled() => Ok(()),
-            error = follow_for_ever(feed, uplink, retry) => Err(error),
+            error = follow_loop(feed, uplink, retry) => Err(error),
         }
     });
 }
 
 /// Follows until the disk fails; a feed that cannot be stored stops the node, because the next start checks the disk.
-async fn follow_for_ever(feed: Feed, uplink: Uplink, retry: Duration) -> FeedError {
+async fn follow_loop(feed: Feed, uplink: Uplink, retry: Duration) -> FeedError {
     loop {
         let connection = uplink.connection().await;
         match follow(&feed, &connection).await {

@@ -59,7 +59,7 @@ pub(super) enum Welcome {
 }
 
 /// What every connection needs.
-pub(super) struct Terms {
+pub(super) struct ConnectionContext {
     routes: Routes,
     served: Served,
     settings: Settings,
@@ -110,7 +110,7 @@ impl Watch {
 
 // === impl Terms ===
 
-impl Terms {
+impl ConnectionContext {
     /// What connections to these parts of a node need, until `shutdown`.
     pub(super) fn new(served: Served, settings: Settings, shutdown: CancellationToken) -> Self {
         Self {
@@ -150,7 +150,7 @@ impl Terms {
         let handshake = async {
             stream.readable().await?;
             let _place = self.handshakes.acquire().await.map_err(io::Error::other)?;
-            let _counted = self.served.measured().handshake();
+            let _counted = self.served.metrics().handshake();
             // Boxed once more, so that who waits for a place does not take the space.
             let accepted = Box::pin(acceptor.accept(stream));
             tokio::time::timeout(limit / PLACE_PART, accepted)
@@ -201,7 +201,7 @@ impl Terms {
                 let _answering = activity.answering();
                 Ok::<_, Infallible>(match welcome {
                     Welcome::Served => self.routes.answer(address, request).await,
-                    Welcome::TurnedAway => self.routes.turn_away(&request),
+                    Welcome::TurnedAway => self.routes.reject(&request),
                 })
             }
         });
@@ -275,7 +275,7 @@ impl Terms {
             // Half a request is there: hyper waits for the other half.
             return Some(resting);
         }
-        let _counted = self.served.measured().resting();
+        let _counted = self.served.metrics().resting();
         let read = tokio::select! {
             read = wake(&mut resting.stream) => read.unwrap_or_default(),
             () = tokio::time::sleep_until(resting.until) => Bytes::new(),

@@ -46,7 +46,7 @@ pub struct OnAttempt {
 
 /// The same of who gives answers or hands in, and nothing else: see [`GIVES_FOR_MS`].
 #[derive(Debug)]
-pub struct Giving(pub OnAttempt);
+pub struct WriteAccess(pub OnAttempt);
 
 impl OnAttempt {
     /// From a request's headers.
@@ -200,7 +200,7 @@ impl FromRequestParts<Served> for OnAttempt {
     }
 }
 
-impl FromRequestParts<Served> for Giving {
+impl FromRequestParts<Served> for WriteAccess {
     type Rejection = Problem;
 
     async fn from_request_parts(parts: &mut Parts, served: &Served) -> Result<Self, Problem> {

@@ -28,7 +28,7 @@ fn submitted_form(served: &Served, handed_in: &HandedIn) -> SubmittedForm {
     }
 }
 
-fn standing_form(served: &Served, receipt: SignedReceipt) -> SubmittedForm {
+fn existing_submission_form(served: &Served, receipt: SignedReceipt) -> SubmittedForm {
     submitted_form(
         served,
         &HandedIn {

@@ -182,7 +182,7 @@ impl Limiter {
     }
 
     /// Forgets buckets that are full again.
-    fn tidy(&self) {
+    fn evict_idle(&self) {
         for addresses in [&self.sign_in_addresses, &self.wrong_code_addresses, &self.checks] {
             addresses.limiter.retain_recent();
         }
@@ -195,14 +195,14 @@ impl Limiter {
     }
 
     /// Starts the task that tidies until shutdown.
-    pub fn start_tidying(self: std::sync::Arc<Self>, tasks: &Tasks) {
+    pub fn start_eviction(self: std::sync::Arc<Self>, tasks: &Tasks) {
         let shutdown = tasks.shutdown_token();
         tasks.spawn("limits-tidy", async move {
             while tokio::time::timeout(TIDY_EVERY, shutdown.cancelled())
                 .await
                 .is_err()
             {
-                self.tidy();
+                self.evict_idle();
             }
         });
     }

@@ -21,7 +21,7 @@ use tokio_util::sync::DropGuard;
 
 use super::{
     Settings,
-    connection::{Peer, Terms, Welcome},
+    connection::{ConnectionContext, Peer, Welcome},
     served::Served,
 };
 
@@ -122,14 +122,18 @@ impl HttpServer {
     pub fn start(self, served: &Served, tasks: &Tasks, drained: DropGuard) {
         let drained = Arc::new(drained);
         let shutdown = tasks.shutdown_token();
-        let door = Door {
+        let door = Acceptor {
             connections: Arc::new(Semaphore::new(self.settings.connections_max)),
             turned_away: Arc::new(Semaphore::new(TURNED_AWAY_MAX)),
             drain: Duration::from_secs(self.settings.drain_seconds),
-            terms: Arc::new(Terms::new(served.clone(), self.settings, shutdown.clone())),
+            terms: Arc::new(ConnectionContext::new(
+                served.clone(),
+                self.settings,
+                shutdown.clone(),
+            )),
             shutdown,
         };
-        Arc::clone(served.limiter()).start_tidying(tasks);
+        Arc::clone(served.limiter()).start_eviction(tasks);
         if let Some((listener, tls)) = self.https {
             let (door, drained) = (door.clone(), Arc::clone(&drained));
             tasks.spawn("http-tls", async move {
@@ -169,15 +173,15 @@ fn tls_config(identity: &Path) -> Result<Arc<ServerConfig>, BindError> {
 
 /// Who accepts connections, and how many.
 #[derive(Clone)]
-struct Door {
-    terms: Arc<Terms>,
+struct Acceptor {
+    terms: Arc<ConnectionContext>,
     connections: Arc<Semaphore>,
     turned_away: Arc<Semaphore>,
     drain: Duration,
     shutdown: CancellationToken,
 }
 
-impl Door {
+impl Acceptor {
     async fn serve(self, listener: TcpListener, tls: Option<InUse>) {
         let mut connections = JoinSet::new();
         loop {

@@ -16,7 +16,7 @@ type RouteAndStatus = [(&'static str, String); 2];
 
 /// The metrics of the candidates' ports, for requests and for connections.
 #[derive(Debug, Clone)]
-pub struct Measured {
+pub struct HttpMetrics {
     requests: Family<RouteAndStatus, Counter>,
     seconds: HistogramFamily<Route>,
     saved: Counter,
@@ -27,15 +27,15 @@ pub struct Measured {
 
 /// Counts in a gauge until this is dropped.
 #[derive(Debug)]
-pub(super) struct Counted<'a>(&'a Gauge);
+pub(super) struct GaugeGuard<'a>(&'a Gauge);
 
-impl Drop for Counted<'_> {
+impl Drop for GaugeGuard<'_> {
     fn drop(&mut self) {
         self.0.dec();
     }
 }
 
-impl Measured {
+impl HttpMetrics {
     /// Registers the figures.
     pub fn new(metrics: &daemon::Metrics) -> Self {
         let requests: Family<RouteAndStatus, Counter> =
@@ -59,15 +59,15 @@ impl Measured {
     }
 
     /// Counts a connection that rests.
-    pub(super) fn resting(&self) -> Counted<'_> {
+    pub(super) fn resting(&self) -> GaugeGuard<'_> {
         self.resting.inc();
-        Counted(&self.resting)
+        GaugeGuard(&self.resting)
     }
 
     /// Counts a TLS handshake.
-    pub(super) fn handshake(&self) -> Counted<'_> {
+    pub(super) fn handshake(&self) -> GaugeGuard<'_> {
         self.handshakes.inc();
-        Counted(&self.handshakes)
+        GaugeGuard(&self.handshakes)
     }
 
     /// Counts and times a save.

@@ -68,18 +68,18 @@ impl Routes {
         }
         asked::name(response.headers_mut(), asked);
         let seconds = began.elapsed().as_secs_f64();
-        let measured = self.served.measured();
+        let metrics = self.served.metrics();
         if kind == Kind::Save {
-            measured.save(response.status(), seconds);
+            metrics.save(response.status(), seconds);
         } else {
             let route = response.extensions_mut().remove::<MatchedPath>();
-            measured.routed(route.as_ref(), response.status(), seconds);
+            metrics.routed(route.as_ref(), response.status(), seconds);
         }
         response
     }
 
     /// The answer to a request on a connection for which there is no room.
-    pub(super) fn turn_away(&self, request: &Request<Incoming>) -> Response {
+    pub(super) fn reject(&self, request: &Request<Incoming>) -> Response {
         let response = Problem::too_many_connections().into_response();
         let mut response = other_nodes::name_others(&self.served, response);
         cors::mark(&mut response, cors::allowed(&self.served, request));

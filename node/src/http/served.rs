@@ -12,7 +12,7 @@ use protocol::{
     token::Claims,
 };
 
-use super::{Settings, admission::Admission, limiter::Limiter, metrics::Measured, problem::Problem};
+use super::{Settings, admission::Admission, limiter::Limiter, metrics::HttpMetrics, problem::Problem};
 use crate::{
     attempts::{
         Attempts, eligibility,
@@ -28,12 +28,12 @@ use crate::{
 /// The parts of the node behind the handlers. Clones are the same.
 #[derive(Clone)]
 pub struct Served {
-    parts: Arc<Parts>,
+    deps: Arc<Deps>,
     endorsement: Option<Arc<SignedEndorsement>>,
     photos: Option<Photos>,
 }
 
-struct Parts {
+struct Deps {
     attempts: Attempts,
     feed: Feed,
     ship: Ship,
@@ -42,7 +42,7 @@ struct Parts {
     limiter: Arc<Limiter>,
     admission: Admission,
     tokens: Verified,
-    measured: Measured,
+    metrics: HttpMetrics,
     settings: Settings,
 }
 
@@ -58,7 +58,7 @@ impl Served {
         settings: Settings,
     ) -> Self {
         Self {
-            parts: Arc::new(Parts {
+            deps: Arc::new(Deps {
                 attempts,
                 feed,
                 ship,
@@ -67,7 +67,7 @@ impl Served {
                 limiter: Arc::new(Limiter::new(&settings.rates)),
                 admission: Admission::new(settings.requests_max, metrics),
                 tokens: Verified::default(),
-                measured: Measured::new(metrics),
+                metrics: HttpMetrics::new(metrics),
                 settings,
             }),
             endorsement: None,
@@ -105,52 +105,52 @@ impl Served {
 
     /// The handle through which handlers read and change attempts.
     pub fn attempts(&self) -> &Attempts {
-        &self.parts.attempts
+        &self.deps.attempts
     }
 
     /// What the node knows from the centre: roster, sittings and papers.
     pub fn feed(&self) -> &Feed {
-        &self.parts.feed
+        &self.deps.feed
     }
 
     /// The token buckets.
     pub fn limiter(&self) -> &Arc<Limiter> {
-        &self.parts.limiter
+        &self.deps.limiter
     }
 
     /// The places for requests.
     pub(super) fn admission(&self) -> &Admission {
-        &self.parts.admission
+        &self.deps.admission
     }
 
     /// Opens candidates' tokens.
     pub(super) fn tokens(&self) -> &Verified {
-        &self.parts.tokens
+        &self.deps.tokens
     }
 
-    pub(super) fn measured(&self) -> &Measured {
-        &self.parts.measured
+    pub(super) fn metrics(&self) -> &HttpMetrics {
+        &self.deps.metrics
     }
 
     /// The `[http]` part of the configuration.
     pub fn settings(&self) -> &Settings {
-        &self.parts.settings
+        &self.deps.settings
     }
 
     /// Now, in district time.
     pub fn when(&self) -> When {
-        self.parts.attempts.when()
+        self.deps.attempts.when()
     }
 
     /// Whether the centre has a record; a log that left this disk was delivered whole.
     pub fn is_delivered(&self, log: &LogId, sequence: Sequence) -> bool {
-        let gone = || self.parts.on_disk.copies.removed().get(log);
-        self.parts.ship.delivered(log, sequence) || gone().is_some_and(|gone| sequence <= gone.head.sequence)
+        let gone = || self.deps.on_disk.copies.removed().get(log);
+        self.deps.ship.delivered(log, sequence) || gone().is_some_and(|gone| sequence <= gone.head.sequence)
     }
 
     /// Knows how the other nodes of the district fare.
     pub(super) fn gossip(&self) -> &Gossip {
-        &self.parts.gossip
+        &self.deps.gossip
     }
 
     /// Seals claims into a token.
@@ -160,7 +160,7 @@ impl Served {
 
     /// When a token that is made now expires: never before the deadline of its attempt and the time to send what is left.
     pub fn token_expires(&self, now: Instant, deadline: Option<Instant>) -> Instant {
-        let hours_ms = i64::from(self.parts.settings.token_hours) * 3_600_000;
+        let hours_ms = i64::from(self.deps.settings.token_hours) * 3_600_000;
         deadline
             .map_or(now, |deadline| deadline.max(now))
             .plus_ms(hours_ms)

@@ -44,14 +44,14 @@ impl From<Closed> for MoveError {
 
 /// Moves this node. Clones are the same.
 #[derive(Debug, Clone)]
-pub struct Mover {
+pub struct Relocator {
     uplink: Uplink,
     files: CertificateFiles,
 }
 
 // === impl Mover ===
 
-impl Mover {
+impl Relocator {
     /// With the way to the centre, and the certificates.
     pub fn new(uplink: Uplink, files: CertificateFiles) -> Self {
         Self { uplink, files }

@@ -20,7 +20,7 @@ use protocol::{
 };
 use tokio::{sync::watch, time::sleep};
 
-pub use self::{files::CertificateFiles, status::Standing};
+pub use self::{files::CertificateFiles, status::RenewalStatus};
 use crate::{
     attempts::Book,
     clock::DistrictTime,
@@ -44,7 +44,7 @@ const NEAR_MS: i64 = 3 * DAY_MS;
 const LAST_MS: i64 = (URGENT_DAYS + 1) * DAY_MS;
 
 /// What it works with.
-pub struct Parts {
+pub struct Deps {
     /// The certificates on the disk, which a renewal replaces.
     pub files: CertificateFiles,
     /// The way to the centre; none where nobody is told.
@@ -62,17 +62,17 @@ pub struct Parts {
 /// Keeps the certificates good, and tells how they stand. Clones are the same.
 #[derive(Clone)]
 pub struct Renewal {
-    parts: Arc<Parts>,
-    standing: watch::Sender<Standing>,
+    deps: Arc<Deps>,
+    status: watch::Sender<RenewalStatus>,
 }
 
 /// Starts the tasks that do it.
-pub fn start(parts: Parts, tasks: &Tasks) -> Result<Renewal> {
-    let renewal = Renewal::of(parts)?;
-    if let Some(uplink) = renewal.parts.uplink.clone() {
+pub fn start(deps: Deps, tasks: &Tasks) -> Result<Renewal> {
+    let renewal = Renewal::of(deps)?;
+    if let Some(uplink) = renewal.deps.uplink.clone() {
         tasks.spawn_endless(
             "certificates-told",
-            centre::keep_told(uplink, renewal.standing.subscribe()),
+            centre::report_loop(uplink, renewal.status.subscribe()),
         );
     }
     tasks.spawn_endless("certificates", renewal.clone().run());
@@ -87,28 +87,28 @@ pub(crate) fn system_time(at: Instant) -> SystemTime {
 // === impl Renewal ===
 
 impl Renewal {
-    fn of(parts: Parts) -> Result<Self> {
-        let used = parts.files.in_use()?;
+    fn of(deps: Deps) -> Result<Self> {
+        let used = deps.files.in_use()?;
         Ok(Self {
-            parts: Arc::new(parts),
-            standing: watch::Sender::new(Standing { used, trouble: None }),
+            deps: Arc::new(deps),
+            status: watch::Sender::new(RenewalStatus { used, trouble: None }),
         })
     }
 
     /// When the certificates in use end, and why the last renewal failed if it did.
-    pub fn standing(&self) -> Standing {
-        self.standing.borrow().clone()
+    pub fn status(&self) -> RenewalStatus {
+        self.status.borrow().clone()
     }
 
     /// A request that somebody carries to the centre.
     pub async fn request(&self) -> Result<RenewalRequest> {
-        self.on_disk(|this| this.parts.files.request()).await
+        self.on_disk(|this| this.deps.files.request()).await
     }
 
     /// Takes the answer that they brought back. Last year's file from the same stick does no harm.
     pub async fn take_carried(&self, renewed: Renewed) -> Result<()> {
         self.on_disk(move |this| {
-let (files, now) = (&this.parts.files, system_time(this.parts.time.now()));
+let (files, now) = (&this.deps.files, system_time(this.deps.time.now()));
 let held = files.endpoint.identity().validity();
 let brought = link::validity_of(&renewed.link_certificate).ok().context("the file is damaged; copy it again")?;
 ensure!(brought.contains(now), "these certificates are not good today: the file is old, or this node's time is wrong. Then set the clock, restart the whole machine, and give: pariksha-node clock confirm");
@@ -147,11 +147,11 @@ this.settle(None)
         let Some(request) = self.on_disk(Self::due).await? else {
             return self.renew_if_refused().await;
         };
-        let answer = centre::ask_any(&self.parts.files.endpoint, &self.parts.coordinators, &request).await;
+        let answer = centre::ask_any(&self.deps.files.endpoint, &self.deps.coordinators, &request).await;
         self.on_disk(|this| {
             // A file may have brought them meanwhile.
             if this.due()?.is_some() {
-                this.parts.files.take(&answer.map_err(Error::msg)?)?;
+                this.deps.files.take(&answer.map_err(Error::msg)?)?;
             }
             ensure!(
                 this.due()?.is_none(),
@@ -165,7 +165,7 @@ this.settle(None)
     /// A machine that was suspended, or restored from an old image, thinks its certificate good when the centre does not.
     async fn renew_if_refused(&self) -> Result<()> {
         if !self
-            .parts
+            .deps
             .uplink
             .as_ref()
             .is_some_and(Uplink::is_certificate_refused)
@@ -176,15 +176,15 @@ this.settle(None)
             https: None,
             ..self.request().await?
         };
-        let answer = centre::ask_any(&self.parts.files.endpoint, &self.parts.coordinators, &request).await;
+        let answer = centre::ask_any(&self.deps.files.endpoint, &self.deps.coordinators, &request).await;
         let renewed = answer.map_err(Error::msg).context("the link to the centre fails because of a certificate. Check this machine's date; then carry a file (pariksha-node renew request). The reason")?;
-        self.on_disk(move |this| this.parts.files.take(&renewed)).await
+        self.on_disk(move |this| this.deps.files.take(&renewed)).await
     }
 
     fn due(&self) -> Result<Option<RenewalRequest>> {
-        let Parts {
+        let Deps {
             files, feed, time, ..
-        } = &*self.parts;
+        } = &*self.deps;
         // Where the time is in question, early is better than never.
         let latest = time
             .may_be()
@@ -196,22 +196,22 @@ this.settle(None)
 
     /// Puts a renewed HTTPS certificate into service where that troubles nobody, and says how things stand.
     fn settle(&self, trouble: Option<String>) -> Result<()> {
-        let Parts {
+        let Deps {
             files,
             feed,
             time,
             book,
             ..
-        } = &*self.parts;
+        } = &*self.deps;
         let left_ms = files.in_use()?.https_ends.since_ms(time.now());
         if files.has_next() && may_change(&feed.catalogue(), book, time.now(), left_ms) {
             files.show_next()?;
         }
-        let now = Standing {
+        let now = RenewalStatus {
             used: files.in_use()?,
             trouble,
         };
-        self.standing
+        self.status
             .send_if_modified(|held| std::mem::replace(held, now).used != held.used);
         Ok(())
     }

@@ -31,7 +31,7 @@ const LOOK_EVERY: Duration = Duration::from_secs(2);
 const TELL_WITHIN: Duration = Duration::from_secs(10);
 
 /// What it works with.
-pub struct Parts {
+pub struct Deps {
     /// Says which files.
     pub settings: http::Settings,
     /// The key of the cluster's HTTPS certificate, which is that of the centre's too.
@@ -48,7 +48,7 @@ pub struct Parts {
 
 /// How it stands.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Standing {
+pub struct WebCertificateStatus {
     /// When the certificate ends that is shown; none where there is only the cluster's.
     pub ends: Option<Instant>,
     /// Why the newest one is not used.
@@ -57,54 +57,54 @@ pub struct Standing {
 
 /// Keeps the right certificate shown. Clones are the same.
 #[derive(Clone)]
-pub struct Web {
-    parts: Arc<Parts>,
-    shown: Arc<Mutex<Shown>>,
+pub struct WebCertificate {
+    deps: Arc<Deps>,
+    shown: Arc<Mutex<ServedCertificate>>,
 }
 
 #[derive(Default)]
-struct Shown {
-    standing: Standing,
+struct ServedCertificate {
+    status: WebCertificateStatus,
     chain: String,
     /// When the newest certificate for this node's name ends, whether or not it is shown.
     newest_ends: Option<Instant>,
 }
 
-impl Web {
+impl WebCertificate {
     /// Shows what there is at once, and starts the tasks. Blocks on the disk.
-    pub fn start(parts: Parts, uplink: Uplink, tasks: &Tasks) -> Self {
+    pub fn start(deps: Deps, uplink: Uplink, tasks: &Tasks) -> Self {
         let web = Self {
-            parts: Arc::new(parts),
+            deps: Arc::new(deps),
             shown: Arc::default(),
         };
         web.settle(|| true);
         let tended = web.clone();
         tasks.tend("web-certificate", LOOK_EVERY, move |_| {
-            let Parts {
+            let Deps {
                 settings, book, time, ..
-            } = &*tended.parts;
+            } = &*tended.deps;
             // Where the halls do not trust its CA, another certificate is another warning, which stops every answer.
             tended.settle(|| settings.certificate_file.is_some() || !book.is_any_open(time.now()));
         });
-        tasks.spawn_endless("web-request", web.clone().keep_asking(uplink));
+        tasks.spawn_endless("web-request", web.clone().request_loop(uplink));
         web
     }
 
     /// When the served certificate ends, and why a newer one is not used.
-    pub fn standing(&self) -> Standing {
+    pub fn status(&self) -> WebCertificateStatus {
         self.shown
             .lock()
             .unwrap_or_else(PoisonError::into_inner)
-            .standing
+            .status
             .clone()
     }
 
     /// What to tell a person once the certificate has expired. After a restart it is not shown any more, and browsers warn of the cluster's.
     pub fn expiry(&self) -> Option<String> {
         let shown = self.shown.lock().unwrap_or_else(PoisonError::into_inner);
-        let ends = shown.standing.ends.or(shown.newest_ends)?;
-        (ends <= self.parts.time.now()).then(|| {
-            let remedy = match &self.parts.settings.certificate_file {
+        let ends = shown.status.ends.or(shown.newest_ends)?;
+        (ends <= self.deps.time.now()).then(|| {
+            let remedy = match &self.deps.settings.certificate_file {
                 Some(file) => format!("put a new one into {}", file.display()),
                 None => "the centre renews it with `parikshactl web renew`".to_owned(),
             };
@@ -114,12 +114,12 @@ impl Web {
 
     fn settle(&self, may_change: impl FnOnce() -> bool) {
         let mut shown = self.shown.lock().unwrap_or_else(PoisonError::into_inner);
-        let Shown {
-            standing,
+        let ServedCertificate {
+            status,
             chain,
             newest_ends,
         } = &mut *shown;
-        let has_ended = standing.ends.is_some_and(|ends| ends < self.parts.time.now());
+        let has_ended = status.ends.is_some_and(|ends| ends < self.deps.time.now());
         let changed = self.newest().and_then(|newest| {
             *newest_ends = newest.as_ref().and_then(|(newest, _)| self.end_of(newest));
             let Some((newest, key)) = newest.filter(|(newest, _)| newest != chain) else {
@@ -127,32 +127,32 @@ impl Web {
             };
             let (trusted, ends) = self.usable(&newest, &key)?;
             if has_ended || may_change() {
-                self.parts.served.prefer(Some(trusted));
+                self.deps.served.prefer(Some(trusted));
                 tracing::info!("browsers see the certificate that they trust from now on");
-                (standing.ends, *chain) = (Some(ends), newest);
+                (status.ends, *chain) = (Some(ends), newest);
             }
             Ok(())
         });
         let trouble = changed.err().map(|error| format!("{error:#}"));
-        if let Some(why) = trouble.as_ref().filter(|_| trouble != standing.trouble) {
+        if let Some(why) = trouble.as_ref().filter(|_| trouble != status.trouble) {
             tracing::warn!(
                 reason = why,
                 "a certificate for browsers cannot be used; they see the one before"
             );
         }
-        standing.trouble = trouble;
+        status.trouble = trouble;
     }
 
     /// The chain and its key.
     fn newest(&self) -> Result<Option<(String, String)>> {
         let read = |path: &PathBuf| fs::read_to_string(path).with_context(|| path.display().to_string());
-        let Parts {
+        let Deps {
             settings,
             own_key,
             feed,
             book,
             ..
-        } = &*self.parts;
+        } = &*self.deps;
         Ok(match (&settings.certificate_file, &settings.key_file) {
             (Some(chain), Some(key)) => Some((read(chain)?, read(key)?)),
             (Some(_), None) | (None, Some(_)) => {
@@ -168,7 +168,7 @@ impl Web {
     fn usable(&self, chain: &str, key: &str) -> Result<(Trusted, Instant)> {
         let trusted = Trusted::of(chain, key)?;
         let ends: Instant = link::validity_of(chain)?.not_after.into();
-        ensure!(ends > self.parts.time.now(), "it has ended");
+        ensure!(ends > self.deps.time.now(), "it has ended");
         if let Some(name) = self.name() {
             ensure!(web::is_for(chain, &name), "it is not for the name {name}");
         }
@@ -178,19 +178,19 @@ impl Web {
     /// None for a chain that cannot be read, or is for a name that this node has no more.
     fn end_of(&self, chain: &str) -> Option<Instant> {
         let ends = link::validity_of(chain).ok()?.not_after.into();
-        let is_own_file = self.parts.settings.certificate_file.is_some();
+        let is_own_file = self.deps.settings.certificate_file.is_some();
         let fits = self.name().map_or(is_own_file, |name| web::is_for(chain, &name));
         fits.then_some(ends)
     }
 
     /// By which candidates reach this node, where that is a name.
     fn name(&self) -> Option<String> {
-        let catalogue = self.parts.feed.catalogue();
-        web::name_in(&catalogue.node(self.parts.book.own())?.candidate_url)
+        let catalogue = self.deps.feed.catalogue();
+        web::name_in(&catalogue.node(self.deps.book.own())?.candidate_url)
     }
 
     /// Asks on each new link and for each new name: the centre may have been put back from a copy.
-    async fn keep_asking(self, uplink: Uplink) {
+    async fn request_loop(self, uplink: Uplink) {
         loop {
             let connection = uplink.connection().await;
             let mut noted = None;
@@ -212,7 +212,7 @@ impl Web {
     }
 
     async fn ask(&self, connection: &Connection, name: String) -> Option<bool> {
-        let path = self.parts.own_key.clone();
+        let path = self.deps.own_key.clone();
         let key = PrivateKey::from_pem(&disk_work(move || fs::read_to_string(path)).await.ok()?).ok()?;
         let request = web::Request::make(&key, &name).ok()?;
         let mut stream = connection.open().await.ok()?;

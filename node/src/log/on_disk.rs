@@ -17,7 +17,7 @@ use tokio::sync::{broadcast, watch};
 
 pub use self::{
     copies::{COPIES_MAX, Copies, CopyError},
-    peer_watermarks::{Furthest, Heard},
+    peer_watermarks::{HighWatermark, PeerWatermarks},
     removed::{Removed, RemovedError, Tombstone},
 };
 pub(crate) use removed::REMOVING;
@@ -134,7 +134,7 @@ impl LogsOnDisk {
             return Ok(false);
         }
         self.earlier.remove(&tombstone.log);
-        self.copies.heard().forget(&tombstone.log);
+        self.copies.peer_watermarks().forget(&tombstone.log);
         removed.sweep(&tombstone.log)?;
         Ok(true)
     }

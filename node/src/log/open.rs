@@ -202,8 +202,8 @@ fn open_lives(
     let mut earlier = Vec::new();
     for shown in lives {
         let (log, begun) = match shown {
-            Shown::Open { log, begun } => (log, begun),
-            Shown::Complete(reader) => {
+            Replayed::Open { log, begun } => (log, begun),
+            Replayed::Complete(reader) => {
                 earlier.push(reader);
                 continue;
             }
@@ -268,7 +268,7 @@ fn put_forked_aside(opening: &Opening<'_>) -> Result<(), OpenError> {
 }
 
 /// A life that was verified and shown.
-enum Shown {
+enum Replayed {
     /// It may go on.
     Open {
         log: FrameLog,
@@ -283,7 +283,7 @@ enum Shown {
 fn verify_all(
     opening: &Opening<'_>,
     fold: &mut dyn FnMut(Fold<'_>),
-) -> Result<Option<Vec<Shown>>, OpenError> {
+) -> Result<Option<Vec<Replayed>>, OpenError> {
     let mut lives = Vec::new();
     for id in lives_in(opening.directory, opening.node)? {
         let life = Life::of(opening.directory, id);
@@ -307,7 +307,7 @@ fn verify(
     life: &Life,
     id: LogId,
     fold: &mut dyn FnMut(Fold<'_>),
-) -> Result<Result<Option<Shown>, Doubt>, OpenError> {
+) -> Result<Result<Option<Replayed>, Doubt>, OpenError> {
     let is_over = !life.may_be_continued();
     let (mut begun, mut bytes) = (None, 0);
     let mut visit = |frame: &Frame| {
@@ -317,7 +317,7 @@ fn verify(
     };
     if is_over && is_complete(&life.directory) {
         let opened = open_complete(&life.directory, Some(id), &mut visit)?;
-        return Ok(opened.map(|reader| Some(Shown::Complete(reader))));
+        return Ok(opened.map(|reader| Some(Replayed::Complete(reader))));
     }
     let settings = if is_over {
         opening.store.clone().with_cache_bytes(EARLIER_CACHE_BYTES)
@@ -330,7 +330,7 @@ fn verify(
         &settings,
         &mut visit,
         &mut |progress| {
-            tell(id, progress);
+            log_progress(id, progress);
         },
     )?;
     let log = match outcome {
@@ -338,7 +338,7 @@ fn verify(
         Outcome::Doubt { reason } => return Ok(Err(reason)),
     };
     if !is_over || bytes > SOON_BYTES {
-        return Ok(Ok(Some(Shown::Open { log, begun })));
+        return Ok(Ok(Some(Replayed::Open { log, begun })));
     }
     if log.head().sequence == Sequence(0) {
         drop(log);
@@ -347,7 +347,7 @@ fn verify(
         return Ok(Ok(None));
     }
     life.seal()?;
-    Ok(Ok(Some(Shown::Complete(log.complete()))))
+    Ok(Ok(Some(Replayed::Complete(log.complete()))))
 }
 
 /// When the first record in a frame was made that this version can read.
@@ -355,7 +355,7 @@ pub(crate) fn begun_at(frame: &Frame) -> Option<Instant> {
     frame.known_records().next().map(|(_, record)| record.when.at)
 }
 
-fn tell(id: LogId, progress: Progress) {
+fn log_progress(id: LogId, progress: Progress) {
     if progress.frames > 0 && progress.frames.is_multiple_of(PROGRESS_FRAMES) {
         tracing::info!(
             log = %id,

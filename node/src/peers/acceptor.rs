@@ -26,7 +26,7 @@ const OFFER_SILENCE_MAX: Duration = Duration::from_secs(10);
 
 /// What the acceptor works with.
 #[derive(Clone)]
-pub struct Parts {
+pub struct Deps {
     /// The id under which the directory lists this node.
     pub node: NodeId,
     /// Where peers dial.
@@ -40,18 +40,18 @@ pub struct Parts {
     /// Takes their datagrams.
     pub gossip: Gossip,
     /// Takes what they ask that is not about logs.
-    pub errands: replication::Errands,
+    pub peer_requests: replication::PeerRequests,
 }
 
 /// Starts the accept loop.
-pub fn start(parts: Parts, tasks: &Tasks) {
+pub fn start(deps: Deps, tasks: &Tasks) {
     let (owned, shutdown) = (tasks.clone(), tasks.shutdown_token());
     let slots = Arc::new(Semaphore::new(LINKS_MAX));
     tasks.spawn("acceptor", async move {
         loop {
             let incoming = tokio::select! {
                 () = shutdown.cancelled() => return,
-                incoming = parts.endpoint.accept() => incoming,
+                incoming = deps.endpoint.accept() => incoming,
             };
             // A closed endpoint means that the process stops.
             let Some(incoming) = incoming else {
@@ -59,9 +59,9 @@ pub fn start(parts: Parts, tasks: &Tasks) {
             };
             // Without a free slot the newcomer is dropped, which refuses it.
             if let Ok(slot) = Arc::clone(&slots).try_acquire_owned() {
-                let (parts, token) = (parts.clone(), shutdown.clone());
+                let (deps, token) = (deps.clone(), shutdown.clone());
                 owned.spawn_brief("peer-inbound", async move {
-                    let _ = token.run_until_cancelled(welcome(incoming, parts)).await;
+                    let _ = token.run_until_cancelled(welcome(incoming, deps)).await;
                     drop(slot);
                 });
             }
@@ -69,17 +69,17 @@ pub fn start(parts: Parts, tasks: &Tasks) {
     });
 }
 
-async fn welcome(incoming: Incoming, parts: Parts) {
+async fn welcome(incoming: Incoming, deps: Deps) {
     let connection = match incoming.establish().await {
         Ok(Accepted::Member(connection)) => connection,
         Ok(Accepted::Guest(guest)) => return guest.close("a node takes no guests; join at a coordinator"),
         Err(error) => return tracing::warn!(%error, "somebody was not let in"),
     };
-    if connection.peer() == PeerName::Node(parts.node.0) {
+    if connection.peer() == PeerName::Node(deps.node.0) {
         return connection.close(&occupant::OWN_CLOSE_REASON);
     }
-    let Some(peer) = peer_of(&connection, &parts.feed, parts.node) else {
-        if hand_over_offer(&connection, &parts.errands).await.is_some() {
+    let Some(peer) = peer_of(&connection, &deps.feed, deps.node) else {
+        if hand_over_offer(&connection, &deps.peer_requests).await.is_some() {
             let _ = connection
                 .progress()
                 .timeout(OFFER_SILENCE_MAX, connection.closed())
@@ -90,13 +90,13 @@ async fn welcome(incoming: Incoming, parts: Parts) {
         return connection.close("only nodes of the same district are served here");
     };
     tracing::info!(%peer, "a peer linked to this node");
-    if parts.links.get(peer).is_none() {
-        parts.links.put(peer, connection.clone());
+    if deps.links.get(peer).is_none() {
+        deps.links.put(peer, connection.clone());
     }
     tokio::select! {
-        () = replication::serve(connection.clone(), peer, parts.on_disk, parts.errands) => {}
-        () = parts.gossip.listen(connection.clone(), peer) => {}
-        () = has_left(&connection, &parts.feed, parts.node) => {
+        () = replication::serve(connection.clone(), peer, deps.on_disk, deps.peer_requests) => {}
+        () = deps.gossip.listen(connection.clone(), peer) => {}
+        () = has_left(&connection, &deps.feed, deps.node) => {
             tracing::warn!(%peer, "a peer left the district: it is not served any more");
             connection.close("this node is no member of the district any more");
         }
@@ -104,7 +104,7 @@ async fn welcome(incoming: Incoming, parts: Parts) {
 }
 
 /// Passes a node's first stream on if it offers a bundle. Nothing else on its link is served.
-async fn hand_over_offer(connection: &Connection, errands: &replication::Errands) -> Option<()> {
+async fn hand_over_offer(connection: &Connection, peer_requests: &replication::PeerRequests) -> Option<()> {
     let (PeerName::Node(id), BUNDLES_SINCE..) = (connection.peer(), connection.protocol_version()) else {
         return None;
     };
@@ -113,7 +113,9 @@ async fn hand_over_offer(connection: &Connection, errands: &replication::Errands
         let open: Open = stream.recv_message().await.ok()??;
         matches!(open, Open::Bundle(_)).then_some((NodeId(id), open, stream))
     };
-    errands.try_send(timeout(OFFER_WITHIN, first).await.ok()??).ok()
+    peer_requests
+        .try_send(timeout(OFFER_WITHIN, first).await.ok()??)
+        .ok()
 }
 
 /// Waits until the directory has a peer no more.

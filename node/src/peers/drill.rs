@@ -6,7 +6,7 @@ use std::time::Duration;
 use daemon::Tasks;
 use protocol::wire::peer::{Drill, DrillStage};
 use tokio::sync::watch;
-use upkeep::restart_blocker::Urge;
+use upkeep::restart_blocker::ForceLevel;
 
 use crate::{
     attempts::{Book, restart_blockers},
@@ -65,8 +65,8 @@ impl Drills {
         if !drill.sitting.is_drill() || !self.is_in_time(&drill) {
             return Err("the drill's time is over, or the nodes' clocks differ".to_owned());
         }
-        let hindrances = restart_blockers::of_exams(&self.feed.catalogue(), &self.book, self.time.now());
-        if let Some(why) = hindrances.iter().find(|why| why.holds_back(Urge::ExamDays)) {
+        let blockers = restart_blockers::of_exams(&self.feed.catalogue(), &self.book, self.time.now());
+        if let Some(why) = blockers.iter().find(|why| why.holds_back(ForceLevel::ExamDays)) {
             return Err(format!("no drill now: {why}"));
         }
         self.hold(Some(drill)).await;

@@ -17,7 +17,7 @@ use link::Connection;
 use protocol::ids::NodeId;
 use tokio::sync::mpsc;
 
-pub use driver::{Parts, VitalsOf, start};
+pub use driver::{Deps, VitalsOf, start};
 pub use identity::{GenerationError, Member, next_generation};
 pub use vitals::Vitals;
 

@@ -17,9 +17,9 @@ mod tests;
 
 use serde::{Deserialize, Serialize};
 
-pub use dialler::{Parts, start};
+pub use dialler::{Deps, start};
 pub use peers::{PeerView, Peers};
-pub use receiver::{Errands, serve};
+pub use receiver::{PeerRequests, serve};
 
 /// The `[peers]` part of the configuration.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -64,14 +64,14 @@ pub async fn ask<T: DeserializeOwned>(
 
 /// Starts the task that answers them, one after the other.
 pub fn start(
-    mut errands: mpsc::Receiver<(NodeId, Open, FramedStream)>,
+    mut peer_requests: mpsc::Receiver<(NodeId, Open, FramedStream)>,
     feed: Feed,
     drills: Drills,
     exchange: Exchange,
     tasks: &Tasks,
 ) {
     tasks.spawn_endless("errands", async move {
-        while let Some((peer, open, stream)) = errands.recv().await {
+        while let Some((peer, open, stream)) = peer_requests.recv().await {
             if let Open::Bundle(head) = open {
                 exchange.answer(peer, head, stream);
                 continue;

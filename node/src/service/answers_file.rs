@@ -66,7 +66,7 @@ pub enum ImportError {
 }
 
 /// What every part of an import stands on.
-struct Sheet<'a> {
+struct ImportContext<'a> {
     key: AttemptKey,
     outline: &'a Outline,
 }
@@ -106,13 +106,13 @@ impl Importer {
         let sitting = catalogue.sittings.get(&key.sitting);
         let paper = sitting.ok_or(ImportError::NoSitting(key.sitting))?.paper;
         let notice = catalogue.papers.get(&paper).ok_or(ImportError::NoPaper(paper))?;
-        let sheet = Sheet {
+        let context = ImportContext {
             key,
             outline: &notice.outline,
         };
         let stays = Stays::of(&file.tokens, keys, key, self.attempts.when().at);
         let mut imported = Imported::of(key, file.made_at);
-        let applied = self.apply(&sheet, &file, &stays, &mut imported).await;
+        let applied = self.apply(&context, &file, &stays, &mut imported).await;
         // Also what was saved before the log took no more.
         self.note(&imported).await;
         applied.map(|()| imported)
@@ -120,7 +120,7 @@ impl Importer {
 
     async fn apply(
         &self,
-        sheet: &Sheet<'_>,
+        context: &ImportContext<'_>,
         file: &AnswersFile,
         stays: &Stays,
         imported: &mut Imported,
@@ -132,27 +132,27 @@ impl Importer {
         let told = (stays.latest(), file.told.iter().map(told).collect());
         for (stay, requests) in own.chain([told]) {
             match stay {
-                Ok(sender) => self.save(sheet, &sender, &requests, imported).await?,
+                Ok(sender) => self.save(context, &sender, &requests, imported).await?,
                 Err(fault) => imported.refuse_all(&requests, fault),
             }
         }
-        imported.handed_in = self.hand_in(sheet.key, file, stays).await?;
+        imported.handed_in = self.hand_in(context.key, file, stays).await?;
         Ok(())
     }
 
     async fn save(
         &self,
-        sheet: &Sheet<'_>,
+        context: &ImportContext<'_>,
         sender: &Sender,
         requests: &[AnswerRequest],
         imported: &mut Imported,
     ) -> Result<(), ImportError> {
-        let slot = self.attempts.book().slot(sheet.key);
+        let slot = self.attempts.book().slot(context.key);
         let mut batches: Vec<&[AnswerRequest]> = requests.chunks(BATCH_MAX).rev().collect();
         while let Some(batch) = batches.pop() {
             // Before: what comes after the hand-in is kept, and would be found here afterwards.
-            let held = slot.read(|held| compare_answers(held, sheet.outline, sender, batch));
-            let saving = self.attempts.save(sheet.key, sheet.outline, sender, batch);
+            let held = slot.read(|held| compare_answers(held, context.outline, sender, batch));
+            let saving = self.attempts.save(context.key, context.outline, sender, batch);
             match saving.await {
                 Ok(saved) => {
                     imported.note_durability(saved.durability);
@@ -190,8 +190,8 @@ impl Importer {
             Ok(stay) => stay.epoch,
             Err(fault) => return refused(&fault),
         };
-        let standing = self.attempts.book().slot(key);
-        let was_handed_in = standing.read(|held| held.merged.submission().is_some());
+        let existing = self.attempts.book().slot(key);
+        let was_handed_in = existing.read(|held| held.merged.submission().is_some());
         let request = SubmitRequest { id, digest, epoch };
         match self.attempts.submit(key, request).await {
             Ok(handed_in) => {

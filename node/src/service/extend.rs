@@ -121,7 +121,7 @@ async fn grant(service: &Service, form: &ExtendForm) -> ExtendAnswer {
     let everybody = form.candidates.is_empty();
     let asked: BTreeSet<CandidateId> = if everybody {
         let sitting = form.sitting.and_then(|sitting| catalogue.sittings.get(&sitting));
-        let theirs = sitting.map(|sitting| eligibility::sitting_out(&catalogue, attempts.book(), sitting));
+        let theirs = sitting.map(|sitting| eligibility::candidates_of(&catalogue, attempts.book(), sitting));
         theirs.into_iter().flatten().collect()
     } else {
         form.candidates.iter().copied().collect()

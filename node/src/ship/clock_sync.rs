@@ -39,7 +39,7 @@ const ASK_IN_DOUBT_EVERY: Duration = Duration::from_secs(5);
 const SILENCE_MAX: Duration = Duration::from_secs(8);
 
 /// What the watch works with.
-pub struct Parts {
+pub struct Deps {
     /// Told what is heard.
     pub time: DistrictTime,
     /// Dials the coordinators.
@@ -57,18 +57,18 @@ pub struct Parts {
 }
 
 /// Starts the watch.
-pub fn start(parts: Parts, tasks: &Tasks) {
+pub fn start(deps: Deps, tasks: &Tasks) {
     let watch = Watch {
-        parts: Arc::new(parts),
-        heard: BTreeMap::new(),
+        deps: Arc::new(deps),
+        last_seen: BTreeMap::new(),
     };
     tasks.spawn_endless("time-watch", watch.run());
 }
 
 struct Watch {
-    parts: Arc<Parts>,
+    deps: Arc<Deps>,
     /// The last word of each peer, so that none is taken for a new one.
-    heard: BTreeMap<NodeId, (u64, u64)>,
+    last_seen: BTreeMap<NodeId, (u64, u64)>,
 }
 
 /// Why a coordinator gave no time.
@@ -96,22 +96,22 @@ impl Watch {
                     unanswered.remove(&address);
                     continue;
                 }
-                () = self.parts.time.witnesses_wanted() => true,
+                () = self.deps.time.witnesses_wanted() => true,
             };
             self.count_coordinators();
-            self.hear_peers();
-            let every = if self.parts.time.doubts().is_empty() {
+            self.observe_peers();
+            let every = if self.deps.time.doubts().is_empty() {
                 ASK_EVERY
             } else {
                 ASK_IN_DOUBT_EVERY
             };
             // Before the first measurement there is nothing to compare, and the uplink dials already.
-            if wanted || (self.parts.time.is_measured() && asked.elapsed() >= every) {
-                for address in self.parts.coordinators.addresses() {
+            if wanted || (self.deps.time.is_measured() && asked.elapsed() >= every) {
+                for address in self.deps.coordinators.addresses() {
                     if unanswered.insert(address.clone()) {
-                        let parts = Arc::clone(&self.parts);
+                        let deps = Arc::clone(&self.deps);
                         asking.push(async move {
-                            parts.ask_at(&address).await;
+                            deps.ask_at(&address).await;
                             address
                         });
                     }
@@ -123,34 +123,34 @@ impl Watch {
 
     /// The directory knows them all; the configuration need only have some of them.
     fn count_coordinators(&self) {
-        let listed = self.parts.feed.catalogue().directory.coordinators.len();
+        let listed = self.deps.feed.catalogue().directory.coordinators.len();
         let known = if listed > 0 {
             listed
         } else {
-            self.parts.coordinators.addresses().len()
+            self.deps.coordinators.addresses().len()
         };
-        self.parts.time.know_coordinators(known);
+        self.deps.time.know_coordinators(known);
     }
 
-    fn hear_peers(&mut self) {
-        for member in self.parts.gossip.members() {
+    fn observe_peers(&mut self) {
+        for member in self.deps.gossip.members() {
             let Some(vitals) = member.vitals.filter(|vitals| vitals.time_is_measured) else {
                 continue;
             };
             let word = (vitals.generation, vitals.count);
             if self
-                .heard
+                .last_seen
                 .insert(member.node, word)
                 .is_none_or(|before| before < word)
             {
-                let time = &self.parts.time;
+                let time = &self.deps.time;
                 time.peer_said(member.node, vitals.time, vitals.clock_error_ms);
             }
         }
     }
 }
 
-impl Parts {
+impl Deps {
     async fn ask_at(&self, address: &str) {
         match self.endpoint.connect_to(address, Expect::AnyCoordinator).await {
             Ok(connection) => {

@@ -31,7 +31,7 @@ use super::{
 use crate::{clock::DistrictTime, disk_work::disk_work, log::on_disk::LogsOnDisk, uplink::Uplink};
 
 /// What the shipper works with.
-pub struct Parts {
+pub struct Deps {
     /// What is shipped: this node's log, its earlier ones, copies of peers' logs.
     pub on_disk: LogsOnDisk,
     /// The link to the centre.
@@ -45,13 +45,13 @@ pub struct Parts {
 }
 
 /// Starts the shipper.
-pub fn start(settings: Settings, parts: Parts, tasks: &Tasks) -> Ship {
-    let deliveries = Deliveries::new(parts.on_disk.own.reader.id(), settings.copy_patience_ms);
+pub fn start(settings: Settings, deps: Deps, tasks: &Tasks) -> Ship {
+    let deliveries = Deliveries::new(deps.on_disk.own.reader.id(), settings.copy_patience_ms);
     let first = WanStatus {
         connected: false,
         delivered: protocol::watermark::Watermark::default(),
         lag_ms: 0,
-        since: parts.time.now(),
+        since: deps.time.now(),
         fork: None,
         carrier: None,
         backlog: None,
@@ -66,8 +66,8 @@ pub fn start(settings: Settings, parts: Parts, tasks: &Tasks) -> Ship {
     };
     let shipper = Shipper {
         settings,
-        lag: Lag::open(parts.delivered_file.clone()),
-        parts,
+        lag: Lag::open(deps.delivered_file.clone()),
+        deps,
         deliveries,
         status,
         not_ready: told,
@@ -78,7 +78,7 @@ pub fn start(settings: Settings, parts: Parts, tasks: &Tasks) -> Ship {
 
 struct Shipper {
     settings: Settings,
-    parts: Parts,
+    deps: Deps,
     deliveries: Arc<RwLock<Deliveries>>,
     status: watch::Sender<WanStatus>,
     lag: Lag,
@@ -89,14 +89,14 @@ impl Shipper {
     async fn run(mut self, shutdown: CancellationToken) -> Result<(), StoreError> {
         let result = tokio::select! {
             () = shutdown.cancelled() => Ok(()),
-            error = self.ship_for_ever() => Err(error),
+            error = self.ship_loop() => Err(error),
         };
         self.set_carrier(None);
         result
     }
 
     /// Ships until the own log cannot be read; then the node must stop and check its disk.
-    async fn ship_for_ever(&mut self) -> StoreError {
+    async fn ship_loop(&mut self) -> StoreError {
         loop {
             let connection = match self.await_connection().await {
                 Ok(connection) => connection,
@@ -107,7 +107,7 @@ impl Shipper {
                 Err(error) => {
                     tracing::warn!(coordinator = %connection.peer(), %error, "shipping stopped; another coordinator is dialled");
                     if matches!(error, ShipError::Silent(_)) {
-                        self.parts.uplink.close_stalled(&connection, "shipping stalled");
+                        self.deps.uplink.close_stalled(&connection, "shipping stalled");
                     } else {
                         connection.close("shipping stopped");
                     }
@@ -120,7 +120,7 @@ impl Shipper {
 
     /// Waits for a connection and keeps the status true meanwhile.
     async fn await_connection(&mut self) -> Result<Connection, StoreError> {
-        let uplink = self.parts.uplink.clone();
+        let uplink = self.deps.uplink.clone();
         loop {
             let every = Duration::from_millis(self.settings.report_every_ms);
             if let Ok(connection) = timeout(every, uplink.connection()).await {
@@ -149,7 +149,7 @@ impl Shipper {
         self.look_at_logs();
         let logs = self.deliveries().logs();
         session.ask_for(&logs).await?;
-        let mut head = self.parts.on_disk.own.head.clone();
+        let mut head = self.deps.on_disk.own.head.clone();
         let mut ticks = interval(Duration::from_millis(self.settings.report_every_ms));
         ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
         loop {
@@ -161,7 +161,7 @@ impl Shipper {
             tokio::select! {
                 biased;
                 answer = receive(&mut recv) => {
-                    self.hear(answer?, &mut session);
+                    self.on_message(answer?, &mut session);
                     self.set_carrier(Some(connection.carrier()));
                 }
                 () = session.fell_silent() => return Err(Silent.into()),
@@ -175,7 +175,7 @@ impl Shipper {
                     if !session.is_report_unanswered {
                         self.report(&mut session).await?;
                         if takes_reasons {
-                            self.tell(&mut session, connection.protocol_version()).await?;
+                            self.send_report(&mut session, connection.protocol_version()).await?;
                         }
                     }
                 }
@@ -206,7 +206,7 @@ impl Shipper {
             return Ok(());
         };
         let bytes_max = session.batch_size.bytes();
-        let is_own = log == self.parts.on_disk.own.reader.id();
+        let is_own = log == self.deps.on_disk.own.reader.id();
         let frames = match disk_work(move || reader.read(from, bytes_max)).await {
             Ok(frames) => frames,
             Err(error) if is_own => return Err(error.into()),
@@ -231,9 +231,7 @@ impl Shipper {
         let unfinished = self.deliveries().unfinished();
         session.ask_for(&unfinished).await?;
         let lag_ms = self.status.borrow().lag_ms;
-        session
-            .send(&Up::Report(self.parts.reporter.report(lag_ms)))
-            .await
+        session.send(&Up::Report(self.deps.reporter.report(lag_ms))).await
     }
 
     async fn measure_backlog(&self, session: &mut Session) {
@@ -247,13 +245,13 @@ impl Shipper {
         // While the centre is busy, or the other node has the backlog, the rate says nothing of this link.
         let waits_for_the_line =
             backlog.is_some() && session.busy_since_ms.is_none() && self.deliveries().is_any_window_full();
-        session.transfer = waits_for_the_line.then(|| self.parts.uplink.transfer());
+        session.transfer = waits_for_the_line.then(|| self.deps.uplink.transfer());
         self.status
             .send_if_modified(|status| std::mem::replace(&mut status.backlog, backlog) != backlog);
     }
 
     /// Says why the node is not ready, and its health, where one has changed. It is not answered; the report before it is.
-    async fn tell(&mut self, session: &mut Session, version: u16) -> Result<(), ShipError> {
+    async fn send_report(&mut self, session: &mut Session, version: u16) -> Result<(), ShipError> {
         let due = self.not_ready.has_changed().unwrap_or(false);
         let reasons = due.then(|| self.not_ready.borrow_and_update().clone()).flatten();
         match reasons {
@@ -268,7 +266,7 @@ impl Shipper {
         }
     }
 
-    fn hear(&mut self, answer: Down, session: &mut Session) {
+    fn on_message(&mut self, answer: Down, session: &mut Session) {
         let now_ms = self.now_ms();
         session.answered(&answer);
         match answer {
@@ -293,7 +291,7 @@ impl Shipper {
                     theirs: now,
                     heard_ms: now_ms,
                 };
-                self.parts.time.observe(sample, session.coordinator);
+                self.deps.time.observe(sample, session.coordinator);
             }
         }
         self.note_fork();
@@ -311,9 +309,9 @@ impl Shipper {
 
     /// The centre having more of the own log than this disk means that this disk was rolled back.
     fn check_own_history(&mut self) {
-        let log = self.parts.on_disk.own.reader.id();
+        let log = self.deps.on_disk.own.reader.id();
         let (here, there) = (
-            self.parts.on_disk.own.reader.head(),
+            self.deps.on_disk.own.reader.head(),
             self.deliveries().delivered(&log),
         );
         let forked =
@@ -326,7 +324,7 @@ impl Shipper {
     }
 
     fn look_at_own_head(&self) {
-        let own = &self.parts.on_disk.own.reader;
+        let own = &self.deps.on_disk.own.reader;
         self.deliveries()
             .head(own.id(), own.head().sequence, self.now_ms());
     }
@@ -334,7 +332,7 @@ impl Shipper {
     fn look_at_logs(&self) {
         self.look_at_own_head();
         let now_ms = self.now_ms();
-        let others = self.parts.on_disk.others();
+        let others = self.deps.on_disk.others();
         let ids: Vec<LogId> = others.iter().map(FrameReader::id).collect();
         self.deliveries().keep_only(&ids);
         for reader in others {
@@ -344,14 +342,14 @@ impl Shipper {
     }
 
     fn reader(&self, log: LogId) -> Option<FrameReader> {
-        self.parts.on_disk.reader(&log)
+        self.deps.on_disk.reader(&log)
     }
 
     /// Computes the status anew.
     async fn refresh(&mut self) -> Result<(), StoreError> {
-        let present = self.parts.on_disk.own.reader.clone();
+        let present = self.deps.on_disk.own.reader.clone();
         let delivered = self.deliveries().delivered(&present.id());
-        let mut earlier = self.parts.on_disk.others();
+        let mut earlier = self.deps.on_disk.others();
         earlier.retain(|log| log.id().node == present.id().node);
         let deliveries = &self.deliveries;
         let said = |log: &FrameReader| {
@@ -360,7 +358,7 @@ impl Shipper {
                 .unwrap_or_else(PoisonError::into_inner)
                 .settled(&log.id())
         };
-        let lag_ms = self.lag.of(present, earlier, said, self.parts.time.now()).await?;
+        let lag_ms = self.lag.of(present, earlier, said, self.deps.time.now()).await?;
         self.lag.save(self.now_ms()).await;
         let fork = self.deliveries().own_fork();
         self.status.send_if_modified(|status| {
@@ -377,7 +375,7 @@ impl Shipper {
 
     /// By what the centre answers; `None` when it does not.
     fn set_carrier(&self, carrier: Option<Carrier>) {
-        let (connected, since) = (carrier.is_some(), self.parts.time.now());
+        let (connected, since) = (carrier.is_some(), self.deps.time.now());
         self.status.send_if_modified(|status| {
             let changed = status.connected != connected;
             if changed {
@@ -395,7 +393,7 @@ impl Shipper {
     }
 
     fn now_ms(&self) -> u64 {
-        self.parts.time.monotonic_ms()
+        self.deps.time.monotonic_ms()
     }
 
     fn deliveries(&self) -> RwLockWriteGuard<'_, Deliveries> {

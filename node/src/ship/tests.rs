@@ -44,7 +44,7 @@ fn ship_to(cluster: &Cluster, own: OwnLog, others: Vec<FrameReader>, addresses: 
     };
     let signing_key = SigningKey::from_bytes(&[7; 32]);
     let book = Book::new(NodeId(1));
-    let parts = Parts {
+    let deps = Deps {
         reporter: Reporter::new(own.reader.clone(), time.clone(), signing_key, book),
         on_disk: LogsOnDisk {
             own,
@@ -56,7 +56,7 @@ fn ship_to(cluster: &Cluster, own: OwnLog, others: Vec<FrameReader>, addresses: 
         delivered_file: directory.path().join("delivered.json"),
     };
     Shipping {
-        ship: start(settings, parts, &tasks),
+        ship: start(settings, deps, &tasks),
         time,
         tasks,
     }

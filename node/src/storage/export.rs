@@ -28,7 +28,7 @@ const STEP_BYTES: usize = 1024 * 1024;
 
 /// Who makes exported files.
 #[derive(Clone)]
-pub struct Maker {
+pub struct ExportSigner {
     credentials: Credentials,
     signing_key: SigningKey,
 }
@@ -36,13 +36,13 @@ pub struct Maker {
 /// Makes exported files of the logs of a running node.
 #[derive(Clone)]
 pub struct Exporter {
-    maker: Maker,
+    maker: ExportSigner,
     on_disk: LogsOnDisk,
     time: DistrictTime,
 }
 
 /// A file that is being made.
-struct Making {
+struct ExportInProgress {
     writer: Option<ExportWriter>,
     reader: FrameReader,
     next: Sequence,
@@ -51,7 +51,7 @@ struct Making {
 
 // === impl Maker ===
 
-impl Maker {
+impl ExportSigner {
     /// This node, by its identity directory; `None` when the cluster's word for it is not there.
     pub fn load(identity_directory: &Path) -> Result<Option<Self>, anyhow::Error> {
         let Some(credentials) = credentials::load(identity_directory)? else {
@@ -85,7 +85,7 @@ impl Maker {
 
 impl Exporter {
     /// Over all logs of a running node.
-    pub fn new(maker: Maker, on_disk: LogsOnDisk, time: DistrictTime) -> Self {
+    pub fn new(maker: ExportSigner, on_disk: LogsOnDisk, time: DistrictTime) -> Self {
         Self { maker, on_disk, time }
     }
 
@@ -120,7 +120,7 @@ impl Exporter {
             .maker
             .begin(log, next, self.time.now())
             .map_err(io::Error::other)?;
-        let making = Making {
+        let making = ExportInProgress {
             writer: Some(writer),
             reader,
             next,
@@ -133,7 +133,7 @@ impl Exporter {
 }
 
 /// The next pieces; after the last frame the end, after the end nothing.
-fn step(mut making: Making) -> io::Result<Option<(Bytes, Making)>> {
+fn step(mut making: ExportInProgress) -> io::Result<Option<(Bytes, ExportInProgress)>> {
     let Some(mut writer) = making.writer.take() else {
         return Ok(None);
     };

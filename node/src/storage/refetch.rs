@@ -30,7 +30,7 @@ const ASK_AGAIN: Duration = Duration::from_secs(1);
 const SILENCE_MAX: Duration = Duration::from_secs(5);
 
 /// What refetching works with.
-pub struct Parts {
+pub struct Deps {
     /// The id under which the directory lists this node.
     pub node: NodeId,
     /// The link to the centre.
@@ -57,28 +57,28 @@ impl Refetch {
 }
 
 /// Starts the task that fetches from the centre the frames that this disk lacks.
-pub fn start(parts: Parts, tasks: &Tasks) -> Refetch {
+pub fn start(deps: Deps, tasks: &Tasks) -> Refetch {
     let (done, rounds) = watch::channel(0);
     let fetcher = Fetcher {
-        parts,
+        deps,
         done,
         before: None,
     };
-    tasks.spawn_endless("refetch", fetcher.fetch_for_ever());
+    tasks.spawn_endless("refetch", fetcher.fetch_loop());
     Refetch { rounds }
 }
 
 struct Fetcher {
-    parts: Parts,
+    deps: Deps,
     done: watch::Sender<u64>,
     /// How far the centre had each log when it was asked before; `None` until it was asked.
     before: Option<BTreeMap<LogId, Sequence>>,
 }
 
 impl Fetcher {
-    async fn fetch_for_ever(mut self) {
+    async fn fetch_loop(mut self) {
         loop {
-            let connection = self.parts.uplink.connection().await;
+            let connection = self.deps.uplink.connection().await;
             match self.round(&connection).await {
                 Ok(()) => {
                     self.done.send_modify(|rounds| *rounds += 1);
@@ -102,7 +102,7 @@ impl Fetcher {
         let mut failed = None;
         for log in now.keys() {
             if let Some(wanted) = self.wanted(log, &now)
-                && self.parts.on_disk.held(log) < wanted
+                && self.deps.on_disk.held(log) < wanted
                 && let Err(error) = self.fetch(connection, *log).await
             {
                 tracing::warn!(%log, %error, "a log cannot be refetched from the centre");
@@ -123,17 +123,17 @@ impl Fetcher {
     /// Up to where a log should lie here. A living peer brings its log itself: only what was missing the time before too is
     /// asked for. The log that is being written is nobody else's to write.
     fn wanted(&self, log: &LogId, now: &BTreeMap<LogId, Sequence>) -> Option<Sequence> {
-        if *log == self.parts.on_disk.own.reader.id() {
+        if *log == self.deps.on_disk.own.reader.id() {
             return None;
         }
         match &self.before {
-            Some(before) if log.node != self.parts.node => before.get(log).copied(),
+            Some(before) if log.node != self.deps.node => before.get(log).copied(),
             _ => now.get(log).copied(),
         }
     }
 
     async fn fetch(&self, connection: &Connection, log: LogId) -> Result<(), FetchError> {
-        let copies = &self.parts.on_disk.copies;
+        let copies = &self.deps.on_disk.copies;
         let from = copies.watermark(&log).sequence.next();
         tracing::info!(%log, from = from.0, "fetching frames from the centre that are missing here");
         let question = Open::Frames { log, from };

@@ -13,7 +13,7 @@ mod tests;
 
 use serde::{Deserialize, Serialize};
 
-pub use keeper::{Kept, Parts, Retention, start};
+pub use keeper::{Deps, Retention, RetentionReport, start};
 
 const DAY_MS: u64 = 24 * 60 * 60 * 1_000;
 

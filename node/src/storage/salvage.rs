@@ -55,7 +55,7 @@ pub struct Pending {
 }
 
 /// What the salvager works with.
-pub struct Parts {
+pub struct Deps {
     /// The id under which the directory lists this node.
     pub node: NodeId,
     /// What was found at the start.
@@ -107,20 +107,20 @@ pub fn collect(directories: &[PathBuf], on_disk: &LogsOnDisk, book: &Book) -> Ve
 }
 
 /// Starts the task that brings what is left into the own log.
-pub fn start(parts: Parts, tasks: &Tasks) {
-    if parts.pending.is_empty() {
+pub fn start(deps: Deps, tasks: &Tasks) {
+    if deps.pending.is_empty() {
         return;
     }
     let shutdown = tasks.shutdown_token();
     tasks.spawn_brief("salvager", async move {
-        let _ = shutdown.run_until_cancelled(salvage(parts)).await;
+        let _ = shutdown.run_until_cancelled(salvage(deps)).await;
     });
 }
 
-async fn salvage(mut parts: Parts) {
-    parts.refetch.rounds(ROUNDS_BEFORE).await;
-    for pending in std::mem::take(&mut parts.pending) {
-        match parts.settle(&pending).await {
+async fn salvage(mut deps: Deps) {
+    deps.refetch.rounds(ROUNDS_BEFORE).await;
+    for pending in std::mem::take(&mut deps.pending) {
+        match deps.settle(&pending).await {
             Ok(carried) => {
                 tracing::warn!(quarantine = %pending.directory.display(), carried, "a quarantined log is salvaged");
                 if let Err(error) = note_done(&pending.directory) {
@@ -134,7 +134,7 @@ async fn salvage(mut parts: Parts) {
     }
 }
 
-impl Parts {
+impl Deps {
     /// Brings every frame of a quarantine somewhere; says how many records were carried over into the own log.
     async fn settle(&self, pending: &Pending) -> Result<usize, AppendError> {
         let (mut carried, mut shown) = (0, 0);

@@ -26,5 +26,5 @@ pub mod versions;
 
 pub use finding::{Finding, Findings, Verdict};
 pub use package::Package;
-pub use restart_blocker::Hindrance;
+pub use restart_blocker::RestartBlocker;
 pub use system::{block_on, within};

@@ -17,7 +17,7 @@ const TURN_MS: i64 = 10 * 60_000;
 /// Why a service is not to be restarted.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Hindrance {
+pub enum RestartBlocker {
     /// Somebody sits an exam.
     Sitting,
     /// Somebody may begin this sitting now or within the hour.
@@ -35,7 +35,7 @@ pub enum Hindrance {
 
 /// Who wants the restart, and how much.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Urge {
+pub enum ForceLevel {
     /// A timer.
     Timer,
     /// A person.
@@ -46,7 +46,7 @@ pub enum Urge {
     Force,
 }
 
-impl Hindrance {
+impl RestartBlocker {
     /// What a sitting means now. `may_begin` says whether anybody has yet to begin it.
     pub fn of_sitting(sitting: &Sitting, now: Instant, may_begin: impl FnOnce() -> bool) -> Option<Self> {
         let name = || format!("sitting {} ({})", sitting.id, sitting.title);
@@ -64,17 +64,17 @@ impl Hindrance {
     }
 
     /// Whether it keeps this one from restarting. Nobody restarts while somebody sits.
-    pub fn holds_back(&self, urge: Urge) -> bool {
+    pub fn holds_back(&self, force_level: ForceLevel) -> bool {
         match self {
             Self::Sitting => true,
-            Self::Near(_) | Self::Alone(_) | Self::Other(_) => urge < Urge::Force,
-            Self::ExamDays(_) => urge < Urge::ExamDays,
-            Self::NotItsTurn => urge < Urge::Person,
+            Self::Near(_) | Self::Alone(_) | Self::Other(_) => force_level < ForceLevel::Force,
+            Self::ExamDays(_) => force_level < ForceLevel::ExamDays,
+            Self::NotItsTurn => force_level < ForceLevel::Person,
         }
     }
 }
 
-impl fmt::Display for Hindrance {
+impl fmt::Display for RestartBlocker {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Sitting => f.write_str("somebody sits an exam"),
@@ -115,14 +115,19 @@ mod tests {
             order_secret: Hash::ZERO,
         };
         let least = |hours: i64, may_begin| {
-            let found = Hindrance::of_sitting(&sitting, Instant(hours * HOUR_MS), || may_begin);
-            let urges = [Urge::Timer, Urge::Person, Urge::ExamDays, Urge::Force];
-            urges
+            let found = RestartBlocker::of_sitting(&sitting, Instant(hours * HOUR_MS), || may_begin);
+            let force_levels = [
+                ForceLevel::Timer,
+                ForceLevel::Person,
+                ForceLevel::ExamDays,
+                ForceLevel::Force,
+            ];
+            force_levels
                 .into_iter()
-                .find(|urge| found.as_ref().is_none_or(|found| !found.holds_back(*urge)))
+                .find(|force_level| found.as_ref().is_none_or(|found| !found.holds_back(*force_level)))
         };
-        let (timer, days, force) = (Urge::Timer, Urge::ExamDays, Urge::Force);
-        for (hours, urge) in [
+        let (timer, days, force) = (ForceLevel::Timer, ForceLevel::ExamDays, ForceLevel::Force);
+        for (hours, force_level) in [
             (-73, timer),
             (-72, days),
             (-2, days),
@@ -132,17 +137,17 @@ mod tests {
             (73, days),
             (74, timer),
         ] {
-            assert_eq!(least(hours, true), Some(urge), "{hours}");
+            assert_eq!(least(hours, true), Some(force_level), "{hours}");
         }
         assert_eq!(least(1, false), Some(days), "everybody has sat it");
-        assert!(Hindrance::Sitting.holds_back(force));
+        assert!(RestartBlocker::Sitting.holds_back(force));
     }
 
     #[test]
     fn it_is_the_turn_of_one_machine_at_a_time_and_of_each_in_half_an_hour() {
         let whose = |minute: i64| -> Vec<usize> {
             (0..3)
-                .filter(|place| Hindrance::of_turn(*place, 3, Instant(minute * 60_000)).is_none())
+                .filter(|place| RestartBlocker::of_turn(*place, 3, Instant(minute * 60_000)).is_none())
                 .collect()
         };
         assert_eq!([5, 15, 25, 35].map(whose), [[0], [1], [2], [0]]);

@@ -14,7 +14,7 @@ use rustix::fs::{FlockOperation, flock};
 
 use crate::{
     package::Package,
-    restart_blocker::{Hindrance, Urge},
+    restart_blocker::{ForceLevel, RestartBlocker},
     system::{run, within},
 };
 
@@ -45,7 +45,7 @@ pub struct Flags {
 /// The service as `upgrade` asks it.
 pub trait Running {
     /// Why it is not to be restarted; an error where it does not answer.
-    fn hindrances(&self) -> Result<Vec<Hindrance>>;
+    fn restart_blockers(&self) -> Result<Vec<RestartBlocker>>;
 
     /// Refuses a program that could not read what is stored by now.
     fn may_go_to(&self, _program: &Path) -> Result<()> {
@@ -80,7 +80,7 @@ pub fn upgrade(package: Package, number: &str, flags: &Flags, service: &dyn Runn
             "{running} runs, and no other version waits."
         ))?);
     };
-    if let Err(why) = may_restart(package, flags.urge(), service) {
+    if let Err(why) = may_restart(package, flags.force_level(), service) {
         if flags.when_quiet {
             return Ok(stdout::line(format_args!("{wanted} waits: {why}"))?);
         }
@@ -104,41 +104,41 @@ pub fn upgrade(package: Package, number: &str, flags: &Flags, service: &dyn Runn
 }
 
 impl Flags {
-    fn urge(&self) -> Urge {
+    fn force_level(&self) -> ForceLevel {
         if self.force {
-            Urge::Force
+            ForceLevel::Force
         } else if self.exam_days {
-            Urge::ExamDays
+            ForceLevel::ExamDays
         } else if self.when_quiet {
-            Urge::Timer
+            ForceLevel::Timer
         } else {
-            Urge::Person
+            ForceLevel::Person
         }
     }
 }
 
-fn may_restart(package: Package, urge: Urge, service: &dyn Running) -> Result<(), String> {
-    let mut hindrances = match service.hindrances() {
-        Ok(hindrances) => hindrances,
+fn may_restart(package: Package, force_level: ForceLevel, service: &dyn Running) -> Result<(), String> {
+    let mut blockers = match service.restart_blockers() {
+        Ok(blockers) => blockers,
         // Nobody sits at a service that does not run, and another version may be what it needs.
-        Err(_) if urge > Urge::Timer && package.systemctl("is-active").is_err() => Vec::new(),
+        Err(_) if force_level > ForceLevel::Timer && package.systemctl("is-active").is_err() => Vec::new(),
         Err(error) => return Err(format!("{error:#}")),
     };
-    hindrances.retain(|hindrance| hindrance.holds_back(urge));
-    if hindrances.is_empty() {
+    blockers.retain(|blocker| blocker.holds_back(force_level));
+    if blockers.is_empty() {
         return Ok(());
     }
-    let is_enough = |urge| hindrances.iter().all(|hindrance| !hindrance.holds_back(urge));
-    let advice = if urge == Urge::Timer {
+    let is_enough = |force_level| blockers.iter().all(|blocker| !blocker.holds_back(force_level));
+    let advice = if force_level == ForceLevel::Timer {
         ""
-    } else if is_enough(Urge::ExamDays) {
+    } else if is_enough(ForceLevel::ExamDays) {
         ". To do it all the same, add --exam-days"
-    } else if is_enough(Urge::Force) {
+    } else if is_enough(ForceLevel::Force) {
         ". If it cannot wait, add --force"
     } else {
         ". Give the command again when everybody has handed in"
     };
-    let why: Vec<String> = hindrances.iter().map(ToString::to_string).collect();
+    let why: Vec<String> = blockers.iter().map(ToString::to_string).collect();
     Err(format!("{}{advice}", why.join("; ")))
 }
 
@@ -151,7 +151,7 @@ fn try_out(package: Package, program: &Path, service: &dyn Running) -> Result<()
     )?;
     run("systemctl", &["daemon-reload"])?;
     package.systemctl("restart")?;
-    if !within(ANSWERS_WITHIN, || service.hindrances().is_ok()) {
+    if !within(ANSWERS_WITHIN, || service.restart_blockers().is_ok()) {
         bail!("it does not answer");
     }
     Ok(())

@@ -41,8 +41,8 @@ pub(crate) async fn run(district: &District, pace: u32, seconds: u64, seed: u64)
     let mut clients = Vec::new();
     for one in few {
         let mut client = crowd::client(address.clone(), one)?;
-        client.sign_in_surely(crowd::TRIES).await?;
-        let started = client.start_surely(district.sitting, crowd::TRIES).await?;
+        client.sign_in_with_retry(crowd::TRIES).await?;
+        let started = client.start_with_retry(district.sitting, crowd::TRIES).await?;
         clients.push((client, started.next_seq));
     }
     let (log, head) = district.log().await?;
@@ -106,7 +106,10 @@ async fn save(
             marked: false,
         };
         seq += 1;
-        let told = client.save_surely(&[given], crowd::TRIES).await.context("save")?;
+        let told = client
+            .save_with_retry(&[given], crowd::TRIES)
+            .await
+            .context("save")?;
         saved.fetch_add(told.acknowledged.len() as u64, Ordering::Relaxed);
     }
     Ok(())

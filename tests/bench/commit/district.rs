@@ -223,24 +223,24 @@ fn start(directory: &Path, number: u32, endpoint: Endpoint, addresses: [SocketAd
     };
     let vitals = Arc::new(move || vitals(number));
     let gossip = gossip::start(
-        gossip::Parts {
+        gossip::Deps {
             own,
             links: links.clone(),
             vitals,
         },
         &tasks,
     );
-    let acceptor = acceptor::Parts {
+    let acceptor = acceptor::Deps {
         node: NodeId(number),
         endpoint: endpoint.clone(),
         feed: feed.clone(),
         on_disk: on_disk.clone(),
         links: links.clone(),
         gossip: gossip.clone(),
-        errands: tokio::sync::mpsc::channel(1).0,
+        peer_requests: tokio::sync::mpsc::channel(1).0,
     };
     acceptor::start(acceptor, &tasks);
-    let parts = replication::Parts {
+    let deps = replication::Deps {
         node: NodeId(number),
         endpoint: endpoint.clone(),
         feed,
@@ -251,7 +251,7 @@ fn start(directory: &Path, number: u32, endpoint: Endpoint, addresses: [SocketAd
         copied: peers.copied,
         live_peers: peers.live_peers,
     };
-    replication::start(replication::Settings::default(), parts, &tasks);
+    replication::start(replication::Settings::default(), deps, &tasks);
     Ok(Node {
         log,
         tasks,

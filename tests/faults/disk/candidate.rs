@@ -68,8 +68,8 @@ impl Candidate {
         tally: Arc<Tally>,
     ) -> anyhow::Result<Self> {
         let mut client = crowd::client(vec![node], sign_in)?;
-        client.sign_in_surely(TRIES).await.context("sign-in")?;
-        let started = client.start_surely(sitting, TRIES).await.context("start")?;
+        client.sign_in_with_retry(TRIES).await.context("sign-in")?;
+        let started = client.start_with_retry(sitting, TRIES).await.context("start")?;
         Ok(Self {
             client,
             exam,
@@ -181,7 +181,7 @@ impl Candidate {
         }
         let submission = submission_id(&mut self.random);
         self.client
-            .submit_surely(&submission, TRIES)
+            .submit_with_retry(&submission, TRIES)
             .await
             .context("submit")?;
         Ok(self)

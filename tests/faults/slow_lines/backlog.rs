@@ -148,8 +148,8 @@ async fn answer(
 ) -> anyhow::Result<(protocol::ids::CandidateId, local::teacher::Memory)> {
     let mut random = StdRng::seed_from_u64(seed ^ u64::from(sign_in.candidate.0));
     let mut client = crowd::client(crowd::addresses(cluster, sign_in), sign_in)?;
-    client.sign_in_surely(TRIES).await?;
-    let started = client.start_surely(sitting, TRIES).await?;
+    client.sign_in_with_retry(TRIES).await?;
+    let started = client.start_with_retry(sitting, TRIES).await?;
     for (seq, no) in (started.next_seq..).zip(1..=TICKS + 1) {
         let response = if no > TICKS {
             Response::Text(essay(&mut random))
@@ -162,7 +162,7 @@ async fn answer(
             response: Some(response),
             marked: false,
         };
-        let saved = client.save_surely(&[given], TRIES).await?;
+        let saved = client.save_with_retry(&[given], TRIES).await?;
         ensure!(saved.refused.is_empty(), "{:?}", saved.refused);
     }
     Ok((sign_in.candidate, client.memory))

@@ -76,7 +76,7 @@ fn entitled_at_start(held: &Held, sitting: &Sitting) -> Option<u32> {
 const FIRST_STAY: u16 = 1;
 
 /// What was granted at a node that this one has not heard from, as a device proves it.
-pub(super) fn heard_of(held: &Held, stay: Option<AttemptClaim>) -> Vec<(GrantId, u32)> {
+pub(super) fn known_grants(held: &Held, stay: Option<AttemptClaim>) -> Vec<(GrantId, u32)> {
     let told = stay.map_or([0, 0], |stay| [stay.extra_time_ms, stay.entitled_ms]);
     let grants = [GrantId::EXTRA_TIME, GrantId::ENTITLED_TIME]
         .into_iter()

@@ -66,11 +66,11 @@ pub enum AnswerRefusal {
     SequenceZero,
     /// A device tells of nothing later than its own stay.
     #[error(
-        "epoch {told} is later than the token's, {own}; send what was given under it by the device that holds it"
+        "epoch {claimed} is later than the token's, {own}; send what was given under it by the device that holds it"
     )]
     LaterEpoch {
         /// The number of the epoch that was named.
-        told: u16,
+        claimed: u16,
         /// The number of the token's.
         own: u16,
     },
@@ -168,7 +168,7 @@ pub(super) fn judge_answers(
     let verdicts = requests
         .iter()
         .map(|request| {
-            let may = check(outline, request).and_then(|()| check_told(sender.epoch, request));
+            let may = check(outline, request).and_then(|()| check_claimed_epoch(sender.epoch, request));
             let verdict = match may {
                 Ok(()) => view.judge(request),
                 Err(refusal) => Verdict::Refused(refusal),
@@ -209,8 +209,8 @@ impl Sender {
     pub fn epoch_of(&self, request: &AnswerRequest, held: &Held) -> Epoch {
         match request.epoch {
             None => self.epoch,
-            Some(told) if told == self.epoch => told,
-            Some(told) if held.merged.epochs.contains(&told) || self.stays.contains(told) => told,
+            Some(claimed) if claimed == self.epoch => claimed,
+            Some(claimed) if held.merged.epochs.contains(&claimed) || self.stays.contains(claimed) => claimed,
             Some(_) => Epoch::UNPROVED,
         }
     }
@@ -231,11 +231,11 @@ fn check(outline: &Outline, request: &AnswerRequest) -> Result<(), AnswerRefusal
 }
 
 /// Whether a device may name the stay that gave a response.
-fn check_told(own: Epoch, request: &AnswerRequest) -> Result<(), AnswerRefusal> {
+fn check_claimed_epoch(own: Epoch, request: &AnswerRequest) -> Result<(), AnswerRefusal> {
     let own = own.number;
-    match request.epoch.map(|told| told.number) {
+    match request.epoch.map(|claimed| claimed.number) {
         Some(0) => Err(AnswerRefusal::NoEpoch),
-        Some(told) if told > own => Err(AnswerRefusal::LaterEpoch { told, own }),
+        Some(claimed) if claimed > own => Err(AnswerRefusal::LaterEpoch { claimed, own }),
         Some(_) | None => Ok(()),
     }
 }
@@ -305,12 +305,12 @@ impl View<'_> {
         let is_other = latest.versions.iter().all(|version| {
             version.content.device != epoch.device && version.content.response != request.response
         });
-        let is_heard = state.in_time.iter().chain(state.left.values()).any(|register| {
+        let is_known = state.in_time.iter().chain(state.left.values()).any(|register| {
             let mut versions = register.versions.iter();
             rank_of(register) >= self.rank_of(request)
                 && versions.any(|version| version.content.device == epoch.device)
         });
-        epoch != Epoch::UNPROVED && is_other && !is_heard
+        epoch != Epoch::UNPROVED && is_other && !is_known
     }
 
     /// Adds the response and its note to `events`, once however often it is sent.

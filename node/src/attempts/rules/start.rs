@@ -10,7 +10,7 @@ use protocol::{
     token::AttemptClaim,
 };
 
-use super::{extend::heard_of, is_closed_by_person};
+use super::{extend::known_grants, is_closed_by_person};
 use crate::attempts::slot::Held;
 
 /// What a candidate asks who wants to begin or go on.
@@ -96,7 +96,7 @@ pub fn decide_start(
     request: StartRequest<'_>,
     now: Instant,
 ) -> Result<Vec<Event>, StartRefusal> {
-    let grants = heard_of(held, request.stay);
+    let grants = known_grants(held, request.stay);
     if grants.is_empty() {
         return decide(held, request, now);
     }
@@ -168,8 +168,8 @@ fn begin(
 }
 
 fn go_on(held: &Held, epoch: Epoch, request: StartRequest<'_>) -> Result<Vec<Event>, StartRefusal> {
-    let is_heard_of = held.merged.epochs.contains(&epoch);
-    let here = is_heard_of && held.node().is_none_or(|node| node == request.node);
+    let is_known = held.merged.epochs.contains(&epoch);
+    let here = is_known && held.node().is_none_or(|node| node == request.node);
     if here && epoch.device == request.device {
         return Ok(Vec::new());
     }

@@ -57,8 +57,8 @@ pub fn decide_submit(
     request: SubmitRequest,
     now: Instant,
 ) -> Result<SubmitOutcome, SubmitRefusal> {
-    if let Some(standing) = held.merged.submission() {
-        let same = standing.submission.id == request.id;
+    if let Some(existing) = held.merged.submission() {
+        let same = existing.submission.id == request.id;
         return Ok(if same {
             SubmitOutcome::Repeated
         } else {

@@ -21,7 +21,7 @@ pub struct StartSecret(#[serde(with = "hex::serde")] pub [u8; 16]);
 
 /// What a device shows when it asks for an attempt.
 #[derive(Debug, Clone, Copy)]
-pub struct Shown<'a> {
+pub struct DeviceProof<'a> {
     /// What the token claims under which it asks.
     pub claims: &'a Claims,
     /// A token of the attempt that may have expired.
@@ -41,7 +41,7 @@ pub struct Device {
 
 impl Device {
     /// The device that shows this for an attempt.
-    pub fn of(keys: Keys<'_>, attempt: AttemptKey, shown: Shown<'_>) -> Self {
+    pub fn of(keys: Keys<'_>, attempt: AttemptKey, shown: DeviceProof<'_>) -> Self {
         let proof = shown.proof.and_then(|token| keys.claims(token).ok());
         for claims in [Some(shown.claims), proof.as_ref()].into_iter().flatten() {
             let stay = stay_in(attempt, claims);
@@ -125,7 +125,7 @@ mod tests {
 
     fn shown(claims: &Claims, proof: Option<&Claims>, secret: Option<u8>) -> Device {
         let proof = proof.map(|claims| seal(&key(), claims).unwrap());
-        let shown = Shown {
+        let shown = DeviceProof {
             claims,
             proof: proof.as_deref(),
             secret: secret.map(|byte| StartSecret([byte; 16])),
@@ -158,7 +158,7 @@ mod tests {
             assert_eq!((device.claims.device, device.stay), (TABLET, None), "{proof:?}");
         }
         let (claims, forged) = (signed_in(TABLET), seal(&Hash::ZERO, &phone).unwrap());
-        let shown = Shown {
+        let shown = DeviceProof {
             claims: &claims,
             proof: Some(&forged),
             secret: None,

@@ -44,13 +44,13 @@ struct Shard {
     old: Generation,
 }
 
-type Generation = HashMap<KnownBy, Claims, BuildHasherDefault<AsItIs>>;
+type Generation = HashMap<KnownBy, Claims, BuildHasherDefault<IdentityHasher>>;
 
 /// Takes a part of a hash for its hash.
 #[derive(Debug, Default)]
-struct AsItIs(u64);
+struct IdentityHasher(u64);
 
-impl Hasher for AsItIs {
+impl Hasher for IdentityHasher {
     fn write(&mut self, bytes: &[u8]) {
         for byte in bytes {
             self.0 = self.0.rotate_left(8) ^ u64::from(*byte);

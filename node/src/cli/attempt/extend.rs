@@ -6,7 +6,7 @@ use anyhow::anyhow;
 use daemon::stdout;
 use protocol::ids::{CandidateId, SittingId};
 
-use super::{super::NOT_SOUND, Failure, Here, clock};
+use super::{super::NOT_SOUND, Failure, NodeArgs, clock};
 use crate::service::{CANDIDATES_MAX, ExtendAnswer, ExtendForm, ExtendedAttempt, MINUTES_MAX};
 
 /// How long the node may take for a whole district, with its own limit within.
@@ -16,7 +16,7 @@ const ANSWER_MAX: Duration = Duration::from_secs(70);
 #[derive(Debug, clap::Args)]
 pub(in crate::cli) struct Extend {
     #[command(flatten)]
-    here: Here,
+    here: NodeArgs,
     /// The candidates' numbers.
     #[arg(required_unless_present = "everybody", num_args = 1..=CANDIDATES_MAX, value_name = "CANDIDATE")]
     candidates: Vec<u32>,
@@ -50,7 +50,7 @@ pub(super) fn run(flags: &Extend) -> Result<(), Failure> {
     if flags.here.json {
         stdout::line(serde_json::to_string_pretty(&answer)?)?;
     } else {
-        tell(flags, &answer)?;
+        print_result(flags, &answer)?;
     }
     if answer.not_begun > 0 {
         daemon::telemetry::say(format_args!(
@@ -69,7 +69,7 @@ pub(super) fn run(flags: &Extend) -> Result<(), Failure> {
     })
 }
 
-fn tell(flags: &Extend, answer: &ExtendAnswer) -> anyhow::Result<()> {
+fn print_result(flags: &Extend, answer: &ExtendAnswer) -> anyhow::Result<()> {
     for one in &answer.extended {
         let ExtendedAttempt {
             candidate,

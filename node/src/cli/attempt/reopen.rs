@@ -5,7 +5,7 @@ use std::time::Duration;
 use daemon::stdout;
 use protocol::ids::{CandidateId, SittingId};
 
-use super::{Failure, Here, clock};
+use super::{Failure, NodeArgs, clock};
 use crate::service::{MINUTES_MAX, ReopenForm, ReopenedAttempt};
 
 /// How long the node may take to answer.
@@ -15,7 +15,7 @@ const ANSWER_MAX: Duration = Duration::from_secs(10);
 #[derive(Debug, clap::Args)]
 pub(in crate::cli) struct Reopen {
     #[command(flatten)]
-    here: Here,
+    here: NodeArgs,
     /// The candidate's number.
     candidate: u32,
     /// In which sitting, if not in the one that they began last.

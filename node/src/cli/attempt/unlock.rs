@@ -5,7 +5,7 @@ use std::time::Duration;
 use daemon::stdout;
 use protocol::ids::{CandidateId, SittingId};
 
-use super::{Failure, Here, clock};
+use super::{Failure, NodeArgs, clock};
 use crate::{
     attempts::DeviceNumber,
     service::{UnlockAnswer, UnlockForm},
@@ -18,7 +18,7 @@ const ANSWER_MAX: Duration = Duration::from_secs(10);
 #[derive(Debug, clap::Args)]
 pub(in crate::cli) struct Unlock {
     #[command(flatten)]
-    here: Here,
+    here: NodeArgs,
     /// The candidate's number.
     candidate: u32,
     /// In which sitting, if not in all that are open.
@@ -39,12 +39,12 @@ pub(super) fn run(flags: &Unlock) -> Result<(), Failure> {
     if flags.here.json {
         stdout::line(serde_json::to_string_pretty(&answer)?)?;
     } else {
-        tell(&answer)?;
+        print_result(&answer)?;
     }
     Ok(())
 }
 
-fn tell(answer: &UnlockAnswer) -> anyhow::Result<()> {
+fn print_result(answer: &UnlockAnswer) -> anyhow::Result<()> {
     let UnlockAnswer {
         candidate,
         name,

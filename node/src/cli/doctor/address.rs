@@ -24,10 +24,10 @@ pub(super) async fn finding(care: &Care, own: &NodeEntry, settings: &NodeSetting
         return elsewhere(lost, care, own).await;
     }
     if let Some(lost) = lost_address_in(url) {
-        let said = format!(
+        let message = format!(
             "Candidates are sent to {lost}, which is not this machine's address. Unless a router leads them here, give it that address again, or:"
         );
-        return Finding::warning(SUBJECT, said, move_command(care, url).await);
+        return Finding::warning(SUBJECT, message, move_command(care, url).await);
     }
     // What the node answers itself has a finding of its own.
     let Some(name) = link::web::name_in(url).filter(|_| !settings.names.answer) else {
@@ -49,12 +49,12 @@ pub(super) async fn finding(care: &Care, own: &NodeEntry, settings: &NodeSetting
 async fn elsewhere(lost: IpAddr, care: &Care, own: &NodeEntry) -> Finding {
     let advice = match &care.occupant {
         Some(Occupant::Copy) => {
-            let said = format!(
+            let message = format!(
                 "This node is registered at {lost}, and another machine runs there as {}: this disk may be a copy of that one. A copy \
                  must not run. Turn it off, and see \"A disk was copied\" in recover.md.",
                 own.name
             );
-            return Finding::fault(SUBJECT, said, "sudo systemctl disable --now pariksha-node");
+            return Finding::fault(SUBJECT, message, "sudo systemctl disable --now pariksha-node");
         }
         Some(Occupant::Peer(peer)) => format!(
             "{peer} has it now. Have the router give each node a fixed address. Give both their old ones again, or ask the doctor at {peer} too, and here:"
@@ -63,8 +63,8 @@ async fn elsewhere(lost: IpAddr, care: &Care, own: &NodeEntry) -> Finding {
         // The running node is of an earlier version, and has not looked.
         None => "If its disk was copied from a node that still runs, see recover.md. Otherwise give it that address again, or:".to_owned(),
     };
-    let said = format!("Others look for this node at {lost}, which is not its address. {advice}");
-    Finding::fault(SUBJECT, said, move_command(care, &own.candidate_url).await)
+    let message = format!("Others look for this node at {lost}, which is not its address. {advice}");
+    Finding::fault(SUBJECT, message, move_command(care, &own.candidate_url).await)
 }
 
 /// The address in a URL, if it has one and that is not this machine's.

@@ -23,8 +23,8 @@ pub(super) fn font(settings: &http::Settings) -> Finding {
     if settings.devanagari_font.is_file() {
         return Finding::good("fonts", "Devanagari is there for computers that lack it.");
     }
-    let said = "There is no Devanagari font for computers that lack one.";
-    Finding::warning("fonts", said, "sudo apt install fonts-noto-core")
+    let message = "There is no Devanagari font for computers that lack one.";
+    Finding::warning("fonts", message, "sudo apt install fonts-noto-core")
 }
 
 pub(super) fn findings(
@@ -49,8 +49,12 @@ pub(super) fn findings(
         findings.extend(other(own, peer, seen.as_ref(), status));
     }
     if care.others.is_empty() {
-        let said = "This district has no second node, so each answer is on one disk at first. On the second machine:";
-        findings.push(Finding::warning("other node", said, "sudo pariksha-node setup"));
+        let message = "This district has no second node, so each answer is on one disk at first. On the second machine:";
+        findings.push(Finding::warning(
+            "other node",
+            message,
+            "sudo pariksha-node setup",
+        ));
     }
     Ok(findings)
 }
@@ -95,8 +99,13 @@ fn https(care: &Care, own: &NodeEntry, settings: &NodeSettings) -> Finding {
             remedy,
         ),
         (None, None) => {
-            let said = format!("{lacks} A certificate that they trust needs a name; ask the centre for one.");
-            Finding::warning("https", said, "sudo pariksha-node move --public-url https://NAME")
+            let message =
+                format!("{lacks} A certificate that they trust needs a name; ask the centre for one.");
+            Finding::warning(
+                "https",
+                message,
+                "sudo pariksha-node move --public-url https://NAME",
+            )
         }
     }
 }
@@ -118,29 +127,33 @@ fn other(
             )];
         }
         Err(Unanswered::Silent) => {
-            let said = format!(
+            let message = format!(
                 "{name} does not answer at {} (UDP), so each answer is on one disk at first. There:",
                 peer.link_address
             );
-            return vec![Finding::warning("other node", said, "sudo pariksha-node doctor")];
+            return vec![Finding::warning(
+                "other node",
+                message,
+                "sudo pariksha-node doctor",
+            )];
         }
     };
     let confirms = status.peers.iter().any(|one| one.id == peer.id && one.confirming);
     let mut findings = vec![match &seen.page_trouble {
         _ if !confirms => {
-            let said = format!(
+            let message = format!(
                 "{name} answers, but does not confirm copies: it has just started, or its disk is slow or full. There:"
             );
-            Finding::warning("other node", said, "sudo pariksha-node doctor")
+            Finding::warning("other node", message, "sudo pariksha-node doctor")
         }
         Some(why) => {
             let page = page_address(own).unwrap_or_default();
-            let said = format!(
+            let message = format!(
                 "{name} cannot open this node's exam page at {page} ({why}), so the hall cannot either. Open the port in the firewall. If that is ufw:"
             );
             Finding::fault(
                 "other node",
-                said,
+                message,
                 format!(
                     "sudo ufw allow {}/tcp",
                     page.rsplit(':').next().unwrap_or_default()
@@ -153,11 +166,11 @@ fn other(
         ),
     }];
     if seen.version != status.version {
-        let said = format!(
+        let message = format!(
             "{name} runs {}, this node {}. At the older one:",
             seen.version, status.version
         );
-        findings.push(Finding::warning("version", said, "sudo pariksha-node upgrade"));
+        findings.push(Finding::warning("version", message, "sudo pariksha-node upgrade"));
     }
     findings
 }

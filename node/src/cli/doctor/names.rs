@@ -20,7 +20,7 @@ const TRY_EVERY: Duration = Duration::from_secs(1);
 
 pub(super) async fn finding(settings: &Settings, own: &NodeEntry, peers: &[&NodeEntry]) -> Finding {
     let Some(view) = View::of(settings, own, peers) else {
-        let said = format!(
+        let message = format!(
             "names.answer is set, but this node is registered as {}, and not by its address.",
             own.link_address
         );
@@ -28,12 +28,16 @@ pub(super) async fn finding(settings: &Settings, own: &NodeEntry, peers: &[&Node
             "sudo pariksha-node move --public-url {} --advertise-link-address ADDRESS:7411",
             own.candidate_url
         );
-        return Finding::warning(SUBJECT, said, remedy);
+        return Finding::warning(SUBJECT, message, remedy);
     };
     if view.names.is_empty() {
-        let said =
+        let message =
             "names.answer is set, but no node of this district has a host name. Ask the centre for one.";
-        return Finding::warning(SUBJECT, said, "sudo pariksha-node move --public-url https://NAME");
+        return Finding::warning(
+            SUBJECT,
+            message,
+            "sudo pariksha-node move --public-url https://NAME",
+        );
     }
     for (name, address) in &view.names {
         if let Err(fault) = check(view.address, name, *address).await {
@@ -48,11 +52,11 @@ pub(super) async fn finding(settings: &Settings, own: &NodeEntry, peers: &[&Node
             } else {
                 (holder, remedy)
             };
-            let said = format!(
+            let message = format!(
                 "Asked at {} for {name}, {fault}, so the hall may not find it. {holder}",
                 view.address
             );
-            return Finding::warning(SUBJECT, said, remedy);
+            return Finding::warning(SUBJECT, message, remedy);
         }
     }
     let names: Vec<&str> = view.names.iter().map(|(name, _)| name.as_str()).collect();
@@ -69,11 +73,11 @@ pub(super) async fn finding(settings: &Settings, own: &NodeEntry, peers: &[&Node
             )
         }
         (_, None) => {
-            let said = format!(
+            let message = format!(
                 "{answers}, but knows no name server for other names. Put the office's usual one for ADDRESS:"
             );
             let remedy = "sudo pariksha-node config set names.upstreams ADDRESS && sudo systemctl restart pariksha-node";
-            return Finding::warning(SUBJECT, said, remedy);
+            return Finding::warning(SUBJECT, message, remedy);
         }
     };
     Finding::good(SUBJECT, format!("{answers}. {rest}"))

@@ -93,7 +93,7 @@ impl Class {
                     response: Some(any_response(&KIND, &mut rand::rng())),
                     marked: false,
                 };
-                let saved = client.save_surely(&[given], TRIES).await?;
+                let saved = client.save_with_retry(&[given], TRIES).await?;
                 ensure!(saved.acknowledged.len() == 1, "an answer was refused");
                 copied += usize::from(saved.durability == "district");
             }

@@ -28,7 +28,7 @@ use super::{
     Export,
     place::{Progress, logs_in, scratch},
 };
-use crate::{admin::ExportableLog, app::config::NodeSettings, storage::export::Maker};
+use crate::{admin::ExportableLog, app::config::NodeSettings, storage::export::ExportSigner};
 
 /// How long the operator port may take to answer at all.
 const CONNECT_MAX: Duration = Duration::from_secs(2);
@@ -38,7 +38,7 @@ const SILENCE_MAX: Duration = Duration::from_secs(120);
 
 /// What is in the file.
 #[derive(Debug, Serialize)]
-struct Exportation {
+struct ExportSummary {
     out: PathBuf,
     bytes: u64,
     logs: Vec<ExportedLog>,
@@ -72,16 +72,16 @@ pub(super) fn run(flags: &Export) -> Result<(), Failure> {
     });
     let logs = done.inspect_err(|_| drop(std::fs::remove_file(&part)))?;
     let bytes = std::fs::metadata(&flags.out)?.len();
-    let said = Exportation {
+    let message = ExportSummary {
         out: flags.out.clone(),
         bytes,
         logs,
     };
     if flags.json {
-        stdout::line(serde_json::to_string_pretty(&said)?)?;
+        stdout::line(serde_json::to_string_pretty(&message)?)?;
         return Ok(());
     }
-    for log in &said.logs {
+    for log in &message.logs {
         stdout::line(format_args!(
             "log {}: {} frames, sequences {} to {}",
             log.log, log.frames, log.from, log.to
@@ -149,7 +149,7 @@ async fn refused(answer: reqwest::Response) -> anyhow::Result<reqwest::Response>
 
 fn from_stopped(flags: &Export, file: &mut File) -> Result<(), Failure> {
     let data = flags.place.data();
-    let maker = Maker::load(&data.identity())?;
+    let maker = ExportSigner::load(&data.identity())?;
     let maker = maker.context("the cluster has not given its word for this node: join it anew")?;
     let mut found = false;
     for dir in logs_in(&data.0)? {
@@ -162,7 +162,7 @@ fn from_stopped(flags: &Export, file: &mut File) -> Result<(), Failure> {
 }
 
 /// One log of a stopped node; `false` when it is not the one that is wanted.
-fn stopped_log(flags: &Export, maker: &Maker, dir: &Path, file: &mut File) -> Result<bool, Failure> {
+fn stopped_log(flags: &Export, maker: &ExportSigner, dir: &Path, file: &mut File) -> Result<bool, Failure> {
     let mut writing: Option<ExportWriter> = None;
     let mut fault = None;
     let now = Instant(daemon::SystemClock.wall_ms());
@@ -202,7 +202,7 @@ fn stopped_log(flags: &Export, maker: &Maker, dir: &Path, file: &mut File) -> Re
 }
 
 fn write(
-    maker: &Maker,
+    maker: &ExportSigner,
     writing: &mut Option<ExportWriter>,
     frame: &Frame,
     now: Instant,

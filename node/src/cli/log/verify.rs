@@ -34,7 +34,7 @@ pub(super) fn run(flags: &Verify) -> Result<(), Failure> {
     if flags.json {
         stdout::line(serde_json::to_string_pretty(&findings)?)?;
     } else {
-        tell(&findings, proof.as_ref())?;
+        print_result(&findings, proof.as_ref())?;
     }
     if findings.sound {
         return Ok(());
@@ -90,7 +90,7 @@ fn verified(flags: &Verify, proof: Option<&Proof>) -> anyhow::Result<Findings> {
     })
 }
 
-fn tell(findings: &Findings, proof: Option<&Proof>) -> anyhow::Result<()> {
+fn print_result(findings: &Findings, proof: Option<&Proof>) -> anyhow::Result<()> {
     for finding in &findings.logs {
         stdout::line(finding.sentence())?;
     }
@@ -101,7 +101,7 @@ fn tell(findings: &Findings, proof: Option<&Proof>) -> anyhow::Result<()> {
             missing.held_at_centre
         ))?;
     }
-    let said = match proof {
+    let message = match proof {
         None => "Only the chains were checked. Nobody's signature was, and no missing log was looked for: whoever rewrites \
                  or leaves out a whole log passes.\n\
                  To check that too: --cluster-key KEY (`parikshactl cluster show` prints it at the centre) and \
@@ -112,7 +112,7 @@ fn tell(findings: &Findings, proof: Option<&Proof>) -> anyhow::Result<()> {
             .to_owned(),
         Some(Proof { list: Some(list), .. }) => held_against(list, &findings.missing)?,
     };
-    stdout::line(said)?;
+    stdout::line(message)?;
     Ok(())
 }
 

@@ -27,15 +27,15 @@ pub(super) async fn ask(address: SocketAddr) -> anyhow::Result<Vec<WithNeeds>> {
 /// Those who sit now or soon, and how many others there are.
 pub(super) fn briefly(all: &[WithNeeds]) -> String {
     let near = all.iter().filter(|one| one.presence.is_some());
-    told(all.len(), near.take(NAMED_MAX))
+    format_list(all.len(), near.take(NAMED_MAX))
 }
 
 /// Lists every candidate who has needs, however far off their sitting is.
 pub(super) fn fully(all: &[WithNeeds]) -> String {
-    told(all.len(), all.iter())
+    format_list(all.len(), all.iter())
 }
 
-fn told<'a>(count: usize, named: impl Iterator<Item = &'a WithNeeds>) -> String {
+fn format_list<'a>(count: usize, named: impl Iterator<Item = &'a WithNeeds>) -> String {
     let mut lines: Vec<String> = named.map(line).collect();
     let others = count - lines.len();
     if others > 0 {

@@ -96,7 +96,7 @@ impl Exchange {
             asked: Arc::default(),
             last_round: watch::Sender::new(None),
         };
-        tasks.spawn_endless("bundle-offers", exchange.clone().offer_for_ever());
+        tasks.spawn_endless("bundle-offers", exchange.clone().offer_loop());
         exchange
     }
 
@@ -136,11 +136,11 @@ impl Exchange {
     }
 
     fn peers(&self) -> Vec<NodeEntry> {
-        let catalogue = self.bundles.shared.parts.feed.catalogue();
+        let catalogue = self.bundles.shared.deps.feed.catalogue();
         catalogue.peers_of(self.node).into_iter().cloned().collect()
     }
 
-    async fn offer_for_ever(self) {
+    async fn offer_loop(self) {
         let mut kept = self.bundles.shared.kept.subscribe();
         let mut served = BTreeSet::new();
         loop {
@@ -279,7 +279,7 @@ impl Bundles {
             }
             Err(error) => return BundleAnswer::Refused(error.to_string()),
         };
-        let feed = &self.shared.parts.feed;
+        let feed = &self.shared.deps.feed;
         let is_kept = self.shared.kept.borrow().as_ref() == Some(&head);
         let is_known = is_kept || feed.age_of(origin(&head), self.now()) == Age::Outdated;
         if is_known && feed.missing_blobs().is_empty() {

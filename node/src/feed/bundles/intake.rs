@@ -74,13 +74,13 @@ impl Bundles {
     }
 
     fn apply(&self, incoming: &Incoming, head: Head, key: &FileKey) -> Result<Imported, ImportError> {
-        let (parts, header) = (&self.shared.parts, &head.header);
+        let (deps, header) = (&self.shared.deps, &head.header);
         let entries = self.verify(&incoming.path, key)?;
         let now = self.now();
         // Before the documents: no sitting appears without its paper, and no exam begins by a clock that nobody has looked at.
-        let papers_added = self.import_papers(&incoming.path, key, parts.feed.age_of(origin(&head), now))?;
-        parts.time.not_before(header.made);
-        let (age, documents_changed) = parts.feed.import(origin(&head), entries, now)?;
+        let papers_added = self.import_papers(&incoming.path, key, deps.feed.age_of(origin(&head), now))?;
+        deps.time.not_before(header.made);
+        let (age, documents_changed) = deps.feed.import(origin(&head), entries, now)?;
         tracing::info!(made = %header.made, ?age, documents_changed, papers_added, "a bundle was imported");
         let imported = Imported {
             district: header.district_name.clone(),
@@ -116,7 +116,7 @@ impl Bundles {
 
     /// Even an outdated bundle may have a paper that a slow line has only announced.
     fn import_papers(&self, path: &Path, key: &FileKey, age: Age) -> Result<usize, ImportError> {
-        let feed = &self.shared.parts.feed;
+        let feed = &self.shared.deps.feed;
         let (mut reader, missing) = (self.read(path)?, feed.missing_blobs());
         let mut added = 0;
         while let Some(piece) = reader.next_piece()? {

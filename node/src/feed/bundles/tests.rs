@@ -86,7 +86,7 @@ fn node(data: &std::path::Path, high_water: u64) -> Bundles {
         part_of_disk: 1,
         refused: "answers",
     };
-    Bundles::open(Parts {
+    Bundles::open(Deps {
         data: data.to_owned(),
         credentials: Some(Credentials {
             cluster: cluster(),
@@ -131,11 +131,11 @@ async fn a_file_that_is_refused_leaves_nothing_behind() {
     let full = import(&node(data.path(), u64::MAX), &file).await;
     assert!(matches!(full, Err(ImportError::NoRoom(_))));
     assert_eq!(files(data.path()), before);
-    assert!(!bundles.shared.parts.time.is_in_question());
+    assert!(!bundles.shared.deps.time.is_in_question());
 
     let imported = import(&bundles, &file).await.unwrap();
     assert_eq!((imported.documents_changed, imported.papers_added), (3, 1));
-    bundles.shared.parts.feed.leave().unwrap();
+    bundles.shared.deps.feed.leave().unwrap();
     assert!(matches!(import(&bundles, &file).await, Err(ImportError::Removed)));
 }
 
@@ -143,7 +143,7 @@ async fn a_file_that_is_refused_leaves_nothing_behind() {
 async fn an_older_bundle_still_brings_a_paper_that_was_only_announced() {
     let (data, file) = (tempfile::tempdir().unwrap(), bundle_of(Instant(1)));
     let bundles = node(data.path(), 0);
-    let feed = &bundles.shared.parts.feed;
+    let feed = &bundles.shared.deps.feed;
     let later = Origin {
         made: Instant(1_000_000),
         revision: Revision(3),
@@ -190,7 +190,7 @@ async fn a_node_that_never_had_the_time_asks_for_it_and_takes_none_before_its_bu
             .await
             .unwrap();
         for bundles in [bundles, node(data.path(), 0)] {
-            let time = &bundles.shared.parts.time;
+            let time = &bundles.shared.deps.time;
             assert!(time.is_in_question());
             assert_eq!(time.confirm().is_ok(), is_confirmed);
         }

@@ -3,7 +3,7 @@
 use axum::{Json, extract::State};
 use protocol::epoch::Epoch;
 
-use super::standing_form;
+use super::existing_submission_form;
 use crate::{
     attempts::rules::is_closed_by_person,
     http::{
@@ -22,7 +22,7 @@ pub async fn attempt(State(served): State<Served>, token: OnAttempt) -> Result<J
     let started = held.merged.started.ok_or_else(Problem::not_started)?;
     let epoch = held.merged.epoch().unwrap_or(Epoch::first(token.claims.device));
     let submitted = served.attempts().receipt(token.key()).await?;
-    let submitted = submitted.map(|receipt| standing_form(&served, receipt));
+    let submitted = submitted.map(|receipt| existing_submission_form(&served, receipt));
     let catalogue = served.feed().catalogue();
     let withdrawn = catalogue.withdrawn.get(&started.paper);
     Ok(Json(AttemptAnswer {

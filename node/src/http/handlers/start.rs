@@ -18,13 +18,13 @@ use protocol::{
 };
 use serde_json::json;
 
-use super::standing_form;
+use super::existing_submission_form;
 use crate::{
     attempts::{
         DeviceNumber, Failure,
         rules::{Elsewhere, ReleaseState, StartRefusal, StartRequest, sees_questions},
         slot::Held,
-        tokens::{Device, Keys, Shown},
+        tokens::{Device, DeviceProof, Keys},
     },
     feed::Catalogue,
     http::{
@@ -99,7 +99,7 @@ pub async fn start(
         order: order::of_candidate(&sitting.order_secret, candidate.id, &notice.outline),
         responses: held_responses(&held, |at| served.is_delivered(&at.log, at.sequence)),
         next_seq: held.next_seq(),
-        submitted: submitted.map(|receipt| standing_form(&served, receipt)),
+        submitted: submitted.map(|receipt| existing_submission_form(&served, receipt)),
         reopened_at: held.merged.reopened_until(),
         last_answer: held.last_answer(),
     };
@@ -163,7 +163,7 @@ fn refused(served: &Served, key: AttemptKey, failure: Failure<StartRefusal>, dev
 
 /// The device, by what it shows for itself.
 fn device(keys: Keys<'_>, key: AttemptKey, claims: &Claims, form: &StartForm) -> Device {
-    let shown = Shown {
+    let shown = DeviceProof {
         claims,
         proof: form.proof.as_deref(),
         secret: form.begin,

@@ -11,7 +11,7 @@ use crate::{
         slot::Place,
     },
     http::{
-        extract::{Giving, JsonBody},
+        extract::{JsonBody, WriteAccess},
         forms::{SubmitForm, SubmittedForm, held_responses},
         problem::Problem,
         served::Served,
@@ -21,7 +21,7 @@ use crate::{
 /// Submits the attempt and replies with its receipt.
 pub async fn submit(
     State(served): State<Served>,
-    Giving(token): Giving,
+    WriteAccess(token): WriteAccess,
     JsonBody(form): JsonBody<SubmitForm>,
 ) -> Result<Json<SubmittedForm>, Problem> {
     served.limiter().submit(&token.claims)?;

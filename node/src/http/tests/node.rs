@@ -170,7 +170,7 @@ impl Node {
             sequence: Sequence(sequence),
             hash: Hash::ZERO,
         };
-        self.ship.heard(self.attempts.log().id(), mark);
+        self.ship.advance_watermark(self.attempts.log().id(), mark);
     }
 
     pub(super) async fn stop(self) {

@@ -12,7 +12,7 @@ use tokio::{
     time::{sleep, timeout},
 };
 
-use super::status::Standing;
+use super::status::RenewalStatus;
 use crate::uplink::{Uplink, coordinators::Coordinators};
 
 /// How long the link may be silent before the centre has noted which certificates are in use.
@@ -53,25 +53,25 @@ pub(super) async fn ask_any(
 }
 
 /// Tells on each new link and after each change: the centre warns of their end, and drops a CA only when nobody needs it.
-pub(super) async fn keep_told(uplink: Uplink, mut standing: watch::Receiver<Standing>) {
+pub(super) async fn report_loop(uplink: Uplink, mut status: watch::Receiver<RenewalStatus>) {
     loop {
         let connection = uplink.connection().await;
-        let used = standing.borrow_and_update().used;
+        let used = status.borrow_and_update().used;
         let is_done = connection.protocol_version() < AUTHORITIES_SINCE
             || connection
                 .progress()
-                .timeout(SILENCE_MAX, tell(&connection, used))
+                .timeout(SILENCE_MAX, report(&connection, used))
                 .await
                 == Ok(Some(true));
         tokio::select! {
-            Ok(()) = standing.changed() => {}
+            Ok(()) = status.changed() => {}
             _ = connection.closed() => {}
             () = sleep(TELL_AGAIN), if !is_done => {}
         }
     }
 }
 
-async fn tell(connection: &Connection, used: CertificatesInUse) -> Option<bool> {
+async fn report(connection: &Connection, used: CertificatesInUse) -> Option<bool> {
     let mut stream = connection.open().await.ok()?;
     stream.send_message(&Open::Certificates(used)).await.ok()?;
     stream.finish().ok()?;

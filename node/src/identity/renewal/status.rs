@@ -7,14 +7,14 @@ use protocol::{
 
 /// How they stand.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Standing {
+pub struct RenewalStatus {
     /// Those in use.
     pub used: CertificatesInUse,
     /// Why the last renewal that was due did not come about.
     pub trouble: Option<String>,
 }
 
-impl Standing {
+impl RenewalStatus {
     /// What somebody must do, where one ends soon.
     pub fn alarm(&self, now: Instant) -> Option<String> {
         let remedy = "Give it a line to the centre, or carry a file there: pariksha-node renew request";

@@ -22,7 +22,7 @@ const DAY: Duration = Duration::from_secs(24 * 3_600);
 impl Renewal {
     /// One with new certificates in this directory, which nobody renews.
     pub(crate) fn idle(directory: &std::path::Path) -> Self {
-        Self::of(parts(&Cluster::new(), directory, Duration::ZERO, &[])).unwrap()
+        Self::of(deps(&Cluster::new(), directory, Duration::ZERO, &[])).unwrap()
     }
 }
 
@@ -66,7 +66,7 @@ fn coordinator(cluster: &Arc<Cluster>, tasks: &Tasks) -> String {
 }
 
 /// What a node holds whose certificates were issued so long ago.
-fn parts(cluster: &Cluster, directory: &std::path::Path, ago: Duration, coordinators: &[String]) -> Parts {
+fn deps(cluster: &Cluster, directory: &std::path::Path, ago: Duration, coordinators: &[String]) -> Deps {
     let validity = Validity::leaf(now() - ago);
     let (link, https) = (PrivateKey::generate().unwrap(), PrivateKey::generate().unwrap());
     let ca = &cluster.authority;
@@ -84,7 +84,7 @@ fn parts(cluster: &Cluster, directory: &std::path::Path, ago: Duration, coordina
     fs::write(directory.join(KEY_FILE), https.to_pem()).unwrap();
     let endpoint = Endpoint::bind(local(0), &identity, Guests::Refused, Limits::default()).unwrap();
     let served = https::InUse::with(https::server_config(&chain, &https.to_pem()).unwrap());
-    Parts {
+    Deps {
         files: CertificateFiles::new(directory.to_owned(), endpoint, Some(served)),
         uplink: None,
         coordinators: Coordinators::configured(coordinators),
@@ -100,22 +100,22 @@ async fn certificates_that_are_due_or_have_expired_are_renewed_while_the_node_ru
     let address = coordinator(&cluster, &tasks);
     for ago in [134 * DAY, 900 * DAY] {
         let directory = tempfile::tempdir().unwrap();
-        let parts = parts(
+        let deps = deps(
             &cluster,
             directory.path(),
             ago,
             &["127.0.0.1:9".into(), address.clone()],
         );
-        let (endpoint, served) = (parts.files.endpoint.clone(), parts.files.served.clone().unwrap());
+        let (endpoint, served) = (deps.files.endpoint.clone(), deps.files.served.clone().unwrap());
         let before = served.now();
-        let renewal = start(parts, &tasks).unwrap();
+        let renewal = start(deps, &tasks).unwrap();
         let in_a_year = Instant::from(now() + 399 * DAY);
         until("both certificates are good for a year", || {
-            let standing = renewal.standing().used;
-            standing.link_ends > in_a_year && standing.https_ends > in_a_year
+            let status = renewal.status().used;
+            status.link_ends > in_a_year && status.https_ends > in_a_year
         })
         .await;
-        assert_eq!(renewal.standing().trouble, None);
+        assert_eq!(renewal.status().trouble, None);
         assert!(!endpoint.identity().needs_renewal(now()));
         assert!(!Arc::ptr_eq(&served.now(), &before), "browsers see the new one");
         let kept = Identity::load(directory.path()).unwrap();
@@ -127,8 +127,8 @@ async fn certificates_that_are_due_or_have_expired_are_renewed_while_the_node_ru
 #[tokio::test(flavor = "multi_thread")]
 async fn without_a_line_to_the_centre_it_is_told_why_they_are_not_renewed() {
     let (cluster, directory, tasks) = (Cluster::new(), tempfile::tempdir().unwrap(), tasks());
-    let renewal = start(parts(&cluster, directory.path(), 200 * DAY, &[]), &tasks).unwrap();
-    until("it is told", || renewal.standing().trouble.is_some()).await;
+    let renewal = start(deps(&cluster, directory.path(), 200 * DAY, &[]), &tasks).unwrap();
+    until("it is told", || renewal.status().trouble.is_some()).await;
     assert!(tasks.stop(Duration::from_secs(5)).await.is_clean());
 }
 
@@ -166,7 +166,7 @@ fn browsers_see_a_new_certificate_only_while_no_sitting_is_near() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_carried_file_is_taken_only_if_it_is_this_nodes_whole_and_no_step_back() {
     let (cluster, directory) = (Cluster::new(), tempfile::tempdir().unwrap());
-    let node = |name| Renewal::of(parts(&cluster, &directory.path().join(name), 500 * DAY, &[])).unwrap();
+    let node = |name| Renewal::of(deps(&cluster, &directory.path().join(name), 500 * DAY, &[])).unwrap();
     let (own, other) = (node("own"), node("other"));
     let request = own.request().await.unwrap();
     let good = answer(&cluster.authority, &request, DAY);
@@ -181,7 +181,7 @@ async fn a_carried_file_is_taken_only_if_it_is_this_nodes_whole_and_no_step_back
         ..good.clone()
     };
     let ended = answer(&cluster.authority, &request, 450 * DAY);
-    let before = own.standing().used;
+    let before = own.status().used;
     for (file, why) in [
         (others, "another node"),
         (mixed, "another key"),
@@ -190,7 +190,7 @@ async fn a_carried_file_is_taken_only_if_it_is_this_nodes_whole_and_no_step_back
     ] {
         let said = own.take_carried(file).await.unwrap_err().to_string();
         assert!(said.contains(why), "{said}");
-        assert_eq!(own.parts.files.in_use().unwrap(), before);
+        assert_eq!(own.deps.files.in_use().unwrap(), before);
     }
     own.take_carried(good.clone()).await.unwrap();
     own.take_carried(good).await.unwrap();
@@ -198,14 +198,14 @@ async fn a_carried_file_is_taken_only_if_it_is_this_nodes_whole_and_no_step_back
         .take_carried(answer(&cluster.authority, &request, 9 * DAY))
         .await;
     assert!(older.unwrap_err().to_string().contains("newer"));
-    assert_eq!(own.standing().used.days_left((now() + DAY / 2).into()), 398);
+    assert_eq!(own.status().used.days_left((now() + DAY / 2).into()), 398);
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_certificate_that_lay_ready_does_not_undo_a_move() {
     let (cluster, directory) = (Cluster::new(), tempfile::tempdir().unwrap());
     let (files, ca) = (
-        parts(&cluster, directory.path(), 200 * DAY, &[]).files,
+        deps(&cluster, directory.path(), 200 * DAY, &[]).files,
         &cluster.authority,
     );
     files.take(&answer(ca, &files.request().unwrap(), DAY)).unwrap();
@@ -221,10 +221,10 @@ async fn a_certificate_that_lay_ready_does_not_undo_a_move() {
 #[tokio::test]
 async fn an_end_is_an_alarm_for_sixty_days_and_for_fourteen_the_node_is_not_ready() {
     let directory = tempfile::tempdir().unwrap();
-    let standing = Renewal::idle(directory.path()).standing();
+    let status = Renewal::idle(directory.path()).status();
     let told = |days: i64| {
-        let now = standing.used.link_ends.plus_ms(-days * DAY_MS);
-        (standing.alarm(now).is_some(), standing.urgent(now).is_some())
+        let now = status.used.link_ends.plus_ms(-days * DAY_MS);
+        (status.alarm(now).is_some(), status.urgent(now).is_some())
     };
     assert_eq!(
         [61, 60, 15, 14].map(told),

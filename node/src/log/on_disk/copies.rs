@@ -29,7 +29,7 @@ use tokio::sync::Notify;
 
 use crate::log::OnFrame;
 
-use super::{Heard, Removed, RemovedError, Tombstone};
+use super::{PeerWatermarks, Removed, RemovedError, Tombstone};
 
 pub use error::CopyError;
 
@@ -58,7 +58,7 @@ struct Shared {
     absorb: OnFrame,
     logs: RwLock<BTreeMap<LogId, Arc<Copy>>>,
     removed: Removed,
-    heard: Heard,
+    peer_watermarks: PeerWatermarks,
     /// Told when a log was refused because there are too many.
     room_wanted: Notify,
     /// Held while a new copy's directory is made, so that two streams do not make it twice.
@@ -119,7 +119,7 @@ impl Copies {
                 absorb,
                 logs: RwLock::new(logs),
                 removed,
-                heard: Heard::default(),
+                peer_watermarks: PeerWatermarks::default(),
                 room_wanted: Notify::new(),
                 creating,
             }),
@@ -188,7 +188,7 @@ impl Copies {
 
     /// Another log of a node comes: those that it does not write go into plain files.
     fn complete_others(&self, coming: LogId) {
-        let written = self.shared.heard.written_by(coming.node);
+        let written = self.shared.peer_watermarks.written_by(coming.node);
         let earlier: Vec<_> = {
             let copies = self.read();
             let is_earlier = |id: &LogId| id.node == coming.node && *id != coming && Some(*id) != written;
@@ -229,8 +229,8 @@ impl Copies {
     }
 
     /// What peers said they hold.
-    pub fn heard(&self) -> &Heard {
-        &self.shared.heard
+    pub fn peer_watermarks(&self) -> &PeerWatermarks {
+        &self.shared.peer_watermarks
     }
 
     /// Waits until a log is refused because there are too many.
@@ -324,7 +324,7 @@ impl Copies {
 
     /// How many copies there may be for this one to be begun.
     fn places_for(&self, log: LogId) -> usize {
-        if self.shared.heard.written_by(log.node) == Some(log) {
+        if self.shared.peer_watermarks.written_by(log.node) == Some(log) {
             COPIES_MAX + WRITTEN_MAX
         } else {
             COPIES_MAX

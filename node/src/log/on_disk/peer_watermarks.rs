@@ -14,11 +14,11 @@ use protocol::{
 /// The furthest that somebody was ever heard to hold a log durably. What is heard later and says less changes nothing: a
 /// watermark never goes back.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-pub struct Furthest(Option<Watermark>);
+pub struct HighWatermark(Option<Watermark>);
 
-impl Furthest {
+impl HighWatermark {
     /// Somebody holds the log up to here.
-    pub fn heard(&mut self, mark: Watermark) {
+    pub fn advance(&mut self, mark: Watermark) {
         if self.0.is_none_or(|held| mark.sequence > held.sequence) {
             self.0 = Some(mark);
         }
@@ -33,17 +33,17 @@ impl Furthest {
 
 /// What peers said. Clones are the same.
 #[derive(Debug, Clone, Default)]
-pub struct Heard {
+pub struct PeerWatermarks {
     shared: Arc<RwLock<Shared>>,
 }
 
 #[derive(Debug, Default)]
 struct Shared {
     written: BTreeMap<NodeId, LogId>,
-    held: BTreeMap<LogId, BTreeMap<NodeId, Furthest>>,
+    held: BTreeMap<LogId, BTreeMap<NodeId, HighWatermark>>,
 }
 
-impl Heard {
+impl PeerWatermarks {
     /// A peer says which log it writes.
     pub fn writes(&self, log: LogId) {
         self.write().written.insert(log.node, log);
@@ -59,7 +59,7 @@ impl Heard {
             .or_default()
             .entry(peer)
             .or_default()
-            .heard(mark);
+            .advance(mark);
     }
 
     /// The log that a node said it writes, since this process started.
@@ -68,7 +68,7 @@ impl Heard {
     }
 
     /// What a peer was heard to hold of a log.
-    pub fn held_by(&self, peer: NodeId, log: &LogId) -> Furthest {
+    pub fn held_by(&self, peer: NodeId, log: &LogId) -> HighWatermark {
         let shared = self.read();
         let held = shared.held.get(log).and_then(|peers| peers.get(&peer));
         held.copied().unwrap_or_default()

@@ -35,7 +35,7 @@ const TELL_EVERY: Duration = Duration::from_secs(1);
 pub type VitalsOf = Arc<dyn Fn() -> Vitals + Send + Sync>;
 
 /// What gossip works with.
-pub struct Parts {
+pub struct Deps {
     /// This node and its generation ([`super::next_generation`]).
     pub own: Member,
     /// Carries the datagrams.
@@ -45,12 +45,12 @@ pub struct Parts {
 }
 
 /// Starts the ring.
-pub fn start(parts: Parts, tasks: &Tasks) -> Gossip {
+pub fn start(deps: Deps, tasks: &Tasks) -> Gossip {
     let (inbox, received) = mpsc::channel(INBOX_MAX);
     let members = Arc::new(RwLock::new(BTreeMap::new()));
     let driver = Driver {
-        core: Core::new(parts.own, rand::random()),
-        parts,
+        core: Core::new(deps.own, rand::random()),
+        deps,
         members: Arc::clone(&members),
         timers: BTreeMap::new(),
         count: 0,
@@ -61,7 +61,7 @@ pub fn start(parts: Parts, tasks: &Tasks) -> Gossip {
 
 struct Driver {
     core: Core,
-    parts: Parts,
+    deps: Deps,
     members: Arc<RwLock<BTreeMap<NodeId, MemberView>>>,
     /// By when they are due, and a count that tells equal times apart.
     timers: BTreeMap<(Instant, u64), Timer<Member>>,
@@ -70,8 +70,8 @@ struct Driver {
 
 impl Driver {
     async fn run(mut self, mut inbox: mpsc::Receiver<Inbound>, shutdown: CancellationToken) {
-        let mut tells = interval(TELL_EVERY);
-        tells.set_missed_tick_behavior(MissedTickBehavior::Delay);
+        let mut heartbeats = interval(TELL_EVERY);
+        heartbeats.set_missed_tick_behavior(MissedTickBehavior::Delay);
         loop {
             let due = self.timers.first_key_value().map(|((at, _), _)| *at);
             let effects = tokio::select! {
@@ -81,7 +81,7 @@ impl Driver {
                     Some((_, timer)) => self.core.timer(timer),
                     None => continue,
                 },
-                _ = tells.tick() => self.tell(),
+                _ = heartbeats.tick() => self.send_heartbeat(),
             };
             self.perform(effects);
         }
@@ -89,17 +89,17 @@ impl Driver {
         self.perform(effects);
     }
 
-    fn tell(&mut self) -> Effects {
+    fn send_heartbeat(&mut self) -> Effects {
         self.count += 1;
-        let said = (self.parts.vitals)();
+        let current = (self.deps.vitals)();
         let vitals = Vitals {
-            generation: self.parts.own.generation,
+            generation: self.deps.own.generation,
             count: self.count,
-            ..said
+            ..current
         };
         let mut effects = self.core.publish(&vitals);
         let members = self.core.members();
-        for peer in self.parts.links.peers() {
+        for peer in self.deps.links.peers() {
             if !members.get(&peer).is_some_and(|view| view.up) {
                 let more = self.core.announce(peer);
                 effects.send.extend(more.send);
@@ -113,7 +113,7 @@ impl Driver {
     fn perform(&mut self, effects: Effects) {
         for (to, data) in effects.send {
             // Without a link, or where it does not fit, it is lost, as datagrams may be.
-            if let Some(link) = self.parts.links.get(to)
+            if let Some(link) = self.deps.links.get(to)
                 && let Err(error) = link.send_datagram(data)
             {
                 tracing::trace!(%to, %error, "a gossip datagram was not sent");

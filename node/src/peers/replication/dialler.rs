@@ -38,7 +38,7 @@ const DISPUTES_MAX: u32 = 6;
 const OFFER_AGAIN: Duration = Duration::from_secs(30);
 
 /// What replication works with.
-pub struct Parts {
+pub struct Deps {
     /// The id under which the directory lists this node.
     pub node: NodeId,
     /// The endpoint from which peers are dialled.
@@ -60,11 +60,11 @@ pub struct Parts {
 }
 
 /// Starts replication to every peer that the directory lists, now and later.
-pub fn start(settings: Settings, parts: Parts, tasks: &Tasks) -> Peers {
+pub fn start(settings: Settings, deps: Deps, tasks: &Tasks) -> Peers {
     let peers = Peers::default();
     let dialler = Arc::new(Dialler {
         settings,
-        parts,
+        deps,
         peers: peers.clone(),
     });
     tasks.spawn_endless("peers", dialler.keep_up(tasks.clone()));
@@ -73,7 +73,7 @@ pub fn start(settings: Settings, parts: Parts, tasks: &Tasks) -> Peers {
 
 struct Dialler {
     settings: Settings,
-    parts: Parts,
+    deps: Deps,
     peers: Peers,
 }
 
@@ -101,7 +101,7 @@ impl Confirming<'_> {
                     count.saturating_sub(1)
                 }
             };
-            self.dialler.parts.live_peers.send_modify(change);
+            self.dialler.deps.live_peers.send_modify(change);
             self.dialler
                 .peers
                 .change(self.peer, |view| view.confirming = confirming);
@@ -120,12 +120,12 @@ impl Dialler {
     /// Follows the directory: one task for each peer in it.
     async fn keep_up(self: Arc<Self>, tasks: Tasks) {
         let mut held: BTreeMap<NodeId, Held> = BTreeMap::new();
-        let mut changes = self.parts.feed.changes();
+        let mut changes = self.deps.feed.changes();
         loop {
             changes.borrow_and_update();
-            let catalogue = self.parts.feed.catalogue();
+            let catalogue = self.deps.feed.catalogue();
             let wanted: BTreeMap<NodeId, String> = catalogue
-                .peers_of(self.parts.node)
+                .peers_of(self.deps.node)
                 .into_iter()
                 .take(PEERS_MAX)
                 .map(|entry| (entry.id, entry.link_address.clone()))
@@ -153,13 +153,13 @@ impl Dialler {
         self.peers.change(peer, |_| {});
         let (dialler, watched, dialled) = (Arc::clone(self), token.clone(), address.clone());
         tasks.spawn_brief(&format!("peer-{peer}"), async move {
-            let dialling = dialler.dial_for_ever(peer, &dialled);
+            let dialling = dialler.dial_loop(peer, &dialled);
             let _ = watched.run_until_cancelled(dialling).await;
         });
         Held { address, token }
     }
 
-    async fn dial_for_ever(&self, peer: NodeId, address: &str) {
+    async fn dial_loop(&self, peer: NodeId, address: &str) {
         let mut backoff = Backoff::new(
             Duration::from_millis(50),
             Duration::from_millis(250),
@@ -169,7 +169,7 @@ impl Dialler {
         let mut disputes = 0;
         loop {
             match dial(
-                &self.parts.endpoint,
+                &self.deps.endpoint,
                 address,
                 Expect::Exactly(PeerName::Node(peer.0)),
                 limit,
@@ -178,7 +178,7 @@ impl Dialler {
             {
                 Ok(connection) => {
                     tracing::info!(%peer, address, "linked to a peer");
-                    self.parts.links.put(peer, connection.clone());
+                    self.deps.links.put(peer, connection.clone());
                     self.peers.change(peer, |view| view.connected = true);
                     if self.run_on(peer, &connection, &mut disputes).await {
                         backoff.reset();
@@ -201,8 +201,8 @@ impl Dialler {
                 tracing::warn!(%peer, %error, "copying to a peer stopped; it is dialled anew");
             }
             () = self.copy_earlier(peer, connection) => {}
-            () = self.parts.gossip.listen(connection.clone(), peer) => {}
-            reason = self.ask_for_ever(peer, connection) => {
+            () = self.deps.gossip.listen(connection.clone(), peer) => {}
+            reason = self.poll_loop(peer, connection) => {
                 tracing::warn!(%peer, reason, "a peer does not answer; it is dialled anew");
             }
             reason = connection.closed() => tracing::warn!(%peer, %reason, "the link to a peer ended"),
@@ -225,7 +225,7 @@ impl Dialler {
     }
 
     async fn copy_own(&self, peer: NodeId, connection: &Connection, confirmed: &mut bool) -> SendError {
-        let own = &self.parts.on_disk.own;
+        let own = &self.deps.on_disk.own;
         // Subscribed before the peer says how far it is, so that no frame falls between.
         let live = own.frames.subscribe();
         let copying = match sender::begin(connection, own.reader.id(), own.reader.head()).await {
@@ -248,7 +248,7 @@ impl Dialler {
         tokio::pin!(sending);
         let mut looks = interval(LOOK_EVERY);
         looks.set_missed_tick_behavior(MissedTickBehavior::Delay);
-        self.heard(peer, from.sequence, &mut liveness);
+        self.on_confirmed(peer, from.sequence, &mut liveness);
         loop {
             tokio::select! {
                 ended = &mut sending => return match ended {
@@ -256,7 +256,7 @@ impl Dialler {
                     Err(error) => error,
                 },
                 answer = answers.next() => match answer {
-                    Ok(watermark) => self.heard(peer, watermark.sequence, &mut liveness),
+                    Ok(watermark) => self.on_confirmed(peer, watermark.sequence, &mut liveness),
                     Err(error) => return error,
                 },
                 _ = looks.tick() => {}
@@ -264,21 +264,21 @@ impl Dialler {
             let head = own.reader.head().sequence;
             counted.set(liveness.look(
                 head,
-                self.parts.time.monotonic_ms(),
+                self.deps.time.monotonic_ms(),
                 self.settings.unconfirmed_max_ms,
             ));
         }
     }
 
-    fn heard(&self, peer: NodeId, sequence: Sequence, liveness: &mut Liveness) {
-        self.parts.copied.send_if_modified(|copied| {
+    fn on_confirmed(&self, peer: NodeId, sequence: Sequence, liveness: &mut Liveness) {
+        self.deps.copied.send_if_modified(|copied| {
             let is_further = sequence > *copied;
             *copied = sequence.max(*copied);
             is_further
         });
         self.peers.change(peer, |view| view.copied = sequence);
-        let head = self.parts.on_disk.own.reader.head().sequence;
-        liveness.confirmed(sequence, head, self.parts.time.monotonic_ms());
+        let head = self.deps.on_disk.own.reader.head().sequence;
+        liveness.confirmed(sequence, head, self.deps.time.monotonic_ms());
     }
 
     /// Copies each earlier log of this node as far as it lies here, also what came back from a peer after a power cut or
@@ -286,9 +286,9 @@ impl Dialler {
     async fn copy_earlier(&self, peer: NodeId, connection: &Connection) {
         let mut taken = BTreeMap::new();
         loop {
-            for reader in self.parts.on_disk.others() {
+            for reader in self.deps.on_disk.others() {
                 let (log, head) = (reader.id(), reader.head().sequence);
-                if log.node != self.parts.node || taken.get(&log) == Some(&head) {
+                if log.node != self.deps.node || taken.get(&log) == Some(&head) {
                     continue;
                 }
                 match sender::send_earlier(connection, &reader).await {
@@ -303,9 +303,9 @@ impl Dialler {
         }
     }
 
-    async fn ask_for_ever(&self, peer: NodeId, connection: &Connection) -> String {
+    async fn poll_loop(&self, peer: NodeId, connection: &Connection) -> String {
         let silence = Duration::from_millis(self.settings.silence_max_ms);
-        let mut puller = Puller::new(peer, self.parts.on_disk.clone(), silence);
+        let mut puller = Puller::new(peer, self.deps.on_disk.clone(), silence);
         loop {
             if let Err(error) = puller.ask(connection).await {
                 return error.to_string();

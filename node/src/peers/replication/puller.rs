@@ -43,7 +43,7 @@ impl Puller {
     /// Asks once, and fetches what was missing the time before too: what is only under way comes by itself.
     pub(super) async fn ask(&mut self, connection: &Connection) -> Result<(), FetchError> {
         let answer = fetch::logs(connection, &Open::Logs, self.silence).await?;
-        self.hear(&answer);
+        self.record_watermarks(&answer);
         let now: BTreeMap<_, _> = answer
             .logs
             .into_iter()
@@ -62,14 +62,14 @@ impl Puller {
     }
 
     /// Remembers what the peer writes and holds. Of logs that do not lie here nothing needs to be known.
-    fn hear(&self, answer: &Logs) {
-        let heard = self.on_disk.copies.heard();
+    fn record_watermarks(&self, answer: &Logs) {
+        let peer_watermarks = self.on_disk.copies.peer_watermarks();
         if let Some((written, _)) = answer.logs.first().filter(|(log, _)| log.node == self.peer) {
-            heard.writes(*written);
+            peer_watermarks.writes(*written);
         }
         for (log, mark) in &answer.logs {
             if self.on_disk.reader(log).is_some() {
-                heard.holds(self.peer, *log, *mark);
+                peer_watermarks.holds(self.peer, *log, *mark);
             }
         }
     }
@@ -86,7 +86,7 @@ impl Puller {
             let end = self
                 .fetch(connection, log, self.on_disk.held(&log).next())
                 .await?;
-            self.on_disk.copies.heard().holds(self.peer, log, end);
+            self.on_disk.copies.peer_watermarks().holds(self.peer, log, end);
         }
         Ok(())
     }

@@ -41,17 +41,17 @@ enum ServeError {
 }
 
 /// Takes the streams that are not about logs, each with its opener and its first message.
-pub type Errands = mpsc::Sender<(NodeId, Open, FramedStream)>;
+pub type PeerRequests = mpsc::Sender<(NodeId, Open, FramedStream)>;
 
 /// Serves a peer until its connection ends.
-pub async fn serve(connection: Connection, peer: NodeId, on_disk: LogsOnDisk, errands: Errands) {
+pub async fn serve(connection: Connection, peer: NodeId, on_disk: LogsOnDisk, peer_requests: PeerRequests) {
     let mut streams = JoinSet::new();
     loop {
         tokio::select! {
             stream = connection.accept_stream(), if streams.len() < STREAMS_MAX => match stream {
                 Ok(stream) => {
-                    let (on_disk, errands) = (on_disk.clone(), errands.clone());
-                    streams.spawn(async move { serve_stream(stream, peer, &on_disk, &errands).await });
+                    let (on_disk, peer_requests) = (on_disk.clone(), peer_requests.clone());
+                    streams.spawn(async move { serve_stream(stream, peer, &on_disk, &peer_requests).await });
                 }
                 Err(reason) => {
                     tracing::debug!(%peer, %reason, "a peer's link ended");
@@ -72,7 +72,7 @@ async fn serve_stream(
     mut stream: FramedStream,
     peer: NodeId,
     on_disk: &LogsOnDisk,
-    errands: &Errands,
+    peer_requests: &PeerRequests,
 ) -> Result<(), ServeError> {
     match stream.recv_message().await? {
         None => Ok(()),
@@ -84,7 +84,7 @@ async fn serve_stream(
         }
         Some(errand @ (Open::Look | Open::Drill(_) | Open::Bundle(_))) => {
             // One that finds no room is refused by being dropped.
-            let _ = errands.try_send((peer, errand, stream));
+            let _ = peer_requests.try_send((peer, errand, stream));
             Ok(())
         }
         Some(Open::Frames { log, from }) => hand_out(stream, log, from, on_disk).await,

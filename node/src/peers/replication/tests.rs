@@ -74,26 +74,26 @@ fn node_with_earlier(
         generation,
     };
     let gossip = gossip::start(
-        gossip::Parts {
+        gossip::Deps {
             own,
             links: links.clone(),
             vitals: Arc::new(move || vitals(id)),
         },
         &tasks,
     );
-    let acceptor = acceptor::Parts {
+    let acceptor = acceptor::Deps {
         node: NodeId(id),
         endpoint: endpoint.clone(),
         feed: feed.clone(),
         on_disk: on_disk.clone(),
         links: links.clone(),
         gossip: gossip.clone(),
-        errands: tokio::sync::mpsc::channel(1).0,
+        peer_requests: tokio::sync::mpsc::channel(1).0,
     };
     acceptor::start(acceptor, &tasks);
     let (copied, copied_seen) = watch::channel(Sequence(0));
     let (live_peers, live_seen) = watch::channel(0);
-    let parts = Parts {
+    let deps = Deps {
         node: NodeId(id),
         endpoint: endpoint.clone(),
         feed,
@@ -110,7 +110,7 @@ fn node_with_earlier(
         silence_max_ms: 500,
         unconfirmed_max_ms: 300,
     };
-    start(settings, parts, &tasks);
+    start(settings, deps, &tasks);
     Node {
         log,
         copies,
@@ -378,10 +378,15 @@ async fn a_log_that_a_peer_has_removed_is_not_brought_back_and_counts_as_held_th
     let mut two = pair.start(2, two, TestLog::create(pair.directory(2), 2, 9));
     one.live(1).await;
     two.live(1).await;
-    let is_known = |node: &Node| node.copies.heard().held_by(NodeId(2), &log).covers(head);
+    let is_known = |node: &Node| {
+        node.copies
+            .peer_watermarks()
+            .held_by(NodeId(2), &log)
+            .covers(head)
+    };
     until("one hears that two has the earlier log whole", || is_known(&one)).await;
     until("two hears which log one writes", || {
-        two.copies.heard().written_by(NodeId(1)) == Some(one.log.id())
+        two.copies.peer_watermarks().written_by(NodeId(1)) == Some(one.log.id())
     })
     .await;
 

@@ -54,19 +54,19 @@ async fn a_first_measurement_by_a_coordinator_that_is_an_hour_off_is_put_right_b
         node: NodeId(1),
         generation: 1,
     };
-    let gossip_parts = gossip::Parts {
+    let gossip_deps = gossip::Deps {
         own,
         links: Links::default(),
         vitals: Arc::new(vitals),
     };
     let signing_key = SigningKey::from_bytes(&[7; 32]);
     let book = Book::new(NodeId(1));
-    let parts = Parts {
+    let deps = Deps {
         time: time.clone(),
         endpoint: cluster.endpoint(PeerName::Node(1), 0),
         coordinators: Coordinators::configured(&coordinators.each_ref().map(|it| it.address.to_string())),
         feed: Feed::open(directory.path()).unwrap(),
-        gossip: gossip::start(gossip_parts, &tasks),
+        gossip: gossip::start(gossip_deps, &tasks),
         reporter: Reporter::new(log.own().reader, time.clone(), signing_key, book),
         ship: Ship::idle(log.id()),
     };
@@ -82,7 +82,7 @@ async fn a_first_measurement_by_a_coordinator_that_is_an_hour_off_is_put_right_b
         time.offset_ms() > HOUR_MS / 2,
         "one word alone, at a first start, is believed"
     );
-    start(parts, &tasks);
+    start(deps, &tasks);
     until("the other two have been heard", || time.offset_ms().abs() < 1_000).await;
     until("the first is doubted", || {
         let id = CoordinatorId(1);

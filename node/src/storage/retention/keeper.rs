@@ -15,14 +15,14 @@ use tokio::{sync::watch, time::timeout};
 
 use super::{
     Settings,
-    rule::{Facts, Others, Verdict, Why, judge},
+    rule::{Facts, KeepReason, Others, Verdict, judge},
 };
 use crate::{
     attempts::{Book, Over},
     clock::DistrictTime,
     disk_work::disk_work,
     feed::{Catalogue, Feed},
-    log::on_disk::{COPIES_MAX, Furthest, LogsOnDisk, Removed, Tombstone},
+    log::on_disk::{COPIES_MAX, HighWatermark, LogsOnDisk, Removed, Tombstone},
     ship::Ship,
 };
 
@@ -40,7 +40,7 @@ const PAUSE: Duration = Duration::from_secs(1);
 
 /// What the keeper works with.
 #[derive(Clone)]
-pub struct Parts {
+pub struct Deps {
     /// The id under which the directory lists this node.
     pub node: NodeId,
     /// Says who the other nodes of the district are.
@@ -57,7 +57,7 @@ pub struct Parts {
 
 /// What lies here and what retention will do about it, for status pages.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Kept {
+pub struct RetentionReport {
     /// The retention time.
     pub days: u32,
     /// Logs that nobody writes any more: earlier lives of the own log, copies.
@@ -83,12 +83,12 @@ pub struct Kept {
 /// What retention does. Clones are the same.
 #[derive(Debug, Clone)]
 pub struct Retention {
-    kept: watch::Receiver<Kept>,
+    kept: watch::Receiver<RetentionReport>,
 }
 
 impl Retention {
     /// As of the last look.
-    pub fn kept(&self) -> Kept {
+    pub fn kept(&self) -> RetentionReport {
         self.kept.borrow().clone()
     }
 
@@ -96,27 +96,27 @@ impl Retention {
     #[cfg(test)]
     pub(crate) fn idle() -> Self {
         Self {
-            kept: watch::channel(Kept::default()).1,
+            kept: watch::channel(RetentionReport::default()).1,
         }
     }
 }
 
 /// Starts the keeper.
-pub fn start(settings: Settings, parts: Parts, tasks: &Tasks) -> Retention {
-    let (told, kept) = watch::channel(Kept::default());
+pub fn start(settings: Settings, deps: Deps, tasks: &Tasks) -> Retention {
+    let (sender, kept) = watch::channel(RetentionReport::default());
     let every = Duration::from_millis(settings.look_every_ms);
-    let keeper = Arc::new(Keeper { settings, parts });
+    let keeper = Arc::new(Keeper { settings, deps });
     let shutdown = tasks.shutdown_token();
     tasks.spawn("retention", async move {
         while !shutdown.is_cancelled() {
             let looking = Arc::clone(&keeper);
             let seen = disk_work(move || looking.look()).await;
-            if seen.copies_near_max && !told.borrow().copies_near_max {
+            if seen.copies_near_max && !sender.borrow().copies_near_max {
                 tracing::warn!(copies = seen.copies, max = seen.copies_max, "nearly as many logs are copied here as may be: deliver them (WAN), let peers copy them (links), or shorten retention.days");
             }
-            told.send_replace(seen);
+            sender.send_replace(seen);
             let _ = timeout(every.min(PAUSE), shutdown.cancelled()).await;
-            let wanted = keeper.parts.on_disk.copies.room_wanted();
+            let wanted = keeper.deps.on_disk.copies.room_wanted();
             tokio::select! {
                 () = shutdown.cancelled() => {}
                 () = wanted => {}
@@ -130,11 +130,11 @@ pub fn start(settings: Settings, parts: Parts, tasks: &Tasks) -> Retention {
 /// Looks at the logs.
 pub(super) struct Keeper {
     pub(super) settings: Settings,
-    pub(super) parts: Parts,
+    pub(super) deps: Deps,
 }
 
 /// A log that lies here.
-struct Lying {
+struct StoredLog {
     log: LogId,
     reader: FrameReader,
     facts: Facts,
@@ -143,12 +143,12 @@ struct Lying {
 
 impl Keeper {
     /// Looks once at every log and removes what may go. Blocks on the disk.
-    pub(super) fn look(&self) -> Kept {
-        let now = self.parts.time.is_measured().then(|| self.parts.time.now());
-        let mut kept = Kept {
+    pub(super) fn look(&self) -> RetentionReport {
+        let now = self.deps.time.is_measured().then(|| self.deps.time.now());
+        let mut kept = RetentionReport {
             days: self.settings.days,
             copies_max: COPIES_MAX,
-            ..Kept::default()
+            ..RetentionReport::default()
         };
         let mut staying = Vec::new();
         for mut lying in self.lying() {
@@ -162,27 +162,27 @@ impl Keeper {
         }
         self.make_room(staying, now);
         kept.removed_logs = self.removed().count();
-        kept.copies = self.parts.on_disk.copies.count();
+        kept.copies = self.deps.on_disk.copies.count();
         kept.copies_near_max = kept.copies >= COPIES_NEAR_MAX;
         kept
     }
 
     /// At the bound, the oldest copies yield that all others hold and whose attempts are over, whatever their age.
-    fn make_room(&self, mut staying: Vec<Lying>, now: Option<Instant>) {
-        if self.parts.on_disk.copies.count() < COPIES_MAX {
+    fn make_room(&self, mut staying: Vec<StoredLog>, now: Option<Instant>) {
+        if self.deps.on_disk.copies.count() < COPIES_MAX {
             return;
         }
         staying.retain(|lying| lying.is_copy);
         staying.sort_by_key(|lying| lying.facts.last_record);
         for mut lying in staying {
-            if self.parts.on_disk.copies.count() <= COPIES_AFTER_YIELDING {
+            if self.deps.on_disk.copies.count() <= COPIES_AFTER_YIELDING {
                 return;
             }
             if self.verdict(&mut lying, now, 0) == Verdict::Remove {
                 self.remove(&lying, now, "it yields its place to a newer one");
             }
         }
-        if self.parts.on_disk.copies.count() >= COPIES_MAX {
+        if self.deps.on_disk.copies.count() >= COPIES_MAX {
             tracing::error!(
                 max = COPIES_MAX,
                 "no copy of a log can yield: earlier logs of peers are not copied here, only those that are being written"
@@ -190,16 +190,16 @@ impl Keeper {
         }
     }
 
-    fn verdict(&self, lying: &mut Lying, now: Option<Instant>, retention_ms: i64) -> Verdict {
+    fn verdict(&self, lying: &mut StoredLog, now: Option<Instant>, retention_ms: i64) -> Verdict {
         let verdict = judge(&lying.facts, now, retention_ms);
-        if let (Verdict::Keep(Why::AttemptsNotSeen), Some(now)) = (verdict, now) {
+        if let (Verdict::Keep(KeepReason::AttemptsNotSeen), Some(now)) = (verdict, now) {
             lying.facts.attempts = Some(self.over(&lying.reader, now));
             return judge(&lying.facts, Some(now), retention_ms);
         }
         verdict
     }
 
-    fn count(&self, lying: &Lying, why: Why, now: Option<Instant>, kept: &mut Kept) {
+    fn count(&self, lying: &StoredLog, why: KeepReason, now: Option<Instant>, kept: &mut RetentionReport) {
         if !lying.facts.is_closed {
             return;
         }
@@ -207,28 +207,28 @@ impl Keeper {
         kept.closed_logs += 1;
         kept.closed_bytes += bytes;
         match why {
-            Why::Until(_) | Why::AttemptOpen | Why::AttemptsNotSeen => {
+            KeepReason::Until(_) | KeepReason::AttemptOpen | KeepReason::AttemptsNotSeen => {
                 kept.freeable_logs += 1;
                 kept.freeable_bytes += bytes;
             }
-            Why::NotDelivered | Why::NotCopied | Why::Unreadable => {
+            KeepReason::NotDelivered | KeepReason::NotCopied | KeepReason::Unreadable => {
                 let last = now.zip(lying.facts.last_record);
                 let is_due =
                     last.is_none_or(|(now, last)| now.since_ms(last) >= self.settings.retention_ms());
                 kept.held_back_logs += usize::from(is_due);
             }
-            Why::Written | Why::TimeUnmeasured => {}
+            KeepReason::Written | KeepReason::TimeUnmeasured => {}
         }
     }
 
-    fn lying(&self) -> Vec<Lying> {
-        let on_disk = &self.parts.on_disk;
-        let catalogue = self.parts.feed.catalogue();
+    fn lying(&self) -> Vec<StoredLog> {
+        let on_disk = &self.deps.on_disk;
+        let catalogue = self.deps.feed.catalogue();
         on_disk
             .others()
             .into_iter()
             .filter(|reader| reader.id() != on_disk.own.reader.id())
-            .map(|reader| Lying {
+            .map(|reader| StoredLog {
                 log: reader.id(),
                 facts: self.facts(&reader, &catalogue),
                 is_copy: on_disk.copies.reader(&reader.id()).is_some(),
@@ -239,8 +239,8 @@ impl Keeper {
 
     fn facts(&self, reader: &FrameReader, catalogue: &Catalogue) -> Facts {
         let (log, head) = (reader.id(), reader.head());
-        let mut centre = Furthest::default();
-        centre.heard(self.parts.ship.watermark(&log));
+        let mut centre = HighWatermark::default();
+        centre.advance(self.deps.ship.watermark(&log));
         Facts {
             is_closed: self.is_closed(log, catalogue),
             head,
@@ -254,27 +254,32 @@ impl Keeper {
     /// Whether nobody writes a log any more: an earlier life of the own one, one whose node said that it writes another,
     /// or one whose node has left the district.
     fn is_closed(&self, log: LogId, catalogue: &Catalogue) -> bool {
-        if log.node == self.parts.node {
+        if log.node == self.deps.node {
             return true;
         }
         let is_gone = || {
-            let mut nodes = catalogue.peers_of(self.parts.node).into_iter();
-            knows_its_district(catalogue, self.parts.node) && !nodes.any(|entry| entry.id == log.node)
+            let mut nodes = catalogue.peers_of(self.deps.node).into_iter();
+            knows_its_district(catalogue, self.deps.node) && !nodes.any(|entry| entry.id == log.node)
         };
-        let written = self.parts.on_disk.copies.heard().written_by(log.node);
+        let written = self.deps.on_disk.copies.peer_watermarks().written_by(log.node);
         written.is_some_and(|written| written != log) || is_gone()
     }
 
     fn others(&self, log: &LogId, catalogue: &Catalogue) -> Others {
-        if !knows_its_district(catalogue, self.parts.node) {
+        if !knows_its_district(catalogue, self.deps.node) {
             return Others::Unknown;
         }
-        let heard = self.parts.on_disk.copies.heard();
-        let peers = catalogue.peers_of(self.parts.node);
+        let peer_watermarks = self.deps.on_disk.copies.peer_watermarks();
+        let peers = catalogue.peers_of(self.deps.node);
         if peers.is_empty() {
             return Others::None;
         }
-        Others::Heard(peers.iter().map(|peer| heard.held_by(peer.id, log)).collect())
+        Others::Reported(
+            peers
+                .iter()
+                .map(|peer| peer_watermarks.held_by(peer.id, log))
+                .collect(),
+        )
     }
 
     /// Reads the log through once: it is done only when nothing else keeps the log.
@@ -293,7 +298,7 @@ impl Keeper {
             };
             for (_, record) in frames.iter().flat_map(Frame::known_records) {
                 if seen.insert(record.attempt) {
-                    match self.parts.book.over(record.attempt, now) {
+                    match self.deps.book.over(record.attempt, now) {
                         Over::Open => return Over::Open,
                         Over::Since(at) => since = since.max(at),
                     }
@@ -303,11 +308,11 @@ impl Keeper {
         }
     }
 
-    fn remove(&self, lying: &Lying, now: Option<Instant>, why: &str) {
-        let at = now.unwrap_or_else(|| self.parts.time.now());
+    fn remove(&self, lying: &StoredLog, now: Option<Instant>, why: &str) {
+        let at = now.unwrap_or_else(|| self.deps.time.now());
         let (log, head) = (lying.log, lying.facts.head);
         let bytes = self.removed().bytes_of(&log);
-        match self.parts.on_disk.remove(Tombstone { log, head, at }) {
+        match self.deps.on_disk.remove(Tombstone { log, head, at }) {
             Ok(true) => tracing::info!(%log, head = head.sequence.0, bytes, why, "a log was removed whole"),
             Ok(false) => tracing::info!(%log, "a log went on meanwhile; it stays"),
             Err(error) => tracing::error!(%log, %error, "a log cannot be removed; it is tried again"),
@@ -315,7 +320,7 @@ impl Keeper {
     }
 
     fn removed(&self) -> &Removed {
-        self.parts.on_disk.copies.removed()
+        self.deps.on_disk.copies.removed()
     }
 }
 

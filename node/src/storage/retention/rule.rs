@@ -3,7 +3,7 @@
 
 use protocol::{ids::Sequence, time::Instant, watermark::Watermark};
 
-use crate::{attempts::Over, log::on_disk::Furthest};
+use crate::{attempts::Over, log::on_disk::HighWatermark};
 
 /// Who else could hold a copy.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -13,7 +13,7 @@ pub enum Others {
     /// The district has no other node.
     None,
     /// What each of the others was heard to hold.
-    Heard(Vec<Furthest>),
+    Reported(Vec<HighWatermark>),
 }
 
 /// What is known of one log on this disk.
@@ -26,7 +26,7 @@ pub struct Facts {
     /// The stamp of its last record; `None` when it cannot be read.
     pub last_record: Option<Instant>,
     /// What the centre was heard to hold.
-    pub centre: Furthest,
+    pub centre: HighWatermark,
     /// What the other nodes of the district were heard to hold.
     pub others: Others,
     /// Its attempts; `None` when they were not looked at, which is dear.
@@ -39,12 +39,12 @@ pub enum Verdict {
     /// It may be removed.
     Remove,
     /// The log stays on the disk for this reason.
-    Keep(Why),
+    Keep(KeepReason),
 }
 
 /// Why a log stays.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-pub enum Why {
+pub enum KeepReason {
     /// It may still be written.
     #[error("it may still be written")]
     Written,
@@ -79,37 +79,37 @@ pub fn judge(facts: &Facts, now: Option<Instant>, retention_ms: i64) -> Verdict 
     }
 }
 
-fn why_not(facts: &Facts, now: Option<Instant>, retention_ms: i64) -> Option<Why> {
+fn why_not(facts: &Facts, now: Option<Instant>, retention_ms: i64) -> Option<KeepReason> {
     if !facts.is_closed {
-        return Some(Why::Written);
+        return Some(KeepReason::Written);
     }
     let Some(now) = now else {
-        return Some(Why::TimeUnmeasured);
+        return Some(KeepReason::TimeUnmeasured);
     };
     if facts.head.sequence == Sequence(0) {
         return None; // There is nothing in it.
     }
     if !facts.centre.covers(facts.head) {
-        return Some(Why::NotDelivered);
+        return Some(KeepReason::NotDelivered);
     }
     let is_copied = match &facts.others {
         Others::Unknown => false,
         Others::None => true,
-        Others::Heard(marks) => marks.iter().any(|mark| mark.covers(facts.head)),
+        Others::Reported(marks) => marks.iter().any(|mark| mark.covers(facts.head)),
     };
     if !is_copied {
-        return Some(Why::NotCopied);
+        return Some(KeepReason::NotCopied);
     }
     let until = |since: Instant| {
         let until = since.plus_ms(retention_ms);
-        (now < until).then_some(Why::Until(until))
+        (now < until).then_some(KeepReason::Until(until))
     };
     let Some(last_record) = facts.last_record else {
-        return Some(Why::Unreadable);
+        return Some(KeepReason::Unreadable);
     };
     until(last_record).or_else(|| match facts.attempts {
-        None => Some(Why::AttemptsNotSeen),
-        Some(Over::Open) => Some(Why::AttemptOpen),
+        None => Some(KeepReason::AttemptsNotSeen),
+        Some(Over::Open) => Some(KeepReason::AttemptOpen),
         Some(Over::Since(since)) => until(since),
     })
 }
@@ -131,9 +131,9 @@ mod tests {
         }
     }
 
-    fn furthest(sequence: u64) -> Furthest {
-        let mut furthest = Furthest::default();
-        furthest.heard(mark(sequence));
+    fn furthest(sequence: u64) -> HighWatermark {
+        let mut furthest = HighWatermark::default();
+        furthest.advance(mark(sequence));
         furthest
     }
 
@@ -143,7 +143,7 @@ mod tests {
             head: mark(10),
             last_record: Some(NOW.plus_ms(-RETENTION_MS)),
             centre: furthest(10),
-            others: Others::Heard(vec![furthest(3), furthest(10)]),
+            others: Others::Reported(vec![furthest(3), furthest(10)]),
             attempts: Some(Over::Since(NOW.plus_ms(-RETENTION_MS))),
         }
     }
@@ -159,23 +159,41 @@ mod tests {
         use Verdict::{Keep, Remove};
         assert_eq!(why(|_| {}), Remove);
         assert_eq!(why(|facts| facts.others = Others::None), Remove);
-        assert_eq!(why(|facts| facts.is_closed = false), Keep(Why::Written));
-        assert_eq!(judge(&removable(), None, RETENTION_MS), Keep(Why::TimeUnmeasured));
-        assert_eq!(why(|facts| facts.centre = furthest(9)), Keep(Why::NotDelivered));
-        assert_eq!(why(|facts| facts.centre = furthest(11)), Keep(Why::NotDelivered));
-        assert_eq!(why(|facts| facts.others = Others::Unknown), Keep(Why::NotCopied));
+        assert_eq!(why(|facts| facts.is_closed = false), Keep(KeepReason::Written));
         assert_eq!(
-            why(|facts| facts.others = Others::Heard(vec![])),
-            Keep(Why::NotCopied)
+            judge(&removable(), None, RETENTION_MS),
+            Keep(KeepReason::TimeUnmeasured)
         );
-        assert_eq!(why(|facts| facts.last_record = None), Keep(Why::Unreadable));
-        assert_eq!(why(|facts| facts.attempts = None), Keep(Why::AttemptsNotSeen));
+        assert_eq!(
+            why(|facts| facts.centre = furthest(9)),
+            Keep(KeepReason::NotDelivered)
+        );
+        assert_eq!(
+            why(|facts| facts.centre = furthest(11)),
+            Keep(KeepReason::NotDelivered)
+        );
+        assert_eq!(
+            why(|facts| facts.others = Others::Unknown),
+            Keep(KeepReason::NotCopied)
+        );
+        assert_eq!(
+            why(|facts| facts.others = Others::Reported(vec![])),
+            Keep(KeepReason::NotCopied)
+        );
+        assert_eq!(
+            why(|facts| facts.last_record = None),
+            Keep(KeepReason::Unreadable)
+        );
+        assert_eq!(
+            why(|facts| facts.attempts = None),
+            Keep(KeepReason::AttemptsNotSeen)
+        );
         assert_eq!(
             why(|facts| facts.attempts = Some(Over::Open)),
-            Keep(Why::AttemptOpen)
+            Keep(KeepReason::AttemptOpen)
         );
         let just_over = NOW.plus_ms(1 - RETENTION_MS);
-        let until = Keep(Why::Until(NOW.plus_ms(1)));
+        let until = Keep(KeepReason::Until(NOW.plus_ms(1)));
         assert_eq!(why(|facts| facts.last_record = Some(just_over)), until);
         assert_eq!(
             why(|facts| facts.attempts = Some(Over::Since(just_over))),
@@ -184,7 +202,7 @@ mod tests {
         );
         let empty = |facts: &mut Facts| {
             facts.head = Watermark::default();
-            facts.centre = Furthest::default();
+            facts.centre = HighWatermark::default();
             facts.others = Others::Unknown;
         };
         assert_eq!(why(empty), Remove, "an empty log holds nothing");
@@ -196,11 +214,11 @@ mod tests {
             hash: Hash::ZERO,
             ..mark(10)
         };
-        let mut centre = Furthest::default();
-        centre.heard(other);
+        let mut centre = HighWatermark::default();
+        centre.advance(other);
         assert_eq!(
             why(|facts| facts.centre = centre),
-            Verdict::Keep(Why::NotDelivered)
+            Verdict::Keep(KeepReason::NotDelivered)
         );
     }
 
@@ -209,14 +227,14 @@ mod tests {
         prop_oneof![
             Just(Others::Unknown),
             Just(Others::None),
-            marks.prop_map(|nodes| Others::Heard(nodes.iter().map(|heard| all(heard)).collect())),
+            marks.prop_map(|nodes| Others::Reported(nodes.iter().map(|reported| all(reported)).collect())),
         ]
     }
 
-    fn all(heard: &[u64]) -> Furthest {
-        let mut furthest = Furthest::default();
-        for at in heard {
-            furthest.heard(mark(*at));
+    fn all(reported: &[u64]) -> HighWatermark {
+        let mut furthest = HighWatermark::default();
+        for at in reported {
+            furthest.advance(mark(*at));
         }
         furthest
     }
@@ -255,7 +273,7 @@ mod tests {
                 match &facts.others {
                     Others::Unknown => prop_assert!(false, "nobody was asked"),
                     Others::None => {}
-                    Others::Heard(marks) => prop_assert!(marks.contains(&furthest(facts.head.sequence.0))),
+                    Others::Reported(marks) => prop_assert!(marks.contains(&furthest(facts.head.sequence.0))),
                 }
                 prop_assert!(NOW.since_ms(facts.last_record.unwrap()) >= retention_ms);
                 let Some(Over::Since(since)) = facts.attempts else {
@@ -280,15 +298,15 @@ mod tests {
             let before = judge(&facts, Some(NOW), RETENTION_MS);
             let mut after = facts.clone();
             let head = facts.head.sequence.0;
-            let lower = |furthest: &mut Furthest| {
+            let lower = |furthest: &mut HighWatermark| {
                 // What was heard is at most what was heard before.
                 let known = (0..12).find(|at| furthest.covers(mark(*at))).unwrap_or(0);
                 for at in back.iter().filter(|at| **at <= known) {
-                    furthest.heard(mark(*at));
+                    furthest.advance(mark(*at));
                 }
             };
             lower(&mut after.centre);
-            if let Others::Heard(marks) = &mut after.others {
+            if let Others::Reported(marks) = &mut after.others {
                 marks.iter_mut().for_each(lower);
             }
             if head > 0 && before == Verdict::Remove {

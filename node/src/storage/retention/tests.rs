@@ -132,9 +132,9 @@ impl Place {
     fn keeper(&self, feed: &Feed, on_disk: &LogsOnDisk, time: &DistrictTime, book: &Book) -> Keeper {
         let ship = Ship::idle(on_disk.own.reader.id());
         for (log, mark) in self.delivered.lock().unwrap().iter() {
-            ship.heard(*log, *mark);
+            ship.advance_watermark(*log, *mark);
         }
-        let parts = Parts {
+        let deps = Deps {
             node: OWN,
             feed: feed.clone(),
             on_disk: on_disk.clone(),
@@ -144,14 +144,14 @@ impl Place {
         };
         Keeper {
             settings: Settings::default(),
-            parts,
+            deps,
         }
     }
 
     fn deliver(&self, run: &Run, log: LogId) {
         let mark = run.on_disk.mark(&log);
         self.delivered.lock().unwrap().insert(log, mark);
-        run.keeper.parts.ship.heard(log, mark);
+        run.keeper.deps.ship.advance_watermark(log, mark);
     }
 
     fn directories(&self) -> Vec<String> {
@@ -188,7 +188,7 @@ impl Run {
     /// The peer holds it to where it goes here.
     fn copied_by_peer(&self, log: LogId) {
         let mark = self.on_disk.mark(&log);
-        self.on_disk.copies.heard().holds(PEER, log, mark);
+        self.on_disk.copies.peer_watermarks().holds(PEER, log, mark);
     }
 
     /// Copies a log of the peer here; gives its last frame.
@@ -324,7 +324,7 @@ async fn a_day_ends_its_log_which_leaves_the_disk_when_all_have_it_and_its_time_
 
     place.clock.advance(DAY);
     place.delivered.lock().unwrap().clear();
-    run.keeper.parts.ship = Ship::idle(run.log.id());
+    run.keeper.deps.ship = Ship::idle(run.log.id());
     let kept = run.keeper.look();
     assert_eq!(
         (kept.held_back_logs, kept.removed_logs),
@@ -401,9 +401,9 @@ async fn a_peers_log_leaves_only_when_its_node_writes_another_and_is_never_taken
         0,
         "nothing was heard of the peer: it may write it still"
     );
-    run.on_disk.copies.heard().writes(old);
+    run.on_disk.copies.peer_watermarks().writes(old);
     assert_eq!(run.keeper.look().removed_logs, 0);
-    run.on_disk.copies.heard().writes(new);
+    run.on_disk.copies.peer_watermarks().writes(new);
     assert_eq!(run.keeper.look().removed_logs, 1);
     assert_eq!(place.directories(), ["000000000000000a"]);
 
@@ -433,7 +433,7 @@ async fn at_the_bound_the_oldest_that_all_hold_yield_and_what_is_written_finds_i
         run.copy(*log, 1);
     }
     let (earlier, written) = (of_peer(100), of_peer(101));
-    run.on_disk.copies.heard().writes(written);
+    run.on_disk.copies.peer_watermarks().writes(written);
     let kept = run.keeper.look();
     assert_eq!((kept.copies, kept.removed_logs), (COPIES_MAX, 0));
     assert!(kept.copies_near_max);

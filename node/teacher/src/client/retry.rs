@@ -15,7 +15,7 @@ const FULL_PAUSE: Duration = Duration::from_millis(50);
 
 impl Client {
     /// Signs in, again and again until a node answers.
-    pub async fn sign_in_surely(&mut self, tries: usize) -> Result<Vec<SittingView>, Refused> {
+    pub async fn sign_in_with_retry(&mut self, tries: usize) -> Result<Vec<SittingView>, Refused> {
         for _ in 0..tries {
             match self.sign_in().await {
                 Err(error) if error.is_passing() => self.pause_or_move(&error).await,
@@ -26,7 +26,7 @@ impl Client {
     }
 
     /// Starts, again and again until a node answers.
-    pub async fn start_surely(&mut self, sitting: SittingId, tries: usize) -> Result<Started, Refused> {
+    pub async fn start_with_retry(&mut self, sitting: SittingId, tries: usize) -> Result<Started, Refused> {
         for _ in 0..tries {
             match self.start(sitting).await {
                 Err(error) if error.is_passing() => self.pause_or_move(&error).await,
@@ -37,7 +37,7 @@ impl Client {
     }
 
     /// Saves, again and again, at whichever node answers, until it is acknowledged or refused for good.
-    pub async fn save_surely(&mut self, responses: &[Given], tries: usize) -> Result<Saved, Refused> {
+    pub async fn save_with_retry(&mut self, responses: &[Given], tries: usize) -> Result<Saved, Refused> {
         for _ in 0..tries {
             match self.save(responses).await {
                 Err(error) if error.is_passing() => self.pause_or_move(&error).await,
@@ -49,7 +49,7 @@ impl Client {
 
     /// Hands in, again and again until it is answered. A node that took over from one that is gone may lack what only
     /// that one had: it is sent again first, as the page does.
-    pub async fn submit_surely(&mut self, submission: &str, tries: usize) -> Result<Submitted, Refused> {
+    pub async fn submit_with_retry(&mut self, submission: &str, tries: usize) -> Result<Submitted, Refused> {
         for _ in 0..tries {
             match self.submit(submission).await {
                 Err(error) if error.is_passing() => self.pause_or_move(&error).await,

@@ -217,7 +217,7 @@ fn nobody_tells_of_a_stay_that_is_later_than_their_own() {
     let phone = bench.epoch();
     let later = phone.moved_to(TABLET);
     let verdicts = bench.save(phone, &[told(choose(1, 1, 1), later), choose(1, 1, 2)], OPENS);
-    let refusal = AnswerRefusal::LaterEpoch { told: 2, own: 1 };
+    let refusal = AnswerRefusal::LaterEpoch { claimed: 2, own: 1 };
     assert_eq!(verdicts, [Verdict::Refused(refusal), SAVE]);
     assert_eq!(bench.epoch(), phone);
 }

@@ -170,7 +170,7 @@ pub async fn start(settings: &Settings, deps: Deps, tasks: &Tasks) -> Result<Soc
     if !address.ip().is_loopback() {
         tracing::warn!(%address, "the operator port is open to other machines: anybody there can read the status");
     }
-    let gauges = Gauges::register(&deps.metrics);
+    let gauges = Gauges::register(&deps);
     tasks.spawn_endless("readiness", report_readiness_loop(deps.clone()));
     let router = router(address, Arc::new(Port { deps, gauges }));
     let shutdown = tasks.shutdown_token();

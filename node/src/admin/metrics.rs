@@ -1,107 +1,61 @@
-//! The gauges that are read off when somebody scrapes, so that nothing runs in between.
+//! The node's gauges. They are read when somebody scrapes `/metrics`, so nothing runs in between.
 
-use daemon::{Metrics, metrics::Gauge};
+use daemon::metrics::Gauge;
 
 use super::Deps;
 
-/// This part's gauges.
-pub(super) struct Gauges {
-    wan_connected: Gauge,
-    lag_ms: Gauge,
-    backlog_bytes: Gauge,
-    head: Gauge,
-    delivered: Gauge,
-    peers_confirming: Gauge,
-    clock_error_ms: Gauge,
-    clocks_doubted: Gauge,
-    feed_revision: Gauge,
-    candidates: Gauge,
-    signed_in: Gauge,
-    open_attempts: Gauge,
-    submitted: Gauge,
-    acknowledged: Gauge,
-    disk_free_bytes: Gauge,
-    disk_ballast_bytes: Gauge,
-    disk_full: Gauge,
-    certificate_days: Gauge,
-}
+/// The registered gauges, in the order of [`readings`].
+pub(super) struct Gauges(Vec<Gauge>);
 
 impl Gauges {
-    pub(super) fn register(metrics: &Metrics) -> Self {
-        Self {
-            wan_connected: metrics.gauge(
-                "wan_connected",
-                "1 while the centre answers, 0 while the WAN is cut",
-            ),
-            lag_ms: metrics.gauge(
-                "lag_milliseconds",
-                "Age of the oldest record that the centre does not hold",
-            ),
-            backlog_bytes: metrics.gauge("backlog_bytes", "Bytes of frames that wait for a line that is up and does not keep up"),
-            head: metrics.gauge("log_head", "Last sequence of this node's log"),
-            delivered: metrics.gauge(
-                "log_delivered",
-                "Last sequence of this node's log that the centre holds",
-            ),
-            peers_confirming: metrics.gauge(
-                "peers_confirming",
-                "Peers that confirm copies; 0 means one disk only",
-            ),
-            clock_error_ms: metrics.gauge("clock_error_milliseconds", "How far district time may be off"),
-            clocks_doubted: metrics.gauge(
-                "clocks_doubted",
-                "Coordinators and peers whose clocks contradict district time",
-            ),
-            feed_revision: metrics.gauge("feed_revision", "How far the feed was followed"),
-            candidates: metrics.gauge("candidates_known", "Candidates in the roster"),
-            signed_in: metrics.gauge("candidates_signed_in", "Candidates that signed in at this node"),
-            open_attempts: metrics.gauge("attempts_open", "Attempts that are open"),
-            submitted: metrics.gauge("attempts_submitted", "Attempts that were submitted"),
-            acknowledged: metrics.gauge(
-                "answers_acknowledged",
-                "Answers acknowledged from this node's log",
-            ),
-            disk_free_bytes: metrics.gauge("disk_free_bytes", "Free bytes below the data directory"),
-            disk_ballast_bytes: metrics.gauge(
-                "disk_ballast_bytes",
-                "Bytes of ballast that can still be given back",
-            ),
-            disk_full: metrics.gauge("disk_full", "1 while new answers are refused for want of room"),
-            certificate_days: metrics.gauge(
-                "certificate_days",
-                "Days until the first of this node's certificates ends; they are renewed at a third of their time",
-            ),
-        }
+    pub(super) fn register(deps: &Deps) -> Self {
+        let register = |(name, _, help)| deps.metrics.gauge(name, help);
+        Self(readings(deps).map(register).into())
     }
 
     pub(super) fn set(&self, deps: &Deps) {
-        let wan = *deps.ship.status().borrow();
-        let counts = deps.attempts.book().counts();
-        let catalogue = deps.feed.catalogue();
-        let log = deps.attempts.log();
-        let space = log.disk().space();
-        self.disk_free_bytes
-            .set(i64::try_from(space.free_bytes).unwrap_or(i64::MAX));
-        self.disk_ballast_bytes
-            .set(i64::try_from(space.ballast).unwrap_or(i64::MAX));
-        self.disk_full.set(i64::from(log.disk().too_full().is_some()));
-        self.wan_connected.set(i64::from(wan.connected));
-        self.lag_ms.set(wan.lag_ms as i64);
-        self.backlog_bytes
-            .set(wan.backlog.map_or(0, |backlog| backlog.bytes as i64));
-        self.head.set(deps.on_disk.own.reader.head().sequence.0 as i64);
-        self.delivered.set(wan.delivered.sequence.0 as i64);
-        self.peers_confirming.set(*log.live_peers().borrow() as i64);
-        self.clock_error_ms.set(i64::from(deps.time.error_ms()));
-        self.clocks_doubted
-            .set(i64::try_from(deps.time.doubts().len()).unwrap_or(i64::MAX));
-        self.feed_revision.set(catalogue.revision.0 as i64);
-        self.candidates.set(catalogue.candidates.len() as i64);
-        self.signed_in.set(i64::from(counts.signed_in));
-        self.open_attempts.set(i64::from(counts.open));
-        self.submitted.set(i64::from(counts.submitted));
-        self.acknowledged.set(counts.acknowledged as i64);
-        let used = deps.renewal.status().used;
-        self.certificate_days.set(used.days_left(deps.time.now()));
+        for (gauge, (_, value, _)) in self.0.iter().zip(readings(deps)) {
+            gauge.set(value);
+        }
     }
+}
+
+/// Each gauge's name, current value and help text.
+#[rustfmt::skip]
+fn readings(deps: &Deps) -> [(&'static str, i64, &'static str); 18] {
+    let wan = *deps.ship.status().borrow();
+    let counts = deps.attempts.book().counts();
+    let catalogue = deps.feed.catalogue();
+    let log = deps.attempts.log();
+    let space = log.disk().space();
+    let live_peers = *log.live_peers().borrow();
+    [
+        ("wan_connected", wan.connected.into(), "1 while the centre answers, 0 while the WAN is cut"),
+        ("lag_milliseconds", value(wan.lag_ms), "Age of the oldest record that the centre does not hold"),
+        ("backlog_bytes", wan.backlog.map_or(0, |backlog| value(backlog.bytes)),
+            "Bytes of frames that wait for a line that is up and does not keep up"),
+        ("log_head", value(deps.on_disk.own.reader.head().sequence.0), "Last sequence of this node's log"),
+        ("log_delivered", value(wan.delivered.sequence.0),
+            "Last sequence of this node's log that the centre holds"),
+        ("peers_confirming", value(live_peers), "Peers that confirm copies; 0 means one disk only"),
+        ("clock_error_milliseconds", deps.time.error_ms().into(), "How far district time may be off"),
+        ("clocks_doubted", value(deps.time.doubts().len()),
+            "Coordinators and peers whose clocks contradict district time"),
+        ("feed_revision", value(catalogue.revision.0), "How far the feed was followed"),
+        ("candidates_known", value(catalogue.candidates.len()), "Candidates in the roster"),
+        ("candidates_signed_in", counts.signed_in.into(), "Candidates that signed in at this node"),
+        ("attempts_open", counts.open.into(), "Attempts that are open"),
+        ("attempts_submitted", counts.submitted.into(), "Attempts that were submitted"),
+        ("answers_acknowledged", value(counts.acknowledged), "Answers acknowledged from this node's log"),
+        ("disk_free_bytes", value(space.free_bytes), "Free bytes below the data directory"),
+        ("disk_ballast_bytes", value(space.ballast), "Bytes of ballast that can still be given back"),
+        ("disk_full", log.disk().too_full().is_some().into(),
+            "1 while new answers are refused for want of room"),
+        ("certificate_days", deps.renewal.status().used.days_left(deps.time.now()),
+            "Days until the first of this node's certificates ends; they are renewed at a third of their time"),
+    ]
+}
+
+fn value(count: impl TryInto<i64>) -> i64 {
+    count.try_into().unwrap_or(i64::MAX)
 }

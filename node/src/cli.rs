@@ -158,6 +158,12 @@ impl<E: Into<anyhow::Error>> From<E> for Failure {
     }
 }
 
+/// The single-threaded runtime on which a command talks to a node or to the centre.
+fn runtime() -> anyhow::Result<tokio::runtime::Runtime> {
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
+    anyhow::Context::context(runtime, "the runtime cannot be started")
+}
+
 /// Runs the command line and says how it ended.
 pub fn main_from(arguments: impl IntoIterator<Item = OsString>) -> ExitCode {
     let arguments = match Arguments::try_parse_from(arguments) {

@@ -29,10 +29,9 @@ pub use open_paper::{OpenPaperAnswer, OpenPaperForm};
 pub use reopen::{ReopenForm, ReopenedAttempt};
 pub use unlock::{UnlockAnswer, UnlockForm, UnlockedAttempt};
 
-use self::{
-    answers_file::{Imported, Importer},
-    rate_limiter::RateLimiter,
-};
+use answers_file::{Imported, Importer};
+use rate_limiter::RateLimiter;
+
 use crate::{attempts::Attempts, clock::DistrictTime, feed::Feed, log::AppendError};
 
 /// Who asks for an operation. The adapter that makes one has authenticated them.

@@ -13,7 +13,7 @@ use axum::{
 use protocol::ids::{LogId, NotALog, Sequence};
 use serde::{Deserialize, Serialize};
 
-use super::Port;
+use super::{Port, plain_text};
 
 /// A log that can be exported.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -53,17 +53,17 @@ pub(super) async fn file(
     };
     let log: LogId = match log.parse() {
         Ok(log) => log,
-        Err(error @ NotALog) => return (StatusCode::BAD_REQUEST, format!("{error}\n")).into_response(),
+        Err(error @ NotALog) => return plain_text(StatusCode::BAD_REQUEST, &error.to_string()),
     };
     match exporter.file(log, query.from.unwrap_or(Sequence(1))).await {
         Ok(Some(file)) => {
             let kind = [(CONTENT_TYPE, "application/octet-stream")];
             (kind, Body::from_stream(file)).into_response()
         }
-        Ok(None) => (StatusCode::NOT_FOUND, format!("log {log} is not here\n")).into_response(),
+        Ok(None) => plain_text(StatusCode::NOT_FOUND, &format!("log {log} is not here")),
         Err(error) => {
             tracing::error!(%log, %error, "a log cannot be exported");
-            (StatusCode::INTERNAL_SERVER_ERROR, format!("{error}\n")).into_response()
+            plain_text(StatusCode::INTERNAL_SERVER_ERROR, &error.to_string())
         }
     }
 }
@@ -71,6 +71,6 @@ pub(super) async fn file(
 /// A node from before there were endorsements.
 fn no_word() -> Response {
     let sentence =
-        "the cluster has not given its word for this node (identity/cluster.json is missing): join it anew\n";
-    (StatusCode::CONFLICT, sentence).into_response()
+        "the cluster has not given its word for this node (identity/cluster.json is missing): join it anew";
+    plain_text(StatusCode::CONFLICT, sentence)
 }

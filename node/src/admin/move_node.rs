@@ -29,12 +29,11 @@ pub(super) async fn move_node(State(port): State<Arc<Port>>, Json(form): Json<Mo
     let Some(relocator) = &port.deps.relocator else {
         return plain_text(StatusCode::SERVICE_UNAVAILABLE, &MoveError::NoCentre.to_string());
     };
-    let MoveForm {
-        link_address,
-        public_url,
-        https_names,
-    } = form.clone();
-    match relocator.move_to(link_address, public_url, https_names).await {
+    let to = form.clone();
+    match relocator
+        .move_to(to.link_address, to.public_url, to.https_names)
+        .await
+    {
         Ok(()) => {
             tracing::warn!(
                 link = form.link_address,

@@ -3,7 +3,6 @@
 
 use std::{
     collections::BTreeMap,
-    net::SocketAddr,
     path::{Path, PathBuf},
     time::Duration,
 };
@@ -13,11 +12,11 @@ use daemon::stdout;
 use protocol::answers_file::FILE_BYTES_MAX;
 use serde::Serialize;
 
-use super::{FAILURE, Failure, NOT_SOUND, PathArgs, UNREACHABLE, operator_port::OperatorPort};
-use crate::{
-    app::config::NodeSettings,
-    service::answers_file::{HandedIn, Imported},
+use super::{
+    FAILURE, Failure, NOT_SOUND, UNREACHABLE,
+    operator_port::{NodeArgs, OperatorPort},
 };
+use crate::service::answers_file::{HandedIn, Imported};
 
 /// How long the node may take for one file, with its own limit within.
 const ANSWER_MAX: Duration = Duration::from_secs(70);
@@ -32,16 +31,10 @@ pub(super) enum AnswersCommand {
 #[derive(Debug, clap::Args)]
 pub(super) struct Import {
     #[command(flatten)]
-    place: PathArgs,
+    here: NodeArgs,
     /// The files, as the exam page saved them: pariksha-CANDIDATE-SITTING.answers
     #[arg(required = true, value_name = "FILE")]
     files: Vec<PathBuf>,
-    /// The operator port, if it is not the configured one.
-    #[arg(long, value_name = "IP:PORT")]
-    operator_address: Option<SocketAddr>,
-    /// Print the result as JSON.
-    #[arg(long)]
-    json: bool,
 }
 
 /// What became of one file.
@@ -58,17 +51,12 @@ struct Outcome {
 
 pub(super) fn run(command: &AnswersCommand) -> Result<(), Failure> {
     let AnswersCommand::Import(flags) = command;
-    let settings: NodeSettings = flags.place.layers()?.load()?;
-    let address = flags.operator_address.unwrap_or(settings.operator.address);
-    let runtime = tokio::runtime::Builder::new_current_thread()
-        .enable_all()
-        .build()
-        .context("the runtime cannot be started")?;
-    let port = OperatorPort::at(address, ANSWER_MAX)?;
+    let runtime = super::runtime()?;
+    let port = flags.here.port(ANSWER_MAX)?;
     let mut outcomes = Vec::with_capacity(flags.files.len());
     for file in &flags.files {
         let outcome = Outcome::of(file, runtime.block_on(import(&port, file)));
-        if !flags.json {
+        if !flags.here.json {
             print_result(&outcome)?;
         }
         let is_over = outcome.code == UNREACHABLE;
@@ -77,7 +65,7 @@ pub(super) fn run(command: &AnswersCommand) -> Result<(), Failure> {
             break;
         }
     }
-    if flags.json {
+    if flags.here.json {
         stdout::line(serde_json::to_string_pretty(&outcomes)?)?;
     }
     judge(&outcomes, flags.files.len())

@@ -68,10 +68,7 @@ pub(super) fn joined(flags: &Join) -> Result<Welcome, Failure> {
         return Err(anyhow::anyhow!("plain HTTP is served on loopback only, not on {plain}").into());
     }
     let public_url = public_url(flags)?;
-    let runtime = tokio::runtime::Builder::new_current_thread()
-        .enable_all()
-        .build()
-        .context("the runtime cannot be started")?;
+    let runtime = super::runtime()?;
     let request = Request {
         data: flags.data.clone(),
         token: flags.token.clone(),

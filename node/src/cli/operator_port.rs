@@ -55,19 +55,18 @@ impl NodeArgs {
 
     /// How the node fares.
     pub(super) fn status(&self) -> Result<Report, Failure> {
-        let runtime = tokio::runtime::Builder::new_current_thread()
-            .enable_all()
-            .build()
-            .context("the runtime cannot be started")?;
-        let text = runtime.block_on(ask_status(self.address()?));
-        let text = text.map_err(|error| Failure {
+        let text = self.status_text()?;
+        let report = serde_json::from_str(&text);
+        Ok(report.context("the node's answer cannot be read; is it of this version?")?)
+    }
+
+    /// The node's status as the JSON that it sends.
+    pub(super) fn status_text(&self) -> Result<String, Failure> {
+        let text = super::runtime()?.block_on(ask_status(self.address()?));
+        text.map_err(|error| Failure {
             error,
             code: UNREACHABLE,
-        })?;
-        Ok(
-            serde_json::from_str(&text)
-                .context("the node's answer cannot be read; is it of this version?")?,
-        )
+        })
     }
 
     /// The node's configuration.
@@ -157,7 +156,7 @@ impl OperatorPort {
 }
 
 /// The node's status as it sends it.
-pub(super) async fn ask_status(address: SocketAddr) -> anyhow::Result<String> {
+async fn ask_status(address: SocketAddr) -> anyhow::Result<String> {
     let client = client().timeout(STATUS_MAX).build()?;
     let asked = async {
         client

@@ -60,10 +60,7 @@ pub(super) fn run(command: &PaperCommand) -> Result<(), Failure> {
     } else {
         flags.share.iter().map(from_file).collect::<anyhow::Result<_>>()?
     };
-    let runtime = tokio::runtime::Builder::new_current_thread()
-        .enable_all()
-        .build()
-        .context("the runtime cannot be started")?;
+    let runtime = super::runtime()?;
     let port = OperatorPort::at(address, ANSWER_MAX)?;
     let (path, form) = (
         format!("/papers/{}/unlock", flags.paper),

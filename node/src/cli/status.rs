@@ -2,59 +2,40 @@
 
 mod needs;
 
-use std::net::SocketAddr;
-
 use anyhow::Context;
 use comfy_table::Table;
 use daemon::stdout;
 use store::disk::SpaceState;
 
-use super::{Failure, PathArgs, UNREACHABLE, operator_port};
+use super::{Failure, operator_port::NodeArgs};
 use crate::{
     admin::{Certificates, Report},
-    app::config::NodeSettings,
-    storage::retention::Kept,
+    storage::retention::RetentionReport,
 };
 
 /// The flags of `status`.
 #[derive(Debug, clap::Args)]
 pub(super) struct Status {
     #[command(flatten)]
-    place: PathArgs,
-    /// The operator port, if it is not the configured one.
-    #[arg(long, value_name = "IP:PORT")]
-    operator_address: Option<SocketAddr>,
+    here: NodeArgs,
     /// Only the candidates with needs (time, scribe, letters, contrast, reader), and all of them.
     #[arg(long)]
     needs: bool,
-    /// Print the result as JSON.
-    #[arg(long)]
-    json: bool,
 }
 
 pub(super) fn run(flags: &Status) -> Result<(), Failure> {
-    let settings: NodeSettings = flags.place.layers()?.load()?;
-    let address = flags.operator_address.unwrap_or(settings.operator.address);
-    let runtime = tokio::runtime::Builder::new_current_thread()
-        .enable_all()
-        .build()
-        .context("the runtime cannot be started")?;
-    let text = runtime
-        .block_on(operator_port::ask_status(address))
-        .map_err(|error| Failure {
-            error,
-            code: UNREACHABLE,
-        })?;
+    let text = flags.here.status_text()?;
+    let (address, runtime) = (flags.here.address()?, super::runtime()?);
     if flags.needs {
         let all = runtime.block_on(needs::ask(address))?;
-        stdout::line(if flags.json {
+        stdout::line(if flags.here.json {
             serde_json::to_string(&all).context("the needs cannot be written")?
         } else {
             needs::fully(&all)
         })?;
         return Ok(());
     }
-    if flags.json {
+    if flags.here.json {
         stdout::line(text)?;
         return Ok(());
     }
@@ -74,7 +55,7 @@ pub(super) fn run(flags: &Status) -> Result<(), Failure> {
     Ok(())
 }
 
-fn logs(kept: &Kept) -> String {
+fn logs(kept: &RetentionReport) -> String {
     let held_back = match kept.held_back_logs {
         0 => String::new(),
         logs => format!("; {logs} stay past their time: the centre or every peer lacks some of them"),

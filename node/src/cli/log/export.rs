@@ -95,10 +95,7 @@ pub(super) fn run(flags: &Export) -> Result<(), Failure> {
 }
 
 fn make(flags: &Export, address: SocketAddr, file: &mut File) -> Result<(), Failure> {
-    let runtime = tokio::runtime::Builder::new_current_thread()
-        .enable_all()
-        .build()
-        .context("the runtime cannot be started")?;
+    let runtime = crate::cli::runtime()?;
     let http = crate::cli::operator_port::client()
         .connect_timeout(CONNECT_MAX)
         .read_timeout(SILENCE_MAX)

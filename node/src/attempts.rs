@@ -1,6 +1,8 @@
 //! Attempts: what candidates do, decided by pure rules over the merged state, made durable by the log, and only then
 //! visible. Called by the HTTP handlers and by the expiry task; told by the log of every committed frame and by
 //! replication of every frame that was copied. Knows neither HTTP nor the WAN.
+//!
+//! Beside them: the tokens that prove who holds an attempt, who is eligible for a sitting, and which exams block a restart.
 
 pub mod book;
 pub mod eligibility;

@@ -1,4 +1,4 @@
-//! The service: takes an attempt's turn, lets the rules decide, has the log make the events durable, and answers.
+//! The [`Attempts`] handle: takes an attempt's turn, lets the rules decide, has the log make the events durable, and answers.
 //!
 //! The book changes only by committed frames (the committer shows them to it before it wakes the waiter), so what is
 //! read here afterwards holds what was just decided, and a caller that goes away in the middle changes nothing.
@@ -43,7 +43,7 @@ pub use self::{
     unlock::{DeviceNumber, NotUnlocked},
 };
 
-/// Attempts and what it takes to change them. Clones are the same service.
+/// Attempts and what it takes to change them. Clones share their state.
 #[derive(Clone)]
 pub struct Attempts {
     book: Book,
@@ -92,7 +92,7 @@ pub struct HandedIn {
 // === impl Attempts ===
 
 impl Attempts {
-    /// The service over a book that was filled from the log, and the log.
+    /// A handle over a book that was filled from the log, and the log.
     pub fn new(
         book: Book,
         log: Log,

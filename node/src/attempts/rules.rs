@@ -1,5 +1,5 @@
 //! The rules of an attempt, pure: what is held, what is asked and the time go in; events or a refusal come out. The
-//! service makes the events durable; nothing here changes anything, and no clock is read.
+//! handle makes the events durable; nothing here changes anything, and no clock is read.
 
 mod carried;
 mod extend;

@@ -1,4 +1,4 @@
-//! A clock that contradicts district time, in the words of whoever must look into it. Shown by the status port and `status`.
+//! A clock that contradicts district time, in the words of whoever must look into it. Shown by the operator port and `status`.
 
 use std::fmt;
 

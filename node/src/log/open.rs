@@ -6,7 +6,7 @@
 //! already. It is sealed and a new incarnation is begun. A directory in doubt is put into quarantine, never deleted.
 //!
 //! A log ends with its day: one whose first record was made on an earlier day is closed and a new one begun, unless an
-//! attempt is open. So a day's log can be removed whole later ([`super::retention`]).
+//! attempt is open. So a day's log can be removed whole later ([`crate::storage::retention`]).
 
 use std::{fs, path::Path, sync::Arc, time::Duration};
 

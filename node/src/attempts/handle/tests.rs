@@ -1,4 +1,4 @@
-//! The service over a real log: callers that go away, requests that race, a peer's submission.
+//! The handle over a real log: callers that go away, requests that race, a peer's submission.
 
 use std::{sync::Arc, time::Duration};
 

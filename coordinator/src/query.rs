@@ -219,3 +219,12 @@ pub(crate) fn policy_name(policy: LatePolicy) -> &'static str {
         LatePolicy::CountLate => "count-late",
     }
 }
+
+/// A policy as it is asked for.
+pub(crate) fn policy_of(count_late: bool) -> LatePolicy {
+    if count_late {
+        LatePolicy::CountLate
+    } else {
+        LatePolicy::InTimeOnly
+    }
+}

@@ -32,10 +32,10 @@ use super::{
     extract::{Json, Query},
     long,
     problem::Problem,
-    results::policy_of,
 };
 use crate::{
     ops::extract::known_sitting,
+    query::policy_of,
     raft::ProposeError,
     scorer,
     scripts::{ByHand, Script, Scripts},

@@ -23,7 +23,6 @@ use serde::Deserialize;
 
 pub(super) use analysis::analyse;
 pub(super) use normalised::normalise;
-pub(super) use set::policy_of;
 pub(super) use tables::table;
 pub(super) use versions::{compare, list as versions};
 
@@ -49,7 +48,7 @@ pub(super) async fn score(
     Json(request): Json<ScoreRequest>,
 ) -> Result<axum::Json<Scored>, Problem> {
     let sitting = sitting_id(&sitting)?;
-    let policy = policy_of(request.count_late);
+    let policy = query::policy_of(request.count_late);
     reconciliation::arrived(&api).await;
     let of = api.clone();
     let before = long::work(move || changes::Before::of(&of, sitting)).await??;

@@ -19,8 +19,8 @@ use crate::{
         extract::{Query, known_sitting},
         long,
         problem::Problem,
-        results::policy_of,
     },
+    query::policy_of,
     scripts::{self, ByHand, Script, Scripts},
 };
 

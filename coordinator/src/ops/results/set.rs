@@ -1,13 +1,13 @@
 //! Which set of scores a request is about.
 
-use protocol::{
-    ids::{KeyVersion, SittingId},
-    merge::LatePolicy,
-};
+use protocol::ids::{KeyVersion, SittingId};
 use serde::Deserialize;
 use state::{ScoreSet, ScoreSetKey, State};
 
-use crate::ops::{Api, problem::Problem};
+use crate::{
+    ops::{Api, problem::Problem},
+    query::policy_of,
+};
 
 /// The part of a query that names a set; the one that stands where nothing is named.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Deserialize)]
@@ -16,15 +16,6 @@ pub(in crate::ops) struct SetQuery {
     pub(in crate::ops) key_version: Option<u16>,
     /// With or without late answers.
     pub(in crate::ops) count_late: Option<bool>,
-}
-
-/// A policy as it is asked for.
-pub(crate) fn policy_of(count_late: bool) -> LatePolicy {
-    if count_late {
-        LatePolicy::CountLate
-    } else {
-        LatePolicy::InTimeOnly
-    }
 }
 
 /// The finished set that is meant: of several the one finished last.

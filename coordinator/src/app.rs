@@ -3,6 +3,12 @@
 //! Up: identity and keys, endpoint, Raft (reads all that is on the disk), front door, ops API, the duties of a leader and its own.
 //! Down: the shutdown token ends all tasks; the endpoint is closed last, so that others hear of it.
 
+pub(crate) mod accept;
+mod clock_watch;
+mod last_heard;
+mod leader_duties;
+mod own_duties;
+
 use std::{
     net::SocketAddr,
     path::{Path, PathBuf},
@@ -19,21 +25,20 @@ use store::{
     kept::Kept,
 };
 
+use self::{leader_duties::LeaderDuties, own_duties::OwnDuties};
 use crate::{
-    accept, authority,
     clock::CentreClock,
-    clock_watch,
-    cluster_key::ClusterKey,
     config::{self, CoordinatorSettings},
-    founding_file,
+    data_dir::{founding_file, members_file::MembersFile},
     gateway::Gateway,
-    last_heard,
-    leader_duties::LeaderDuties,
-    members_file::MembersFile,
+    keys::{
+        authority,
+        cluster_key::ClusterKey,
+        own_certificates::{HTTPS_CERTIFICATE_FILE, HTTPS_KEY_FILE, IDENTITY_DIRECTORY, OwnCertificates},
+    },
     ops::{self, Api, Listener},
-    own_certificates::{HTTPS_CERTIFICATE_FILE, HTTPS_KEY_FILE, IDENTITY_DIRECTORY, OwnCertificates},
-    own_duties::OwnDuties,
     raft::{self, Centre, Founding, RaftFiles, Start},
+    scoring::staleness::Staleness,
 };
 
 /// How long tasks may take to end.
@@ -200,7 +205,7 @@ fn serve(
         clock,
         certificates: certificates.clone(),
         figures: ops::Figures::register(&metrics),
-        staleness: crate::staleness::Staleness::new(centre.clone(), cluster_key.clone()),
+        staleness: Staleness::new(centre.clone(), cluster_key.clone()),
         metrics,
         uploads: Arc::new(tokio::sync::Semaphore::new(settings.ops.uploads_max)),
         uploads_max: settings.ops.uploads_max,

@@ -35,10 +35,9 @@ use tokio::{sync::Mutex, task::JoinSet};
 
 use crate::{
     clock::{CentreClock, ClockReading},
-    cluster_key::ClusterKey,
+    keys::cluster_key::ClusterKey,
     raft::Centre,
-    sessions::{NodeHealth, NodeReasons, NodeSession, Sessions},
-    visitors::Visitors,
+    sessions::{NodeHealth, NodeReasons, NodeSession, Sessions, visitors::Visitors},
 };
 use figures::{Counted, Figures};
 pub(crate) use ship::entries;

@@ -48,11 +48,10 @@ use state::{Command, Outcome, State};
 
 use crate::{
     clock::CentreClock,
-    cluster_key::ClusterKey,
     gateway::Gateway,
-    own_certificates::OwnCertificates,
+    keys::{cluster_key::ClusterKey, own_certificates::OwnCertificates},
     raft::{Centre, short},
-    staleness::Staleness,
+    scoring::staleness::Staleness,
 };
 pub(crate) use alarms::{COORDINATORS_WISHED, TOO_FEW};
 pub(crate) use figures::Figures;

@@ -2,6 +2,8 @@
 //! status pages show. Written by the ship streams, read by the ops API and, over the coordinators' own link, by the other
 //! coordinators. `last_heard` carries it over restarts.
 
+pub mod visitors;
+
 use std::{
     collections::BTreeMap,
     sync::{Arc, Mutex, MutexGuard, PoisonError},

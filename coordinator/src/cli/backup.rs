@@ -22,9 +22,7 @@ use super::{
     setup::{self, Reached},
 };
 use crate::{
-    authority, backup_file,
-    cluster_key::ClusterKey,
-    own_certificates::IDENTITY_DIRECTORY,
+    keys::{authority, backup_file, cluster_key::ClusterKey, own_certificates::IDENTITY_DIRECTORY},
     raft::{self, RaftSettings, Restored},
 };
 

@@ -16,10 +16,9 @@ use upkeep::{
 
 use super::{Run, own};
 use crate::{
-    cluster_key::ClusterKey,
     config::CoordinatorSettings,
+    keys::{cluster_key::ClusterKey, own_certificates::IDENTITY_DIRECTORY},
     ops::{COORDINATORS_WISHED, Standing, TOO_FEW},
-    own_certificates::IDENTITY_DIRECTORY,
 };
 
 const PACKAGE: Package = Package::COORDINATOR;

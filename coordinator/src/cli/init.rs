@@ -15,9 +15,11 @@ use state::Command;
 
 use super::place::Place;
 use crate::{
-    authority,
-    cluster_key::{ClusterKey, Secret},
-    founding_file,
+    data_dir::founding_file,
+    keys::{
+        authority,
+        cluster_key::{ClusterKey, Secret},
+    },
 };
 
 /// The Raft id of a cluster's founder.

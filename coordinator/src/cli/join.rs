@@ -8,7 +8,7 @@ use link::{Fingerprint, Identity, Joining, Limits, PeerName, PrivateKey, join_co
 use protocol::wire::join::{JoinAnswer, JoinRequest, JoinToken, Joined, Newcomer};
 
 use super::place::Place;
-use crate::{cluster_key::ClusterKey, members_file::MembersFile};
+use crate::{data_dir::members_file::MembersFile, keys::cluster_key::ClusterKey};
 
 #[derive(Debug, clap::Args)]
 pub(super) struct Join {

@@ -7,7 +7,7 @@ use daemon::{Clock, SystemClock, machine::OwnData, telemetry};
 use link::{Identity, PeerName};
 use protocol::{ids::CoordinatorId, time::Instant};
 
-use crate::{own_certificates::IDENTITY_DIRECTORY, raft};
+use crate::{keys::own_certificates::IDENTITY_DIRECTORY, raft};
 
 #[derive(Debug, clap::Args)]
 pub(super) struct Moved {

@@ -11,8 +11,8 @@ use ops_api::ProblemBody;
 
 use super::Run;
 use crate::{
+    keys::own_certificates::IDENTITY_DIRECTORY,
     ops::{Standing, own_token},
-    own_certificates::IDENTITY_DIRECTORY,
 };
 
 /// How long it may be silent: the rows of years are read before a backup begins.

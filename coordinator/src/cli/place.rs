@@ -7,9 +7,11 @@ use link::PrivateKey;
 use store::whole_file;
 
 use crate::{
-    authority,
     config::{self, CONFIG_FILE},
-    own_certificates::{HTTPS_CERTIFICATE_FILE, HTTPS_KEY_FILE, IDENTITY_DIRECTORY},
+    keys::{
+        authority,
+        own_certificates::{HTTPS_CERTIFICATE_FILE, HTTPS_KEY_FILE, IDENTITY_DIRECTORY},
+    },
 };
 
 /// The arguments that `init` and `join` share.

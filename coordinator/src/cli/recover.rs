@@ -9,7 +9,9 @@ use protocol::ids::CoordinatorId;
 
 use super::Run;
 use crate::{
-    config::CoordinatorSettings, lost_file, members_file::MembersFile, own_certificates::IDENTITY_DIRECTORY,
+    config::CoordinatorSettings,
+    data_dir::{lost_file, members_file::MembersFile},
+    keys::own_certificates::IDENTITY_DIRECTORY,
     raft,
 };
 

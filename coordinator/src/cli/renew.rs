@@ -7,10 +7,12 @@ use protocol::time::Instant;
 
 use super::Run;
 use crate::{
-    authority,
-    cluster_key::ClusterKey,
     config::{self, CoordinatorSettings},
-    own_certificates::{self, IDENTITY_DIRECTORY},
+    keys::{
+        authority,
+        cluster_key::ClusterKey,
+        own_certificates::{self, IDENTITY_DIRECTORY},
+    },
     raft,
 };
 

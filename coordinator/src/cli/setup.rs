@@ -30,7 +30,10 @@ use super::{
     own,
     place::Place,
 };
-use crate::{cluster_key::ClusterKey, config::CoordinatorSettings, own_certificates::IDENTITY_DIRECTORY};
+use crate::{
+    config::CoordinatorSettings,
+    keys::{cluster_key::ClusterKey, own_certificates::IDENTITY_DIRECTORY},
+};
 
 const PACKAGE: Package = Package::COORDINATOR;
 

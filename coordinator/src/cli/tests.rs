@@ -5,7 +5,7 @@ use std::os::unix::fs::PermissionsExt;
 use ops_api::context_file::ContextFile;
 
 use super::*;
-use crate::cluster_key::ClusterKey;
+use crate::keys::cluster_key::ClusterKey;
 
 #[test]
 fn init_makes_a_private_data_directory_once() {

@@ -13,7 +13,7 @@ use state::Command;
 use tokio::time::{Instant, timeout_at};
 
 use super::{Gateway, access};
-use crate::evidence;
+use crate::keys::evidence;
 
 /// A node introduces itself first; another stream may overtake that, and at 16 kbit/s that one takes some seconds.
 const INTRODUCED_WITHIN: Duration = Duration::from_secs(15);
@@ -100,7 +100,9 @@ mod tests {
     use protocol::ids::DistrictId;
 
     use super::*;
-    use crate::{clock::CentreClock, cluster_key::ClusterKey, gateway::GatewaySettings, harness::Cluster};
+    use crate::{
+        clock::CentreClock, gateway::GatewaySettings, harness::Cluster, keys::cluster_key::ClusterKey,
+    };
 
     fn gateway(cluster: &Cluster) -> (Gateway, ClusterKey) {
         let key = ClusterKey::read(&cluster.path("cluster.key")).unwrap();

@@ -20,7 +20,7 @@ use protocol::{
 use state::{Command, Outcome, State};
 
 use super::{Gateway, ServeError, place};
-use crate::{authority, evidence};
+use crate::keys::{authority, evidence};
 
 /// How long a join waits for coordinators that have not said their host names: they look once a second.
 const HOSTS_WITHIN: Duration = Duration::from_secs(3);

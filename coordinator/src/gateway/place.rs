@@ -12,7 +12,7 @@ use protocol::{
 use state::{Command, Rejection};
 
 use super::{Gateway, ServeError};
-use crate::{authority, raft::ProposeError};
+use crate::{keys::authority, raft::ProposeError};
 
 /// What a machine is told whose join or move failed. The stored rejection is that of earlier versions, so the remedy that only this
 /// version has is added here.

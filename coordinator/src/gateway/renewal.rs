@@ -11,7 +11,7 @@ use protocol::{
 };
 
 use super::{Gateway, ServeError, access};
-use crate::authority;
+use crate::keys::authority;
 
 impl Gateway {
     pub(super) async fn note_certificates(

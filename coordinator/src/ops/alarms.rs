@@ -6,7 +6,7 @@ use protocol::ids::CoordinatorId;
 use state::{Fill, LEVEL, State as Centrals};
 
 use super::{Api, certificates, incidents, web};
-use crate::{authority::is_every_address, raft::MemberRole};
+use crate::{keys::authority::is_every_address, raft::MemberRole};
 
 /// From when on a node that is silent beside another is an alarm: one that is started again takes less.
 const ALONE_AFTER_SECONDS: f64 = 120.0;

@@ -5,7 +5,7 @@ use papers::AnswerKey;
 use protocol::ids::{KeyVersion, PaperRef};
 
 use super::{Api, problem::Problem};
-use crate::cluster_key::{ClusterKey, Secret};
+use crate::keys::cluster_key::{ClusterKey, Secret};
 
 /// A version of it.
 pub(super) fn of_version(api: &Api, paper: PaperRef, version: KeyVersion) -> Result<AnswerKey, Problem> {

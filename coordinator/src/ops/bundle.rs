@@ -15,7 +15,7 @@ use protocol::{
 };
 
 use super::{Api, long, problem::Problem, registry};
-use crate::{evidence, query};
+use crate::{keys::evidence, query};
 
 /// How long it may take to learn that this coordinator has all that was decided.
 const CURRENT_WITHIN: Duration = Duration::from_secs(5);

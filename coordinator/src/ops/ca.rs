@@ -13,7 +13,7 @@ use super::{
     extract::Json,
     problem::Problem,
 };
-use crate::{authority, cluster_key::Secret};
+use crate::keys::{authority, cluster_key::Secret};
 
 pub(super) async fn show(State(api): State<Api>) -> Result<axum::Json<CaState>, Problem> {
     Ok(axum::Json(state_of(&api, &held(&api)?.1)))

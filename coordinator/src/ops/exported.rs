@@ -20,8 +20,8 @@ use super::{
     problem::Problem,
 };
 use crate::{
-    evidence::{self, EvidenceError},
     gateway::entries,
+    keys::evidence::{self, EvidenceError},
 };
 
 /// Where a part stands in its file.

@@ -11,10 +11,7 @@ use protocol::{
 use state::State;
 
 use super::Api;
-use crate::{
-    sessions::{NodeHealth, latest_health},
-    visitors::Visitors,
-};
+use crate::sessions::{NodeHealth, latest_health, visitors::Visitors};
 
 /// A node that was restarted confirms copies again within this time, and one that was switched off counts as cut.
 const UNREPLICATED_AFTER_MS: i64 = 10_000;

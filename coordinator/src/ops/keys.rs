@@ -22,7 +22,7 @@ use super::{
     problem::Problem,
     publish, unsealed,
 };
-use crate::cluster_key::Secret;
+use crate::keys::cluster_key::Secret;
 
 /// What a correction would do. Changes nothing, and shows nothing of the key while somebody may sit.
 pub(super) async fn preview_key(

@@ -17,7 +17,7 @@ use protocol::{
 use serde::Deserialize;
 
 use super::{Api, extract::Query, long, problem::Problem, registry, status};
-use crate::{evidence, query};
+use crate::{keys::evidence, query};
 
 /// Bytes of frames that are read from the disk at once.
 const FRAMES_BYTES: usize = 256 * 1024;

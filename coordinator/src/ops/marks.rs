@@ -37,8 +37,10 @@ use crate::{
     ops::extract::known_sitting,
     query::policy_of,
     raft::ProposeError,
-    scorer,
-    scripts::{ByHand, Script, Scripts},
+    scoring::{
+        scorer,
+        scripts::{ByHand, Script, Scripts},
+    },
 };
 
 /// The command level from which all coordinators read marks and tolerances that name their worth ([`Mark`]).

@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 use upkeep::RestartBlocker;
 
 use super::{Api, long, problem::Problem, status};
-use crate::{authority, backup_file};
+use crate::keys::{authority, backup_file};
 
 /// How a coordinator and its centre stand; nothing of any candidate. The command that reads it may be of the next version.
 #[derive(Debug, Clone, Serialize, Deserialize)]

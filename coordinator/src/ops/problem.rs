@@ -12,7 +12,7 @@ use ops_api::{InputError, ProblemBody, REMOVED, input_errors};
 use state::{Rejection, RejectionKind};
 
 use crate::{
-    paper_key::KeyError,
+    keys::paper_key::KeyError,
     raft::{ProposeError, StateDiskError},
 };
 

@@ -31,8 +31,10 @@ use super::{
     problem::Problem,
 };
 use crate::{
-    cluster_key::{ClusterKey, Secret},
-    paper_key::paper_key,
+    keys::{
+        cluster_key::{ClusterKey, Secret},
+        paper_key::paper_key,
+    },
     query,
     raft::ProposeError,
 };

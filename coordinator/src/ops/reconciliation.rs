@@ -14,8 +14,8 @@ use super::{Api, long, problem::Problem, status};
 use crate::{
     ops::extract::{known_sitting, unknown_sitting},
     query,
+    scoring::staleness,
     sessions::NodeSession,
-    staleness,
 };
 
 /// How long scoring and reconciling wait for what nodes say they have handed over and this coordinator has not applied

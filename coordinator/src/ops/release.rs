@@ -18,7 +18,7 @@ use super::{
     extract::{Json, paper_ref},
     problem::Problem,
 };
-use crate::paper_key::{make_check, paper_key};
+use crate::keys::paper_key::{make_check, paper_key};
 
 /// The header that carries an officer's token.
 const OFFICER_HEADER: &str = "pariksha-officer";

@@ -39,7 +39,7 @@ use crate::{
     pieces::PieceError,
     query::{self, CANDIDATES_AT_ONCE},
     raft::Awake,
-    scorer::{self, ScoreError},
+    scoring::scorer::{self, ScoreError},
 };
 
 pub(super) async fn score(

@@ -21,8 +21,7 @@ use super::{
 };
 use crate::{
     raft::MemberRole,
-    sessions::{NodeReasons, NodeSession, freshest},
-    visitors::Visitors,
+    sessions::{NodeReasons, NodeSession, freshest, visitors::Visitors},
 };
 
 /// A node reports every second; silence for this long is a cut. A busy machine may leave out several.

@@ -1,5 +1,5 @@
 //! A backup as a row of pieces: every frame, then a snapshot's rows, then a last piece without which nothing counts. It is taken back the way
-//! a newcomer takes a snapshot over, so every log's chain and the rows' sum are verified. [`crate::backup_file`] encrypts the pieces.
+//! a newcomer takes a snapshot over, so every log's chain and the rows' sum are verified. [`crate::keys::backup_file`] encrypts the pieces.
 
 use std::{iter, path::Path, sync::Arc};
 

@@ -21,7 +21,7 @@ use super::{
     target::TRANSFER_SILENCE,
     types::{SnapshotMeta, Vote},
 };
-use crate::visitors::Visitors;
+use crate::sessions::visitors::Visitors;
 
 /// Streams of one link that are served at once.
 const STREAMS_MAX: usize = 64;

@@ -140,7 +140,7 @@ pub struct Start {
     pub disk: Disk,
 }
 
-/// Opens the log and the state and starts Raft. The front door ([`crate::accept::spawn`]) must be opened after it, or
+/// Opens the log and the state and starts Raft. The front door ([`crate::app::accept::spawn`]) must be opened after it, or
 /// nobody gets answers.
 pub async fn start(start: Start, tasks: &Tasks) -> Result<Centre, StartError> {
     start.settings.check()?;

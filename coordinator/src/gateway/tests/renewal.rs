@@ -11,11 +11,13 @@ use protocol::{
 
 use super::steps::Linked;
 use crate::{
-    authority,
     clock::CentreClock,
-    cluster_key::ClusterKey,
     harness::Cluster,
-    own_certificates::{HTTPS_CERTIFICATE_FILE, HTTPS_KEY_FILE, IDENTITY_DIRECTORY, OwnCertificates},
+    keys::{
+        authority,
+        cluster_key::ClusterKey,
+        own_certificates::{HTTPS_CERTIFICATE_FILE, HTTPS_KEY_FILE, IDENTITY_DIRECTORY, OwnCertificates},
+    },
 };
 
 const DAY: Duration = Duration::from_secs(24 * 3_600);

@@ -24,8 +24,8 @@ use super::{
     steps::{Linked, open, ship},
 };
 use crate::{
-    cluster_key::{ClusterKey, Secret},
     harness::{Cluster, Node},
+    keys::cluster_key::{ClusterKey, Secret},
 };
 use files::{
     folders_hold_what_their_manifests_say, the_analysis_says_how_the_items_did,

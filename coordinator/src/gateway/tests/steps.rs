@@ -22,8 +22,8 @@ use protocol::{
 use serde::{Serialize, de::DeserializeOwned};
 
 use crate::{
-    authority,
     harness::{Cluster, LONG, Node},
+    keys::authority,
 };
 
 pub(super) const PAPER: &str = "kind,key,stem,a,b,c,marks,penalty\n\

@@ -17,7 +17,7 @@ use protocol::{
 use crate::{
     ops::{Api, problem::Problem},
     query::{self, CANDIDATES_AT_ONCE},
-    scripts::Scripts,
+    scoring::scripts::Scripts,
 };
 
 /// Characters of a question that are shown.

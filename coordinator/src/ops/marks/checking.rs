@@ -16,7 +16,7 @@ use super::{
     file::{Line, fault},
     predecessors, revision,
 };
-use crate::{raft::Centre, scripts::ByHand};
+use crate::{raft::Centre, scoring::scripts::ByHand};
 
 /// From so many marks on, two people who agree on every one are suspicious even if each file names its marker.
 const COPIED_FROM: usize = 10;

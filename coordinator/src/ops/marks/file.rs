@@ -10,7 +10,7 @@ use qti::marks::NotMarks;
 use serde::Deserialize;
 use state::ScriptId;
 
-use crate::{ops::problem::Problem, scripts::ByHand};
+use crate::{ops::problem::Problem, scoring::scripts::ByHand};
 
 /// Lines of one file.
 const LINES_MAX: usize = 500_000;

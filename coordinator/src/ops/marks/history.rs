@@ -11,7 +11,7 @@ use state::{GivenMark, MarkerRole, ScriptId, State, WithdrawnMark};
 use crate::{
     ops::{Api, long},
     query::CANDIDATES_AT_ONCE,
-    scripts::KeyVersions,
+    scoring::scripts::KeyVersions,
 };
 
 /// A place among the scripts.

@@ -21,7 +21,7 @@ use crate::{
         problem::Problem,
     },
     query::policy_of,
-    scripts::{self, ByHand, Script, Scripts},
+    scoring::scripts::{self, ByHand, Script, Scripts},
 };
 
 /// Scripts of one page: each text may have tens of kilobytes.

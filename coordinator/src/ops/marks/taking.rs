@@ -24,7 +24,7 @@ use crate::{
         long,
         problem::Problem,
     },
-    scripts,
+    scoring::scripts,
 };
 
 #[derive(Debug, Clone, Deserialize)]

@@ -20,7 +20,7 @@ use crate::{
         extract::{Query, Upload, known_sitting},
         problem::Problem,
     },
-    scripts::ByHand,
+    scoring::scripts::ByHand,
 };
 
 #[derive(Debug, Deserialize)]

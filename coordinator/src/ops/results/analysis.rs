@@ -33,7 +33,7 @@ use crate::{
     },
     query::policy_name,
     raft::Awake,
-    score_pages, scorer,
+    scoring::{score_pages, scorer},
 };
 
 /// Candidates that are looked at in one turn of the state.

@@ -14,7 +14,7 @@ use state::{ScoreRow, ScoreSetKey, State};
 use crate::{
     ops::{Api, problem::Problem},
     query::CANDIDATES_AT_ONCE,
-    score_pages, scorer,
+    scoring::{score_pages, scorer},
 };
 
 /// The results that stood when the scoring began. The same set may be written over by it, so its rows are kept here.

@@ -24,7 +24,7 @@ use crate::{
     pieces::PieceError,
     query::CANDIDATES_AT_ONCE,
     raft::ScoresAwake,
-    score_pages,
+    scoring::score_pages,
 };
 
 /// Slots of one list.

@@ -15,8 +15,7 @@ use super::warnings;
 use crate::{
     ops::{Api, long, problem::Problem},
     pieces::PieceError,
-    score_pages, scorer,
-    scripts::Scripts,
+    scoring::{score_pages, scorer, scripts::Scripts},
 };
 
 /// Candidates of one page: 500 items each are a few megabytes.

@@ -22,7 +22,7 @@ use crate::{
         publish,
     },
     raft::Awake,
-    scorer,
+    scoring::scorer,
 };
 
 /// Hexadecimal digits of an answer's id that come from its subject. They only tell apart the answers that one item ever had.

@@ -17,7 +17,7 @@ use crate::{
     ops::{Api, long, problem::Problem},
     pieces::PieceError,
     query::{self, CANDIDATES_AT_ONCE},
-    score_pages, scorer,
+    scoring::{score_pages, scorer},
 };
 
 #[derive(Debug, Clone, Copy, Default, Deserialize)]

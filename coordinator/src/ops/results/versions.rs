@@ -26,7 +26,7 @@ use crate::{
     },
     pieces::PieceError,
     query::{CANDIDATES_AT_ONCE, policy_name},
-    score_pages,
+    scoring::score_pages,
 };
 
 /// Every set of a sitting, finished or not.

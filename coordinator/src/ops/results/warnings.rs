@@ -1,4 +1,4 @@
-//! How the API says what [`crate::staleness`] found: in a header of every stream, and in two columns of every table of totals.
+//! How the API says what [`crate::scoring::staleness`] found: in a header of every stream, and in two columns of every table of totals.
 
 use axum::{http::HeaderValue, response::Response};
 use ops_api::{ScoreWarning, WARNINGS_HEADER, WarningKind};

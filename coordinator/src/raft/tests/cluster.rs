@@ -28,12 +28,11 @@ use tempfile::TempDir;
 
 use super::{relay::Relay, writer::Writer};
 use crate::{
-    accept::{self},
+    app::accept::{self},
     clock::ClockReading,
     config::DiskSettings,
     raft::{Centre, Founding, RaftSettings, Start, StartError, start},
-    sessions::NodeSession,
-    visitors::Visitors,
+    sessions::{NodeSession, visitors::Visitors},
 };
 
 pub(super) const PATIENCE: Duration = Duration::from_secs(60);

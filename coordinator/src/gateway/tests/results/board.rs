@@ -24,7 +24,10 @@ use super::super::{
     Down, Open,
     steps::{Linked, open, ship},
 };
-use crate::{cluster_key::ClusterKey, scorer, scripts::Scripts};
+use crate::{
+    keys::cluster_key::ClusterKey,
+    scoring::{scorer, scripts::Scripts},
+};
 
 const PAPER: &str = "section,minimum,kind,key,stem,a,b,c,marks,penalty\n\
     Marathi,1,choice,B,Capital of Maharashtra?,Pune,Mumbai,Nashik,2,0.5\n\

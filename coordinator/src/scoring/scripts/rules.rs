@@ -10,7 +10,7 @@ use papers::{
 use protocol::ids::{ItemNo, KeyVersion, PaperRef, SittingId};
 use state::{AnswerKeyRow, GivenMark, ScriptMarks, State};
 
-use crate::cluster_key::{ClusterKey, Secret};
+use crate::keys::cluster_key::{ClusterKey, Secret};
 
 /// The rules of one item under one version of the key.
 #[derive(Debug, Clone)]

@@ -8,8 +8,7 @@ use super::affected::Affected;
 use crate::{
     query::CANDIDATES_AT_ONCE,
     raft::{Centre, StateDiskError},
-    score_pages,
-    scorer::RowsChecksum,
+    scoring::{score_pages, scorer::RowsChecksum},
 };
 
 /// What the stored rows of a set say by themselves.

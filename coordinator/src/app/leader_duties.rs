@@ -15,8 +15,10 @@ use state::{Command, State};
 
 use crate::{
     clock::CentreClock,
-    cluster_key::ClusterKey,
-    paper_key::{make_check, paper_key},
+    keys::{
+        cluster_key::ClusterKey,
+        paper_key::{make_check, paper_key},
+    },
     raft::Centre,
 };
 

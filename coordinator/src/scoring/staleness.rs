@@ -20,9 +20,9 @@ use state::{ScoreInputs, ScoreRecord, ScoreSetKey, State};
 pub(crate) use self::notices::withdrawal;
 use self::{compare::Findings, notices::Stored};
 use crate::{
-    cluster_key::ClusterKey,
+    keys::cluster_key::ClusterKey,
     raft::Centre,
-    scorer::{self, ScoreError, Scorer},
+    scoring::scorer::{self, ScoreError, Scorer},
 };
 
 /// Checks sets of scores. Clones share the cache.

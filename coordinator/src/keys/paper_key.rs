@@ -5,7 +5,7 @@ use protocol::{feed::KeyCheck, ids::PaperRef, shares};
 use state::{Command, Outcome};
 
 use crate::{
-    cluster_key::{ClusterKey, Secret},
+    keys::cluster_key::{ClusterKey, Secret},
     raft::{Centre, ProposeError},
 };
 

@@ -10,7 +10,7 @@ use protocol::{
 use state::{Cluster, Command};
 
 use crate::{
-    cluster_key::{ClusterKey, Secret},
+    keys::cluster_key::{ClusterKey, Secret},
     raft::Centre,
 };
 

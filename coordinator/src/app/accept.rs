@@ -11,7 +11,7 @@ use tokio::sync::Semaphore;
 
 use crate::{
     raft::{self, Centre},
-    visitors::Visitors,
+    sessions::visitors::Visitors,
 };
 
 /// Handshakes under way at once; further peers wait in the socket.
@@ -21,7 +21,7 @@ const HANDSHAKES_MAX: usize = 64;
 const GUESTS_MAX: usize = 16;
 
 /// Starts the loop that answers the endpoint. It ends with the tasks' shutdown token, or with the endpoint.
-pub fn spawn(tasks: &Tasks, endpoint: Endpoint, centre: Centre, visitors: Arc<dyn Visitors>) {
+pub(crate) fn spawn(tasks: &Tasks, endpoint: Endpoint, centre: Centre, visitors: Arc<dyn Visitors>) {
     let door = Door {
         tasks: tasks.clone(),
         centre,

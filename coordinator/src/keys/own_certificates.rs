@@ -13,7 +13,11 @@ use link::{Authorities, CertificateAuthority, Endpoint, Identity, PrivateKey, Va
 use protocol::{hash::Hash, time::Instant, wire::renewal::CertificatesInUse};
 use store::whole_file;
 
-use crate::{authority, clock::CentreClock, cluster_key::ClusterKey, raft::Centre};
+use crate::{
+    clock::CentreClock,
+    keys::{authority, cluster_key::ClusterKey},
+    raft::Centre,
+};
 
 /// The directory of certificates and keys in a data directory.
 pub(crate) const IDENTITY_DIRECTORY: &str = "identity";

@@ -15,7 +15,7 @@ use state::{Command, EvidenceKeys};
 use tokio::time::timeout;
 
 use crate::{
-    cluster_key::{ClusterKey, Secret},
+    keys::cluster_key::{ClusterKey, Secret},
     raft::{Centre, ProposeError},
 };
 

@@ -10,10 +10,13 @@ use protocol::{feed::CoordinatorEntry, wire::join::Newcomer};
 use state::{Command, LEVEL, State};
 
 use crate::{
-    authority,
-    cluster_key::{ClusterKey, Secret},
-    evidence, founding_file, lost_file,
-    own_certificates::OwnCertificates,
+    data_dir::{founding_file, lost_file},
+    keys::{
+        authority,
+        cluster_key::{ClusterKey, Secret},
+        evidence,
+        own_certificates::OwnCertificates,
+    },
     raft::{Centre, ProposeError},
 };
 

@@ -13,10 +13,10 @@ use protocol::{
 use state::{Command, ScoreRecord, ScoreRow, ScoreSetKey, State, bounds::SCORES_BYTES_PER_COMMAND_MAX};
 
 use crate::{
-    cluster_key::{ClusterKey, Secret},
+    keys::cluster_key::{ClusterKey, Secret},
     query::CANDIDATES_AT_ONCE,
     raft::{Awake, Centre, ProposeError, StateDiskError},
-    scripts::Scripts,
+    scoring::scripts::Scripts,
 };
 
 /// Who stands in the audit log for scores.
@@ -33,7 +33,7 @@ const READ_AT_ONCE: usize = 64;
 
 /// Why a sitting was not scored. What was recorded of it before stays, as a set that is not finished and does not count.
 #[derive(Debug, thiserror::Error)]
-pub enum ScoreError {
+pub(crate) enum ScoreError {
     /// No such sitting.
     #[error("there is no sitting {0}; parikshactl sitting list shows them")]
     UnknownSitting(SittingId),
@@ -61,18 +61,18 @@ pub enum ScoreError {
 
 /// What was scored.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub struct Tally {
+pub(crate) struct Tally {
     /// By which version of the answer key.
-    pub key_version: KeyVersion,
+    pub(crate) key_version: KeyVersion,
     /// Attempts.
-    pub scored: u64,
+    pub(crate) scored: u64,
     /// Of these, with items that a person must decide.
-    pub under_review: u64,
+    pub(crate) under_review: u64,
 }
 
 /// Scores every started attempt of a sitting by the latest answer key and records the results, with what they were computed from. Some
 /// pieces are scored ahead and several are under way to Raft at once; the set is finished only when all of them are recorded.
-pub async fn score_sitting(
+pub(crate) async fn score_sitting(
     centre: &Centre,
     cluster_key: &ClusterKey,
     sitting: SittingId,

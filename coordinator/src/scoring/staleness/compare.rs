@@ -10,7 +10,7 @@ use state::{ScoreInputs, ScoreRow, ScoreSetKey, State};
 use super::affected::Affected;
 use crate::{
     query::CANDIDATES_AT_ONCE,
-    scorer::{ScoreError, Scorer},
+    scoring::scorer::{ScoreError, Scorer},
 };
 
 /// What a fresh scoring shows of a stored set.

@@ -19,7 +19,7 @@ use state::{MarkerRole, Ruling, ScriptId, SittingAttempts, State};
 
 pub(crate) use self::rules::{ByHand, KeyVersions};
 use crate::{
-    cluster_key::ClusterKey,
+    keys::cluster_key::ClusterKey,
     query::{self, CANDIDATES_AT_ONCE},
     raft::Awake,
 };

@@ -204,7 +204,7 @@ fn serve(
         cluster_key: cluster_key.clone(),
         clock,
         certificates: certificates.clone(),
-        figures: ops::Figures::register(&metrics),
+        gauges: ops::Gauges::register(&metrics),
         staleness: Staleness::new(centre.clone(), cluster_key.clone()),
         metrics,
         uploads: Arc::new(tokio::sync::Semaphore::new(settings.ops.uploads_max)),

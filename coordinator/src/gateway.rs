@@ -6,12 +6,12 @@
 mod access;
 mod blob;
 mod feed;
-mod figures;
 mod frames;
 mod heads;
 mod introduction;
 mod join;
 mod lost;
+mod metrics;
 mod place;
 mod probe;
 mod renewal;
@@ -39,7 +39,7 @@ use crate::{
     raft::Centre,
     sessions::{NodeHealth, NodeReasons, NodeSession, Sessions, visitors::Visitors},
 };
-use figures::{Counted, Figures};
+use metrics::{Counted, GatewayMetrics};
 pub(crate) use ship::entries;
 
 /// How often it is looked whether a linked node is still a member.
@@ -85,7 +85,7 @@ struct Inner {
     cluster_key: ClusterKey,
     clock: CentreClock,
     settings: GatewaySettings,
-    figures: Figures,
+    metrics: GatewayMetrics,
     /// When it was proved last that this coordinator is up to date, or not.
     proved: Mutex<Option<(tokio::time::Instant, bool)>>,
 }
@@ -117,7 +117,7 @@ impl Gateway {
             cluster_key,
             clock,
             settings,
-            figures: Figures::register(metrics),
+            metrics: GatewayMetrics::register(metrics),
             proved: Mutex::default(),
         };
         Self {
@@ -157,7 +157,7 @@ impl Gateway {
             return;
         };
         let _open = self.inner.sessions.opened(node, self.now());
-        let _counted = Counted::one(&self.inner.figures.links);
+        let _counted = Counted::one(&self.inner.metrics.links);
         tracing::info!(%node, remote = %connection.remote_address(), "a node is linked");
         let mut streams = JoinSet::new();
         let version = connection.protocol_version();

@@ -11,7 +11,6 @@ mod certificates;
 mod copies;
 mod exported;
 mod extract;
-mod figures;
 mod health;
 mod incidents;
 mod keys;
@@ -19,6 +18,7 @@ mod listener;
 mod logs;
 mod long;
 mod marks;
+mod metrics;
 mod own;
 mod problem;
 mod progress;
@@ -54,15 +54,15 @@ use crate::{
     scoring::staleness::Staleness,
 };
 pub(crate) use alarms::{COORDINATORS_WISHED, TOO_FEW};
-pub(crate) use figures::Figures;
 pub use listener::{Listener, ListenerError};
+pub(crate) use metrics::Gauges;
 pub(crate) use own::{Standing, own_token};
 use problem::Problem;
 pub(crate) use router::router;
 
 /// How long a coordinator that forwarded a change waits until it has applied it itself, so that the caller's next
 /// request here sees it. One that is catching up waits for as long as entries come.
-const SEEN_WITHIN: Duration = Duration::from_secs(5);
+const APPLIED_WITHIN: Duration = Duration::from_secs(5);
 
 /// The ops API's settings.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -112,7 +112,7 @@ pub(crate) struct Api {
     pub(crate) clock: CentreClock,
     pub(crate) certificates: OwnCertificates,
     pub(crate) metrics: Metrics,
-    pub(crate) figures: Figures,
+    pub(crate) gauges: Gauges,
     pub(crate) staleness: Staleness,
     pub(crate) uploads: Arc<tokio::sync::Semaphore>,
     pub(crate) uploads_max: usize,
@@ -159,7 +159,10 @@ impl Api {
 
     /// Waits until this coordinator's own state shows something: a change that was forwarded is applied here a moment
     /// after its answer.
-    pub(crate) async fn seen<T>(&self, look: impl Fn(&State) -> Option<T>) -> Result<T, Problem> {
+    pub(crate) async fn wait_until_applied<T>(
+        &self,
+        look: impl Fn(&State) -> Option<T>,
+    ) -> Result<T, Problem> {
         let mut applied = self.centre.applied();
         let seen = async {
             loop {
@@ -170,10 +173,10 @@ impl Api {
                 applied.changed().await.ok()?;
             }
         };
-        let found = if let Ok(found) = tokio::time::timeout(SEEN_WITHIN, seen).await {
+        let found = if let Ok(found) = tokio::time::timeout(APPLIED_WITHIN, seen).await {
             found
         } else {
-            self.centre.catch_up(SEEN_WITHIN).await;
+            self.centre.catch_up(APPLIED_WITHIN).await;
             self.centre.read(&look)
         };
         found.ok_or_else(|| {

@@ -10,7 +10,7 @@
 //! | `message`, `peers`, `network`, `server` | coordinators talking to each other over the link |
 //! | `appender`, `target`, `activity` | transfers that take long, and the waits that depend on them |
 //! | `lag`, `lag_history` | how long each coordinator has been behind |
-//! | `own`, `roll_call`, `guard`, `others` | who runs, how far, and whether a disk was put back or copied |
+//! | `own`, `peer_heartbeat`, `guard`, `others` | who runs, how far, and whether a disk was put back or copied |
 //! | `centre`, `awake`, `proposer`, `membership` | what the rest of the coordinator calls |
 //! | `backup` | the state and all frames as a row of pieces, and back |
 //! | `recover` | what a person does to a coordinator that does not run |
@@ -30,6 +30,7 @@ mod message;
 mod network;
 mod others;
 mod own;
+mod peer_heartbeat;
 mod peers;
 mod progress;
 mod proposer;
@@ -37,7 +38,6 @@ mod purge;
 mod recent;
 mod recover;
 mod restore;
-mod roll_call;
 mod server;
 mod settings;
 mod snapshot;
@@ -55,10 +55,10 @@ mod tests;
 pub(crate) use backup::{Restored, take_back};
 pub use centre::{Centre, Member, MemberRole};
 pub use files::RaftFiles;
+pub(crate) use peer_heartbeat::short;
 pub use progress::Progress;
 pub use proposer::ProposeError;
 pub use recover::{Recovered, make_alone, place_others, stored_cluster};
-pub(crate) use roll_call::short;
 pub(crate) use server::serve;
 pub use settings::{RaftSettings, RaftSettingsError};
 pub use start::{Founding, Start, StartError, has_begun, start};

@@ -37,13 +37,13 @@ pub(super) fn run_here(command: &PaperCommand, output: &Output) -> Option<Result
             dry_run: true,
             ..
         } => {
-            let wish = trial::Wish {
+            let options = trial::ImportOptions {
                 language,
                 title,
                 partial: *partial,
                 kept: *keep_order,
             };
-            Some(input::read(file, *format).and_then(|input| trial::run(&input, &wish, output)))
+            Some(input::read(file, *format).and_then(|input| trial::run(&input, &options, output)))
         }
         PaperCommand::Collect {
             folder,
@@ -52,19 +52,19 @@ pub(super) fn run_here(command: &PaperCommand, output: &Output) -> Option<Result
             partial,
             language,
         } => {
-            let wish = Wish {
+            let options = Wish {
                 tags,
                 language,
                 title: "collected",
             };
-            Some(collect::run(folder, &wish, *partial, out, output))
+            Some(collect::run(folder, &options, *partial, out, output))
         }
-        PaperCommand::Proof { .. } => sealed::proof_of_file(&proof_wish(command)?, output),
+        PaperCommand::Proof { .. } => sealed::proof_of_file(&proof_options(command)?, output),
         _ => None,
     }
 }
 
-fn proof_wish(command: &PaperCommand) -> Option<sealed::ProofWish<'_>> {
+fn proof_options(command: &PaperCommand) -> Option<sealed::ProofOptions<'_>> {
     let PaperCommand::Proof {
         what,
         out,
@@ -75,7 +75,7 @@ fn proof_wish(command: &PaperCommand) -> Option<sealed::ProofWish<'_>> {
     else {
         return None;
     };
-    Some(sealed::ProofWish {
+    Some(sealed::ProofOptions {
         what,
         format: *format,
         language,
@@ -85,8 +85,8 @@ fn proof_wish(command: &PaperCommand) -> Option<sealed::ProofWish<'_>> {
 }
 
 pub(super) async fn run(command: PaperCommand, client: &Client, output: &Output) -> Result<(), Failure> {
-    if let Some(wish) = proof_wish(&command) {
-        return sealed::proof(&wish, client, output).await;
+    if let Some(options) = proof_options(&command) {
+        return sealed::proof(&options, client, output).await;
     }
     match command {
         PaperCommand::Import { .. } => import(command, client, output).await,

@@ -22,7 +22,7 @@ use super::{
 };
 use crate::paper::marks_change;
 pub(super) use arguments::ResultCommand;
-use arguments::{ExportFormat, ExportWish};
+use arguments::{ExportFormat, ExportOptions};
 
 /// Candidates with other marks that a person is shown; `--json` has more.
 const CHANGES_SHOWN_MAX: usize = 20;
@@ -32,9 +32,9 @@ pub(super) async fn run(command: ResultCommand, client: &Client, output: &Output
         ResultCommand::Score { sitting, count_late } => {
             score(sitting, &ScoreRequest { count_late }, client, output).await
         }
-        ResultCommand::Export(wish) => match &wish.dir {
-            Some(folder) => export::folder(&wish, folder, client, output).await,
-            None => one_table(&wish, client, output).await,
+        ResultCommand::Export(options) => match &options.dir {
+            Some(folder) => export::folder(&options, folder, client, output).await,
+            None => one_table(&options, client, output).await,
         },
         ResultCommand::Versions { sitting } => sets::versions(sitting, client, output).await,
         ResultCommand::Compare { sitting, from, to } => {
@@ -143,11 +143,11 @@ fn tallied(scored: &Scored) -> String {
 }
 
 /// The results alone, into a file or to stdout.
-async fn one_table(wish: &ExportWish, client: &Client, output: &Output) -> Result<(), Failure> {
-    let format = match wish.format {
+async fn one_table(options: &ExportOptions, client: &Client, output: &Output) -> Result<(), Failure> {
+    let format = match options.format {
         Some(ExportFormat::Json) => "json",
         None if output.is_json() => "json",
-        Some(ExportFormat::Xlsx) if !wish.out.as_deref().is_some_and(table_file::is_wanted) => {
+        Some(ExportFormat::Xlsx) if !options.out.as_deref().is_some_and(table_file::is_wanted) => {
             return Err(Failure::Usage(
                 "a workbook is no text; name a file that ends in .xlsx with --out".into(),
             ));
@@ -159,14 +159,15 @@ async fn one_table(wish: &ExportWish, client: &Client, output: &Output) -> Resul
             ));
         }
     };
-    let path = ["sittings", &wish.sitting.to_string(), "results"];
+    let path = ["sittings", &options.sitting.to_string(), "results"];
     let mut query = vec![("format", format.to_owned())];
     query.extend(
-        wish.key_version
+        options
+            .key_version
             .map(|version| ("key_version", version.to_string())),
     );
-    save(&path, &query, wish.out.as_deref(), client, output).await?;
-    warnings::fetch(wish.sitting, wish.key_version, client, output).await;
+    save(&path, &query, options.out.as_deref(), client, output).await?;
+    warnings::fetch(options.sitting, options.key_version, client, output).await;
     Ok(())
 }
 

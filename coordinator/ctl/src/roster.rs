@@ -60,7 +60,7 @@ struct Previewed {
 }
 
 /// What the command line asked for.
-struct Wish {
+struct ImportOptions {
     file: PathBuf,
     partial: bool,
     codes: Option<PathBuf>,
@@ -91,7 +91,7 @@ pub(super) async fn run(command: RosterCommand, client: &Client, output: &Output
     match command {
         RosterCommand::Template => output.data(format!("{TEMPLATE}\n").as_bytes()),
         RosterCommand::Preview { file } => preview(&file, client, output).await,
-        RosterCommand::Cards(wish) => cards::run(wish, client, output).await,
+        RosterCommand::Cards(options) => cards::run(options, client, output).await,
         RosterCommand::Import {
             file,
             partial,
@@ -99,14 +99,14 @@ pub(super) async fn run(command: RosterCommand, client: &Client, output: &Output
             replace_codes,
             correct_results,
         } => {
-            let wish = Wish {
+            let options = ImportOptions {
                 file,
                 partial,
                 codes,
                 replace_codes,
                 correct_results,
             };
-            let done = import(&wish, client, output).await?;
+            let done = import(&options, client, output).await?;
             show(&done, output)
         }
     }
@@ -304,9 +304,9 @@ fn held(entry: RosterEntry) -> RosterRow {
     }
 }
 
-async fn import(wish: &Wish, client: &Client, output: &Output) -> Result<Done, Failure> {
-    past::check(&wish.correct_results, client).await?;
-    let read = read(&wish.file, client, output).await?;
+async fn import(options: &ImportOptions, client: &Client, output: &Output) -> Result<Done, Failure> {
+    past::check(&options.correct_results, client).await?;
+    let read = read(&options.file, client, output).await?;
     let difference = read.difference();
     let Read {
         mut rows,
@@ -314,15 +314,15 @@ async fn import(wish: &Wish, client: &Client, output: &Output) -> Result<Done, F
         districts,
         known,
     } = read;
-    if rows.is_empty() || (!skipped.is_empty() && !wish.partial) {
-        let message = format!("{} has errors; nothing was imported", wish.file.display());
+    if rows.is_empty() || (!skipped.is_empty() && !options.partial) {
+        let message = format!("{} has errors; nothing was imported", options.file.display());
         return Err(Failure::Input {
             message,
             errors: skipped,
         });
     }
-    let made = make_codes(&mut rows, wish, &known)?;
-    let codes_file = match (&wish.codes, made.is_empty()) {
+    let made = make_codes(&mut rows, options, &known)?;
+    let codes_file = match (&options.codes, made.is_empty()) {
         (Some(path), false) => {
             codes::write(path, &rows, &districts)?;
             Some(path.clone())
@@ -336,11 +336,11 @@ async fn import(wish: &Wish, client: &Client, output: &Output) -> Result<Done, F
             output.note(&format!(
                 "the import broke off; finish it by importing {}, then {} again",
                 path.display(),
-                wish.file.display()
+                options.file.display()
             ));
         }
     })?;
-    let corrected_results = past::correct(&wish.correct_results, &rows, client).await?;
+    let corrected_results = past::correct(&options.correct_results, &rows, client).await?;
     taken
         .past
         .retain(|past| !corrected_results.contains_key(&past.sitting));
@@ -358,11 +358,15 @@ async fn import(wish: &Wish, client: &Client, output: &Output) -> Result<Done, F
 }
 
 /// Gives a code to everybody who needs one; returns the numbers of those who got one.
-fn make_codes(rows: &mut [RosterRow], wish: &Wish, known: &Known) -> Result<BTreeSet<u32>, Failure> {
+fn make_codes(
+    rows: &mut [RosterRow],
+    options: &ImportOptions,
+    known: &Known,
+) -> Result<BTreeSet<u32>, Failure> {
     let made = codes::make(rows, |number| {
-        wish.replace_codes || !known.contains_key(&number.0)
+        options.replace_codes || !known.contains_key(&number.0)
     });
-    if !made.is_empty() && wish.codes.is_none() {
+    if !made.is_empty() && options.codes.is_none() {
         return Err(Failure::Usage(format!(
             "{} candidates need an access code: say with --codes OUT.csv where to write them",
             made.len()

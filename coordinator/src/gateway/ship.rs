@@ -17,7 +17,7 @@ use protocol::{
 use state::{Command, Outcome};
 use tokio::sync::mpsc;
 
-use super::{Gateway, ServeError, access, figures::Counted, heads::Heads};
+use super::{Gateway, ServeError, access, heads::Heads, metrics::Counted};
 
 /// Answers that wait to be sent; each batch and report gives one.
 const ANSWERS_MAX: usize = 64;
@@ -160,9 +160,9 @@ impl Gateway {
     }
 
     fn refused(&self, log: LogId, reason: Refusal) -> Down {
-        self.inner.figures.batches_refused.inc();
+        self.inner.metrics.batches_refused.inc();
         if matches!(reason, Refusal::Busy(_)) {
-            self.inner.figures.batches_busy.inc();
+            self.inner.metrics.batches_busy.inc();
         }
         Down::Refused { log, reason }
     }
@@ -203,7 +203,7 @@ impl Gateway {
             log,
             bytes: frames.iter().map(Bytes::len).sum(),
             frames,
-            _waits: self.inner.figures.one_waits(),
+            _waits: self.inner.metrics.one_waits(),
         }
     }
 
@@ -269,7 +269,7 @@ impl Gateway {
             Err(error) => busy(error.to_string()),
         };
         if results.iter().all(|(_, result)| result.is_ok()) {
-            self.inner.figures.frames_taken.inc_by(count);
+            self.inner.metrics.frames_taken.inc_by(count);
         }
         let down = |(log, result)| match result {
             Ok(watermark) => Down::Delivered { log, watermark },

@@ -114,7 +114,7 @@ fn lost(state: &Centrals) -> Option<String> {
 
 /// Coordinators that run and stay behind the others.
 fn lagging(api: &Api) -> Vec<String> {
-    /// The roll call alone accounts for two.
+    /// The peer heartbeat alone accounts for two.
     const ALARM_AFTER_SECONDS: u64 = 10;
     let lags = api.centre.lags().into_iter();
     lags.filter(|(_, lag)| lag.as_secs() >= ALARM_AFTER_SECONDS)

@@ -86,7 +86,7 @@ async fn change(
         wrapped_ca_key,
     })
     .await?;
-    api.seen(|state| (state.cluster()?.ca_certificate != before.pem()).then_some(()))
+    api.wait_until_applied(|state| (state.cluster()?.ca_certificate != before.pem()).then_some(()))
         .await?;
     show(State(api)).await
 }

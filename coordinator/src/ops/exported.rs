@@ -134,7 +134,7 @@ async fn deliver(api: &Api, part: Part, before: Sequence) -> Result<Sequence, Pr
         }
     }
     // The caller's next question to this coordinator must see it.
-    api.seen(|state| (state.watermark(&part.log).sequence >= after).then_some(()))
+    api.wait_until_applied(|state| (state.watermark(&part.log).sequence >= after).then_some(()))
         .await?;
     Ok(after)
 }

@@ -30,7 +30,8 @@ pub(super) async fn see(
         api.propose(Command::SeeIncidents { ids }).await?;
     }
     let are_seen = |state: &Centrals| unseen(state).iter().all(|one| !ids.contains(&one.id));
-    api.seen(|state| are_seen(state).then_some(())).await?;
+    api.wait_until_applied(|state| are_seen(state).then_some(()))
+        .await?;
     let seen = new.into_iter().map(|one| Incident { is_seen: true, ..one });
     Ok(axum::Json(seen.map(row).collect()))
 }

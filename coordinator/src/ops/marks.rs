@@ -184,7 +184,7 @@ pub(super) async fn tolerate(
         tolerance: stored.clone(),
     })
     .await?;
-    api.seen(|state| (state.tolerance(sitting, item)? == stored).then_some(()))
+    api.wait_until_applied(|state| (state.tolerance(sitting, item)? == stored).then_some(()))
         .await?;
     let tolerance = marks.to_string();
     Ok(axum::Json(SetTolerance { item, tolerance }))

@@ -99,7 +99,7 @@ pub(super) async fn import(
     let warnings = imported.warnings.iter().cloned().map(InputError::from).collect();
     let paper = publish(&api, imported, &query).await?;
     let row = api
-        .seen(|state| {
+        .wait_until_applied(|state| {
             query::papers(state)
                 .into_iter()
                 .find(|row| row.paper == paper.to_string())

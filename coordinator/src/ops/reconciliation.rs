@@ -175,5 +175,5 @@ async fn arrival(api: &Api, heads: &BTreeMap<LogId, Sequence>) {
             .then_some(())
     };
     // Not in time: the caller goes on with what is there, and the reconciliation names what is missing.
-    let _ = tokio::time::timeout(ARRIVAL_WITHIN, api.seen(all_here)).await;
+    let _ = tokio::time::timeout(ARRIVAL_WITHIN, api.wait_until_applied(all_here)).await;
 }

@@ -47,7 +47,7 @@ pub(super) async fn add_district(
         return Err(Problem::fault("adding a district gave an unexpected answer"));
     };
     let row = api
-        .seen(|state| query::districts(state).into_iter().find(|row| row.id == id.0))
+        .wait_until_applied(|state| query::districts(state).into_iter().find(|row| row.id == id.0))
         .await?;
     Ok(axum::Json(row))
 }
@@ -98,7 +98,8 @@ pub(super) async fn remove_node(
     let token_key = Hash(rand::random());
     api.propose(Command::RemoveNode { node, token_key }).await?;
     let is_gone = |state: &state::State| state.nodes().all(|(id, _)| id != node);
-    api.seen(|state| is_gone(state).then_some(())).await?;
+    api.wait_until_applied(|state| is_gone(state).then_some(()))
+        .await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -128,7 +129,8 @@ pub(super) async fn remove_coordinator(
     }
     can_do_without(&api, id).await?;
     api.propose(Command::RemoveCoordinator { id }).await?;
-    api.seen(|state| (!is_registered(state)).then_some(())).await?;
+    api.wait_until_applied(|state| (!is_registered(state)).then_some(()))
+        .await?;
     if api.centre.is_out(id).await {
         return Ok(StatusCode::NO_CONTENT);
     }

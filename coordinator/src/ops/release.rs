@@ -85,7 +85,8 @@ pub(super) async fn release(
     let decided = decide(&api, &officer, Act::Release(paper)).await?;
     if decided.done {
         api.propose(Command::Release { paper, key }).await?;
-        api.seen(|state| state.is_released(paper).then_some(())).await?;
+        api.wait_until_applied(|state| state.is_released(paper).then_some(()))
+            .await?;
         tracing::info!(%paper, "a paper's key was released");
     }
     Ok(axum::Json(decided))

@@ -50,7 +50,7 @@ pub(super) async fn reopen(
         .read(|state| order_for(state, attempt, &asked, api.now()))?;
     let (id, lapses) = (order.id, order.lapses.0);
     api.propose(Command::Reopen { district, order }).await?;
-    let carried_out = api.seen(|state| {
+    let carried_out = api.wait_until_applied(|state| {
         state
             .progress(attempt)
             .filter(|held| held.reopened.contains_key(&id))?

@@ -54,7 +54,7 @@ pub(super) async fn score(
     let before = long::work(move || changes::Before::of(&of, sitting)).await??;
     let tally = scorer::score_sitting(&api.centre, &api.cluster_key, sitting, policy).await?;
     let set = api
-        .seen(|state| {
+        .wait_until_applied(|state| {
             let standing = state.standing_scores(sitting)?;
             (standing.key_version == tally.key_version && standing.policy == policy).then_some(standing)
         })

@@ -106,7 +106,7 @@ pub(super) async fn take(
     }
     needs::set(&api, needs).await?;
     if let Some(last) = last {
-        api.seen(|state| (state.candidate(last.id) == Some(&last)).then_some(()))
+        api.wait_until_applied(|state| (state.candidate(last.id) == Some(&last)).then_some(()))
             .await?;
     }
     Ok(axum::Json(RosterTaken {

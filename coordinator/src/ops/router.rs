@@ -151,7 +151,7 @@ async fn readyz(State(api): State<Api>) -> impl IntoResponse {
 }
 
 async fn metrics(State(api): State<Api>) -> impl IntoResponse {
-    api.figures.set(&api).await;
+    api.gauges.set(&api).await;
     (
         [(header::CONTENT_TYPE, daemon::metrics::CONTENT_TYPE)],
         api.metrics.encode(),

@@ -84,7 +84,7 @@ async fn planned(api: &Api, command: Command) -> Result<axum::Json<SittingRow>, 
         return Err(Problem::fault("planning a sitting gave an unexpected answer"));
     };
     let row = api
-        .seen(|state| query::sittings(state).into_iter().find(|row| row.id == id.0))
+        .wait_until_applied(|state| query::sittings(state).into_iter().find(|row| row.id == id.0))
         .await?;
     Ok(axum::Json(row))
 }

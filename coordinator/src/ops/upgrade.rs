@@ -28,7 +28,8 @@ pub(super) async fn finish(State(api): State<Api>) -> Result<axum::Json<UpgradeS
         )));
     }
     api.propose(Command::FinishUpgrade { level: LEVEL }).await?;
-    api.seen(|state| (state.level() >= LEVEL).then_some(())).await?;
+    api.wait_until_applied(|state| (state.level() >= LEVEL).then_some(()))
+        .await?;
     Ok(axum::Json(upgrade(&api).await))
 }
 

@@ -45,7 +45,7 @@ pub(super) async fn put(
         chain: chain.clone(),
     })
     .await?;
-    api.seen(|state| (state.web(node)?.chain == chain).then_some(()))
+    api.wait_until_applied(|state| (state.web(node)?.chain == chain).then_some(()))
         .await?;
     Ok(axum::Json(its_row()?.1))
 }

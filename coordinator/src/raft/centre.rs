@@ -27,7 +27,7 @@ use super::{
     files::RaftFiles,
     guard::Guard,
     lag_history::LagHistory,
-    message::{Answer, Ask, LEVEL_KNOWN_SINCE, ROLL_CALL_SINCE},
+    message::{Answer, Ask, LEVEL_KNOWN_SINCE, PEER_HEARTBEAT_SINCE},
     others::Others,
     peers::Peers,
     settings::RaftSettings,
@@ -175,7 +175,7 @@ impl Centre {
         if leader != self.id()
             && let Some(address) = self.address_of(leader)
             && let Ok(Ok(version)) = timeout(within, self.inner.peers.version(leader, &address)).await
-            && version < ROLL_CALL_SINCE
+            && version < PEER_HEARTBEAT_SINCE
         {
             return true;
         }
@@ -188,7 +188,7 @@ impl Centre {
             self.read_from_here().await
         } else {
             let (peers, address) = (&self.inner.peers, self.address_of(leader)?);
-            if peers.version(leader, &address).await.ok()? < ROLL_CALL_SINCE {
+            if peers.version(leader, &address).await.ok()? < PEER_HEARTBEAT_SINCE {
                 return None;
             }
             let asked = peers

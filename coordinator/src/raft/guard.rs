@@ -1,6 +1,6 @@
 //! What a coordinator that has just started may do. Its disk may be an older copy, and then it has forgotten votes that it gave and
 //! entries that counted because it had them. It is safe all the same: it asks the others how far the cluster is, and until it is
-//! there itself it leads nobody, follows nobody and votes for nobody who has less. Pure; `roll_call` gathers what was heard.
+//! there itself it leads nobody, follows nobody and votes for nobody who has less. Pure; `peer_heartbeat` gathers what was heard.
 
 use std::time::Duration;
 

@@ -13,7 +13,7 @@ use tokio::time::Instant;
 use super::{centre::Centre, lag_history::LagHistory};
 
 impl Centre {
-    /// For each coordinator that is heard, this one too: how long it has lacked an entry that another has applied. The roll call makes
+    /// For each coordinator that is heard, this one too: how long it has lacked an entry that another has applied. The peer heartbeat makes
     /// it seem up to two seconds longer.
     pub fn lags(&self) -> BTreeMap<CoordinatorId, Duration> {
         self.lag_history().lags()

@@ -26,7 +26,7 @@ pub(super) const FRAMES_BYTES: usize = 512 * 1024;
 
 /// The version of the protocol between members since which [`Ask::Here`] is the first question on each link, and
 /// [`Ask::ReadFrom`] is understood.
-pub(super) const ROLL_CALL_SINCE: u16 = 4;
+pub(super) const PEER_HEARTBEAT_SINCE: u16 = 4;
 
 /// The version of the protocol between members since which a coordinator knows [`state::Command::FinishUpgrade`] and what it allows.
 pub(super) const LEVELS_SINCE: u16 = 5;
@@ -97,7 +97,7 @@ pub(super) enum Ask {
     Admit {
         /// Where the others reach it.
         link_address: String,
-        /// Whether its log is empty: a voter whose log is empty was wiped. Since [`ROLL_CALL_SINCE`] such a one asks the
+        /// Whether its log is empty: a voter whose log is empty was wiped. Since [`PEER_HEARTBEAT_SINCE`] such a one asks the
         /// others what it had, and says `false`.
         log_is_empty: bool,
     } = 6,
@@ -115,10 +115,10 @@ pub(super) enum Ask {
     /// Why nodes that are linked to the asked coordinator are not ready. Since protocol version
     /// [`protocol::wire::centre::GATES_SINCE`].
     NotReady = 10,
-    /// The asker shows itself: first on each link, then every second or two. Since [`ROLL_CALL_SINCE`].
+    /// The asker shows itself: first on each link, then every second or two. Since [`PEER_HEARTBEAT_SINCE`].
     Here(Presence) = 11,
     /// As leader: which entry must be applied before something is read that is to be up to date. Since
-    /// [`ROLL_CALL_SINCE`].
+    /// [`PEER_HEARTBEAT_SINCE`].
     ReadFrom = 12,
     /// Where the coordinators are that speak to the asked one. Since [`LEVELS_SINCE`].
     Places = 13,

@@ -1,6 +1,6 @@
 //! What this coordinator remembers of the others, over its own restarts too: where they are, how far they were, and in which of
 //! their lives (from a start to its end) they speak. So it is noticed when one comes back with less than it had, or runs twice:
-//! its disk was put back, or copied. Asked by `roll_call` and `server`.
+//! its disk was put back, or copied. Asked by `peer_heartbeat` and `server`.
 
 use std::{
     collections::{BTreeMap, BTreeSet},

@@ -17,7 +17,7 @@ use tokio::{
 };
 
 use super::{
-    message::{Answer, Ask, ROLL_CALL_SINCE, Word},
+    message::{Answer, Ask, PEER_HEARTBEAT_SINCE, Word},
     others::Others,
 };
 use crate::raft::own::Own;
@@ -315,7 +315,7 @@ impl Peers {
     async fn connect(&self, id: CoordinatorId, address: &str) -> Result<Connection, String> {
         let expected = Expect::Exactly(PeerName::Coordinator(id.0));
         let connection = self.endpoint.connect_to(address, expected).await?;
-        if connection.protocol_version() >= ROLL_CALL_SINCE {
+        if connection.protocol_version() >= PEER_HEARTBEAT_SINCE {
             self.show_itself(&connection).await?;
         }
         Ok(connection)

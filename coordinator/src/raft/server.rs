@@ -15,8 +15,8 @@ use tokio::{sync::Semaphore, task::JoinSet, time::interval};
 use super::{
     centre::Centre,
     message::{Answer, Append, Ask, FRAMES_BYTES, SNAPSHOT_CHUNK_BYTES_MAX, SnapshotOffer, is_transfer},
+    peer_heartbeat::Speaker,
     peers::PEER_MESSAGE_BYTES_MAX,
-    roll_call::Speaker,
     snapshot::{self, Made, SNAPSHOT_BYTES_MAX},
     target::TRANSFER_SILENCE,
     types::{SnapshotMeta, Vote},

@@ -81,7 +81,7 @@ impl RaftSettings {
             max_in_snapshot_log_to_keep: u64::MAX,
             replication_lag_threshold: self.snapshot_after_entries + self.entries_kept,
             max_payload_entries: 64,
-            // The roll call lets it stand once it is known not to be an older copy.
+            // The peer heartbeat lets it stand once it is known not to be an older copy.
             enable_elect: false,
             ..openraft::Config::default()
         };

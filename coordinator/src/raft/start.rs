@@ -166,7 +166,11 @@ pub async fn start(start: Start, tasks: &Tasks) -> Result<Centre, StartError> {
     }
     tasks.spawn("raft", watch_over(centre.clone(), data, tasks.clone()));
     run_until_stopped(tasks, "rest", centre.clone().let_rest());
-    run_until_stopped(tasks, "roll-call", centre.clone().call_the_roll(seeds.clone()));
+    run_until_stopped(
+        tasks,
+        "roll-call",
+        centre.clone().send_peer_heartbeats(seeds.clone()),
+    );
     match (founding, lost) {
         // The others have the cluster: no other is founded.
         (Founding::First, Some(lost)) => centre.note(lost),

@@ -3,7 +3,7 @@
 //!
 //! | key | value |
 //! |---|---|
-//! | `m` | [`Standing`] |
+//! | `m` | [`Manifest`] |
 //! | `r` generation, row key, part | a row; part 0: how many parts, then bytes; others: bytes (a store's value is bounded) |
 //! | `k` generation, pack's name, part | neighbouring rows in one pack ([`pack`]), in parts too |
 //! | `f` node, incarnation, first sequence | one frame, or a run of frames ([`run`]), unchanged bytes |
@@ -46,7 +46,7 @@ use super::{
 /// Bytes that one commit of many rows or frames holds.
 pub(super) const COMMIT_BYTES: usize = 8 * 1024 * 1024;
 
-const STANDING: &[u8] = b"m";
+const MANIFEST: &[u8] = b"m";
 const FRAME: u8 = b'f';
 const RESTED: u8 = b'z';
 const SET: u8 = b's';
@@ -79,7 +79,7 @@ pub enum StateDiskError {
 
 /// What is applied, and what the rows must amount to. Fields are added at the end only.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct Standing {
+pub(super) struct Manifest {
     /// The last entry that is applied.
     pub(super) applied: Option<EntryId>,
     /// The last membership that was applied.
@@ -101,43 +101,43 @@ pub(super) struct StateDisk {
 
 impl StateDisk {
     /// Opens the store, removes what an interrupted snapshot left, and packs what an earlier version left unpacked.
-    pub(super) fn open(dir: &Path, settings: &store::Settings) -> Result<(Self, Standing), StateDiskError> {
+    pub(super) fn open(dir: &Path, settings: &store::Settings) -> Result<(Self, Manifest), StateDiskError> {
         let state_disk = Self {
             store: Durable::open(dir, settings)?,
         };
-        let standing = match state_disk.store.get(STANDING)? {
+        let manifest = match state_disk.store.get(MANIFEST)? {
             Some(bytes) => {
                 codec::decode_large(&bytes).map_err(|error| StateDiskError::Damaged(error.to_string()))?
             }
-            None => Standing::default(),
+            None => Manifest::default(),
         };
-        state_disk.remove_other_generations(&standing)?;
-        state_disk.gather_packs(standing.generation)?;
-        Ok((state_disk, standing))
+        state_disk.remove_other_generations(&manifest)?;
+        state_disk.gather_packs(manifest.generation)?;
+        Ok((state_disk, manifest))
     }
 
-    /// Writes changed rows, new frames and the standing in one commit. The standing's sum is brought up to date.
+    /// Writes changed rows, new frames and the manifest in one commit. The manifest's sum is brought up to date.
     pub(super) fn write(
         &self,
-        standing: &mut Standing,
+        manifest: &mut Manifest,
         rows: &BTreeMap<Vec<u8>, Option<Vec<u8>>>,
         frames: &[Frame],
     ) -> Result<(), StateDiskError> {
         let mut batch = Batch::default();
-        self.add_rows(&mut batch, standing, rows)?;
+        self.add_rows(&mut batch, manifest, rows)?;
         self.add_frames(&mut batch, frames)?;
-        batch.put(STANDING, &codec::encode_large(standing)?);
+        batch.put(MANIFEST, &codec::encode_large(manifest)?);
         Ok(self.store.commit(batch)?)
     }
 
     /// Replaces all rows, so that a crash leaves either the old state or the new one.
     pub(super) fn replace(
         &self,
-        old: &Standing,
+        old: &Manifest,
         rows: &[StoredRow],
-        new: Standing,
-    ) -> Result<Standing, StateDiskError> {
-        let mut new = Standing {
+        new: Manifest,
+    ) -> Result<Manifest, StateDiskError> {
+        let mut new = Manifest {
             generation: old.generation + 1,
             tally: Tally::default(),
             ..new
@@ -146,7 +146,7 @@ impl StateDisk {
         self.remove_other_generations(old)?;
         let mut batch = Batch::default();
         new.tally = self.add_all(&mut batch, new.generation, rows)?;
-        batch.put(STANDING, &codec::encode_large(&new)?);
+        batch.put(MANIFEST, &codec::encode_large(&new)?);
         self.store.commit(batch)?;
         self.remove_other_generations(&new)?;
         self.sum_sets_anew(new.generation)?;
@@ -163,10 +163,10 @@ impl StateDisk {
         self.store.put_back()
     }
 
-    fn remove_other_generations(&self, standing: &Standing) -> Result<(), StateDiskError> {
+    fn remove_other_generations(&self, manifest: &Manifest) -> Result<(), StateDiskError> {
         let mut batch = Batch::default();
         for kind in Kind::ALL {
-            let kept = rows::prefix(kind, standing.generation);
+            let kept = rows::prefix(kind, manifest.generation);
             // They lie before and after what is kept, which is not read for this: it holds the scores of all years.
             let all = || self.store.prefix(&[kind as u8]);
             let is_other = |stored: &Result<(Bytes, Bytes), StoreError>| {

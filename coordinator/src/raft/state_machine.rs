@@ -32,7 +32,7 @@ use super::{
         Applied, Entry, EntryId, Membership, Snapshot, SnapshotMeta, StorageError, StorageIoError, TypeConfig,
     },
 };
-use crate::raft::state_disk::{COMMIT_BYTES, Standing, StateDisk, StateDiskError};
+use crate::raft::state_disk::{COMMIT_BYTES, Manifest, StateDisk, StateDiskError};
 
 /// Alarms that are kept in memory; the state keeps its own, this is what this coordinator saw happen.
 const ALARMS_MAX: usize = 256;
@@ -49,7 +49,7 @@ pub(super) struct Machine {
 struct Core {
     state_disk: StateDisk,
     /// Held over a whole change, in memory and on the disk: a snapshot never shows what is not on the disk yet.
-    standing: Mutex<Standing>,
+    manifest: Mutex<Manifest>,
     state: RwLock<State>,
     applied: watch::Sender<u64>,
     alarms: Mutex<VecDeque<Alarm>>,
@@ -60,7 +60,7 @@ struct Core {
     rest_rule: RestRule,
     /// Sittings that somebody reads, and how many do: they do not rest.
     wanted: Mutex<BTreeMap<SittingId, usize>>,
-    /// Held while a sitting comes back from the disk, while others come to rest, and while the state is replaced. Taken before `standing`.
+    /// Held while a sitting comes back from the disk, while others come to rest, and while the state is replaced. Taken before `manifest`.
     resting: Mutex<()>,
 }
 
@@ -71,15 +71,15 @@ impl Machine {
         settings: &store::Settings,
         rest_rule: RestRule,
     ) -> Result<Self, StateDiskError> {
-        let (state_disk, standing) = StateDisk::open(dir, settings)?;
-        let (rows, sums) = state_disk.without_scores(&standing)?;
+        let (state_disk, manifest) = StateDisk::open(dir, settings)?;
+        let (rows, sums) = state_disk.without_scores(&manifest)?;
         let mut state = restore(&state_disk, rows, rest_rule.before())?;
         state.go_on_without_scores(|set| sums.get(set).map_or(0, |sum| sum.rows as u32));
-        let (applied, _) = watch::channel(standing.applied.map_or(0, |entry| entry.index));
+        let (applied, _) = watch::channel(manifest.applied.map_or(0, |entry| entry.index));
         Ok(Self {
             core: Arc::new(Core {
                 state_disk,
-                standing: Mutex::new(standing),
+                manifest: Mutex::new(manifest),
                 state: RwLock::new(state),
                 applied,
                 alarms: Mutex::default(),
@@ -115,7 +115,7 @@ impl Machine {
 
     /// The last entry that is applied and on the disk.
     pub(super) fn last_applied(&self) -> Option<EntryId> {
-        self.standing().applied
+        self.manifest().applied
     }
 
     pub(super) fn read<T>(&self, read: impl FnOnce(&State) -> T) -> T {
@@ -155,25 +155,25 @@ impl Machine {
         Ok(frames)
     }
 
-    fn standing(&self) -> MutexGuard<'_, Standing> {
-        lock(&self.core.standing)
+    fn manifest(&self) -> MutexGuard<'_, Manifest> {
+        lock(&self.core.manifest)
     }
 
     /// Applies entries; blocks until they are on the disk.
     fn apply_entries(&self, entries: Vec<Entry>) -> Result<Vec<Applied>, StateDiskError> {
-        let mut standing = self.standing();
+        let mut manifest = self.manifest();
         let mut answers = Vec::with_capacity(entries.len());
         let mut pending = Pending::default();
         for entry in entries {
-            standing.applied = Some(entry.log_id);
+            manifest.applied = Some(entry.log_id);
             let answer = match entry.payload {
                 EntryPayload::Blank => None,
                 EntryPayload::Membership(membership) => {
-                    standing.membership = Membership::new(Some(entry.log_id), membership);
+                    manifest.membership = Membership::new(Some(entry.log_id), membership);
                     None
                 }
                 EntryPayload::Normal(stamped) => {
-                    self.recall(&standing, &stamped.command)?;
+                    self.recall(&manifest, &stamped.command)?;
                     let mut state = self.core.state.write().unwrap_or_else(PoisonError::into_inner);
                     let effects = state.apply(&stamped);
                     drop(state);
@@ -184,22 +184,22 @@ impl Machine {
             };
             answers.push(Applied(answer));
             if pending.bytes >= COMMIT_BYTES {
-                self.commit(&mut standing, &mut pending)?;
+                self.commit(&mut manifest, &mut pending)?;
             }
         }
-        self.commit(&mut standing, &mut pending)?;
+        self.commit(&mut manifest, &mut pending)?;
         Ok(answers)
     }
 
-    fn commit(&self, standing: &mut Standing, pending: &mut Pending) -> Result<(), StateDiskError> {
+    fn commit(&self, manifest: &mut Manifest, pending: &mut Pending) -> Result<(), StateDiskError> {
         self.has_room()?;
         self.core
             .state_disk
-            .write(standing, &pending.rows, &pending.frames)?;
+            .write(manifest, &pending.rows, &pending.frames)?;
         *pending = Pending::default();
         self.core
             .applied
-            .send_replace(standing.applied.map_or(0, |entry| entry.index));
+            .send_replace(manifest.applied.map_or(0, |entry| entry.index));
         Ok(())
     }
 
@@ -216,8 +216,8 @@ impl Machine {
 
     /// Notes how far the state on the disk goes, so that openraft may shorten its log.
     fn mark_snapshot(&self) -> Result<Made, StateDiskError> {
-        let standing = self.standing();
-        let made = Made::without_rows(meta(&standing), &standing.tally)?;
+        let manifest = self.manifest();
+        let made = Made::without_rows(meta(&manifest), &manifest.tally)?;
         *lock(&self.core.snapshot) = Some(made.clone());
         Ok(made)
     }
@@ -229,15 +229,15 @@ impl Machine {
 
     /// The same, with how far it counts each log as held.
     pub(super) fn snapshot_and_logs(&self) -> Result<(Made, Vec<(LogId, Watermark)>), StateDiskError> {
-        let standing = self.standing();
+        let manifest = self.manifest();
         let logs = self.read(|state| state.watermarks().collect());
         let begun = Instant::now();
         let (rows, meta, tally) = (
-            self.core.state_disk.rows(&standing)?,
-            meta(&standing),
-            standing.tally,
+            self.core.state_disk.rows(&manifest)?,
+            meta(&manifest),
+            manifest.tally,
         );
-        drop(standing);
+        drop(manifest);
         let pause_ms = begun.elapsed().as_millis() as u64;
         let bytes = snapshot::encode(rows, &tally)?;
         tracing::info!(
@@ -254,20 +254,20 @@ impl Machine {
     pub(super) fn install(&self, meta: &SnapshotMeta, bytes: &[u8]) -> Result<(), StateDiskError> {
         self.has_room()?;
         let _one = lock(&self.core.resting);
-        let mut standing = self.standing();
+        let mut manifest = self.manifest();
         let rows = snapshot::decode(bytes)?;
         let state = restore(&self.core.state_disk, rows.clone(), self.core.rest_rule.before())?;
-        let wanted = Standing {
+        let wanted = Manifest {
             applied: meta.last_log_id,
             membership: meta.last_membership.clone(),
-            ..Standing::default()
+            ..Manifest::default()
         };
-        *standing = self.core.state_disk.replace(&standing, &rows, wanted)?;
+        *manifest = self.core.state_disk.replace(&manifest, &rows, wanted)?;
         self.exchange(state)?;
-        *lock(&self.core.snapshot) = Some(Made::without_rows(meta.clone(), &standing.tally)?);
+        *lock(&self.core.snapshot) = Some(Made::without_rows(meta.clone(), &manifest.tally)?);
         self.core
             .applied
-            .send_replace(standing.applied.map_or(0, |entry| entry.index));
+            .send_replace(manifest.applied.map_or(0, |entry| entry.index));
         Ok(())
     }
 }
@@ -291,13 +291,13 @@ impl Pending {
     }
 }
 
-fn meta(standing: &Standing) -> SnapshotMeta {
-    let (term, index) = standing
+fn meta(manifest: &Manifest) -> SnapshotMeta {
+    let (term, index) = manifest
         .applied
         .map_or((0, 0), |entry| (entry.leader_id.term, entry.index));
     SnapshotMeta {
-        last_log_id: standing.applied,
-        last_membership: standing.membership.clone(),
+        last_log_id: manifest.applied,
+        last_membership: manifest.membership.clone(),
         snapshot_id: format!("{term}-{index}"),
     }
 }
@@ -321,8 +321,8 @@ impl RaftStateMachine<TypeConfig> for Machine {
     type SnapshotBuilder = Self;
 
     async fn applied_state(&mut self) -> Result<(Option<EntryId>, Membership), StorageError> {
-        let standing = self.standing();
-        Ok((standing.applied, standing.membership.clone()))
+        let manifest = self.manifest();
+        Ok((manifest.applied, manifest.membership.clone()))
     }
 
     async fn apply<I>(&mut self, entries: I) -> Result<Vec<Applied>, StorageError>

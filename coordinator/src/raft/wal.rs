@@ -23,7 +23,7 @@ use std::{
 use protocol::codec::CodecError;
 use store::page_cache;
 
-use self::record::{HEADER_BYTES, Mark, Payload, Read, Standing};
+use self::record::{HEADER_BYTES, Mark, Metadata, Payload, Read};
 use super::types::EntryId;
 
 /// The most bytes of entries that one reading gives, except that one entry is always given.
@@ -94,7 +94,7 @@ pub(super) struct Wal {
     segment_bytes: u64,
     segments: BTreeMap<u64, Segment>,
     places: BTreeMap<u64, Place>,
-    standing: Standing,
+    metadata: Metadata,
     /// Bytes of the last segment that are known to be on the disk.
     synced: u64,
     failed: Option<String>,
@@ -116,7 +116,7 @@ impl Wal {
             segment_bytes,
             segments: BTreeMap::new(),
             places: BTreeMap::new(),
-            standing: Standing::default(),
+            metadata: Metadata::default(),
             synced: 0,
             failed: None,
         };
@@ -134,7 +134,7 @@ impl Wal {
 
     /// Whether nothing was ever voted or written.
     pub(super) fn is_empty(&self) -> bool {
-        self.standing.vote.is_none() && self.last().is_none()
+        self.metadata.vote.is_none() && self.last().is_none()
     }
 
     fn replay(&mut self, number: u64, last: bool) -> Result<(), WalError> {
@@ -188,7 +188,7 @@ impl Wal {
         }
         self.synced = at as u64;
         if at == 0 {
-            let start = record::mark(&Mark::Start(self.standing.clone()))?;
+            let start = record::mark(&Mark::Start(self.metadata.clone()))?;
             self.write(&[(start, None)])?;
         }
         Ok(())
@@ -196,12 +196,12 @@ impl Wal {
 
     fn replay_record(&mut self, segment: u64, at: u64, payload_bytes: usize, payload: Payload) {
         match payload {
-            Payload::Mark(Mark::Start(standing)) => self.standing = standing,
-            Payload::Mark(Mark::Vote(vote)) => self.standing.vote = Some(vote),
-            Payload::Mark(Mark::Committed(committed)) => self.standing.committed = committed,
+            Payload::Mark(Mark::Start(metadata)) => self.metadata = metadata,
+            Payload::Mark(Mark::Vote(vote)) => self.metadata.vote = Some(vote),
+            Payload::Mark(Mark::Committed(committed)) => self.metadata.committed = committed,
             Payload::Mark(Mark::Truncate(from)) => drop(self.places.split_off(&from.index)),
             Payload::Mark(Mark::Purge(upto)) => {
-                self.standing.purged = self.standing.purged.max(Some(upto));
+                self.metadata.purged = self.metadata.purged.max(Some(upto));
                 self.drop_purged();
             }
             Payload::Entry(entry) => self.place(entry.log_id, segment, at, payload_bytes),
@@ -224,13 +224,13 @@ impl Wal {
     }
 
     fn drop_purged(&mut self) {
-        if let Some(purged) = self.standing.purged {
+        if let Some(purged) = self.metadata.purged {
             self.places = self.places.split_off(&(purged.index + 1));
         }
     }
 
     fn check_gaps(&self) -> Result<(), WalError> {
-        let mut expected = self.standing.purged.map(|purged| purged.index + 1);
+        let mut expected = self.metadata.purged.map(|purged| purged.index + 1);
         for index in self.places.keys().copied() {
             if expected.is_some_and(|expected| expected != index) {
                 return Err(WalError::Gap {

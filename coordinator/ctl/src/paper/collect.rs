@@ -24,7 +24,7 @@ struct Collected {
 /// Writes the file. With `partial` questions with errors are left out, without it they are a failure.
 pub(super) fn run(
     folder: &Path,
-    wish: &Wish<'_>,
+    options: &Wish<'_>,
     partial: bool,
     out: &Path,
     output: &Output,
@@ -40,7 +40,7 @@ pub(super) fn run(
         message: "nothing was written".to_owned(),
         errors: input_errors(errors),
     };
-    let partly = tagged::paper(&input.bytes, wish).map_err(refused)?;
+    let partly = tagged::paper(&input.bytes, options).map_err(refused)?;
     if !partial && !partly.errors.is_empty() {
         return Err(refused(partly.errors));
     }

@@ -25,7 +25,7 @@ use crate::{
 };
 
 /// What a proof is made of, and how.
-pub(super) struct ProofWish<'a> {
+pub(super) struct ProofOptions<'a> {
     /// A file, a folder, or a paper's version.
     pub(super) what: &'a str,
     pub(super) format: Option<Format>,
@@ -129,16 +129,16 @@ fn read(bytes: &[u8]) -> Result<ExportedPaper, Failure> {
 }
 
 /// A proof of a file, which asks no centre; `None` where no such file is there.
-pub(super) fn proof_of_file(wish: &ProofWish<'_>, output: &Output) -> Option<Result<(), Failure>> {
-    let path = Path::new(wish.what);
+pub(super) fn proof_of_file(options: &ProofOptions<'_>, output: &Output) -> Option<Result<(), Failure>> {
+    let path = Path::new(options.what);
     path.exists().then(|| {
-        let input = input::read(path, wish.format)?;
+        let input = input::read(path, options.format)?;
         let name = path.file_stem().unwrap_or_default().to_string_lossy();
         let source = Source {
             name: "",
             bytes: &input.bytes,
             format: Some(input.format),
-            language: wish.language,
+            language: options.language,
             title: &name,
         };
         let partly = read_partly(source).map_err(|errors| Failure::Input {
@@ -152,27 +152,31 @@ pub(super) fn proof_of_file(wish: &ProofWish<'_>, output: &Output) -> Option<Res
         let imported = partly.imported;
         write(
             &ExportedPaper::new(imported.paper, Some(imported.key)),
-            wish,
+            options,
             output,
         )
     })
 }
 
 /// A proof of a paper that the centre has.
-pub(super) async fn proof(wish: &ProofWish<'_>, client: &Client, output: &Output) -> Result<(), Failure> {
-    let bytes = content(wish.what, client, output).await?;
-    write(&read(&bytes)?, wish, output)
+pub(super) async fn proof(
+    options: &ProofOptions<'_>,
+    client: &Client,
+    output: &Output,
+) -> Result<(), Failure> {
+    let bytes = content(options.what, client, output).await?;
+    write(&read(&bytes)?, options, output)
 }
 
-fn write(exported: &ExportedPaper, wish: &ProofWish<'_>, output: &Output) -> Result<(), Failure> {
-    let has_key = exported.key.is_some() && !wish.without_key;
+fn write(exported: &ExportedPaper, options: &ProofOptions<'_>, output: &Output) -> Result<(), Failure> {
+    let has_key = exported.key.is_some() && !options.without_key;
     let page = page(&exported.paper, exported.key.as_ref(), has_key);
-    let mut file = NewFile::replacing(wish.out, proof::BEGINNING)?;
+    let mut file = NewFile::replacing(options.out, proof::BEGINNING)?;
     file.write_all(page.as_bytes())
-        .map_err(|error| Failure::file(wish.out, &error))?;
+        .map_err(|error| Failure::file(options.out, &error))?;
     file.finish()?;
     let written = Written {
-        file: wish.out.to_owned(),
+        file: options.out.to_owned(),
         has_key,
     };
     output.show(&written, |_| {
@@ -180,7 +184,7 @@ fn write(exported: &ExportedPaper, wish: &ProofWish<'_>, output: &Output) -> Res
         let key = if has_key { "" } else { ", without the answer key" };
         format!(
             "{questions} questions are in {}{key}; open it in a browser and print it",
-            wish.out.display()
+            options.out.display()
         )
     })
 }

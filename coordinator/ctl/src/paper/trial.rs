@@ -39,7 +39,7 @@ struct Trial {
 }
 
 /// How it would be published.
-pub(super) struct Wish<'a> {
+pub(super) struct ImportOptions<'a> {
     pub(super) language: &'a str,
     pub(super) title: &'a str,
     /// Whether questions with errors are left out.
@@ -49,18 +49,18 @@ pub(super) struct Wish<'a> {
 }
 
 /// Reads and shows; with `partial` what would be left out is listed, without it that is a failure.
-pub(super) fn run(input: &Input, wish: &Wish<'_>, output: &Output) -> Result<(), Failure> {
-    let source = input.source(wish.language, wish.title);
+pub(super) fn run(input: &Input, options: &ImportOptions<'_>, output: &Output) -> Result<(), Failure> {
+    let source = input.source(options.language, options.title);
     let refused = |errors| Failure::Input {
         message: "nothing would be published".to_owned(),
         errors: input_errors(errors),
     };
     let partly = paper::read_partly(source).map_err(refused)?;
-    if !wish.partial && !partly.errors.is_empty() {
+    if !options.partial && !partly.errors.is_empty() {
         return Err(refused(partly.errors));
     }
     let mut imported = partly.imported;
-    if let Some(kept) = wish.kept {
+    if let Some(kept) = options.kept {
         kept.keep(&mut imported);
     }
     let mut kinds = BTreeMap::new();
@@ -74,7 +74,7 @@ pub(super) fn run(input: &Input, wish: &Wish<'_>, output: &Output) -> Result<(),
         }
     }
     let trial = Trial {
-        title: wish.title.to_owned(),
+        title: options.title.to_owned(),
         format: input.format.name(),
         items: imported.paper.items.len(),
         kinds,

@@ -17,7 +17,7 @@ pub(crate) enum ResultCommand {
         count_late: bool,
     },
     /// Writes the results of a sitting; with --dir all of its tables and a manifest with their hashes
-    Export(ExportWish),
+    Export(ExportOptions),
     /// Lists the sets of scores: one for each answer key version that the sitting was scored by
     Versions {
         /// The sitting's number
@@ -99,7 +99,7 @@ pub(crate) enum ResultCommand {
 
 /// What is exported, and how.
 #[derive(Debug, Args)]
-pub(crate) struct ExportWish {
+pub(crate) struct ExportOptions {
     /// The sitting's number
     pub(super) sitting: SittingId,
     /// In which form; csv, or json under --json, when it is not said

@@ -19,7 +19,7 @@ use ops_api::{
 use serde::{Deserialize, Serialize};
 
 use super::{
-    arguments::{ExportFormat, ExportWish},
+    arguments::{ExportFormat, ExportOptions},
     sets, warnings,
 };
 use crate::{
@@ -81,42 +81,42 @@ pub(crate) struct FileEntry {
 }
 
 pub(super) async fn folder(
-    wish: &ExportWish,
+    options: &ExportOptions,
     folder: &Path,
     client: &Client,
     output: &Output,
 ) -> Result<(), Failure> {
-    let format = wish.format.unwrap_or(ExportFormat::Csv);
+    let format = options.format.unwrap_or(ExportFormat::Csv);
     if format == ExportFormat::Json {
         return Err(Failure::Usage(
             "--dir writes csv, xlsx or parquet; say --format csv".into(),
         ));
     }
     prepare(folder)?;
-    let set = chosen(wish, &sets::list(wish.sitting, client).await?)?;
+    let set = chosen(options, &sets::list(options.sitting, client).await?)?;
     let cluster: ClusterRow = client.get(&["cluster"]).await?;
     let mut files = Vec::new();
     for table in tables::EXPORTED {
         let what = format!("writing {}", table.name);
-        let file = write_table(wish, &set, &table, (folder, format), client);
+        let file = write_table(options, &set, &table, (folder, format), client);
         files.push(output.spin(&what, file).await?);
     }
-    let all = sets::list(wish.sitting, client).await?;
-    let now = chosen(wish, &all)?;
+    let all = sets::list(options.sitting, client).await?;
+    let now = chosen(options, &all)?;
     if (now.key_version, &now.policy, now.finished) != (set.key_version, &set.policy, set.finished) {
         for file in &files {
             let _ = std::fs::remove_file(folder.join(&file.name));
         }
         return Err(Failure::Other(format!(
             "sitting {} was scored again while it was exported; nothing was kept, export it again",
-            wish.sitting
+            options.sitting
         )));
     }
     let manifest = Manifest {
         version: 1,
         cluster: cluster.name,
         cluster_id: cluster.id,
-        sitting: wish.sitting.0,
+        sitting: options.sitting.0,
         key_version: set.key_version,
         policy: set.policy,
         finished: set.finished.unwrap_or_default(),
@@ -127,7 +127,7 @@ pub(super) async fn folder(
     };
     write_manifest(folder, &manifest)?;
     output.show(&manifest, |manifest| text(folder, manifest))?;
-    warnings::about(wish.sitting, &now, &all, output);
+    warnings::about(options.sitting, &now, &all, output);
     Ok(())
 }
 
@@ -149,24 +149,24 @@ fn prepare(folder: &Path) -> Result<(), Failure> {
 }
 
 /// The finished set that is meant.
-fn chosen(wish: &ExportWish, all: &[ScoreSetRow]) -> Result<ScoreSetRow, Failure> {
-    let found = sets::meant(all, wish.key_version).cloned();
+fn chosen(options: &ExportOptions, all: &[ScoreSetRow]) -> Result<ScoreSetRow, Failure> {
+    let found = sets::meant(all, options.key_version).cloned();
     found.ok_or_else(|| {
         Failure::Other(format!(
             "sitting {} has no finished scores of that kind; parikshactl result versions {} lists what there is",
-            wish.sitting, wish.sitting
+            options.sitting, options.sitting
         ))
     })
 }
 
 async fn write_table(
-    wish: &ExportWish,
+    options: &ExportOptions,
     set: &ScoreSetRow,
     table: &Table,
     (folder, format): (&Path, ExportFormat),
     client: &Client,
 ) -> Result<FileEntry, Failure> {
-    let path = ["sittings", &wish.sitting.to_string(), "tables", table.name];
+    let path = ["sittings", &options.sitting.to_string(), "tables", table.name];
     let query = [
         ("key_version", set.key_version.to_string()),
         ("count_late", (set.policy == warnings::COUNT_LATE).to_string()),

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use clap::Subcommand;
 use protocol::ids::SittingId;
 
-use super::cards::CardsWish;
+use super::cards::CardsOptions;
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum RosterCommand {
@@ -45,5 +45,5 @@ pub(crate) enum RosterCommand {
     ///
     /// Takes the names, codes, slots, centres and seats from the file that has the codes. Typeset by pariksha-cards, in
     /// fonts that are installed on this machine.
-    Cards(CardsWish),
+    Cards(CardsOptions),
 }

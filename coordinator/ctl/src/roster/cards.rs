@@ -29,7 +29,7 @@ const CODE_GROUP: usize = 4;
 
 /// What the command line asked for.
 #[derive(Debug, clap::Args)]
-pub(crate) struct CardsWish {
+pub(crate) struct CardsOptions {
     /// The sitting's number
     #[arg(long)]
     sitting: SittingId,
@@ -66,26 +66,26 @@ struct Made {
     not_of_this_sitting: u64,
 }
 
-pub(super) async fn run(wish: CardsWish, client: &Client, output: &Output) -> Result<(), Failure> {
-    let sitting = sitting(wish.sitting, client).await?;
+pub(super) async fn run(options: CardsOptions, client: &Client, output: &Output) -> Result<(), Failure> {
+    let sitting = sitting(options.sitting, client).await?;
     let Read {
         rows,
         errors,
         districts,
         ..
-    } = read(&wish.codes, client, output).await?;
+    } = read(&options.codes, client, output).await?;
     if !errors.is_empty() {
-        let message = format!("{} has errors; no cards were made", wish.codes.display());
+        let message = format!("{} has errors; no cards were made", options.codes.display());
         return Err(Failure::Input { message, errors });
     }
     let name = |id: u16| districts.iter().find(|district| district.id == id);
     let district = |row: &RosterRow| name(row.district.0).map_or("", |district| district.name.as_str());
     let (of_it, others): (Vec<&RosterRow>, Vec<&RosterRow>) =
         rows.iter().partition(|row| sits(row, district(row), &sitting));
-    let addresses = Addresses::of(wish.address.clone(), client).await?;
+    let addresses = Addresses::of(options.address.clone(), client).await?;
     let cards = cards(&of_it, district, &sitting, &addresses)?;
-    let sheet = sheet(&wish, &sitting)?;
-    let mut made = typeset(&wish, &Job { sheet, cards })?;
+    let sheet = sheet(&options, &sitting)?;
+    let mut made = typeset(&options, &Job { sheet, cards })?;
     made.not_of_this_sitting = others.len() as u64;
     output.show(&made, described)
 }
@@ -115,8 +115,8 @@ fn sits(row: &RosterRow, district: &str, sitting: &SittingRow) -> bool {
     is_theirs && sitting.districts.iter().any(|name| name == district)
 }
 
-fn sheet(wish: &CardsWish, sitting: &SittingRow) -> Result<Sheet, Failure> {
-    let instructions = match &wish.instructions {
+fn sheet(options: &CardsOptions, sitting: &SittingRow) -> Result<Sheet, Failure> {
+    let instructions = match &options.instructions {
         None => Vec::new(),
         Some(path) => {
             let text = String::from_utf8(files::read_input(path)?);
@@ -127,7 +127,7 @@ fn sheet(wish: &CardsWish, sitting: &SittingRow) -> Result<Sheet, Failure> {
     };
     Ok(Sheet {
         title: sitting.title.clone(),
-        language: wish.language,
+        language: options.language,
         opens_ms: sitting.opens,
         closes_ms: sitting.closes,
         instructions,
@@ -249,13 +249,13 @@ impl Addresses {
 }
 
 /// Hands the job to the program that makes the cards. What it says of itself, and its progress, goes to stderr.
-fn typeset(wish: &CardsWish, job: &Job) -> Result<Made, Failure> {
+fn typeset(options: &CardsOptions, job: &Job) -> Result<Made, Failure> {
     let mut command = Command::new(program());
-    command.arg("--out").arg(&wish.out);
-    if let Some(per_file) = wish.per_file {
+    command.arg("--out").arg(&options.out);
+    if let Some(per_file) = options.per_file {
         command.arg("--per-file").arg(per_file.to_string());
     }
-    for font in &wish.fonts {
+    for font in &options.fonts {
         command.arg("--font").arg(font);
     }
     command.stdin(Stdio::piped()).stdout(Stdio::piped());

@@ -115,7 +115,7 @@ async fn propose(api: &Api, import: &Import, marks: &[NewMark]) -> Result<(u64, 
     };
     // The caller's next question to this coordinator must see it.
     if let Some(last) = marks.last() {
-        api.seen(|state| {
+        api.wait_until_applied(|state| {
             let held = state.script_marks(sitting, item, last.script)?;
             (held.by(&import.marker, role)?.marks == last.marks).then_some(())
         })

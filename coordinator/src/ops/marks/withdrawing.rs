@@ -160,7 +160,7 @@ async fn propose(
     // The caller's next question to this coordinator must see it.
     if let Some((script, at)) = marks.last() {
         let is_it = |given: &GivenMark| given.marker == marker && given.at == *at;
-        api.seen(|state| {
+        api.wait_until_applied(|state| {
             let withdrawn = state.withdrawn_marks(sitting, item, *script);
             withdrawn.iter().any(|one| is_it(&one.given)).then_some(())
         })

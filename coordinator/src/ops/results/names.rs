@@ -41,7 +41,7 @@ pub(in crate::ops) async fn correct(
     });
     if let Some((candidate, last)) = names.last().cloned() {
         api.propose(Command::CorrectNames { sitting, names }).await?;
-        api.seen(|state| {
+        api.wait_until_applied(|state| {
             let person = state.person(sitting, candidate)?;
             (person.name == last.name && person.roll == last.roll).then_some(())
         })

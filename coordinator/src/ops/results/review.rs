@@ -83,7 +83,7 @@ pub(in crate::ops) async fn decide(
         decision: decision.clone(),
     })
     .await?;
-    api.seen(|state| {
+    api.wait_until_applied(|state| {
         let made = state.decision(case.attempt, case.item, &case.register)?;
         (made.decision == decision).then_some(())
     })

@@ -45,7 +45,7 @@ pub(super) async fn set(api: &Api, wanted: Vec<(CandidateId, Needs)>) -> Result<
     }
     let candidates = wanted.clone();
     api.propose(Command::SetNeeds { candidates }).await?;
-    api.seen(|state| {
+    api.wait_until_applied(|state| {
         let is_set = |(id, needs): &(CandidateId, Needs)| {
             state.needs(*id).map_or(needs.is_empty(), |held| held == needs)
         };

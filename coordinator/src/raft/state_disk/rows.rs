@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use store::durable::Batch;
 
 use super::{
-    COMMIT_BYTES, Standing, StoredRow,
+    COMMIT_BYTES, Manifest, StoredRow,
     pack::{self, Pack},
 };
 use crate::raft::{
@@ -36,12 +36,12 @@ impl Kind {
 
 impl StateDisk {
     /// All rows of the generation, checked against their sum.
-    pub(in crate::raft) fn rows(&self, standing: &Standing) -> Result<Vec<StoredRow>, StateDiskError> {
-        let mut rows = self.alone(standing.generation)?;
-        self.visit_packed(standing.generation, &[], |key, value| {
+    pub(in crate::raft) fn rows(&self, manifest: &Manifest) -> Result<Vec<StoredRow>, StateDiskError> {
+        let mut rows = self.alone(manifest.generation)?;
+        self.visit_packed(manifest.generation, &[], |key, value| {
             rows.push((key.to_vec(), value.to_vec()));
         })?;
-        self.check(Tally::of(&rows), standing.tally)?;
+        self.check(Tally::of(&rows), manifest.tally)?;
         Ok(rows)
     }
 
@@ -107,11 +107,11 @@ impl StateDisk {
         Ok(Some(value))
     }
 
-    /// Puts changed rows into a batch and brings the standing's sum up to date.
+    /// Puts changed rows into a batch and brings the manifest's sum up to date.
     pub(super) fn add_rows(
         &self,
         batch: &mut Batch,
-        standing: &mut Standing,
+        manifest: &mut Manifest,
         rows: &BTreeMap<Vec<u8>, Option<Vec<u8>>>,
     ) -> Result<(), StateDiskError> {
         let mut packs: BTreeMap<Vec<u8>, Vec<Changed<'_>>> = BTreeMap::new();
@@ -119,16 +119,16 @@ impl StateDisk {
             let value = value.as_deref();
             match state::pack_of(key) {
                 Some(name) => packs.entry(name).or_default().push((key, value)),
-                None => self.add_alone(batch, standing, key, value)?,
+                None => self.add_alone(batch, manifest, key, value)?,
             }
         }
         let mut sets: BTreeMap<&[u8], Tally> = BTreeMap::new();
         for (name, changes) in &packs {
             let by = sets.entry(state::set_of(name)).or_default();
-            self.add_packed(batch, standing.generation, name, changes, by)?;
+            self.add_packed(batch, manifest.generation, name, changes, by)?;
         }
         for (set, by) in sets {
-            standing.tally = [standing.tally, by].into_iter().sum();
+            manifest.tally = [manifest.tally, by].into_iter().sum();
             self.change_set(batch, set, by)?;
         }
         Ok(())
@@ -137,15 +137,15 @@ impl StateDisk {
     fn add_alone(
         &self,
         batch: &mut Batch,
-        standing: &mut Standing,
+        manifest: &mut Manifest,
         key: &[u8],
         value: Option<&[u8]>,
     ) -> Result<(), StateDiskError> {
-        let old = self.value(Kind::Alone, standing.generation, key)?;
-        change(&mut standing.tally, key, old.as_deref(), value);
+        let old = self.value(Kind::Alone, manifest.generation, key)?;
+        change(&mut manifest.tally, key, old.as_deref(), value);
         exchange(
             batch,
-            (Kind::Alone, standing.generation, key),
+            (Kind::Alone, manifest.generation, key),
             old.as_deref(),
             value,
         );

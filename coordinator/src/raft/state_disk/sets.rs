@@ -1,12 +1,12 @@
 //! A sum for each set of scores, so that a start need not read them. The sums follow from the rows: where they do not add up to the
-//! standing's, for example because an earlier version wrote here, they are computed anew.
+//! manifest's, for example because an earlier version wrote here, they are computed anew.
 
 use std::collections::BTreeMap;
 
 use protocol::codec;
 use store::durable::Batch;
 
-use super::{SET, Standing, StateDisk, StateDiskError, StoredRow};
+use super::{Manifest, SET, StateDisk, StateDiskError, StoredRow};
 use crate::raft::tally::Tally;
 
 /// By [`state::set_of`].
@@ -16,27 +16,27 @@ impl StateDisk {
     /// What a start reads: all rows but scores, and the sums of those.
     pub(in crate::raft) fn without_scores(
         &self,
-        standing: &Standing,
+        manifest: &Manifest,
     ) -> Result<(Vec<StoredRow>, Sums), StateDiskError> {
-        let rows = self.alone(standing.generation)?;
+        let rows = self.alone(manifest.generation)?;
         let alone = Tally::of(&rows);
         let whole = |sums: &Sums| sums.values().copied().chain([alone]).sum::<Tally>();
         let mut sums = self.sums(&[])?;
-        if whole(&sums) != standing.tally {
-            sums = self.sum_sets_anew(standing.generation)?;
+        if whole(&sums) != manifest.tally {
+            sums = self.sum_sets_anew(manifest.generation)?;
         }
-        self.check(whole(&sums), standing.tally)?;
+        self.check(whole(&sums), manifest.tally)?;
         Ok((rows, sums))
     }
 
     /// The scores whose keys begin so, checked against their sums.
     pub(in crate::raft) fn scores(
         &self,
-        standing: &Standing,
+        manifest: &Manifest,
         beginning: &[u8],
     ) -> Result<Vec<StoredRow>, StateDiskError> {
         let mut rows = Vec::new();
-        self.visit_packed(standing.generation, beginning, |key, value| {
+        self.visit_packed(manifest.generation, beginning, |key, value| {
             rows.push((key.to_vec(), value.to_vec()));
         })?;
         self.check(Tally::of(&rows), self.sums(beginning)?.into_values().sum())?;

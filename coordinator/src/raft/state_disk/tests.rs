@@ -5,7 +5,7 @@ use super::{rows::PART_BYTES, *};
 const ROW: u8 = Kind::Alone as u8;
 const PACK: u8 = Kind::Packed as u8;
 
-fn open(dir: &Path) -> (StateDisk, Standing) {
+fn open(dir: &Path) -> (StateDisk, Manifest) {
     StateDisk::open(dir, &store::Settings::default()).unwrap()
 }
 
@@ -19,38 +19,38 @@ fn changes(rows: &[(&[u8], Option<Vec<u8>>)]) -> BTreeMap<Vec<u8>, Option<Vec<u8
 fn rows_of_any_length_survive_a_restart_and_shrink() {
     let dir = tempfile::tempdir().unwrap();
     let long = vec![7; 3 * PART_BYTES + 5];
-    let (state_disk, mut standing) = open(dir.path());
+    let (state_disk, mut manifest) = open(dir.path());
     state_disk
         .write(
-            &mut standing,
+            &mut manifest,
             &changes(&[(b"a", Some(long.clone())), (b"a\0", Some(vec![]))]),
             &[],
         )
         .unwrap();
     drop(state_disk);
-    let (state_disk, mut standing) = open(dir.path());
+    let (state_disk, mut manifest) = open(dir.path());
     assert_eq!(
-        state_disk.rows(&standing).unwrap(),
+        state_disk.rows(&manifest).unwrap(),
         [(b"a".to_vec(), long), (b"a\0".to_vec(), vec![])]
     );
     state_disk
         .write(
-            &mut standing,
+            &mut manifest,
             &changes(&[(b"a", Some(vec![1])), (b"a\0", None)]),
             &[],
         )
         .unwrap();
-    assert_eq!(state_disk.rows(&standing).unwrap(), [(b"a".to_vec(), vec![1])]);
+    assert_eq!(state_disk.rows(&manifest).unwrap(), [(b"a".to_vec(), vec![1])]);
     assert_eq!(state_disk.store.prefix(&[ROW]).count(), 1, "no part is left over");
 }
 
 #[test]
 fn a_row_that_is_missing_is_noticed_at_the_start() {
     let dir = tempfile::tempdir().unwrap();
-    let (state_disk, mut standing) = open(dir.path());
+    let (state_disk, mut manifest) = open(dir.path());
     state_disk
         .write(
-            &mut standing,
+            &mut manifest,
             &changes(&[(b"a", Some(vec![1])), (b"b", Some(vec![2]))]),
             &[],
         )
@@ -59,7 +59,7 @@ fn a_row_that_is_missing_is_noticed_at_the_start() {
     batch.remove(&rows::part_key(Kind::Alone, 0, b"a", 0));
     state_disk.store.commit(batch).unwrap();
     assert!(matches!(
-        state_disk.rows(&standing),
+        state_disk.rows(&manifest),
         Err(StateDiskError::Damaged(_))
     ));
 }
@@ -67,31 +67,31 @@ fn a_row_that_is_missing_is_noticed_at_the_start() {
 #[test]
 fn a_replacement_that_was_interrupted_leaves_the_old_rows_alone() {
     let dir = tempfile::tempdir().unwrap();
-    let (state_disk, mut standing) = open(dir.path());
+    let (state_disk, mut manifest) = open(dir.path());
     state_disk
-        .write(&mut standing, &changes(&[(b"a", Some(vec![1]))]), &[])
+        .write(&mut manifest, &changes(&[(b"a", Some(vec![1]))]), &[])
         .unwrap();
     let mut batch = Batch::default();
     rows::put(
         &mut batch,
         Kind::Alone,
-        standing.generation + 1,
+        manifest.generation + 1,
         b"half",
         b"written",
     );
     rows::put(
         &mut batch,
         Kind::Packed,
-        standing.generation + 1,
+        manifest.generation + 1,
         b"half",
         b"written",
     );
     state_disk.store.commit(batch).unwrap();
     drop(state_disk);
-    let (state_disk, standing) = open(dir.path());
-    assert_eq!(state_disk.rows(&standing).unwrap(), [(b"a".to_vec(), vec![1])]);
+    let (state_disk, manifest) = open(dir.path());
+    assert_eq!(state_disk.rows(&manifest).unwrap(), [(b"a".to_vec(), vec![1])]);
     let new = state_disk
-        .replace(&standing, &[(b"b".to_vec(), vec![2])], Standing::default())
+        .replace(&manifest, &[(b"b".to_vec(), vec![2])], Manifest::default())
         .unwrap();
     assert_eq!(state_disk.rows(&new).unwrap(), [(b"b".to_vec(), vec![2])]);
     assert_eq!(
@@ -122,80 +122,80 @@ fn as_changes(rows: Vec<StoredRow>) -> BTreeMap<Vec<u8>, Option<Vec<u8>>> {
 #[test]
 fn neighbours_lie_in_packs_and_read_back_as_rows() {
     let dir = tempfile::tempdir().unwrap();
-    let (state_disk, mut standing) = open(dir.path());
+    let (state_disk, mut manifest) = open(dir.path());
     let mut alone = changes(&[(b"a", Some(vec![1]))]);
     alone.extend(as_changes(score_rows(0..200, 7)));
-    state_disk.write(&mut standing, &alone, &[]).unwrap();
+    state_disk.write(&mut manifest, &alone, &[]).unwrap();
     assert_eq!(
         state_disk.store.prefix(&[PACK]).count(),
         4,
         "200 rows in packs of 64"
     );
     state_disk
-        .write(&mut standing, &as_changes(score_rows(60..70, 8)), &[])
+        .write(&mut manifest, &as_changes(score_rows(60..70, 8)), &[])
         .unwrap();
     state_disk
-        .write(&mut standing, &BTreeMap::from([(score_key(0), None)]), &[])
+        .write(&mut manifest, &BTreeMap::from([(score_key(0), None)]), &[])
         .unwrap();
     drop(state_disk);
-    let (state_disk, mut standing) = open(dir.path());
+    let (state_disk, mut manifest) = open(dir.path());
     let mut expected = vec![(b"a".to_vec(), vec![1])];
     expected.extend(score_rows(1..60, 7));
     expected.extend(score_rows(60..70, 8));
     expected.extend(score_rows(70..200, 7));
-    assert_eq!(state_disk.rows(&standing).unwrap(), expected);
+    assert_eq!(state_disk.rows(&manifest).unwrap(), expected);
     let none = (1..200).map(|candidate| (score_key(candidate), None)).collect();
-    state_disk.write(&mut standing, &none, &[]).unwrap();
+    state_disk.write(&mut manifest, &none, &[]).unwrap();
     assert_eq!(
         state_disk.store.prefix(&[PACK]).count(),
         0,
         "an empty pack is gone"
     );
-    assert_eq!(state_disk.rows(&standing).unwrap(), [(b"a".to_vec(), vec![1])]);
+    assert_eq!(state_disk.rows(&manifest).unwrap(), [(b"a".to_vec(), vec![1])]);
 }
 
 #[test]
 fn a_pack_over_one_part_shrinks_without_a_trace() {
     let dir = tempfile::tempdir().unwrap();
-    let (state_disk, mut standing) = open(dir.path());
+    let (state_disk, mut manifest) = open(dir.path());
     let long = BTreeMap::from([
         (score_key(1), Some(vec![1; PART_BYTES])),
         (score_key(2), Some(vec![2; 9])),
     ]);
-    state_disk.write(&mut standing, &long, &[]).unwrap();
+    state_disk.write(&mut manifest, &long, &[]).unwrap();
     assert_eq!(state_disk.store.prefix(&[PACK]).count(), 2);
     state_disk
-        .write(&mut standing, &BTreeMap::from([(score_key(1), None)]), &[])
+        .write(&mut manifest, &BTreeMap::from([(score_key(1), None)]), &[])
         .unwrap();
     assert_eq!(state_disk.store.prefix(&[PACK]).count(), 1);
-    assert_eq!(state_disk.rows(&standing).unwrap(), [(score_key(2), vec![2; 9])]);
+    assert_eq!(state_disk.rows(&manifest).unwrap(), [(score_key(2), vec![2; 9])]);
 }
 
 #[test]
 fn rows_that_an_earlier_version_stored_alone_are_packed_at_the_start() {
     let dir = tempfile::tempdir().unwrap();
-    let (state_disk, mut standing) = open(dir.path());
+    let (state_disk, mut manifest) = open(dir.path());
     let mut batch = Batch::default();
     let rows = score_rows(10..100, 5);
     for (key, value) in &rows {
         rows::put(&mut batch, Kind::Alone, 0, key, value);
-        standing.tally.add(key, value);
+        manifest.tally.add(key, value);
     }
-    batch.put(STANDING, &codec::encode_large(&standing).unwrap());
+    batch.put(MANIFEST, &codec::encode_large(&manifest).unwrap());
     state_disk.store.commit(batch).unwrap();
     drop(state_disk);
-    let (state_disk, standing) = open(dir.path());
+    let (state_disk, manifest) = open(dir.path());
     assert_eq!(state_disk.store.prefix(&[ROW]).count(), 0);
     assert_eq!(state_disk.store.prefix(&[PACK]).count(), 2);
-    assert_eq!(state_disk.rows(&standing).unwrap(), rows);
+    assert_eq!(state_disk.rows(&manifest).unwrap(), rows);
 }
 
 #[test]
 fn a_snapshot_s_rows_are_packed_too() {
     let dir = tempfile::tempdir().unwrap();
-    let (state_disk, standing) = open(dir.path());
+    let (state_disk, manifest) = open(dir.path());
     let rows = score_rows(0..130, 3);
-    let new = state_disk.replace(&standing, &rows, Standing::default()).unwrap();
+    let new = state_disk.replace(&manifest, &rows, Manifest::default()).unwrap();
     assert_eq!(state_disk.store.prefix(&[ROW]).count(), 0);
     assert_eq!(state_disk.rows(&new).unwrap(), rows);
 }
@@ -203,34 +203,34 @@ fn a_snapshot_s_rows_are_packed_too() {
 #[test]
 fn a_start_reads_no_scores_unless_their_sums_are_old_or_damage_was_found() {
     let dir = tempfile::tempdir().unwrap();
-    let (state_disk, mut standing) = open(dir.path());
+    let (state_disk, mut manifest) = open(dir.path());
     let set = state::set_of(&score_key(0)).to_vec();
     state_disk
-        .write(&mut standing, &as_changes(score_rows(0..100, 7)), &[])
+        .write(&mut manifest, &as_changes(score_rows(0..100, 7)), &[])
         .unwrap();
     let (key, old_sum) = state_disk.store.prefix(&[SET]).next().unwrap().unwrap();
     state_disk
-        .write(&mut standing, &as_changes(score_rows(0..130, 8)), &[])
+        .write(&mut manifest, &as_changes(score_rows(0..130, 8)), &[])
         .unwrap();
-    assert_eq!(state_disk.scores(&standing, &set).unwrap(), score_rows(0..130, 8));
+    assert_eq!(state_disk.scores(&manifest, &set).unwrap(), score_rows(0..130, 8));
 
     // As if a version had written the second that knows no sums.
     let mut batch = Batch::default();
     batch.put(&key, &old_sum);
     state_disk.store.commit(batch).unwrap();
-    let (rows, sums) = state_disk.without_scores(&standing).unwrap();
+    let (rows, sums) = state_disk.without_scores(&manifest).unwrap();
     assert_eq!((rows.len(), sums[&set].rows), (0, 130));
 
     let mut batch = Batch::default();
     batch.remove(&rows::part_key(Kind::Packed, 0, &score_key(64), 0));
     state_disk.store.commit(batch).unwrap();
-    assert!(state_disk.without_scores(&standing).is_ok());
+    assert!(state_disk.without_scores(&manifest).is_ok());
     assert!(matches!(
-        state_disk.scores(&standing, &set),
+        state_disk.scores(&manifest, &set),
         Err(StateDiskError::Damaged(_))
     ));
     assert!(matches!(
-        state_disk.without_scores(&standing),
+        state_disk.without_scores(&manifest),
         Err(StateDiskError::Damaged(_))
     ));
 }

@@ -14,7 +14,7 @@ use state::{Command, Recalled, SittingAttempts, State};
 use super::{Machine, lock};
 use crate::raft::{
     settings::RaftSettings,
-    state_disk::{Standing, StateDisk, StateDiskError},
+    state_disk::{Manifest, StateDisk, StateDiskError},
 };
 
 /// When an exam that is over comes to rest.
@@ -86,7 +86,7 @@ impl Machine {
     pub(in crate::raft) fn let_rest(&self) -> Result<(), StateDiskError> {
         let _one = lock(&self.core.resting);
         // With this held, all that is in memory is on the disk too.
-        let standing = self.standing();
+        let manifest = self.manifest();
         let wanted = lock(&self.core.wanted);
         let mut state = self.core.state.write().unwrap_or_else(PoisonError::into_inner);
         let (before, is_wanted) = (self.core.rest_rule.before(), |sitting| {
@@ -94,7 +94,7 @@ impl Machine {
         });
         state.rest_scores(before, is_wanted);
         let rest = state.rest(before, is_wanted);
-        drop((state, wanted, standing));
+        drop((state, wanted, manifest));
         if !rest.logs.is_empty() {
             self.core.state_disk.put_rested(&rest.logs, &rest.notes)?;
         }
@@ -130,17 +130,17 @@ impl Machine {
             sitting,
         };
         if self.read(|state| state.resting_scores(sitting).is_some()) {
-            self.recall_scores(&self.standing(), sitting)?;
+            self.recall_scores(&self.manifest(), sitting)?;
         }
         Ok(awake)
     }
 
-    /// With the standing held, nobody else wakes them or adds to them.
-    fn recall_scores(&self, standing: &Standing, sitting: SittingId) -> Result<(), StateDiskError> {
+    /// With the manifest held, nobody else wakes them or adds to them.
+    fn recall_scores(&self, manifest: &Manifest, sitting: SittingId) -> Result<(), StateDiskError> {
         let Some(beginning) = self.read(|state| state.resting_scores(sitting)) else {
             return Ok(());
         };
-        let rows = self.core.state_disk.scores(standing, &beginning)?;
+        let rows = self.core.state_disk.scores(manifest, &beginning)?;
         let mut state = self.core.state.write().unwrap_or_else(PoisonError::into_inner);
         state
             .wake_scores(sitting, rows)
@@ -161,9 +161,9 @@ impl Machine {
     }
 
     /// Recalls the frames and scores that rest and that a command speaks of.
-    pub(super) fn recall(&self, standing: &Standing, command: &Command) -> Result<(), StateDiskError> {
+    pub(super) fn recall(&self, manifest: &Manifest, command: &Command) -> Result<(), StateDiskError> {
         if let Command::RecordScores { sitting, .. } = command {
-            self.recall_scores(standing, *sitting)?;
+            self.recall_scores(manifest, *sitting)?;
         }
         for (log, (from, to)) in self.read(|state| state.to_recall(command)) {
             for frame in self.core.state_disk.frames_from(log, from)? {

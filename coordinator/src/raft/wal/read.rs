@@ -14,15 +14,15 @@ pub(in crate::raft) struct Found(Vec<(Arc<File>, PathBuf, Place)>);
 
 impl Wal {
     pub(in crate::raft) fn vote(&self) -> Option<Vote> {
-        self.standing.vote
+        self.metadata.vote
     }
 
     pub(in crate::raft) fn committed(&self) -> Option<EntryId> {
-        self.standing.committed
+        self.metadata.committed
     }
 
     pub(in crate::raft) fn purged(&self) -> Option<EntryId> {
-        self.standing.purged
+        self.metadata.purged
     }
 
     /// The last entry, or what was purged last.
@@ -30,7 +30,7 @@ impl Wal {
         self.places
             .last_key_value()
             .map(|(_, place)| place.id)
-            .or(self.standing.purged)
+            .or(self.metadata.purged)
     }
 
     /// Finds entries of a range that are there; at most `bytes_max`, but one at least.

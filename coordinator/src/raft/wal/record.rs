@@ -30,7 +30,7 @@ const KIND_ENTRY: u8 = 2;
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) enum Mark {
     /// A segment begins; what the segments before it amount to apart from their entries.
-    Start(Standing) = 0,
+    Start(Metadata) = 0,
     /// A vote was given.
     Vote(Vote) = 1,
     /// The entries from this one on are void.
@@ -43,7 +43,7 @@ pub(super) enum Mark {
 
 /// What the log holds beside its entries.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct Standing {
+pub(super) struct Metadata {
     /// The last vote.
     pub(super) vote: Option<Vote>,
     /// The last entry that was purged.
@@ -161,13 +161,13 @@ mod tests {
     fn marks_are_kept_as_they_were_released() {
         let vote = Vote::new_committed(7, 2);
         let id = |index| EntryId::new(openraft::CommittedLeaderId::new(6, 3), index);
-        let standing = Standing {
+        let metadata = Metadata {
             vote: Some(vote),
             purged: Some(id(8)),
             committed: Some(id(9)),
         };
         codec::kept::check_variants(&[
-            ("00 01070201 01060308 01060309", Mark::Start(standing)),
+            ("00 01070201 01060308 01060309", Mark::Start(metadata)),
             ("01 070201", Mark::Vote(vote)),
             ("02 060309", Mark::Truncate(id(9))),
             ("03 060308", Mark::Purge(id(8))),

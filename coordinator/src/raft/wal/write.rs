@@ -21,7 +21,7 @@ impl Wal {
     pub(in crate::raft) fn save_vote(&mut self, vote: Vote) -> Result<(), WalError> {
         self.write(&[(record::mark(&Mark::Vote(vote))?, None)])?;
         self.sync()?;
-        self.standing.vote = Some(vote);
+        self.metadata.vote = Some(vote);
         Ok(())
     }
 
@@ -29,7 +29,7 @@ impl Wal {
     /// knows what it applied.
     pub(in crate::raft) fn note_committed(&mut self, committed: Option<EntryId>) -> Result<(), WalError> {
         self.write(&[(record::mark(&Mark::Committed(committed))?, None)])?;
-        self.standing.committed = committed;
+        self.metadata.committed = committed;
         Ok(())
     }
 
@@ -56,7 +56,7 @@ impl Wal {
     pub(in crate::raft) fn purge(&mut self, upto: EntryId) -> Result<(), WalError> {
         self.write(&[(record::mark(&Mark::Purge(upto))?, None)])?;
         self.sync()?;
-        self.standing.purged = self.standing.purged.max(Some(upto));
+        self.metadata.purged = self.metadata.purged.max(Some(upto));
         self.drop_purged();
         while let Some((&number, segment)) = self.segments.first_key_value()
             && self.segments.len() > 1
@@ -138,7 +138,7 @@ impl Wal {
             },
         );
         self.synced = 0;
-        let start = record::mark(&Mark::Start(self.standing.clone()))?;
+        let start = record::mark(&Mark::Start(self.metadata.clone()))?;
         self.write(&[(start, None)])?;
         self.sync()
     }

@@ -1,4 +1,4 @@
-//! The roll call: every second or two each coordinator tells the others how it is, and hears how they are. One that has just started
+//! The peer heartbeat: every second or two each coordinator tells the others how it is, and hears how they are. One that has just started
 //! learns here whether its disk is an older copy, or a copy of one that runs; [`super::guard`] says what it may do meanwhile.
 
 use std::{
@@ -19,7 +19,7 @@ use tokio::time::{Instant, sleep, timeout};
 use super::{
     centre::Centre,
     guard::{Guard, Heard, judge},
-    message::{Answer, Ask, LEVELS_SINCE, Presence, ROLL_CALL_SINCE, Word},
+    message::{Answer, Ask, LEVELS_SINCE, PEER_HEARTBEAT_SINCE, Presence, Word},
     types::EntryId,
 };
 
@@ -53,14 +53,14 @@ impl Speaker {
             peer,
             remote: link.remote_address().to_string(),
             life: AtomicU64::new(0),
-            says: link.protocol_version() >= ROLL_CALL_SINCE,
+            says: link.protocol_version() >= PEER_HEARTBEAT_SINCE,
         }
     }
 }
 
 impl Centre {
     /// Calls the roll until the coordinator stops. `seeds` are asked while this coordinator knows no members.
-    pub(super) async fn call_the_roll(self, seeds: Vec<(CoordinatorId, String)>) {
+    pub(super) async fn send_peer_heartbeats(self, seeds: Vec<(CoordinatorId, String)>) {
         let begun = Instant::now();
         loop {
             let others = self.colleagues(&seeds);
@@ -119,7 +119,7 @@ impl Centre {
     async fn greet(&self, id: CoordinatorId, address: &str) -> Heard {
         let peers = &self.inner.peers;
         match timeout(ANSWER_WITHIN, peers.version(id, address)).await {
-            Ok(Ok(version)) if version < ROLL_CALL_SINCE => return Heard::Earlier,
+            Ok(Ok(version)) if version < PEER_HEARTBEAT_SINCE => return Heard::Earlier,
             Ok(Ok(_)) => {}
             Ok(Err(_)) | Err(_) => return Heard::Silence,
         }

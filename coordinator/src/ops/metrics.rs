@@ -16,9 +16,9 @@ type District = [(&'static str, String); 1];
 
 /// The gauges.
 #[derive(Debug, Clone)]
-pub(crate) struct Figures {
-    raft: RaftFigures,
-    districts: DistrictFigures,
+pub(crate) struct Gauges {
+    raft: RaftGauges,
+    districts: DistrictGauges,
     alarms: Gauge,
     coordinators_silent: Gauge,
     disk_free_bytes: Family<Coordinator, Gauge>,
@@ -32,7 +32,7 @@ pub(crate) struct Figures {
 }
 
 #[derive(Debug, Clone)]
-struct RaftFigures {
+struct RaftGauges {
     is_leader: Gauge,
     has_leader: Gauge,
     term: Gauge,
@@ -46,7 +46,7 @@ struct RaftFigures {
 }
 
 #[derive(Debug, Clone)]
-struct DistrictFigures {
+struct DistrictGauges {
     acknowledged: Family<District, Gauge>,
     delivered: Family<District, Gauge>,
     lag_ms: Family<District, Gauge>,
@@ -55,11 +55,11 @@ struct DistrictFigures {
     nodes_not_ready: Family<District, Gauge>,
 }
 
-impl Figures {
+impl Gauges {
     pub(crate) fn register(metrics: &Metrics) -> Self {
         Self {
-            raft: RaftFigures::register(metrics),
-            districts: DistrictFigures::register(metrics),
+            raft: RaftGauges::register(metrics),
+            districts: DistrictGauges::register(metrics),
             alarms: metrics.gauge(
                 "alarms",
                 "Alarms that a person should look at, as parikshactl status lists them",
@@ -135,7 +135,7 @@ impl Figures {
     }
 }
 
-impl RaftFigures {
+impl RaftGauges {
     fn register(metrics: &Metrics) -> Self {
         Self {
             is_leader: metrics.gauge("raft_is_leader", "1 while this coordinator leads"),
@@ -191,7 +191,7 @@ impl RaftFigures {
     }
 }
 
-impl DistrictFigures {
+impl DistrictGauges {
     fn register(metrics: &Metrics) -> Self {
         Self {
             acknowledged: metrics.gauges(

@@ -5,9 +5,9 @@ use daemon::{
     metrics::{Counter, Gauge},
 };
 
-/// The gateway's figures.
+/// The gateway's metrics.
 #[derive(Debug, Clone)]
-pub(super) struct Figures {
+pub(super) struct GatewayMetrics {
     /// Links of nodes that are open here.
     pub(super) links: Gauge,
     /// Batches of frames that wait to be proposed.
@@ -24,7 +24,7 @@ pub(super) struct Figures {
 #[derive(Debug)]
 pub(super) struct Counted(Gauge);
 
-impl Figures {
+impl GatewayMetrics {
     pub(super) fn register(metrics: &Metrics) -> Self {
         Self {
             links: metrics.gauge(

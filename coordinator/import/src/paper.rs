@@ -158,7 +158,13 @@ fn of_package(source: &Source<'_>) -> Result<PartlyImported, ImportErrors> {
     if found.iter().any(|(_, format)| is_qti(*format)) {
         let package =
             Package::open(source.bytes).map_err(|error| ImportErrors::only(0, &Problem::Archive(error)))?;
-        return of_qti(&package, source);
+        let mut read = of_qti(&package, source)?;
+        let others = found.iter().filter(|(_, format)| !is_qti(*format));
+        read.imported.warnings.extend(others.take(check::FINDINGS_MAX).map(|(path, _)| {
+            let problem = format!("the paper is made of the archive's QTI items, and the questions in `{path}` are not in it; import that file by itself");
+            RowError::whole(0, problem)
+        }));
+        return Ok(read);
     }
     let [(path, format)] = found.as_slice() else {
         let names: Vec<&str> = found.iter().take(3).map(|(path, _)| *path).collect();

@@ -80,7 +80,14 @@ fn a_qti_item_alone_and_in_a_package_is_delivered() {
     ] {
         let imported = read(source(name, &bytes)).unwrap_or_else(|why| panic!("{name}: {why}"));
         assert!(matches!(imported.paper.items[0].kind, ItemKind::Choice(_)));
+        assert_eq!(imported.warnings, []);
     }
+    let mixed = zip(&[("item.xml", item.as_bytes()), ("more.gift", b"Q {T}")]);
+    let warnings = read(source("p.zip", &mixed)).unwrap().warnings;
+    assert!(
+        warnings[0].to_string().contains("`more.gift` are not in it"),
+        "{warnings:?}"
+    );
 }
 
 #[test]

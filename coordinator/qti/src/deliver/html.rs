@@ -64,6 +64,8 @@ fn of_math(name: &str) -> Treatment {
         // The first of these is the formula; the others say it in other ways.
         "semantics" => Treatment::Opened,
         "annotation" | "annotation-xml" => Treatment::Dropped,
+        // It is no part of MathML Core, so Chromium leaves its bar, box or root out. Papers that were sealed with it keep it.
+        "menclose" => Treatment::Refused,
         name => MATH_ELEMENTS
             .iter()
             .find(|kept| **kept == name)

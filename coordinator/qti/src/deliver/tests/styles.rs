@@ -41,6 +41,11 @@ fn what_cannot_be_shown_is_refused_with_its_line() {
             "line 5: `oMath` is not delivered",
         ),
         (
+            "<math><mn>0.</mn><menclose notation='top'><mn>3</mn></menclose></math>",
+            "",
+            "line 5: `menclose` is not delivered",
+        ),
+        (
             "Q",
             "style='display: none'",
             "line 7: the style `display: none` of `simpleChoice`",

@@ -35,9 +35,12 @@ impl<'t> Cells<'t> {
             .has_headers(false)
             .from_reader(whole.as_slice());
         for row in csv.records() {
-            let row = row.map_err(io::Error::other)?;
+            let mut row = row.map_err(io::Error::other)?;
             if self.has_header {
                 self.rows += 1;
+                while row.len() < self.table.columns.len() {
+                    row.push_field("");
+                }
                 give(&row)?;
             } else {
                 self.check_header(&row)?;
@@ -46,9 +49,10 @@ impl<'t> Cells<'t> {
         Ok(())
     }
 
+    /// A centre of an earlier version lacks the last columns; they stay empty.
     fn check_header(&mut self, row: &csv::StringRecord) -> io::Result<()> {
         let expected = self.table.columns.iter().map(|(name, _)| *name);
-        if !row.iter().eq(expected) {
+        if !row.iter().eq(expected.take(row.len())) {
             return Err(io::Error::other(format!(
                 "the centre's table {} has other columns than this program knows; use the centre's version of it",
                 self.table.name
@@ -94,6 +98,17 @@ mod tests {
             assert_eq!(cells.finish().unwrap(), 3, "cut by {size}");
             assert_eq!(rows, [["1", "plain"], ["2", "two\nlines, \"quoted\""], ["3", ""]]);
         }
+    }
+
+    #[test]
+    fn columns_that_an_earlier_centre_lacks_are_empty() {
+        let mut rows = Vec::new();
+        let give = |row: &csv::StringRecord| {
+            rows.push(row.clone());
+            Ok(())
+        };
+        Cells::new(&TABLE).take(b"a\n1\n", give).unwrap();
+        assert_eq!(rows, [vec!["1", ""]]);
     }
 
     #[test]

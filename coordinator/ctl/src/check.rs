@@ -2,7 +2,6 @@
 //! changes nothing. Its reports name every question's faults; whether a paper can be made is left to the import ([`importable`]).
 
 mod importable;
-pub(super) mod walk;
 
 use std::{
     fs::File,
@@ -17,12 +16,12 @@ use import::{
 };
 use serde::Serialize;
 
-use self::walk::{Entry, entries};
 use super::{
     failure::Failure,
     files::read_input,
     output::{Output, table},
 };
+use crate::walk::{Entry, entries};
 
 /// Reasons that a person sees of one file; `--json` has all.
 const REASONS_SHOWN_MAX: usize = 5;

@@ -35,6 +35,7 @@ mod status;
 mod table_file;
 mod times;
 mod upload;
+mod walk;
 mod web;
 
 use std::{ffi::OsString, process::ExitCode};

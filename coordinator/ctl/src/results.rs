@@ -6,6 +6,7 @@ mod export;
 pub(crate) mod names;
 mod review;
 mod sets;
+mod versions;
 pub(crate) mod warnings;
 
 use std::fmt::Write;
@@ -36,9 +37,9 @@ pub(super) async fn run(command: ResultCommand, client: &Client, output: &Output
             Some(folder) => export::folder(&options, folder, client, output).await,
             None => one_table(&options, client, output).await,
         },
-        ResultCommand::Versions { sitting } => sets::versions(sitting, client, output).await,
+        ResultCommand::Versions { sitting } => versions::versions(sitting, client, output).await,
         ResultCommand::Compare { sitting, from, to } => {
-            sets::compare(sitting, (from, to), client, output).await
+            versions::compare(sitting, (from, to), client, output).await
         }
         ResultCommand::Normalise { sittings, out } => {
             let numbers: Vec<String> = sittings.iter().map(ToString::to_string).collect();

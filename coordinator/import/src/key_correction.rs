@@ -18,6 +18,7 @@ mod cells;
 mod item;
 mod numbering;
 mod pairs;
+mod question;
 
 use std::collections::BTreeMap;
 
@@ -27,8 +28,8 @@ use qti::marks::Marks;
 
 use self::{
     cells::{Cells, Fault},
-    item::Question,
     numbering::Numbering,
+    question::Question,
 };
 use super::{
     check::rules,

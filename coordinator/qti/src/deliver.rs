@@ -35,7 +35,6 @@ use protocol::{
 };
 
 pub use file_names::{FileName, FileNames};
-pub(crate) use flow::is_for_candidates;
 pub(crate) use html::is_language;
 pub use keyed::Judged;
 pub(crate) use pictures::Source;

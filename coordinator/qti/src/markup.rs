@@ -15,7 +15,6 @@ pub use sheet::Stylesheet;
 
 use self::{style::Style, text::TextStyle};
 use crate::{
-    deliver::is_for_candidates,
     html::{ELEMENTS, MATH_ELEMENTS, is_block, synonym},
     xml::{Attribute, Element, Node},
 };
@@ -49,17 +48,17 @@ pub enum Loss {
     Class {
         /// The element that has it.
         element: String,
-        /// Its name.
+        /// The class as the file writes it.
         class: String,
     },
-    /// An attribute.
+    /// An attribute that is not known to be harmless.
     #[error(
         "the attribute `{attribute}` of `{element}` is not shown to candidates, and may change the meaning; write it in another way, or remove it"
     )]
     Attribute {
         /// The element that has it.
         element: String,
-        /// Its name.
+        /// The attribute as the file writes it.
         attribute: String,
     },
     /// Text in a font that may draw other characters than the text has.
@@ -334,4 +333,11 @@ fn wrap(parent: &mut Element, tag: &str) {
         }
         parent.children.push(other);
     }
+}
+
+/// Whether a rubric is for those who answer; one for markers or authors never leaves.
+pub(crate) fn is_for_candidates(rubric: &Element) -> bool {
+    let view = rubric.attribute("view").unwrap_or_default();
+    view.split_whitespace()
+        .any(|who| matches!(who, "candidate" | "testTaker"))
 }

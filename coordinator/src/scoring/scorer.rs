@@ -43,7 +43,6 @@ pub(crate) enum ScoreError {
     /// The key does not open or is damaged.
     #[error("the answer key of sitting {sitting} cannot be used: {reason}")]
     Key {
-        /// Which sitting.
         sitting: SittingId,
         /// What is wrong.
         reason: String,
@@ -64,7 +63,7 @@ pub(crate) enum ScoreError {
 pub(crate) struct Tally {
     /// By which version of the answer key.
     pub(crate) key_version: KeyVersion,
-    /// Attempts.
+    /// Attempts that got a score.
     pub(crate) scored: u64,
     /// Of these, with items that a person must decide.
     pub(crate) under_review: u64,

@@ -10,7 +10,7 @@ use import::{
 };
 use ops_api::UPLOAD_BYTES_MAX;
 
-use crate::{check::walk::entries, failure::Failure, files::read_input};
+use crate::{failure::Failure, files::read_input, walk::entries};
 
 /// A file as it is sent.
 pub(crate) struct Input {

@@ -2,11 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use papers::answer_key::{ALSO_MAX, FileNames, ItemKey, Key, NamedKey, PairLine, Standing};
+use papers::answer_key::{ALSO_MAX, ItemKey, Key, NamedKey, Standing};
 use protocol::{
     ids::OptionId,
     outline::{ItemOutline, KindOf},
-    paper::Item,
     response::Response,
 };
 use qti::{
@@ -18,6 +17,7 @@ use rust_decimal::Decimal;
 use super::{
     cells::{Cells, Fault},
     pairs,
+    question::Question,
 };
 use crate::{
     fault::{ImportErrors, Problem, excerpt},
@@ -50,18 +50,6 @@ const ESSAY: [&str; 7] = [
     "manual",
     "by hand",
 ];
-
-/// What is known of the item that a row names.
-pub(super) struct Question<'a> {
-    pub(super) outline: &'a ItemOutline,
-    pub(super) held: &'a ItemKey,
-    /// Its texts, where the caller has the paper.
-    pub(super) item: Option<&'a Item>,
-    /// The identifiers and places of a QTI item's choices.
-    pub(super) names: Option<FileNames>,
-    /// The lines of another format's matching item, unless an earlier version imported it.
-    pub(super) pair_lines: Option<&'a [PairLine]>,
-}
 
 impl Question<'_> {
     /// The item's key after this row.

@@ -8,7 +8,7 @@ use protocol::{
 };
 use qti::typed::comparable;
 
-use super::item::Question;
+use super::question::Question;
 use crate::{
     digits,
     fault::{Problem, excerpt},

@@ -21,6 +21,7 @@ use super::{
 };
 use crate::{
     html::is_block,
+    markup::is_for_candidates,
     xml::{self, Element},
 };
 
@@ -242,11 +243,4 @@ impl Walk<'_> {
             content,
         )]
     }
-}
-
-/// Whether a rubric is for those who answer; one for markers or authors never leaves.
-pub(crate) fn is_for_candidates(rubric: &Element) -> bool {
-    let view = rubric.attribute("view").unwrap_or_default();
-    view.split_whitespace()
-        .any(|who| matches!(who, "candidate" | "testTaker"))
 }

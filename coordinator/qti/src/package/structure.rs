@@ -5,8 +5,8 @@ use protocol::paper::PaperOrder;
 
 use super::order::Ordering;
 use crate::{
-    deliver::is_for_candidates,
     fault::{Fault, Faults},
+    markup::is_for_candidates,
     program::Remark,
     tag::Tag,
     xml::Element,

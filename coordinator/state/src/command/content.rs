@@ -143,7 +143,7 @@ pub struct ScoreRecord {
 pub struct NewDecision {
     /// The answers that the person saw: see [`crate::subject`].
     pub subject: Hash,
-    /// What counts.
+    /// The answer or the marks that count from now on.
     pub ruling: Ruling,
     /// Why, in the person's words.
     pub reason: String,

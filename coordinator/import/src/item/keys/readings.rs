@@ -28,7 +28,7 @@ pub(super) struct Selection(Vec<(usize, String)>);
 pub(super) enum Notation {
     /// `Option 2` says by itself that it is a position.
     Labelled,
-    /// `B`, `2`.
+    /// A letter or number alone, such as `B` or `2`.
     Bare(Numerals),
     /// `(b)`, `2.`
     Punctuated(Numerals),

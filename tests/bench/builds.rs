@@ -1,4 +1,4 @@
-//! What an answer costs in the program that `cargo run --release` builds, against the one that packages are made of.
+//! What an answer costs in the program that `cargo run` builds, against the one that packages are made of.
 
 use std::path::PathBuf;
 
@@ -19,9 +19,9 @@ const CANDIDATES: u32 = 6_400;
 /// What is asked of it.
 #[derive(Debug, clap::Args)]
 pub(crate) struct Builds {
-    /// `pariksha` as the profile `release` makes it.
-    #[arg(long, value_name = "FILE", default_value = "target/release/pariksha")]
-    release: PathBuf,
+    /// `pariksha` as the profile `dev` makes it.
+    #[arg(long, value_name = "FILE", default_value = "target/debug/pariksha")]
+    dev: PathBuf,
 }
 
 impl Builds {
@@ -40,21 +40,20 @@ impl Builds {
             )
         };
         let mut both = [
-            start("dist", binary::pariksha()).await?,
-            start("release", &self.release).await?,
+            start("release", binary::pariksha()).await?,
+            start("dev", &self.dev).await?,
         ];
         let mut report = Report::new(
             "builds",
             "Durable answers over HTTPS, by the profile that built the node",
         );
         rivals::take_turns(&mut both, options, &mut report).await?;
-        let [dist, release] = &both;
+        let [release, dev] = &both;
         report.ratio(
-            "builds/CPU time, release to dist",
+            "builds/CPU time, dev to release",
             None,
-            release
-                .beside(dist)
-                .map(|(release, dist)| release.server_us / dist.server_us),
+            dev.beside(release)
+                .map(|(dev, release)| dev.server_us / release.server_us),
         );
         report.note(format!(
             "{CONNECTIONS} connections, {CANDIDATES} candidates, one answer a request"

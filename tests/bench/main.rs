@@ -86,7 +86,7 @@ enum Bench {
     StartUp(start_up::StartUp),
     /// Time per answer with 1, 10, 100 thousand attempts in one node.
     Growth(growth::Growth),
-    /// Time per answer in the build that `cargo run --release` makes, against that of packages.
+    /// Time per answer in the build that `cargo run` makes, against that of packages.
     Builds(builds::Builds),
     /// Answers saved at twice the sustainable load, against the peak.
     Overload(overload::Overload),

@@ -1,5 +1,5 @@
 //! The swarm itself, small: its scenarios run through without an error, and the oracle finds every acknowledged answer.
-//! The full figures come from `cargo run --profile dist -p pariksha-tests --bin swarm`.
+//! The full figures come from `cargo run --release -p pariksha-tests --bin swarm`.
 
 use std::process::Stdio;
 

@@ -6,22 +6,26 @@ use std::path::Path;
 /// Where the system's data stays when nobody says where.
 pub(crate) const DATA_DEFAULT: &str = "data/local";
 
-/// How cargo starts it, in the profile in which this program was built.
-const CARGO_RUN: &str = if cfg!(debug_assertions) {
-    "cargo run --"
-} else {
-    "cargo run --release --"
-};
-
 /// The line to type for a command to the system in `data`; an empty command starts it.
 pub(crate) fn to_type(data: &Path, command: &str) -> String {
     let name = env!("CARGO_PKG_NAME");
     // Cargo says to what it runs which package that is.
     if std::env::var_os("CARGO_PKG_NAME").is_some_and(|package| package == name) {
-        return line(CARGO_RUN, data, command);
+        let program = std::env::current_exe().unwrap_or_default();
+        return line(&cargo_run(&program), data, command);
     }
     let called = std::env::args_os().next().unwrap_or_else(|| name.into());
     line(&quoted(&called.to_string_lossy()), data, command)
+}
+
+/// How cargo starts the program that lies there: each profile has a folder of its own.
+fn cargo_run(program: &Path) -> String {
+    let folder = program.parent().and_then(Path::file_name);
+    match folder.and_then(|name| name.to_str()) {
+        None | Some("debug") => "cargo run --".to_owned(),
+        Some("release") => "cargo run --release --".to_owned(),
+        Some(profile) => format!("cargo run --profile {} --", quoted(profile)),
+    }
 }
 
 fn line(program: &str, data: &Path, command: &str) -> String {
@@ -46,6 +50,20 @@ fn quoted(word: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn cargo_is_named_with_the_profile_that_built_the_program() {
+        let typed = ["debug", "release", "dist"]
+            .map(|folder| cargo_run(&Path::new("target").join(folder).join("pariksha")));
+        assert_eq!(
+            typed,
+            [
+                "cargo run --",
+                "cargo run --release --",
+                "cargo run --profile dist --"
+            ]
+        );
+    }
 
     #[test]
     fn a_line_can_be_typed_as_it_stands() {

@@ -1,4 +1,4 @@
-//! Runs the simulation: `cargo run --profile dist -p pariksha-tests --bin simulate -- --seed N --steps M [--seeds K]`. Prints the
+//! Runs the simulation: `cargo run --release -p pariksha-tests --bin simulate -- --seed N --steps M [--seeds K]`. Prints the
 //! history's digest and, last, the counts; ends with 1 when anything went wrong.
 
 use std::process::ExitCode;

@@ -40,7 +40,8 @@ pub use results::{
     SubmissionRow,
 };
 pub use review::{
-    CorrectNames, Decide, DecisionRow, NameCorrection, NamesCorrected, PastSitting, ReviewAnswer, ReviewRow,
+    CorrectNames, Decide, DecisionRow, NameChange, NameCorrection, NamesCorrected, PastSitting, ReviewAnswer,
+    ReviewRow, ShownName,
 };
 pub use scores::{AnalysisRow, ChangedItem, ChangedRow, ScoreSetRow};
 pub use status::{CandidateCounts, DistrictStatus, NodeStatus, Status, Wan};

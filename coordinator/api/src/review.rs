@@ -93,13 +93,38 @@ pub struct NameCorrection {
     /// The roll number as it is to be shown.
     #[serde(default)]
     pub roll: Option<String>,
+    /// If given, the result is corrected only while it shows this. So a roster cannot rename whoever had the number before.
+    #[serde(default)]
+    pub was: Option<ShownName>,
+}
+
+/// A name and roll number as results show them.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ShownName {
+    /// The name as it is shown.
+    pub name: String,
+    /// The roll number; may be empty.
+    pub roll: String,
+}
+
+/// One result that was to be renamed.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct NameChange {
+    /// The number on the admit card.
+    pub candidate: CandidateId,
+    /// What the result showed.
+    pub from: ShownName,
+    /// What was asked for.
+    pub to: ShownName,
 }
 
 /// What a correction of names did.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub struct NamesCorrected {
     /// Results that show another name or roll number now.
-    pub corrected: u64,
+    pub corrected: Vec<NameChange>,
+    /// Results that stay, because they do not show what `was` says.
+    pub skipped: Vec<NameChange>,
     /// Results that were right already.
     pub unchanged: u64,
     /// Numbers without an attempt in the sitting.

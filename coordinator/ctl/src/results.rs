@@ -45,9 +45,7 @@ pub(super) async fn run(command: ResultCommand, client: &Client, output: &Output
             let numbers: Vec<String> = sittings.iter().map(ToString::to_string).collect();
             let query = [("sittings", numbers.join(","))];
             save(&["normalised"], &query, out.as_deref(), client, output).await?;
-            for sitting in sittings {
-                warnings::fetch(sitting, None, client, output).await;
-            }
+            warnings::fetch_all(&sittings, client, output).await;
             Ok(())
         }
         ResultCommand::Analyse {
@@ -86,6 +84,7 @@ pub(super) async fn run(command: ResultCommand, client: &Client, output: &Output
                     candidate,
                     name,
                     roll,
+                    was: None,
                 },
                 client,
                 output,

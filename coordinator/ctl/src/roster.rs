@@ -24,6 +24,7 @@ use protocol::{
 
 pub(super) use self::arguments::RosterCommand;
 use self::difference::{ACCESS_CODE, Change, Difference, EXTRA_TIME, Field, Known};
+use self::past::Stage;
 use super::{client::Client, failure::Failure, files, output::Output, times};
 
 /// The columns of a roster, for who begins with an empty sheet.
@@ -107,7 +108,14 @@ pub(super) async fn run(command: RosterCommand, client: &Client, output: &Output
                 correct_results,
             };
             let done = import(&options, client, output).await?;
-            show(&done, output)
+            show(&done, output)?;
+            let stage = if replace_codes {
+                Stage::ImportedWithNewCodes
+            } else {
+                Stage::Imported
+            };
+            past::warn(&done.past, stage, output);
+            Ok(())
         }
     }
 }
@@ -133,14 +141,13 @@ fn show(done: &Done, output: &Output) -> Result<(), Failure> {
             made + &kept
         });
         let told = described(&done.difference, &done.concerned);
-        let corrected = done.corrected_results.iter().map(|(sitting, names)| {
-            format!("sitting {sitting}: {} of its results corrected", names.corrected)
-        });
+        let corrected = done
+            .corrected_results
+            .iter()
+            .map(|(sitting, names)| past::described(*sitting, names));
         let lines = [format!("{} candidates imported{codes}", done.imported), told];
         lines.into_iter().chain(corrected).collect::<Vec<_>>().join("\n")
-    })?;
-    past::warn(&done.past, output);
-    Ok(())
+    })
 }
 
 /// What an import of the file would change. Sends nothing.
@@ -169,7 +176,7 @@ async fn preview(file: &Path, client: &Client, output: &Output) -> Result<(), Fa
     output.show(&previewed, |previewed| {
         described(&previewed.difference, &previewed.concerned)
     })?;
-    past::warn(&previewed.past, output);
+    past::warn(&previewed.past, Stage::Preview, output);
     if read.errors.is_empty() {
         return Ok(());
     }
@@ -322,6 +329,8 @@ async fn import(options: &ImportOptions, client: &Client, output: &Output) -> Re
         });
     }
     let made = make_codes(&mut rows, options, &known)?;
+    // First: if the import breaks off, the roster must still have the former names when it is repeated.
+    let corrected_results = past::correct(&options.correct_results, &rows, &known, client).await?;
     let codes_file = match (&options.codes, made.is_empty()) {
         (Some(path), false) => {
             codes::write(path, &rows, &districts)?;
@@ -340,7 +349,6 @@ async fn import(options: &ImportOptions, client: &Client, output: &Output) -> Re
             ));
         }
     })?;
-    let corrected_results = past::correct(&options.correct_results, &rows, client).await?;
     taken
         .past
         .retain(|past| !corrected_results.contains_key(&past.sitting));

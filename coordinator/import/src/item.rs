@@ -1,7 +1,7 @@
 //! One row of a paper's file as a draft. All faults of the row are collected before it is given up.
 
 mod answer;
-mod keys;
+pub(crate) mod keys;
 mod option;
 mod pairs;
 mod rich;

@@ -7,7 +7,7 @@
 //! |---|---|
 //! | `item` | the item's number; required, but for a row that only sets a section's minimum |
 //! | `section` | the section that the item stands in; where the paper's file numbered each section anew, `item` is that number |
-//! | `key` | what is right, as [`super::key_text`] has it; for an essay only `none`, which takes a key away |
+//! | `key` | what is right, as [`super::key_text`] has it, or options by their numbers or words; for an essay only `none`, which takes a key away |
 //! | `also` | another key that is accepted as well, or what brings a share of the marks, `Delhi=50%`; `none` removes those that were |
 //! | `dropped`, `bonus` | `yes` or `no` |
 //! | `marks`, `penalty` | marks for a right response; taken for a wrong one |
@@ -17,6 +17,7 @@
 mod cells;
 mod item;
 mod numbering;
+mod options;
 mod pairs;
 mod question;
 
@@ -52,6 +53,8 @@ const USUAL: [Usual; 10] = [
             "correct answer",
             "corrected answer",
             "corrected key",
+            "final answer",
+            "final key",
             "right answer",
             "answer",
         ],

@@ -113,7 +113,7 @@ fn has_prose(text: &str) -> bool {
         let is_latin = word.len() > 2 && word.bytes().all(|byte| byte.is_ascii_lowercase());
         let is_indic =
             word.contains(|letter| ('\u{900}'..='\u{dff}').contains(&letter) && char::is_alphabetic(letter));
-        is_indic || ["or", "to"].contains(&word) || (is_latin && !FUNCTIONS.contains(&word))
+        is_indic || ["or", "to", "in", "of", "at"].contains(&word) || (is_latin && !FUNCTIONS.contains(&word))
     };
     text.contains(char::is_whitespace) && text.split_whitespace().any(is_word)
 }
@@ -161,6 +161,7 @@ mod tests {
             "5$ or 6$",
             "$5 or 6$",
             "US$5 = AU$7",
+            "Price range $5-$10 in US$ or A$?",
             "Price ($) and tax ($)",
             "पेन $5 आणि वही $6",
             "From $5 he saves 2^3 cents and earns $6",

@@ -1,6 +1,6 @@
 //! Corrections of names in results: `parikshactl result correct-name`, and `roster import --correct-results`.
 
-use ops_api::{CorrectNames, NameCorrection, NamesCorrected};
+use ops_api::{CorrectNames, NameChange, NameCorrection, NamesCorrected, ShownName};
 use protocol::{ids::SittingId, limits::ROSTER_PAGE_MAX};
 
 use crate::{client::Client, failure::Failure, output::Output};
@@ -16,7 +16,8 @@ pub(crate) async fn correct(
     for chunk in corrections.chunks(ROSTER_PAGE_MAX) {
         let candidates = chunk.to_vec();
         let done: NamesCorrected = client.post(&path, &CorrectNames { candidates }).await?;
-        all.corrected += done.corrected;
+        all.corrected.extend(done.corrected);
+        all.skipped.extend(done.skipped);
         all.unchanged += done.unchanged;
         all.absent += done.absent;
     }
@@ -36,8 +37,30 @@ pub(super) async fn correct_one(
             "candidate {candidate} did not sit sitting {sitting}; give the number in the column `candidate` of its results"
         )));
     }
-    output.show(&done, |done| match done.corrected {
-        0 => format!("the results of sitting {sitting} name candidate {candidate} so already"),
-        _ => format!("candidate {candidate} is corrected in the results of sitting {sitting}; the roster stays as it is"),
+    output.show(&done, |done| match done.corrected.first() {
+        None => format!("the results of sitting {sitting} name candidate {candidate} so already"),
+        Some(change) => format!(
+            "sitting {sitting}, {}; the roster stays as it is",
+            described(change)
+        ),
     })
+}
+
+/// For example ``candidate 7: `Asa (R1)` becomes `Asha (R1)` ``.
+pub(crate) fn described(change: &NameChange) -> String {
+    format!(
+        "candidate {}: `{}` becomes `{}`",
+        change.candidate,
+        shown(&change.from),
+        shown(&change.to)
+    )
+}
+
+/// The name, with the roll number if there is one.
+pub(crate) fn shown(ShownName { name, roll }: &ShownName) -> String {
+    if roll.is_empty() {
+        name.clone()
+    } else {
+        format!("{name} ({roll})")
+    }
 }

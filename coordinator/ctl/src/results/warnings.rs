@@ -9,17 +9,37 @@ use crate::{client::Client, output::Output};
 /// The policy under which late answers count, as the API names it.
 pub(super) const COUNT_LATE: &str = "count-late";
 
-/// Warns about the set that a command has just read: that of this key version, or the one that stands.
-pub(super) async fn fetch(sitting: SittingId, key_version: Option<u16>, client: &Client, output: &Output) {
-    match sets::list(sitting, client).await {
-        Ok(all) => {
-            if let Some(set) = sets::meant(&all, key_version) {
-                about(sitting, set, &all, output);
-            }
-        }
-        Err(failure) => output.warn(&format!(
+/// Warns about the set that a command has just read: that of this key version, or the one that stands. Gives its policy.
+pub(super) async fn fetch(
+    sitting: SittingId,
+    key_version: Option<u16>,
+    client: &Client,
+    output: &Output,
+) -> Option<String> {
+    let all = sets::list(sitting, client).await.inspect_err(|failure| {
+        output.warn(&format!(
             "it is not known whether the scores of sitting {sitting} are current: {failure}"
-        )),
+        ));
+    });
+    let all = all.ok()?;
+    let set = sets::meant(&all, key_version)?;
+    about(sitting, set, &all, output);
+    Some(set.policy.clone())
+}
+
+/// Warns about each sitting of a merit list, and if late answers count in only some of them.
+pub(super) async fn fetch_all(sittings: &[SittingId], client: &Client, output: &Output) {
+    let mut counting_late = Vec::new();
+    for sitting in sittings {
+        if fetch(*sitting, None, client, output).await.as_deref() == Some(COUNT_LATE) {
+            counting_late.push(sitting.to_string());
+        }
+    }
+    if (1..sittings.len()).contains(&counting_late.len()) {
+        output.warn(&format!(
+            "on this list late answers count only in sitting {}",
+            counting_late.join(", ")
+        ));
     }
 }
 
@@ -67,7 +87,7 @@ fn lines(sitting: SittingId, policy: &str, warnings: &[ScoreWarning]) -> Vec<Str
             }
             WarningKind::Unregistered => format!(". Import them, then: {score}"),
             WarningKind::Roster => {
-                format!(". If a spelling was wrong: parikshactl roster import FILE --correct-results {sitting}")
+                format!(". If a spelling was wrong: parikshactl result correct-name {sitting} NUMBER --name NAME")
             }
             _ => String::new(),
         };

@@ -30,8 +30,13 @@ pub(crate) enum RosterCommand {
         /// Make a new code for registered candidates too: their printed codes stop working
         #[arg(long, requires = "codes")]
         replace_codes: bool,
-        /// The file corrects the names of people who sat these sittings: their results take its names and roll numbers too
-        #[arg(long, value_name = "SITTINGS", value_delimiter = ',')]
+        /// The file corrects the names of people who sat these sittings: their results take the names and roll numbers that it changes
+        #[arg(
+            long,
+            value_name = "SITTINGS",
+            value_delimiter = ',',
+            conflicts_with = "replace_codes"
+        )]
         correct_results: Vec<SittingId>,
     },
     /// Shows what an import of the file would change, and its errors; changes nothing

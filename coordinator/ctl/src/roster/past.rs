@@ -3,9 +3,10 @@
 use std::collections::BTreeMap;
 
 use import::roster::RosterRow;
-use ops_api::{NameCorrection, NamesCorrected, PastSitting, SittingRow};
+use ops_api::{NameChange, NameCorrection, NamesCorrected, PastSitting, ShownName, SittingRow};
 use protocol::ids::SittingId;
 
+use super::difference::Known;
 use crate::{client::Client, failure::Failure, output::Output, results::names};
 
 /// Refuses unknown sittings before anything is imported.
@@ -22,23 +23,58 @@ pub(super) async fn check(sittings: &[SittingId], client: &Client) -> Result<(),
     })
 }
 
-/// Gives the rows' names and roll numbers to the results of these sittings.
+/// Gives the names and roll numbers that the rows change to the results of these sittings, where those show the roster's former ones.
 pub(super) async fn correct(
     sittings: &[SittingId],
     rows: &[RosterRow],
+    known: &Known,
     client: &Client,
 ) -> Result<BTreeMap<SittingId, NamesCorrected>, Failure> {
-    let mut done = BTreeMap::new();
-    for sitting in sittings {
-        let corrections = rows.iter().map(|row| NameCorrection {
+    let renamed = rows.iter().filter_map(|row| {
+        let held = known
+            .get(&row.number.0)
+            .filter(|held| held.name != row.name || held.roll != row.roll)?;
+        Some(NameCorrection {
             candidate: row.number,
             name: Some(row.name.clone()),
             roll: Some(row.roll.clone()),
-        });
-        let corrections: Vec<NameCorrection> = corrections.collect();
+            was: Some(ShownName {
+                name: held.name.clone(),
+                roll: held.roll.clone(),
+            }),
+        })
+    });
+    let corrections: Vec<NameCorrection> = renamed.collect();
+    let mut done = BTreeMap::new();
+    for sitting in sittings {
         done.insert(*sitting, names::correct(*sitting, &corrections, client).await?);
     }
     Ok(done)
+}
+
+/// Each result that was corrected, and each that was not.
+pub(super) fn described(sitting: SittingId, done: &NamesCorrected) -> String {
+    let summary = format!(
+        "sitting {sitting}: {} of its results corrected; only what this file changes in the roster reaches them",
+        done.corrected.len()
+    );
+    let corrected = done
+        .corrected
+        .iter()
+        .map(|change| format!("  {}", names::described(change)));
+    let skipped = done.skipped.iter().map(|NameChange { candidate, from, .. }| {
+        format!(
+            "  candidate {candidate} stays `{}`, which the roster did not have. If it is the same person: \
+             parikshactl result correct-name {sitting} {candidate} --name NAME",
+            names::shown(from)
+        )
+    });
+    [summary]
+        .into_iter()
+        .chain(corrected)
+        .chain(skipped)
+        .collect::<Vec<_>>()
+        .join("\n")
 }
 
 /// Adds what one chunk of a roster says to what the earlier chunks said.
@@ -51,23 +87,38 @@ pub(super) fn add(all: &mut Vec<PastSitting>, chunk: Vec<PastSitting>) {
     }
 }
 
-pub(super) fn warn(past: &[PastSitting], output: &Output) {
+/// When the clerk hears of past sittings.
+#[derive(Debug, Clone, Copy)]
+pub(super) enum Stage {
+    Preview,
+    Imported,
+    ImportedWithNewCodes,
+}
+
+pub(super) fn warn(past: &[PastSitting], stage: Stage, output: &Output) {
+    const NEW_CODES: &str = "Other people need new access codes: --replace-codes";
     for PastSitting {
         sitting,
         candidates,
         keeps_names,
     } in past
     {
-        let what = format!(
-            "the file changes the name or roll number of {candidates} of the candidates of sitting {sitting}"
-        );
-        output.warn(&if *keeps_names {
-            format!(
-                "{what}, whose results keep the former ones. If these are the same people, import the file with --correct-results {sitting}. \
-                 If they are other people, give them new access codes with --replace-codes"
-            )
-        } else {
-            format!("{what}, and its results change too. Results keep their people only after: parikshactl upgrade finish")
-        });
+        let effect = match (keeps_names, stage) {
+            (false, _) => {
+                "and its results change too. Results keep their people only after: parikshactl upgrade finish"
+                    .to_owned()
+            }
+            (true, Stage::Preview) => format!(
+                "whose results will keep the former ones. If it corrects spellings, import it with --correct-results {sitting}. {NEW_CODES}"
+            ),
+            (true, Stage::Imported) => format!(
+                "whose results keep the former ones. To correct a spelling there: \
+                 parikshactl result correct-name {sitting} NUMBER --name NAME. {NEW_CODES}"
+            ),
+            (true, Stage::ImportedWithNewCodes) => "whose results keep the former ones".to_owned(),
+        };
+        output.warn(&format!(
+            "the file changes the name or roll number of {candidates} of the candidates of sitting {sitting}, {effect}"
+        ));
     }
 }

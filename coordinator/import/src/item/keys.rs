@@ -1,11 +1,11 @@
 //! Whether the keys of a table name options by their positions (`B`, `2`) or by their texts (`Godavari`). With the options 3, 4, 5
 //! and 6 the key `3` can be either, so the whole file decides. Where it does not, the row is refused: a key is never guessed.
 
-mod readings;
+pub(crate) mod readings;
 
 use std::collections::BTreeSet;
 
-use self::readings::{Notation, Readings, Selection};
+use self::readings::{Notation, Numerals, Readings, Selection};
 use super::{Kind, option};
 use crate::{
     columns::{Columns, KeyStyle, Plain},
@@ -34,6 +34,11 @@ pub(crate) enum KeyFault {
          `Option B`"
     )]
     NotAText(String),
+    #[error(
+        "`{0}` is not one option; write its letter, e.g. B, or name the key's column `Answer position` if the keys count the options, \
+         `Answer text` if they are their texts"
+    )]
+    NumberAmongLetters(String),
 }
 
 /// What the keys of one file say about how they are meant. Only a key that can be read in one way counts.
@@ -50,6 +55,7 @@ pub(crate) struct KeyEvidence {
 impl KeyEvidence {
     pub(crate) fn of(rows: &[Row], columns: &Columns) -> Self {
         let mut evidence = Self::default();
+        let (mut doubtful, mut fit_both) = (Vec::new(), 0);
         for row in rows.iter().filter(|row| !row.is_hidden) {
             let kind = columns.place(Plain::Kind).map_or("", |column| row.cell(column));
             let Some(kind) = Kind::named(kind).filter(|kind| kind.has_options_in_key()) else {
@@ -61,11 +67,20 @@ impl KeyEvidence {
                     (None, Some(_)) => evidence.texts += 1,
                     (Some((_, notation)), None) if notation != Notation::Labelled => {
                         evidence.position_lines.push(row.line);
-                        evidence.notations.insert(notation);
+                        if readings.are_options_numeric && notation == Notation::Bare(Numerals::Digits) {
+                            doubtful.push(notation);
+                        } else {
+                            evidence.notations.insert(notation);
+                        }
                     }
+                    (Some((_, Notation::Bare(Numerals::Digits))), Some(_)) => fit_both += 1,
                     _ => {}
                 }
             }
+        }
+        // One mistyped option must not make positions of a whole file of small numbers.
+        if doubtful.len() > fit_both {
+            evidence.notations.extend(doubtful);
         }
         evidence
     }
@@ -84,13 +99,13 @@ impl KeyEvidence {
             return Ok(String::new());
         }
         let as_written = || {
-            Ok(option::lettered(
-                cell,
-                columns.are_options_numbered,
-                columns.letters,
-            ))
+            let letters = option::lettered(cell, columns.are_options_numbered, columns.letters);
+            if kind == Kind::Choice && letters.parse::<u8>().is_ok() {
+                return Err(KeyFault::NumberAmongLetters(letters));
+            }
+            Ok(letters)
         };
-        let Readings { position, text } = Readings::of(row, columns, kind, column);
+        let Readings { position, text, .. } = Readings::of(row, columns, kind, column);
         let key = excerpt(cell);
         let are_mostly_texts = self.texts > self.position_lines.len();
         match (columns.key_style, position, text) {

@@ -213,3 +213,31 @@ fn a_letter_that_is_also_the_text_of_another_option_is_warned_of() {
     corrected.assert_warns(&["also the text of another option"]);
     assert_eq!(corrected.right(), ["A", "Mula"]);
 }
+
+#[test]
+fn a_final_key_names_options_by_numbers_or_words_and_is_asked_where_both_fit() {
+    let exam =
+        Exam::of_table("item,key,stem,a,b,c\n1,A,Capital?,Pune,Nashik,Mumbai\n2,C,Side?,2 cm,3 cm,9 cm\n");
+    for cell in ["C", "3", "(3)", "३", "Option 3", "Option C", "mumbai"] {
+        let corrected = exam.corrected(&format!("Q. No,Final Answer\n1,{cell}\n"));
+        corrected.assert_warns(&[]);
+        assert_eq!(corrected.right(), ["Mumbai", "9 cm"], "{cell}");
+    }
+    assert_eq!(exam.corrected("item,key\n2,3 cm\n").right()[1], "3 cm");
+    exam.assert_refuses("item,key\n2,3\n", "write C for the position or B for the text");
+    exam.assert_refuses("item,key\n1,B or C\n", "into the column `also`");
+}
+
+#[test]
+fn a_remark_in_the_place_of_a_typed_answer_is_warned_of() {
+    let exam = Exam::of_table("item,kind,key,stem\n1,text,Pune,Which town?\n");
+    for (cell, advice) in [
+        ("Cancelled", "`dropped`"),
+        ("रद्द", "`dropped`"),
+        ("Pune or Poona", "write |"),
+    ] {
+        exam.corrected(&format!("item,key\n1,{cell}\n"))
+            .assert_warns(&[advice]);
+    }
+    exam.corrected("item,key\n1,Pune|Poona\n").assert_warns(&[]);
+}

@@ -16,7 +16,7 @@ use rust_decimal::Decimal;
 
 use super::{
     cells::{Cells, Fault},
-    pairs,
+    options, pairs,
     question::Question,
 };
 use crate::{
@@ -38,6 +38,21 @@ const NO_KEY: [&str; 10] = [
     "लागू नहीं",
     "निरंक",
     "marked by people",
+];
+
+/// How they say that a question is dropped or a bonus.
+const CANCELLED: [&str; 11] = [
+    "cancelled",
+    "canceled",
+    "cancel",
+    "dropped",
+    "drop",
+    "deleted",
+    "bonus",
+    "marks to all",
+    "grace",
+    "रद्द",
+    "निरस्त",
 ];
 
 /// What they write beside an essay instead.
@@ -97,7 +112,11 @@ impl Question<'_> {
             (KindOf::Pairs { .. }, _) => pairs::by_ids(self, row.text(column)),
             (KindOf::Number, _) => Ok(row.number(column)),
             (_, Some(names)) => renamed(names, row.text(column)),
-            (_, None) => Ok(row.text(column).to_owned()),
+            (KindOf::Text { .. }, None) => Ok(row.text(column).to_owned()),
+            (_, None) => options::by_letters(
+                self.item.map_or(&[], |item| item.kind.options()),
+                row.text(column),
+            ),
         };
         let held_case = matches!(&self.held.key, Key::Texts(texts) if texts.is_case_sensitive);
         let capitals = if case.unwrap_or(held_case) {
@@ -106,6 +125,13 @@ impl Question<'_> {
             Capitals::DoNotMatter
         };
         cell.and_then(|cell| key_of(self.outline, &cell, marks, capitals))
+            .map_err(|problem| match problem {
+                Problem::KeyNotOneOption(cell) => Problem::Told(format!(
+                    "`{cell}` is not one option; write its letter, e.g. B, a second right one into the column `also`, or yes into \
+                     `dropped` or `bonus`"
+                )),
+                other => other,
+            })
             .map_err(|problem| (column, problem))
     }
 
@@ -160,8 +186,9 @@ impl Question<'_> {
         let (Some(item), Key::Choice(chosen)) = (self.item, key.itself()) else {
             return false;
         };
+        let is_position = cell.len() == 1 || self.names.is_some();
         let mut others = item.kind.options().iter().filter(|option| option.id != *chosen);
-        others.any(|option| option.text.values().any(|text| text.trim() == cell))
+        is_position && others.any(|option| option.text.values().any(|text| text.trim() == cell))
     }
 
     /// What may be meant otherwise in the row's cell `key`, of which `key` was made.
@@ -185,6 +212,24 @@ impl Question<'_> {
         if is_text && NO_KEY.contains(&compared(cell).as_str()) {
             return Some(format!(
                 "`{}` is taken as the text that candidates must type; leave the cell empty if the key stays as it is",
+                excerpt(cell)
+            ));
+        }
+        if is_text && CANCELLED.contains(&compared(cell).as_str()) {
+            return Some(format!(
+                "`{}` is taken as the text that candidates must type; if the question is cancelled, leave this cell empty and write yes \
+                 in the column `dropped` or `bonus`",
+                excerpt(cell)
+            ));
+        }
+        if is_text
+            && !cell.contains('|')
+            && cell
+                .split_whitespace()
+                .any(|word| ["or", "OR", "किंवा", "अथवा", "या"].contains(&word))
+        {
+            return Some(format!(
+                "`{}` is taken as one text that candidates must type whole; write | between texts that are each right",
                 excerpt(cell)
             ));
         }

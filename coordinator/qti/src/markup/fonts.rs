@@ -18,7 +18,7 @@ const USUAL: &str = "abadi adobe agency akshar aleo algerian american amiko anda
     nunito nyala optima oswald outfit oxygen palanquin palatino papyrus perpetua playfair pmingliu poppins pragati proxima quattrocento \
     quicksand raavi rajdhani raleway roboto rockwell rubik sahadeva sakal samyak san sarala seaford segoe sf shobhika shonar shruti siddhanta \
     simhei simsun sitka skeena slack söhne stix sylfaen system tahoma teko tenorite times tinos tiro titillium trebuchet tunga tw ubuntu \
-    univers utsaah verdana vijaya vrinda webkit yantramanav yatra yu";
+    univers utsaah verdana vijaya vrinda webkit yantramanav yashomudra yashovenu yatra yu";
 
 /// Words that only fonts for Unicode have in their names.
 const USUAL_ANYWHERE: &str = "sans serif mono unicode gothic mincho ui shell nastaleeq nastaliq arabic";
@@ -68,6 +68,8 @@ impl Font {
         let first = words.clone().next()?;
         let is_in = |list: &str, word: &str| list.split(' ').any(|known| known == word);
         let is_usual = is_in(USUAL, first)
+            // Sanskrit 99 is from before Unicode.
+            || lower == "sanskrit text"
             || USUAL_JOINED.iter().any(|usual| first.starts_with(usual))
             || words.any(|word| is_in(USUAL_ANYWHERE, word));
         // Segoe UI Symbol and Noto Sans Symbols have their signs at Unicode's places.

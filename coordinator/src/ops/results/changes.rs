@@ -144,12 +144,14 @@ impl Reasons {
 
     fn of_item(&self, no: ItemNo, has_other_answers: bool, decided: &[ItemNo]) -> Reason {
         let key = self.new.get(&no);
+        let is_by_hand = key.is_some_and(|item| matches!(item.key, Key::ByHand));
+        let is_decided = decided.contains(&no) && self.before.policy == self.now.policy;
         if self.old.get(&no) != key {
             Reason::Key
-        } else if key.is_some_and(|item| matches!(item.key, Key::ByHand)) {
-            Reason::People
-        } else if decided.contains(&no) && self.before.policy == self.now.policy {
+        } else if is_decided && (has_other_answers || !is_by_hand) {
             Reason::Decision
+        } else if is_by_hand {
+            Reason::People
         } else if has_other_answers {
             Reason::Answers
         } else {

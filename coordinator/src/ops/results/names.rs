@@ -2,7 +2,7 @@
 
 use axum::extract::{Path, State};
 use import::spreadsheet;
-use ops_api::{CorrectNames, NamesCorrected};
+use ops_api::{CorrectNames, NameChange, NamesCorrected, ShownName};
 use protocol::{ids::AttemptKey, limits::ROSTER_PAGE_MAX};
 use state::{Command, CorrectedName};
 
@@ -29,13 +29,23 @@ pub(in crate::ops) async fn correct(
                 done.absent += 1;
                 continue;
             };
-            let name = wanted.name.as_deref().map_or(person.name, str::trim).to_owned();
-            let roll = wanted.roll.as_deref().map_or(person.roll, str::trim).to_owned();
-            if name == person.name && roll == person.roll {
+            let shown = |name: &str, roll: &str| ShownName {
+                name: name.trim().to_owned(),
+                roll: roll.trim().to_owned(),
+            };
+            let from = shown(person.name, person.roll);
+            let to = shown(
+                wanted.name.as_deref().unwrap_or(person.name),
+                wanted.roll.as_deref().unwrap_or(person.roll),
+            );
+            if to == from {
                 done.unchanged += 1;
+            } else if wanted.was.is_some_and(|was| shown(&was.name, &was.roll) != from) {
+                done.skipped.push(NameChange { candidate, from, to });
             } else {
-                done.corrected += 1;
+                let ShownName { name, roll } = to.clone();
                 names.push((candidate, CorrectedName { name, roll }));
+                done.corrected.push(NameChange { candidate, from, to });
             }
         }
     });

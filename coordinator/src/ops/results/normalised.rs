@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use axum::{extract::State, response::Response};
-use ops_api::tables::NORMALISED;
+use ops_api::{ScoreWarning, WarningKind, tables::NORMALISED};
 use papers::normalise::{self, Placed, Sat};
 use protocol::ids::SittingId;
 use serde::Deserialize;
@@ -57,7 +57,11 @@ pub(in crate::ops) async fn normalise(
     }
     let (mut results, mut all_warnings) = (BTreeMap::new(), Vec::new());
     for (sitting, set) in &sets {
-        let warnings = warnings::of(&api, *set).await?;
+        let mut warnings = warnings::of(&api, *set).await?;
+        if sets.values().any(|other| other.policy != set.policy) {
+            let text = "other sittings of the list treat late answers differently";
+            warnings.push(ScoreWarning::new(WarningKind::Policy, text));
+        }
         results.insert(
             *sitting,
             Results::new(api.clone(), *set, WarningCells::of(&warnings))?,

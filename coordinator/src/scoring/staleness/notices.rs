@@ -31,7 +31,9 @@ impl Stored {
             }
             centre.read(|state| {
                 for current in rows.iter().filter_map(|row| state.candidate(row.candidate)) {
-                    let sat = state.person(set.sitting, current.id);
+                    let sat = state
+                        .person(set.sitting, current.id)
+                        .filter(|_| !state.is_name_corrected(set.sitting, current.id));
                     if sat.is_some_and(|sat| sat.name != current.name || sat.roll != current.roll) {
                         stored.renamed.add(current.id);
                     }

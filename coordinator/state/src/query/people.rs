@@ -20,7 +20,12 @@ impl State {
         Some(self.roster_history.person(sitting, self.candidate(candidate)?))
     }
 
-    /// The same, if the sitting is or was for them.
+    /// Whether somebody corrected how the results of a sitting name this candidate.
+    pub fn is_name_corrected(&self, sitting: SittingId, candidate: CandidateId) -> bool {
+        self.roster_history.corrections.contains(&(sitting, candidate))
+    }
+
+    /// The same as [`Self::person`], if the sitting is or was for them.
     pub fn rostered_person(&self, sitting: &Sitting, candidate: CandidateId) -> Option<Person<'_>> {
         self.person(sitting.id, candidate).filter(|person| {
             sitting.includes(person.district, person.batch)

@@ -17,6 +17,8 @@ const ROMAN: [&str; 12] = [
 pub(super) struct Readings {
     pub(super) position: Option<(Selection, Notation)>,
     pub(super) text: Option<Selection>,
+    /// Whether every option has a digit. A number that is the text of none of them may then be a typing mistake.
+    pub(super) are_options_numeric: bool,
 }
 
 /// Options by their place from 0, each with its share as written (`=50%`) or an empty one. Sorted, unless the order is the answer.
@@ -105,8 +107,14 @@ impl Readings {
         let ignores_capitals = position.is_none() || columns.key_style == Some(KeyStyle::Texts);
         let text = text_by(|key, text| key == text)
             .or_else(|| text_by(is_same_number))
-            .or_else(|| text_by(is_same_but_for_capitals).filter(|_| ignores_capitals));
-        Self { position, text }
+            .or_else(|| text_by(is_same_but_for_capitals).filter(|_| ignores_capitals))
+            .or_else(|| text_by(is_same_but_for_unit));
+        let has_digit = |text: &String| text.contains(|sign: char| sign.is_ascii_digit());
+        Self {
+            position,
+            text,
+            are_options_numeric: options.iter().all(|texts| texts.last().is_some_and(has_digit)),
+        }
     }
 }
 
@@ -200,14 +208,18 @@ fn position_of(name: &str, columns: &Columns, count: usize) -> Option<(usize, No
 }
 
 /// The one option that has this text.
-fn place_of_text(name: &str, options: &[Vec<String>], is_same: fn(&str, &str) -> bool) -> Option<usize> {
+pub(crate) fn place_of_text(
+    name: &str,
+    options: &[Vec<String>],
+    is_same: fn(&str, &str) -> bool,
+) -> Option<usize> {
     let name = Some(normalised(name)).filter(|name| !name.is_empty())?;
     let mut places =
         (0..options.len()).filter(|place| options[*place].iter().any(|text| is_same(&name, text)));
     places.next().filter(|_| places.next().is_none())
 }
 
-fn normalised(text: &str) -> String {
+pub(crate) fn normalised(text: &str) -> String {
     digits::plain(&text.split_whitespace().collect::<Vec<_>>().join(" "))
 }
 
@@ -217,6 +229,14 @@ fn is_same_number(key: &str, text: &str) -> bool {
     key == text || number(key).is_some_and(|key| Some(key) == number(text))
 }
 
-fn is_same_but_for_capitals(key: &str, text: &str) -> bool {
+/// `4` for the option `4 cm` or `₹4`. An option such as `(4) Mula` has its label there, and no quantity.
+pub(crate) fn is_same_but_for_unit(key: &str, text: &str) -> bool {
+    let quantity = text.trim_matches(|sign: char| !sign.is_ascii_digit());
+    let (before, after) = text.split_once(quantity).unwrap_or_default();
+    let is_bare = !before.contains(['-', '−', '√', '.', '(']) && !after.starts_with([')', '.']);
+    is_bare && key.contains(|sign: char| sign.is_ascii_digit()) && is_same_number(key, quantity)
+}
+
+pub(crate) fn is_same_but_for_capitals(key: &str, text: &str) -> bool {
     key.to_lowercase() == text.to_lowercase()
 }

@@ -86,6 +86,34 @@ fn keys_that_really_are_positions_stay_positions() {
 }
 
 #[test]
+fn a_unit_or_one_mistyped_option_does_not_make_positions_of_values() {
+    let values = [
+        "2,3,4,5,3",
+        "4,3,2,1,2",
+        "2 cm,4 cm,8 cm,16 cm,4",
+        "₹3,₹4,₹5,₹6,3",
+    ];
+    assert_asked(NUMBERED, &values, &[2, 3, 4, 5]);
+    assert_eq!(
+        keys(&format!("{NUMBERED} text"), &values).unwrap(),
+        ["3", "2", "4 cm", "₹3"]
+    );
+    assert_asked(NUMBERED, &[values[0], values[1], "2,8,16,40,4"], &[2, 3]);
+    // In a paper of mathematics whose keys are positions, most of them are the text of no option.
+    let positions = ["10,12,14,16,2", "25 m,50 m,75 m,90 m,4", values[0]];
+    assert_eq!(keys(NUMBERED, &positions).unwrap(), ["12", "90 m", "4"]);
+}
+
+#[test]
+fn numbers_under_lettered_options_are_refused_with_the_name_of_the_column_that_takes_them() {
+    let errors = keys(LETTERED, &["Tapi,Mula,,,2"]).unwrap_err();
+    assert!(
+        errors.contains("name the key's column `Answer position`"),
+        "{errors}"
+    );
+}
+
+#[test]
 fn a_letter_in_one_row_does_not_make_a_position_of_a_number_in_another() {
     assert_asked(NUMBERED, &["Tapi,Godavari,Mula,Bhima,B", "3,4,5,6,3"], &[3]);
 }
@@ -96,7 +124,7 @@ fn a_file_with_keys_of_both_sorts_is_refused_at_the_rarer_sort_and_at_each_doubt
     assert_asked(NUMBERED, &rows, &[4]);
     let errors = keys(NUMBERED, &rows).unwrap_err();
     assert!(errors.starts_with("line 2, column key: `Mula` is the text of an option, but the key in line 3"));
-    let rows = ["Tapi,Mula,,,Mula", "Pune,Latur,,,Pune", "2 cm,3 cm,4 cm,5 cm,3"];
+    let rows = ["Tapi,Mula,,,Mula", "Pune,Latur,,,Pune", "2 cm,4 cm,6 cm,8 cm,3"];
     let errors = keys(NUMBERED, &rows).unwrap_err();
     assert!(
         errors.starts_with("line 4, column key: `3` is not the text"),

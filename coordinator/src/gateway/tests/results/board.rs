@@ -259,7 +259,7 @@ impl Board {
             .await
     }
 
-    async fn csv(&self, url: String) -> (Vec<Row>, String) {
+    pub(super) async fn csv(&self, url: String) -> (Vec<Row>, String) {
         let answer = self.send(self.http.get(url)).await.error_for_status().unwrap();
         let header = answer.headers().get(WARNINGS_HEADER);
         let header = header.map(|value| value.to_str().unwrap().to_owned());

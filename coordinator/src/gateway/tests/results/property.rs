@@ -74,6 +74,8 @@ struct Model {
     is_past: bool,
     /// Names in results, where they are not those of the first roster.
     names: BTreeMap<u32, String>,
+    /// The same in the roster.
+    roster: BTreeMap<u32, String>,
     /// The exports' inputs changed since the last scoring, or there was none.
     is_touched: bool,
 }
@@ -211,7 +213,10 @@ impl Model {
             String::new()
         };
         assert_eq!(board.import_roster(&roster, &flags).await, 0);
-        if !self.is_past || (reaches_results && self.attempts.contains_key(&who)) {
+        let before = self.roster.insert(who, name.clone());
+        let reaches_results =
+            reaches_results && self.attempts.contains_key(&who) && self.names.get(&who) == before.as_ref();
+        if !self.is_past || reaches_results {
             self.names.insert(who, name);
         }
     }

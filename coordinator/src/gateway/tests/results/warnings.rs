@@ -193,6 +193,15 @@ async fn a_result_keeps_its_person_and_takes_a_corrected_spelling() {
         .collect();
     assert_eq!(counts, [(3, 1)]);
 
+    // Neither the same file again nor a spelling of the new person's name reaches the former one.
+    for roster in [
+        next_year,
+        "number,name\n201,Somebody Els\n",
+        "number,name\n201,Somebody Else\n",
+    ] {
+        assert_eq!(board.import_roster(roster, "--correct-results 2").await, 0);
+        assert_eq!(board.exports().await.names(), ["Asha", "Teacher 2"]);
+    }
     let spelling = "number,name,roll\n202,Ravi,R2\n203,Absent,R3\n";
     assert_eq!(board.import_roster(spelling, "--correct-results 99").await, 2);
     assert_eq!(board.import_roster(spelling, "--correct-results 2").await, 0);
@@ -211,7 +220,7 @@ async fn a_result_keeps_its_person_and_takes_a_corrected_spelling() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn the_merit_list_shows_who_missed_a_minimum() {
+async fn the_merit_list_shows_who_missed_a_minimum_and_warns_of_mixed_policies() {
     let mut board = Board::start().await;
     board.next_exam(2).await;
     board.sit(1, 2, "").await;
@@ -222,6 +231,18 @@ async fn the_merit_list_shows_who_missed_a_minimum() {
         [&merit[0]["below_minimum"], &merit[1]["below_minimum"]],
         ["", "Marathi"]
     );
+    board.next_exam(1).await;
+    board.sit(1, 2, "").await;
+    for (count_late, header) in [(false, ""), (true, "2=policy, 3=policy")] {
+        board.score(count_late).await;
+        assert_eq!(
+            board
+                .csv(board.linked.cluster.url("normalised?sittings=2,3"))
+                .await
+                .1,
+            header
+        );
+    }
     board.stop().await;
 }
 

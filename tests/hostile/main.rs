@@ -1,6 +1,6 @@
 //! Files that were made to do harm, given to the real programs: each gets an error that says what to do, soon, with little
 //! memory here and at the centre, and leaves nothing on the disk. Memory, words and the disk are asserted; the time is printed,
-//! and asserted as it is promised where `PARIKSHA_HOSTILE_SECONDS` says so (docs/guides/rosters.md has the command).
+//! and asserted as it is promised where `PARIKSHA_HOSTILE_SECONDS` says so (docs/developing/measurements.md has the command).
 
 mod files;
 

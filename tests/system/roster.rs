@@ -1,5 +1,5 @@
 //! The roster of the whole state through the centre: 40,000 candidates from a spreadsheet with one bad row in a hundred, and
-//! exactly the bad ones listed. The figure is printed; docs/guides/rosters.md says how to measure it.
+//! exactly the bad ones listed. The figure is printed; docs/developing/measurements.md says how to measure it.
 
 use std::{process::Output, time::Duration};
 

@@ -148,7 +148,7 @@ async fn reopen(
     says(
         cluster,
         &["result", "versions", &number],
-        "opened again went on",
+        r#""outdated":"an exam that was opened again went on"#,
         1,
     )
     .await?;

@@ -100,8 +100,7 @@ pub(crate) async fn score_sitting(
         .buffer_unordered(RECORDED_AT_ONCE)
         .try_fold(Sums::default(), async |sums, batch| Ok(sums.with(&batch)))
         .await?;
-    // The roster could add scores for unregistered numbers and is no input of the record, so such a set goes without.
-    if !sums.has_unregistered && centre.read(State::keeps_result_records) {
+    if !sums.needs_comparison && centre.read(State::keeps_result_records) {
         let record = ScoreRecord {
             inputs,
             rows: sums.checksum.hash(),
@@ -138,6 +137,8 @@ pub(crate) struct Batch {
     pub(crate) rows: Vec<ScoreRow>,
     /// How many of these attempts are not handed in.
     pub(crate) open: u32,
+    /// Those of them that were handed in once, and opened again.
+    pub(crate) reopened: Vec<CandidateId>,
     /// Numbers that began the exam and that the roster lacks. They get no score.
     pub(crate) unregistered: Vec<CandidateId>,
 }
@@ -152,7 +153,8 @@ struct Sums {
     tally: Tally,
     checksum: RowsChecksum,
     open: u32,
-    has_unregistered: bool,
+    /// Whether the set has warnings that a record could not give: of unregistered numbers, or of reopened attempts.
+    needs_comparison: bool,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -204,7 +206,11 @@ impl Scorer {
                 }
             });
             for (candidate, attempt, marks) in to_score {
-                batch.open += u32::from(attempt.submission().is_none());
+                let is_open = attempt.submission().is_none();
+                batch.open += u32::from(is_open);
+                batch
+                    .reopened
+                    .extend((is_open && !attempt.reopened.is_empty()).then_some(candidate));
                 batch
                     .rows
                     .push(score_row(&self.key, candidate, &attempt, self.policy, &marks)?);
@@ -240,7 +246,7 @@ impl Sums {
             self.tally.under_review += u64::from(row.review > 0);
         }
         self.open += batch.open;
-        self.has_unregistered |= !batch.unregistered.is_empty();
+        self.needs_comparison |= !batch.unregistered.is_empty() || !batch.reopened.is_empty();
         self
     }
 }

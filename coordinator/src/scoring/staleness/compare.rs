@@ -30,6 +30,8 @@ enum Cause {
     Tolerance,
     Decisions,
     Rules,
+    /// The row may be the same yet, but the hand-in that it was made of is undone.
+    Reopened,
 }
 
 /// Tells the causes of a difference from what is known to have changed.
@@ -54,6 +56,13 @@ pub(super) fn findings(
         findings.open += batch.open;
         for candidate in batch.unregistered {
             findings.unregistered.add(candidate);
+        }
+        for candidate in batch.reopened {
+            findings
+                .differing
+                .entry(Cause::Reopened)
+                .or_default()
+                .add(candidate);
         }
         for fresh in &batch.rows {
             let Some((stored, has_decisions)) = scorer.read(|state| differing(state, set, fresh)) else {
@@ -168,6 +177,12 @@ impl Cause {
     fn warning(self, who: &Affected) -> ScoreWarning {
         let (kind, text) = match self {
             Self::Answers => (WarningKind::Answers, format!("more answers arrived for {who}")),
+            Self::Reopened => (
+                WarningKind::Answers,
+                format!(
+                    "an exam that was opened again went on for {who}, and is not handed in yet. Wait for that"
+                ),
+            ),
             Self::Marks => (WarningKind::Marks, format!("marks by people changed for {who}")),
             Self::Tolerance => (
                 WarningKind::Tolerance,

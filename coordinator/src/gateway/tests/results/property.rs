@@ -15,7 +15,7 @@ const PEOPLE: u32 = 3;
 const MARKERS: [&str; 3] = ["asha", "ravi", "head"];
 
 /// Unless `PROPTEST_CASES` asks for more.
-const CASES: u32 = 16;
+const CASES: u32 = 32;
 
 #[derive(Debug, Clone)]
 enum Step {
@@ -88,7 +88,7 @@ fn step() -> impl Strategy<Value = Step> {
         1 => (who(), 0..2u8).prop_map(|(who, text)| Step::Write { who, text }),
         2 => (who(), 0..2usize).prop_map(|(who, index)| Step::Decide { who, index }),
         6 => (who(), 0..3usize, 2..=5u8).prop_map(|(who, marker, marks)| Step::Mark { who, marker, marks }),
-        2 => (0..=2u8).prop_map(Step::Tolerate),
+        3 => (0..=2u8).prop_map(Step::Tolerate),
         1 => (1..=3u8).prop_map(Step::CorrectKey),
         2 => (who(), 0..3u8, any::<bool>()).prop_map(|(who, name, reaches_results)| Step::Rename { who, name, reaches_results }),
         5 => prop::bool::weighted(0.3).prop_map(|count_late| Step::Score { count_late }),
@@ -257,16 +257,10 @@ async fn play(board: &mut Board, steps: Vec<Step>) -> [u32; 2] {
         right: 2,
         ..Model::default()
     };
-    // Two essays with a first mark each, so that later marks matter.
-    let opening = [1, 2].into_iter().flat_map(|who| {
-        [
-            Step::Write { who, text: 0 },
-            Step::Mark {
-                who,
-                marker: 0,
-                marks: 3,
-            },
-        ]
+    // Two essays whose markers differ by 1 and by 2, so that later marks and tolerances matter.
+    let opening = [(1, 4), (2, 5)].into_iter().flat_map(|(who, second)| {
+        let mark = |marker, marks| Step::Mark { who, marker, marks };
+        [Step::Write { who, text: 0 }, mark(0, 3), mark(1, second)]
     });
     let (mut counts, mut is_scored) = ([0, 0], false);
     for step in opening.chain(steps) {

@@ -36,8 +36,8 @@ const LINES: [(&str, u32, usize); 5] = [
 ];
 
 /// What a short form may send besides, for each node: handshakes count for much in a small backlog. So does what the queue drops while
-/// QUIC finds the rate, which only the full form counts.
-const START_BYTES: u64 = 40_000;
+/// QUIC finds the rate, which only the full form counts. At 16 kbit/s these extras took 37 to 60 kB, by how many handshakes timed out.
+const START_BYTES: u64 = 100_000;
 
 /// How a backlog went through.
 struct Drained {

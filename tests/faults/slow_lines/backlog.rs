@@ -36,8 +36,12 @@ const LINES: [(&str, u32, usize); 5] = [
 ];
 
 /// What a short form may send besides, for each node: handshakes count for much in a small backlog. So does what the queue drops while
-/// QUIC finds the rate, which only the full form counts. At 16 kbit/s these extras took 37 to 60 kB, by how many handshakes timed out.
-const START_BYTES: u64 = 100_000;
+/// QUIC finds the rate, which only the full form counts.
+const START_BYTES: u64 = 40_000;
+
+/// The same at 16 kbit/s, where the extras vary from 29 to 60 kB. That is as much as the short backlog itself, so at this rate only the
+/// full form can tell whether answers are sent twice.
+const START_BYTES_SLOWEST: u64 = 100_000;
 
 /// How a backlog went through.
 struct Drained {
@@ -90,7 +94,12 @@ async fn a_backlog_goes_through_every_slow_line_once() -> anyhow::Result<()> {
         let allowed = if is_full_size() {
             0
         } else {
-            START_BYTES * cluster.nodes_of(district).len() as u64 + drained.dropped_bytes
+            let start = if kbit == 16 {
+                START_BYTES_SLOWEST
+            } else {
+                START_BYTES
+            };
+            start * cluster.nodes_of(district).len() as u64 + drained.dropped_bytes
         };
         if drained.offered_bytes > needed * 12 / 10 + allowed || (is_full_size() && share < 0.7) {
             write!(misses, " {district}")?;

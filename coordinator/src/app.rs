@@ -36,9 +36,9 @@ use crate::{
         cluster_key::ClusterKey,
         own_certificates::{HTTPS_CERTIFICATE_FILE, HTTPS_KEY_FILE, IDENTITY_DIRECTORY, OwnCertificates},
     },
-    ops::{self, Api, Listener},
     raft::{self, Centre, Founding, RaftFiles, Start},
     scoring::staleness::Staleness,
+    service::{self, Api, Listener},
 };
 
 /// How long tasks may take to end.
@@ -204,7 +204,7 @@ fn serve(
         cluster_key: cluster_key.clone(),
         clock,
         certificates: certificates.clone(),
-        gauges: ops::Gauges::register(&metrics),
+        gauges: service::Gauges::register(&metrics),
         staleness: Staleness::new(centre.clone(), cluster_key.clone()),
         metrics,
         uploads: Arc::new(tokio::sync::Semaphore::new(settings.ops.uploads_max)),
@@ -212,7 +212,7 @@ fn serve(
         body_silence: Duration::from_millis(settings.ops.read_timeout_ms),
         own_url: own_url.as_str().into(),
     };
-    tasks.spawn("ops", listener.serve(ops::router(api), tasks.child_token()));
+    tasks.spawn("ops", listener.serve(service::router(api), tasks.child_token()));
     let leader_duties = LeaderDuties {
         centre: centre.clone(),
         cluster_key: cluster_key.clone(),

@@ -7,7 +7,7 @@ use daemon::{LogSettings, Settings, SettingsError};
 use serde::{Deserialize, Serialize};
 use store::disk::Reserve;
 
-use crate::{gateway::GatewaySettings, ops::OpsSettings, raft::RaftSettings};
+use crate::{gateway::GatewaySettings, raft::RaftSettings, service::OpsSettings};
 
 /// The file in the data directory.
 pub const CONFIG_FILE: &str = "coordinator.toml";

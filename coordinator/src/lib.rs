@@ -1,7 +1,7 @@
 //! The centre of Pariksha: the Raft-replicated registry, frames and results, the gateway that nodes link to, and the ops API, in
 //! the program `pariksha-coordinator`.
 //!
-//! One direction: [`cli`] builds [`app`], which builds [`raft`] (the `Centre`), the [`gateway`] and the [`ops`] API around
+//! One direction: [`cli`] builds [`app`], which builds [`raft`] (the `Centre`), the [`gateway`] and the ops API ([`service`]) around
 //! it. The gateway and the API read the state and propose commands; only `raft` names openraft.
 //! They share `keys` (the cluster's secrets), `scoring`, and [`sessions`] (what nodes last reported).
 
@@ -14,9 +14,9 @@ pub mod gateway;
 #[cfg(test)]
 mod harness;
 mod keys;
-pub mod ops;
 mod pieces;
 mod query;
 pub mod raft;
 mod scoring;
+pub mod service;
 pub mod sessions;

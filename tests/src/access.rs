@@ -106,7 +106,7 @@ fn every_route_and_message_has_its_row_and_every_row_its_tests() {
         routes("node/src/http/routes.rs", "/api"),
         page(),
         routes("node/src/admin.rs", ""),
-        routes("coordinator/src/ops/router.rs", ""),
+        routes("coordinator/src/service/router.rs", ""),
         messages("protocol/src/wire/centre.rs", "centre", "Open"),
         messages("protocol/src/wire/centre.rs", "centre", "Up"),
         messages("protocol/src/wire/peer.rs", "peer", "Open"),
@@ -148,13 +148,13 @@ fn every_route_and_message_has_its_row_and_every_row_its_tests() {
 fn the_page_of_the_operators_api_describes_each_route() {
     let page = source("docs/reference/ops-api.md");
     let described: Vec<String> = rows(&page).into_iter().map(|(route, _)| route).collect();
-    let mut known = routes("coordinator/src/ops/router.rs", "");
+    let mut known = routes("coordinator/src/service/router.rs", "");
     let mut sorted = described.clone();
     known.sort();
     sorted.sort();
     assert_eq!(
         sorted, known,
-        "docs/reference/ops-api.md describes what coordinator/src/ops/router.rs has"
+        "docs/reference/ops-api.md describes what coordinator/src/service/router.rs has"
     );
 }
 

@@ -18,7 +18,7 @@ use super::{Run, own};
 use crate::{
     config::CoordinatorSettings,
     keys::{cluster_key::ClusterKey, own_certificates::IDENTITY_DIRECTORY},
-    ops::{COORDINATORS_WISHED, Standing, TOO_FEW},
+    service::{COORDINATORS_WISHED, Standing, TOO_FEW},
 };
 
 const PACKAGE: Package = Package::COORDINATOR;

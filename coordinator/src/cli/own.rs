@@ -1,4 +1,4 @@
-//! Asking the coordinator that runs on this machine; it answers in `ops::own`.
+//! Asking the coordinator that runs on this machine; it answers in `service::own`.
 
 use std::{
     net::{Ipv4Addr, SocketAddr},
@@ -12,7 +12,7 @@ use ops_api::ProblemBody;
 use super::Run;
 use crate::{
     keys::own_certificates::IDENTITY_DIRECTORY,
-    ops::{Standing, own_token},
+    service::{Standing, own_token},
 };
 
 /// How long it may be silent: the rows of years are read before a backup begins.

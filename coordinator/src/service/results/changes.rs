@@ -12,9 +12,9 @@ use rust_decimal::Decimal;
 use state::{ScoreRow, ScoreSetKey, State};
 
 use crate::{
-    ops::{Api, problem::Problem},
     query::CANDIDATES_AT_ONCE,
     scoring::{score_pages, scorer},
+    service::{Api, problem::Problem},
 };
 
 /// The results that stood when the scoring began. The same set may be written over by it, so its rows are kept here.

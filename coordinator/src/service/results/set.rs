@@ -5,21 +5,25 @@ use serde::Deserialize;
 use state::{ScoreSet, ScoreSetKey, State};
 
 use crate::{
-    ops::{Api, problem::Problem},
     query::policy_of,
+    service::{Api, problem::Problem},
 };
 
 /// The part of a query that names a set; the one that stands where nothing is named.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Deserialize)]
-pub(in crate::ops) struct SetQuery {
+pub(in crate::service) struct SetQuery {
     /// By this version of the answer key.
-    pub(in crate::ops) key_version: Option<u16>,
+    pub(in crate::service) key_version: Option<u16>,
     /// With or without late answers.
-    pub(in crate::ops) count_late: Option<bool>,
+    pub(in crate::service) count_late: Option<bool>,
 }
 
 /// The finished set that is meant: of several the one finished last.
-pub(in crate::ops) fn chosen(api: &Api, sitting: SittingId, query: SetQuery) -> Result<ScoreSetKey, Problem> {
+pub(in crate::service) fn chosen(
+    api: &Api,
+    sitting: SittingId,
+    query: SetQuery,
+) -> Result<ScoreSetKey, Problem> {
     let found = api.centre.read(|state| find(state, sitting, query));
     found.ok_or_else(|| {
         Problem::conflict(match query.key_version {

@@ -5,7 +5,7 @@ use ops_api::{ScoreWarning, WARNINGS_HEADER, WarningKind};
 use protocol::ids::SittingId;
 use state::ScoreSetKey;
 
-use crate::ops::{Api, long, problem::Problem};
+use crate::service::{Api, long, problem::Problem};
 
 /// The cells `outdated` and `warnings`, the same in all rows of a set.
 #[derive(Debug, Clone, Default)]
@@ -34,7 +34,7 @@ impl WarningCells {
 }
 
 /// Checks a set on a thread that may take its time.
-pub(in crate::ops) async fn of(api: &Api, set: ScoreSetKey) -> Result<Vec<ScoreWarning>, Problem> {
+pub(in crate::service) async fn of(api: &Api, set: ScoreSetKey) -> Result<Vec<ScoreWarning>, Problem> {
     let staleness = api.staleness.clone();
     Ok(long::work(move || staleness.warnings(set)).await??)
 }

@@ -18,19 +18,19 @@ use super::{
     warnings,
 };
 use crate::{
-    ops::{
+    pieces::PieceError,
+    query::{CANDIDATES_AT_ONCE, policy_name},
+    scoring::score_pages,
+    service::{
         Api,
         extract::{Query, known_sitting},
         long,
         problem::Problem,
     },
-    pieces::PieceError,
-    query::{CANDIDATES_AT_ONCE, policy_name},
-    scoring::score_pages,
 };
 
 /// Every set of a sitting, finished or not.
-pub(in crate::ops) async fn list(
+pub(in crate::service) async fn list(
     State(api): State<Api>,
     Path(sitting): Path<String>,
 ) -> Result<axum::Json<Vec<ScoreSetRow>>, Problem> {
@@ -63,7 +63,7 @@ pub(in crate::ops) async fn list(
 }
 
 #[derive(Debug, Deserialize)]
-pub(in crate::ops) struct CompareQuery {
+pub(in crate::service) struct CompareQuery {
     from: u16,
     to: u16,
     count_late: Option<bool>,
@@ -71,7 +71,7 @@ pub(in crate::ops) struct CompareQuery {
 
 /// Each candidate whose total or marks of an item differ, one JSON object a line. Everybody who stands in either set is
 /// looked at.
-pub(in crate::ops) async fn compare(
+pub(in crate::service) async fn compare(
     State(api): State<Api>,
     Path(sitting): Path<String>,
     Query(query): Query<CompareQuery>,

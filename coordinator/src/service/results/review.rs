@@ -13,7 +13,9 @@ use protocol::{
 use state::{Command, NewDecision, Ruling, subject};
 
 use crate::{
-    ops::{
+    raft::Awake,
+    scoring::scorer,
+    service::{
         Api,
         extract::{Json, known_sitting, unknown_sitting},
         keys::question,
@@ -21,8 +23,6 @@ use crate::{
         problem::Problem,
         publish,
     },
-    raft::Awake,
-    scoring::scorer,
 };
 
 /// Hexadecimal digits of an answer's id that come from its subject. They only tell apart the answers that one item ever had.
@@ -46,7 +46,7 @@ struct Reviewer {
 }
 
 /// All cases of a sitting, decided ones too.
-pub(in crate::ops) async fn list(
+pub(in crate::service) async fn list(
     State(api): State<Api>,
     Path(sitting): Path<String>,
 ) -> Result<axum::Json<Vec<ReviewRow>>, Problem> {
@@ -63,7 +63,7 @@ pub(in crate::ops) async fn list(
 }
 
 /// Decides one case, and shows it as it is then.
-pub(in crate::ops) async fn decide(
+pub(in crate::service) async fn decide(
     State(api): State<Api>,
     Path(sitting): Path<String>,
     Json(request): Json<Decide>,

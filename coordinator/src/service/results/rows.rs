@@ -14,10 +14,10 @@ use state::{ScoreRow, ScoreSetKey};
 
 use super::warnings::{self, WarningCells};
 use crate::{
-    ops::{Api, long, problem::Problem},
     pieces::PieceError,
     query::{self, CANDIDATES_AT_ONCE},
     scoring::{score_pages, scorer},
+    service::{Api, long, problem::Problem},
 };
 
 #[derive(Debug, Clone, Copy, Default, Deserialize)]

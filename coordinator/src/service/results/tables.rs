@@ -10,7 +10,7 @@ use ops_api::tables::{EVENTS, MARKS, RESPONSES, RESULTS};
 use serde::Deserialize;
 
 use super::{events, responses, rows, set};
-use crate::ops::{
+use crate::service::{
     Api,
     extract::{Query, known_sitting},
     marks,
@@ -21,7 +21,7 @@ use crate::ops::{
 const FIRST_COLUMNS: [(&str, usize); 3] = [(RESULTS.name, 19), (RESPONSES.name, 8), (MARKS.name, 6)];
 
 #[derive(Debug, Deserialize)]
-pub(in crate::ops) struct ColumnsQuery {
+pub(in crate::service) struct ColumnsQuery {
     /// Whether the caller takes the columns after [`FIRST_COLUMNS`] too.
     #[serde(default)]
     all_columns: bool,
@@ -37,7 +37,7 @@ struct Narrowing {
 }
 
 /// One table by its name.
-pub(in crate::ops) async fn table(
+pub(in crate::service) async fn table(
     State(api): State<Api>,
     Path((sitting, table)): Path<(String, String)>,
     Query(query): Query<set::SetQuery>,

@@ -24,22 +24,22 @@ use super::{
     warnings,
 };
 use crate::{
-    ops::{
+    query::policy_name,
+    raft::Awake,
+    scoring::{score_pages, scorer},
+    service::{
         Api,
         extract::{Query, known_sitting, unknown_sitting},
         long,
         problem::Problem,
         publish,
     },
-    query::policy_name,
-    raft::Awake,
-    scoring::{score_pages, scorer},
 };
 
 /// Candidates that are looked at in one turn of the state.
 const CANDIDATES: usize = 100;
 
-pub(in crate::ops) async fn analyse(
+pub(in crate::service) async fn analyse(
     State(api): State<Api>,
     Path(sitting): Path<String>,
     Query(query): Query<SetQuery>,

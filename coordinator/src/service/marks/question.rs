@@ -6,7 +6,7 @@ use ops_api::MarkedQuestion;
 use protocol::paper::{Flow, Item, Node, Paper, Text};
 
 use super::{item_number, not_by_hand};
-use crate::ops::{
+use crate::service::{
     Api,
     extract::{known_sitting, unknown_sitting},
     long,
@@ -14,7 +14,7 @@ use crate::ops::{
     publish,
 };
 
-pub(in crate::ops) async fn question(
+pub(in crate::service) async fn question(
     State(api): State<Api>,
     Path((sitting, item)): Path<(String, String)>,
 ) -> Result<axum::Json<MarkedQuestion>, Problem> {

@@ -8,7 +8,7 @@ use protocol::{
 };
 use state::{Command, State};
 
-use crate::ops::{Api, problem::Problem};
+use crate::service::{Api, problem::Problem};
 
 /// The needs that a chunk gives or takes back. Refuses before anything is imported if the cluster cannot keep them yet.
 pub(super) fn wanted(api: &Api, chunk: &RosterChunk) -> Result<Vec<(CandidateId, Needs)>, Problem> {

@@ -9,9 +9,9 @@ use protocol::ids::{ItemNo, SittingId};
 use state::{GivenMark, MarkerRole, ScriptId, State, WithdrawnMark};
 
 use crate::{
-    ops::{Api, long},
     query::CANDIDATES_AT_ONCE,
     scoring::scripts::KeyVersions,
+    service::{Api, long},
 };
 
 /// A place among the scripts.
@@ -21,13 +21,13 @@ type Worths = BTreeMap<ItemNo, WorthHistory>;
 
 /// Whether the table has rows for withdrawn marks.
 #[derive(Debug, Clone, Copy)]
-pub(in crate::ops) enum Withdrawn {
+pub(in crate::service) enum Withdrawn {
     Listed,
     LeftOut,
 }
 
 /// The table as CSV, by item, script and time.
-pub(in crate::ops) fn history(api: Api, sitting: SittingId, withdrawn: Withdrawn) -> Response {
+pub(in crate::service) fn history(api: Api, sitting: SittingId, withdrawn: Withdrawn) -> Response {
     let versions = api.centre.read(|state| KeyVersions::of(state, sitting));
     let worths = versions.worths(&api.cluster_key);
     let mut next = Some((ItemNo(0), ScriptId(0)));

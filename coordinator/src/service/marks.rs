@@ -34,13 +34,13 @@ use super::{
     problem::Problem,
 };
 use crate::{
-    ops::extract::known_sitting,
     query::policy_of,
     raft::ProposeError,
     scoring::{
         scorer,
         scripts::{ByHand, Script, Scripts},
     },
+    service::extract::known_sitting,
 };
 
 /// The command level from which all coordinators read marks and tolerances that name their worth ([`Mark`]).

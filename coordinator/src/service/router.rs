@@ -14,7 +14,7 @@ use super::{
     receipts, reconciliation, registry, release, reopen, results, roster, sittings, status, unsealed,
     upgrade, web,
 };
-use crate::ops::publish as papers;
+use crate::service::publish as papers;
 
 /// The whole API.
 pub(crate) fn router(api: Api) -> Router {

@@ -15,29 +15,29 @@ use super::{
     warnings::{self, WarningCells},
 };
 use crate::{
-    ops::{
+    pieces::PieceError,
+    query::CANDIDATES_AT_ONCE,
+    raft::ScoresAwake,
+    scoring::score_pages,
+    service::{
         Api,
         extract::{Query, known_sitting},
         long,
         problem::Problem,
     },
-    pieces::PieceError,
-    query::CANDIDATES_AT_ONCE,
-    raft::ScoresAwake,
-    scoring::score_pages,
 };
 
 /// Slots of one list.
 const SITTINGS_MAX: usize = 100;
 
 #[derive(Debug, Deserialize)]
-pub(in crate::ops) struct NormaliseQuery {
+pub(in crate::service) struct NormaliseQuery {
     /// Their numbers, with commas between.
     sittings: String,
     count_late: Option<bool>,
 }
 
-pub(in crate::ops) async fn normalise(
+pub(in crate::service) async fn normalise(
     State(api): State<Api>,
     Query(query): Query<NormaliseQuery>,
 ) -> Result<Response, Problem> {

@@ -8,7 +8,7 @@ use protocol::{
     record::{Event, Record, SubmittedBy},
 };
 
-use crate::ops::{
+use crate::service::{
     Api,
     long::{self, Rows},
 };

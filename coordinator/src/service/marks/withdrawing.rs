@@ -15,16 +15,16 @@ use state::{Command, GivenMark, Outcome, ScriptId, ScriptMarks, bounds::MARKS_PE
 
 use super::{by_hand, file, item_number, known_as, marker_names, not_by_hand, predecessors};
 use crate::{
-    ops::{
+    scoring::scripts::ByHand,
+    service::{
         Api,
         extract::{Query, Upload, known_sitting},
         problem::Problem,
     },
-    scoring::scripts::ByHand,
 };
 
 #[derive(Debug, Deserialize)]
-pub(in crate::ops) struct WithdrawQuery {
+pub(in crate::service) struct WithdrawQuery {
     marker: String,
     reason: String,
     /// Every mark under the name, instead of those of a file.
@@ -35,7 +35,7 @@ pub(in crate::ops) struct WithdrawQuery {
 /// The marks of the file whose import is withdrawn; `None` stands for every mark under the name.
 type Selection = Option<BTreeMap<ScriptId, Mark>>;
 
-pub(in crate::ops) async fn withdraw(
+pub(in crate::service) async fn withdraw(
     State(api): State<Api>,
     Path((sitting, item)): Path<(String, String)>,
     Query(query): Query<WithdrawQuery>,

@@ -14,14 +14,14 @@ use state::{GivenMark, MarkerRole, bounds::NAME_BYTES_MAX};
 
 use super::{by_hand, is_open_to, item_number, known_as, not_by_hand, revision};
 use crate::{
-    ops::{
+    query::policy_of,
+    scoring::scripts::{self, ByHand, Script, Scripts},
+    service::{
         Api,
         extract::{Query, known_sitting},
         long,
         problem::Problem,
     },
-    query::policy_of,
-    scoring::scripts::{self, ByHand, Script, Scripts},
 };
 
 /// Scripts of one page: each text may have tens of kilobytes.
@@ -34,7 +34,7 @@ const MODERATOR: &str = ",first,second";
 const ORIGIN: &str = ",marker,revision";
 
 #[derive(Debug, Deserialize)]
-pub(in crate::ops) struct ScriptsQuery {
+pub(in crate::service) struct ScriptsQuery {
     marker: String,
     #[serde(default)]
     moderate: bool,
@@ -53,7 +53,7 @@ struct Asked {
 }
 
 /// The scripts that wait for this marker, with the marks that they gave themselves.
-pub(in crate::ops) async fn scripts(
+pub(in crate::service) async fn scripts(
     State(api): State<Api>,
     Path((sitting, item)): Path<(String, String)>,
     Query(mut query): Query<ScriptsQuery>,

@@ -15,9 +15,9 @@ use protocol::{
 };
 
 use crate::{
-    ops::{Api, problem::Problem},
     query::{self, CANDIDATES_AT_ONCE},
     scoring::scripts::Scripts,
+    service::{Api, problem::Problem},
 };
 
 /// Characters of a question that are shown.
@@ -92,7 +92,7 @@ pub(super) fn replaced_whole(before: &AnswerKey, after: &AnswerKey) -> Vec<Input
 }
 
 /// The beginning of a question, on one line.
-pub(in crate::ops) fn question(item: &Item, languages: &[String]) -> String {
+pub(in crate::service) fn question(item: &Item, languages: &[String]) -> String {
     let text = languages.iter().find_map(|language| item.stem.get(language));
     let text = text.or_else(|| item.stem.values().next());
     let words = text

@@ -18,17 +18,17 @@ use super::{
     known_as, not_by_hand,
 };
 use crate::{
-    ops::{
+    scoring::scripts,
+    service::{
         Api,
         extract::{Query, Upload, unknown_sitting},
         long,
         problem::Problem,
     },
-    scoring::scripts,
 };
 
 #[derive(Debug, Clone, Deserialize)]
-pub(in crate::ops) struct TakeQuery {
+pub(in crate::service) struct TakeQuery {
     marker: String,
     #[serde(default)]
     moderate: bool,
@@ -36,7 +36,7 @@ pub(in crate::ops) struct TakeQuery {
     overwrite: bool,
 }
 
-pub(in crate::ops) async fn take(
+pub(in crate::service) async fn take(
     State(api): State<Api>,
     Query(query): Query<TakeQuery>,
     upload: Upload,

@@ -6,13 +6,13 @@ use ops_api::{CorrectNames, NameChange, NamesCorrected, ShownName};
 use protocol::{ids::AttemptKey, limits::ROSTER_PAGE_MAX};
 use state::{Command, CorrectedName};
 
-use crate::ops::{
+use crate::service::{
     Api,
     extract::{Json, known_sitting},
     problem::Problem,
 };
 
-pub(in crate::ops) async fn correct(
+pub(in crate::service) async fn correct(
     State(api): State<Api>,
     Path(sitting): Path<String>,
     Json(request): Json<CorrectNames>,

@@ -12,9 +12,9 @@ use state::State as Centrals;
 
 use super::{Api, long, problem::Problem, status};
 use crate::{
-    ops::extract::{known_sitting, unknown_sitting},
     query,
     scoring::staleness,
+    service::extract::{known_sitting, unknown_sitting},
     sessions::NodeSession,
 };
 

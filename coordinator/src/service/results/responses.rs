@@ -13,9 +13,9 @@ use state::{ScoreRow, ScoreSetKey};
 
 use super::warnings;
 use crate::{
-    ops::{Api, long, problem::Problem},
     pieces::PieceError,
     scoring::{score_pages, scorer, scripts::Scripts},
+    service::{Api, long, problem::Problem},
 };
 
 /// Candidates of one page: 500 items each are a few megabytes.

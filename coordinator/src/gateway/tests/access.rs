@@ -19,7 +19,7 @@ use crate::harness::Cluster;
 
 /// Every path with its methods, as the router has them.
 fn routes() -> Vec<(Method, String)> {
-    let source = include_str!("../../ops/router.rs");
+    let source = include_str!("../../service/router.rs");
     let calls = source.split(".route(").skip(1);
     let mut routes = Vec::new();
     for call in calls {

@@ -10,7 +10,7 @@ use qti::marks::NotMarks;
 use serde::Deserialize;
 use state::ScriptId;
 
-use crate::{ops::problem::Problem, scoring::scripts::ByHand};
+use crate::{scoring::scripts::ByHand, service::problem::Problem};
 
 /// Lines of one file.
 const LINES_MAX: usize = 500_000;

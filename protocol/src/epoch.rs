@@ -1,14 +1,15 @@
 //! Which device holds an attempt. An epoch's number grows by one with each move; its random device tag tells two moves
 //! of a split district apart.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::ids::DeviceTag;
 
 /// One stay of an attempt at one device.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema)]
 pub struct Epoch {
-    /// From 1.
+    /// From 1; grows by one with each move.
     pub number: u16,
     /// Whose it is.
     pub device: DeviceTag,

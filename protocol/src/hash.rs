@@ -1,8 +1,9 @@
 //! A 32-byte hash (BLAKE3 of frames and blobs, SHA-256 of what browsers must compute too), hex in text and JSON, raw
 //! bytes in bincode.
 
-use std::{fmt, str::FromStr};
+use std::{borrow::Cow, fmt, str::FromStr};
 
+use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de::Error as _};
 
 /// Digits of a fingerprint.
@@ -70,6 +71,16 @@ impl Serialize for Hash {
         } else {
             self.0.serialize(serializer)
         }
+    }
+}
+
+impl JsonSchema for Hash {
+    fn schema_name() -> Cow<'static, str> {
+        "Hash".into()
+    }
+
+    fn json_schema(_: &mut SchemaGenerator) -> Schema {
+        json_schema!({ "type": "string", "pattern": "^[0-9a-fA-F]{64}$", "description": "32 bytes in hexadecimal." })
     }
 }
 

@@ -27,6 +27,7 @@ pub mod limits;
 pub mod log_list;
 pub mod merge;
 pub mod needs;
+pub mod openapi;
 pub mod order;
 pub mod outline;
 pub mod paper;

@@ -4,6 +4,7 @@
 use std::collections::BTreeSet;
 
 use numbered::numbered;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::{ids::GrantId, merge::MergedAttempt, record::Event};
@@ -13,7 +14,7 @@ const FIRST_NOTE: u64 = 0x4e45_4544_0000;
 
 /// One need.
 #[numbered]
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum Need {
     /// Extra time. The roster has it as [`crate::roster::Candidate::extra_permille`], never among the others.

@@ -8,7 +8,7 @@ use crate::{
 };
 
 /// One item's place in a candidate's order.
-#[derive(Debug, Clone, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, serde::Serialize, serde::Deserialize, schemars::JsonSchema)]
 pub struct Place {
     /// The item.
     pub item: ItemNo,

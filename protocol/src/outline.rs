@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 
 use numbered::numbered;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::ids::{ItemNo, PaperRef};
@@ -15,7 +16,7 @@ pub type ResponseKind = KindOf<Vec<PartKind>>;
 pub type PartKind = KindOf<NoParts>;
 
 /// What stands where parts cannot be: nothing.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema)]
 pub enum NoParts {}
 
 /// How an item or a part of one is answered. Stored under the number of the variant.

@@ -1,6 +1,7 @@
 //! A receipt as JSON: what the candidate keeps and anyone can check. Hashes and keys in hexadecimal, the log as text,
 //! because its number does not fit JavaScript's.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::{
@@ -14,19 +15,21 @@ use crate::{
 };
 
 /// A signed receipt in JSON.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ReceiptForm {
     /// What is signed.
     pub receipt: ReceiptText,
-    /// Ed25519 by the node, 128 hexadecimal digits.
+    /// Ed25519 by the node that the log names, 128 hexadecimal digits.
+    #[schemars(pattern("^[0-9a-f]{128}$"))]
     pub signature: String,
-    /// The cluster's word for the node's key; a node that joined before there was one has none.
+    /// The cluster's signature on the node's key: with the cluster's public key, anyone can check the receipt offline
+    /// (`parikshactl receipt verify`). A node that joined before its cluster had keys for it has none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub endorsement: Option<EndorsementText>,
 }
 
 /// A receipt in JSON.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ReceiptText {
     /// Whose attempt.
     pub attempt: AttemptKey,
@@ -38,18 +41,18 @@ pub struct ReceiptText {
     pub answered: u16,
     /// Who handed in.
     pub by: SubmittedBy,
-    /// When.
+    /// When it was handed in.
     pub at: Instant,
-    /// Which log holds it.
+    /// The log that holds it: `<node>-<incarnation in 16 hexadecimal digits>`.
     pub log: String,
-    /// Where.
+    /// The submission's place in that log.
     pub sequence: Sequence,
-    /// The frame that holds it: its last sequence and its hash, to which all that came before is chained.
+    /// The frame that holds it: its last sequence and its BLAKE3 hash, to which all that came before is chained.
     pub checkpoint: Watermark,
 }
 
 /// An endorsement in JSON.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct EndorsementText {
     /// The cluster's identity.
     pub cluster: Hash,
@@ -57,9 +60,10 @@ pub struct EndorsementText {
     pub node: NodeId,
     /// Its district.
     pub district: DistrictId,
-    /// Its key, 64 hexadecimal digits.
+    /// The node's Ed25519 public key.
     pub signing_key: Hash,
     /// Ed25519 by the cluster, 128 hexadecimal digits.
+    #[schemars(pattern("^[0-9a-f]{128}$"))]
     pub signature: String,
 }
 

@@ -4,6 +4,7 @@
 //! build cannot decode is carried as bytes, never dropped (see [`crate::frame::Frame::records`]).
 
 use numbered::numbered;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::{
@@ -135,7 +136,7 @@ pub struct HandedInAnswer {
 
 /// Who handed an attempt in.
 #[numbered]
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum SubmittedBy {
     /// The candidate.

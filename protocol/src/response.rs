@@ -21,6 +21,7 @@ use std::{
 };
 
 use numbered::numbered;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 pub use check::{ResponseError, is_number};
@@ -34,24 +35,25 @@ pub type Response = ResponseOf<BTreeMap<PartNo, PartResponse>>;
 /// A response to one part of an item; it has no parts of its own.
 pub type PartResponse = ResponseOf<NoParts>;
 
-/// A response to an item or to a part of one. Stored under the number of the variant.
+/// A response to an item or to a part of one, by the item's kind. All texts of a response together have at most 55 KiB.
 #[numbered]
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
+#[schemars(rename = "Response")]
 pub enum ResponseOf<Parts> {
     /// One option.
     Choice(OptionId) = 0,
     /// Several options; never empty (an empty selection is no response).
     Choices(BTreeSet<OptionId>) = 1,
-    /// A number as typed: optional sign, digits, optional point and digits.
+    /// A number as typed: optional sign, digits, optional point and digits; 40 characters at most.
     Number(String) = 2,
-    /// A text as typed; never empty.
+    /// A text as typed; never empty. As many characters as the item takes, and no control characters but line ends and tabs.
     Text(String) = 3,
     /// Options in the order that was given; each at most once, never empty.
     Order(Vec<OptionId>) = 4,
-    /// Pairs of options; never empty.
+    /// Pairs of options: a row and a column, a word and a gap, or two that belong together (the smaller first); never empty.
     Pairs(BTreeSet<(OptionId, OptionId)>) = 5,
-    /// The responses to an item's parts, without those that have none; never empty.
+    /// The responses to an item's parts by their numbers from 1, without those that have none; never empty.
     Parts(Parts) = 6,
 }
 

@@ -1,11 +1,12 @@
 //! How far a log is known to somebody: the last sequence and its frame's hash. Never goes back.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::{frame::Frame, hash::Hash, ids::Sequence};
 
 /// The last sequence held, and the hash of the frame that ends with it.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize, JsonSchema)]
 pub struct Watermark {
     /// The last sequence; zero for an empty log.
     pub sequence: Sequence,

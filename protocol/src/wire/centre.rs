@@ -2,6 +2,7 @@
 
 use bytes::Bytes;
 use numbered::numbered;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::{
@@ -145,7 +146,7 @@ pub struct Health {
 }
 
 /// How a backlog goes through a line that does not keep up.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct SlowLine {
     /// What the line carries for this node towards the centre.
     pub rate_kbit: u64,

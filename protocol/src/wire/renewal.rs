@@ -3,6 +3,7 @@
 //! for that key alone: whoever repeats what another sent gains nothing.
 
 use numbered::numbered;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::{hash::Hash, time::Instant};
@@ -14,7 +15,7 @@ pub const ALARM_DAYS: i64 = 60;
 pub const URGENT_DAYS: i64 = 14;
 
 /// The certificates that a machine uses.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct CertificatesInUse {
     /// When the link's ends.
     pub link_ends: Instant,
@@ -91,7 +92,7 @@ pub enum RenewalAnswer {
 }
 
 /// New certificates for the same names and keys, PEM.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Renewed {
     /// For the link.
     pub link_certificate: String,

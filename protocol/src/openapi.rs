@@ -1,0 +1,290 @@
+//! Builds an OpenAPI 3.1 document from descriptions of operations. The node and the coordinator each declare their routes once
+//! and describe them with these types; the schemas come from the types that are sent, through [`JsonSchema`].
+
+use schemars::{JsonSchema, Schema, SchemaGenerator, generate::SchemaSettings};
+use serde_json::{Map, Value, json};
+
+/// One HTTP API.
+#[derive(Debug, Clone, Default)]
+pub struct Api {
+    /// The name that a reader sees first.
+    pub title: &'static str,
+    /// The version of the API, not of the program.
+    pub version: &'static str,
+    /// What holds for all operations, in Markdown.
+    pub description: &'static str,
+    /// What stands before each operation's path, such as `/api/v1`.
+    pub base_path: &'static str,
+    /// The kinds of token that [`Operation::security`] may name.
+    pub bearer_schemes: Vec<BearerScheme>,
+    /// No two share an id, or a method and a path.
+    pub operations: Vec<Operation>,
+}
+
+/// A kind of token that is sent as `Authorization: Bearer …`.
+#[derive(Debug, Clone, Copy)]
+pub struct BearerScheme {
+    /// What operations call it.
+    pub name: &'static str,
+    /// Who has such a token, and where they get it.
+    pub description: &'static str,
+}
+
+/// One method on one path.
+#[derive(Debug, Clone, Default)]
+pub struct Operation {
+    /// The name that generated clients give to the call.
+    pub id: &'static str,
+    /// In upper or lower case.
+    pub method: &'static str,
+    /// With parameters in braces: `/sittings/{id}/start`.
+    pub path: &'static str,
+    /// One line.
+    pub summary: String,
+    /// Markdown; left out when empty.
+    pub description: String,
+    /// The name of a [`BearerScheme`]; `None` if the operation needs no token.
+    pub security: Option<&'static str>,
+    /// The types of the path's parameters, in the path's order. A parameter without one is a string.
+    pub path_parameters: Vec<Type>,
+    /// A struct whose fields are the query's parameters.
+    pub query: Option<Type>,
+    /// Headers that the request may carry.
+    pub headers: Vec<Header>,
+    /// The request's body.
+    pub request: Option<Body>,
+    /// At most one for each status.
+    pub responses: Vec<Response>,
+}
+
+/// One answer that an operation can give.
+#[derive(Debug, Clone, Default)]
+pub struct Response {
+    /// `None` stands for every status that is not listed.
+    pub status: Option<u16>,
+    /// When it is given, and what the caller does then.
+    pub description: String,
+    /// Headers that it carries.
+    pub headers: Vec<Header>,
+    /// `None` for an answer without a body.
+    pub body: Option<Body>,
+}
+
+/// A header of a request or a response.
+#[derive(Debug, Clone, Copy)]
+pub struct Header {
+    /// As it is written in HTTP.
+    pub name: &'static str,
+    /// What its value means.
+    pub description: &'static str,
+    /// The type of its value.
+    pub value: Type,
+}
+
+/// The body of a request or a response.
+#[derive(Debug, Clone, Copy)]
+pub enum Body {
+    /// `application/json`.
+    Json(Type),
+    /// `application/problem+json` (RFC 9457).
+    Problem(Type),
+    /// Bytes of one of these media types.
+    Media(&'static [&'static str]),
+}
+
+/// A Rust type, as a value from which its schema can be made.
+#[derive(Debug, Clone, Copy)]
+pub struct Type {
+    reference: fn(&mut SchemaGenerator) -> Schema,
+    inline: fn(&mut SchemaGenerator) -> Schema,
+}
+
+impl Type {
+    /// The type `T`.
+    pub const fn of<T: JsonSchema + ?Sized>() -> Self {
+        Self {
+            reference: SchemaGenerator::subschema_for::<T>,
+            inline: T::json_schema,
+        }
+    }
+}
+
+impl Response {
+    /// A response without headers of its own.
+    pub fn new(status: u16, description: impl Into<String>, body: Option<Body>) -> Self {
+        Self {
+            status: Some(status),
+            description: description.into(),
+            headers: Vec::new(),
+            body,
+        }
+    }
+
+    fn to_json(&self, schemas: &mut SchemaGenerator) -> Value {
+        let mut response = json!({ "description": self.description });
+        for header in &self.headers {
+            response["headers"][header.name] = header.to_json(schemas);
+        }
+        if let Some(body) = self.body {
+            response["content"] = body.to_json(schemas);
+        }
+        response
+    }
+}
+
+impl Api {
+    /// The document as indented JSON with a final newline. The same declarations give the same bytes.
+    pub fn document(&self) -> String {
+        let settings = SchemaSettings::draft2020_12();
+        let settings = settings.with(|settings| settings.definitions_path = "/components/schemas".into());
+        let mut received = settings.clone().for_deserialize().into_generator();
+        let mut sent = settings.for_serialize().into_generator();
+        let mut document = json!({
+            "openapi": "3.1.0",
+            "info": {
+                "title": self.title,
+                "version": self.version,
+                "description": self.description,
+                "license": { "name": "Apache-2.0", "identifier": "Apache-2.0" },
+            },
+            "servers": [{ "url": if self.base_path.is_empty() { "/" } else { self.base_path } }],
+        });
+        for operation in &self.operations {
+            // Both generators meet the requests' types first, so that they give them the same names.
+            operation.without_responses(&mut sent);
+        }
+        for operation in &self.operations {
+            let mut described = operation.without_responses(&mut received);
+            for response in &operation.responses {
+                let status = response
+                    .status
+                    .map_or("default".into(), |status| status.to_string());
+                described["responses"][status] = response.to_json(&mut sent);
+            }
+            document["paths"][operation.path][operation.method.to_ascii_lowercase()] = described;
+        }
+        for scheme in &self.bearer_schemes {
+            document["components"]["securitySchemes"][scheme.name] =
+                json!({ "type": "http", "scheme": "bearer", "description": scheme.description });
+        }
+        // A type that goes both ways is described as it is received, which requires fewer fields.
+        let mut schemas = sent.take_definitions(true);
+        schemas.extend(received.take_definitions(true));
+        document["components"]["schemas"] = schemas.into();
+        document.sort_all_objects();
+        // Links of rustdoc lead nowhere outside it: only their text stays.
+        format!("{document:#}\n").replace("[`", "`").replace("`]", "`")
+    }
+}
+
+impl Operation {
+    fn without_responses(&self, schemas: &mut SchemaGenerator) -> Value {
+        let security = Vec::from_iter(self.security.map(|scheme| json!({ scheme: [] })));
+        let mut operation = json!({ "operationId": self.id, "summary": self.summary, "security": security });
+        if !self.description.is_empty() {
+            operation["description"] = self.description.as_str().into();
+        }
+        let parameters = self.parameters(schemas);
+        if !parameters.is_empty() {
+            operation["parameters"] = parameters.into();
+        }
+        if let Some(body) = self.request {
+            operation["requestBody"] = json!({ "required": true, "content": body.to_json(schemas) });
+        }
+        operation
+    }
+
+    fn parameters(&self, schemas: &mut SchemaGenerator) -> Vec<Value> {
+        let mut parameters = Vec::new();
+        let segments = self.path.split('/');
+        let names = segments.filter_map(|segment| segment.strip_prefix('{')?.strip_suffix('}'));
+        for (index, name) in names.enumerate() {
+            let declared = self.path_parameters.get(index).copied();
+            let schema = (declared.unwrap_or(Type::of::<String>()).reference)(schemas);
+            parameters.push(json!({ "name": name, "in": "path", "required": true, "schema": schema }));
+        }
+        if let Some(query) = self.query {
+            let query = (query.inline)(schemas).to_value();
+            for (name, schema) in query["properties"].as_object().into_iter().flatten() {
+                let required = query["required"].as_array();
+                let required = required.is_some_and(|names| names.iter().any(|listed| listed == name));
+                parameters
+                    .push(json!({ "name": name, "in": "query", "required": required, "schema": schema }));
+            }
+        }
+        for header in &self.headers {
+            let mut parameter = header.to_json(schemas);
+            parameter["name"] = header.name.into();
+            parameter["in"] = "header".into();
+            parameters.push(parameter);
+        }
+        parameters
+    }
+}
+
+impl Header {
+    fn to_json(self, schemas: &mut SchemaGenerator) -> Value {
+        json!({ "description": self.description, "schema": (self.value.reference)(schemas) })
+    }
+}
+
+impl Body {
+    fn to_json(self, schemas: &mut SchemaGenerator) -> Value {
+        match self {
+            Self::Json(of) => json!({ "application/json": { "schema": (of.reference)(schemas) } }),
+            Self::Problem(of) => json!({ "application/problem+json": { "schema": (of.reference)(schemas) } }),
+            Self::Media(types) => {
+                let types = types.iter().map(|name| ((*name).to_owned(), json!({})));
+                types.collect::<Map<_, _>>().into()
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::ids::{AttemptKey, SittingId};
+
+    #[test]
+    fn an_operation_lists_its_parameters_and_refers_to_the_schemas_of_its_types() {
+        let operation = Operation {
+            id: "find",
+            method: "GET",
+            path: "/sittings/{id}/files/{name}",
+            security: Some("token"),
+            path_parameters: vec![Type::of::<SittingId>()],
+            query: Some(Type::of::<AttemptKey>()),
+            responses: vec![Response::new(
+                200,
+                "Done.",
+                Some(Body::Json(Type::of::<AttemptKey>())),
+            )],
+            ..Operation::default()
+        };
+        let api = Api {
+            operations: vec![operation],
+            ..Api::default()
+        };
+        let document: Value = serde_json::from_str(&api.document()).unwrap();
+        let found = &document["paths"]["/sittings/{id}/files/{name}"]["get"];
+        let parameters = found["parameters"].as_array().unwrap().iter();
+        let parameters: Value = parameters
+            .map(|one| json!([one["name"], one["in"], one["required"]]))
+            .collect();
+        let expected = json!([
+            ["id", "path", true],
+            ["name", "path", true],
+            ["candidate", "query", true],
+            ["sitting", "query", true]
+        ]);
+        assert_eq!(parameters, expected);
+        assert_eq!(found["parameters"][1]["schema"]["type"], "string");
+        assert_eq!(found["security"], json!([{ "token": [] }]));
+        let reference = found["responses"]["200"]["content"]["application/json"]["schema"]["$ref"].as_str();
+        let schema = document
+            .pointer(reference.unwrap().trim_start_matches('#'))
+            .unwrap();
+        assert_eq!(schema["required"], json!(["sitting", "candidate"]));
+    }
+}

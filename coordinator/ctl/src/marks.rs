@@ -1,7 +1,6 @@
 //! `parikshactl marks`: scripts for markers, marks back from them, how far the marking is.
 
 mod workbook;
-mod wrapping;
 
 use std::path::{Path, PathBuf};
 

@@ -4,7 +4,6 @@ mod arguments;
 mod collect;
 pub(super) mod input;
 mod key;
-mod proof;
 mod sealed;
 mod template;
 mod trial;

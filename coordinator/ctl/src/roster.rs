@@ -4,7 +4,6 @@
 mod arguments;
 mod cards;
 mod codes;
-mod difference;
 mod past;
 
 use std::{
@@ -12,7 +11,10 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use import::roster::{self, Roster, RosterRow};
+use import::roster::{
+    self, Roster, RosterRow,
+    difference::{self, ACCESS_CODE, Change, Difference, EXTRA_TIME, Field, Known},
+};
 use ops_api::{
     Concerned, DistrictRow, InputError, NamesCorrected, PastSitting, Registered, RosterChunk, RosterEntry,
     RosterTaken,
@@ -23,7 +25,6 @@ use protocol::{
 };
 
 pub(super) use self::arguments::RosterCommand;
-use self::difference::{ACCESS_CODE, Change, Difference, EXTRA_TIME, Field, Known};
 use self::past::Stage;
 use super::{client::Client, failure::Failure, files, output::Output, times};
 

@@ -1,18 +1,16 @@
 //! Tables from the centre as workbooks, for people who open them in Excel or LibreOffice: names, roll numbers and scripts are text
 //! there, and come back as they were. Whoever names a file that ends in `.xlsx` gets one.
 
-mod whole_rows;
-
 use std::path::Path;
 
 use csv::StringRecord;
+use export::whole_rows::WholeRows;
 use import::spreadsheet;
 use ops_api::tables::{Column, Table};
 use reqwest::Response;
 use rust_xlsxwriter::{Format, Workbook, XlsxError};
 use store::whole_file;
 
-pub(crate) use self::whole_rows::WholeRows;
 use super::{client, failure::Failure};
 
 /// Whether somebody wants a workbook.

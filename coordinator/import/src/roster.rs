@@ -4,6 +4,7 @@
 
 mod cells;
 mod columns;
+pub mod difference;
 mod needs;
 mod one_roster;
 

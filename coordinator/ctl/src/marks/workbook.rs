@@ -2,6 +2,7 @@
 //! question. A long response goes on in further rows, which repeat its script so that the mark may stand in any of them.
 
 use csv::StringRecord;
+use export::wrapping::pieces;
 use import::spreadsheet;
 use ops_api::MarkedQuestion;
 use rust_xlsxwriter::{
@@ -9,7 +10,6 @@ use rust_xlsxwriter::{
     XlsxError,
 };
 
-use super::wrapping::pieces;
 use crate::failure::Failure;
 
 /// Widths in digits. Marks, response and question fit beside each other on a screen of 1366 pixels.

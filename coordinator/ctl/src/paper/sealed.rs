@@ -5,6 +5,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
+use export::proof::{self, page};
 use import::{
     Kept,
     exported_paper::{BEGINNING, ExportedPaper},
@@ -13,10 +14,7 @@ use import::{
 };
 use ops_api::{PaperCompared, input_errors};
 
-use super::{
-    input,
-    proof::{self, page},
-};
+use super::input;
 use crate::{
     client::{self, Client},
     failure::Failure,

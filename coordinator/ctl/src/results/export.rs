@@ -1,8 +1,6 @@
 //! `parikshactl result export --dir`: every table of a sitting as files, and a manifest with their hashes, written last: a
 //! folder without one is not whole.
 
-mod cells;
-mod columns;
 mod written;
 
 use std::{
@@ -12,6 +10,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
+use export::{parquet_writer::Columns, table_rows::Cells};
 use ops_api::{
     ClusterRow, ScoreSetRow, ScoreWarning,
     tables::{self, Table},
@@ -29,8 +28,6 @@ use crate::{
     output::Output,
     table_file::Sheet,
 };
-use cells::Cells;
-use columns::Columns;
 use written::Written;
 
 /// The file that says what the others are.

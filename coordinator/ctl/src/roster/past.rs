@@ -2,11 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use import::roster::RosterRow;
+use import::roster::{RosterRow, difference::Known};
 use ops_api::{NameChange, NameCorrection, NamesCorrected, PastSitting, ShownName, SittingRow};
 use protocol::ids::SittingId;
 
-use super::difference::Known;
 use crate::{client::Client, failure::Failure, output::Output, results::names};
 
 /// Refuses unknown sittings before anything is imported.

@@ -15,7 +15,7 @@ use protocol::{
 use self::html::{Writer, escaped};
 
 /// How a proof begins.
-pub(super) const BEGINNING: &str = "<!doctype html>";
+pub const BEGINNING: &str = "<!doctype html>";
 
 const STYLE: &str = include_str!("proof/proof.css");
 
@@ -38,7 +38,7 @@ impl<'a> Line<'a> {
 
 /// The whole page, with the solutions where that is wanted. Nothing in it comes from elsewhere. The key tells which letter an option
 /// has in the file that it came from.
-pub(super) fn page(paper: &Paper, key: Option<&AnswerKey>, has_solutions: bool) -> String {
+pub fn page(paper: &Paper, key: Option<&AnswerKey>, has_solutions: bool) -> String {
     let main = paper.languages.first().map_or("en", String::as_str);
     let title = paper
         .title

@@ -25,7 +25,7 @@ const GROUP_BYTES_MAX: usize = 32 * 1024 * 1024;
 const DIGITS_MAX: i32 = 18;
 
 /// A table that is being written.
-pub(super) struct Columns<W: Write + Send> {
+pub struct Columns<W: Write + Send> {
     writer: SerializedFileWriter<W>,
     group: Vec<Gathered>,
     rows: usize,
@@ -40,7 +40,7 @@ enum Gathered {
 }
 
 impl<W: Write + Send> Columns<W> {
-    pub(super) fn new(table: &Table, file: W) -> io::Result<Self> {
+    pub fn new(table: &Table, file: W) -> io::Result<Self> {
         let schema = schema(table).map_err(io::Error::other)?;
         let properties = WriterProperties::builder()
             .set_compression(Compression::SNAPPY)
@@ -61,7 +61,7 @@ impl<W: Write + Send> Columns<W> {
     }
 
     /// Takes a row of as many cells as there are columns.
-    pub(super) fn add(&mut self, row: &csv::StringRecord) -> io::Result<()> {
+    pub fn add(&mut self, row: &csv::StringRecord) -> io::Result<()> {
         for (cell, column) in row.iter().zip(&mut self.group) {
             match column {
                 // What keeps a text one in a spreadsheet is no part of it.
@@ -107,7 +107,7 @@ impl<W: Write + Send> Columns<W> {
     }
 
     /// Writes what is left, and the end of the file.
-    pub(super) fn finish(mut self) -> io::Result<()> {
+    pub fn finish(mut self) -> io::Result<()> {
         if self.rows > 0 {
             self.write_group().map_err(io::Error::other)?;
         }

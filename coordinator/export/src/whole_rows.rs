@@ -7,7 +7,7 @@ const ROW_BYTES_MAX: usize = 16 * 1024 * 1024;
 
 /// What has come and is not a whole row yet.
 #[derive(Default)]
-pub(crate) struct WholeRows {
+pub struct WholeRows {
     rest: Vec<u8>,
     /// How much of `rest` was looked at, and whether that ends within quotes.
     looked: usize,
@@ -16,7 +16,7 @@ pub(crate) struct WholeRows {
 
 impl WholeRows {
     /// Takes a piece; gives the rows that are whole now.
-    pub(crate) fn take(&mut self, piece: &[u8]) -> io::Result<Vec<u8>> {
+    pub fn take(&mut self, piece: &[u8]) -> io::Result<Vec<u8>> {
         self.rest.extend_from_slice(piece);
         let mut end = 0;
         for (place, byte) in self.rest.iter().enumerate().skip(self.looked) {
@@ -36,7 +36,7 @@ impl WholeRows {
     }
 
     /// Whether nothing of a row is left.
-    pub(crate) fn are_over(&self) -> bool {
+    pub fn are_over(&self) -> bool {
         self.rest.is_empty()
     }
 }

@@ -4,10 +4,10 @@ use std::io;
 
 use ops_api::tables::Table;
 
-use crate::table_file::WholeRows;
+use crate::whole_rows::WholeRows;
 
 /// The rows of a table so far.
-pub(super) struct Cells<'t> {
+pub struct Cells<'t> {
     table: &'t Table,
     rest: WholeRows,
     has_header: bool,
@@ -15,7 +15,7 @@ pub(super) struct Cells<'t> {
 }
 
 impl<'t> Cells<'t> {
-    pub(super) fn new(table: &'t Table) -> Self {
+    pub fn new(table: &'t Table) -> Self {
         Self {
             table,
             rest: WholeRows::default(),
@@ -25,7 +25,7 @@ impl<'t> Cells<'t> {
     }
 
     /// Takes a piece; gives each row that is whole now.
-    pub(super) fn take(
+    pub fn take(
         &mut self,
         piece: &[u8],
         mut give: impl FnMut(&csv::StringRecord) -> io::Result<()>,
@@ -63,7 +63,7 @@ impl<'t> Cells<'t> {
     }
 
     /// How many rows there were.
-    pub(super) fn finish(self) -> io::Result<u64> {
+    pub fn finish(self) -> io::Result<u64> {
         if self.has_header && self.rest.are_over() {
             Ok(self.rows)
         } else {

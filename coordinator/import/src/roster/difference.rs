@@ -2,54 +2,54 @@
 
 use std::collections::BTreeMap;
 
-use import::roster::RosterRow;
+use crate::roster::RosterRow;
 use protocol::needs;
 use serde::Serialize;
 
 /// Columns that are told to people in other words.
-pub(super) const EXTRA_TIME: &str = "extra time, thousandths";
-pub(super) const ACCESS_CODE: &str = "access code";
+pub const EXTRA_TIME: &str = "extra time, thousandths";
+pub const ACCESS_CODE: &str = "access code";
 
 /// Registered candidates by number.
-pub(super) type Known = BTreeMap<u32, RosterRow>;
+pub type Known = BTreeMap<u32, RosterRow>;
 
 /// What an import would change.
 #[derive(Debug, Default, PartialEq, Eq, Serialize)]
-pub(super) struct Difference {
+pub struct Difference {
     /// Numbers that are not registered yet.
-    pub(super) new: Vec<u32>,
+    pub new: Vec<u32>,
     /// Registered candidates of whom something changes.
-    pub(super) changed: Vec<Change>,
+    pub changed: Vec<Change>,
     /// Registered candidates that stay as they are.
-    pub(super) unchanged: u64,
+    pub unchanged: u64,
     /// Registered candidates that the file does not name; an import leaves them as they are.
-    pub(super) not_in_file: u64,
+    pub not_in_file: u64,
 }
 
 /// One candidate's changes.
 #[derive(Debug, PartialEq, Eq, Serialize)]
-pub(super) struct Change {
+pub struct Change {
     /// Who.
-    pub(super) number: u32,
+    pub number: u32,
     /// The line in the file.
-    pub(super) line: u64,
+    pub line: u64,
     /// What.
-    pub(super) fields: Vec<Field>,
+    pub fields: Vec<Field>,
 }
 
 /// One change.
 #[derive(Debug, PartialEq, Eq, Serialize)]
-pub(super) struct Field {
+pub struct Field {
     /// The column.
-    pub(super) column: &'static str,
+    pub column: &'static str,
     /// What the centre has.
-    pub(super) before: String,
+    pub before: String,
     /// What the file says.
-    pub(super) after: String,
+    pub after: String,
 }
 
 /// Compares. `district` gives a district's name by its number.
-pub(super) fn between(known: &Known, rows: &[RosterRow], district: impl Fn(u16) -> String) -> Difference {
+pub fn between(known: &Known, rows: &[RosterRow], district: impl Fn(u16) -> String) -> Difference {
     let mut difference = Difference::default();
     for row in rows {
         let Some(before) = known.get(&row.number.0) else {
@@ -106,7 +106,7 @@ fn kept() -> String {
 
 #[cfg(test)]
 mod tests {
-    use import::roster::Place;
+    use crate::roster::Place;
     use protocol::ids::{CandidateId, DistrictId};
 
     use super::*;

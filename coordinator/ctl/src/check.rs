@@ -3,18 +3,16 @@
 
 mod importable;
 
-use std::{
-    fs::File,
-    io::Read,
-    path::{Path, PathBuf},
-};
+use std::{fs::File, path::Path};
 
 use import::{
     Refusal,
-    format::{Format, HEAD_BYTES, Recognised, recognise},
-    report::{FileReport, Outcome, package, report_beside},
+    format::Recognised,
+    report::{
+        self, FileReport, Outcome,
+        files::{Checked, CheckedFile, Siblings},
+    },
 };
-use serde::Serialize;
 
 use super::{
     failure::Failure,
@@ -25,29 +23,6 @@ use crate::walk::{Entry, entries};
 
 /// Reasons that a person sees of one file; `--json` has all.
 const REASONS_SHOWN_MAX: usize = 5;
-
-/// Everything that was found.
-#[derive(Debug, Serialize)]
-struct Checked {
-    files: Vec<CheckedFile>,
-    /// Files by what became of them.
-    imported: usize,
-    partly_imported: usize,
-    refused: usize,
-    skipped: usize,
-    /// Questions that were read.
-    items: usize,
-    /// Of these, questions that nodes can deliver today.
-    deliverable: usize,
-}
-
-/// One file; the path is the one that was given, and what is below it.
-#[derive(Debug, Serialize)]
-struct CheckedFile {
-    path: PathBuf,
-    #[serde(flatten)]
-    report: FileReport,
-}
 
 pub(super) fn run(path: &Path, language: &str, output: &Output) -> Result<(), Failure> {
     let checked = checked(path, language, output)?;
@@ -61,16 +36,12 @@ pub(super) fn run(path: &Path, language: &str, output: &Output) -> Result<(), Fa
 
 fn checked(path: &Path, language: &str, output: &Output) -> Result<Checked, Failure> {
     let found = entries(path)?;
-    let is_alone = !path.is_dir();
     let bar = output.bar(Some(found.len() as u64), "checking");
     let mut files = Vec::with_capacity(found.len());
     for entry in found {
         let mut read = check(entry, language)?;
-        // Whoever names a file means it; in a folder there may be others.
-        if let ([file], true) = (read.as_mut_slice(), is_alone)
-            && file.report.outcome == Outcome::Skipped
-        {
-            file.report.outcome = Outcome::Refused;
+        if !path.is_dir() {
+            report::files::refuse_if_skipped(&mut read);
         }
         files.extend(read);
         bar.inc(1);
@@ -80,43 +51,21 @@ fn checked(path: &Path, language: &str, output: &Output) -> Result<Checked, Fail
     Ok(Checked::of(files))
 }
 
-/// Reads no more of a file than its format allows, and nothing of one that is no file. An archive has several reports.
+/// Opens nothing that is no ordinary file.
 fn check(entry: Entry, language: &str) -> Result<Vec<CheckedFile>, Failure> {
-    let alone = |path: PathBuf, report| Ok(vec![CheckedFile { path, report }]);
     let path = entry.path;
     if let Some(why) = entry.passed_over {
-        return alone(path, FileReport::skipped(Recognised::Other(why.to_owned())));
+        let report = FileReport::skipped(Recognised::Other(why.to_owned()));
+        return Ok(vec![CheckedFile { path, report }]);
     }
-    let (mut file, length) = open(&path)?;
-    let mut bytes = Vec::new();
-    read_on(&mut file, &mut bytes, HEAD_BYTES, &path)?;
-    let name = path.file_name().unwrap_or_default().to_string_lossy();
-    let format = match recognise(&name, &bytes) {
-        Recognised::Questions(format) => format,
-        other => return alone(path, FileReport::skipped(other)),
+    let folder = path.parent().unwrap_or(Path::new(""));
+    let siblings = Siblings {
+        read: &|name| beside(folder, name),
+        exists: &|name| folder.join(name).is_file(),
     };
-    let max = format.bytes_max();
-    if length > max as u64 {
-        return alone(path, FileReport::too_large(format, length));
-    }
-    // One more: a file that grows meanwhile is too large.
-    read_on(&mut file, &mut bytes, max + 1, &path)?;
-    if format != Format::Package {
-        let folder = path.parent().unwrap_or(Path::new(""));
-        let mut report = report_beside(format, &bytes, language, &|name| beside(folder, name));
-        report.check_references(|name| folder.join(name).is_file());
-        return alone(path, report);
-    }
-    match package(&bytes, language) {
-        Err(refusal) => alone(path, FileReport::refused(Some(format), refusal)),
-        Ok(inner) => {
-            let within = |(name, report)| CheckedFile {
-                path: path.join(name),
-                report,
-            };
-            Ok(inner.into_iter().map(within).collect())
-        }
-    }
+    File::open(&path)
+        .and_then(|file| report::files::check(&path, &file, file.metadata()?.len(), language, siblings))
+        .map_err(|error| Failure::file(&path, &error))
 }
 
 /// A file that a text names. As in the walk, links are not followed.
@@ -124,37 +73,6 @@ fn beside(folder: &Path, name: &str) -> Option<Vec<u8>> {
     let path = folder.join(name);
     let is_file = std::fs::symlink_metadata(&path).is_ok_and(|held| held.is_file());
     is_file.then(|| read_input(&path).ok()).flatten()
-}
-
-fn open(path: &Path) -> Result<(File, u64), Failure> {
-    let opened = File::open(path).and_then(|file| {
-        let length = file.metadata()?.len();
-        Ok((file, length))
-    });
-    opened.map_err(|error| Failure::file(path, &error))
-}
-
-/// Reads on until there are so many bytes, or the file ends.
-fn read_on(file: &mut File, bytes: &mut Vec<u8>, max: usize, path: &Path) -> Result<(), Failure> {
-    let more = max.saturating_sub(bytes.len()) as u64;
-    let read = file.take(more).read_to_end(bytes);
-    read.map_err(|error| Failure::file(path, &error))?;
-    Ok(())
-}
-
-impl Checked {
-    fn of(files: Vec<CheckedFile>) -> Self {
-        let count = |outcome| files.iter().filter(|file| file.report.outcome == outcome).count();
-        Self {
-            imported: count(Outcome::Imported),
-            partly_imported: count(Outcome::PartlyImported),
-            refused: count(Outcome::Refused),
-            skipped: count(Outcome::Skipped),
-            items: files.iter().map(|file| file.report.items).sum(),
-            deliverable: files.iter().map(|file| file.report.deliverable).sum(),
-            files,
-        }
-    }
 }
 
 fn text(checked: &Checked) -> String {

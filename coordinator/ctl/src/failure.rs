@@ -93,3 +93,9 @@ impl Failure {
         })
     }
 }
+
+impl From<export::Error> for Failure {
+    fn from(error: export::Error) -> Self {
+        Self::Other(error.to_string())
+    }
+}

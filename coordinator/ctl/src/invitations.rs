@@ -4,7 +4,7 @@
 use std::{fs, path::PathBuf};
 
 use ops_api::{CoordinatorRow, JoinTokenMade, MakeNodeToken, NodeRow};
-use protocol::wire::invitation::{COORDINATORS_MAX, Invitation};
+use protocol::wire::invitation::Invitation;
 use upkeep::asking::{EXTENSION, STICK_FOLDER};
 
 use super::{client::Client, failure::Failure, output::Output, times};
@@ -146,18 +146,8 @@ async fn invitation(
     client: &Client,
 ) -> Result<Invitation, Failure> {
     let rows: Vec<CoordinatorRow> = client.get(&["coordinators"]).await?;
-    Ok(Invitation {
-        token: made
-            .token
-            .parse()
-            .map_err(|_| Failure::Other("the centre's token cannot be read".into()))?,
-        coordinators: rows
-            .into_iter()
-            .map(|row| row.link_address)
-            .take(COORDINATORS_MAX)
-            .collect(),
-        host,
-    })
+    made.invitation(&rows, host)
+        .map_err(|_| Failure::Other("the centre's token cannot be read".into()))
 }
 
 /// The invitation alone on stdout, so that it can be piped.

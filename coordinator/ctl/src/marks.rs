@@ -1,18 +1,16 @@
 //! `parikshactl marks`: scripts for markers, marks back from them, how far the marking is.
 
-mod workbook;
-
 use std::path::{Path, PathBuf};
 
 use clap::Subcommand;
 use daemon::telemetry::say;
+use export::workbook::Layout;
 use import::marks;
 use ops_api::{
     ChangedMark, MarkedQuestion, MarkingRow, MarksTaken, MarksWithdrawn, SetTolerance, input_errors,
 };
 use protocol::ids::{ItemNo, SittingId};
 
-use self::workbook::MarkerWorkbook;
 use super::{
     client::{self, Client},
     failure::Failure,
@@ -181,7 +179,7 @@ pub(super) async fn save(
 ) -> Result<(), Failure> {
     let mut response = output.spin("asking", client.stream(path, query)).await?;
     if let Some(path) = out.filter(|path| table_file::is_wanted(path)) {
-        table_file::save(&mut response, path).await?;
+        table_file::save(&mut response, Layout::Table, path).await?;
         output.note(&format!("it is in {}", path.display()));
         return Ok(());
     }
@@ -227,9 +225,7 @@ async fn save_workbook(
             "warning: the workbook lacks the question's pictures; give the marker a copy of them"
         ));
     }
-    let begin = |names: &csv::StringRecord| MarkerWorkbook::new(names, question.clone());
-    let workbook = table_file::fill(&mut response, out, begin, MarkerWorkbook::add).await?;
-    table_file::create(out, &workbook.finish()?)?;
+    table_file::save(&mut response, Layout::Marker(question), out).await?;
     output.note(&format!("it is in {}", out.display()));
     Ok(())
 }

@@ -3,7 +3,6 @@
 
 mod arguments;
 mod cards;
-mod codes;
 mod past;
 
 use std::{
@@ -11,26 +10,25 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use import::roster::{
-    self, Roster, RosterRow,
-    difference::{self, ACCESS_CODE, Change, Difference, EXTRA_TIME, Field, Known},
+use export::access_codes;
+use import::{
+    roster::{
+        RosterRow,
+        difference::{Candidates, Change, Difference, FieldChange},
+    },
+    template,
 };
 use ops_api::{
     Concerned, DistrictRow, InputError, NamesCorrected, PastSitting, Registered, RosterChunk, RosterEntry,
     RosterTaken,
+    roster_file::{self, RosterFile},
 };
-use protocol::{
-    ids::{CandidateId, DistrictId, SittingId},
-    limits::ROSTER_PAGE_MAX,
-};
+use protocol::{ids::SittingId, limits::ROSTER_PAGE_MAX};
+use store::whole_file;
 
 pub(super) use self::arguments::RosterCommand;
 use self::past::Stage;
-use super::{client::Client, failure::Failure, files, output::Output, times};
-
-/// The columns of a roster, for who begins with an empty sheet.
-const TEMPLATE: &str =
-    "number,name,roll,district,batch,disability,extra_minutes_per_hour,access_code,slot,centre,seat,needs";
+use super::{client::Client, failure::Failure, files, output::Output, table_file, times};
 
 /// Changes that a person is shown; `--json` has all.
 const CHANGES_SHOWN_MAX: usize = 50;
@@ -70,28 +68,9 @@ struct ImportOptions {
     correct_results: Vec<SittingId>,
 }
 
-/// A file that was read.
-struct Read {
-    rows: Vec<RosterRow>,
-    errors: Vec<InputError>,
-    districts: Vec<DistrictRow>,
-    /// Everybody the centre has.
-    known: Known,
-}
-
-impl Read {
-    fn difference(&self) -> Difference {
-        let name = |id: u16| {
-            let district = self.districts.iter().find(|district| district.id == id);
-            district.map_or_else(|| id.to_string(), |district| district.name.clone())
-        };
-        difference::between(&self.known, &self.rows, name)
-    }
-}
-
 pub(super) async fn run(command: RosterCommand, client: &Client, output: &Output) -> Result<(), Failure> {
     match command {
-        RosterCommand::Template => output.data(format!("{TEMPLATE}\n").as_bytes()),
+        RosterCommand::Template => output.data(format!("{}\n", template::ROSTER).as_bytes()),
         RosterCommand::Preview { file } => preview(&file, client, output).await,
         RosterCommand::Cards(options) => cards::run(options, client, output).await,
         RosterCommand::Import {
@@ -185,11 +164,10 @@ async fn preview(file: &Path, client: &Client, output: &Output) -> Result<(), Fa
 }
 
 fn described(difference: &Difference, concerned: &[Concerned]) -> String {
-    // Whoever gets nothing but the code that stands in the file is no news: such a file is imported again and again.
     let (only_codes, changed): (Vec<&Change>, Vec<&Change>) = difference
         .changed
         .iter()
-        .partition(|change| change.fields.iter().all(|field| field.column == ACCESS_CODE));
+        .partition(|change| change.is_only_access_code());
     let mut lines = vec![format!(
         "{} new, {} changed, {} unchanged; {} registered candidates are not in the file and stay as they are",
         difference.new.len(),
@@ -198,7 +176,7 @@ fn described(difference: &Difference, concerned: &[Concerned]) -> String {
         difference.not_in_file
     )];
     for change in changed.iter().take(CHANGES_SHOWN_MAX) {
-        let fields: Vec<String> = change.fields.iter().map(words).collect();
+        let fields: Vec<String> = change.fields.iter().map(FieldChange::describe).collect();
         lines.push(format!(
             "{} (line {}): {}",
             change.number,
@@ -230,97 +208,45 @@ fn described(difference: &Difference, concerned: &[Concerned]) -> String {
     lines.join("\n")
 }
 
-/// A change as a clerk wrote it.
-fn words(field: &Field) -> String {
-    let minutes = |permille: &str| {
-        permille
-            .parse()
-            .map_or(0, |permille: u32| (permille * 60 + 500) / 1000)
-    };
-    match field.column {
-        ACCESS_CODE => "the access code of the file".to_owned(),
-        EXTRA_TIME => format!(
-            "extra minutes for each hour `{}` becomes `{}`",
-            minutes(&field.before),
-            minutes(&field.after)
-        ),
-        column => format!("{column} `{}` becomes `{}`", field.before, field.after),
-    }
-}
-
-async fn read(file: &Path, client: &Client, output: &Output) -> Result<Read, Failure> {
+async fn read(file: &Path, client: &Client, output: &Output) -> Result<RosterFile, Failure> {
     let bytes = files::read_input(file)?;
     let districts: Vec<DistrictRow> = client.get(&["districts"]).await?;
-    let by_name: BTreeMap<String, DistrictId> = districts
-        .iter()
-        .map(|row| (row.name.clone(), DistrictId(row.id)))
-        .collect();
     let known = registered(client).await?;
-    let held = |number: CandidateId| known.get(&number.0).cloned();
-    let Roster {
-        rows,
-        errors,
-        passed_over,
-        hidden,
-    } = roster::read(&bytes, &by_name, &held, &times::today());
-    if !passed_over.is_empty() {
-        output.note(&format!(
-            "not read, because no exam needs it: {}",
-            passed_over.join(", ")
-        ));
+    let file = RosterFile::read(&bytes, districts, known, &times::today());
+    for (note, columns) in [
+        ("not read, because no exam needs it", &file.ignored_columns),
+        ("read, though these columns are hidden", &file.hidden_columns),
+    ] {
+        if !columns.is_empty() {
+            output.note(&format!("{note}: {}", columns.join(", ")));
+        }
     }
-    if !hidden.is_empty() {
-        output.note(&format!(
-            "read, though these columns are hidden: {}",
-            hidden.join(", ")
-        ));
-    }
-    Ok(Read {
-        rows,
-        errors: errors.into_iter().map(InputError::from).collect(),
-        districts,
-        known,
-    })
+    Ok(file)
 }
 
 /// Everybody the centre has.
-async fn registered(client: &Client) -> Result<Known, Failure> {
-    let mut known = Known::new();
+async fn registered(client: &Client) -> Result<Candidates, Failure> {
+    let mut known = Candidates::new();
     let mut after = Some(0);
     while let Some(from) = after {
         let query = [("after", from.to_string()), ("needs", true.to_string())];
         let page: Registered = client.get_with(&["candidates"], &query).await?;
-        known.extend(page.candidates.into_iter().map(|one| (one.number, held(one))));
+        known.extend(page.candidates.into_iter().map(|one| (one.number, one.into())));
         after = page.next_after;
     }
     Ok(known)
-}
-
-fn held(entry: RosterEntry) -> RosterRow {
-    let district = DistrictId(entry.district.unwrap_or_default());
-    RosterRow {
-        roll: entry.roll.unwrap_or_default(),
-        batch: entry.batch.unwrap_or_default(),
-        extra_permille: entry.extra_permille.unwrap_or_default(),
-        needs: entry.needs.unwrap_or_default(),
-        ..RosterRow::new(
-            0,
-            CandidateId(entry.number),
-            entry.name.unwrap_or_default(),
-            district,
-        )
-    }
 }
 
 async fn import(options: &ImportOptions, client: &Client, output: &Output) -> Result<Done, Failure> {
     past::check(&options.correct_results, client).await?;
     let read = read(&options.file, client, output).await?;
     let difference = read.difference();
-    let Read {
+    let RosterFile {
         mut rows,
         errors: skipped,
         districts,
         known,
+        ..
     } = read;
     if rows.is_empty() || (!skipped.is_empty() && !options.partial) {
         let message = format!("{} has errors; nothing was imported", options.file.display());
@@ -330,11 +256,12 @@ async fn import(options: &ImportOptions, client: &Client, output: &Output) -> Re
         });
     }
     let made = make_codes(&mut rows, options, &known)?;
+    let renamed = roster_file::name_corrections(&rows, &known);
     // First: if the import breaks off, the roster must still have the former names when it is repeated.
-    let corrected_results = past::correct(&options.correct_results, &rows, &known, client).await?;
+    let corrected_results = past::correct(&options.correct_results, &renamed, client).await?;
     let codes_file = match (&options.codes, made.is_empty()) {
         (Some(path), false) => {
-            codes::write(path, &rows, &districts)?;
+            write_codes(path, &rows, &districts)?;
             Some(path.clone())
         }
         _ => None,
@@ -370,9 +297,9 @@ async fn import(options: &ImportOptions, client: &Client, output: &Output) -> Re
 fn make_codes(
     rows: &mut [RosterRow],
     options: &ImportOptions,
-    known: &Known,
+    known: &Candidates,
 ) -> Result<BTreeSet<u32>, Failure> {
-    let made = codes::make(rows, |number| {
+    let made = access_codes::assign(rows, |number| {
         options.replace_codes || !known.contains_key(&number.0)
     });
     if !made.is_empty() && options.codes.is_none() {
@@ -384,41 +311,37 @@ fn make_codes(
     Ok(made)
 }
 
+/// Writes the codes file, which must not exist yet.
+fn write_codes(path: &Path, rows: &[RosterRow], districts: &[DistrictRow]) -> Result<(), Failure> {
+    if table_file::is_wanted(path) {
+        return table_file::create(path, &access_codes::workbook(rows, districts)?);
+    }
+    files::check_name(path)?;
+    whole_file::create(path, &access_codes::csv(rows, districts)?).map_err(|error| match error.kind() {
+        std::io::ErrorKind::AlreadyExists => Failure::Usage(format!(
+            "{} exists; it may hold codes that are in use, so it is not overwritten: name another file",
+            path.display()
+        )),
+        _ => Failure::file(path, &error),
+    })
+}
+
 /// Sends rows in chunks; says how many were imported, and whose exams that concerns.
 async fn send(
     path: &[&str],
     rows: &[&RosterRow],
-    known: &Known,
+    known: &Candidates,
     client: &Client,
     output: &Output,
 ) -> Result<RosterTaken, Failure> {
     let progress = output.bar(Some(rows.len() as u64), "sending candidates");
     let mut all = RosterTaken::default();
     for chunk in rows.chunks(ROSTER_PAGE_MAX) {
-        let candidates = chunk.iter().map(|row| entry(row, known)).collect();
+        let candidates = chunk.iter().map(|row| RosterEntry::of_row(row, known)).collect();
         let taken: RosterTaken = client.post(path, &RosterChunk { candidates }).await?;
-        all.imported += taken.imported;
-        all.concerned.extend(taken.concerned);
-        past::add(&mut all.past, taken.past);
+        all.add(taken);
         progress.inc(chunk.len() as u64);
     }
     progress.finish_and_clear();
     Ok(all)
-}
-
-fn entry(row: &RosterRow, known: &Known) -> RosterEntry {
-    let had_needs = known
-        .get(&row.number.0)
-        .is_some_and(|held| !held.needs.is_empty());
-    RosterEntry {
-        number: row.number.0,
-        name: Some(row.name.clone()),
-        roll: Some(row.roll.clone()),
-        district: Some(row.district.0),
-        batch: Some(row.batch.clone()),
-        extra_permille: Some(row.extra_permille),
-        // Earlier coordinators refuse the field.
-        needs: (had_needs || !row.needs.is_empty()).then(|| row.needs.clone()),
-        access_code: row.access_code.clone(),
-    }
 }

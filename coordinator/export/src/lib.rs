@@ -1,7 +1,16 @@
-//! The files that the board hands out.
+//! The files that the board hands out; the counterpart of the crate `import`. Values and the centre's CSV go in, bytes come out.
+//! Where they are stored or sent is the caller's business, and so is advice that names a command or a button.
 
-pub mod parquet_writer;
+pub mod access_codes;
+pub mod analysis;
+pub mod cards;
+mod csv_stream;
+mod error;
+pub mod manifest;
+pub mod preview;
 pub mod proof;
-pub mod table_rows;
-pub mod whole_rows;
-pub mod wrapping;
+mod sheet;
+pub mod table;
+pub mod workbook;
+
+pub use error::Error;

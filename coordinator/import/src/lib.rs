@@ -29,6 +29,7 @@ pub mod paper;
 pub mod report;
 pub mod roster;
 pub mod sanitise;
+pub mod summary;
 pub mod tagged;
 pub mod template;
 

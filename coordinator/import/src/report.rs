@@ -1,6 +1,7 @@
 //! What one file is worth, in the shape that `parikshactl paper check --json` prints: imported or refused and why, how
 //! many questions of which kind, what can be delivered today, and what a person should look at.
 
+pub mod files;
 mod of_qti;
 
 use std::collections::BTreeMap;

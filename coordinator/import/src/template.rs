@@ -19,6 +19,10 @@ item,section,minimum,kind,marks,penalty,key,also,case,fixed,only,tags,passage,st
 13,Reading,,choice,1,0,D,,,D,en,,,Which of these words is a noun?,run,blue,quickly,none of the three,,,,,,,वाचन
 ";
 
+/// The columns of a roster, for who begins with an empty sheet.
+pub const ROSTER: &str =
+    "number,name,roll,district,batch,disability,extra_minutes_per_hour,access_code,slot,centre,seat,needs";
+
 /// The rows of a correction of a key.
 pub const CORRECTION: &str = "\
 item,key,also,dropped,bonus,marks,penalty,case,section,minimum

@@ -1,17 +1,11 @@
 //! The last word of `paper check`: what its reports find good is given to the importer, exactly as `paper import --dry-run` gives it.
-//! So the check cannot pass what the import refuses, whichever rules either of them has.
 
 use std::{
     collections::BTreeSet,
     path::{Path, PathBuf},
 };
 
-use import::{
-    ImportErrors, RowError,
-    format::Format,
-    paper,
-    report::{FileReport, Outcome},
-};
+use import::{ImportErrors, RowError, format::Format, paper, report};
 
 use super::{CheckedFile, beside};
 use crate::paper::input;
@@ -25,21 +19,8 @@ pub(super) fn confirm(path: &Path, language: &str, files: &mut Vec<CheckedFile>)
     // A bank is not imported whole, but file by file, each with the pictures beside it.
     let is_bank = papers.len() > 1;
     for paper in if is_bank { papers } else { [path.to_owned()].into() } {
-        let mut own = files.iter().filter(|file| file.path.starts_with(&paper));
-        if !own.all(|file| file.report.is_good()) {
-            continue;
-        }
         let folder = paper.parent().filter(|_| is_bank);
-        let Err(errors) = import(&paper, folder, language) else {
-            continue;
-        };
-        if let Some(file) = files.iter_mut().find(|file| file.path == paper) {
-            file.report.refuse(errors);
-        } else {
-            let mut report = FileReport::empty(Some(Format::Package), Outcome::Refused);
-            report.refuse(errors);
-            files.push(CheckedFile { path: paper, report });
-        }
+        report::files::confirm(files, &paper, || import(&paper, folder, language));
     }
 }
 

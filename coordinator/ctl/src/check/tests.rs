@@ -1,6 +1,8 @@
 //! On real files: good ones, hostile ones, and folders of other people's questions.
 
-use std::{collections::BTreeMap, fs, io::Write};
+use std::{collections::BTreeMap, fs, io::Write, path::PathBuf};
+
+use import::format::Format;
 
 use super::*;
 use crate::exit_code;

@@ -4,11 +4,12 @@
 use std::{collections::BTreeMap, path::Path};
 
 use import::{
+    csv::PartlyImported,
     folder::packed,
     format::{Format, HEAD_BYTES, Recognised, recognise},
-    paper::Source,
+    paper::{Source, read_partly},
 };
-use ops_api::UPLOAD_BYTES_MAX;
+use ops_api::{UPLOAD_BYTES_MAX, input_errors};
 
 use crate::{failure::Failure, files::read_input, walk::entries};
 
@@ -28,6 +29,19 @@ impl Input {
             language,
             title,
         }
+    }
+
+    /// The questions that a preview or a proof can show, and the errors of the others.
+    pub(crate) fn showable(
+        &self,
+        path: &Path,
+        language: &str,
+        title: &str,
+    ) -> Result<PartlyImported, Failure> {
+        read_partly(self.source(language, title)).map_err(|errors| Failure::Input {
+            message: format!("{}: there is no question to show", path.display()),
+            errors: input_errors(errors),
+        })
     }
 }
 

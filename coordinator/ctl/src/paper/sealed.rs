@@ -10,7 +10,6 @@ use import::{
     Kept,
     exported_paper::{BEGINNING, ExportedPaper},
     format::Format,
-    paper::{Source, read_partly},
 };
 use ops_api::{PaperCompared, input_errors};
 
@@ -132,17 +131,7 @@ pub(super) fn proof_of_file(options: &ProofOptions<'_>, output: &Output) -> Opti
     path.exists().then(|| {
         let input = input::read(path, options.format)?;
         let name = path.file_stem().unwrap_or_default().to_string_lossy();
-        let source = Source {
-            name: "",
-            bytes: &input.bytes,
-            format: Some(input.format),
-            language: options.language,
-            title: &name,
-        };
-        let partly = read_partly(source).map_err(|errors| Failure::Input {
-            message: format!("{}: there is no question to show", path.display()),
-            errors: input_errors(errors),
-        })?;
+        let partly = input.showable(path, options.language, &name)?;
         if !partly.errors.is_empty() {
             output.note("not in the proof, because it cannot be delivered:");
             output.input_errors(&input_errors(partly.errors));

@@ -1,39 +1,18 @@
 //! `parikshactl paper import --dry-run`: what an import would publish, read here and by nobody else. It shows how many
 //! questions of which kind there are and what is wrong; what is right stands in the file alone.
 
-use std::collections::BTreeMap;
-
-use import::{Kept, csv::Imported, paper};
+use import::{Kept, paper, summary::Summary};
 use ops_api::{InputError, input_errors};
-use papers::answer_key::words;
-use protocol::paper::{Item, ItemKind, KindOf, PaperOrder};
 use serde::Serialize;
 
 use super::input::Input;
 use crate::{failure::Failure, output::Output};
 
-/// Questions that are shown.
-const FIRST_SHOWN: usize = 3;
-/// Characters of each.
-const STEM_CHARS_SHOWN: usize = 60;
-
 /// What would be published.
 #[derive(Debug, Serialize)]
 struct Trial {
-    title: String,
-    format: &'static str,
-    items: usize,
-    kinds: BTreeMap<&'static str, usize>,
-    languages: Vec<String>,
-    sections: Vec<String>,
-    /// The greatest total, decimal.
-    marks: String,
-    marked_by_hand: usize,
-    pictures: usize,
-    /// What candidates get in an order of their own.
-    shuffled: &'static str,
-    /// The first questions, with what is right.
-    first: Vec<String>,
+    #[serde(flatten)]
+    summary: Summary,
     warnings: Vec<InputError>,
     skipped: Vec<InputError>,
 }
@@ -63,62 +42,14 @@ pub(super) fn run(input: &Input, options: &ImportOptions<'_>, output: &Output) -
     if let Some(kept) = options.kept {
         kept.keep(&mut imported);
     }
-    let mut kinds = BTreeMap::new();
-    for item in &imported.paper.items {
-        *kinds.entry(name_of(&item.kind)).or_default() += 1;
-    }
-    let mut sections: Vec<String> = Vec::new();
-    for item in &imported.paper.items {
-        if !item.section.is_empty() && !sections.contains(&item.section) {
-            sections.push(item.section.clone());
-        }
-    }
     let trial = Trial {
-        title: options.title.to_owned(),
-        format: input.format.name(),
-        items: imported.paper.items.len(),
-        kinds,
-        languages: imported.paper.languages.clone(),
-        sections,
-        marks: imported.key.max().normalize().to_string(),
-        marked_by_hand: imported
-            .paper
-            .items
-            .iter()
-            .filter(|item| item.is_marked_by_hand)
-            .count(),
-        pictures: imported.paper.pictures.len(),
-        shuffled: match imported.paper.order {
-            PaperOrder::Shuffled => "questions",
-            PaperOrder::Sections => "questions within their section",
-            PaperOrder::Fixed => "",
-        },
-        first: first(&imported),
+        summary: Summary::of(&imported, options.title, input.format),
         warnings: imported.warnings.into_iter().map(InputError::from).collect(),
         skipped: input_errors(partly.errors),
     };
     output.left_out("would be left out:", &trial.skipped);
     told(output, "look at these:", &trial.warnings);
-    output.show(&trial, text)
-}
-
-/// The first questions as somebody who wrote them knows them, each with what is right.
-fn first(imported: &Imported) -> Vec<String> {
-    let Imported { paper, key, .. } = imported;
-    let one = |item: &Item| {
-        let stem = paper
-            .languages
-            .iter()
-            .find_map(|language| item.stem.get(language));
-        let stem = stem.map(|stem| stem.split_whitespace().collect::<Vec<_>>().join(" "));
-        let stem: String = stem.unwrap_or_default().chars().take(STEM_CHARS_SHOWN).collect();
-        let key = key
-            .items
-            .get(&item.no)
-            .map(|key| words(item, key, &paper.languages));
-        format!("{}. {stem} = {}", item.no, key.unwrap_or_default())
-    };
-    paper.items.iter().take(FIRST_SHOWN).map(one).collect()
+    output.show(&trial, |trial| text(&trial.summary))
 }
 
 /// Lines about an input, under a heading; nothing where there are none.
@@ -129,8 +60,8 @@ pub(super) fn told(output: &Output, heading: &str, errors: &[InputError]) {
     }
 }
 
-fn text(trial: &Trial) -> String {
-    let kinds: Vec<String> = trial
+fn text(summary: &Summary) -> String {
+    let kinds: Vec<String> = summary
         .kinds
         .iter()
         .map(|(kind, count)| format!("{count} {kind}"))
@@ -138,47 +69,29 @@ fn text(trial: &Trial) -> String {
     let mut lines = vec![
         format!(
             "{} items ({}), {} marks",
-            trial.items,
+            summary.items,
             kinds.join(", "),
-            trial.marks
+            summary.marks
         ),
-        format!("languages: {}", trial.languages.join(", ")),
+        format!("languages: {}", summary.languages.join(", ")),
     ];
-    if !trial.sections.is_empty() {
-        lines.push(format!("sections: {}", trial.sections.join(", ")));
+    if !summary.sections.is_empty() {
+        lines.push(format!("sections: {}", summary.sections.join(", ")));
     }
-    if trial.marked_by_hand > 0 {
-        lines.push(format!("{} items are marked by hand", trial.marked_by_hand));
+    if summary.marked_by_hand > 0 {
+        lines.push(format!("{} items are marked by hand", summary.marked_by_hand));
     }
-    if trial.pictures > 0 {
-        lines.push(format!("{} pictures", trial.pictures));
+    if summary.pictures > 0 {
+        lines.push(format!("{} pictures", summary.pictures));
     }
-    lines.push(match trial.shuffled {
+    lines.push(match summary.shuffled {
         "" => "every candidate gets the questions in the file's order".to_owned(),
         shuffled => format!(
             "every candidate gets the {shuffled} in an order of their own (--keep-order changes that)"
         ),
     });
     lines.push("It begins:".to_owned());
-    lines.extend(trial.first.iter().map(|first| format!("  {first}")));
+    lines.extend(summary.first.iter().map(|first| format!("  {first}")));
     lines.push("Nothing was sent.".to_owned());
     lines.join("\n")
-}
-
-fn name_of(kind: &ItemKind) -> &'static str {
-    match kind {
-        KindOf::Choice(_) => "choice",
-        KindOf::Choices(_) | KindOf::Select(_) => "choices",
-        KindOf::Number => "number",
-        KindOf::Dropdown(_) => "dropdown",
-        KindOf::Text(_) => "text",
-        KindOf::Order(_) => "order",
-        KindOf::Match(_) => "match",
-        KindOf::Associate(_) => "associate",
-        KindOf::Gaps(_) => "gaps",
-        KindOf::Hottext(_) => "hottext",
-        KindOf::Hotspot(_) => "hotspot",
-        KindOf::Slider(_) => "slider",
-        KindOf::Parts(_) => "parts",
-    }
 }

@@ -2,10 +2,7 @@
 
 use std::path::Path;
 
-use import::{
-    format::Format,
-    paper::{Source, read_partly},
-};
+use import::format::Format;
 use ops_api::{InputError, input_errors};
 use protocol::paper::Paper;
 
@@ -27,17 +24,7 @@ pub(super) fn of_file(path: &Path, format: Option<Format>, language: &str) -> Re
     let read = input::read(path, format)?;
     let name = path.file_stem().unwrap_or_default().to_string_lossy();
     let title: String = name.chars().take(TITLE_CHARS_MAX).collect();
-    let source = Source {
-        name: "",
-        bytes: &read.bytes,
-        format: Some(read.format),
-        language,
-        title: if title.is_empty() { "Preview" } else { &title },
-    };
-    let partly = read_partly(source).map_err(|errors| Failure::Input {
-        message: format!("{}: there is no question to show", path.display()),
-        errors: input_errors(errors),
-    })?;
+    let partly = read.showable(path, language, if title.is_empty() { "Preview" } else { &title })?;
     Ok(Questions {
         paper: partly.imported.paper,
         refused: input_errors(partly.errors),

@@ -1,21 +1,20 @@
 //! `parikshactl result export --dir`: every table of a sitting as files, and a manifest with their hashes, written last: a
 //! folder without one is not whole.
 
-mod written;
-
 use std::{
     fs::DirBuilder,
-    io::Write as _,
     os::unix::fs::DirBuilderExt as _,
     path::{Path, PathBuf},
 };
 
-use export::{parquet_writer::Columns, table_rows::Cells};
+use export::{
+    manifest::{FileEntry, Manifest},
+    table::{Format, TableWriter},
+};
 use ops_api::{
     ClusterRow, ScoreSetRow, ScoreWarning,
     tables::{self, Table},
 };
-use serde::{Deserialize, Serialize};
 
 use super::{
     arguments::{ExportFormat, ExportOptions},
@@ -26,56 +25,10 @@ use crate::{
     failure::Failure,
     files::NewFile,
     output::Output,
-    table_file::Sheet,
 };
-use written::Written;
 
 /// The file that says what the others are.
 const MANIFEST: &str = "manifest.json";
-
-/// What an export is of, and what its files must be.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct Manifest {
-    /// The version of this form.
-    pub(crate) version: u16,
-    /// The cluster's name.
-    pub(crate) cluster: String,
-    /// The cluster's identity.
-    pub(crate) cluster_id: String,
-    /// The sitting's number.
-    pub(crate) sitting: u32,
-    /// By which version of the answer key it was scored.
-    pub(crate) key_version: u16,
-    /// `in-time-only` or `count-late`.
-    pub(crate) policy: String,
-    /// When the scores were finished.
-    pub(crate) finished: i64,
-    /// `csv`, `xlsx` or `parquet`.
-    pub(crate) format: String,
-    /// The files.
-    pub(crate) files: Vec<FileEntry>,
-    /// Why the scores were out of date when the last file was written; `null` if they were current.
-    #[serde(default)]
-    pub(crate) outdated: Option<String>,
-    /// All warnings about the scores at that time.
-    #[serde(default)]
-    pub(crate) warnings: Vec<ScoreWarning>,
-}
-
-/// One file of an export.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct FileEntry {
-    /// Its name.
-    pub(crate) name: String,
-    /// Rows, without the header line.
-    pub(crate) rows: u64,
-    /// Its length.
-    pub(crate) bytes: u64,
-    /// BLAKE3 of its bytes, hexadecimal.
-    pub(crate) blake3: String,
-    /// SHA-256 of its bytes, hexadecimal.
-    pub(crate) sha256: String,
-}
 
 pub(super) async fn folder(
     options: &ExportOptions,
@@ -172,33 +125,20 @@ async fn write_table(
     let mut response = client.stream(&path, &query).await?;
     let name = format!("{}.{}", table.name, format.ending());
     let file: PathBuf = folder.join(&name);
-    let broken = |error: std::io::Error| Failure::file(&file, &error);
-    let mut written = Written::new(NewFile::create(&file)?);
-    let mut cells = Cells::new(table);
-    match format {
-        ExportFormat::Parquet => {
-            let mut columns = Columns::new(table, &mut written).map_err(broken)?;
-            while let Some(piece) = client::piece(&mut response).await? {
-                cells.take(&piece, |row| columns.add(row)).map_err(broken)?;
-            }
-            columns.finish().map_err(broken)?;
-        }
-        ExportFormat::Xlsx => {
-            let mut sheet = Sheet::of(table)?;
-            while let Some(piece) = client::piece(&mut response).await? {
-                let add = |row: &csv::StringRecord| sheet.add(row).map_err(std::io::Error::other);
-                cells.take(&piece, add).map_err(broken)?;
-            }
-            written.write_all(&sheet.finish()?).map_err(broken)?;
-        }
-        ExportFormat::Csv | ExportFormat::Json => {
-            while let Some(piece) = client::piece(&mut response).await? {
-                cells.take(&piece, |_| Ok(())).map_err(broken)?;
-                written.write_all(&piece).map_err(broken)?;
-            }
-        }
+    let broken = |error| Failure::Other(format!("{}: {error}", file.display()));
+    let format = match format {
+        ExportFormat::Parquet => Format::Parquet,
+        ExportFormat::Xlsx => Format::Xlsx,
+        ExportFormat::Csv | ExportFormat::Json => Format::Csv,
+    };
+    let mut out = NewFile::create(&file)?;
+    let mut writer = TableWriter::new(table, format, &mut out).map_err(broken)?;
+    while let Some(piece) = client::piece(&mut response).await? {
+        writer.write(&piece).map_err(broken)?;
     }
-    written.finish(name, cells.finish().map_err(broken)?)
+    let entry = writer.finish(name).map_err(broken)?;
+    out.finish()?;
+    Ok(entry)
 }
 
 fn write_manifest(folder: &Path, manifest: &Manifest) -> Result<(), Failure> {

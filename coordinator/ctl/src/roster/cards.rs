@@ -3,29 +3,23 @@
 //! go to it through a pipe: access codes are on no command line and in no file but the cards.
 
 use std::{
-    collections::BTreeMap,
     env,
     io::{self, BufWriter, Write},
     path::{Path, PathBuf},
     process::{Child, ChildStdin, Command, Stdio},
 };
 
-use import::roster::RosterRow;
-use ops_api::{InputError, NodeRow, SittingRow};
-use papers::cards::{Card, Job, Language, Sheet};
+use export::cards::{Addresses, CardsError, Missing, of_sitting};
+use ops_api::{InputError, NodeRow, SittingRow, roster_file::RosterFile};
+use papers::cards::{Job, Language, Sheet};
 use protocol::ids::SittingId;
 use serde::{Deserialize, Serialize};
 
-use super::{Read, read};
+use super::read;
 use crate::{client::Client, failure::Failure, files, output::Output};
 
 /// What makes the cards; it lies beside this program.
 const PROGRAM: &str = "pariksha-cards";
-
-const MS_PER_MINUTE: u64 = 60_000;
-const PERMILLE: u64 = 1_000;
-/// Letters of an access code between dashes.
-const CODE_GROUP: usize = 4;
 
 /// What the command line asked for.
 #[derive(Debug, clap::Args)]
@@ -68,7 +62,7 @@ struct Made {
 
 pub(super) async fn run(options: CardsOptions, client: &Client, output: &Output) -> Result<(), Failure> {
     let sitting = sitting(options.sitting, client).await?;
-    let Read {
+    let RosterFile {
         rows,
         errors,
         districts,
@@ -78,15 +72,12 @@ pub(super) async fn run(options: CardsOptions, client: &Client, output: &Output)
         let message = format!("{} has errors; no cards were made", options.codes.display());
         return Err(Failure::Input { message, errors });
     }
-    let name = |id: u16| districts.iter().find(|district| district.id == id);
-    let district = |row: &RosterRow| name(row.district.0).map_or("", |district| district.name.as_str());
-    let (of_it, others): (Vec<&RosterRow>, Vec<&RosterRow>) =
-        rows.iter().partition(|row| sits(row, district(row), &sitting));
-    let addresses = Addresses::of(options.address.clone(), client).await?;
-    let cards = cards(&of_it, district, &sitting, &addresses)?;
+    let addresses = addresses(options.address.clone(), client).await?;
+    let cards = of_sitting(&rows, &districts, &sitting, &addresses).map_err(failure)?;
+    let not_of_this_sitting = (rows.len() - cards.len()) as u64;
     let sheet = sheet(&options, &sitting)?;
     let mut made = typeset(&options, &Job { sheet, cards })?;
-    made.not_of_this_sitting = others.len() as u64;
+    made.not_of_this_sitting = not_of_this_sitting;
     output.show(&made, described)
 }
 
@@ -109,12 +100,6 @@ async fn sitting(id: SittingId, client: &Client) -> Result<SittingRow, Failure> 
     })
 }
 
-/// Whether a candidate sits there, by the same rule as at the nodes.
-fn sits(row: &RosterRow, district: &str, sitting: &SittingRow) -> bool {
-    let is_theirs = sitting.batch.is_empty() || sitting.batch == row.batch;
-    is_theirs && sitting.districts.iter().any(|name| name == district)
-}
-
 fn sheet(options: &CardsOptions, sitting: &SittingRow) -> Result<Sheet, Failure> {
     let instructions = match &options.instructions {
         None => Vec::new(),
@@ -134,117 +119,37 @@ fn sheet(options: &CardsOptions, sitting: &SittingRow) -> Result<Sheet, Failure>
     })
 }
 
-/// Everybody's card; errors where somebody cannot have one.
-fn cards<'a>(
-    rows: &[&RosterRow],
-    district: impl Fn(&RosterRow) -> &'a str,
-    sitting: &SittingRow,
-    addresses: &Addresses,
-) -> Result<Vec<Card>, Failure> {
-    let mut cards = Vec::with_capacity(rows.len());
-    let mut errors = Vec::new();
-    for row in rows {
-        match card(row, district(row), sitting, addresses) {
-            Ok(card) => cards.push(card),
-            Err((column, problem)) => errors.push(InputError {
-                line: row.line,
-                column: column.to_owned(),
-                problem,
-            }),
+async fn addresses(everywhere: Option<String>, client: &Client) -> Result<Addresses, Failure> {
+    if let Some(address) = everywhere {
+        return Addresses::everywhere(address).map_err(failure);
+    }
+    let nodes: Vec<NodeRow> = client.get(&["nodes"]).await?;
+    Ok(Addresses::of_nodes(nodes))
+}
+
+/// Adds what to do about it on the command line.
+fn failure(error: CardsError) -> Failure {
+    let advised = |(line, missing): (u64, Missing)| {
+        let (column, advice) = match missing {
+            Missing::AccessCode => ("access_code", "name the file that `roster import --codes` wrote"),
+            Missing::Address(_) => ("district", "say it with --address"),
+        };
+        InputError {
+            line,
+            column: column.to_owned(),
+            problem: format!("{missing}; {advice}"),
         }
-    }
-    if !errors.is_empty() {
-        let message = "not everybody can have a card; none were made".to_owned();
-        return Err(Failure::Input { message, errors });
-    }
-    if cards.is_empty() {
-        return Err(Failure::Usage(format!(
-            "nobody of this file sits sitting {}: check its districts and its batch with `parikshactl sitting list`",
-            sitting.id
-        )));
-    }
-    Ok(cards)
-}
-
-fn card(
-    row: &RosterRow,
-    district: &str,
-    sitting: &SittingRow,
-    addresses: &Addresses,
-) -> Result<Card, (&'static str, String)> {
-    let code = row.access_code.as_deref().ok_or_else(|| {
-        let problem = "has no access code in this file; name the file that `roster import --codes` wrote";
-        ("access_code", problem.to_owned())
-    })?;
-    let address = addresses
-        .of_candidate(district, row.number.0)
-        .map_err(|problem| ("district", problem))?;
-    Ok(Card {
-        number: row.number.0,
-        name: row.name.clone(),
-        roll: row.roll.clone(),
-        batch: row.batch.clone(),
-        slot: row.place.slot.clone(),
-        district: district.to_owned(),
-        centre: row.place.centre.clone(),
-        seat: row.place.seat.clone(),
-        minutes: minutes(sitting.duration_ms, row.extra_permille),
-        access_code: in_groups(code),
-        address,
-    })
-}
-
-/// Whole minutes of an attempt with its extra time.
-fn minutes(duration_ms: u32, extra_permille: u16) -> u32 {
-    let ms = u64::from(duration_ms) * (PERMILLE + u64::from(extra_permille)) / PERMILLE;
-    u32::try_from(ms / MS_PER_MINUTE).unwrap_or(u32::MAX)
-}
-
-/// The code as it is typed most easily: `ABCD-EFGH-JKLM-NPQR`.
-fn in_groups(code: &str) -> String {
-    let letters: Vec<char> = code.chars().collect();
-    let groups = letters.chunks(CODE_GROUP).map(|group| group.iter().collect());
-    groups.collect::<Vec<String>>().join("-")
-}
-
-/// Where candidates sign in.
-struct Addresses {
-    everywhere: Option<String>,
-    /// The nodes' addresses by their district's name.
-    of_nodes: BTreeMap<String, Vec<String>>,
-}
-
-impl Addresses {
-    async fn of(everywhere: Option<String>, client: &Client) -> Result<Self, Failure> {
-        let mut of_nodes = BTreeMap::<String, Vec<String>>::new();
-        if let Some(address) = &everywhere {
-            if !address.starts_with("https://") {
-                return Err(Failure::Usage(
-                    "an address where candidates sign in begins with https://".into(),
-                ));
-            }
-        } else {
-            let nodes: Vec<NodeRow> = client.get(&["nodes"]).await?;
-            let reachable = nodes.into_iter().filter(|node| !node.candidate_url.is_empty());
-            for node in reachable {
-                of_nodes
-                    .entry(node.district)
-                    .or_default()
-                    .push(node.candidate_url);
-            }
-        }
-        Ok(Self { everywhere, of_nodes })
-    }
-
-    /// The page with the candidate's number in it. A district's candidates are spread over its nodes.
-    fn of_candidate(&self, district: &str, number: u32) -> Result<String, String> {
-        let of_nodes = self.of_nodes.get(district).map_or(&[][..], Vec::as_slice);
-        let place = number as usize % of_nodes.len().max(1);
-        let base = self.everywhere.as_ref().or_else(|| of_nodes.get(place));
-        let base = base.ok_or_else(|| {
-            format!("no node of {district} has joined yet, so that there is no address to sign in at; say it with --address")
-        })?;
-        Ok(format!("{}/#c={number}", base.trim_end_matches('/')))
+    };
+    let message = error.to_string();
+    match error {
+        CardsError::Incomplete(lines) => Failure::Input {
+            message,
+            errors: lines.into_iter().map(advised).collect(),
+        },
+        CardsError::Nobody(_) => Failure::Usage(format!(
+            "{message}: check its districts and its batch with `parikshactl sitting list`"
+        )),
+        CardsError::NotHttps => Failure::Usage(message),
     }
 }
 
@@ -302,4 +207,17 @@ fn cannot_start(error: &io::Error) -> Failure {
 }
 
 #[cfg(test)]
-mod tests;
+mod tests {
+    use super::*;
+
+    #[test]
+    fn what_a_card_lacks_is_listed_by_line_with_the_flag_that_gives_it() {
+        let lines = vec![(2, Missing::AccessCode), (3, Missing::Address("Nashik".into()))];
+        let Failure::Input { errors, .. } = failure(CardsError::Incomplete(lines)) else {
+            panic!("it should have errors")
+        };
+        assert_eq!((errors[0].line, errors[0].column.as_str()), (2, "access_code"));
+        assert!(errors[1].problem.contains("--address"), "{}", errors[1].problem);
+        assert!(matches!(failure(CardsError::Nobody(3)), Failure::Usage(_)));
+    }
+}

@@ -2,8 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use import::roster::{RosterRow, difference::Known};
-use ops_api::{NameChange, NameCorrection, NamesCorrected, PastSitting, ShownName, SittingRow};
+use ops_api::{NameChange, NameCorrection, NamesCorrected, PastSitting, SittingRow};
 use protocol::ids::SittingId;
 
 use crate::{client::Client, failure::Failure, output::Output, results::names};
@@ -25,28 +24,12 @@ pub(super) async fn check(sittings: &[SittingId], client: &Client) -> Result<(),
 /// Gives the names and roll numbers that the rows change to the results of these sittings, where those show the roster's former ones.
 pub(super) async fn correct(
     sittings: &[SittingId],
-    rows: &[RosterRow],
-    known: &Known,
+    corrections: &[NameCorrection],
     client: &Client,
 ) -> Result<BTreeMap<SittingId, NamesCorrected>, Failure> {
-    let renamed = rows.iter().filter_map(|row| {
-        let held = known
-            .get(&row.number.0)
-            .filter(|held| held.name != row.name || held.roll != row.roll)?;
-        Some(NameCorrection {
-            candidate: row.number,
-            name: Some(row.name.clone()),
-            roll: Some(row.roll.clone()),
-            was: Some(ShownName {
-                name: held.name.clone(),
-                roll: held.roll.clone(),
-            }),
-        })
-    });
-    let corrections: Vec<NameCorrection> = renamed.collect();
     let mut done = BTreeMap::new();
     for sitting in sittings {
-        done.insert(*sitting, names::correct(*sitting, &corrections, client).await?);
+        done.insert(*sitting, names::correct(*sitting, corrections, client).await?);
     }
     Ok(done)
 }
@@ -74,16 +57,6 @@ pub(super) fn described(sitting: SittingId, done: &NamesCorrected) -> String {
         .chain(skipped)
         .collect::<Vec<_>>()
         .join("\n")
-}
-
-/// Adds what one chunk of a roster says to what the earlier chunks said.
-pub(super) fn add(all: &mut Vec<PastSitting>, chunk: Vec<PastSitting>) {
-    for past in chunk {
-        match all.iter_mut().find(|held| held.sitting == past.sitting) {
-            Some(held) => held.candidates += past.candidates,
-            None => all.push(past),
-        }
-    }
 }
 
 /// When the clerk hears of past sittings.

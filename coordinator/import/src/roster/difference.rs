@@ -6,12 +6,12 @@ use crate::roster::RosterRow;
 use protocol::needs;
 use serde::Serialize;
 
-/// Columns that are told to people in other words.
-pub const EXTRA_TIME: &str = "extra time, thousandths";
-pub const ACCESS_CODE: &str = "access code";
+/// Columns whose changes people read in other words.
+const EXTRA_TIME: &str = "extra time, thousandths";
+const ACCESS_CODE: &str = "access code";
 
 /// Registered candidates by number.
-pub type Known = BTreeMap<u32, RosterRow>;
+pub type Candidates = BTreeMap<u32, RosterRow>;
 
 /// What an import would change.
 #[derive(Debug, Default, PartialEq, Eq, Serialize)]
@@ -29,18 +29,18 @@ pub struct Difference {
 /// One candidate's changes.
 #[derive(Debug, PartialEq, Eq, Serialize)]
 pub struct Change {
-    /// Who.
+    /// The candidate's number.
     pub number: u32,
     /// The line in the file.
     pub line: u64,
-    /// What.
-    pub fields: Vec<Field>,
+    /// Only the columns that differ.
+    pub fields: Vec<FieldChange>,
 }
 
-/// One change.
+/// A cell that differs from what is registered.
 #[derive(Debug, PartialEq, Eq, Serialize)]
-pub struct Field {
-    /// The column.
+pub struct FieldChange {
+    /// The column's name for people.
     pub column: &'static str,
     /// What the centre has.
     pub before: String,
@@ -48,11 +48,38 @@ pub struct Field {
     pub after: String,
 }
 
-/// Compares. `district` gives a district's name by its number.
-pub fn between(known: &Known, rows: &[RosterRow], district: impl Fn(u16) -> String) -> Difference {
+impl Change {
+    /// Whether the file only repeats an access code, as a file does that is imported again and again.
+    pub fn is_only_access_code(&self) -> bool {
+        self.fields.iter().all(|field| field.column == ACCESS_CODE)
+    }
+}
+
+impl FieldChange {
+    /// The change in the units that a clerk writes.
+    pub fn describe(&self) -> String {
+        let minutes = |permille: &str| {
+            permille
+                .parse()
+                .map_or(0, |permille: u32| (permille * 60 + 500) / 1000)
+        };
+        match self.column {
+            ACCESS_CODE => "the access code of the file".to_owned(),
+            EXTRA_TIME => format!(
+                "extra minutes for each hour `{}` becomes `{}`",
+                minutes(&self.before),
+                minutes(&self.after)
+            ),
+            column => format!("{column} `{}` becomes `{}`", self.before, self.after),
+        }
+    }
+}
+
+/// Compares the rows of a file with who is registered. `district` gives a district's name by its number.
+pub fn between(registered: &Candidates, rows: &[RosterRow], district: impl Fn(u16) -> String) -> Difference {
     let mut difference = Difference::default();
     for row in rows {
-        let Some(before) = known.get(&row.number.0) else {
+        let Some(before) = registered.get(&row.number.0) else {
             difference.new.push(row.number.0);
             continue;
         };
@@ -69,17 +96,17 @@ pub fn between(known: &Known, rows: &[RosterRow], district: impl Fn(u16) -> Stri
             ),
             (
                 ACCESS_CODE,
-                kept(),
+                not_given(),
                 if row.access_code.is_some() {
                     "given".into()
                 } else {
-                    kept()
+                    not_given()
                 },
             ),
         ];
         let differing = columns.into_iter().filter(|(_, before, after)| before != after);
-        let fields: Vec<Field> = differing
-            .map(|(column, before, after)| Field {
+        let fields: Vec<FieldChange> = differing
+            .map(|(column, before, after)| FieldChange {
                 column,
                 before,
                 after,
@@ -96,11 +123,11 @@ pub fn between(known: &Known, rows: &[RosterRow], district: impl Fn(u16) -> Stri
         }
     }
     let named = difference.changed.len() as u64 + difference.unchanged;
-    difference.not_in_file = (known.len() as u64).saturating_sub(named);
+    difference.not_in_file = (registered.len() as u64).saturating_sub(named);
     difference
 }
 
-fn kept() -> String {
+fn not_given() -> String {
     "kept".to_owned()
 }
 
@@ -126,15 +153,19 @@ mod tests {
         }
     }
 
-    fn known(number: u32, name: &str, district: u16) -> (u32, RosterRow) {
+    fn registered(number: u32, name: &str, district: u16) -> (u32, RosterRow) {
         (number, row(number, name, district))
     }
 
     #[test]
     fn new_changed_unchanged_and_unnamed_are_told_apart() {
-        let known = Known::from([known(1, "Asha", 1), known(2, "Ravi", 1), known(3, "Ila", 1)]);
+        let registered = Candidates::from([
+            registered(1, "Asha", 1),
+            registered(2, "Ravi", 1),
+            registered(3, "Ila", 1),
+        ]);
         let rows = [row(1, "Asha", 1), row(2, "Ravi M", 2), row(9, "Om", 1)];
-        let difference = between(&known, &rows, |id| format!("district {id}"));
+        let difference = between(&registered, &rows, |id| format!("district {id}"));
         assert_eq!(difference.new, [9]);
         assert_eq!((difference.unchanged, difference.not_in_file), (1, 1));
         let fields: Vec<_> = difference.changed[0]
@@ -150,10 +181,10 @@ mod tests {
 
     #[test]
     fn a_code_in_the_file_is_a_change_and_is_not_shown() {
-        let known = Known::from([known(1, "Asha", 1)]);
+        let registered = Candidates::from([registered(1, "Asha", 1)]);
         let mut given = row(1, "Asha", 1);
         given.access_code = Some("ABCDEFGHJKLMNPQR".into());
-        let difference = between(&known, &[given], |id| id.to_string());
+        let difference = between(&registered, &[given], |id| id.to_string());
         let shown = serde_json::to_string(&difference).unwrap();
         assert!(shown.contains("given") && !shown.contains("ABCD"), "{shown}");
     }

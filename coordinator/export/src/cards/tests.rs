@@ -70,16 +70,16 @@ fn only_who_sits_there_gets_a_card() {
 #[test]
 fn who_cannot_have_a_card_is_listed_by_line_and_nobody_gets_one() {
     let rows = rows("number,name,district,access_code\n1,Asha,Pune,\n2,Ila,Nashik,ABCDEFGHJKLMNPQR\n");
-    let name = |row: &RosterRow| if row.district.0 == 1 { "Pune" } else { "Nashik" };
-    let all: Vec<&RosterRow> = rows.iter().collect();
-    let Err(Failure::Input { errors, .. }) = cards(&all, name, &sitting(""), &nodes()) else {
-        panic!("it should have errors")
-    };
-    assert_eq!((errors[0].line, errors[0].column.as_str()), (2, "access_code"));
-    assert_eq!(errors[1].line, 3);
-    assert!(errors[1].problem.contains("--address"), "{}", errors[1].problem);
-    assert!(matches!(
-        cards(&[], name, &sitting(""), &nodes()),
-        Err(Failure::Usage(_))
-    ));
+    let districts = [(1, "Pune"), (2, "Nashik")].map(|(id, name)| DistrictRow {
+        id,
+        name: name.into(),
+        candidates: 0,
+        nodes: 0,
+    });
+    let mut sitting = sitting("");
+    sitting.districts.push("Nashik".into());
+    let cards = |rows| of_sitting(rows, &districts, &sitting, &nodes()).err();
+    let missing = vec![(2, Missing::AccessCode), (3, Missing::Address("Nashik".into()))];
+    assert_eq!(cards(&rows), Some(CardsError::Incomplete(missing)));
+    assert_eq!(cards(&[]), Some(CardsError::Nobody(3)));
 }

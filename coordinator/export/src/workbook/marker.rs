@@ -2,7 +2,6 @@
 //! question. A long response goes on in further rows, which repeat its script so that the mark may stand in any of them.
 
 use csv::StringRecord;
-use export::wrapping::pieces;
 use import::spreadsheet;
 use ops_api::MarkedQuestion;
 use rust_xlsxwriter::{
@@ -10,7 +9,8 @@ use rust_xlsxwriter::{
     XlsxError,
 };
 
-use crate::failure::Failure;
+use super::wrapping::pieces;
+use crate::Error;
 
 /// Widths in digits. Marks, response and question fit beside each other on a screen of 1366 pixels.
 const RESPONSE_WIDTH: u16 = 84;
@@ -91,15 +91,17 @@ impl Column {
 
 impl MarkerWorkbook {
     /// Begins a workbook for a CSV file with this header line.
-    pub(super) fn new(header: &StringRecord, question: Option<MarkedQuestion>) -> Result<Self, Failure> {
+    pub(super) fn new(header: &StringRecord, question: Option<MarkedQuestion>) -> Result<Self, Error> {
         let mut names: Vec<(&str, Option<usize>)> = header.iter().zip((0..).map(Some)).collect();
         if question.is_some() {
             let place = header.iter().position(|name| name == "marker");
             names.insert(place.unwrap_or(names.len()), ("question", None));
         }
         let mut workbook = Workbook::new();
-        let sheet = workbook.add_worksheet_with_constant_memory().map_err(failed)?;
-        write_header(sheet, names.iter().map(|(name, _)| *name)).map_err(failed)?;
+        let sheet = workbook
+            .add_worksheet_with_constant_memory()
+            .map_err(Error::MarkerWorkbook)?;
+        write_header(sheet, names.iter().map(|(name, _)| *name)).map_err(Error::MarkerWorkbook)?;
         Ok(Self {
             workbook,
             columns: names
@@ -115,18 +117,17 @@ impl MarkerWorkbook {
     }
 
     /// Adds a script, given as its line of the CSV file.
-    pub(super) fn add(&mut self, record: &StringRecord) -> Result<(), Failure> {
-        self.write_script(record).map_err(failed)
+    pub(super) fn add(&mut self, record: &StringRecord) -> Result<(), Error> {
+        self.write_script(record).map_err(Error::MarkerWorkbook)
     }
 
-    /// The file's bytes.
-    pub(super) fn finish(mut self) -> Result<Vec<u8>, Failure> {
-        self.flush_last_row().map_err(failed)?;
-        self.validate_marks().map_err(failed)?;
+    pub(super) fn finish(mut self) -> Result<Vec<u8>, Error> {
+        self.flush_last_row().map_err(Error::MarkerWorkbook)?;
+        self.validate_marks().map_err(Error::MarkerWorkbook)?;
         if let Some(question) = &self.question {
-            write_question(self.workbook.add_worksheet(), question).map_err(failed)?;
+            write_question(self.workbook.add_worksheet(), question).map_err(Error::MarkerWorkbook)?;
         }
-        self.workbook.save_to_buffer().map_err(failed)
+        self.workbook.save_to_buffer().map_err(Error::MarkerWorkbook)
     }
 
     fn write_script(&mut self, record: &StringRecord) -> Result<(), XlsxError> {
@@ -248,13 +249,6 @@ fn shortened(question: &MarkedQuestion) -> String {
     }
 }
 
-#[expect(clippy::needless_pass_by_value, reason = "it is given to map_err")]
-fn failed(error: XlsxError) -> Failure {
-    Failure::Other(format!(
-        "the workbook cannot be made ({error}); write a .csv file"
-    ))
-}
-
 #[cfg(test)]
 mod tests {
     use qti::archive::{Archive, ArchiveLimits};
@@ -266,7 +260,7 @@ mod tests {
     ];
 
     /// A long essay with a mark, and a short one that looks like a formula and whose script looks like a number.
-    fn workbook(question: &str) -> Result<Vec<u8>, Failure> {
+    fn workbook(question: &str) -> Result<Vec<u8>, Error> {
         let question = MarkedQuestion {
             question: vec![question.to_owned()],
             passage: Vec::new(),

@@ -1,22 +1,17 @@
-//! Access codes that an import makes. They exist in the clear in three places only: the file that `--codes` names, the
-//! request under TLS, and the printed card. The file is written before anything is sent, so that no candidate can have a
-//! code that nobody knows; it is a roster itself, so that an import that broke off is finished by importing that file.
+//! Access codes that an import makes. They exist in the clear in three places only: the codes file, the request under TLS, and
+//! the printed card. The caller hands out the file before it sends anything, so that no candidate can have a code that nobody
+//! knows. The file is a roster itself, so that an import that broke off is finished by importing it.
 
-use std::{collections::BTreeSet, path::Path};
+use std::collections::BTreeSet;
 
 use import::{roster::RosterRow, spreadsheet};
-use ops_api::DistrictRow;
+use ops_api::{DistrictRow, roster_file::district_name};
 use protocol::{ids::CandidateId, needs, roster::access_code};
-use store::whole_file;
 
-use crate::{
-    failure::Failure,
-    files::check_name,
-    table_file::{self, Sheet},
-};
+use crate::{Error, sheet::Sheet};
 
 /// Gives a code to everybody who needs one; returns the numbers of those who got one.
-pub(super) fn make(rows: &mut [RosterRow], needs: impl Fn(CandidateId) -> bool) -> BTreeSet<u32> {
+pub fn assign(rows: &mut [RosterRow], needs: impl Fn(CandidateId) -> bool) -> BTreeSet<u32> {
     let mut made = BTreeSet::new();
     for row in rows.iter_mut().filter(|row| row.access_code.is_none()) {
         if needs(row.number) {
@@ -27,25 +22,19 @@ pub(super) fn make(rows: &mut [RosterRow], needs: impl Fn(CandidateId) -> bool) 
     made
 }
 
-/// Writes everybody whose code is known, made here or brought by the file, to a file that must not exist yet.
-pub(super) fn write(path: &Path, rows: &[RosterRow], districts: &[DistrictRow]) -> Result<(), Failure> {
+/// The codes file as CSV: everybody whose code is known, made here or brought by the roster.
+pub fn csv(rows: &[RosterRow], districts: &[DistrictRow]) -> Result<Vec<u8>, Error> {
+    Ok(spreadsheet::rows(codes_table(rows, districts))?)
+}
+
+/// The codes file as a workbook.
+pub fn workbook(rows: &[RosterRow], districts: &[DistrictRow]) -> Result<Vec<u8>, Error> {
     let table = codes_table(rows, districts);
-    if table_file::is_wanted(path) {
-        let mut rows = table.iter().map(|row| row.iter().map(String::as_str));
-        let columns = rows.next().into_iter().flatten();
-        let mut sheet = Sheet::new(columns.map(|name| (name, name == "number")))?;
-        rows.try_for_each(|row| sheet.add(row))?;
-        return table_file::create(path, &sheet.finish()?);
-    }
-    check_name(path)?;
-    let csv = spreadsheet::rows(table).map_err(|error| Failure::Other(error.to_string()))?;
-    whole_file::create(path, &csv).map_err(|error| match error.kind() {
-        std::io::ErrorKind::AlreadyExists => Failure::Usage(format!(
-            "{} exists; it may hold codes that are in use, so it is not overwritten: name another file",
-            path.display()
-        )),
-        _ => Failure::file(path, &error),
-    })
+    let mut rows = table.iter().map(|row| row.iter().map(String::as_str));
+    let columns = rows.next().into_iter().flatten();
+    let mut sheet = Sheet::new(columns.map(|name| (name, name == "number")))?;
+    rows.try_for_each(|row| sheet.add(row))?;
+    sheet.finish()
 }
 
 /// The rows of a roster, with the columns' names. The last column is there only if somebody has needs.
@@ -65,15 +54,11 @@ fn codes_table(rows: &[RosterRow], districts: &[DistrictRow]) -> Vec<Vec<String>
     ];
     let columns = header.len() - usize::from(rows.iter().all(|row| row.needs.is_empty()));
     let written = rows.iter().filter(|row| row.access_code.is_some()).map(|row| {
-        let district = districts
-            .iter()
-            .find(|district| district.id == row.district.0)
-            .map_or("", |district| district.name.as_str());
         [
             &row.number.to_string(),
             &row.name,
             &row.roll,
-            district,
+            district_name(districts, row.district).unwrap_or_default(),
             &row.batch,
             &extra_minutes(row.extra_permille),
             row.access_code.as_deref().unwrap_or_default(),
@@ -130,8 +115,7 @@ mod tests {
                 seat: "B-7".into(),
             },
         };
-        let table = codes_table(std::slice::from_ref(&row), &[district]);
-        let csv = spreadsheet::rows(table).unwrap();
+        let csv = csv(std::slice::from_ref(&row), &[district]).unwrap();
         let names = BTreeMap::from([("=Nashik".to_owned(), DistrictId(3))]);
         assert!(String::from_utf8_lossy(&csv).contains(",'=Nashik,"));
         let (rows, errors) = import::roster::candidates(&csv, &names);

@@ -1,9 +1,6 @@
 //! A table as Parquet: rows are gathered into groups of columns, so that what waits in memory is one group.
 
-use std::{
-    io::{self, Write},
-    sync::Arc,
-};
+use std::{io::Write, sync::Arc};
 
 use import::spreadsheet;
 use ops_api::tables::{Column, Table};
@@ -16,6 +13,8 @@ use parquet::{
     schema::types::Type,
 };
 
+use crate::Error;
+
 /// Rows of one group.
 const GROUP_ROWS_MAX: usize = 65_536;
 /// Bytes of texts of one group.
@@ -25,35 +24,35 @@ const GROUP_BYTES_MAX: usize = 32 * 1024 * 1024;
 const DIGITS_MAX: i32 = 18;
 
 /// A table that is being written.
-pub struct Columns<W: Write + Send> {
+pub(super) struct ParquetWriter<W: Write + Send> {
     writer: SerializedFileWriter<W>,
-    group: Vec<Gathered>,
+    group: Vec<ColumnBuffer>,
     rows: usize,
     bytes: usize,
 }
 
 /// One column of the group that is being gathered.
-enum Gathered {
+enum ColumnBuffer {
     Text(Vec<ByteArray>),
     /// The numbers, and for each row whether it has one. Decimals have so many places, and are kept without their point.
     Numbers(Vec<i64>, Vec<i16>, u8),
 }
 
-impl<W: Write + Send> Columns<W> {
-    pub fn new(table: &Table, file: W) -> io::Result<Self> {
-        let schema = schema(table).map_err(io::Error::other)?;
+impl<W: Write + Send> ParquetWriter<W> {
+    pub(super) fn new(table: &Table, file: W) -> Result<Self, Error> {
+        let schema = schema(table)?;
         let properties = WriterProperties::builder()
             .set_compression(Compression::SNAPPY)
             .set_created_by(format!("pariksha {}", env!("CARGO_PKG_VERSION")))
             .build();
         let writer = SerializedFileWriter::new(file, Arc::new(schema), Arc::new(properties));
         let empty = |(_, column): &(&str, Column)| match column {
-            Column::Text => Gathered::Text(Vec::new()),
-            Column::Whole => Gathered::Numbers(Vec::new(), Vec::new(), 0),
-            Column::Decimal(places) => Gathered::Numbers(Vec::new(), Vec::new(), *places),
+            Column::Text => ColumnBuffer::Text(Vec::new()),
+            Column::Whole => ColumnBuffer::Numbers(Vec::new(), Vec::new(), 0),
+            Column::Decimal(places) => ColumnBuffer::Numbers(Vec::new(), Vec::new(), *places),
         };
         Ok(Self {
-            writer: writer.map_err(io::Error::other)?,
+            writer: writer?,
             group: table.columns.iter().map(empty).collect(),
             rows: 0,
             bytes: 0,
@@ -61,16 +60,15 @@ impl<W: Write + Send> Columns<W> {
     }
 
     /// Takes a row of as many cells as there are columns.
-    pub fn add(&mut self, row: &csv::StringRecord) -> io::Result<()> {
+    pub(super) fn add(&mut self, row: &csv::StringRecord) -> Result<(), Error> {
         for (cell, column) in row.iter().zip(&mut self.group) {
             match column {
                 // What keeps a text one in a spreadsheet is no part of it.
-                Gathered::Text(texts) => texts.push(ByteArray::from(spreadsheet::read(cell))),
-                Gathered::Numbers(_, present, _) if cell.is_empty() => present.push(0),
-                Gathered::Numbers(numbers, present, places) => {
+                ColumnBuffer::Text(texts) => texts.push(ByteArray::from(spreadsheet::read(cell))),
+                ColumnBuffer::Numbers(_, present, _) if cell.is_empty() => present.push(0),
+                ColumnBuffer::Numbers(numbers, present, places) => {
                     let number = without_point(cell, *places);
-                    numbers
-                        .push(number.ok_or_else(|| io::Error::other(format!("`{cell}` is not a number")))?);
+                    numbers.push(number.ok_or_else(|| Error::NotANumber(cell.to_owned()))?);
                     present.push(1);
                 }
             }
@@ -78,7 +76,7 @@ impl<W: Write + Send> Columns<W> {
         }
         self.rows += 1;
         if self.rows >= GROUP_ROWS_MAX || self.bytes >= GROUP_BYTES_MAX {
-            self.write_group().map_err(io::Error::other)?;
+            self.write_group()?;
         }
         Ok(())
     }
@@ -88,11 +86,11 @@ impl<W: Write + Send> Columns<W> {
         let mut gathered = self.group.iter_mut();
         while let (Some(mut column), Some(of)) = (group.next_column()?, gathered.next()) {
             match (column.untyped(), of) {
-                (ColumnWriter::ByteArrayColumnWriter(writer), Gathered::Text(texts)) => {
+                (ColumnWriter::ByteArrayColumnWriter(writer), ColumnBuffer::Text(texts)) => {
                     writer.write_batch(texts, None, None)?;
                     texts.clear();
                 }
-                (ColumnWriter::Int64ColumnWriter(writer), Gathered::Numbers(numbers, present, _)) => {
+                (ColumnWriter::Int64ColumnWriter(writer), ColumnBuffer::Numbers(numbers, present, _)) => {
                     writer.write_batch(numbers, Some(present), None)?;
                     numbers.clear();
                     present.clear();
@@ -107,11 +105,11 @@ impl<W: Write + Send> Columns<W> {
     }
 
     /// Writes what is left, and the end of the file.
-    pub fn finish(mut self) -> io::Result<()> {
+    pub(super) fn finish(mut self) -> Result<W, Error> {
         if self.rows > 0 {
-            self.write_group().map_err(io::Error::other)?;
+            self.write_group()?;
         }
-        self.writer.close().map(drop).map_err(io::Error::other)
+        Ok(self.writer.into_inner()?)
     }
 }
 
@@ -164,7 +162,7 @@ mod tests {
     #[test]
     fn what_is_written_is_read_back_over_several_groups_with_nothing_as_nothing() {
         let mut file = Vec::new();
-        let mut columns = Columns::new(&TABLE, &mut file).unwrap();
+        let mut columns = ParquetWriter::new(&TABLE, &mut file).unwrap();
         let count = GROUP_ROWS_MAX + 10;
         for row in 0..count {
             let number = if row % 3 == 0 {
@@ -200,7 +198,7 @@ mod tests {
             columns: &[("total", Column::Decimal(4))],
         };
         let mut file = Vec::new();
-        let mut columns = Columns::new(&table, &mut file).unwrap();
+        let mut columns = ParquetWriter::new(&table, &mut file).unwrap();
         for total in ["12.5", "-0.25", ""] {
             columns.add(&csv::StringRecord::from(vec![total])).unwrap();
         }
@@ -215,7 +213,7 @@ mod tests {
     #[test]
     fn a_text_that_was_marked_for_spreadsheets_is_itself_again() {
         let mut file = Vec::new();
-        let mut columns = Columns::new(&TABLE, &mut file).unwrap();
+        let mut columns = ParquetWriter::new(&TABLE, &mut file).unwrap();
         columns.add(&csv::StringRecord::from(vec!["1", "'=1+1"])).unwrap();
         columns.finish().unwrap();
         let reader = SerializedFileReader::new(Bytes::from(file)).unwrap();
@@ -226,7 +224,7 @@ mod tests {
 
     #[test]
     fn a_cell_that_is_no_number_in_a_column_of_numbers_is_refused() {
-        let mut columns = Columns::new(&TABLE, Vec::new()).unwrap();
+        let mut columns = ParquetWriter::new(&TABLE, Vec::new()).unwrap();
         assert!(columns.add(&csv::StringRecord::from(vec!["x", "y"])).is_err());
     }
 }

@@ -1,41 +1,39 @@
 //! The rows of a table in CSV that comes in pieces, cut anywhere.
 
-use std::io;
-
 use ops_api::tables::Table;
 
-use crate::whole_rows::WholeRows;
+use crate::{Error, csv_stream::CsvStream};
 
 /// The rows of a table so far.
-pub struct Cells<'t> {
+pub(super) struct Rows<'t> {
     table: &'t Table,
-    rest: WholeRows,
+    stream: CsvStream,
     has_header: bool,
     rows: u64,
 }
 
-impl<'t> Cells<'t> {
-    pub fn new(table: &'t Table) -> Self {
+impl<'t> Rows<'t> {
+    pub(super) fn new(table: &'t Table) -> Self {
         Self {
             table,
-            rest: WholeRows::default(),
+            stream: CsvStream::default(),
             has_header: false,
             rows: 0,
         }
     }
 
     /// Takes a piece; gives each row that is whole now.
-    pub fn take(
+    pub(super) fn take(
         &mut self,
         piece: &[u8],
-        mut give: impl FnMut(&csv::StringRecord) -> io::Result<()>,
-    ) -> io::Result<()> {
-        let whole = self.rest.take(piece)?;
+        mut give: impl FnMut(&csv::StringRecord) -> Result<(), Error>,
+    ) -> Result<(), Error> {
+        let whole = self.stream.take(piece)?;
         let mut csv = csv::ReaderBuilder::new()
             .has_headers(false)
             .from_reader(whole.as_slice());
         for row in csv.records() {
-            let mut row = row.map_err(io::Error::other)?;
+            let mut row = row?;
             if self.has_header {
                 self.rows += 1;
                 while row.len() < self.table.columns.len() {
@@ -50,24 +48,21 @@ impl<'t> Cells<'t> {
     }
 
     /// A centre of an earlier version lacks the last columns; they stay empty.
-    fn check_header(&mut self, row: &csv::StringRecord) -> io::Result<()> {
+    fn check_header(&mut self, row: &csv::StringRecord) -> Result<(), Error> {
         let expected = self.table.columns.iter().map(|(name, _)| *name);
         if !row.iter().eq(expected.take(row.len())) {
-            return Err(io::Error::other(format!(
-                "the centre's table {} has other columns than this program knows; use the centre's version of it",
-                self.table.name
-            )));
+            return Err(Error::UnknownColumns(self.table.name));
         }
         self.has_header = true;
         Ok(())
     }
 
     /// How many rows there were.
-    pub fn finish(self) -> io::Result<u64> {
-        if self.has_header && self.rest.are_over() {
+    pub(super) fn finish(self) -> Result<u64, Error> {
+        if self.has_header && self.stream.is_empty() {
             Ok(self.rows)
         } else {
-            Err(io::Error::other("the table broke off; export it again"))
+            Err(Error::Truncated)
         }
     }
 }
@@ -86,16 +81,16 @@ mod tests {
     fn rows_are_the_same_wherever_the_pieces_are_cut() {
         let text = "a,b\n1,plain\n2,\"two\nlines, \"\"quoted\"\"\"\n3,\"\"\n".as_bytes();
         for size in 1..text.len() {
-            let mut cells = Cells::new(&TABLE);
+            let mut reader = Rows::new(&TABLE);
             let mut rows = Vec::new();
             for piece in text.chunks(size) {
                 let give = |row: &csv::StringRecord| {
                     rows.push(row.iter().map(str::to_owned).collect::<Vec<_>>());
                     Ok(())
                 };
-                cells.take(piece, give).unwrap();
+                reader.take(piece, give).unwrap();
             }
-            assert_eq!(cells.finish().unwrap(), 3, "cut by {size}");
+            assert_eq!(reader.finish().unwrap(), 3, "cut by {size}");
             assert_eq!(rows, [["1", "plain"], ["2", "two\nlines, \"quoted\""], ["3", ""]]);
         }
     }
@@ -107,16 +102,16 @@ mod tests {
             rows.push(row.clone());
             Ok(())
         };
-        Cells::new(&TABLE).take(b"a\n1\n", give).unwrap();
+        Rows::new(&TABLE).take(b"a\n1\n", give).unwrap();
         assert_eq!(rows, [vec!["1", ""]]);
     }
 
     #[test]
     fn a_table_that_broke_off_or_has_other_columns_is_refused() {
-        let mut cells = Cells::new(&TABLE);
-        cells.take(b"a,b\n1,\"half", |_| Ok(())).unwrap();
-        assert!(cells.finish().is_err());
-        assert!(Cells::new(&TABLE).finish().is_err(), "not even a header");
-        assert!(Cells::new(&TABLE).take(b"a,c\n", |_| Ok(())).is_err());
+        let mut reader = Rows::new(&TABLE);
+        reader.take(b"a,b\n1,\"half", |_| Ok(())).unwrap();
+        assert!(reader.finish().is_err());
+        assert!(Rows::new(&TABLE).finish().is_err(), "not even a header");
+        assert!(Rows::new(&TABLE).take(b"a,c\n", |_| Ok(())).is_err());
     }
 }

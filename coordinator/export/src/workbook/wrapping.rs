@@ -15,13 +15,13 @@ const DIGIT: usize = 10;
 
 /// The part of a text that stands in one row.
 #[derive(Debug, PartialEq)]
-pub struct Piece<'a> {
-    pub text: &'a str,
-    pub height_points: f64,
+pub(super) struct Piece<'a> {
+    pub(super) text: &'a str,
+    pub(super) height_points: f64,
 }
 
 /// Cuts a text for a column of this width. There is at least one piece, and together they are the text.
-pub fn pieces(text: &str, column_width: u16) -> Vec<Piece<'_>> {
+pub(super) fn pieces(text: &str, column_width: u16) -> Vec<Piece<'_>> {
     let starts = line_starts(text, usize::from(column_width) * DIGIT);
     let ends = starts.iter().skip(LINES_PER_ROW).step_by(LINES_PER_ROW);
     let piece = |(lines, end): (&[usize], usize)| {

@@ -1,0 +1,126 @@
+//! A roster file beside what the centre has registered, and the requests that import it.
+
+use import::roster::{
+    self, RosterRow,
+    difference::{self, Candidates, Difference},
+};
+use protocol::ids::{CandidateId, DistrictId};
+
+use crate::{DistrictRow, InputError, NameCorrection, RosterEntry, RosterTaken, ShownName};
+
+/// A roster that was read, with what it was read against.
+pub struct RosterFile {
+    /// The rows without an error.
+    pub rows: Vec<RosterRow>,
+    /// Every error, by line.
+    pub errors: Vec<InputError>,
+    /// Columns about people that no exam needs.
+    pub ignored_columns: Vec<String>,
+    /// Columns that were read though a person does not see them.
+    pub hidden_columns: Vec<String>,
+    /// The districts that the file may name.
+    pub districts: Vec<DistrictRow>,
+    /// Everybody the centre has.
+    pub known: Candidates,
+}
+
+impl RosterFile {
+    /// Reads CSV, a workbook or a OneRoster zip. `today` is a date such as `2027-01-31`.
+    pub fn read(bytes: &[u8], districts: Vec<DistrictRow>, known: Candidates, today: &str) -> Self {
+        let by_name = districts.iter().map(|row| (row.name.clone(), DistrictId(row.id)));
+        let registered = |number: CandidateId| known.get(&number.0).cloned();
+        let roster = roster::read(bytes, &by_name.collect(), &registered, today);
+        Self {
+            rows: roster.rows,
+            errors: roster.errors.into_iter().map(InputError::from).collect(),
+            ignored_columns: roster.passed_over,
+            hidden_columns: roster.hidden,
+            districts,
+            known,
+        }
+    }
+
+    /// What an import of the good rows would change.
+    pub fn difference(&self) -> Difference {
+        difference::between(&self.known, &self.rows, |id| {
+            district_name(&self.districts, DistrictId(id)).map_or_else(|| id.to_string(), str::to_owned)
+        })
+    }
+}
+
+/// The name of one of these districts.
+pub fn district_name(districts: &[DistrictRow], id: DistrictId) -> Option<&str> {
+    let found = districts.iter().find(|district| district.id == id.0);
+    found.map(|district| district.name.as_str())
+}
+
+/// The names and roll numbers that the rows change, as corrections of results that show the former ones.
+pub fn name_corrections(rows: &[RosterRow], known: &Candidates) -> Vec<NameCorrection> {
+    let renamed = rows.iter().filter_map(|row| {
+        let former = known
+            .get(&row.number.0)
+            .filter(|former| former.name != row.name || former.roll != row.roll)?;
+        Some(NameCorrection {
+            candidate: row.number,
+            name: Some(row.name.clone()),
+            roll: Some(row.roll.clone()),
+            was: Some(ShownName {
+                name: former.name.clone(),
+                roll: former.roll.clone(),
+            }),
+        })
+    });
+    renamed.collect()
+}
+
+impl From<RosterEntry> for RosterRow {
+    fn from(entry: RosterEntry) -> Self {
+        let district = DistrictId(entry.district.unwrap_or_default());
+        Self {
+            roll: entry.roll.unwrap_or_default(),
+            batch: entry.batch.unwrap_or_default(),
+            extra_permille: entry.extra_permille.unwrap_or_default(),
+            needs: entry.needs.unwrap_or_default(),
+            ..Self::new(
+                0,
+                CandidateId(entry.number),
+                entry.name.unwrap_or_default(),
+                district,
+            )
+        }
+    }
+}
+
+impl RosterEntry {
+    /// A row as it is sent to a centre that has these candidates.
+    pub fn of_row(row: &RosterRow, known: &Candidates) -> Self {
+        let had_needs = known
+            .get(&row.number.0)
+            .is_some_and(|former| !former.needs.is_empty());
+        Self {
+            number: row.number.0,
+            name: Some(row.name.clone()),
+            roll: Some(row.roll.clone()),
+            district: Some(row.district.0),
+            batch: Some(row.batch.clone()),
+            extra_permille: Some(row.extra_permille),
+            // Earlier coordinators refuse the field.
+            needs: (had_needs || !row.needs.is_empty()).then(|| row.needs.clone()),
+            access_code: row.access_code.clone(),
+        }
+    }
+}
+
+impl RosterTaken {
+    /// Adds the answer to a further chunk of the same roster.
+    pub fn add(&mut self, chunk: Self) {
+        self.imported += chunk.imported;
+        self.concerned.extend(chunk.concerned);
+        for past in chunk.past {
+            match self.past.iter_mut().find(|sum| sum.sitting == past.sitting) {
+                Some(sum) => sum.candidates += past.candidates,
+                None => self.past.push(past),
+            }
+        }
+    }
+}

@@ -1,0 +1,72 @@
+//! Item analysis as a table, a row for each item.
+
+use ops_api::{AnalysisRow, ScoreWarning};
+use papers::analysis::ItemReport;
+
+use crate::{Error, sheet::Sheet};
+
+/// How many of the most frequent responses a workbook lists for an item.
+const GIVEN_WRITTEN: usize = 100;
+
+const GIVEN: &str = "given (candidates, their mean total)";
+
+/// The names of the cells of a [`row`].
+pub const HEADER: [&str; 10] = [
+    "item",
+    "max",
+    "candidates",
+    "undecided",
+    "facility",
+    "item-rest",
+    "upper-lower",
+    "omitted",
+    "not reached",
+    GIVEN,
+];
+
+/// The table as a workbook, with a column that says why the scores are out of date, if they are.
+pub fn workbook(report: &AnalysisRow) -> Result<Vec<u8>, Error> {
+    let columns = HEADER.into_iter().map(|name| (name, name != GIVEN));
+    let mut sheet = Sheet::new(columns.chain([("outdated", false)]))?;
+    let outdated = ScoreWarning::why_outdated(&report.warnings).unwrap_or_default();
+    for item in &report.items {
+        sheet.add(
+            row(item, GIVEN_WRITTEN)
+                .iter()
+                .chain([&outdated])
+                .map(String::as_str),
+        )?;
+    }
+    sheet.finish()
+}
+
+/// An item's statistics, with at most so many of the responses that were given.
+pub fn row(item: &ItemReport, given_max: usize) -> Vec<String> {
+    let figure = |figure: &Option<String>| figure.clone().unwrap_or_else(|| "-".to_owned());
+    let given: Vec<String> = item
+        .given
+        .iter()
+        .take(given_max)
+        .map(|given| {
+            let answer = if given.words.is_empty() {
+                &given.given
+            } else {
+                &given.words
+            };
+            format!("{answer} ({}, {})", given.candidates, given.mean_total)
+        })
+        .collect();
+    vec![
+        item.item.to_string(),
+        item.max.clone(),
+        item.candidates.to_string(),
+        item.undecided.to_string(),
+        figure(&item.facility),
+        figure(&item.item_rest),
+        figure(&item.upper_lower),
+        item.omitted.to_string(),
+        item.not_reached
+            .map_or_else(|| "-".to_owned(), |count| count.to_string()),
+        given.join("  "),
+    ]
+}

@@ -1,0 +1,40 @@
+//! Why a file cannot be made.
+
+use rust_xlsxwriter::XlsxError;
+
+/// Why a file cannot be made.
+#[derive(Debug, thiserror::Error)]
+pub enum Error {
+    /// The library that writes workbooks failed, for example for want of temporary space.
+    #[error("the workbook cannot be made: {0}")]
+    Workbook(#[from] XlsxError),
+    /// The scripts do not fit into a marker's workbook.
+    #[error("the workbook cannot be made ({0}); write a .csv file")]
+    MarkerWorkbook(XlsxError),
+    /// The row with this number, from 1, is beyond the limits of a sheet.
+    #[error("row {0} cannot stand in a workbook ({1}); write a .csv file")]
+    Row(u32, XlsxError),
+    /// The CSV has no line break where one must have come.
+    #[error("a row is longer than any should be")]
+    RowTooLong,
+    /// The CSV ends before its header line or within a row.
+    #[error("the table broke off; export it again")]
+    Truncated,
+    /// The header line of this table is not the one of [`ops_api::tables`].
+    #[error(
+        "the centre's table {0} has other columns than this program knows; use the centre's version of it"
+    )]
+    UnknownColumns(&'static str),
+    /// This cell stands in a column of numbers.
+    #[error("`{0}` is not a number")]
+    NotANumber(String),
+    /// CSV cannot be read or written.
+    #[error(transparent)]
+    Csv(#[from] csv::Error),
+    /// Parquet cannot be written.
+    #[error(transparent)]
+    Parquet(#[from] parquet::errors::ParquetError),
+    /// The caller's writer failed.
+    #[error(transparent)]
+    Io(#[from] std::io::Error),
+}

@@ -1,0 +1,45 @@
+//! A paper as candidates will see it: the files of a page that shows all its questions with the modules of the exam page.
+//! They name each other relatively, so they can be served below any path. None holds a key.
+
+use protocol::paper::Paper;
+
+const PAPER: &str = "paper.json";
+/// The frame in which the page's own modules show the questions; the first is what the address itself gives.
+const FRAME: [(&str, &str); 2] = [
+    ("", include_str!("preview/frame.html")),
+    ("preview.js", include_str!("preview/preview.js")),
+];
+/// The `Content-Security-Policy` to serve the files with: as a node has it, without the district's other nodes.
+pub const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; \
+                      img-src 'self' data: blob:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
+
+/// The files of one paper's preview.
+pub struct Preview {
+    paper_json: Vec<u8>,
+}
+
+impl Preview {
+    /// Encodes the paper for the page.
+    pub fn new(paper: &Paper) -> serde_json::Result<Self> {
+        serde_json::to_vec(paper).map(|paper_json| Self { paper_json })
+    }
+
+    /// The content type and bytes of the file at a relative path; the empty path is the page itself.
+    pub fn file(&self, name: &str) -> Option<(&'static str, &[u8])> {
+        let bytes = match FRAME.iter().find(|(own, _)| *own == name) {
+            Some((_, text)) => text.as_bytes(),
+            None if name == PAPER => &self.paper_json,
+            None => page::file(name)?.plain,
+        };
+        Some((content_type(name), bytes))
+    }
+}
+
+fn content_type(name: &str) -> &'static str {
+    match name.rsplit('.').next() {
+        Some("js") => "text/javascript; charset=utf-8",
+        Some("css") => "text/css; charset=utf-8",
+        Some("json") => "application/json",
+        _ => "text/html; charset=utf-8",
+    }
+}

@@ -1,0 +1,81 @@
+//! One table of an export: the centre's CSV becomes a file in CSV, Excel or Parquet, with its entry for the manifest.
+
+mod parquet;
+mod rows;
+
+use std::io::Write;
+
+use ops_api::tables::{Column, Table};
+
+use self::{parquet::ParquetWriter, rows::Rows};
+use crate::{
+    Error,
+    manifest::{FileEntry, HashingWriter},
+    sheet::Sheet,
+};
+
+/// What a table is written as.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Format {
+    /// Byte for byte what the centre gives.
+    Csv,
+    /// A workbook in which names and roll numbers stay text.
+    Xlsx,
+    /// Typed columns, compressed.
+    Parquet,
+}
+
+/// Writes a table while its CSV arrives, and checks its header line.
+pub struct TableWriter<'t, W: Write + Send> {
+    rows: Rows<'t>,
+    sink: Sink<HashingWriter<W>>,
+}
+
+enum Sink<W: Write + Send> {
+    Csv(W),
+    Xlsx(Box<Sheet>, W),
+    Parquet(Box<ParquetWriter<W>>),
+}
+
+impl<'t, W: Write + Send> TableWriter<'t, W> {
+    /// The file is whole only after [`Self::finish`].
+    pub fn new(table: &'t Table, format: Format, file: W) -> Result<Self, Error> {
+        let file = HashingWriter::new(file);
+        let columns = table
+            .columns
+            .iter()
+            .map(|(name, kind)| (*name, *kind != Column::Text));
+        let sink = match format {
+            Format::Csv => Sink::Csv(file),
+            Format::Xlsx => Sink::Xlsx(Box::new(Sheet::new(columns)?), file),
+            Format::Parquet => Sink::Parquet(Box::new(ParquetWriter::new(table, file)?)),
+        };
+        let rows = Rows::new(table);
+        Ok(Self { rows, sink })
+    }
+
+    /// Takes the next chunk of CSV, which may end anywhere.
+    pub fn write(&mut self, chunk: &[u8]) -> Result<(), Error> {
+        match &mut self.sink {
+            Sink::Csv(file) => {
+                self.rows.take(chunk, |_| Ok(()))?;
+                Ok(file.write_all(chunk)?)
+            }
+            Sink::Xlsx(sheet, _) => self.rows.take(chunk, |row| sheet.add(row)),
+            Sink::Parquet(parquet) => self.rows.take(chunk, |row| parquet.add(row)),
+        }
+    }
+
+    /// Ends the file, and describes it under this name.
+    pub fn finish(self, name: String) -> Result<FileEntry, Error> {
+        let file = match self.sink {
+            Sink::Csv(file) => file,
+            Sink::Xlsx(sheet, mut file) => {
+                file.write_all(&sheet.finish()?)?;
+                file
+            }
+            Sink::Parquet(parquet) => parquet.finish()?,
+        };
+        Ok(file.finish(name, self.rows.finish()?))
+    }
+}

@@ -1,0 +1,153 @@
+//! CSV as a workbook, for people who open it in Excel or LibreOffice.
+
+mod marker;
+mod wrapping;
+
+use csv::StringRecord;
+use ops_api::{MarkedQuestion, tables::Column};
+
+use self::marker::MarkerWorkbook;
+use crate::{Error, csv_stream::CsvStream, sheet::Sheet};
+
+/// How the rows are laid out.
+#[derive(Debug)]
+pub enum Layout {
+    /// Cell for cell.
+    Table,
+    /// Scripts for a marker to read and mark, beside their question if there is one.
+    Marker(Option<MarkedQuestion>),
+}
+
+/// Fills a workbook while a table of the centre arrives as CSV.
+pub struct Converter {
+    layout: Layout,
+    stream: CsvStream,
+    /// `None` until the header line has come.
+    sink: Option<Sink>,
+}
+
+enum Sink {
+    Table(Box<Sheet>),
+    Marker(Box<MarkerWorkbook>),
+}
+
+impl Converter {
+    /// The columns are those of the header line that comes first.
+    pub fn new(layout: Layout) -> Self {
+        Self {
+            layout,
+            stream: CsvStream::default(),
+            sink: None,
+        }
+    }
+
+    /// Takes the next chunk of CSV, which may end anywhere.
+    pub fn write(&mut self, chunk: &[u8]) -> Result<(), Error> {
+        for record in records(&self.stream.take(chunk)?) {
+            let record = record?;
+            match (&mut self.sink, &self.layout) {
+                (Some(Sink::Table(sheet)), _) => sheet.add(&record)?,
+                (Some(Sink::Marker(workbook)), _) => workbook.add(&record)?,
+                (None, Layout::Table) => {
+                    let sheet = Sheet::new(record.iter().map(|name| (name, is_number(name))))?;
+                    self.sink = Some(Sink::Table(Box::new(sheet)));
+                }
+                (None, Layout::Marker(question)) => {
+                    let workbook = MarkerWorkbook::new(&record, question.clone())?;
+                    self.sink = Some(Sink::Marker(Box::new(workbook)));
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// The bytes of the `.xlsx` file.
+    pub fn finish(self) -> Result<Vec<u8>, Error> {
+        match self.sink.filter(|_| self.stream.is_empty()) {
+            Some(Sink::Table(sheet)) => sheet.finish(),
+            Some(Sink::Marker(workbook)) => workbook.finish(),
+            None => Err(Error::Truncated),
+        }
+    }
+}
+
+/// A table of [`import::template`] as a workbook. Every column is text, or a typed `1/2` would become a date.
+pub fn template(csv: &str) -> Result<Vec<u8>, Error> {
+    let mut rows = records(csv.as_bytes());
+    let header = rows.next().ok_or(Error::Truncated)??;
+    let mut sheet = Sheet::new(header.iter().map(|name| (name, false)))?;
+    rows.try_for_each(|row| sheet.add(&row?))?;
+    sheet.finish()
+}
+
+fn records(csv: &[u8]) -> impl Iterator<Item = csv::Result<StringRecord>> {
+    let mut reader = csv::ReaderBuilder::new();
+    reader
+        .has_headers(false)
+        .flexible(true)
+        .from_reader(csv)
+        .into_records()
+}
+
+/// Whether a column is one of numbers.
+fn is_number(name: &str) -> bool {
+    let described = ops_api::tables::EXPORTED
+        .iter()
+        .chain([&ops_api::tables::NORMALISED]);
+    let mut columns = described.flat_map(|table| table.columns);
+    columns.any(|(known, column)| *known == name && *column != Column::Text)
+}
+
+#[cfg(test)]
+mod tests {
+    use import::{
+        marks,
+        paper::{Source, read},
+        roster,
+        template::TABLE,
+    };
+    use protocol::ids::DistrictId;
+
+    use super::*;
+
+    #[test]
+    fn names_rolls_and_scripts_come_back_as_they_were() {
+        let columns = ["sitting", "item", "max", "script", "marks", "response"];
+        let mut sheet = Sheet::new(columns.into_iter().map(|name| (name, is_number(name)))).unwrap();
+        for script in ["00000000000000000456", "1234567890123e45", "1234567890123456"] {
+            sheet.add(["1", "4", "5", script, "3.5", "'=1+1"]).unwrap();
+        }
+        let read = marks::read(&sheet.finish().unwrap()).unwrap();
+        let scripts: Vec<&str> = read.iter().map(|one| one.script.as_str()).collect();
+        assert_eq!(
+            scripts,
+            ["00000000000000000456", "1234567890123e45", "1234567890123456"]
+        );
+        assert!(read.iter().all(|one| one.marks == "3.5" && one.sitting == "1"));
+        let columns = ["number", "name", "roll", "district", "seat"];
+        let mut sheet = Sheet::new(columns.into_iter().map(|name| (name, name == "number"))).unwrap();
+        sheet.add(["270001", "आशा", "MAR-1", "'=Pune", "2-1"]).unwrap();
+        let districts = [("=Pune".to_owned(), DistrictId(1))].into();
+        let (rows, errors) = roster::candidates(&sheet.finish().unwrap(), &districts);
+        assert!(errors.is_empty(), "{errors:?}");
+        assert_eq!(
+            (rows[0].roll.as_str(), rows[0].place.seat.as_str()),
+            ("MAR-1", "2-1")
+        );
+    }
+
+    #[test]
+    fn the_template_is_imported_like_the_table() {
+        let bytes = template(TABLE).unwrap();
+        let source = |name, bytes| Source {
+            name,
+            bytes,
+            format: None,
+            language: "en",
+            title: "T",
+        };
+        let table = ["\u{feff}", TABLE].concat().into_bytes();
+        let table = read(source("t.csv", &table)).unwrap();
+        assert_eq!(read(source("t.xlsx", &bytes)).unwrap(), table);
+    }
+}

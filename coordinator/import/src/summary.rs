@@ -1,0 +1,114 @@
+//! What an imported paper holds, for whoever looks it over before it is published.
+
+use std::collections::BTreeMap;
+
+use papers::answer_key::words;
+use protocol::paper::{Item, ItemKind, KindOf, PaperOrder};
+use serde::Serialize;
+
+use crate::{csv::Imported, format::Format};
+
+/// Questions that are shown.
+const FIRST_SHOWN: usize = 3;
+/// Characters of each.
+const STEM_CHARS_SHOWN: usize = 60;
+
+/// A paper in a few figures. It holds the keys of the first questions.
+#[derive(Debug, Serialize)]
+pub struct Summary {
+    title: String,
+    format: &'static str,
+    /// The number of questions.
+    pub items: usize,
+    /// How many there are of each kind.
+    pub kinds: BTreeMap<&'static str, usize>,
+    /// The codes of its languages, the main one first.
+    pub languages: Vec<String>,
+    /// The names of its sections, in order.
+    pub sections: Vec<String>,
+    /// The greatest total, decimal.
+    pub marks: String,
+    /// The number of questions that people mark.
+    pub marked_by_hand: usize,
+    /// The number of distinct pictures.
+    pub pictures: usize,
+    /// What candidates get in an order of their own; empty if nothing.
+    pub shuffled: &'static str,
+    /// The first questions, with what is right.
+    pub first: Vec<String>,
+}
+
+impl Summary {
+    /// Sums up a paper that was imported under this title from a file of this format.
+    pub fn of(imported: &Imported, title: &str, format: Format) -> Self {
+        let mut kinds = BTreeMap::new();
+        for item in &imported.paper.items {
+            *kinds.entry(name_of(&item.kind)).or_default() += 1;
+        }
+        let mut sections: Vec<String> = Vec::new();
+        for item in &imported.paper.items {
+            if !item.section.is_empty() && !sections.contains(&item.section) {
+                sections.push(item.section.clone());
+            }
+        }
+        Self {
+            title: title.to_owned(),
+            format: format.name(),
+            items: imported.paper.items.len(),
+            kinds,
+            languages: imported.paper.languages.clone(),
+            sections,
+            marks: imported.key.max().normalize().to_string(),
+            marked_by_hand: imported
+                .paper
+                .items
+                .iter()
+                .filter(|item| item.is_marked_by_hand)
+                .count(),
+            pictures: imported.paper.pictures.len(),
+            shuffled: match imported.paper.order {
+                PaperOrder::Shuffled => "questions",
+                PaperOrder::Sections => "questions within their section",
+                PaperOrder::Fixed => "",
+            },
+            first: first(imported),
+        }
+    }
+}
+
+/// The first questions as somebody who wrote them knows them, each with what is right.
+fn first(imported: &Imported) -> Vec<String> {
+    let Imported { paper, key, .. } = imported;
+    let one = |item: &Item| {
+        let stem = paper
+            .languages
+            .iter()
+            .find_map(|language| item.stem.get(language));
+        let stem = stem.map(|stem| stem.split_whitespace().collect::<Vec<_>>().join(" "));
+        let stem: String = stem.unwrap_or_default().chars().take(STEM_CHARS_SHOWN).collect();
+        let key = key
+            .items
+            .get(&item.no)
+            .map(|key| words(item, key, &paper.languages));
+        format!("{}. {stem} = {}", item.no, key.unwrap_or_default())
+    };
+    paper.items.iter().take(FIRST_SHOWN).map(one).collect()
+}
+
+fn name_of(kind: &ItemKind) -> &'static str {
+    match kind {
+        KindOf::Choice(_) => "choice",
+        KindOf::Choices(_) | KindOf::Select(_) => "choices",
+        KindOf::Number => "number",
+        KindOf::Dropdown(_) => "dropdown",
+        KindOf::Text(_) => "text",
+        KindOf::Order(_) => "order",
+        KindOf::Match(_) => "match",
+        KindOf::Associate(_) => "associate",
+        KindOf::Gaps(_) => "gaps",
+        KindOf::Hottext(_) => "hottext",
+        KindOf::Hotspot(_) => "hotspot",
+        KindOf::Slider(_) => "slider",
+        KindOf::Parts(_) => "parts",
+    }
+}

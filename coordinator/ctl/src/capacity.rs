@@ -1,13 +1,13 @@
 //! `parikshactl capacity`: what a number of candidates takes, with every assumption. Asks nobody: it works before there is
 //! a cluster.
 
-mod figures;
+mod parameters;
 mod plan;
 #[cfg(test)]
 mod tests;
 
 use self::{
-    figures::Source,
+    parameters::Source,
     plan::{Centre, District, Plan, plan},
 };
 use super::{

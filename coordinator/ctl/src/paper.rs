@@ -2,11 +2,11 @@
 
 mod arguments;
 mod collect;
+mod dry_run;
 pub(super) mod input;
 mod key;
 mod sealed;
 mod template;
-mod trial;
 
 use import::tagged::Wish;
 use ops_api::{PaperImported, PaperRow};
@@ -36,13 +36,13 @@ pub(super) fn run_here(command: &PaperCommand, output: &Output) -> Option<Result
             dry_run: true,
             ..
         } => {
-            let options = trial::ImportOptions {
+            let options = dry_run::ImportOptions {
                 language,
                 title,
                 partial: *partial,
                 kept: *keep_order,
             };
-            Some(input::read(file, *format).and_then(|input| trial::run(&input, &options, output)))
+            Some(input::read(file, *format).and_then(|input| dry_run::run(&input, &options, output)))
         }
         PaperCommand::Collect {
             folder,
@@ -155,7 +155,7 @@ async fn import(command: PaperCommand, client: &Client, output: &Output) -> Resu
     let imported: PaperImported = output.spin("importing and sealing the paper", work).await?;
     let heading = format!("{} lines were left out:", imported.skipped.len());
     output.left_out(&heading, &imported.skipped);
-    trial::told(output, "look at these:", &imported.warnings);
+    dry_run::told(output, "look at these:", &imported.warnings);
     output.show(&imported, |imported| papers(std::slice::from_ref(&imported.row)))
 }
 

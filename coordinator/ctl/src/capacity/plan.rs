@@ -1,9 +1,9 @@
 //! From the number of candidates, districts and items to machines, disks, lines and money: a pure function over the
-//! [figures](super::figures). Nothing here is measured, and nothing is rounded before the end but machines.
+//! [figures](super::parameters). Nothing here is measured, and nothing is rounded before the end but machines.
 
 use serde::Serialize;
 
-use super::figures as f;
+use super::parameters as f;
 
 const MEGA: f64 = 1e6;
 const GIGA: f64 = 1e9;

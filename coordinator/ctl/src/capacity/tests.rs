@@ -75,10 +75,10 @@ fn more_candidates_or_items_never_take_less() {
 
 #[test]
 fn every_figure_is_named_once_and_says_why() {
-    let names: BTreeSet<&str> = figures::ALL.iter().map(|figure| figure.name).collect();
-    assert_eq!(names.len(), figures::ALL.len());
+    let names: BTreeSet<&str> = parameters::ALL.iter().map(|figure| figure.name).collect();
+    assert_eq!(names.len(), parameters::ALL.len());
     let shown = text(&plan(REFERENCE));
-    for figure in figures::ALL {
+    for figure in parameters::ALL {
         assert!(figure.value > 0.0 && figure.value.is_finite(), "{figure:?}");
         assert!(!figure.reason.is_empty() && !figure.unit.is_empty(), "{figure:?}");
         assert!(shown.contains(figure.name), "{figure:?}");

@@ -9,7 +9,7 @@ use import::{
 };
 use ops_api::{InputError, input_errors};
 
-use super::{input, trial::told};
+use super::{dry_run::told, input};
 use crate::{failure::Failure, files::NewFile, output::Output};
 
 /// A file that was written.

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use ops_api::{KeyChange, KeyCorrected, KeyEffect, KeyPreview, MarksChange, ScoreAgain};
 
-use super::trial::told;
+use super::dry_run::told;
 use crate::{client::Client, failure::Failure, files, output::Output};
 
 /// Candidates of a sitting that a person is shown; `--json` has more.

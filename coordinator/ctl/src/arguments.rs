@@ -7,7 +7,7 @@ use protocol::ids::Sequence;
 
 use super::{
     attempts::AttemptCommand, capacity, certificates::CaCommand, failure::EXIT_CODES,
-    incidents::IncidentCommand, invitations::Carried, marks::MarksCommand, paper::PaperCommand,
+    incidents::IncidentCommand, invitations::InviteOptions, marks::MarksCommand, paper::PaperCommand,
     release::OfficerCommand, results::ResultCommand, roster::RosterCommand, times, web::WebCommand,
 };
 
@@ -129,7 +129,7 @@ pub(super) enum NodeCommand {
         #[arg(long)]
         district: String,
         #[command(flatten)]
-        carried: Carried,
+        carried: InviteOptions,
     },
     /// Removes a node whose machine is lost or stolen, and makes the invitation for the one that takes its place
     Replace {
@@ -139,7 +139,7 @@ pub(super) enum NodeCommand {
         #[arg(long)]
         undelivered: bool,
         #[command(flatten)]
-        carried: Carried,
+        carried: InviteOptions,
     },
     /// Makes a one-time token with which a node joins
     Token {

@@ -11,7 +11,6 @@ use super::{
     times,
 };
 
-/// Merged attempts.
 #[derive(Debug, Subcommand)]
 pub(super) enum AttemptCommand {
     /// Writes the merged attempts of a sitting, one JSON object a line

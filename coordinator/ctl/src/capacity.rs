@@ -112,17 +112,17 @@ fn money(plan: &Plan) -> String {
 }
 
 fn assumptions(plan: &Plan) -> String {
-    let rows = plan.figures.iter().map(|figure| {
-        let source = match figure.source {
+    let rows = plan.parameters.iter().map(|parameter| {
+        let source = match parameter.source {
             Source::Measured => "measured",
             Source::Assumed => "assumed",
         };
         vec![
-            figure.name.to_owned(),
-            figure.value.to_string(),
-            figure.unit.to_owned(),
+            parameter.name.to_owned(),
+            parameter.value.to_string(),
+            parameter.unit.to_owned(),
             source.to_owned(),
-            figure.reason.to_owned(),
+            parameter.reason.to_owned(),
         ]
     });
     table(&["what it stands on", "", "unit", "source", "why"], rows)

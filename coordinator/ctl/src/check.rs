@@ -54,7 +54,7 @@ fn checked(path: &Path, language: &str, output: &Output) -> Result<Checked, Fail
 /// Opens nothing that is no ordinary file.
 fn check(entry: Entry, language: &str) -> Result<Vec<CheckedFile>, Failure> {
     let path = entry.path;
-    if let Some(why) = entry.passed_over {
+    if let Some(why) = entry.skip_reason {
         let report = FileReport::skipped(Recognised::Other(why.to_owned()));
         return Ok(vec![CheckedFile { path, report }]);
     }

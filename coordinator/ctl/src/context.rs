@@ -162,7 +162,7 @@ mod tests {
     fn the_silent_are_the_first_to_leave_a_full_file() {
         let many: Vec<_> = (0..URLS_MAX).map(|n| format!("https://c{n}.example")).collect();
         let many: Vec<_> = many.iter().map(String::as_str).collect();
-        let kept = [&[B], &many[..URLS_MAX - 1]].concat();
-        assert_eq!(followed(&many, &[A], "ca"), file(&kept, "ca"));
+        let expected = [&[B], &many[..URLS_MAX - 1]].concat();
+        assert_eq!(followed(&many, &[A], "ca"), file(&expected, "ca"));
     }
 }

@@ -1,6 +1,7 @@
 //! How `parikshactl` fails: each kind has its exit code, which scripts build on.
 
-use ops_api::{InputError, ProblemBody};
+use import::ImportErrors;
+use ops_api::{InputError, ProblemBody, input_errors};
 
 /// The command line was wrong.
 pub(super) const USAGE: u8 = 2;
@@ -79,6 +80,12 @@ impl Failure {
             500..=599 => Self::Other(format!("{}: {}", problem.title, problem.detail)),
             _ => Self::Refused(Box::new(problem)),
         }
+    }
+
+    /// An input that the importer refused; the message says what was not done.
+    pub(super) fn input(message: &str, errors: ImportErrors) -> Self {
+        let (message, errors) = (message.to_owned(), input_errors(errors));
+        Self::Input { message, errors }
     }
 
     /// A local file that could not be read or written.

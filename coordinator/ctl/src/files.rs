@@ -120,6 +120,14 @@ pub(super) fn check_name(path: &Path) -> Result<(), Failure> {
     }
 }
 
+/// Writes a file that is not there yet. `why_not` follows "PATH exists" if it is.
+pub(super) fn create_new(path: &Path, bytes: &[u8], why_not: &str) -> Result<(), Failure> {
+    store::whole_file::create(path, bytes).map_err(|error| match error.kind() {
+        std::io::ErrorKind::AlreadyExists => Failure::Usage(format!("{} exists{why_not}", path.display())),
+        _ => Failure::file(path, &error),
+    })
+}
+
 impl<'a> NewFile<'a> {
     /// Refuses the place of a workbook: somebody made it, and this writes none.
     pub(super) fn create(path: &'a Path) -> Result<Self, Failure> {
@@ -131,7 +139,7 @@ impl<'a> NewFile<'a> {
             );
             return Err(Failure::file(path, &error));
         }
-        if read_input(path).is_ok_and(|held| held.starts_with(WORKBOOK)) {
+        if read_input(path).is_ok_and(|existing| existing.starts_with(WORKBOOK)) {
             return Err(Failure::Usage(format!(
                 "{} is a workbook that would be written over; name another file",
                 path.display()
@@ -152,7 +160,8 @@ impl<'a> NewFile<'a> {
 
     /// The same for files that begin so: only one of that kind is written over, never what a person made.
     pub(super) fn replacing(path: &'a Path, beginning: &str) -> Result<Self, Failure> {
-        let is_other = |held: Vec<u8>| !held.is_empty() && !held.starts_with(beginning.as_bytes());
+        let is_other =
+            |existing: Vec<u8>| !existing.is_empty() && !existing.starts_with(beginning.as_bytes());
         if read_input(path).is_ok_and(is_other) {
             return Err(Failure::Usage(format!(
                 "{} holds something else, which would be written over; name another file",
@@ -166,6 +175,12 @@ impl<'a> NewFile<'a> {
         self.file
             .write_all(bytes)
             .map_err(|error| Failure::file(&self.beside, &error))
+    }
+
+    /// Writes all of it, and gives it its name.
+    pub(super) fn save(mut self, bytes: &[u8]) -> Result<(), Failure> {
+        self.write(bytes)?;
+        self.finish()
     }
 
     /// Where it lies until it gets its name.
@@ -227,7 +242,7 @@ mod tests {
         let path = folder.path().join("asha.csv");
         let head = "sitting,item,max,script,marks,response\n";
         let new = format!("{head}1,2,5,00ab,,text\n1,2,5,00ac,0,x\n");
-        for (held, is_kept) in [
+        for (existing, is_protected) in [
             (format!("{head}1,2,5,00ab,,text\n"), false),
             (format!("{head}1,2,5,00ab,3,text\n"), true),
             // The centre has it already, and it stands in the new file as well.
@@ -246,13 +261,13 @@ mod tests {
             ),
             ("PK\u{3}\u{4}".to_owned(), true),
         ] {
-            std::fs::write(&path, &held).unwrap();
+            std::fs::write(&path, &existing).unwrap();
             let made = NewFile::create(&path).and_then(|mut file| {
                 NewFile::write(&mut file, new.as_bytes())?;
                 file.finish()
             });
-            assert_eq!(made.is_err(), is_kept, "{held}");
-            let expected = if is_kept { &held } else { &new };
+            assert_eq!(made.is_err(), is_protected, "{existing}");
+            let expected = if is_protected { &existing } else { &new };
             assert_eq!(&std::fs::read_to_string(&path).unwrap(), expected);
             assert_eq!(std::fs::read_dir(folder.path()).unwrap().count(), 1);
         }

@@ -11,7 +11,7 @@ use super::{client::Client, failure::Failure, output::Output, times};
 
 /// What goes with a node's invitation.
 #[derive(Debug, clap::Args)]
-pub(super) struct Carried {
+pub(super) struct InviteOptions {
     /// The host name that candidates will type, e.g. mumbai-1.exam.example.org. Certificates that browsers trust need one
     #[arg(long)]
     host: Option<String>,
@@ -25,13 +25,13 @@ pub(super) struct Carried {
 
 pub(super) async fn node(
     asked: MakeNodeToken,
-    carried: Carried,
+    options: InviteOptions,
     client: &Client,
     output: &Output,
 ) -> Result<(), Failure> {
-    let folder = carried.prepare()?;
+    let folder = options.prepare()?;
     let made = client.post(&["nodes", "token"], &asked).await?;
-    let invitation = invitation(&made, carried.host, client).await?;
+    let invitation = invitation(&made, options.host, client).await?;
     show(&made, &invitation, "sudo pariksha-node setup", output)?;
     if invitation.host.is_none() {
         output.note("It has no host name, so browsers will warn. If the node is to have one, give this again with --host.");
@@ -55,11 +55,11 @@ pub(super) async fn node(
 pub(super) async fn replace_node(
     name: &str,
     removal: &[(&str, String)],
-    mut carried: Carried,
+    mut options: InviteOptions,
     client: &Client,
     output: &Output,
 ) -> Result<(), Failure> {
-    carried.prepare()?;
+    options.prepare()?;
     let nodes: Vec<NodeRow> = client.get(&["nodes"]).await?;
     let is_meant =
         |row: &NodeRow| row.name.to_lowercase() == name.to_lowercase() || row.id.to_string() == name;
@@ -76,12 +76,12 @@ pub(super) async fn replace_node(
         "{} was removed: nobody listens to its machine any more.",
         old.name
     ));
-    carried.host = carried.host.or_else(|| link::web::name_in(&old.candidate_url));
+    options.host = options.host.or_else(|| link::web::name_in(&old.candidate_url));
     let asked = MakeNodeToken {
         name: old.name,
         district: old.district,
     };
-    node(asked, carried, client, output).await
+    node(asked, options, client, output).await
 }
 
 pub(super) async fn coordinator(
@@ -110,7 +110,7 @@ pub(super) async fn coordinator(
     )
 }
 
-impl Carried {
+impl InviteOptions {
     /// Does what may fail before anything is changed at the centre. Gives the folder on the stick.
     fn prepare(&self) -> Result<Option<PathBuf>, Failure> {
         if let Some(host) = &self.host

@@ -104,7 +104,7 @@ fn run(arguments: Arguments, output: &Output) -> Result<(), Failure> {
         return preview::run(file, *format, language, output);
     }
     if let Command::Paper(command) = &arguments.command
-        && let Some(done) = paper::run_here(command, output)
+        && let Some(done) = paper::run_offline(command, output)
     {
         return done;
     }

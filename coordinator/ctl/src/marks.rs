@@ -6,9 +6,7 @@ use clap::Subcommand;
 use daemon::telemetry::say;
 use export::workbook::Layout;
 use import::marks;
-use ops_api::{
-    ChangedMark, MarkedQuestion, MarkingRow, MarksTaken, MarksWithdrawn, SetTolerance, input_errors,
-};
+use ops_api::{ChangedMark, MarkedQuestion, MarkingRow, MarksTaken, MarksWithdrawn, SetTolerance};
 use protocol::ids::{ItemNo, SittingId};
 
 use super::{
@@ -19,7 +17,6 @@ use super::{
     table_file,
 };
 
-/// Manual marks.
 #[derive(Debug, Subcommand)]
 pub(super) enum MarksCommand {
     /// Writes the responses to an item that a marker can mark, without saying whose they are (CSV)
@@ -303,10 +300,8 @@ fn changes(heading: &str, changed: &[ChangedMark]) -> String {
 
 /// What the centre needs of the file: neither the responses nor what else a marker wrote beside them.
 fn without_responses(file: &[u8]) -> Result<Vec<u8>, Failure> {
-    let scripts = marks::read(file).map_err(|errors| Failure::Input {
-        message: "the file has errors; nothing was taken".to_owned(),
-        errors: input_errors(errors),
-    })?;
+    let scripts = marks::read(file)
+        .map_err(|errors| Failure::input("the file has errors; nothing was taken", errors))?;
     let mut slim = csv::Writer::from_writer(Vec::new());
     let failed = |error: csv::Error| Failure::Other(error.to_string());
     slim.write_record([

@@ -75,8 +75,15 @@ impl Output {
         read.is_ok() && matches!(answer.trim().to_lowercase().as_str(), "y" | "yes")
     }
 
-    /// Lines of an input that were not taken.
-    pub(super) fn input_errors(&self, errors: &[InputError]) {
+    /// Lines about an input, under a heading; nothing where there are none.
+    pub(super) fn list(&self, heading: &str, errors: &[InputError]) {
+        if !errors.is_empty() {
+            self.note(heading);
+            self.input_errors(errors);
+        }
+    }
+
+    fn input_errors(&self, errors: &[InputError]) {
         self.all_input_errors(&errors[..errors.len().min(ERRORS_SHOWN_MAX)]);
         if errors.len() > ERRORS_SHOWN_MAX {
             say(format_args!(

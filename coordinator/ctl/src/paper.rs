@@ -23,7 +23,7 @@ use super::{
 };
 
 /// What asks no centre; `None` for everything else.
-pub(super) fn run_here(command: &PaperCommand, output: &Output) -> Option<Result<(), Failure>> {
+pub(super) fn run_offline(command: &PaperCommand, output: &Output) -> Option<Result<(), Failure>> {
     match command {
         PaperCommand::Template { format, out } => Some(template::run(*format, out.as_deref(), output)),
         PaperCommand::Import {
@@ -40,7 +40,7 @@ pub(super) fn run_here(command: &PaperCommand, output: &Output) -> Option<Result
                 language,
                 title,
                 partial: *partial,
-                kept: *keep_order,
+                keep_order: *keep_order,
             };
             Some(input::read(file, *format).and_then(|input| dry_run::run(&input, &options, output)))
         }
@@ -150,12 +150,12 @@ async fn import(command: PaperCommand, client: &Client, output: &Output) -> Resu
         ("language", language),
     ];
     query.extend(version_of.map(|paper| ("version_of", paper.to_string())));
-    query.extend(keep_order.map(|kept| ("keep_order", kept.name().to_owned())));
+    query.extend(keep_order.map(|keep_order| ("keep_order", keep_order.name().to_owned())));
     let work = client.post_file(&["papers"], &query, input.bytes);
     let imported: PaperImported = output.spin("importing and sealing the paper", work).await?;
     let heading = format!("{} lines were left out:", imported.skipped.len());
     output.left_out(&heading, &imported.skipped);
-    dry_run::told(output, "look at these:", &imported.warnings);
+    output.list("look at these:", &imported.warnings);
     output.show(&imported, |imported| papers(std::slice::from_ref(&imported.row)))
 }
 

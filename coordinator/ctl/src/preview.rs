@@ -15,9 +15,9 @@ use serde::Serialize;
 use self::{questions::Questions, server::Server};
 use super::{failure::Failure, output::Output};
 
-/// What is told before the page can be opened.
+/// What is printed before the page can be started.
 #[derive(Debug, Serialize)]
-struct Opened {
+struct Started {
     /// Where the page is.
     address: String,
     /// How many questions it shows.
@@ -44,18 +44,15 @@ pub(super) fn run(
 
 async fn preview(questions: Questions, output: &Output) -> Result<(), Failure> {
     let server = Server::bind(&questions.paper).await?;
-    let opened = Opened {
+    let started = Started {
         address: server.url(),
         items: questions.paper.items.len(),
         languages: questions.paper.languages,
         refused: questions.refused,
     };
-    if !opened.refused.is_empty() {
-        output.note("not shown, because it cannot be delivered:");
-        output.input_errors(&opened.refused);
-    }
-    output.show(&opened, |opened| {
-        format!("{} questions at {}\nCtrl-C ends.", opened.items, opened.address)
+    output.list("not shown, because it cannot be delivered:", &started.refused);
+    output.show(&started, |started| {
+        format!("{} questions at {}\nCtrl-C ends.", started.items, started.address)
     })?;
     server
         .run(async {

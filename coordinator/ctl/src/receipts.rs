@@ -18,7 +18,7 @@ const RECEIPT_BYTES_MAX: u64 = 64 * 1024;
 /// A receipt alone, or in the answer to a submission, as the page keeps it.
 #[derive(Deserialize)]
 #[serde(untagged)]
-enum Kept {
+enum ReceiptFile {
     Alone(ReceiptForm),
     Within { receipt: ReceiptForm },
 }
@@ -134,7 +134,7 @@ fn read(file: &Path) -> Result<ReceiptForm, Failure> {
     let bytes = std::fs::read(file).map_err(|error| Failure::file(file, &error))?;
     let mark = "\u{feff}".as_bytes();
     match serde_json::from_slice(bytes.strip_prefix(mark).unwrap_or(&bytes)) {
-        Ok(Kept::Alone(form) | Kept::Within { receipt: form }) => Ok(form),
+        Ok(ReceiptFile::Alone(form) | ReceiptFile::Within { receipt: form }) => Ok(form),
         Err(_) => Err(Failure::NotProved(format!(
             "{} is not a receipt as a node gives it",
             file.display()

@@ -24,7 +24,6 @@ use ops_api::{
     roster_file::{self, RosterFile},
 };
 use protocol::{ids::SittingId, limits::ROSTER_PAGE_MAX};
-use store::whole_file;
 
 pub(super) use self::arguments::RosterCommand;
 use self::past::Stage;
@@ -35,7 +34,7 @@ const CHANGES_SHOWN_MAX: usize = 50;
 
 /// What the command did.
 #[derive(serde::Serialize)]
-struct Done {
+struct ImportReport {
     imported: u64,
     codes_made: usize,
     /// Candidates of the file whose code was made before: it is in the file of that import.
@@ -52,7 +51,7 @@ struct Done {
 
 /// What an import would do.
 #[derive(serde::Serialize)]
-struct Previewed {
+struct PreviewReport {
     #[serde(flatten)]
     difference: Difference,
     concerned: Vec<Concerned>,
@@ -100,11 +99,11 @@ pub(super) async fn run(command: RosterCommand, client: &Client, output: &Output
     }
 }
 
-fn show(done: &Done, output: &Output) -> Result<(), Failure> {
-    if !done.skipped.is_empty() {
-        output.note(&format!("{} lines were left out:", done.skipped.len()));
-        output.input_errors(&done.skipped);
-    }
+fn show(done: &ImportReport, output: &Output) -> Result<(), Failure> {
+    output.list(
+        &format!("{} lines were left out:", done.skipped.len()),
+        &done.skipped,
+    );
     output.show(done, |done| {
         let codes = done.codes_file.as_ref().map_or(String::new(), |path| {
             let made = format!(
@@ -120,12 +119,12 @@ fn show(done: &Done, output: &Output) -> Result<(), Failure> {
             };
             made + &kept
         });
-        let told = described(&done.difference, &done.concerned);
+        let changes = described(&done.difference, &done.concerned);
         let corrected = done
             .corrected_results
             .iter()
             .map(|(sitting, names)| past::described(*sitting, names));
-        let lines = [format!("{} candidates imported{codes}", done.imported), told];
+        let lines = [format!("{} candidates imported{codes}", done.imported), changes];
         lines.into_iter().chain(corrected).collect::<Vec<_>>().join("\n")
     })
 }
@@ -148,7 +147,7 @@ async fn preview(file: &Path, client: &Client, output: &Output) -> Result<(), Fa
         .collect();
     let RosterTaken { concerned, past, .. } =
         send(&["roster", "preview"], &rows, &read.known, client, output).await?;
-    let previewed = Previewed {
+    let previewed = PreviewReport {
         difference,
         concerned,
         past,
@@ -237,7 +236,7 @@ async fn registered(client: &Client) -> Result<Candidates, Failure> {
     Ok(known)
 }
 
-async fn import(options: &ImportOptions, client: &Client, output: &Output) -> Result<Done, Failure> {
+async fn import(options: &ImportOptions, client: &Client, output: &Output) -> Result<ImportReport, Failure> {
     past::check(&options.correct_results, client).await?;
     let read = read(&options.file, client, output).await?;
     let difference = read.difference();
@@ -280,7 +279,7 @@ async fn import(options: &ImportOptions, client: &Client, output: &Output) -> Re
     taken
         .past
         .retain(|past| !corrected_results.contains_key(&past.sitting));
-    Ok(Done {
+    Ok(ImportReport {
         imported: taken.imported,
         codes_made: made.len(),
         codes_kept: rows.iter().filter(|row| row.access_code.is_none()).count(),
@@ -317,13 +316,8 @@ fn write_codes(path: &Path, rows: &[RosterRow], districts: &[DistrictRow]) -> Re
         return table_file::create(path, &access_codes::workbook(rows, districts)?);
     }
     files::check_name(path)?;
-    whole_file::create(path, &access_codes::csv(rows, districts)?).map_err(|error| match error.kind() {
-        std::io::ErrorKind::AlreadyExists => Failure::Usage(format!(
-            "{} exists; it may hold codes that are in use, so it is not overwritten: name another file",
-            path.display()
-        )),
-        _ => Failure::file(path, &error),
-    })
+    let why_not = "; it may hold codes that are in use, so it is not overwritten: name another file";
+    files::create_new(path, &access_codes::csv(rows, districts)?, why_not)
 }
 
 /// Sends rows in chunks; says how many were imported, and whose exams that concerns.

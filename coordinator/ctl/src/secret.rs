@@ -12,9 +12,9 @@ use serde::Serialize;
 
 use super::{failure::Failure, output::Output};
 
-/// What may be told to others.
+/// What is printed: nothing of it is secret.
 #[derive(Serialize)]
-struct Made<'a> {
+struct NewSecret<'a> {
     file: &'a Path,
     secret_hash: String,
     fingerprint: String,
@@ -39,7 +39,7 @@ pub(super) fn make(path: &Path, output: &Output) -> Result<(), Failure> {
     let written = writeln!(file, "{secret}").and_then(|()| file.sync_all());
     written.map_err(failed)?;
     let hash = token_hash(&secret);
-    let made = Made {
+    let made = NewSecret {
         file: path,
         secret_hash: told(&hash),
         fingerprint: hash.fingerprint(),

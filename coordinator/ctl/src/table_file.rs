@@ -4,9 +4,8 @@ use std::path::Path;
 
 use export::workbook::{Converter, Layout};
 use reqwest::Response;
-use store::whole_file;
 
-use super::{client, failure::Failure};
+use super::{client, failure::Failure, files};
 
 /// Whether somebody wants a workbook.
 pub(crate) fn is_wanted(path: &Path) -> bool {
@@ -25,11 +24,6 @@ pub(crate) async fn save(response: &mut Response, layout: Layout, path: &Path) -
 
 /// Writes a file that is not there yet: a workbook may hold what somebody typed into it.
 pub(crate) fn create(path: &Path, bytes: &[u8]) -> Result<(), Failure> {
-    whole_file::create(path, bytes).map_err(|error| match error.kind() {
-        std::io::ErrorKind::AlreadyExists => Failure::Usage(format!(
-            "{} exists, and a workbook is not written over; name another file",
-            path.display()
-        )),
-        _ => Failure::file(path, &error),
-    })
+    let why_not = ", and a workbook is not written over; name another file";
+    files::create_new(path, bytes, why_not)
 }

@@ -7,7 +7,7 @@ use jiff::{SignedDuration, Timestamp, tz::TimeZone};
 pub(super) enum Moment {
     /// So long after another moment: after now for an opening, after the opening for a close.
     After(SignedDuration),
-    /// That instant.
+    /// An instant that was given with its offset.
     At(Timestamp),
 }
 

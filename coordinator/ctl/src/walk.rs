@@ -10,12 +10,12 @@ const ENTRIES_MAX: usize = 5_000;
 /// Folders within each other.
 const DEPTH_MAX: usize = 16;
 
-/// One file.
+/// Anything below the folder that is not a folder itself.
 #[derive(Debug)]
 pub(crate) struct Entry {
     pub(crate) path: PathBuf,
     /// Why it is not opened, where it is not.
-    pub(crate) passed_over: Option<&'static str>,
+    pub(crate) skip_reason: Option<&'static str>,
 }
 
 /// The file itself, or everything below a folder, sorted by path.
@@ -31,14 +31,14 @@ pub(crate) fn entries(path: &Path) -> Result<Vec<Entry>, Failure> {
 }
 
 fn entry(path: PathBuf, kind: std::fs::FileType) -> Entry {
-    let passed_over = if kind.is_symlink() {
+    let skip_reason = if kind.is_symlink() {
         Some("symbolic links are not followed")
     } else if kind.is_file() {
         None
     } else {
         Some("it is no ordinary file")
     };
-    Entry { path, passed_over }
+    Entry { path, skip_reason }
 }
 
 fn walk(folder: &Path, depth: usize, found: &mut Vec<Entry>) -> Result<(), Failure> {

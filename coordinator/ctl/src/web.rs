@@ -173,10 +173,10 @@ fn named<'a>(rows: &'a [WebRow], node: &str) -> Result<&'a WebRow, Failure> {
 fn request_of(row: &WebRow) -> Result<&str, Failure> {
     row.request
         .as_deref()
-        .ok_or_else(|| Failure::Other(format!("{} has asked for none: {}", row.node, standing(row))))
+        .ok_or_else(|| Failure::Other(format!("{} has asked for none: {}", row.node, status(row))))
 }
 
-fn standing(row: &WebRow) -> String {
+fn status(row: &WebRow) -> String {
     match (&row.host, &row.request, row.days_left) {
         (None, ..) => "it has no host name; give it one with `pariksha-node move`".to_owned(),
         (_, None, _) => {
@@ -193,7 +193,7 @@ fn text(rows: &[WebRow]) -> String {
         vec![
             row.node.clone(),
             row.host.clone().unwrap_or_default(),
-            standing(row),
+            status(row),
         ]
     });
     table(&["node", "host", "certificate for browsers"], rows)

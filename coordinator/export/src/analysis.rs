@@ -42,7 +42,7 @@ pub fn workbook(report: &AnalysisRow) -> Result<Vec<u8>, Error> {
 
 /// An item's statistics, with at most so many of the responses that were given.
 pub fn row(item: &ItemReport, given_max: usize) -> Vec<String> {
-    let figure = |figure: &Option<String>| figure.clone().unwrap_or_else(|| "-".to_owned());
+    let or_dash = |value: &Option<String>| value.clone().unwrap_or_else(|| "-".to_owned());
     let given: Vec<String> = item
         .given
         .iter()
@@ -61,9 +61,9 @@ pub fn row(item: &ItemReport, given_max: usize) -> Vec<String> {
         item.max.clone(),
         item.candidates.to_string(),
         item.undecided.to_string(),
-        figure(&item.facility),
-        figure(&item.item_rest),
-        figure(&item.upper_lower),
+        or_dash(&item.facility),
+        or_dash(&item.item_rest),
+        or_dash(&item.upper_lower),
         item.omitted.to_string(),
         item.not_reached
             .map_or_else(|| "-".to_owned(), |count| count.to_string()),

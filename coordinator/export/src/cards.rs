@@ -1,4 +1,4 @@
-//! What stands on the admit cards of a sitting. Names and access codes come from the codes file, the rest from the centre.
+//! What is printed on the admit cards of a sitting. Names and access codes come from the codes file, the rest from the centre.
 
 use std::collections::BTreeMap;
 

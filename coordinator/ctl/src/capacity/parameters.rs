@@ -1,20 +1,20 @@
-//! Every figure that the plan stands on, each with its unit and where it comes from. This is the one place to replace a
-//! figure when it was measured (anew); the plan, the command and `docs/operating/capacity.md` follow from here.
+//! Every parameter of the plan, each with its unit and where it comes from. This is the one place to replace a
+//! parameter when it was measured (anew); the plan, the command and `docs/operating/capacity.md` follow from here.
 
 use serde::Serialize;
 
-/// A figure and its source.
+/// A parameter and its source.
 #[derive(Debug, Clone, Copy, PartialEq, Serialize)]
-pub(crate) struct Figure {
+pub(crate) struct Parameter {
     pub(super) name: &'static str,
     pub(super) value: f64,
     pub(super) unit: &'static str,
     pub(super) source: Source,
-    /// Where it stands, or why it was chosen so.
+    /// Where it is recorded, or why it was chosen so.
     pub(super) reason: &'static str,
 }
 
-/// How far a figure can be trusted.
+/// How far a parameter can be trusted.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub(crate) enum Source {
@@ -24,9 +24,9 @@ pub(crate) enum Source {
     Assumed,
 }
 
-macro_rules! figures {
+macro_rules! parameters {
     ($($constant:ident = $value:literal, $unit:literal, $source:ident, $name:literal, $reason:literal;)*) => {
-        $(pub(super) const $constant: Figure = Figure {
+        $(pub(super) const $constant: Parameter = Parameter {
             name: $name,
             value: $value,
             unit: $unit,
@@ -34,11 +34,11 @@ macro_rules! figures {
             reason: $reason,
         };)*
         /// All of them, in the order in which they are shown.
-        pub(super) const ALL: &[Figure] = &[$($constant),*];
+        pub(super) const ALL: &[Parameter] = &[$($constant),*];
     };
 }
 
-figures! {
+parameters! {
     // The load.
     PEAK_SHARE = 1.0, "of all", Assumed, "candidates at one time",
         "everybody in one slot; the reference day has 60 % in its largest";
@@ -50,11 +50,11 @@ figures! {
         "three of ten answers are changed once";
     RUSH = 60.0, "s", Assumed, "time in which everybody starts",
         "the start rush of the load tests";
-    SITTINGS_KEPT = 3.0, "sittings", Assumed, "sittings of everybody that the centre keeps",
+    SITTINGS_RETAINED = 3.0, "sittings", Assumed, "sittings of everybody that the centre keeps",
         "one a month, and a new cluster each quarter: the centre removes nothing yet";
     SITTINGS_IN_MEMORY = 2.0, "sittings", Assumed, "sittings of everybody that the centre has in memory",
         "the one that is open, and an earlier one that somebody reads; the others rest on the disk";
-    NODE_SITTINGS_KEPT = 2.0, "sittings", Assumed, "sittings of everybody that a node keeps",
+    NODE_SITTINGS_RETAINED = 2.0, "sittings", Assumed, "sittings of everybody that a node keeps",
         "the current one, and the one before until the centre and the peer have it and its retention is over";
     // A district's node.
     CANDIDATES_PER_NODE = 12_000.0, "candidates", Measured, "candidates that one node serves",

@@ -1,14 +1,14 @@
 //! From the number of candidates, districts and items to machines, disks, lines and money: a pure function over the
-//! [figures](super::parameters). Nothing here is measured, and nothing is rounded before the end but machines.
+//! [parameters](super::parameters). Nothing here is measured, and nothing is rounded before the end but machines.
 
 use serde::Serialize;
 
-use super::parameters as f;
+use super::parameters as p;
 
 const MEGA: f64 = 1e6;
 const GIGA: f64 = 1e9;
 
-/// What is asked for.
+/// The size of the exam that is planned for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, clap::Args)]
 pub(crate) struct Need {
     /// Candidates of the whole state
@@ -31,10 +31,11 @@ pub(crate) struct Plan {
     pub(super) centre: Centre,
     pub(super) monthly: Monthly,
     pub(super) remarks: Vec<String>,
-    pub(super) figures: &'static [f::Figure],
+    #[serde(rename = "figures")]
+    pub(super) parameters: &'static [p::Parameter],
 }
 
-/// One district.
+/// The machines, lines and cost of one district.
 #[derive(Debug, Clone, Copy, PartialEq, Serialize)]
 pub(crate) struct District {
     pub(super) candidates: u64,
@@ -53,7 +54,7 @@ pub(crate) struct District {
     pub(super) dollars: f64,
 }
 
-/// The centre.
+/// The machines, lines and cost of the centre.
 #[derive(Debug, Clone, Copy, PartialEq, Serialize)]
 pub(crate) struct Centre {
     pub(super) clusters: u64,
@@ -66,7 +67,7 @@ pub(crate) struct Centre {
     pub(super) dollars: f64,
 }
 
-/// Money.
+/// What all districts and the centre cost in a month.
 #[derive(Debug, Clone, Copy, PartialEq, Serialize)]
 pub(crate) struct Monthly {
     pub(super) nodes: u64,
@@ -80,7 +81,7 @@ pub(crate) struct Monthly {
 pub(crate) fn plan(need: Need) -> Plan {
     let mean = need.candidates as f64 / need.districts as f64;
     // One district has them all where there is one.
-    let largest = (mean * f::LARGEST_DISTRICT.value).min(need.candidates as f64);
+    let largest = (mean * p::LARGEST_DISTRICT.value).min(need.candidates as f64);
     let mean_district = district(mean, need.items);
     let largest_district = district(largest, need.items);
     let others = need.districts - 1;
@@ -101,68 +102,68 @@ pub(crate) fn plan(need: Need) -> Plan {
             cents_per_candidate: 100.0 * total_dollars / need.candidates as f64,
         },
         remarks: remarks(&largest_district, &centre),
-        figures: f::ALL,
+        parameters: p::ALL,
     }
 }
 
 /// Answers that a number of candidates give in one sitting.
 fn answers(candidates: f64, items: u64) -> f64 {
-    candidates * items as f64 * f::SAVES_PER_ITEM.value
+    candidates * items as f64 * p::SAVES_PER_ITEM.value
 }
 
 /// Memory of one sitting's merged attempts.
 fn attempts_mb(candidates: f64, items: u64) -> f64 {
-    candidates * items as f64 * f::ANSWER_MEMORY_BYTES.value / MEGA
+    candidates * items as f64 * p::ANSWER_MEMORY_BYTES.value / MEGA
 }
 
 fn district(candidates: f64, items: u64) -> District {
-    let peak = candidates * f::PEAK_SHARE.value;
-    let serving = (peak / f::CANDIDATES_PER_NODE.value).ceil().max(1.0);
-    let nodes = serving + f::SPARE_NODES.value;
+    let peak = candidates * p::PEAK_SHARE.value;
+    let serving = (peak / p::CANDIDATES_PER_NODE.value).ceil().max(1.0);
+    let nodes = serving + p::SPARE_NODES.value;
     let each = peak / serving;
-    let answers_per_second = peak / f::SAVE_EVERY.value;
+    let answers_per_second = peak / p::SAVE_EVERY.value;
     let rush =
-        each / f::RUSH.value / f::HANDSHAKES.value + each / f::SAVE_EVERY.value / f::HTTPS_ANSWERS.value;
-    let kept = answers(candidates, items) * f::NODE_SITTINGS_KEPT.value;
+        each / p::RUSH.value / p::HANDSHAKES.value + each / p::SAVE_EVERY.value / p::HTTPS_ANSWERS.value;
+    let retained = answers(candidates, items) * p::NODE_SITTINGS_RETAINED.value;
     // Every node holds every log of its district.
-    let disk_gb_per_node = f::NODE_BASE_DISK_GB.value + kept * f::NODE_DISK_BYTES.value / GIGA;
-    let attempts_mb = f::NODE_SITTINGS_KEPT.value * attempts_mb(candidates, items);
-    let wan_up_mbit = mbit(answers_per_second * f::WAN_BYTES.value);
-    let catch_up = answers(candidates, items) * f::CATCH_UP_BYTES.value / f::CATCH_UP_TIME.value;
+    let disk_gb_per_node = p::NODE_BASE_DISK_GB.value + retained * p::NODE_DISK_BYTES.value / GIGA;
+    let attempts_mb = p::NODE_SITTINGS_RETAINED.value * attempts_mb(candidates, items);
+    let wan_up_mbit = mbit(answers_per_second * p::WAN_BYTES.value);
+    let catch_up = answers(candidates, items) * p::CATCH_UP_BYTES.value / p::CATCH_UP_TIME.value;
     let wan_catch_up_mbit = mbit(catch_up);
-    let lines = (wan_up_mbit.max(wan_catch_up_mbit) / f::LINE_RATE.value)
+    let lines = (wan_up_mbit.max(wan_catch_up_mbit) / p::LINE_RATE.value)
         .ceil()
         .max(1.0);
     District {
         candidates: candidates.ceil() as u64,
         nodes: nodes as u64,
         candidates_per_node: each.ceil() as u64,
-        memory_mb_per_node: f::NODE_BASE_MEMORY_MB.value
-            + each * f::CONNECTION_BYTES.value / MEGA
+        memory_mb_per_node: p::NODE_BASE_MEMORY_MB.value
+            + each * p::CONNECTION_BYTES.value / MEGA
             + attempts_mb,
         disk_gb_per_node,
         answers_per_second,
-        rush_cpu_share: rush / f::NODE_CORES.value,
+        rush_cpu_share: rush / p::NODE_CORES.value,
         wan_up_mbit,
         wan_catch_up_mbit,
-        wan_down_mb_per_node: (candidates * f::ROSTER_BYTES.value + items as f64 * f::ITEM_BYTES.value)
+        wan_down_mb_per_node: (candidates * p::ROSTER_BYTES.value + items as f64 * p::ITEM_BYTES.value)
             / MEGA,
-        lan_rush_mbit: mbit(peak * f::FIRST_LOAD_BYTES.value / f::RUSH.value),
-        dollars: nodes * (f::NODE_PRICE.value + disk_gb_per_node * f::DISK_PRICE.value)
-            + lines * f::LINE_PRICE.value,
+        lan_rush_mbit: mbit(peak * p::FIRST_LOAD_BYTES.value / p::RUSH.value),
+        dollars: nodes * (p::NODE_PRICE.value + disk_gb_per_node * p::DISK_PRICE.value)
+            + lines * p::LINE_PRICE.value,
     }
 }
 
 fn centre(need: Need, nodes: u64, feed_mb_per_node: f64) -> Centre {
     let candidates = need.candidates as f64;
-    let answers_per_second = candidates * f::PEAK_SHARE.value / f::SAVE_EVERY.value;
-    let attempts_mb = f::SITTINGS_IN_MEMORY.value * attempts_mb(candidates, need.items);
-    let for_memory = attempts_mb / (f::COORDINATOR_MEMORY_MB.value * f::MEMORY_SHARE.value);
-    let for_speed = answers_per_second / f::CENTRE_ANSWERS.value;
+    let answers_per_second = candidates * p::PEAK_SHARE.value / p::SAVE_EVERY.value;
+    let attempts_mb = p::SITTINGS_IN_MEMORY.value * attempts_mb(candidates, need.items);
+    let for_memory = attempts_mb / (p::COORDINATOR_MEMORY_MB.value * p::MEMORY_SHARE.value);
+    let for_speed = answers_per_second / p::CENTRE_ANSWERS.value;
     let clusters = for_memory.max(for_speed).ceil().max(1.0);
-    let coordinators = clusters * f::COORDINATORS.value;
-    let kept = answers(candidates, need.items) * f::SITTINGS_KEPT.value;
-    let disk_gb = kept * f::CENTRE_DISK_BYTES.value / GIGA;
+    let coordinators = clusters * p::COORDINATORS.value;
+    let retained = answers(candidates, need.items) * p::SITTINGS_RETAINED.value;
+    let disk_gb = retained * p::CENTRE_DISK_BYTES.value / GIGA;
     let traffic_out_gb = nodes as f64 * feed_mb_per_node * MEGA / GIGA;
     Centre {
         clusters: clusters as u64,
@@ -170,11 +171,11 @@ fn centre(need: Need, nodes: u64, feed_mb_per_node: f64) -> Centre {
         answers_per_second,
         memory_mb_per_coordinator: attempts_mb / clusters,
         disk_gb_per_coordinator: disk_gb / clusters,
-        wan_in_mbit: mbit(answers_per_second * f::WAN_BYTES.value),
+        wan_in_mbit: mbit(answers_per_second * p::WAN_BYTES.value),
         traffic_out_gb,
-        dollars: coordinators * f::COORDINATOR_PRICE.value
-            + disk_gb * (f::COORDINATORS.value + f::BACKUP_COPIES.value) * f::DISK_PRICE.value
-            + traffic_out_gb * f::TRAFFIC_PRICE.value,
+        dollars: coordinators * p::COORDINATOR_PRICE.value
+            + disk_gb * (p::COORDINATORS.value + p::BACKUP_COPIES.value) * p::DISK_PRICE.value
+            + traffic_out_gb * p::TRAFFIC_PRICE.value,
     }
 }
 

@@ -74,18 +74,24 @@ fn more_candidates_or_items_never_take_less() {
 }
 
 #[test]
-fn every_figure_is_named_once_and_says_why() {
-    let names: BTreeSet<&str> = parameters::ALL.iter().map(|figure| figure.name).collect();
+fn every_parameter_is_named_once_and_says_why() {
+    let names: BTreeSet<&str> = parameters::ALL.iter().map(|parameter| parameter.name).collect();
     assert_eq!(names.len(), parameters::ALL.len());
     let shown = text(&plan(REFERENCE));
-    for figure in parameters::ALL {
-        assert!(figure.value > 0.0 && figure.value.is_finite(), "{figure:?}");
-        assert!(!figure.reason.is_empty() && !figure.unit.is_empty(), "{figure:?}");
-        assert!(shown.contains(figure.name), "{figure:?}");
+    for parameter in parameters::ALL {
+        assert!(
+            parameter.value > 0.0 && parameter.value.is_finite(),
+            "{parameter:?}"
+        );
+        assert!(
+            !parameter.reason.is_empty() && !parameter.unit.is_empty(),
+            "{parameter:?}"
+        );
+        assert!(shown.contains(parameter.name), "{parameter:?}");
     }
 }
 
-/// The page shows what the command prints. After a figure was changed:
+/// The page shows what the command prints. After a parameter was changed:
 /// `PARIKSHA_WRITE=1 cargo test -p pariksha-ctl capacity` writes it anew.
 #[test]
 fn the_page_shows_what_the_command_prints() {
@@ -109,6 +115,6 @@ fn the_page_shows_what_the_command_prints() {
     }
     assert!(
         page == expected || std::env::var_os("PARIKSHA_WRITE").is_some(),
-        "docs/operating/capacity.md is older than the figures: PARIKSHA_WRITE=1 cargo test -p pariksha-ctl capacity"
+        "docs/operating/capacity.md is older than the parameters: PARIKSHA_WRITE=1 cargo test -p pariksha-ctl capacity"
     );
 }

@@ -2,8 +2,6 @@
 
 use std::{collections::BTreeMap, fs, io::Write, path::PathBuf};
 
-use import::format::Format;
-
 use super::*;
 use crate::exit_code;
 
@@ -17,14 +15,14 @@ fn folder(files: &[(&str, &[u8])]) -> tempfile::TempDir {
     folder
 }
 
-fn look(path: &Path) -> Checked {
+fn check_path(path: &Path) -> Checked {
     checked(path, "en", &Output::new(true)).unwrap()
 }
 
 /// What is said of the one file of a folder.
-fn said(name: &str, bytes: &[u8]) -> (Outcome, String) {
+fn verdict(name: &str, bytes: &[u8]) -> (Outcome, String) {
     let folder = folder(&[(name, bytes)]);
-    let report = look(folder.path()).files.remove(0).report;
+    let report = check_path(folder.path()).files.remove(0).report;
     let why = report
         .refused
         .iter()
@@ -47,7 +45,7 @@ fn a_folder_is_reported_file_by_file_in_order() {
         ("c.csv", b"key,stem,a,b\nA,Q,x,y\n"),
         ("readme.md", b"# Questions"),
     ]);
-    let checked = look(folder.path());
+    let checked = check_path(folder.path());
     let read: Vec<(String, Outcome, usize, usize)> = checked
         .files
         .iter()
@@ -195,10 +193,10 @@ fn the_check_passes_nothing_that_the_import_refuses() {
         let path = folder.path().join(name);
         assert_eq!((code(&path), import_code(&path)), expected, "{name}");
     }
-    let told = text(&look(&folder.path().join("many.gift")));
+    let printed = text(&check_path(&folder.path().join("many.gift")));
     assert!(
-        told.contains("the import: at most 500 questions make a paper"),
-        "{told}"
+        printed.contains("the import: at most 500 questions make a paper"),
+        "{printed}"
     );
 }
 
@@ -221,7 +219,7 @@ fn no_sample_file_passes_the_check_and_is_refused_by_the_import() {
     let Some(shared) = shared_data() else { return };
     let mut passed = 0;
     for entry in entries(&shared).unwrap() {
-        let checked = look(&entry.path);
+        let checked = check_path(&entry.path);
         if checked.files.iter().all(|file| file.report.is_good()) {
             assert_eq!(import_code(&entry.path), 0, "{}", entry.path.display());
             passed += 1;
@@ -249,7 +247,7 @@ fn links_are_not_followed_and_bounds_hold() {
     std::os::unix::fs::symlink(folder.path().join("outside/a.gift"), inside.join("file.gift")).unwrap();
     let socket = inside.join("socket.gift");
     let _listener = std::os::unix::net::UnixListener::bind(&socket).unwrap();
-    let checked = look(&inside);
+    let checked = check_path(&inside);
     assert_eq!((checked.imported, checked.skipped), (1, 3));
     assert_eq!(code(&socket), 5, "it was named, and is never opened");
     let deep = folder.path().join("d/".repeat(17));
@@ -266,7 +264,7 @@ fn a_file_beyond_its_bound_is_refused_without_being_read() {
         file.write_all(b"<quiz>").unwrap();
         // Sparse, and more than any machine could read here.
         file.set_len(1 << 40).unwrap();
-        let report = look(folder.path()).files.remove(0).report;
+        let report = check_path(folder.path()).files.remove(0).report;
         assert_eq!(report.outcome, Outcome::Refused);
         assert!(
             report.refused[0].why.contains("1099511627776 bytes, at most"),
@@ -330,7 +328,7 @@ fn hostile_files_are_refused_by_name() {
         ("a.csv", cells.as_bytes(), "columns"),
     ];
     for (name, bytes, expected) in cases {
-        let (outcome, why) = said(name, bytes);
+        let (outcome, why) = verdict(name, bytes);
         assert_eq!(outcome, Outcome::Refused, "{name}: {expected}");
         assert!(why.contains(expected), "{name} gave {why}\n  not {expected}");
     }
@@ -340,7 +338,7 @@ fn hostile_files_are_refused_by_name() {
 fn every_file_of_other_peoples_questions_is_imported_or_refused_by_name() {
     let Some(shared) = shared_data() else { return };
     let mut counts: BTreeMap<String, [usize; 4]> = BTreeMap::new();
-    for file in look(&shared).files {
+    for file in check_path(&shared).files {
         let below = file.path.strip_prefix(&shared).unwrap();
         let folder = below.iter().next().unwrap().to_string_lossy().into_owned();
         let count = counts.entry(folder).or_default();

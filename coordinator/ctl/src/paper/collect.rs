@@ -9,7 +9,7 @@ use import::{
 };
 use ops_api::{InputError, input_errors};
 
-use super::{dry_run::told, input};
+use super::input;
 use crate::{failure::Failure, files::NewFile, output::Output};
 
 /// A file that was written.
@@ -36,10 +36,7 @@ pub(super) fn run(
             folder.display()
         )));
     }
-    let refused = |errors| Failure::Input {
-        message: "nothing was written".to_owned(),
-        errors: input_errors(errors),
-    };
+    let refused = |errors| Failure::input("nothing was written", errors);
     let partly = tagged::paper(&input.bytes, options).map_err(refused)?;
     if !partial && !partly.errors.is_empty() {
         return Err(refused(partly.errors));
@@ -53,11 +50,9 @@ pub(super) fn run(
     };
     let exported = ExportedPaper::new(imported.paper, Some(imported.key));
     let bytes = serde_json::to_vec(&exported).map_err(|error| Failure::Other(error.to_string()))?;
-    let mut file = NewFile::replacing(out, BEGINNING)?;
-    file.write(&bytes)?;
-    file.finish()?;
+    NewFile::replacing(out, BEGINNING)?.save(&bytes)?;
     output.left_out("left out:", &collected.skipped);
-    told(output, "look at these:", &collected.warnings);
+    output.list("look at these:", &collected.warnings);
     output.show(&collected, |collected| {
         let out = out.display();
         let questions = match collected.items {

@@ -10,7 +10,7 @@ use crate::{failure::Failure, output::Output};
 
 /// What would be published.
 #[derive(Debug, Serialize)]
-struct Trial {
+struct DryRun {
     #[serde(flatten)]
     summary: Summary,
     warnings: Vec<InputError>,
@@ -24,40 +24,29 @@ pub(super) struct ImportOptions<'a> {
     /// Whether questions with errors are left out.
     pub(super) partial: bool,
     /// What keeps the file's order.
-    pub(super) kept: Option<Kept>,
+    pub(super) keep_order: Option<Kept>,
 }
 
 /// Reads and shows; with `partial` what would be left out is listed, without it that is a failure.
 pub(super) fn run(input: &Input, options: &ImportOptions<'_>, output: &Output) -> Result<(), Failure> {
     let source = input.source(options.language, options.title);
-    let refused = |errors| Failure::Input {
-        message: "nothing would be published".to_owned(),
-        errors: input_errors(errors),
-    };
+    let refused = |errors| Failure::input("nothing would be published", errors);
     let partly = paper::read_partly(source).map_err(refused)?;
     if !options.partial && !partly.errors.is_empty() {
         return Err(refused(partly.errors));
     }
     let mut imported = partly.imported;
-    if let Some(kept) = options.kept {
-        kept.keep(&mut imported);
+    if let Some(keep_order) = options.keep_order {
+        keep_order.keep(&mut imported);
     }
-    let trial = Trial {
+    let dry_run = DryRun {
         summary: Summary::of(&imported, options.title, input.format),
         warnings: imported.warnings.into_iter().map(InputError::from).collect(),
         skipped: input_errors(partly.errors),
     };
-    output.left_out("would be left out:", &trial.skipped);
-    told(output, "look at these:", &trial.warnings);
-    output.show(&trial, |trial| text(&trial.summary))
-}
-
-/// Lines about an input, under a heading; nothing where there are none.
-pub(super) fn told(output: &Output, heading: &str, errors: &[InputError]) {
-    if !errors.is_empty() {
-        output.note(heading);
-        output.input_errors(errors);
-    }
+    output.left_out("would be left out:", &dry_run.skipped);
+    output.list("look at these:", &dry_run.warnings);
+    output.show(&dry_run, |dry_run| text(&dry_run.summary))
 }
 
 fn text(summary: &Summary) -> String {

@@ -1,4 +1,4 @@
-//! What a paper is imported from: a file, or a folder that is packed in memory. Which format it has is told here, by its
+//! What a paper is imported from: a file, or a folder that is packed in memory. Which format it has is detected here, by its
 //! name and first bytes, unless the command line says it.
 
 use std::{collections::BTreeMap, path::Path};
@@ -9,7 +9,7 @@ use import::{
     format::{Format, HEAD_BYTES, Recognised, recognise},
     paper::{Source, read_partly},
 };
-use ops_api::{UPLOAD_BYTES_MAX, input_errors};
+use ops_api::UPLOAD_BYTES_MAX;
 
 use crate::{failure::Failure, files::read_input, walk::entries};
 
@@ -38,9 +38,11 @@ impl Input {
         language: &str,
         title: &str,
     ) -> Result<PartlyImported, Failure> {
-        read_partly(self.source(language, title)).map_err(|errors| Failure::Input {
-            message: format!("{}: there is no question to show", path.display()),
-            errors: input_errors(errors),
+        read_partly(self.source(language, title)).map_err(|errors| {
+            Failure::input(
+                &format!("{}: there is no question to show", path.display()),
+                errors,
+            )
         })
     }
 }
@@ -87,7 +89,7 @@ fn folder(path: &Path) -> Result<Vec<u8>, Failure> {
                 entry.path.display()
             ))
         })?;
-        if entry.passed_over.is_some() || parts.iter().any(|part| part.starts_with('.')) {
+        if entry.skip_reason.is_some() || parts.iter().any(|part| part.starts_with('.')) {
             continue;
         }
         let bytes = read_input(&entry.path)?;

@@ -1,10 +1,9 @@
-//! `paper key correct`: shows what a correction means before it stands.
+//! `paper key correct`: shows what a correction means before it takes effect.
 
 use std::path::Path;
 
 use ops_api::{KeyChange, KeyCorrected, KeyEffect, KeyPreview, MarksChange, ScoreAgain};
 
-use super::dry_run::told;
 use crate::{client::Client, failure::Failure, files, output::Output};
 
 /// Candidates of a sitting that a person is shown; `--json` has more.
@@ -26,7 +25,7 @@ pub(super) async fn correct(
     } else {
         output.note(&described(&preview));
     }
-    told(output, "look at these:", &preview.warnings);
+    output.list("look at these:", &preview.warnings);
     if dry_run {
         return Ok(());
     }

@@ -1,9 +1,6 @@
 //! `paper compare`, `paper export`, `paper proof`: a paper that was sealed, read again.
 
-use std::{
-    io::Write,
-    path::{Path, PathBuf},
-};
+use std::path::{Path, PathBuf};
 
 use export::proof::{self, page};
 use import::{
@@ -43,14 +40,14 @@ struct Written {
 pub(super) async fn compare(
     paper: &str,
     file: &Path,
-    (format, language, kept): (Option<Format>, String, Option<Kept>),
+    (format, language, keep_order): (Option<Format>, String, Option<Kept>),
     client: &Client,
     output: &Output,
 ) -> Result<(), Failure> {
     let input = input::read(file, format)?;
     let mut query = vec![("language", language)];
     query.extend(input.format.id().map(|id| ("format", id.to_owned())));
-    query.extend(kept.map(|kept| ("keep_order", kept.name().to_owned())));
+    query.extend(keep_order.map(|keep_order| ("keep_order", keep_order.name().to_owned())));
     let path = ["papers", paper, "compare"];
     let work = client.post_file(&path, &query, input.bytes);
     let compared: PaperCompared = output.spin("comparing", work).await?;
@@ -93,9 +90,7 @@ pub(super) async fn export(
         key.count_all();
         bytes = serde_json::to_vec(&exported).map_err(|error| Failure::Other(error.to_string()))?;
     }
-    let mut file = NewFile::replacing(out, BEGINNING)?;
-    file.write(&bytes)?;
-    file.finish()?;
+    NewFile::replacing(out, BEGINNING)?.save(&bytes)?;
     let written = Written {
         file: out.to_owned(),
         has_key,
@@ -132,10 +127,10 @@ pub(super) fn proof_of_file(options: &ProofOptions<'_>, output: &Output) -> Opti
         let input = input::read(path, options.format)?;
         let name = path.file_stem().unwrap_or_default().to_string_lossy();
         let partly = input.showable(path, options.language, &name)?;
-        if !partly.errors.is_empty() {
-            output.note("not in the proof, because it cannot be delivered:");
-            output.input_errors(&input_errors(partly.errors));
-        }
+        output.list(
+            "not in the proof, because it cannot be delivered:",
+            &input_errors(partly.errors),
+        );
         let imported = partly.imported;
         write(
             &ExportedPaper::new(imported.paper, Some(imported.key)),
@@ -158,10 +153,7 @@ pub(super) async fn proof(
 fn write(exported: &ExportedPaper, options: &ProofOptions<'_>, output: &Output) -> Result<(), Failure> {
     let has_key = exported.key.is_some() && !options.without_key;
     let page = page(&exported.paper, exported.key.as_ref(), has_key);
-    let mut file = NewFile::replacing(options.out, proof::BEGINNING)?;
-    file.write_all(page.as_bytes())
-        .map_err(|error| Failure::file(options.out, &error))?;
-    file.finish()?;
+    NewFile::replacing(options.out, proof::BEGINNING)?.save(page.as_bytes())?;
     let written = Written {
         file: options.out.to_owned(),
         has_key,

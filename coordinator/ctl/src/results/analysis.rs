@@ -44,9 +44,7 @@ fn save(report: &AnalysisRow, out: &Path, output: &Output) -> Result<(), Failure
         table_file::create(out, &workbook(report)?)?;
     } else {
         let json = serde_json::to_vec_pretty(report).map_err(|error| Failure::Other(error.to_string()))?;
-        let mut file = NewFile::create(out)?;
-        file.write(&json)?;
-        file.finish()?;
+        NewFile::create(out)?.save(&json)?;
     }
     output.note(&format!(
         "the analysis of sitting {} is in {}",

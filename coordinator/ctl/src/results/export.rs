@@ -100,7 +100,7 @@ fn prepare(folder: &Path) -> Result<(), Failure> {
 
 /// The finished set that is meant.
 fn chosen(options: &ExportOptions, all: &[ScoreSetRow]) -> Result<ScoreSetRow, Failure> {
-    let found = sets::meant(all, options.key_version).cloned();
+    let found = sets::select(all, options.key_version).cloned();
     found.ok_or_else(|| {
         Failure::Other(format!(
             "sitting {} has no finished scores of that kind; parikshactl result versions {} lists what there is",
@@ -144,9 +144,7 @@ async fn write_table(
 fn write_manifest(folder: &Path, manifest: &Manifest) -> Result<(), Failure> {
     let json = serde_json::to_vec_pretty(manifest).map_err(|error| Failure::Other(error.to_string()))?;
     let path = folder.join(MANIFEST);
-    let mut file = NewFile::create(&path)?;
-    file.write(&json)?;
-    file.finish()
+    NewFile::create(&path)?.save(&json)
 }
 
 fn text(folder: &Path, manifest: &Manifest) -> String {

@@ -30,8 +30,8 @@ pub(super) async fn decide(
     let row: ReviewRow = client.post(&path, request).await?;
     output.show(&row, |row| case(sitting, row))?;
     let all = sets::list(sitting, client).await.unwrap_or_default();
-    if let Some(standing) = sets::meant(&all, None) {
-        let score = warnings::score_again(sitting, &standing.policy);
+    if let Some(current) = sets::select(&all, None) {
+        let score = warnings::score_again(sitting, &current.policy);
         output.note(&format!("It counts once the sitting is scored again: {score}"));
     }
     Ok(())

@@ -10,13 +10,13 @@ pub(super) async fn list(sitting: SittingId, client: &Client) -> Result<Vec<Scor
     client.get(&["sittings", &sitting.to_string(), "versions"]).await
 }
 
-/// The finished set of this key version, or the one that stands; as the centre chooses it.
-pub(super) fn meant(sets: &[ScoreSetRow], key_version: Option<u16>) -> Option<&ScoreSetRow> {
-    let is_meant = |set: &&ScoreSetRow| match key_version {
+/// The finished set of this key version, or the current one; as the centre chooses it.
+pub(super) fn select(sets: &[ScoreSetRow], key_version: Option<u16>) -> Option<&ScoreSetRow> {
+    let matches = |set: &&ScoreSetRow| match key_version {
         None => set.stands,
         Some(version) => set.key_version == version && set.finished.is_some(),
     };
-    sets.iter().filter(is_meant).max_by_key(|set| set.finished)
+    sets.iter().filter(matches).max_by_key(|set| set.finished)
 }
 
 /// A set's warnings. A centre of an earlier version gives only `outdated`.

@@ -4,7 +4,7 @@ use ops_api::{ChangedItem, ChangedRow, ScoreSetRow};
 use protocol::ids::SittingId;
 
 use super::{
-    sets::{self, list, meant},
+    sets::{self, list, select},
     warnings,
 };
 use crate::{
@@ -42,8 +42,8 @@ pub(super) async fn versions(sitting: SittingId, client: &Client, output: &Outpu
         };
         table(&header, rows.iter().map(row))
     })?;
-    if let Some(standing) = meant(&rows, None) {
-        warnings::about(sitting, standing, &rows, output);
+    if let Some(current) = select(&rows, None) {
+        warnings::about(sitting, current, &rows, output);
     }
     Ok(())
 }
@@ -76,7 +76,7 @@ pub(super) async fn compare(
         "{changed} candidates of sitting {sitting} have other marks by answer key version {to} than by {from}"
     ));
     let all = list(sitting, client).await?;
-    if let (Some(before), Some(after)) = (meant(&all, Some(from)), meant(&all, Some(to))) {
+    if let (Some(before), Some(after)) = (select(&all, Some(from)), select(&all, Some(to))) {
         if before.policy != after.policy {
             output.warn(&format!(
                 "late answers make differences too: version {from} was scored {}, and version {to} {}",

@@ -9,7 +9,7 @@ use crate::{client::Client, output::Output};
 /// The policy under which late answers count, as the API names it.
 pub(super) const COUNT_LATE: &str = "count-late";
 
-/// Warns about the set that a command has just read: that of this key version, or the one that stands. Gives its policy.
+/// Warns about the set that a command has just read: that of this key version, or the current one. Gives its policy.
 pub(super) async fn fetch(
     sitting: SittingId,
     key_version: Option<u16>,
@@ -22,7 +22,7 @@ pub(super) async fn fetch(
         ));
     });
     let all = all.ok()?;
-    let set = sets::meant(&all, key_version)?;
+    let set = sets::select(&all, key_version)?;
     about(sitting, set, &all, output);
     Some(set.policy.clone())
 }
@@ -45,20 +45,20 @@ pub(super) async fn fetch_all(sittings: &[SittingId], client: &Client, output: &
 
 /// Warns about one of a sitting's sets.
 pub(super) fn about(sitting: SittingId, set: &ScoreSetRow, all: &[ScoreSetRow], output: &Output) {
-    let standing = sets::meant(all, None).unwrap_or(set);
+    let current = sets::select(all, None).unwrap_or(set);
     let warnings = sets::warnings(set);
-    if set.key_version < standing.key_version {
+    if set.key_version < current.key_version {
         output.warn(&format!(
             "these scores of sitting {sitting} are out of date: they are by answer key version {}, and those that stand by version {}",
-            set.key_version, standing.key_version
+            set.key_version, current.key_version
         ));
         let others: Vec<ScoreWarning> = warnings.into_iter().filter(|warning| !warning.outdated).collect();
-        return show(sitting, &standing.policy, &others, output);
+        return show(sitting, &current.policy, &others, output);
     }
-    show(sitting, &standing.policy, &warnings, output);
+    show(sitting, &current.policy, &warnings, output);
 }
 
-/// `policy` is that of the scores that stand: the advice must not undo the board's decision on late answers.
+/// `policy` is that of the current scores: the advice must not undo the board's decision on late answers.
 pub(crate) fn show(sitting: SittingId, policy: &str, warnings: &[ScoreWarning], output: &Output) {
     for line in lines(sitting, policy, warnings) {
         output.warn(&line);

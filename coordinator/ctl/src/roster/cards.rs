@@ -1,4 +1,4 @@
-//! `parikshactl roster cards`: admit cards of a sitting. What stands on them comes from the file that has the access codes,
+//! `parikshactl roster cards`: admit cards of a sitting. What is printed on them comes from the file that has the access codes,
 //! the sitting and the nodes' addresses from the centre; the typesetting is done by the program `pariksha-cards`. The cards
 //! go to it through a pipe: access codes are on no command line and in no file but the cards.
 
@@ -52,7 +52,7 @@ pub(crate) struct CardsOptions {
 
 /// What was made.
 #[derive(Debug, Serialize, Deserialize)]
-struct Made {
+struct CardsMade {
     cards: u64,
     files: Vec<PathBuf>,
     /// Candidates of the file who do not sit this sitting.
@@ -81,7 +81,7 @@ pub(super) async fn run(options: CardsOptions, client: &Client, output: &Output)
     output.show(&made, described)
 }
 
-fn described(made: &Made) -> String {
+fn described(made: &CardsMade) -> String {
     let files: Vec<String> = made.files.iter().map(|path| path.display().to_string()).collect();
     let others = match made.not_of_this_sitting {
         0 => String::new(),
@@ -154,7 +154,7 @@ fn failure(error: CardsError) -> Failure {
 }
 
 /// Hands the job to the program that makes the cards. What it says of itself, and its progress, goes to stderr.
-fn typeset(options: &CardsOptions, job: &Job) -> Result<Made, Failure> {
+fn typeset(options: &CardsOptions, job: &Job) -> Result<CardsMade, Failure> {
     let mut command = Command::new(program());
     command.arg("--out").arg(&options.out);
     if let Some(per_file) = options.per_file {
@@ -178,7 +178,7 @@ fn hand_over(job: &Job, pipe: Option<ChildStdin>) -> io::Result<()> {
     pipe.flush()
 }
 
-fn answer(child: Child) -> Result<Made, Failure> {
+fn answer(child: Child) -> Result<CardsMade, Failure> {
     let done = child.wait_with_output().map_err(|error| cannot_start(&error))?;
     if !done.status.success() {
         return Err(Failure::Other(format!(

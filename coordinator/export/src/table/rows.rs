@@ -9,7 +9,7 @@ pub(super) struct Rows<'t> {
     table: &'t Table,
     stream: CsvStream,
     has_header: bool,
-    rows: u64,
+    count: u64,
 }
 
 impl<'t> Rows<'t> {
@@ -18,7 +18,7 @@ impl<'t> Rows<'t> {
             table,
             stream: CsvStream::default(),
             has_header: false,
-            rows: 0,
+            count: 0,
         }
     }
 
@@ -35,7 +35,7 @@ impl<'t> Rows<'t> {
         for row in csv.records() {
             let mut row = row?;
             if self.has_header {
-                self.rows += 1;
+                self.count += 1;
                 while row.len() < self.table.columns.len() {
                     row.push_field("");
                 }
@@ -60,7 +60,7 @@ impl<'t> Rows<'t> {
     /// How many rows there were.
     pub(super) fn finish(self) -> Result<u64, Error> {
         if self.has_header && self.stream.is_empty() {
-            Ok(self.rows)
+            Ok(self.count)
         } else {
             Err(Error::Truncated)
         }

@@ -4,12 +4,10 @@
 
 mod rules;
 
-use std::{
-    fmt,
-    sync::{Arc, Mutex, MutexGuard, PoisonError},
-};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use daemon::Clock;
+use ops_api::{Alarm, AlarmKind, Place};
 use protocol::{ids::CoordinatorId, time::Instant};
 use serde::{Deserialize, Serialize};
 
@@ -117,21 +115,12 @@ impl Clock for CentreClock {
     }
 }
 
-impl fmt::Display for ClockDoubt {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let seconds = (self.ahead_ms.unsigned_abs() + 500) / 1_000;
-        let direction = if self.ahead_ms < 0 { "behind" } else { "ahead of" };
-        let meanwhile = if self.is_told {
-            "nodes that are linked to it are told that time and set it aside"
-        } else {
-            "no deadline moves"
+impl ClockDoubt {
+    pub(crate) fn alarm(&self) -> Alarm {
+        let kind = AlarmKind::ClockSkew {
+            ahead_ms: self.ahead_ms,
+            is_served: self.is_told,
         };
-        write!(
-            f,
-            "the clock of coordinator {}'s machine is {} min {} s {direction} the coordinators' time; {meanwhile}; set that clock right (chrony or another NTP service)",
-            self.coordinator,
-            seconds / 60,
-            seconds % 60,
-        )
+        Alarm::new(kind, Place::coordinator(self.coordinator))
     }
 }

@@ -362,6 +362,11 @@ impl Node {
         }
     }
 
+    /// Begins the same log again, as a restored disk would.
+    pub(crate) fn rewind(&mut self) {
+        (self.next, self.prev) = (Sequence(1), Hash::ZERO);
+    }
+
     /// The next frame of the node's log.
     pub(crate) fn frame(&mut self, records: Vec<(AttemptKey, Event)>) -> Frame {
         let mut builder = FrameBuilder::new(self.log, self.next, self.prev);

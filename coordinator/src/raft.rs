@@ -55,7 +55,7 @@ mod tests;
 pub(crate) use backup::{Restored, take_back};
 pub use centre::{Centre, Member, MemberRole};
 pub use files::RaftFiles;
-pub(crate) use peer_heartbeat::short;
+pub(crate) use peer_heartbeat::disk_nearly_full;
 pub use progress::Progress;
 pub use proposer::ProposeError;
 pub use recover::{Recovered, make_alone, place_others, stored_cluster};

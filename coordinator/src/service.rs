@@ -20,6 +20,7 @@ mod long;
 mod marks;
 mod metrics;
 mod own;
+mod place;
 mod problem;
 mod progress;
 mod publish;
@@ -50,13 +51,13 @@ use crate::{
     clock::CentreClock,
     gateway::Gateway,
     keys::{cluster_key::ClusterKey, own_certificates::OwnCertificates},
-    raft::{Centre, short},
+    raft::{Centre, disk_nearly_full},
     scoring::staleness::Staleness,
 };
-pub(crate) use alarms::{COORDINATORS_WISHED, TOO_FEW};
+pub(crate) use alarms::RECOMMENDED_COORDINATORS;
 pub use listener::{Listener, ListenerError};
 pub(crate) use metrics::Gauges;
-pub(crate) use own::{Standing, own_token};
+pub(crate) use own::{OwnStatus, own_token};
 use problem::Problem;
 pub(crate) use router::router;
 
@@ -151,7 +152,7 @@ impl Api {
         match self.centre.short_of_room().first() {
             Some((id, space)) => Err(Problem::disk_full(format!(
                 "nothing was taken: {}, then send it again",
-                short(*id, space)
+                disk_nearly_full(*id, space)
             ))),
             None => Ok(()),
         }

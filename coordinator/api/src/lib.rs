@@ -1,6 +1,7 @@
 //! What both ends of the ops API share: its shapes as JSON, which handlers take and give and `parikshactl` sends and reads; the
 //! file that says where the cluster is ([`context_file`]); officers' secrets. Times are milliseconds since the epoch (UTC).
 
+mod alarms;
 mod certificates;
 pub mod context_file;
 mod evidence;
@@ -27,6 +28,7 @@ use std::collections::BTreeMap;
 use protocol::needs::Needs;
 use serde::{Deserialize, Serialize};
 
+pub use alarms::{Alarm, AlarmKind, CertificateCause, LogFault, Named, Place, Severity};
 pub use certificates::{CA_HEADER, CaMachine, CaState, NodeRenewed, Trusted, ca_mark};
 pub use evidence::{ClusterRow, ImportedPart, ReceiptAnswer, ReceiptQuestion, SignedHead};
 pub use incidents::{IncidentRow, SeeIncidents};
@@ -112,7 +114,7 @@ pub struct NodeRow {
 }
 
 /// A coordinator.
-#[derive(Debug, Clone, Serialize, Deserialize)]
+#[derive(Debug, Clone, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct CoordinatorRow {
     /// Its Raft id.
     pub id: u64,

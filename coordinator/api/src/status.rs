@@ -1,55 +1,68 @@
 //! The centre at a glance, as JSON.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::CoordinatorRow;
+use super::{Alarm, CoordinatorRow};
 
 /// The centre at a glance.
-#[derive(Debug, Clone, Serialize, Deserialize)]
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 pub struct Status {
-    /// Who leads; nobody during an election.
+    /// The id of the Raft leader; null during an election.
     pub leader: Option<u64>,
-    /// The coordinators.
+    /// All coordinators that were not removed.
     pub coordinators: Vec<CoordinatorRow>,
-    /// The districts.
+    /// All districts, also those without a node.
     pub districts: Vec<DistrictStatus>,
-    /// What a person should look at.
+    /// One English sentence for each of `alarm_details`, in the same order, with the commands that help.
     pub alarms: Vec<String>,
+    /// What a person should look at. Absent if there is nothing, and from coordinators before 0.2.0.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub alarm_details: Vec<Alarm>,
 }
 
-/// Candidates of a district by how far they are.
-#[derive(Debug, Clone, Copy, Default, Serialize, Deserialize)]
+impl Status {
+    /// Fills `alarms` from `alarm_details`. The service leaves it empty, because it names commands.
+    #[must_use]
+    pub fn with_command_line_alarms(self) -> Self {
+        let alarms = self.alarm_details.iter().map(Alarm::command_line_text).collect();
+        Self { alarms, ..self }
+    }
+}
+
+/// How far the candidates of a district are, in the sittings that closed less than 12 hours ago or have not closed.
+#[derive(Debug, Clone, Copy, Default, Serialize, Deserialize, JsonSchema)]
 pub struct CandidateCounts {
-    /// On the roster.
+    /// All who are on the roster.
     pub registered: u64,
-    /// Signed in.
+    /// Those who signed in, including those who have begun or handed in.
     pub signed_in: u64,
-    /// With an open attempt.
+    /// Those who have begun and not handed in.
     pub open: u64,
-    /// That handed in.
+    /// Those who handed in and have no other open attempt.
     pub submitted: u64,
 }
 
 /// How a node or district is linked to the centre.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum Wan {
-    /// Heard of within the last seconds.
+    /// It reported within the last 10 seconds.
     Connected,
-    /// Not heard of.
+    /// It has been linked before, and is not now.
     Cut,
-    /// Never heard of.
+    /// It has never been linked.
     Never,
 }
 
 /// A district at a glance.
-#[derive(Debug, Clone, Serialize, Deserialize)]
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 pub struct DistrictStatus {
-    /// Its number.
+    /// The number by which rosters and sittings refer to it.
     pub id: u16,
-    /// Its name.
+    /// Unique in the cluster.
     pub name: String,
-    /// Its candidates.
+    /// Counted from the records that have reached the centre.
     pub candidates: CandidateCounts,
     /// Answers that its nodes acknowledged, as far as the centre was told.
     pub acknowledged: u64,
@@ -59,28 +72,28 @@ pub struct DistrictStatus {
     pub lag_seconds: f64,
     /// Connected when all its nodes are.
     pub wan: Wan,
-    /// Its nodes.
+    /// The nodes that have joined and were not removed.
     pub nodes: Vec<NodeStatus>,
 }
 
 /// A node at a glance.
-#[derive(Debug, Clone, Serialize, Deserialize)]
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 pub struct NodeStatus {
-    /// Its id.
+    /// Given by the centre, and never given twice.
     pub id: u32,
-    /// Its name.
+    /// The name that it was invited under, such as `mumbai-1`.
     pub name: String,
-    /// Its link.
+    /// Whether any coordinator hears it.
     pub wan: Wan,
     /// How long ago it was heard of; none where it never was, or no coordinator remembers when.
     pub last_heard_seconds: Option<f64>,
-    /// Answers it acknowledged.
+    /// Answers that it acknowledged to candidates, as far as the centre was told.
     pub acknowledged: u64,
     /// Answers of its logs that the centre holds.
     pub delivered: u64,
     /// How old the oldest undelivered record is.
     pub lag_seconds: f64,
-    /// Its program's version.
+    /// Its program's version; empty if no coordinator remembers a report.
     pub version: String,
     /// Why it cannot serve candidates, as it says itself or as the centre knows; empty when it can.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -91,7 +104,7 @@ pub struct NodeStatus {
     /// Whether another node confirms its answers, so that each is on two disks. None while it is not heard, or does not say.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub replicated: Option<bool>,
-    /// Only while it is heard and its line does not keep up.
+    /// Present only while it is heard and its line does not keep up.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub slow_line: Option<protocol::wire::centre::SlowLine>,
     /// Sittings that have not closed, and of which it has not confirmed that it holds them with their paper.

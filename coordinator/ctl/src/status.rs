@@ -85,7 +85,7 @@ fn districts(rows: &[DistrictStatus]) -> String {
         let counts = row.candidates;
         lines.push(vec![
             row.name.clone(),
-            lines_of(row),
+            district_wan(row),
             counts.registered.to_string(),
             counts.signed_in.to_string(),
             counts.open.to_string(),
@@ -104,10 +104,10 @@ fn districts(rows: &[DistrictStatus]) -> String {
                 node.acknowledged.to_string(),
                 node.delivered.to_string(),
                 format!("{:.1}", node.lag_seconds),
-                heard(node),
+                last_heard(node),
                 certificates::days(node.certificate_days),
                 node.replicated
-                    .map_or("?", |is_so| if is_so { "2" } else { "1" })
+                    .map_or("?", |is_replicated| if is_replicated { "2" } else { "1" })
                     .to_owned(),
             ]);
             line
@@ -116,7 +116,7 @@ fn districts(rows: &[DistrictStatus]) -> String {
     table(&header, lines)
 }
 
-fn heard(node: &NodeStatus) -> String {
+fn last_heard(node: &NodeStatus) -> String {
     match (node.last_heard_seconds, node.wan) {
         (Some(ago), _) => format!("{ago:.0}"),
         (None, Wan::Never) => "never".to_owned(),
@@ -125,10 +125,10 @@ fn heard(node: &NodeStatus) -> String {
 }
 
 /// A district is not cut off while one of its nodes is heard.
-fn lines_of(district: &DistrictStatus) -> String {
-    let heard = district.nodes.iter().filter(|node| node.wan == Wan::Connected);
-    match (district.wan, heard.count()) {
-        (Wan::Cut, heard @ 1..) => format!("{heard} of {}", district.nodes.len()),
+fn district_wan(district: &DistrictStatus) -> String {
+    let connected = district.nodes.iter().filter(|node| node.wan == Wan::Connected);
+    match (district.wan, connected.count()) {
+        (Wan::Cut, count @ 1..) => format!("{count} of {}", district.nodes.len()),
         (all, _) => wan(all).to_owned(),
     }
 }

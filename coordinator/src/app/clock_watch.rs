@@ -55,7 +55,7 @@ fn say(clock: &CentreClock, alarmed: &mut BTreeSet<CoordinatorId>) {
         .iter()
         .filter(|doubt| !alarmed.contains(&doubt.coordinator))
     {
-        tracing::error!(coordinator = %doubt.coordinator, ahead_ms = doubt.ahead_ms, "{doubt}");
+        tracing::error!(coordinator = %doubt.coordinator, ahead_ms = doubt.ahead_ms, "{}", doubt.alarm());
     }
     let now: BTreeSet<_> = doubts.iter().map(|doubt| doubt.coordinator).collect();
     for coordinator in alarmed.difference(&now) {

@@ -6,6 +6,7 @@ use std::{fs, path::Path};
 use anyhow::{Result, ensure};
 use daemon::{Clock, SystemClock, stdout};
 use link::{Identity, IdentityError, Known};
+use ops_api::{AlarmKind, Status};
 use protocol::{time::Instant, wire::renewal::days_until};
 use upkeep::{
     Finding, Findings, Package, block_on,
@@ -18,7 +19,7 @@ use super::{Run, own};
 use crate::{
     config::CoordinatorSettings,
     keys::{cluster_key::ClusterKey, own_certificates::IDENTITY_DIRECTORY},
-    service::{COORDINATORS_WISHED, Standing, TOO_FEW},
+    service::{OwnStatus, RECOMMENDED_COORDINATORS},
 };
 
 const PACKAGE: Package = Package::COORDINATOR;
@@ -62,7 +63,7 @@ pub(super) fn bundle(Bundled { run, bundle }: &Bundled) -> Result<()> {
     text.add("doctor", findings(run).map(|found| found.shown(false)));
     text.add(
         "status",
-        own::standing(run).and_then(|standing| Ok(serde_json::to_string_pretty(&standing.centre)?)),
+        own::status(run).and_then(|status| Ok(serde_json::to_string_pretty(&status.centre)?)),
     );
     let settings = run.layers().and_then(|layers| Ok(layers.show()?));
     text.add(
@@ -93,18 +94,18 @@ fn findings(run: &Run) -> Result<Findings> {
         }
     };
     findings.add(is_packaged.then(|| PACKAGE.starts_with_the_machine()));
-    let standing = own::standing(run).ok();
-    let now = standing
+    let status = own::status(run).ok();
+    let now = status
         .as_ref()
-        .map_or(Instant(SystemClock.wall_ms()), |standing| standing.now);
+        .map_or(Instant(SystemClock.wall_ms()), |status| status.now);
     let renew = "sudo systemctl stop pariksha-coordinator && sudo pariksha-coordinator renew && sudo systemctl start pariksha-coordinator";
     findings.add([
         machine::certificate(&identity, now, renew),
-        cluster_key(&settings, standing.as_ref()),
+        cluster_key(&settings, status.as_ref()),
     ]);
-    if let Some(standing) = &standing {
+    if let Some(status) = &status {
         findings.add(machine::open_files(PACKAGE, data));
-        findings.add(others(standing, &identity, &settings)?);
+        findings.add(others(status, &identity, &settings)?);
         findings.add([last_backup(data, now)]);
     } else {
         findings.add(machine::silent_service(PACKAGE, || ports(&settings)));
@@ -126,7 +127,7 @@ pub(super) fn ports(settings: &CoordinatorSettings) -> Vec<Finding> {
     )
 }
 
-fn cluster_key(settings: &CoordinatorSettings, standing: Option<&Standing>) -> Finding {
+fn cluster_key(settings: &CoordinatorSettings, status: Option<&OwnStatus>) -> Finding {
     let file = settings.cluster_key_file.display();
     let remedy = format!(
         "sudo install -o pariksha -m 600 cluster.key {file} && sudo systemctl restart pariksha-coordinator"
@@ -137,7 +138,7 @@ fn cluster_key(settings: &CoordinatorSettings, standing: Option<&Standing>) -> F
             format!("{error}. With the copy from the safe:"),
             remedy,
         ),
-        Ok(_) if standing.is_some_and(|standing| !standing.key_fits) => Finding::fault(
+        Ok(_) if status.is_some_and(|status| !status.key_fits) => Finding::fault(
             "cluster key",
             format!("{file} is another centre's. With the copy from the safe:"),
             remedy,
@@ -146,8 +147,8 @@ fn cluster_key(settings: &CoordinatorSettings, standing: Option<&Standing>) -> F
     }
 }
 
-fn others(standing: &Standing, identity: &Identity, settings: &CoordinatorSettings) -> Result<Vec<Finding>> {
-    let (centre, limits) = (&standing.centre, settings.link.limits());
+fn others(status: &OwnStatus, identity: &Identity, settings: &CoordinatorSettings) -> Result<Vec<Finding>> {
+    let (centre, limits) = (&status.centre, settings.link.limits());
     let addresses: Vec<String> = centre
         .coordinators
         .iter()
@@ -180,9 +181,9 @@ fn others(standing: &Standing, identity: &Identity, settings: &CoordinatorSettin
                     \"Two coordinators are lost\" in recover.md. Else, on each of them:";
         findings.push(Finding::fault("centre", said, "sudo pariksha-coordinator doctor"));
     }
-    if addresses.len() < COORDINATORS_WISHED {
+    if addresses.len() < RECOMMENDED_COORDINATORS {
         let said = format!(
-            "The centre has {} of {COORDINATORS_WISHED} machines, so none of them may fail. Invite the next:",
+            "The centre has {} of {RECOMMENDED_COORDINATORS} machines, so none of them may fail. Invite the next:",
             addresses.len()
         );
         findings.push(Finding::warning(
@@ -191,15 +192,19 @@ fn others(standing: &Standing, identity: &Identity, settings: &CoordinatorSettin
             "sudo parikshactl coordinator invite",
         ));
     }
-    let alarms = centre
-        .alarms
-        .iter()
-        .filter(|alarm| !alarm.starts_with(TOO_FEW))
-        .take(ALARMS_MAX);
-    findings.extend(
-        alarms.map(|alarm| Finding::warning("alarm", format!("{alarm}."), "sudo parikshactl status")),
-    );
+    findings.extend(alarms(centre));
     Ok(findings)
+}
+
+/// Leaves out the alarm about too few coordinators, which has a finding of its own. It prints `alarms`, because a coordinator
+/// before 0.2.0 sends nothing else.
+fn alarms(centre: &Status) -> impl Iterator<Item = Finding> {
+    let mut kinds = centre.alarm_details.iter().map(|alarm| &alarm.kind);
+    let sentences = centre.alarms.iter();
+    sentences
+        .filter(move |_| !matches!(kinds.next(), Some(AlarmKind::TooFewCoordinators { .. })))
+        .take(ALARMS_MAX)
+        .map(|alarm| Finding::warning("alarm", format!("{alarm}."), "sudo parikshactl status"))
 }
 
 /// How long ago a backup was made on this machine.

@@ -12,14 +12,14 @@ use ops_api::ProblemBody;
 use super::Run;
 use crate::{
     keys::own_certificates::IDENTITY_DIRECTORY,
-    service::{Standing, own_token},
+    service::{OwnStatus, own_token},
 };
 
 /// How long it may be silent: the rows of years are read before a backup begins.
 const SILENCE_MAX: Duration = Duration::from_secs(120);
 
-/// How long it may take to say how it stands.
-const STANDING_WITHIN: Duration = Duration::from_secs(20);
+/// How long it may take to give its status.
+const STATUS_WITHIN: Duration = Duration::from_secs(20);
 
 /// What it answers at a path below `own/`.
 pub(super) async fn get(run: &Run, path: &str) -> Result<reqwest::Response> {
@@ -54,9 +54,9 @@ pub(super) async fn get(run: &Run, path: &str) -> Result<reqwest::Response> {
     Ok(answer)
 }
 
-/// How it and its centre stand.
-pub(super) fn standing(run: &Run) -> Result<Standing> {
+/// The status of that coordinator and its centre.
+pub(super) fn status(run: &Run) -> Result<OwnStatus> {
     let asked = async { Ok(get(run, "standing").await?.json().await?) };
-    upkeep::block_on(async { tokio::time::timeout(STANDING_WITHIN, asked).await })?
+    upkeep::block_on(async { tokio::time::timeout(STATUS_WITHIN, asked).await })?
         .context("the coordinator does not answer in time")?
 }

@@ -246,7 +246,7 @@ pub(super) fn start() -> Result<()> {
     stdout::line("Waiting until it has everything from the others, three minutes at most …")?;
     // What is still missing then, the doctor says.
     let votes = within(VOTES_WITHIN, || {
-        own::standing(&run).is_ok_and(|own| {
+        own::status(&run).is_ok_and(|own| {
             let all = &own.centre.coordinators;
             own.centre.leader.is_some() && all.iter().any(|row| row.id == own.id && row.voter)
         })

@@ -17,7 +17,7 @@ pub(super) fn run(flags: &Flags) -> Result<()> {
 
 impl Running for Run {
     fn restart_blockers(&self) -> Result<Vec<RestartBlocker>> {
-        Ok(own::standing(self)?.hindrances)
+        Ok(own::status(self)?.restart_blockers)
     }
 
     fn may_go_to(&self, program: &Path) -> Result<()> {
@@ -29,8 +29,8 @@ impl Running for Run {
                 program.display()
             )
         })?;
-        let needed = match own::standing(self) {
-            Ok(standing) => standing.level,
+        let needed = match own::status(self) {
+            Ok(status) => status.level,
             // It cannot be asked; what this program knows is enough in any case.
             Err(_) => state::LEVEL,
         };

@@ -5,6 +5,7 @@ mod correction;
 mod cut_off;
 mod formulas;
 mod health;
+mod incidents;
 mod joining;
 mod leaving;
 mod lost;

@@ -259,11 +259,11 @@ impl Others {
         book.is_news = true;
     }
 
-    /// What was noted within a day.
-    pub(super) fn notes(&self, now: Time) -> Vec<String> {
+    /// What was noted within a day, and when.
+    pub(super) fn notes(&self, now: Time) -> Vec<(Time, String)> {
         let book = self.lock();
         let fresh = book.notes.iter().filter(|note| now.0 - note.at_ms < NOTED_MS);
-        fresh.map(|note| note.text.clone()).collect()
+        fresh.map(|note| (Time(note.at_ms), note.text.clone())).collect()
     }
 
     /// Forgets who is no member any more and silent, and writes down what is new where that is due. Blocks on the disk.
@@ -402,7 +402,7 @@ mod tests {
         others.note(Time(5), "copied".into());
         others.keep(&BTreeSet::new(), Time(5)).unwrap();
         let others = Others::open(data.path()).unwrap();
-        assert_eq!(others.notes(Time(NOTED_MS - 1)), ["copied"]);
+        assert_eq!(others.notes(Time(NOTED_MS - 1)), [(Time(0), "copied".into())]);
         assert!(others.notes(Time(NOTED_MS)).is_empty());
     }
 }

@@ -12,6 +12,7 @@ use std::{
 
 use futures::future::join_all;
 use link::Connection;
+use ops_api::{Alarm, AlarmKind, Place};
 use protocol::ids::CoordinatorId;
 use store::disk::{Space, SpaceState};
 use tokio::time::{Instant, sleep, timeout};
@@ -225,26 +226,26 @@ impl Centre {
         self.inner.others.note(self.now(), text);
     }
 
-    /// What a person should know of the coordinators' disks: which was put back or copied within a day, and which is full.
-    pub fn troubles(&self) -> Vec<String> {
-        let mut troubles = self.inner.others.notes(self.now());
+    /// Alarms about the coordinators' disks: which was put back or copied within a day, and which is full.
+    pub fn disk_alarms(&self) -> Vec<Alarm> {
+        let notes = self.inner.others.notes(self.now()).into_iter();
+        let mut alarms: Vec<Alarm> = notes
+            .map(|(at, text)| Alarm::new(AlarmKind::DataRecovered { text }, Place::CENTRE).since(at))
+            .collect();
         if let Guard::Second(address) = self.guard() {
-            let id = self.id();
-            troubles.push(format!(
-                "this is a copy of coordinator {id}, which runs at {address}: nobody hears it, and nothing that is done here counts; stop it"
-            ));
+            let kind = AlarmKind::CoordinatorIsCopy { address };
+            alarms.push(Alarm::new(kind, Place::coordinator(self.id())));
         }
-        troubles.extend(self.inner.others.copies().into_iter().map(|(id, copy)| {
-            format!(
-                "coordinator {id} runs twice: a copy of it runs at {copy}. Nobody hears the copy; stop it"
-            )
-        }));
-        troubles.extend(
+        for (id, address) in self.inner.others.copies() {
+            let kind = AlarmKind::CoordinatorRunsTwice { address };
+            alarms.push(Alarm::new(kind, Place::coordinator(id)));
+        }
+        alarms.extend(
             self.short_of_room()
-                .into_iter()
-                .map(|(id, space)| short(id, &space)),
+                .iter()
+                .map(|(id, space)| disk_nearly_full(*id, space)),
         );
-        troubles
+        alarms
     }
 
     /// The coordinators whose disks are nearly full.
@@ -274,12 +275,12 @@ impl Centre {
     }
 }
 
-/// What is to be done about a disk.
-pub(crate) fn short(id: CoordinatorId, space: &Space) -> String {
-    let (free, needed) = (space.free_bytes >> 20, space.high_water >> 20);
-    format!(
-        "the disk of coordinator {id} is nearly full: {free} MiB are free, {needed} are needed; make room there, and delete nothing of Pariksha's"
-    )
+pub(crate) fn disk_nearly_full(id: CoordinatorId, space: &Space) -> Alarm {
+    let kind = AlarmKind::DiskNearlyFull {
+        free_bytes: space.free_bytes,
+        needed_bytes: space.high_water,
+    };
+    Alarm::new(kind, Place::coordinator(id))
 }
 
 fn came_back(id: CoordinatorId, applied: Option<EntryId>, had: EntryId) -> String {

@@ -1,73 +1,72 @@
-//! What a person at the centre should look at, each in a sentence with its remedy.
+//! The rules for alarms about the centre itself and about silent nodes. They give values; `ops_api` words them.
 
 use daemon::machine::{files_alarm, open_files};
-use ops_api::{DistrictStatus, Wan};
-use protocol::ids::CoordinatorId;
+use ops_api::{Alarm, AlarmKind, DistrictStatus, NodeStatus, Place, Wan};
+use protocol::{ids::CoordinatorId, time::Instant};
 use state::{Fill, LEVEL, State as Centrals};
 
-use super::{Api, certificates, incidents, web};
-use crate::{keys::authority::is_every_address, raft::MemberRole};
+use super::{Api, certificates, incidents, place::node_place, web};
+use crate::{clock::ClockDoubt, keys::authority::is_every_address, raft::MemberRole};
 
-/// From when on a node that is silent beside another is an alarm: one that is started again takes less.
-const ALONE_AFTER_SECONDS: f64 = 120.0;
+/// A node that is silent beside another is an alarm after this long. A restart takes less.
+const SILENT_NODE_SECONDS: f64 = 120.0;
+
+/// A coordinator that lags this long is an alarm. The peer heartbeat alone accounts for two seconds.
+const LAGGING_SECONDS: u64 = 10;
 
 /// With fewer coordinators, the loss of one stops the centre.
-pub(crate) const COORDINATORS_WISHED: usize = 3;
+pub(crate) const RECOMMENDED_COORDINATORS: usize = 3;
 
-/// How the alarm for fewer begins. The doctor has a finding of its own for it.
-pub(crate) const TOO_FEW: &str = "too few coordinators";
-
-/// Those of the centre as a whole; `answered` are the coordinators that did.
-pub(super) fn alarms(api: &Api, answered: &[CoordinatorId]) -> Vec<String> {
+/// The alarms that need no report of a node. `answered` lists the coordinators that answered just now.
+pub(super) fn of_centre(api: &Api, answered: &[CoordinatorId]) -> Vec<Alarm> {
     let mut alarms = api.centre.read(incidents::alarms);
-    alarms.extend(api.centre.read(nearly_full));
-    alarms.extend(api.centre.read(lost));
-    alarms.extend(api.centre.read(unreachable));
-    let files = open_files().and_then(files_alarm);
-    alarms.extend(files.map(|alarm| format!("coordinator {}: {alarm}", api.centre.id())));
-    alarms.extend(api.centre.troubles());
+    alarms.extend(api.centre.read(near_limits));
+    alarms.extend(api.centre.read(lost_sittings));
+    alarms.extend(api.centre.read(wildcard_addresses));
+    if let Some((open, max)) = open_files().filter(|files| files_alarm(*files).is_some()) {
+        let kind = AlarmKind::OpenFiles { open, max };
+        alarms.push(Alarm::new(kind, Place::coordinator(api.centre.id())));
+    }
+    alarms.extend(api.centre.disk_alarms());
     alarms.extend(lagging(api));
-    alarms.extend(api.clock.doubts().iter().map(ToString::to_string));
+    alarms.extend(api.clock.doubts().iter().map(ClockDoubt::alarm));
     alarms.extend(certificates::alarms(api));
     alarms.extend(web::alarms(api));
     if !is_upgrade_finished(api) {
-        alarms.push(
-            "some of what this version can do waits until the upgrade is finished: when all machines run well with it, give `parikshactl upgrade finish`. Until then each can go back to the version before"
-                .to_owned(),
-        );
+        alarms.push(Alarm::new(AlarmKind::UpgradeUnfinished, Place::CENTRE));
     }
+    let members = api.centre.members();
     if api.centre.leader().is_none() {
-        alarms.push(format!(
-            "no coordinator leads: {} of {} answer, and more than half must. Rosters, releases and results wait; exams in the districts go on",
-            answered.len(),
-            api.centre.members().len()
-        ));
+        let kind = AlarmKind::NoLeader {
+            answering: answered.len() as u64,
+            members: members.len() as u64,
+        };
+        alarms.push(Alarm::new(kind, Place::CENTRE));
     }
-    let members = api.centre.members().into_iter();
-    alarms.extend(too_few(
-        members.filter(|member| member.role == MemberRole::Voter).count(),
-    ));
-    let silent = api
-        .centre
-        .members()
+    let voters = members.iter().filter(|member| member.role == MemberRole::Voter);
+    alarms.extend(too_few(voters.count()));
+    let silent = members
         .into_iter()
         .filter(|member| !answered.contains(&member.id));
     alarms.extend(silent.map(|member| {
-        format!(
-            "coordinator {} at {} does not answer",
-            member.id, member.link_address
+        let address = member.link_address;
+        Alarm::new(
+            AlarmKind::CoordinatorSilent { address },
+            Place::coordinator(member.id),
         )
     }));
     alarms
 }
 
 /// A coordinator that is still joining knows of no voter, and says nothing.
-fn too_few(voters: usize) -> Option<String> {
-    (1..COORDINATORS_WISHED).contains(&voters).then(|| {
-        format!(
-            "{TOO_FEW}: the centre has {voters} of {COORDINATORS_WISHED}, so it stops when one fails. Add the next: `parikshactl coordinator invite`"
-        )
-    })
+fn too_few(voters: usize) -> Option<Alarm> {
+    let kind = AlarmKind::TooFewCoordinators {
+        voters: voters as u64,
+        recommended: RECOMMENDED_COORDINATORS as u64,
+    };
+    (1..RECOMMENDED_COORDINATORS)
+        .contains(&voters)
+        .then(|| Alarm::new(kind, Place::CENTRE))
 }
 
 /// Whether nothing waits for the end of an upgrade.
@@ -78,99 +77,70 @@ pub(super) fn is_upgrade_finished(api: &Api) -> bool {
     level >= LEVEL || !is_founded
 }
 
-/// Nodes of which nothing is heard though another of their district is: fewer are left to fail.
-pub(super) fn alone(district: &DistrictStatus) -> Vec<String> {
-    let Some(heard) = district.nodes.iter().find(|node| node.wan == Wan::Connected) else {
-        return Vec::new();
-    };
-    let told = district.nodes.iter().filter_map(|node| {
-        let seconds = node.last_heard_seconds.filter(|_| node.wan == Wan::Cut)?;
-        (seconds >= ALONE_AFTER_SECONDS).then(|| {
-            format!(
-                "{}: {} was not heard for {:.0} minutes, though {} is: it is off, or its cable is out. Candidates go on at {}. Telephone the hall",
-                district.name,
-                node.name,
-                (seconds / 60.0).floor(),
-                heard.name,
-                heard.name
-            )
-        })
-    });
-    told.collect()
+/// The instant that a status made at `now` shows as `last_heard_seconds`.
+pub(super) fn seconds_before(now: Instant, seconds: f64) -> Instant {
+    now.plus_ms(-(seconds * 1000.0).round() as i64)
 }
 
-fn lost(state: &Centrals) -> Option<String> {
-    let numbers: Vec<String> = state
-        .lost_sittings()
-        .map(|sitting| sitting.id.to_string())
-        .collect();
-    (!numbers.is_empty()).then(|| {
-        format!(
-            "the centre was put back from a copy that lacks sittings which nodes have: {}. `parikshactl sitting lost` shows them, `parikshactl sitting take-back NUMBER` plans one again as it was",
-            numbers.join(", ")
-        )
-    })
+/// Nodes of which nothing is heard though another of their district is: fewer are left to fail.
+pub(super) fn silent_nodes(district: &DistrictStatus, now: Instant) -> Vec<Alarm> {
+    let Some(connected) = district.nodes.iter().find(|node| node.wan == Wan::Connected) else {
+        return Vec::new();
+    };
+    let alarm = |node: &NodeStatus| {
+        let silent_seconds = node
+            .last_heard_seconds
+            .filter(|seconds| node.wan == Wan::Cut && *seconds >= SILENT_NODE_SECONDS)?;
+        let kind = AlarmKind::NodeSilent {
+            silent_seconds,
+            connected_node: connected.name.clone(),
+        };
+        let place = Place::district(district.id, &district.name).with_node(node.id, &node.name);
+        Some(Alarm::new(kind, place).since(seconds_before(now, silent_seconds)))
+    };
+    district.nodes.iter().filter_map(alarm).collect()
+}
+
+fn lost_sittings(state: &Centrals) -> Option<Alarm> {
+    let sittings: Vec<u32> = state.lost_sittings().map(|sitting| sitting.id.0).collect();
+    (!sittings.is_empty()).then(|| Alarm::new(AlarmKind::SittingsLost { sittings }, Place::CENTRE))
 }
 
 /// Coordinators that run and stay behind the others.
-fn lagging(api: &Api) -> Vec<String> {
-    /// The peer heartbeat alone accounts for two.
-    const ALARM_AFTER_SECONDS: u64 = 10;
-    let lags = api.centre.lags().into_iter();
-    lags.filter(|(_, lag)| lag.as_secs() >= ALARM_AFTER_SECONDS)
-        .map(|(id, lag)| {
-            format!(
-                "coordinator {id} lags {} s behind the others. It catches up by itself; if another fails before that, releases and deliveries wait for it. If this lasts, check its line and its disk",
-                lag.as_secs()
-            )
-        })
-        .collect()
+fn lagging(api: &Api) -> impl Iterator<Item = Alarm> {
+    api.centre.lags().into_iter().filter_map(|(id, lag)| {
+        let lag_seconds = lag.as_secs();
+        let kind = AlarmKind::CoordinatorLags { lag_seconds };
+        (lag_seconds >= LAGGING_SECONDS).then(|| Alarm::new(kind, Place::coordinator(id)))
+    })
 }
 
 /// Bounds that years of use reach.
-fn nearly_full(state: &Centrals) -> Vec<String> {
-    let alarm = |Fill {
-                     what,
-                     node,
-                     count,
-                     max,
-                 }| match state.nodes().find(|(id, _)| Some(*id) == node) {
-        Some((_, row)) => format!(
-            "the centre has {count} {what} of {name}, and takes {max} at most. When nobody sits there, give `parikshactl node remove {name}` and join it anew",
-            name = row.name
-        ),
-        None => format!(
-            "the centre has {count} {what}, and takes {max} at most. If coming exams need more, set up a new cluster for them, and keep this one for its results"
-        ),
+fn near_limits(state: &Centrals) -> Vec<Alarm> {
+    let alarm = |fill: Fill| {
+        let kind = AlarmKind::NearLimit {
+            what: fill.what.to_owned(),
+            count: fill.count,
+            max: fill.max,
+        };
+        Alarm::new(kind, fill.node.map_or(Place::CENTRE, |id| node_place(state, id)))
     };
     state.nearly_full().into_iter().map(alarm).collect()
 }
 
-/// Machines that others are told to dial at "every address".
-fn unreachable(state: &Centrals) -> Vec<String> {
+/// Machines that others are told to dial at an address such as `0.0.0.0`.
+fn wildcard_addresses(state: &Centrals) -> Vec<Alarm> {
     let coordinators = state
         .coordinators()
         .filter(|(_, row)| !row.removed)
-        .map(|(id, row)| {
-            (
-                format!("coordinator {id}"),
-                &row.entry.link_address,
-                "set link.advertise in its coordinator.toml, and restart it",
-            )
-        });
-    let nodes = state.nodes().filter_map(|(_, row)| {
-        Some((
-            row.name.clone(),
-            &row.contact.as_ref()?.link_address,
-            "give `pariksha-node move` there",
-        ))
-    });
+        .map(|(id, row)| (Place::coordinator(id), row.entry.link_address.clone()));
+    let nodes = state
+        .nodes()
+        .filter_map(|(id, row)| Some((node_place(state, id), row.contact.as_ref()?.link_address.clone())));
     coordinators
         .chain(nodes)
-        .filter(|(_, address, _)| is_every_address(address))
-        .map(|(name, address, remedy)| {
-            format!("{name} is registered at {address}, where no other machine finds it: {remedy}")
-        })
+        .filter(|(_, address)| is_every_address(address))
+        .map(|(place, address)| Alarm::new(AlarmKind::WildcardAddress { address }, place))
         .collect()
 }
 

@@ -4,7 +4,7 @@
 
 use std::collections::BTreeMap;
 
-use ops_api::{CandidateCounts, DistrictStatus, Wan};
+use ops_api::{Alarm, AlarmKind, CandidateCounts, DistrictStatus, Place, Wan};
 use protocol::{
     ids::{AttemptKey, CandidateId, DistrictId, NodeId, SittingId},
     sitting::Sitting,
@@ -12,7 +12,7 @@ use protocol::{
 };
 use state::State;
 
-use super::Api;
+use super::{Api, alarms::seconds_before};
 use crate::{
     query::{self, CANDIDATES_AT_ONCE},
     sessions::NodeSession,
@@ -41,8 +41,9 @@ pub(super) struct Attendance {
 /// The candidates of a district in a sitting.
 #[derive(Debug, Default)]
 struct Hall {
+    sitting: SittingId,
     title: String,
-    open_minutes: i64,
+    opens: Instant,
     expected: u64,
     begun: u64,
     open: u64,
@@ -90,8 +91,9 @@ impl Attendance {
             if is_meant && is_going_on(sitting, now) {
                 let hall = self.halls.entry((sitting.id, candidate.district));
                 let hall = hall.or_insert_with(|| Hall {
+                    sitting: sitting.id,
                     title: sitting.title.clone(),
-                    open_minutes: now.since_ms(sitting.opens) / MS_PER_MINUTE,
+                    opens: sitting.opens,
                     ..Hall::default()
                 });
                 hall.expected += 1;
@@ -110,87 +112,89 @@ impl Attendance {
         self.districts.get(&district).copied().unwrap_or_default()
     }
 
-    /// What to tell a person of halls that are too quiet. `quiet` gives a node's [`quiet_minutes`].
+    /// Halls that are too quiet. `last_record` gives a node's [`last_record_at`].
     pub(super) fn alarms(
         &self,
         districts: &[DistrictStatus],
-        quiet: impl Fn(NodeId) -> Option<i64>,
-    ) -> Vec<String> {
-        let told = self.halls.iter().filter_map(|((_, district), hall)| {
+        last_record: impl Fn(NodeId) -> Option<Instant>,
+        now: Instant,
+    ) -> Vec<Alarm> {
+        let alarms = self.halls.iter().filter_map(|((_, district), hall)| {
             let status = districts.iter().find(|status| status.id == district.0)?;
-            hall.alarm(status).or_else(|| hall.fell_silent(status, &quiet))
+            hall.alarm(status, now)
+                .or_else(|| hall.fell_silent(status, &last_record, now))
         });
-        told.collect()
+        alarms.collect()
     }
 }
 
-/// How old a node's last record is, where the centre has all of them.
-pub(super) fn quiet_minutes(api: &Api, session: &NodeSession) -> Option<i64> {
-    let said = session.checkpoint?;
-    let frames = api.centre.frames(said.log, said.head.sequence, 0).ok()?;
+/// When a node made its last record, if the centre has all of them.
+pub(super) fn last_record_at(api: &Api, session: &NodeSession) -> Option<Instant> {
+    let checkpoint = session.checkpoint?;
+    let frames = api
+        .centre
+        .frames(checkpoint.log, checkpoint.head.sequence, 0)
+        .ok()?;
     let mut last = None;
     frames
         .first()?
         .visit(|_, record| last = last.max(record.map(|record| record.when.at)));
-    Some(api.now().since_ms(last?) / MS_PER_MINUTE)
+    last
 }
 
 impl Hall {
+    fn place(&self, district: &DistrictStatus) -> Place {
+        Place::district(district.id, &district.name).with_sitting(self.sitting.0, &self.title)
+    }
+
     /// The servers are heard, the candidates are not: the hall's power or network is gone.
     fn fell_silent(
         &self,
         district: &DistrictStatus,
-        quiet: impl Fn(NodeId) -> Option<i64>,
-    ) -> Option<String> {
-        let Self { title, open, .. } = self;
-        if *open < QUIET_SITTING_MIN
-            || district
-                .nodes
-                .iter()
-                .any(|node| node.acknowledged > node.delivered)
-        {
+        last_record: impl Fn(NodeId) -> Option<Instant>,
+        now: Instant,
+    ) -> Option<Alarm> {
+        let (open, nodes) = (self.open, &district.nodes);
+        if open < QUIET_SITTING_MIN || nodes.iter().any(|node| node.acknowledged > node.delivered) {
             return None;
         }
-        let minutes = district
-            .nodes
+        let last = nodes
             .iter()
-            .filter_map(|node| quiet(NodeId(node.id)))
-            .min()?;
-        (minutes >= QUIET_MINUTES).then(|| format!("{}: {open} are sitting `{title}`, and none has answered for {minutes} minutes. The hall may have no power or no network. Telephone the hall", district.name))
+            .filter_map(|node| last_record(NodeId(node.id)))
+            .max()?;
+        let quiet_minutes = now.since_ms(last) / MS_PER_MINUTE;
+        let kind = AlarmKind::NoAnswers { open, quiet_minutes };
+        (quiet_minutes >= QUIET_MINUTES).then(|| Alarm::new(kind, self.place(district)).since(last))
     }
 
-    fn alarm(&self, district: &DistrictStatus) -> Option<String> {
-        let Self {
-            title,
-            open_minutes,
-            expected,
-            begun,
-            open,
-        } = self;
-        let name = &district.name;
-        if district.nodes.iter().any(|node| node.wan == Wan::Connected) {
-            return (*begun == 0).then(|| {
-                format!(
-                    "{name}: nobody has begun `{title}`, which opened {open_minutes} minutes ago; {expected} should sit there. Telephone the hall"
-                )
-            });
-        }
-        let heard = district.nodes.iter().filter_map(|node| node.last_heard_seconds);
-        let since = match heard.reduce(f64::min) {
-            Some(seconds) if seconds < 120.0 => format!("for {seconds:.0} seconds"),
-            Some(seconds) => format!("for {:.0} minutes", (seconds / 60.0).floor()),
-            None => "since the coordinators started".to_owned(),
+    /// Nobody has begun, or the district is cut off while somebody should sit there.
+    fn alarm(&self, district: &DistrictStatus, now: Instant) -> Option<Alarm> {
+        let (expected, open) = (self.expected, self.open);
+        let open_minutes = now.since_ms(self.opens) / MS_PER_MINUTE;
+        let is_connected = district.nodes.iter().any(|node| node.wan == Wan::Connected);
+        let silences = district.nodes.iter().filter_map(|node| node.last_heard_seconds);
+        let silent_seconds = silences.reduce(f64::min);
+        let last_heard = silent_seconds.map(|seconds| seconds_before(now, seconds));
+        let (kind, since) = match (is_connected, self.begun, open) {
+            (true, 0, _) => (
+                AlarmKind::NobodyBegan {
+                    expected,
+                    open_minutes,
+                },
+                Some(self.opens),
+            ),
+            (false, 0, _) => (
+                AlarmKind::CutBeforeStart {
+                    expected,
+                    open_minutes,
+                    silent_seconds,
+                },
+                last_heard,
+            ),
+            (false, _, 1..) => (AlarmKind::CutWhileSitting { open, silent_seconds }, last_heard),
+            (true, ..) | (false, _, 0) => return None,
         };
-        if *begun == 0 {
-            return Some(format!(
-                "{name}: nothing is heard {since}, and {expected} should sit `{title}` there, which opened {open_minutes} minutes ago. Telephone the hall"
-            ));
-        }
-        (*open > 0).then(|| {
-            format!(
-                "{name}: nothing is heard {since}, and {open} were sitting `{title}`. If only the line is down, they go on. If the server is off, they cannot. Telephone the hall"
-            )
-        })
+        Some(Alarm::new(kind, self.place(district)).since(since))
     }
 }
 
@@ -204,6 +208,8 @@ mod tests {
     use ops_api::NodeStatus;
 
     use super::*;
+
+    const NOW: Instant = Instant(3_600_000);
 
     fn district(nodes: &[(Wan, Option<f64>)]) -> DistrictStatus {
         let node = |(wan, heard): &(Wan, Option<f64>)| NodeStatus {
@@ -235,41 +241,60 @@ mod tests {
 
     #[test]
     fn candidates_who_all_fell_silent_are_named_though_their_node_is_heard() {
-        let told = |open, minutes| {
+        let raised = |open, minutes: i64| {
             Hall {
                 open,
                 ..Hall::default()
             }
-            .fell_silent(&district(&[(Wan::Connected, Some(0.5))]), |_| Some(minutes))
+            .fell_silent(
+                &district(&[(Wan::Connected, Some(0.5))]),
+                |_| Some(NOW.plus_ms(-minutes * MS_PER_MINUTE)),
+                NOW,
+            )
         };
-        assert!(told(30, 11).unwrap().contains("none has answered for 11 minutes"));
-        assert_eq!(told(30, 9), None);
-        assert_eq!(told(2, 40), None, "two may have walked out");
+        let quiet = raised(30, 11).unwrap();
+        assert!(quiet.to_string().contains("none has answered for 11 minutes"));
+        assert_eq!(quiet.since, Some(NOW.0 - 11 * MS_PER_MINUTE));
+        assert_eq!(raised(30, 9), None);
+        assert_eq!(raised(2, 40), None, "two may have walked out");
     }
 
     #[test]
     fn a_hall_that_is_too_quiet_is_named() {
-        let told = |(begun, open): (u64, u64), nodes: &[(Wan, Option<f64>)]| {
+        let raised = |(begun, open): (u64, u64), nodes: &[(Wan, Option<f64>)]| {
             let hall = Hall {
+                sitting: SittingId(4),
                 title: "Morning".into(),
-                open_minutes: 12,
+                opens: NOW.plus_ms(-12 * MS_PER_MINUTE),
                 expected: 40,
                 begun,
                 open,
             };
-            hall.alarm(&district(nodes)).unwrap_or_default()
+            hall.alarm(&district(nodes), NOW)
+        };
+        let text = |counts, nodes: &[_]| {
+            raised(counts, nodes)
+                .map(|alarm| alarm.to_string())
+                .unwrap_or_default()
         };
         let (cut, other) = ((Wan::Cut, Some(200.0)), (Wan::Cut, Some(90.0)));
-        assert!(told((3, 2), &[cut, other]).contains("nothing is heard for 90 seconds, and 2 were sitting"));
-        assert_eq!(told((3, 0), &[cut, other]), "", "all have handed in");
-        assert!(told((0, 0), &[cut]).contains("nothing is heard for 3 minutes, and 40 should sit"));
-        assert!(told((0, 0), &[(Wan::Never, None)]).contains("since the coordinators started"));
+        assert!(text((3, 2), &[cut, other]).contains("nothing is heard for 90 seconds, and 2 were sitting"));
+        assert_eq!(text((3, 0), &[cut, other]), "", "all have handed in");
+        assert!(text((0, 0), &[cut]).contains("nothing is heard for 3 minutes, and 40 should sit"));
+        assert!(text((0, 0), &[(Wan::Never, None)]).contains("since the coordinators started"));
         // One node of two is enough.
         let connected = (Wan::Connected, Some(0.5));
         assert!(
-            told((0, 0), &[cut, connected])
+            text((0, 0), &[cut, connected])
                 .contains("nobody has begun `Morning`, which opened 12 minutes ago")
         );
-        assert_eq!(told((3, 2), &[cut, connected]), "");
+        assert_eq!(text((3, 2), &[cut, connected]), "");
+
+        let place = raised((3, 2), &[cut]).unwrap().place;
+        assert_eq!(place, Place::district(1, "pune").with_sitting(4, "Morning"));
+        let since = |counts, nodes: &[_]| raised(counts, nodes).unwrap().since;
+        assert_eq!(since((3, 2), &[cut, other]), Some(NOW.0 - 90_000));
+        assert_eq!(since((0, 0), &[connected]), Some(NOW.0 - 12 * MS_PER_MINUTE));
+        assert_eq!(since((0, 0), &[(Wan::Never, None)]), None);
     }
 }

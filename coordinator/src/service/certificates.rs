@@ -2,24 +2,20 @@
 
 use axum::extract::State;
 use link::PeerName;
-use ops_api::NodeRenewed;
+use ops_api::{Alarm, AlarmKind, CertificateCause, NodeRenewed, Place};
 use protocol::{
     ids::NodeId,
     time::Instant,
     wire::{
         join::Newcomer,
-        renewal::{CertificatesInUse, RenewalRequest, URGENT_DAYS, days_until},
+        renewal::{ALARM_DAYS, CertificatesInUse, RenewalRequest, days_until},
     },
 };
 
-use super::{Api, extract::Json, problem::Problem};
+use super::{Api, extract::Json, place::node_place, problem::Problem};
 
 /// Every hall's computers must be given the next CA: that takes months.
 const CA_ALARM_DAYS: i64 = 365;
-
-const NODE_REMEDY: &str =
-    "Give it a line to the centre, or carry a file: `pariksha-node renew request` there begins that";
-const COORDINATOR_REMEDY: &str = "Check its clock and its cluster key file. If that does not help, stop it and give `pariksha-coordinator renew`";
 
 /// A node or coordinator.
 pub(super) struct Machine {
@@ -70,28 +66,36 @@ pub(super) fn ca_days(api: &Api) -> i64 {
     days_until(ends.into(), api.now())
 }
 
-pub(super) fn alarms(api: &Api) -> Vec<String> {
-    let alarm = |one: Machine| {
-        let remedy = match one.id {
-            Newcomer::Node(_) => NODE_REMEDY,
-            Newcomer::Coordinator(_) => COORDINATOR_REMEDY,
+/// Certificates of machines that end soon, and the CA.
+pub(super) fn alarms(api: &Api) -> Vec<Alarm> {
+    let alarm = |machine: Machine| {
+        let kind = ending(&machine.used?, api.now())?;
+        let place = match machine.id {
+            Newcomer::Node(id) => api.centre.read(|state| node_place(state, id)),
+            Newcomer::Coordinator(id) => Place::coordinator(id),
         };
-        Some(format!("{}: {}", one.name, one.used?.alarm(api.now(), remedy)?))
+        Some(Alarm::new(kind, place))
     };
-    let mut alarms: Vec<String> = machines(api).into_iter().filter_map(alarm).collect();
-    let days = ca_days(api);
+    let mut alarms: Vec<Alarm> = machines(api).into_iter().filter_map(alarm).collect();
+    let days_left = ca_days(api);
     if api.certificates.endpoint.identity().authorities().overlap() {
-        alarms
-            .push("the cluster's CA is being replaced: `parikshactl ca show` says what is left to do".into());
-    } else if days <= CA_ALARM_DAYS {
-        let ends = match days {
-            ..0 => "HAS ENDED".to_owned(),
-            0..=URGENT_DAYS => format!("ends in {days} days: ACT TODAY"),
-            _ => format!("ends in {days} days"),
-        };
-        alarms.push(format!("the cluster's CA {ends}. Browsers refuse the nodes after its end. Replace it: `parikshactl ca replace`"));
+        alarms.push(Alarm::new(AlarmKind::CaBeingReplaced, Place::CENTRE));
+    } else if days_left <= CA_ALARM_DAYS {
+        alarms.push(Alarm::new(AlarmKind::CaEnds { days_left }, Place::CENTRE));
     }
     alarms
+}
+
+fn ending(used: &CertificatesInUse, now: Instant) -> Option<AlarmKind> {
+    let cause = if days_until(used.link_ends, now) <= ALARM_DAYS {
+        CertificateCause::NotRenewed
+    } else if used.https_issuer.is_none() {
+        CertificateCause::ExternalIssuer
+    } else {
+        CertificateCause::AwaitsIdle
+    };
+    let days_left = used.days_left(now);
+    (days_left <= ALARM_DAYS).then_some(AlarmKind::CertificateEnds { days_left, cause })
 }
 
 /// Answers the request that somebody carried here from a node.
@@ -112,4 +116,36 @@ pub(super) async fn renew(
         .unwrap_or_default();
     tracing::info!(node, "a node gets new certificates by a file");
     Ok(axum::Json(NodeRenewed { node, renewed }))
+}
+
+#[cfg(test)]
+mod tests {
+    use protocol::{hash::Hash, ids::CoordinatorId};
+
+    use super::*;
+
+    #[test]
+    fn the_centre_judges_and_words_a_certificate_as_a_node_does() {
+        let remedy =
+            "Check its clock and its cluster key file. If that does not help, stop it and renew it by hand";
+        let ends = [-1, 14, 15, 60, 61].map(|days| Instant(days * 24 * 3_600_000));
+        let issuer = Hash::blake3(b"CA");
+        for (link_ends, https_ends) in ends.into_iter().flat_map(|link| ends.map(|https| (link, https))) {
+            for https_issuer in [None, Some(issuer)] {
+                let used = CertificatesInUse {
+                    link_ends,
+                    https_ends,
+                    link_issuer: issuer,
+                    https_issuer,
+                };
+                let alarm = ending(&used, Instant(0))
+                    .map(|kind| Alarm::new(kind, Place::coordinator(CoordinatorId(1))));
+                assert_eq!(
+                    alarm.map(|alarm| alarm.to_string()),
+                    used.alarm(Instant(0), remedy)
+                        .map(|text| format!("coordinator 1: {text}"))
+                );
+            }
+        }
+    }
 }

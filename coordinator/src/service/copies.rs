@@ -23,9 +23,3 @@ pub(super) fn with_several_logs(sessions: &[NodeSession], since: Instant) -> BTr
     logs.retain(|_, logs| logs.len() > 1);
     logs.into_keys().collect()
 }
-
-pub(super) fn alarm(name: &str) -> String {
-    format!(
-        "{name} runs twice: somebody started a copy of its machine. The answers of both count. Stop the copy when nobody sits there, and join that machine under a name of its own"
-    )
-}

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use ops_api::{DistrictStatus, NodeStatus, Wan};
+use ops_api::{Alarm, AlarmKind, DistrictStatus, NodeStatus, Place, Wan};
 use protocol::{
     ids::{DistrictId, NodeId},
     sitting::Sitting,
@@ -16,10 +16,10 @@ use crate::sessions::{NodeHealth, latest_health, visitors::Visitors};
 /// A node that was restarted confirms copies again within this time, and one that was switched off counts as cut.
 const UNREPLICATED_AFTER_MS: i64 = 10_000;
 
-/// The last health of each node, whichever coordinator heard it.
-pub(super) struct Healths(BTreeMap<NodeId, NodeHealth>);
+/// The latest health report of each node, whichever coordinator heard it.
+pub(super) struct HealthReports(BTreeMap<NodeId, NodeHealth>);
 
-impl Healths {
+impl HealthReports {
     pub(super) async fn of(api: &Api) -> Self {
         let others = api.centre.health_at_others().await;
         Self(latest_health(others.into_iter().chain(api.gateway.health())))
@@ -27,7 +27,10 @@ impl Healths {
 
     /// Sets `replicated`, `slow_line` and `missing_sittings`.
     pub(super) fn fill_in(&self, state: &State, district: DistrictId, node: &mut NodeStatus, now: Instant) {
-        let health = self.0.get(&NodeId(node.id)).and_then(|said| said.health.as_ref());
+        let health = self
+            .0
+            .get(&NodeId(node.id))
+            .and_then(|report| report.health.as_ref());
         let present = health.filter(|_| node.wan == Wan::Connected);
         node.replicated = present.map(|health| health.is_replicated);
         node.slow_line = present.and_then(|health| health.slow_line);
@@ -43,28 +46,28 @@ impl Healths {
         node.missing_sittings = missing.map(|sitting| sitting.id.0).collect();
     }
 
-    /// Of districts whose nodes were filled in.
-    pub(super) fn alarms(&self, state: &State, districts: &[DistrictStatus], now: Instant) -> Vec<String> {
-        let of = |district| [self.unreplicated(district, now), unsupplied(state, district, now)];
+    /// The nodes of `districts` must have been through [`Self::fill_in`].
+    pub(super) fn alarms(&self, state: &State, districts: &[DistrictStatus], now: Instant) -> Vec<Alarm> {
+        let of = |district| {
+            [
+                self.unreplicated(district, now),
+                undelivered_sitting(state, district, now),
+            ]
+        };
         districts.iter().flat_map(of).flatten().collect()
     }
 
     /// Where only one node is heard, the other's silence is the alarm.
-    fn unreplicated(&self, district: &DistrictStatus, now: Instant) -> Option<String> {
-        let heard = || district.nodes.iter().filter(|node| node.wan == Wan::Connected);
-        let has_lasted = |node: &NodeStatus| {
-            let said = self.0.get(&NodeId(node.id));
-            said.is_some_and(|said| now.since_ms(said.since) >= UNREPLICATED_AFTER_MS)
-        };
-        let alone = heard().filter(|node| node.replicated == Some(false) && has_lasted(node));
-        let names: Vec<&str> = alone.map(|node| node.name.as_str()).collect();
-        (heard().count() > 1 && !names.is_empty()).then(|| {
-            format!(
-                "{}: no other node confirms the answers of {}, so each is on one disk until the centre has it. The nodes reach the centre but not each other, or a disk is slow or full. Have the district give `pariksha-node doctor` on both",
-                district.name,
-                names.join(" and ")
-            )
-        })
+    fn unreplicated(&self, district: &DistrictStatus, now: Instant) -> Option<Alarm> {
+        let connected = || district.nodes.iter().filter(|node| node.wan == Wan::Connected);
+        let (nodes, since): (Vec<String>, Vec<Instant>) = connected()
+            .filter(|node| node.replicated == Some(false))
+            .filter_map(|node| Some((node.name.clone(), self.0.get(&NodeId(node.id))?.since)))
+            .filter(|(_, since)| now.since_ms(*since) >= UNREPLICATED_AFTER_MS)
+            .unzip();
+        let since = since.into_iter().min()?;
+        let place = Place::district(district.id, &district.name);
+        (connected().count() > 1).then(|| Alarm::new(AlarmKind::Unreplicated { nodes }, place).since(since))
     }
 }
 
@@ -78,7 +81,7 @@ fn coming(state: &State, district: DistrictId, now: Instant) -> impl Iterator<It
 }
 
 /// A district that is heard gets what it lacks by itself.
-fn unsupplied(state: &State, district: &DistrictStatus, now: Instant) -> Option<String> {
+fn undelivered_sitting(state: &State, district: &DistrictStatus, now: Instant) -> Option<Alarm> {
     let nodes = &district.nodes;
     if nodes.is_empty() || nodes.iter().any(|node| node.wan == Wan::Connected) {
         return None;
@@ -92,18 +95,7 @@ fn unsupplied(state: &State, district: &DistrictStatus, now: Instant) -> Option<
         .filter(all_lack)
         .collect();
     let first = missing.iter().min_by_key(|sitting| sitting.opens)?;
-    let more = match missing.len() - 1 {
-        0 => String::new(),
-        more => format!(", nor {more} more"),
-    };
-    let name = &district.name;
-    let argument = if name.contains(' ') {
-        format!("\"{name}\"")
-    } else {
-        name.clone()
-    };
-    Some(format!(
-        "{name} is cut off, and has not confirmed that it has sitting {} `{}` with its paper{more}. Mend the line, or write `parikshactl district bundle {argument} --out FILE` and have `pariksha-node feed import FILE` given there. The centre cannot see an import: this alarm stays until the district is heard or the sitting closes",
-        first.id, first.title
-    ))
+    let more = missing.len() as u64 - 1;
+    let place = Place::district(district.id, &district.name).with_sitting(first.id.0, &first.title);
+    Some(Alarm::new(AlarmKind::SittingNotDelivered { more }, place))
 }

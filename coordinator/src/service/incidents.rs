@@ -3,27 +3,31 @@
 use std::collections::BTreeSet;
 
 use axum::extract::State;
-use ops_api::{IncidentRow, SeeIncidents};
-use state::{Command, Incident, State as Centrals, bounds::SEEN_PER_COMMAND_MAX};
+use ops_api::{Alarm, AlarmKind, IncidentRow, LogFault, Place, SeeIncidents};
+use protocol::time::Instant;
+use state::{Command, Incident, IncidentSource, State as Centrals, bounds::SEEN_PER_COMMAND_MAX};
 
-use super::{Api, extract::Json, problem::Problem};
+use super::{Api, extract::Json, place::node_place, problem::Problem};
 
-/// Incidents that the status names.
-const NAMED_MAX: usize = 100;
+/// The status lists at most this many incidents.
+const LISTED_MAX: usize = 100;
+
+/// The time zone in which nodes date their notes.
+const NOTE_ZONE: &str = "Asia/Kolkata";
 
 pub(super) async fn list(State(api): State<Api>) -> axum::Json<Vec<IncidentRow>> {
     let all = api.centre.read(Centrals::incidents);
-    axum::Json(all.into_iter().map(row).collect())
+    axum::Json(rows(&api, all))
 }
 
-/// Gives those that nobody had seen before.
+/// Marks incidents as seen, and returns those of them that were new.
 pub(super) async fn see(
     State(api): State<Api>,
     Json(asked): Json<SeeIncidents>,
 ) -> Result<axum::Json<Vec<IncidentRow>>, Problem> {
     let asked: BTreeSet<String> = asked.ids.into_iter().collect();
     let mut new = api.centre.read(unseen);
-    new.retain(|one| asked.contains(&name(one.id)));
+    new.retain(|one| asked.contains(&hex_id(one.id)));
     let ids: BTreeSet<u64> = new.iter().map(|one| one.id).collect();
     for part in new.chunks(SEEN_PER_COMMAND_MAX) {
         let ids = part.iter().map(|one| one.id).collect();
@@ -33,24 +37,17 @@ pub(super) async fn see(
     api.wait_until_applied(|state| are_seen(state).then_some(()))
         .await?;
     let seen = new.into_iter().map(|one| Incident { is_seen: true, ..one });
-    Ok(axum::Json(seen.map(row).collect()))
+    Ok(axum::Json(rows(&api, seen)))
 }
 
-/// Those that nobody has seen, and how they go away.
-pub(super) fn alarms(state: &Centrals) -> Vec<String> {
-    let all = unseen(state);
-    let remedy = match all.len() {
-        0 => return Vec::new(),
-        1..=NAMED_MAX => {
-            "when you have looked at these incidents, give `parikshactl incident seen`".to_owned()
-        }
-        count => format!(
-            "there are {} more incidents. `parikshactl incident list` shows all; when you have looked at them, give `parikshactl incident seen`",
-            count - NAMED_MAX
-        ),
-    };
-    let named = all.into_iter().take(NAMED_MAX).map(|one| one.what);
-    named.chain([remedy]).collect()
+/// The incidents that nobody has seen, followed by one alarm that asks to mark them.
+pub(super) fn alarms(state: &Centrals) -> Vec<Alarm> {
+    let unseen = unseen(state);
+    let omitted = unseen.len().saturating_sub(LISTED_MAX) as u64;
+    let reminder =
+        (!unseen.is_empty()).then(|| Alarm::new(AlarmKind::UnseenIncidents { omitted }, Place::CENTRE));
+    let listed = unseen.into_iter().take(LISTED_MAX);
+    listed.map(|one| alarm(state, one)).chain(reminder).collect()
 }
 
 fn unseen(state: &Centrals) -> Vec<Incident> {
@@ -59,15 +56,64 @@ fn unseen(state: &Centrals) -> Vec<Incident> {
     all
 }
 
-/// As text, because JSON's numbers are too short.
-fn name(id: u64) -> String {
+/// JSON's numbers are too short for 64 bits.
+fn hex_id(id: u64) -> String {
     format!("{id:016x}")
 }
 
-fn row(incident: Incident) -> IncidentRow {
-    IncidentRow {
-        id: name(incident.id),
-        what: incident.what,
-        seen: incident.is_seen,
+/// Takes the state's lock for one incident at a time: those of years are many.
+fn rows(api: &Api, incidents: impl IntoIterator<Item = Incident>) -> Vec<IncidentRow> {
+    let row = |incident: Incident| {
+        let (id, seen) = (hex_id(incident.id), incident.is_seen);
+        IncidentRow::new(id, seen, api.centre.read(|state| alarm(state, incident)))
+    };
+    incidents.into_iter().map(row).collect()
+}
+
+fn alarm(state: &Centrals, incident: Incident) -> Alarm {
+    let id = hex_id(incident.id);
+    match incident.source {
+        IncidentSource::Log(stored) => {
+            let kind = AlarmKind::LogIncident {
+                incident: id,
+                fault: log_fault(stored.kind),
+                log: stored.log.to_string(),
+                detail: stored.detail,
+                count: stored.count,
+            };
+            Alarm::new(kind, node_place(state, stored.log.node)).since(stored.first)
+        }
+        IncidentSource::Note(text) => {
+            let (at, name) = parse_note_prefix(&text).unzip();
+            let node = state.nodes().find(|(_, row)| Some(row.name.as_str()) == name);
+            let place = node.map_or(Place::CENTRE, |(node, _)| node_place(state, node));
+            Alarm::new(AlarmKind::NodeIncident { incident: id, text }, place).since(at)
+        }
     }
+}
+
+fn log_fault(kind: state::AlarmKind) -> LogFault {
+    match kind {
+        state::AlarmKind::Fork => LogFault::Fork,
+        state::AlarmKind::Damaged => LogFault::Damaged,
+        state::AlarmKind::Unreadable => LogFault::Unreadable,
+        state::AlarmKind::UnknownNode => LogFault::UnknownNode,
+        state::AlarmKind::HeadWentBack => LogFault::HeadWentBack,
+        state::AlarmKind::AfterRemoval => LogFault::AfterRemoval,
+    }
+}
+
+/// The time and the node's name that begin a note: `2027-01-31 10:41:07 IST, mumbai-1: …`. The state stores only a note's text, and
+/// older nodes wrote no such prefix.
+fn parse_note_prefix(note: &str) -> Option<(Instant, &str)> {
+    let (time, rest) = note.split_once(" IST, ")?;
+    let time = time
+        .parse::<jiff::civil::DateTime>()
+        .ok()?
+        .in_tz(NOTE_ZONE)
+        .ok()?;
+    Some((
+        Instant(time.timestamp().as_millisecond()),
+        rest.split_once(": ")?.0,
+    ))
 }

@@ -98,11 +98,11 @@ impl Gauges {
     /// Sets all of them. Waits for the other coordinators' answers: 0.8 s for a silent one, 4 s behind a busy line.
     pub(super) async fn set(&self, api: &Api) {
         self.raft.set(api);
-        let glance = status::glance(api).await;
-        self.districts.set(&glance.districts);
-        self.alarms.set(count(glance.alarms.len()));
+        let status = status::without_candidates(api).await;
+        self.districts.set(&status.districts);
+        self.alarms.set(count(status.alarm_details.len()));
         self.coordinators_silent
-            .set(count(glance.coordinators.iter().filter(|row| !row.up).count()));
+            .set(count(status.coordinators.iter().filter(|row| !row.up).count()));
         // One that fell silent is not shown with what it said once.
         self.disk_free_bytes.clear();
         for (coordinator, space) in api.centre.spaces() {

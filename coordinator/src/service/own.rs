@@ -8,7 +8,7 @@ use axum::{
     response::Response,
 };
 use link::Identity;
-use ops_api::Status;
+use ops_api::{AlarmKind, Status};
 use protocol::time::Instant;
 use serde::{Deserialize, Serialize};
 use upkeep::RestartBlocker;
@@ -16,9 +16,9 @@ use upkeep::RestartBlocker;
 use super::{Api, long, problem::Problem, status};
 use crate::keys::{authority, backup_file};
 
-/// How a coordinator and its centre stand; nothing of any candidate. The command that reads it may be of the next version.
+/// The status of a coordinator and its centre, without personal data. The command that reads it may be of the next version.
 #[derive(Debug, Clone, Serialize, Deserialize)]
-pub(crate) struct Standing {
+pub(crate) struct OwnStatus {
     pub(crate) id: u64,
     pub(crate) now: Instant,
     /// See [`state::LEVEL`].
@@ -26,7 +26,8 @@ pub(crate) struct Standing {
     /// Whether its cluster key opens what the cluster keeps under it.
     pub(crate) key_fits: bool,
     pub(crate) centre: Status,
-    pub(crate) hindrances: Vec<RestartBlocker>,
+    #[serde(rename = "hindrances")]
+    pub(crate) restart_blockers: Vec<RestartBlocker>,
 }
 
 /// The token of the machine with this identity.
@@ -51,17 +52,22 @@ pub(super) async fn require_own_token(
     Ok(next.run(request).await)
 }
 
-pub(super) async fn standing(State(api): State<Api>) -> Result<axum::Json<Standing>, Problem> {
+pub(super) async fn standing(State(api): State<Api>) -> Result<axum::Json<OwnStatus>, Problem> {
     let cluster = authority::cluster(&api.centre).map_err(Problem::unavailable)?;
-    let (mut centre, sessions) = tokio::join!(status::glance(&api), status::all_sessions(&api));
-    // They quote what invigilators typed.
-    centre.alarms.retain(|alarm| !alarm.contains("incident"));
+    let (mut centre, sessions) = tokio::join!(status::without_candidates(&api), status::all_sessions(&api));
+    // A node's incident names candidates and quotes what invigilators typed. Without them, the reminder would point at nothing.
+    centre.alarm_details.retain(|alarm| {
+        !matches!(
+            alarm.kind,
+            AlarmKind::NodeIncident { .. } | AlarmKind::UnseenIncidents { .. }
+        )
+    });
     let (id, now) = (api.centre.id().0, api.now());
     let sits = sessions
         .values()
         .any(|node| node.counts.open > 0 && status::is_connected(node, now));
-    let mut hindrances = Vec::from_iter(sits.then_some(RestartBlocker::Sitting));
-    hindrances.extend(api.centre.read(|state| {
+    let mut restart_blockers = Vec::from_iter(sits.then_some(RestartBlocker::Sitting));
+    restart_blockers.extend(api.centre.read(|state| {
         let planned = state
             .sittings()
             .filter(|sitting| state.withdrawal(sitting.paper).is_none());
@@ -69,16 +75,16 @@ pub(super) async fn standing(State(api): State<Api>) -> Result<axum::Json<Standi
         found.min_by_key(|one| !matches!(one, RestartBlocker::Near(_)))
     }));
     let silent = centre.coordinators.iter().filter(|row| !row.up);
-    hindrances.extend(silent.map(|row| RestartBlocker::Alone(format!("coordinator {}", row.id))));
-    let place = centre.coordinators.iter().filter(|row| row.id < id).count();
-    hindrances.extend(RestartBlocker::of_turn(place, centre.coordinators.len(), now));
-    Ok(axum::Json(Standing {
+    restart_blockers.extend(silent.map(|row| RestartBlocker::Alone(format!("coordinator {}", row.id))));
+    let position = centre.coordinators.iter().filter(|row| row.id < id).count();
+    restart_blockers.extend(RestartBlocker::of_turn(position, centre.coordinators.len(), now));
+    Ok(axum::Json(OwnStatus {
         id,
         now,
         level: api.centre.read(state::State::level),
         key_fits: authority::opened(&cluster, &api.cluster_key).is_ok(),
-        centre,
-        hindrances,
+        centre: centre.with_command_line_alarms(),
+        restart_blockers,
     }))
 }
 

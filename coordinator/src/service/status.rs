@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use axum::extract::State;
-use ops_api::{CandidateCounts, CoordinatorRow, DistrictStatus, NodeStatus, Status, Wan};
+use ops_api::{Alarm, AlarmKind, CandidateCounts, CoordinatorRow, DistrictStatus, NodeStatus, Status, Wan};
 use protocol::{
     ids::{CoordinatorId, DistrictId, NodeId},
     time::Instant,
@@ -14,10 +14,11 @@ use state::State as Centrals;
 
 use super::{
     Api,
-    alarms::{alarms, alone},
+    alarms::{self, silent_nodes},
     attendance::{self, Attendance},
     certificates, copies,
-    health::Healths,
+    health::HealthReports,
+    place::node_place,
 };
 use crate::{
     raft::MemberRole,
@@ -29,48 +30,50 @@ const CUT_AFTER_MS: i64 = 10_000;
 
 pub(super) async fn status(State(api): State<Api>) -> axum::Json<Status> {
     let attendance = Attendance::of(&api).await;
-    axum::Json(status_with(&api, &attendance).await)
+    axum::Json(status_with(&api, &attendance).await.with_command_line_alarms())
 }
 
-/// The same without going through the candidates, whose counts are left at zero.
-pub(super) async fn glance(api: &Api) -> Status {
+/// The status without the walk over all candidates: their counts are zero, and alarms about halls are missing.
+pub(super) async fn without_candidates(api: &Api) -> Status {
     status_with(api, &Attendance::default()).await
 }
 
 async fn status_with(api: &Api, attendance: &Attendance) -> Status {
-    let ((heard, answered), said, healths) =
-        tokio::join!(sessions_and_answers(api), reasons(api), Healths::of(api));
+    let ((reported, answered), readiness, health) =
+        tokio::join!(sessions_and_answers(api), reasons(api), HealthReports::of(api));
     let now = api.now();
-    let twice = running_twice(api, &heard, now).await;
-    let sessions = freshest(heard);
+    let twice = running_twice(api, &reported, now).await;
+    let sessions = freshest(reported);
     let districts: Vec<DistrictStatus> = api.centre.read(|state| {
         let district = |(id, row): (DistrictId, &state::DistrictRow)| {
             let mut nodes = node_statuses(state, id, &sessions, now);
             for node in &mut nodes {
-                node.not_ready = not_ready(state, id, node, &said, now);
-                healths.fill_in(state, id, node, now);
+                node.not_ready = not_ready(state, id, node, &readiness, now);
+                health.fill_in(state, id, node, now);
             }
             district_status(id, &row.name, attendance.in_district(id), nodes)
         };
         state.districts().map(district).collect()
     });
-    let mut alarms = alarms(api, &answered);
-    alarms.extend(attendance.alarms(&districts, |node| {
-        attendance::quiet_minutes(api, sessions.get(&node)?)
-    }));
-    alarms.extend(districts.iter().flat_map(alone));
-    alarms.extend(api.centre.read(|state| healths.alarms(state, &districts, now)));
+    let mut alarms = alarms::of_centre(api, &answered);
+    alarms.extend(attendance.alarms(
+        &districts,
+        |node| attendance::last_record_at(api, sessions.get(&node)?),
+        now,
+    ));
+    alarms.extend(districts.iter().flat_map(|district| silent_nodes(district, now)));
+    alarms.extend(api.centre.read(|state| health.alarms(state, &districts, now)));
     let nodes = districts.iter().flat_map(|district| &district.nodes);
-    alarms.extend(
-        nodes
-            .filter(|node| twice.contains(&NodeId(node.id)))
-            .map(|node| copies::alarm(&node.name)),
-    );
+    for id in nodes.map(|node| NodeId(node.id)).filter(|id| twice.contains(id)) {
+        let place = api.centre.read(|state| node_place(state, id));
+        alarms.push(Alarm::new(AlarmKind::NodeRunsTwice, place));
+    }
     Status {
         leader: api.centre.leader().map(|id| id.0),
         coordinators: coordinator_rows(api, &answered),
         districts,
-        alarms,
+        alarms: Vec::new(),
+        alarm_details: alarms,
     }
 }
 
@@ -85,15 +88,15 @@ pub(super) async fn all_sessions(api: &Api) -> BTreeMap<NodeId, NodeSession> {
 }
 
 /// Looks a second time where a node has two logs: it may only have been restarted.
-async fn running_twice(api: &Api, heard: &[NodeSession], now: Instant) -> BTreeSet<NodeId> {
+async fn running_twice(api: &Api, reported: &[NodeSession], now: Instant) -> BTreeSet<NodeId> {
     let lately = now.plus_ms(-(copies::REPORTS_WITHIN.as_millis() as i64));
-    let suspects = copies::with_several_logs(heard, lately);
+    let suspects = copies::with_several_logs(reported, lately);
     if suspects.is_empty() {
         return suspects;
     }
     tokio::time::sleep(copies::REPORTS_WITHIN).await;
-    let (heard, _) = sessions_and_answers(api).await;
-    &copies::with_several_logs(&heard, now) & &suspects
+    let (reported, _) = sessions_and_answers(api).await;
+    &copies::with_several_logs(&reported, now) & &suspects
 }
 
 /// What each coordinator has heard of nodes, and which of them answered.
@@ -106,8 +109,8 @@ async fn sessions_and_answers(api: &Api) -> (Vec<NodeSession>, Vec<CoordinatorId
             .filter(|(_, sessions)| sessions.is_some())
             .map(|(id, _)| *id),
     );
-    let heard = others.into_iter().filter_map(|(_, sessions)| sessions).flatten();
-    (heard.chain(api.gateway.sessions()).collect(), answered)
+    let reported = others.into_iter().filter_map(|(_, sessions)| sessions).flatten();
+    (reported.chain(api.gateway.sessions()).collect(), answered)
 }
 
 /// What nodes gave as reasons why they are not ready, to whichever coordinator.
@@ -117,11 +120,11 @@ async fn reasons(api: &Api) -> BTreeMap<NodeId, Vec<String>> {
     latest(others.into_iter().chain(own))
 }
 
-/// Of several words of a node the latest.
-fn latest(said: impl Iterator<Item = NodeReasons>) -> BTreeMap<NodeId, Vec<String>> {
-    let mut said: Vec<NodeReasons> = said.collect();
-    said.sort_by_key(|one| one.told);
-    said.into_iter().map(|one| (one.node, one.reasons)).collect()
+/// Keeps the latest report of each node.
+fn latest(readiness: impl Iterator<Item = NodeReasons>) -> BTreeMap<NodeId, Vec<String>> {
+    let mut readiness: Vec<NodeReasons> = readiness.collect();
+    readiness.sort_by_key(|one| one.told);
+    readiness.into_iter().map(|one| (one.node, one.reasons)).collect()
 }
 
 /// The node's own reasons while it is linked, and what is known here of its program.
@@ -129,16 +132,16 @@ fn not_ready(
     state: &Centrals,
     district: DistrictId,
     node: &NodeStatus,
-    said: &BTreeMap<NodeId, Vec<String>>,
+    readiness: &BTreeMap<NodeId, Vec<String>>,
     now: Instant,
 ) -> Vec<String> {
     if node.wan != Wan::Connected {
         return Vec::new();
     }
-    if let Some(reasons) = said.get(&NodeId(node.id)) {
+    if let Some(reasons) = readiness.get(&NodeId(node.id)) {
         return reasons.clone();
     }
-    // It is of before nodes said this, so the centre looks itself.
+    // Its version does not report readiness, so the centre checks what it can.
     let sittings = state
         .sittings()
         .filter(|sitting| sitting.districts.contains(&district) && now < sitting.closes);
@@ -315,12 +318,12 @@ mod tests {
 
     #[test]
     fn a_node_that_moved_is_heard_where_it_spoke_last() {
-        let said = |told: i64, reason: &str| NodeReasons {
+        let report = |told: i64, reason: &str| NodeReasons {
             node: NodeId(5),
             told: Instant(told),
             reasons: vec![reason.to_owned()],
         };
-        let (new, old) = (said(2, "no paper"), said(1, "no key"));
+        let (new, old) = (report(2, "no paper"), report(1, "no key"));
         for both in [[new.clone(), old.clone()], [old, new]] {
             assert_eq!(latest(both.into_iter())[&NodeId(5)], ["no paper"]);
         }
@@ -328,11 +331,11 @@ mod tests {
 
     #[test]
     fn a_node_that_is_silent_beside_another_is_named() {
-        let node = |name: &str, wan, heard| NodeStatus {
+        let node = |name: &str, wan, last_heard_seconds| NodeStatus {
             id: 1,
             name: name.into(),
             wan,
-            last_heard_seconds: heard,
+            last_heard_seconds,
             acknowledged: 0,
             delivered: 0,
             lag_seconds: 0.0,
@@ -343,22 +346,30 @@ mod tests {
             slow_line: None,
             missing_sittings: Vec::new(),
         };
-        let told = |first, second| {
+        let alarms = |first, second| {
             let nodes = vec![node("pune-1", first, Some(0.5)), node("pune-2", Wan::Cut, second)];
-            alone(&district_status(
-                DistrictId(1),
-                "pune",
-                CandidateCounts::default(),
-                nodes,
-            ))
+            silent_nodes(
+                &district_status(DistrictId(1), "pune", CandidateCounts::default(), nodes),
+                Instant(200_000),
+            )
         };
-        let one = told(Wan::Connected, Some(190.0));
+        let one = alarms(Wan::Connected, Some(190.0));
         assert!(
-            one[0].contains("pune-2 was not heard for 3 minutes, though pune-1 is"),
+            one[0]
+                .to_string()
+                .contains("pune-2 was not heard for 3 minutes, though pune-1 is"),
             "{one:?}"
         );
-        assert!(told(Wan::Connected, Some(60.0)).is_empty(), "it may be starting");
-        assert!(told(Wan::Cut, Some(190.0)).is_empty(), "the line is down");
+        assert_eq!(
+            one[0].place,
+            ops_api::Place::district(1, "pune").with_node(1, "pune-2")
+        );
+        assert_eq!(one[0].since, Some(10_000));
+        assert!(
+            alarms(Wan::Connected, Some(60.0)).is_empty(),
+            "it may be starting"
+        );
+        assert!(alarms(Wan::Cut, Some(190.0)).is_empty(), "the line is down");
     }
 
     #[test]
@@ -376,8 +387,8 @@ mod tests {
             (&[5, 100], 104, 0),
             (&[], 5, 5),
         ] {
-            let told = not_delivered(delivered.iter().copied(), counted);
-            assert_eq!(told, lacking, "{delivered:?} {counted}");
+            let missing = not_delivered(delivered.iter().copied(), counted);
+            assert_eq!(missing, lacking, "{delivered:?} {counted}");
         }
     }
 }

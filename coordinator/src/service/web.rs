@@ -2,7 +2,7 @@
 
 use axum::extract::{Path, State};
 use link::web::{self, Request};
-use ops_api::{WebChain, WebRow};
+use ops_api::{Alarm, AlarmKind, WebChain, WebRow};
 use protocol::{
     ids::NodeId,
     time::Instant,
@@ -10,7 +10,7 @@ use protocol::{
 };
 use state::Command;
 
-use super::{Api, extract::Json, problem::Problem};
+use super::{Api, extract::Json, place::node_place, problem::Problem};
 
 pub(super) async fn list(State(api): State<Api>) -> axum::Json<Vec<WebRow>> {
     axum::Json(rows(&api).into_iter().map(|(_, row)| row).collect())
@@ -50,18 +50,12 @@ pub(super) async fn put(
     Ok(axum::Json(its_row()?.1))
 }
 
-/// Those that end soon.
-pub(super) fn alarms(api: &Api) -> Vec<String> {
-    let alarm = |(_, row): (NodeId, WebRow)| {
-        let ends = match row.days_left? {
-            ..0 => "HAS ENDED".to_owned(),
-            days @ 0..=URGENT_DAYS => format!("ends in {days} days"),
-            _ => return None,
-        };
-        Some(format!(
-            "{}: its certificate for browsers {ends}. Renew it: `parikshactl web renew`",
-            row.node
-        ))
+/// Certificates for browsers that end soon.
+pub(super) fn alarms(api: &Api) -> Vec<Alarm> {
+    let alarm = |(id, row): (NodeId, WebRow)| {
+        let days_left = row.days_left.filter(|days| *days <= URGENT_DAYS)?;
+        let place = api.centre.read(|state| node_place(state, id));
+        Some(Alarm::new(AlarmKind::WebCertificateEnds { days_left }, place))
     };
     rows(api).into_iter().filter_map(alarm).collect()
 }

@@ -39,17 +39,3 @@ pub enum AlarmKind {
     /// Frames of a node that was removed came afterwards.
     AfterRemoval = 5,
 }
-
-impl AlarmKind {
-    /// Its name in logs and on pages.
-    pub fn name(self) -> &'static str {
-        match self {
-            Self::Fork => "fork",
-            Self::Damaged => "damaged",
-            Self::Unreadable => "unreadable",
-            Self::UnknownNode => "unknown-node",
-            Self::HeadWentBack => "head-went-back",
-            Self::AfterRemoval => "after-removal",
-        }
-    }
-}

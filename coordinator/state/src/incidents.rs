@@ -2,6 +2,7 @@
 //! ever, and asks for attention until a person has seen it. Read by the ops API.
 
 use crate::{
+    alarm::Alarm,
     bounds::{SEEN_MAX, SEEN_PER_COMMAND_MAX, count_within},
     effects::{Changes, Outcome},
     rejection::Rejection,
@@ -9,35 +10,43 @@ use crate::{
     state::State,
 };
 
-/// One of them.
+/// An event that asks for attention until a person has seen it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Incident {
     /// By what [`crate::Command::SeeIncidents`] names it. An alarm that is raised again gets another.
     pub id: u64,
-    /// What happened, in a sentence.
-    pub what: String,
+    /// What the state holds about it.
+    pub source: IncidentSource,
     /// Whether a person has seen it.
     pub is_seen: bool,
+}
+
+/// Where an incident comes from.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum IncidentSource {
+    /// The centre found a fault in a log.
+    Log(Alarm),
+    /// A node wrote this text into its log.
+    Note(String),
 }
 
 impl State {
     /// All of them: alarms about logs, then the nodes' notes, the newest first.
     pub fn incidents(&self) -> Vec<Incident> {
         let alarms = self.alarms.iter().map(|(number, alarm)| {
-            let (kind, log, count) = (alarm.kind.name(), alarm.log, alarm.count);
-            let what = format!("{kind}: log {log}: {} ({count} times)", alarm.detail);
-            (number.0.rotate_left(32) ^ count, what)
+            let id = number.0.rotate_left(32) ^ alarm.count;
+            (id, IncidentSource::Log(alarm.clone()))
         });
         // A note begins with its date. Those of earlier nodes begin with a letter.
         let mut notes: Vec<_> = self.notes().iter().collect();
         notes.sort_by_key(|(_, note)| (note.starts_with(|first: char| first.is_ascii_digit()), *note));
         let notes = notes.into_iter().rev();
         alarms
-            .chain(notes.map(|(id, note)| (id.0, format!("incident: {note}"))))
-            .map(|(id, what)| Incident {
+            .chain(notes.map(|(id, note)| (id.0, IncidentSource::Note(note.clone()))))
+            .map(|(id, source)| Incident {
                 is_seen: self.registry.seen.contains(&Number(id)),
                 id,
-                what,
+                source,
             })
             .collect()
     }

@@ -58,7 +58,7 @@ pub use command::{
 pub use decisions::{ReviewDecision, subject};
 pub use effects::{Delivery, Effects, Outcome, Row};
 pub use fill::Fill;
-pub use incidents::Incident;
+pub use incidents::{Incident, IncidentSource};
 pub use ledger::{Fork, RefoldError, Rested};
 pub use level::LEVEL;
 pub use marks::{GivenMark, MARKERS, ScriptMarks, Tolerance, WithdrawnMark};

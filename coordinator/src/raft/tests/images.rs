@@ -70,7 +70,8 @@ impl Campaign {
         .await;
         self.said = others
             .iter()
-            .flat_map(|id| self.cluster.centre(*id).troubles())
+            .flat_map(|id| self.cluster.centre(*id).disk_alarms())
+            .map(|alarm| alarm.to_string())
             .collect();
         match deed {
             Deed::PutBack => {
@@ -102,9 +103,9 @@ impl Campaign {
         let copy = self.cluster.start_copy(victim, image).await;
         eventually("the copy knows what it is", || {
             copy.centre
-                .troubles()
+                .disk_alarms()
                 .iter()
-                .any(|one| one.contains("this is a copy of"))
+                .any(|one| matches!(one.kind, ops_api::AlarmKind::CoordinatorIsCopy { .. }))
         })
         .await;
         self.is_named(victim, others, "runs twice").await;
@@ -119,13 +120,13 @@ impl Campaign {
 
     async fn is_named(&self, victim: u64, others: &[u64], what: &str) {
         let named = |id: &u64| {
-            let troubles = self.cluster.centre(*id).troubles();
+            let alarms = self.cluster.centre(*id).disk_alarms();
             let names = |one: &String| {
                 !self.said.contains(one)
                     && one.contains(&format!("coordinator {victim} "))
                     && one.contains(what)
             };
-            troubles.iter().any(names)
+            alarms.iter().any(|alarm| names(&alarm.to_string()))
         };
         eventually(&format!("it is said that {victim} {what}"), || {
             others.iter().any(named)

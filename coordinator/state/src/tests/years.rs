@@ -3,7 +3,7 @@
 use protocol::ids::{GrantId, Incarnation};
 
 use super::*;
-use crate::bounds::LOGS_PER_NODE_MAX;
+use crate::{IncidentSource, bounds::LOGS_PER_NODE_MAX};
 
 fn note(id: u64, note: &str) -> Record {
     let event = Event::Incident {
@@ -16,9 +16,9 @@ fn note(id: u64, note: &str) -> Record {
     }
 }
 
-fn unseen(world: &World) -> Vec<String> {
+fn unseen(world: &World) -> Vec<IncidentSource> {
     let all = world.state.incidents().into_iter();
-    all.filter(|one| !one.is_seen).map(|one| one.what).collect()
+    all.filter(|one| !one.is_seen).map(|one| one.source).collect()
 }
 
 #[test]
@@ -30,7 +30,7 @@ fn notes_stand_newest_first_until_they_are_seen() {
         note(7, "2027-03-01 b"),
     ];
     world.deliver(&[&chain(log(1), &[notes])[0]]);
-    let all = ["2027-03-01 b", "2027-01-02 a", "undated"].map(|note| format!("incident: {note}"));
+    let all = ["2027-03-01 b", "2027-01-02 a", "undated"].map(|note| IncidentSource::Note(note.into()));
     assert_eq!(unseen(&world), all);
     world.apply(Command::SeeIncidents { ids: vec![5, 7] });
     assert_eq!(unseen(&world), all[1..2]);
@@ -46,7 +46,7 @@ fn an_alarm_that_was_seen_comes_back_when_it_is_raised_again() {
         assert_eq!(unseen(&world).len(), 1);
         let ids = vec![world.state.incidents()[0].id];
         world.apply(Command::SeeIncidents { ids });
-        assert_eq!(unseen(&world), [""; 0]);
+        assert_eq!(unseen(&world), []);
     }
 }
 

@@ -1,0 +1,391 @@
+//! Alarms as values. The centre's rules raise them and programs decide by their kind. `text` words them for any reader, and `advice`
+//! names the commands for a terminal.
+
+mod advice;
+#[cfg(test)]
+mod tests;
+mod text;
+
+use protocol::{ids::CoordinatorId, time::Instant, wire::renewal::URGENT_DAYS};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+/// Something that a person should look at.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
+pub struct Alarm {
+    /// What is wrong, with the data of that kind.
+    #[serde(flatten)]
+    pub kind: AlarmKind,
+    /// Where it is wrong.
+    pub place: Place,
+    /// When it began, in milliseconds since 1970 (UTC). Absent where the centre does not know.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub since: Option<i64>,
+    /// How soon somebody must act.
+    pub severity: Severity,
+}
+
+/// How soon somebody must act.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum Severity {
+    /// Nothing is broken, but somebody should know.
+    Info,
+    /// Exams go on, with less to spare.
+    Warning,
+    /// Candidates or their answers are affected, or will be unless somebody acts now.
+    Critical,
+}
+
+/// What an alarm concerns. Without any field it is the centre as a whole.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct Place {
+    /// The Raft id of the coordinator.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub coordinator: Option<u64>,
+    /// The district, also for an alarm about one of its nodes.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub district: Option<Named>,
+    /// The node, if the alarm is about a single one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub node: Option<Named>,
+    /// The sitting that is affected; its name is its title.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub sitting: Option<Named>,
+}
+
+/// A reference to a district, a node or a sitting.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct Named {
+    /// Its number in the rest of the API.
+    pub id: u32,
+    /// What people call it.
+    pub name: String,
+}
+
+/// What is wrong. Later versions add kinds, so a client must accept one that it does not know.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(tag = "kind", rename_all = "kebab-case")]
+pub enum AlarmKind {
+    /// An incident: a node's log arrived in a way that it should not.
+    LogIncident {
+        /// The id by which it is marked as seen.
+        incident: String,
+        /// What was wrong with the log.
+        fault: LogFault,
+        /// The log's id, `<node>-<incarnation>`.
+        log: String,
+        /// The latest occurrence, in the words that the centre stored then.
+        detail: String,
+        /// How often it happened.
+        count: u64,
+    },
+    /// An incident: a node recorded what staff did there, such as unlocking an exam or giving more time.
+    NodeIncident {
+        /// The id by which it is marked as seen.
+        incident: String,
+        /// The node's own words. They may name candidates and quote what invigilators typed.
+        text: String,
+    },
+    /// Follows the incidents that nobody has seen.
+    UnseenIncidents {
+        /// How many of them the status leaves out.
+        omitted: u64,
+    },
+    /// The centre's state nears one of its bounds.
+    NearLimit {
+        /// What is counted, such as `candidates`.
+        what: String,
+        /// How many there are.
+        count: u64,
+        /// How many the centre accepts.
+        max: u64,
+    },
+    /// The centre was restored from a backup that lacks sittings which nodes have.
+    SittingsLost {
+        /// The numbers of those sittings.
+        sittings: Vec<u32>,
+    },
+    /// A machine is registered at a wildcard address, which nobody can dial.
+    WildcardAddress {
+        /// The address, such as `0.0.0.0:7400`.
+        address: String,
+    },
+    /// A coordinator is running out of file descriptors.
+    OpenFiles {
+        /// How many it has open.
+        open: u64,
+        /// The limit of its process.
+        max: u64,
+    },
+    /// Within the last day a coordinator's data was deleted, damaged or replaced by an older copy. It recovers by itself.
+    DataRecovered {
+        /// What happened to which coordinator, in the words that were stored then.
+        text: String,
+    },
+    /// The coordinator that answers is a copy of one that runs elsewhere.
+    CoordinatorIsCopy {
+        /// Where the original runs.
+        address: String,
+    },
+    /// Somebody started a copy of a coordinator's machine.
+    CoordinatorRunsTwice {
+        /// Where the copy runs.
+        address: String,
+    },
+    /// A coordinator's disk is so full that uploads are refused.
+    DiskNearlyFull {
+        /// What is left on the disk.
+        free_bytes: u64,
+        /// What must be free for the alarm to end.
+        needed_bytes: u64,
+    },
+    /// A coordinator runs but stays behind the others.
+    CoordinatorLags {
+        /// How long it has lacked an entry that another has applied.
+        lag_seconds: u64,
+    },
+    /// The clock of a coordinator's machine contradicts the coordinators' time.
+    ClockSkew {
+        /// By how much it is ahead; negative if it is behind.
+        ahead_ms: i64,
+        /// Whether that coordinator gives the wrong time to its nodes.
+        is_served: bool,
+    },
+    /// A machine's certificate ends soon, or has ended.
+    CertificateEnds {
+        /// Negative once it has ended.
+        days_left: i64,
+        /// Why no new one is in use.
+        cause: CertificateCause,
+    },
+    /// The cluster's CA is being replaced, and steps are left.
+    CaBeingReplaced,
+    /// The cluster's CA ends within a year, or has ended.
+    CaEnds {
+        /// Negative once it has ended.
+        days_left: i64,
+    },
+    /// A node's certificate for browsers ends soon, or has ended.
+    WebCertificateEnds {
+        /// Negative once it has ended.
+        days_left: i64,
+    },
+    /// Some features wait until the upgrade is declared finished.
+    UpgradeUnfinished,
+    /// No coordinator leads, so nothing can be changed at the centre.
+    NoLeader {
+        /// How many coordinators answer.
+        answering: u64,
+        /// How many there are.
+        members: u64,
+    },
+    /// The centre stops when one coordinator fails.
+    TooFewCoordinators {
+        /// How many coordinators vote.
+        voters: u64,
+        /// How many should.
+        recommended: u64,
+    },
+    /// A coordinator does not answer.
+    CoordinatorSilent {
+        /// Where it was asked.
+        address: String,
+    },
+    /// A district is connected, but nobody there has begun a sitting that has been open for a while.
+    NobodyBegan {
+        /// How many should sit there.
+        expected: u64,
+        /// How long the sitting has been open.
+        open_minutes: i64,
+    },
+    /// A district is cut off, and nobody there is known to have begun a sitting that has been open for a while.
+    CutBeforeStart {
+        /// How many should sit there.
+        expected: u64,
+        /// How long the sitting has been open.
+        open_minutes: i64,
+        /// Null if no coordinator remembers hearing the district.
+        silent_seconds: Option<f64>,
+    },
+    /// A district was cut off while candidates were sitting.
+    CutWhileSitting {
+        /// How many attempts were open when it was heard last.
+        open: u64,
+        /// Null if no coordinator remembers hearing the district.
+        silent_seconds: Option<f64>,
+    },
+    /// Candidates are sitting, but none of them has answered for a long time.
+    NoAnswers {
+        /// How many attempts are open.
+        open: u64,
+        /// How old the district's last record is.
+        quiet_minutes: i64,
+    },
+    /// A node is not heard, though another of its district is.
+    NodeSilent {
+        /// How long ago it was heard last.
+        silent_seconds: f64,
+        /// The name of a node where candidates can go on.
+        connected_node: String,
+    },
+    /// Nodes reach the centre, but no other node confirms their answers.
+    Unreplicated {
+        /// The names of the nodes whose answers are on one disk.
+        nodes: Vec<String>,
+    },
+    /// A district is cut off and has not confirmed that it holds a coming sitting with its paper.
+    SittingNotDelivered {
+        /// How many later sittings it lacks as well.
+        more: u64,
+    },
+    /// Somebody started a copy of a node's machine.
+    NodeRunsTwice,
+    /// A kind of a later version, with its fields as they came.
+    #[serde(untagged)]
+    #[schemars(skip)]
+    Unknown(serde_json::Map<String, serde_json::Value>),
+}
+
+/// What was wrong with a node's log.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum LogFault {
+    /// It has two histories: its disk was restored or altered.
+    Fork,
+    /// A frame's hash is broken.
+    Damaged,
+    /// It has records that this version cannot read.
+    Unreadable,
+    /// The cluster does not know its node.
+    UnknownNode,
+    /// Its node signed a head that contradicts what it signed or delivered earlier.
+    HeadWentBack,
+    /// Frames came after its node was removed.
+    AfterRemoval,
+}
+
+/// Why a machine still uses a certificate that ends soon.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum CertificateCause {
+    /// The machine did not renew its link certificate.
+    NotRenewed,
+    /// Its HTTPS certificate comes from another CA, so a person must replace it.
+    ExternalIssuer,
+    /// Its new HTTPS certificate waits until nobody sits.
+    AwaitsIdle,
+}
+
+impl Alarm {
+    /// An alarm with the severity of its kind and no known beginning.
+    pub fn new(kind: AlarmKind, place: Place) -> Self {
+        Self {
+            severity: kind.severity(),
+            kind,
+            place,
+            since: None,
+        }
+    }
+
+    /// Sets the beginning, if it is known.
+    #[must_use]
+    pub fn since(self, since: impl Into<Option<Instant>>) -> Self {
+        let since = since.into().map(|since| since.0);
+        Self { since, ..self }
+    }
+}
+
+impl AlarmKind {
+    fn severity(&self) -> Severity {
+        match self {
+            Self::NodeIncident { .. }
+            | Self::UnseenIncidents { .. }
+            | Self::CaBeingReplaced
+            | Self::UpgradeUnfinished => Severity::Info,
+            Self::CertificateEnds { days_left, .. } | Self::CaEnds { days_left }
+                if *days_left <= URGENT_DAYS =>
+            {
+                Severity::Critical
+            }
+            Self::WebCertificateEnds { days_left: ..0 }
+            | Self::LogIncident {
+                fault: LogFault::Fork | LogFault::HeadWentBack,
+                ..
+            }
+            | Self::SittingsLost { .. }
+            | Self::CoordinatorIsCopy { .. }
+            | Self::DiskNearlyFull { .. }
+            | Self::NoLeader { .. }
+            | Self::NobodyBegan { .. }
+            | Self::CutBeforeStart { .. }
+            | Self::CutWhileSitting { .. }
+            | Self::NoAnswers { .. }
+            | Self::SittingNotDelivered { .. } => Severity::Critical,
+            Self::LogIncident { .. }
+            | Self::NearLimit { .. }
+            | Self::WildcardAddress { .. }
+            | Self::OpenFiles { .. }
+            | Self::DataRecovered { .. }
+            | Self::CoordinatorRunsTwice { .. }
+            | Self::CoordinatorLags { .. }
+            | Self::ClockSkew { .. }
+            | Self::CertificateEnds { .. }
+            | Self::CaEnds { .. }
+            | Self::WebCertificateEnds { .. }
+            | Self::TooFewCoordinators { .. }
+            | Self::CoordinatorSilent { .. }
+            | Self::NodeSilent { .. }
+            | Self::Unreplicated { .. }
+            | Self::NodeRunsTwice
+            | Self::Unknown(_) => Severity::Warning,
+        }
+    }
+}
+
+impl Place {
+    /// The centre as a whole.
+    pub const CENTRE: Self = Self {
+        coordinator: None,
+        district: None,
+        node: None,
+        sitting: None,
+    };
+
+    /// One coordinator of the centre.
+    pub fn coordinator(id: CoordinatorId) -> Self {
+        Self {
+            coordinator: Some(id.0),
+            ..Self::CENTRE
+        }
+    }
+
+    /// A district as a whole.
+    pub fn district(id: u16, name: &str) -> Self {
+        Self {
+            district: Some(Named::new(id.into(), name)),
+            ..Self::CENTRE
+        }
+    }
+
+    /// Narrows a district to one of its nodes.
+    #[must_use]
+    pub fn with_node(self, id: u32, name: &str) -> Self {
+        let node = Some(Named::new(id, name));
+        Self { node, ..self }
+    }
+
+    /// Narrows a district to one sitting.
+    #[must_use]
+    pub fn with_sitting(self, id: u32, title: &str) -> Self {
+        let sitting = Some(Named::new(id, title));
+        Self { sitting, ..self }
+    }
+}
+
+impl Named {
+    fn new(id: u32, name: &str) -> Self {
+        let name = name.to_owned();
+        Self { id, name }
+    }
+}

@@ -1,0 +1,35 @@
+//! An alarm for somebody at a terminal: where a command helps, it takes the place of the general remedy. Only adapters call this.
+
+use super::{Alarm, AlarmKind as Kind, CertificateCause as Cause};
+
+impl Alarm {
+    /// The sentence that `parikshactl status` prints. `to_string` gives one that names no command.
+    pub fn command_line_text(&self) -> String {
+        self.problem() + &self.command_line_remedy()
+    }
+
+    #[rustfmt::skip] // One kind a line reads as a table.
+    fn command_line_remedy(&self) -> String {
+        let (place, is_node) = (self.place.to_string(), self.place.node.is_some());
+        match &self.kind {
+            Kind::UnseenIncidents { omitted: 0 } => ", give `parikshactl incident seen`".into(),
+            Kind::UnseenIncidents { .. } => ". `parikshactl incident list` shows all; when you have looked at them, give `parikshactl incident seen`".into(),
+            Kind::NearLimit { .. } if is_node => format!(". When nobody sits there, give `parikshactl node remove {place}` and join it anew"),
+            Kind::SittingsLost { .. } => ". `parikshactl sitting lost` shows them, `parikshactl sitting take-back NUMBER` plans one again as it was".into(),
+            Kind::WildcardAddress { .. } if is_node => ": give `pariksha-node move` there".into(),
+            Kind::CertificateEnds { cause: Cause::NotRenewed, .. } if is_node => ". Give it a line to the centre, or carry a file: `pariksha-node renew request` there begins that".into(),
+            Kind::CertificateEnds { cause: Cause::NotRenewed, .. } => ". Check its clock and its cluster key file. If that does not help, stop it and give `pariksha-coordinator renew`".into(),
+            Kind::CaBeingReplaced => ": `parikshactl ca show` says what is left to do".into(),
+            Kind::CaEnds { .. } => ". Replace it: `parikshactl ca replace`".into(),
+            Kind::WebCertificateEnds { .. } => ". Renew it: `parikshactl web renew`".into(),
+            Kind::UpgradeUnfinished => ": when all machines run well with it, give `parikshactl upgrade finish`. Until then each can go back to the version before".into(),
+            Kind::TooFewCoordinators { .. } => ". Add the next: `parikshactl coordinator invite`".into(),
+            Kind::Unreplicated { .. } => ". Have the district give `pariksha-node doctor` on both".into(),
+            Kind::SittingNotDelivered { .. } => {
+                let district = if place.contains(' ') { format!("\"{place}\"") } else { place };
+                format!(". Mend the line, or write `parikshactl district bundle {district} --out FILE` and have `pariksha-node feed import FILE` given there. The centre cannot see an import: this alarm stays until the district is heard or the sitting closes")
+            }
+            _ => self.remedy().into(),
+        }
+    }
+}

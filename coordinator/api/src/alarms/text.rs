@@ -1,0 +1,148 @@
+//! An alarm in English: what is wrong, then what to do. Nothing here names a command. Scripts match these sentences in the status's
+//! `alarms`, so their words are part of the API.
+
+use std::fmt;
+
+use protocol::wire::renewal::URGENT_DAYS;
+
+use super::{Alarm, AlarmKind as Kind, CertificateCause as Cause, Named, Place};
+
+impl fmt::Display for Alarm {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}{}", self.problem(), self.remedy())
+    }
+}
+
+/// The narrowest machine or district.
+impl fmt::Display for Place {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match (self.node.as_ref().or(self.district.as_ref()), self.coordinator) {
+            (Some(named), _) => f.write_str(&named.name),
+            (None, Some(id)) => write!(f, "coordinator {id}"),
+            (None, None) => f.write_str("the centre"),
+        }
+    }
+}
+
+impl Alarm {
+    /// What is wrong and what follows from it.
+    #[rustfmt::skip] // One kind a line reads as a table.
+    pub(super) fn problem(&self) -> String {
+        let place = &self.place;
+        let Named { id: sitting, name: title } = place.sitting.clone().unwrap_or_default();
+        match &self.kind {
+            Kind::LogIncident { fault, log, detail, count, .. } => {
+                let fault = serde_json::to_value(fault).unwrap_or_default();
+                format!("{}: log {log}: {detail} ({count} times)", fault.as_str().unwrap_or_default())
+            }
+            Kind::NodeIncident { text, .. } => format!("incident: {text}"),
+            Kind::UnseenIncidents { omitted: 0 } => "when you have looked at these incidents".to_owned(),
+            Kind::UnseenIncidents { omitted } => format!("there are {omitted} more incidents"),
+            Kind::NearLimit { what, count, max } if place.node.is_some() => format!("the centre has {count} {what} of {place}, and takes {max} at most"),
+            Kind::NearLimit { what, count, max } => format!("the centre has {count} {what}, and takes {max} at most"),
+            Kind::SittingsLost { sittings } => {
+                let numbers: Vec<String> = sittings.iter().map(u32::to_string).collect();
+                format!("the centre was put back from a copy that lacks sittings which nodes have: {}", numbers.join(", "))
+            }
+            Kind::WildcardAddress { address } => format!("{place} is registered at {address}, where no other machine finds it"),
+            Kind::OpenFiles { open, max } => format!("{place}: {open} of {max} files that this process may open are open"),
+            Kind::DataRecovered { text } => text.clone(),
+            Kind::CoordinatorIsCopy { address } => format!("this is a copy of {place}, which runs at {address}: nobody hears it, and nothing that is done here counts"),
+            Kind::CoordinatorRunsTwice { address } => format!("{place} runs twice: a copy of it runs at {address}. Nobody hears the copy"),
+            Kind::DiskNearlyFull { free_bytes, needed_bytes } => format!("the disk of {place} is nearly full: {} MiB are free, {} are needed", free_bytes >> 20, needed_bytes >> 20),
+            Kind::CoordinatorLags { lag_seconds } => format!("{place} lags {lag_seconds} s behind the others. It catches up by itself; if another fails before that, releases and deliveries wait for it"),
+            Kind::ClockSkew { ahead_ms, is_served: true } => format!("{}; nodes that are linked to it are told that time and set it aside", skew(place, *ahead_ms)),
+            Kind::ClockSkew { ahead_ms, is_served: false } => format!("{}; no deadline moves", skew(place, *ahead_ms)),
+            Kind::CertificateEnds { days_left, cause } => certificate(place, *days_left, *cause),
+            Kind::CaBeingReplaced => "the cluster's CA is being replaced".to_owned(),
+            Kind::CaEnds { days_left } => format!("the cluster's CA {}. Browsers refuse the nodes after its end", ends(*days_left)),
+            Kind::WebCertificateEnds { days_left: ..0 } => format!("{place}: its certificate for browsers HAS ENDED"),
+            Kind::WebCertificateEnds { days_left } => format!("{place}: its certificate for browsers ends in {days_left} days"),
+            Kind::UpgradeUnfinished => "some of what this version can do waits until the upgrade is finished".to_owned(),
+            Kind::NoLeader { answering, members } => format!("no coordinator leads: {answering} of {members} answer, and more than half must. Rosters, releases and results wait; exams in the districts go on"),
+            Kind::TooFewCoordinators { voters, recommended } => format!("too few coordinators: the centre has {voters} of {recommended}, so it stops when one fails"),
+            Kind::CoordinatorSilent { address } => format!("{place} at {address} does not answer"),
+            Kind::NobodyBegan { expected, open_minutes } => format!("{place}: nobody has begun `{title}`, which opened {open_minutes} minutes ago; {expected} should sit there"),
+            Kind::CutBeforeStart { expected, open_minutes, silent_seconds } => format!("{place}: nothing is heard {}, and {expected} should sit `{title}` there, which opened {open_minutes} minutes ago", silence(*silent_seconds)),
+            Kind::CutWhileSitting { open, silent_seconds } => format!("{place}: nothing is heard {}, and {open} were sitting `{title}`. If only the line is down, they go on. If the server is off, they cannot", silence(*silent_seconds)),
+            Kind::NoAnswers { open, quiet_minutes } => format!("{place}: {open} are sitting `{title}`, and none has answered for {quiet_minutes} minutes. The hall may have no power or no network"),
+            Kind::NodeSilent { silent_seconds, connected_node: other } => {
+                let district = place.district.clone().unwrap_or_default().name;
+                format!("{district}: {place} was not heard {}, though {other} is: it is off, or its cable is out. Candidates go on at {other}", silence(Some(*silent_seconds)))
+            }
+            Kind::Unreplicated { nodes } => format!("{place}: no other node confirms the answers of {}, so each is on one disk until the centre has it. The nodes reach the centre but not each other, or a disk is slow or full", nodes.join(" and ")),
+            Kind::SittingNotDelivered { more: 0 } => format!("{place} is cut off, and has not confirmed that it has sitting {sitting} `{title}` with its paper"),
+            Kind::SittingNotDelivered { more } => format!("{place} is cut off, and has not confirmed that it has sitting {sitting} `{title}` with its paper, nor {more} more"),
+            Kind::NodeRunsTwice => format!("{place} runs twice: somebody started a copy of its machine. The answers of both count"),
+            Kind::Unknown(_) => format!("{place} has an alarm that only a later version can describe"),
+        }
+    }
+
+    /// What to do. It continues [`Self::problem`], so it begins with punctuation.
+    #[rustfmt::skip] // One kind a line reads as a table.
+    pub(super) fn remedy(&self) -> &'static str {
+        let is_node = self.place.node.is_some();
+        match &self.kind {
+            Kind::LogIncident { .. } | Kind::NodeIncident { .. } | Kind::DataRecovered { .. } | Kind::NoLeader { .. } | Kind::CoordinatorSilent { .. } | Kind::Unknown(_) => "",
+            Kind::UnseenIncidents { omitted: 0 } => ", mark them as seen",
+            Kind::UnseenIncidents { .. } => ". Look at all of them, and mark them as seen",
+            Kind::NearLimit { .. } if is_node => ". When nobody sits there, remove the node and join it anew",
+            Kind::NearLimit { .. } => ". If coming exams need more, set up a new cluster for them, and keep this one for its results",
+            Kind::SittingsLost { .. } => ". Take each back, which plans it again as it was",
+            Kind::WildcardAddress { .. } if is_node => ": have the district register the node's real address",
+            Kind::WildcardAddress { .. } => ": set link.advertise in its coordinator.toml, and restart it",
+            Kind::OpenFiles { .. } => ": raise the limit (LimitNOFILE of its service, or `ulimit -Hn`) and restart it",
+            Kind::CoordinatorIsCopy { .. } | Kind::CoordinatorRunsTwice { .. } => "; stop it",
+            Kind::DiskNearlyFull { .. } => "; make room there, and delete nothing of Pariksha's",
+            Kind::CoordinatorLags { .. } => ". If this lasts, check its line and its disk",
+            Kind::ClockSkew { .. } => "; set that clock right (chrony or another NTP service)",
+            Kind::CertificateEnds { cause: Cause::NotRenewed, .. } if is_node => ". Give it a line to the centre, or renew it by a file",
+            Kind::CertificateEnds { cause: Cause::NotRenewed, .. } => ". Check its clock and its cluster key file. If that does not help, stop it and renew it by hand",
+            Kind::CertificateEnds { cause: Cause::ExternalIssuer, .. } => ": put a new one into identity/https.crt, and restart the program",
+            Kind::CertificateEnds { cause: Cause::AwaitsIdle, .. } => ": leave the machine on",
+            Kind::CaBeingReplaced => ": take the steps that are left",
+            Kind::CaEnds { .. } => ". Replace it",
+            Kind::WebCertificateEnds { .. } => ". Renew it",
+            Kind::UpgradeUnfinished => ": finish it when all machines run well with it. Until then each can go back to the version before",
+            Kind::TooFewCoordinators { .. } => ". Add the next",
+            Kind::NobodyBegan { .. } | Kind::CutBeforeStart { .. } | Kind::CutWhileSitting { .. } | Kind::NoAnswers { .. } | Kind::NodeSilent { .. } => ". Telephone the hall",
+            Kind::Unreplicated { .. } => ". Have the district check both",
+            Kind::SittingNotDelivered { .. } => ". Mend the line, or send the district a bundle. The centre cannot see an import: this alarm stays until the district is heard or the sitting closes",
+            Kind::NodeRunsTwice => ". Stop the copy when nobody sits there, and join that machine under a name of its own",
+        }
+    }
+}
+
+fn skew(place: &Place, ahead_ms: i64) -> String {
+    let seconds = ahead_ms.unsigned_abs().saturating_add(500) / 1_000;
+    let (minutes, seconds) = (seconds / 60, seconds % 60);
+    let direction = if ahead_ms < 0 { "behind" } else { "ahead of" };
+    format!("the clock of {place}'s machine is {minutes} min {seconds} s {direction} the coordinators' time")
+}
+
+fn certificate(place: &Place, days_left: i64, cause: Cause) -> String {
+    let ends = ends(days_left);
+    match cause {
+        Cause::NotRenewed => format!("{place}: its certificate was not renewed and {ends}"),
+        Cause::ExternalIssuer => format!("{place}: its HTTPS certificate {ends}. Others issued it"),
+        Cause::AwaitsIdle => format!(
+            "{place}: its HTTPS certificate {ends}. The new one is used when nobody sits and no sitting is near, in the last {URGENT_DAYS} days when nobody sits"
+        ),
+    }
+}
+
+fn ends(days_left: i64) -> String {
+    match days_left {
+        ..0 => "HAS ENDED".to_owned(),
+        0..=URGENT_DAYS => format!("ends in {days_left} days: ACT TODAY"),
+        _ => format!("ends in {days_left} days"),
+    }
+}
+
+fn silence(seconds: Option<f64>) -> String {
+    match seconds {
+        Some(seconds) if seconds < 120.0 => format!("for {seconds:.0} seconds"),
+        Some(seconds) => format!("for {:.0} minutes", (seconds / 60.0).floor()),
+        None => "since the coordinators started".to_owned(),
+    }
+}

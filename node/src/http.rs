@@ -3,6 +3,7 @@
 //! nothing about an exam, and no request ever waits for the WAN.
 
 pub mod admission;
+pub mod api;
 mod asked;
 mod connection;
 pub mod cors;
@@ -18,6 +19,7 @@ mod other_nodes;
 pub mod page;
 pub mod photos;
 pub mod problem;
+pub mod route;
 mod routes;
 pub mod served;
 mod stream;

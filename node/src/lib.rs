@@ -23,6 +23,8 @@ pub mod clock;
 mod disk_work;
 pub mod dns;
 pub mod feed;
+#[cfg(test)]
+mod generated_docs;
 pub mod http;
 pub mod identity;
 pub mod log;

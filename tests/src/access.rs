@@ -1,6 +1,6 @@
 //! Holds docs/reference/permissions.md against the sources: every route and every message of the links has a row, no row is left over, and
 //! every test that a row names is there. And docs/reference/ops-api.md: it describes every route of the operators' API, and no other.
-//! The same for the description of the candidates' API.
+//! The node's tables are generated, and tested in node/src/generated_docs.rs.
 
 use std::{
     collections::BTreeSet,
@@ -50,21 +50,6 @@ fn routes(path: &str, under: &str) -> Vec<String> {
     routes
 }
 
-/// The paths at which the page is served: the arms of the match that finds them.
-fn page() -> Vec<String> {
-    let source = source("node/src/http/page.rs");
-    let arms = source
-        .split("match path {")
-        .nth(1)
-        .and_then(|rest| rest.split("_ =>").next());
-    let arms = arms.unwrap_or_default().lines();
-    let paths = arms.filter_map(|line| line.trim().strip_prefix('"')?.split_once("\" =>"));
-    let mut routes: Vec<String> = paths.map(|(path, _)| format!("GET /{path}")).collect();
-    assert!(routes.len() > 2, "{routes:?}");
-    routes.push("GET /v/{version}/{file}".into());
-    routes
-}
-
 /// The variants of an enum as its source has them.
 fn messages(path: &str, module: &str, name: &str) -> Vec<String> {
     let source = source(path);
@@ -101,11 +86,9 @@ fn functions(directory: &Path, found: &mut BTreeSet<String>) {
 #[test]
 fn every_route_and_message_has_its_row_and_every_row_its_tests() {
     let page_of_access = source("docs/reference/permissions.md");
-    let rows = rows(&page_of_access);
+    let (_, after_the_node) = page_of_access.split_once("## Operators' API").unwrap();
+    let rows = rows(after_the_node);
     let known = [
-        routes("node/src/http/routes.rs", "/api"),
-        page(),
-        routes("node/src/admin.rs", ""),
         routes("coordinator/src/service/router.rs", ""),
         messages("protocol/src/wire/centre.rs", "centre", "Open"),
         messages("protocol/src/wire/centre.rs", "centre", "Up"),
@@ -156,17 +139,4 @@ fn the_page_of_the_operators_api_describes_each_route() {
         sorted, known,
         "docs/reference/ops-api.md describes what coordinator/src/service/router.rs has"
     );
-}
-
-#[test]
-fn the_description_of_the_candidates_api_has_each_route() {
-    let text = source("docs/reference/candidate.openapi.json");
-    let description: serde_json::Value = serde_json::from_str(&text).unwrap();
-    let mut described = BTreeSet::from(["GET /openapi.json".to_owned()]);
-    for (path, methods) in description["paths"].as_object().unwrap() {
-        let methods = methods.as_object().unwrap().keys();
-        described.extend(methods.map(|method| format!("{} /v1{path}", method.to_uppercase())));
-    }
-    let known: BTreeSet<String> = routes("node/src/http/routes.rs", "").into_iter().collect();
-    assert_eq!(described, known);
 }

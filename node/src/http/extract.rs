@@ -31,6 +31,10 @@ pub struct PeerAddress(pub IpAddr);
 #[derive(Debug)]
 pub struct JsonBody<T>(pub T);
 
+/// A caller of whom no token is asked, and their address for rate limits.
+#[derive(Debug)]
+pub struct Anyone(pub IpAddr);
+
 /// The claims of a sign-in's or an attempt's token.
 #[derive(Debug)]
 pub struct SignedIn(pub Claims);
@@ -209,11 +213,11 @@ impl FromRequestParts<Served> for WriteAccess {
     }
 }
 
-impl<S: Send + Sync> FromRequestParts<S> for PeerAddress {
+impl<S: Send + Sync> FromRequestParts<S> for Anyone {
     type Rejection = Problem;
 
     async fn from_request_parts(parts: &mut Parts, _: &S) -> Result<Self, Problem> {
-        let address = parts.extensions.get::<Self>().copied();
+        let address = parts.extensions.get::<PeerAddress>().map(|peer| Self(peer.0));
         address.ok_or_else(|| Problem::bad_request("the connection has no address"))
     }
 }

@@ -1,4 +1,4 @@
-//! The JSON of the candidates' API, in and out, as `docs/reference/candidate.openapi.json` describes it.
+//! The JSON of the candidates' API, in and out. The doc comments here are the descriptions in its OpenAPI document.
 
 mod answer_text;
 mod receipt;
@@ -19,31 +19,34 @@ use protocol::{
     response::Response,
     time::Instant,
 };
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::{
     attempts::{
+        rules::AnswerRefusal,
         slot::{Held, Place as At},
         tokens::StartSecret,
     },
     log::Durability,
 };
 
-/// The body of `POST sign-in`.
-#[derive(Debug, Deserialize)]
+/// The body of `POST sign-in`. A member `device`, which earlier pages send, is ignored.
+#[derive(Debug, Deserialize, JsonSchema)]
 pub struct SignInForm {
     /// The number on the admit card.
     pub candidate: CandidateId,
-    /// The access code, as typed.
+    /// As printed; dashes, spaces and case do not matter.
     pub access_code: String,
 }
 
 /// The reply to `POST sign-in`.
-#[derive(Debug, Serialize)]
+#[derive(Debug, Serialize, JsonSchema)]
 pub struct SignInAnswer {
-    /// For `Authorization: Bearer`.
+    /// For `Authorization: Bearer`; good at every node of the state.
     pub token: String,
-    /// The device's tag, drawn for this sign-in.
+    /// A tag drawn for this sign-in. A start under its token is made by the device of this tag, unless `proof` or `begin`
+    /// says otherwise.
     pub device: DeviceTag,
     /// Who signed in.
     pub candidate: CandidateForm,
@@ -53,12 +56,13 @@ pub struct SignInAnswer {
     pub nodes: Vec<NodeForm>,
     /// The candidate's sittings.
     pub sittings: Vec<SittingForm>,
-    /// When the page should look at them again.
+    /// When to look at the sittings again: seldom while nothing is near, at least every 15 seconds from two minutes before
+    /// a sitting opens.
     pub look_again_ms: u32,
 }
 
 /// The candidate who signed in, as the roster has them.
-#[derive(Debug, Serialize)]
+#[derive(Debug, Serialize, JsonSchema)]
 pub struct CandidateForm {
     /// The number with which the candidate signs in.
     pub id: CandidateId,
@@ -70,13 +74,13 @@ pub struct CandidateForm {
     pub district: DistrictId,
     /// Whether `GET photo` has a photo.
     pub photo: bool,
-    /// What the roster grants them.
+    /// What the roster grants them; left out if there is nothing.
     #[serde(skip_serializing_if = "Needs::is_empty")]
     pub needs: Needs,
 }
 
 /// A node that a page may go to.
-#[derive(Debug, Serialize)]
+#[derive(Debug, Serialize, JsonSchema)]
 pub struct NodeForm {
     /// The node's name in the directory.
     pub name: String,
@@ -84,22 +88,31 @@ pub struct NodeForm {
     pub url: String,
 }
 
+/// The reply to `GET nodes`.
+#[derive(Debug, Serialize, JsonSchema)]
+pub struct NodesAnswer {
+    /// This node first.
+    pub nodes: Vec<NodeForm>,
+}
+
 /// The body of `POST sittings/{id}/start`.
-#[derive(Debug, Default, Deserialize)]
+#[derive(Debug, Default, Deserialize, JsonSchema)]
 pub struct StartForm {
-    /// Take the attempt over from another device.
+    /// Take the attempt over from another device, once the invigilator has unlocked it at the node.
     #[serde(default, rename = "move")]
     pub moves: bool,
-    /// A token of this attempt that has expired: it still proves the device.
+    /// The attempt's last token, where it has expired and the request is made under a sign-in's: it still proves the device.
     pub proof: Option<String>,
-    /// What the page drew for this start. It sends the same until it is answered.
+    /// Drawn at random for this start, and sent again until it is answered: the same value is the same device. Whoever has a
+    /// copy of the sign-in's token without it is another device.
+    #[schemars(with = "Option<String>", pattern("^[0-9a-fA-F]{32}$"))]
     pub begin: Option<StartSecret>,
 }
 
 /// The reply to `POST sittings/{id}/start`.
-#[derive(Debug, Serialize)]
+#[derive(Debug, Serialize, JsonSchema)]
 pub struct StartAnswer {
-    /// The attempt's token.
+    /// For the attempt's requests.
     pub token: String,
     /// The device's stay.
     pub epoch: Epoch,
@@ -111,51 +124,56 @@ pub struct StartAnswer {
     pub server_time: Instant,
     /// The paper and the version of it that is sat.
     pub paper: PaperRef,
-    /// Its AES-256 key, base64; empty where only the receipt is given.
+    /// The paper's AES-256-GCM key, base64. Empty where the attempt was handed in and this device never had it: then there is
+    /// the receipt alone, `file_key` is null, and `order` and `responses` are empty.
     pub key: String,
-    /// The key of this attempt's answers file, base64; `None` where only the receipt is given.
+    /// The AES-256-GCM key of this attempt's answers file, base64: a device seals its answers with it when no node can be
+    /// reached, for an invigilator to import (docs/reference/protocol.md).
     pub file_key: Option<String>,
     /// The order of items and options.
     pub order: Vec<Place>,
-    /// What is held.
+    /// The responses that the node holds.
     pub responses: Vec<HeldResponse>,
     /// The seq that the next response should have.
     pub next_seq: ResponseSeq,
     /// The submission, once there is one.
     pub submitted: Option<SubmittedForm>,
-    /// When a person opened the attempt again last: a submission up to then is undone. A page that holds a receipt
-    /// believes nothing less, for a node may not have heard of the submission yet.
+    /// When a person opened the attempt again last: a submission up to then is undone. Absent where nobody did. A page
+    /// that holds a receipt keeps it until this says otherwise, for a node may not have heard of the submission yet.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub reopened_at: Option<Instant>,
-    /// When the last answer came: a device that takes over says since when the one before may hold answers.
+    /// When the last answer came. After a move, the device before may hold answers that were given since. Absent where none
+    /// came, and where only the receipt is given.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub last_answer: Option<Instant>,
 }
 
 /// A response that the node holds.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 pub struct HeldResponse {
     /// To which item.
     pub item: ItemNo,
     /// With which seq.
     pub seq: ResponseSeq,
-    /// The candidate's answer; `None` if they cleared it.
+    /// The candidate's answer; null if they cleared it.
     pub response: Option<Response>,
     /// Whether marked for review.
     pub marked: bool,
     /// In which stay it was given: a page that was told it sends it to a node that lacks it under this stay, not its own.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub epoch: Option<Epoch>,
-    /// Whether the centre has it.
+    /// Whether the centre has it, as far as the node has heard.
     pub delivered: bool,
-    /// Whether it came after the time.
+    /// Whether it came after the deadline. Where there is time again, the same response sent once more, with the same epoch
+    /// and seq, counts as in time.
     pub late: bool,
 }
 
 /// The body of `POST attempt/responses`.
-#[derive(Debug, PartialEq, Eq, Deserialize)]
+#[derive(Debug, PartialEq, Eq, Deserialize, JsonSchema)]
 pub struct ResponsesForm {
-    /// 1 to [`RESPONSES_MAX`].
+    /// The changes since the last request that was acknowledged.
+    #[schemars(length(min = 1, max = RESPONSES_MAX))]
     pub responses: Vec<ResponseForm>,
 }
 
@@ -163,25 +181,27 @@ pub struct ResponsesForm {
 pub const RESPONSES_MAX: usize = 200;
 
 /// A change to one item's answer or to its mark for review.
-#[derive(Debug, PartialEq, Eq, Deserialize)]
+#[derive(Debug, PartialEq, Eq, Deserialize, JsonSchema)]
 pub struct ResponseForm {
     /// To which item.
     pub item: ItemNo,
-    /// Its place among the device's responses.
+    /// Its place among the device's responses; each change gets a greater one.
+    #[schemars(range(min = 1))]
     pub seq: ResponseSeq,
-    /// What; `null` clears.
+    /// The candidate's answer; `null` clears.
     pub response: Option<Response>,
     /// Whether marked for review.
     #[serde(default)]
     pub marked: bool,
-    /// The stay in which it was given, if not the token's own.
+    /// The stay in which it was given, as a node told it, where that is not the token's own; never a later one. So a device
+    /// brings a response to a node that lacks it, and the response keeps its place.
     pub epoch: Option<Epoch>,
-    /// When it was given, by district time as the device knew it: told to people where the answer comes late.
+    /// When it was given, by district time as the device knew it. Where it comes late, the node notes this for the board.
     pub given: Option<Instant>,
 }
 
 /// The reply to `POST attempt/responses`.
-#[derive(Debug, Serialize)]
+#[derive(Debug, Serialize, JsonSchema)]
 pub struct ResponsesAnswer<'a> {
     /// On how many disks all of it is.
     pub durability: Durability,
@@ -195,30 +215,30 @@ pub struct ResponsesAnswer<'a> {
     pub server_time: Instant,
     /// Whether this device still holds the attempt.
     pub epoch_current: bool,
-    /// Why the paper was withdrawn, if it was: what is here is kept, and the page tells the candidate.
+    /// Why the paper was withdrawn, if it was: what was saved stays, and the page tells the candidate.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub withdrawn: Option<&'a str>,
 }
 
 /// A response that is safe.
-#[derive(Debug, Serialize)]
+#[derive(Debug, Serialize, JsonSchema)]
 pub struct AcknowledgedForm<'a> {
     /// To which item.
     pub item: ItemNo,
     /// With which seq.
     pub seq: ResponseSeq,
-    /// In which log; empty where no record was needed.
+    /// The log that holds it; empty for a superseded response.
     pub log: Cow<'a, str>,
-    /// At which sequence; 0 where no record was needed.
+    /// Its place there; 0 for a superseded response.
     pub sequence: Sequence,
-    /// Whether it came after the deadline.
+    /// Whether it came after the deadline: it is kept, and policy decides at scoring.
     pub late: bool,
     /// What became of it.
     pub state: AcknowledgedState,
 }
 
 /// What became of a response.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum AcknowledgedState {
     /// It was written.
@@ -230,20 +250,51 @@ pub enum AcknowledgedState {
 }
 
 /// A response that was not taken.
-#[derive(Debug, Serialize)]
+#[derive(Debug, Serialize, JsonSchema)]
 pub struct RefusedForm {
     /// To which item.
     pub item: ItemNo,
     /// With which seq.
     pub seq: ResponseSeq,
-    /// A stable name for the kind of refusal, which programs can match on.
-    pub problem: &'static str,
+    /// The kind of refusal, which programs can match on.
+    pub problem: RefusalKind,
     /// What to do.
     pub detail: String,
 }
 
+/// Why a response was not taken.
+#[derive(Debug, Clone, Copy, Serialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+#[allow(
+    missing_docs,
+    reason = "each stands for the variant of `AnswerRefusal` with its name"
+)]
+pub enum RefusalKind {
+    UnknownItem,
+    InvalidResponse,
+    SequenceReused,
+    SequenceZero,
+    LaterEpoch,
+    NoEpoch,
+    Overtaken,
+}
+
+impl From<&AnswerRefusal> for RefusalKind {
+    fn from(refusal: &AnswerRefusal) -> Self {
+        match refusal {
+            AnswerRefusal::UnknownItem(_) => Self::UnknownItem,
+            AnswerRefusal::Invalid(_) => Self::InvalidResponse,
+            AnswerRefusal::SequenceReused { .. } => Self::SequenceReused,
+            AnswerRefusal::SequenceZero => Self::SequenceZero,
+            AnswerRefusal::LaterEpoch { .. } => Self::LaterEpoch,
+            AnswerRefusal::NoEpoch => Self::NoEpoch,
+            AnswerRefusal::Overtaken => Self::Overtaken,
+        }
+    }
+}
+
 /// The reply to `GET attempt`.
-#[derive(Debug, Serialize)]
+#[derive(Debug, Serialize, JsonSchema)]
 pub struct AttemptAnswer {
     /// The sitting that the attempt belongs to.
     pub sitting: SittingId,
@@ -255,7 +306,7 @@ pub struct AttemptAnswer {
     pub deadline: Instant,
     /// District time when the reply was made, by which the page sets its timer.
     pub server_time: Instant,
-    /// What is held.
+    /// The responses that the node holds; empty for a device that only sees the receipt.
     pub responses: Vec<HeldResponse>,
     /// The seq that the next response should have.
     pub next_seq: ResponseSeq,
@@ -269,12 +320,14 @@ pub struct AttemptAnswer {
 }
 
 /// The body of `POST attempt/submit`.
-#[derive(Debug, Deserialize)]
+#[derive(Debug, Deserialize, JsonSchema)]
 pub struct SubmitForm {
-    /// 32 hexadecimal digits, minted when the review opens.
+    /// Minted when the review opens; the same for each repeat.
     #[serde(with = "hex::serde")]
+    #[schemars(with = "String", pattern("^[0-9a-fA-F]{32}$"))]
     pub submission: [u8; 16],
-    /// The digest of the responses.
+    /// SHA-256 over one line `<item>:<canonical response>\n` for each item with a response, by item number. Canonical: `c2`,
+    /// `m1,3`, `n3.5`, `t9:two words` (bytes before the colon), `o3,1,2`, `r1-2,3-2`, `p1=c2;3=n7`.
     pub digest: Hash,
 }
 

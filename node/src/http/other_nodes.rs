@@ -5,10 +5,9 @@
 use std::cmp::Reverse;
 
 use axum::response::{IntoResponse, Response};
-use serde_json::json;
 
 use super::{
-    problem::{Problem, sends_away},
+    problem::{Extensions, Problem, sends_away},
     served::Served,
 };
 use crate::{feed::Catalogue, peers::gossip::MemberView};
@@ -41,5 +40,10 @@ pub(super) fn name_others(served: &Served, mut response: Response) -> Response {
     };
     let own = served.attempts().book().own();
     let nodes = least_loaded(&served.feed().catalogue(), own, &served.gossip().members());
-    problem.with(json!({ "nodes": nodes })).into_response()
+    problem
+        .with(&Extensions {
+            nodes: Some(nodes),
+            ..Extensions::default()
+        })
+        .into_response()
 }

@@ -8,15 +8,16 @@ use std::time::Duration;
 
 use axum::http::StatusCode;
 use protocol::ids::{PaperRef, SittingId};
-use serde_json::{Map, Value, json};
+use serde::Serialize;
+use serde_json::{Map, Value};
 
-pub(super) use self::answer::sends_away;
+pub(super) use self::answer::{Extensions, ProblemBody, sends_away};
 
 use super::limiter::TooMany;
 use crate::{
     attempts::{
         Failure,
-        rules::{AnswerRefusal, SaveRefusal, StartRefusal, SubmitRefusal},
+        rules::{SaveRefusal, StartRefusal, SubmitRefusal},
         tokens::TokenError,
     },
     log::AppendError,
@@ -76,10 +77,10 @@ impl Problem {
         self
     }
 
-    /// The same with the members of a JSON object added.
+    /// The same with the fields of a struct added, as a rule [`Extensions`].
     #[must_use]
-    pub fn with(mut self, more: Value) -> Self {
-        if let Value::Object(more) = more {
+    pub fn with(mut self, more: &impl Serialize) -> Self {
+        if let Ok(Value::Object(more)) = serde_json::to_value(more) {
             self.more.extend(more);
         }
         self
@@ -268,8 +269,8 @@ impl Problem {
         )
     }
 
-    /// No response of a request could be taken; `body` is what a request that worked would have got.
-    pub fn all_refused(body: Value) -> Self {
+    /// No response of a request could be taken.
+    pub fn all_refused() -> Self {
         let detail = "no response of this request could be taken; see \"refused\" for the reason of each";
         Self::new(
             "responses-refused",
@@ -277,7 +278,6 @@ impl Problem {
             StatusCode::UNPROCESSABLE_ENTITY,
             detail,
         )
-        .with(body)
     }
 }
 
@@ -388,7 +388,10 @@ impl From<SubmitRefusal> for Problem {
                 StatusCode::CONFLICT,
                 refusal,
             )
-            .with(json!({ "expected": expected })),
+            .with(&Extensions {
+                expected: Some(expected),
+                ..Extensions::default()
+            }),
         }
     }
 }
@@ -407,17 +410,4 @@ where
 
 fn busy_retry() -> Duration {
     Duration::from_millis(rand::random_range(BUSY_RETRY_MS))
-}
-
-/// The slug of a single response's refusal.
-pub fn slug_of(refusal: &AnswerRefusal) -> &'static str {
-    match refusal {
-        AnswerRefusal::UnknownItem(_) => "unknown-item",
-        AnswerRefusal::Invalid(_) => "invalid-response",
-        AnswerRefusal::SequenceReused { .. } => "sequence-reused",
-        AnswerRefusal::SequenceZero => "sequence-zero",
-        AnswerRefusal::LaterEpoch { .. } => "later-epoch",
-        AnswerRefusal::NoEpoch => "no-epoch",
-        AnswerRefusal::Overtaken => "overtaken",
-    }
 }

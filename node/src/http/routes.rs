@@ -4,16 +4,16 @@
 //! Saves are nine of ten requests, so [`Routes::answer`] gives them to their handler directly; everything else is found in the
 //! [`table`], whose boxed layers cost more than a save's own work (docs/developing/measurements.md has the figures).
 
-use std::sync::Arc;
+use std::sync::{Arc, LazyLock};
 
 use axum::{
     Extension, Router,
     body::Body,
-    extract::{MatchedPath, State},
+    extract::MatchedPath,
     http::{Method, Request, StatusCode, header},
     middleware::from_fn,
     response::{IntoResponse, Response},
-    routing::{get, post},
+    routing::get,
 };
 use daemon::hear_out::read_off;
 use hyper::body::{Body as _, Incoming};
@@ -21,7 +21,7 @@ use tower::ServiceExt;
 
 use super::{
     admission::Weight,
-    asked, cors,
+    api, asked, cors,
     extract::PeerAddress,
     handlers,
     headers::{Kind, guard},
@@ -35,8 +35,8 @@ use super::{
 /// Everything under it is the API; the page is the rest.
 const API: &str = "/api/";
 
-/// The description that clients are written from.
-const OPENAPI: &str = include_str!("../../../docs/reference/candidate.openapi.json");
+/// Made when it is first asked for.
+static OPENAPI: LazyLock<String> = LazyLock::new(api::document);
 
 /// What candidates' devices ask of the node, and who answers it.
 pub(super) struct Routes {
@@ -141,17 +141,11 @@ impl Routes {
 /// Every route. Saves take a shorter way to the same handler.
 fn table(served: Served) -> Router {
     let files = Arc::new(Page::new(served.settings()));
+    let v1 = api::routes().fold(Router::new(), |router, route| {
+        router.route(route.operation.path, route.handler)
+    });
     let api = Router::new()
-        .route("/v1/sign-in", post(handlers::sign_in::sign_in))
-        .route("/v1/nodes", get(handlers::sign_in::district_nodes))
-        .route("/v1/sittings", get(handlers::sittings::sittings))
-        .route("/v1/photo", get(handlers::photo::photo))
-        .route("/v1/papers/{paper}/{version}", get(handlers::papers::paper))
-        .route("/v1/sittings/{id}/start", post(handlers::start::start))
-        .route("/v1/attempt", get(handlers::attempt::attempt))
-        .route("/v1/attempt/responses", post(save))
-        .route("/v1/attempt/submit", post(handlers::submit::submit))
-        .route("/v1/receipts/check", post(handlers::receipts::check))
+        .nest("/v1", v1)
         .route("/openapi.json", get(openapi))
         .fallback(async || Problem::not_found())
         .method_not_allowed_fallback(async || Problem::method_not_allowed());
@@ -163,12 +157,8 @@ fn table(served: Served) -> Router {
         .with_state(served)
 }
 
-async fn save(State(served): State<Served>, request: Request<Body>) -> Result<Response, Problem> {
-    handlers::responses::save(&served, request).await
-}
-
 async fn openapi() -> impl IntoResponse {
-    ([(header::CONTENT_TYPE, "application/json")], OPENAPI)
+    ([(header::CONTENT_TYPE, "application/json")], OPENAPI.as_str())
 }
 
 fn kind_of<B>(request: &Request<B>) -> Kind {

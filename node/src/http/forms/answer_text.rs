@@ -111,7 +111,7 @@ mod tests {
     };
 
     use super::*;
-    use crate::http::forms::RefusedForm;
+    use crate::http::forms::{RefusalKind, RefusedForm};
 
     fn any_state() -> impl Strategy<Value = AcknowledgedState> {
         prop_oneof![
@@ -143,7 +143,7 @@ mod tests {
 
     prop_compose! {
         fn any_refused()((item, seq) in any::<(u16, u32)>(), detail in ".*") -> RefusedForm {
-            RefusedForm { item: ItemNo(item), seq: ResponseSeq(seq), problem: "unknown-item", detail }
+            RefusedForm { item: ItemNo(item), seq: ResponseSeq(seq), problem: RefusalKind::UnknownItem, detail }
         }
     }
 

@@ -1,10 +1,11 @@
 //! The JSON of submissions and receipts.
 
 use protocol::{hash::Hash, receipt_text::ReceiptForm, time::Instant};
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// A submission with its receipt.
-#[derive(Debug, Serialize)]
+#[derive(Debug, Serialize, JsonSchema)]
 pub struct SubmittedForm {
     /// To keep, and to check anywhere.
     pub receipt: ReceiptForm,
@@ -18,20 +19,20 @@ pub struct SubmittedForm {
     pub digest: Hash,
     /// Whether the centre has it.
     pub delivered: bool,
-    /// Whether another submission than the one asked for stands.
+    /// Present and true when another submission than the one asked for stands.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub already: bool,
 }
 
 /// The body of `POST receipts/check`.
-#[derive(Debug, Deserialize)]
+#[derive(Debug, Deserialize, JsonSchema)]
 pub struct CheckForm {
     /// The receipt as it was given.
     pub receipt: ReceiptForm,
 }
 
 /// The reply to `POST receipts/check`.
-#[derive(Debug, Serialize)]
+#[derive(Debug, Serialize, JsonSchema)]
 pub struct CheckAnswer {
     /// Whether a node of the state signed it.
     pub signature: SignatureState,
@@ -44,7 +45,7 @@ pub struct CheckAnswer {
 }
 
 /// Whether a signature holds.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum SignatureState {
     /// The signature matches the receipt and the key of a node.

@@ -5,18 +5,20 @@ use protocol::{
     ids::{PaperRef, SittingId},
     time::Instant,
 };
+use schemars::JsonSchema;
 use serde::Serialize;
 
 use super::CandidateForm;
 
 /// The reply to `GET sittings`.
-#[derive(Debug, Serialize)]
+#[derive(Debug, Serialize, JsonSchema)]
 pub struct SittingsAnswer {
     /// District time when the reply was made, by which the page sets its timer.
     pub server_time: Instant,
     /// How far it may be off.
     pub clock_error_ms: u32,
-    /// When the page should look again.
+    /// When to look at the sittings again: seldom while nothing is near, at least every 15 seconds from two minutes before
+    /// a sitting opens.
     pub look_again_ms: u32,
     /// As the roster has them now.
     pub candidate: CandidateForm,
@@ -25,7 +27,7 @@ pub struct SittingsAnswer {
 }
 
 /// A sitting as its candidate sees it.
-#[derive(Debug, Serialize)]
+#[derive(Debug, Serialize, JsonSchema)]
 pub struct SittingForm {
     /// The id that `POST sittings/{id}/start` takes.
     pub id: SittingId,
@@ -39,20 +41,21 @@ pub struct SittingForm {
     pub closes: Instant,
     /// Before extra time.
     pub duration_ms: u32,
-    /// The candidate's extra time by the roster. It is added to the duration, and to `closes`.
+    /// The candidate's extra time by the roster. A start at `now` ends at the earlier of `now + duration_ms` and `closes`,
+    /// plus this.
     pub extra_ms: i64,
     /// What the candidate can do.
     pub state: SittingState,
-    /// When the candidate's attempt ends; `None` until it is started.
+    /// When the candidate's attempt ends; null until it is started.
     pub deadline: Option<Instant>,
-    /// Whether the key is here.
+    /// Whether the paper's key is at this node.
     pub released: bool,
     /// Where the sealed paper is, once it is here.
     pub sealed: Option<SealedForm>,
 }
 
 /// What a candidate can do in a sitting.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum SittingState {
     /// The candidate must wait before they can start.
@@ -70,7 +73,7 @@ pub enum SittingState {
 }
 
 /// A sealed paper.
-#[derive(Debug, Serialize)]
+#[derive(Debug, Serialize, JsonSchema)]
 pub struct SealedForm {
     /// The path at this node from which the page downloads it.
     pub url: String,

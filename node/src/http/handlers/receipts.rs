@@ -6,7 +6,7 @@ use protocol::receipt::Receipt;
 use crate::{
     attempts::slot::{Held, Place},
     http::{
-        extract::{JsonBody, PeerAddress},
+        extract::{Anyone, JsonBody},
         forms::{CheckAnswer, CheckForm, SignatureState},
         problem::Problem,
         served::Served,
@@ -16,10 +16,10 @@ use crate::{
 /// Checks a receipt.
 pub async fn check(
     State(served): State<Served>,
-    address: PeerAddress,
+    Anyone(address): Anyone,
     JsonBody(form): JsonBody<CheckForm>,
 ) -> Result<Json<CheckAnswer>, Problem> {
-    served.limiter().check_from(address.0)?;
+    served.limiter().check_from(address)?;
     let Some(signed) = form.receipt.signed() else {
         return Err(Problem::bad_request(
             "log or signature of the receipt cannot be read",

@@ -4,6 +4,7 @@ use std::{borrow::Cow, sync::LazyLock};
 
 use axum::{
     body::{Body, Bytes, HttpBody},
+    extract::State,
     http::{HeaderMap, HeaderValue, Request, header},
     response::Response,
 };
@@ -19,12 +20,12 @@ use crate::{
         slot::Place,
     },
     http::{
-        extract::{OnAttempt, text_of},
+        extract::{OnAttempt, WriteAccess, text_of},
         forms::{
             AcknowledgedForm, AcknowledgedState, RESPONSES_MAX, RefusedForm, ResponsesAnswer, ResponsesForm,
         },
         headers::{Kind, guard},
-        problem::{Problem, slug_of},
+        problem::Problem,
         served::{Served, notice, sitting_sat},
     },
     log::Log,
@@ -37,6 +38,15 @@ static HEADERS: LazyLock<HeaderMap> = LazyLock::new(|| {
     guard(&mut headers, Kind::Save);
     headers
 });
+
+/// [`save`] as the router holds it. Requests reach [`save`] by a shorter way, and it checks the token itself.
+pub async fn save_routed(
+    State(served): State<Served>,
+    _: WriteAccess,
+    request: Request<Body>,
+) -> Result<Response, Problem> {
+    save(&served, request).await
+}
 
 /// Saves what the page sends.
 pub async fn save<B>(served: &Served, request: Request<B>) -> Result<Response, Problem>
@@ -136,14 +146,13 @@ fn respond(
             Verdict::Refused(refusal) => answer.refused.push(RefusedForm {
                 item: request.item,
                 seq: request.seq,
-                problem: slug_of(&refusal),
+                problem: (&refusal).into(),
                 detail: refusal.to_string(),
             }),
         }
     }
     if answer.acknowledged.is_empty() {
-        let body = serde_json::to_value(&answer).map_err(Problem::bad_request)?;
-        return Err(Problem::all_refused(body));
+        return Err(Problem::all_refused().with(&answer));
     }
     let text = answer.to_json().map_err(Problem::bad_request)?;
     let mut response = Response::new(Body::from(text));

@@ -20,8 +20,8 @@ use crate::{
     attempts::eligibility,
     feed::Catalogue,
     http::{
-        extract::{JsonBody, PeerAddress},
-        forms::{NodeForm, SignInAnswer, SignInForm},
+        extract::{Anyone, JsonBody},
+        forms::{NodeForm, NodesAnswer, SignInAnswer, SignInForm},
         problem::Problem,
         served::{Served, district},
     },
@@ -44,12 +44,12 @@ static NOBODY: Candidate = Candidate {
 /// Signs a candidate in.
 pub async fn sign_in(
     State(served): State<Served>,
-    address: PeerAddress,
+    Anyone(address): Anyone,
     JsonBody(form): JsonBody<SignInForm>,
 ) -> Result<Json<SignInAnswer>, Problem> {
     let catalogue = served.feed().catalogue();
     let district = district(&catalogue)?;
-    let candidate = whose(&served, &catalogue, district, address.0, &form)?;
+    let candidate = whose(&served, &catalogue, district, address, &form)?;
     // Another each time: what a page tells of its device, another computer may have been copied with.
     let device = DeviceTag(rand::random());
     let now = served.when().at;
@@ -120,8 +120,10 @@ fn current_attempts(
 }
 
 /// `GET /api/v1/nodes`: for the device check, which tries each node before anybody has signed in.
-pub async fn district_nodes(State(served): State<Served>) -> Json<serde_json::Value> {
-    Json(serde_json::json!({ "nodes": nodes(&served, &served.feed().catalogue()) }))
+pub async fn district_nodes(State(served): State<Served>, _: Anyone) -> Json<NodesAnswer> {
+    Json(NodesAnswer {
+        nodes: nodes(&served, &served.feed().catalogue()),
+    })
 }
 
 /// Where the page may go: this node, then the others of the district.

@@ -16,7 +16,6 @@ use protocol::{
     time::Instant,
     token::{AttemptClaim, Claims},
 };
-use serde_json::json;
 
 use super::existing_submission_form;
 use crate::{
@@ -30,7 +29,7 @@ use crate::{
     http::{
         extract::{JsonBody, SignedIn},
         forms::{StartAnswer, StartForm, held_responses},
-        problem::Problem,
+        problem::{Extensions, Problem},
         served::{Served, candidate, district, not_withdrawn, notice, sitting_of, token_keys},
     },
 };
@@ -150,15 +149,11 @@ fn release_state(has_key: bool, has_paper: bool) -> ReleaseState {
 fn refused(served: &Served, key: AttemptKey, failure: Failure<StartRefusal>, device: DeviceTag) -> Problem {
     let is_locked = matches!(failure, Failure::Refused(StartRefusal::UnlockNeeded { .. }));
     let slot = served.attempts().book().get(key);
-    let reopened = slot.and_then(|slot| slot.read(|held| held.merged.reopened_until()));
-    let problem = match reopened {
-        Some(at) => Problem::from(failure).with(json!({ "reopened_at": at })),
-        None => Problem::from(failure),
-    };
-    if is_locked {
-        return problem.with(json!({ "device": DeviceNumber::of(device).to_string() }));
-    }
-    problem
+    Problem::from(failure).with(&Extensions {
+        reopened_at: slot.and_then(|slot| slot.read(|held| held.merged.reopened_until())),
+        device: is_locked.then(|| DeviceNumber::of(device).to_string()),
+        ..Extensions::default()
+    })
 }
 
 /// The device, by what it shows for itself.

@@ -1,7 +1,6 @@
 //! `POST /api/v1/attempt/submit`: hands the attempt in, idempotent, and gives the receipt.
 
 use axum::{Json, extract::State};
-use serde_json::json;
 
 use super::submitted_form;
 use crate::{
@@ -13,7 +12,7 @@ use crate::{
     http::{
         extract::{JsonBody, WriteAccess},
         forms::{SubmitForm, SubmittedForm, held_responses},
-        problem::Problem,
+        problem::{Extensions, Problem},
         served::Served,
     },
 };
@@ -37,7 +36,10 @@ pub async fn submit(
             let slot = served.attempts().book().get(token.key());
             let is_delivered = |at: &Place| served.is_delivered(&at.log, at.sequence);
             let responses = slot.map(|slot| slot.read(|held| held_responses(held, is_delivered)));
-            Err(Problem::from(failure).with(json!({ "responses": responses })))
+            Err(Problem::from(failure).with(&Extensions {
+                responses,
+                ..Extensions::default()
+            }))
         }
         Err(failure) => Err(failure.into()),
     }

@@ -5,25 +5,63 @@ use axum::{
     http::{HeaderValue, StatusCode, header},
     response::{IntoResponse, Response},
 };
-use serde_json::{Value, json};
+use protocol::{hash::Hash, time::Instant};
+use schemars::JsonSchema;
+use serde::Serialize;
+use serde_json::{Map, Value, json};
 
 use super::Problem;
+use crate::http::forms::HeldResponse;
+
+/// An error, as RFC 9457 has it.
+#[derive(Serialize, JsonSchema)]
+#[schemars(rename = "Problem")]
+pub(in crate::http) struct ProblemBody<'a> {
+    /// `urn:pariksha:problem:<slug>`; programs match on it.
+    r#type: String,
+    title: &'a str,
+    status: u16,
+    /// What is wrong and what to do.
+    detail: &'a str,
+    /// How long to wait before the same request may work. The header Retry-After has the same in seconds.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    retry_after_ms: Option<u64>,
+    #[serde(flatten)]
+    #[schemars(with = "Extensions")]
+    more: &'a Map<String, Value>,
+}
+
+/// The members that only some problems have.
+#[derive(Default, Serialize, JsonSchema)]
+pub(in crate::http) struct Extensions {
+    /// With 507 and 503: the URLs of the district's other nodes, the least loaded first; go on there.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(in crate::http) nodes: Option<Vec<String>>,
+    /// With `unlock-needed`: the four digits by which the invigilator tells this device from others that wait.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(in crate::http) device: Option<String>,
+    /// With a refused start: when a person last opened the attempt again.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(in crate::http) reopened_at: Option<Instant>,
+    /// With `digest-differs`: the digest of the responses that the node holds.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(in crate::http) expected: Option<Hash>,
+    /// With `digest-differs`: the responses that the node holds.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(in crate::http) responses: Option<Vec<HeldResponse>>,
+}
 
 impl Problem {
     /// The members of the JSON object.
     pub fn to_json(&self) -> Value {
-        let mut object = self.more.clone();
-        object.insert(
-            "type".into(),
-            json!(format!("urn:pariksha:problem:{}", self.slug)),
-        );
-        object.insert("title".into(), json!(self.title));
-        object.insert("status".into(), json!(self.status.as_u16()));
-        object.insert("detail".into(), json!(self.detail));
-        if let Some(wait) = self.retry_after {
-            object.insert("retry_after_ms".into(), json!(wait.as_millis() as u64));
-        }
-        Value::Object(object)
+        json!(ProblemBody {
+            r#type: format!("urn:pariksha:problem:{}", self.slug),
+            title: self.title,
+            status: self.status.as_u16(),
+            detail: &self.detail,
+            retry_after_ms: self.retry_after.map(|wait| wait.as_millis() as u64),
+            more: &self.more,
+        })
     }
 }
 

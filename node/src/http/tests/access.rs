@@ -4,8 +4,8 @@ use protocol::{feed::Document, ids::CandidateId, roster::access_code_hash};
 use reqwest::{Method, StatusCode};
 use serde_json::json;
 
-use super::node::{CANDIDATE, CODE, Node, documents, send};
-use crate::http::Settings;
+use super::node::{CODE, Node, documents, send};
+use crate::http::{Settings, api, route::Access};
 
 /// Of another batch, so that no sitting is theirs.
 const OTHER: u32 = 27_002;
@@ -30,44 +30,52 @@ fn two_candidates() -> Vec<Document> {
 }
 
 #[tokio::test]
-async fn each_path_of_the_candidates_api_takes_its_own_token_alone() {
+async fn each_route_of_the_candidates_api_takes_the_token_that_it_declares_and_no_other() {
     let directory = tempfile::tempdir().unwrap();
     let node = Node::open(&directory).await;
     let attempt = node.started().await;
-    let signed_in = node.sign_in(CANDIDATE, CODE).await.ok();
-    let signed_in = signed_in["token"].as_str().unwrap();
-    let save = json!({ "responses": [{ "item": 1, "seq": 1, "response": { "choice": 1 } }] });
-    for (method, path, body, needs_attempt) in [
-        (Method::GET, "sittings", json!({}), false),
-        (Method::GET, "photo", json!({}), false),
-        (Method::GET, "papers/1/1", json!({}), false),
-        (Method::POST, "sittings/1/start", json!({}), false),
-        (Method::GET, "attempt", json!({}), true),
-        (Method::POST, "attempt/responses", save, true),
-        (Method::POST, "attempt/submit", json!({}), true),
-    ] {
+    let signed_in = node.signed_in().await;
+    let mut forged = attempt.clone().into_bytes();
+    forged[20] = if forged[20] == b'A' { b'B' } else { b'A' };
+    let forged = String::from_utf8(forged).unwrap();
+    let mut open = Vec::new();
+    for route in api::routes() {
+        let segments = route.operation.path.split('/');
+        let segments: Vec<&str> = segments
+            .map(|part| if part.starts_with('{') { "1" } else { part })
+            .collect();
+        let path = format!("{}{}", api::BASE_PATH, segments.join("/"));
         let ask = async |token: Option<&str>| {
-            let request = node.request(method.clone(), &format!("/api/v1/{path}"));
-            let request = request.body(body.to_string());
+            let request = node.request(route.operation.method.parse().unwrap(), &path);
+            let request = request.header("origin", "https://stranger.example").body("{}");
             send(match token {
                 Some(token) => request.bearer_auth(token),
                 None => request,
             })
             .await
         };
-        assert_eq!(ask(None).await.problem(401), "not-signed-in", "{path}");
-        let mut forged = attempt.clone().into_bytes();
-        forged[20] = if forged[20] == b'A' { b'B' } else { b'A' };
-        let forged = String::from_utf8(forged).unwrap();
+        let without = ask(None).await;
+        let is_open_to_any_page = without.headers.contains_key("access-control-allow-origin");
+        assert_eq!(is_open_to_any_page, route.access != Access::Anyone, "{path}");
+        let right = match route.access {
+            Access::Anyone => {
+                assert_ne!(without.status, StatusCode::UNAUTHORIZED, "{path}");
+                open.push(route.operation.path);
+                continue;
+            }
+            Access::SignedIn => &signed_in,
+            Access::OnAttempt => {
+                let answer = ask(Some(&signed_in)).await;
+                assert_eq!(answer.problem(401), "token-invalid", "{path}: a sign-in's token");
+                &attempt
+            }
+        };
+        assert_eq!(without.problem(401), "not-signed-in", "{path}");
         assert_eq!(ask(Some(&forged)).await.problem(401), "token-invalid", "{path}");
-        if needs_attempt {
-            let answer = ask(Some(signed_in)).await;
-            assert_eq!(answer.problem(401), "token-invalid", "{path}: a sign-in's token");
-        }
-        let right = if needs_attempt { &attempt } else { signed_in };
         let answer = ask(Some(right)).await;
         assert_ne!(answer.status, StatusCode::UNAUTHORIZED, "{path}: {answer:?}");
     }
+    assert_eq!(open, ["/sign-in", "/nodes", "/receipts/check"]);
     node.stop().await;
 }
 

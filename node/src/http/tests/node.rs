@@ -17,6 +17,7 @@ use protocol::{
         AttemptKey, CandidateId, DistrictId, ItemNo, NodeId, PaperId, PaperRef, PaperVersion, Revision,
         Sequence, SittingId,
     },
+    openapi::Operation,
     outline::{ItemOutline, Outline, ResponseKind},
     roster::{Candidate, access_code_hash},
     sitting::Sitting,
@@ -30,7 +31,7 @@ use crate::{
     attempts::{Attempts, Book, expiry},
     clock::DistrictTime,
     feed::Feed,
-    http::{HttpServer, Served, Settings, photos::Photos},
+    http::{HttpServer, Served, Settings, api, photos::Photos},
     log::{
         self, Fold, Opened, Opening, PeerProgress,
         on_disk::{EarlierLogs, LogsOnDisk},
@@ -235,15 +236,43 @@ pub(super) fn token_of(answer: &Value) -> String {
     answer["token"].as_str().unwrap().to_owned()
 }
 
+/// Sends a request. Whatever a test provokes, the OpenAPI document must list.
 pub(super) async fn send(request: RequestBuilder) -> Answer {
-    let response = request.send().await.unwrap();
+    let (client, request) = request.build_split();
+    let request = request.unwrap();
+    let (method, url) = (request.method().clone(), request.url().clone());
+    let response = client.execute(request).await.unwrap();
     let (status, headers) = (response.status(), response.headers().clone());
     let text = response.text().await.unwrap();
-    Answer {
+    let answer = Answer {
         status,
         headers,
         body: serde_json::from_str(&text).unwrap_or(Value::String(text)),
-    }
+    };
+    assert_declared(&method, url.path(), &answer);
+    answer
+}
+
+/// If the request is for a route of the API, that route declares the answer's status and the slug of its problem.
+fn assert_declared(method: &Method, path: &str, answer: &Answer) {
+    let is_asked = |operation: &Operation| {
+        let declared = format!("{}{}", api::BASE_PATH, operation.path);
+        let mut segments = declared.split('/').zip(path.split('/'));
+        operation.method == method.as_str()
+            && declared.matches('/').count() == path.matches('/').count()
+            && segments.all(|(declared, asked)| declared == asked || declared.starts_with('{'))
+    };
+    let Some(operation) = api::routes().map(|route| route.operation).find(is_asked) else {
+        return;
+    };
+    let slug = answer.body["type"]
+        .as_str()
+        .and_then(|urn| urn.rsplit(':').next());
+    let is_declared = operation.responses.iter().any(|response| {
+        response.status == Some(answer.status.as_u16())
+            && slug.is_none_or(|slug| response.description.contains(&format!("`{slug}`")))
+    });
+    assert!(is_declared, "{method} {path} does not declare {answer:?}");
 }
 
 fn attempts(

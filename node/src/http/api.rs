@@ -1,0 +1,158 @@
+//! The routes of the candidates' API, each declared once. The router, `/api/openapi.json` and the table in
+//! docs/reference/permissions.md are made from them; after a change, run this crate's tests with `PARIKSHA_UPDATE_DOCS=1`.
+
+use protocol::{
+    ids::{PaperId, PaperVersion, SittingId},
+    openapi::{Api, BearerScheme, Header, Type},
+    time::Instant,
+};
+
+use super::{
+    forms::{
+        AttemptAnswer, CheckAnswer, CheckForm, NodesAnswer, ResponsesAnswer, ResponsesForm, SignInAnswer,
+        SignInForm, SittingsAnswer, StartAnswer, StartForm, SubmitForm, SubmittedForm,
+    },
+    handlers::{attempt, papers, photo, receipts, responses, sign_in, sittings, start, submit},
+    route::Route,
+};
+
+/// What stands before each route's path.
+pub const BASE_PATH: &str = "/api/v1";
+
+const WITHDRAWN: &str = "`withdrawn`: the paper must not be sat any more; the detail says why.";
+const NOT_STARTED: &str = "`not-started`: start the attempt at this node to go on.";
+
+/// Every route under [`BASE_PATH`].
+pub fn routes() -> impl Iterator<Item = Route> {
+    without_token()
+        .into_iter()
+        .chain(before_the_exam())
+        .chain(during_the_exam())
+}
+
+fn without_token() -> [Route; 3] {
+    [
+        Route::post("sign_in", "/sign-in", sign_in::sign_in)
+            .summary("Sign in with a candidate's number and access code; wrong codes are rate-limited")
+            .takes::<SignInForm>()
+            .returns::<SignInAnswer>()
+            .writes()
+            .problem(401, "`sign-in-refused`: number and code do not belong together."),
+        Route::get("list_nodes", "/nodes", sign_in::district_nodes)
+            .summary("List the district's nodes, this one first")
+            .returns::<NodesAnswer>(),
+        Route::post("check_receipt", "/receipts/check", receipts::check)
+            .summary("Check whether a receipt is genuine, and whether this node holds its submission")
+            .takes::<CheckForm>()
+            .returns::<CheckAnswer>(),
+    ]
+}
+
+fn before_the_exam() -> [Route; 4] {
+    [
+        Route::get("list_sittings", "/sittings", sittings::sittings)
+            .summary("List my sittings, with district time")
+            .returns::<SittingsAnswer>()
+            .conditional(&[
+                Header { name: "Look-Again-Ms", description: "As `look_again_ms`.", value: Type::of::<u32>() },
+                Header { name: "Server-Time-Ms", description: "As `server_time`.", value: Type::of::<Instant>() },
+            ])
+            .in_district(),
+        Route::get("get_photo", "/photo", photo::photo)
+            .summary("Get my photo")
+            .returns_media(&["image/jpeg", "image/png", "image/webp"])
+            .problem(404, "`no-photo`: nobody brought one to this node."),
+        Route::get("get_paper", "/papers/{paper}/{version}", papers::paper)
+            .summary("Get the sealed paper of one of my sittings, until it is withdrawn")
+            .parameter::<PaperId>()
+            .parameter::<PaperVersion>()
+            .returns_media(&["application/octet-stream"])
+            .conditional(&[])
+            .in_district()
+            .problem(404, "`no-paper`: not here (yet), or not this candidate's.")
+            .problem(410, WITHDRAWN),
+        Route::post("start", "/sittings/{id}/start", start::start)
+            .summary("Start, resume or move my attempt, once the sitting is open and the paper released; a move needs the invigilator's unlock")
+            .description(
+                "Takes the sign-in's token, or better the attempt's last token where the device has one. That proves that this \
+                 device has the attempt: a node that has not heard of that stay, or of the attempt, goes on after it, with its \
+                 deadline. Once the attempt is handed in, another device gets only the receipt.",
+            )
+            .parameter::<SittingId>()
+            .takes::<StartForm>()
+            .returns::<StartAnswer>()
+            .writes()
+            .in_district()
+            .problem(404, "`no-such-sitting` or `no-paper`.")
+            .problem(
+                409,
+                "With `retry_after_ms`: `not-open`; `not-released`; `no-paper` (the sealed paper has not come to this node, and \
+                 nobody's time begins); `clock-unconfirmed` (the node was off and does not know the time); `unlock-needed` (with \
+                 `device`: once the invigilator has unlocked the attempt for it, the same request works). Without: `closed`; \
+                 `open-elsewhere`; `other-exam-open` (another exam of the candidate is open). With `reopened_at` where people \
+                 opened the attempt again after it was submitted.",
+            )
+            .problem(410, WITHDRAWN),
+    ]
+}
+
+fn during_the_exam() -> [Route; 3] {
+    [
+        Route::get("get_attempt", "/attempt", attempt::attempt)
+            .summary("Read my attempt back")
+            .returns::<AttemptAnswer>()
+            .in_district()
+            .problem(404, NOT_STARTED),
+        Route::post("save_responses", "/attempt/responses", responses::save_routed)
+            .summary("Save responses in my device's own stay, until a week after the token expired")
+            .description(
+                "Answered only when what is acknowledged is durable. A repeat is harmless. A response after the deadline is kept \
+                 as late; one after handing in is kept but not scored by itself.",
+            )
+            .takes::<ResponsesForm>()
+            .returns::<ResponsesAnswer<'_>>()
+            .writes()
+            .in_district()
+            .problem(404, "`no-paper`: not at this node. `not-started`: this device only saw the receipt.")
+            .problem(409, "`submitted`: handed in, nothing can be changed.")
+            .problem(422, "`responses-refused`: none could be taken. It also has the members of a reply with status 200."),
+        Route::post("submit", "/attempt/submit", submit::submit)
+            .summary("Hand in my attempt, until a week after the token expired")
+            .description("Idempotent: the same submission id gives the same receipt.")
+            .takes::<SubmitForm>()
+            .returns::<SubmittedForm>()
+            .writes()
+            .in_district()
+            .problem(404, NOT_STARTED)
+            .problem(
+                409,
+                "`digest-differs`: carries `expected` and `responses`, so that what is missing can be sent. `open-elsewhere`: the \
+                 attempt went on at another device, and is submitted there.",
+            ),
+    ]
+}
+
+/// The OpenAPI document that clients are written from.
+pub fn document() -> String {
+    let api = Api {
+        title: "Pariksha candidate API",
+        version: "1",
+        description: "Served by every district node. Times are milliseconds since 1970-01-01T00:00:00Z by district time. Errors are \
+                      application/problem+json and say what to do. Filters may keep answers that say no-store: a request to any \
+                      address may carry the query `ask`, 1 to 32 random characters of a-z and 0-9, and its answer then has the \
+                      header `Asked` with the same.",
+        base_path: BASE_PATH,
+        bearer_schemes: vec![
+            BearerScheme {
+                name: "sign_in_token",
+                description: "The token (PASETO v4.local) that `sign_in` gives, or an attempt's. Good at every node of the state.",
+            },
+            BearerScheme {
+                name: "attempt_token",
+                description: "The token (PASETO v4.local) that `start` gives. It names the sitting, the device and its stay.",
+            },
+        ],
+        operations: routes().map(|route| route.operation).collect(),
+    };
+    api.document()
+}

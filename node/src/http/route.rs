@@ -1,0 +1,206 @@
+//! What a route of the candidates' API declares. Its permission is not written beside the handler but read from the handler's
+//! arguments, so the two cannot disagree and a handler without a permission does not compile.
+
+use axum::{
+    handler::Handler,
+    routing::{MethodFilter, MethodRouter, on},
+};
+use protocol::openapi::{Body, Header, Operation, Response, Type};
+use schemars::JsonSchema;
+
+use super::{
+    extract::{Anyone, OnAttempt, SignedIn, WriteAccess},
+    problem::ProblemBody,
+    served::Served,
+};
+
+/// Who may call a route.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Access {
+    /// No token is asked for.
+    Anyone,
+    /// A sign-in's or an attempt's token.
+    SignedIn,
+    /// An attempt's token.
+    OnAttempt,
+}
+
+/// An extractor that checks who calls.
+pub(super) trait Permission {
+    const ACCESS: Access;
+}
+
+impl Permission for Anyone {
+    const ACCESS: Access = Access::Anyone;
+}
+
+impl Permission for SignedIn {
+    const ACCESS: Access = Access::SignedIn;
+}
+
+impl Permission for OnAttempt {
+    const ACCESS: Access = Access::OnAttempt;
+}
+
+impl Permission for WriteAccess {
+    const ACCESS: Access = Access::OnAttempt;
+}
+
+/// A handler's arguments as axum lists them, when the one after the state is a [`Permission`].
+#[diagnostic::on_unimplemented(
+    message = "a handler takes the state, then a `Permission`, then at most two more arguments"
+)]
+pub(super) trait Arguments: 'static {
+    type Permission: Permission;
+}
+
+impl<M: 'static, S: 'static, P: Permission + 'static> Arguments for (M, S, P) {
+    type Permission = P;
+}
+
+impl<M: 'static, S: 'static, P: Permission + 'static, A: 'static> Arguments for (M, S, P, A) {
+    type Permission = P;
+}
+
+impl<M: 'static, S: 'static, P: Permission + 'static, A: 'static, B: 'static> Arguments for (M, S, P, A, B) {
+    type Permission = P;
+}
+
+/// One route: what the router, the OpenAPI document and the table of permissions are made of.
+pub struct Route {
+    /// Taken from the handler's arguments.
+    pub access: Access,
+    /// Its part of the OpenAPI document.
+    pub operation: Operation,
+    pub(super) handler: MethodRouter<Served>,
+}
+
+impl Route {
+    pub(super) fn get<A: Arguments>(
+        id: &'static str,
+        path: &'static str,
+        handler: impl Handler<A, Served>,
+    ) -> Self {
+        Self::new::<A>(id, "GET", path, on(MethodFilter::GET, handler))
+    }
+
+    pub(super) fn post<A: Arguments>(
+        id: &'static str,
+        path: &'static str,
+        handler: impl Handler<A, Served>,
+    ) -> Self {
+        Self::new::<A>(id, "POST", path, on(MethodFilter::POST, handler))
+    }
+
+    /// Adds the problems that come from admission, rate limits and the token, not from the handler.
+    fn new<A: Arguments>(
+        id: &'static str,
+        method: &'static str,
+        path: &'static str,
+        handler: MethodRouter<Served>,
+    ) -> Self {
+        let access = A::Permission::ACCESS;
+        let security = match access {
+            Access::Anyone => None,
+            Access::SignedIn => Some("sign_in_token"),
+            Access::OnAttempt => Some("attempt_token"),
+        };
+        let operation = Operation {
+            id,
+            method,
+            path,
+            security,
+            ..Operation::default()
+        };
+        let route = Self {
+            access,
+            operation,
+            handler,
+        }
+        .problem(429, "`too-many-requests`: wait as long as Retry-After says.")
+        .problem(
+            503,
+            "`busy`, `stopping` or `not-ready`: send it again after Retry-After, or go to another node.",
+        );
+        match security {
+            None => route,
+            Some(_) => route.problem(
+                401,
+                "`not-signed-in`, `token-invalid` or `token-expired`: sign in again.",
+            ),
+        }
+    }
+
+    /// What it does, for whom and when, in one line.
+    pub(super) fn summary(mut self, summary: &str) -> Self {
+        summary.clone_into(&mut self.operation.summary);
+        self
+    }
+
+    pub(super) fn description(mut self, description: &str) -> Self {
+        description.clone_into(&mut self.operation.description);
+        self
+    }
+
+    /// The type of the path's next parameter.
+    pub(super) fn parameter<T: JsonSchema>(mut self) -> Self {
+        self.operation.path_parameters.push(Type::of::<T>());
+        self
+    }
+
+    /// The JSON body, and the problems of reading one.
+    pub(super) fn takes<T: JsonSchema>(mut self) -> Self {
+        self.operation.request = Some(Body::Json(Type::of::<T>()));
+        self.problem(400, "`bad-request`: not understood.")
+            .problem(
+                408,
+                "`too-slow`: the body did not arrive within `http.body_seconds` (10); send it again.",
+            )
+            .problem(413, "`too-large`: over `http.body_bytes_max` (128 KiB).")
+    }
+
+    pub(super) fn returns<T: JsonSchema>(self) -> Self {
+        self.response(Response::new(200, "Done.", Some(Body::Json(Type::of::<T>()))))
+    }
+
+    pub(super) fn returns_media(self, types: &'static [&'static str]) -> Self {
+        self.response(Response::new(200, "Done.", Some(Body::Media(types))))
+    }
+
+    /// It answers 304, with these headers, to a caller who has the reply already.
+    pub(super) fn conditional(mut self, headers: &[Header]) -> Self {
+        self.operation.headers.push(Header {
+            name: "If-None-Match",
+            description: "The ETag of the reply that the caller has.",
+            value: Type::of::<String>(),
+        });
+        self.response(Response {
+            headers: headers.to_vec(),
+            ..Response::new(304, "Unchanged.", None)
+        })
+    }
+
+    /// It appends to the log.
+    pub(super) fn writes(self) -> Self {
+        self.problem(507, "`disk-full`: go to another node.")
+    }
+
+    /// It serves only candidates of this node's district.
+    pub(super) fn in_district(self) -> Self {
+        self.problem(403, "`not-registered`: another district's candidate.")
+    }
+
+    /// The slugs that come with a status, each in back quotes, and what the caller does about them.
+    pub(super) fn problem(self, status: u16, slugs: &str) -> Self {
+        self.response(Response::new(
+            status,
+            slugs,
+            Some(Body::Problem(Type::of::<ProblemBody<'_>>())),
+        ))
+    }
+
+    fn response(mut self, response: Response) -> Self {
+        self.operation.responses.push(response);
+        self
+    }
+}

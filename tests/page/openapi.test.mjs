@@ -1,0 +1,39 @@
+// Validates each OpenAPI document under docs/reference. Nothing is fetched: a reference to another file is not followed.
+import assert from "node:assert/strict";
+import { readFileSync, readdirSync } from "node:fs";
+import { test } from "node:test";
+import { compileErrors, validate } from "@readme/openapi-parser";
+import Ajv from "ajv/dist/2020.js";
+
+const FOLDER = new URL("../../docs/reference/", import.meta.url);
+const read = (name) => JSON.parse(readFileSync(new URL(name, FOLDER), "utf8"));
+
+/** What is wrong with a document. OpenAPI's own schema takes any object for a JSON Schema, so Ajv checks those. */
+async function faults(document) {
+  const ajv = new Ajv();
+  const schemas = Object.entries(document.components.schemas);
+  const found = schemas.flatMap(([name, schema]) => (ajv.validateSchema(schema) ? [] : [`${name}: ${ajv.errorsText()}`]));
+  const result = await validate(document, { resolve: { external: false } });
+  return result.valid ? found : [...found, compileErrors(result)];
+}
+
+for (const name of readdirSync(FOLDER).filter((file) => file.endsWith(".openapi.json"))) {
+  test(`${name} is valid OpenAPI`, async () => assert.deepEqual(await faults(read(name)), []));
+}
+
+/** A fault, how it is made, and words that the report of it has. */
+const BROKEN = [
+  ["a response without a description", ({ paths }) => delete paths["/nodes"].get.responses[200].description, /description/u],
+  ["a reference to nothing", ({ components }) => delete components.schemas.Problem, /Problem/u],
+  ["an undeclared path parameter", ({ paths }) => delete paths["/sittings/{id}/start"].post.parameters, /\{id\}/u],
+  ["two operations with one id", ({ paths }) => Object.assign(paths["/nodes"].get, { operationId: "submit" }), /submit/u],
+  ["a schema of an unknown type", ({ components }) => Object.assign(components.schemas.Hash, { type: "text" }), /Hash/u],
+];
+
+for (const [fault, make, words] of BROKEN) {
+  test(`a document with ${fault} is refused`, async () => {
+    const document = read("candidate.openapi.json");
+    make(document);
+    assert.match((await faults(document)).join("\n"), words);
+  });
+}

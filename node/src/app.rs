@@ -40,7 +40,7 @@ use crate::{
     identity::{join, renewal},
     log::{ForkMark, Log, LogFiles, on_disk::LogsOnDisk},
     peers::requests,
-    service::Service,
+    service::{self, Service},
     storage::{
         export::{ExportSigner, Exporter},
         refetch::Refetch,
@@ -133,12 +133,9 @@ impl App {
         let served = served_of(&own, &attempts, &feed, &on_disk, &network, &metrics, settings)
             .with_photos(Photos::at(data.photos()));
         let (https, plain) = (http.https_address(), http.plain_address());
-        let (renewal, relocator, care) = maintenance.start(data, settings, &tasks)?;
-        let deps = admin::Deps {
-            service: Service::new(attempts.clone(), feed.clone(), time.clone(), tasks.clone()),
-            exporter: exporter_of(own.maker, &on_disk, &time),
-            relocator: Some(relocator),
-            care: Some(care),
+        let (renewal, relocator, care, web) = maintenance.start(data, settings, &tasks)?;
+        let exporter = exporter_of(own.maker, &on_disk, &time);
+        let state = service::Deps {
             node: own.node,
             attempts: attempts.clone(),
             feed,
@@ -147,9 +144,16 @@ impl App {
             on_disk,
             peers: network.peers,
             gossip: network.gossip,
-            metrics,
             retention,
             renewal,
+            web,
+        };
+        let deps = admin::Deps {
+            service: Service::new(state, tasks.clone()),
+            relocator: Some(relocator),
+            care: Some(care),
+            metrics,
+            exporter,
         };
         let operator = admin::start(&settings.operator, deps, &tasks).await?;
         // Last: whoever reaches a candidates' port finds everything behind it.

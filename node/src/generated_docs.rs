@@ -3,7 +3,10 @@
 
 use std::{fmt::Write as _, fs, path::PathBuf};
 
-use crate::http::{self, route::Access};
+use crate::{
+    admin,
+    http::{self, route::Access},
+};
 
 fn path(name: &str) -> PathBuf {
     [env!("CARGO_MANIFEST_DIR"), "../docs/reference", name]
@@ -60,5 +63,17 @@ fn the_tables_of_permissions_are_up_to_date() {
         [request, who.to_owned(), operation.summary]
     });
     let page = with_table(&read("permissions.md"), "candidates' API", candidates);
+    let operators = admin::routes::routes().into_iter().map(|route| {
+        let who = match route.access {
+            admin::routes::Access::Anyone => "anyone",
+            admin::routes::Access::Operator => "a command",
+        };
+        [
+            format!("{} {}", route.method, route.path),
+            who.to_owned(),
+            route.summary.to_owned(),
+        ]
+    });
+    let page = with_table(&page, "operator port", operators);
     assert_up_to_date("permissions.md", &page);
 }

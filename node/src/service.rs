@@ -2,7 +2,7 @@
 //!
 //! Each is a method of [`Service`] from a [`Caller`] and a request to a typed result or an [`Error`]. An adapter, such as the
 //! operator port in [`crate::admin`], authenticates the caller and turns the outcome into its own kind of reply. Nothing here
-//! knows HTTP, a terminal or the users of the machine.
+//! knows HTTP, a terminal or the users of the machine. Only the node's status takes no caller: it holds nobody's data.
 
 pub mod answers_file;
 mod confirm_clock;
@@ -19,6 +19,7 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use daemon::Tasks;
+use protocol::ids::NodeId;
 use tokio::sync::oneshot;
 
 pub use confirm_clock::{ConfirmClockForm, ConfirmedClock};
@@ -32,7 +33,16 @@ pub use unlock::{UnlockAnswer, UnlockForm, UnlockedAttempt};
 use answers_file::{Imported, Importer};
 use rate_limiter::RateLimiter;
 
-use crate::{attempts::Attempts, clock::DistrictTime, feed::Feed, log::AppendError};
+use crate::{
+    attempts::Attempts,
+    clock::DistrictTime,
+    feed::Feed,
+    identity::{renewal::Renewal, web_certificate::WebCertificate},
+    log::{AppendError, on_disk::LogsOnDisk},
+    peers::{gossip::Gossip, replication::Peers},
+    ship::Ship,
+    storage::retention::Retention,
+};
 
 /// Who asks for an operation. The adapter that makes one has authenticated them.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
@@ -67,32 +77,59 @@ impl Operation {
     }
 }
 
+/// The parts of the node that the operations read and change.
+pub struct Deps {
+    /// The id under which the directory lists this node.
+    pub node: NodeId,
+    /// What it knows from the centre.
+    pub feed: Feed,
+    /// The attempts that it has heard of.
+    pub attempts: Attempts,
+    /// District time, and how far it can be trusted.
+    pub time: DistrictTime,
+    /// How it stands with the centre.
+    pub ship: Ship,
+    /// Its logs and copies.
+    pub on_disk: LogsOnDisk,
+    /// How far each peer has copied this node's log.
+    pub peers: Peers,
+    /// Which peers gossip takes to be alive.
+    pub gossip: Gossip,
+    /// What retention frees of its disk.
+    pub retention: Retention,
+    /// Renews the node's certificates and says when they end.
+    pub renewal: Renewal,
+    /// The certificate that browsers trust; none where no HTTPS is served.
+    pub web: Option<WebCertificate>,
+}
+
 /// Runs the invigilator's operations. Clones share their rate limits.
 #[derive(Clone)]
 pub struct Service {
-    attempts: Attempts,
-    feed: Feed,
-    time: DistrictTime,
+    deps: Arc<Deps>,
     tasks: Tasks,
     limiter: Arc<RateLimiter<(Caller, Operation)>>,
 }
 
 impl Service {
     /// `tasks` owns the operations that must finish even when their caller has gone.
-    pub fn new(attempts: Attempts, feed: Feed, time: DistrictTime, tasks: Tasks) -> Self {
+    pub fn new(deps: Deps, tasks: Tasks) -> Self {
         Self {
-            attempts,
-            feed,
-            time,
+            deps: Arc::new(deps),
             tasks,
             limiter: Arc::new(RateLimiter::new()),
         }
     }
 
+    /// For the routes of district IT, which work on these parts themselves.
+    pub(crate) fn deps(&self) -> &Deps {
+        &self.deps
+    }
+
     /// Imports a sealed answers file. The result has counts and reasons, never a candidate's answer.
     pub async fn import_answers(&self, caller: Caller, file: Bytes) -> Result<Imported, Error> {
         self.admit(caller, Operation::ImportAnswers)?;
-        let importer = Importer::new(self.attempts.clone(), self.feed.clone());
+        let importer = Importer::new(self.deps.attempts.clone(), self.deps.feed.clone());
         let imported = self.run_to_completion("import", async move { importer.import(file).await });
         let imported = imported.await.unwrap_or(Err(AppendError::Stopped.into()));
         Ok(imported.inspect_err(|error| tracing::warn!(%error, "a file of answers was not imported"))?)
@@ -101,9 +138,9 @@ impl Service {
     /// Counts a call against the caller's rate limit.
     fn admit(&self, caller: Caller, operation: Operation) -> Result<(), Error> {
         let (calls_max, advice) = operation.limit();
-        let is_allowed = self
-            .limiter
-            .try_acquire((caller, operation), calls_max, self.time.monotonic_ms());
+        let is_allowed =
+            self.limiter
+                .try_acquire((caller, operation), calls_max, self.deps.time.monotonic_ms());
         is_allowed.then_some(()).ok_or(Error::RateLimited(advice))
     }
 

@@ -35,8 +35,6 @@ use crate::{
 pub struct CareDeps {
     /// Dials the other nodes.
     pub endpoint: Endpoint,
-    /// The certificate that browsers trust; none where no HTTPS is served.
-    pub web: Option<WebCertificate>,
     /// This node's part in drills.
     pub drills: Drills,
     /// Imports bundles and passes them on.
@@ -64,7 +62,7 @@ pub struct Care {
 }
 
 pub(super) async fn show(State(port): State<Arc<Port>>) -> Response {
-    let (deps, Some(care)) = (&port.deps, &port.deps.care) else {
+    let (deps, Some(care)) = (port.deps.service.deps(), &port.deps.care) else {
         return StatusCode::NOT_FOUND.into_response();
     };
     let catalogue = deps.feed.catalogue();
@@ -101,7 +99,7 @@ pub(super) async fn show(State(port): State<Arc<Port>>) -> Response {
             .iter()
             .map(|one| one.link_address.clone())
             .collect(),
-        web: care.web.as_ref().map(WebCertificate::status).unwrap_or_default(),
+        web: deps.web.as_ref().map(WebCertificate::status).unwrap_or_default(),
         hindrances,
     })
     .into_response()
@@ -109,18 +107,18 @@ pub(super) async fn show(State(port): State<Arc<Port>>) -> Response {
 
 /// Takes this node and the others to a stage. Answers why others did not follow.
 pub(super) async fn drill(State(port): State<Arc<Port>>, Json(drill): Json<Drill>) -> Response {
-    let Some(care) = &port.deps.care else {
+    let (deps, Some(care)) = (port.deps.service.deps(), &port.deps.care) else {
         return StatusCode::NOT_FOUND.into_response();
     };
     if let Err(why) = care.drills.follow(drill).await {
         return plain_text(StatusCode::CONFLICT, &why);
     }
-    let catalogue = port.deps.feed.catalogue();
+    let catalogue = deps.feed.catalogue();
     let tell = async |peer: &NodeEntry| {
         let answer = requests::ask::<Result<(), String>>(&care.endpoint, peer, Open::Drill(drill)).await;
         let refusal = answer.unwrap_or_else(|why| Err(why.to_string())).err();
         refusal.map(|why| format!("{}: {why}", peer.name))
     };
-    let refusals = join_all(catalogue.peers_of(port.deps.node).into_iter().map(tell)).await;
+    let refusals = join_all(catalogue.peers_of(deps.node).into_iter().map(tell)).await;
     Json(refusals.into_iter().flatten().collect::<Vec<String>>()).into_response()
 }

@@ -12,7 +12,7 @@ use axum::{
 use futures::{TryStreamExt, stream};
 use serde::{Deserialize, Serialize};
 
-use super::{Port, not_ready, plain_text};
+use super::{Port, plain_text};
 use crate::feed::bundles::{ImportError, Imported, PeerDelivery};
 
 /// A stick may be slow. One that gives nothing for so long must not keep other imports waiting.
@@ -45,7 +45,7 @@ pub(super) async fn import(State(port): State<Arc<Port>>, body: Body) -> Respons
         Ok(imported) => Json(ImportedBundle {
             imported,
             peers: care.exchange.deliveries(DELIVERY_WITHIN).await,
-            not_ready: not_ready(&port.deps),
+            not_ready: port.deps.service.not_ready(),
         })
         .into_response(),
         Err(error) => {

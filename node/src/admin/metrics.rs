@@ -1,15 +1,15 @@
 //! The node's gauges. They are read when somebody scrapes `/metrics`, so nothing runs in between.
 
-use daemon::metrics::Gauge;
+use daemon::{Metrics, metrics::Gauge};
 
-use super::Deps;
+use crate::service::Deps;
 
 /// The registered gauges, in the order of [`readings`].
 pub(super) struct Gauges(Vec<Gauge>);
 
 impl Gauges {
-    pub(super) fn register(deps: &Deps) -> Self {
-        let register = |(name, _, help)| deps.metrics.gauge(name, help);
+    pub(super) fn register(metrics: &Metrics, deps: &Deps) -> Self {
+        let register = |(name, _, help)| metrics.gauge(name, help);
         Self(readings(deps).map(register).into())
     }
 

@@ -1,5 +1,5 @@
 //! The operator port's adapter over [`crate::service`]: one handler for each operation, and the HTTP status of each error.
-//! The [`Caller`] comes from the middleware in [`super::commands`], so a route outside it cannot run an operation.
+//! The [`Caller`] comes from the middleware in [`super::auth`], so a route without it cannot run an operation.
 
 use axum::{
     Extension, Json,

@@ -4,72 +4,75 @@ use daemon::machine::{files_alarm, open_files};
 use protocol::wire::centre::{HEALTH_SITTINGS_MAX, Health};
 use store::disk::Disk;
 
-use super::Deps;
 use crate::{
     clock::{DistrictTime, Doubt},
     identity::web_certificate::WebCertificate,
+    service::Service,
 };
 
-/// Why candidates cannot be served, in sentences for district IT. A cut WAN is no reason.
-pub(super) fn not_ready(deps: &Deps) -> Vec<String> {
-    let mut reasons = disk_reasons(deps.attempts.log().disk());
-    reasons.extend(open_files().and_then(files_alarm));
-    let catalogue = deps.feed.catalogue();
-    if catalogue.has_left {
-        reasons.push(
-            "this node was removed from the cluster and serves nobody: join the machine with a new token"
-                .into(),
-        );
-    } else if catalogue.district.is_none() {
-        reasons.push(
+impl Service {
+    /// Why candidates cannot be served, in sentences for district IT. A cut WAN is no reason.
+    pub fn not_ready(&self) -> Vec<String> {
+        let deps = self.deps();
+        let mut reasons = disk_reasons(deps.attempts.log().disk());
+        reasons.extend(open_files().and_then(files_alarm));
+        let catalogue = deps.feed.catalogue();
+        if catalogue.has_left {
+            reasons.push(
+                "this node was removed from the cluster and serves nobody: join the machine with a new token"
+                    .into(),
+            );
+        } else if catalogue.district.is_none() {
+            reasons.push(
             "the district's data has not come from the centre yet: check the WAN and link.coordinators, or import a bundle: pariksha-node feed import"
                 .into(),
         );
-    }
-    let missing = catalogue
-        .papers
-        .values()
-        .filter(|notice| deps.feed.blob(notice.blob).is_none())
-        .count();
-    if missing > 0 {
-        reasons.push(format!(
+        }
+        let missing = catalogue
+            .papers
+            .values()
+            .filter(|notice| deps.feed.blob(notice.blob).is_none())
+            .count();
+        if missing > 0 {
+            reasons.push(format!(
             "{missing} sealed papers have not come yet: they are fetched while the WAN is up, or come with a bundle"
         ));
-    }
-    reasons.extend(deps.feed.not_ready(env!("CARGO_PKG_VERSION"), deps.time.now()));
-    reasons.extend(clock_reason(&deps.time));
-    reasons.extend(deps.renewal.status().urgent(deps.time.now()));
-    let web = deps.care.as_ref().and_then(|care| care.web.as_ref());
-    reasons.extend(web.and_then(WebCertificate::expiry));
-    if let Some(fork) = deps.ship.status().borrow().fork {
-        reasons.push(format!(
+        }
+        reasons.extend(deps.feed.not_ready(env!("CARGO_PKG_VERSION"), deps.time.now()));
+        reasons.extend(clock_reason(&deps.time));
+        reasons.extend(deps.renewal.status().urgent(deps.time.now()));
+        reasons.extend(deps.web.as_ref().and_then(WebCertificate::expiry));
+        if let Some(fork) = deps.ship.status().borrow().fork {
+            reasons.push(format!(
             "the centre holds another history of this node's log from sequence {fork} on: its disk was set back or copied; it begins a new log by itself"
         ));
+        }
+        reasons
     }
-    reasons
-}
 
-/// What the centre is told beside the reasons.
-pub(super) fn health(deps: &Deps) -> Health {
-    let (catalogue, now) = (deps.feed.catalogue(), deps.time.now());
-    let all = catalogue.sittings.values();
-    let mut coming: Vec<_> = all
-        .filter(|sitting| !sitting.id.is_drill() && now < sitting.closes)
-        .collect();
-    coming.sort_by_key(|sitting| sitting.opens);
-    let held = coming.into_iter().filter_map(|sitting| {
-        let blob = catalogue.papers.get(&sitting.paper)?.blob;
-        deps.feed.blob(blob).map(|_| (sitting.id, blob))
-    });
-    Health {
-        is_replicated: *deps.attempts.log().live_peers().borrow() > 0,
-        sittings: held.take(HEALTH_SITTINGS_MAX).collect(),
-        slow_line: deps
-            .ship
-            .status()
-            .borrow()
-            .backlog
-            .and_then(crate::ship::Backlog::slow_line),
+    /// What the centre is told beside the reasons.
+    pub fn health(&self) -> Health {
+        let deps = self.deps();
+        let (catalogue, now) = (deps.feed.catalogue(), deps.time.now());
+        let all = catalogue.sittings.values();
+        let mut coming: Vec<_> = all
+            .filter(|sitting| !sitting.id.is_drill() && now < sitting.closes)
+            .collect();
+        coming.sort_by_key(|sitting| sitting.opens);
+        let held = coming.into_iter().filter_map(|sitting| {
+            let blob = catalogue.papers.get(&sitting.paper)?.blob;
+            deps.feed.blob(blob).map(|_| (sitting.id, blob))
+        });
+        Health {
+            is_replicated: *deps.attempts.log().live_peers().borrow() > 0,
+            sittings: held.take(HEALTH_SITTINGS_MAX).collect(),
+            slow_line: deps
+                .ship
+                .status()
+                .borrow()
+                .backlog
+                .and_then(crate::ship::Backlog::slow_line),
+        }
     }
 }
 

@@ -10,18 +10,18 @@ use axum::{
 };
 use protocol::wire::renewal::Renewed;
 
-use super::{Port, plain_text, report};
+use super::{Port, plain_text};
 
 pub(super) async fn request(State(port): State<Arc<Port>>) -> Response {
-    match port.deps.renewal.request().await {
+    match port.deps.service.deps().renewal.request().await {
         Ok(request) => Json(request).into_response(),
         Err(error) => plain_text(StatusCode::CONFLICT, &format!("{error:#}")),
     }
 }
 
 pub(super) async fn take(State(port): State<Arc<Port>>, Json(renewed): Json<Renewed>) -> Response {
-    match port.deps.renewal.take_carried(renewed).await {
-        Ok(()) => Json(report::certificates(&port.deps)).into_response(),
+    match port.deps.service.deps().renewal.take_carried(renewed).await {
+        Ok(()) => Json(port.deps.service.certificates()).into_response(),
         Err(error) => plain_text(StatusCode::CONFLICT, &format!("not taken: {error:#}")),
     }
 }

@@ -9,8 +9,12 @@ use protocol::{
 use serde::{Deserialize, Serialize};
 use store::disk::SpaceState;
 
-use super::{Deps, not_ready};
-use crate::{clock::DistrictTime, ship::Backlog, storage::retention::RetentionReport};
+use crate::{
+    clock::DistrictTime,
+    service::{Deps, Service},
+    ship::Backlog,
+    storage::retention::RetentionReport,
+};
 
 /// The node's status.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
@@ -175,14 +179,15 @@ pub struct Certificates {
     pub alarm: Option<String>,
 }
 
-impl Report {
+impl Service {
     /// The status now.
-    pub(super) fn of(deps: &Deps) -> Self {
+    pub fn status(&self) -> Report {
+        let deps = self.deps();
         let catalogue = deps.feed.catalogue();
         let book = deps.attempts.book();
         let counts = book.counts();
         let wan = *deps.ship.status().borrow();
-        let reasons = not_ready(deps);
+        let reasons = self.not_ready();
         let name = catalogue
             .node(deps.node)
             .map(|entry| entry.name.clone())
@@ -200,7 +205,7 @@ impl Report {
         } else {
             "node"
         };
-        Self {
+        Report {
             node: NodeReport { id: deps.node, name },
             district: catalogue.district.as_ref().map(|it| DistrictReport {
                 id: it.id,
@@ -242,10 +247,21 @@ impl Report {
             space: space(deps),
             feed: feed(deps),
             clock: clock(&deps.time),
-            certificates: certificates(deps),
+            certificates: self.certificates(),
             ready: reasons.is_empty(),
             reasons,
             version: env!("CARGO_PKG_VERSION").to_owned(),
+        }
+    }
+
+    /// The days that the node's certificates have left.
+    pub fn certificates(&self) -> Certificates {
+        let (status, now) = (self.deps().renewal.status(), self.deps().time.now());
+        Certificates {
+            link_days: days_until(status.used.link_ends, now),
+            https_days: days_until(status.used.https_ends, now),
+            alarm: status.alarm(now),
+            trouble: status.trouble,
         }
     }
 }
@@ -256,16 +272,6 @@ fn clock(time: &DistrictTime) -> Clock {
         measured: time.is_measured(),
         offset_ms: time.offset_ms(),
         doubts: time.doubts().iter().map(ToString::to_string).collect(),
-    }
-}
-
-pub(super) fn certificates(deps: &Deps) -> Certificates {
-    let (status, now) = (deps.renewal.status(), deps.time.now());
-    Certificates {
-        link_days: days_until(status.used.link_ends, now),
-        https_days: days_until(status.used.https_ends, now),
-        alarm: status.alarm(now),
-        trouble: status.trouble,
     }
 }
 

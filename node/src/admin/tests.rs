@@ -1,13 +1,25 @@
 //! The operator port, asked over HTTP.
 
+use axum::http::{
+    HeaderMap,
+    header::{CONTENT_TYPE, ORIGIN},
+};
 use daemon::SystemClock;
-use protocol::ids::Sequence;
+use protocol::{
+    answers_file,
+    ids::{NodeId, Sequence},
+};
 
-use super::*;
+use super::{auth::refusal, routes::Access, *};
 use crate::{
-    log::on_disk::EarlierLogs,
-    peers::gossip::Gossip,
-    service::Operation,
+    clock::DistrictTime,
+    feed::Feed,
+    identity::renewal::Renewal,
+    log::on_disk::{EarlierLogs, LogsOnDisk},
+    peers::{gossip::Gossip, replication::Peers},
+    service::{self, Operation},
+    ship::Ship,
+    storage::retention::Retention,
     testbed::{TestLog, attempts_in, copies_in, district, local, tasks},
 };
 
@@ -69,29 +81,30 @@ async fn no_page_gives_the_operator_port_a_command() {
     let address = start(&Settings { address: local(0) }, deps, &tasks)
         .await
         .unwrap();
-    for path in [
-        "answers",
-        "attempts/unlock",
-        "attempts/extend",
-        "attempts/reopen",
-        "clock/confirm",
-        "drill",
-        "feed",
-        "move",
-        "renewal/request",
-        "renewal/take",
-        "papers/1v1/unlock",
-    ] {
-        let command = reqwest::Client::new().post(format!("http://{address}/{path}"));
+    let mut open = Vec::new();
+    for route in routes::routes() {
+        let path = route
+            .path
+            .replace("{paper}", "1v1")
+            .replace("{log}", &log.id().to_string());
+        let command = reqwest::Client::new().request(route.method, format!("http://{address}{path}"));
         let ours = command.try_clone().unwrap().send().await.unwrap().status();
         assert_ne!(ours, StatusCode::FORBIDDEN, "{path}");
+        assert_ne!(ours, StatusCode::METHOD_NOT_ALLOWED, "{path}");
         let pages = command
             .header(ORIGIN, "http://localhost:8080")
             .send()
             .await
             .unwrap();
-        assert_eq!(pages.status(), StatusCode::FORBIDDEN, "{path}");
+        match route.access {
+            Access::Anyone => {
+                assert_eq!(pages.status(), ours, "{path}");
+                open.push(path);
+            }
+            Access::Operator => assert_eq!(pages.status(), StatusCode::FORBIDDEN, "{path}"),
+        }
     }
+    assert_eq!(open, ["/healthz", "/readyz", "/metrics", "/status"]);
     assert!(tasks.stop(Duration::from_secs(5)).await.is_clean());
 }
 
@@ -199,10 +212,9 @@ async fn files_are_taken_from_commands_alone_and_not_without_end(address: Socket
 fn deps(directory: &std::path::Path, feed: &Feed, log: &TestLog, tasks: &Tasks) -> Deps {
     let time = DistrictTime::open(&directory.join("floor"), Arc::new(SystemClock)).unwrap();
     let attempts = attempts_in(directory, NodeId(1), &time, tasks);
-    Deps {
+    let state = service::Deps {
         node: NodeId(1),
         feed: feed.clone(),
-        service: Service::new(attempts.clone(), feed.clone(), time.clone(), tasks.clone()),
         attempts,
         time,
         ship: Ship::idle(log.id()),
@@ -215,6 +227,10 @@ fn deps(directory: &std::path::Path, feed: &Feed, log: &TestLog, tasks: &Tasks) 
         gossip: Gossip::alone(),
         retention: Retention::idle(),
         renewal: Renewal::idle(tempfile::tempdir().unwrap().path()),
+        web: None,
+    };
+    Deps {
+        service: Service::new(state, tasks.clone()),
         metrics: Metrics::new("pariksha_node"),
         relocator: None,
         care: None,

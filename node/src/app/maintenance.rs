@@ -43,7 +43,7 @@ impl Maintenance<'_> {
         data: &DataDirectory,
         settings: &NodeSettings,
         tasks: &Tasks,
-    ) -> Result<(Renewal, Relocator, CareDeps)> {
+    ) -> Result<(Renewal, Relocator, CareDeps, Option<WebCertificate>)> {
         let ((feed, attempts, time), uplink) = (self.known, &self.network.uplink);
         let book = attempts.book();
         let files = CertificateFiles::new(data.identity(), self.endpoint.clone(), self.served.clone());
@@ -86,7 +86,6 @@ impl Maintenance<'_> {
         );
         let care = CareDeps {
             endpoint: self.endpoint.clone(),
-            web,
             drills,
             exchange,
         };
@@ -94,6 +93,7 @@ impl Maintenance<'_> {
             renewal::start(certificates, tasks)?,
             Relocator::new(uplink.clone(), files),
             care,
+            web,
         ))
     }
 }

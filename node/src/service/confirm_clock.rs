@@ -53,7 +53,7 @@ impl ConfirmedClock {
 impl Service {
     /// Makes this machine's clock the district time, or with `preview` only says what that would do. Any caller may.
     pub async fn confirm_clock(&self, _: Caller, form: &ConfirmClockForm) -> Result<ConfirmedClock, Error> {
-        let time = &self.time;
+        let time = &self.deps.time;
         let before = time.now();
         if time.is_measured() {
             return Ok(ConfirmedClock {
@@ -68,7 +68,7 @@ impl Service {
             now: before,
             already: false,
             moved_ms: clock.since_ms(before),
-            ended: self.attempts.book().ending_between(before, clock),
+            ended: self.deps.attempts.book().ending_between(before, clock),
         };
         if form.preview {
             return Ok(effect);
@@ -84,7 +84,7 @@ impl Service {
             "a person compared this machine's clock with a watch and confirmed it, because neither the centre nor another node could be asked. {}",
             effect.consequence()
         );
-        if let Err(error) = self.attempts.note_incident(&note, rand::random()).await {
+        if let Err(error) = self.deps.attempts.note_incident(&note, rand::random()).await {
             tracing::error!(%error, "that the clock was confirmed could not be noted in the log");
         }
         Ok(ConfirmedClock { now, ..effect })

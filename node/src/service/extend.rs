@@ -117,7 +117,7 @@ impl Service {
 }
 
 async fn grant(service: &Service, form: &ExtendForm) -> ExtendAnswer {
-    let (catalogue, attempts) = (service.feed.catalogue(), &service.attempts);
+    let (catalogue, attempts) = (service.deps.feed.catalogue(), &service.deps.attempts);
     let everybody = form.candidates.is_empty();
     let asked: BTreeSet<CandidateId> = if everybody {
         let sitting = form.sitting.and_then(|sitting| catalogue.sittings.get(&sitting));
@@ -243,7 +243,7 @@ async fn note(service: &Service, form: &ExtendForm, answer: &ExtendAnswer) {
         "{minutes} minutes more than planned{what} were granted at this node, because: {why}; to {count} candidates: {}",
         candidates.join(", ")
     );
-    if let Err(error) = service.attempts.note_incident(&note, rand::random()).await {
+    if let Err(error) = service.deps.attempts.note_incident(&note, rand::random()).await {
         tracing::error!(%error, "why there was more time could not be noted in the log");
     }
 }

@@ -53,7 +53,7 @@ pub enum Presence {
 impl Service {
     /// Lists the candidates who have needs, those nearest to sitting first. Any caller may.
     pub fn needs(&self, _: Caller) -> Vec<WithNeeds> {
-        let (catalogue, attempts) = (self.feed.catalogue(), &self.attempts);
+        let (catalogue, attempts) = (self.deps.feed.catalogue(), &self.deps.attempts);
         let now = attempts.when().at;
         let with_needs = |one: &Candidate| {
             let needs = catalogue.needs_of(one);

@@ -40,7 +40,7 @@ impl Service {
         })?;
         let shares = shares_of(form).map_err(Error::Invalid)?;
         let numbers = numbers_of(&shares);
-        let feed = self.feed.clone();
+        let feed = self.deps.feed.clone();
         let unlocking = disk_work(move || feed.unlock(paper, &shares))
             .await
             .inspect_err(|error| {
@@ -50,7 +50,7 @@ impl Service {
         if !already {
             let note = format!("paper {paper} was opened at this node by the shares of officers {numbers}");
             tracing::warn!(%paper, officers = %numbers, "a paper was opened by officers' shares");
-            if let Err(error) = self.attempts.note_incident(&note, rand::random()).await {
+            if let Err(error) = self.deps.attempts.note_incident(&note, rand::random()).await {
                 tracing::error!(%paper, %error, "the opening of a paper could not be noted in the log");
             }
         }

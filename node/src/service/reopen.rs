@@ -54,7 +54,7 @@ impl Service {
             return Err(Error::Invalid(format!("give {MINUTES_MAX} minutes at most")));
         }
         self.admit(caller, Operation::Reopen)?;
-        let (catalogue, attempts) = (self.feed.catalogue(), &self.attempts);
+        let (catalogue, attempts) = (self.deps.feed.catalogue(), &self.deps.attempts);
         let (who, mut sittings) = exams_of(&catalogue, attempts.book(), form.candidate, form.sitting)?;
         sittings.sort_by_key(|sitting| Reverse((sitting.opens, sitting.id)));
         let key = |sitting| AttemptKey {
@@ -84,7 +84,7 @@ impl Service {
             roll: who.roll.clone(),
             sitting: sitting.id,
             deadline,
-            now: self.time.now(),
+            now: self.deps.time.now(),
         })
     }
 }

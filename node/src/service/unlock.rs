@@ -60,9 +60,14 @@ impl Service {
     /// Unlocks the candidate's open attempts for another device, and notes that in the log.
     pub async fn unlock(&self, caller: Caller, form: &UnlockForm) -> Result<UnlockAnswer, Error> {
         self.admit(caller, Operation::Unlock)?;
-        let unlock = |key, device| self.attempts.unlock_for(key, device);
-        let answer = unlocked(&self.feed.catalogue(), self.attempts.book(), form, unlock)?;
-        note(&self.attempts, &answer).await;
+        let unlock = |key, device| self.deps.attempts.unlock_for(key, device);
+        let answer = unlocked(
+            &self.deps.feed.catalogue(),
+            self.deps.attempts.book(),
+            form,
+            unlock,
+        )?;
+        note(&self.deps.attempts, &answer).await;
         Ok(answer)
     }
 }

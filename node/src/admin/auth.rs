@@ -1,0 +1,62 @@
+//! Who may give the operator port a command: the node's own user or root, from a program on this machine. Nobody signs in.
+
+use std::net::{IpAddr, SocketAddr};
+
+use axum::{
+    extract::{ConnectInfo, Request, State},
+    http::{HeaderMap, StatusCode, header::ORIGIN},
+    middleware::Next,
+    response::Response,
+};
+use daemon::local_user;
+
+use super::plain_text;
+use crate::{disk_work::disk_work, service::Caller};
+
+/// Middleware that refuses everybody else. Whoever passes is [`Caller::Operator`].
+pub(super) async fn require_operator(
+    State(own): State<SocketAddr>,
+    ConnectInfo(from): ConnectInfo<SocketAddr>,
+    mut request: Request,
+    next: Next,
+) -> Response {
+    let may_ask = match refusal(from.ip(), own.ip(), request.headers()) {
+        Some(sentence) => Err(sentence.to_owned()),
+        None => disk_work(move || is_own_user(from, own.port())).await,
+    };
+    if let Err(sentence) = may_ask {
+        return plain_text(StatusCode::FORBIDDEN, &sentence);
+    }
+    request.extensions_mut().insert(Caller::Operator);
+    next.run(request).await
+}
+
+/// Why somebody may only read, for what people do by commands is taken from commands on this machine alone: not from a device in
+/// the hall that reaches the port, nor from a page that is open here. Who comes from the port's own address is here.
+pub(super) fn refusal(from: IpAddr, own: IpAddr, headers: &HeaderMap) -> Option<&'static str> {
+    let from = from.to_canonical();
+    if !from.is_loopback() && from != own.to_canonical() {
+        Some("this is taken from the node's own machine alone: give the command there")
+    } else if headers.contains_key(ORIGIN) {
+        Some("this is for the commands of pariksha-node alone")
+    } else {
+        None
+    }
+}
+
+/// Every user of this machine reaches the port. Only who may read the node's data may have it do something, or take logs away.
+fn is_own_user(from: SocketAddr, port: u16) -> Result<(), String> {
+    match local_user::of_connection(from, port) {
+        Ok(Some(user)) if local_user::is_trusted(user) => Ok(()),
+        Ok(_) => {
+            let own = local_user::own_name();
+            Err(format!(
+                "only {own}, as whom this node runs, may do this, or root: put `sudo -u {own}` before the command"
+            ))
+        }
+        Err(error) => {
+            tracing::error!(%error, "it cannot be told which user gives a command");
+            Err("the node cannot tell which user gives this command: see its log".to_owned())
+        }
+    }
+}

@@ -13,9 +13,7 @@ mod metrics;
 mod monitoring;
 mod move_node;
 mod operations;
-mod readiness;
 mod renew;
-mod report;
 pub(crate) mod routes;
 #[cfg(test)]
 mod tests;
@@ -42,7 +40,6 @@ pub use care::{Care, CareDeps};
 pub use exports::ExportableLog;
 pub use import_bundle::ImportedBundle;
 pub use move_node::MoveForm;
-pub use report::{Certificates, Report};
 
 use metrics::Gauges;
 

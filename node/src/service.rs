@@ -12,7 +12,9 @@ mod lookup;
 mod needs;
 mod open_paper;
 mod rate_limiter;
+mod readiness;
 mod reopen;
+mod status;
 mod unlock;
 
 use std::sync::Arc;
@@ -28,6 +30,7 @@ pub use extend::{CANDIDATES_MAX, ExtendAnswer, ExtendForm, ExtendedAttempt, MINU
 pub use needs::{Presence, WithNeeds};
 pub use open_paper::{OpenPaperAnswer, OpenPaperForm};
 pub use reopen::{ReopenForm, ReopenedAttempt};
+pub use status::{Certificates, Report};
 pub use unlock::{UnlockAnswer, UnlockForm, UnlockedAttempt};
 
 use answers_file::{Imported, Importer};

@@ -10,8 +10,8 @@ use axum::{
 };
 use serde_json::json;
 
-use super::{Port, Report};
-use crate::service::Service;
+use super::Port;
+use crate::service::{Report, Service};
 
 pub(super) async fn healthz() -> impl IntoResponse {
     Json(json!({ "alive": true }))

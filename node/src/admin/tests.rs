@@ -17,7 +17,7 @@ use crate::{
     identity::renewal::Renewal,
     log::on_disk::{EarlierLogs, LogsOnDisk},
     peers::{gossip::Gossip, replication::Peers},
-    service::{self, Operation},
+    service::{self, Operation, Report},
     ship::Ship,
     storage::retention::Retention,
     testbed::{TestLog, attempts_in, copies_in, district, local, tasks},

@@ -72,7 +72,7 @@ async fn a_node_serves_https_and_its_operator_port_and_stops_cleanly() {
         503,
         "it never heard from the centre"
     );
-    let report: admin::Report = status("status").await.unwrap().json().await.unwrap();
+    let report: service::Report = status("status").await.unwrap().json().await.unwrap();
     assert_eq!((report.node.id, report.log.head), (NodeId(3), Sequence(0)));
     assert!(
         status("metrics")

@@ -19,7 +19,7 @@ use upkeep::{
 };
 
 use super::{Failure, operator_port::NodeArgs};
-use crate::{admin::Report, app::config::NodeSettings, ship::Backlog};
+use crate::{app::config::NodeSettings, service::Report, ship::Backlog};
 
 const RENEW: &str = "sudo pariksha-node renew request --out node.request";
 

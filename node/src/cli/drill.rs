@@ -20,7 +20,7 @@ use super::{
     Failure,
     operator_port::{CARE_MAX, NodeArgs},
 };
-use crate::admin::{Care, Report};
+use crate::{admin::Care, service::Report};
 
 /// How long a link may take to end or to come back.
 const CHANGES_WITHIN: Duration = Duration::from_secs(60);

@@ -8,10 +8,7 @@ use reqwest::{Client, ClientBuilder, RequestBuilder, StatusCode};
 use serde::{Serialize, de::DeserializeOwned};
 
 use super::{FAILURE, Failure, NOT_SOUND, PathArgs, UNREACHABLE};
-use crate::{
-    admin::{Care, Report},
-    app::config::NodeSettings,
-};
+use crate::{admin::Care, app::config::NodeSettings, service::Report};
 
 /// How long the node may take when it asks the other nodes first.
 pub(super) const CARE_MAX: Duration = Duration::from_secs(35);

@@ -14,7 +14,7 @@ use serde::de::DeserializeOwned;
 use store::whole_file;
 
 use super::{Failure, operator_port::NodeArgs};
-use crate::admin::Certificates;
+use crate::service::Certificates;
 
 /// How long the node may take to answer.
 const ANSWER_MAX: Duration = Duration::from_secs(10);

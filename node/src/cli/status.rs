@@ -9,7 +9,7 @@ use store::disk::SpaceState;
 
 use super::{Failure, operator_port::NodeArgs};
 use crate::{
-    admin::{Certificates, Report},
+    service::{Certificates, Report},
     storage::retention::RetentionReport,
 };
 

@@ -11,10 +11,11 @@ use upkeep::{Finding, Verdict, block_on};
 
 use super::{address, names};
 use crate::{
-    admin::{Care, Report},
+    admin::Care,
     app::config::NodeSettings,
     http,
     peers::requests::{Unanswered, page_address},
+    service::Report,
 };
 
 const RENEW: &str = "sudo parikshactl web renew --help";

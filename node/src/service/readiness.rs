@@ -4,10 +4,10 @@ use daemon::machine::{files_alarm, open_files};
 use protocol::wire::centre::{HEALTH_SITTINGS_MAX, Health};
 use store::disk::Disk;
 
+use super::Service;
 use crate::{
     clock::{DistrictTime, Doubt},
     identity::web_certificate::WebCertificate,
-    service::Service,
 };
 
 impl Service {

@@ -9,12 +9,8 @@ use protocol::{
 use serde::{Deserialize, Serialize};
 use store::disk::SpaceState;
 
-use crate::{
-    clock::DistrictTime,
-    service::{Deps, Service},
-    ship::Backlog,
-    storage::retention::RetentionReport,
-};
+use super::{Deps, Service};
+use crate::{clock::DistrictTime, ship::Backlog, storage::retention::RetentionReport};
 
 /// The node's status.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]

@@ -6,7 +6,7 @@
 //! user or root may change something, see names or export logs.
 
 mod auth;
-mod care;
+mod diagnostics;
 mod exports;
 mod import_bundle;
 mod metrics;
@@ -36,7 +36,7 @@ use tokio::net::TcpListener;
 
 use crate::{identity::relocation::Relocator, service::Service, storage::export::Exporter};
 
-pub use care::{Care, CareDeps};
+pub use diagnostics::{Care, CareDeps};
 pub use exports::ExportableLog;
 pub use import_bundle::ImportedBundle;
 pub use move_node::MoveForm;

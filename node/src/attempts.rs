@@ -4,24 +4,24 @@
 //!
 //! Beside them: the tokens that prove who holds an attempt, who is eligible for a sitting, and which exams block a restart.
 
-pub mod book;
+mod completion;
 pub mod eligibility;
 pub mod entitled;
 pub mod expiry;
 pub mod handle;
 pub mod ordered;
-mod over;
 pub mod restart_blockers;
 pub mod rules;
-pub mod slot;
+pub mod state;
+pub mod table;
 pub mod tokens;
 pub mod unlocks;
 
 use serde::{Deserialize, Serialize};
 
-pub use book::Book;
+pub use completion::Over;
 pub use handle::{Attempts, DeviceNumber, Extension, Failure, HandedIn, NO_SEQUENCE, NotUnlocked, Saved};
-pub use over::Over;
+pub use table::Book;
 
 /// The `[attempts]` part of the configuration.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -5,6 +5,7 @@
 pub mod admission;
 pub mod api;
 mod asked;
+pub mod backend;
 mod connection;
 pub mod cors;
 pub mod extract;
@@ -21,7 +22,6 @@ pub mod photos;
 pub mod problem;
 pub mod route;
 mod routes;
-pub mod served;
 mod stream;
 #[cfg(test)]
 mod tests;
@@ -33,8 +33,8 @@ use std::{
 
 use serde::{Deserialize, Serialize};
 
+pub use backend::Served;
 pub use listener::{BindError, HttpServer};
-pub use served::Served;
 
 /// The font that comes with the package, so that it needs no network.
 const PACKAGED_FONT: &str = "/usr/share/pariksha-node/NotoSansDevanagari-Regular.ttf";

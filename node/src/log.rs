@@ -4,15 +4,15 @@
 //! what a record means: whoever wants to know passes a hook to [`open`], which sees every committed frame once.
 
 mod acknowledger;
+mod batcher;
 pub mod committer;
 pub(crate) mod day;
 mod deleted;
 mod error;
 pub(crate) mod fetch;
 mod fork;
-mod gatherer;
 pub mod handle;
-mod life;
+mod incarnation;
 pub mod on_disk;
 pub mod open;
 mod request;

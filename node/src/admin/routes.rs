@@ -15,7 +15,7 @@ use protocol::{answers_file::FILE_BYTES_MAX, wire::renewal::CARRIED_BYTES_MAX};
 use tower::limit::GlobalConcurrencyLimitLayer;
 use tower_http::timeout::TimeoutLayer;
 
-use super::{Port, auth, care, exports, import_bundle, monitoring, move_node, operations, renew};
+use super::{Port, auth, diagnostics, exports, import_bundle, monitoring, move_node, operations, renew};
 
 /// Requests that are answered at once.
 const REQUESTS_MAX: usize = 16;
@@ -91,9 +91,9 @@ pub(crate) fn routes() -> Vec<Route> {
             .body_bytes_max(CARRIED_BYTES_MAX),
         post("/move", Operator, move_node::move_node, "Change this node's addresses at the centre, unless they are another machine's")
             .body_bytes_max(LIST_BYTES_MAX).time_max(Some(REMOTE_TIME_MAX)),
-        get("/care", Operator, care::show, "Show how this node looks from the district's others, and what blocks a restart")
+        get("/care", Operator, diagnostics::show, "Show how this node looks from the district's others, and what blocks a restart")
             .time_max(Some(REMOTE_TIME_MAX)),
-        post("/drill", Operator, care::drill, "Hold a drill for ten minutes, cut off from the centre, while nobody sits and no sitting opens within the hour")
+        post("/drill", Operator, diagnostics::drill, "Hold a drill for ten minutes, cut off from the centre, while nobody sits and no sitting opens within the hour")
             .body_bytes_max(LIST_BYTES_MAX).time_max(Some(REMOTE_TIME_MAX)),
     ]
 }

@@ -9,7 +9,7 @@ use daemon::{CancellationToken, Tasks};
 use super::Own;
 use crate::{
     app::config::{DataDirectory, NodeSettings},
-    attempts::{Attempts, Book, book::Rebuilding},
+    attempts::{Attempts, Book, table::Rebuilding},
     clock::DistrictTime,
     feed::Feed,
     log::{

@@ -10,7 +10,7 @@ use protocol::ids::AttemptKey;
 use super::{
     Attempts,
     rules::{MoreTime, due_by_roster},
-    slot::Held,
+    state::Held,
 };
 use crate::feed::{Catalogue, Feed};
 

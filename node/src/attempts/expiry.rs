@@ -12,7 +12,7 @@ use protocol::{
     time::Instant,
 };
 
-use super::{Attempts, Settings, slot::Held};
+use super::{Attempts, Settings, state::Held};
 
 /// How long another node that may be live is left to hand its own attempts in.
 const OTHERS_PATIENCE_MS: i64 = 60_000;
@@ -78,7 +78,7 @@ mod tests {
     };
 
     use super::*;
-    use crate::attempts::slot::Place;
+    use crate::attempts::state::Place;
 
     #[test]
     fn another_nodes_attempt_is_left_to_it_for_a_while() {

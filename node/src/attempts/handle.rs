@@ -24,12 +24,12 @@ use protocol::{
 
 use super::{
     Settings,
-    book::{Book, Slot},
     rules::{
         AnswerRequest, Decision, SaveRefusal, Sender, StartRefusal, StartRequest, SubmitOutcome,
         SubmitRefusal, SubmitRequest, Verdict, decide_answers, decide_expiry, decide_start, decide_submit,
     },
-    slot::{Held, Place},
+    state::{Held, Place},
+    table::{Book, Slot},
     unlocks::Unlocks,
 };
 use crate::{

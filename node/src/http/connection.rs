@@ -21,9 +21,9 @@ use tokio_rustls::{TlsAcceptor, server::TlsStream};
 
 use super::{
     Settings,
+    backend::Served,
     extract::PeerAddress,
     routes::Routes,
-    served::Served,
     stream::{Activity, Watched},
 };
 

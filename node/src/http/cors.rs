@@ -9,7 +9,7 @@ use axum::{
     response::Response,
 };
 
-use super::served::Served;
+use super::backend::Served;
 use crate::feed::Catalogue;
 
 /// How long a browser may remember the answer, in seconds.

@@ -18,8 +18,8 @@ use protocol::{
 use serde::de::DeserializeOwned;
 
 use super::{
+    backend::{Served, of_this_district, token_keys},
     problem::{Problem, TOKEN_EXPIRED},
-    served::{Served, of_this_district, token_keys},
 };
 use crate::{attempts::tokens::GIVES_FOR_MS, feed::Catalogue};
 

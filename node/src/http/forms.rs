@@ -25,7 +25,7 @@ use serde::{Deserialize, Serialize};
 use crate::{
     attempts::{
         rules::AnswerRefusal,
-        slot::{Held, Place as At},
+        state::{Held, Place as At},
         tokens::StartSecret,
     },
     log::Durability,

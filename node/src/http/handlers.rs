@@ -12,7 +12,7 @@ pub mod submit;
 
 use protocol::{receipt::SignedReceipt, receipt_text::ReceiptForm};
 
-use super::{forms::SubmittedForm, served::Served};
+use super::{backend::Served, forms::SubmittedForm};
 use crate::attempts::HandedIn;
 
 fn submitted_form(served: &Served, handed_in: &HandedIn) -> SubmittedForm {

@@ -21,8 +21,8 @@ use tokio_util::sync::DropGuard;
 
 use super::{
     Settings,
+    backend::Served,
     connection::{ConnectionContext, Peer, Welcome},
-    served::Served,
 };
 
 /// The certificate that browsers see, in the identity's directory.

@@ -7,8 +7,8 @@ use std::cmp::Reverse;
 use axum::response::{IntoResponse, Response};
 
 use super::{
+    backend::Served,
     problem::{Extensions, Problem, sends_away},
-    served::Served,
 };
 use crate::{feed::Catalogue, peers::gossip::MemberView};
 

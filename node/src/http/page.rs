@@ -20,7 +20,7 @@ use page::File;
 use protocol::hash::Hash;
 
 use self::{font::Font, shell::Shells};
-use super::{Settings, cors::origin_of, problem::Problem, served::Served};
+use super::{Settings, backend::Served, cors::origin_of, problem::Problem};
 use crate::feed::Catalogue;
 
 /// Digits of the version: enough to tell builds apart.

@@ -9,9 +9,9 @@ use protocol::openapi::{Body, Header, Operation, Response, Type};
 use schemars::JsonSchema;
 
 use super::{
+    backend::Served,
     extract::{Anyone, OnAttempt, SignedIn, WriteAccess},
     problem::ProblemBody,
-    served::Served,
 };
 
 /// Who may call a route.

@@ -21,7 +21,9 @@ use tower::ServiceExt;
 
 use super::{
     admission::Weight,
-    api, asked, cors,
+    api, asked,
+    backend::Served,
+    cors,
     extract::PeerAddress,
     handlers,
     headers::{Kind, guard},
@@ -29,7 +31,6 @@ use super::{
     other_nodes,
     page::{self, Page},
     problem::Problem,
-    served::Served,
 };
 
 /// Everything under it is the API; the page is the rest.

@@ -9,7 +9,7 @@ mod handed_in;
 mod lobby;
 mod node;
 mod overload;
+mod parking;
 mod refusals;
-mod resting;
 mod serving;
 mod sign_in;

@@ -18,8 +18,8 @@ use tokio::sync::{broadcast, mpsc, watch};
 use super::{
     OnFrame,
     acknowledger::Written,
-    gatherer::{Batch, Batches},
-    life::SharedMark,
+    batcher::{Batch, Batches},
+    incarnation::SharedMark,
     request::Append,
 };
 

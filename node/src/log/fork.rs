@@ -14,7 +14,7 @@ use std::{
 use protocol::ids::Sequence;
 use store::whole_file;
 
-use super::life::Life;
+use super::incarnation::Life;
 
 /// Whether this life was found to be forked. Clones are the same.
 #[derive(Debug, Clone)]

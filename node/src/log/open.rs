@@ -27,13 +27,13 @@ use tokio::sync::{broadcast, mpsc, watch};
 use super::{
     OnFrame, Settings,
     acknowledger::{Acknowledger, WRITTEN_MAX},
+    batcher::Gatherer,
     committer::{Committer, CommitterError},
     day,
     error::OpenError,
     fork::ForkMark,
-    gatherer::Gatherer,
     handle::{Log, PeerProgress, Shared},
-    life::{Life, SharedMark},
+    incarnation::{Life, SharedMark},
     request::Request,
 };
 

@@ -11,7 +11,7 @@ use super::{
     lookup::{exams_of, none_open},
 };
 use crate::{
-    attempts::{Attempts, Book, DeviceNumber, NotUnlocked, slot::Held},
+    attempts::{Attempts, Book, DeviceNumber, NotUnlocked, state::Held},
     feed::Catalogue,
 };
 

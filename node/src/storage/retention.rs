@@ -6,14 +6,14 @@
 //!
 //! [`LogsOnDisk`]: crate::log::on_disk::LogsOnDisk
 
-mod keeper;
 pub mod rule;
+mod sweeper;
 #[cfg(test)]
 mod tests;
 
 use serde::{Deserialize, Serialize};
 
-pub use keeper::{Deps, Retention, RetentionReport, start};
+pub use sweeper::{Deps, Retention, RetentionReport, start};
 
 const DAY_MS: u64 = 24 * 60 * 60 * 1_000;
 

@@ -2,9 +2,9 @@
 //! joined into one, the texts of each language joined into one; all compressed. Fails where a language lacks a text, where the
 //! places in a text differ between languages, and where a module is written in a way that the joining does not understand.
 
+mod bundler;
 mod comments;
 mod embed;
-mod joiner;
 mod source_map;
 mod texts;
 
@@ -17,7 +17,7 @@ use std::{
 use serde_json::json;
 use sha2::{Digest, Sha256};
 
-use self::{comments::without_comments, joiner::PREVIEW, source_map::source_map, texts::languages};
+use self::{bundler::PREVIEW, comments::without_comments, source_map::source_map, texts::languages};
 
 type Failed = Box<dyn error::Error>;
 
@@ -72,7 +72,7 @@ fn scripts(root: &Path) -> Result<(Files, Files), Failed> {
         let kind = if is_module { &mut modules } else { &mut files };
         kind.insert(name.clone(), lean);
     }
-    for file in joiner::joined(&modules)? {
+    for file in bundler::joined(&modules)? {
         let map = format!("{}.map", file.name);
         let place = map.rsplit('/').next().unwrap_or_default();
         files.insert(

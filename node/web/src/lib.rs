@@ -43,8 +43,8 @@ pub fn words(language: &str) -> Option<&'static File> {
 }
 
 #[cfg(test)]
-#[path = "../build/joiner.rs"]
-mod joiner;
+#[path = "../build/bundler.rs"]
+mod bundler;
 
 #[cfg(test)]
 mod tests;

@@ -5,7 +5,7 @@ use std::{collections::BTreeSet, fs, path::Path};
 use serde_json::Value;
 
 use super::*;
-use crate::joiner::{PARTS, PREVIEW, Sources, joined};
+use crate::bundler::{PARTS, PREVIEW, Sources, joined};
 
 fn text(name: &str) -> &'static str {
     std::str::from_utf8(file(name).unwrap().plain).unwrap()

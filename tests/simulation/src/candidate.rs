@@ -3,7 +3,7 @@
 
 use node::{
     attempts::rules::{AnswerRefusal, AnswerRequest, Elsewhere, Sender, Verdict},
-    attempts::slot::Place,
+    attempts::state::Place,
     log::Durability,
 };
 use protocol::{

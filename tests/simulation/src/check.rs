@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use node::{attempts::slot::Place, log::Durability};
+use node::{attempts::state::Place, log::Durability};
 use protocol::{
     frame::Frame,
     ids::{AttemptKey, ItemNo, LogId, ResponseSeq, Sequence},

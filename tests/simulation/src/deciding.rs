@@ -6,7 +6,7 @@ use node::{
             Decision, ReleaseState, StartRefusal, StartRequest, SubmitOutcome, SubmitRefusal, SubmitRequest,
             Verdict, decide_answers, decide_start, decide_submit,
         },
-        slot::Place,
+        state::Place,
     },
     log::Durability,
 };

@@ -7,7 +7,7 @@ use bytes::Bytes;
 use node::{
     attempts::{
         rules::{AnswerRequest, Elsewhere, Sender, Verdict},
-        slot::Place,
+        state::Place,
     },
     log::Durability,
 };

@@ -9,8 +9,8 @@ use protocol::{
 
 use super::Attempts;
 use crate::attempts::{
-    over::{Over, over},
-    slot::Held,
+    completion::{Over, over},
+    state::Held,
 };
 
 impl Attempts {

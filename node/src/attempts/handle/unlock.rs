@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{Attempts, Slot};
 use crate::attempts::{
-    over::{Over, over},
+    completion::{Over, over},
     rules::{Elsewhere, StartRequest, is_closed_by_person},
     unlocks::UNLOCKED_MS,
 };

@@ -4,7 +4,7 @@
 use protocol::outline::Outline;
 
 use super::{AnswerRequest, Sender, Verdict, save::judge_answers};
-use crate::attempts::slot::Held;
+use crate::attempts::state::Held;
 
 /// How carried responses stand to what is held of an attempt that a person handed in: nothing of it can be changed, but
 /// what is held already need not be missed. [`Verdict::Save`] means here that it is not held.

@@ -4,7 +4,7 @@
 use protocol::{deadline, ids::GrantId, record::Event, sitting::Sitting, time::Instant, token::AttemptClaim};
 
 use super::is_closed_by_person;
-use crate::attempts::slot::Held;
+use crate::attempts::state::Held;
 
 /// More time, and what for. Either is the whole of its kind: the same again adds nothing.
 #[derive(Debug, Clone, PartialEq, Eq)]

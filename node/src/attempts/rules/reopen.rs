@@ -2,7 +2,7 @@
 
 use protocol::{feed::Reopening, ids::GrantId, merge::Submitted, record::Event, time::Instant};
 
-use crate::attempts::slot::Held;
+use crate::attempts::state::Held;
 
 /// Why an attempt is not opened again.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]

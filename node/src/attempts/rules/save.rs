@@ -15,7 +15,7 @@ use protocol::{
 };
 
 use super::is_closed_by_person;
-use crate::attempts::slot::{Held, Place};
+use crate::attempts::state::{Held, Place};
 
 /// Who sends responses, as a token proves it.
 #[derive(Debug, Clone)]

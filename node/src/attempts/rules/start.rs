@@ -11,7 +11,7 @@ use protocol::{
 };
 
 use super::{extend::known_grants, is_closed_by_person};
-use crate::attempts::slot::Held;
+use crate::attempts::state::Held;
 
 /// What a candidate asks who wants to begin or go on.
 #[derive(Debug, Clone, Copy)]

@@ -10,7 +10,7 @@ use protocol::{
 };
 
 use super::handed_in;
-use crate::attempts::slot::Held;
+use crate::attempts::state::Held;
 
 /// What a candidate asks who hands in.
 #[derive(Debug, Clone, Copy)]

@@ -7,10 +7,10 @@ use super::existing_submission_form;
 use crate::{
     attempts::rules::is_closed_by_person,
     http::{
+        backend::Served,
         extract::OnAttempt,
         forms::{AttemptAnswer, held_responses},
         problem::Problem,
-        served::Served,
     },
 };
 

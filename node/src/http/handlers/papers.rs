@@ -11,10 +11,10 @@ use protocol::ids::{PaperId, PaperRef, PaperVersion};
 use crate::{
     attempts::eligibility::is_theirs,
     http::{
+        backend::{Served, candidate, not_withdrawn},
         extract::SignedIn,
         page::{is_unchanged, quoted},
         problem::Problem,
-        served::{Served, candidate, not_withdrawn},
     },
 };
 

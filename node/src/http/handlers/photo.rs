@@ -8,7 +8,7 @@ use axum::{
 
 use crate::{
     disk_work::disk_work,
-    http::{extract::SignedIn, problem::Problem, served::Served},
+    http::{backend::Served, extract::SignedIn, problem::Problem},
 };
 
 /// The page asks once after signing in; a hall shares its devices.

@@ -4,12 +4,12 @@ use axum::{Json, extract::State};
 use protocol::receipt::Receipt;
 
 use crate::{
-    attempts::slot::{Held, Place},
+    attempts::state::{Held, Place},
     http::{
+        backend::Served,
         extract::{Anyone, JsonBody},
         forms::{CheckAnswer, CheckForm, SignatureState},
         problem::Problem,
-        served::Served,
     },
 };
 

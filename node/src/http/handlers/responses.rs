@@ -17,16 +17,16 @@ use crate::{
     attempts::{
         NO_SEQUENCE, Saved,
         rules::{AnswerRequest, Sender, Verdict},
-        slot::Place,
+        state::Place,
     },
     http::{
+        backend::{Served, notice, sitting_sat},
         extract::{OnAttempt, WriteAccess, text_of},
         forms::{
             AcknowledgedForm, AcknowledgedState, RESPONSES_MAX, RefusedForm, ResponsesAnswer, ResponsesForm,
         },
         headers::{Kind, guard},
         problem::Problem,
-        served::{Served, notice, sitting_sat},
     },
     log::Log,
 };

@@ -20,10 +20,10 @@ use crate::{
     attempts::eligibility,
     feed::Catalogue,
     http::{
+        backend::{Served, district},
         extract::{Anyone, JsonBody},
         forms::{NodeForm, NodesAnswer, SignInAnswer, SignInForm},
         problem::Problem,
-        served::{Served, district},
     },
 };
 

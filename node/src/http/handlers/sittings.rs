@@ -19,16 +19,16 @@ use protocol::{
 };
 
 use crate::{
-    attempts::{eligibility::is_theirs, slot::Held},
+    attempts::{eligibility::is_theirs, state::Held},
     disk_work::disk_work,
     feed::Catalogue,
     http::{
+        backend::{Served, candidate},
         extract::SignedIn,
         forms::{CandidateForm, SealedForm, SittingForm, SittingState, SittingsAnswer},
         look_again::look_again_ms,
         page::{is_unchanged, quoted},
         problem::Problem,
-        served::{Served, candidate},
     },
 };
 

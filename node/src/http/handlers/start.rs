@@ -22,15 +22,15 @@ use crate::{
     attempts::{
         DeviceNumber, Failure,
         rules::{Elsewhere, ReleaseState, StartRefusal, StartRequest, sees_questions},
-        slot::Held,
+        state::Held,
         tokens::{Device, DeviceProof, Keys},
     },
     feed::Catalogue,
     http::{
+        backend::{Served, candidate, district, not_withdrawn, notice, sitting_of, token_keys},
         extract::{JsonBody, SignedIn},
         forms::{StartAnswer, StartForm, held_responses},
         problem::{Extensions, Problem},
-        served::{Served, candidate, district, not_withdrawn, notice, sitting_of, token_keys},
     },
 };
 

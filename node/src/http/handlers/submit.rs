@@ -7,13 +7,13 @@ use crate::{
     attempts::{
         Failure,
         rules::{SubmitRefusal, SubmitRequest},
-        slot::Place,
+        state::Place,
     },
     http::{
+        backend::Served,
         extract::{JsonBody, WriteAccess},
         forms::{SubmitForm, SubmittedForm, held_responses},
         problem::{Extensions, Problem},
-        served::Served,
     },
 };
 

@@ -22,7 +22,7 @@ use protocol::{
 use serde::{Deserialize, Serialize};
 use store::whole_file;
 
-use crate::log::life::Life;
+use crate::log::incarnation::Life;
 
 /// Ends the name of a directory that is being removed; nobody opens such a directory.
 pub(crate) const REMOVING: &str = ".removing";

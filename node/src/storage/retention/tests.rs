@@ -22,7 +22,7 @@ use protocol::{
     watermark::Watermark,
 };
 
-use super::{keeper::Keeper, *};
+use super::{sweeper::Keeper, *};
 use crate::{
     attempts::Book,
     clock::DistrictTime,

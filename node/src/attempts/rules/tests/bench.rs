@@ -16,7 +16,7 @@ use protocol::{
 };
 
 use super::super::*;
-use crate::attempts::slot::{Held, Place};
+use crate::attempts::state::{Held, Place};
 
 pub(super) const HERE: NodeId = NodeId(1);
 pub(super) const THERE: NodeId = NodeId(2);

@@ -25,8 +25,8 @@ use protocol::{
 
 pub use self::rebuild::Rebuilding;
 use super::{
-    over::{Over, over},
-    slot::{Held, Place},
+    completion::{Over, over},
+    state::{Held, Place},
 };
 
 /// Keeps candidates that act at the same moment from waiting for each other: ten times the cores of a large node.

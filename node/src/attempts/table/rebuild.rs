@@ -19,7 +19,7 @@ use protocol::{
 };
 
 use super::Book;
-use crate::attempts::slot::Place;
+use crate::attempts::state::Place;
 
 /// Records that are sorted and folded together: some 15 MB while they wait.
 const RUN_RECORDS: usize = 64 * 1024;

@@ -2,7 +2,7 @@
 
 use protocol::{deadline, time::Instant};
 
-use super::slot::Held;
+use super::state::Held;
 
 /// How an attempt stands, or several together.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -40,7 +40,7 @@ mod tests {
     };
 
     use super::*;
-    use crate::attempts::slot::Place;
+    use crate::attempts::state::Place;
 
     const DEADLINE: Instant = Instant(100_000);
 

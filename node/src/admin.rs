@@ -36,7 +36,7 @@ use tokio::net::TcpListener;
 
 use crate::{identity::relocation::Relocator, service::Service, storage::export::Exporter};
 
-pub use diagnostics::{Care, CareDeps};
+pub use diagnostics::{Diagnostics, DiagnosticsDeps};
 pub use exports::ExportableLog;
 pub use import_bundle::ImportedBundle;
 pub use move_node::MoveForm;
@@ -71,7 +71,7 @@ pub struct Deps {
     /// Says where it is reached; none where nobody can be told.
     pub relocator: Option<Relocator>,
     /// For who looks after it; none where nobody can be asked.
-    pub care: Option<CareDeps>,
+    pub diagnostics: Option<DiagnosticsDeps>,
     /// The registry that `/metrics` encodes.
     pub metrics: Metrics,
     /// What makes exported logs; none when the cluster has not given its word for this node.

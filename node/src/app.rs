@@ -2,7 +2,7 @@
 //! place that knows all parts.
 //!
 //! Order of building: what candidates' ports need (so that a busy port is known at once), time and feed from the disk,
-//! the log and the copies folded into the book, the links, and last the ports are opened to candidates and operators.
+//! the log and the copies folded into the table, the links, and last the ports are opened to candidates and operators.
 //! Order of stopping: listeners and links hear the token; when the last request has ended the log is closed; then the
 //! endpoint.
 
@@ -36,7 +36,7 @@ use crate::{
     clock::DistrictTime,
     disk_work::disk_work,
     feed::Feed,
-    http::{HttpServer, Served, photos::Photos},
+    http::{Backend, HttpServer, photos::Photos},
     identity::{join, renewal},
     log::{ForkMark, Log, LogFiles, on_disk::LogsOnDisk},
     peers::requests,
@@ -109,12 +109,8 @@ impl App {
         let endpoint = bind_link(&settings.link, &own.identity, &time)?;
         let closing = CancellationToken::new();
         let storage = Storage::open(data, settings, &own, time, &tasks, closing.clone())?;
-        let on_disk = storage.on_disk.clone();
-        let (time, feed, attempts) = (
-            storage.time.clone(),
-            storage.feed.clone(),
-            storage.attempts.clone(),
-        );
+        let (time, feed) = (storage.time.clone(), storage.feed.clone());
+        let (attempts, on_disk) = (storage.attempts.clone(), storage.on_disk.clone());
         let (asked, peer_requests) = tokio::sync::mpsc::channel(requests::ERRANDS_MAX);
         let network = Network::start(data, settings, &own, &endpoint, storage, asked, &tasks)?;
         let maintenance = maintenance::Maintenance {
@@ -130,10 +126,10 @@ impl App {
         watch_attempts(&attempts, settings, &feed, &tasks);
         let lifecycle = LogLifecycle::over(&own, (&feed, &on_disk, &time), &attempts, &network.ship);
         let (retention, ends) = lifecycle.start(&settings.retention, &tasks);
-        let served = served_of(&own, &attempts, &feed, &on_disk, &network, &metrics, settings)
+        let backend = backend_of(&own, &attempts, &feed, &on_disk, &network, &metrics, settings)
             .with_photos(Photos::at(data.photos()));
         let (https, plain) = (http.https_address(), http.plain_address());
-        let (renewal, relocator, care, web) = maintenance.start(data, settings, &tasks)?;
+        let (renewal, relocator, diagnostics, web) = maintenance.start(data, settings, &tasks)?;
         let exporter = exporter_of(own.maker, &on_disk, &time);
         let state = service::Deps {
             node: own.node,
@@ -151,13 +147,13 @@ impl App {
         let deps = admin::Deps {
             service: Service::new(state, tasks.clone()),
             relocator: Some(relocator),
-            care: Some(care),
+            diagnostics: Some(diagnostics),
             metrics,
             exporter,
         };
         let operator = admin::start(&settings.operator, deps, &tasks).await?;
         // Last: whoever reaches a candidates' port finds everything behind it.
-        http.start(&served, &tasks, closing.drop_guard());
+        http.start(&backend, &tasks, closing.drop_guard());
         let link = endpoint.local_addr()?;
         let addresses = Addresses {
             https,
@@ -180,7 +176,7 @@ impl App {
         self.addresses
     }
 
-    /// Says, also after the end, whether the log's life was ended because somebody holds another history of it: then the
+    /// Says, also after the end, whether the log's incarnation was ended because somebody holds another history of it: then the
     /// node is to be started again and begins a new one.
     pub fn fork(&self) -> ForkMark {
         self.log.fork()
@@ -297,7 +293,7 @@ impl Own {
 }
 
 /// What candidates' requests may ask.
-fn served_of(
+fn backend_of(
     own: &Own,
     attempts: &Attempts,
     feed: &Feed,
@@ -305,8 +301,8 @@ fn served_of(
     network: &Network,
     metrics: &Metrics,
     settings: &NodeSettings,
-) -> Served {
-    let served = Served::new(
+) -> Backend {
+    let backend = Backend::new(
         attempts.clone(),
         feed.clone(),
         network.ship.clone(),
@@ -316,8 +312,8 @@ fn served_of(
         settings.http.clone(),
     );
     match &own.maker {
-        Some(maker) => served.endorsed(maker.credentials().endorsement.clone()),
-        None => served,
+        Some(maker) => backend.endorsed(maker.credentials().endorsement.clone()),
+        None => backend,
     }
 }
 

@@ -19,9 +19,9 @@ pub mod unlocks;
 
 use serde::{Deserialize, Serialize};
 
-pub use completion::Over;
+pub use completion::Completion;
 pub use handle::{Attempts, DeviceNumber, Extension, Failure, HandedIn, NO_SEQUENCE, NotUnlocked, Saved};
-pub use table::Book;
+pub use table::AttemptTable;
 
 /// The `[attempts]` part of the configuration.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -54,7 +54,7 @@ struct Shared {
     floor_file: PathBuf,
     /// What the file beside it holds.
     same_start: Mutex<Option<SameStart>>,
-    judged: Mutex<Judged>,
+    judged: Mutex<State>,
     /// Told when what a restart would start from has changed by more than the passing of time.
     set: Notify,
     /// Told when further coordinators should be asked: a word was set aside, or one alone was believed.
@@ -62,7 +62,7 @@ struct Shared {
 }
 
 #[derive(Debug)]
-struct Judged {
+struct State {
     core: TimeCore,
     /// Coordinators whose doubted clocks a person was told of.
     alarmed: BTreeSet<CoordinatorId>,
@@ -86,7 +86,7 @@ impl DistrictTime {
             clock,
             floor_file: floor_file.to_owned(),
             same_start: Mutex::new(same_start),
-            judged: Mutex::new(Judged {
+            judged: Mutex::new(State {
                 core,
                 alarmed: BTreeSet::new(),
             }),
@@ -298,7 +298,7 @@ impl DistrictTime {
         Ok(())
     }
 
-    fn lock(&self) -> std::sync::MutexGuard<'_, Judged> {
+    fn lock(&self) -> std::sync::MutexGuard<'_, State> {
         self.shared.judged.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }

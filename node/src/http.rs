@@ -33,7 +33,7 @@ use std::{
 
 use serde::{Deserialize, Serialize};
 
-pub use backend::Served;
+pub use backend::Backend;
 pub use listener::{BindError, HttpServer};
 
 /// The font that comes with the package, so that it needs no network.

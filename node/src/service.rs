@@ -26,12 +26,12 @@ use tokio::sync::oneshot;
 
 pub use confirm_clock::{ConfirmClockForm, ConfirmedClock};
 pub use error::Error;
-pub use extend::{CANDIDATES_MAX, ExtendAnswer, ExtendForm, ExtendedAttempt, MINUTES_MAX, NotExtended};
+pub use extend::{CANDIDATES_MAX, ExtendForm, ExtendReply, ExtendedAttempt, MINUTES_MAX, NotExtended};
 pub use needs::{Presence, WithNeeds};
-pub use open_paper::{OpenPaperAnswer, OpenPaperForm};
+pub use open_paper::{OpenPaperForm, OpenPaperReply};
 pub use reopen::{ReopenForm, ReopenedAttempt};
 pub use status::{Certificates, Report};
-pub use unlock::{UnlockAnswer, UnlockForm, UnlockedAttempt};
+pub use unlock::{UnlockForm, UnlockReply, UnlockedAttempt};
 
 use answers_file::{Imported, Importer};
 use rate_limiter::RateLimiter;

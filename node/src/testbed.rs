@@ -25,10 +25,10 @@ use protocol::{
 use store::frames::{FrameLog, FrameStore};
 use tokio::sync::{broadcast, watch};
 
-pub(crate) use coordinator::{Coordinator, Held};
+pub(crate) use coordinator::{Contents, Coordinator};
 
 use crate::{
-    attempts::{self, Attempts, Book},
+    attempts::{self, AttemptTable, Attempts},
     clock::DistrictTime,
     log::{
         self, Fold, Opening,
@@ -262,12 +262,12 @@ pub(crate) fn attempts_in(directory: &Path, node: NodeId, time: &DistrictTime, t
         store: &store::Settings::default().with_cache_bytes(1 << 20),
         random: 5,
     };
-    let book = Book::new(node);
-    let committed = book.clone();
+    let table = AttemptTable::new(node);
+    let committed = table.clone();
     let on_commit = Arc::new(move |frame: &Frame| committed.absorb_own(frame));
     let mut fold = |_: Fold<'_>| {};
     let opened = log::open(&opening, &mut fold, on_commit, tasks, tasks.shutdown_token()).unwrap();
     let signing_key = SigningKey::from_bytes(&[7; 32]);
     let settings = attempts::Settings::default();
-    Attempts::new(book, opened.log, time.clone(), signing_key, &settings)
+    Attempts::new(table, opened.log, time.clone(), signing_key, &settings)
 }

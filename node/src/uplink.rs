@@ -229,16 +229,16 @@ impl Dialler {
             let mut linked = None;
             if let Some(address) = address.filter(|_| choice.prefers_tcp(Instant::now())) {
                 let mut by_tcp = Dials::from_iter([self.dial(address.clone(), Some(Carrier::Tcp)).boxed()]);
-                linked = first_of(&mut by_tcp, HEAD_START, Patience::WhileDialling).await;
+                linked = first_of(&mut by_tcp, HEAD_START, DialWait::WhileDialling).await;
                 dials.extend(by_tcp);
             }
             if linked.is_none() {
                 dials.extend(address.map(|address| self.dial(address.clone(), None).boxed()));
-                linked = first_of(&mut dials, self.next_after, Patience::WhileDialling).await;
+                linked = first_of(&mut dials, self.next_after, DialWait::WhileDialling).await;
             }
             if linked.is_none() {
                 let wait = backoff.next(rand::random());
-                linked = first_of(&mut dials, wait, Patience::ToTheEnd).await;
+                linked = first_of(&mut dials, wait, DialWait::ToTheEnd).await;
             }
             let Some((address, connection)) = linked else {
                 continue;
@@ -343,7 +343,7 @@ type Dials = FuturesUnordered<BoxFuture<'static, Option<Linked>>>;
 
 /// How long somebody waits for dials.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Patience {
+enum DialWait {
     /// Until all have failed.
     WhileDialling,
     /// Until the time is up, even if every dial has failed.
@@ -351,7 +351,7 @@ enum Patience {
 }
 
 /// The first that answers within `wait`. Those that have not stay in `dials`.
-async fn first_of(dials: &mut Dials, wait: Duration, patience: Patience) -> Option<Linked> {
+async fn first_of(dials: &mut Dials, wait: Duration, until: DialWait) -> Option<Linked> {
     let mut over = std::pin::pin!(sleep(wait));
     loop {
         tokio::select! {
@@ -359,7 +359,7 @@ async fn first_of(dials: &mut Dials, wait: Duration, patience: Patience) -> Opti
                 if answered.is_some() {
                     return answered;
                 }
-                if dials.is_empty() && patience == Patience::WhileDialling {
+                if dials.is_empty() && until == DialWait::WhileDialling {
                     return None;
                 }
             }

@@ -32,7 +32,7 @@ use crate::{
 
 /// What these two, and the import of a bundle, work with.
 #[derive(Clone)]
-pub struct CareDeps {
+pub struct DiagnosticsDeps {
     /// Dials the other nodes.
     pub endpoint: Endpoint,
     /// This node's part in drills.
@@ -43,7 +43,7 @@ pub struct CareDeps {
 
 /// What somebody needs to know who looks after this node. The command that reads it may be of the next version.
 #[derive(Debug, Clone, Serialize, Deserialize)]
-pub struct Care {
+pub struct Diagnostics {
     /// District time when this was put together.
     pub now: Instant,
     /// This node in the directory, once that has come.
@@ -62,14 +62,14 @@ pub struct Care {
 }
 
 pub(super) async fn show(State(port): State<Arc<Port>>) -> Response {
-    let (deps, Some(care)) = (port.deps.service.deps(), &port.deps.care) else {
+    let (deps, Some(diagnostics)) = (port.deps.service.deps(), &port.deps.diagnostics) else {
         return StatusCode::NOT_FOUND.into_response();
     };
     let catalogue = deps.feed.catalogue();
     let look = async |peer: &NodeEntry| {
         (
             peer.clone(),
-            requests::ask(&care.endpoint, peer, Open::Look).await,
+            requests::ask(&diagnostics.endpoint, peer, Open::Look).await,
         )
     };
     let peers = catalogue.peers_of(deps.node);
@@ -78,17 +78,17 @@ pub(super) async fn show(State(port): State<Arc<Port>>) -> Response {
         if machine::is_here(registered.ip()) {
             return None;
         }
-        Some(occupant::at(registered, &care.endpoint, deps.node, &peers).await)
+        Some(occupant::at(registered, &diagnostics.endpoint, deps.node, &peers).await)
     };
     let (others, occupant) = tokio::join!(join_all(peers.iter().copied().map(look)), occupant);
     // Last, so that it is as new as can be when somebody restarts the node.
     let now = deps.time.now();
-    let mut hindrances = restart_blockers::of_exams(&catalogue, deps.attempts.book(), now);
+    let mut hindrances = restart_blockers::of_exams(&catalogue, deps.attempts.table(), now);
     let silent = others.iter().filter(|(_, seen)| *seen == Err(Unanswered::Silent));
     hindrances.extend(silent.map(|(peer, _)| RestartBlocker::Alone(peer.name.clone())));
     let place = others.iter().filter(|(peer, _)| peer.id < deps.node).count();
     hindrances.extend(RestartBlocker::of_turn(place, others.len() + 1, now));
-    Json(Care {
+    Json(Diagnostics {
         now,
         own: catalogue.node(deps.node).cloned(),
         others,
@@ -107,15 +107,16 @@ pub(super) async fn show(State(port): State<Arc<Port>>) -> Response {
 
 /// Takes this node and the others to a stage. Answers why others did not follow.
 pub(super) async fn drill(State(port): State<Arc<Port>>, Json(drill): Json<Drill>) -> Response {
-    let (deps, Some(care)) = (port.deps.service.deps(), &port.deps.care) else {
+    let (deps, Some(diagnostics)) = (port.deps.service.deps(), &port.deps.diagnostics) else {
         return StatusCode::NOT_FOUND.into_response();
     };
-    if let Err(why) = care.drills.follow(drill).await {
+    if let Err(why) = diagnostics.drills.follow(drill).await {
         return plain_text(StatusCode::CONFLICT, &why);
     }
     let catalogue = deps.feed.catalogue();
     let tell = async |peer: &NodeEntry| {
-        let answer = requests::ask::<Result<(), String>>(&care.endpoint, peer, Open::Drill(drill)).await;
+        let answer =
+            requests::ask::<Result<(), String>>(&diagnostics.endpoint, peer, Open::Drill(drill)).await;
         let refusal = answer.unwrap_or_else(|why| Err(why.to_string())).err();
         refusal.map(|why| format!("{}: {why}", peer.name))
     };

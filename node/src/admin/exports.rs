@@ -31,7 +31,7 @@ pub(super) struct From {
 
 pub(super) async fn list(State(port): State<Arc<Port>>) -> Response {
     let Some(exporter) = &port.deps.exporter else {
-        return no_word();
+        return no_endorsement();
     };
     let logs = exporter.logs().into_iter();
     let logs: Vec<ExportableLog> = logs
@@ -49,7 +49,7 @@ pub(super) async fn file(
     Query(query): Query<From>,
 ) -> Response {
     let Some(exporter) = &port.deps.exporter else {
-        return no_word();
+        return no_endorsement();
     };
     let log: LogId = match log.parse() {
         Ok(log) => log,
@@ -69,7 +69,7 @@ pub(super) async fn file(
 }
 
 /// A node from before there were endorsements.
-fn no_word() -> Response {
+fn no_endorsement() -> Response {
     let sentence =
         "the cluster has not given its word for this node (identity/cluster.json is missing): join it anew";
     plain_text(StatusCode::CONFLICT, sentence)

@@ -34,17 +34,17 @@ pub struct ImportedBundle {
 }
 
 pub(super) async fn import(State(port): State<Arc<Port>>, body: Body) -> Response {
-    let Some(care) = &port.deps.care else {
+    let Some(diagnostics) = &port.deps.diagnostics else {
         return StatusCode::NOT_FOUND.into_response();
     };
     let chunks = stream::try_unfold(body.into_data_stream(), |mut body| async move {
         let chunk = tokio::time::timeout(SILENCE_MAX, body.try_next()).await?;
         Ok(chunk.map_err(io::Error::other)?.map(|chunk| (chunk, body)))
     });
-    match care.exchange.bundles().import(chunks).await {
+    match diagnostics.exchange.bundles().import(chunks).await {
         Ok(imported) => Json(ImportedBundle {
             imported,
-            peers: care.exchange.deliveries(DELIVERY_WITHIN).await,
+            peers: diagnostics.exchange.deliveries(DELIVERY_WITHIN).await,
             not_ready: port.deps.service.not_ready(),
         })
         .into_response(),

@@ -24,7 +24,7 @@ impl Gauges {
 #[rustfmt::skip]
 fn readings(deps: &Deps) -> [(&'static str, i64, &'static str); 18] {
     let wan = *deps.ship.status().borrow();
-    let counts = deps.attempts.book().counts();
+    let counts = deps.attempts.table().counts();
     let catalogue = deps.feed.catalogue();
     let log = deps.attempts.log();
     let space = log.disk().space();

@@ -233,7 +233,7 @@ fn deps(directory: &std::path::Path, feed: &Feed, log: &TestLog, tasks: &Tasks) 
         service: Service::new(state, tasks.clone()),
         metrics: Metrics::new("pariksha_node"),
         relocator: None,
-        care: None,
+        diagnostics: None,
         exporter: None,
     }
 }

@@ -53,7 +53,7 @@ impl DataDirectory {
         self.0.join("identity")
     }
 
-    /// The own log's lives. Machines of before 20 December 2026 call it `log`, which invites people to make room there.
+    /// The own log's incarnations. Machines of before 20 December 2026 call it `log`, which invites people to make room there.
     pub fn answers(&self) -> PathBuf {
         let before = self.0.join("log");
         if before.is_dir() {

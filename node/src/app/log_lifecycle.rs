@@ -26,7 +26,7 @@ use crate::{
 };
 
 /// How often it is asked whether the night has come.
-const LOOK_EVERY: Duration = Duration::from_secs(60);
+const POLL_EVERY: Duration = Duration::from_secs(60);
 
 /// What the keeping of logs stands on.
 pub(super) struct LogLifecycle<'a> {
@@ -94,7 +94,7 @@ impl<'a> LogLifecycle<'a> {
         }
     }
 
-    /// Starts the keeper, and the watch for the night when the settings want it.
+    /// Starts the sweeper, and the watch for the night when the settings want it.
     pub(super) fn start(&self, settings: &retention::Settings, tasks: &Tasks) -> (Retention, RestartCauses) {
         let deps = retention::Deps {
             node: self.own.node,
@@ -102,7 +102,7 @@ impl<'a> LogLifecycle<'a> {
             on_disk: self.on_disk.clone(),
             time: self.time.clone(),
             ship: self.ship.clone(),
-            book: self.attempts.book().clone(),
+            table: self.attempts.table().clone(),
         };
         let ends = RestartCauses {
             new_day: NewDay::default(),
@@ -120,7 +120,7 @@ impl<'a> LogLifecycle<'a> {
         let (reader, shutdown) = (attempts.log().reader(), tasks.shutdown_token());
         tasks.spawn("night-watch", async move {
             let mut begun = None;
-            while timeout(LOOK_EVERY, shutdown.cancelled()).await.is_err() {
+            while timeout(POLL_EVERY, shutdown.cancelled()).await.is_err() {
                 if begun.is_none() {
                     begun = first_record(&reader).await;
                 }
@@ -131,7 +131,7 @@ impl<'a> LogLifecycle<'a> {
                     is_measured: time.is_measured(),
                     node,
                     // The dear question is asked only at night.
-                    is_any_open: day::is_the_nodes_hour(now, node) && attempts.book().is_any_open(now),
+                    is_any_open: day::is_the_nodes_hour(now, node) && attempts.table().is_any_open(now),
                 };
                 if night.is_time() {
                     tracing::info!(log = %reader.id(), "it is night and nobody sits: the node starts anew to begin the new day's log");

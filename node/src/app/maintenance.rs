@@ -8,7 +8,7 @@ use tokio::sync::mpsc;
 
 use super::network::{self, Network};
 use crate::{
-    admin::CareDeps,
+    admin::DiagnosticsDeps,
     app::config::{DataDirectory, NodeSettings},
     attempts::Attempts,
     clock::DistrictTime,
@@ -43,16 +43,16 @@ impl Maintenance<'_> {
         data: &DataDirectory,
         settings: &NodeSettings,
         tasks: &Tasks,
-    ) -> Result<(Renewal, Relocator, CareDeps, Option<WebCertificate>)> {
+    ) -> Result<(Renewal, Relocator, DiagnosticsDeps, Option<WebCertificate>)> {
         let ((feed, attempts, time), uplink) = (self.known, &self.network.uplink);
-        let book = attempts.book();
+        let table = attempts.table();
         let files = CertificateFiles::new(data.identity(), self.endpoint.clone(), self.served.clone());
         let certificates = renewal::Deps {
             files: files.clone(),
             uplink: Some(uplink.clone()),
             coordinators: network::coordinators(&settings.link, feed),
             feed: feed.clone(),
-            book: book.clone(),
+            table: table.clone(),
             time: time.clone(),
         };
         let web = self.served.map(|served| {
@@ -61,13 +61,13 @@ impl Maintenance<'_> {
                 own_key: data.identity().join(KEY_FILE),
                 served,
                 feed: feed.clone(),
-                book: book.clone(),
+                table: table.clone(),
                 time: time.clone(),
             };
             WebCertificate::start(deps, uplink.clone(), tasks)
         });
-        dns::start(&settings.names, book.own(), feed.clone(), tasks);
-        let drills = Drills::start(feed.clone(), book.clone(), time.clone(), uplink.clone(), tasks);
+        dns::start(&settings.names, table.own(), feed.clone(), tasks);
+        let drills = Drills::start(feed.clone(), table.clone(), time.clone(), uplink.clone(), tasks);
         let bundles = Bundles::open(bundles::Deps {
             data: data.0.clone(),
             credentials: credentials::load(&data.identity())?,
@@ -76,7 +76,7 @@ impl Maintenance<'_> {
             time: time.clone(),
             disk: attempts.log().disk().clone(),
         });
-        let exchange = Exchange::start(bundles, book.own(), self.endpoint.clone(), tasks);
+        let exchange = Exchange::start(bundles, table.own(), self.endpoint.clone(), tasks);
         requests::start(
             self.peer_requests,
             feed.clone(),
@@ -84,7 +84,7 @@ impl Maintenance<'_> {
             exchange.clone(),
             tasks,
         );
-        let care = CareDeps {
+        let diagnostics = DiagnosticsDeps {
             endpoint: self.endpoint.clone(),
             drills,
             exchange,
@@ -92,7 +92,7 @@ impl Maintenance<'_> {
         Ok((
             renewal::start(certificates, tasks)?,
             Relocator::new(uplink.clone(), files),
-            care,
+            diagnostics,
             web,
         ))
     }

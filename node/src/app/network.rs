@@ -171,12 +171,12 @@ pub(super) fn coordinators(settings: &uplink::Settings, feed: &Feed) -> Coordina
 }
 
 fn reporter_of(own: &Own, storage: &Storage) -> Reporter {
-    let (log, book) = (storage.attempts.log(), storage.attempts.book());
+    let (log, table) = (storage.attempts.log(), storage.attempts.table());
     Reporter::new(
         log.reader(),
         storage.time.clone(),
         own.signing_key.clone(),
-        book.clone(),
+        table.clone(),
     )
 }
 
@@ -221,7 +221,7 @@ fn vitals_of(
             node,
             generation: 0,
             count: 0,
-            open_attempts: attempts.book().counts().open,
+            open_attempts: attempts.table().counts().open,
             // A node with a full disk takes nothing: nobody may be more loaded.
             queue: match log.disk().too_full() {
                 Some(_) => u32::MAX,

@@ -1,4 +1,4 @@
-//! What lies on the node's disk, opened in order: time and feed, the log and the copies folded into the book. Blocks while
+//! What lies on the node's disk, opened in order: time and feed, the log and the copies folded into the table. Blocks while
 //! logs are verified, which is when nothing else runs yet.
 
 use std::{cell::RefCell, sync::Arc};
@@ -9,7 +9,7 @@ use daemon::{CancellationToken, Tasks};
 use super::Own;
 use crate::{
     app::config::{DataDirectory, NodeSettings},
-    attempts::{Attempts, Book, table::Rebuilding},
+    attempts::{AttemptTable, Attempts, table::Rebuilding},
     clock::DistrictTime,
     feed::Feed,
     log::{
@@ -42,15 +42,15 @@ impl Storage {
     ) -> Result<Self> {
         time.start(tasks);
         let feed = Feed::open(&data.0)?;
-        let book = Book::new(own.node);
+        let table = AttemptTable::new(own.node);
         let directory = data.answers();
         // Before any log is opened: what was half removed must not be.
         let removed = Removed::open(&data.removed(), &directory, &data.copies())?;
         let now = time.now();
-        let rebuilding = RefCell::new(Rebuilding::of(&book));
+        let rebuilding = RefCell::new(Rebuilding::of(&table));
         let may_end = || {
             rebuilding.borrow_mut().settle();
-            !book.is_any_open(now)
+            !table.is_any_open(now)
         };
         let opening = Opening {
             directory: &directory,
@@ -65,11 +65,11 @@ impl Storage {
             Fold::Reset => rebuilding.borrow_mut().reset(),
             Fold::Frame(frame) => rebuilding.borrow_mut().own_frame(frame),
         };
-        let committed = book.clone();
+        let committed = table.clone();
         let on_commit = Arc::new(move |frame: &_| committed.absorb_own(frame));
         let Opened { log, earlier, peers } = log::open(&opening, &mut fold, on_commit, tasks, closing)?;
         rebuilding.into_inner().settle();
-        let copied = book.clone();
+        let copied = table.clone();
         let absorb: log::OnFrame = Arc::new(move |frame| {
             copied.absorb(frame);
         });
@@ -79,9 +79,9 @@ impl Storage {
             earlier: earlier.into(),
             copies,
         };
-        let pending = salvage::collect(&[directory, data.copies()], &on_disk, &book);
+        let pending = salvage::collect(&[directory, data.copies()], &on_disk, &table);
         let attempts = Attempts::new(
-            book,
+            table,
             log,
             time.clone(),
             own.signing_key.clone(),

@@ -92,10 +92,10 @@ async fn a_node_serves_https_and_its_operator_port_and_stops_cleanly() {
     app.tasks.shutdown_token().cancel();
     assert!(app.run().await.is_clean());
     let entries = std::fs::read_dir(data.answers()).unwrap();
-    let lives = entries
+    let incarnations = entries
         .filter(|entry| entry.as_ref().unwrap().path().is_dir())
         .count();
-    assert_eq!(lives, 1, "the same life of the log goes on");
+    assert_eq!(incarnations, 1, "the same life of the log goes on");
 }
 
 #[tokio::test]

@@ -2,11 +2,11 @@
 
 use protocol::{deadline, time::Instant};
 
-use super::state::Held;
+use super::state::AttemptState;
 
 /// How an attempt stands, or several together.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Over {
+pub enum Completion {
     /// It may still be written to, or is not known here; of several at least one.
     Open,
     /// It was submitted or its time is over, since then; of several the last.
@@ -15,14 +15,14 @@ pub enum Over {
 
 /// Whether nothing more can happen to the attempt: it was submitted, or its time is over. It counts as over since the
 /// later of its submission and its deadline. One that was never started is over since ever.
-pub(super) fn over(held: &Held, now: Instant) -> Over {
-    let deadline = held.merged.deadline();
-    match (held.merged.submission(), deadline) {
-        (Some(submitted), deadline) => Over::Since(submitted.at.max(deadline.unwrap_or(submitted.at))),
-        (None, Some(_)) if held.merged.is_paused() => Over::Open,
-        (None, Some(deadline)) if deadline::is_expired(now, deadline) => Over::Since(deadline),
-        (None, Some(_)) => Over::Open,
-        (None, None) => Over::Since(Instant(i64::MIN)),
+pub(super) fn completion(state: &AttemptState, now: Instant) -> Completion {
+    let deadline = state.merged.deadline();
+    match (state.merged.submission(), deadline) {
+        (Some(submitted), deadline) => Completion::Since(submitted.at.max(deadline.unwrap_or(submitted.at))),
+        (None, Some(_)) if state.merged.is_paused() => Completion::Open,
+        (None, Some(deadline)) if deadline::is_expired(now, deadline) => Completion::Since(deadline),
+        (None, Some(_)) => Completion::Open,
+        (None, None) => Completion::Since(Instant(i64::MIN)),
     }
 }
 
@@ -44,7 +44,7 @@ mod tests {
 
     const DEADLINE: Instant = Instant(100_000);
 
-    fn held(events: &[(i64, Event)]) -> Held {
+    fn state(events: &[(i64, Event)]) -> AttemptState {
         let attempt = AttemptKey {
             sitting: SittingId(1),
             candidate: CandidateId(1),
@@ -53,7 +53,7 @@ mod tests {
             node: NodeId(1),
             incarnation: Incarnation(1),
         };
-        let mut held = Held::new(attempt);
+        let mut state = AttemptState::new(attempt);
         for (at, event) in events {
             let when = When {
                 at: Instant(*at),
@@ -69,9 +69,9 @@ mod tests {
                 log,
                 sequence: Sequence(1),
             };
-            held.apply(&record, place, NodeId(1));
+            state.apply(&record, place, NodeId(1));
         }
-        held
+        state
     }
 
     fn started() -> Event {
@@ -98,13 +98,16 @@ mod tests {
     #[test]
     fn an_attempt_is_over_when_it_was_handed_in_or_its_time_has_passed() {
         let (before, after) = (DEADLINE, DEADLINE.plus_ms(deadline::GRACE_MS + 1));
-        assert_eq!(over(&held(&[]), before), Over::Since(Instant(i64::MIN)));
-        let open = held(&[(0, started())]);
-        assert_eq!(over(&open, before), Over::Open);
-        assert_eq!(over(&open, after), Over::Since(DEADLINE));
-        let early = held(&[(0, started()), (50, submitted())]);
-        assert_eq!(over(&early, before), Over::Since(DEADLINE));
-        let late = held(&[(0, started()), (200_000, submitted())]);
-        assert_eq!(over(&late, after), Over::Since(Instant(200_000)));
+        assert_eq!(
+            completion(&state(&[]), before),
+            Completion::Since(Instant(i64::MIN))
+        );
+        let open = state(&[(0, started())]);
+        assert_eq!(completion(&open, before), Completion::Open);
+        assert_eq!(completion(&open, after), Completion::Since(DEADLINE));
+        let early = state(&[(0, started()), (50, submitted())]);
+        assert_eq!(completion(&early, before), Completion::Since(DEADLINE));
+        let late = state(&[(0, started()), (200_000, submitted())]);
+        assert_eq!(completion(&late, after), Completion::Since(Instant(200_000)));
     }
 }

@@ -8,14 +8,18 @@ use protocol::{
     sitting::Sitting,
 };
 
-use crate::{attempts::Book, feed::Catalogue};
+use crate::{attempts::AttemptTable, feed::Catalogue};
 
 /// A candidate of this node: one of the roster, or one who left it and has begun an exam here.
-pub fn candidate<'a>(catalogue: &'a Catalogue, book: &Book, id: CandidateId) -> Option<&'a Candidate> {
+pub fn candidate<'a>(
+    catalogue: &'a Catalogue,
+    table: &AttemptTable,
+    id: CandidateId,
+) -> Option<&'a Candidate> {
     let who_left = || {
         let left = catalogue.former_candidates.get(&id)?;
         let mut sittings = catalogue.sittings.keys();
-        let has_begun = sittings.any(|sitting| book.has_begun(key(*sitting, id)));
+        let has_begun = sittings.any(|sitting| table.has_begun(key(*sitting, id)));
         has_begun.then_some(left)
     };
     catalogue
@@ -27,27 +31,32 @@ pub fn candidate<'a>(catalogue: &'a Catalogue, book: &Book, id: CandidateId) -> 
 
 /// Whether a candidate sits, or may sit, a sitting here. Who left this district's roster begins nothing here any more: they would sit
 /// the same exam in two districts.
-pub fn is_theirs(catalogue: &Catalogue, book: &Book, sitting: &Sitting, candidate: &Candidate) -> bool {
+pub fn is_theirs(
+    catalogue: &Catalogue,
+    table: &AttemptTable,
+    sitting: &Sitting,
+    candidate: &Candidate,
+) -> bool {
     if sitting.id.is_drill() {
         return catalogue.drilled.contains_key(&candidate.id);
     }
     let may_begin = catalogue.candidates.contains_key(&candidate.id)
         && !catalogue.lapsed.contains(&sitting.id)
         && sitting.includes(candidate.district, &candidate.batch);
-    may_begin || book.has_begun(key(sitting.id, candidate.id))
+    may_begin || table.has_begun(key(sitting.id, candidate.id))
 }
 
 /// Everybody whose sitting it is.
 pub fn candidates_of<'a>(
     catalogue: &'a Catalogue,
-    book: &'a Book,
+    table: &'a AttemptTable,
     sitting: &'a Sitting,
 ) -> impl Iterator<Item = CandidateId> + 'a {
     let all = catalogue
         .candidates
         .values()
         .chain(catalogue.former_candidates.values());
-    all.filter(move |one| is_theirs(catalogue, book, sitting, one))
+    all.filter(move |one| is_theirs(catalogue, table, sitting, one))
         .map(|one| one.id)
 }
 

@@ -10,7 +10,7 @@ use protocol::ids::AttemptKey;
 use super::{
     Attempts,
     rules::{MoreTime, due_by_roster},
-    state::Held,
+    state::AttemptState,
 };
 use crate::feed::{Catalogue, Feed};
 
@@ -24,8 +24,8 @@ pub fn start(attempts: Attempts, feed: Feed, tasks: &Tasks) {
         while tokio::time::timeout(EVERY, shutdown.cancelled()).await.is_err() {
             let catalogue = feed.catalogue();
             let now = attempts.when().at;
-            let is_due = |held: &Held| due(&catalogue, held, now).is_some();
-            for key in attempts.book().select(is_due) {
+            let is_due = |state: &AttemptState| due(&catalogue, state, now).is_some();
+            for key in attempts.table().select(is_due) {
                 give(&attempts, &catalogue, key).await;
             }
             let needs_of = |key: AttemptKey| {
@@ -37,20 +37,20 @@ pub fn start(attempts: Attempts, feed: Feed, tasks: &Tasks) {
     });
 }
 
-fn due(catalogue: &Catalogue, held: &Held, now: protocol::time::Instant) -> Option<MoreTime> {
-    let candidate = catalogue.candidates.get(&held.key.candidate)?;
-    if candidate.extra_permille == 0 || held.merged.started.is_none() {
+fn due(catalogue: &Catalogue, state: &AttemptState, now: protocol::time::Instant) -> Option<MoreTime> {
+    let candidate = catalogue.candidates.get(&state.key.candidate)?;
+    if candidate.extra_permille == 0 || state.merged.started.is_none() {
         return None;
     }
-    let sitting = catalogue.sittings.get(&held.key.sitting)?;
-    due_by_roster(held, sitting, candidate.extra_permille, now)
+    let sitting = catalogue.sittings.get(&state.key.sitting)?;
+    due_by_roster(state, sitting, candidate.extra_permille, now)
 }
 
 /// A failure is tried again at the next look.
 async fn give(attempts: &Attempts, catalogue: &Catalogue, key: AttemptKey) {
     let now = attempts.when().at;
-    let slot = attempts.book().slot(key);
-    let Some(more) = slot.read(|held| due(catalogue, held, now)) else {
+    let slot = attempts.table().slot(key);
+    let Some(more) = slot.read(|state| due(catalogue, state, now)) else {
         return;
     };
     match attempts.extend(key, &more).await {

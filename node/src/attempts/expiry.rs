@@ -12,7 +12,7 @@ use protocol::{
     time::Instant,
 };
 
-use super::{Attempts, Settings, state::Held};
+use super::{Attempts, Settings, state::AttemptState};
 
 /// How long another node that may be live is left to hand its own attempts in.
 const OTHERS_PATIENCE_MS: i64 = 60_000;
@@ -44,25 +44,26 @@ async fn hand_in(attempts: &Attempts, key: AttemptKey) {
 }
 
 fn expired(attempts: &Attempts) -> Vec<AttemptKey> {
-    let (now, own) = (attempts.when().at, attempts.book().own());
+    let (now, own) = (attempts.when().at, attempts.table().own());
     let alone = *attempts.log().live_peers().borrow() == 0;
     attempts
-        .book()
-        .select(|held| is_due(held, now) && (alone || is_ours(held, own) || is_left_behind(held, now)))
+        .table()
+        .select(|state| is_due(state, now) && (alone || is_ours(state, own) || is_left_behind(state, now)))
 }
 
-fn is_due(held: &Held, now: Instant) -> bool {
-    let deadline = held.merged.deadline();
-    held.merged.submission().is_none() && deadline.is_some_and(|deadline| deadline::is_expired(now, deadline))
+fn is_due(state: &AttemptState, now: Instant) -> bool {
+    let deadline = state.merged.deadline();
+    state.merged.submission().is_none()
+        && deadline.is_some_and(|deadline| deadline::is_expired(now, deadline))
 }
 
-fn is_ours(held: &Held, own: NodeId) -> bool {
-    held.node().is_none_or(|node| node == own)
+fn is_ours(state: &AttemptState, own: NodeId) -> bool {
+    state.node().is_none_or(|node| node == own)
 }
 
 /// Whether its own node has had ample time and did not hand it in: in a district of three, one is gone and two are live.
-fn is_left_behind(held: &Held, now: Instant) -> bool {
-    is_due(held, now.plus_ms(-OTHERS_PATIENCE_MS))
+fn is_left_behind(state: &AttemptState, now: Instant) -> bool {
+    is_due(state, now.plus_ms(-OTHERS_PATIENCE_MS))
 }
 
 #[cfg(test)]
@@ -87,7 +88,7 @@ mod tests {
             sitting: SittingId(1),
             candidate: CandidateId(1),
         };
-        let mut held = Held::new(attempt);
+        let mut state = AttemptState::new(attempt);
         let paper = PaperRef {
             paper: PaperId(1),
             version: PaperVersion(1),
@@ -110,11 +111,11 @@ mod tests {
             log,
             sequence: Sequence(1),
         };
-        held.apply(&Record { when, attempt, event }, place, own);
+        state.apply(&Record { when, attempt, event }, place, own);
         let due = deadline.plus_ms(GRACE_MS + 1);
-        assert!(!is_due(&held, deadline.plus_ms(GRACE_MS)) && is_due(&held, due));
-        assert!(!is_ours(&held, own) && is_ours(&held, other));
-        assert!(!is_left_behind(&held, due.plus_ms(OTHERS_PATIENCE_MS - 1)));
-        assert!(is_left_behind(&held, due.plus_ms(OTHERS_PATIENCE_MS)));
+        assert!(!is_due(&state, deadline.plus_ms(GRACE_MS)) && is_due(&state, due));
+        assert!(!is_ours(&state, own) && is_ours(&state, other));
+        assert!(!is_left_behind(&state, due.plus_ms(OTHERS_PATIENCE_MS - 1)));
+        assert!(is_left_behind(&state, due.plus_ms(OTHERS_PATIENCE_MS)));
     }
 }

@@ -1,6 +1,6 @@
 //! The [`Attempts`] handle: takes an attempt's turn, lets the rules decide, has the log make the events durable, and answers.
 //!
-//! The book changes only by committed frames (the committer shows them to it before it wakes the waiter), so what is
+//! The table changes only by committed frames (the committer shows them to it before it wakes the waiter), so what is
 //! read here afterwards holds what was just decided, and a caller that goes away in the middle changes nothing.
 
 mod extend;
@@ -28,8 +28,8 @@ use super::{
         AnswerRequest, Decision, SaveRefusal, Sender, StartRefusal, StartRequest, SubmitOutcome,
         SubmitRefusal, SubmitRequest, Verdict, decide_answers, decide_expiry, decide_start, decide_submit,
     },
-    state::{Held, Place},
-    table::{Book, Slot},
+    state::{AttemptState, Place},
+    table::{AttemptTable, Slot},
     unlocks::Unlocks,
 };
 use crate::{
@@ -46,7 +46,7 @@ pub use self::{
 /// Attempts and what it takes to change them. Clones share their state.
 #[derive(Clone)]
 pub struct Attempts {
-    book: Book,
+    table: AttemptTable,
     log: Log,
     time: DistrictTime,
     signing_key: Arc<SigningKey>,
@@ -92,16 +92,16 @@ pub struct HandedIn {
 // === impl Attempts ===
 
 impl Attempts {
-    /// A handle over a book that was filled from the log, and the log.
+    /// A handle over a table that was filled from the log, and the log.
     pub fn new(
-        book: Book,
+        table: AttemptTable,
         log: Log,
         time: DistrictTime,
         signing_key: SigningKey,
         settings: &Settings,
     ) -> Self {
         Self {
-            book,
+            table,
             log,
             time,
             signing_key: Arc::new(signing_key),
@@ -112,8 +112,8 @@ impl Attempts {
     }
 
     /// The attempts themselves, to read.
-    pub fn book(&self) -> &Book {
-        &self.book
+    pub fn table(&self) -> &AttemptTable {
+        &self.table
     }
 
     /// The log they are kept in.
@@ -147,7 +147,7 @@ impl Attempts {
         self.log.append(records.collect()).await.map(drop)
     }
 
-    /// Begins, resumes or moves an attempt; afterwards the book holds its epoch and deadline.
+    /// Begins, resumes or moves an attempt; afterwards the table holds its epoch and deadline.
     pub async fn start(
         &self,
         key: AttemptKey,
@@ -157,7 +157,7 @@ impl Attempts {
         let when = self.when();
         let request = self.within_leave(key, request);
         let events = slot
-            .read(|held| decide_start(held, request, when.at))
+            .read(|state| decide_start(state, request, when.at))
             .map_err(Failure::Refused)?;
         if events.is_empty() {
             return Ok(slot);
@@ -182,9 +182,12 @@ impl Attempts {
     ) -> Result<Saved, Failure<SaveRefusal>> {
         let (slot, turn) = self.turn_of(key).await;
         let when = self.when();
-        let (deadline, mut decision) = slot.read(|held| {
-            let deadline = held.merged.deadline().unwrap_or(sender.deadline);
-            (deadline, decide_answers(held, outline, sender, requests, when.at))
+        let (deadline, mut decision) = slot.read(|state| {
+            let deadline = state.merged.deadline().unwrap_or(sender.deadline);
+            (
+                deadline,
+                decide_answers(state, outline, sender, requests, when.at),
+            )
         });
         let events = std::mem::take(&mut decision.events);
         let committed = if events.is_empty() {
@@ -216,18 +219,18 @@ impl Attempts {
                     Place { log, sequence }
                 }),
                 Verdict::AlreadySaved { place, .. } => {
-                    // Saved by this very request: by now the book knows where.
-                    let held = |held: &Held| {
-                        let epoch = sender.epoch_of(request, held);
-                        Some(held.answer_of(request.item, epoch, request.seq)?.place)
+                    // Saved by this very request: by now the table knows where.
+                    let state = |state: &AttemptState| {
+                        let epoch = sender.epoch_of(request, state);
+                        Some(state.answer_of(request.item, epoch, request.seq)?.place)
                     };
-                    place.or_else(|| slot.read(held))
+                    place.or_else(|| slot.read(state))
                 }
                 Verdict::Superseded | Verdict::Refused(_) => None,
             };
             if let Verdict::AlreadySaved { .. } = &verdict {
-                let held = place.map_or(Durability::Node, |place| self.durability_of(place));
-                durability = Some(durability.map_or(held, |other| weaker(other, held)));
+                let state = place.map_or(Durability::Node, |place| self.durability_of(place));
+                durability = Some(durability.map_or(state, |other| weaker(other, state)));
             }
             answers.push((verdict, place));
         }
@@ -258,7 +261,7 @@ impl Attempts {
         let (slot, turn) = self.turn_of(key).await;
         let when = self.when();
         let outcome = slot
-            .read(|held| decide_submit(held, request, when.at))
+            .read(|state| decide_submit(state, request, when.at))
             .map_err(Failure::Refused)?;
         let already = outcome == SubmitOutcome::Already;
         match outcome {
@@ -275,7 +278,7 @@ impl Attempts {
     pub async fn expire(&self, key: AttemptKey) -> Result<(), AppendError> {
         let (slot, turn) = self.turn_of(key).await;
         let when = self.when();
-        match slot.read(|held| decide_expiry(held, when.at)) {
+        match slot.read(|state| decide_expiry(state, when.at)) {
             Some(event) => self.append(key, when, vec![event], turn).await.map(drop),
             None => Ok(()),
         }
@@ -284,17 +287,17 @@ impl Attempts {
     /// The receipt of the submission that stands, signed by this node; `None` while there is none. A node signs only for
     /// its own log: a submission that lies in a peer's log is first noted in this one too, under the same identity.
     pub async fn receipt(&self, key: AttemptKey) -> Result<Option<SignedReceipt>, AppendError> {
-        let Some(slot) = self.book.get(key) else {
+        let Some(slot) = self.table.get(key) else {
             return Ok(None);
         };
-        let own = self.book.own();
+        let own = self.table.own();
         // Noting it here may move its time, so what stands is read again after that.
         for _ in 0..2 {
-            let existing = slot.read(|held| {
-                let submitted = held.merged.submission()?.clone();
-                let place = held.own_place_of(&submitted.submission.id, own);
-                let place = place.and_then(|place| Some((place, held.frame_of(place)?)));
-                Some((submitted, place, held.merged.started?.paper))
+            let existing = slot.read(|state| {
+                let submitted = state.merged.submission()?.clone();
+                let place = state.own_place_of(&submitted.submission.id, own);
+                let place = place.and_then(|place| Some((place, state.frame_of(place)?)));
+                Some((submitted, place, state.merged.started?.paper))
             });
             let Some((submitted, place, paper)) = existing else {
                 return Ok(None);
@@ -327,7 +330,7 @@ impl Attempts {
     }
 
     async fn turn_of(&self, key: AttemptKey) -> (Arc<Slot>, Turn) {
-        let slot = self.book.slot(key);
+        let slot = self.table.slot(key);
         let turn = Arc::clone(&slot.turn).lock_owned().await;
         (slot, turn)
     }

@@ -26,8 +26,8 @@ pub fn start(attempts: Attempts, feed: Feed, tasks: &Tasks) {
 
 /// A failure is tried again at the next look.
 async fn carry_out(attempts: &Attempts, order: &Reopening) {
-    let (slot, now) = (attempts.book().get(order.attempt), attempts.when().at);
-    if !slot.is_some_and(|slot| slot.read(|held| is_order_due(held, order, now))) {
+    let (slot, now) = (attempts.table().get(order.attempt), attempts.when().at);
+    if !slot.is_some_and(|slot| slot.read(|state| is_order_due(state, order, now))) {
         return;
     }
     match attempts.reopen(order.attempt, order.left_ms, order.id.0).await {

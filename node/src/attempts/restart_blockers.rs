@@ -4,7 +4,7 @@ use protocol::{ids::AttemptKey, time::Instant};
 use upkeep::RestartBlocker;
 
 use crate::{
-    attempts::{Book, Over, eligibility},
+    attempts::{AttemptTable, Completion, eligibility},
     feed::Catalogue,
 };
 
@@ -12,9 +12,11 @@ use crate::{
 const NAMED_MAX: usize = 3;
 
 /// Who sits at the other node counts too: this one holds their copies. A drill is no exam.
-pub fn of_exams(catalogue: &Catalogue, book: &Book, now: Instant) -> Vec<RestartBlocker> {
-    let begun = book.select(|held| !held.key.sitting.is_drill() && held.merged.submission().is_none());
-    let sits = begun.into_iter().any(|key| book.over(key, now) == Over::Open);
+pub fn of_exams(catalogue: &Catalogue, table: &AttemptTable, now: Instant) -> Vec<RestartBlocker> {
+    let begun = table.select(|state| !state.key.sitting.is_drill() && state.merged.submission().is_none());
+    let sits = begun
+        .into_iter()
+        .any(|key| table.completion(key, now) == Completion::Open);
     let planned = catalogue.sittings.values().filter(|sitting| {
         !sitting.id.is_drill()
             && !catalogue.lapsed.contains(&sitting.id)
@@ -26,8 +28,9 @@ pub fn of_exams(catalogue: &Catalogue, book: &Book, now: Instant) -> Vec<Restart
                 sitting: sitting.id,
                 candidate,
             };
-            let may_begin =
-                || eligibility::candidates_of(catalogue, book, sitting).any(|one| !book.has_begun(key(one)));
+            let may_begin = || {
+                eligibility::candidates_of(catalogue, table, sitting).any(|one| !table.has_begun(key(one)))
+            };
             RestartBlocker::of_sitting(sitting, now, may_begin)
         })
         .collect();

@@ -39,7 +39,7 @@ pub struct Answer {
 
 /// One attempt's state in memory, merged from every log on this node.
 #[derive(Debug, Clone)]
-pub struct Held {
+pub struct AttemptState {
     /// The sitting and the candidate that identify the attempt.
     pub key: AttemptKey,
     /// What it is.
@@ -56,7 +56,7 @@ pub struct Held {
     pub signed_in_here: bool,
 }
 
-impl Held {
+impl AttemptState {
     /// An attempt of which nothing is known.
     pub fn new(key: AttemptKey) -> Self {
         Self {
@@ -124,11 +124,11 @@ impl Held {
     fn note_answer(&mut self, item: ItemNo, answer: Answer) {
         let rank = |answer: &Answer| (answer.epoch.number, answer.seq);
         // The same one again, which came in time after all.
-        let is_better = |held: &Answer| held.epoch == answer.epoch && held.late && !answer.late;
+        let is_better = |known: &Answer| known.epoch == answer.epoch && known.late && !answer.late;
         match self.answers.get_mut(&item) {
-            Some(held) if rank(held) == rank(&answer) && is_better(held) => *held = answer,
-            Some(held) if rank(held) >= rank(&answer) => {}
-            Some(held) => *held = answer,
+            Some(known) if rank(known) == rank(&answer) && is_better(known) => *known = answer,
+            Some(known) if rank(known) >= rank(&answer) => {}
+            Some(known) => *known = answer,
             None => {
                 self.answers.insert(item, answer);
             }
@@ -154,7 +154,7 @@ impl Held {
 
     /// When the last answer came: what a device was given since then may be on that device alone.
     pub fn last_answer(&self) -> Option<Instant> {
-        let latest = self.merged.items.values().flat_map(|state| &state.latest);
+        let latest = self.merged.items.values().flat_map(|item| &item.latest);
         let versions = latest.flat_map(|register| &register.versions);
         versions.map(|version| version.at).max()
     }

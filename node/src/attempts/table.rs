@@ -1,5 +1,5 @@
-//! The book of attempts: every attempt that this node has heard of, in memory, a fold over its own log and the copies
-//! of its peers' logs. Written only by [`Book::absorb`], with frames that are on this disk; read by everybody.
+//! The table of attempts: every attempt that this node has heard of, in memory, a fold over its own log and the copies
+//! of its peers' logs. Written only by [`AttemptTable::absorb`], with frames that are on this disk; read by everybody.
 
 mod rebuild;
 #[cfg(test)]
@@ -25,8 +25,8 @@ use protocol::{
 
 pub use self::rebuild::Rebuilding;
 use super::{
-    completion::{Over, over},
-    state::{Held, Place},
+    completion::{Completion, completion},
+    state::{AttemptState, Place},
 };
 
 /// Keeps candidates that act at the same moment from waiting for each other: ten times the cores of a large node.
@@ -37,7 +37,7 @@ const SHARDS: usize = 64;
 pub struct Slot {
     /// Held over decide, append and apply, so that two requests of one attempt never interleave.
     pub(super) turn: Arc<tokio::sync::Mutex<()>>,
-    held: Mutex<Held>,
+    state: Mutex<AttemptState>,
 }
 
 type Shard = RwLock<HashMap<AttemptKey, Arc<Slot>, BuildHasherDefault<KeyHasher>>>;
@@ -64,9 +64,9 @@ impl Hasher for KeyHasher {
     }
 }
 
-/// All attempts. Clones are the same book.
+/// All attempts. Clones are the same table.
 #[derive(Debug, Clone)]
-pub struct Book {
+pub struct AttemptTable {
     shared: Arc<Shared>,
 }
 
@@ -75,7 +75,7 @@ struct Shared {
     own: NodeId,
     shards: Vec<Shard>,
     acknowledged: AtomicU64,
-    /// For each life of the own log what the centre may lack of it.
+    /// For each incarnation of the own log what the centre may lack of it.
     ends: Mutex<BTreeMap<LogId, Ends>>,
     unreadable: AtomicU64,
 }
@@ -103,18 +103,18 @@ impl Ends {
 
 impl Slot {
     /// Reads the attempt. The lock is held for the reading alone.
-    pub fn read<T>(&self, read: impl FnOnce(&Held) -> T) -> T {
+    pub fn read<T>(&self, read: impl FnOnce(&AttemptState) -> T) -> T {
         read(&self.lock())
     }
 
-    fn lock(&self) -> MutexGuard<'_, Held> {
-        self.held.lock().unwrap_or_else(PoisonError::into_inner)
+    fn lock(&self) -> MutexGuard<'_, AttemptState> {
+        self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
-// === impl Book ===
+// === impl AttemptTable ===
 
-impl Book {
+impl AttemptTable {
     /// An empty book of this node.
     pub fn new(own: NodeId) -> Self {
         let shards = (0..SHARDS).map(|_| Shard::default()).collect();
@@ -148,11 +148,11 @@ impl Book {
         ends.frames.push_back((frame.last(), ends.acknowledged));
     }
 
-    /// How many of the acknowledged responses the centre holds, by how far it has each life of the own log, which never
+    /// How many of the acknowledged responses the centre holds, by how far it has each incarnation of the own log, which never
     /// goes back.
     pub fn acknowledged_up_to(&self, mark: impl Fn(&LogId) -> Sequence) -> u64 {
-        let mut lives = self.ends();
-        lives
+        let mut incarnations = self.ends();
+        incarnations
             .iter_mut()
             .map(|(log, ends)| ends.delivered_to(mark(log)))
             .sum()
@@ -184,10 +184,10 @@ impl Book {
     fn apply(&self, record: &Record, place: Place, frame: Watermark) {
         let own = self.shared.own;
         let slot = self.slot(record.attempt);
-        let mut held = slot.lock();
-        held.apply(record, place, own);
+        let mut state = slot.lock();
+        state.apply(record, place, own);
         if matches!(record.event, Event::Submitted(_)) {
-            held.note_frame(place, frame);
+            state.note_frame(place, frame);
         }
     }
 
@@ -210,7 +210,7 @@ impl Book {
     /// Whether somebody began an attempt, as far as this node has heard.
     pub fn has_begun(&self, key: AttemptKey) -> bool {
         self.get(key)
-            .is_some_and(|slot| slot.read(|held| held.merged.started.is_some()))
+            .is_some_and(|slot| slot.read(|state| state.merged.started.is_some()))
     }
 
     /// An attempt, made when it was not heard of. Callers only ask for candidates and sittings that exist.
@@ -222,18 +222,18 @@ impl Book {
         let fresh = || {
             Arc::new(Slot {
                 turn: Arc::default(),
-                held: Mutex::new(Held::new(key)),
+                state: Mutex::new(AttemptState::new(key)),
             })
         };
         Arc::clone(shard.entry(key).or_insert_with(fresh))
     }
 
     /// All attempts that `wanted` picks.
-    pub fn select(&self, wanted: impl Fn(&Held) -> bool) -> Vec<AttemptKey> {
+    pub fn select(&self, wanted: impl Fn(&AttemptState) -> bool) -> Vec<AttemptKey> {
         let mut keys = Vec::new();
-        self.each(|held| {
-            if wanted(held) {
-                keys.push(held.key);
+        self.each(|state| {
+            if wanted(state) {
+                keys.push(state.key);
             }
         });
         keys
@@ -242,23 +242,25 @@ impl Book {
     /// Whether an attempt may still be written to. Every attempt is looked at.
     pub fn is_any_open(&self, now: Instant) -> bool {
         let mut is_any_open = false;
-        self.each(|held| is_any_open |= over(held, now) == Over::Open);
+        self.each(|state| is_any_open |= completion(state, now) == Completion::Open);
         is_any_open
     }
 
     /// How many are open now and over at a later time.
     pub fn ending_between(&self, now: Instant, later: Instant) -> usize {
-        self.select(|held| over(held, now) == Over::Open && over(held, later) != Over::Open)
-            .len()
+        self.select(|state| {
+            completion(state, now) == Completion::Open && completion(state, later) != Completion::Open
+        })
+        .len()
     }
 
     /// Whether an attempt is over, and since when. One that was never heard of may be going on somewhere else.
-    pub fn over(&self, key: AttemptKey, now: Instant) -> Over {
+    pub fn completion(&self, key: AttemptKey, now: Instant) -> Completion {
         self.get(key)
-            .map_or(Over::Open, |slot| slot.read(|held| over(held, now)))
+            .map_or(Completion::Open, |slot| slot.read(|state| completion(state, now)))
     }
 
-    fn each(&self, mut visit: impl FnMut(&Held)) {
+    fn each(&self, mut visit: impl FnMut(&AttemptState)) {
         for shard in &self.shared.shards {
             // The shard is not kept locked while its attempts are read.
             let slots: Vec<Arc<Slot>> = {
@@ -280,16 +282,16 @@ impl Book {
         };
         // Who has several exams signs in for each of them.
         let mut signed_in = Vec::new();
-        self.each(|held| {
+        self.each(|state| {
             // One that was broken off would be open for ever.
-            if held.key.sitting.is_drill() {
+            if state.key.sitting.is_drill() {
                 return;
             }
-            signed_in.extend(held.signed_in_here.then_some(held.key.candidate));
-            if held.node() == Some(own) {
-                let submitted = held.merged.submission().is_some();
+            signed_in.extend(state.signed_in_here.then_some(state.key.candidate));
+            if state.node() == Some(own) {
+                let submitted = state.merged.submission().is_some();
                 counts.submitted += u32::from(submitted);
-                counts.open += u32::from(!submitted && held.merged.started.is_some());
+                counts.open += u32::from(!submitted && state.merged.started.is_some());
             }
         });
         signed_in.sort_unstable();

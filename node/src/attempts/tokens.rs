@@ -42,7 +42,7 @@ pub fn seal(key: &Hash, claims: &Claims) -> Result<String, TokenError> {
 
 /// How long an attempt's token that has expired is still good to give answers: a stick is found in a pocket days later, a PC is
 /// switched on again after the weekend. The answers are late then, and policy decides about them. It is good for nothing else.
-pub const GIVES_FOR_MS: i64 = 7 * 24 * 3_600_000;
+pub const WRITE_GRACE_MS: i64 = 7 * 24 * 3_600_000;
 
 /// Opens a token that may have expired: it still says who had it, and allows nothing.
 fn open_at_any_time(key: &Hash, token: &str) -> Result<Claims, TokenError> {

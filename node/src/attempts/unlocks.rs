@@ -24,12 +24,12 @@ const WAITING_MAX: usize = 64;
 /// What was unlocked and who waits, by the monotonic clock.
 #[derive(Debug, Default)]
 pub struct Unlocks {
-    held: Mutex<Held>,
+    inner: Mutex<Inner>,
 }
 
 #[derive(Debug, Default)]
-struct Held {
-    leaves: HashMap<AttemptKey, Permit>,
+struct Inner {
+    permits: HashMap<AttemptKey, Permit>,
     /// With when they asked last, the latest at the end.
     waiting: HashMap<AttemptKey, Vec<(DeviceTag, u64)>>,
 }
@@ -45,12 +45,12 @@ pub struct Permit {
 impl Unlocks {
     /// Unlocks an attempt from now on, for one device or for the first that asks; `false` while too many are.
     pub fn unlock(&self, key: AttemptKey, device: Option<DeviceTag>, now_ms: u64) -> bool {
-        let leaves = &mut self.lock().leaves;
-        leaves.retain(|_, leave| leave.until > now_ms);
-        let has_room = leaves.len() < UNLOCKED_MAX || leaves.contains_key(&key);
+        let permits = &mut self.lock().permits;
+        permits.retain(|_, leave| leave.until > now_ms);
+        let has_room = permits.len() < UNLOCKED_MAX || permits.contains_key(&key);
         if has_room {
             let until = now_ms.saturating_add(UNLOCKED_MS);
-            leaves.insert(key, Permit { until, device });
+            permits.insert(key, Permit { until, device });
         }
         has_room
     }
@@ -58,14 +58,14 @@ impl Unlocks {
     /// Whether an attempt is unlocked, for whomever.
     #[cfg(test)]
     pub fn is_unlocked(&self, key: AttemptKey, now_ms: u64) -> bool {
-        let held = self.lock();
-        held.leaves.get(&key).is_some_and(|leave| leave.until > now_ms)
+        let inner = self.lock();
+        inner.permits.get(&key).is_some_and(|leave| leave.until > now_ms)
     }
 
     /// Whether it is for this device.
     pub fn may_move(&self, key: AttemptKey, device: DeviceTag, now_ms: u64) -> bool {
-        let held = self.lock();
-        let leave = held.leaves.get(&key).filter(|leave| leave.until > now_ms);
+        let inner = self.lock();
+        let leave = inner.permits.get(&key).filter(|leave| leave.until > now_ms);
         leave.is_some_and(|leave| leave.device.is_none_or(|only| only == device))
     }
 
@@ -88,17 +88,17 @@ impl Unlocks {
 
     /// The devices that wait for an attempt now.
     pub fn waiting(&self, key: AttemptKey, now_ms: u64) -> Vec<DeviceTag> {
-        let held = self.lock();
-        let devices = held.waiting.get(&key).into_iter().flatten();
+        let inner = self.lock();
+        let devices = inner.waiting.get(&key).into_iter().flatten();
         let recent = devices.filter(|(_, at)| is_recent(*at, now_ms));
         recent.map(|(device, _)| *device).collect()
     }
 
     /// Ends what was unlocked, because it is used; gives what [`Unlocks::give_back`] takes.
     pub fn take(&self, key: AttemptKey) -> Option<Permit> {
-        let mut held = self.lock();
-        let leave = held.leaves.remove(&key)?;
-        if let Some(devices) = held.waiting.get_mut(&key) {
+        let mut inner = self.lock();
+        let leave = inner.permits.remove(&key)?;
+        if let Some(devices) = inner.waiting.get_mut(&key) {
             devices.retain(|(device, _)| Some(*device) != leave.device);
         }
         Some(leave)
@@ -106,11 +106,11 @@ impl Unlocks {
 
     /// Undoes [`Unlocks::take`]: the move did not come about.
     pub fn give_back(&self, key: AttemptKey, leave: Permit) {
-        self.lock().leaves.entry(key).or_insert(leave);
+        self.lock().permits.entry(key).or_insert(leave);
     }
 
-    fn lock(&self) -> MutexGuard<'_, Held> {
-        self.held.lock().unwrap_or_else(PoisonError::into_inner)
+    fn lock(&self) -> MutexGuard<'_, Inner> {
+        self.inner.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 

@@ -102,16 +102,16 @@ fn findings(here: &NodeArgs) -> anyhow::Result<Findings> {
         let ports = || machine::ports(&tcp, &[settings.link.address]);
         findings.add(machine::silent_service(Package::NODE, ports));
     }
-    let care = status.as_ref().and_then(|_| here.care().ok());
-    let now = care
+    let diagnostics = status.as_ref().and_then(|_| here.diagnostics().ok());
+    let now = diagnostics
         .as_ref()
-        .map_or(Instant(SystemClock.wall_ms()), |care| care.now);
+        .map_or(Instant(SystemClock.wall_ms()), |diagnostics| diagnostics.now);
     findings.add([machine::certificate(&identity, now, RENEW)]);
-    let listed = care.as_ref().filter(|_| settings.link.follow_directory);
-    let listed = listed.map_or(&[][..], |care| &care.coordinators);
+    let listed = diagnostics.as_ref().filter(|_| settings.link.follow_directory);
+    let listed = listed.map_or(&[][..], |diagnostics| &diagnostics.coordinators);
     findings.add(centre(listed, &identity, &settings, status.as_ref())?);
-    if let (Some(care), Some(status)) = (&care, &status) {
-        findings.add(hall::findings(care, status, &settings)?);
+    if let (Some(diagnostics), Some(status)) = (&diagnostics, &status) {
+        findings.add(hall::findings(diagnostics, status, &settings)?);
     }
     Ok(findings)
 }

@@ -20,7 +20,7 @@ use super::{
     Failure,
     operator_port::{CARE_MAX, NodeArgs},
 };
-use crate::{admin::Care, service::Report};
+use crate::{admin::Diagnostics, service::Report};
 
 /// How long a link may take to end or to come back.
 const CHANGES_WITHIN: Duration = Duration::from_secs(60);
@@ -53,20 +53,20 @@ struct Run<'a> {
 }
 
 pub(super) fn run(Flags { here }: &Flags) -> Result<(), Failure> {
-    let care = here.care()?;
-    let own = care
+    let diagnostics = here.diagnostics()?;
+    let own = diagnostics
         .own
         .clone()
         .context("this node has not heard from the centre yet; `pariksha-node doctor` says why")?;
     let drill = Drill {
         sitting: SittingId(rand::random_range(SittingId::FIRST_DRILL.0..u32::MAX)),
         // The other node's time may be a moment behind.
-        opens: care.now.plus_ms(-5_000),
+        opens: diagnostics.now.plus_ms(-5_000),
         secret: Hash(rand::random()),
         stage: DrillStage::Sitting,
     };
     let absent: Vec<String> = here.ask("/drill", &drill, CARE_MAX)?;
-    let others = care.others.iter().map(|(peer, _)| peer.clone());
+    let others = diagnostics.others.iter().map(|(peer, _)| peer.clone());
     let others = others.filter(|peer| {
         !absent
             .iter()
@@ -87,7 +87,7 @@ pub(super) fn run(Flags { here }: &Flags) -> Result<(), Failure> {
     stdout::line(if here.json {
         serde_json::to_string_pretty(&serde_json::json!({ "passed": passed, "steps": run.steps }))?
     } else {
-        sheet(&care, &run, passed)?
+        sheet(&diagnostics, &run, passed)?
     })?;
     if passed {
         Ok(())
@@ -197,8 +197,8 @@ impl Run<'_> {
     }
 }
 
-fn sheet(care: &Care, run: &Run<'_>, passed: bool) -> Result<String> {
-    let day = jiff::Timestamp::from_millisecond(care.now.0)?.in_tz("Asia/Kolkata")?;
+fn sheet(diagnostics: &Diagnostics, run: &Run<'_>, passed: bool) -> Result<String> {
+    let day = jiff::Timestamp::from_millisecond(diagnostics.now.0)?.in_tz("Asia/Kolkata")?;
     let names: Vec<&str> = run.nodes.iter().map(|node| node.name.as_str()).collect();
     let mut sheet = format!(
         "\nPariksha {}: drill at {}, {}\n\n",

@@ -7,7 +7,7 @@ use link::socket::source_address;
 use protocol::feed::NodeEntry;
 use upkeep::{centre::look_up, machine, network::Routes};
 
-use crate::admin::Care;
+use crate::admin::Diagnostics;
 
 /// The host of `host:port`, an IPv6 address with its brackets.
 pub(super) fn host_of(address: &str) -> &str {
@@ -24,8 +24,8 @@ pub(super) fn as_host(address: IpAddr) -> String {
 
 /// For a node that has joined: the registered host while the machine has it. Otherwise its address in the network where it was, or where
 /// the other node is.
-pub(super) async fn of_member(care: &Care) -> Option<String> {
-    let own = care.own.as_ref()?;
+pub(super) async fn of_member(diagnostics: &Diagnostics) -> Option<String> {
+    let own = diagnostics.own.as_ref()?;
     let registered = host_of(&own.link_address);
     if own_address_of(registered).await.is_some() {
         return Some(registered.to_owned());
@@ -36,7 +36,7 @@ pub(super) async fn of_member(care: &Care) -> Option<String> {
         routes.network_of(address.ip())?;
         source_address(address).ok()
     };
-    let mut nodes = std::iter::once(own).chain(care.others.iter().map(|(peer, _)| peer));
+    let mut nodes = std::iter::once(own).chain(diagnostics.others.iter().map(|(peer, _)| peer));
     nodes.find_map(beside).map(as_host)
 }
 

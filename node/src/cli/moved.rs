@@ -60,7 +60,7 @@ fn link_address(flags: &Move, settings: &NodeSettings, public_url: &str) -> Resu
         return Err(anyhow!("--advertise-link-address {named} is not HOST:PORT").into());
     }
     if let Some(port) = join::port_on_every_address(&named)
-        && let Some(host) = block_on(link_host::of_member(&flags.here.care()?))?
+        && let Some(host) = block_on(link_host::of_member(&flags.here.diagnostics()?))?
     {
         return Ok(format!("{host}:{port}"));
     }

@@ -8,7 +8,7 @@ use reqwest::{Client, ClientBuilder, RequestBuilder, StatusCode};
 use serde::{Serialize, de::DeserializeOwned};
 
 use super::{FAILURE, Failure, NOT_SOUND, PathArgs, UNREACHABLE};
-use crate::{admin::Care, app::config::NodeSettings, service::Report};
+use crate::{admin::Diagnostics, app::config::NodeSettings, service::Report};
 
 /// How long the node may take when it asks the other nodes first.
 pub(super) const CARE_MAX: Duration = Duration::from_secs(35);
@@ -40,7 +40,7 @@ impl NodeArgs {
     }
 
     /// What somebody needs to know who looks after the node.
-    pub(super) fn care(&self) -> Result<Care, Failure> {
+    pub(super) fn diagnostics(&self) -> Result<Diagnostics, Failure> {
         let port = self.port(CARE_MAX)?;
         upkeep::block_on(port.answer(port.client.get(format!("http://{}/care", port.address))))?
     }

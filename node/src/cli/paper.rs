@@ -15,7 +15,7 @@ use protocol::shares::{OFFICERS_MAX, Share};
 use super::{Failure, PathArgs, operator_port::OperatorPort};
 use crate::{
     app::config::NodeSettings,
-    service::{OpenPaperAnswer, OpenPaperForm},
+    service::{OpenPaperForm, OpenPaperReply},
 };
 
 /// How long the node may take to answer.
@@ -66,7 +66,7 @@ pub(super) fn run(command: &PaperCommand) -> Result<(), Failure> {
         format!("/papers/{}/unlock", flags.paper),
         OpenPaperForm { shares },
     );
-    let answer: OpenPaperAnswer = runtime.block_on(port.post(&path, |request| request.json(&form)))?;
+    let answer: OpenPaperReply = runtime.block_on(port.post(&path, |request| request.json(&form)))?;
     let already = if answer.already { " already" } else { "" };
     stdout::line(format_args!(
         "paper {} is open at this node{already}",

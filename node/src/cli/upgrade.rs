@@ -18,6 +18,6 @@ pub(super) fn run(flags: &Flags) -> Result<(), Failure> {
 
 impl Running for NodeArgs {
     fn restart_blockers(&self) -> anyhow::Result<Vec<RestartBlocker>> {
-        Ok(self.care().map_err(|failure| failure.error)?.hindrances)
+        Ok(self.diagnostics().map_err(|failure| failure.error)?.hindrances)
     }
 }

@@ -29,21 +29,21 @@ impl fmt::Display for Doubt {
             Self::Coordinator { id, ahead_ms } => write!(
                 f,
                 "the clock of coordinator {id} is {} district time; it does not count here: tell central operations to check that machine's clock",
-                Apart(*ahead_ms)
+                Skew(*ahead_ms)
             ),
             Self::Peer { id, ahead_ms } => write!(
                 f,
                 "district time at node {id} is {} this node's; compare both with a good clock and restart the one that is wrong",
-                Apart(*ahead_ms)
+                Skew(*ahead_ms)
             ),
         }
     }
 }
 
 /// A difference of clocks in words.
-struct Apart(i64);
+struct Skew(i64);
 
-impl fmt::Display for Apart {
+impl fmt::Display for Skew {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let seconds = (self.0.unsigned_abs() + 500) / 1_000;
         if seconds >= 60 {

@@ -23,12 +23,12 @@ use super::Catalogue;
 #[derive(Debug)]
 pub(super) struct Lapsed {
     path: PathBuf,
-    held: Held,
+    held: Stored,
 }
 
 /// What is stored in the file of lapsed documents.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-struct Held {
+struct Stored {
     /// Another number each time that the centre was found to be put back: the same revision says something else then.
     world: u64,
     documents: BTreeSet<DocumentKey>,
@@ -41,9 +41,9 @@ impl Lapsed {
         let held = match std::fs::read(&path) {
             Ok(bytes) => codec::decode(&bytes).unwrap_or_else(|error| {
                 tracing::warn!(path = %path.display(), %error, "which documents the centre has no more cannot be read");
-                Held::default()
+                Stored::default()
             }),
-            Err(error) if error.kind() == io::ErrorKind::NotFound => Held::default(),
+            Err(error) if error.kind() == io::ErrorKind::NotFound => Stored::default(),
             Err(error) => return Err(error),
         };
         Ok(Self { path, held })

@@ -16,11 +16,11 @@ pub struct Admission {
 
 /// What a request is for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Weight {
+pub enum Priority {
     /// Saving a response: may take the last place.
     Exam,
     /// Everything else: only while a quarter of the places is free.
-    Rest,
+    Other,
 }
 
 /// A place that is taken until this is dropped.
@@ -38,10 +38,10 @@ impl Admission {
     }
 
     /// Takes a place; `None` when there is none for a request of this kind.
-    pub fn enter(&self, weight: Weight) -> Option<Place<'_>> {
-        let limit = match weight {
-            Weight::Exam => self.places,
-            Weight::Rest => self.places - self.places / 4,
+    pub fn enter(&self, priority: Priority) -> Option<Place<'_>> {
+        let limit = match priority {
+            Priority::Exam => self.places,
+            Priority::Other => self.places - self.places / 4,
         };
         // Counted first and given back if it was one too many: never more than the limit are let in.
         if self.taken.fetch_add(1, Ordering::Relaxed) < limit {
@@ -71,13 +71,15 @@ mod tests {
     #[test]
     fn the_last_quarter_of_the_places_is_for_saves() {
         let admission = Admission::new(4, &daemon::Metrics::new("test"));
-        let mut places: Vec<_> = (0..3).map(|_| admission.enter(Weight::Rest).unwrap()).collect();
-        assert!(admission.enter(Weight::Rest).is_none());
-        places.push(admission.enter(Weight::Exam).unwrap());
-        assert!(admission.enter(Weight::Exam).is_none());
+        let mut places: Vec<_> = (0..3)
+            .map(|_| admission.enter(Priority::Other).unwrap())
+            .collect();
+        assert!(admission.enter(Priority::Other).is_none());
+        places.push(admission.enter(Priority::Exam).unwrap());
+        assert!(admission.enter(Priority::Exam).is_none());
         assert_eq!(admission.taken(), 4);
         places.pop();
-        assert!(admission.enter(Weight::Rest).is_none());
-        assert!(admission.enter(Weight::Exam).is_some());
+        assert!(admission.enter(Priority::Other).is_none());
+        assert!(admission.enter(Priority::Exam).is_some());
     }
 }

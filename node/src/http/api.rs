@@ -9,8 +9,8 @@ use protocol::{
 
 use super::{
     forms::{
-        AttemptAnswer, CheckAnswer, CheckForm, NodesAnswer, ResponsesAnswer, ResponsesForm, SignInAnswer,
-        SignInForm, SittingsAnswer, StartAnswer, StartForm, SubmitForm, SubmittedForm,
+        AttemptReply, CheckForm, CheckReply, NodesReply, ResponsesForm, ResponsesReply, SignInForm,
+        SignInReply, SittingsReply, StartForm, StartReply, SubmitForm, SubmittedForm,
     },
     handlers::{attempt, papers, photo, receipts, responses, sign_in, sittings, start, submit},
     route::Route,
@@ -35,16 +35,16 @@ fn without_token() -> [Route; 3] {
         Route::post("sign_in", "/sign-in", sign_in::sign_in)
             .summary("Sign in with a candidate's number and access code; wrong codes are rate-limited")
             .takes::<SignInForm>()
-            .returns::<SignInAnswer>()
+            .returns::<SignInReply>()
             .writes()
             .problem(401, "`sign-in-refused`: number and code do not belong together."),
         Route::get("list_nodes", "/nodes", sign_in::district_nodes)
             .summary("List the district's nodes, this one first")
-            .returns::<NodesAnswer>(),
+            .returns::<NodesReply>(),
         Route::post("check_receipt", "/receipts/check", receipts::check)
             .summary("Check whether a receipt is genuine, and whether this node holds its submission")
             .takes::<CheckForm>()
-            .returns::<CheckAnswer>(),
+            .returns::<CheckReply>(),
     ]
 }
 
@@ -52,7 +52,7 @@ fn before_the_exam() -> [Route; 4] {
     [
         Route::get("list_sittings", "/sittings", sittings::sittings)
             .summary("List my sittings, with district time")
-            .returns::<SittingsAnswer>()
+            .returns::<SittingsReply>()
             .conditional(&[
                 Header { name: "Look-Again-Ms", description: "As `look_again_ms`.", value: Type::of::<u32>() },
                 Header { name: "Server-Time-Ms", description: "As `server_time`.", value: Type::of::<Instant>() },
@@ -80,7 +80,7 @@ fn before_the_exam() -> [Route; 4] {
             )
             .parameter::<SittingId>()
             .takes::<StartForm>()
-            .returns::<StartAnswer>()
+            .returns::<StartReply>()
             .writes()
             .in_district()
             .problem(404, "`no-such-sitting` or `no-paper`.")
@@ -100,7 +100,7 @@ fn during_the_exam() -> [Route; 3] {
     [
         Route::get("get_attempt", "/attempt", attempt::attempt)
             .summary("Read my attempt back")
-            .returns::<AttemptAnswer>()
+            .returns::<AttemptReply>()
             .in_district()
             .problem(404, NOT_STARTED),
         Route::post("save_responses", "/attempt/responses", responses::save_routed)
@@ -110,7 +110,7 @@ fn during_the_exam() -> [Route; 3] {
                  as late; one after handing in is kept but not scored by itself.",
             )
             .takes::<ResponsesForm>()
-            .returns::<ResponsesAnswer<'_>>()
+            .returns::<ResponsesReply<'_>>()
             .writes()
             .in_district()
             .problem(404, "`no-paper`: not at this node. `not-started`: this device only saw the receipt.")

@@ -27,7 +27,7 @@ use crate::{
 
 /// The parts of the node behind the handlers. Clones are the same.
 #[derive(Clone)]
-pub struct Served {
+pub struct Backend {
     deps: Arc<Deps>,
     endorsement: Option<Arc<SignedEndorsement>>,
     photos: Option<Photos>,
@@ -46,7 +46,7 @@ struct Deps {
     settings: Settings,
 }
 
-impl Served {
+impl Backend {
     /// Puts the parts together.
     pub fn new(
         attempts: Attempts,
@@ -167,9 +167,9 @@ impl Served {
     }
 }
 
-impl fmt::Debug for Served {
+impl fmt::Debug for Backend {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("Served")
+        f.write_str("Backend")
     }
 }
 
@@ -188,7 +188,7 @@ pub(super) fn district(catalogue: &Catalogue) -> Result<&District, Problem> {
 
 /// A sitting that the candidate of a token may see.
 pub(super) fn sitting_of<'a>(
-    served: &Served,
+    backend: &Backend,
     catalogue: &'a Catalogue,
     id: SittingId,
     candidate: &Candidate,
@@ -203,7 +203,7 @@ pub(super) fn sitting_of<'a>(
     }
     let sitting = catalogue.sittings.get(&id);
     let theirs = sitting
-        .filter(|sitting| eligibility::is_theirs(catalogue, served.attempts().book(), sitting, candidate));
+        .filter(|sitting| eligibility::is_theirs(catalogue, backend.attempts().table(), sitting, candidate));
     theirs.ok_or_else(|| Problem::no_such_sitting(id))
 }
 
@@ -215,11 +215,11 @@ pub(super) fn sitting_sat(catalogue: &Catalogue, id: SittingId) -> Result<&Sitti
 
 /// The candidate of a token, as this district knows them.
 pub(super) fn candidate<'a>(
-    served: &Served,
+    backend: &Backend,
     catalogue: &'a Catalogue,
     claims: &Claims,
 ) -> Result<&'a Candidate, Problem> {
-    let candidate = eligibility::candidate(catalogue, served.attempts().book(), claims.candidate);
+    let candidate = eligibility::candidate(catalogue, backend.attempts().table(), claims.candidate);
     candidate.ok_or_else(Problem::not_registered)
 }
 

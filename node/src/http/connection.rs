@@ -1,9 +1,9 @@
-//! The life of one connection: its handshake, its requests, and its rest. One owned task each, spawned by the listener.
+//! The life of one connection: its handshake, its requests, and the time between them. One owned task each, spawned by the listener.
 //!
-//! A connection that rests is put aside: hyper, whose two buffers take 16 KB for as long as it lives, is taken away, and
+//! A connection that is idle is parked: hyper, whose two buffers take 16 KB for as long as it lives, is taken away, and
 //! the stream waits by itself until the client sends something; then hyper is built anew around what came. A candidate
-//! thinks for half a minute between two answers, so most of 12,000 connections rest at any moment. Nothing that was read
-//! is lost on the way, and the time that a connection may stand goes on while it rests.
+//! thinks for half a minute between two answers, so most of 12,000 connections are parked at any moment. Nothing that was read
+//! is lost on the way, and the time that a connection may stand goes on while it is parked.
 
 use std::{convert::Infallible, io, mem::MaybeUninit, net::SocketAddr, pin::Pin, sync::Arc, time::Duration};
 
@@ -21,7 +21,7 @@ use tokio_rustls::{TlsAcceptor, server::TlsStream};
 
 use super::{
     Settings,
-    backend::Served,
+    backend::Backend,
     extract::PeerAddress,
     routes::Routes,
     stream::{Activity, Watched},
@@ -30,7 +30,7 @@ use super::{
 /// A request's head: method, path, headers. A token takes 500 bytes of it.
 const HEAD_BYTES_MAX: usize = 16 * 1024;
 
-/// What is read of a connection that rests when it wakes: most requests are smaller, and of others the rest waits.
+/// What is read of a parked connection when it wakes: most requests are smaller, and of others the rest waits.
 const WAKING_BYTES: usize = 4096;
 
 /// Who has begun a handshake may hold a place for this part of the time that is given to it, so that who waits behind
@@ -46,29 +46,29 @@ pub(super) struct Peer {
     /// The remote address of the TCP connection.
     pub(super) address: SocketAddr,
     /// How it is met.
-    pub(super) welcome: Welcome,
+    pub(super) capacity: Capacity,
 }
 
 /// Whether there is room for a connection.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Welcome {
+pub(super) enum Capacity {
     /// The connection is within the limit and is served as usual.
-    Served,
+    Available,
     /// There is none: its first request is told so, and it is closed.
-    TurnedAway,
+    Exhausted,
 }
 
 /// What every connection needs.
 pub(super) struct ConnectionContext {
     routes: Routes,
-    served: Served,
+    backend: Backend,
     settings: Settings,
     handshakes: Semaphore,
     shutdown: CancellationToken,
 }
 
 /// A connection between two requests.
-struct Resting<S> {
+struct Parked<S> {
     stream: S,
     /// What was read of the next request.
     read: Bytes,
@@ -81,41 +81,41 @@ struct Watch {
     /// Until when it may stand without a whole request.
     until: Instant,
     /// Not before a whole request was there: half of one would only be carried to and fro.
-    may_rest: bool,
+    may_park: bool,
 }
 
-/// What a look at a connection says.
-enum Look {
-    GoOn,
-    Rest,
+/// What a periodic check decides about a connection.
+enum IdleAction {
+    Continue,
+    Park,
     Close,
 }
 
 // === impl Watch ===
 
 impl Watch {
-    fn look(&mut self, activity: &Activity, now: Instant, idle_until: Instant) -> Look {
+    fn check(&mut self, activity: &Activity, now: Instant, idle_until: Instant) -> IdleAction {
         if activity.take() {
-            (self.until, self.may_rest) = (idle_until, true);
-            Look::GoOn
+            (self.until, self.may_park) = (idle_until, true);
+            IdleAction::Continue
         } else if now >= self.until {
-            Look::Close
-        } else if self.may_rest && !activity.is_blocked() {
-            Look::Rest
+            IdleAction::Close
+        } else if self.may_park && !activity.is_blocked() {
+            IdleAction::Park
         } else {
-            Look::GoOn
+            IdleAction::Continue
         }
     }
 }
 
-// === impl Terms ===
+// === impl ConnectionContext ===
 
 impl ConnectionContext {
     /// What connections to these parts of a node need, until `shutdown`.
-    pub(super) fn new(served: Served, settings: Settings, shutdown: CancellationToken) -> Self {
+    pub(super) fn new(backend: Backend, settings: Settings, shutdown: CancellationToken) -> Self {
         Self {
-            routes: Routes::new(served.clone()),
-            served,
+            routes: Routes::new(backend.clone()),
+            backend,
             handshakes: Semaphore::new(settings.handshakes_max.max(1)),
             settings,
             shutdown,
@@ -150,7 +150,7 @@ impl ConnectionContext {
         let handshake = async {
             stream.readable().await?;
             let _place = self.handshakes.acquire().await.map_err(io::Error::other)?;
-            let _counted = self.served.metrics().handshake();
+            let _counted = self.backend.metrics().handshake();
             // Boxed once more, so that who waits for a place does not take the space.
             let accepted = Box::pin(acceptor.accept(stream));
             tokio::time::timeout(limit / PLACE_PART, accepted)
@@ -169,49 +169,49 @@ impl ConnectionContext {
         None
     }
 
-    /// Requests and rests in turn.
+    /// Serves and parks the connection in turn.
     async fn requests<S>(&self, stream: S, peer: Peer)
     where
         S: AsyncRead + AsyncWrite + Unpin + Send + 'static,
     {
-        let mut resting = Resting {
+        let mut parked = Parked {
             stream,
             read: Bytes::new(),
             until: self.idle_until(),
         };
-        // Boxed: what serving needs is given back when the connection rests.
-        while let Some(rests) = Box::pin(self.serve(resting, peer)).await {
-            match self.rest(rests).await {
-                Some(woken) => resting = woken,
+        // Boxed: what serving needs is given back when the connection is parked.
+        while let Some(idle) = Box::pin(self.serve(parked, peer)).await {
+            match self.park(idle).await {
+                Some(woken) => parked = woken,
                 None => return,
             }
         }
     }
 
     /// Serves requests until the connection ends, or has had none for a while.
-    async fn serve<S>(&self, resting: Resting<S>, peer: Peer) -> Option<Resting<S>>
+    async fn serve<S>(&self, parked: Parked<S>, peer: Peer) -> Option<Parked<S>>
     where
         S: AsyncRead + AsyncWrite + Unpin + Send + 'static,
     {
-        let (address, welcome) = (PeerAddress(peer.address.ip()), peer.welcome);
+        let (address, capacity) = (PeerAddress(peer.address.ip()), peer.capacity);
         let activity = Arc::new(Activity::default());
         let service = hyper::service::service_fn(|request: Request<Incoming>| {
             let activity = Arc::clone(&activity);
             async move {
                 let _answering = activity.answering();
-                Ok::<_, Infallible>(match welcome {
-                    Welcome::Served => self.routes.answer(address, request).await,
-                    Welcome::TurnedAway => self.routes.reject(&request),
+                Ok::<_, Infallible>(match capacity {
+                    Capacity::Available => self.routes.answer(address, request).await,
+                    Capacity::Exhausted => self.routes.reject(&request),
                 })
             }
         });
         let mut watch = Watch {
-            until: resting.until,
-            may_rest: resting.read.is_empty(),
+            until: parked.until,
+            may_park: parked.read.is_empty(),
         };
-        let stream = Watched::new(resting.stream, resting.read, Arc::clone(&activity));
+        let stream = Watched::new(parked.stream, parked.read, Arc::clone(&activity));
         let mut connection = http1::Builder::new()
-            .keep_alive(welcome == Welcome::Served)
+            .keep_alive(capacity == Capacity::Available)
             // What was asked is done to its end, also for who hung up; and nobody looks for that, which would take a read and
             // a buffer more for each request.
             .half_close(true)
@@ -221,7 +221,7 @@ impl ConnectionContext {
             .serve_connection(TokioIo::new(stream), service);
         let look_each = self.settings.rest_seconds.min(self.settings.idle_seconds);
         let look_each = Duration::from_secs(look_each.max(1));
-        let mut look = std::pin::pin!(tokio::time::sleep(look_each));
+        let mut check = std::pin::pin!(tokio::time::sleep(look_each));
         loop {
             tokio::select! {
                 biased;
@@ -229,7 +229,7 @@ impl ConnectionContext {
                     log_end(peer, ended);
                     return None;
                 }
-                () = &mut look => {}
+                () = &mut check => {}
                 () = self.shutdown.cancelled() => {
                     Pin::new(&mut connection).graceful_shutdown();
                     log_end(peer, connection.await);
@@ -237,11 +237,11 @@ impl ConnectionContext {
                 }
             }
             let now = Instant::now();
-            look.as_mut().reset(now + look_each);
-            match watch.look(&activity, now, self.idle_until()) {
-                Look::GoOn => {}
-                Look::Rest => break,
-                Look::Close => {
+            check.as_mut().reset(now + look_each);
+            match watch.check(&activity, now, self.idle_until()) {
+                IdleAction::Continue => {}
+                IdleAction::Park => break,
+                IdleAction::Close => {
                     tracing::debug!(address = %peer.address, "a connection without a request is closed");
                     return None;
                 }
@@ -259,7 +259,7 @@ impl ConnectionContext {
         } else {
             [parts.read_buf, before].concat().into()
         };
-        Some(Resting {
+        Some(Parked {
             stream,
             read,
             until: watch.until,
@@ -267,25 +267,25 @@ impl ConnectionContext {
     }
 
     /// Waits for the next request without holding a buffer.
-    async fn rest<S>(&self, mut resting: Resting<S>) -> Option<Resting<S>>
+    async fn park<S>(&self, mut parked: Parked<S>) -> Option<Parked<S>>
     where
         S: AsyncRead + AsyncWrite + Unpin,
     {
-        if !resting.read.is_empty() {
+        if !parked.read.is_empty() {
             // Half a request is there: hyper waits for the other half.
-            return Some(resting);
+            return Some(parked);
         }
-        let _counted = self.served.metrics().resting();
+        let _counted = self.backend.metrics().parked();
         let read = tokio::select! {
-            read = wake(&mut resting.stream) => read.unwrap_or_default(),
-            () = tokio::time::sleep_until(resting.until) => Bytes::new(),
+            read = wake(&mut parked.stream) => read.unwrap_or_default(),
+            () = tokio::time::sleep_until(parked.until) => Bytes::new(),
             () = self.shutdown.cancelled() => Bytes::new(),
         };
         if read.is_empty() {
-            let _ = tokio::time::timeout(GOODBYE, resting.stream.shutdown()).await;
+            let _ = tokio::time::timeout(GOODBYE, parked.stream.shutdown()).await;
             return None;
         }
-        Some(Resting { read, ..resting })
+        Some(Parked { read, ..parked })
     }
 
     fn idle_until(&self) -> Instant {

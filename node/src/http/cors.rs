@@ -9,7 +9,7 @@ use axum::{
     response::Response,
 };
 
-use super::backend::Served;
+use super::backend::Backend;
 use crate::feed::Catalogue;
 
 /// How long a browser may remember the answer, in seconds.
@@ -24,7 +24,7 @@ const WITH_TOKEN: [&str; 4] = [
 ];
 
 /// The origin that a request comes from, if it is another one and may read the answer.
-pub(super) fn allowed<B>(served: &Served, request: &Request<B>) -> Option<HeaderValue> {
+pub(super) fn allowed<B>(backend: &Backend, request: &Request<B>) -> Option<HeaderValue> {
     let origin = request.headers().get(header::ORIGIN)?;
     let site = request.headers().get("sec-fetch-site");
     if site.is_some_and(|site| site == "same-origin") {
@@ -34,7 +34,11 @@ pub(super) fn allowed<B>(served: &Served, request: &Request<B>) -> Option<Header
     let is_allowed = if WITH_TOKEN.iter().any(|start| path.starts_with(start)) {
         origin.to_str().is_ok_and(|text| origin_of(text) == Some(text))
     } else {
-        is_peer(&served.feed().catalogue(), served.attempts().book().own(), origin)
+        is_peer(
+            &backend.feed().catalogue(),
+            backend.attempts().table().own(),
+            origin,
+        )
     };
     is_allowed.then(|| origin.clone())
 }

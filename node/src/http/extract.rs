@@ -18,10 +18,10 @@ use protocol::{
 use serde::de::DeserializeOwned;
 
 use super::{
-    backend::{Served, of_this_district, token_keys},
+    backend::{Backend, of_this_district, token_keys},
     problem::{Problem, TOKEN_EXPIRED},
 };
-use crate::{attempts::tokens::GIVES_FOR_MS, feed::Catalogue};
+use crate::{attempts::tokens::WRITE_GRACE_MS, feed::Catalogue};
 
 /// Where a connection came from; the listener puts it into each request.
 #[derive(Debug, Clone, Copy)]
@@ -48,39 +48,39 @@ pub struct OnAttempt {
     pub attempt: AttemptClaim,
 }
 
-/// The same of who gives answers or hands in, and nothing else: see [`GIVES_FOR_MS`].
+/// The same of who gives answers or hands in, and nothing else: see [`WRITE_GRACE_MS`].
 #[derive(Debug)]
 pub struct WriteAccess(pub OnAttempt);
 
 impl OnAttempt {
     /// From a request's headers.
-    pub(super) fn of(headers: &HeaderMap, served: &Served, now: Instant) -> Result<Self, Problem> {
-        Self::under(&served.feed().catalogue(), headers, served, now)
+    pub(super) fn of(headers: &HeaderMap, backend: &Backend, now: Instant) -> Result<Self, Problem> {
+        Self::under(&backend.feed().catalogue(), headers, backend, now)
     }
 
     /// The same for who has the catalogue at hand.
     pub(super) fn under(
         catalogue: &Catalogue,
         headers: &HeaderMap,
-        served: &Served,
+        backend: &Backend,
         now: Instant,
     ) -> Result<Self, Problem> {
-        let claims = claims_of(catalogue, headers, served, now)?;
+        let claims = claims_of(catalogue, headers, backend, now)?;
         let attempt = claims.attempt.ok_or_else(Problem::needs_attempt_token)?;
         of_this_district(catalogue, &claims)?;
         Ok(Self { claims, attempt })
     }
 
-    /// The same for who only gives answers, see [`GIVES_FOR_MS`].
-    pub(super) fn giving(
+    /// The same for who only gives answers, see [`WRITE_GRACE_MS`].
+    pub(super) fn for_writing(
         catalogue: &Catalogue,
         headers: &HeaderMap,
-        served: &Served,
+        backend: &Backend,
         now: Instant,
     ) -> Result<Self, Problem> {
-        match Self::under(catalogue, headers, served, now) {
+        match Self::under(catalogue, headers, backend, now) {
             Err(problem) if problem.slug() == TOKEN_EXPIRED => {
-                Self::under(catalogue, headers, served, now.plus_ms(-GIVES_FOR_MS))
+                Self::under(catalogue, headers, backend, now.plus_ms(-WRITE_GRACE_MS))
             }
             opened => opened,
         }
@@ -103,35 +103,35 @@ impl OnAttempt {
     }
 }
 
-impl<T: DeserializeOwned> FromRequest<Served> for JsonBody<T> {
+impl<T: DeserializeOwned> FromRequest<Backend> for JsonBody<T> {
     type Rejection = Problem;
 
-    async fn from_request(request: Request, served: &Served) -> Result<Self, Problem> {
-        json_of(request.into_body(), served).await.map(Self)
+    async fn from_request(request: Request, backend: &Backend) -> Result<Self, Problem> {
+        json_of(request.into_body(), backend).await.map(Self)
     }
 }
 
 /// Reads a JSON body within the limits of size and time.
-pub(super) async fn json_of<T, B>(body: B, served: &Served) -> Result<T, Problem>
+pub(super) async fn json_of<T, B>(body: B, backend: &Backend) -> Result<T, Problem>
 where
     T: DeserializeOwned,
     B: HttpBody<Data = Bytes> + Unpin,
 {
-    serde_json::from_slice(&text_of(body, served).await?).map_err(Problem::bad_request)
+    serde_json::from_slice(&text_of(body, backend).await?).map_err(Problem::bad_request)
 }
 
 /// Reads a body that is JSON, within the limits of size and time.
-pub(super) async fn text_of<B>(body: B, served: &Served) -> Result<Bytes, Problem>
+pub(super) async fn text_of<B>(body: B, backend: &Backend) -> Result<Bytes, Problem>
 where
     B: HttpBody<Data = Bytes> + Unpin,
 {
-    let bytes_max = served.settings().body_bytes_max;
+    let bytes_max = backend.settings().body_bytes_max;
     let mut reading = pin!(whole(body, bytes_max));
     let bytes = match futures::poll!(reading.as_mut()) {
         // Most come with their heads, and need no timer.
         Poll::Ready(read) => read?,
         Poll::Pending => {
-            let limit = Duration::from_secs(served.settings().body_seconds);
+            let limit = Duration::from_secs(backend.settings().body_seconds);
             let read = tokio::time::timeout(limit, reading).await;
             read.map_err(|_| Problem::too_slow())??
         }
@@ -168,26 +168,26 @@ where
     Ok(read)
 }
 
-impl FromRequestParts<Served> for SignedIn {
+impl FromRequestParts<Backend> for SignedIn {
     type Rejection = Problem;
 
-    async fn from_request_parts(parts: &mut Parts, served: &Served) -> Result<Self, Problem> {
-        let catalogue = served.feed().catalogue();
-        claims_of(&catalogue, &parts.headers, served, served.when().at).map(Self)
+    async fn from_request_parts(parts: &mut Parts, backend: &Backend) -> Result<Self, Problem> {
+        let catalogue = backend.feed().catalogue();
+        claims_of(&catalogue, &parts.headers, backend, backend.when().at).map(Self)
     }
 }
 
 fn claims_of(
     catalogue: &Catalogue,
     headers: &HeaderMap,
-    served: &Served,
+    backend: &Backend,
     now: Instant,
 ) -> Result<Claims, Problem> {
     let header = headers.get(header::AUTHORIZATION);
     let header = header.ok_or_else(Problem::not_signed_in)?;
     let token = bearer(header.as_bytes()).ok_or_else(Problem::not_signed_in)?;
     let keys = token_keys(catalogue)?;
-    served.tokens().open(keys, token, now).map_err(Problem::from)
+    backend.tokens().open(keys, token, now).map_err(Problem::from)
 }
 
 fn bearer(header: &[u8]) -> Option<&[u8]> {
@@ -196,20 +196,20 @@ fn bearer(header: &[u8]) -> Option<&[u8]> {
     scheme.eq_ignore_ascii_case(SCHEME).then(|| token.trim_ascii())
 }
 
-impl FromRequestParts<Served> for OnAttempt {
+impl FromRequestParts<Backend> for OnAttempt {
     type Rejection = Problem;
 
-    async fn from_request_parts(parts: &mut Parts, served: &Served) -> Result<Self, Problem> {
-        Self::of(&parts.headers, served, served.when().at)
+    async fn from_request_parts(parts: &mut Parts, backend: &Backend) -> Result<Self, Problem> {
+        Self::of(&parts.headers, backend, backend.when().at)
     }
 }
 
-impl FromRequestParts<Served> for WriteAccess {
+impl FromRequestParts<Backend> for WriteAccess {
     type Rejection = Problem;
 
-    async fn from_request_parts(parts: &mut Parts, served: &Served) -> Result<Self, Problem> {
-        let catalogue = served.feed().catalogue();
-        OnAttempt::giving(&catalogue, &parts.headers, served, served.when().at).map(Self)
+    async fn from_request_parts(parts: &mut Parts, backend: &Backend) -> Result<Self, Problem> {
+        let catalogue = backend.feed().catalogue();
+        OnAttempt::for_writing(&catalogue, &parts.headers, backend, backend.when().at).map(Self)
     }
 }
 

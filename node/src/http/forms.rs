@@ -5,8 +5,8 @@ mod receipt;
 mod request_text;
 mod sitting;
 
-pub use receipt::{CheckAnswer, CheckForm, SignatureState, SubmittedForm};
-pub use sitting::{SealedForm, SittingForm, SittingState, SittingsAnswer};
+pub use receipt::{CheckForm, CheckReply, SignatureState, SubmittedForm};
+pub use sitting::{SealedForm, SittingForm, SittingState, SittingsReply};
 
 use std::borrow::Cow;
 
@@ -25,7 +25,7 @@ use serde::{Deserialize, Serialize};
 use crate::{
     attempts::{
         rules::AnswerRefusal,
-        state::{Held, Place as At},
+        state::{AttemptState, Place as At},
         tokens::StartSecret,
     },
     log::Durability,
@@ -42,7 +42,7 @@ pub struct SignInForm {
 
 /// The reply to `POST sign-in`.
 #[derive(Debug, Serialize, JsonSchema)]
-pub struct SignInAnswer {
+pub struct SignInReply {
     /// For `Authorization: Bearer`; good at every node of the state.
     pub token: String,
     /// A tag drawn for this sign-in. A start under its token is made by the device of this tag, unless `proof` or `begin`
@@ -90,7 +90,7 @@ pub struct NodeForm {
 
 /// The reply to `GET nodes`.
 #[derive(Debug, Serialize, JsonSchema)]
-pub struct NodesAnswer {
+pub struct NodesReply {
     /// This node first.
     pub nodes: Vec<NodeForm>,
 }
@@ -111,7 +111,7 @@ pub struct StartForm {
 
 /// The reply to `POST sittings/{id}/start`.
 #[derive(Debug, Serialize, JsonSchema)]
-pub struct StartAnswer {
+pub struct StartReply {
     /// For the attempt's requests.
     pub token: String,
     /// The device's stay.
@@ -202,7 +202,7 @@ pub struct ResponseForm {
 
 /// The reply to `POST attempt/responses`.
 #[derive(Debug, Serialize, JsonSchema)]
-pub struct ResponsesAnswer<'a> {
+pub struct ResponsesReply<'a> {
     /// On how many disks all of it is.
     pub durability: Durability,
     /// What is safe.
@@ -295,7 +295,7 @@ impl From<&AnswerRefusal> for RefusalKind {
 
 /// The reply to `GET attempt`.
 #[derive(Debug, Serialize, JsonSchema)]
-pub struct AttemptAnswer {
+pub struct AttemptReply {
     /// The sitting that the attempt belongs to.
     pub sitting: SittingId,
     /// Which device holds it.
@@ -334,11 +334,11 @@ pub struct SubmitForm {
 /// What a node holds of an attempt, as the page shows it. Where devices disagree the first content is shown; a person
 /// decides what counts. `is_delivered` says whether the centre has the record at a place; one whose place is not known is
 /// not said to be there.
-pub fn held_responses(held: &Held, is_delivered: impl Fn(&At) -> bool) -> Vec<HeldResponse> {
-    let shown = held.merged.items.iter().filter_map(|(item, state)| {
-        let register = state.latest.as_ref()?;
+pub fn held_responses(state: &AttemptState, is_delivered: impl Fn(&At) -> bool) -> Vec<HeldResponse> {
+    let shown = state.merged.items.iter().filter_map(|(item, item_state)| {
+        let register = item_state.latest.as_ref()?;
         let content = &register.versions.first()?.content;
-        let answer = held.answers.get(item).filter(|answer| {
+        let answer = state.answers.get(item).filter(|answer| {
             let by = (answer.epoch.number, answer.seq, answer.epoch.device);
             by == (register.epoch, register.seq, content.device)
         });
@@ -353,7 +353,7 @@ pub fn held_responses(held: &Held, is_delivered: impl Fn(&At) -> bool) -> Vec<He
             marked: content.marked,
             epoch: (epoch != Epoch::UNPROVED).then_some(epoch),
             delivered: answer.is_some_and(|answer| is_delivered(&answer.place)),
-            late: state.is_late(),
+            late: item_state.is_late(),
         })
     });
     shown.collect()

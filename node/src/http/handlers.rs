@@ -12,25 +12,25 @@ pub mod submit;
 
 use protocol::{receipt::SignedReceipt, receipt_text::ReceiptForm};
 
-use super::{backend::Served, forms::SubmittedForm};
+use super::{backend::Backend, forms::SubmittedForm};
 use crate::attempts::HandedIn;
 
-fn submitted_form(served: &Served, handed_in: &HandedIn) -> SubmittedForm {
+fn submitted_form(backend: &Backend, handed_in: &HandedIn) -> SubmittedForm {
     let receipt = &handed_in.receipt.receipt;
     SubmittedForm {
         reference: receipt.reference(),
         submitted_at: receipt.at,
         answered: receipt.answered,
         digest: receipt.digest,
-        delivered: served.is_delivered(&receipt.log, receipt.sequence),
-        receipt: ReceiptForm::of(&handed_in.receipt, served.endorsement()),
+        delivered: backend.is_delivered(&receipt.log, receipt.sequence),
+        receipt: ReceiptForm::of(&handed_in.receipt, backend.endorsement()),
         already: handed_in.already,
     }
 }
 
-fn existing_submission_form(served: &Served, receipt: SignedReceipt) -> SubmittedForm {
+fn existing_submission_form(backend: &Backend, receipt: SignedReceipt) -> SubmittedForm {
     submitted_form(
-        served,
+        backend,
         &HandedIn {
             receipt,
             already: false,

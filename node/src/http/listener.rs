@@ -21,8 +21,8 @@ use tokio_util::sync::DropGuard;
 
 use super::{
     Settings,
-    backend::Served,
-    connection::{ConnectionContext, Peer, Welcome},
+    backend::Backend,
+    connection::{Capacity, ConnectionContext, Peer},
 };
 
 /// The certificate that browsers see, in the identity's directory.
@@ -119,7 +119,7 @@ impl HttpServer {
 
     /// Serves until shutdown, then lets requests end. `drained` is dropped when the last one has: what they need is
     /// stopped after that.
-    pub fn start(self, served: &Served, tasks: &Tasks, drained: DropGuard) {
+    pub fn start(self, backend: &Backend, tasks: &Tasks, drained: DropGuard) {
         let drained = Arc::new(drained);
         let shutdown = tasks.shutdown_token();
         let door = Acceptor {
@@ -127,13 +127,13 @@ impl HttpServer {
             turned_away: Arc::new(Semaphore::new(TURNED_AWAY_MAX)),
             drain: Duration::from_secs(self.settings.drain_seconds),
             terms: Arc::new(ConnectionContext::new(
-                served.clone(),
+                backend.clone(),
                 self.settings,
                 shutdown.clone(),
             )),
             shutdown,
         };
-        Arc::clone(served.limiter()).start_eviction(tasks);
+        Arc::clone(backend.limiter()).start_eviction(tasks);
         if let Some((listener, tls)) = self.https {
             let (door, drained) = (door.clone(), Arc::clone(&drained));
             tasks.spawn("http-tls", async move {
@@ -217,16 +217,16 @@ impl Acceptor {
         address: SocketAddr,
         tls: Option<&InUse>,
     ) {
-        let (permit, welcome) = match Arc::clone(&self.connections).try_acquire_owned() {
-            Ok(permit) => (permit, Welcome::Served),
+        let (permit, capacity) = match Arc::clone(&self.connections).try_acquire_owned() {
+            Ok(permit) => (permit, Capacity::Available),
             Err(_) => match Arc::clone(&self.turned_away).try_acquire_owned() {
-                Ok(permit) => (permit, Welcome::TurnedAway),
+                Ok(permit) => (permit, Capacity::Exhausted),
                 // The client's next one may find room.
                 Err(_) => return tracing::debug!(%address, "far too many connections: one is closed"),
             },
         };
         let _ = stream.set_nodelay(true);
-        let peer = Peer { address, welcome };
+        let peer = Peer { address, capacity };
         let acceptor = tls.map(|tls| TlsAcceptor::from(tls.now()));
         let connection = Arc::clone(&self.terms).connection(stream, peer, acceptor);
         connections.spawn(async move {

@@ -21,7 +21,7 @@ pub struct HttpMetrics {
     seconds: HistogramFamily<Route>,
     saved: Counter,
     save_seconds: Histogram,
-    resting: Gauge,
+    parked: Gauge,
     handshakes: Gauge,
 }
 
@@ -50,7 +50,7 @@ impl HttpMetrics {
             save_seconds: seconds.get_or_create_owned(&[("route", SAVE_ROUTE.to_owned())]),
             requests,
             seconds,
-            resting: metrics.gauge(
+            parked: metrics.gauge(
                 "http_connections_resting",
                 "Connections that rest between two requests",
             ),
@@ -58,10 +58,10 @@ impl HttpMetrics {
         }
     }
 
-    /// Counts a connection that rests.
-    pub(super) fn resting(&self) -> GaugeGuard<'_> {
-        self.resting.inc();
-        GaugeGuard(&self.resting)
+    /// Counts a parked connection.
+    pub(super) fn parked(&self) -> GaugeGuard<'_> {
+        self.parked.inc();
+        GaugeGuard(&self.parked)
     }
 
     /// Counts a TLS handshake.

@@ -7,7 +7,7 @@ use std::cmp::Reverse;
 use axum::response::{IntoResponse, Response};
 
 use super::{
-    backend::Served,
+    backend::Backend,
     problem::{Extensions, Problem, sends_away},
 };
 use crate::{feed::Catalogue, peers::gossip::MemberView};
@@ -31,15 +31,15 @@ fn least_loaded(catalogue: &Catalogue, own: protocol::ids::NodeId, members: &[Me
 }
 
 /// Adds the other nodes to each 507 and 503.
-pub(super) fn name_others(served: &Served, mut response: Response) -> Response {
+pub(super) fn name_others(backend: &Backend, mut response: Response) -> Response {
     if !sends_away(response.status()) {
         return response;
     }
     let Some(problem) = response.extensions_mut().remove::<Problem>() else {
         return response;
     };
-    let own = served.attempts().book().own();
-    let nodes = least_loaded(&served.feed().catalogue(), own, &served.gossip().members());
+    let own = backend.attempts().table().own();
+    let nodes = least_loaded(&backend.feed().catalogue(), own, &backend.gossip().members());
     problem
         .with(&Extensions {
             nodes: Some(nodes),

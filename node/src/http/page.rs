@@ -20,7 +20,7 @@ use page::File;
 use protocol::hash::Hash;
 
 use self::{font::Font, shell::Shells};
-use super::{Settings, backend::Served, cors::origin_of, problem::Problem};
+use super::{Settings, backend::Backend, cors::origin_of, problem::Problem};
 use crate::feed::Catalogue;
 
 /// Digits of the version: enough to tell builds apart.
@@ -132,7 +132,7 @@ fn content_type(name: &str) -> &'static str {
 /// Serves what of the page is at this path.
 pub async fn serve(
     Extension(page): Extension<Arc<Page>>,
-    State(served): State<Served>,
+    State(backend): State<Backend>,
     method: Method,
     uri: Uri,
     headers: HeaderMap,
@@ -141,7 +141,7 @@ pub async fn serve(
     let found = match path {
         "" => Some(
             page.shells
-                .response(&headers, || policy(&served.feed().catalogue())),
+                .response(&headers, || policy(&backend.feed().catalogue())),
         ),
         "reached" => Some(reached()),
         "sw.js" => Some(page.worker(&headers)),

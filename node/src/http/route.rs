@@ -9,7 +9,7 @@ use protocol::openapi::{Body, Header, Operation, Response, Type};
 use schemars::JsonSchema;
 
 use super::{
-    backend::Served,
+    backend::Backend,
     extract::{Anyone, OnAttempt, SignedIn, WriteAccess},
     problem::ProblemBody,
 };
@@ -72,14 +72,14 @@ pub struct Route {
     pub access: Access,
     /// Its part of the OpenAPI document.
     pub operation: Operation,
-    pub(super) handler: MethodRouter<Served>,
+    pub(super) handler: MethodRouter<Backend>,
 }
 
 impl Route {
     pub(super) fn get<A: Arguments>(
         id: &'static str,
         path: &'static str,
-        handler: impl Handler<A, Served>,
+        handler: impl Handler<A, Backend>,
     ) -> Self {
         Self::new::<A>(id, "GET", path, on(MethodFilter::GET, handler))
     }
@@ -87,7 +87,7 @@ impl Route {
     pub(super) fn post<A: Arguments>(
         id: &'static str,
         path: &'static str,
-        handler: impl Handler<A, Served>,
+        handler: impl Handler<A, Backend>,
     ) -> Self {
         Self::new::<A>(id, "POST", path, on(MethodFilter::POST, handler))
     }
@@ -97,7 +97,7 @@ impl Route {
         id: &'static str,
         method: &'static str,
         path: &'static str,
-        handler: MethodRouter<Served>,
+        handler: MethodRouter<Backend>,
     ) -> Self {
         let access = A::Permission::ACCESS;
         let security = match access {

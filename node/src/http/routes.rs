@@ -20,9 +20,9 @@ use hyper::body::{Body as _, Incoming};
 use tower::ServiceExt;
 
 use super::{
-    admission::Weight,
+    admission::Priority,
     api, asked,
-    backend::Served,
+    backend::Backend,
     cors,
     extract::PeerAddress,
     handlers,
@@ -41,16 +41,16 @@ static OPENAPI: LazyLock<String> = LazyLock::new(api::document);
 
 /// What candidates' devices ask of the node, and who answers it.
 pub(super) struct Routes {
-    served: Served,
+    backend: Backend,
     table: Router,
 }
 
 impl Routes {
     /// The routes over the parts of a node.
-    pub(super) fn new(served: Served) -> Self {
+    pub(super) fn new(backend: Backend) -> Self {
         Self {
-            table: table(served.clone()),
-            served,
+            table: table(backend.clone()),
+            backend,
         }
     }
 
@@ -69,7 +69,7 @@ impl Routes {
         }
         asked::name(response.headers_mut(), asked);
         let seconds = began.elapsed().as_secs_f64();
-        let metrics = self.served.metrics();
+        let metrics = self.backend.metrics();
         if kind == Kind::Save {
             metrics.save(response.status(), seconds);
         } else {
@@ -82,31 +82,31 @@ impl Routes {
     /// The answer to a request on a connection for which there is no room.
     pub(super) fn reject(&self, request: &Request<Incoming>) -> Response {
         let response = Problem::too_many_connections().into_response();
-        let mut response = other_nodes::name_others(&self.served, response);
-        cors::mark(&mut response, cors::allowed(&self.served, request));
+        let mut response = other_nodes::name_others(&self.backend, response);
+        cors::mark(&mut response, cors::allowed(&self.backend, request));
         response
     }
 
     async fn api(&self, peer: PeerAddress, request: Request<Incoming>, kind: Kind) -> Response {
-        let origin = cors::allowed(&self.served, &request);
+        let origin = cors::allowed(&self.backend, &request);
         if cors::is_preflight(&request) {
             return cors::preflight(origin);
         }
         let is_save = kind == Kind::Save;
-        let weight = if is_save { Weight::Exam } else { Weight::Rest };
+        let priority = if is_save { Priority::Exam } else { Priority::Other };
         let mut response = if self.is_too_large(&request) {
             // Boxed, so that other requests do not carry the space for it.
             Box::pin(self.too_large(request)).await
         } else {
-            match self.served.admission().enter(weight) {
+            match self.backend.admission().enter(priority) {
                 None => Problem::too_busy().into_response(),
-                Some(_place) if is_save => handlers::responses::save(&self.served, request)
+                Some(_place) if is_save => handlers::responses::save(&self.backend, request)
                     .await
                     .into_response(),
                 Some(_place) => self.routed(peer, request).await,
             }
         };
-        response = other_nodes::name_others(&self.served, response);
+        response = other_nodes::name_others(&self.backend, response);
         // No cache keeps a save's answer, so it need not hear what that depends on.
         if !is_save || origin.is_some() {
             cors::mark(&mut response, origin);
@@ -115,7 +115,7 @@ impl Routes {
     }
 
     fn is_too_large(&self, request: &Request<Incoming>) -> bool {
-        request.body().size_hint().lower() > self.served.settings().body_bytes_max as u64
+        request.body().size_hint().lower() > self.backend.settings().body_bytes_max as u64
     }
 
     /// Reads what nobody wants, so that its sender hears why; it takes no place from others. Who asked whether to send it is told
@@ -124,7 +124,7 @@ impl Routes {
         if !request.headers().contains_key(header::EXPECT) {
             read_off(request.into_body()).await;
         }
-        Problem::too_large(self.served.settings().body_bytes_max).into_response()
+        Problem::too_large(self.backend.settings().body_bytes_max).into_response()
     }
 
     async fn routed(&self, peer: PeerAddress, request: Request<Incoming>) -> Response {
@@ -140,8 +140,8 @@ impl Routes {
 }
 
 /// Every route. Saves take a shorter way to the same handler.
-fn table(served: Served) -> Router {
-    let files = Arc::new(Page::new(served.settings()));
+fn table(backend: Backend) -> Router {
+    let files = Arc::new(Page::new(backend.settings()));
     let v1 = api::routes().fold(Router::new(), |router, route| {
         router.route(route.operation.path, route.handler)
     });
@@ -155,7 +155,7 @@ fn table(served: Served) -> Router {
         .fallback(page::serve)
         .layer(Extension(files))
         .layer(from_fn(metrics::note_route))
-        .with_state(served)
+        .with_state(backend)
 }
 
 async fn openapi() -> impl IntoResponse {

@@ -1,4 +1,4 @@
-//! A connection's bytes while hyper serves it: notes what moves and what stands, so that a connection that rests can be
+//! A connection's bytes while hyper serves it: notes what moves and what stands, so that a parked connection can be
 //! told from one that works, and gives back first what was read before. Called by [`super::connection`].
 
 use std::{

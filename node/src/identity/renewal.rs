@@ -22,7 +22,7 @@ use tokio::{sync::watch, time::sleep};
 
 pub use self::{files::CertificateFiles, status::RenewalStatus};
 use crate::{
-    attempts::Book,
+    attempts::AttemptTable,
     clock::DistrictTime,
     disk_work::disk_work,
     feed::{Catalogue, Feed},
@@ -30,10 +30,10 @@ use crate::{
 };
 
 /// How often it is looked whether something is due.
-const LOOK_EVERY: Duration = Duration::from_secs(3);
+const POLL_EVERY: Duration = Duration::from_secs(3);
 
 /// When a renewal that failed is tried again.
-const RETRY: Backoff = Backoff::new(LOOK_EVERY, LOOK_EVERY, Duration::from_secs(60));
+const RETRY: Backoff = Backoff::new(POLL_EVERY, POLL_EVERY, Duration::from_secs(60));
 
 const DAY_MS: i64 = 24 * 3_600_000;
 
@@ -54,7 +54,7 @@ pub struct Deps {
     /// Has the sittings.
     pub feed: Feed,
     /// Knows who sits.
-    pub book: Book,
+    pub table: AttemptTable,
     /// Decides when a renewal is due.
     pub time: DistrictTime,
 }
@@ -130,7 +130,7 @@ this.settle(None)
                 retry.next(rand::random())
             } else {
                 retry.reset();
-                LOOK_EVERY
+                POLL_EVERY
             };
             if let Err(error) = self.on_disk(|this| this.settle(trouble)).await {
                 tracing::warn!(
@@ -200,11 +200,11 @@ this.settle(None)
             files,
             feed,
             time,
-            book,
+            table,
             ..
         } = &*self.deps;
         let left_ms = files.in_use()?.https_ends.since_ms(time.now());
-        if files.has_next() && may_change(&feed.catalogue(), book, time.now(), left_ms) {
+        if files.has_next() && may_change(&feed.catalogue(), table, time.now(), left_ms) {
             files.show_next()?;
         }
         let now = RenewalStatus {
@@ -223,7 +223,7 @@ this.settle(None)
 }
 
 /// Whether a new HTTPS certificate may be shown now; the old one is good for so long.
-fn may_change(catalogue: &Catalogue, book: &Book, now: Instant, left_ms: i64) -> bool {
+fn may_change(catalogue: &Catalogue, table: &AttemptTable, now: Instant, left_ms: i64) -> bool {
     let is_near = || {
         let mut sittings = catalogue.sittings.values();
         sittings.any(|sitting| {
@@ -232,7 +232,7 @@ fn may_change(catalogue: &Catalogue, book: &Book, now: Instant, left_ms: i64) ->
                 && now < sitting.closes
         })
     };
-    left_ms <= 0 || (!book.is_any_open(now) && (left_ms < LAST_MS || !is_near()))
+    left_ms <= 0 || (!table.is_any_open(now) && (left_ms < LAST_MS || !is_near()))
 }
 
 #[cfg(test)]

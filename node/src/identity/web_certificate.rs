@@ -22,10 +22,12 @@ use protocol::{
 use serde::{Deserialize, Serialize};
 use tokio::time::sleep;
 
-use crate::{attempts::Book, clock::DistrictTime, disk_work::disk_work, feed::Feed, http, uplink::Uplink};
+use crate::{
+    attempts::AttemptTable, clock::DistrictTime, disk_work::disk_work, feed::Feed, http, uplink::Uplink,
+};
 
 /// How often files and feed are looked at.
-const LOOK_EVERY: Duration = Duration::from_secs(2);
+const POLL_EVERY: Duration = Duration::from_secs(2);
 
 /// How long the centre may take to note a request, and when it is asked again.
 const TELL_WITHIN: Duration = Duration::from_secs(10);
@@ -41,7 +43,7 @@ pub struct Deps {
     /// Has the centre's certificate, and this node's name.
     pub feed: Feed,
     /// Knows who sits.
-    pub book: Book,
+    pub table: AttemptTable,
     /// Decides whether a certificate has expired.
     pub time: DistrictTime,
 }
@@ -79,12 +81,15 @@ impl WebCertificate {
         };
         web.settle(|| true);
         let tended = web.clone();
-        tasks.tend("web-certificate", LOOK_EVERY, move |_| {
+        tasks.tend("web-certificate", POLL_EVERY, move |_| {
             let Deps {
-                settings, book, time, ..
+                settings,
+                table,
+                time,
+                ..
             } = &*tended.deps;
             // Where the halls do not trust its CA, another certificate is another warning, which stops every answer.
-            tended.settle(|| settings.certificate_file.is_some() || !book.is_any_open(time.now()));
+            tended.settle(|| settings.certificate_file.is_some() || !table.is_any_open(time.now()));
         });
         tasks.spawn_endless("web-request", web.clone().request_loop(uplink));
         web
@@ -150,7 +155,7 @@ impl WebCertificate {
             settings,
             own_key,
             feed,
-            book,
+            table,
             ..
         } = &*self.deps;
         Ok(match (&settings.certificate_file, &settings.key_file) {
@@ -158,7 +163,7 @@ impl WebCertificate {
             (Some(_), None) | (None, Some(_)) => {
                 bail!("http.certificate_file and http.key_file are needed together")
             }
-            (None, None) => match feed.catalogue().web.get(&book.own()) {
+            (None, None) => match feed.catalogue().web.get(&table.own()) {
                 Some(chain) => Some((chain.clone(), read(own_key)?)),
                 None => None,
             },
@@ -186,7 +191,7 @@ impl WebCertificate {
     /// By which candidates reach this node, where that is a name.
     fn name(&self) -> Option<String> {
         let catalogue = self.deps.feed.catalogue();
-        web::name_in(&catalogue.node(self.deps.book.own())?.candidate_url)
+        web::name_in(&catalogue.node(self.deps.table.own())?.candidate_url)
     }
 
     /// Asks on each new link and for each new name: the centre may have been put back from a copy.
@@ -206,7 +211,7 @@ impl WebCertificate {
                         _ => sleep(TELL_WITHIN).await,
                     }
                 }
-                sleep(LOOK_EVERY).await;
+                sleep(POLL_EVERY).await;
             }
         }
     }

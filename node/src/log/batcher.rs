@@ -1,4 +1,4 @@
-//! The gatherer: puts what waits for the committer into batches. A task of the runtime, so that it can see when nobody
+//! The batcher: puts what waits for the committer into batches. A task of the runtime, so that it can see when nobody
 //! is about to append: it gives way to every other task that could run, and hands the batch over once none of them has
 //! added to it. A commit costs nearly the same for one record and for a hundred (docs/developing/measurements.md), so under load
 //! frames get large by themselves, and a lone answer waits for nothing.
@@ -24,7 +24,7 @@ pub(super) struct Batch {
 }
 
 /// The task that groups waiting appends into batches for group commit.
-pub(super) struct Gatherer {
+pub(super) struct Batcher {
     requests: mpsc::Receiver<Request>,
     /// The committer's word that it can take a batch.
     ready: mpsc::Receiver<()>,
@@ -45,14 +45,14 @@ enum After {
     Close,
 }
 
-// === impl Gatherer ===
+// === impl Batcher ===
 
-impl Gatherer {
+impl Batcher {
     /// Over the requests of all who append, and the end of it that the committer needs.
     pub(super) fn new(requests: mpsc::Receiver<Request>) -> (Self, Batches) {
         let (ready_for_one, ready) = mpsc::channel(1);
         let (batches, next) = mpsc::channel(1);
-        let gatherer = Self {
+        let batcher = Self {
             requests,
             ready,
             batches,
@@ -62,7 +62,7 @@ impl Gatherer {
             ready: ready_for_one,
             batches: next,
         };
-        (gatherer, committers)
+        (batcher, committers)
     }
 
     /// Runs until it is told to close or everybody who could ask is gone; the committer then sees no more batches.

@@ -1,4 +1,4 @@
-//! The committer: the one thread that owns the frame log. It takes a batch from the gatherer, makes one frame of it,
+//! The committer: the one thread that owns the frame log. It takes a batch from the batcher, makes one frame of it,
 //! hands the frame to the peers, commits it, shows it to the hook, and only then has the waiters told.
 //!
 //! A failed commit ends the thread with an error, and with it the process: it is never tried again, because after a

@@ -11,7 +11,7 @@ use super::on_disk::LogsOnDisk;
 use crate::disk_work::disk_work;
 
 /// A commit looks too; this is for the quiet hours.
-const LOOK_EVERY: Duration = Duration::from_secs(1);
+const POLL_EVERY: Duration = Duration::from_secs(1);
 
 /// The files of all logs on this disk. Clones are the same.
 #[derive(Clone)]
@@ -28,7 +28,7 @@ impl LogFiles {
     pub(crate) fn watch(&self, tasks: &Tasks) {
         let (files, shutdown) = (self.clone(), tasks.shutdown_token());
         tasks.spawn("log-files", async move {
-            while timeout(LOOK_EVERY, shutdown.cancelled()).await.is_err() {
+            while timeout(POLL_EVERY, shutdown.cancelled()).await.is_err() {
                 let files = files.clone();
                 if disk_work(move || !files.deleted().is_empty()).await {
                     shutdown.cancel();

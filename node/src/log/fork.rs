@@ -1,4 +1,4 @@
-//! The end of a life of the log: the centre or a peer holds another history under the same incarnation and sequence,
+//! The end of an incarnation of the log: the centre or a peer holds another history under the same incarnation and sequence,
 //! because this disk was set back or is one of two copies. Nothing is acknowledged under it any more; the mark on the disk
 //! makes the next opening put it aside and begin a new one. Set by the watcher of shipping and replication.
 
@@ -14,9 +14,9 @@ use std::{
 use protocol::ids::Sequence;
 use store::whole_file;
 
-use super::incarnation::Life;
+use super::incarnation::IncarnationPaths;
 
-/// Whether this life was found to be forked. Clones are the same.
+/// Whether this incarnation was found to be forked. Clones are the same.
 #[derive(Debug, Clone)]
 pub struct ForkMark {
     path: Arc<PathBuf>,
@@ -24,9 +24,9 @@ pub struct ForkMark {
 }
 
 impl ForkMark {
-    pub(super) fn of(life: &Life) -> Self {
+    pub(super) fn of(incarnation: &IncarnationPaths) -> Self {
         Self {
-            path: Arc::new(life.forked.clone()),
+            path: Arc::new(incarnation.forked.clone()),
             is_forked: Arc::default(),
         }
     }
@@ -36,7 +36,7 @@ impl ForkMark {
         self.is_forked.load(Ordering::Acquire)
     }
 
-    /// Ends this life: from now on nothing is acknowledged under it, and it is not continued after a restart either.
+    /// Ends this incarnation: from now on nothing is acknowledged under it, and it is not continued after a restart either.
     /// Blocks on the disk.
     pub fn seal(&self, at: Sequence) -> io::Result<()> {
         self.is_forked.store(true, Ordering::Release);

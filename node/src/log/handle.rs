@@ -88,7 +88,7 @@ impl Log {
             })?;
         let committed = place.await.map_err(|_| AppendError::Stopped)?;
         if self.shared.fork.is_forked() {
-            // It is on the disk and will be salvaged, but under this life nothing is promised any more.
+            // It is on the disk and will be salvaged, but under this incarnation nothing is promised any more.
             return Err(AppendError::Stopped);
         }
         Ok(committed)
@@ -118,7 +118,7 @@ impl Log {
         self.shared.reader.clone()
     }
 
-    /// By which this life is ended.
+    /// By which this incarnation is ended.
     pub fn fork(&self) -> ForkMark {
         self.shared.fork.clone()
     }

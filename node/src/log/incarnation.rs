@@ -15,7 +15,7 @@ use store::whole_file;
 use super::error::OpenError;
 
 /// One incarnation's directory and what lies beside it.
-pub(super) struct Life {
+pub(super) struct IncarnationPaths {
     pub(super) directory: PathBuf,
     shared: PathBuf,
     sealed: PathBuf,
@@ -23,7 +23,7 @@ pub(super) struct Life {
     pub(super) forked: PathBuf,
 }
 
-impl Life {
+impl IncarnationPaths {
     pub(super) fn of(directory: &Path, id: LogId) -> Self {
         let name = format!("{:016x}", id.incarnation.0);
         Self {
@@ -108,7 +108,7 @@ impl Life {
     }
 }
 
-/// Says on the disk that a peer may hold frames of this life that this disk does not. Set before the first frame leaves,
+/// Says on the disk that a peer may hold frames of this incarnation that this disk does not. Set before the first frame leaves,
 /// cleared when the log was closed in order.
 pub(super) struct SharedMark {
     path: PathBuf,
@@ -162,30 +162,30 @@ mod tests {
     fn a_life_whose_files_were_copied_is_not_in_its_place() {
         let place = tempfile::tempdir().unwrap();
         let (here, copy) = (place.path().join("log"), place.path().join("copy"));
-        let (life, other) = (Life::of(&here, LOG), Life::of(&copy, LOG));
-        for life in [&life, &other] {
-            fs::create_dir_all(life.directory.join("sled")).unwrap();
+        let (incarnation, other) = (IncarnationPaths::of(&here, LOG), IncarnationPaths::of(&copy, LOG));
+        for incarnation in [&incarnation, &other] {
+            fs::create_dir_all(incarnation.directory.join("sled")).unwrap();
             for file in ["head", "sled/db"] {
-                fs::write(life.directory.join(file), "x").unwrap();
+                fs::write(incarnation.directory.join(file), "x").unwrap();
             }
         }
-        assert!(!life.is_in_place(), "nothing was noted");
-        life.note_place().unwrap();
-        assert!(life.is_in_place());
-        fs::write(life.directory.join("head"), "longer").unwrap();
-        assert!(life.is_in_place(), "writing moves nothing");
-        fs::copy(&life.place, &other.place).unwrap();
+        assert!(!incarnation.is_in_place(), "nothing was noted");
+        incarnation.note_place().unwrap();
+        assert!(incarnation.is_in_place());
+        fs::write(incarnation.directory.join("head"), "longer").unwrap();
+        assert!(incarnation.is_in_place(), "writing moves nothing");
+        fs::copy(&incarnation.place, &other.place).unwrap();
         assert!(!other.is_in_place());
     }
 
     #[test]
     fn a_damaged_mark_of_a_fork_is_a_mark() {
         let place = tempfile::tempdir().unwrap();
-        let life = Life::of(place.path(), LOG);
-        assert_eq!(life.forked_at().unwrap(), None);
-        fs::write(&life.forked, [0xff, 0x80]).unwrap();
-        assert_eq!(life.forked_at().unwrap(), Some(Sequence(0)));
-        fs::write(&life.forked, "17").unwrap();
-        assert_eq!(life.forked_at().unwrap(), Some(Sequence(17)));
+        let incarnation = IncarnationPaths::of(place.path(), LOG);
+        assert_eq!(incarnation.forked_at().unwrap(), None);
+        fs::write(&incarnation.forked, [0xff, 0x80]).unwrap();
+        assert_eq!(incarnation.forked_at().unwrap(), Some(Sequence(0)));
+        fs::write(&incarnation.forked, "17").unwrap();
+        assert_eq!(incarnation.forked_at().unwrap(), Some(Sequence(17)));
     }
 }

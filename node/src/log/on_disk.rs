@@ -1,4 +1,4 @@
-//! Every log that lies on this disk: the own one, its earlier lives, the copies of others. Asked by the streams to peers,
+//! Every log that lies on this disk: the own one, its earlier incarnations, the copies of others. Asked by the streams to peers,
 //! by the shipper and by the status page. The only place where a log leaves the disk; [`crate::storage::retention`] says when.
 
 mod copies;
@@ -51,13 +51,13 @@ impl From<&Log> for OwnLog {
 pub struct LogsOnDisk {
     /// The log that is being written.
     pub own: OwnLog,
-    /// Earlier lives of the own log.
+    /// Earlier incarnations of the own log.
     pub earlier: EarlierLogs,
     /// Copies of other logs.
     pub copies: Copies,
 }
 
-/// Earlier lives of the own log: each is complete, never appended to, delivered and copied to its end. Clones are the same.
+/// Earlier incarnations of the own log: each is complete, never appended to, delivered and copied to its end. Clones are the same.
 #[derive(Debug, Clone, Default)]
 pub struct EarlierLogs {
     readers: Arc<RwLock<Vec<FrameReader>>>,

@@ -1,7 +1,7 @@
-//! Opening the log: every life of it that lies on the disk is verified and shown to the fold; one of them is continued,
+//! Opening the log: every incarnation of it that lies on the disk is verified and shown to the fold; one of them is continued,
 //! or a new one is begun.
 //!
-//! A life is continued only when nobody can hold a frame of it that this disk does not: frames go to peers before the
+//! An incarnation is continued only when nobody can hold a frame of it that this disk does not: frames go to peers before the
 //! own fsync, so a directory whose mark says "shared" was not closed in order, and its next sequence may be taken
 //! already. It is sealed and a new incarnation is begun. A directory in doubt is put into quarantine, never deleted.
 //!
@@ -27,13 +27,13 @@ use tokio::sync::{broadcast, mpsc, watch};
 use super::{
     OnFrame, Settings,
     acknowledger::{Acknowledger, WRITTEN_MAX},
-    batcher::Gatherer,
+    batcher::Batcher,
     committer::{Committer, CommitterError},
     day,
     error::OpenError,
     fork::ForkMark,
     handle::{Log, PeerProgress, Shared},
-    incarnation::{Life, SharedMark},
+    incarnation::{IncarnationPaths, SharedMark},
     request::Request,
 };
 
@@ -47,10 +47,10 @@ What is not needed any more leaves by itself; `pariksha-node status` says when.
 ये उम्मीदवारों के उत्तर हैं। यहाँ कुछ भी न मिटाएँ, डिस्क भर जाने पर भी नहीं।
 ";
 
-/// Earlier lives are only read, and little.
+/// Earlier incarnations are only read, and little.
 const EARLIER_CACHE_BYTES: u64 = 4 * 1024 * 1024;
 
-/// An earlier life of at most so many bytes is put into a plain file at once; a longer one when nobody sits, because it takes a
+/// An earlier incarnation of at most so many bytes is put into a plain file at once; a longer one when nobody sits, because it takes a
 /// while.
 const SOON_BYTES: usize = 16 * 1024 * 1024;
 
@@ -68,7 +68,7 @@ pub enum Fold<'a> {
 
 /// What opening needs.
 pub struct Opening<'a> {
-    /// The directory of all lives.
+    /// The directory of all incarnations.
     pub directory: &'a Path,
     /// The node whose log is opened or begun.
     pub node: NodeId,
@@ -88,7 +88,7 @@ pub struct Opening<'a> {
 pub struct Opened {
     /// The handle through which records are appended.
     pub log: Log,
-    /// The logs of this node's earlier lives that lie on this disk: to be shipped and copied like the current one.
+    /// The logs of this node's earlier incarnations that lie on this disk: to be shipped and copied like the current one.
     pub earlier: Vec<FrameReader>,
     /// What replication must feed.
     pub peers: PeerProgress,
@@ -107,7 +107,7 @@ pub fn open(
     whole_file::note(opening.directory, NOTE);
     // First: a full disk must not keep the log from being opened.
     let disk = Disk::open(opening.directory, opening.settings.reserve());
-    let (log, earlier, mark) = open_lives(opening, fold)?;
+    let (log, earlier, mark) = open_incarnations(opening, fold)?;
     let (id, head, reader) = (log.id(), log.head(), log.reader());
     tracing::info!(log = %id, head = %head.sequence, earlier = earlier.len(), "the answer log is open");
     let settings = opening.settings;
@@ -115,7 +115,7 @@ pub fn open(
     let (frames, _) = broadcast::channel(settings.frames_behind_max.max(1));
     let (head, published) = watch::channel(head);
     let (written, acknowledged) = mpsc::channel(WRITTEN_MAX);
-    let (gatherer, batches) = Gatherer::new(waiting);
+    let (batcher, batches) = Batcher::new(waiting);
     let committer = Committer {
         id,
         store: Box::new(log),
@@ -142,9 +142,9 @@ pub fn open(
         peer_wait: Duration::from_millis(settings.peer_wait_ms),
     };
     // The end of either ends the committer, whose end is noticed.
-    tasks.spawn_brief("log-gatherer", gatherer.run());
+    tasks.spawn_brief("log-gatherer", batcher.run());
     tasks.spawn_brief("log-acknowledger", acknowledger.run());
-    let fork = ForkMark::of(&Life::of(opening.directory, id));
+    let fork = ForkMark::of(&IncarnationPaths::of(opening.directory, id));
     let shared = Shared {
         id,
         name: id.to_string(),
@@ -186,21 +186,21 @@ fn start(
     Ok(())
 }
 
-fn open_lives(
+fn open_incarnations(
     opening: &Opening<'_>,
     fold: &mut dyn FnMut(Fold<'_>),
 ) -> Result<(FrameLog, Vec<FrameReader>, SharedMark), OpenError> {
     put_forked_aside(opening)?;
     // Each round that does not end puts one directory aside, so there is an end.
-    let lives = loop {
-        if let Some(lives) = verify_all(opening, fold)? {
-            break lives;
+    let incarnations = loop {
+        if let Some(incarnations) = verify_all(opening, fold)? {
+            break incarnations;
         }
         fold(Fold::Reset);
     };
     let mut current = None;
     let mut earlier = Vec::new();
-    for shown in lives {
+    for shown in incarnations {
         let (log, begun) = match shown {
             Replayed::Open { log, begun } => (log, begun),
             Replayed::Complete(reader) => {
@@ -208,16 +208,16 @@ fn open_lives(
                 continue;
             }
         };
-        let life = Life::of(opening.directory, log.id());
+        let incarnation = IncarnationPaths::of(opening.directory, log.id());
         if current.is_none()
-            && life.may_be_continued()
-            && (life.is_in_place() || !opening.settings.place_checked)
+            && incarnation.may_be_continued()
+            && (incarnation.is_in_place() || !opening.settings.place_checked)
             && !ends_with_its_day(opening, log.id(), begun)
         {
-            current = Some((log, life.mark()));
+            current = Some((log, incarnation.mark()));
             continue;
         }
-        life.seal()?;
+        incarnation.seal()?;
         let has_time = (opening.may_end)();
         earlier.push(if has_time { log.complete() } else { log.reader() });
     }
@@ -247,27 +247,27 @@ fn begin(opening: &Opening<'_>) -> Result<(FrameLog, SharedMark), OpenError> {
         node: opening.node,
         incarnation: Incarnation(opening.random),
     };
-    let life = Life::of(opening.directory, id);
-    let log = FrameLog::create(&life.directory, id, opening.store)?;
-    life.note_place()?;
+    let incarnation = IncarnationPaths::of(opening.directory, id);
+    let log = FrameLog::create(&incarnation.directory, id, opening.store)?;
+    incarnation.note_place()?;
     tracing::info!(log = %id, "a new incarnation of the answer log begins");
-    Ok((log, life.mark()))
+    Ok((log, incarnation.mark()))
 }
 
-/// Earlier lives of which the centre or a peer holds another history go into quarantine unread: what was acknowledged in them is
+/// Earlier incarnations of which the centre or a peer holds another history go into quarantine unread: what was acknowledged in them is
 /// salvaged from there.
 fn put_forked_aside(opening: &Opening<'_>) -> Result<(), OpenError> {
-    for id in lives_in(opening.directory, opening.node)? {
-        let life = Life::of(opening.directory, id);
-        if let Some(at) = life.forked_at()? {
-            quarantine(&life.directory, &Doubt::OtherHistory(at), opening.now)
-                .map_err(|source| OpenError::file(&life.directory, source))?;
+    for id in incarnations_in(opening.directory, opening.node)? {
+        let incarnation = IncarnationPaths::of(opening.directory, id);
+        if let Some(at) = incarnation.forked_at()? {
+            quarantine(&incarnation.directory, &Doubt::OtherHistory(at), opening.now)
+                .map_err(|source| OpenError::file(&incarnation.directory, source))?;
         }
     }
     Ok(())
 }
 
-/// A life that was verified and shown.
+/// An incarnation that was verified and shown.
 enum Replayed {
     /// It may go on.
     Open {
@@ -279,44 +279,44 @@ enum Replayed {
     Complete(FrameReader),
 }
 
-/// All lives, verified; `None` when one was put into quarantine and all must be shown again.
+/// All incarnations, verified; `None` when one was put into quarantine and all must be shown again.
 fn verify_all(
     opening: &Opening<'_>,
     fold: &mut dyn FnMut(Fold<'_>),
 ) -> Result<Option<Vec<Replayed>>, OpenError> {
-    let mut lives = Vec::new();
-    for id in lives_in(opening.directory, opening.node)? {
-        let life = Life::of(opening.directory, id);
-        match verify(opening, &life, id, fold)? {
-            Ok(shown) => lives.extend(shown),
+    let mut incarnations = Vec::new();
+    for id in incarnations_in(opening.directory, opening.node)? {
+        let incarnation = IncarnationPaths::of(opening.directory, id);
+        match verify(opening, &incarnation, id, fold)? {
+            Ok(shown) => incarnations.extend(shown),
             Err(reason) => {
                 tracing::error!(log = %id, %reason, "the answer log is in doubt; it is kept aside and a new one begins");
-                quarantine(&life.directory, &reason, opening.now)
-                    .map_err(|source| OpenError::file(&life.directory, source))?;
+                quarantine(&incarnation.directory, &reason, opening.now)
+                    .map_err(|source| OpenError::file(&incarnation.directory, source))?;
                 return Ok(None);
             }
         }
     }
-    Ok(Some(lives))
+    Ok(Some(incarnations))
 }
 
-/// One life. None is left of one that is over and in which nothing was ever written: a node that is ended again and again before
+/// One incarnation. None is left of one that is over and in which nothing was ever written: a node that is ended again and again before
 /// anybody comes leaves many.
 fn verify(
     opening: &Opening<'_>,
-    life: &Life,
+    incarnation: &IncarnationPaths,
     id: LogId,
     fold: &mut dyn FnMut(Fold<'_>),
 ) -> Result<Result<Option<Replayed>, Doubt>, OpenError> {
-    let is_over = !life.may_be_continued();
+    let is_over = !incarnation.may_be_continued();
     let (mut begun, mut bytes) = (None, 0);
     let mut visit = |frame: &Frame| {
         begun = begun.or_else(|| begun_at(frame));
         bytes += frame.bytes().len();
         fold(Fold::Frame(frame));
     };
-    if is_over && is_complete(&life.directory) {
-        let opened = open_complete(&life.directory, Some(id), &mut visit)?;
+    if is_over && is_complete(&incarnation.directory) {
+        let opened = open_complete(&incarnation.directory, Some(id), &mut visit)?;
         return Ok(opened.map(|reader| Some(Replayed::Complete(reader))));
     }
     let settings = if is_over {
@@ -325,7 +325,7 @@ fn verify(
         opening.store.clone()
     };
     let outcome = FrameLog::open(
-        &life.directory,
+        &incarnation.directory,
         Some(id),
         &settings,
         &mut visit,
@@ -342,11 +342,12 @@ fn verify(
     }
     if log.head().sequence == Sequence(0) {
         drop(log);
-        life.remove()
-            .map_err(|source| OpenError::file(&life.directory, source))?;
+        incarnation
+            .remove()
+            .map_err(|source| OpenError::file(&incarnation.directory, source))?;
         return Ok(Ok(None));
     }
-    life.seal()?;
+    incarnation.seal()?;
     Ok(Ok(Some(Replayed::Complete(log.complete()))))
 }
 
@@ -366,10 +367,10 @@ fn log_progress(id: LogId, progress: Progress) {
     }
 }
 
-/// The lives in a directory: those whose name is an incarnation.
-fn lives_in(directory: &Path, node: NodeId) -> Result<Vec<LogId>, OpenError> {
+/// The incarnations in a directory: those whose name is an incarnation.
+fn incarnations_in(directory: &Path, node: NodeId) -> Result<Vec<LogId>, OpenError> {
     let failed = |source| OpenError::file(directory, source);
-    let mut lives = Vec::new();
+    let mut incarnations = Vec::new();
     for entry in fs::read_dir(directory).map_err(failed)? {
         let entry = entry.map_err(failed)?;
         let name = entry.file_name();
@@ -377,12 +378,12 @@ fn lives_in(directory: &Path, node: NodeId) -> Result<Vec<LogId>, OpenError> {
             continue;
         };
         if let Ok(incarnation) = u64::from_str_radix(name, 16) {
-            lives.push(LogId {
+            incarnations.push(LogId {
                 node,
                 incarnation: Incarnation(incarnation),
             });
         }
     }
-    lives.sort_unstable();
-    Ok(lives)
+    incarnations.sort_unstable();
+    Ok(incarnations)
 }

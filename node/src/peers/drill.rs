@@ -9,7 +9,7 @@ use tokio::sync::watch;
 use upkeep::restart_blocker::ForceLevel;
 
 use crate::{
-    attempts::{Book, restart_blockers},
+    attempts::{AttemptTable, restart_blockers},
     clock::DistrictTime,
     disk_work::disk_work,
     feed::{Feed, drill::LASTS_MS},
@@ -17,13 +17,13 @@ use crate::{
 };
 
 /// How often it is looked whether the drill's time is over.
-const LOOK_EVERY: Duration = Duration::from_secs(5);
+const POLL_EVERY: Duration = Duration::from_secs(5);
 
 /// Takes part in drills. Clones are the same.
 #[derive(Debug, Clone)]
 pub struct Drills {
     feed: Feed,
-    book: Book,
+    table: AttemptTable,
     time: DistrictTime,
     uplink: Uplink,
     current: watch::Sender<Option<Drill>>,
@@ -31,10 +31,10 @@ pub struct Drills {
 
 impl Drills {
     /// Starts the task that ends a drill whose leader went away.
-    pub fn start(feed: Feed, book: Book, time: DistrictTime, uplink: Uplink, tasks: &Tasks) -> Self {
+    pub fn start(feed: Feed, table: AttemptTable, time: DistrictTime, uplink: Uplink, tasks: &Tasks) -> Self {
         let drills = Self {
             feed,
-            book,
+            table,
             time,
             uplink,
             current: watch::Sender::new(None),
@@ -42,7 +42,7 @@ impl Drills {
         let watched = drills.clone();
         tasks.spawn_endless("drill", async move {
             loop {
-                tokio::time::sleep(LOOK_EVERY).await;
+                tokio::time::sleep(POLL_EVERY).await;
                 let current = *watched.current.borrow();
                 if current.is_some_and(|drill| !watched.is_in_time(&drill)) {
                     watched.hold(None).await;
@@ -65,7 +65,7 @@ impl Drills {
         if !drill.sitting.is_drill() || !self.is_in_time(&drill) {
             return Err("the drill's time is over, or the nodes' clocks differ".to_owned());
         }
-        let blockers = restart_blockers::of_exams(&self.feed.catalogue(), &self.book, self.time.now());
+        let blockers = restart_blockers::of_exams(&self.feed.catalogue(), &self.table, self.time.now());
         if let Some(why) = blockers.iter().find(|why| why.holds_back(ForceLevel::ExamDays)) {
             return Err(format!("no drill now: {why}"));
         }

@@ -3,7 +3,7 @@
 //! what a dead peer can no longer deliver itself.
 //!
 //! [`crate::log::on_disk`] holds them, `sender` streams the own logs to one peer, `receiver` takes a peer's, `puller` asks peers for
-//! what is missing here (the own earlier lives after a wiped disk, a dead third node's log), `liveness` judges whether a
+//! what is missing here (the own earlier incarnations after a wiped disk, a dead third node's log), `liveness` judges whether a
 //! peer confirms, `dialler` holds one link to each peer.
 
 mod dialler;

@@ -147,7 +147,7 @@ impl Importer {
         requests: &[AnswerRequest],
         imported: &mut Imported,
     ) -> Result<(), ImportError> {
-        let slot = self.attempts.book().slot(context.key);
+        let slot = self.attempts.table().slot(context.key);
         let mut batches: Vec<&[AnswerRequest]> = requests.chunks(BATCH_MAX).rev().collect();
         while let Some(batch) = batches.pop() {
             // Before: what comes after the hand-in is kept, and would be found here afterwards.
@@ -190,7 +190,7 @@ impl Importer {
             Ok(stay) => stay.epoch,
             Err(fault) => return refused(&fault),
         };
-        let existing = self.attempts.book().slot(key);
+        let existing = self.attempts.table().slot(key);
         let was_handed_in = existing.read(|held| held.merged.submission().is_some());
         let request = SubmitRequest { id, digest, epoch };
         match self.attempts.submit(key, request).await {

@@ -68,7 +68,7 @@ impl Service {
             now: before,
             already: false,
             moved_ms: clock.since_ms(before),
-            ended: self.deps.attempts.book().ending_between(before, clock),
+            ended: self.deps.attempts.table().ending_between(before, clock),
         };
         if form.preview {
             return Ok(effect);

@@ -16,7 +16,7 @@ use super::{
 };
 use crate::{
     attempts::{
-        Book, Extension, Failure, eligibility,
+        AttemptTable, Extension, Failure, eligibility,
         rules::{ExtendRefusal, MoreTime},
     },
     feed::Catalogue,
@@ -51,7 +51,7 @@ pub struct ExtendForm {
 
 /// What became of it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct ExtendAnswer {
+pub struct ExtendReply {
     /// Who has the time now.
     pub extended: Vec<ExtendedAttempt>,
     /// Who has not.
@@ -99,7 +99,7 @@ struct Refused {
 
 impl Service {
     /// Grants more time. Candidates who cannot get it are listed in the result; they do not fail the others.
-    pub async fn extend(&self, caller: Caller, form: ExtendForm) -> Result<ExtendAnswer, Error> {
+    pub async fn extend(&self, caller: Caller, form: ExtendForm) -> Result<ExtendReply, Error> {
         check(&form).map_err(Error::Invalid)?;
         self.admit(caller, Operation::Extend)?;
         let service = self.clone();
@@ -116,12 +116,12 @@ impl Service {
     }
 }
 
-async fn grant(service: &Service, form: &ExtendForm) -> ExtendAnswer {
+async fn grant(service: &Service, form: &ExtendForm) -> ExtendReply {
     let (catalogue, attempts) = (service.deps.feed.catalogue(), &service.deps.attempts);
     let everybody = form.candidates.is_empty();
     let asked: BTreeSet<CandidateId> = if everybody {
         let sitting = form.sitting.and_then(|sitting| catalogue.sittings.get(&sitting));
-        let theirs = sitting.map(|sitting| eligibility::candidates_of(&catalogue, attempts.book(), sitting));
+        let theirs = sitting.map(|sitting| eligibility::candidates_of(&catalogue, attempts.table(), sitting));
         theirs.into_iter().flatten().collect()
     } else {
         form.candidates.iter().copied().collect()
@@ -129,9 +129,9 @@ async fn grant(service: &Service, form: &ExtendForm) -> ExtendAnswer {
     let extend = |key, more| async move { attempts.extend(key, &more).await };
     let each = asked
         .into_iter()
-        .map(|candidate| extended(&catalogue, attempts.book(), form, candidate, extend));
+        .map(|candidate| extended(&catalogue, attempts.table(), form, candidate, extend));
     let outcomes: Vec<_> = futures::stream::iter(each).buffered(AT_ONCE).collect().await;
-    let mut answer = ExtendAnswer {
+    let mut answer = ExtendReply {
         extended: Vec::new(),
         refused: Vec::new(),
         not_begun: 0,
@@ -168,7 +168,7 @@ fn check(form: &ExtendForm) -> Result<(), String> {
 /// Extends the exam that a candidate began last, of those that are meant; `extend` does it with one attempt.
 async fn extended<F>(
     catalogue: &Catalogue,
-    book: &Book,
+    table: &AttemptTable,
     form: &ExtendForm,
     candidate: CandidateId,
     extend: impl Fn(AttemptKey, MoreTime) -> F,
@@ -180,7 +180,7 @@ where
         what: NotExtended { candidate, why },
         by,
     };
-    let found = exams_of(catalogue, book, candidate, form.sitting);
+    let found = exams_of(catalogue, table, candidate, form.sitting);
     let (who, mut sittings) = found.map_err(|refusal| refused(refusal.to_string(), None))?;
     sittings.sort_by_key(|sitting| Reverse((sitting.opens, sitting.id)));
     let mut not_begun = Vec::new();
@@ -226,7 +226,7 @@ where
 }
 
 /// Why there was more time stays in the log and reaches the centre with it.
-async fn note(service: &Service, form: &ExtendForm, answer: &ExtendAnswer) {
+async fn note(service: &Service, form: &ExtendForm, answer: &ExtendReply) {
     let fresh = answer.extended.iter().filter(|extended| !extended.already);
     let candidates: Vec<String> = fresh.map(|extended| extended.candidate.to_string()).collect();
     if candidates.is_empty() {
@@ -324,7 +324,7 @@ mod tests {
             entitled: false,
             why: "a cut".into(),
         };
-        let answer = extended(&day(), &Book::new(NodeId(1)), &form, WHO, extend).await;
+        let answer = extended(&day(), &AttemptTable::new(NodeId(1)), &form, WHO, extend).await;
         answer.map(|one| one.sitting).map_err(|refused| refused.what.why)
     }
 

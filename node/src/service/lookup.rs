@@ -8,21 +8,21 @@ use protocol::{
 
 use super::Error;
 use crate::{
-    attempts::{Book, eligibility},
+    attempts::{AttemptTable, eligibility},
     feed::Catalogue,
 };
 
 /// A candidate, and the sitting that is named, or all that they have.
 pub(super) fn exams_of<'a>(
     catalogue: &'a Catalogue,
-    book: &Book,
+    table: &AttemptTable,
     candidate: CandidateId,
     named: Option<SittingId>,
 ) -> Result<(&'a Candidate, Vec<&'a Sitting>), Error> {
-    let known = eligibility::candidate(catalogue, book, candidate);
+    let known = eligibility::candidate(catalogue, table, candidate);
     let candidate = known.ok_or(Error::NoCandidate(candidate))?;
     let theirs = catalogue.sittings.values();
-    let theirs = theirs.filter(|sitting| eligibility::is_theirs(catalogue, book, sitting, candidate));
+    let theirs = theirs.filter(|sitting| eligibility::is_theirs(catalogue, table, sitting, candidate));
     let asked: Vec<&Sitting> = theirs
         .filter(|sitting| named.is_none_or(|named| sitting.id == named))
         .collect();

@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{Caller, Service};
 use crate::{
-    attempts::{Book, eligibility},
+    attempts::{AttemptTable, eligibility},
     feed::Catalogue,
 };
 
@@ -64,7 +64,7 @@ impl Service {
                 batch: one.batch.clone(),
                 needs,
                 extra_permille: one.extra_permille,
-                presence: presence(&catalogue, attempts.book(), one, now),
+                presence: presence(&catalogue, attempts.table(), one, now),
             })
         };
         let mut all: Vec<_> = catalogue.candidates.values().filter_map(with_needs).collect();
@@ -73,24 +73,29 @@ impl Service {
     }
 }
 
-fn presence(catalogue: &Catalogue, book: &Book, candidate: &Candidate, now: Instant) -> Option<Presence> {
+fn presence(
+    catalogue: &Catalogue,
+    table: &AttemptTable,
+    candidate: &Candidate,
+    now: Instant,
+) -> Option<Presence> {
     let at = |sitting: &Sitting| {
         let may_begin = sitting.opens.plus_ms(-AHEAD_MS) <= now && now < sitting.closes;
         let key = AttemptKey {
             sitting: sitting.id,
             candidate: candidate.id,
         };
-        let Some(slot) = book.get(key) else {
+        let Some(slot) = table.get(key) else {
             return may_begin.then_some(Presence::Expected);
         };
-        slot.read(|held| match (held.merged.started, held.merged.signed_in) {
-            (Some(_), _) => held.merged.submission().is_none().then_some(Presence::Answering),
+        slot.read(|state| match (state.merged.started, state.merged.signed_in) {
+            (Some(_), _) => state.merged.submission().is_none().then_some(Presence::Answering),
             (None, Some(_)) => may_begin.then_some(Presence::SignedIn),
             (None, None) => may_begin.then_some(Presence::Expected),
         })
     };
     let theirs = catalogue.sittings.values().filter(|sitting| {
-        eligibility::is_theirs(catalogue, book, sitting, candidate)
+        eligibility::is_theirs(catalogue, table, sitting, candidate)
             && !catalogue.withdrawn.contains_key(&sitting.paper)
     });
     theirs.filter_map(at).min()

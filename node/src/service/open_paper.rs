@@ -19,7 +19,7 @@ pub struct OpenPaperForm {
 
 /// What came of it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct OpenPaperAnswer {
+pub struct OpenPaperReply {
     /// The paper and its version, written like `1v1`.
     pub paper: String,
     /// Whether it was open before.
@@ -33,7 +33,7 @@ impl Service {
         caller: Caller,
         paper: &str,
         form: &OpenPaperForm,
-    ) -> Result<OpenPaperAnswer, Error> {
+    ) -> Result<OpenPaperReply, Error> {
         self.admit(caller, Operation::OpenPaper)?;
         let paper: PaperRef = paper.parse().map_err(|_| {
             Error::Invalid("that does not name a paper's version; write for example 1v1".into())
@@ -54,7 +54,7 @@ impl Service {
                 tracing::error!(%paper, %error, "the opening of a paper could not be noted in the log");
             }
         }
-        Ok(OpenPaperAnswer {
+        Ok(OpenPaperReply {
             paper: paper.to_string(),
             already,
         })

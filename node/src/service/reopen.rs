@@ -55,7 +55,7 @@ impl Service {
         }
         self.admit(caller, Operation::Reopen)?;
         let (catalogue, attempts) = (self.deps.feed.catalogue(), &self.deps.attempts);
-        let (who, mut sittings) = exams_of(&catalogue, attempts.book(), form.candidate, form.sitting)?;
+        let (who, mut sittings) = exams_of(&catalogue, attempts.table(), form.candidate, form.sitting)?;
         sittings.sort_by_key(|sitting| Reverse((sitting.opens, sitting.id)));
         let key = |sitting| AttemptKey {
             sitting,
@@ -63,7 +63,7 @@ impl Service {
         };
         let last = sittings
             .iter()
-            .find(|sitting| attempts.book().has_begun(key(sitting.id)));
+            .find(|sitting| attempts.table().has_begun(key(sitting.id)));
         let refused = |why| Error::NotReopened(who.id, who.name.clone(), why);
         let sitting = last.ok_or_else(|| refused(ReopenRefusal::NotBegun))?;
         let left_ms = u32::from(form.minutes) * 60_000;

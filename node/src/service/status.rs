@@ -31,7 +31,7 @@ pub struct Report {
     pub durability: String,
     pub peers: Vec<Peer>,
     pub log: LogReport,
-    /// Earlier lives of its log: sealed, kept, delivered.
+    /// Earlier incarnations of its log: sealed, kept, delivered.
     pub earlier: Vec<LogReport>,
     pub copies: Vec<LogReport>,
     pub space: SpaceReport,
@@ -180,8 +180,8 @@ impl Service {
     pub fn status(&self) -> Report {
         let deps = self.deps();
         let catalogue = deps.feed.catalogue();
-        let book = deps.attempts.book();
-        let counts = book.counts();
+        let table = deps.attempts.table();
+        let counts = table.counts();
         let wan = *deps.ship.status().borrow();
         let reasons = self.not_ready();
         let name = catalogue
@@ -214,7 +214,7 @@ impl Service {
                 submitted: counts.submitted,
             },
             acknowledged: counts.acknowledged,
-            delivered: book.acknowledged_up_to(|log| deps.ship.watermark(log).sequence),
+            delivered: table.acknowledged_up_to(|log| deps.ship.watermark(log).sequence),
             lag_seconds: (wan.lag_ms / 100) as f64 / 10.0,
             wan: Wan {
                 state: state.to_owned(),
@@ -231,7 +231,7 @@ impl Service {
                 .readers()
                 .iter()
                 // Where the centre or a peer had more of it than this disk, the copy is longer.
-                .map(|life| log(life.id(), deps.on_disk.mark(&life.id())))
+                .map(|incarnation| log(incarnation.id(), deps.on_disk.mark(&incarnation.id())))
                 .collect(),
             copies: deps
                 .on_disk

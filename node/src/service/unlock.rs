@@ -11,7 +11,7 @@ use super::{
     lookup::{exams_of, none_open},
 };
 use crate::{
-    attempts::{Attempts, Book, DeviceNumber, NotUnlocked, state::Held},
+    attempts::{AttemptTable, Attempts, DeviceNumber, NotUnlocked, state::AttemptState},
     feed::Catalogue,
 };
 
@@ -31,7 +31,7 @@ pub struct UnlockForm {
 
 /// What was unlocked.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct UnlockAnswer {
+pub struct UnlockReply {
     /// The candidate whose attempts were unlocked.
     pub candidate: CandidateId,
     /// The name in the roster, by which the invigilator checks that it is the right person.
@@ -58,12 +58,12 @@ pub struct UnlockedAttempt {
 
 impl Service {
     /// Unlocks the candidate's open attempts for another device, and notes that in the log.
-    pub async fn unlock(&self, caller: Caller, form: &UnlockForm) -> Result<UnlockAnswer, Error> {
+    pub async fn unlock(&self, caller: Caller, form: &UnlockForm) -> Result<UnlockReply, Error> {
         self.admit(caller, Operation::Unlock)?;
         let unlock = |key, device| self.deps.attempts.unlock_for(key, device);
         let answer = unlocked(
             &self.deps.feed.catalogue(),
-            self.deps.attempts.book(),
+            self.deps.attempts.table(),
             form,
             unlock,
         )?;
@@ -75,11 +75,11 @@ impl Service {
 /// Unlocks the open ones of a candidate's attempts; `unlock` does it with one, and says until when.
 fn unlocked(
     catalogue: &Catalogue,
-    book: &Book,
+    table: &AttemptTable,
     form: &UnlockForm,
     unlock: impl Fn(AttemptKey, Option<DeviceNumber>) -> Result<Instant, NotUnlocked>,
-) -> Result<UnlockAnswer, Error> {
-    let (candidate, sittings) = exams_of(catalogue, book, form.candidate, form.sitting)?;
+) -> Result<UnlockReply, Error> {
+    let (candidate, sittings) = exams_of(catalogue, table, form.candidate, form.sitting)?;
     let mut unlocked = Vec::new();
     let mut refused = Vec::new();
     let mut unclear = None;
@@ -93,7 +93,9 @@ fn unlocked(
                 sitting: sitting.id,
                 title: sitting.title.clone(),
                 until,
-                last_answer: book.get(key).and_then(|slot| slot.read(Held::last_answer)),
+                last_answer: table
+                    .get(key)
+                    .and_then(|slot| slot.read(AttemptState::last_answer)),
             }),
             Err(why @ (NotUnlocked::SeveralWait { .. } | NotUnlocked::NotWaiting(_))) => {
                 let name = candidate.name.clone();
@@ -105,7 +107,7 @@ fn unlocked(
     if unlocked.is_empty() {
         return Err(unclear.unwrap_or_else(|| none_open(candidate, refused.join("; "))));
     }
-    Ok(UnlockAnswer {
+    Ok(UnlockReply {
         candidate: candidate.id,
         name: candidate.name.clone(),
         roll: candidate.roll.clone(),
@@ -114,7 +116,7 @@ fn unlocked(
 }
 
 /// Who was unlocked stays in the log and reaches the centre with it.
-async fn note(attempts: &Attempts, answer: &UnlockAnswer) {
+async fn note(attempts: &Attempts, answer: &UnlockReply) {
     let sittings: Vec<String> = answer
         .unlocked
         .iter()
@@ -177,11 +179,11 @@ mod tests {
     }
 
     /// Two sittings of one batch, of which the second is open; and a candidate of another batch.
-    fn ask(candidate_no: u32, named: Option<u32>) -> Result<UnlockAnswer, String> {
+    fn ask(candidate_no: u32, named: Option<u32>) -> Result<UnlockReply, String> {
         ask_for(candidate_no, named, None)
     }
 
-    fn ask_for(candidate_no: u32, named: Option<u32>, device: Option<u16>) -> Result<UnlockAnswer, String> {
+    fn ask_for(candidate_no: u32, named: Option<u32>, device: Option<u16>) -> Result<UnlockReply, String> {
         let catalogue = Catalogue {
             candidates: Arc::new([candidate(5, "early"), candidate(6, "late")].into()),
             sittings: [sitting(1, "early"), sitting(2, "early")].into(),
@@ -197,7 +199,8 @@ mod tests {
             sitting: named.map(SittingId),
             device: device.map(DeviceNumber),
         };
-        unlocked(&catalogue, &Book::new(NodeId(1)), &form, unlock).map_err(|refusal| refusal.to_string())
+        unlocked(&catalogue, &AttemptTable::new(NodeId(1)), &form, unlock)
+            .map_err(|refusal| refusal.to_string())
     }
 
     #[test]

@@ -27,7 +27,7 @@ use crate::{
 };
 
 /// How often gossip is looked at, and whether somebody is to be asked.
-const LOOK_EVERY: Duration = Duration::from_secs(1);
+const POLL_EVERY: Duration = Duration::from_secs(1);
 
 /// How often all coordinators are asked while no clock is doubted: a majority sets the bound anew that drift widens.
 const ASK_EVERY: Duration = Duration::from_secs(600);
@@ -84,7 +84,7 @@ enum AskError {
 
 impl Watch {
     async fn run(mut self) {
-        let mut looks = interval(LOOK_EVERY);
+        let mut looks = interval(POLL_EVERY);
         looks.set_missed_tick_behavior(MissedTickBehavior::Delay);
         let mut asked = Instant::now();
         // On a slow line a handshake takes long. Neither the other coordinators nor gossip wait for it.

@@ -9,11 +9,11 @@ use protocol::{ids::Sequence, watermark::Watermark, wire::centre::Refusal};
 /// is sent again after a cut: 1.5 MiB. Two more logs at the same speed still find room at the coordinator.
 pub const IN_FLIGHT_MAX: usize = 6;
 
-/// After a refusal that only time can mend the log rests for so long.
-const REST_MS: u64 = 500;
+/// After a refusal that only time can mend the log is not shipped for so long.
+const BACKOFF_MS: u64 = 500;
 
 /// After a refusal that a person must mend it is tried again after so long, in case somebody did.
-const LONG_REST_MS: u64 = 30_000;
+const LONG_BACKOFF_MS: u64 = 30_000;
 
 /// How one log stands with the centre.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -25,7 +25,7 @@ pub struct Cursor {
     sent: Sequence,
     /// The last sequences of unanswered batches.
     in_flight: VecDeque<Sequence>,
-    rests_until_ms: u64,
+    retry_at_ms: u64,
     fork: Option<Sequence>,
 }
 
@@ -34,12 +34,12 @@ impl Cursor {
     pub fn reconnected(&mut self) {
         self.is_known = false;
         self.in_flight.clear();
-        self.rests_until_ms = 0;
+        self.retry_at_ms = 0;
     }
 
     /// From where to send next, if anything may be sent now. `head` is how far the log goes here.
     pub fn next(&self, head: Sequence, now_ms: u64) -> Option<Sequence> {
-        let may = self.is_deliverable() && now_ms >= self.rests_until_ms && !self.is_window_full();
+        let may = self.is_deliverable() && now_ms >= self.retry_at_ms && !self.is_window_full();
         (may && self.sent < head).then(|| self.sent.next())
     }
 
@@ -92,13 +92,13 @@ impl Cursor {
         match refusal {
             Refusal::Busy(_) => {
                 self.sent = self.delivered.sequence;
-                self.rests_until_ms = now_ms + REST_MS;
+                self.retry_at_ms = now_ms + BACKOFF_MS;
             }
             Refusal::Gap(from) => self.sent = Sequence(from.0.saturating_sub(1)),
             Refusal::Fork(at) => self.fork = Some(*at),
             Refusal::Damaged(_) | Refusal::NotYours(_) => {
                 self.sent = self.delivered.sequence;
-                self.rests_until_ms = now_ms + LONG_REST_MS;
+                self.retry_at_ms = now_ms + LONG_BACKOFF_MS;
             }
         }
     }
@@ -188,7 +188,7 @@ mod tests {
         cursor.sent(Sequence(8));
         cursor.refused(&Refusal::Busy("no leader".into()), 1_000);
         assert_eq!(cursor.next(Sequence(9), 1_000), None);
-        assert_eq!(cursor.next(Sequence(9), 1_000 + REST_MS), Some(Sequence(6)));
+        assert_eq!(cursor.next(Sequence(9), 1_000 + BACKOFF_MS), Some(Sequence(6)));
     }
 
     #[test]

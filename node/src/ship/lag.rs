@@ -114,7 +114,7 @@ mod tests {
     async fn after_a_restart_without_a_line_the_lag_is_what_it_was() {
         let directory = tempfile::tempdir().unwrap();
         let path = directory.path().join("delivered.json");
-        let [mut first, second] = [1, 2].map(|life| TestLog::create(directory.path(), 1, life));
+        let [mut first, second] = [1, 2].map(|incarnation| TestLog::create(directory.path(), 1, incarnation));
         first.append(5);
         let an_hour_later = Instant(SystemClock.wall_ms() + 3_600_000);
         for (delivered, is_behind) in [(3, true), (5, false)] {

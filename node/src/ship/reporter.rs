@@ -7,7 +7,7 @@ use ed25519_dalek::SigningKey;
 use protocol::{checkpoint::Checkpoint, wire::centre::Report};
 use store::frames::FrameReader;
 
-use crate::{attempts::Book, clock::DistrictTime};
+use crate::{attempts::AttemptTable, clock::DistrictTime};
 
 /// Makes reports. Clones are the same.
 #[derive(Clone)]
@@ -15,17 +15,17 @@ pub struct Reporter {
     own: FrameReader,
     time: DistrictTime,
     signing_key: Arc<SigningKey>,
-    book: Book,
+    table: AttemptTable,
 }
 
 impl Reporter {
     /// Over this node's log and attempts; its key signs how far the log goes.
-    pub fn new(own: FrameReader, time: DistrictTime, signing_key: SigningKey, book: Book) -> Self {
+    pub fn new(own: FrameReader, time: DistrictTime, signing_key: SigningKey, table: AttemptTable) -> Self {
         Self {
             own,
             time,
             signing_key: Arc::new(signing_key),
-            book,
+            table,
         }
     }
 
@@ -40,7 +40,7 @@ impl Reporter {
             checkpoint: checkpoint.sign(&self.signing_key),
             lag_ms,
             asked_ms: self.time.monotonic_ms(),
-            counts: self.book.counts(),
+            counts: self.table.counts(),
             version: env!("CARGO_PKG_VERSION").to_owned(),
         }
     }

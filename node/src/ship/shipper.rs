@@ -297,7 +297,7 @@ impl Shipper {
         self.note_fork();
     }
 
-    /// A fork is told at once: nothing more must be acknowledged under this life.
+    /// A fork is told at once: nothing more must be acknowledged under this incarnation.
     fn note_fork(&self) {
         let fork = self.deliveries().own_fork();
         self.status.send_if_modified(|status| {

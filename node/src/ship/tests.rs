@@ -14,10 +14,10 @@ use store::frames::FrameReader;
 
 use super::*;
 use crate::{
-    attempts::Book,
+    attempts::AttemptTable,
     clock::DistrictTime,
     log::on_disk::{LogsOnDisk, OwnLog},
-    testbed::{Cluster, Coordinator, Held, TestLog, copies_in, frame, tasks, until, uplink_to},
+    testbed::{Cluster, Contents, Coordinator, TestLog, copies_in, frame, tasks, until, uplink_to},
 };
 
 struct Shipping {
@@ -43,9 +43,9 @@ fn ship_to(cluster: &Cluster, own: OwnLog, others: Vec<FrameReader>, addresses: 
         copy_patience_ms: 300,
     };
     let signing_key = SigningKey::from_bytes(&[7; 32]);
-    let book = Book::new(NodeId(1));
+    let table = AttemptTable::new(NodeId(1));
     let deps = Deps {
-        reporter: Reporter::new(own.reader.clone(), time.clone(), signing_key, book),
+        reporter: Reporter::new(own.reader.clone(), time.clone(), signing_key, table),
         on_disk: LogsOnDisk {
             own,
             earlier: others.into(),
@@ -71,11 +71,11 @@ impl Shipping {
 #[tokio::test(flavor = "multi_thread")]
 async fn everything_arrives_once_though_links_tear_and_answers_repeat() {
     let (cluster, directory) = (Cluster::new(), tempfile::tempdir().unwrap());
-    let held = Held {
+    let held = Contents {
         tear_every: Some(23),
         busy_every: Some(11),
         repeat_answers: true,
-        ..Held::default()
+        ..Contents::default()
     };
     let coordinator = Coordinator::start(&cluster, 0, Arc::new(Mutex::new(held)));
     let mut log = TestLog::create(directory.path(), 1, 1);
@@ -187,9 +187,9 @@ async fn another_history_at_the_centre_is_seen_and_nothing_is_shipped_over_it() 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_coordinator_that_stays_busy_is_left_for_another() {
     let (cluster, directory) = (Cluster::new(), tempfile::tempdir().unwrap());
-    let stuck = Held {
+    let stuck = Contents {
         busy_every: Some(1),
-        ..Held::default()
+        ..Contents::default()
     };
     let stuck = Coordinator::start(&cluster, 0, Arc::new(Mutex::new(stuck)));
     let good = Coordinator::start(&cluster, 0, Arc::default());

@@ -1,7 +1,7 @@
 //! What quarantined logs still hold: frames that prove themselves by their hash. At the start they are put where they
 //! belong, into the copies, from where they are served, shipped and copied; what does not continue there (frames after a
 //! hole, a history that the centre holds otherwise) is served at once, and once the centre and the peers have given what
-//! they have, its records are appended to the own log: an acknowledged answer is not lost with the life it was given in.
+//! they have, its records are appended to the own log: an acknowledged answer is not lost with the incarnation it was given in.
 //!
 //! The quarantine itself is never changed; a mark beside it says when it is done.
 
@@ -22,7 +22,7 @@ use store::{frames::Salvage, whole_file};
 use tokio::time::sleep;
 
 use crate::{
-    attempts::Book,
+    attempts::AttemptTable,
     disk_work::disk_work,
     log::{
         AppendError, Log,
@@ -81,8 +81,8 @@ enum Place {
 }
 
 /// Finds what the quarantines below these directories hold, puts into the copies what continues them and shows all of it
-/// to the book. Blocks while it reads, at the start. A quarantine that cannot be read is told of and left alone.
-pub fn collect(directories: &[PathBuf], on_disk: &LogsOnDisk, book: &Book) -> Vec<Pending> {
+/// to the table. Blocks while it reads, at the start. A quarantine that cannot be read is told of and left alone.
+pub fn collect(directories: &[PathBuf], on_disk: &LogsOnDisk, table: &AttemptTable) -> Vec<Pending> {
     let mut pending = Vec::new();
     for directory in directories.iter().flat_map(|parent| quarantines_in(parent)) {
         match Salvage::of(&directory) {
@@ -94,7 +94,7 @@ pub fn collect(directories: &[PathBuf], on_disk: &LogsOnDisk, book: &Book) -> Ve
                     if !is_disputed {
                         let _ = place_of(&frame, on_disk);
                     }
-                    book.absorb(&frame);
+                    table.absorb(&frame);
                 }
                 pending.push(Pending { directory, salvage });
             }

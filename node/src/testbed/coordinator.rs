@@ -29,7 +29,7 @@ use super::Cluster;
 
 /// What the coordinator holds, and how it misbehaves.
 #[derive(Default)]
-pub(crate) struct Held {
+pub(crate) struct Contents {
     pub(crate) logs: BTreeMap<LogId, Vec<Frame>>,
     /// Frames that came again, recognised and left out.
     pub(crate) repeats: usize,
@@ -52,7 +52,7 @@ pub(crate) struct Held {
     pub(crate) differences_max: Option<usize>,
 }
 
-impl Held {
+impl Contents {
     pub(crate) fn watermark(&self, log: &LogId) -> Watermark {
         self.logs
             .get(log)
@@ -91,7 +91,7 @@ impl Held {
 
 /// A coordinator that keeps everything in memory. Dropping it cuts its links.
 pub(crate) struct Coordinator {
-    pub(crate) held: Arc<Mutex<Held>>,
+    pub(crate) held: Arc<Mutex<Contents>>,
     pub(crate) address: SocketAddr,
     endpoint: Endpoint,
     tasks: JoinSet<()>,
@@ -104,11 +104,11 @@ impl Drop for Coordinator {
 }
 
 impl Coordinator {
-    pub(crate) fn start(cluster: &Cluster, port: u16, held: Arc<Mutex<Held>>) -> Self {
+    pub(crate) fn start(cluster: &Cluster, port: u16, held: Arc<Mutex<Contents>>) -> Self {
         Self::start_as(1, cluster, port, held)
     }
 
-    pub(crate) fn start_as(id: u64, cluster: &Cluster, port: u16, held: Arc<Mutex<Held>>) -> Self {
+    pub(crate) fn start_as(id: u64, cluster: &Cluster, port: u16, held: Arc<Mutex<Contents>>) -> Self {
         let endpoint = cluster.endpoint(PeerName::Coordinator(id), port);
         let address = endpoint.local_addr().unwrap();
         let mut tasks = JoinSet::new();
@@ -137,12 +137,12 @@ impl Coordinator {
         self.tasks.spawn(self.endpoint.clone().answer_tcp(listener));
     }
 
-    pub(crate) fn held<T>(&self, look: impl FnOnce(&mut Held) -> T) -> T {
+    pub(crate) fn held<T>(&self, look: impl FnOnce(&mut Contents) -> T) -> T {
         look(&mut self.held.lock().unwrap())
     }
 }
 
-async fn serve_link(connection: Connection, held: Arc<Mutex<Held>>) {
+async fn serve_link(connection: Connection, held: Arc<Mutex<Contents>>) {
     let mut streams = JoinSet::new();
     while let Ok(mut stream) = connection.accept_stream().await {
         let (connection, held) = (connection.clone(), Arc::clone(&held));
@@ -170,7 +170,7 @@ async fn serve_link(connection: Connection, held: Arc<Mutex<Held>>) {
     }
 }
 
-async fn serve_frames(mut stream: FramedStream, log: LogId, from: Sequence, held: &Mutex<Held>) {
+async fn serve_frames(mut stream: FramedStream, log: LogId, from: Sequence, held: &Mutex<Contents>) {
     let (frames, end) = {
         let held = held.lock().unwrap();
         let frames = held.logs.get(&log).cloned().unwrap_or_default();
@@ -183,7 +183,7 @@ async fn serve_frames(mut stream: FramedStream, log: LogId, from: Sequence, held
     let _ = stream.finish();
 }
 
-async fn serve_logs(mut stream: FramedStream, held: &Mutex<Held>) {
+async fn serve_logs(mut stream: FramedStream, held: &Mutex<Contents>) {
     let logs = {
         let held = held.lock().unwrap();
         held.logs.keys().map(|log| (*log, held.watermark(log))).collect()
@@ -196,7 +196,7 @@ fn hits(every: Option<usize>, count: usize) -> bool {
     every.is_some_and(|every| count.is_multiple_of(every))
 }
 
-async fn serve_ship(connection: &Connection, mut stream: FramedStream, held: &Mutex<Held>) {
+async fn serve_ship(connection: &Connection, mut stream: FramedStream, held: &Mutex<Contents>) {
     while let Ok(Some(message)) = stream.recv_message::<Up>().await {
         let message = match message {
             Up::Chain(chain) => Up::Frames {
@@ -250,7 +250,7 @@ async fn serve_ship(connection: &Connection, mut stream: FramedStream, held: &Mu
     }
 }
 
-async fn serve_follower(mut stream: FramedStream, documents: Vec<HeldDocument>, held: &Mutex<Held>) {
+async fn serve_follower(mut stream: FramedStream, documents: Vec<HeldDocument>, held: &Mutex<Contents>) {
     let (instead, gone, after, differences_max) = {
         let held = held.lock().unwrap();
         let is_other = |entry: &&FeedEntry| !documents.contains(&HeldDocument::of(entry));
@@ -286,7 +286,7 @@ async fn serve_follower(mut stream: FramedStream, documents: Vec<HeldDocument>, 
     serve_feed(stream, after, held).await;
 }
 
-async fn serve_feed(mut stream: FramedStream, mut after: Revision, held: &Mutex<Held>) {
+async fn serve_feed(mut stream: FramedStream, mut after: Revision, held: &Mutex<Contents>) {
     loop {
         let newer: Vec<FeedEntry> = {
             let held = held.lock().unwrap();
@@ -313,7 +313,7 @@ async fn serve_feed(mut stream: FramedStream, mut after: Revision, held: &Mutex<
     }
 }
 
-async fn serve_blob(mut stream: FramedStream, hash: Hash, offset: u64, held: &Mutex<Held>) {
+async fn serve_blob(mut stream: FramedStream, hash: Hash, offset: u64, held: &Mutex<Contents>) {
     let (blob, chunks_max) = {
         let mut held = held.lock().unwrap();
         held.blob_offsets.push(offset);

@@ -1,4 +1,4 @@
-//! Joins the page's modules into one file for each step in which a browser loads them: what the document starts, what follows
+//! Bundles the page's modules into one file for each step in which a browser loads them: what the document starts, what follows
 //! while the candidate types, and each part that only some need. Within a file the modules stand one after the other, each in a
 //! block of its own, and reach each other through `pageModules`.
 //!
@@ -21,19 +21,19 @@ pub(crate) type Sources = BTreeMap<String, String>;
 
 /// A file for browsers.
 #[derive(Debug, Default)]
-pub(crate) struct Joined {
+pub(crate) struct Bundle {
     /// The path of the module for whose sake it is loaded.
     pub(crate) name: String,
     /// Its lines.
     pub(crate) lines: Vec<Line>,
 }
 
-/// A line of a joined file.
+/// A line of a bundle.
 #[derive(Debug)]
 pub(crate) struct Line {
     /// What a browser reads.
     pub(crate) text: String,
-    /// The module and the number of the line, from 0, that its author wrote; none for what the joining added.
+    /// The module and the number of the line, from 0, that its author wrote; none for what the bundler added.
     pub(crate) source: Option<(String, usize)>,
 }
 
@@ -51,7 +51,7 @@ struct Module {
 }
 
 /// All files that browsers load modules from.
-pub(crate) fn joined(sources: &Sources) -> Result<Vec<Joined>, String> {
+pub(crate) fn bundle(sources: &Sources) -> Result<Vec<Bundle>, String> {
     let mut modules = BTreeMap::new();
     for (name, text) in sources {
         modules.insert(name.as_str(), module(name, text, sources)?);
@@ -81,17 +81,17 @@ struct Page<'a> {
 }
 
 impl<'a> Page<'a> {
-    /// Joins a module with all that it imports and that is not in `before`, the file that is loaded earlier, or before that.
+    /// Bundles a module with all that it imports and that is not in `before`, the file that is loaded earlier, or before that.
     /// `places` says which file each module is in.
     fn file(
         &'a self,
         name: &'a str,
         before: Option<&str>,
         places: &mut BTreeMap<&'a str, &'a str>,
-    ) -> Result<Joined, String> {
+    ) -> Result<Bundle, String> {
         let mut order = Vec::new();
         self.follow(name, &mut Vec::new(), &mut order)?;
-        let mut file = Joined {
+        let mut file = Bundle {
             name: name.to_owned(),
             lines: Vec::new(),
         };
@@ -145,7 +145,7 @@ impl<'a> Page<'a> {
     }
 }
 
-impl Joined {
+impl Bundle {
     /// The whole text.
     pub(crate) fn text(&self) -> String {
         self.lines

@@ -1,6 +1,6 @@
 //! Makes the page's files of its sources: modules joined for each step in which they are loaded, without comments; the styles
 //! joined into one, the texts of each language joined into one; all compressed. Fails where a language lacks a text, where the
-//! places in a text differ between languages, and where a module is written in a way that the joining does not understand.
+//! places in a text differ between languages, and where a module is written in a way that the bundler does not understand.
 
 mod bundler;
 mod comments;
@@ -72,7 +72,7 @@ fn scripts(root: &Path) -> Result<(Files, Files), Failed> {
         let kind = if is_module { &mut modules } else { &mut files };
         kind.insert(name.clone(), lean);
     }
-    for file in bundler::joined(&modules)? {
+    for file in bundler::bundle(&modules)? {
         let map = format!("{}.map", file.name);
         let place = map.rsplit('/').next().unwrap_or_default();
         files.insert(

@@ -5,12 +5,12 @@ use std::collections::BTreeMap;
 
 use serde_json::json;
 
-use crate::bundler::Joined;
+use crate::bundler::Bundle;
 
 const DIGITS: &[u8; 64] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
 
 /// The map of a file; `texts` has the modules as their authors wrote them.
-pub(crate) fn source_map(file: &Joined, texts: &BTreeMap<String, String>) -> String {
+pub(crate) fn source_map(file: &Bundle, texts: &BTreeMap<String, String>) -> String {
     let mut sources: Vec<&str> = Vec::new();
     let mut mappings = String::new();
     let mut before = (0, 0);

@@ -5,7 +5,7 @@ use std::{collections::BTreeSet, fs, path::Path};
 use serde_json::Value;
 
 use super::*;
-use crate::bundler::{PARTS, PREVIEW, Sources, joined};
+use crate::bundler::{PARTS, PREVIEW, Sources, bundle};
 
 fn text(name: &str) -> &'static str {
     std::str::from_utf8(file(name).unwrap().plain).unwrap()
@@ -110,7 +110,7 @@ fn an_error_leads_to_the_line_that_its_author_wrote() {
     }
 }
 
-// === The joining
+// === The bundler
 
 fn sources(own: &[(&str, &str)]) -> Sources {
     let mut all = Sources::from(
@@ -125,7 +125,7 @@ fn sources(own: &[(&str, &str)]) -> Sources {
 
 #[test]
 fn a_module_comes_once_and_after_what_it_imports() {
-    let files = joined(&sources(&[
+    let files = bundle(&sources(&[
         (START, "import { two } from \"./a/two.js\";\nimport { one } from \"./one.js\";\nconst later = import(\"./parts.js\");"),
         ("js/one.js", "\nexport const one = 1;"),
         ("js/a/two.js", "import { one } from \"../one.js\";\nexport { one };\nexport const two = new URL(\"./b\", import.meta.url);"),
@@ -160,7 +160,7 @@ fn a_module_comes_once_and_after_what_it_imports() {
 }
 
 #[test]
-fn what_the_joining_does_not_understand_is_refused_by_its_line() {
+fn what_the_bundler_does_not_understand_is_refused_by_its_line() {
     let one = "js/one.js";
     for (text, told) in [
         ("import one from \"./parts.js\";", "js/one.js:1: write it as"),
@@ -196,14 +196,14 @@ fn what_the_joining_does_not_understand_is_refused_by_its_line() {
         ),
         ("import { a } from \"./app.js\";", "it imports itself"),
     ] {
-        let refused = joined(&sources(&[
+        let refused = bundle(&sources(&[
             (START, "import { one } from \"./one.js\";"),
             (one, text),
         ]))
         .unwrap_err();
         assert!(refused.contains(told), "{text}: {refused}");
     }
-    let lonely = joined(&sources(&[(one, "export const one = 1;")])).unwrap_err();
+    let lonely = bundle(&sources(&[(one, "export const one = 1;")])).unwrap_err();
     assert_eq!(lonely, "js/one.js: no module imports it");
     let both = "import { one } from \"./one.js\";";
     let later = "import(\"./a.js\");\nimport(\"./b.js\");";
@@ -214,7 +214,7 @@ fn what_the_joining_does_not_understand_is_refused_by_its_line() {
         (one, "export const one = 1;"),
     ]);
     assert!(
-        joined(&shared)
+        bundle(&shared)
             .unwrap_err()
             .contains("js/a.js and js/b.js both import it")
     );

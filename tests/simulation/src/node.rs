@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use node::{
-    attempts::Book,
+    attempts::AttemptTable,
     clock::{Floor, TimeCore, Verdict},
     ship::deliveries::Deliveries,
 };
@@ -64,7 +64,7 @@ pub struct Life {
 
 /// A running node.
 pub struct Live {
-    pub book: Book,
+    pub book: AttemptTable,
     pub own: MemoryLog,
     /// How far the own log is on the disk.
     pub head: Watermark,
@@ -117,7 +117,7 @@ impl Node {
             return;
         }
         self.life += 1;
-        let book = Book::new(self.id());
+        let book = AttemptTable::new(self.id());
         self.disk.lives.sort_by_key(|life| life.log.id());
         let mut current = None;
         let mut earlier = BTreeMap::new();

@@ -25,29 +25,29 @@ impl Attempts {
         key: AttemptKey,
         more: &MoreTime,
     ) -> Result<Extension, Failure<ExtendRefusal>> {
-        if self.book.get(key).is_none() {
+        if self.table.get(key).is_none() {
             return Err(Failure::Refused(ExtendRefusal::NotBegun));
         }
         let (slot, turn) = self.turn_of(key).await;
         let when = self.when();
         let event = slot
-            .read(|held| decide_extension(held, more, when.at))
+            .read(|state| decide_extension(state, more, when.at))
             .map_err(Failure::Refused)?;
         let mut events = Vec::from_iter(event);
         // People say that time was lost; the roster alone opens nothing again.
         if matches!(more, MoreTime::Lost(_)) {
-            events.extend(slot.read(|held| undo_what_is_ahead(held, when.at)));
+            events.extend(slot.read(|state| undo_what_is_ahead(state, when.at)));
         }
         let already = events.is_empty();
         if !already {
             self.append(key, when, events, turn).await?;
         }
-        slot.read(|held| {
-            let deadline = held.merged.deadline().ok_or(ExtendRefusal::NotBegun)?;
+        slot.read(|state| {
+            let deadline = state.merged.deadline().ok_or(ExtendRefusal::NotBegun)?;
             Ok(Extension {
                 deadline,
-                extra_ms: held.merged.extra_time_ms() + held.merged.entitled_ms(),
-                lost_ms: held.merged.extra_time_ms(),
+                extra_ms: state.merged.extra_time_ms() + state.merged.entitled_ms(),
+                lost_ms: state.merged.extra_time_ms(),
                 already,
             })
         })

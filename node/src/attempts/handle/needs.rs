@@ -9,8 +9,8 @@ use protocol::{
 
 use super::Attempts;
 use crate::attempts::{
-    completion::{Over, over},
-    state::Held,
+    completion::{Completion, completion},
+    state::AttemptState,
 };
 
 impl Attempts {
@@ -21,7 +21,7 @@ impl Attempts {
         }
         let (slot, turn) = self.turn_of(key).await;
         let when = self.when();
-        let notes = slot.read(|held| missing_notes(held, needs, when.at));
+        let notes = slot.read(|state| missing_notes(state, needs, when.at));
         if !notes.is_empty()
             && let Err(error) = self.append(key, when, notes, turn).await
         {
@@ -33,8 +33,8 @@ impl Attempts {
     pub async fn note_all_needs(&self, needs_of: impl Fn(AttemptKey) -> Needs) {
         let now = self.when().at;
         let lacking = self
-            .book
-            .select(|held| !missing_notes(held, &needs_of(held.key), now).is_empty());
+            .table
+            .select(|state| !missing_notes(state, &needs_of(state.key), now).is_empty());
         for key in lacking {
             let needs = needs_of(key);
             self.note_needs(key, &needs).await;
@@ -42,10 +42,10 @@ impl Attempts {
     }
 }
 
-fn missing_notes(held: &Held, needs: &Needs, now: Instant) -> Vec<Event> {
-    if needs.is_empty() || over(held, now) != Over::Open {
+fn missing_notes(state: &AttemptState, needs: &Needs, now: Instant) -> Vec<Event> {
+    if needs.is_empty() || completion(state, now) != Completion::Open {
         return Vec::new();
     }
-    let noted = needs::noted(&held.merged);
+    let noted = needs::noted(&state.merged);
     needs.difference(&noted).map(|need| need.note()).collect()
 }

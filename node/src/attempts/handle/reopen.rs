@@ -17,16 +17,16 @@ impl Attempts {
         left_ms: u32,
         random: u64,
     ) -> Result<Instant, Failure<ReopenRefusal>> {
-        if self.book.get(key).is_none() {
+        if self.table.get(key).is_none() {
             return Err(Failure::Refused(ReopenRefusal::NotBegun));
         }
         let (slot, turn) = self.turn_of(key).await;
         let when = self.when();
         let events = slot
-            .read(|held| decide_reopening(held, left_ms, GrantId(random), when.at))
+            .read(|state| decide_reopening(state, left_ms, GrantId(random), when.at))
             .map_err(Failure::Refused)?;
         self.append(key, when, events, turn).await?;
-        let deadline = slot.read(|held| held.merged.deadline());
+        let deadline = slot.read(|state| state.merged.deadline());
         deadline.ok_or(Failure::Refused(ReopenRefusal::NotBegun))
     }
 

@@ -106,7 +106,7 @@ fn bench_set(own: &Settings) -> Bench {
     let (tasks, closing) = (Tasks::new(CancellationToken::new()), CancellationToken::new());
     let clock = Arc::new(ManualClock::at_wall_ms(1_000));
     let time = DistrictTime::open(&directory.path().join("time"), clock).unwrap();
-    let book = Book::new(OWN);
+    let table = AttemptTable::new(OWN);
     let (settings, store) = (
         log::Settings::default(),
         store::Settings::default().with_cache_bytes(1 << 20),
@@ -120,7 +120,7 @@ fn bench_set(own: &Settings) -> Bench {
         store: &store,
         random: 5,
     };
-    let committed = book.clone();
+    let committed = table.clone();
     let on_commit = Arc::new(move |frame: &Frame| committed.absorb_own(frame));
     let opened = log::open(
         &opening,
@@ -131,7 +131,7 @@ fn bench_set(own: &Settings) -> Bench {
     );
     let Opened { log, peers, .. } = opened.unwrap();
     Bench {
-        attempts: Attempts::new(book, log, time, SigningKey::from_bytes(&[1; 32]), own),
+        attempts: Attempts::new(table, log, time, SigningKey::from_bytes(&[1; 32]), own),
         tasks,
         closing,
         _peers: peers,
@@ -154,7 +154,7 @@ async fn start_at(
         stay: None,
     };
     let slot = attempts.start(KEY, request).await?;
-    Ok(slot.read(|held| held.merged.epoch()).unwrap())
+    Ok(slot.read(|state| state.merged.epoch()).unwrap())
 }
 
 impl Bench {
@@ -210,7 +210,7 @@ async fn the_same_response_sent_many_times_at_once_becomes_one_record() {
         places[0].is_some() && places.iter().all(|place| *place == places[0]),
         "{places:?}"
     );
-    assert_eq!(bench.attempts.book().counts().acknowledged, 1);
+    assert_eq!(bench.attempts.table().counts().acknowledged, 1);
     bench.stop().await;
 }
 
@@ -221,7 +221,7 @@ async fn what_a_caller_that_went_away_had_decided_is_applied_before_the_next_dec
     let outline = outline();
     let requests = [choose(1, 1)];
     // The committer gives the turn of the start back a moment after it woke its waiter.
-    drop(bench.attempts.book().slot(KEY).turn.lock().await);
+    drop(bench.attempts.table().slot(KEY).turn.lock().await);
     {
         let save = bench.attempts.save(KEY, &outline, &sender, &requests);
         let mut save = std::pin::pin!(save);
@@ -237,7 +237,7 @@ async fn what_a_caller_that_went_away_had_decided_is_applied_before_the_next_dec
         matches!(saved.answers[0].0, Verdict::AlreadySaved { .. }),
         "{saved:?}"
     );
-    assert_eq!(bench.attempts.book().counts().acknowledged, 1);
+    assert_eq!(bench.attempts.table().counts().acknowledged, 1);
     bench.stop().await;
 }
 
@@ -262,7 +262,7 @@ async fn a_submission_in_a_peers_log_gets_a_receipt_of_this_nodes_own_log() {
     };
     let mut frame = FrameBuilder::new(peer, Sequence(1), Hash::ZERO);
     frame.push(&EncodedRecord::new(&record).unwrap());
-    bench.attempts.book().absorb(&frame.finish().unwrap());
+    bench.attempts.table().absorb(&frame.finish().unwrap());
 
     let signed = bench.attempts.receipt(KEY).await.unwrap().unwrap();
     assert_eq!(signed.receipt.log, bench.attempts.log().id());
@@ -309,8 +309,8 @@ async fn long_texts_are_handed_in_whole_though_no_commit_holds_them_together() {
             Verdict::Save { late: false }
         ));
     }
-    let held = bench.attempts.book().get(KEY).unwrap();
-    let digest = held.read(|held| held.merged.digest(LatePolicy::InTimeOnly));
+    let state = bench.attempts.table().get(KEY).unwrap();
+    let digest = state.read(|state| state.merged.digest(LatePolicy::InTimeOnly));
     let request = SubmitRequest {
         id: [3; 16],
         digest,
@@ -323,11 +323,11 @@ async fn long_texts_are_handed_in_whole_though_no_commit_holds_them_together() {
     };
     let refused = bench.attempts.save(KEY, &outline, &sender, &[after]).await;
     assert_eq!(refused, Err(Failure::Refused(SaveRefusal::Submitted)));
-    held.read(|held| {
-        let handed_in = held.merged.handed_in().unwrap();
+    state.read(|state| {
+        let handed_in = state.merged.handed_in().unwrap();
         let as_held = (1..=TEXTS).filter(|no| handed_in.is_as_held(ItemNo(*no)));
         assert_eq!(as_held.count(), usize::from(TEXTS) - 1);
-        assert_eq!(held.merged.digest(LatePolicy::CountLate), digest);
+        assert_eq!(state.merged.digest(LatePolicy::CountLate), digest);
     });
     bench.stop().await;
 }

@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{Attempts, Slot};
 use crate::attempts::{
-    completion::{Over, over},
+    completion::{Completion, completion},
     rules::{Elsewhere, StartRequest, is_closed_by_person},
     unlocks::UNLOCKED_MS,
 };
@@ -44,7 +44,7 @@ pub enum NotUnlocked {
     HandedIn,
     /// Its time has run out.
     #[error("its time is over")]
-    Over,
+    Completion,
     /// One of them may be somebody else's.
     #[error(
         "{count} devices wait for it: add --device with the number that the candidate's screen shows (if it shows none, have \
@@ -70,15 +70,15 @@ impl Attempts {
 
     /// The same for the device of this number.
     pub fn unlock_for(&self, key: AttemptKey, number: Option<DeviceNumber>) -> Result<Instant, NotUnlocked> {
-        let slot = self.book.get(key).ok_or(NotUnlocked::NotBegun)?;
+        let slot = self.table.get(key).ok_or(NotUnlocked::NotBegun)?;
         let now = self.when().at;
-        slot.read(|held| match over(held, now) {
-            _ if held.merged.epoch().is_none() => Err(NotUnlocked::NotBegun),
+        slot.read(|state| match completion(state, now) {
+            _ if state.merged.epoch().is_none() => Err(NotUnlocked::NotBegun),
             // Its answers came here before its start did: whoever gave them holds it.
-            _ if held.merged.started.is_none() => Ok(()),
-            Over::Open => Ok(()),
-            Over::Since(_) if is_closed_by_person(&held.merged) => Err(NotUnlocked::HandedIn),
-            Over::Since(_) => Err(NotUnlocked::Over),
+            _ if state.merged.started.is_none() => Ok(()),
+            Completion::Open => Ok(()),
+            Completion::Since(_) if is_closed_by_person(&state.merged) => Err(NotUnlocked::HandedIn),
+            Completion::Since(_) => Err(NotUnlocked::Completion),
         })?;
         let now_ms = self.time.monotonic_ms();
         let device = chosen(&self.unlocks.waiting(key, now_ms), number)?;
@@ -95,7 +95,7 @@ impl Attempts {
         match request.elsewhere {
             Elsewhere::Move if !is_free => {
                 if self
-                    .book
+                    .table
                     .get(key)
                     .is_some_and(|slot| is_at_another(&slot, device))
                 {
@@ -125,6 +125,6 @@ fn chosen(waiting: &[DeviceTag], number: Option<DeviceNumber>) -> Result<Option<
 
 /// Whether another device than this one holds the attempt.
 pub(super) fn is_at_another(slot: &Slot, device: DeviceTag) -> bool {
-    let epoch = slot.read(|held| held.merged.epoch());
+    let epoch = slot.read(|state| state.merged.epoch());
     epoch.is_some_and(|epoch| epoch.device != device)
 }

@@ -4,19 +4,19 @@
 use protocol::outline::Outline;
 
 use super::{AnswerRequest, Sender, Verdict, save::judge_answers};
-use crate::attempts::state::Held;
+use crate::attempts::state::AttemptState;
 
 /// How carried responses stand to what is held of an attempt that a person handed in: nothing of it can be changed, but
 /// what is held already need not be missed. [`Verdict::Save`] means here that it is not held.
 pub fn compare_answers(
-    held: &Held,
+    state: &AttemptState,
     outline: &Outline,
     sender: &Sender,
     requests: &[AnswerRequest],
 ) -> Vec<Verdict> {
-    let is_late = held.merged.submission().is_some();
-    let verdicts = judge_answers(held, outline, sender, is_late, requests).verdicts;
-    let after = held.merged.set_aside().after;
+    let is_late = state.merged.submission().is_some();
+    let verdicts = judge_answers(state, outline, sender, is_late, requests).verdicts;
+    let after = state.merged.set_aside().after;
     let compared = verdicts
         .into_iter()
         .zip(requests)

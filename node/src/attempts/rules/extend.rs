@@ -4,7 +4,7 @@
 use protocol::{deadline, ids::GrantId, record::Event, sitting::Sitting, time::Instant, token::AttemptClaim};
 
 use super::is_closed_by_person;
-use crate::attempts::state::Held;
+use crate::attempts::state::AttemptState;
 
 /// More time, and what for. Either is the whole of its kind: the same again adds nothing.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -34,19 +34,23 @@ pub enum ExtendRefusal {
 
 /// The event by which an attempt has this much more than planned; `None` where it has that much or more already. What its
 /// deadline handed in is open again then.
-pub fn decide_extension(held: &Held, more: &MoreTime, now: Instant) -> Result<Option<Event>, ExtendRefusal> {
-    let ends = held.merged.deadline().ok_or(ExtendRefusal::NotBegun)?;
-    if is_closed_by_person(&held.merged) {
+pub fn decide_extension(
+    state: &AttemptState,
+    more: &MoreTime,
+    now: Instant,
+) -> Result<Option<Event>, ExtendRefusal> {
+    let ends = state.merged.deadline().ok_or(ExtendRefusal::NotBegun)?;
+    if is_closed_by_person(&state.merged) {
         return Err(ExtendRefusal::HandedIn);
     }
     let (id, extra_ms) = match more {
         MoreTime::Lost(extra_ms) => (GrantId::EXTRA_TIME, *extra_ms),
         MoreTime::Entitled(extra_ms, sitting) => {
-            let had = entitled_at_start(held, sitting).unwrap_or_default();
+            let had = entitled_at_start(state, sitting).unwrap_or_default();
             (GrantId::ENTITLED_TIME, extra_ms.saturating_sub(had))
         }
     };
-    let granted = held.merged.granted_ms(id);
+    let granted = state.merged.granted_ms(id);
     let planned = ends.plus_ms(-i64::from(granted));
     if now >= planned.plus_ms(extra_ms.max(granted).into()) {
         let ago_minutes = now.since_ms(planned).max(0) / 60_000 + 1;
@@ -56,18 +60,23 @@ pub fn decide_extension(held: &Held, more: &MoreTime, now: Instant) -> Result<Op
 }
 
 /// What the roster of now gives a candidate, where their open exam lacks some of it.
-pub fn due_by_roster(held: &Held, sitting: &Sitting, extra_permille: u16, now: Instant) -> Option<MoreTime> {
+pub fn due_by_roster(
+    state: &AttemptState,
+    sitting: &Sitting,
+    extra_permille: u16,
+    now: Instant,
+) -> Option<MoreTime> {
     let due = u64::from(sitting.duration_ms) * u64::from(extra_permille) / 1000;
     // Without its own start nothing says what the attempt began with: the node that has it gives the time.
-    entitled_at_start(held, sitting)?;
+    entitled_at_start(state, sitting)?;
     let more = MoreTime::Entitled(u32::try_from(due).ok()?, Box::new(sitting.clone()));
-    matches!(decide_extension(held, &more, now), Ok(Some(_))).then_some(more)
+    matches!(decide_extension(state, &more, now), Ok(Some(_))).then_some(more)
 }
 
 /// How much beyond the sitting's duration an attempt began with; `None` where only a later stay of it was heard of.
-fn entitled_at_start(held: &Held, sitting: &Sitting) -> Option<u32> {
-    let start = held.merged.started?;
-    let is_own = held.merged.epochs.first()?.number == FIRST_STAY;
+fn entitled_at_start(state: &AttemptState, sitting: &Sitting) -> Option<u32> {
+    let start = state.merged.started?;
+    let is_own = state.merged.epochs.first()?.number == FIRST_STAY;
     let plain = deadline::at_start(sitting, start.at, 0);
     is_own.then(|| u32::try_from(start.deadline.since_ms(plain)).unwrap_or_default())
 }
@@ -76,12 +85,12 @@ fn entitled_at_start(held: &Held, sitting: &Sitting) -> Option<u32> {
 const FIRST_STAY: u16 = 1;
 
 /// What was granted at a node that this one has not heard from, as a device proves it.
-pub(super) fn known_grants(held: &Held, stay: Option<AttemptClaim>) -> Vec<(GrantId, u32)> {
+pub(super) fn known_grants(state: &AttemptState, stay: Option<AttemptClaim>) -> Vec<(GrantId, u32)> {
     let told = stay.map_or([0, 0], |stay| [stay.extra_time_ms, stay.entitled_ms]);
     let grants = [GrantId::EXTRA_TIME, GrantId::ENTITLED_TIME]
         .into_iter()
         .zip(told);
     grants
-        .filter(|(id, extra_ms)| *extra_ms > held.merged.granted_ms(*id))
+        .filter(|(id, extra_ms)| *extra_ms > state.merged.granted_ms(*id))
         .collect()
 }

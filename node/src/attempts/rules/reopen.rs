@@ -2,7 +2,7 @@
 
 use protocol::{feed::Reopening, ids::GrantId, merge::Submitted, record::Event, time::Instant};
 
-use crate::attempts::state::Held;
+use crate::attempts::state::AttemptState;
 
 /// Why an attempt is not opened again.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
@@ -24,37 +24,37 @@ pub enum ReopenRefusal {
 const LEFT_MIN_MS: i64 = 60_000;
 
 /// Whether the centre's order is still to be carried out. It never undoes a submission that was made after the one it names.
-pub fn is_order_due(held: &Held, order: &Reopening, now: Instant) -> bool {
+pub fn is_order_due(state: &AttemptState, order: &Reopening, now: Instant) -> bool {
     now < order.lapses
-        && !held.merged.reopened.contains_key(&order.id)
-        && held
+        && !state.merged.reopened.contains_key(&order.id)
+        && state
             .merged
             .submission()
             .is_some_and(|submitted| submitted.at <= order.submitted)
 }
 
 /// The events that undo submissions with a date that has not come yet: a clock that was ahead made them.
-pub fn undo_what_is_ahead(held: &Held, now: Instant) -> Vec<Event> {
-    let ahead = held
+pub fn undo_what_is_ahead(state: &AttemptState, now: Instant) -> Vec<Event> {
+    let ahead = state
         .merged
         .submissions
         .values()
         .filter(|submitted| submitted.at > now);
     let ids = ahead
         .map(Submitted::undoing)
-        .filter(|id| !held.merged.reopened.contains_key(id));
+        .filter(|id| !state.merged.reopened.contains_key(id));
     ids.map(|id| Event::Reopened { id }).collect()
 }
 
 /// The events that undo what was handed in. The candidate has `left_ms` from now on at least; 0: what is left of their time.
 pub fn decide_reopening(
-    held: &Held,
+    state: &AttemptState,
     left_ms: u32,
     id: GrantId,
     now: Instant,
 ) -> Result<Vec<Event>, ReopenRefusal> {
-    let ends = held.merged.deadline().ok_or(ReopenRefusal::NotBegun)?;
-    let is_open = held.merged.submission().is_none();
+    let ends = state.merged.deadline().ok_or(ReopenRefusal::NotBegun)?;
+    let is_open = state.merged.submission().is_none();
     if is_open && now < ends {
         return Err(ReopenRefusal::IsOpen);
     }
@@ -68,9 +68,9 @@ pub fn decide_reopening(
     } else {
         vec![Event::Reopened { id }]
     };
-    events.extend(undo_what_is_ahead(held, now));
+    events.extend(undo_what_is_ahead(state, now));
     if let Ok(more_ms @ 1..) = u32::try_from(short_ms) {
-        let granted = held.merged.granted_ms(GrantId::EXTRA_TIME);
+        let granted = state.merged.granted_ms(GrantId::EXTRA_TIME);
         events.push(Event::Extended {
             id: GrantId::EXTRA_TIME,
             extra_ms: granted.saturating_add(more_ms),

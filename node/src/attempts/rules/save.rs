@@ -15,7 +15,7 @@ use protocol::{
 };
 
 use super::is_closed_by_person;
-use crate::attempts::state::{Held, Place};
+use crate::attempts::state::{AttemptState, Place};
 
 /// Who sends responses, as a token proves it.
 #[derive(Debug, Clone)]
@@ -133,32 +133,32 @@ pub struct Decision {
 
 /// Decides about responses that a device sends.
 pub fn decide_answers(
-    held: &Held,
+    state: &AttemptState,
     outline: &Outline,
     sender: &Sender,
     requests: &[AnswerRequest],
     now: Instant,
 ) -> Decision {
-    let deadline = held.merged.deadline().unwrap_or(sender.deadline);
-    let is_over = held.merged.submission().is_some();
-    let late = is_over || (!held.merged.is_paused() && deadline::is_late(now, deadline));
-    let refusal = is_closed_by_person(&held.merged).then_some(SaveRefusal::Submitted);
+    let deadline = state.merged.deadline().unwrap_or(sender.deadline);
+    let is_over = state.merged.submission().is_some();
+    let late = is_over || (!state.merged.is_paused() && deadline::is_late(now, deadline));
+    let refusal = is_closed_by_person(&state.merged).then_some(SaveRefusal::Submitted);
     Decision {
         refusal,
-        ..judge_answers(held, outline, sender, late, requests)
+        ..judge_answers(state, outline, sender, late, requests)
     }
 }
 
 /// The same for an attempt that may be written to, or as if it might; `late` is known.
 pub(super) fn judge_answers(
-    held: &Held,
+    state: &AttemptState,
     outline: &Outline,
     sender: &Sender,
     late: bool,
     requests: &[AnswerRequest],
 ) -> Decision {
     let mut view = View {
-        held,
+        state,
         sender,
         late,
         fresh: BTreeMap::new(),
@@ -189,7 +189,7 @@ pub(super) fn judge_answers(
     Decision {
         verdicts,
         events,
-        is_epoch_current: held.merged.epoch().is_none_or(|current| current <= sender.epoch),
+        is_epoch_current: state.merged.epoch().is_none_or(|current| current <= sender.epoch),
         refusal: None,
     }
 }
@@ -206,11 +206,13 @@ impl Sender {
 
     /// Under which stay a response is kept: the one that it names only where this node has heard of that, or another has and
     /// told the device.
-    pub fn epoch_of(&self, request: &AnswerRequest, held: &Held) -> Epoch {
+    pub fn epoch_of(&self, request: &AnswerRequest, state: &AttemptState) -> Epoch {
         match request.epoch {
             None => self.epoch,
             Some(claimed) if claimed == self.epoch => claimed,
-            Some(claimed) if held.merged.epochs.contains(&claimed) || self.stays.contains(claimed) => claimed,
+            Some(claimed) if state.merged.epochs.contains(&claimed) || self.stays.contains(claimed) => {
+                claimed
+            }
             Some(_) => Epoch::UNPROVED,
         }
     }
@@ -253,7 +255,7 @@ fn event(request: &AnswerRequest, epoch: Epoch, late: bool) -> Event {
 
 /// What is held, with what this request has added so far.
 struct View<'a> {
-    held: &'a Held,
+    state: &'a AttemptState,
     sender: &'a Sender,
     late: bool,
     fresh: BTreeMap<ItemNo, &'a AnswerRequest>,
@@ -261,7 +263,7 @@ struct View<'a> {
 
 impl View<'_> {
     fn epoch_of(&self, request: &AnswerRequest) -> Epoch {
-        self.sender.epoch_of(request, self.held)
+        self.sender.epoch_of(request, self.state)
     }
 
     fn rank_of(&self, request: &AnswerRequest) -> (u16, ResponseSeq) {
@@ -272,9 +274,9 @@ impl View<'_> {
         if let Some(earlier) = self.fresh.get(&request.item) {
             return self.judge_against_fresh(earlier, request);
         }
-        let state = self.held.merged.items.get(&request.item);
+        let item_state = self.state.merged.items.get(&request.item);
         let rank = self.rank_of(request);
-        let Some(latest) = state.and_then(|state| state.latest.as_ref()) else {
+        let Some(latest) = item_state.and_then(|item_state| item_state.latest.as_ref()) else {
             return Verdict::Save { late: self.late };
         };
         if rank > rank_of(latest) {
@@ -283,16 +285,16 @@ impl View<'_> {
         if rank == rank_of(latest) {
             return self.judge_same_rank(latest, request);
         }
-        if self.late && state.is_some_and(|state| self.is_overtaken(state, latest, request)) {
+        if self.late && item_state.is_some_and(|item_state| self.is_overtaken(item_state, latest, request)) {
             return Verdict::Refused(AnswerRefusal::Overtaken);
         }
         // An earlier response than the one held, which still is the greatest of those in time if the one held is late.
-        let in_time = state.and_then(|state| state.in_time.as_ref());
+        let in_time = item_state.and_then(|item_state| item_state.in_time.as_ref());
         match in_time.map(rank_of) {
             _ if self.late => Verdict::Superseded,
             None => Verdict::Save { late: false },
-            Some(held) if rank > held => Verdict::Save { late: false },
-            Some(held) if rank == held => in_time.map_or(Verdict::Superseded, |in_time| {
+            Some(state) if rank > state => Verdict::Save { late: false },
+            Some(state) if rank == state => in_time.map_or(Verdict::Superseded, |in_time| {
                 self.judge_same_rank(in_time, request)
             }),
             Some(_) => Verdict::Superseded,
@@ -300,16 +302,20 @@ impl View<'_> {
     }
 
     /// Whether a response that ranks below `latest` is another device's, says something else, and was not heard in time.
-    fn is_overtaken(&self, state: &ItemState, latest: &Register, request: &AnswerRequest) -> bool {
+    fn is_overtaken(&self, item_state: &ItemState, latest: &Register, request: &AnswerRequest) -> bool {
         let epoch = self.epoch_of(request);
         let is_other = latest.versions.iter().all(|version| {
             version.content.device != epoch.device && version.content.response != request.response
         });
-        let is_known = state.in_time.iter().chain(state.left.values()).any(|register| {
-            let mut versions = register.versions.iter();
-            rank_of(register) >= self.rank_of(request)
-                && versions.any(|version| version.content.device == epoch.device)
-        });
+        let is_known = item_state
+            .in_time
+            .iter()
+            .chain(item_state.left.values())
+            .any(|register| {
+                let mut versions = register.versions.iter();
+                rank_of(register) >= self.rank_of(request)
+                    && versions.any(|version| version.content.device == epoch.device)
+            });
         epoch != Epoch::UNPROVED && is_other && !is_known
     }
 
@@ -322,9 +328,9 @@ impl View<'_> {
             seq: request.seq,
         };
         let note = overtaken.note();
-        if self.held.merged.incidents.len() >= NOTES_MAX {
+        if self.state.merged.incidents.len() >= NOTES_MAX {
             events.push(event(request, epoch, self.late));
-        } else if !overtaken.is_noted(&self.held.merged) && !events.contains(&note) {
+        } else if !overtaken.is_noted(&self.state.merged) && !events.contains(&note) {
             events.extend([event(request, epoch, self.late), note]);
         }
     }
@@ -345,7 +351,7 @@ impl View<'_> {
             }
             Some(version) if is_same(&version.content, request) => {
                 let answer = self
-                    .held
+                    .state
                     .answer_of(request.item, self.epoch_of(request), request.seq);
                 Verdict::AlreadySaved {
                     late: answer.map_or_else(|| !self.is_in_time(request), |answer| answer.late),
@@ -358,8 +364,8 @@ impl View<'_> {
 
     /// Whether what is held already came in time at any node.
     fn is_in_time(&self, request: &AnswerRequest) -> bool {
-        let state = self.held.merged.items.get(&request.item);
-        let in_time = state.and_then(|state| state.in_time.as_ref());
+        let item_state = self.state.merged.items.get(&request.item);
+        let in_time = item_state.and_then(|item_state| item_state.in_time.as_ref());
         in_time.is_some_and(|register| {
             let device = self.epoch_of(request).device;
             let mut versions = register.versions.iter();

@@ -11,7 +11,7 @@ use protocol::{
 };
 
 use super::{extend::known_grants, is_closed_by_person};
-use crate::attempts::state::Held;
+use crate::attempts::state::AttemptState;
 
 /// What a candidate asks who wants to begin or go on.
 #[derive(Debug, Clone, Copy)]
@@ -92,15 +92,15 @@ pub enum StartRefusal {
 /// The events that begin an attempt or take it over; none when it simply goes on. More time that people granted at a node
 /// that this one has not heard from comes with the device.
 pub fn decide_start(
-    held: &Held,
+    state: &AttemptState,
     request: StartRequest<'_>,
     now: Instant,
 ) -> Result<Vec<Event>, StartRefusal> {
-    let grants = known_grants(held, request.stay);
+    let grants = known_grants(state, request.stay);
     if grants.is_empty() {
-        return decide(held, request, now);
+        return decide(state, request, now);
     }
-    let mut informed = held.clone();
+    let mut informed = state.clone();
     informed.merged.extensions.extend(grants.iter().copied());
     let mut events: Vec<Event> = grants
         .into_iter()
@@ -112,30 +112,30 @@ pub fn decide_start(
 
 /// Whether a device may be given questions and answers. After a person handed the exam in there is the receipt and nothing
 /// else. What the deadline handed in may go on with more time, at a device that has, or had, the attempt.
-pub fn sees_questions(held: &Held, device: DeviceTag, stay: Option<AttemptClaim>) -> bool {
-    let has_sat = stay.is_some() || held.merged.epochs.iter().any(|epoch| epoch.device == device);
-    has_sat && !is_closed_by_person(&held.merged)
+pub fn sees_questions(state: &AttemptState, device: DeviceTag, stay: Option<AttemptClaim>) -> bool {
+    let has_sat = stay.is_some() || state.merged.epochs.iter().any(|epoch| epoch.device == device);
+    has_sat && !is_closed_by_person(&state.merged)
 }
 
-fn decide(held: &Held, request: StartRequest<'_>, now: Instant) -> Result<Vec<Event>, StartRefusal> {
+fn decide(state: &AttemptState, request: StartRequest<'_>, now: Instant) -> Result<Vec<Event>, StartRefusal> {
     if request.release == ReleaseState::Sealed {
         // Before the window opens, that is what the candidate should hear.
         not_yet_open(request.sitting, now)?;
         return Err(StartRefusal::NotReleased);
     }
     let proved = request.stay.map(|stay| stay.epoch);
-    match (held.merged.started, held.merged.epoch().max(proved)) {
-        (None, epoch) => begin(held, epoch, request, now),
-        (Some(_), _) if held.merged.submission().is_some() => Ok(Vec::new()),
+    match (state.merged.started, state.merged.epoch().max(proved)) {
+        (None, epoch) => begin(state, epoch, request, now),
+        (Some(_), _) if state.merged.submission().is_some() => Ok(Vec::new()),
         (Some(_), None) => Ok(Vec::new()),
-        (Some(_), Some(epoch)) => go_on(held, epoch, request),
+        (Some(_), Some(epoch)) => go_on(state, epoch, request),
     }
 }
 
 /// `known`: the attempt may have been begun at a node that this one has not heard from. Then its time runs since that, and
 /// whoever has it there, or gave the answers that came here first, holds it.
 fn begin(
-    held: &Held,
+    state: &AttemptState,
     known: Option<Epoch>,
     request: StartRequest<'_>,
     now: Instant,
@@ -158,7 +158,7 @@ fn begin(
     }
     let epoch = match known {
         None => Epoch::first(request.device),
-        Some(epoch) => next(held, epoch, request)?,
+        Some(epoch) => next(state, epoch, request)?,
     };
     Ok(vec![Event::Started {
         epoch,
@@ -167,25 +167,25 @@ fn begin(
     }])
 }
 
-fn go_on(held: &Held, epoch: Epoch, request: StartRequest<'_>) -> Result<Vec<Event>, StartRefusal> {
-    let is_known = held.merged.epochs.contains(&epoch);
-    let here = is_known && held.node().is_none_or(|node| node == request.node);
+fn go_on(state: &AttemptState, epoch: Epoch, request: StartRequest<'_>) -> Result<Vec<Event>, StartRefusal> {
+    let is_known = state.merged.epochs.contains(&epoch);
+    let here = is_known && state.node().is_none_or(|node| node == request.node);
     if here && epoch.device == request.device {
         return Ok(Vec::new());
     }
-    let epoch = next(held, epoch, request)?;
+    let epoch = next(state, epoch, request)?;
     Ok(vec![Event::Moved { epoch }])
 }
 
 /// The stay after `epoch`. A device begins it only if it may where another one has the attempt, as this node knows it: that
 /// it went on elsewhere by itself is no leave to take it back.
-fn next(held: &Held, epoch: Epoch, request: StartRequest<'_>) -> Result<Epoch, StartRefusal> {
-    let known = [Some(epoch), held.merged.epoch()];
+fn next(state: &AttemptState, epoch: Epoch, request: StartRequest<'_>) -> Result<Epoch, StartRefusal> {
+    let known = [Some(epoch), state.merged.epoch()];
     let is_elsewhere = known.iter().flatten().any(|stay| stay.device != request.device);
     match request.elsewhere {
         Elsewhere::Refuse if is_elsewhere => Err(StartRefusal::OpenElsewhere),
         Elsewhere::Locked if is_elsewhere => Err(StartRefusal::UnlockNeeded {
-            candidate: held.key.candidate,
+            candidate: state.key.candidate,
         }),
         Elsewhere::Refuse | Elsewhere::Locked | Elsewhere::Move => Ok(epoch.moved_to(request.device)),
     }

@@ -10,7 +10,7 @@ use protocol::{
 };
 
 use super::handed_in;
-use crate::attempts::state::Held;
+use crate::attempts::state::AttemptState;
 
 /// What a candidate asks who hands in.
 #[derive(Debug, Clone, Copy)]
@@ -53,11 +53,11 @@ pub enum SubmitRefusal {
 
 /// Decides about a candidate's submission.
 pub fn decide_submit(
-    held: &Held,
+    state: &AttemptState,
     request: SubmitRequest,
     now: Instant,
 ) -> Result<SubmitOutcome, SubmitRefusal> {
-    if let Some(existing) = held.merged.submission() {
+    if let Some(existing) = state.merged.submission() {
         let same = existing.submission.id == request.id;
         return Ok(if same {
             SubmitOutcome::Repeated
@@ -65,52 +65,57 @@ pub fn decide_submit(
             SubmitOutcome::Already
         });
     }
-    if held.merged.started.is_none() {
+    if state.merged.started.is_none() {
         return Err(SubmitRefusal::NotStarted);
     }
     let is_left = |current: Epoch| current > request.epoch && current.device != request.epoch.device;
-    if held.merged.epoch().is_some_and(is_left) {
+    if state.merged.epoch().is_some_and(is_left) {
         return Err(SubmitRefusal::OpenElsewhere);
     }
-    let submission = submission(held, request.id, SubmittedBy::Candidate);
+    let submission = submission(state, request.id, SubmittedBy::Candidate);
     if submission.digest != request.digest {
         return Err(SubmitRefusal::DigestDiffers {
             expected: submission.digest,
         });
     }
-    let mut events = handed_in::records(&held.merged, &submission, now);
+    let mut events = handed_in::records(&state.merged, &submission, now);
     events.push(Event::Submitted(submission));
     Ok(SubmitOutcome::Record(events))
 }
 
 /// The event by which the node hands in an attempt whose time is over; `None` while it is not.
-pub fn decide_expiry(held: &Held, now: Instant) -> Option<Event> {
-    let deadline = held.merged.deadline()?;
-    let is_open = held.merged.submission().is_none() && !held.merged.is_paused();
-    (is_open && deadline::is_expired(now, deadline))
-        .then(|| Event::Submitted(submission(held, deadline_submission(held), SubmittedBy::Deadline)))
+pub fn decide_expiry(state: &AttemptState, now: Instant) -> Option<Event> {
+    let deadline = state.merged.deadline()?;
+    let is_open = state.merged.submission().is_none() && !state.merged.is_paused();
+    (is_open && deadline::is_expired(now, deadline)).then(|| {
+        Event::Submitted(submission(
+            state,
+            deadline_submission(state),
+            SubmittedBy::Deadline,
+        ))
+    })
 }
 
-fn submission(held: &Held, id: SubmissionId, by: SubmittedBy) -> Submission {
-    let answered = held.merged.responses(LatePolicy::InTimeOnly).count();
+fn submission(state: &AttemptState, id: SubmissionId, by: SubmittedBy) -> Submission {
+    let answered = state.merged.responses(LatePolicy::InTimeOnly).count();
     Submission {
         id,
         by,
-        digest: held.merged.digest(LatePolicy::InTimeOnly),
+        digest: state.merged.digest(LatePolicy::InTimeOnly),
         answered: u16::try_from(answered).unwrap_or(u16::MAX),
     }
 }
 
 /// The same at every node, so that two nodes that submit an expired attempt mean one submission. A reopening or a later
 /// deadline makes another: the old one would stay undone for ever.
-fn deadline_submission(held: &Held) -> SubmissionId {
-    let mut input = codec::encode(&held.key).expect("an attempt's key has a fixed small size");
-    for id in held.merged.reopened.keys() {
+fn deadline_submission(state: &AttemptState) -> SubmissionId {
+    let mut input = codec::encode(&state.key).expect("an attempt's key has a fixed small size");
+    for id in state.merged.reopened.keys() {
         input.extend_from_slice(&id.0.to_be_bytes());
     }
     let (first, last) = (
-        held.merged.started.map(|start| start.deadline),
-        held.merged.deadline(),
+        state.merged.started.map(|start| start.deadline),
+        state.merged.deadline(),
     );
     if let Some(moved) = last.filter(|_| last != first) {
         input.extend_from_slice(&moved.0.to_be_bytes());

@@ -1,4 +1,4 @@
-//! The book rebuilt from a log at the start of a node, where there is nothing else to do and millions of records to fold.
+//! The table rebuilt from a log at the start of a node, where there is nothing else to do and millions of records to fold.
 //! Records are collected into runs, each run is brought into the order of its attempts and folded on another thread.
 //!
 //! Candidates answer all at once, so the records of one attempt lie far apart in the log, and each record would find its
@@ -18,7 +18,7 @@ use protocol::{
     watermark::Watermark,
 };
 
-use super::Book;
+use super::AttemptTable;
 use crate::attempts::state::Place;
 
 /// Records that are sorted and folded together: some 15 MB while they wait.
@@ -27,26 +27,26 @@ const RUN_RECORDS: usize = 64 * 1024;
 /// Threads that fold; more than two would wait for the one that reads and verifies.
 const FOLDERS_MAX: usize = 2;
 
-/// A book that is being rebuilt.
+/// A table that is being rebuilt.
 #[derive(Debug)]
 pub struct Rebuilding {
-    book: Book,
-    folders: Vec<Folder>,
+    table: AttemptTable,
+    folders: Vec<FoldWorker>,
 }
 
 /// One thread that folds, for its share of the attempts; started when there is something to fold.
 #[derive(Debug)]
-struct Folder {
-    book: Book,
+struct FoldWorker {
+    table: AttemptTable,
     /// Records that are sorted and folded together.
     run_records: usize,
-    run: Vec<Taken>,
-    thread: Option<(SyncSender<Vec<Taken>>, JoinHandle<()>)>,
+    run: Vec<PlacedRecord>,
+    thread: Option<(SyncSender<Vec<PlacedRecord>>, JoinHandle<()>)>,
 }
 
 /// A record, taken from its frame.
 #[derive(Debug)]
-struct Taken {
+struct PlacedRecord {
     record: Record,
     place: Place,
     /// Where a receipt will need it: the frame that it lies in.
@@ -56,22 +56,22 @@ struct Taken {
 // === impl Rebuilding ===
 
 impl Rebuilding {
-    /// Begins to rebuild a book, which nobody reads meanwhile.
-    pub fn of(book: &Book) -> Self {
-        Self::in_runs_of(book, RUN_RECORDS)
+    /// Begins to rebuild a table, which nobody reads meanwhile.
+    pub fn of(table: &AttemptTable) -> Self {
+        Self::in_runs_of(table, RUN_RECORDS)
     }
 
-    fn in_runs_of(book: &Book, run_records: usize) -> Self {
+    fn in_runs_of(table: &AttemptTable, run_records: usize) -> Self {
         let cores = thread::available_parallelism().map_or(1, NonZero::get);
-        let folders = (0..cores.min(FOLDERS_MAX)).map(|_| Folder {
-            book: book.clone(),
+        let folders = (0..cores.min(FOLDERS_MAX)).map(|_| FoldWorker {
+            table: table.clone(),
             run_records,
             run: Vec::new(),
             thread: None,
         });
         Self {
             folders: folders.collect(),
-            book: book.clone(),
+            table: table.clone(),
         }
     }
 
@@ -82,34 +82,34 @@ impl Rebuilding {
         frame.visit(|sequence, record| {
             let place = Place { log, sequence };
             let Some(record) = record else {
-                return self.book.note_unreadable(place);
+                return self.table.note_unreadable(place);
             };
             answers += u64::from(matches!(record.event, Event::Answered { .. }));
             let is_submission = matches!(record.event, Event::Submitted(_));
-            let share = Book::shard_index(record.attempt) % self.folders.len();
-            self.folders[share].take(Taken {
+            let share = AttemptTable::shard_index(record.attempt) % self.folders.len();
+            self.folders[share].take(PlacedRecord {
                 record,
                 place,
                 frame: is_submission.then(|| Box::new(after)),
             });
         });
-        self.book.count_own(frame, answers);
+        self.table.count_own(frame, answers);
     }
 
     /// Forgets everything: what was taken in turned out to be in doubt.
     pub fn reset(&mut self) {
         self.settle();
-        self.book.clear();
+        self.table.clear();
     }
 
-    /// Waits until everything that was taken in stands in the book.
+    /// Waits until everything that was taken in stands in the table.
     pub fn settle(&mut self) {
-        self.folders.iter_mut().for_each(Folder::settle);
+        self.folders.iter_mut().for_each(FoldWorker::settle);
     }
 }
 
-impl Folder {
-    fn take(&mut self, taken: Taken) {
+impl FoldWorker {
+    fn take(&mut self, taken: PlacedRecord) {
         if self.run.capacity() == 0 {
             self.run.reserve_exact(self.run_records);
         }
@@ -127,15 +127,15 @@ impl Folder {
         match &self.thread {
             // It ends early by a panic only, which goes on where it is joined.
             Some((runs, _)) => drop(runs.send(run)),
-            None => fold(&self.book, run),
+            None => fold(&self.table, run),
         }
     }
 
-    fn start(&self) -> io::Result<(SyncSender<Vec<Taken>>, JoinHandle<()>)> {
-        let (runs, coming) = sync_channel::<Vec<Taken>>(1);
-        let book = self.book.clone();
+    fn start(&self) -> io::Result<(SyncSender<Vec<PlacedRecord>>, JoinHandle<()>)> {
+        let (runs, coming) = sync_channel::<Vec<PlacedRecord>>(1);
+        let table = self.table.clone();
         let thread = thread::Builder::new().name("rebuild".into());
-        let thread = thread.spawn(move || coming.into_iter().for_each(|run| fold(&book, run)))?;
+        let thread = thread.spawn(move || coming.into_iter().for_each(|run| fold(&table, run)))?;
         Ok((runs, thread))
     }
 
@@ -154,15 +154,15 @@ impl Folder {
 }
 
 /// Folds a run, attempt by attempt; each attempt's records in the order of the log.
-fn fold(book: &Book, mut run: Vec<Taken>) {
+fn fold(table: &AttemptTable, mut run: Vec<PlacedRecord>) {
     run.sort_by_key(|taken| taken.record.attempt);
     for same in run.chunk_by(|one, next| one.record.attempt == next.record.attempt) {
-        let slot = book.slot(same[0].record.attempt);
-        let mut held = slot.lock();
-        for Taken { record, place, frame } in same {
-            held.apply(record, *place, book.own());
+        let slot = table.slot(same[0].record.attempt);
+        let mut state = slot.lock();
+        for PlacedRecord { record, place, frame } in same {
+            state.apply(record, *place, table.own());
             if let Some(frame) = frame {
-                held.note_frame(*place, **frame);
+                state.note_frame(*place, **frame);
             }
         }
     }
@@ -247,12 +247,14 @@ mod tests {
         chunks.collect()
     }
 
-    /// Everything that the book holds, as text.
-    fn content(book: &Book) -> Vec<String> {
-        let mut keys = book.select(|_| true);
+    /// Everything that the table holds, as text.
+    fn content(table: &AttemptTable) -> Vec<String> {
+        let mut keys = table.select(|_| true);
         keys.sort_unstable();
-        let texts = keys.into_iter().filter_map(|key| book.get(key));
-        texts.map(|slot| slot.read(|held| format!("{held:?}"))).collect()
+        let texts = keys.into_iter().filter_map(|key| table.get(key));
+        texts
+            .map(|slot| slot.read(|state| format!("{state:?}")))
+            .collect()
     }
 
     proptest! {
@@ -262,8 +264,8 @@ mod tests {
             per_frame in 1_usize..9,
         ) {
             let frames = frames(&records, per_frame);
-            let kept = Book::new(NodeId(1));
-            let rebuilt = Book::new(NodeId(1));
+            let kept = AttemptTable::new(NodeId(1));
+            let rebuilt = AttemptTable::new(NodeId(1));
             let mut rebuilding = Rebuilding::in_runs_of(&rebuilt, 16);
             // What was in doubt leaves nothing behind.
             for frame in frames.iter().take(3) {

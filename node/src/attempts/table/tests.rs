@@ -42,16 +42,16 @@ fn frame(incarnation: u64, head: Watermark, responses: u32) -> Frame {
 
 #[test]
 fn what_the_centre_holds_is_counted_for_each_life_of_the_log() {
-    let book = Book::new(NodeId(1));
+    let table = AttemptTable::new(NodeId(1));
     let yesterday = frame(7, Watermark::default(), 100);
     let today = frame(3, Watermark::default(), 2);
     let later = frame(3, Watermark::after(&today), 5);
     for frame in [&yesterday, &today, &later] {
-        book.absorb_own(frame);
+        table.absorb_own(frame);
     }
-    assert_eq!(book.counts().acknowledged, 107);
+    assert_eq!(table.counts().acknowledged, 107);
     let up_to = |of_yesterday: u64, of_today: u64| {
-        book.acknowledged_up_to(|log| {
+        table.acknowledged_up_to(|log| {
             let is_yesterdays = *log == yesterday.log();
             Sequence(if is_yesterdays { of_yesterday } else { of_today })
         })

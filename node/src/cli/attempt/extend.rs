@@ -7,7 +7,7 @@ use daemon::stdout;
 use protocol::ids::{CandidateId, SittingId};
 
 use super::{super::NOT_SOUND, Failure, NodeArgs, clock};
-use crate::service::{CANDIDATES_MAX, ExtendAnswer, ExtendForm, ExtendedAttempt, MINUTES_MAX};
+use crate::service::{CANDIDATES_MAX, ExtendForm, ExtendReply, ExtendedAttempt, MINUTES_MAX};
 
 /// How long the node may take for a whole district, with its own limit within.
 const ANSWER_MAX: Duration = Duration::from_secs(70);
@@ -46,7 +46,7 @@ pub(super) fn run(flags: &Extend) -> Result<(), Failure> {
         entitled: flags.entitled,
         why: flags.why.clone(),
     };
-    let answer: ExtendAnswer = flags.here.ask("/attempts/extend", &form, ANSWER_MAX)?;
+    let answer: ExtendReply = flags.here.ask("/attempts/extend", &form, ANSWER_MAX)?;
     if flags.here.json {
         stdout::line(serde_json::to_string_pretty(&answer)?)?;
     } else {
@@ -69,7 +69,7 @@ pub(super) fn run(flags: &Extend) -> Result<(), Failure> {
     })
 }
 
-fn print_result(flags: &Extend, answer: &ExtendAnswer) -> anyhow::Result<()> {
+fn print_result(flags: &Extend, answer: &ExtendReply) -> anyhow::Result<()> {
     for one in &answer.extended {
         let ExtendedAttempt {
             candidate,

@@ -8,7 +8,7 @@ use protocol::ids::{CandidateId, SittingId};
 use super::{Failure, NodeArgs, clock};
 use crate::{
     attempts::DeviceNumber,
-    service::{UnlockAnswer, UnlockForm},
+    service::{UnlockForm, UnlockReply},
 };
 
 /// How long the node may take to answer.
@@ -44,8 +44,8 @@ pub(super) fn run(flags: &Unlock) -> Result<(), Failure> {
     Ok(())
 }
 
-fn print_result(answer: &UnlockAnswer) -> anyhow::Result<()> {
-    let UnlockAnswer {
+fn print_result(answer: &UnlockReply) -> anyhow::Result<()> {
+    let UnlockReply {
         candidate,
         name,
         roll,

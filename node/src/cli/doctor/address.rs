@@ -5,11 +5,11 @@ use std::net::{IpAddr, SocketAddr};
 use protocol::feed::NodeEntry;
 use upkeep::{Finding, machine};
 
-use crate::{admin::Care, app::config::NodeSettings, cli::link_host, peers::occupant::Occupant};
+use crate::{admin::Diagnostics, app::config::NodeSettings, cli::link_host, peers::occupant::Occupant};
 
 const SUBJECT: &str = "address";
 
-pub(super) async fn finding(care: &Care, own: &NodeEntry, settings: &NodeSettings) -> Finding {
+pub(super) async fn finding(diagnostics: &Diagnostics, own: &NodeEntry, settings: &NodeSettings) -> Finding {
     let url = &own.candidate_url;
     let registered = own
         .link_address
@@ -17,17 +17,17 @@ pub(super) async fn finding(care: &Care, own: &NodeEntry, settings: &NodeSetting
         .ok()
         .map(|address| address.ip());
     let good = Finding::good(SUBJECT, format!("Candidates open {url}"));
-    if care.occupant == Some(Occupant::Itself) {
+    if diagnostics.occupant == Some(Occupant::Itself) {
         return good;
     }
     if let Some(lost) = registered.filter(|address| !machine::is_here(*address)) {
-        return elsewhere(lost, care, own).await;
+        return elsewhere(lost, diagnostics, own).await;
     }
     if let Some(lost) = lost_address_in(url) {
         let message = format!(
             "Candidates are sent to {lost}, which is not this machine's address. Unless a router leads them here, give it that address again, or:"
         );
-        return Finding::warning(SUBJECT, message, move_command(care, url).await);
+        return Finding::warning(SUBJECT, message, move_command(diagnostics, url).await);
     }
     // What the node answers itself has a finding of its own.
     let Some(name) = link::web::name_in(url).filter(|_| !settings.names.answer) else {
@@ -46,8 +46,8 @@ pub(super) async fn finding(care: &Care, own: &NodeEntry, settings: &NodeSetting
     )
 }
 
-async fn elsewhere(lost: IpAddr, care: &Care, own: &NodeEntry) -> Finding {
-    let advice = match &care.occupant {
+async fn elsewhere(lost: IpAddr, diagnostics: &Diagnostics, own: &NodeEntry) -> Finding {
+    let advice = match &diagnostics.occupant {
         Some(Occupant::Copy) => {
             let message = format!(
                 "This node is registered at {lost}, and another machine runs there as {}: this disk may be a copy of that one. A copy \
@@ -64,7 +64,11 @@ async fn elsewhere(lost: IpAddr, care: &Care, own: &NodeEntry) -> Finding {
         None => "If its disk was copied from a node that still runs, see recover.md. Otherwise give it that address again, or:".to_owned(),
     };
     let message = format!("Others look for this node at {lost}, which is not its address. {advice}");
-    Finding::fault(SUBJECT, message, move_command(care, &own.candidate_url).await)
+    Finding::fault(
+        SUBJECT,
+        message,
+        move_command(diagnostics, &own.candidate_url).await,
+    )
 }
 
 /// The address in a URL, if it has one and that is not this machine's.
@@ -74,7 +78,7 @@ fn lost_address_in(url: &str) -> Option<IpAddr> {
     (!machine::is_here(address)).then_some(address)
 }
 
-async fn move_command(care: &Care, url: &str) -> String {
+async fn move_command(diagnostics: &Diagnostics, url: &str) -> String {
     let mut url = url.to_owned();
     if let Some(lost) = lost_address_in(&url) {
         // Among several cards in unknown networks, only a person knows the hall's.
@@ -82,7 +86,7 @@ async fn move_command(care: &Care, url: &str) -> String {
             [only] => link_host::as_host(only),
             _ => "ADDRESS".to_owned(),
         };
-        let now = link_host::of_member(care).await.unwrap_or_else(only);
+        let now = link_host::of_member(diagnostics).await.unwrap_or_else(only);
         url = url.replacen(&link_host::as_host(lost), &now, 1);
     }
     format!("sudo pariksha-node move --public-url {url}")

@@ -11,7 +11,7 @@ use upkeep::{Finding, Verdict, block_on};
 
 use super::{address, names};
 use crate::{
-    admin::Care,
+    admin::Diagnostics,
     app::config::NodeSettings,
     http,
     peers::requests::{Unanswered, page_address},
@@ -29,27 +29,27 @@ pub(super) fn font(settings: &http::Settings) -> Finding {
 }
 
 pub(super) fn findings(
-    care: &Care,
+    diagnostics: &Diagnostics,
     status: &Report,
     settings: &NodeSettings,
 ) -> anyhow::Result<Vec<Finding>> {
-    let Some(own) = &care.own else {
+    let Some(own) = &diagnostics.own else {
         return Ok(Vec::new());
     };
     let mut findings = vec![
-        block_on(address::finding(care, own, settings))?,
-        https(care, own, settings),
+        block_on(address::finding(diagnostics, own, settings))?,
+        https(diagnostics, own, settings),
     ];
     // The others look for this node where it is not: what they see says nothing.
     let is_elsewhere = findings[0].verdict == Verdict::Fault;
     if settings.names.answer && !is_elsewhere {
-        let peers: Vec<&NodeEntry> = care.others.iter().map(|(peer, _)| peer).collect();
+        let peers: Vec<&NodeEntry> = diagnostics.others.iter().map(|(peer, _)| peer).collect();
         findings.push(block_on(names::finding(&settings.names, own, &peers))?);
     }
-    for (peer, seen) in care.others.iter().filter(|_| !is_elsewhere) {
+    for (peer, seen) in diagnostics.others.iter().filter(|_| !is_elsewhere) {
         findings.extend(other(own, peer, seen.as_ref(), status));
     }
-    if care.others.is_empty() {
+    if diagnostics.others.is_empty() {
         let message = "This district has no second node, so each answer is on one disk at first. On the second machine:";
         findings.push(Finding::warning(
             "other node",
@@ -60,7 +60,7 @@ pub(super) fn findings(
     Ok(findings)
 }
 
-fn https(care: &Care, own: &NodeEntry, settings: &NodeSettings) -> Finding {
+fn https(diagnostics: &Diagnostics, own: &NodeEntry, settings: &NodeSettings) -> Finding {
     let remedy = match &settings.http.certificate_file {
         Some(file) => format!("sudo install -o pariksha -m 600 CHAIN.pem {}", file.display()),
         None => RENEW.to_owned(),
@@ -72,8 +72,8 @@ fn https(care: &Care, own: &NodeEntry, settings: &NodeSettings) -> Finding {
     };
     let lacks = "Browsers warn, and the page cannot be loaded again while this node is down.";
     match (
-        &care.web.trouble,
-        care.web.ends.map(|ends| days_until(ends, care.now)),
+        &diagnostics.web.trouble,
+        diagnostics.web.ends.map(|ends| days_until(ends, diagnostics.now)),
     ) {
         (Some(why), _) => Finding::warning(
             "https",

@@ -2,14 +2,14 @@
 //! general writer takes ten times the instructions. Called by the handler of saves. The form is what `serde` says it is;
 //! the tests hold the two together.
 
-use super::{AcknowledgedForm, AcknowledgedState, ResponsesAnswer};
+use super::{AcknowledgedForm, AcknowledgedState, ResponsesReply};
 use crate::log::Durability;
 
 /// Bytes that an answer takes, and those that one response adds to it: enough that it is written in one piece.
 const ANSWER_BYTES: usize = 192;
 const RESPONSE_BYTES: usize = 160;
 
-impl ResponsesAnswer<'_> {
+impl ResponsesReply<'_> {
     /// The answer as JSON.
     pub fn to_json(&self) -> Result<Vec<u8>, serde_json::Error> {
         let responses = self.acknowledged.len() + self.refused.len();
@@ -157,7 +157,7 @@ mod tests {
             withdrawn in proptest::option::of(".*"),
         ) {
             let durability = if is_of_district { Durability::District } else { Durability::Node };
-            let answer = ResponsesAnswer {
+            let answer = ResponsesReply {
                 durability,
                 acknowledged,
                 refused,

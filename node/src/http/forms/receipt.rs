@@ -33,7 +33,7 @@ pub struct CheckForm {
 
 /// The reply to `POST receipts/check`.
 #[derive(Debug, Serialize, JsonSchema)]
-pub struct CheckAnswer {
+pub struct CheckReply {
     /// Whether a node of the state signed it.
     pub signature: SignatureState,
     /// Whether this node holds that submission.

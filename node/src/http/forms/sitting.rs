@@ -12,7 +12,7 @@ use super::CandidateForm;
 
 /// The reply to `GET sittings`.
 #[derive(Debug, Serialize, JsonSchema)]
-pub struct SittingsAnswer {
+pub struct SittingsReply {
     /// District time when the reply was made, by which the page sets its timer.
     pub server_time: Instant,
     /// How far it may be off.

@@ -7,38 +7,41 @@ use super::existing_submission_form;
 use crate::{
     attempts::rules::is_closed_by_person,
     http::{
-        backend::Served,
+        backend::Backend,
         extract::OnAttempt,
-        forms::{AttemptAnswer, held_responses},
+        forms::{AttemptReply, held_responses},
         problem::Problem,
     },
 };
 
 /// Reads the attempt back.
-pub async fn attempt(State(served): State<Served>, token: OnAttempt) -> Result<Json<AttemptAnswer>, Problem> {
-    served.limiter().read(&token.claims)?;
-    let slot = served.attempts().book().get(token.key());
-    let held = slot.ok_or_else(Problem::not_started)?.read(Clone::clone);
-    let started = held.merged.started.ok_or_else(Problem::not_started)?;
-    let epoch = held.merged.epoch().unwrap_or(Epoch::first(token.claims.device));
-    let submitted = served.attempts().receipt(token.key()).await?;
-    let submitted = submitted.map(|receipt| existing_submission_form(&served, receipt));
-    let catalogue = served.feed().catalogue();
+pub async fn attempt(
+    State(backend): State<Backend>,
+    token: OnAttempt,
+) -> Result<Json<AttemptReply>, Problem> {
+    backend.limiter().read(&token.claims)?;
+    let slot = backend.attempts().table().get(token.key());
+    let state = slot.ok_or_else(Problem::not_started)?.read(Clone::clone);
+    let started = state.merged.started.ok_or_else(Problem::not_started)?;
+    let epoch = state.merged.epoch().unwrap_or(Epoch::first(token.claims.device));
+    let submitted = backend.attempts().receipt(token.key()).await?;
+    let submitted = submitted.map(|receipt| existing_submission_form(&backend, receipt));
+    let catalogue = backend.feed().catalogue();
     let withdrawn = catalogue.withdrawn.get(&started.paper);
-    Ok(Json(AttemptAnswer {
+    Ok(Json(AttemptReply {
         sitting: token.attempt.sitting,
         epoch,
         started: started.at,
-        deadline: held.merged.deadline().unwrap_or(started.deadline),
-        server_time: served.when().at,
+        deadline: state.merged.deadline().unwrap_or(started.deadline),
+        server_time: backend.when().at,
         // Who only sees the receipt has nothing to compare, also once the exam was opened again elsewhere.
         responses: match token.stay() {
-            Ok(_) if !is_closed_by_person(&held.merged) => {
-                held_responses(&held, |at| served.is_delivered(&at.log, at.sequence))
+            Ok(_) if !is_closed_by_person(&state.merged) => {
+                held_responses(&state, |at| backend.is_delivered(&at.log, at.sequence))
             }
             Ok(_) | Err(_) => Vec::new(),
         },
-        next_seq: held.next_seq(),
+        next_seq: state.next_seq(),
         delivered: submitted.as_ref().is_some_and(|submitted| submitted.delivered),
         submitted,
         withdrawn: withdrawn.cloned(),

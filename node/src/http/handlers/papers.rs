@@ -11,7 +11,7 @@ use protocol::ids::{PaperId, PaperRef, PaperVersion};
 use crate::{
     attempts::eligibility::is_theirs,
     http::{
-        backend::{Served, candidate, not_withdrawn},
+        backend::{Backend, candidate, not_withdrawn},
         extract::SignedIn,
         page::{is_unchanged, quoted},
         problem::Problem,
@@ -23,26 +23,26 @@ const CACHE: HeaderValue = HeaderValue::from_static("private, max-age=31536000, 
 
 /// Gives the sealed paper to a candidate who has a sitting with it.
 pub async fn paper(
-    State(served): State<Served>,
+    State(backend): State<Backend>,
     SignedIn(claims): SignedIn,
     Path((paper, version)): Path<(u32, u16)>,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
-    served.limiter().read(&claims)?;
-    let catalogue = served.feed().catalogue();
-    let candidate = candidate(&served, &catalogue, &claims)?;
+    backend.limiter().read(&claims)?;
+    let catalogue = backend.feed().catalogue();
+    let candidate = candidate(&backend, &catalogue, &claims)?;
     let paper = PaperRef {
         paper: PaperId(paper),
         version: PaperVersion(version),
     };
-    let book = served.attempts().book();
+    let table = backend.attempts().table();
     let mut sittings = catalogue.sittings.values();
     let is_theirs =
-        sittings.any(|sitting| sitting.paper == paper && is_theirs(&catalogue, book, sitting, candidate));
+        sittings.any(|sitting| sitting.paper == paper && is_theirs(&catalogue, table, sitting, candidate));
     let notice = catalogue.papers.get(&paper).filter(|_| is_theirs);
     let notice = notice.ok_or_else(|| Problem::no_paper(paper))?;
     not_withdrawn(&catalogue, paper)?;
-    let sealed = served.feed().blob(notice.blob);
+    let sealed = backend.feed().blob(notice.blob);
     let sealed = sealed.ok_or_else(|| Problem::no_paper(paper))?;
     let tag = quoted(&notice.blob.to_string());
     let unchanged = is_unchanged(&headers, &tag);

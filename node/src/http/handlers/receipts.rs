@@ -4,42 +4,42 @@ use axum::{Json, extract::State};
 use protocol::receipt::Receipt;
 
 use crate::{
-    attempts::state::{Held, Place},
+    attempts::state::{AttemptState, Place},
     http::{
-        backend::Served,
+        backend::Backend,
         extract::{Anyone, JsonBody},
-        forms::{CheckAnswer, CheckForm, SignatureState},
+        forms::{CheckForm, CheckReply, SignatureState},
         problem::Problem,
     },
 };
 
 /// Checks a receipt.
 pub async fn check(
-    State(served): State<Served>,
+    State(backend): State<Backend>,
     Anyone(address): Anyone,
     JsonBody(form): JsonBody<CheckForm>,
-) -> Result<Json<CheckAnswer>, Problem> {
-    served.limiter().check_from(address)?;
+) -> Result<Json<CheckReply>, Problem> {
+    backend.limiter().check_from(address)?;
     let Some(signed) = form.receipt.signed() else {
         return Err(Problem::bad_request(
             "log or signature of the receipt cannot be read",
         ));
     };
-    let catalogue = served.feed().catalogue();
+    let catalogue = backend.feed().catalogue();
     let node = catalogue.node(signed.receipt.log.node);
     let is_valid = node.is_some_and(|node| signed.is_signed_by(&node.signing_key));
     // Whoever makes one up is not told whether such a candidate handed anything in.
-    let slot = served.attempts().book().get(signed.receipt.attempt);
+    let slot = backend.attempts().table().get(signed.receipt.attempt);
     let slot = slot.filter(|_| is_valid);
     let held = slot.is_some_and(|slot| slot.read(|held| holds(held, &signed.receipt)));
-    let delivered = held && served.is_delivered(&signed.receipt.log, signed.receipt.sequence);
+    let delivered = held && backend.is_delivered(&signed.receipt.log, signed.receipt.sequence);
     let detail = match (is_valid, node.is_some(), held) {
         (true, _, true) => "the receipt is genuine and this node holds the submission",
         (true, _, false) => "the receipt is genuine; this node does not hold the submission, another may",
         (false, true, _) => "the receipt was altered, or was not made by the node that it names",
         (false, false, _) => "this node does not know the node that the receipt names",
     };
-    Ok(Json(CheckAnswer {
+    Ok(Json(CheckReply {
         signature: if is_valid {
             SignatureState::Valid
         } else {
@@ -51,7 +51,7 @@ pub async fn check(
     }))
 }
 
-fn holds(held: &Held, receipt: &Receipt) -> bool {
+fn holds(held: &AttemptState, receipt: &Receipt) -> bool {
     let place = Place {
         log: receipt.log,
         sequence: receipt.sequence,

@@ -20,10 +20,10 @@ use crate::{
         state::Place,
     },
     http::{
-        backend::{Served, notice, sitting_sat},
+        backend::{Backend, notice, sitting_sat},
         extract::{OnAttempt, WriteAccess, text_of},
         forms::{
-            AcknowledgedForm, AcknowledgedState, RESPONSES_MAX, RefusedForm, ResponsesAnswer, ResponsesForm,
+            AcknowledgedForm, AcknowledgedState, RESPONSES_MAX, RefusedForm, ResponsesForm, ResponsesReply,
         },
         headers::{Kind, guard},
         problem::Problem,
@@ -41,25 +41,25 @@ static HEADERS: LazyLock<HeaderMap> = LazyLock::new(|| {
 
 /// [`save`] as the router holds it. Requests reach [`save`] by a shorter way, and it checks the token itself.
 pub async fn save_routed(
-    State(served): State<Served>,
+    State(backend): State<Backend>,
     _: WriteAccess,
     request: Request<Body>,
 ) -> Result<Response, Problem> {
-    save(&served, request).await
+    save(&backend, request).await
 }
 
 /// Saves what the page sends.
-pub async fn save<B>(served: &Served, request: Request<B>) -> Result<Response, Problem>
+pub async fn save<B>(backend: &Backend, request: Request<B>) -> Result<Response, Problem>
 where
     B: HttpBody<Data = Bytes> + Unpin,
 {
     let (parts, body) = request.into_parts();
-    let catalogue = served.feed().catalogue();
-    let token = OnAttempt::giving(&catalogue, &parts.headers, served, served.when().at)?;
+    let catalogue = backend.feed().catalogue();
+    let token = OnAttempt::for_writing(&catalogue, &parts.headers, backend, backend.when().at)?;
     // What is not needed any more is not kept while the answer is written to the disk.
     drop(parts);
-    let form = ResponsesForm::read(&text_of(body, served).await?).map_err(Problem::bad_request)?;
-    served.limiter().save(&token.claims)?;
+    let form = ResponsesForm::read(&text_of(body, backend).await?).map_err(Problem::bad_request)?;
+    backend.limiter().save(&token.claims)?;
     if form.responses.is_empty() || form.responses.len() > RESPONSES_MAX {
         let detail = format!("a request carries 1 to {RESPONSES_MAX} responses");
         return Err(Problem::bad_request(detail));
@@ -80,15 +80,15 @@ where
         .collect();
     let (key, stay) = (token.key(), token.stay()?);
     let sender = Sender::of(token.claims, stay, token.attempt.deadline);
-    let saved = served.attempts().save(key, outline, &sender, &requests).await?;
-    note_late(served, key, &given, &saved, &requests).await;
+    let saved = backend.attempts().save(key, outline, &sender, &requests).await?;
+    note_late(backend, key, &given, &saved, &requests).await;
     let withdrawn = catalogue.withdrawn.get(&sitting.paper);
-    respond(served, &requests, saved, withdrawn.map(String::as_str))
+    respond(backend, &requests, saved, withdrawn.map(String::as_str))
 }
 
 /// What is late is safe already: where this note fails, the answers still count as late.
 async fn note_late(
-    served: &Served,
+    backend: &Backend,
     key: AttemptKey,
     given: &[Option<Instant>],
     saved: &Saved,
@@ -106,27 +106,27 @@ async fn note_late(
     if late.is_empty() {
         return;
     }
-    if let Err(error) = served.attempts().note_given(key, &late, rand::random()).await {
+    if let Err(error) = backend.attempts().note_given(key, &late, rand::random()).await {
         tracing::warn!(%error, "when late answers were given could not be noted");
     }
 }
 
 fn respond(
-    served: &Served,
+    backend: &Backend,
     requests: &[AnswerRequest],
     saved: Saved,
     withdrawn: Option<&str>,
 ) -> Result<Response, Problem> {
-    let mut answer = ResponsesAnswer {
+    let mut answer = ResponsesReply {
         durability: saved.durability,
         acknowledged: Vec::with_capacity(requests.len()),
         refused: Vec::new(),
         deadline: saved.deadline,
-        server_time: served.when().at,
+        server_time: backend.when().at,
         epoch_current: saved.is_epoch_current,
         withdrawn,
     };
-    let log = served.attempts().log();
+    let log = backend.attempts().log();
     let acknowledged =
         |request: &AnswerRequest, place, late, state| acknowledged(log, request, place, late, state);
     for (request, (verdict, place)) in requests.iter().zip(saved.answers) {

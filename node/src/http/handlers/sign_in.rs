@@ -20,9 +20,9 @@ use crate::{
     attempts::eligibility,
     feed::Catalogue,
     http::{
-        backend::{Served, district},
+        backend::{Backend, district},
         extract::{Anyone, JsonBody},
-        forms::{NodeForm, NodesAnswer, SignInAnswer, SignInForm},
+        forms::{NodeForm, NodesReply, SignInForm, SignInReply},
         problem::Problem,
     },
 };
@@ -43,36 +43,36 @@ static NOBODY: Candidate = Candidate {
 
 /// Signs a candidate in.
 pub async fn sign_in(
-    State(served): State<Served>,
+    State(backend): State<Backend>,
     Anyone(address): Anyone,
     JsonBody(form): JsonBody<SignInForm>,
-) -> Result<Json<SignInAnswer>, Problem> {
-    let catalogue = served.feed().catalogue();
+) -> Result<Json<SignInReply>, Problem> {
+    let catalogue = backend.feed().catalogue();
     let district = district(&catalogue)?;
-    let candidate = whose(&served, &catalogue, district, address, &form)?;
+    let candidate = whose(&backend, &catalogue, district, address, &form)?;
     // Another each time: what a page tells of its device, another computer may have been copied with.
     let device = DeviceTag(rand::random());
-    let now = served.when().at;
-    if served.limiter().is_sign_in_noted(candidate.id) {
-        let keys = current_attempts(&served, &catalogue, candidate, now);
-        served.attempts().signed_in(&keys, device).await?;
+    let now = backend.when().at;
+    if backend.limiter().is_sign_in_noted(candidate.id) {
+        let keys = current_attempts(&backend, &catalogue, candidate, now);
+        backend.attempts().signed_in(&keys, device).await?;
     }
     let claims = Claims {
         candidate: candidate.id,
         district: candidate.district,
         device,
-        expires: served.token_expires(now, None),
+        expires: backend.token_expires(now, None),
         attempt: None,
         stays: Stays::default(),
     };
-    let told = candidate_form(&served, &catalogue, candidate).await;
-    let lobby = Lobby::of(&served, &catalogue, candidate, now);
-    Ok(Json(SignInAnswer {
-        token: served.token(district, &claims)?,
+    let told = candidate_form(&backend, &catalogue, candidate).await;
+    let lobby = Lobby::of(&backend, &catalogue, candidate, now);
+    Ok(Json(SignInReply {
+        token: backend.token(district, &claims)?,
         device,
         candidate: told,
         server_time: now,
-        nodes: nodes(&served, &catalogue),
+        nodes: nodes(&backend, &catalogue),
         sittings: lobby.forms(),
         look_again_ms: lobby.look_again_ms(),
     }))
@@ -81,32 +81,32 @@ pub async fn sign_in(
 /// The candidate whose number and code these are. The code is looked at before any limit, so that nobody is shut out by the
 /// wrong ones of others; and a number that nobody has is treated as any other, so that nobody learns which there are.
 fn whose<'a>(
-    served: &Served,
+    backend: &Backend,
     catalogue: &'a Catalogue,
     district: &District,
     address: IpAddr,
     form: &SignInForm,
 ) -> Result<&'a Candidate, Problem> {
-    let known = eligibility::candidate(catalogue, served.attempts().book(), form.candidate);
+    let known = eligibility::candidate(catalogue, backend.attempts().table(), form.candidate);
     let is_right = is_access_code(&district.code_key, known.unwrap_or(&NOBODY), &form.access_code);
     let Some(candidate) = known.filter(|_| is_right) else {
-        served.limiter().wrong_code(address, form.candidate)?;
+        backend.limiter().wrong_code(address, form.candidate)?;
         return Err(Problem::sign_in_refused());
     };
-    served.limiter().sign_in_from(address)?;
+    backend.limiter().sign_in_from(address)?;
     Ok(candidate)
 }
 
 /// The candidate's attempts of sittings that are on, or soon will be.
 fn current_attempts(
-    served: &Served,
+    backend: &Backend,
     catalogue: &Catalogue,
     candidate: &Candidate,
     now: Instant,
 ) -> Vec<AttemptKey> {
     let is_current = |sitting: &Sitting| {
         let ends = deadline::at_start(sitting, sitting.closes, candidate.extra_permille);
-        eligibility::is_theirs(catalogue, served.attempts().book(), sitting, candidate)
+        eligibility::is_theirs(catalogue, backend.attempts().table(), sitting, candidate)
             && now <= ends.max(sitting.closes)
             && now >= sitting.opens.plus_ms(-AHEAD_MS)
     };
@@ -120,15 +120,15 @@ fn current_attempts(
 }
 
 /// `GET /api/v1/nodes`: for the device check, which tries each node before anybody has signed in.
-pub async fn district_nodes(State(served): State<Served>, _: Anyone) -> Json<NodesAnswer> {
-    Json(NodesAnswer {
-        nodes: nodes(&served, &served.feed().catalogue()),
+pub async fn district_nodes(State(backend): State<Backend>, _: Anyone) -> Json<NodesReply> {
+    Json(NodesReply {
+        nodes: nodes(&backend, &backend.feed().catalogue()),
     })
 }
 
 /// Where the page may go: this node, then the others of the district.
-fn nodes(served: &Served, catalogue: &Catalogue) -> Vec<NodeForm> {
-    let own = served.attempts().book().own();
+fn nodes(backend: &Backend, catalogue: &Catalogue) -> Vec<NodeForm> {
+    let own = backend.attempts().table().own();
     let peers = catalogue.peers_of(own);
     let entries = catalogue.node(own).into_iter().chain(peers);
     entries

@@ -19,13 +19,13 @@ use protocol::{
 };
 
 use crate::{
-    attempts::{eligibility::is_theirs, state::Held},
+    attempts::{eligibility::is_theirs, state::AttemptState},
     disk_work::disk_work,
     feed::Catalogue,
     http::{
-        backend::{Served, candidate},
+        backend::{Backend, candidate},
         extract::SignedIn,
-        forms::{CandidateForm, SealedForm, SittingForm, SittingState, SittingsAnswer},
+        forms::{CandidateForm, SealedForm, SittingForm, SittingState, SittingsReply},
         look_again::look_again_ms,
         page::{is_unchanged, quoted},
         problem::Problem,
@@ -39,13 +39,13 @@ const SERVER_TIME_MS: HeaderName = HeaderName::from_static("server-time-ms");
 
 /// A candidate's sittings at one moment, the earliest first.
 pub(super) struct Lobby<'a> {
-    sittings: Vec<Seen<'a>>,
+    sittings: Vec<LobbyEntry<'a>>,
     now: Instant,
     is_time_known: bool,
 }
 
-/// One of them.
-struct Seen<'a> {
+/// One sitting as this candidate sees it.
+struct LobbyEntry<'a> {
     sitting: &'a Sitting,
     state: SittingState,
     deadline: Option<Instant>,
@@ -57,15 +57,15 @@ struct Seen<'a> {
 
 /// Lists the candidate's sittings.
 pub async fn sittings(
-    State(served): State<Served>,
+    State(backend): State<Backend>,
     SignedIn(claims): SignedIn,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
-    served.limiter().read(&claims)?;
-    let catalogue = served.feed().catalogue();
-    let candidate = candidate(&served, &catalogue, &claims)?;
-    let when = served.when();
-    let lobby = Lobby::of(&served, &catalogue, candidate, when.at);
+    backend.limiter().read(&claims)?;
+    let catalogue = backend.feed().catalogue();
+    let candidate = candidate(&backend, &catalogue, &claims)?;
+    let when = backend.when();
+    let lobby = Lobby::of(&backend, &catalogue, candidate, when.at);
     let tag = lobby.tag(&catalogue);
     let mut response = if is_unchanged(&headers, &tag) {
         let number = |number: i64| HeaderValue::from(number);
@@ -75,11 +75,11 @@ pub async fn sittings(
         answer.insert(SERVER_TIME_MS, number(when.at.0));
         response
     } else {
-        Json(SittingsAnswer {
+        Json(SittingsReply {
             server_time: when.at,
             clock_error_ms: when.error_ms,
             look_again_ms: lobby.look_again_ms(),
-            candidate: candidate_form(&served, &catalogue, candidate).await,
+            candidate: candidate_form(&backend, &catalogue, candidate).await,
             sittings: lobby.forms(),
         })
         .into_response()
@@ -90,11 +90,11 @@ pub async fn sittings(
 
 /// What the page shows of a candidate.
 pub(super) async fn candidate_form(
-    served: &Served,
+    backend: &Backend,
     catalogue: &Catalogue,
     candidate: &Candidate,
 ) -> CandidateForm {
-    let photo = has_photo(served, candidate.id).await;
+    let photo = has_photo(backend, candidate.id).await;
     CandidateForm {
         id: candidate.id,
         name: candidate.name.clone(),
@@ -105,8 +105,8 @@ pub(super) async fn candidate_form(
     }
 }
 
-async fn has_photo(served: &Served, candidate: CandidateId) -> bool {
-    let Some(photos) = served.photos().cloned() else {
+async fn has_photo(backend: &Backend, candidate: CandidateId) -> bool {
+    let Some(photos) = backend.photos().cloned() else {
         return false;
     };
     disk_work(move || photos.has(candidate)).await
@@ -116,36 +116,41 @@ async fn has_photo(served: &Served, candidate: CandidateId) -> bool {
 
 impl<'a> Lobby<'a> {
     /// What the candidate may see now.
-    pub(super) fn of(served: &Served, catalogue: &'a Catalogue, candidate: &Candidate, now: Instant) -> Self {
+    pub(super) fn of(
+        backend: &Backend,
+        catalogue: &'a Catalogue,
+        candidate: &Candidate,
+        now: Instant,
+    ) -> Self {
         let sittings = catalogue.sittings.values();
         let theirs =
-            sittings.filter(|sitting| is_theirs(catalogue, served.attempts().book(), sitting, candidate));
-        let mut sittings: Vec<Seen<'a>> = theirs
-            .map(|sitting| Seen::of(served, catalogue, sitting, candidate, now))
+            sittings.filter(|sitting| is_theirs(catalogue, backend.attempts().table(), sitting, candidate));
+        let mut sittings: Vec<LobbyEntry<'a>> = theirs
+            .map(|sitting| LobbyEntry::of(backend, catalogue, sitting, candidate, now))
             .collect();
-        sittings.sort_by_key(|seen| (seen.sitting.opens, seen.sitting.id));
+        sittings.sort_by_key(|entry| (entry.sitting.opens, entry.sitting.id));
         Self {
             sittings,
             now,
-            is_time_known: !served.attempts().is_time_in_question(),
+            is_time_known: !backend.attempts().is_time_in_question(),
         }
     }
 
     /// As the page is told.
     pub(super) fn forms(&self) -> Vec<SittingForm> {
-        self.sittings.iter().map(Seen::form).collect()
+        self.sittings.iter().map(LobbyEntry::form).collect()
     }
 
     /// When the page should look again, in milliseconds from now.
     pub(super) fn look_again_ms(&self) -> u32 {
-        let waits = self.sittings.iter().map(|seen| {
-            let is_complete = seen.is_released && seen.sealed.is_some();
-            match seen.state {
+        let waits = self.sittings.iter().map(|entry| {
+            let is_complete = entry.is_released && entry.sealed.is_some();
+            match entry.state {
                 // It may have opened long ago.
                 SittingState::Waiting if !self.is_time_known => {
-                    (SittingState::Open, seen.sitting.opens, false)
+                    (SittingState::Open, entry.sitting.opens, false)
                 }
-                state => (state, seen.sitting.opens, is_complete),
+                state => (state, entry.sitting.opens, is_complete),
             }
         });
         look_again_ms(waits, self.now, rand::random())
@@ -155,28 +160,28 @@ impl<'a> Lobby<'a> {
     fn tag(&self, catalogue: &Catalogue) -> HeaderValue {
         let mut hasher = DefaultHasher::new();
         (catalogue.revision, catalogue.world, self.is_time_known).hash(&mut hasher);
-        for seen in &self.sittings {
-            (seen.sitting.id, seen.state, seen.deadline, seen.is_released).hash(&mut hasher);
-            seen.sealed.is_some().hash(&mut hasher);
+        for entry in &self.sittings {
+            (entry.sitting.id, entry.state, entry.deadline, entry.is_released).hash(&mut hasher);
+            entry.sealed.is_some().hash(&mut hasher);
         }
         quoted(&format!("{:016x}", hasher.finish()))
     }
 }
 
-impl<'a> Seen<'a> {
+impl<'a> LobbyEntry<'a> {
     fn of(
-        served: &Served,
+        backend: &Backend,
         catalogue: &'a Catalogue,
         sitting: &'a Sitting,
         candidate: &Candidate,
         now: Instant,
     ) -> Self {
-        let slot = served.attempts().book().get(AttemptKey {
+        let slot = backend.attempts().table().get(AttemptKey {
             sitting: sitting.id,
             candidate: candidate.id,
         });
         let (state, deadline) = slot.map_or((state_before_start(sitting, now), None), |slot| {
-            slot.read(|held| (state(held, sitting, now), held.merged.deadline()))
+            slot.read(|attempt| (sitting_state(attempt, sitting, now), attempt.merged.deadline()))
         });
         let notice = catalogue.papers.get(&sitting.paper);
         let is_withdrawn = catalogue.withdrawn.contains_key(&sitting.paper);
@@ -192,7 +197,7 @@ impl<'a> Seen<'a> {
             extra_ms: deadline::at_start(sitting, sitting.closes, candidate.extra_permille).0
                 - sitting.closes.0,
             is_released: catalogue.releases.contains_key(&sitting.paper),
-            sealed: notice.filter(|notice| served.feed().blob(notice.blob).is_some()),
+            sealed: notice.filter(|notice| backend.feed().blob(notice.blob).is_some()),
         }
     }
 
@@ -218,10 +223,10 @@ impl<'a> Seen<'a> {
     }
 }
 
-fn state(held: &Held, sitting: &Sitting, now: Instant) -> SittingState {
-    if held.merged.submission().is_some() {
+fn sitting_state(attempt: &AttemptState, sitting: &Sitting, now: Instant) -> SittingState {
+    if attempt.merged.submission().is_some() {
         SittingState::Submitted
-    } else if held.merged.started.is_some() {
+    } else if attempt.merged.started.is_some() {
         SittingState::Started
     } else {
         state_before_start(sitting, now)

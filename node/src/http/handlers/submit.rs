@@ -10,7 +10,7 @@ use crate::{
         state::Place,
     },
     http::{
-        backend::Served,
+        backend::Backend,
         extract::{JsonBody, WriteAccess},
         forms::{SubmitForm, SubmittedForm, held_responses},
         problem::{Extensions, Problem},
@@ -19,23 +19,23 @@ use crate::{
 
 /// Submits the attempt and replies with its receipt.
 pub async fn submit(
-    State(served): State<Served>,
+    State(backend): State<Backend>,
     WriteAccess(token): WriteAccess,
     JsonBody(form): JsonBody<SubmitForm>,
 ) -> Result<Json<SubmittedForm>, Problem> {
-    served.limiter().submit(&token.claims)?;
+    backend.limiter().submit(&token.claims)?;
     let request = SubmitRequest {
         id: form.submission,
         digest: form.digest,
         epoch: token.stay()?,
     };
-    match served.attempts().submit(token.key(), request).await {
-        Ok(handed_in) => Ok(Json(submitted_form(&served, &handed_in))),
+    match backend.attempts().submit(token.key(), request).await {
+        Ok(handed_in) => Ok(Json(submitted_form(&backend, &handed_in))),
         Err(failure @ Failure::Refused(SubmitRefusal::DigestDiffers { .. })) => {
             // So that the page sees what is missing and sends it.
-            let slot = served.attempts().book().get(token.key());
-            let is_delivered = |at: &Place| served.is_delivered(&at.log, at.sequence);
-            let responses = slot.map(|slot| slot.read(|held| held_responses(held, is_delivered)));
+            let slot = backend.attempts().table().get(token.key());
+            let is_delivered = |at: &Place| backend.is_delivered(&at.log, at.sequence);
+            let responses = slot.map(|slot| slot.read(|state| held_responses(state, is_delivered)));
             Err(Problem::from(failure).with(&Extensions {
                 responses,
                 ..Extensions::default()

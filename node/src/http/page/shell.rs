@@ -25,9 +25,9 @@ struct Document<'a> {
     style: &'a Linked,
     first: &'a str,
     start: &'a Linked,
-    words: &'a Words,
+    words: &'a ShellTexts,
     /// This language first. A browser that is too old cannot change the language, and those of schools ask for English.
-    all_words: Vec<&'a (&'static str, Words)>,
+    all_words: Vec<&'a (&'static str, ShellTexts)>,
     browsers: &'a str,
 }
 
@@ -42,7 +42,7 @@ struct Linked {
 /// before any script has come.
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
-struct Words {
+struct ShellTexts {
     skip: String,
     loading: String,
     outdated: String,
@@ -136,7 +136,7 @@ impl Shells {
     }
 }
 
-fn with_words(language: &'static str) -> Option<(&'static str, Words)> {
+fn with_words(language: &'static str) -> Option<(&'static str, ShellTexts)> {
     let words = serde_json::from_slice(page::words(language)?.plain)
         .expect("the build of the page checks that each language has every text");
     Some((language, words))

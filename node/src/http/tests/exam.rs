@@ -95,7 +95,7 @@ async fn a_candidate_sits_an_exam_and_keeps_a_receipt() {
         (&checked["signature"], &checked["held"]),
         (&json!("valid"), &json!(true))
     );
-    let counts = node.attempts.book().counts();
+    let counts = node.attempts.table().counts();
     assert_eq!((counts.signed_in, counts.open, counts.submitted), (1, 0, 1));
     assert_eq!(counts.acknowledged, 4);
     node.stop().await;

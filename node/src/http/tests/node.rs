@@ -28,10 +28,10 @@ use reqwest::{Method, RequestBuilder, StatusCode};
 use serde_json::{Value, json};
 
 use crate::{
-    attempts::{Attempts, Book, expiry},
+    attempts::{AttemptTable, Attempts, expiry},
     clock::DistrictTime,
     feed::Feed,
-    http::{HttpServer, Served, Settings, api, photos::Photos},
+    http::{Backend, HttpServer, Settings, api, photos::Photos},
     log::{
         self, Fold, Opened, Opening, PeerProgress,
         on_disk::{EarlierLogs, LogsOnDisk},
@@ -138,7 +138,7 @@ impl Node {
             copies: copies_in(&directory).0,
         };
         let metrics = Metrics::new("test");
-        let served = Served::new(
+        let backend = Backend::new(
             attempts.clone(),
             feed.clone(),
             ship.clone(),
@@ -150,7 +150,7 @@ impl Node {
         .with_photos(Photos::at(directory.join("photos")));
         let server = HttpServer::bind_plain(&settings).await.unwrap();
         let url = format!("http://{}", server.plain_address().unwrap());
-        server.start(&served, &tasks, closing.drop_guard());
+        server.start(&backend, &tasks, closing.drop_guard());
         Self {
             url,
             clock,
@@ -281,7 +281,7 @@ fn attempts(
     tasks: &Tasks,
     closing: CancellationToken,
 ) -> (Attempts, PeerProgress) {
-    let book = Book::new(OWN);
+    let table = AttemptTable::new(OWN);
     let store = store::Settings::default().with_cache_bytes(1024 * 1024);
     let settings = log::Settings::default();
     let opening = Opening {
@@ -294,14 +294,14 @@ fn attempts(
         random: 0xab,
     };
     let mut fold = |fold: Fold<'_>| match fold {
-        Fold::Reset => book.clear(),
-        Fold::Frame(frame) => book.absorb_own(frame),
+        Fold::Reset => table.clear(),
+        Fold::Frame(frame) => table.absorb_own(frame),
     };
-    let committed = book.clone();
+    let committed = table.clone();
     let on_commit = Arc::new(move |frame: &Frame| committed.absorb_own(frame));
     let Opened { log, peers, .. } = log::open(&opening, &mut fold, on_commit, tasks, closing).unwrap();
     let settings = crate::attempts::Settings::default();
-    (Attempts::new(book, log, time, signing_key(), &settings), peers)
+    (Attempts::new(table, log, time, signing_key(), &settings), peers)
 }
 
 fn signing_key() -> SigningKey {

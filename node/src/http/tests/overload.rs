@@ -112,9 +112,9 @@ async fn a_connection_for_which_there_is_no_room_is_told_so_and_closed() {
     assert_sent_elsewhere(&refused);
     assert_eq!(refused.headers["connection"], "close");
     drop(held);
-    let served = timeout(PATIENCE, async {
+    let backend = timeout(PATIENCE, async {
         while node.sign_in(CANDIDATE, CODE).await.status != 200 {}
     });
-    served.await.expect("there is room again");
+    backend.await.expect("there is room again");
     node.stop().await;
 }

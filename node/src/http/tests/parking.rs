@@ -1,4 +1,4 @@
-//! Connections that rest between two requests: nothing is lost, limits go on, and a stop ends them.
+//! Connections that are parked between two requests: nothing is lost, limits go on, and a stop ends them.
 
 use std::time::Duration;
 
@@ -62,34 +62,34 @@ async fn answer(stream: &mut TcpStream) -> String {
     timeout(PATIENCE, whole).await.expect("an answer comes")
 }
 
-/// Waits until so many connections rest.
-async fn until_resting(node: &Node, count: usize) {
+/// Waits until so many connections are parked.
+async fn until_parked(node: &Node, count: usize) {
     let line = format!("test_http_connections_resting {count}");
-    let rests = async {
+    let idle = async {
         while !node.metrics.encode().lines().any(|each| each == line) {
             tokio::time::sleep(Duration::from_millis(20)).await;
         }
     };
-    timeout(PATIENCE, rests).await.expect("the connections rest");
+    timeout(PATIENCE, idle).await.expect("the connections rest");
 }
 
 #[tokio::test]
-async fn a_connection_that_rested_is_served_as_before() {
+async fn a_connection_that_was_parked_is_served_as_before() {
     let directory = tempfile::tempdir().unwrap();
     let node = node(&directory, 75).await;
     let mut stream = connect(&node).await;
     for _ in 0..2 {
         assert_eq!(ask(&mut stream).await, "HTTP/1.1 200 OK");
-        until_resting(&node, 1).await;
+        until_parked(&node, 1).await;
     }
     // In three pieces, with a rest of the node's patience between them, and two requests at once.
     let (first, second) = REQUEST.split_at(30);
     stream.write_all(first.as_bytes()).await.unwrap();
-    until_resting(&node, 0).await;
+    until_parked(&node, 0).await;
     tokio::time::sleep(Duration::from_millis(2_500)).await;
     stream.write_all(second.as_bytes()).await.unwrap();
     assert_eq!(answer(&mut stream).await, "HTTP/1.1 200 OK");
-    until_resting(&node, 1).await;
+    until_parked(&node, 1).await;
     stream
         .write_all(format!("{REQUEST}{LAST}").as_bytes())
         .await
@@ -104,12 +104,12 @@ async fn a_connection_that_rested_is_served_as_before() {
 }
 
 #[tokio::test]
-async fn a_body_that_follows_after_a_rest_arrives_whole() {
+async fn a_body_that_follows_after_parking_arrives_whole() {
     let directory = tempfile::tempdir().unwrap();
     let node = node(&directory, 75).await;
     let mut stream = connect(&node).await;
     ask(&mut stream).await;
-    until_resting(&node, 1).await;
+    until_parked(&node, 1).await;
     // Larger than what is read of a connection that wakes.
     let body = format!(
         "{{\"candidate\":27001,\"access_code\":\"{}\"}}",
@@ -133,7 +133,7 @@ async fn a_body_that_follows_after_a_rest_arrives_whole() {
 }
 
 #[tokio::test]
-async fn a_client_that_asks_nothing_is_closed_whether_it_rests_or_keeps_half_a_request() {
+async fn a_client_that_asks_nothing_is_closed_whether_it_is_parked_or_keeps_half_a_request() {
     let directory = tempfile::tempdir().unwrap();
     let node = node(&directory, 2).await;
     let begun = Instant::now();
@@ -170,7 +170,7 @@ async fn a_client_that_asks_nothing_is_closed_whether_it_rests_or_keeps_half_a_r
 }
 
 #[tokio::test]
-async fn a_stop_does_not_wait_for_connections_that_rest() {
+async fn a_stop_does_not_wait_for_parked_connections() {
     let directory = tempfile::tempdir().unwrap();
     let node = node(&directory, 75).await;
     let mut streams = Vec::new();
@@ -179,7 +179,7 @@ async fn a_stop_does_not_wait_for_connections_that_rest() {
         ask(&mut stream).await;
         streams.push(stream);
     }
-    until_resting(&node, 10).await;
+    until_parked(&node, 10).await;
     let metrics = node.metrics.clone();
     node.stop().await;
     assert!(metrics.encode().contains("test_http_connections_resting 0"));

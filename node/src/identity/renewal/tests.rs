@@ -89,7 +89,7 @@ fn deps(cluster: &Cluster, directory: &std::path::Path, ago: Duration, coordinat
         uplink: None,
         coordinators: Coordinators::configured(coordinators),
         feed: Feed::open(directory).unwrap(),
-        book: Book::new(NodeId(1)),
+        table: AttemptTable::new(NodeId(1)),
         time: DistrictTime::open(&directory.join("floor"), Arc::new(SystemClock)).unwrap(),
     }
 }
@@ -135,7 +135,7 @@ async fn without_a_line_to_the_centre_it_is_told_why_they_are_not_renewed() {
 #[test]
 fn browsers_see_a_new_certificate_only_while_no_sitting_is_near() {
     let now = Instant(SystemClock.wall_ms());
-    let book = Book::new(NodeId(1));
+    let table = AttemptTable::new(NodeId(1));
     let with_sitting_in = |days: i64| {
         let sitting = Sitting {
             id: SittingId(1),
@@ -156,7 +156,7 @@ fn browsers_see_a_new_certificate_only_while_no_sitting_is_near() {
             ..Catalogue::default()
         }
     };
-    let may = |days, left_days: i64| may_change(&with_sitting_in(days), &book, now, left_days * DAY_MS);
+    let may = |days, left_days: i64| may_change(&with_sitting_in(days), &table, now, left_days * DAY_MS);
     assert!(may(4, 260), "it is far");
     assert!(may(-1, 260), "it is over");
     assert!(!may(2, 260) && !may(0, 260));

@@ -1,5 +1,5 @@
 //! What the other nodes said of the logs they hold: how far, and which one each writes itself. Told by the streams to
-//! peers, asked by the keeper and by the copies. Only in memory: peers are asked again after a restart.
+//! peers, asked by the sweeper and by the copies. Only in memory: peers are asked again after a restart.
 
 use std::{
     collections::BTreeMap,

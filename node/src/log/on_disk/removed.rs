@@ -2,7 +2,7 @@
 //! is what makes the removal final: whatever is left of the log when the process dies is removed at the next start,
 //! before any log is opened, and nobody fetches the log again.
 //!
-//! Made before the logs are opened; only the keeper puts a log here.
+//! Made before the logs are opened; only the sweeper puts a log here.
 
 use std::{
     collections::BTreeMap,
@@ -22,7 +22,7 @@ use protocol::{
 use serde::{Deserialize, Serialize};
 use store::whole_file;
 
-use crate::log::incarnation::Life;
+use crate::log::incarnation::IncarnationPaths;
 
 /// Ends the name of a directory that is being removed; nobody opens such a directory.
 pub(crate) const REMOVING: &str = ".removing";
@@ -76,7 +76,7 @@ struct Shared {
 }
 
 impl Removed {
-    /// Reads the tombstones and finishes every removal that was begun. `own` holds the lives of the own log, `copies` the
+    /// Reads the tombstones and finishes every removal that was begun. `own` holds the incarnations of the own log, `copies` the
     /// copies of others'. Blocks; call it before they are opened.
     pub fn open(tombstones: &Path, own: &Path, copies: &Path) -> Result<Self, RemovedError> {
         let failed = |path: &Path| {
@@ -129,21 +129,21 @@ impl Removed {
 
     /// Takes what lies on the disk of a log that is gone away: first its name, then its files, then its marks.
     pub(super) fn sweep(&self, log: &LogId) -> Result<(), RemovedError> {
-        let life = Life::of(&self.shared.own, *log);
+        let incarnation = IncarnationPaths::of(&self.shared.own, *log);
         let failed = |source| RemovedError {
-            path: life.directory.clone(),
+            path: incarnation.directory.clone(),
             source,
         };
-        take_away(&life.directory).map_err(failed)?;
-        life.remove_marks().map_err(failed)?;
+        take_away(&incarnation.directory).map_err(failed)?;
+        incarnation.remove_marks().map_err(failed)?;
         let copy = self.shared.copies.join(log.to_string());
         take_away(&copy).map_err(|source| RemovedError { path: copy, source })
     }
 
     /// Bytes that a log takes here, in either place.
     pub(crate) fn bytes_of(&self, log: &LogId) -> u64 {
-        let life = Life::of(&self.shared.own, *log);
-        bytes_below(&life.directory) + bytes_below(&self.shared.copies.join(log.to_string()))
+        let incarnation = IncarnationPaths::of(&self.shared.own, *log);
+        bytes_below(&incarnation.directory) + bytes_below(&self.shared.copies.join(log.to_string()))
     }
 
     fn logs(&self) -> Vec<LogId> {
@@ -314,12 +314,12 @@ mod tests {
     #[test]
     fn a_removal_that_was_cut_short_anywhere_is_finished_at_the_next_start() {
         let place = tempfile::tempdir().unwrap();
-        let life = place.path().join("log/00000000000000fe");
+        let incarnation = place.path().join("log/00000000000000fe");
         let marks = ["sealed", "place", "shared"]
             .map(|mark| place.path().join(format!("log/00000000000000fe.{mark}")));
         let copy = place.path().join("copies/3-00000000000000fe");
         let lay_out = || {
-            for directory in [&life, &copy] {
+            for directory in [&incarnation, &copy] {
                 fs::create_dir_all(directory.join("sled")).unwrap();
                 fs::write(directory.join("sled/db"), "frames").unwrap();
             }
@@ -329,18 +329,21 @@ mod tests {
         };
         lay_out();
         let removed = open(place.path());
-        assert!(life.exists() && copy.exists(), "without a tombstone nothing goes");
+        assert!(
+            incarnation.exists() && copy.exists(),
+            "without a tombstone nothing goes"
+        );
         removed.note(tombstone()).unwrap();
-        assert!(life.exists(), "cut short before the first rename");
+        assert!(incarnation.exists(), "cut short before the first rename");
         let removed = open(place.path());
         assert_eq!(removed.get(&LOG), Some(tombstone()));
-        let is_gone = || !life.exists() && !copy.exists() && !marks.iter().any(|mark| mark.exists());
+        let is_gone = || !incarnation.exists() && !copy.exists() && !marks.iter().any(|mark| mark.exists());
         assert!(is_gone());
 
         lay_out();
-        fs::rename(&life, life.with_extension("removing")).unwrap();
+        fs::rename(&incarnation, incarnation.with_extension("removing")).unwrap();
         open(place.path());
-        assert!(is_gone() && !life.with_extension("removing").exists());
+        assert!(is_gone() && !incarnation.with_extension("removing").exists());
         assert_eq!(fs::read_dir(place.path().join("log")).unwrap().count(), 0);
         assert_eq!(fs::read_dir(place.path().join("copies")).unwrap().count(), 0);
     }

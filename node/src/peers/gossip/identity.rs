@@ -15,7 +15,7 @@ use store::whole_file;
 pub struct Member {
     /// The node's id, which stays the same across restarts.
     pub node: NodeId,
-    /// Which of its lives.
+    /// Which of its incarnations.
     pub generation: u64,
 }
 

@@ -19,7 +19,7 @@ pub struct Vitals {
     pub open_attempts: u32,
     /// Requests that wait for its committer; the greatest number while its disk is full.
     pub queue: u32,
-    /// The life of its log.
+    /// The incarnation of its log.
     pub incarnation: Incarnation,
     /// How far its log goes.
     pub head: Sequence,

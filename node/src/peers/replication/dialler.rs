@@ -29,7 +29,7 @@ use crate::{
 const PEERS_MAX: usize = 16;
 
 /// How often a peer's confirmations are judged.
-const LOOK_EVERY: Duration = Duration::from_millis(100);
+const POLL_EVERY: Duration = Duration::from_millis(100);
 
 /// So many links in a row on which the peer holds another history make it sure: some ten seconds.
 const DISPUTES_MAX: u32 = 6;
@@ -78,7 +78,7 @@ struct Dialler {
 }
 
 /// The tasks of one peer, ended when it moves or leaves.
-struct Held {
+struct PeerTasks {
     address: String,
     token: CancellationToken,
 }
@@ -119,7 +119,7 @@ impl Drop for Confirming<'_> {
 impl Dialler {
     /// Follows the directory: one task for each peer in it.
     async fn keep_up(self: Arc<Self>, tasks: Tasks) {
-        let mut held: BTreeMap<NodeId, Held> = BTreeMap::new();
+        let mut held: BTreeMap<NodeId, PeerTasks> = BTreeMap::new();
         let mut changes = self.deps.feed.changes();
         loop {
             changes.borrow_and_update();
@@ -148,7 +148,7 @@ impl Dialler {
         }
     }
 
-    fn hold(self: &Arc<Self>, tasks: &Tasks, peer: NodeId, address: String) -> Held {
+    fn hold(self: &Arc<Self>, tasks: &Tasks, peer: NodeId, address: String) -> PeerTasks {
         let token = tasks.child_token();
         self.peers.change(peer, |_| {});
         let (dialler, watched, dialled) = (Arc::clone(self), token.clone(), address.clone());
@@ -156,7 +156,7 @@ impl Dialler {
             let dialling = dialler.dial_loop(peer, &dialled);
             let _ = watched.run_until_cancelled(dialling).await;
         });
-        Held { address, token }
+        PeerTasks { address, token }
     }
 
     async fn dial_loop(&self, peer: NodeId, address: &str) {
@@ -246,7 +246,7 @@ impl Dialler {
         };
         let sending = sender::send_live(&mut send, &own.reader, own.head.clone(), live, from.sequence);
         tokio::pin!(sending);
-        let mut looks = interval(LOOK_EVERY);
+        let mut looks = interval(POLL_EVERY);
         looks.set_missed_tick_behavior(MissedTickBehavior::Delay);
         self.on_confirmed(peer, from.sequence, &mut liveness);
         loop {

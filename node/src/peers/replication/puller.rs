@@ -1,5 +1,5 @@
 //! Asks a peer which logs it holds and fetches those that are missing here and that nobody pushes: this node's own
-//! earlier lives after its disk was lost, and the logs of a third node that is gone. What the peer says it holds is
+//! earlier incarnations after its disk was lost, and the logs of a third node that is gone. What the peer says it holds is
 //! remembered for retention.
 
 use std::{

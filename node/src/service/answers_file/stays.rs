@@ -67,7 +67,7 @@ fn stay(
     attempt: AttemptKey,
     now: Instant,
 ) -> Result<Sender, StayFault> {
-    let claims = keys.open(token, now.plus_ms(-tokens::GIVES_FOR_MS));
+    let claims = keys.open(token, now.plus_ms(-tokens::WRITE_GRACE_MS));
     let claims = claims.map_err(|error| match error {
         TokenError::Invalid => StayFault::Foreign(number),
         TokenError::Expired => StayFault::Expired(number),

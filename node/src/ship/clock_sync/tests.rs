@@ -8,13 +8,13 @@ use protocol::ids::{Incarnation, Revision, Sequence};
 
 use super::*;
 use crate::{
-    attempts::Book,
+    attempts::AttemptTable,
     clock::Doubt,
     peers::{
         gossip::{self, Vitals},
         links::Links,
     },
-    testbed::{Cluster, Coordinator, Held, TestLog, tasks, until},
+    testbed::{Cluster, Contents, Coordinator, TestLog, tasks, until},
 };
 
 fn vitals() -> Vitals {
@@ -36,9 +36,9 @@ fn vitals() -> Vitals {
 }
 
 fn coordinator(cluster: &Cluster, id: u64, clock_off_ms: i64) -> Coordinator {
-    let held = Held {
+    let held = Contents {
         clock_off_ms,
-        ..Held::default()
+        ..Contents::default()
     };
     Coordinator::start_as(id, cluster, 0, Arc::new(Mutex::new(held)))
 }
@@ -60,14 +60,14 @@ async fn a_first_measurement_by_a_coordinator_that_is_an_hour_off_is_put_right_b
         vitals: Arc::new(vitals),
     };
     let signing_key = SigningKey::from_bytes(&[7; 32]);
-    let book = Book::new(NodeId(1));
+    let table = AttemptTable::new(NodeId(1));
     let deps = Deps {
         time: time.clone(),
         endpoint: cluster.endpoint(PeerName::Node(1), 0),
         coordinators: Coordinators::configured(&coordinators.each_ref().map(|it| it.address.to_string())),
         feed: Feed::open(directory.path()).unwrap(),
         gossip: gossip::start(gossip_deps, &tasks),
-        reporter: Reporter::new(log.own().reader, time.clone(), signing_key, book),
+        reporter: Reporter::new(log.own().reader, time.clone(), signing_key, table),
         ship: Ship::idle(log.id()),
     };
     let theirs = protocol::time::Instant(daemon::Clock::wall_ms(&SystemClock) + HOUR_MS);

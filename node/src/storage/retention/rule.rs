@@ -1,9 +1,9 @@
-//! When a log may be removed. Pure: the keeper gathers the facts, this says yes or why not. Whatever is not known is a
+//! When a log may be removed. Pure: the sweeper gathers the facts, this says yes or why not. Whatever is not known is a
 //! reason to keep.
 
 use protocol::{ids::Sequence, time::Instant, watermark::Watermark};
 
-use crate::{attempts::Over, log::on_disk::HighWatermark};
+use crate::{attempts::Completion, log::on_disk::HighWatermark};
 
 /// Who else could hold a copy.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -30,7 +30,7 @@ pub struct Facts {
     /// What the other nodes of the district were heard to hold.
     pub others: Others,
     /// Its attempts; `None` when they were not looked at, which is dear.
-    pub attempts: Option<Over>,
+    pub attempts: Option<Completion>,
 }
 
 /// What is to become of a log.
@@ -109,8 +109,8 @@ fn why_not(facts: &Facts, now: Option<Instant>, retention_ms: i64) -> Option<Kee
     };
     until(last_record).or_else(|| match facts.attempts {
         None => Some(KeepReason::AttemptsNotSeen),
-        Some(Over::Open) => Some(KeepReason::AttemptOpen),
-        Some(Over::Since(since)) => until(since),
+        Some(Completion::Open) => Some(KeepReason::AttemptOpen),
+        Some(Completion::Since(since)) => until(since),
     })
 }
 
@@ -144,7 +144,7 @@ mod tests {
             last_record: Some(NOW.plus_ms(-RETENTION_MS)),
             centre: furthest(10),
             others: Others::Reported(vec![furthest(3), furthest(10)]),
-            attempts: Some(Over::Since(NOW.plus_ms(-RETENTION_MS))),
+            attempts: Some(Completion::Since(NOW.plus_ms(-RETENTION_MS))),
         }
     }
 
@@ -189,14 +189,14 @@ mod tests {
             Keep(KeepReason::AttemptsNotSeen)
         );
         assert_eq!(
-            why(|facts| facts.attempts = Some(Over::Open)),
+            why(|facts| facts.attempts = Some(Completion::Open)),
             Keep(KeepReason::AttemptOpen)
         );
         let just_over = NOW.plus_ms(1 - RETENTION_MS);
         let until = Keep(KeepReason::Until(NOW.plus_ms(1)));
         assert_eq!(why(|facts| facts.last_record = Some(just_over)), until);
         assert_eq!(
-            why(|facts| facts.attempts = Some(Over::Since(just_over))),
+            why(|facts| facts.attempts = Some(Completion::Since(just_over))),
             until,
             "an attempt that ended later keeps the log in which it began"
         );
@@ -239,11 +239,11 @@ mod tests {
         furthest
     }
 
-    fn over() -> impl Strategy<Value = Option<Over>> {
+    fn over() -> impl Strategy<Value = Option<Completion>> {
         prop_oneof![
             Just(None),
-            Just(Some(Over::Open)),
-            (-3_000..3_000_i64).prop_map(|ms| Some(Over::Since(NOW.plus_ms(ms)))),
+            Just(Some(Completion::Open)),
+            (-3_000..3_000_i64).prop_map(|ms| Some(Completion::Since(NOW.plus_ms(ms)))),
         ]
     }
 
@@ -276,7 +276,7 @@ mod tests {
                     Others::Reported(marks) => prop_assert!(marks.contains(&furthest(facts.head.sequence.0))),
                 }
                 prop_assert!(NOW.since_ms(facts.last_record.unwrap()) >= retention_ms);
-                let Some(Over::Since(since)) = facts.attempts else {
+                let Some(Completion::Since(since)) = facts.attempts else {
                     return Err(TestCaseError::fail("an attempt was open"));
                 };
                 prop_assert!(NOW.since_ms(since) >= retention_ms);

@@ -1,4 +1,4 @@
-//! The keeper: the task that looks at every log on this disk and has those removed that the rule lets go. Nobody else does.
+//! The sweeper: the task that looks at every log on this disk and has those removed that the rule lets go. Nobody else does.
 //! Also makes room among the copies when their bound is reached: the oldest that everybody else holds yield.
 
 use std::{collections::HashSet, sync::Arc, time::Duration};
@@ -18,7 +18,7 @@ use super::{
     rule::{Facts, KeepReason, Others, Verdict, judge},
 };
 use crate::{
-    attempts::{Book, Over},
+    attempts::{AttemptTable, Completion},
     clock::DistrictTime,
     disk_work::disk_work,
     feed::{Catalogue, Feed},
@@ -38,7 +38,7 @@ const READ_BYTES: usize = 1024 * 1024;
 /// Between two looks at least, however often room is wanted.
 const PAUSE: Duration = Duration::from_secs(1);
 
-/// What the keeper works with.
+/// What the sweeper works with.
 #[derive(Clone)]
 pub struct Deps {
     /// The id under which the directory lists this node.
@@ -52,7 +52,7 @@ pub struct Deps {
     /// Knows how far the centre holds a log.
     pub ship: Ship,
     /// Knows whether an attempt is over.
-    pub book: Book,
+    pub table: AttemptTable,
 }
 
 /// What lies here and what retention will do about it, for status pages.
@@ -60,7 +60,7 @@ pub struct Deps {
 pub struct RetentionReport {
     /// The retention time.
     pub days: u32,
-    /// Logs that nobody writes any more: earlier lives of the own log, copies.
+    /// Logs that nobody writes any more: earlier incarnations of the own log, copies.
     pub closed_logs: usize,
     /// The bytes that these take.
     pub closed_bytes: u64,
@@ -101,22 +101,22 @@ impl Retention {
     }
 }
 
-/// Starts the keeper.
+/// Starts the sweeper.
 pub fn start(settings: Settings, deps: Deps, tasks: &Tasks) -> Retention {
     let (sender, kept) = watch::channel(RetentionReport::default());
     let every = Duration::from_millis(settings.look_every_ms);
-    let keeper = Arc::new(Keeper { settings, deps });
+    let sweeper = Arc::new(Sweeper { settings, deps });
     let shutdown = tasks.shutdown_token();
     tasks.spawn("retention", async move {
         while !shutdown.is_cancelled() {
-            let looking = Arc::clone(&keeper);
+            let looking = Arc::clone(&sweeper);
             let seen = disk_work(move || looking.look()).await;
             if seen.copies_near_max && !sender.borrow().copies_near_max {
                 tracing::warn!(copies = seen.copies, max = seen.copies_max, "nearly as many logs are copied here as may be: deliver them (WAN), let peers copy them (links), or shorten retention.days");
             }
             sender.send_replace(seen);
             let _ = timeout(every.min(PAUSE), shutdown.cancelled()).await;
-            let wanted = keeper.deps.on_disk.copies.room_wanted();
+            let wanted = sweeper.deps.on_disk.copies.room_wanted();
             tokio::select! {
                 () = shutdown.cancelled() => {}
                 () = wanted => {}
@@ -128,7 +128,7 @@ pub fn start(settings: Settings, deps: Deps, tasks: &Tasks) -> Retention {
 }
 
 /// Looks at the logs.
-pub(super) struct Keeper {
+pub(super) struct Sweeper {
     pub(super) settings: Settings,
     pub(super) deps: Deps,
 }
@@ -141,7 +141,7 @@ struct StoredLog {
     is_copy: bool,
 }
 
-impl Keeper {
+impl Sweeper {
     /// Looks once at every log and removes what may go. Blocks on the disk.
     pub(super) fn look(&self) -> RetentionReport {
         let now = self.deps.time.is_measured().then(|| self.deps.time.now());
@@ -193,7 +193,7 @@ impl Keeper {
     fn verdict(&self, lying: &mut StoredLog, now: Option<Instant>, retention_ms: i64) -> Verdict {
         let verdict = judge(&lying.facts, now, retention_ms);
         if let (Verdict::Keep(KeepReason::AttemptsNotSeen), Some(now)) = (verdict, now) {
-            lying.facts.attempts = Some(self.over(&lying.reader, now));
+            lying.facts.attempts = Some(self.completion(&lying.reader, now));
             return judge(&lying.facts, Some(now), retention_ms);
         }
         verdict
@@ -251,7 +251,7 @@ impl Keeper {
         }
     }
 
-    /// Whether nobody writes a log any more: an earlier life of the own one, one whose node said that it writes another,
+    /// Whether nobody writes a log any more: an earlier incarnation of the own one, one whose node said that it writes another,
     /// or one whose node has left the district.
     fn is_closed(&self, log: LogId, catalogue: &Catalogue) -> bool {
         if log.node == self.deps.node {
@@ -283,24 +283,24 @@ impl Keeper {
     }
 
     /// Reads the log through once: it is done only when nothing else keeps the log.
-    fn over(&self, reader: &FrameReader, now: Instant) -> Over {
+    fn completion(&self, reader: &FrameReader, now: Instant) -> Completion {
         let (mut from, mut seen, mut since) = (Sequence(1), HashSet::new(), Instant(i64::MIN));
         loop {
             let frames = match reader.read(from, READ_BYTES) {
                 Ok(frames) => frames,
                 Err(error) => {
                     tracing::error!(log = %reader.id(), %error, "a log whose time has passed cannot be read; it stays");
-                    return Over::Open;
+                    return Completion::Open;
                 }
             };
             let Some(last) = frames.last().map(Frame::last) else {
-                return Over::Since(since);
+                return Completion::Since(since);
             };
             for (_, record) in frames.iter().flat_map(Frame::known_records) {
                 if seen.insert(record.attempt) {
-                    match self.deps.book.over(record.attempt, now) {
-                        Over::Open => return Over::Open,
-                        Over::Since(at) => since = since.max(at),
+                    match self.deps.table.completion(record.attempt, now) {
+                        Completion::Open => return Completion::Open,
+                        Completion::Since(at) => since = since.max(at),
                     }
                 }
             }

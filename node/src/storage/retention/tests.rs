@@ -22,9 +22,9 @@ use protocol::{
     watermark::Watermark,
 };
 
-use super::{sweeper::Keeper, *};
+use super::{sweeper::Sweeper, *};
 use crate::{
-    attempts::Book,
+    attempts::AttemptTable,
     clock::DistrictTime,
     feed::Feed,
     log::{
@@ -52,8 +52,8 @@ struct Run {
     time: DistrictTime,
     log: Log,
     on_disk: LogsOnDisk,
-    book: Book,
-    keeper: Keeper,
+    table: AttemptTable,
+    sweeper: Sweeper,
     tasks: Tasks,
     closing: CancellationToken,
 }
@@ -83,8 +83,8 @@ impl Place {
         let feed = Feed::open(self.path()).unwrap();
         feed.store(district(&[(OWN.0, local(1)), (PEER.0, local(1))]))
             .unwrap();
-        let (book, tasks, closing) = (
-            Book::new(OWN),
+        let (table, tasks, closing) = (
+            AttemptTable::new(OWN),
             Tasks::new(CancellationToken::new()),
             CancellationToken::new(),
         );
@@ -94,20 +94,20 @@ impl Place {
             directory: &self.path().join("log"),
             node: OWN,
             now: time.now(),
-            may_end: &|| !book.is_any_open(time.now()),
+            may_end: &|| !table.is_any_open(time.now()),
             settings: &log::Settings::default(),
             store: &store,
             random,
         };
         let mut fold = |fold: Fold<'_>| match fold {
-            Fold::Reset => book.clear(),
-            Fold::Frame(frame) => book.absorb_own(frame),
+            Fold::Reset => table.clear(),
+            Fold::Frame(frame) => table.absorb_own(frame),
         };
-        let committed = book.clone();
+        let committed = table.clone();
         let on_commit = Arc::new(move |frame: &Frame| committed.absorb_own(frame));
         let opened = log::open(&opening, &mut fold, on_commit, &tasks, closing.clone());
         let Opened { log, earlier, .. } = opened.unwrap();
-        let copied = book.clone();
+        let copied = table.clone();
         let absorb: log::OnFrame = Arc::new(move |frame| {
             copied.absorb(frame);
         });
@@ -117,19 +117,25 @@ impl Place {
             earlier: earlier.into(),
             copies,
         };
-        let keeper = self.keeper(&feed, &on_disk, &time, &book);
+        let sweeper = self.sweeper(&feed, &on_disk, &time, &table);
         Run {
             time,
             log,
             on_disk,
-            book,
-            keeper,
+            table,
+            sweeper,
             tasks,
             closing,
         }
     }
 
-    fn keeper(&self, feed: &Feed, on_disk: &LogsOnDisk, time: &DistrictTime, book: &Book) -> Keeper {
+    fn sweeper(
+        &self,
+        feed: &Feed,
+        on_disk: &LogsOnDisk,
+        time: &DistrictTime,
+        table: &AttemptTable,
+    ) -> Sweeper {
         let ship = Ship::idle(on_disk.own.reader.id());
         for (log, mark) in self.delivered.lock().unwrap().iter() {
             ship.advance_watermark(*log, *mark);
@@ -140,9 +146,9 @@ impl Place {
             on_disk: on_disk.clone(),
             time: time.clone(),
             ship,
-            book: book.clone(),
+            table: table.clone(),
         };
-        Keeper {
+        Sweeper {
             settings: Settings::default(),
             deps,
         }
@@ -151,7 +157,7 @@ impl Place {
     fn deliver(&self, run: &Run, log: LogId) {
         let mark = run.on_disk.mark(&log);
         self.delivered.lock().unwrap().insert(log, mark);
-        run.keeper.deps.ship.advance_watermark(log, mark);
+        run.sweeper.deps.ship.advance_watermark(log, mark);
     }
 
     fn directories(&self) -> Vec<String> {
@@ -206,12 +212,12 @@ impl Run {
         let Self {
             log,
             on_disk,
-            keeper,
+            sweeper,
             tasks,
             closing,
             ..
         } = self;
-        drop((log, on_disk, keeper));
+        drop((log, on_disk, sweeper));
         tasks.shutdown_token().cancel();
         closing.cancel();
         let outcome = tasks.join(GRACE).await;
@@ -257,14 +263,14 @@ fn submitted() -> Event {
 async fn unclean_stops_leave_plain_files_and_lives_without_answers_leave_nothing() {
     const STOPS: u64 = 20;
     let place = Place::new();
-    for life in 1..=STOPS {
-        let run = place.start(life);
-        if life % 2 == 0 {
-            run.record(life as u32, started(run.time.now())).await;
+    for incarnation in 1..=STOPS {
+        let run = place.start(incarnation);
+        if incarnation % 2 == 0 {
+            run.record(incarnation as u32, started(run.time.now())).await;
         }
         run.stop().await;
         // As after kill -9: a peer may hold frames that this disk does not.
-        std::fs::write(place.path().join(format!("log/{life:016x}.shared")), "").unwrap();
+        std::fs::write(place.path().join(format!("log/{incarnation:016x}.shared")), "").unwrap();
     }
     let run = place.start(0xaa);
     let earlier = run.on_disk.earlier.readers();
@@ -272,13 +278,16 @@ async fn unclean_stops_leave_plain_files_and_lives_without_answers_leave_nothing
     assert!(
         earlier
             .iter()
-            .all(|life| life.read(Sequence(1), 1).unwrap().len() == 1)
+            .all(|incarnation| incarnation.read(Sequence(1), 1).unwrap().len() == 1)
     );
-    for life in 1..=STOPS {
-        let directory = place.path().join(format!("log/{life:016x}"));
-        assert_eq!(directory.exists(), life % 2 == 0, "{life}");
-        assert!(!directory.join("sled").exists(), "{life} is no database any more");
-        assert!(run.book.get(attempt(life as u32)).is_some() == (life % 2 == 0));
+    for incarnation in 1..=STOPS {
+        let directory = place.path().join(format!("log/{incarnation:016x}"));
+        assert_eq!(directory.exists(), incarnation % 2 == 0, "{incarnation}");
+        assert!(
+            !directory.join("sled").exists(),
+            "{incarnation} is no database any more"
+        );
+        assert!(run.table.get(attempt(incarnation as u32)).is_some() == (incarnation % 2 == 0));
     }
     run.stop().await;
 }
@@ -300,21 +309,21 @@ async fn a_day_ends_its_log_which_leaves_the_disk_when_all_have_it_and_its_time_
         1,
         "the old one is still offered and shipped"
     );
-    assert!(run.book.get(attempt(1)).is_some());
+    assert!(run.table.get(attempt(1)).is_some());
     run.record(2, started(run.time.now())).await;
     run.stop().await;
 
     place.clock.advance(DAY * 28);
     let mut run = place.start(0xc);
     assert_eq!(run.on_disk.others().len(), 2);
-    let kept = run.keeper.look();
+    let kept = run.sweeper.look();
     assert_eq!(
         (kept.closed_logs, kept.freeable_logs, kept.removed_logs),
         (2, 0, 0)
     );
     place.deliver(&run, first);
     run.copied_by_peer(first);
-    let kept = run.keeper.look();
+    let kept = run.sweeper.look();
     assert_eq!(
         (kept.freeable_logs, kept.removed_logs),
         (1, 0),
@@ -324,34 +333,34 @@ async fn a_day_ends_its_log_which_leaves_the_disk_when_all_have_it_and_its_time_
 
     place.clock.advance(DAY);
     place.delivered.lock().unwrap().clear();
-    run.keeper.deps.ship = Ship::idle(run.log.id());
-    let kept = run.keeper.look();
+    run.sweeper.deps.ship = Ship::idle(run.log.id());
+    let kept = run.sweeper.look();
     assert_eq!(
         (kept.held_back_logs, kept.removed_logs),
         (1, 0),
         "the centre lacks it"
     );
     place.deliver(&run, first);
-    let kept = run.keeper.look();
+    let kept = run.sweeper.look();
     assert_eq!((kept.closed_logs, kept.removed_logs), (1, 1));
     assert_eq!(place.directories(), ["000000000000000b", "000000000000000c"]);
     let mark = run.on_disk.copies.removed().get(&first).unwrap().head;
     assert_eq!(run.on_disk.held(&first), mark.sequence, "nobody fetches it again");
     assert!(run.on_disk.reader(&first).is_none());
-    assert!(run.book.get(attempt(1)).is_some(), "until the next start");
+    assert!(run.table.get(attempt(1)).is_some(), "until the next start");
     run.stop().await;
 
     let run = place.start(0xd);
     assert_eq!(run.on_disk.held(&first), mark.sequence);
     assert!(
-        run.book.get(attempt(1)).is_none(),
+        run.table.get(attempt(1)).is_none(),
         "its attempts left memory with the restart"
     );
     assert!(
-        run.book.get(attempt(2)).is_some(),
+        run.table.get(attempt(2)).is_some(),
         "retained ones are read as before"
     );
-    assert_eq!(run.keeper.look().removed_logs, 1);
+    assert_eq!(run.sweeper.look().removed_logs, 1);
     run.stop().await;
 }
 
@@ -374,16 +383,16 @@ async fn a_log_with_an_open_attempt_neither_ends_with_its_day_nor_leaves() {
     let run = place.start(0xc);
     place.deliver(&run, first);
     run.copied_by_peer(first);
-    let kept = run.keeper.look();
+    let kept = run.sweeper.look();
     assert_eq!((kept.freeable_logs, kept.removed_logs), (1, 0));
     run.record(1, submitted()).await;
     assert_eq!(
-        run.keeper.look().removed_logs,
+        run.sweeper.look().removed_logs,
         0,
         "handed in only now, due far ahead"
     );
     place.clock.advance(DAY * 100);
-    assert_eq!(run.keeper.look().removed_logs, 1);
+    assert_eq!(run.sweeper.look().removed_logs, 1);
     run.stop().await;
 }
 
@@ -397,14 +406,14 @@ async fn a_peers_log_leaves_only_when_its_node_writes_another_and_is_never_taken
     run.copied_by_peer(old);
     place.clock.advance(DAY * 31);
     assert_eq!(
-        run.keeper.look().closed_logs,
+        run.sweeper.look().closed_logs,
         0,
         "nothing was heard of the peer: it may write it still"
     );
     run.on_disk.copies.peer_watermarks().writes(old);
-    assert_eq!(run.keeper.look().removed_logs, 0);
+    assert_eq!(run.sweeper.look().removed_logs, 0);
     run.on_disk.copies.peer_watermarks().writes(new);
-    assert_eq!(run.keeper.look().removed_logs, 1);
+    assert_eq!(run.sweeper.look().removed_logs, 1);
     assert_eq!(place.directories(), ["000000000000000a"]);
 
     let end = Watermark::after(&last);
@@ -434,7 +443,7 @@ async fn at_the_bound_the_oldest_that_all_hold_yield_and_what_is_written_finds_i
     }
     let (earlier, written) = (of_peer(100), of_peer(101));
     run.on_disk.copies.peer_watermarks().writes(written);
-    let kept = run.keeper.look();
+    let kept = run.sweeper.look();
     assert_eq!((kept.copies, kept.removed_logs), (COPIES_MAX, 0));
     assert!(kept.copies_near_max);
     let next = frame(earlier, Watermark::default(), 1);
@@ -447,7 +456,7 @@ async fn at_the_bound_the_oldest_that_all_hold_yield_and_what_is_written_finds_i
         place.deliver(&run, *log);
         run.copied_by_peer(*log);
     }
-    let kept = run.keeper.look();
+    let kept = run.sweeper.look();
     assert_eq!(kept.copies, COPIES_MAX - 8, "just enough yield");
     let lie_here = |log: &&LogId| run.on_disk.copies.reader(log).is_some();
     assert_eq!(

@@ -16,7 +16,7 @@ use protocol::{
 };
 
 use super::super::*;
-use crate::attempts::state::{Held, Place};
+use crate::attempts::state::{AttemptState, Place};
 
 pub(super) const HERE: NodeId = NodeId(1);
 pub(super) const THERE: NodeId = NodeId(2);
@@ -59,7 +59,7 @@ pub(super) fn outline() -> Outline {
 
 /// An attempt and the log it grows from.
 pub(super) struct Bench {
-    pub(super) held: Held,
+    pub(super) state: AttemptState,
     pub(super) sequence: u64,
 }
 
@@ -70,7 +70,7 @@ impl Bench {
             candidate: CandidateId(5),
         };
         Self {
-            held: Held::new(key),
+            state: AttemptState::new(key),
             sequence: 0,
         }
     }
@@ -92,7 +92,7 @@ impl Bench {
             };
             let record = Record {
                 when,
-                attempt: self.held.key,
+                attempt: self.state.key,
                 event,
             };
             let log = LogId {
@@ -103,7 +103,7 @@ impl Bench {
                 log,
                 sequence: Sequence(self.sequence),
             };
-            self.held.apply(&record, place, HERE);
+            self.state.apply(&record, place, HERE);
         }
     }
 
@@ -142,11 +142,11 @@ impl Bench {
             release: ReleaseState::Released,
             stay,
         };
-        decide_start(&self.held, request, now)
+        decide_start(&self.state, request, now)
     }
 
     pub(super) fn epoch(&self) -> Epoch {
-        self.held.merged.epoch().unwrap()
+        self.state.merged.epoch().unwrap()
     }
 
     pub(super) fn decide(
@@ -160,7 +160,7 @@ impl Bench {
     }
 
     pub(super) fn decide_for(&self, sender: &Sender, requests: &[AnswerRequest], now: Instant) -> Decision {
-        decide_answers(&self.held, &outline(), sender, requests, now)
+        decide_answers(&self.state, &outline(), sender, requests, now)
     }
 
     /// Saves, applies, and gives the verdicts.

@@ -26,25 +26,25 @@ fn more(extra_ms: u32) -> Event {
 fn a_grant_is_a_sum_that_is_repeated_without_harm_and_never_taken_back() {
     let mut bench = Bench::started();
     assert_eq!(
-        decide_extension(&Bench::new().held, &MoreTime::Lost(TEN_MIN_MS), OPENS),
+        decide_extension(&Bench::new().state, &MoreTime::Lost(TEN_MIN_MS), OPENS),
         Err(ExtendRefusal::NotBegun)
     );
-    let granted = decide_extension(&bench.held, &MoreTime::Lost(TEN_MIN_MS), OPENS).unwrap();
+    let granted = decide_extension(&bench.state, &MoreTime::Lost(TEN_MIN_MS), OPENS).unwrap();
     assert_eq!(granted, Some(more(TEN_MIN_MS)));
     // Two nodes that cannot hear each other grant the same.
     bench.apply(vec![more(TEN_MIN_MS)], HERE, OPENS);
     bench.apply(vec![more(TEN_MIN_MS)], THERE, OPENS);
     assert_eq!(
-        bench.held.merged.deadline(),
+        bench.state.merged.deadline(),
         Some(ends().plus_ms(TEN_MIN_MS.into()))
     );
     for less in [TEN_MIN_MS, TEN_MIN_MS / 2] {
         assert_eq!(
-            decide_extension(&bench.held, &MoreTime::Lost(less), OPENS),
+            decide_extension(&bench.state, &MoreTime::Lost(less), OPENS),
             Ok(None)
         );
     }
-    let second = decide_extension(&bench.held, &MoreTime::Lost(2 * TEN_MIN_MS), OPENS).unwrap();
+    let second = decide_extension(&bench.state, &MoreTime::Lost(2 * TEN_MIN_MS), OPENS).unwrap();
     assert_eq!(second, Some(more(2 * TEN_MIN_MS)));
 }
 
@@ -53,23 +53,23 @@ fn what_the_deadline_handed_in_is_open_again_and_is_handed_in_once_more() {
     let mut bench = Bench::started();
     let epoch = bench.epoch();
     let expired = ends().plus_ms(GRACE_MS + 1);
-    let first = decide_expiry(&bench.held, expired).unwrap();
+    let first = decide_expiry(&bench.state, expired).unwrap();
     bench.apply(vec![first.clone()], HERE, expired);
     let now = ends().plus_ms(90_000);
-    let refused = decide_extension(&bench.held, &MoreTime::Lost(60_000), now);
+    let refused = decide_extension(&bench.state, &MoreTime::Lost(60_000), now);
     assert_eq!(refused, Err(ExtendRefusal::StillOver { ago_minutes: 2 }));
-    let granted = decide_extension(&bench.held, &MoreTime::Lost(TEN_MIN_MS), now).unwrap();
+    let granted = decide_extension(&bench.state, &MoreTime::Lost(TEN_MIN_MS), now).unwrap();
     bench.apply(granted.into_iter().collect(), HERE, now);
-    assert_eq!(bench.held.merged.submission(), None);
+    assert_eq!(bench.state.merged.submission(), None);
     assert_eq!(bench.save(epoch, &[choose(1, 1, 2)], now), [SAVE]);
 
     let expired = expired.plus_ms(TEN_MIN_MS.into());
-    assert_eq!(decide_expiry(&bench.held, expired.plus_ms(-1)), None);
-    let second = decide_expiry(&bench.held, expired).unwrap();
+    assert_eq!(decide_expiry(&bench.state, expired.plus_ms(-1)), None);
+    let second = decide_expiry(&bench.state, expired).unwrap();
     assert_ne!(second, first, "it would stay undone for ever");
     bench.apply(vec![second], HERE, expired);
-    assert!(bench.held.merged.submission().is_some());
-    assert_eq!(decide_expiry(&bench.held, expired), None);
+    assert!(bench.state.merged.submission().is_some());
+    assert_eq!(decide_expiry(&bench.state, expired), None);
 }
 
 #[test]
@@ -86,7 +86,7 @@ fn what_came_late_counts_at_its_own_place_when_it_is_told_again_in_time() {
         "{repeat:?}"
     );
     let in_time = |bench: &Bench| {
-        let counting = bench.held.merged.responses(LatePolicy::InTimeOnly);
+        let counting = bench.state.merged.responses(LatePolicy::InTimeOnly);
         counting.map(|(_, response)| response.clone()).collect::<Vec<_>>()
     };
     assert_eq!(in_time(&bench), [choose(1, 1, 2).response.unwrap()]);
@@ -99,7 +99,7 @@ fn what_came_late_counts_at_its_own_place_when_it_is_told_again_in_time() {
         matches!(repeat[..], [Verdict::AlreadySaved { late: false, .. }]),
         "{repeat:?}"
     );
-    assert_eq!(bench.held.merged.under_review().count(), 0);
+    assert_eq!(bench.state.merged.under_review().count(), 0);
 }
 
 #[test]
@@ -110,17 +110,17 @@ fn what_the_candidate_handed_in_stays_so() {
         digest: protocol::hash::Hash::sha256(b""),
         epoch: bench.epoch(),
     };
-    let Ok(SubmitOutcome::Record(events)) = decide_submit(&bench.held, request, OPENS) else {
+    let Ok(SubmitOutcome::Record(events)) = decide_submit(&bench.state, request, OPENS) else {
         panic!("a first submission is recorded");
     };
     bench.apply(events, HERE, OPENS);
     assert_eq!(
-        decide_extension(&bench.held, &MoreTime::Lost(TEN_MIN_MS), OPENS),
+        decide_extension(&bench.state, &MoreTime::Lost(TEN_MIN_MS), OPENS),
         Err(ExtendRefusal::HandedIn)
     );
     bench.apply(vec![more(TEN_MIN_MS)], THERE, OPENS);
     assert!(
-        bench.held.merged.submission().is_some(),
+        bench.state.merged.submission().is_some(),
         "nor does a grant elsewhere undo it"
     );
 }
@@ -139,7 +139,7 @@ fn a_device_brings_its_time_to_a_node_that_has_not_heard_of_it() {
     // It has handed the attempt in by now.
     let expired = ends().plus_ms(GRACE_MS + 1);
     bench.apply(
-        decide_expiry(&bench.held, expired).into_iter().collect(),
+        decide_expiry(&bench.state, expired).into_iter().collect(),
         THERE,
         expired,
     );
@@ -147,15 +147,15 @@ fn a_device_brings_its_time_to_a_node_that_has_not_heard_of_it() {
     assert_eq!(events[0], more(TEN_MIN_MS));
     assert!(matches!(events[1..], [Event::Moved { .. }]), "{events:?}");
     bench.apply(events, THERE, expired);
-    assert_eq!(bench.held.merged.deadline(), Some(stay.deadline));
-    assert_eq!(bench.held.merged.submission(), None);
+    assert_eq!(bench.state.merged.deadline(), Some(stay.deadline));
+    assert_eq!(bench.state.merged.submission(), None);
 
     // Where not even the start is known.
     let mut bench = Bench::new();
     let events = bench.start_after(Some(stay), THERE, OPENS).unwrap();
     bench.apply(events, THERE, OPENS);
-    assert_eq!(bench.held.merged.deadline(), Some(stay.deadline));
-    assert_eq!(bench.held.merged.extra_time_ms(), TEN_MIN_MS);
+    assert_eq!(bench.state.merged.deadline(), Some(stay.deadline));
+    assert_eq!(bench.state.merged.extra_time_ms(), TEN_MIN_MS);
 }
 
 /// Twenty minutes an hour.
@@ -175,11 +175,11 @@ fn what_was_lost_and_what_somebody_is_entitled_to_add_up() {
         MoreTime::Lost(TEN_MIN_MS),
         entitled(2 * TEN_MIN_MS),
     ] {
-        let event = decide_extension(&bench.held, &more, OPENS).unwrap();
+        let event = decide_extension(&bench.state, &more, OPENS).unwrap();
         bench.apply(event.into_iter().collect(), HERE, OPENS);
     }
     let all = ends().plus_ms(3 * i64::from(TEN_MIN_MS));
-    assert_eq!(bench.held.merged.deadline(), Some(all));
+    assert_eq!(bench.state.merged.deadline(), Some(all));
     // A device brings both to a node that knows neither.
     let stay = AttemptClaim {
         sitting: sitting().id,
@@ -191,27 +191,27 @@ fn what_was_lost_and_what_somebody_is_entitled_to_add_up() {
     let mut other = Bench::new();
     let events = other.start_after(Some(stay), THERE, OPENS).unwrap();
     other.apply(events, THERE, OPENS);
-    assert_eq!(other.held.merged.deadline(), Some(all));
+    assert_eq!(other.state.merged.deadline(), Some(all));
 }
 
 #[test]
 fn a_disability_that_the_roster_says_after_the_start_lengthens_the_open_exam_once() {
     let mut bench = Bench::started();
-    let due = |bench: &Bench, now| due_by_roster(&bench.held, &sitting(), THIRD, now);
+    let due = |bench: &Bench, now| due_by_roster(&bench.state, &sitting(), THIRD, now);
     let more = due(&bench, OPENS).unwrap();
-    let event = decide_extension(&bench.held, &more, OPENS).unwrap();
+    let event = decide_extension(&bench.state, &more, OPENS).unwrap();
     bench.apply(event.into_iter().collect(), HERE, OPENS);
     let third = i64::from(sitting().duration_ms) * i64::from(THIRD) / 1000;
-    assert_eq!(bench.held.merged.deadline(), Some(ends().plus_ms(third)));
+    assert_eq!(bench.state.merged.deadline(), Some(ends().plus_ms(third)));
     assert_eq!(due(&bench, OPENS), None, "twice is once");
     assert_eq!(
-        due_by_roster(&bench.held, &sitting(), 0, OPENS),
+        due_by_roster(&bench.state, &sitting(), 0, OPENS),
         None,
         "and nothing is taken back"
     );
     // The same said in the hall is the same time.
     let said = entitled(u32::try_from(third).unwrap());
-    assert_eq!(decide_extension(&bench.held, &said, OPENS), Ok(None));
+    assert_eq!(decide_extension(&bench.state, &said, OPENS), Ok(None));
     // It comes too late for an exam that would be over with it too.
     let bench = Bench::started();
     assert_eq!(due(&bench, ends().plus_ms(third)), None);

@@ -24,7 +24,7 @@ fn an_attempt_starts_only_while_its_sitting_is_open_and_released() {
         stay: None,
     };
     assert_eq!(
-        decide_start(&bench.held, sealed, OPENS),
+        decide_start(&bench.state, sealed, OPENS),
         Err(StartRefusal::NotReleased)
     );
     let without_paper = StartRequest {
@@ -32,7 +32,7 @@ fn an_attempt_starts_only_while_its_sitting_is_open_and_released() {
         ..sealed
     };
     assert_eq!(
-        decide_start(&bench.held, without_paper, OPENS),
+        decide_start(&bench.state, without_paper, OPENS),
         Err(StartRefusal::NoPaper),
         "no time runs while nothing can be shown"
     );
@@ -46,7 +46,7 @@ fn an_attempt_starts_only_while_its_sitting_is_open_and_released() {
         }),
         ..without_paper
     };
-    assert!(decide_start(&bench.held, begun_elsewhere, OPENS).is_ok());
+    assert!(decide_start(&bench.state, begun_elsewhere, OPENS).is_ok());
     let started = bench.start(PHONE, HERE, Elsewhere::Refuse, OPENS).unwrap();
     let expected = Event::Started {
         epoch: Epoch::first(PHONE),
@@ -63,7 +63,7 @@ fn the_same_device_goes_on_and_another_one_must_say_that_it_moves() {
     let other = bench.start(TABLET, HERE, Elsewhere::Refuse, OPENS);
     assert_eq!(other, Err(StartRefusal::OpenElsewhere));
     let locked = bench.start(TABLET, HERE, Elsewhere::Locked, OPENS);
-    let candidate = bench.held.key.candidate;
+    let candidate = bench.state.key.candidate;
     assert_eq!(locked, Err(StartRefusal::UnlockNeeded { candidate }));
     assert_eq!(bench.start(PHONE, HERE, Elsewhere::Locked, OPENS), Ok(vec![]));
     let moved = bench.start(TABLET, HERE, Elsewhere::Move, OPENS).unwrap();
@@ -74,7 +74,7 @@ fn the_same_device_goes_on_and_another_one_must_say_that_it_moves() {
     assert_eq!(moved, [Event::Moved { epoch }]);
     bench.apply(moved, HERE, OPENS);
     assert_eq!(
-        bench.held.merged.deadline(),
+        bench.state.merged.deadline(),
         Some(OPENS.plus_ms(HOUR_MS)),
         "the deadline stays"
     );
@@ -94,7 +94,7 @@ fn the_same_device_at_another_node_gets_the_next_epoch() {
         }]
     );
     bench.apply(moved, THERE, OPENS);
-    assert_eq!(bench.held.node(), Some(THERE));
+    assert_eq!(bench.state.node(), Some(THERE));
     assert_eq!(bench.start(PHONE, THERE, Elsewhere::Refuse, OPENS), Ok(vec![]));
 }
 
@@ -177,7 +177,7 @@ fn a_stay_at_another_node_does_not_take_the_attempt_back_from_a_device_that_was_
 #[test]
 fn a_device_sees_the_questions_once_a_stay_was_its_own_and_until_a_person_handed_in() {
     let mut bench = Bench::started();
-    let sees = |bench: &Bench, device| sees_questions(&bench.held, device, None);
+    let sees = |bench: &Bench, device| sees_questions(&bench.state, device, None);
     assert!(sees(&bench, PHONE) && !sees(&bench, TABLET));
     let moved = bench.start(TABLET, HERE, Elsewhere::Move, OPENS).unwrap();
     bench.apply(moved, HERE, OPENS);
@@ -190,15 +190,15 @@ fn a_device_sees_the_questions_once_a_stay_was_its_own_and_until_a_person_handed
         extra_time_ms: 0,
         entitled_ms: 0,
     };
-    assert!(sees_questions(&Bench::new().held, PHONE, Some(stay)));
+    assert!(sees_questions(&Bench::new().state, PHONE, Some(stay)));
     let request = SubmitRequest {
         id: [1; 16],
         digest: Hash::sha256(b""),
         epoch: bench.epoch(),
     };
-    let Ok(SubmitOutcome::Record(events)) = decide_submit(&bench.held, request, OPENS) else {
+    let Ok(SubmitOutcome::Record(events)) = decide_submit(&bench.state, request, OPENS) else {
         panic!("a first submission is recorded");
     };
     bench.apply(events, HERE, OPENS);
-    assert!(!sees(&bench, PHONE) && !sees_questions(&bench.held, TABLET, Some(stay)));
+    assert!(!sees(&bench, PHONE) && !sees_questions(&bench.state, TABLET, Some(stay)));
 }

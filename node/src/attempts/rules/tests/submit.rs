@@ -19,7 +19,7 @@ fn a_submission_needs_the_same_digest_and_is_idempotent() {
     bench.save(epoch, &[choose(1, 1, 2)], OPENS);
     let digest = Hash::sha256(b"1:c2\n");
     let wrong = decide_submit(
-        &bench.held,
+        &bench.state,
         SubmitRequest {
             id: [1; 16],
             digest: Hash::ZERO,
@@ -33,12 +33,12 @@ fn a_submission_needs_the_same_digest_and_is_idempotent() {
         digest,
         epoch,
     };
-    let Ok(SubmitOutcome::Record(events)) = decide_submit(&bench.held, request, OPENS) else {
+    let Ok(SubmitOutcome::Record(events)) = decide_submit(&bench.state, request, OPENS) else {
         panic!("a first submission is recorded");
     };
     bench.apply(events, HERE, OPENS);
     assert_eq!(
-        decide_submit(&bench.held, request, OPENS),
+        decide_submit(&bench.state, request, OPENS),
         Ok(SubmitOutcome::Repeated)
     );
     let other = SubmitRequest {
@@ -47,16 +47,16 @@ fn a_submission_needs_the_same_digest_and_is_idempotent() {
         epoch,
     };
     assert_eq!(
-        decide_submit(&bench.held, other, OPENS),
+        decide_submit(&bench.state, other, OPENS),
         Ok(SubmitOutcome::Already)
     );
     assert_eq!(
         bench.decide(epoch, &[choose(1, 2, 1)], OPENS),
         Err(SaveRefusal::Submitted)
     );
-    assert_eq!(Bench::new().held.merged.submission(), None);
+    assert_eq!(Bench::new().state.merged.submission(), None);
     assert_eq!(
-        decide_submit(&Bench::new().held, request, OPENS),
+        decide_submit(&Bench::new().state, request, OPENS),
         Err(SubmitRefusal::NotStarted)
     );
 }
@@ -73,7 +73,7 @@ fn a_device_that_was_left_behind_does_not_hand_in_for_the_one_that_goes_on() {
             digest: Hash::sha256(b""),
             epoch,
         };
-        decide_submit(&bench.held, request, OPENS)
+        decide_submit(&bench.state, request, OPENS)
     };
     assert_eq!(hand_in(&bench, phone), Err(SubmitRefusal::OpenElsewhere));
     let SubmitOutcome::Record(events) = hand_in(&bench, bench.epoch()).unwrap() else {
@@ -90,23 +90,23 @@ fn a_device_that_was_left_behind_does_not_hand_in_for_the_one_that_goes_on() {
 #[test]
 fn an_expired_attempt_is_handed_in_under_one_identity_until_it_is_reopened() {
     let mut bench = Bench::started();
-    let deadline = bench.held.merged.deadline().unwrap();
+    let deadline = bench.state.merged.deadline().unwrap();
     let expired = deadline.plus_ms(GRACE_MS + 1);
-    assert_eq!(decide_expiry(&bench.held, deadline.plus_ms(GRACE_MS)), None);
-    let first = decide_expiry(&bench.held, expired).unwrap();
-    let again = decide_expiry(&bench.held, expired.plus_ms(500)).unwrap();
+    assert_eq!(decide_expiry(&bench.state, deadline.plus_ms(GRACE_MS)), None);
+    let first = decide_expiry(&bench.state, expired).unwrap();
+    let again = decide_expiry(&bench.state, expired.plus_ms(500)).unwrap();
     assert_eq!(first, again, "two nodes mean the same submission");
     let Event::Submitted(submission) = &first else {
         panic!("{first:?}")
     };
     assert_eq!(submission.by, SubmittedBy::Deadline);
-    let key = protocol::codec::encode(&bench.held.key).unwrap();
+    let key = protocol::codec::encode(&bench.state.key).unwrap();
     assert_eq!(submission.id, Hash::blake3(&key).as_bytes()[..16]);
     let id = submission.id;
     bench.apply(vec![first], HERE, expired);
-    assert_eq!(decide_expiry(&bench.held, expired), None);
+    assert_eq!(decide_expiry(&bench.state, expired), None);
     bench.apply(vec![Event::Reopened { id: GrantId(1) }], HERE, expired.plus_ms(1));
-    let Some(Event::Submitted(submission)) = decide_expiry(&bench.held, expired.plus_ms(2)) else {
+    let Some(Event::Submitted(submission)) = decide_expiry(&bench.state, expired.plus_ms(2)) else {
         panic!("a reopened attempt expires again");
     };
     assert_ne!(submission.id, id);

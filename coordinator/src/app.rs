@@ -5,9 +5,9 @@
 
 pub(crate) mod accept;
 mod clock_watch;
-mod last_heard;
-mod leader_duties;
-mod own_duties;
+mod leader_tasks;
+mod maintenance;
+mod session_store;
 
 use std::{
     net::SocketAddr,
@@ -22,10 +22,10 @@ use link::{Endpoint, Guests, Identity, PeerName, Times, https::InUse};
 use protocol::{ids::CoordinatorId, time::Instant};
 use store::{
     disk::{Disk, TEND_EVERY},
-    kept::Kept,
+    protected_files::Kept,
 };
 
-use self::{leader_duties::LeaderDuties, own_duties::OwnDuties};
+use self::{leader_tasks::LeaderDuties, maintenance::OwnDuties};
 use crate::{
     clock::CentreClock,
     config::{self, CoordinatorSettings},
@@ -192,7 +192,7 @@ fn serve(
         settings.gateway.clone(),
         &metrics,
     );
-    let keeper = last_heard::Keeper::open(data, gateway.book(), centre.clone(), clock.clone());
+    let keeper = session_store::Keeper::open(data, gateway.book(), centre.clone(), clock.clone());
     tasks.spawn("last-heard", keeper.run(tasks.child_token()));
     let watch = clock_watch::run(clock.clone(), centre.clone(), tasks.child_token());
     tasks.spawn("clock-watch", watch);

@@ -6,6 +6,7 @@
 //! They share `keys` (the cluster's secrets), `scoring`, and [`sessions`] (what nodes last reported).
 
 pub mod app;
+mod blocking_stream;
 pub mod cli;
 pub mod clock;
 pub mod config;
@@ -14,7 +15,6 @@ pub mod gateway;
 #[cfg(test)]
 mod harness;
 mod keys;
-mod pieces;
 mod query;
 pub mod raft;
 mod scoring;

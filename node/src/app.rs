@@ -22,7 +22,7 @@ use daemon::{CancellationToken, Clock, Metrics, Outcome, Pulse, Tasks};
 use ed25519_dalek::SigningKey;
 use link::{Endpoint, Guests, Identity, PeerName, Times};
 use protocol::ids::{NodeId, Sequence};
-use store::kept::Kept;
+use store::protected_files::Kept;
 
 use self::{
     log_lifecycle::{LogLifecycle, RestartCauses},

@@ -1,7 +1,7 @@
 //! The one encoding of everything that is stored or sent: bincode 2, varint, with a limit, all bytes consumed.
 //! Nothing else in the workspace configures bincode.
 
-pub mod kept;
+pub mod golden;
 
 use serde::{Serialize, de::DeserializeOwned};
 

@@ -6,7 +6,7 @@
 //! [`frame::Frame`] (written once, travelling whole), is shipped as [`wire::centre::Up::Frames`], and is folded into a
 //! [`merge::MergedAttempt`] by node and coordinator alike. What comes the other way is the [`feed`].
 //!
-//! Variants of what is stored or sent are numbered (`protocol/numbered`), fields are added at the end. [`codec::kept`] holds
+//! Variants of what is stored or sent are numbered (`protocol/numbered`), fields are added at the end. [`codec::golden`] holds
 //! what was once written against what is read and written today.
 
 pub mod answers_file;
@@ -46,4 +46,4 @@ pub mod wire;
 pub mod witness;
 
 #[cfg(test)]
-mod kept;
+mod golden;

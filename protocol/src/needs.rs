@@ -83,7 +83,7 @@ pub fn noted(attempt: &MergedAttempt) -> Needs {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::codec::kept::check_variants;
+    use crate::codec::golden::check_variants;
 
     #[test]
     fn needs_and_their_notes_keep_their_numbers() {

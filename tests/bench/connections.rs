@@ -7,7 +7,7 @@ use anyhow::{Context, Result, bail, ensure};
 
 use tests::cluster::eventually;
 
-use crate::{Options, connection::Connection, ground::Ground, report::Report, usage};
+use crate::{Options, connection::Connection, fixture::Ground, report::Report, usage};
 
 /// Kilobytes a connection that the design allows.
 const AIM_KB: f64 = 24.0;

@@ -5,7 +5,7 @@ use tests::binary;
 
 use crate::{
     Options,
-    ground::Ground,
+    fixture::Ground,
     report::Report,
     rivals::{self, Rival},
 };

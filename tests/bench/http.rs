@@ -7,7 +7,7 @@ use crate::{
     Options,
     bare::BareServer,
     connection::Dialler,
-    ground::Ground,
+    fixture::Ground,
     load::{self, Expect, Turn},
     logged,
     report::{Report, Spread},

@@ -12,7 +12,7 @@ mod builds;
 mod connection;
 mod connections;
 mod cores;
-mod ground;
+mod fixture;
 mod growth;
 mod http;
 mod load;

@@ -9,7 +9,7 @@ use tokio::time::Instant;
 use crate::{
     Options,
     connection::{Connection, Dialler},
-    ground::Ground,
+    fixture::Ground,
     load::{self, Expect},
     report::Report,
     session::Session,

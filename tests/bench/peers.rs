@@ -14,7 +14,7 @@ use anyhow::{Result, ensure};
 use crate::{
     Options,
     cores::Cores,
-    ground::{Ground, Node},
+    fixture::{Ground, Node},
     load::{self, Expect, Lane},
     logged,
     report::{Report, Spread},

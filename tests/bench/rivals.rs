@@ -7,7 +7,7 @@ use tests::crowd::SignIn;
 
 use crate::{
     Options,
-    ground::{Ground, Node},
+    fixture::{Ground, Node},
     load::{self, Expect, Lane, Turn},
     report::Report,
 };

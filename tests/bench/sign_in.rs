@@ -9,7 +9,7 @@ use tokio::time::Instant;
 use crate::{
     Options,
     connection::Dialler,
-    ground::Ground,
+    fixture::Ground,
     load::{self, Expect, Turn},
     report::Report,
     session::Session,

@@ -16,7 +16,7 @@ use tokio::time::Instant;
 use crate::{
     Options,
     backlog::{self, Crowd, Written},
-    ground::{self, Ground},
+    fixture::{self, Ground},
     report::Report,
     usage,
 };
@@ -68,7 +68,7 @@ impl StartUp {
     }
 
     fn write(&self, ground: &Ground, log: LogId) -> Result<Written> {
-        let numbers = ground::NUMBER_FIRST..ground::NUMBER_FIRST + self.candidates;
+        let numbers = fixture::NUMBER_FIRST..fixture::NUMBER_FIRST + self.candidates;
         let paper = PaperRef {
             paper: PaperId(1),
             version: PaperVersion(1),

@@ -7,12 +7,12 @@
 mod acknowledgements;
 mod arguments;
 mod events;
-mod figures;
-mod ground;
 mod histogram;
 mod machine;
 mod message;
+mod metrics;
 mod operation;
+mod preflight;
 mod progress;
 mod report;
 mod run;

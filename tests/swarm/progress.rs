@@ -2,7 +2,7 @@
 
 use indicatif::{ProgressBar, ProgressStyle};
 
-use crate::{figures::Figures, operation::Operation};
+use crate::{metrics::Figures, operation::Operation};
 
 /// So often a line is written where there is no terminal, in seconds.
 const LINE_EVERY: u64 = 10;

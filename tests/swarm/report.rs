@@ -10,10 +10,10 @@ use comfy_table::{CellAlignment, Table, presets::UTF8_FULL_CONDENSED};
 use serde::Serialize;
 
 use crate::{
-    figures::{Figures, Row, Second},
-    ground::Spread,
     machine::{Group, Usage},
     message::Gauges,
+    metrics::{Figures, Row, Second},
+    preflight::Spread,
     scenario::Scenario,
     stage::Stages,
     verdict::Verdict,

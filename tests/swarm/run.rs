@@ -14,10 +14,10 @@ use tokio::{
 use crate::{
     arguments::Arguments,
     events,
-    figures::Figures,
-    ground,
     machine::{Group, Watch, Watched},
     message::Outcome,
+    metrics::Figures,
+    preflight,
     progress::Progress,
     report::Report,
     scenario::Scenario,
@@ -94,8 +94,8 @@ struct Run<'a> {
 
 async fn run(arguments: &Arguments) -> anyhow::Result<Report> {
     let scenario = scenario(arguments)?;
-    let raised = ground::take_descriptors()?;
-    let mut spread = ground::spread(&scenario, arguments.processes)?;
+    let raised = preflight::take_descriptors()?;
+    let mut spread = preflight::spread(&scenario, arguments.processes)?;
     spread.words.extend(raised);
     let seed = arguments.seed.unwrap_or_else(rand::random);
     eprintln!("{}; seed {seed}", scenario.title);

@@ -4,10 +4,10 @@
 mod client;
 mod connection;
 mod meter;
+mod request_error;
 mod shapes;
 mod teacher;
 mod tickets;
-mod trouble;
 
 use std::{io::Write, net::IpAddr, path::Path, process::ExitCode, sync::Arc, time::Duration};
 

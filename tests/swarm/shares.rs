@@ -18,8 +18,8 @@ use tokio::{
 };
 
 use crate::{
-    ground,
     message::{self, Line, NodeAddress, Orders, Outcome, SlotOrders, TeacherOrders, Tick},
+    preflight,
     scenario::Scenario,
     share,
     stage::Enrolled,
@@ -162,7 +162,7 @@ fn teachers(
             slot: one.slot,
             // Half a hall here, half there would be no hall: a hall goes to one node.
             node: (index / scenario.pace.per_address) as u8 % nodes as u8,
-            address: ground::address(index / scenario.pace.per_address)?,
+            address: preflight::address(index / scenario.pace.per_address)?,
         })
     };
     (0..).zip(enrolled).map(teacher).collect()

@@ -15,7 +15,7 @@ use tests::{
 };
 use tokio::time::Instant;
 
-use crate::{figures::Figures, message::Outcome, scenario::Limits, stage::Stages};
+use crate::{message::Outcome, metrics::Figures, scenario::Limits, stage::Stages};
 
 /// How long the centre may take to have everything after the last teacher is through.
 const DELIVERED_WITHIN: Duration = Duration::from_secs(600);

@@ -5,7 +5,7 @@ use std::{fs, path::PathBuf};
 
 use ops_api::{CoordinatorRow, JoinTokenMade, MakeNodeToken, NodeRow};
 use protocol::wire::invitation::Invitation;
-use upkeep::asking::{EXTENSION, STICK_FOLDER};
+use upkeep::prompt::{EXTENSION, STICK_FOLDER};
 
 use super::{client::Client, failure::Failure, output::Output, times};
 

@@ -37,7 +37,7 @@ mod columns;
 mod digits;
 mod fault;
 mod item;
-mod kept;
+mod keep_order;
 pub mod key_correction;
 mod key_names;
 mod key_text;
@@ -60,6 +60,6 @@ mod text_file;
 
 pub use drafts::{Drafts, Refusal};
 pub use fault::{ERRORS_MAX, ImportErrors, RowError};
-pub use kept::{Kept, NotKept};
+pub use keep_order::{Kept, NotKept};
 pub use table::IMPORT_BYTES_MAX;
 pub use text_file::TEXT_BYTES_MAX;

@@ -16,7 +16,7 @@ use store::whole_file;
 use upkeep::{Package, block_on, centre::Way};
 
 use super::{
-    Run, doctor, init, own,
+    Run, doctor, init, local_client,
     place::Place,
     recover,
     setup::{self, Reached},
@@ -156,7 +156,7 @@ pub(super) fn restore(flags: &Restore) -> Result<()> {
 }
 
 async fn fetch(run: &Run, to: &Path) -> Result<()> {
-    let mut answer = own::get(run, "backup").await?;
+    let mut answer = local_client::get(run, "backup").await?;
     let file = OpenOptions::new()
         .write(true)
         .create_new(true)

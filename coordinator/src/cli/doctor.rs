@@ -15,7 +15,7 @@ use upkeep::{
     machine,
 };
 
-use super::{Run, own};
+use super::{Run, local_client};
 use crate::{
     config::CoordinatorSettings,
     keys::{cluster_key::ClusterKey, own_certificates::IDENTITY_DIRECTORY},
@@ -63,7 +63,7 @@ pub(super) fn bundle(Bundled { run, bundle }: &Bundled) -> Result<()> {
     text.add("doctor", findings(run).map(|found| found.shown(false)));
     text.add(
         "status",
-        own::status(run).and_then(|status| Ok(serde_json::to_string_pretty(&status.centre)?)),
+        local_client::status(run).and_then(|status| Ok(serde_json::to_string_pretty(&status.centre)?)),
     );
     let settings = run.layers().and_then(|layers| Ok(layers.show()?));
     text.add(
@@ -94,7 +94,7 @@ fn findings(run: &Run) -> Result<Findings> {
         }
     };
     findings.add(is_packaged.then(|| PACKAGE.starts_with_the_machine()));
-    let status = own::status(run).ok();
+    let status = local_client::status(run).ok();
     let now = status
         .as_ref()
         .map_or(Instant(SystemClock.wall_ms()), |status| status.now);

@@ -15,11 +15,11 @@ use ops_api::context_file::{ContextFile, INSTALLED_CONTEXT};
 use protocol::wire::{invitation::Invitation, join::Newcomer};
 use store::whole_file;
 use upkeep::{
-    Finding, Findings, Package, asking, block_on,
+    Finding, Findings, Package, block_on,
     centre::{self, Way},
     machine,
     package::give_to_user,
-    within,
+    prompt, within,
 };
 
 use super::{
@@ -27,7 +27,7 @@ use super::{
     doctor::{self, Doctor},
     init::{self, Init},
     join::{self, Join},
-    own,
+    local_client,
     place::Place,
 };
 use crate::{
@@ -81,9 +81,9 @@ pub(super) fn run(flags: &Setup) -> Result<()> {
         .exists()
     {
         if let Some(invitation) = &flags.invitation {
-            asking::refuse_another_centre(PACKAGE, invitation)?;
+            prompt::refuse_another_centre(PACKAGE, invitation)?;
         } else if flags.cluster_key.is_some() {
-            asking::refuse_another_centre(PACKAGE, &asking::invitation(None)?.to_string())?;
+            prompt::refuse_another_centre(PACKAGE, &prompt::invitation(None)?.to_string())?;
         }
         stdout::line("This machine is a coordinator already, and keeps its data. No invitation is used.")?;
         refuse_faults(&Findings(PACKAGE.findings()))?;
@@ -91,8 +91,8 @@ pub(super) fn run(flags: &Setup) -> Result<()> {
     }
     let said = match (&flags.cluster, &flags.invitation) {
         (Some(said), _) | (_, Some(said)) => said.clone(),
-        (None, None) if flags.cluster_key.is_some() => asking::invitation(None)?.to_string(),
-        (None, None) => asking::ask_for_invitation(
+        (None, None) if flags.cluster_key.is_some() => prompt::invitation(None)?.to_string(),
+        (None, None) => prompt::ask_for_invitation(
             "On a further machine, paste the invitation. On the first, type what the new centre is called:",
             "--cluster NAME on the first machine, the invitation on a further one",
         )?,
@@ -101,7 +101,7 @@ pub(super) fn run(flags: &Setup) -> Result<()> {
     if flags.invitation.is_some()
         || (flags.cluster.is_none() && (said.contains("pkj1") || said.contains('@')))
     {
-        further(flags, asking::invitation(Some(&said))?, place, &mut findings)?;
+        further(flags, prompt::invitation(Some(&said))?, place, &mut findings)?;
     } else {
         refuse_faults(&findings)?;
         fs::create_dir_all(Path::new(KEY_FILE).parent().unwrap_or(Path::new("/")))?;
@@ -126,7 +126,7 @@ impl Reached {
         let mut findings = Findings(PACKAGE.findings());
         let advertised = match &self.name {
             Some(name) => format!("{name}:{port}"),
-            None => SocketAddr::new(asking::address(self.address, &[])?, port).to_string(),
+            None => SocketAddr::new(prompt::address(self.address, &[])?, port).to_string(),
         };
         stdout::line("Looking at this machine …")?;
         if block_on(centre::look_up(&advertised))?.is_empty() {
@@ -159,7 +159,7 @@ fn further(flags: &Setup, mut invitation: Invitation, place: Place, findings: &m
     let key_file = match &flags.cluster_key {
         Some(file) => file.clone(),
         None if Path::new(KEY_FILE).exists() => KEY_FILE.into(),
-        None => asking::ask(
+        None => prompt::ask(
             "Where is the copy of the first machine's cluster.key?",
             "--cluster-key FILE",
         )?
@@ -246,7 +246,7 @@ pub(super) fn start() -> Result<()> {
     stdout::line("Waiting until it has everything from the others, three minutes at most …")?;
     // What is still missing then, the doctor says.
     let votes = within(VOTES_WITHIN, || {
-        own::status(&run).is_ok_and(|own| {
+        local_client::status(&run).is_ok_and(|own| {
             let all = &own.centre.coordinators;
             own.centre.leader.is_some() && all.iter().any(|row| row.id == own.id && row.voter)
         })

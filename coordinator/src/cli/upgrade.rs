@@ -8,7 +8,7 @@ use upkeep::{
     upgrade::{Flags, Running, upgrade},
 };
 
-use super::{Run, own};
+use super::{Run, local_client};
 
 pub(super) fn run(flags: &Flags) -> Result<()> {
     let package = Package::COORDINATOR;
@@ -17,7 +17,7 @@ pub(super) fn run(flags: &Flags) -> Result<()> {
 
 impl Running for Run {
     fn restart_blockers(&self) -> Result<Vec<RestartBlocker>> {
-        Ok(own::status(self)?.restart_blockers)
+        Ok(local_client::status(self)?.restart_blockers)
     }
 
     fn may_go_to(&self, program: &Path) -> Result<()> {
@@ -29,7 +29,7 @@ impl Running for Run {
                 program.display()
             )
         })?;
-        let needed = match own::status(self) {
+        let needed = match local_client::status(self) {
             Ok(status) => status.level,
             // It cannot be asked; what this program knows is enough in any case.
             Err(_) => state::LEVEL,

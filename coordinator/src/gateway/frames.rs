@@ -9,7 +9,7 @@ use protocol::{
 };
 
 use super::{Gateway, ServeError, access};
-use crate::pieces::pieces;
+use crate::blocking_stream::pieces;
 
 /// Bytes of frames in one message. A node keeps whole messages only, so a slow line that breaks loses at most this.
 const FRAMES_BYTES: usize = 64 * 1024;

@@ -10,7 +10,7 @@ use std::io::{self, Read};
 use anyhow::{Context, Result, anyhow, ensure};
 use papers::wrap;
 
-use crate::{keys::cluster_key::ClusterKey, pieces::PieceError};
+use crate::{blocking_stream::PieceError, keys::cluster_key::ClusterKey};
 
 const MAGIC: &[u8; 18] = b"pariksha backup 1\n";
 

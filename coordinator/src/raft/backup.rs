@@ -145,7 +145,7 @@ fn restored(state: &state::State, by: CoordinatorId, made: Instant) -> Result<Re
 
 #[cfg(test)]
 mod tests {
-    use protocol::codec::kept::check_variants;
+    use protocol::codec::golden::check_variants;
 
     use super::*;
 

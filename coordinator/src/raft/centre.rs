@@ -25,18 +25,18 @@ use tokio::{
 use super::{
     activity::Activity,
     files::RaftFiles,
-    guard::Guard,
     lag_history::LagHistory,
     message::{Answer, Ask, LEVEL_KNOWN_SINCE, PEER_HEARTBEAT_SINCE},
-    others::Others,
+    peer_table::Others,
     peers::Peers,
+    rollback_guard::Guard,
     settings::RaftSettings,
     state_machine::Machine,
     types::Raft,
 };
 use crate::{
     clock::ClockReading,
-    raft::{own::Own, state_disk::StateDiskError},
+    raft::{local_member::Own, state_disk::StateDiskError},
     sessions::{NodeHealth, NodeReasons, NodeSession},
 };
 

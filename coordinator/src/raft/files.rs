@@ -5,7 +5,7 @@ use std::{collections::BTreeSet, io};
 
 use protocol::{ids::CoordinatorId, time::Instant};
 
-use super::{log_store::LogStore, others::Others};
+use super::{log_store::LogStore, peer_table::Others};
 use crate::raft::state_disk::StateDisk;
 
 /// The files of Raft's log and of the state.

@@ -27,7 +27,7 @@ use store::disk::Disk;
 use tokio::sync::watch;
 
 use super::{
-    recent::Recent,
+    entry_cache::Recent,
     types::{Entry, EntryId, StorageError, StorageIoError, TypeConfig, Vote},
     wal::{READ_BYTES_MAX, Wal, WalError},
 };

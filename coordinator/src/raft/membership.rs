@@ -19,7 +19,7 @@ use tokio::{
 use super::{
     centre::{Centre, Member, MemberRole},
     message::{Answer, Ask, Change},
-    others::is_every_address,
+    peer_table::is_every_address,
     types::EntryId,
 };
 

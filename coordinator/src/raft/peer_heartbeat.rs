@@ -19,8 +19,8 @@ use tokio::time::{Instant, sleep, timeout};
 
 use super::{
     centre::Centre,
-    guard::{Guard, Heard, judge},
     message::{Answer, Ask, LEVELS_SINCE, PEER_HEARTBEAT_SINCE, Presence, Word},
+    rollback_guard::{Guard, Heard, judge},
     types::EntryId,
 };
 

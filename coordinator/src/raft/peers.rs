@@ -18,9 +18,9 @@ use tokio::{
 
 use super::{
     message::{Answer, Ask, PEER_HEARTBEAT_SINCE, Word},
-    others::Others,
+    peer_table::Others,
 };
-use crate::raft::own::Own;
+use crate::raft::local_member::Own;
 
 /// After a failed dial nobody dials that coordinator again for so long.
 const REDIAL_AFTER: Duration = Duration::from_millis(500);

@@ -11,7 +11,7 @@ use openraft::{BasicNode, CommittedLeaderId, EntryPayload};
 use protocol::{ids::CoordinatorId, time::Instant};
 
 use super::{
-    others::{self, Others},
+    peer_table::{self, Others},
     settings::RaftSettings,
     start::{LOG_DIRECTORY, STATE_DIRECTORY, StartError},
     state_machine::{Machine, RestRule},
@@ -57,7 +57,7 @@ pub fn make_alone(
     };
     wal.save_vote(Vote::new(term, id.0))?;
     wal.append(&[entry])?;
-    others::forget(data).map_err(|source| StartError::Io {
+    peer_table::forget(data).map_err(|source| StartError::Io {
         path: data.to_owned(),
         source,
     })?;

@@ -13,7 +13,7 @@ use bytes::Bytes;
 use protocol::codec;
 
 use super::{
-    tally::Tally,
+    checksum::Tally,
     types::{Snapshot, SnapshotMeta},
 };
 use crate::raft::state_disk::{StateDiskError, StoredRow};

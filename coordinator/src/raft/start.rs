@@ -22,17 +22,17 @@ use super::{
     activity::Activity,
     centre::{Centre, Inner},
     files::RaftFiles,
-    guard::{Floor, Guard},
     log_store::LogStore,
     network::Network,
-    others::Others,
+    peer_table::Others,
     peers::Peers,
+    rollback_guard::{Floor, Guard},
     settings::{RaftSettings, RaftSettingsError},
     state_machine::{Machine, RestRule},
     types::Raft,
     wal::WalError,
 };
-use crate::raft::{own::Own, state_disk::StateDiskError};
+use crate::raft::{local_member::Own, state_disk::StateDiskError};
 
 pub(super) const LOG_DIRECTORY: &str = "raft";
 pub(super) const STATE_DIRECTORY: &str = "state";

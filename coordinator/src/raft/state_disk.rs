@@ -15,9 +15,9 @@
 //! in the middle leaves the old state whole. Frames never change, and those of another coordinator's state were agreed
 //! on: they may be stored before the rows that count them.
 
+mod evicted;
 mod frames;
 mod pack;
-mod rested;
 mod rows;
 mod run;
 mod sets;
@@ -39,7 +39,7 @@ use store::{
 
 use self::rows::Kind;
 use super::{
-    tally::Tally,
+    checksum::Tally,
     types::{EntryId, Membership},
 };
 

@@ -2,7 +2,7 @@
 //! answered when rows, frames and "last applied" are on the disk in one commit. Restarting reads the rows back and
 //! folds the frames in again, but for those of exams that are over ([`rest`]).
 
-mod rest;
+mod eviction;
 
 use std::{
     collections::{BTreeMap, VecDeque},
@@ -23,8 +23,8 @@ use state::{Alarm, State};
 use store::disk::Disk;
 use tokio::{sync::watch, time::Instant};
 
-pub(super) use self::rest::RestRule;
-pub use self::rest::{Awake, ScoresAwake};
+pub(super) use self::eviction::RestRule;
+pub use self::eviction::{Awake, ScoresAwake};
 use super::{
     restore::restore,
     snapshot::{self, Made},

@@ -1,11 +1,11 @@
 //! Whole coordinators' Raft parts in one process: real endpoints on loopback, real certificates, real directories.
 
 mod cluster;
+mod eviction;
+mod golden;
 mod images;
-mod kept;
 mod members;
 mod relay;
-mod rest;
 mod slow_line;
 mod storage;
 mod writer;

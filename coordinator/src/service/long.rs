@@ -11,7 +11,7 @@ use axum::{
 use import::spreadsheet;
 
 use super::problem::Problem;
-use crate::pieces::{PieceError, pieces};
+use crate::blocking_stream::{PieceError, pieces};
 
 /// What tables are sent as.
 const CSV: &str = "text/csv; charset=utf-8";

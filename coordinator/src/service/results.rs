@@ -36,7 +36,7 @@ use super::{
 use set::SetQuery;
 
 use crate::{
-    pieces::PieceError,
+    blocking_stream::PieceError,
     query::{self, CANDIDATES_AT_ONCE},
     raft::Awake,
     scoring::scorer::{self, ScoreError},

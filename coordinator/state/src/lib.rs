@@ -27,6 +27,7 @@ mod check;
 mod command;
 mod decisions;
 mod effects;
+mod eviction;
 mod evidence;
 mod feed;
 mod fill;
@@ -39,7 +40,6 @@ mod query;
 mod reconcile;
 mod registry;
 mod rejection;
-mod rest;
 mod restore;
 mod roster_history;
 mod row;
@@ -57,6 +57,7 @@ pub use command::{
 };
 pub use decisions::{ReviewDecision, subject};
 pub use effects::{Delivery, Effects, Outcome, Row};
+pub use eviction::{Recalled, Rest};
 pub use fill::Fill;
 pub use incidents::{Incident, IncidentSource};
 pub use ledger::{Fork, RefoldError, Rested};
@@ -70,7 +71,6 @@ pub use registry::{
     JoinRow, NodeContact, NodeRow, OfficerRow, PaperRow, ScheduleRow, WebRow, WithdrawalRow,
 };
 pub use rejection::{Rejection, RejectionKind};
-pub use rest::{Recalled, Rest};
 pub use roster_history::Person;
 pub use scores::{ScoreSet, ScoreSetKey};
 pub use script::{MarkerRole, ScriptId};

@@ -25,17 +25,17 @@ use crate::{Command, Effects, NewNewcomer, NewSitting, Outcome, Rejection, Stamp
 
 mod consent;
 mod delivery;
+mod eviction;
 mod evidence;
 mod feed;
 mod gates;
-mod kept;
+mod golden;
 mod left;
 mod lost;
 mod marks;
 mod reconciliation;
 mod registry;
 mod replay;
-mod rest;
 mod roster_history;
 mod scores;
 mod years;

@@ -14,13 +14,12 @@ use crate::{
     commands,
     conditions::{DELAY_MS_MAX, parse_rate},
     control::{self, Answer, Command as Control},
-    fill,
     invocation::DATA_DEFAULT,
     plan::{PORT_BASE, PORT_BASE_MAX, Plan},
     ports,
     relay::Line,
     role::{Role, take_data},
-    setup, simulation, status,
+    seed, setup, simulation, status,
     system::System,
     welcome,
 };
@@ -261,10 +260,10 @@ async fn start(system: &mut System, options: &Up) -> anyhow::Result<()> {
     };
     setup::cluster(system, &say).await?;
     if !options.empty {
-        fill::with_sample(system, &say).await?;
+        seed::with_sample(system, &say).await?;
     }
     if options.candidates > 0 {
-        fill::with_candidates(system, options.candidates as usize, &say).await?;
+        seed::with_candidates(system, options.candidates as usize, &say).await?;
     }
     say("waiting for every node to be ready");
     system.wait_until_ready().await?;

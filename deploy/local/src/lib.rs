@@ -2,7 +2,7 @@
 //! relay on every way between node and centre, and between the nodes of a district, that can be cut and healed.
 //!
 //! What runs is what runs in production: this binary executes itself as `pariksha-node`, `pariksha-coordinator` and
-//! `parikshactl` ([`role`]). The parts: [`plan`] says who there is, `ports` where, `ground` prepares the directory,
+//! `parikshactl` ([`role`]). The parts: [`plan`] says who there is, `ports` where, `preflight` prepares the directory,
 //! [`relay`] carries the lines and [`line`] spoils them, [`process`] owns the children, `ctl` asks the centre, [`setup`]
 //! makes the cluster, [`fill`] brings the [`sample`] into an empty one, [`system`] owns it all, [`control`] takes
 //! [`commands`] from other terminals, `invocation` knows what people type here, [`teacher`] is a candidate's client (used by
@@ -13,16 +13,16 @@ pub mod commands;
 mod conditions;
 pub mod control;
 mod ctl;
-pub mod fill;
-mod ground;
 mod invocation;
 pub mod line;
 pub mod plan;
 mod ports;
+mod preflight;
 pub mod process;
 pub mod relay;
 pub mod role;
 pub mod sample;
+pub mod seed;
 pub mod setup;
 mod sign_ins;
 pub mod simulation;

@@ -8,8 +8,8 @@ use serde_json::Value;
 
 use crate::{
     ctl::run_role,
-    ground::make_private_directory,
     plan::{CoordinatorPlan, DISTRICTS, NodePlan},
+    preflight::make_private_directory,
     role::Role,
     system::System,
 };

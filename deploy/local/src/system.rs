@@ -10,9 +10,8 @@ use tokio::sync::mpsc;
 use crate::{
     control::{self, Asked},
     ctl::Ctl,
-    ground,
     plan::Plan,
-    ports,
+    ports, preflight,
     process::{Job, Life, Processes},
     relay::{self, Lines},
     role::Role,
@@ -45,8 +44,8 @@ pub struct System {
 impl System {
     /// Checks the ground and starts relays and the control socket; no process yet.
     pub async fn prepare(plan: Plan, stop: CancellationToken) -> anyhow::Result<Self> {
-        ground::make_private_directory(&plan.data)?;
-        ground::enough_space(&plan.data)?;
+        preflight::make_private_directory(&plan.data)?;
+        preflight::enough_space(&plan.data)?;
         let (listener, sender, asked) = control::listen(&plan).await?;
         ports::await_free(&plan).await?;
         let tasks = Tasks::new(stop);

@@ -11,9 +11,9 @@ use daemon::stdout;
 use link::{Fingerprint, Known, Limits};
 use protocol::wire::{invitation::Invitation, join::Newcomer};
 use upkeep::{
-    Finding, Findings, Package, asking, block_on,
+    Finding, Findings, Package, block_on,
     centre::{self, Way},
-    machine, within,
+    machine, prompt, within,
 };
 
 use super::{
@@ -51,7 +51,7 @@ pub(super) fn run(flags: &Setup) -> Result<(), Failure> {
     let here = NodeArgs::packaged();
     if here.place.data().identity().join(link::CERTIFICATE_FILE).exists() {
         if let Some(invitation) = &flags.invitation {
-            asking::refuse_another_centre(Package::NODE, invitation)?;
+            prompt::refuse_another_centre(Package::NODE, invitation)?;
         }
         stdout::line("This machine has joined already, and keeps its data. No invitation is used.")?;
         ensure_nothing_in_the_way(&here)?;
@@ -87,14 +87,14 @@ fn ensure_nothing_in_the_way(here: &NodeArgs) -> Result<()> {
 
 /// How this machine is to join; an error where something must be mended first.
 fn checked(flags: &Setup) -> Result<Join> {
-    let mut invitation = asking::invitation(flags.invitation.as_deref())?;
+    let mut invitation = prompt::invitation(flags.invitation.as_deref())?;
     ensure!(
         matches!(invitation.token.newcomer, Newcomer::Node(_)),
         "this invitation is for a coordinator; ask the centre for one of `parikshactl node invite`"
     );
     invitation.coordinators.splice(..0, flags.centre.iter().cloned());
     if invitation.coordinators.is_empty() {
-        invitation.coordinators.push(asking::ask(
+        invitation.coordinators.push(prompt::ask(
             "Where is the centre (HOST:PORT)?",
             "--centre HOST:PORT",
         )?);
@@ -104,7 +104,7 @@ fn checked(flags: &Setup) -> Result<Join> {
         Some(host) => block_on(centre::look_up(&format!("{host}:{}", flags.port)))?,
         None => Vec::new(),
     };
-    let address = asking::address(
+    let address = prompt::address(
         flags.address,
         &named.iter().map(SocketAddr::ip).collect::<Vec<_>>(),
     )?;

@@ -15,7 +15,7 @@ use axum::{
     response::{IntoResponse, Response},
     routing::get,
 };
-use daemon::hear_out::read_off;
+use daemon::drain::read_off;
 use hyper::body::{Body as _, Incoming};
 use tower::ServiceExt;
 

@@ -15,24 +15,24 @@
 //! [`run_again()`].
 
 pub mod clock;
-pub mod hear_out;
+pub mod drain;
 pub mod local_user;
 pub mod machine;
 pub mod metrics;
-mod run_again;
-mod service;
+mod reexec;
 pub mod settings;
 pub mod signals;
 pub mod stdout;
+mod systemd;
 pub mod tasks;
 pub mod telemetry;
 
 pub use clock::{Clock, ManualClock, SystemClock};
 pub use metrics::Metrics;
-pub use run_again::run_again;
-pub use service::{Pulse, Service};
+pub use reexec::run_again;
 pub use settings::{Origin, Settings, SettingsError, Shown};
 pub use signals::{Hangup, Signals};
+pub use systemd::{Pulse, Service};
 pub use tasks::{Ended, Outcome, TaskEnd, TaskResult, Tasks};
 pub use telemetry::{LogFormat, LogSettings};
 pub use tokio_util::sync::CancellationToken;

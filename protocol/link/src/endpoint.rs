@@ -24,7 +24,7 @@ use crate::join::{Joining, renewal_connect};
 use crate::limits::{Limits, LimitsError};
 use crate::name::PeerName;
 use crate::socket;
-use crate::times::Times;
+use crate::time_source::Times;
 use crate::tls::{self, Guests, TlsError};
 use crate::tunnel;
 use crate::verifier::Expect;

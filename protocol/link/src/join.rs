@@ -21,7 +21,7 @@ use crate::handshake::presented_chain;
 use crate::identity::Identity;
 use crate::limits::Limits;
 use crate::stream::{FramedStream, StreamError};
-use crate::times::Times;
+use crate::time_source::Times;
 use crate::tls;
 use crate::verifier::{Expect, Trust, pinned};
 

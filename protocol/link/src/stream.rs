@@ -9,8 +9,8 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use crate::closed::Closed;
+use crate::compression::{Packer, Unpacker};
 use crate::framing::{self, Form, FramingError, Parsed};
-use crate::packing::{Packer, Unpacker};
 use crate::progress::Progress;
 
 /// The longest message of a stream by default.

@@ -20,7 +20,7 @@ use crate::fingerprint::Fingerprint;
 use crate::handshake::{JOIN_PROTOCOLS, MEMBER_PROTOCOLS, PROBE_PROTOCOLS, RENEWAL_PROTOCOLS};
 use crate::identity::Identity;
 use crate::limits::Limits;
-use crate::times::Times;
+use crate::time_source::Times;
 use crate::verifier::{ClientVerifier, Expect, PeerVerifier, Trust};
 
 /// A server admits a client with one short stream of its own; a client opens none.

@@ -17,7 +17,7 @@ use crate::authorities::Authorities;
 use crate::certificate::{self, CertificateError, Usage};
 use crate::fingerprint::Fingerprint;
 use crate::name::PeerName;
-use crate::times::Times;
+use crate::time_source::Times;
 
 /// Whom the caller expects at the other end.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]

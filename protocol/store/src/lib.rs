@@ -19,9 +19,9 @@ pub mod durable;
 mod error;
 pub mod exported;
 pub mod frames;
-pub mod kept;
 pub mod memory;
 pub mod page_cache;
+pub mod protected_files;
 mod settings;
 pub mod whole_file;
 

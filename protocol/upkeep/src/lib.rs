@@ -11,13 +11,13 @@
 //! | [`restart_blocker`], [`versions`], [`upgrade`] | when a service may be restarted; versions side by side; the switch |
 //! | [`setting`], [`bundle`] | changing one setting; all that an engineer needs, in one file |
 
-pub mod asking;
 pub mod bundle;
 pub mod centre;
 pub mod finding;
 pub mod machine;
 pub mod network;
 pub mod package;
+pub mod prompt;
 pub mod restart_blocker;
 pub mod setting;
 mod system;

@@ -8,7 +8,7 @@ use super::postgres::Database;
 use crate::{
     connection::Dialler,
     cores::Cores,
-    ground::Ground,
+    fixture::Ground,
     load::{self, Expect, Lane},
     server::Server,
     session::Session,

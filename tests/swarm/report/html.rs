@@ -6,7 +6,7 @@ use super::{
     Report,
     plot::{Line, Plot, escape},
 };
-use crate::{events, figures::Second, machine::Group, message::Gauges, operation::Operation};
+use crate::{events, machine::Group, message::Gauges, metrics::Second, operation::Operation};
 
 const STYLE: &str = "body{font:15px/1.45 system-ui,sans-serif;max-width:820px;margin:2em auto;padding:0 1em;color:#222}\
 table{border-collapse:collapse;margin:1em 0}td,th{padding:.2em .7em;border-bottom:1px solid #ddd;text-align:right}\
@@ -91,7 +91,7 @@ fn plots(report: &Report, page: &mut String) {
     let last_second = report.seconds.keys().last().map_or(0.0, |second| *second as f64);
     page.push_str("<h2>Over time</h2>");
     for row in &report.operations {
-        let line = |name: &str, value: fn(&crate::figures::Point) -> f64| Line {
+        let line = |name: &str, value: fn(&crate::metrics::Point) -> f64| Line {
             name: name.into(),
             points: points(report, |second| second.operations.get(&row.operation).map(value)),
         };

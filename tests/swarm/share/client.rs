@@ -11,7 +11,7 @@ use tokio::time::Instant;
 use super::{
     connection::{self, Connection},
     meter::Meter,
-    trouble::Trouble,
+    request_error::Trouble,
 };
 use crate::{message::NodeAddress, operation::Operation};
 

@@ -12,7 +12,7 @@ use tests::http;
 use tokio::net::{TcpSocket, TcpStream};
 use tokio_rustls::{TlsConnector, client::TlsStream};
 
-use super::trouble::Trouble;
+use super::request_error::Trouble;
 
 /// HTTPS.
 pub(crate) type Connection = http::Connection<TlsStream<TcpStream>>;

@@ -10,7 +10,7 @@ use protocol::outline::ResponseKind;
 use rand::{Rng, SeedableRng, rngs::SmallRng};
 use tokio::time::Instant;
 
-use super::{client::Client, trouble::Trouble};
+use super::{client::Client, request_error::Trouble};
 use crate::{acknowledgements::Acknowledgements, message::Told, operation::Operation, timetable::Timetable};
 
 /// The first look for delivery comes so long after handing in; each pause is half as long again.

@@ -10,8 +10,8 @@ use super::{
     pack::{self, Pack},
 };
 use crate::raft::{
+    checksum::Tally,
     state_disk::{StateDisk, StateDiskError},
-    tally::Tally,
 };
 
 /// Bytes of a value in one part; the store takes a little more.

@@ -7,7 +7,7 @@ use protocol::codec;
 use store::durable::Batch;
 
 use super::{Manifest, SET, StateDisk, StateDiskError, StoredRow};
-use crate::raft::tally::Tally;
+use crate::raft::checksum::Tally;
 
 /// By [`state::set_of`].
 type Sums = BTreeMap<Vec<u8>, Tally>;

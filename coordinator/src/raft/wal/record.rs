@@ -166,7 +166,7 @@ mod tests {
             purged: Some(id(8)),
             committed: Some(id(9)),
         };
-        codec::kept::check_variants(&[
+        codec::golden::check_variants(&[
             ("00 01070201 01060308 01060309", Mark::Start(metadata)),
             ("01 070201", Mark::Vote(vote)),
             ("02 060309", Mark::Truncate(id(9))),

@@ -15,7 +15,7 @@ use super::{
     warnings::{self, WarningCells},
 };
 use crate::{
-    pieces::PieceError,
+    blocking_stream::PieceError,
     query::CANDIDATES_AT_ONCE,
     raft::ScoresAwake,
     scoring::score_pages,

@@ -13,7 +13,7 @@ use state::{ScoreRow, ScoreSetKey};
 
 use super::warnings;
 use crate::{
-    pieces::PieceError,
+    blocking_stream::PieceError,
     scoring::{score_pages, scorer, scripts::Scripts},
     service::{Api, long, problem::Problem},
 };

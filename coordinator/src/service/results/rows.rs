@@ -14,7 +14,7 @@ use state::{ScoreRow, ScoreSetKey};
 
 use super::warnings::{self, WarningCells};
 use crate::{
-    pieces::PieceError,
+    blocking_stream::PieceError,
     query::{self, CANDIDATES_AT_ONCE},
     scoring::{score_pages, scorer},
     service::{Api, long, problem::Problem},

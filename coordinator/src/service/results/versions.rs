@@ -18,7 +18,7 @@ use super::{
     warnings,
 };
 use crate::{
-    pieces::PieceError,
+    blocking_stream::PieceError,
     query::{CANDIDATES_AT_ONCE, policy_name},
     scoring::score_pages,
     service::{

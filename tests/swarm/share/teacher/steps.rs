@@ -14,8 +14,8 @@ use crate::{
     operation::Operation,
     share::{
         client::Request,
+        request_error::Trouble,
         shapes::{Looked, Safe, Saved, SignedIn, Sitting, Sittings, Started, Submitted},
-        trouble::Trouble,
     },
 };
 

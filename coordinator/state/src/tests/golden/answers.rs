@@ -1,7 +1,7 @@
 //! What became of a command, as coordinators send it to the one that was asked.
 
 use protocol::{
-    codec::kept::check_variants,
+    codec::golden::check_variants,
     hash::Hash,
     ids::{
         CandidateId, CoordinatorId, DistrictId, ItemNo, KeyVersion, NodeId, PaperId, PaperRef, PaperVersion,

@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 use protocol::{
-    codec::kept::{bytes, check_variants},
+    codec::golden::{bytes, check_variants},
     feed::{CoordinatorEntry, KeyCheck, NodeEntry, Reopening},
     hash::Hash,
     ids::{AttemptKey, CandidateId, CoordinatorId, GrantId, NodeId, SittingId},

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use protocol::{codec::kept::bytes, hash::Hash, roster::Candidate, time::Instant};
+use protocol::{codec::golden::bytes, hash::Hash, roster::Candidate, time::Instant};
 
 use super::{
     commands::{SINCE, commands},

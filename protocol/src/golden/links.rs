@@ -6,7 +6,7 @@ use super::{DISTRICT, LOG, MARK, feed::sitting};
 use crate::{
     checkpoint::{Checkpoint, SignedCheckpoint},
     cluster::{ClusterKeys, Credentials, Endorsement, SignedEndorsement},
-    codec::kept::{check, check_variants},
+    codec::golden::{check, check_variants},
     feed::{Document, DocumentKey, FeedEntry, HeldDocument, NodeEntry, RosterPage},
     frame::{EncodedRecord, FrameBuilder},
     hash::Hash,

@@ -10,7 +10,7 @@ use openraft::{
     raft::{AppendEntriesRequest, AppendEntriesResponse, VoteRequest, VoteResponse},
 };
 use protocol::{
-    codec::kept::check_variants,
+    codec::golden::check_variants,
     ids::{CoordinatorId, Incarnation, LogId, NodeId, Sequence},
     time::Instant,
     wire::centre::Counts,

@@ -1,7 +1,7 @@
 //! The bytes of what commands carry: their stamp, officers' acts, and small enums.
 
 use protocol::{
-    codec::kept::{check, check_variants},
+    codec::golden::{check, check_variants},
     hash::Hash,
     merge::LatePolicy,
     time::Instant,

@@ -2,7 +2,7 @@
 
 use super::{ATTEMPT, EPOCH, PAPER};
 use crate::{
-    codec::kept::{check, check_variants},
+    codec::golden::{check, check_variants},
     hash::Hash,
     ids::{DeviceTag, GrantId, ItemNo, OptionId, PartNo, ResponseSeq},
     outline::{KindOf, ResponseKind},

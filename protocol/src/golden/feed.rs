@@ -2,7 +2,7 @@
 
 use super::{DISTRICT, PAPER, outline};
 use crate::{
-    codec::kept::{check, check_variants},
+    codec::golden::{check, check_variants},
     feed::{
         CoordinatorEntry, Directory, District, Document, DocumentKey, FeedEntry, FormerTokenKey,
         FormerTokenKeys, HeldDocument, KeyCheck, NeedsPage, NodeEntry, PaperNotice, Release, Reopening,

@@ -18,14 +18,14 @@ use std::{
 
 use anyhow::{Context, Result};
 use daemon::{CancellationToken, Clock, Metrics, Outcome, Tasks};
-use link::{Endpoint, Guests, Identity, PeerName, Times, https::InUse};
+use link::{Endpoint, Guests, Identity, PeerName, TimeSource, https::InUse};
 use protocol::{ids::CoordinatorId, time::Instant};
 use store::{
     disk::{Disk, TEND_EVERY},
-    protected_files::Kept,
+    protected_files::ProtectedFiles,
 };
 
-use self::{leader_tasks::LeaderDuties, maintenance::OwnDuties};
+use self::{leader_tasks::LeaderTasks, maintenance::Maintenance};
 use crate::{
     clock::CentreClock,
     config::{self, CoordinatorSettings},
@@ -83,7 +83,7 @@ pub async fn start(
         .parse()
         .with_context(|| format!("link.address `{}` is not an ip:port", settings.link.address))?;
     let judge = clock.clone();
-    let times = Times::by(move || vec![authority::system_time(Instant(judge.wall_ms()))]);
+    let times = TimeSource::by(move || vec![authority::system_time(Instant(judge.wall_ms()))]);
     let endpoint = Endpoint::bind_by(address, &identity, Guests::Welcome, times, settings.link.limits())?;
     let link_address = endpoint.local_addr()?;
     answer_tcp(settings, &endpoint, link_address, &tasks);
@@ -118,7 +118,7 @@ pub async fn start(
         },
     };
     serve(core, settings, data, endpoint.clone(), listener, &tasks);
-    let kept = Kept::of(&[identity_directory, data.join(config::CONFIG_FILE)])?;
+    let kept = ProtectedFiles::of(&[identity_directory, data.join(config::CONFIG_FILE)])?;
     tend(disk, kept, &tasks);
     tracing::info!(coordinator = id, %link_address, %ops_address, "the coordinator runs");
     Ok(Running {
@@ -145,7 +145,7 @@ fn answer_tcp(settings: &CoordinatorSettings, endpoint: &Endpoint, udp: SocketAd
 
 /// Keeps the disk's room measured, the ballast in place, and what the next start needs there, until shutdown. Nobody waits for
 /// room then.
-fn tend(disk: Disk, kept: Kept, tasks: &Tasks) {
+fn tend(disk: Disk, kept: ProtectedFiles, tasks: &Tasks) {
     tasks.tend("disk-space", TEND_EVERY, move |is_last| {
         disk.tend();
         if let Err(error) = kept.put_back() {
@@ -192,8 +192,8 @@ fn serve(
         settings.gateway.clone(),
         &metrics,
     );
-    let keeper = session_store::Keeper::open(data, gateway.book(), centre.clone(), clock.clone());
-    tasks.spawn("last-heard", keeper.run(tasks.child_token()));
+    let store = session_store::SessionStore::open(data, gateway.book(), centre.clone(), clock.clone());
+    tasks.spawn("last-heard", store.run(tasks.child_token()));
     let watch = clock_watch::run(clock.clone(), centre.clone(), tasks.child_token());
     tasks.spawn("clock-watch", watch);
     accept::spawn(tasks, endpoint, centre.clone(), Arc::new(gateway.clone()));
@@ -213,13 +213,13 @@ fn serve(
         own_url: own_url.as_str().into(),
     };
     tasks.spawn("ops", listener.serve(service::router(api), tasks.child_token()));
-    let leader_duties = LeaderDuties {
+    let leader_duties = LeaderTasks {
         centre: centre.clone(),
         cluster_key: cluster_key.clone(),
         clock: leaders_clock,
     };
     tasks.spawn("leader-duties", leader_duties.run(tasks.child_token()));
-    let own_duties = OwnDuties {
+    let own_duties = Maintenance {
         centre,
         cluster_key,
         data: data.to_owned(),

@@ -82,7 +82,7 @@ impl CentreClock {
 
     /// Another coordinator's reading came, asked for at `sent_ms` of the monotonic clock; `known` coordinators there are.
     /// Gives by how many milliseconds the time was moved, when a majority demanded it.
-    pub(crate) fn heard(
+    pub(crate) fn record_reading(
         &self,
         who: CoordinatorId,
         reading: ClockReading,
@@ -92,7 +92,7 @@ impl CentreClock {
         let (now_ms, wall) = self.machine();
         let mut rules = self.lock();
         rules.now(now_ms, wall);
-        rules.heard(who, reading, (sent_ms, now_ms), known)
+        rules.record_reading(who, reading, (sent_ms, now_ms), known)
     }
 
     fn machine(&self) -> (u64, Instant) {

@@ -10,8 +10,8 @@
 //! | `message`, `peers`, `network`, `server` | coordinators talking to each other over the link |
 //! | `appender`, `target`, `activity` | transfers that take long, and the waits that depend on them |
 //! | `lag`, `lag_history` | how long each coordinator has been behind |
-//! | `own`, `peer_heartbeat`, `guard`, `others` | who runs, how far, and whether a disk was put back or copied |
-//! | `centre`, `awake`, `proposer`, `membership` | what the rest of the coordinator calls |
+//! | `local_member`, `peer_heartbeat`, `rollback_guard`, `peer_table` | who runs, how far, and whether a disk was put back or copied |
+//! | `centre`, `loaded`, `proposer`, `membership` | what the rest of the coordinator calls |
 //! | `backup` | the state and all frames as a row of pieces, and back |
 //! | `recover` | what a person does to a coordinator that does not run |
 
@@ -63,4 +63,4 @@ pub(crate) use server::serve;
 pub use settings::{RaftSettings, RaftSettingsError};
 pub use start::{Founding, Start, StartError, has_begun, start};
 pub use state_disk::StateDiskError;
-pub use state_machine::{Awake, ScoresAwake};
+pub use state_machine::{LoadedScores, LoadedSitting};

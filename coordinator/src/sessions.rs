@@ -63,7 +63,7 @@ pub struct NodeHealth {
 
 /// The last words of all nodes, whichever coordinator heard them.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct LastHeard {
+pub(crate) struct SessionSnapshot {
     pub(crate) sessions: Vec<NodeSession>,
     pub(crate) health: Vec<NodeHealth>,
 }
@@ -189,15 +189,19 @@ impl Sessions {
 
     /// Adds what was heard earlier or elsewhere, and gives all that is known now. Keeps only what `is_valid` says of a node and the
     /// time of its words.
-    pub(crate) fn remember(&self, heard: LastHeard, is_valid: impl Fn(NodeId, Instant) -> bool) -> LastHeard {
-        let reports = self.list().into_iter().chain(heard.sessions);
+    pub(crate) fn remember(
+        &self,
+        snapshot: SessionSnapshot,
+        is_valid: impl Fn(NodeId, Instant) -> bool,
+    ) -> SessionSnapshot {
+        let reports = self.list().into_iter().chain(snapshot.sessions);
         let reports = reports.filter(|one| one.checkpoint.is_some() && is_valid(one.node, one.last_heard));
         let sessions = freshest(reports.map(|one| NodeSession { links: 0, ..one }));
         locked(&self.remembered).clone_from(&sessions);
         let mut health = locked(&self.health);
-        let said = std::mem::take(&mut *health).into_values().chain(heard.health);
+        let said = std::mem::take(&mut *health).into_values().chain(snapshot.health);
         *health = latest_health(said.filter(|one| is_valid(one.node, one.told)));
-        LastHeard {
+        SessionSnapshot {
             sessions: sessions.into_values().collect(),
             health: health.values().cloned().collect(),
         }
@@ -281,7 +285,7 @@ mod tests {
     #[test]
     fn what_others_heard_is_remembered_without_links_and_never_over_something_later() {
         let node = NodeId(1);
-        let heard = |at: i64| LastHeard {
+        let snapshot = |at: i64| SessionSnapshot {
             sessions: vec![NodeSession {
                 node,
                 links: 1,
@@ -307,23 +311,23 @@ mod tests {
         };
         let sessions = Sessions::default();
         for (at, kept) in [(50, 50), (70, 70), (60, 70), (9_000, 70)] {
-            sessions.remember(heard(at), |_, at| at <= Instant(100));
+            sessions.remember(snapshot(at), |_, at| at <= Instant(100));
             let known = &freshest(sessions.list())[&node];
             assert_eq!((known.last_heard, known.links), (Instant(kept), 0));
             assert_eq!(sessions.health()[0].told, Instant(kept));
         }
         assert_eq!(
-            sessions.remember(LastHeard::default(), |_, _| false),
-            LastHeard::default()
+            sessions.remember(SessionSnapshot::default(), |_, _| false),
+            SessionSnapshot::default()
         );
     }
 
     #[test]
     fn the_coordinator_that_heard_last_speaks_for_a_node() {
-        let session = |links, heard: i64, lag_ms| NodeSession {
+        let session = |links, snapshot: i64, lag_ms| NodeSession {
             node: NodeId(1),
             links,
-            last_heard: Instant(heard),
+            last_heard: Instant(snapshot),
             checkpoint: None,
             lag_ms,
             counts: Counts::default(),

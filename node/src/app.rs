@@ -18,11 +18,11 @@ mod tests;
 use std::{net::SocketAddr, path::PathBuf, sync::Arc, time::Duration};
 
 use anyhow::{Result, bail};
-use daemon::{CancellationToken, Clock, Metrics, Outcome, Pulse, Tasks};
+use daemon::{CancellationToken, Clock, LivenessProbe, Metrics, Outcome, Tasks};
 use ed25519_dalek::SigningKey;
-use link::{Endpoint, Guests, Identity, PeerName, Times};
+use link::{Endpoint, Guests, Identity, PeerName, TimeSource};
 use protocol::ids::{NodeId, Sequence};
-use store::protected_files::Kept;
+use store::protected_files::ProtectedFiles;
 
 use self::{
     log_lifecycle::{LogLifecycle, RestartCauses},
@@ -183,7 +183,7 @@ impl App {
     }
 
     /// Shows whether the writer of answers is stuck.
-    pub fn pulse(&self) -> Pulse {
+    pub fn pulse(&self) -> LivenessProbe {
         self.log.pulse()
     }
 
@@ -208,7 +208,7 @@ impl App {
 /// The link judges certificates by district time: this machine's clock may be wrong.
 fn bind_link(settings: &uplink::Settings, identity: &Identity, time: &DistrictTime) -> Result<Endpoint> {
     let judge = time.clone();
-    let times = Times::by(move || judge.may_be().into_iter().map(renewal::system_time).collect());
+    let times = TimeSource::by(move || judge.may_be().into_iter().map(renewal::system_time).collect());
     let limits = settings.limits.clone();
     Ok(Endpoint::bind_by(
         settings.address,
@@ -228,7 +228,7 @@ fn watch_attempts(attempts: &Attempts, settings: &NodeSettings, feed: &Feed, tas
 
 /// Looks for files that somebody deleted and writes them anew: what the centre said, and what the next start needs.
 fn put_files_back(data: &DataDirectory, feed: Feed, tasks: &Tasks) -> Result<()> {
-    let kept = Kept::of(&[data.identity(), data.configuration()])?;
+    let kept = ProtectedFiles::of(&[data.identity(), data.configuration()])?;
     tasks.tend("kept-files", PUT_BACK_EVERY, move |_| {
         if let Err(error) = kept.put_back().and_then(|_| feed.put_back()) {
             tracing::warn!(%error, "deleted files cannot be written anew yet");

@@ -60,11 +60,11 @@ pub struct AnswersFile {
     /// The attempt's token of each stay, by the epoch's number.
     pub tokens: BTreeMap<u16, String>,
     /// Everything that was given at this device, delivered or not.
-    pub responses: Vec<KeptResponse>,
+    pub responses: Vec<LocalResponse>,
     /// What a node had told the device that other stays gave, each under the stay that gave it. (Files of older pages have
     /// none of it, and older nodes pass it over.)
     #[serde(default)]
-    pub told: Vec<ToldResponse>,
+    pub told: Vec<RemoteResponse>,
     /// The submission that the candidate confirmed.
     #[serde(default, with = "submission_text")]
     pub submission: Option<SubmissionId>,
@@ -78,7 +78,7 @@ pub struct AnswersFile {
 
 /// A response as the device holds it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct KeptResponse {
+pub struct LocalResponse {
     /// The number of the stay in which it was given.
     pub epoch: u16,
     /// To which item.
@@ -94,7 +94,7 @@ pub struct KeptResponse {
 
 /// A response of another stay, as a node had told it to the device.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct ToldResponse {
+pub struct RemoteResponse {
     /// The stay that gave it: not later than the last one of which the file has a token.
     pub epoch: Epoch,
     /// To which item.
@@ -107,6 +107,14 @@ pub struct ToldResponse {
     #[serde(default)]
     pub marked: bool,
 }
+
+/// The former name of [`LocalResponse`].
+#[deprecated(since = "0.2.0", note = "renamed to `LocalResponse`")]
+pub type KeptResponse = LocalResponse;
+
+/// The former name of [`RemoteResponse`].
+#[deprecated(since = "0.2.0", note = "renamed to `RemoteResponse`")]
+pub type ToldResponse = RemoteResponse;
 
 /// Why bytes are no answers file that can be used.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]

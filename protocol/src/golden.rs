@@ -1,4 +1,4 @@
-//! Bytes of what is stored and sent. Those above a line `// Since then` were written by the program of commit 13700c9.
+//! Golden tests: bytes of what is stored and sent. Those above a line `// Since then` were written by the program of commit 13700c9.
 
 mod feed;
 mod links;

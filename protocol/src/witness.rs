@@ -47,8 +47,14 @@ impl<W> Default for Witnesses<W> {
 }
 
 impl<W: Copy + Ord> Witnesses<W> {
-    /// Takes a clock's word in the place of its earlier one.
+    /// The former name of [`Self::record`].
+    #[deprecated(since = "0.2.0", note = "renamed to `record`")]
     pub fn hear(&mut self, who: W, word: ClockEstimate) {
+        self.record(who, word);
+    }
+
+    /// Takes a clock's word in the place of its earlier one.
+    pub fn record(&mut self, who: W, word: ClockEstimate) {
         if self.words.len() >= WORDS_MAX && !self.words.contains_key(&who) {
             let now_ms = word.measured_ms;
             self.words.retain(|_, held| counts(held, now_ms));
@@ -113,7 +119,7 @@ mod tests {
     fn heard(origins: &[i64]) -> Witnesses<usize> {
         let mut witnesses = Witnesses::default();
         for (who, origin) in origins.iter().enumerate() {
-            witnesses.hear(who, word(*origin, 0));
+            witnesses.record(who, word(*origin, 0));
         }
         witnesses
     }
@@ -149,9 +155,9 @@ mod tests {
     fn a_flood_of_names_ends_at_the_bound_and_does_not_push_known_ones_out() {
         let mut witnesses = Witnesses::default();
         for who in 0..WORDS_MAX * 2 {
-            witnesses.hear(who, word(0, 0));
+            witnesses.record(who, word(0, 0));
         }
-        witnesses.hear(0, word(9, 1));
+        witnesses.record(0, word(9, 1));
         assert_eq!(witnesses.fresh(1).count(), WORDS_MAX);
         assert_eq!(witnesses.fresh(1).next().unwrap().1.origin, Instant(9));
     }

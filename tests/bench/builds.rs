@@ -7,7 +7,7 @@ use tests::binary;
 
 use crate::{
     Options,
-    fixture::Ground,
+    fixture::Fixture,
     report::Report,
     rivals::{self, Rival},
 };
@@ -27,14 +27,14 @@ pub(crate) struct Builds {
 impl Builds {
     pub(crate) async fn run(&self, options: &Options) -> Result<Report> {
         eprintln!("enrolling {CANDIDATES} candidates");
-        let ground = Ground::with_candidates(CANDIDATES).await?;
+        let fixture = Fixture::with_candidates(CANDIDATES).await?;
         options.cores().hold_client()?;
         let start = |name: &str, program| {
             Rival::start(
                 name.to_owned(),
                 program,
-                &ground,
-                &ground.sign_ins,
+                &fixture,
+                &fixture.sign_ins,
                 CONNECTIONS,
                 options,
             )

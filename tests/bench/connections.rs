@@ -7,7 +7,7 @@ use anyhow::{Context, Result, bail, ensure};
 
 use tests::cluster::eventually;
 
-use crate::{Options, connection::Connection, fixture::Ground, report::Report, usage};
+use crate::{Options, connection::Connection, fixture::Fixture, report::Report, usage};
 
 /// Kilobytes a connection that the design allows.
 const AIM_KB: f64 = 24.0;
@@ -48,10 +48,10 @@ struct Grown {
 impl Connections {
     pub(crate) async fn run(&self, options: &Options) -> Result<Report> {
         let cores = options.cores();
-        let ground = Ground::with_candidates(u32::try_from(self.connections)?).await?;
+        let fixture = Fixture::with_candidates(u32::try_from(self.connections)?).await?;
         let mut grown = Vec::new();
         for _ in 0..self.nodes {
-            grown.push(self.one(&ground, cores).await?);
+            grown.push(self.one(&fixture, cores).await?);
         }
         let half = self.connections / 2;
         let mut report = Report::new(
@@ -83,11 +83,11 @@ impl Connections {
         Ok(report)
     }
 
-    async fn one(&self, ground: &Ground, cores: crate::cores::Cores) -> Result<Grown> {
-        let node = ground.start(cores).await?;
+    async fn one(&self, fixture: &Fixture, cores: crate::cores::Cores) -> Result<Grown> {
+        let node = fixture.start(cores).await?;
         let pid = node.server.pid();
         // Memory for candidates is not memory for connections: all of it is taken before.
-        let tokens = ground.tokens(&node).await?;
+        let tokens = fixture.tokens(&node).await?;
         let half = self.connections / 2;
         let mut open = Vec::new();
         self.open(&mut open, &node.dialler, &tokens[..AT_ONCE]).await?;
@@ -95,10 +95,10 @@ impl Connections {
         let before = still(pid).await?;
         self.open(&mut open, &node.dialler, &tokens[..half]).await?;
         let used = usage::memory(pid)?;
-        self.rest(ground, half).await?;
+        self.rest(fixture, half).await?;
         let middle = still(pid).await?;
         self.open(&mut open, &node.dialler, &tokens[half..]).await?;
-        self.rest(ground, self.connections).await?;
+        self.rest(fixture, self.connections).await?;
         let after = still(pid).await?;
         // They must all be alive still, else it was not memory for so many.
         for (connection, token) in open.iter_mut().zip(&tokens) {
@@ -122,8 +122,8 @@ impl Connections {
     }
 
     /// Waits until so many connections rest, by the node's own count.
-    async fn rest(&self, ground: &Ground, count: usize) -> Result<()> {
-        let metrics = format!("http://{}/metrics", ground.node.operator);
+    async fn rest(&self, fixture: &Fixture, count: usize) -> Result<()> {
+        let metrics = format!("http://{}/metrics", fixture.node.operator);
         eventually("all idle connections rest", PATIENCE, || async {
             let text = reqwest::get(&metrics).await.map_err(|error| error.to_string())?;
             let text = text.text().await.map_err(|error| error.to_string())?;

@@ -49,7 +49,7 @@ const SIGN_IN_LANES: usize = 32;
 const PATIENCE: Duration = Duration::from_secs(120);
 
 /// A stopped cluster with everything in place at one of its nodes.
-pub(crate) struct Ground {
+pub(crate) struct Fixture {
     cluster: Cluster,
     pub(crate) node: NodePlan,
     pub(crate) sign_ins: Vec<SignIn>,
@@ -68,7 +68,7 @@ pub(crate) struct Node {
     pub(crate) started_in: Duration,
 }
 
-impl Ground {
+impl Fixture {
     /// Makes one with so many candidates.
     pub(crate) async fn with_candidates(count: u32) -> Result<Self> {
         let cluster = Cluster::start().await?;
@@ -90,7 +90,7 @@ impl Ground {
             }
         })
         .await?;
-        let ground = Self {
+        let fixture = Self {
             cluster,
             node,
             sign_ins,
@@ -102,8 +102,8 @@ impl Ground {
                 .collect(),
             answers: Arc::new(Answers::of(&exam)?),
         };
-        ground.stop_all().await?;
-        Ok(ground)
+        fixture.stop_all().await?;
+        Ok(fixture)
     }
 
     async fn stop_all(&self) -> Result<()> {

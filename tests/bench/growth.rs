@@ -5,7 +5,7 @@ use tests::binary;
 
 use crate::{
     Options,
-    fixture::Ground,
+    fixture::Fixture,
     report::Report,
     rivals::{self, Rival},
 };
@@ -28,16 +28,16 @@ impl Growth {
     pub(crate) async fn run(&self, options: &Options) -> Result<Report> {
         let most = self.attempts.iter().copied().max().unwrap_or_default();
         eprintln!("enrolling {most} candidates");
-        let ground = Ground::with_candidates(u32::try_from(most)?).await?;
+        let fixture = Fixture::with_candidates(u32::try_from(most)?).await?;
         options.cores().hold_client()?;
         let mut sizes = Vec::new();
         for &attempts in &self.attempts {
-            let (name, sign_ins) = (format!("{attempts} attempts"), &ground.sign_ins[..attempts]);
+            let (name, sign_ins) = (format!("{attempts} attempts"), &fixture.sign_ins[..attempts]);
             sizes.push(
                 Rival::start(
                     name,
                     binary::pariksha(),
-                    &ground,
+                    &fixture,
                     sign_ins,
                     self.connections,
                     options,

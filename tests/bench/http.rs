@@ -7,7 +7,7 @@ use crate::{
     Options,
     bare::BareServer,
     connection::Dialler,
-    fixture::Ground,
+    fixture::Fixture,
     load::{self, Expect, Turn},
     logged,
     report::{Report, Spread},
@@ -35,15 +35,15 @@ impl Http {
         let cores = options.cores();
         let candidates = u32::try_from(self.connections * self.candidates_per_connection)?;
         eprintln!("enrolling {candidates} candidates");
-        let ground = Ground::with_candidates(candidates).await?;
-        let node = ground.start(cores).await?;
+        let fixture = Fixture::with_candidates(candidates).await?;
+        let node = fixture.start(cores).await?;
         cores.hold_client()?;
         eprintln!("signing them in");
-        let sessions = ground.sessions(&node, &ground.sign_ins).await?;
+        let sessions = fixture.sessions(&node, &fixture.sign_ins).await?;
         let mut answering = load::lanes(&node.dialler, self.connections, &sessions).await?;
         let body_bytes = answering[0].probe().await?;
-        let bare = BareServer::start(cores, &ground.identity(), body_bytes)?;
-        let dialler = Dialler::new(bare.address, &ground.certificate())?;
+        let bare = BareServer::start(cores, &fixture.identity(), body_bytes)?;
+        let dialler = Dialler::new(bare.address, &fixture.certificate())?;
         let mut echoing = load::lanes(&dialler, self.connections, &sessions).await?;
         let (mut nodes, mut bares) = (Vec::new(), Vec::new());
         let mut acknowledged = 1;
@@ -64,7 +64,7 @@ impl Http {
         }
         drop((answering, echoing, bare));
         node.server.stop()?;
-        let logged = logged::answers(&ground.node.data)?;
+        let logged = logged::answers(&fixture.node.data)?;
         ensure!(
             logged == acknowledged,
             "{acknowledged} answers were acknowledged and {logged} are in the log"

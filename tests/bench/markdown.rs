@@ -15,7 +15,7 @@ pub(crate) fn write(file: &Path, reports: &[Report]) -> Result<()> {
         std::fs::read_to_string(file).with_context(|| format!("{} cannot be read", file.display()))?;
     for report in reports {
         match replaced(&text, report) {
-            Some(with_figures) => text = with_figures,
+            Some(with_measurements) => text = with_measurements,
             None => eprintln!("NOTICE: {} has no `{}`", file.display(), mark(report)),
         }
     }

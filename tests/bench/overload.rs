@@ -9,7 +9,7 @@ use tokio::time::Instant;
 use crate::{
     Options,
     connection::{Connection, Dialler},
-    fixture::Ground,
+    fixture::Fixture,
     load::{self, Expect},
     report::Report,
     session::Session,
@@ -36,7 +36,7 @@ pub(crate) struct Overload {
 }
 
 /// One candidate, by the clock.
-struct Comer {
+struct Arrival {
     connection: Connection,
     session: Session,
 }
@@ -54,10 +54,10 @@ impl Overload {
     pub(crate) async fn run(&self, options: &Options) -> Result<Report> {
         let cores = options.cores();
         let peakers = u32::try_from(self.peak_connections * SHARING)?;
-        let ground = Ground::with_candidates(peakers + self.candidates).await?;
-        let node = ground.start(cores).await?;
+        let fixture = Fixture::with_candidates(peakers + self.candidates).await?;
+        let node = fixture.start(cores).await?;
         cores.hold_client()?;
-        let sessions = ground.sessions(&node, &ground.sign_ins).await?;
+        let sessions = fixture.sessions(&node, &fixture.sign_ins).await?;
         let (for_peak, for_flood) = sessions.split_at(self.peak_connections * SHARING);
         let mut steady = load::lanes(&node.dialler, self.peak_connections, for_peak).await?;
         let mut comers = comers(&node.dialler, for_flood).await?;
@@ -116,10 +116,10 @@ impl Overload {
     }
 }
 
-async fn comers(dialler: &Dialler, sessions: &[Session]) -> Result<Vec<Comer>> {
+async fn comers(dialler: &Dialler, sessions: &[Session]) -> Result<Vec<Arrival>> {
     let mut comers = Vec::with_capacity(sessions.len());
     for session in sessions {
-        comers.push(Comer {
+        comers.push(Arrival {
             connection: dialler.dial().await?,
             session: session.clone(),
         });
@@ -127,7 +127,7 @@ async fn comers(dialler: &Dialler, sessions: &[Session]) -> Result<Vec<Comer>> {
     Ok(comers)
 }
 
-impl Comer {
+impl Arrival {
     /// One answer each period, or as soon as the one before it is settled.
     async fn come(&mut self, first: Instant, period: Duration, until: Instant) -> Result<Counts> {
         let mut counts = Counts::default();

@@ -14,7 +14,7 @@ use anyhow::{Result, ensure};
 use crate::{
     Options,
     cores::Cores,
-    fixture::{Ground, Node},
+    fixture::{Fixture, Node},
     load::{self, Expect, Lane},
     logged,
     report::{Report, Spread},
@@ -68,17 +68,17 @@ impl Peers {
     pub(crate) async fn run(&self, options: &Options) -> Result<Report> {
         let cores = options.cores();
         eprintln!("enrolling {} candidates", self.candidates);
-        let ground = Ground::with_candidates(self.candidates).await?;
-        let node = ground.start(cores).await?;
+        let fixture = Fixture::with_candidates(self.candidates).await?;
+        let node = fixture.start(cores).await?;
         cores.hold_client()?;
-        let sessions = ground.sessions(&node, &ground.sign_ins).await?;
+        let sessions = fixture.sessions(&node, &fixture.sign_ins).await?;
         let directory = tempfile::Builder::new().prefix("pariksha-peers-").tempdir()?;
         let mut report = Report::new(
             "peers",
             "The same durable work, one answer a request, done by others",
         );
         let mut contestants = self
-            .contestants(cores, directory.path(), &ground, &sessions, &mut report)
+            .contestants(cores, directory.path(), &fixture, &sessions, &mut report)
             .await?;
         let mut own = own(&node, &sessions).await?;
         let mut acknowledged = 0;
@@ -97,7 +97,7 @@ impl Peers {
         }
         drop(own.iter_mut().map(|own| own.lanes.clear()).collect::<Vec<()>>());
         node.server.stop()?;
-        let logged = logged::answers(&ground.node.data)?;
+        let logged = logged::answers(&fixture.node.data)?;
         ensure!(
             logged == acknowledged,
             "{acknowledged} answers were acknowledged and {logged} are in the log"
@@ -118,11 +118,11 @@ impl Peers {
         &self,
         cores: Cores,
         directory: &Path,
-        ground: &Ground,
+        fixture: &Fixture,
         sessions: &[Session],
         report: &mut Report,
     ) -> Result<Vec<Contestant>> {
-        let mut all = self.on_postgres(cores, directory, ground, sessions).await?;
+        let mut all = self.on_postgres(cores, directory, fixture, sessions).await?;
         if self.wants("redis")
             && let Some(server) = redis::Redis::start(cores, directory).await?
         {
@@ -159,7 +159,7 @@ impl Peers {
         &self,
         cores: Cores,
         directory: &Path,
-        ground: &Ground,
+        fixture: &Fixture,
         sessions: &[Session],
     ) -> Result<Vec<Contestant>> {
         let mut all = Vec::new();
@@ -171,7 +171,7 @@ impl Peers {
         };
         if self.wants("express")
             && let Some(express) =
-                express::Express::start(cores, directory, &database, ground, sessions).await?
+                express::Express::start(cores, directory, &database, fixture, sessions).await?
         {
             let name = "Express + pg, HTTPS, pool of 20";
             all.push(Contestant::new(

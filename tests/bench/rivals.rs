@@ -7,7 +7,7 @@ use tests::crowd::SignIn;
 
 use crate::{
     Options,
-    fixture::{Ground, Node},
+    fixture::{Fixture, Node},
     load::{self, Expect, Lane, Turn},
     report::Report,
 };
@@ -25,14 +25,14 @@ impl Rival {
     pub(crate) async fn start(
         name: String,
         program: &Path,
-        ground: &Ground,
+        fixture: &Fixture,
         sign_ins: &[SignIn],
         connections: usize,
         options: &Options,
     ) -> Result<Self> {
         eprintln!("starting: {name}");
-        let node = ground.start_copy(program, &name, options.cores()).await?;
-        let sessions = ground.sessions(&node, sign_ins).await?;
+        let node = fixture.start_copy(program, &name, options.cores()).await?;
+        let sessions = fixture.sessions(&node, sign_ins).await?;
         Ok(Self {
             name,
             lanes: load::lanes(&node.dialler, connections, &sessions).await?,

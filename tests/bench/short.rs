@@ -19,7 +19,7 @@ const SHARE: f64 = 0.8;
 const OTHERS_MAX: f64 = 0.25;
 
 /// How often a bench below that is measured: what others do on the machine passes, a program that is slower stays slower.
-const TRIES: usize = 3;
+const RETRY_LIMIT: usize = 3;
 
 /// What is asked of it.
 #[derive(Debug, clap::Args)]
@@ -63,9 +63,9 @@ impl Short {
             self.recorded()?
         };
         Ok(vec![
-            surely(&recorded, async || http.run(&options).await).await?,
-            surely(&recorded, async || peers.run(&options).await).await?,
-            surely(&recorded, async || connections.run(&options).await).await?,
+            with_retry(&recorded, async || http.run(&options).await).await?,
+            with_retry(&recorded, async || peers.run(&options).await).await?,
+            with_retry(&recorded, async || connections.run(&options).await).await?,
         ])
     }
 
@@ -99,7 +99,7 @@ impl Short {
         }
         ensure!(
             below.is_empty(),
-            "slower than recorded by more than a fifth, {TRIES} times: {}; if that is meant, record it in {}",
+            "slower than recorded by more than a fifth, {RETRY_LIMIT} times: {}; if that is meant, record it in {}",
             below.join(", "),
             self.recorded.display()
         );
@@ -125,10 +125,10 @@ impl Short {
     }
 }
 
-/// Measures until no ratio is below, or [`TRIES`] times.
-async fn surely(recorded: &Recorded, measure: impl AsyncFn() -> Result<Report>) -> Result<Report> {
+/// Measures until no ratio is below, or [`RETRY_LIMIT`] times.
+async fn with_retry(recorded: &Recorded, measure: impl AsyncFn() -> Result<Report>) -> Result<Report> {
     let mut report = measure().await?;
-    for _ in 1..TRIES {
+    for _ in 1..RETRY_LIMIT {
         let below = below(recorded, std::slice::from_ref(&report)).join(", ");
         if below.is_empty() {
             break;
@@ -197,7 +197,7 @@ mod tests {
                     report.ratio("http/bare", Some(0.7), left.borrow_mut().next());
                     Ok(report)
                 };
-                let report = surely(&recorded, next).await.unwrap();
+                let report = with_retry(&recorded, next).await.unwrap();
                 (median(&[report], "http/bare"), left.borrow().len())
             }
         };

@@ -9,7 +9,7 @@ use tokio::time::Instant;
 use crate::{
     Options,
     connection::Dialler,
-    fixture::Ground,
+    fixture::Fixture,
     load::{self, Expect, Turn},
     report::Report,
     session::Session,
@@ -36,11 +36,11 @@ struct Done {
 impl SignIns {
     pub(crate) async fn run(&self, options: &Options) -> Result<Report> {
         let cores = options.cores();
-        let ground = Ground::with_candidates(self.candidates).await?;
-        let node = ground.start(cores).await?;
+        let fixture = Fixture::with_candidates(self.candidates).await?;
+        let node = fixture.start(cores).await?;
         cores.hold_client()?;
-        let signing = |sign_in| Session::signing_in(sign_in, &ground.answers);
-        let sessions: Vec<Session> = ground.sign_ins.iter().map(signing).collect();
+        let signing = |sign_in| Session::signing_in(sign_in, &fixture.answers);
+        let sessions: Vec<Session> = fixture.sign_ins.iter().map(signing).collect();
         let mut lanes = load::lanes(&node.dialler, self.connections, &sessions).await?;
         let (pid, time) = (node.server.pid(), options.turn());
         let (mut handshakes, mut sign_ins, mut both) = (Vec::new(), Vec::new(), Vec::new());

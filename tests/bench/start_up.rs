@@ -16,7 +16,7 @@ use tokio::time::Instant;
 use crate::{
     Options,
     backlog::{self, Crowd, Written},
-    fixture::{self, Ground},
+    fixture::{self, Fixture},
     report::Report,
     usage,
 };
@@ -49,25 +49,25 @@ struct Start {
 impl StartUp {
     pub(crate) async fn run(&self, options: &Options) -> Result<Report> {
         let cores = options.cores().shared();
-        let ground = Ground::with_candidates(1).await?;
-        let log = log_of(&ground)?;
-        let empty = ground.start(cores).await?;
+        let fixture = Fixture::with_candidates(1).await?;
+        let log = log_of(&fixture)?;
+        let empty = fixture.start(cores).await?;
         let empty_kb = process::peak_kb(empty.server.pid())? as f64;
         let empty_time = empty.started_in;
         empty.server.stop()?;
         eprintln!("writing {} answers", self.answers);
-        let written = self.write(&ground, log)?;
+        let written = self.write(&fixture, log)?;
         // The first start after that moves the head: the others find what a stopped node leaves.
-        ground.start(cores).await?.server.stop()?;
+        fixture.start(cores).await?.server.stop()?;
         cores.hold_client()?;
         let mut starts = Vec::new();
         for _ in 0..options.turns.max(1) {
-            starts.push(one(&ground, log, &written, options).await?);
+            starts.push(one(&fixture, log, &written, options).await?);
         }
         Ok(self.report(&starts, (empty_time, empty_kb), &written))
     }
 
-    fn write(&self, ground: &Ground, log: LogId) -> Result<Written> {
+    fn write(&self, fixture: &Fixture, log: LogId) -> Result<Written> {
         let numbers = fixture::NUMBER_FIRST..fixture::NUMBER_FIRST + self.candidates;
         let paper = PaperRef {
             paper: PaperId(1),
@@ -76,13 +76,13 @@ impl StartUp {
         let origin = DistrictInstant(1_790_000_000_000);
         let mut crowd = Crowd::new(
             numbers.map(CandidateId),
-            ground.sitting,
+            fixture.sitting,
             paper,
-            ground.kinds.clone(),
+            fixture.kinds.clone(),
             (self.seed, origin),
         );
         backlog::write(
-            &ground.node.data,
+            &fixture.node.data,
             log,
             &mut crowd,
             self.answers,
@@ -130,9 +130,9 @@ impl StartUp {
     }
 }
 
-async fn one(ground: &Ground, log: LogId, written: &Written, options: &Options) -> Result<Start> {
-    let verified = verify(ground, log, written)?;
-    let node = ground.start(options.cores().shared()).await?;
+async fn one(fixture: &Fixture, log: LogId, written: &Written, options: &Options) -> Result<Start> {
+    let verified = verify(fixture, log, written)?;
+    let node = fixture.start(options.cores().shared()).await?;
     let pid = node.server.pid();
     let start = Start {
         verified,
@@ -145,8 +145,8 @@ async fn one(ground: &Ground, log: LogId, written: &Written, options: &Options) 
 }
 
 /// The store alone: every frame is read and its place in the chain checked.
-fn verify(ground: &Ground, log: LogId, written: &Written) -> Result<Duration> {
-    let directory = ground
+fn verify(fixture: &Fixture, log: LogId, written: &Written) -> Result<Duration> {
+    let directory = fixture
         .node
         .data
         .join("answers")
@@ -173,11 +173,11 @@ fn verify(ground: &Ground, log: LogId, written: &Written) -> Result<Duration> {
 }
 
 /// The life of the node's log that will be continued.
-fn log_of(ground: &Ground) -> Result<LogId> {
-    let PeerName::Node(node) = Identity::load(&ground.identity())?.name() else {
+fn log_of(fixture: &Fixture) -> Result<LogId> {
+    let PeerName::Node(node) = Identity::load(&fixture.identity())?.name() else {
         bail!("the identity is not a node's");
     };
-    let lives = std::fs::read_dir(ground.node.data.join("answers"))?.filter_map(Result::ok);
+    let lives = std::fs::read_dir(fixture.node.data.join("answers"))?.filter_map(Result::ok);
     let names = lives.filter_map(|life| life.file_name().into_string().ok());
     let mut incarnations = names
         .filter(|name| name.len() == 16)

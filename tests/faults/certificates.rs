@@ -107,7 +107,7 @@ async fn replace_ca(campaign: &Campaign, clock: &Path) -> anyhow::Result<crowd::
     campaign.judge(&memories, 1, "").await?;
 
     set_clock(clock, 1)?;
-    cluster.ctl_surely(&["ca", "finish"]).await?;
+    cluster.ctl_with_retry(&["ca", "finish"]).await?;
     eventually("the old CA is trusted no more", LIMIT, || async {
         trusted()
             .is_ok_and(|all| !all.contains(&old))

@@ -106,14 +106,16 @@ async fn begins_and_ends_as_planned(campaign: &Campaign, who: &crowd::SignIn) ->
     cluster.wan("mumbai", Line::Cut).await?;
     off_and_on(cluster, &nodes, "+19800").await?;
     know_the_time(cluster, &nodes, false).await?;
-    client.sign_in_with_retry(crowd::TRIES).await?;
+    client.sign_in_with_retry(crowd::RETRY_LIMIT).await?;
     ensure!(
         client.start_with_retry(campaign.sitting, 1).await.is_err(),
         "it began"
     );
     set_right(cluster, &nodes[0]).await?;
     confirm(&nodes[0]).await?;
-    client.start_with_retry(campaign.sitting, crowd::TRIES).await?;
+    client
+        .start_with_retry(campaign.sitting, crowd::RETRY_LIMIT)
+        .await?;
     let shows = async |state: &str| {
         crowd::until_shown(state, LIMIT, &url, who, |views| views[0].state == state).await
     };
@@ -346,7 +348,7 @@ async fn deadlines(campaign: &Campaign) -> anyhow::Result<Vec<(CandidateId, serd
     let mut all = Vec::new();
     for sign_in in &campaign.sign_ins {
         let mut client = crowd::client(crowd::addresses(&campaign.cluster, sign_in), sign_in)?;
-        client.sign_in_with_retry(crowd::TRIES).await?;
+        client.sign_in_with_retry(crowd::RETRY_LIMIT).await?;
         let told: serde_json::Value = client.call(reqwest::Method::GET, "sittings", None).await?;
         let deadline = told["sittings"][0]["deadline"].clone();
         ensure!(deadline.is_i64(), "no deadline in {told}");

@@ -18,7 +18,7 @@ use rand::{Rng, seq::IndexedRandom};
 use tests::{
     binary::pariksha,
     cluster::eventually,
-    crowd::{self, TRIES},
+    crowd::{self, RETRY_LIMIT},
     folder::copy_folder,
 };
 
@@ -223,7 +223,7 @@ async fn node_cloned() -> anyhow::Result<()> {
         let memory = client.memory.clone();
         *client = crowd::client(vec![format!("http://localhost:{plain}")], sign_in)?;
         client.memory = memory;
-        client.sign_in_with_retry(TRIES).await?;
+        client.sign_in_with_retry(RETRY_LIMIT).await?;
         take_over(client, few.campaign.sitting, seq).await?;
     }
     for _ in 0..4 {
@@ -252,7 +252,7 @@ async fn take_over(
     sitting: protocol::ids::SittingId,
     seq: &mut u32,
 ) -> anyhow::Result<()> {
-    for _ in 0..TRIES {
+    for _ in 0..RETRY_LIMIT {
         match client.take_over(sitting).await {
             Ok(started) => {
                 *seq = started.next_seq;

@@ -160,7 +160,7 @@ async fn needs_wait_for_an_old_node(mut machines: Machines<'_>, released: &Path)
     let ninth = "number,name,district,access_code\n100009,Om,mumbai,ABCD-EFGH-JKLM-NPQR\n";
     for roster in [NEEDS, ninth] {
         let file = cluster.file("change.csv", roster)?;
-        cluster.ctl_surely(&["roster", "import", &file]).await?;
+        cluster.ctl_with_retry(&["roster", "import", &file]).await?;
     }
     says("status", r#""known":9"#).await?;
     machines.change(&["mumbai-2"], pariksha()).await?;
@@ -227,7 +227,7 @@ async fn rolling_upgrade() -> anyhow::Result<()> {
         .ctl(&["roster", "import", &cluster.file("needs.csv", NEEDS)?])
         .await;
     ensure!(format!("{early:?}").contains("upgrade finish"), "{early:?}");
-    cluster.ctl_surely(&["upgrade", "finish"]).await?;
+    cluster.ctl_with_retry(&["upgrade", "finish"]).await?;
     let counts = oracle::judge(cluster, &second, &of_nashik, in_the_middle.context("released")?).await?;
     println!("the paper that was released in the middle: {counts}");
     campaign.judge(&memories, 27, "").await?;

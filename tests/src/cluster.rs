@@ -15,7 +15,7 @@ use anyhow::{Context, bail};
 use local::{
     control::{self, Answer, Command as Control},
     plan::{NodePlan, PORTS, Plan},
-    process::Life,
+    process::ProcessState,
     relay::Line,
     teacher::Client,
 };
@@ -43,8 +43,8 @@ pub struct Cluster {
     directory: Option<tempfile::TempDir>,
 }
 
-/// Exams rest at the centre from four hours before their end on: nothing that it says may depend on it.
-pub const EXAMS_REST: [(&str, &str); 1] = [("PARIKSHA_COORDINATOR_RAFT__REST_AFTER_MS", "-14400000")];
+/// The centre evicts exams from four hours before their end on: nothing that it says may depend on it.
+pub const EVICT_EARLY: [(&str, &str); 1] = [("PARIKSHA_COORDINATOR_RAFT__REST_AFTER_MS", "-14400000")];
 
 impl Cluster {
     /// Starts an empty cluster.
@@ -206,8 +206,8 @@ impl Cluster {
             bail!("the system did not say which processes run")
         };
         let running = |(name, life)| match life {
-            Life::Running(pid) => Some((name, pid)),
-            Life::Stopped | Life::Ended(_) => None,
+            ProcessState::Running(pid) => Some((name, pid)),
+            ProcessState::Stopped | ProcessState::Ended(_) => None,
         };
         Ok(processes.into_iter().filter_map(running).collect())
     }
@@ -280,7 +280,7 @@ impl Cluster {
     }
 
     /// Gives a command again until the centre takes it: for those that wait for all machines.
-    pub async fn ctl_surely(&self, arguments: &[&str]) -> anyhow::Result<()> {
+    pub async fn ctl_with_retry(&self, arguments: &[&str]) -> anyhow::Result<()> {
         let given = || async {
             self.ctl(arguments)
                 .await

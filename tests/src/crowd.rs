@@ -18,7 +18,7 @@ use tokio::sync::OnceCell;
 use crate::{cluster::Cluster, exam::Exam};
 
 /// How often a call is tried while nodes are busy or gone: some minutes in all.
-pub const TRIES: usize = 600;
+pub const RETRY_LIMIT: usize = 600;
 
 /// A candidate's way to sign in.
 #[derive(Debug, Clone)]
@@ -240,8 +240,11 @@ pub async fn sit(
 ) -> anyhow::Result<Memory> {
     let mut random = StdRng::seed_from_u64(seed);
     tokio::time::sleep(pace.arrive_within.mul_f64(random.random())).await;
-    client.sign_in_with_retry(TRIES).await.context("sign-in")?;
-    let started = client.start_with_retry(sitting, TRIES).await.context("start")?;
+    client.sign_in_with_retry(RETRY_LIMIT).await.context("sign-in")?;
+    let started = client
+        .start_with_retry(sitting, RETRY_LIMIT)
+        .await
+        .context("start")?;
     let order: Vec<_> = started.order.iter().map(|place| place.item).collect();
     let mut seq = started.next_seq;
     let changes = order.len() * pace.change_percent / 100;
@@ -262,7 +265,10 @@ pub async fn sit(
             });
             seq += 1;
         }
-        let saved = client.save_with_retry(&responses, TRIES).await.context("save")?;
+        let saved = client
+            .save_with_retry(&responses, RETRY_LIMIT)
+            .await
+            .context("save")?;
         anyhow::ensure!(saved.refused.is_empty(), "refused: {:?}", saved.refused);
         progress
             .acknowledged
@@ -270,7 +276,7 @@ pub async fn sit(
     }
     let submission = submission_id(&mut random);
     client
-        .submit_with_retry(&submission, TRIES)
+        .submit_with_retry(&submission, RETRY_LIMIT)
         .await
         .context("submit")?;
     progress.submitted.fetch_add(1, Ordering::Relaxed);

@@ -17,15 +17,15 @@ const DIGITS: u8 = 3;
 
 /// How long something took, many times.
 #[derive(Debug, Clone)]
-pub(crate) struct Times(Histogram<u32>);
+pub(crate) struct Latencies(Histogram<u32>);
 
-impl Default for Times {
+impl Default for Latencies {
     fn default() -> Self {
         Self(Histogram::new_with_bounds(1, MICROS_MAX, DIGITS).expect("the bounds are in order"))
     }
 }
 
-impl Times {
+impl Latencies {
     /// Notes one.
     pub(crate) fn note(&mut self, time: Duration) {
         self.0
@@ -83,12 +83,12 @@ mod tests {
 
     #[test]
     fn packed_times_are_the_same_and_add_up() {
-        let mut times = Times::default();
+        let mut times = Latencies::default();
         for ms in 1..=1000 {
             times.note(Duration::from_millis(ms));
         }
-        let mut sum = Times::default();
-        sum.add(&Times::unpack(&times.take_packed().unwrap()).unwrap());
+        let mut sum = Latencies::default();
+        sum.add(&Latencies::unpack(&times.take_packed().unwrap()).unwrap());
         assert_eq!((sum.count(), times.count()), (1000, 0));
         assert!(
             (sum.quantile_ms(0.99) - 990.0).abs() < 2.0,

@@ -165,12 +165,12 @@ pub(crate) struct Outcome {
     /// The logs that [`Acknowledgements`] name by number.
     pub logs: Vec<String>,
     /// The teachers.
-    pub teachers: Vec<Told>,
+    pub teachers: Vec<TeacherResult>,
 }
 
 /// What a teacher was told.
 #[derive(Debug, Serialize, Deserialize)]
-pub(crate) struct Told {
+pub(crate) struct TeacherResult {
     /// Who.
     pub candidate: u32,
     /// Place in [`Orders::slots`].

@@ -1,11 +1,11 @@
-//! The figures of a run: what the shares measured each second, added up over shares and over time.
+//! The metrics of a run: what the shares measured each second, added up over shares and over time.
 
 use std::collections::BTreeMap;
 
 use serde::Serialize;
 
 use crate::{
-    histogram::Times,
+    histogram::Latencies,
     machine::Load,
     message::{Gauges, Tick},
     operation::Operation,
@@ -16,9 +16,9 @@ const CLOSED_AFTER: u64 = 4;
 
 /// The whole run.
 #[derive(Debug, Default)]
-pub(crate) struct Figures {
+pub(crate) struct Metrics {
     totals: [Total; Operation::ALL.len()],
-    late: Times,
+    late: Latencies,
     /// Failed requests, by operation and how.
     pub errors: BTreeMap<(Operation, String), u64>,
     gauges: BTreeMap<usize, Gauges>,
@@ -29,13 +29,13 @@ pub(crate) struct Figures {
 
 #[derive(Debug, Default)]
 struct Total {
-    latency: Times,
-    service: Times,
+    latency: Latencies,
+    service: Latencies,
 }
 
 #[derive(Debug, Default)]
 struct Open {
-    latency: BTreeMap<Operation, Times>,
+    latency: BTreeMap<Operation, Latencies>,
     errors: u64,
 }
 
@@ -90,22 +90,22 @@ pub(crate) struct Row {
     pub errors: u64,
 }
 
-impl Figures {
+impl Metrics {
     /// Adds a second of a share.
     pub(crate) fn add(&mut self, share: usize, tick: &Tick) -> anyhow::Result<()> {
         let open = self.open.entry(tick.second).or_default();
         for spans in &tick.spans {
-            let latency = Times::unpack(&spans.latency)?;
+            let latency = Latencies::unpack(&spans.latency)?;
             let total = &mut self.totals[spans.operation.place()];
             total.latency.add(&latency);
-            total.service.add(&Times::unpack(&spans.service)?);
+            total.service.add(&Latencies::unpack(&spans.service)?);
             open.latency.entry(spans.operation).or_default().add(&latency);
         }
         for (operation, how, count) in &tick.errors {
             open.errors += count;
             *self.errors.entry((*operation, how.clone())).or_default() += count;
         }
-        self.late.add(&Times::unpack(&tick.late)?);
+        self.late.add(&Latencies::unpack(&tick.late)?);
         self.gauges.insert(share, tick.gauges);
         let gauges = self.gauges();
         self.seconds.entry(tick.second).or_default().gauges = gauges;
@@ -197,7 +197,7 @@ impl Figures {
 }
 
 impl Point {
-    fn of(times: &Times) -> Self {
+    fn of(times: &Latencies) -> Self {
         Self {
             count: times.count(),
             p50_ms: times.quantile_ms(0.5),

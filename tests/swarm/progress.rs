@@ -2,7 +2,7 @@
 
 use indicatif::{ProgressBar, ProgressStyle};
 
-use crate::{metrics::Figures, operation::Operation};
+use crate::{metrics::Metrics, operation::Operation};
 
 /// So often a line is written where there is no terminal, in seconds.
 const LINE_EVERY: u64 = 10;
@@ -25,8 +25,8 @@ impl Progress {
     }
 
     /// Shows how things stand.
-    pub(crate) fn show(&mut self, second: u64, figures: &Figures) {
-        let words = words(figures);
+    pub(crate) fn show(&mut self, second: u64, metrics: &Metrics) {
+        let words = words(metrics);
         self.bar.set_position(second);
         if self.bar.is_hidden() && second >= self.said + LINE_EVERY {
             self.said = second;
@@ -41,9 +41,9 @@ impl Progress {
     }
 }
 
-fn words(figures: &Figures) -> String {
-    let gauges = figures.gauges();
-    let newest = figures.newest();
+fn words(metrics: &Metrics) -> String {
+    let gauges = metrics.gauges();
+    let newest = metrics.newest();
     let rates: Vec<String> = Operation::ALL
         .into_iter()
         .filter_map(|operation| {
@@ -61,7 +61,7 @@ fn words(figures: &Figures) -> String {
         gauges.submitted,
         gauges.connections,
         gauges.in_flight,
-        figures.error_count(),
+        metrics.error_count(),
         rates.join(", ")
     )
 }

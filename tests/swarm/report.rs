@@ -12,7 +12,7 @@ use serde::Serialize;
 use crate::{
     machine::{Group, Usage},
     message::Gauges,
-    metrics::{Figures, Row, Second},
+    metrics::{Metrics, Row, Second},
     preflight::Spread,
     scenario::Scenario,
     stage::Stages,
@@ -88,11 +88,11 @@ impl Report {
         seed: u64,
         stages: Stages,
         spread: &Spread,
-        figures: Figures,
+        metrics: Metrics,
         verdict: Verdict,
         usage: BTreeMap<String, Usage>,
     ) -> Self {
-        let errors = figures.errors.iter();
+        let errors = metrics.errors.iter();
         Self {
             name,
             scenario,
@@ -100,14 +100,14 @@ impl Report {
             processes: spread.processes,
             ground: spread.words.clone(),
             stages,
-            operations: figures.rows(),
+            operations: metrics.rows(),
             errors: errors
                 .map(|((operation, how), count)| (operation.to_string(), how.clone(), *count))
                 .collect(),
-            gauges: figures.gauges(),
-            machine: Machine::of(&figures, usage),
+            gauges: metrics.gauges(),
+            machine: Machine::of(&metrics, usage),
             verdict,
-            seconds: figures.seconds,
+            seconds: metrics.seconds,
         }
     }
 
@@ -230,14 +230,14 @@ fn table(headers: &[&str]) -> Table {
 // === impl Machine ===
 
 impl Machine {
-    fn of(figures: &Figures, processes: BTreeMap<String, Usage>) -> Self {
+    fn of(metrics: &Metrics, processes: BTreeMap<String, Usage>) -> Self {
         let cores = std::thread::available_parallelism().map_or(1, usize::from);
-        let seconds: Vec<&Second> = figures.seconds.values().collect();
+        let seconds: Vec<&Second> = metrics.seconds.values().collect();
         let busiest = seconds
             .windows(WINDOW.min(seconds.len()).max(1))
             .max_by(|one, other| all_cores(one).total_cmp(&all_cores(other)))
             .unwrap_or_default();
-        let (late_p99_ms, late_max_ms) = figures.late_ms();
+        let (late_p99_ms, late_max_ms) = metrics.late_ms();
         let mut machine = Self {
             cores,
             mean: by_group(&seconds),
@@ -250,11 +250,11 @@ impl Machine {
             processes,
             limit: String::new(),
         };
-        machine.limit = machine.limit_words(figures);
+        machine.limit = machine.limit_words(metrics);
         machine
     }
 
-    fn limit_words(&self, figures: &Figures) -> String {
+    fn limit_words(&self, metrics: &Metrics) -> String {
         let shares: Vec<String> = Group::ALL
             .iter()
             .map(|group| {
@@ -272,7 +272,7 @@ impl Machine {
             self.cores,
             shares.join(", ")
         );
-        let exhausted = figures
+        let exhausted = metrics
             .errors
             .keys()
             .any(|(_, how)| how.starts_with("this machine's limit"));

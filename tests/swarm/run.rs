@@ -16,7 +16,7 @@ use crate::{
     events,
     machine::{Group, Watch, Watched},
     message::Outcome,
-    metrics::Figures,
+    metrics::Metrics,
     preflight,
     progress::Progress,
     report::Report,
@@ -116,15 +116,15 @@ async fn run(arguments: &Arguments) -> anyhow::Result<Report> {
     {
         keep(&mut cluster);
     }
-    let (figures, mut verdict, usage) = sat?;
-    verdict.hold_to(&scenario.limits, &figures, arguments.strict);
+    let (metrics, mut verdict, usage) = sat?;
+    verdict.hold_to(&scenario.limits, &metrics, arguments.strict);
     let report = Report::of(
         arguments.scenario.clone(),
         scenario,
         seed,
         stages,
         &spread,
-        figures,
+        metrics,
         verdict,
         usage,
     );
@@ -160,7 +160,7 @@ async fn sit(
     stages: &mut Stages,
     seed: u64,
     processes: usize,
-) -> anyhow::Result<(Figures, verdict::Verdict, Usages)> {
+) -> anyhow::Result<(Metrics, verdict::Verdict, Usages)> {
     let exam = Exam::of_real_items(usize::from(scenario.exam.items))?;
     let enrolled = stage::enrol(cluster, scenario, stages).await?;
     stage::wait_for_feed(cluster, &enrolled, &[], "everybody known at every node", stages).await?;
@@ -187,21 +187,21 @@ async fn sit(
         processes,
         begins,
     };
-    let (figures, usage, outcomes) = run.load().await?;
+    let (metrics, usage, outcomes) = run.load().await?;
     let verdict = verdict::judge(cluster, &exam, &sittings, &outcomes, stages).await?;
-    Ok((figures, verdict, usage))
+    Ok((metrics, verdict, usage))
 }
 
 impl Run<'_> {
     /// Lets everybody sit.
-    async fn load(&self) -> anyhow::Result<(Figures, Usages, Vec<Outcome>)> {
+    async fn load(&self) -> anyhow::Result<(Metrics, Usages, Vec<Outcome>)> {
         let mut shares = self.start_shares()?;
         let mut watch = Watch::begin(self.watched(&shares.pids()).await?);
         ensure!(
             Instant::now() < self.begins,
             "the load processes did not come up in time; the machine is too busy for a measurement"
         );
-        let mut figures = Figures::default();
+        let mut metrics = Metrics::default();
         // Both are polled at any time: either may be in the middle of a command to the system.
         let happening = async {
             events::happen(self.cluster, self.scenario, self.begins).await?;
@@ -209,31 +209,31 @@ impl Run<'_> {
         };
         tokio::select! {
             happened = happening => happened.context("an event of the scenario")?,
-            driven = self.drive(&mut shares, &mut watch, &mut figures) => driven?,
+            driven = self.drive(&mut shares, &mut watch, &mut metrics) => driven?,
         }
-        figures.finish();
-        Ok((figures, watch.usage, shares.gather().await?))
+        metrics.finish();
+        Ok((metrics, watch.usage, shares.gather().await?))
     }
 
-    /// Gathers figures until all shares are through.
+    /// Gathers metrics until all shares are through.
     async fn drive(
         &self,
         shares: &mut Shares,
         watch: &mut Watch,
-        figures: &mut Figures,
+        metrics: &mut Metrics,
     ) -> anyhow::Result<()> {
         let mut progress = Progress::new(self.scenario.ends_seconds().ceil() as u64);
         let mut clock = tokio::time::interval_at(self.begins, Duration::from_secs(1));
         loop {
             tokio::select! {
                 tick = shares.tick() => match tick {
-                    Some((share, tick)) => figures.add(share, &tick)?,
+                    Some((share, tick)) => metrics.add(share, &tick)?,
                     None => break,
                 },
                 _ = clock.tick() => {
                     let second = self.begins.elapsed().as_secs();
-                    figures.add_load(second, watch.look());
-                    progress.show(second, figures);
+                    metrics.add_load(second, watch.look());
+                    progress.show(second, metrics);
                     if !self.scenario.events.is_empty() && second.is_multiple_of(LOOK_UP_EVERY) {
                         self.watch_anew(watch).await?;
                     }

@@ -113,7 +113,7 @@ fn begin(at_ms: i64) -> Instant {
 }
 
 /// Puts every teacher on a task of their own.
-fn seat(orders: Orders, begins: Instant, meter: &Meter) -> anyhow::Result<JoinSet<message::Told>> {
+fn seat(orders: Orders, begins: Instant, meter: &Meter) -> anyhow::Result<JoinSet<message::TeacherResult>> {
     let tls = tls_config(&orders.authority)?;
     let common = Arc::new(Common {
         kinds: orders.items.iter().cloned().collect(),

@@ -15,7 +15,7 @@ use tests::{
 };
 use tokio::time::Instant;
 
-use crate::{message::Outcome, metrics::Figures, scenario::Limits, stage::Stages};
+use crate::{message::Outcome, metrics::Metrics, scenario::Limits, stage::Stages};
 
 /// How long the centre may take to have everything after the last teacher is through.
 const DELIVERED_WITHIN: Duration = Duration::from_secs(600);
@@ -200,8 +200,8 @@ async fn receipts(cluster: &Cluster, outcomes: &[Outcome]) -> anyhow::Result<usi
 
 impl Verdict {
     /// Adds what the scenario's bounds say.
-    pub(crate) fn hold_to(&mut self, limits: &Limits, figures: &Figures, strict: bool) {
-        let errors = figures.error_count();
+    pub(crate) fn hold_to(&mut self, limits: &Limits, metrics: &Metrics, strict: bool) {
+        let errors = metrics.error_count();
         if limits.errors.is_some_and(|bound| errors > bound) {
             self.failures.push(format!(
                 "{errors} requests failed, the scenario allows {}",
@@ -215,7 +215,7 @@ impl Verdict {
             ));
         }
         for (operation, bound) in &limits.p99_ms {
-            let p99 = figures.p99_ms(*operation);
+            let p99 = metrics.p99_ms(*operation);
             if p99 > *bound as f64 {
                 let words = format!("{operation}: p99 is {p99:.0} ms, the bound is {bound} ms");
                 if strict {

@@ -10,7 +10,7 @@ use local::{
     teacher::{Client, Given, any_response},
 };
 use protocol::{
-    answers_file::{self, AnswersFile, KeptResponse},
+    answers_file::{self, AnswersFile, LocalResponse},
     ids::{AttemptKey, ItemNo, ResponseSeq, SittingId},
 };
 use rand::{SeedableRng, rngs::StdRng};
@@ -91,7 +91,7 @@ async fn device_that_lost_the_district(
     exam: &Exam,
 ) -> anyhow::Result<Device> {
     let mut client = crowd::client(crowd::addresses(cluster, sign_in), sign_in)?;
-    client.sign_in_with_retry(crowd::TRIES).await?;
+    client.sign_in_with_retry(crowd::RETRY_LIMIT).await?;
     let path = format!("sittings/{sitting}/start");
     let started: Value = client.call(Method::POST, &path, Some(json!({}))).await?;
     client.set_token(text(&started, "token")?);
@@ -105,7 +105,7 @@ async fn device_that_lost_the_district(
             marked: false,
         })
         .collect();
-    client.save_with_retry(&given[..SENT], crowd::TRIES).await?;
+    client.save_with_retry(&given[..SENT], crowd::RETRY_LIMIT).await?;
     Ok(Device {
         client,
         started,
@@ -123,7 +123,7 @@ impl Device {
 
     /// All that it holds, sealed as the page seals it, with the submission that the candidate confirmed.
     fn file(&mut self, sitting: SittingId) -> anyhow::Result<Vec<u8>> {
-        let responses = self.given.iter().map(|given| KeptResponse {
+        let responses = self.given.iter().map(|given| LocalResponse {
             epoch: 1,
             item: given.item,
             seq: ResponseSeq(given.seq),

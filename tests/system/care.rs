@@ -101,7 +101,7 @@ async fn a_node_serves_a_certificate_of_the_boards_ca(cluster: &Cluster) -> anyh
     let folder = cluster.path("web-ca").to_string_lossy().into_owned();
     cluster.ctl(&["web", "ca", "exam.example.org", &folder]).await?;
     let renew = ["web", "renew", "--ca", &folder, "--node", &node.name];
-    cluster.ctl_surely(&renew).await?;
+    cluster.ctl_with_retry(&renew).await?;
     let root = reqwest::Certificate::from_pem(&fs::read(format!("{folder}/web-ca.crt"))?)?;
     let browser = reqwest::Client::builder().tls_certs_only([root]).no_proxy();
     let browser = browser.resolve(host, node.https).build()?;

@@ -4,7 +4,7 @@ use std::{sync::Arc, time::Duration};
 
 use anyhow::Context;
 use tests::{
-    cluster::{Cluster, EXAMS_REST, eventually},
+    cluster::{Cluster, EVICT_EARLY, eventually},
     crowd::{self, Memories, Pace},
     exam::Exam,
     oracle,
@@ -14,7 +14,7 @@ use tests::{
 const SNAPSHOT_SETTINGS: [(&str, &str); 3] = [
     ("PARIKSHA_COORDINATOR_RAFT__SNAPSHOT_AFTER_ENTRIES", "40"),
     ("PARIKSHA_COORDINATOR_RAFT__ENTRIES_KEPT", "5"),
-    EXAMS_REST[0],
+    EVICT_EARLY[0],
 ];
 
 const PACE: Pace = Pace {

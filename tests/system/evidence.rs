@@ -23,7 +23,7 @@ use protocol::{
 use serde_json::Value;
 use tests::{
     binary::pariksha,
-    cluster::{Cluster, EXAMS_REST, eventually},
+    cluster::{Cluster, EVICT_EARLY, eventually},
     crowd::{self, Memories, Pace, SignIn},
     exam::Exam,
 };
@@ -35,7 +35,7 @@ const NOT_PROVED: i32 = 7;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn what_was_accepted_can_be_proved_and_carried_on_a_stick() -> anyhow::Result<()> {
-    let cluster = Cluster::start_with(&["--empty"], &EXAMS_REST).await?;
+    let cluster = Cluster::start_with(&["--empty"], &EVICT_EARLY).await?;
     let exam = Arc::new(Exam::made(10));
     let sign_ins = crowd::enrol(&cluster, 2).await?;
     let sitting = crowd::open_sitting(&cluster, &exam, "60m").await?;

@@ -12,7 +12,7 @@ use protocol::ids::SittingId;
 use rand::{SeedableRng, rngs::StdRng};
 use tests::{
     cluster::{Cluster, eventually},
-    crowd::{self, Memories, SignIn, TRIES},
+    crowd::{self, Memories, RETRY_LIMIT, SignIn},
     exam::Exam,
     oracle,
 };
@@ -39,8 +39,8 @@ impl Sitter {
         exam: &Arc<Exam>,
     ) -> anyhow::Result<Self> {
         let mut client = crowd::client(crowd::addresses(cluster, sign_in), sign_in)?;
-        client.sign_in_with_retry(TRIES).await?;
-        client.start_with_retry(sitting, TRIES).await?;
+        client.sign_in_with_retry(RETRY_LIMIT).await?;
+        client.start_with_retry(sitting, RETRY_LIMIT).await?;
         Ok(Self {
             client,
             exam: Arc::clone(exam),
@@ -60,7 +60,7 @@ impl Sitter {
             response: Some(any_response(&known.kind, &mut self.random)),
             marked: false,
         };
-        let saved = self.client.save_with_retry(&[given], TRIES).await?;
+        let saved = self.client.save_with_retry(&[given], RETRY_LIMIT).await?;
         ensure!(saved.refused.is_empty(), "{:?}", saved.refused);
         Ok(())
     }
@@ -78,7 +78,7 @@ impl Sitter {
     async fn hands_in(&mut self) -> anyhow::Result<()> {
         let candidate = self.client.memory.candidate;
         let submission = format!("{:032x}", candidate.0);
-        self.client.submit_with_retry(&submission, TRIES).await?;
+        self.client.submit_with_retry(&submission, RETRY_LIMIT).await?;
         ensure!(self.standing().await?.1.as_deref() == Some("candidate"));
         Ok(())
     }

@@ -12,7 +12,7 @@ use protocol::{
 };
 use tests::{
     cluster::Cluster,
-    crowd::{self, TRIES},
+    crowd::{self, RETRY_LIMIT},
     exam::Exam,
 };
 use tokio::{
@@ -46,8 +46,8 @@ async fn the_candidates_of_a_killed_node_go_on_at_the_other_without_signing_in()
         let mut client = crowd::client(urls.clone(), sign_in)?;
         let (ready, was_killed, exam) = (ready.clone(), was_killed.clone(), Arc::clone(&exam));
         candidates.spawn(async move {
-            client.sign_in_with_retry(TRIES).await?;
-            let started = client.start_with_retry(sitting, TRIES).await?;
+            client.sign_in_with_retry(RETRY_LIMIT).await?;
+            let started = client.start_with_retry(sitting, RETRY_LIMIT).await?;
             let order = started.order.iter().map(|place| place.item);
             let items: Vec<ItemNo> = order.filter(|item| is_choice(&exam, *item)).collect();
             sit_through(&mut client, &items, started.next_seq, &ready, was_killed).await
@@ -103,7 +103,7 @@ async fn sit_through(
             response: Some(Response::Choice(OptionId(1 + (seq % 4) as u8))),
             marked: false,
         };
-        let saved = client.save_with_retry(&[given], TRIES).await?;
+        let saved = client.save_with_retry(&[given], RETRY_LIMIT).await?;
         ensure!(saved.refused.is_empty(), "{saved:?}");
         let killed = *was_killed.borrow();
         if let Some(killed) = killed

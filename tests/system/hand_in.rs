@@ -99,8 +99,8 @@ impl Hall {
     /// Starts at the first node and answers the first item.
     async fn begins(&self, sign_in: &SignIn) -> anyhow::Result<Client> {
         let mut client = crowd::client(vec![self.sides[0].clone()], sign_in)?;
-        client.sign_in_with_retry(crowd::TRIES).await?;
-        client.start_with_retry(self.sitting, crowd::TRIES).await?;
+        client.sign_in_with_retry(crowd::RETRY_LIMIT).await?;
+        client.start_with_retry(self.sitting, crowd::RETRY_LIMIT).await?;
         let saved = client.save(&[choice(FIRST, 1, RIGHT)]).await?;
         ensure!(saved.durability == "district", "{saved:?}");
         Ok(client)

@@ -13,8 +13,8 @@ use protocol::{
 use rand::{SeedableRng, rngs::StdRng};
 use serde_json::{Value, json};
 use tests::{
-    cluster::{Cluster, EXAMS_REST, eventually},
-    crowd::{self, SignIn, TRIES},
+    cluster::{Cluster, EVICT_EARLY, eventually},
+    crowd::{self, RETRY_LIMIT, SignIn},
     oracle,
 };
 use tokio::io::AsyncWriteExt;
@@ -66,7 +66,7 @@ async fn sits(
     answers: impl Fn(&dyn Fn(&str) -> OptionId) -> Vec<Response>,
 ) -> anyhow::Result<()> {
     let mut client: Client = crowd::client(crowd::addresses(cluster, sign_in), sign_in)?;
-    client.sign_in_with_retry(TRIES).await?;
+    client.sign_in_with_retry(RETRY_LIMIT).await?;
     let released = || async {
         let views = client.sittings().await.map_err(|error| error.to_string())?;
         let is_there = views.iter().any(|view| view.id == sitting && view.released);
@@ -77,7 +77,7 @@ async fn sits(
         }
     };
     eventually("the paper is released here", Duration::from_secs(60), released).await?;
-    let started = client.start_with_retry(sitting, TRIES).await?;
+    let started = client.start_with_retry(sitting, RETRY_LIMIT).await?;
     let sealed = client
         .paper(&paper.replace('v', "/"))
         .await
@@ -99,12 +99,12 @@ async fn sits(
             response: Some(response),
             marked: false,
         };
-        let saved = client.save_with_retry(&[given], TRIES).await?;
+        let saved = client.save_with_retry(&[given], RETRY_LIMIT).await?;
         ensure!(saved.refused.is_empty(), "{:?}", saved.refused);
     }
     let mut random = StdRng::seed_from_u64(u64::from(sign_in.candidate.0));
     client
-        .submit_with_retry(&submission_id(&mut random), TRIES)
+        .submit_with_retry(&submission_id(&mut random), RETRY_LIMIT)
         .await?;
     Ok(())
 }
@@ -124,7 +124,7 @@ async fn totals(cluster: &Cluster, sitting: SittingId) -> anyhow::Result<BTreeMa
 
 #[tokio::test(flavor = "multi_thread")]
 async fn what_is_right_gets_its_marks_and_a_corrected_key_means_the_boards_own_file() -> anyhow::Result<()> {
-    let mut cluster = Cluster::start_with(&["--empty"], &EXAMS_REST).await?;
+    let mut cluster = Cluster::start_with(&["--empty"], &EVICT_EARLY).await?;
     let sign_ins = crowd::enrol_roster(&cluster, ROSTER.to_owned()).await?;
     let (paper, written) = opened(&cluster, "written.csv", WRITTEN, "written").await?;
     let (river, qti) = opened(&cluster, "river.xml", QTI, "qti").await?;

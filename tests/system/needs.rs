@@ -8,7 +8,7 @@ use reqwest::StatusCode;
 use serde_json::{Value, json};
 use tests::{
     cluster::{Cluster, eventually},
-    crowd::{self, TRIES},
+    crowd::{self, RETRY_LIMIT},
     exam::Exam,
     oracle,
 };
@@ -68,8 +68,8 @@ async fn needs_reach_the_invigilator_alone_and_stay_in_the_record() -> anyhow::R
     let mut clients = Vec::new();
     for sign_in in &sign_ins[..2] {
         let mut client = crowd::client(crowd::addresses(&cluster, sign_in), sign_in)?;
-        client.sign_in_with_retry(TRIES).await?;
-        client.start_with_retry(sitting, TRIES).await?;
+        client.sign_in_with_retry(RETRY_LIMIT).await?;
+        client.start_with_retry(sitting, RETRY_LIMIT).await?;
         clients.push(client);
     }
     // A file that does not speak of needs leaves them.
@@ -87,7 +87,7 @@ async fn needs_reach_the_invigilator_alone_and_stay_in_the_record() -> anyhow::R
     }
 
     // Asha has handed in when the roster changes; Ravi still sits.
-    clients[0].submit_with_retry(&"1".repeat(32), TRIES).await?;
+    clients[0].submit_with_retry(&"1".repeat(32), RETRY_LIMIT).await?;
     for node in &nodes {
         says(&cluster, node, "1 not named here").await?;
     }

@@ -20,7 +20,7 @@ use rust_decimal::Decimal;
 use serde_json::Value;
 use tests::{
     cluster::Cluster,
-    crowd::{self, SignIn, TRIES},
+    crowd::{self, RETRY_LIMIT, SignIn},
     oracle,
 };
 
@@ -86,8 +86,8 @@ async fn a_qti_package_is_sat_by_fifty_candidates_and_scored_as_its_rules_say() 
 async fn sit(cluster: &Cluster, sign_in: &SignIn, sitting: SittingId) -> anyhow::Result<(u64, Decimal)> {
     let mut random = StdRng::seed_from_u64(sign_in.candidate.0.into());
     let mut client = crowd::client(crowd::addresses(cluster, sign_in), sign_in)?;
-    client.sign_in_with_retry(TRIES).await?;
-    let started = client.start_with_retry(sitting, TRIES).await?;
+    client.sign_in_with_retry(RETRY_LIMIT).await?;
+    let started = client.start_with_retry(sitting, RETRY_LIMIT).await?;
     let sealed = client
         .paper("1/1")
         .await
@@ -105,11 +105,11 @@ async fn sit(cluster: &Cluster, sign_in: &SignIn, sitting: SittingId) -> anyhow:
             response: response.clone(),
             marked: false,
         };
-        let saved = client.save_with_retry(&[one], TRIES).await?;
+        let saved = client.save_with_retry(&[one], RETRY_LIMIT).await?;
         ensure!(saved.refused.is_empty(), "refused: {:?}", saved.refused);
     }
     client
-        .submit_with_retry(&submission_id(&mut random), TRIES)
+        .submit_with_retry(&submission_id(&mut random), RETRY_LIMIT)
         .await?;
     Ok((sign_in.candidate.0.into(), worth(&paper, &given)?))
 }

@@ -185,8 +185,8 @@ async fn withdrawn(
         .find(|one| one.district == "pune")
         .context("a candidate")?;
     let mut client = crowd::client(crowd::addresses(cluster, one), one)?;
-    client.sign_in_with_retry(crowd::TRIES).await?;
-    let started = client.start_with_retry(sitting, crowd::TRIES).await?;
+    client.sign_in_with_retry(crowd::RETRY_LIMIT).await?;
+    let started = client.start_with_retry(sitting, crowd::RETRY_LIMIT).await?;
     let given = [local::teacher::Given {
         item: started.order[0].item,
         seq: started.next_seq,

@@ -316,7 +316,7 @@ async fn nothing_of_a_sealed_paper_is_at_a_node_before_its_release_and_no_answer
     // Somebody signs in and asks, so that everything that happens before a release has happened.
     let one = &sign_ins[0];
     let mut client = crowd::client(crowd::addresses(&cluster, one), one)?;
-    client.sign_in_with_retry(crowd::TRIES).await?;
+    client.sign_in_with_retry(crowd::RETRY_LIMIT).await?;
     let early = client
         .start(protocol::ids::SittingId(1))
         .await
@@ -329,7 +329,7 @@ async fn nothing_of_a_sealed_paper_is_at_a_node_before_its_release_and_no_answer
     cluster.ctl(&["paper", "release", "1v1"]).await?;
     crowd::wait_until_startable(&cluster, &sign_ins, protocol::ids::SittingId(1)).await?;
     let started = client
-        .start_with_retry(protocol::ids::SittingId(1), crowd::TRIES)
+        .start_with_retry(protocol::ids::SittingId(1), crowd::RETRY_LIMIT)
         .await?;
     assert_eq!(STANDARD.decode(&started.key)?, key, "the shares were of this key");
     candidate_gets_no_answer(&mut client, &sealed, &key).await?;

@@ -13,7 +13,7 @@ use rand::{Rng, SeedableRng, rngs::StdRng, seq::IndexedRandom};
 use serde_json::Value;
 use tests::{
     cluster::{Cluster, eventually},
-    crowd::{self, SignIn, TRIES},
+    crowd::{self, RETRY_LIMIT, SignIn},
     exam::Exam,
 };
 
@@ -139,8 +139,8 @@ impl Sitter {
         exam: &Exam,
     ) -> anyhow::Result<Self> {
         let mut client = crowd::client(crowd::addresses(cluster, sign_in), sign_in)?;
-        client.sign_in_with_retry(TRIES).await?;
-        let started = client.start_with_retry(sitting, TRIES).await?;
+        client.sign_in_with_retry(RETRY_LIMIT).await?;
+        let started = client.start_with_retry(sitting, RETRY_LIMIT).await?;
         let mut random = StdRng::seed_from_u64(u64::from(sign_in.candidate.0));
         let (item, known) = exam.items.iter().next().context("an item")?;
         let given = Given {
@@ -149,7 +149,7 @@ impl Sitter {
             response: Some(any_response(&known.kind, &mut random)),
             marked: false,
         };
-        client.save_with_retry(&[given], TRIES).await?;
+        client.save_with_retry(&[given], RETRY_LIMIT).await?;
         Ok(Self {
             client,
             deadline: started.deadline,
@@ -308,7 +308,7 @@ async fn who_has_handed_in_moves(
     ensure!(told.len() == 1, "{told:?}");
     sitter
         .client
-        .submit_with_retry(&format!("{:032x}", sitter.number()), TRIES)
+        .submit_with_retry(&format!("{:032x}", sitter.number()), RETRY_LIMIT)
         .await?;
     let nagpur = SignIn {
         district: "nagpur".to_owned(),

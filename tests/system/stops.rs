@@ -9,7 +9,7 @@ use protocol::ids::SittingId;
 use rand::{SeedableRng, rngs::StdRng};
 use tests::{
     cluster::{Cluster, eventually},
-    crowd::{self, Memories, SignIn, TRIES},
+    crowd::{self, Memories, RETRY_LIMIT, SignIn},
     exam::Exam,
     process,
 };
@@ -43,8 +43,8 @@ pub(super) async fn ends_a_node(
     let node = cluster.plan.nodes().into_iter().find(|node| node.name == NODE);
     let node = node.context("it is planned")?;
     let mut client = crowd::client(crowd::addresses(cluster, sign_in), sign_in)?;
-    client.sign_in_with_retry(TRIES).await?;
-    let started = client.start_with_retry(sitting, TRIES).await?;
+    client.sign_in_with_retry(RETRY_LIMIT).await?;
+    let started = client.start_with_retry(sitting, RETRY_LIMIT).await?;
     let (item, known) = exam.items.iter().next().context("an item")?;
     let mut random = StdRng::seed_from_u64(1);
     let (mut starts, mut peak) = (Vec::new(), 0);
@@ -55,7 +55,7 @@ pub(super) async fn ends_a_node(
             response: Some(any_response(&known.kind, &mut random)),
             marked: false,
         };
-        client.save_with_retry(&[given], TRIES).await?;
+        client.save_with_retry(&[given], RETRY_LIMIT).await?;
         cluster.kill(NODE).await?;
         let begun = Instant::now();
         cluster.start_again(NODE).await?;
@@ -72,7 +72,7 @@ pub(super) async fn ends_a_node(
         ensure!(peak < MEMORY_KIB_MAX, "after {stop} stops it takes {peak} KiB");
     }
     let submission = submission_id(&mut random);
-    client.submit_with_retry(&submission, TRIES).await?;
+    client.submit_with_retry(&submission, RETRY_LIMIT).await?;
     let middle = |some: &[Duration]| {
         let mut some = some.to_vec();
         some.sort_unstable();

@@ -168,9 +168,9 @@ async fn candidate_reads_the_paper(node: &NodePlan, sign_ins: &[SignIn]) -> anyh
         .context("a candidate")?;
     let at = format!("http://localhost:{}", node.plain.port());
     let mut client = crowd::client(vec![at], one)?;
-    client.sign_in_with_retry(crowd::TRIES).await?;
+    client.sign_in_with_retry(crowd::RETRY_LIMIT).await?;
     let started = client
-        .start_with_retry(protocol::ids::SittingId(1), crowd::TRIES)
+        .start_with_retry(protocol::ids::SittingId(1), crowd::RETRY_LIMIT)
         .await?;
     let sealed = client.paper("1/1").await?;
     let key = base64::Engine::decode(&base64::engine::general_purpose::STANDARD, &started.key)?;

@@ -8,7 +8,7 @@ mod key;
 mod sealed;
 mod template;
 
-use import::tagged::Wish;
+use import::tagged::TagOptions;
 use ops_api::{PaperImported, PaperRow};
 
 use arguments::KeyCommand;
@@ -51,7 +51,7 @@ pub(super) fn run_offline(command: &PaperCommand, output: &Output) -> Option<Res
             partial,
             language,
         } => {
-            let options = Wish {
+            let options = TagOptions {
                 tags,
                 language,
                 title: "collected",

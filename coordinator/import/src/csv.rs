@@ -39,7 +39,7 @@ use super::{
     columns::{Columns, Plain, alphabet, bare_option, letter},
     drafts::Drafts,
     fault::{ImportErrors, Problem, RowError},
-    item::{self, ItemRow, KeyEvidence, Told},
+    item::{self, Diagnostics, ItemRow, KeyEvidence},
     questions::Questions,
     section_names::{self, SectionNames},
     section_numbers,
@@ -166,7 +166,7 @@ fn read(bytes: &[u8], language: &str) -> Result<Read, ImportErrors> {
     let mut rows = BTreeMap::new();
     let mut taken = Vec::new();
     for (place, row) in (1..).zip(&table.rows[first..]) {
-        let told = Told {
+        let told = Diagnostics {
             errors: &mut errors,
             warnings: &mut warnings,
         };
@@ -176,7 +176,7 @@ fn read(bytes: &[u8], language: &str) -> Result<Read, ImportErrors> {
         }
     }
     check_minimums(&rows, &mut errors);
-    let mut told = Told {
+    let mut told = Diagnostics {
         errors: &mut errors,
         warnings: &mut warnings,
     };

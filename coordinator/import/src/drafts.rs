@@ -83,7 +83,7 @@ impl Drafts {
 pub(crate) enum Reason {
     // The file.
     #[error("{0}")]
-    Told(String),
+    Message(String),
     #[error("archives within archives are not opened; pack one folder")]
     ArchiveWithin,
     #[error("the file has {bytes} bytes, at most {max} are read; split it")]

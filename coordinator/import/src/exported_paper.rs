@@ -46,7 +46,7 @@ impl ExportedPaper {
 
     /// Reads a file, and checks that nothing is in it that no importer makes.
     pub fn read(bytes: &[u8]) -> Result<Self, ImportErrors> {
-        let refused = |why: String| ImportErrors::only(0, &Problem::Told(why));
+        let refused = |why: String| ImportErrors::only(0, &Problem::Message(why));
         let read: Self = serde_json::from_slice(bytes).map_err(|error| {
             refused(format!(
                 "the exported paper is damaged ({error}); export it again"
@@ -72,7 +72,7 @@ impl ExportedPaper {
 
 /// The paper and its key, to be published under another title.
 pub(crate) fn paper(bytes: &[u8], title: &str) -> Result<Imported, ImportErrors> {
-    let refused = |why: String| ImportErrors::only(0, &Problem::Told(why));
+    let refused = |why: String| ImportErrors::only(0, &Problem::Message(why));
     let ExportedPaper { mut paper, key, .. } = ExportedPaper::read(bytes)?;
     let mut key = key.ok_or_else(|| {
         refused("the paper was exported before its last sitting was over, so without its answer key; export it again".into())

@@ -394,7 +394,7 @@ pub(crate) enum Problem {
     #[error("the item stands in no section; a minimum belongs to one")]
     MinimumWithoutSection,
     #[error("{0}")]
-    Told(String),
+    Message(String),
     #[error("options {0} and {1} say the same; check that the item is meant so")]
     SameOptions(char, char),
     // Rosters.

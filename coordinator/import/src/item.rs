@@ -88,7 +88,7 @@ impl Kind {
 }
 
 /// What is wrong with rows, and what a person should look at.
-pub(crate) struct Told<'a> {
+pub(crate) struct Diagnostics<'a> {
     pub(crate) errors: &'a mut ImportErrors,
     pub(crate) warnings: &'a mut ImportErrors,
 }
@@ -99,7 +99,7 @@ struct Reading<'a> {
     columns: &'a Columns,
     keys: &'a KeyEvidence,
     topic: Topic,
-    told: Told<'a>,
+    diagnostics: Diagnostics<'a>,
 }
 
 /// What a row says.
@@ -116,9 +116,9 @@ pub(crate) fn read(
     place: usize,
     columns: &Columns,
     keys: &KeyEvidence,
-    told: Told<'_>,
+    diagnostics: Diagnostics<'_>,
 ) -> Option<ItemRow> {
-    let before = told.errors.count();
+    let before = diagnostics.errors.count();
     let stems = columns.texts.values().filter_map(|texts| texts.stem);
     let topic = Topic::of(stems.map(|stem| row.cell(stem)));
     let mut reading = Reading {
@@ -126,7 +126,7 @@ pub(crate) fn read(
         columns,
         keys,
         topic,
-        told,
+        diagnostics,
     };
     if !reading.check() {
         return None;
@@ -152,7 +152,7 @@ pub(crate) fn read(
     let options = kind.map_or_else(Vec::new, |kind| reading.options(kind, only));
     let fixed = reading.fixed(options.len());
     let interaction = kind.and_then(|kind| reading.interaction(kind, options));
-    if reading.told.errors.count() > before {
+    if reading.diagnostics.errors.count() > before {
         return None;
     }
     let draft = Draft {
@@ -199,12 +199,12 @@ pub(crate) fn are_stems_numbered(rows: &[Row], columns: &Columns) -> bool {
 
 impl Reading<'_> {
     fn fault(&mut self, column: &str, problem: &Problem) {
-        self.told.errors.add(self.row.line, column, problem);
+        self.diagnostics.errors.add(self.row.line, column, problem);
     }
 
     /// Something that may be meant so.
     fn doubt(&mut self, column: &str, problem: &Problem) {
-        self.told.warnings.add(self.row.line, column, problem);
+        self.diagnostics.warnings.add(self.row.line, column, problem);
     }
 
     fn cell(&self, column: Option<usize>) -> &str {
@@ -219,10 +219,10 @@ impl Reading<'_> {
     /// Whether the row as a whole can be read. A cell that could not counts where its column is read.
     fn check(&mut self) -> bool {
         let (row, columns) = (self.row, self.columns);
-        if !row.check(self.told.errors, |place| columns.name_at(place)) {
+        if !row.check(self.diagnostics.errors, |place| columns.name_at(place)) {
             return false;
         }
-        let before = self.told.errors.count();
+        let before = self.diagnostics.errors.count();
         for problem in &row.drawn {
             self.fault("", problem);
         }
@@ -231,12 +231,12 @@ impl Reading<'_> {
         if row.cells.iter().skip(named).any(|cell| !cell.is_empty()) {
             self.fault("", &Problem::TooManyCells { held, named });
         }
-        self.told.errors.count() == before
+        self.diagnostics.errors.count() == before
     }
 
     /// The pictures that lie on the row.
     fn files(&self) -> Vec<AttachedFile> {
-        let file = |laid: &crate::table::Laid| AttachedFile {
+        let file = |laid: &crate::table::AnchoredPicture| AttachedFile {
             name: laid.name.clone(),
             bytes: laid.content.len(),
             content: Arc::clone(&laid.content),
@@ -358,7 +358,7 @@ impl Reading<'_> {
         if kind.has_options_in_key() {
             let letters = self.keys.letters(self.row, self.columns, kind, column);
             return letters
-                .map_err(|fault| self.fault(name, &Problem::Told(fault.to_string())))
+                .map_err(|fault| self.fault(name, &Problem::Message(fault.to_string())))
                 .ok();
         }
         let text = self.cell(place).to_owned();

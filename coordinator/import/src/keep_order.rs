@@ -8,9 +8,9 @@ use protocol::paper::{Item, ItemKind, PaperOrder};
 
 use super::{fault::RowError, questions::Imported};
 
-/// What keeps it.
+/// The part of a paper that is not shuffled: the value of `--keep-order`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Kept {
+pub enum KeepOrder {
     /// Sections follow each other as in the file; the questions within each are shuffled.
     Sections,
     /// All questions; their options are shuffled.
@@ -22,23 +22,31 @@ pub enum Kept {
 /// A word that says none of these.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("`{0}` is nothing that can keep its order; write sections, questions or all")]
-pub struct NotKept(String);
+pub struct UnknownKeepOrder(String);
 
-impl FromStr for Kept {
-    type Err = NotKept;
+/// The former name of [`KeepOrder`].
+#[deprecated(since = "0.2.0", note = "renamed to `KeepOrder`")]
+pub type Kept = KeepOrder;
 
-    fn from_str(text: &str) -> Result<Self, NotKept> {
+/// The former name of [`UnknownKeepOrder`].
+#[deprecated(since = "0.2.0", note = "renamed to `UnknownKeepOrder`")]
+pub type NotKept = UnknownKeepOrder;
+
+impl FromStr for KeepOrder {
+    type Err = UnknownKeepOrder;
+
+    fn from_str(text: &str) -> Result<Self, UnknownKeepOrder> {
         match text {
             "sections" => Ok(Self::Sections),
             "questions" => Ok(Self::Questions),
             "all" => Ok(Self::All),
-            other => Err(NotKept(other.chars().take(20).collect())),
+            other => Err(UnknownKeepOrder(other.chars().take(20).collect())),
         }
     }
 }
 
-impl Kept {
-    /// The word that [`Kept::from_str`] reads.
+impl KeepOrder {
+    /// The word that [`KeepOrder::from_str`] reads.
     pub fn name(self) -> &'static str {
         match self {
             Self::Sections => "sections",
@@ -94,13 +102,13 @@ mod tests {
         let table = "section,kind,key,stem,a,b,c\nS,choice,A,One?,x,y,z\nT,order,A;B;C,Two?,x,y,z\nT,order,C;A;B,Three?,x,y,z\n";
         let kept = |word: &str| {
             let mut imported = paper(table.as_bytes(), "T").unwrap();
-            word.parse::<Kept>().unwrap().keep(&mut imported);
+            word.parse::<KeepOrder>().unwrap().keep(&mut imported);
             let fixed: Vec<bool> = imported.paper.items.iter().map(|item| item.is_fixed).collect();
             (imported.paper.order, fixed, imported.warnings.len())
         };
         assert_eq!(kept("sections"), (PaperOrder::Sections, vec![false; 3], 0));
         assert_eq!(kept("questions"), (PaperOrder::Fixed, vec![false; 3], 0));
         assert_eq!(kept("all"), (PaperOrder::Fixed, vec![true, false, true], 1));
-        assert!("none".parse::<Kept>().is_err());
+        assert!("none".parse::<KeepOrder>().is_err());
     }
 }

@@ -23,7 +23,7 @@ mod question;
 
 use std::collections::BTreeMap;
 
-use papers::answer_key::{AnswerKey, Standing};
+use papers::answer_key::{AnswerKey, ItemStatus};
 use protocol::{ids::ItemNo, limits::ITEMS_MAX, outline::Outline, paper::Paper};
 use qti::marks::Marks;
 
@@ -255,8 +255,8 @@ impl Correction<'_> {
         };
         Corrected {
             changed,
-            dropped: count(Standing::Dropped),
-            bonus: count(Standing::Bonus),
+            dropped: count(ItemStatus::Dropped),
+            bonus: count(ItemStatus::Bonus),
             warnings,
             key,
         }

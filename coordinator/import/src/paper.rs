@@ -110,7 +110,7 @@ fn check_language(language: &str) -> Result<(), ImportErrors> {
 }
 
 fn whole(why: &str) -> ImportErrors {
-    ImportErrors::only(0, &Problem::Told(why.to_owned()))
+    ImportErrors::only(0, &Problem::Message(why.to_owned()))
 }
 
 fn of_drafts(read: Result<Drafts, Refusal>, source: &Source<'_>) -> Result<PartlyImported, ImportErrors> {

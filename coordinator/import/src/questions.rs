@@ -101,7 +101,8 @@ impl Questions {
             }
             Ok(mut made) => {
                 for finding in sound::alike(&made.item, draft.line) {
-                    self.warnings.add(draft.line, "", &Problem::Told(finding.problem));
+                    self.warnings
+                        .add(draft.line, "", &Problem::Message(finding.problem));
                 }
                 if !made.pair_lines.is_empty() {
                     self.layout.pairs.insert(no, std::mem::take(&mut made.pair_lines));
@@ -120,7 +121,7 @@ impl Questions {
     fn refuse(&mut self, draft: &Draft, why: &str) {
         let name = draft.name();
         let name: Vec<&str> = name.split_whitespace().take(8).collect();
-        let problem = Problem::Told(format!("question `{}`: {why}", name.join(" ")));
+        let problem = Problem::Message(format!("question `{}`: {why}", name.join(" ")));
         self.errors.add(draft.line, "", &problem);
     }
 
@@ -205,7 +206,7 @@ impl Questions {
         } else {
             "there is no question in it".to_owned()
         };
-        Err(ImportErrors::only(0, &Problem::Told(why)))
+        Err(ImportErrors::only(0, &Problem::Message(why)))
     }
 }
 

@@ -165,7 +165,7 @@ fn exported(bytes: &[u8]) -> FileReport {
 
 /// Opens an archive and reads what is in it: a report for each file, by its path in the archive.
 pub fn package(bytes: &[u8], language: &str) -> Result<Vec<(String, FileReport)>, Refusal> {
-    let refused = |error: ArchiveError| refused_file(&Reason::Told(error.to_string()));
+    let refused = |error: ArchiveError| refused_file(&Reason::Message(error.to_string()));
     let archive = Archive::open(bytes, ArchiveLimits::default()).map_err(refused)?;
     let read = |(path, content): (&str, &[u8])| {
         let folder = path
@@ -225,7 +225,7 @@ impl FileReport {
     pub fn skipped(recognised: Recognised) -> Self {
         let mut report = Self::empty(None, Outcome::Skipped);
         if let Recognised::Other(why) | Recognised::Unknown(why) = recognised {
-            report.refused.push(refused_file(&Reason::Told(why)));
+            report.refused.push(refused_file(&Reason::Message(why)));
         }
         report
     }
@@ -261,7 +261,7 @@ impl FileReport {
                 self.findings.extend(check::sound::alike(&made.item, draft.line));
             }
             Err(why) if self.undeliverable.len() < REFUSALS_MAX => {
-                let why = Reason::Told(why.to_string());
+                let why = Reason::Message(why.to_string());
                 self.undeliverable
                     .push(refused_question(draft.line, &draft.name(), &why));
             }

@@ -7,7 +7,7 @@ use protocol::paper::Text;
 use super::{
     columns::Columns,
     fault::Problem,
-    item::{ItemRow, Told},
+    item::{Diagnostics, ItemRow},
 };
 
 /// Translations by the section's own name.
@@ -17,7 +17,7 @@ pub(crate) type SectionNames = BTreeMap<String, Text>;
 pub(crate) fn of_rows<'a>(
     rows: impl Iterator<Item = &'a ItemRow>,
     columns: &Columns,
-    told: &mut Told<'_>,
+    told: &mut Diagnostics<'_>,
 ) -> SectionNames {
     let mut found: BTreeMap<&str, (u64, Text)> = BTreeMap::new();
     for row in rows {
@@ -35,7 +35,7 @@ pub(crate) fn of_rows<'a>(
                 )
             };
             told.errors
-                .add(line, &format!("section_{language}"), &Problem::Told(why));
+                .add(line, &format!("section_{language}"), &Problem::Message(why));
         }
     }
     found.remove("");
@@ -49,7 +49,7 @@ pub(crate) fn of_rows<'a>(
                 "the section `{section}` has no name in `{language}`, so candidates read this one; write it"
             );
             told.warnings
-                .add(*line, &format!("section_{language}"), &Problem::Told(why));
+                .add(*line, &format!("section_{language}"), &Problem::Message(why));
         }
     }
     found

@@ -74,14 +74,14 @@ pub(crate) struct Row {
     /// Whether a person does not see it.
     pub(crate) is_hidden: bool,
     /// Pictures that lie on it.
-    pub(crate) laid: Vec<Laid>,
+    pub(crate) laid: Vec<AnchoredPicture>,
     /// What lies on it and is no picture, or not a whole one. It counts where questions are read.
     pub(crate) drawn: Vec<Problem>,
 }
 
 /// A picture that lies on a cell.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub(crate) struct Laid {
+pub(crate) struct AnchoredPicture {
     /// The cell's place in its row.
     pub(crate) column: usize,
     /// A name of its own in the file.
@@ -110,17 +110,17 @@ impl Row {
     }
 
     /// The pictures that lie on a cell.
-    pub(crate) fn laid_on(&self, column: usize) -> impl Iterator<Item = &Laid> {
+    pub(crate) fn laid_on(&self, column: usize) -> impl Iterator<Item = &AnchoredPicture> {
         self.laid.iter().filter(move |laid| laid.column == column)
     }
 
     /// The pictures of the first of these cells on which some lie.
-    pub(crate) fn laid_first(&self, columns: [Option<usize>; 2]) -> Vec<&Laid> {
+    pub(crate) fn laid_first(&self, columns: [Option<usize>; 2]) -> Vec<&AnchoredPicture> {
         let mut laid = columns
             .into_iter()
             .flatten()
             .map(|column| self.laid_on(column).collect());
-        laid.find(|laid: &Vec<&Laid>| !laid.is_empty())
+        laid.find(|laid: &Vec<&AnchoredPicture>| !laid.is_empty())
             .unwrap_or_default()
     }
 
@@ -276,7 +276,7 @@ impl Table {
                 let number = above.numbers.get(column).cloned();
                 row.numbers.extend(number.map(|number| (*column, number)));
                 row.laid
-                    .extend(above.laid_on(*column).cloned().collect::<Vec<Laid>>());
+                    .extend(above.laid_on(*column).cloned().collect::<Vec<AnchoredPicture>>());
             }
         }
     }

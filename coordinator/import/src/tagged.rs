@@ -26,7 +26,7 @@ use super::{
 };
 
 /// Which questions are taken, and how.
-pub struct Wish<'a> {
+pub struct TagOptions<'a> {
     /// Each has one of these; capitals and spaces around them do not matter.
     pub tags: &'a [String],
     /// The language of files that name none.
@@ -35,21 +35,25 @@ pub struct Wish<'a> {
     pub title: &'a str,
 }
 
+/// The former name of [`TagOptions`].
+#[deprecated(since = "0.2.0", note = "renamed to `TagOptions`")]
+pub type Wish<'a> = TagOptions<'a>;
+
 /// Takes the questions out of a folder that was [packed](super::folder::packed). What is wrong with them is told by file and line.
-pub fn paper(folder: &[u8], wish: &Wish<'_>) -> Result<PartlyImported, ImportErrors> {
+pub fn paper(folder: &[u8], options: &TagOptions<'_>) -> Result<PartlyImported, ImportErrors> {
     let archive = Archive::open(folder, ArchiveLimits::default())
         .map_err(|error| ImportErrors::only(0, &Problem::Archive(error)))?;
-    let mut taking = Taking::default();
+    let mut selection = Selection::default();
     for (path, content) in archive.files() {
         let format = match recognise(path, content) {
             Recognised::Questions(format) => format,
             Recognised::Unknown(why) => {
-                taking.tell(path, RowError::whole(0, why), Severity::Warns);
+                selection.tell(path, RowError::whole(0, why), Severity::Warns);
                 continue;
             }
             Recognised::Other(_) => continue,
         };
-        let mut read = match drafts_of(format, content, wish.language) {
+        let mut read = match drafts_of(format, content, options.language) {
             Ok(read) => read,
             Err(refusal) => {
                 // Questions with the tag may stand in it, but not in a file that has none.
@@ -58,7 +62,7 @@ pub fn paper(folder: &[u8], wish: &Wish<'_>) -> Result<PartlyImported, ImportErr
                 } else {
                     Severity::Warns
                 };
-                taking.tell(path, RowError::from(refusal), severity);
+                selection.tell(path, RowError::from(refusal), severity);
                 continue;
             }
         };
@@ -69,9 +73,9 @@ pub fn paper(folder: &[u8], wish: &Wish<'_>) -> Result<PartlyImported, ImportErr
             held_beside(&archive, &folder, name).map(<[u8]>::to_vec)
         });
         let is_table = matches!(format, Format::Csv | Format::Xlsx);
-        if is_table && read.drafts.iter().any(|draft| has_tag(draft, wish.tags)) {
-            for (section, names) in csv::section_names_in(content, wish.language) {
-                taking
+        if is_table && read.drafts.iter().any(|draft| has_tag(draft, options.tags)) {
+            for (section, names) in csv::section_names_in(content, options.language) {
+                selection
                     .questions
                     .section_names
                     .entry(section)
@@ -79,9 +83,9 @@ pub fn paper(folder: &[u8], wish: &Wish<'_>) -> Result<PartlyImported, ImportErr
                     .extend(names);
             }
         }
-        taking.take(path, read, wish.tags);
+        selection.take(path, read, options.tags);
     }
-    taking.into_paper(wish)
+    selection.into_paper(options)
 }
 
 /// Whether a question has one of these tags.
@@ -97,7 +101,7 @@ fn alike(words: &str) -> String {
 
 /// What was taken so far.
 #[derive(Default)]
-struct Taking {
+struct Selection {
     questions: Questions,
     count: u16,
     /// The languages of the first question, and where it stands.
@@ -108,7 +112,7 @@ struct Taking {
     sections: BTreeMap<String, (String, String)>,
 }
 
-impl Taking {
+impl Selection {
     fn take(&mut self, path: &str, read: Drafts, tags: &[String]) {
         let lines = read.drafts.iter().filter(|draft| has_tag(draft, tags));
         let lines: BTreeSet<u64> = lines.map(|draft| draft.line).collect();
@@ -227,17 +231,18 @@ impl Taking {
         }
     }
 
-    fn into_paper(self, wish: &Wish<'_>) -> Result<PartlyImported, ImportErrors> {
+    fn into_paper(self, options: &TagOptions<'_>) -> Result<PartlyImported, ImportErrors> {
         if self.count == 0 && self.questions.errors.is_empty() {
-            let tags: Vec<String> = wish.tags.iter().map(|tag| format!("`{tag}`")).collect();
+            let tags: Vec<String> = options.tags.iter().map(|tag| format!("`{tag}`")).collect();
             let why = format!("no question has the tag {}", tags.join(" or "));
-            return Err(ImportErrors::only(0, &Problem::Told(why)));
+            return Err(ImportErrors::only(0, &Problem::Message(why)));
         }
         let (languages, _) = self.languages.unwrap_or_default();
         let mut languages: Vec<String> = languages.into_iter().collect();
         // The paper begins with the language that was asked for, where it has that.
-        languages.sort_by_key(|language| language != wish.language);
-        self.questions.into_paper(wish.title, languages, &BTreeMap::new())
+        languages.sort_by_key(|language| language != options.language);
+        self.questions
+            .into_paper(options.title, languages, &BTreeMap::new())
     }
 }
 
@@ -286,12 +291,12 @@ mod tests {
             .iter()
             .map(|(path, text)| ((*path).to_owned(), text.as_bytes().to_vec()));
         let tags: Vec<String> = tags.iter().map(|tag| (*tag).to_owned()).collect();
-        let wish = Wish {
+        let options = TagOptions {
             tags: &tags,
             language: "en",
             title: "T",
         };
-        paper(&packed(&files.collect()).unwrap(), &wish)
+        paper(&packed(&files.collect()).unwrap(), &options)
     }
 
     const TABLE: &str =

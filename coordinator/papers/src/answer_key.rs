@@ -26,7 +26,10 @@ use serde::{Deserialize, Serialize};
 
 pub use key::{ACCEPTED_MAX, Key, NamedKey, NumberShare, PairsKey, TextShare, TextsKey};
 pub use layout::{FileLayout, PairLine};
-pub use rules::{SECTIONS_MAX, Section, Standing};
+/// The former name of [`ItemStatus`]; a re-export, so that its variants can still be imported.
+#[deprecated(since = "0.2.0", note = "renamed to `ItemStatus`")]
+pub use rules::ItemStatus as Standing;
+pub use rules::{ItemStatus, SECTIONS_MAX, Section};
 pub use share::{NotAShare, SHARE_PLACES_MAX, Share};
 pub(crate) use words::Wording;
 pub use words::{response_words, words};
@@ -78,8 +81,8 @@ pub struct ItemKey {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub also: Vec<Key>,
     /// Whether it counts.
-    #[serde(default, skip_serializing_if = "Standing::counts")]
-    pub standing: Standing,
+    #[serde(default, skip_serializing_if = "ItemStatus::counts")]
+    pub standing: ItemStatus,
 }
 
 /// Bytes that are not an answer key.
@@ -162,14 +165,14 @@ impl AnswerKey {
         let counted = self
             .items
             .values()
-            .filter(|item| item.standing != Standing::Dropped);
+            .filter(|item| item.standing != ItemStatus::Dropped);
         counted.map(|item| item.marks.decimal()).sum()
     }
 
     /// Lets dropped and bonus items count again, as they must when the paper is used for another exam.
     pub fn count_all(&mut self) {
         for item in self.items.values_mut() {
-            item.standing = Standing::Counts;
+            item.standing = ItemStatus::Counts;
         }
     }
 
@@ -215,7 +218,7 @@ impl ItemKey {
             marks,
             penalty,
             also: Vec::new(),
-            standing: Standing::Counts,
+            standing: ItemStatus::Counts,
         }
     }
 

@@ -33,7 +33,7 @@ use serde::{Deserialize, Serialize};
 
 pub use sections::{SectionScore, sections};
 
-use crate::answer_key::{AnswerKey, ItemKey, Standing};
+use crate::answer_key::{AnswerKey, ItemKey, ItemStatus};
 
 /// What an attempt is worth.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -150,7 +150,7 @@ pub fn score_with(
         // Marks are bounded (at most 1000, four places), shares have at most 14 places and item numbers 16 bits: this sum is
         // exact.
         total += score.marks;
-        if item.standing != Standing::Dropped {
+        if item.standing != ItemStatus::Dropped {
             max += item.marks.decimal();
         }
         items.insert(*no, score);
@@ -177,14 +177,14 @@ pub fn is_blank(response: &Response) -> bool {
 
 fn score_item(item: &ItemKey, register: Option<&Register>, has_started: bool) -> ItemScore {
     match item.standing {
-        Standing::Dropped => return ItemScore::none(Verdict::Dropped),
-        Standing::Bonus if has_started => {
+        ItemStatus::Dropped => return ItemScore::none(Verdict::Dropped),
+        ItemStatus::Bonus if has_started => {
             return ItemScore {
                 marks: item.marks.decimal(),
                 verdict: Verdict::Bonus,
             };
         }
-        Standing::Bonus | Standing::Counts => {}
+        ItemStatus::Bonus | ItemStatus::Counts => {}
     }
     match register.map(|register| register.decided()) {
         None => ItemScore::none(Verdict::Omitted),

@@ -41,7 +41,7 @@ pub(crate) use pictures::Source;
 use place::Place;
 pub use program_key::{NotScored, ProgramKey, SCORE_PLACES_MAX};
 pub(crate) use reason::Reason;
-use walk::{Met, Walk};
+use walk::{Occurrence, Walk};
 
 use self::answered::Answered;
 use super::{
@@ -60,7 +60,7 @@ use crate::xml::Element;
 
 /// How an item is wanted.
 #[derive(Clone, Copy)]
-pub(crate) struct Wanted<'a> {
+pub(crate) struct DeliveryOptions<'a> {
     /// The paper's language.
     pub(crate) language: &'a str,
     /// Where its pictures are.
@@ -88,7 +88,7 @@ pub(crate) struct Delivered {
 }
 
 /// Makes a deliverable item of an assessment item.
-pub(crate) fn item(normalised: &Normalised, wanted: Wanted<'_>) -> Result<Delivered, Faults> {
+pub(crate) fn item(normalised: &Normalised, wanted: DeliveryOptions<'_>) -> Result<Delivered, Faults> {
     let root = &normalised.root;
     let program = compile_normalised(normalised)?;
     check_chance(&program, root)?;
@@ -148,7 +148,7 @@ enum Marking {
     ByHand,
 }
 
-fn marking(parts: &[(Part, Answered, Met)], root: &Element, faults: &mut Faults) -> Option<Marking> {
+fn marking(parts: &[(Part, Answered, Occurrence)], root: &Element, faults: &mut Faults) -> Option<Marking> {
     let by_hand = parts.iter().filter(|(_, _, met)| met.is_by_hand).count();
     match by_hand {
         _ if parts.is_empty() => None,
@@ -252,7 +252,7 @@ impl Content {
 pub(crate) fn content(
     elements: &[&Element],
     root: Option<&Element>,
-    wanted: Wanted<'_>,
+    wanted: DeliveryOptions<'_>,
 ) -> Result<Content, Faults> {
     let nothing = Program::default();
     let mut walk = Walk::new(wanted.source, &nothing, wanted.language, String::new());

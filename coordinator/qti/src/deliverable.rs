@@ -5,7 +5,7 @@ use protocol::paper::Item;
 
 use super::{
     compile::compile_normalised,
-    deliver::{self, Source, Wanted},
+    deliver::{self, DeliveryOptions, Source},
     fault::{Fault, Faults},
     files::resolve,
     names::normalise,
@@ -47,7 +47,7 @@ pub fn deliverable_item(bytes: &[u8], language: &str) -> Result<(Deliverable, Op
         };
         return Ok((good, None));
     }
-    let wanted = Wanted {
+    let wanted = DeliveryOptions {
         language,
         source: Source::Alone,
         weight: Real::from(1),

@@ -22,7 +22,7 @@ const GUESTS_MAX: usize = 16;
 
 /// Starts the loop that answers the endpoint. It ends with the tasks' shutdown token, or with the endpoint.
 pub(crate) fn spawn(tasks: &Tasks, endpoint: Endpoint, centre: Centre, visitors: Arc<dyn Visitors>) {
-    let door = Door {
+    let door = Acceptor {
         tasks: tasks.clone(),
         centre,
         visitors,
@@ -33,7 +33,7 @@ pub(crate) fn spawn(tasks: &Tasks, endpoint: Endpoint, centre: Centre, visitors:
 }
 
 #[derive(Clone)]
-struct Door {
+struct Acceptor {
     tasks: Tasks,
     centre: Centre,
     visitors: Arc<dyn Visitors>,
@@ -41,7 +41,7 @@ struct Door {
     guests: Arc<Semaphore>,
 }
 
-impl Door {
+impl Acceptor {
     async fn answer(self, endpoint: Endpoint) {
         let stop = self.tasks.shutdown_token();
         loop {

@@ -38,7 +38,7 @@ async fn ask_others(clock: &CentreClock, centre: &Centre) {
     join_all(others.map(async |member| {
         let sent_ms = clock.monotonic_ms();
         if let Some(reading) = centre.clock_of(member).await
-            && let Some(by_ms) = clock.heard(member.id, reading, sent_ms, known)
+            && let Some(by_ms) = clock.record_reading(member.id, reading, sent_ms, known)
         {
             tracing::error!(
                 by_ms,

@@ -41,13 +41,13 @@ const BY: &str = "schedule";
 const BY_ROSTER: &str = "roster";
 
 /// What it works with.
-pub(crate) struct LeaderDuties {
+pub(crate) struct LeaderTasks {
     pub(crate) centre: Centre,
     pub(crate) cluster_key: ClusterKey,
     pub(crate) clock: CentreClock,
 }
 
-impl LeaderDuties {
+impl LeaderTasks {
     /// Runs until the token is cancelled.
     pub(crate) async fn run(self, stop: CancellationToken) {
         tokio::select! {

@@ -24,7 +24,7 @@ use crate::{
 const EVERY: Duration = Duration::from_secs(1);
 
 /// What it cares for.
-pub(crate) struct OwnDuties {
+pub(crate) struct Maintenance {
     pub(crate) centre: Centre,
     pub(crate) cluster_key: ClusterKey,
     pub(crate) data: PathBuf,
@@ -35,7 +35,7 @@ pub(crate) struct OwnDuties {
     pub(crate) certificates: OwnCertificates,
 }
 
-impl OwnDuties {
+impl Maintenance {
     /// Runs until the token is cancelled. Founding must succeed; the rest is tried again at the next look.
     pub(crate) async fn run(self, stop: CancellationToken) -> Result<()> {
         tokio::select! {

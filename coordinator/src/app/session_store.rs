@@ -14,7 +14,7 @@ use store::whole_file;
 use crate::{
     clock::CentreClock,
     raft::Centre,
-    sessions::{LastHeard, Sessions},
+    sessions::{SessionSnapshot, Sessions},
 };
 
 const FILE: &str = "nodes.json";
@@ -26,35 +26,35 @@ const EVERY: Duration = Duration::from_secs(10);
 const AHEAD_MS_MAX: i64 = 60_000;
 
 /// The task that collects and writes.
-pub(crate) struct Keeper {
+pub(crate) struct SessionStore {
     path: PathBuf,
     sessions: Sessions,
     centre: Centre,
     clock: CentreClock,
 }
 
-impl Keeper {
+impl SessionStore {
     /// Gives `sessions` what the file has. Blocks on the disk.
     pub(crate) fn open(data: &Path, sessions: Sessions, centre: Centre, clock: CentreClock) -> Self {
-        let keeper = Self {
+        let store = Self {
             path: data.join(FILE),
             sessions,
             centre,
             clock,
         };
-        match read(&keeper.path) {
-            Ok(heard) => drop(keeper.remember(heard)),
+        match read(&store.path) {
+            Ok(snapshot) => drop(store.remember(snapshot)),
             Err(error) if error.kind() == io::ErrorKind::NotFound => {}
             Err(error) => {
-                tracing::warn!(path = %keeper.path.display(), %error, "what nodes said last cannot be read; it is heard again");
+                tracing::warn!(path = %store.path.display(), %error, "what nodes said last cannot be read; it is heard again");
             }
         }
-        keeper
+        store
     }
 
     /// Runs until the token is cancelled, and writes a last time then.
     pub(crate) async fn run(self, stop: CancellationToken) {
-        let mut written = LastHeard::default();
+        let mut written = SessionSnapshot::default();
         while !stop.is_cancelled() {
             let of_others = stop.run_until_cancelled(self.ask_others_soon()).await;
             let known = self.remember(of_others.unwrap_or_default());
@@ -70,31 +70,31 @@ impl Keeper {
         }
     }
 
-    async fn ask_others_soon(&self) -> LastHeard {
+    async fn ask_others_soon(&self) -> SessionSnapshot {
         tokio::time::sleep(EVERY).await;
         let (sessions, health) =
             tokio::join!(self.centre.sessions_of_others(), self.centre.health_at_others());
         let sessions = sessions.into_iter().filter_map(|(_, sessions)| sessions);
-        LastHeard {
+        SessionSnapshot {
             sessions: sessions.flatten().collect(),
             health,
         }
     }
 
-    fn remember(&self, heard: LastHeard) -> LastHeard {
+    fn remember(&self, snapshot: SessionSnapshot) -> SessionSnapshot {
         let latest = Instant(self.clock.wall_ms()).plus_ms(AHEAD_MS_MAX);
         self.centre.read(|state| {
             self.sessions
-                .remember(heard, |node, at| at <= latest && !state.has_left(node))
+                .remember(snapshot, |node, at| at <= latest && !state.has_left(node))
         })
     }
 
-    async fn write(&self, known: &LastHeard) -> io::Result<()> {
+    async fn write(&self, known: &SessionSnapshot) -> io::Result<()> {
         let (path, bytes) = (self.path.clone(), serde_json::to_vec(known)?);
         tokio::task::spawn_blocking(move || whole_file::replace(&path, &bytes)).await?
     }
 }
 
-fn read(path: &Path) -> io::Result<LastHeard> {
+fn read(path: &Path) -> io::Result<SessionSnapshot> {
     Ok(serde_json::from_slice(&fs::read(path)?)?)
 }

@@ -9,11 +9,11 @@ use std::{
 
 use anyhow::{Context, Result, bail, ensure};
 use daemon::{Clock, SystemClock, stdout};
-use link::{Authorities, Known, Limits};
+use link::{Authorities, Limits, TrustAnchor};
 use ops_api::context_file::ContextFile;
 use protocol::time::Instant;
 use store::whole_file;
-use upkeep::{Package, block_on, centre::Way};
+use upkeep::{Package, block_on, centre::Reachability};
 
 use super::{
     Run, doctor, init, local_client,
@@ -120,7 +120,7 @@ pub(super) fn restore(flags: &Restore) -> Result<()> {
         )?;
         return Ok(stdout::line(format_args!(
             "It is whole. {}\n{NOT_IN_IT}",
-            told(&held)?
+            describe(&held)?
         ))?);
     }
     let place = if let Some(data) = flags.data.clone() {
@@ -147,7 +147,7 @@ pub(super) fn restore(flags: &Restore) -> Result<()> {
     stdout::line(format_args!(
         "{}\nThis machine is the whole centre now. The nodes deliver their newer answers again; what officers did since then must be done \
          again.\nPlan nothing until `parikshactl status` shows every node as connected.",
-        told(&held)?
+        describe(&held)?
     ))?;
     match flags.data {
         Some(_) => Ok(stdout::line(place.how_to_start())?),
@@ -203,10 +203,15 @@ fn make_centre(flags: &Restore, place: &Place, key: &ClusterKey) -> Result<Resto
         .map(|file| leading_to(place, file))
         .transpose()?;
     let held = taken(&flags.file, key, &place.data)?;
-    let known = Known::Trusted(Authorities::from_pem(&held.cluster.ca_certificate)?);
-    if let Some(running) = block_on(Way::to(&held.coordinators, &known, None, &Limits::default()))?
-        .answering()
-        .first()
+    let known = TrustAnchor::Trusted(Authorities::from_pem(&held.cluster.ca_certificate)?);
+    if let Some(running) = block_on(Reachability::to(
+        &held.coordinators,
+        &known,
+        None,
+        &Limits::default(),
+    ))?
+    .answering()
+    .first()
     {
         bail!(
             "nothing was changed: a coordinator of this centre runs at {running}, and there must never be two centres. It has more than \
@@ -239,7 +244,7 @@ fn leading_to(place: &Place, file: &Path) -> Result<ContextFile> {
     Ok(context)
 }
 
-fn told(held: &Restored) -> Result<String> {
+fn describe(held: &Restored) -> Result<String> {
     let made = shown(held.made, "%-d %B %Y, %H:%M")?;
     Ok(format!(
         "The centre {} as of {made}: {}.",

@@ -5,13 +5,13 @@ use std::{fs, path::Path};
 
 use anyhow::{Result, ensure};
 use daemon::{Clock, SystemClock, stdout};
-use link::{Identity, IdentityError, Known};
+use link::{Identity, IdentityError, TrustAnchor};
 use ops_api::{AlarmKind, Status};
 use protocol::{time::Instant, wire::renewal::days_until};
 use upkeep::{
     Finding, Findings, Package, block_on,
     bundle::{self, Bundle},
-    centre::Way,
+    centre::Reachability,
     machine,
 };
 
@@ -154,9 +154,9 @@ fn others(status: &OwnStatus, identity: &Identity, settings: &CoordinatorSetting
         .iter()
         .map(|row| row.link_address.clone())
         .collect();
-    let way = block_on(Way::to(
+    let way = block_on(Reachability::to(
         &addresses,
-        &Known::Trusted(identity.authorities().clone()),
+        &TrustAnchor::Trusted(identity.authorities().clone()),
         None,
         &limits,
     ))?;

@@ -1,4 +1,4 @@
-//! Asking the coordinator that runs on this machine; it answers in `service::own`.
+//! The client with which commands ask the coordinator that runs on this machine; `service::own` answers.
 
 use std::{
     net::{Ipv4Addr, SocketAddr},

@@ -4,9 +4,9 @@ use std::{path::Path, sync::Arc, time::Duration};
 
 use anyhow::{Context, Result};
 use daemon::{
-    CancellationToken, Clock, Hangup, Pulse, Service, Signals, SystemClock,
+    CancellationToken, Clock, Hangup, LivenessProbe, Service, Signals, SystemClock,
     machine::{OwnData, raise_open_files},
-    run_again, telemetry,
+    reexec, telemetry,
 };
 use protocol::time::Instant;
 use store::disk::Disk;
@@ -45,9 +45,9 @@ pub(super) async fn run(run: &Run) -> Result<()> {
         }
         Ok(End::Stopped) | Err(_) => false,
     };
-    if goes_on && !signals.were_heard() {
+    if goes_on && !signals.were_received() {
         telemetry::flush();
-        return Err(run_again(&[])).context("the coordinator cannot start itself again; start it");
+        return Err(reexec(&[])).context("the coordinator cannot start itself again; start it");
     }
     ended.map(drop)
 }
@@ -67,7 +67,7 @@ async fn until_it_ends(
 ) -> Result<End> {
     let running = app::start(settings, data, Arc::new(SystemClock), shutdown).await?;
     // A writer that fails ends the process by itself, and one that waits for room must go on waiting.
-    service.ready(Pulse::default());
+    service.ready(LivenessProbe::default());
     let files = running.files();
     let outcome = running.join().await;
     if put_back(files).await {
@@ -81,7 +81,7 @@ async fn until_it_ends(
 /// on the disk as soon as there is some, from the reserve if need be, or ends when it is asked to.
 async fn await_room(settings: &CoordinatorSettings, data: &Path, signals: &Signals) {
     let disk = Disk::open(data, settings.disk.reserve());
-    while disk.free_bytes() < ROOM_BYTES && !signals.were_heard() {
+    while disk.free_bytes() < ROOM_BYTES && !signals.were_received() {
         tracing::error!(
             free_bytes = disk.free_bytes(),
             "the disk is full: this coordinator waits for room on it; make some"

@@ -10,13 +10,13 @@ use std::{
 
 use anyhow::{Context, Result, bail, ensure};
 use daemon::stdout;
-use link::{Fingerprint, Known, Limits};
+use link::{Fingerprint, Limits, TrustAnchor};
 use ops_api::context_file::{ContextFile, INSTALLED_CONTEXT};
 use protocol::wire::{invitation::Invitation, join::Newcomer};
 use store::whole_file;
 use upkeep::{
     Finding, Findings, Package, block_on,
-    centre::{self, Way},
+    centre::{self, Reachability},
     machine,
     package::give_to_user,
     prompt, within,
@@ -166,8 +166,8 @@ fn further(flags: &Setup, mut invitation: Invitation, place: Place, findings: &m
         .into(),
     };
     let key = ClusterKey::read(&key_file)?;
-    let known = Known::Pinned(Fingerprint::from(token.ca_fingerprint.0));
-    let way = block_on(Way::to(
+    let known = TrustAnchor::Pinned(Fingerprint::from(token.ca_fingerprint.0));
+    let way = block_on(Reachability::to(
         &invitation.coordinators,
         &known,
         Some(&token),

@@ -36,7 +36,7 @@ impl Rules {
     /// runs back.
     pub(super) fn now(&mut self, monotonic_ms: u64, wall: Instant) -> Instant {
         let word = exact(monotonic_ms, wall);
-        self.walls.hear(self.own, word);
+        self.walls.record(self.own, word);
         if word.agrees_with(&self.held, monotonic_ms) {
             self.held = word;
         }
@@ -46,7 +46,7 @@ impl Rules {
 
     /// Another coordinator's reading, asked for and come at these monotonic times. Gives the step, when a majority of the
     /// machines' clocks contradicts the time: then theirs is taken.
-    pub(super) fn heard(
+    pub(super) fn record_reading(
         &mut self,
         who: CoordinatorId,
         reading: ClockReading,
@@ -60,8 +60,8 @@ impl Rules {
                 heard_ms,
             })
         };
-        self.walls.hear(who, word(reading.wall));
-        self.times.hear(who, word(reading.time));
+        self.walls.record(who, word(reading.wall));
+        self.times.record(who, word(reading.time));
         let majority = self.walls.majority(known, heard_ms)?;
         if majority.agrees_with(&self.held, heard_ms) {
             return None;

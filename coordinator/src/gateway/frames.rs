@@ -9,7 +9,7 @@ use protocol::{
 };
 
 use super::{Gateway, ServeError, access};
-use crate::blocking_stream::pieces;
+use crate::blocking_stream::blocking_stream;
 
 /// Bytes of frames in one message. A node keeps whole messages only, so a slow line that breaks loses at most this.
 const FRAMES_BYTES: usize = 64 * 1024;
@@ -31,7 +31,7 @@ impl Gateway {
             // To it, the log looks like one that is not there.
             return self.end_frames(&mut stream, end).await;
         }
-        let frames = pieces(self.inner.centre.all_frames(log, from, FRAMES_BYTES));
+        let frames = blocking_stream(self.inner.centre.all_frames(log, from, FRAMES_BYTES));
         tokio::pin!(frames);
         loop {
             let frames = match frames.try_next().await {

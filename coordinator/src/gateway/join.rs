@@ -7,7 +7,7 @@
 use std::time::Duration;
 
 use base64::Engine;
-use link::{FramedStream, Guest, PeerName, Validity, Wish};
+use link::{FramedStream, Guest, GuestPurpose, PeerName, Validity};
 use protocol::{
     checkpoint::PublicKey,
     cluster::Credentials,
@@ -31,10 +31,10 @@ impl Gateway {
         let Ok(stream) = guest.accept_stream().await else {
             return;
         };
-        let answered = match guest.wish() {
-            Wish::Join => self.answer_newcomer(stream).await,
-            Wish::Probe => self.answer_probe(stream).await.map(|()| None),
-            Wish::Renewal => self.answer_member(stream).await,
+        let answered = match guest.purpose() {
+            GuestPurpose::Join => self.answer_newcomer(stream).await,
+            GuestPurpose::Probe => self.answer_probe(stream).await.map(|()| None),
+            GuestPurpose::Renewal => self.answer_member(stream).await,
         };
         match answered {
             Ok(None) => {}

@@ -38,7 +38,7 @@ struct Batch {
 }
 
 /// What is made of a report.
-struct Heard {
+struct CheckedReport {
     is_genuine: bool,
     time: Down,
 }
@@ -71,11 +71,11 @@ impl Gateway {
             let answer = match up {
                 Up::Logs(logs) => Some(self.watermarks(node, logs)),
                 Up::Report(report) => {
-                    let answer = self.heard(node, &report);
-                    if let Some(Heard { is_genuine: true, .. }) = answer {
+                    let answer = self.check_report(node, &report);
+                    if let Some(CheckedReport { is_genuine: true, .. }) = answer {
                         heads.offer(self, &report.checkpoint, notes);
                     }
-                    answer.map(|heard| heard.time)
+                    answer.map(|checked| checked.time)
                 }
                 Up::Frames { log, frames } => self.take(batches, log, self.checked(node, log, frames)),
                 Up::Chain(chain) => self.take(batches, chain.log(), self.checked_chain(node, &chain)),
@@ -142,7 +142,7 @@ impl Gateway {
     }
 
     /// Takes a report down if it is the node's own word, and tells it the time.
-    fn heard(&self, node: NodeId, report: &Report) -> Option<Heard> {
+    fn check_report(&self, node: NodeId, report: &Report) -> Option<CheckedReport> {
         let now = self.now();
         let own = report.checkpoint.checkpoint.log.node == node;
         let key = access::signing_key_of(&self.inner.centre, node)?;
@@ -156,7 +156,7 @@ impl Gateway {
             asked_ms: report.asked_ms,
             now,
         };
-        Some(Heard { is_genuine, time })
+        Some(CheckedReport { is_genuine, time })
     }
 
     fn refused(&self, log: LogId, reason: Refusal) -> Down {

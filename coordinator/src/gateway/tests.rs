@@ -31,7 +31,7 @@ use protocol::{
 };
 
 use crate::harness::{Cluster, Node};
-use steps::{Linked, exam, fetch, foreign_identity, hear, open, paper, refused, report, say, ship};
+use steps::{Linked, exam, fetch, foreign_identity, open, paper, receive, refused, report, send, ship};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_chain_on_a_packed_stream_is_held_as_the_same_frames() {
@@ -41,13 +41,13 @@ async fn a_chain_on_a_packed_stream_is_held_as_the_same_frames() {
         link,
     } = Linked::start().await;
     let mut stream = link.open().await.unwrap().packed().unwrap();
-    say(&mut stream, &Open::Ship).await;
+    send(&mut stream, &Open::Ship).await;
     let (events, _) = exam();
     let frames = [node.frame(events[..3].to_vec()), node.frame(events[3..].to_vec())];
     let chain = Chain::of(&frames).unwrap();
-    say(&mut stream, &Up::Chain(chain.clone())).await;
+    send(&mut stream, &Up::Chain(chain.clone())).await;
     assert_eq!(
-        hear::<Down>(&mut stream).await,
+        receive::<Down>(&mut stream).await,
         Down::Delivered {
             log: node.log,
             watermark: Watermark::after(&frames[1]),
@@ -57,14 +57,14 @@ async fn a_chain_on_a_packed_stream_is_held_as_the_same_frames() {
     let log = node.log;
     let mut held = open(&link, Open::Frames { log, from }).await;
     assert_eq!(
-        hear::<FramesAnswer>(&mut held).await,
+        receive::<FramesAnswer>(&mut held).await,
         FramesAnswer::Frames(frames.iter().map(|frame| frame.bytes().clone()).collect())
     );
 
     let elsewhere = steps::joined(&cluster, "nagpur-1", "Nagpur").await;
     let mut stream = open(&elsewhere, Open::Ship).await;
-    say(&mut stream, &Up::Chain(chain)).await;
-    let refusal = refused(hear(&mut stream).await);
+    send(&mut stream, &Up::Chain(chain)).await;
+    let refusal = refused(receive(&mut stream).await);
     assert!(matches!(refusal, Refusal::NotYours(_)), "{refusal}");
     cluster.stop().await;
 }
@@ -77,9 +77,9 @@ async fn from_a_shipped_frame_to_an_exported_score_that_balances() {
         link,
     } = Linked::start().await;
     let mut stream = open(&link, Open::Ship).await;
-    say(&mut stream, &Up::Logs(vec![node.log])).await;
+    send(&mut stream, &Up::Logs(vec![node.log])).await;
     assert_eq!(
-        hear::<Down>(&mut stream).await,
+        receive::<Down>(&mut stream).await,
         Down::Watermarks(vec![(node.log, Watermark::default())])
     );
 
@@ -107,12 +107,12 @@ async fn from_a_shipped_frame_to_an_exported_score_that_balances() {
     )
     .await;
     assert_eq!(
-        hear::<FramesAnswer>(&mut held).await,
+        receive::<FramesAnswer>(&mut held).await,
         FramesAnswer::Frames(frames),
         "the same bytes come back"
     );
     assert_eq!(
-        hear::<FramesAnswer>(&mut held).await,
+        receive::<FramesAnswer>(&mut held).await,
         FramesAnswer::End(Watermark::after(&second))
     );
 
@@ -205,7 +205,7 @@ async fn altered_frames_other_districts_logs_and_other_clusters_are_refused() {
     )
     .await;
     assert_eq!(
-        hear::<FramesAnswer>(&mut held).await,
+        receive::<FramesAnswer>(&mut held).await,
         FramesAnswer::End(Watermark::default())
     );
 
@@ -239,12 +239,12 @@ async fn a_token_joins_one_machine_once() {
     assert!(cluster.join_node(&wrong).await.is_err());
     // A probe says whether it can be used, and does not use it.
     let probed = async |token: &protocol::wire::join::JoinToken| {
-        let known = link::Known::Pinned(token.ca_fingerprint.0.into());
+        let known = link::TrustAnchor::Pinned(token.ca_fingerprint.0.into());
         let (address, limits) = (
             [cluster.running.link_address().to_string()],
             link::Limits::default(),
         );
-        let way = upkeep::centre::Way::to(&address, &known, Some(token), &limits).await;
+        let way = upkeep::centre::Reachability::to(&address, &known, Some(token), &limits).await;
         way.token_finding("").unwrap().verdict == upkeep::Verdict::Good
     };
     assert!(!probed(&wrong).await && probed(&token).await);
@@ -262,7 +262,7 @@ async fn a_node_gets_what_it_lacks_or_holds_otherwise_and_hears_what_the_centre_
         let mut feed = open(&link, Open::Follow(held)).await;
         let (mut entries, mut gone) = (Vec::new(), Vec::new());
         loop {
-            match hear(&mut feed).await {
+            match receive(&mut feed).await {
                 FeedMessage::Instead(entry) | FeedMessage::Entry(entry) => entries.push(*entry),
                 FeedMessage::Gone(keys) => gone = keys,
                 FeedMessage::AsOf(_) => {}
@@ -297,7 +297,7 @@ async fn the_feed_brings_the_sealed_paper_and_its_key_only_after_the_release() {
     let mut feed = open(&link, Open::Feed { after: Revision(0) }).await;
     let mut documents = Vec::new();
     let up_to = loop {
-        match hear(&mut feed).await {
+        match receive(&mut feed).await {
             FeedMessage::Entry(entry) => documents.push(entry.document),
             FeedMessage::AsOf(_) => {}
             FeedMessage::UpToDate(revision) => break revision,
@@ -338,7 +338,7 @@ async fn the_feed_brings_the_sealed_paper_and_its_key_only_after_the_release() {
 
     assert_eq!(cluster.ctl(&["paper", "release", "1v1"]).await, 0);
     let release: Release = loop {
-        if let FeedMessage::Entry(entry) = hear(&mut feed).await
+        if let FeedMessage::Entry(entry) = receive(&mut feed).await
             && let Document::Release(release) = entry.document
         {
             assert!(entry.revision > up_to);
@@ -357,7 +357,7 @@ async fn the_feed_brings_the_sealed_paper_and_its_key_only_after_the_release() {
         },
     )
     .await;
-    assert_eq!(hear::<BlobAnswer>(&mut unknown).await, BlobAnswer::Unknown);
+    assert_eq!(receive::<BlobAnswer>(&mut unknown).await, BlobAnswer::Unknown);
     cluster.stop().await;
 }
 

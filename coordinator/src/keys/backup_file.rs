@@ -10,7 +10,7 @@ use std::io::{self, Read};
 use anyhow::{Context, Result, anyhow, ensure};
 use papers::wrap;
 
-use crate::{blocking_stream::PieceError, keys::cluster_key::ClusterKey};
+use crate::{blocking_stream::ChunkError, keys::cluster_key::ClusterKey};
 
 const MAGIC: &[u8; 18] = b"pariksha backup 1\n";
 
@@ -22,10 +22,10 @@ fn key_of(cluster_key: &ClusterKey, salt: &[u8; 16]) -> [u8; 32] {
 }
 
 /// The file's bytes, as the pieces come.
-pub(crate) fn sealed<E: Into<PieceError>, P: Iterator<Item = Result<Vec<u8>, E>>>(
+pub(crate) fn sealed<E: Into<ChunkError>, P: Iterator<Item = Result<Vec<u8>, E>>>(
     cluster_key: &ClusterKey,
     pieces: P,
-) -> impl Iterator<Item = Result<Vec<u8>, PieceError>> + use<E, P> {
+) -> impl Iterator<Item = Result<Vec<u8>, ChunkError>> + use<E, P> {
     let salt = rand::random();
     let key = key_of(cluster_key, &salt);
     let pieces = pieces.enumerate().map(move |(number, piece)| {

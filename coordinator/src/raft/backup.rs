@@ -22,7 +22,7 @@ use super::{
     snapshot::SNAPSHOT_BYTES_MAX,
     start::{STATE_DIRECTORY, set_mark},
     state_disk::StateDiskError,
-    state_machine::{Machine, RestRule},
+    state_machine::{EvictionPolicy, Machine},
     types::SnapshotMeta,
 };
 
@@ -98,8 +98,8 @@ pub(crate) fn take_back(
     settings: &RaftSettings,
     pieces: impl Iterator<Item = Result<Vec<u8>>>,
 ) -> Result<Restored> {
-    let rest_rule = RestRule::new(Arc::new(SystemClock), settings);
-    let machine = Machine::open(&data.join(STATE_DIRECTORY), &settings.store, rest_rule)?;
+    let eviction_policy = EvictionPolicy::new(Arc::new(SystemClock), settings);
+    let machine = Machine::open(&data.join(STATE_DIRECTORY), &settings.store, eviction_policy)?;
     let mut rows = Vec::new();
     for piece in pieces {
         match codec::decode_large(&piece?)

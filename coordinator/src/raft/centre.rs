@@ -26,17 +26,17 @@ use super::{
     activity::Activity,
     files::RaftFiles,
     lag_history::LagHistory,
-    message::{Answer, Ask, LEVEL_KNOWN_SINCE, PEER_HEARTBEAT_SINCE},
-    peer_table::Others,
+    message::{LEVEL_KNOWN_SINCE, PEER_HEARTBEAT_SINCE, PeerRequest, PeerResponse},
+    peer_table::PeerTable,
     peers::Peers,
-    rollback_guard::Guard,
+    rollback_guard::RollbackGuard,
     settings::RaftSettings,
     state_machine::Machine,
     types::Raft,
 };
 use crate::{
     clock::ClockReading,
-    raft::{local_member::Own, state_disk::StateDiskError},
+    raft::{local_member::LocalMember, state_disk::StateDiskError},
     sessions::{NodeHealth, NodeReasons, NodeSession},
 };
 
@@ -60,9 +60,9 @@ pub(super) struct Inner {
     pub(super) clock: Arc<dyn Clock>,
     pub(super) settings: RaftSettings,
     pub(super) proposals: Semaphore,
-    pub(super) own: Arc<Own>,
-    pub(super) others: Others,
-    pub(super) guard: RwLock<Guard>,
+    pub(super) own: Arc<LocalMember>,
+    pub(super) others: PeerTable,
+    pub(super) guard: RwLock<RollbackGuard>,
     pub(super) files: RaftFiles,
     pub(super) changing: Arc<tokio::sync::Mutex<()>>,
     /// Transfers to followers, while this coordinator leads.
@@ -192,21 +192,21 @@ impl Centre {
                 return None;
             }
             let asked = peers
-                .transfer(leader, &address, &Ask::ReadFrom, SESSIONS_WITHIN)
+                .transfer(leader, &address, &PeerRequest::ReadFrom, SESSIONS_WITHIN)
                 .await;
             asked.ok()?
         };
         match answer {
-            Answer::ReadFrom(index) => Some(index),
+            PeerResponse::ReadFrom(index) => Some(index),
             _ => None,
         }
     }
 
     /// As leader: the entry after which everything is applied that counts now. A majority has confirmed the lead meanwhile.
-    pub(super) async fn read_from_here(&self) -> Answer {
+    pub(super) async fn read_from_here(&self) -> PeerResponse {
         match self.inner.raft.get_read_log_id().await {
-            Ok((read, _)) => Answer::ReadFrom(read.map_or(0, |entry| entry.index)),
-            Err(error) => Answer::Failed(error.to_string()),
+            Ok((read, _)) => PeerResponse::ReadFrom(read.map_or(0, |entry| entry.index)),
+            Err(error) => PeerResponse::Failed(error.to_string()),
         }
     }
 
@@ -249,14 +249,14 @@ impl Centre {
                 },
                 up: (*id == metrics.id)
                     .then_some(true)
-                    .or_else(|| self.heard_lately(&metrics, *id)),
+                    .or_else(|| self.answered_recently(&metrics, *id)),
                 matched: matched(*id).or_else(|| self.inner.others.applied(CoordinatorId(*id))),
             })
             .collect()
     }
 
     /// What the leader can say of another: whether it answered within the election's time.
-    fn heard_lately(
+    fn answered_recently(
         &self,
         metrics: &openraft::RaftMetrics<u64, openraft::BasicNode>,
         id: u64,
@@ -272,8 +272,8 @@ impl Centre {
     pub async fn sessions_of_others(&self) -> Vec<(CoordinatorId, Option<Vec<NodeSession>>)> {
         let others = self.members().into_iter().filter(|member| member.id != self.id());
         join_all(others.map(|member| async move {
-            let sessions = match self.ask_for_status(&member, &Ask::Sessions).await {
-                Some(Answer::Sessions(sessions)) => Some(sessions),
+            let sessions = match self.ask_for_status(&member, &PeerRequest::Sessions).await {
+                Some(PeerResponse::Sessions(sessions)) => Some(sessions),
                 Some(_) | None => None,
             };
             (member.id, sessions)
@@ -299,9 +299,9 @@ impl Centre {
 
     /// Why nodes that are linked to the other coordinators are not ready, as far as those answered in time.
     pub async fn not_ready_at_others(&self) -> Vec<NodeReasons> {
-        let answers = self.ask_others(&Ask::NotReady, GATES_SINCE).await;
+        let answers = self.ask_others(&PeerRequest::NotReady, GATES_SINCE).await;
         let reasons = answers.into_iter().flat_map(|answer| match answer {
-            Answer::NotReady(reasons) => reasons,
+            PeerResponse::NotReady(reasons) => reasons,
             _ => Vec::new(),
         });
         reasons.collect()
@@ -309,16 +309,16 @@ impl Centre {
 
     /// What the other coordinators know of the nodes' health, as far as they answered in time.
     pub async fn health_at_others(&self) -> Vec<NodeHealth> {
-        let answers = self.ask_others(&Ask::Health, HEALTH_SINCE).await;
+        let answers = self.ask_others(&PeerRequest::Health, HEALTH_SINCE).await;
         let health = answers.into_iter().flat_map(|answer| match answer {
-            Answer::Health(health) => health,
+            PeerResponse::Health(health) => health,
             _ => Vec::new(),
         });
         health.collect()
     }
 
     /// The answers of those that speak version `since` of the protocol or a later one.
-    async fn ask_others(&self, ask: &Ask, since: u16) -> Vec<Answer> {
+    async fn ask_others(&self, ask: &PeerRequest, since: u16) -> Vec<PeerResponse> {
         let others = self.members().into_iter().filter(|member| member.id != self.id());
         let asked = join_all(others.map(|member| async move {
             let peers = &self.inner.peers;
@@ -333,7 +333,7 @@ impl Centre {
     }
 
     /// The answer grows with the number of nodes, and may queue behind a transfer.
-    async fn ask_for_status(&self, member: &Member, ask: &Ask) -> Option<Answer> {
+    async fn ask_for_status(&self, member: &Member, ask: &PeerRequest) -> Option<PeerResponse> {
         let peers = &self.inner.peers;
         let asked = peers.transfer(member.id, &member.link_address, ask, SESSIONS_WITHIN);
         timeout(SESSIONS_TIME_MAX, asked).await.ok()?.ok()
@@ -343,10 +343,15 @@ impl Centre {
     pub(crate) async fn clock_of(&self, member: &Member) -> Option<ClockReading> {
         let peers = &self.inner.peers;
         match peers
-            .ask(member.id, &member.link_address, &Ask::Clock, SESSIONS_WITHIN)
+            .ask(
+                member.id,
+                &member.link_address,
+                &PeerRequest::Clock,
+                SESSIONS_WITHIN,
+            )
             .await
         {
-            Ok(Answer::Clock(reading)) => Some(reading),
+            Ok(PeerResponse::Clock(reading)) => Some(reading),
             Ok(_) | Err(_) => None,
         }
     }

@@ -1,24 +1,24 @@
-//! A sum over all rows of the state, kept with "last applied" and checked at every start: sled can open a damaged file
+//! A checksum over all rows of the state, kept with "last applied" and checked at every start: sled can open a damaged file
 //! with rows missing and say nothing. Order plays no part, so a change costs only the rows it touches.
 
 use serde::{Deserialize, Serialize};
 
 /// How many rows there are, and the sum of their hashes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
-pub(super) struct Tally {
+pub(super) struct Checksum {
     /// Rows.
     pub(super) rows: u64,
     sum: u128,
 }
 
-impl Tally {
+impl Checksum {
     /// Of these rows.
     pub(super) fn of(rows: &[(Vec<u8>, Vec<u8>)]) -> Self {
-        let mut tally = Self::default();
+        let mut checksum = Self::default();
         for (key, value) in rows {
-            tally.add(key, value);
+            checksum.add(key, value);
         }
-        tally
+        checksum
     }
 
     /// A row more.
@@ -34,7 +34,7 @@ impl Tally {
     }
 }
 
-impl std::iter::Sum for Tally {
+impl std::iter::Sum for Checksum {
     fn sum<I: Iterator<Item = Self>>(parts: I) -> Self {
         parts.fold(Self::default(), |all, part| Self {
             rows: all.rows.wrapping_add(part.rows),
@@ -59,7 +59,7 @@ mod tests {
 
     #[test]
     fn the_order_of_changes_plays_no_part_and_a_missing_row_shows() {
-        let (mut one, mut other) = (Tally::default(), Tally::default());
+        let (mut one, mut other) = (Checksum::default(), Checksum::default());
         one.add(b"a", b"1");
         one.add(b"b", b"2");
         other.add(b"b", b"old");

@@ -1,4 +1,4 @@
-//! The newest entries of the Raft log as they were written, so that replicating and applying them does not read each of
+//! A cache of the newest entries of the Raft log as they were written, so that replicating and applying them does not read each of
 //! them back from its file and decode it, once for every follower and once for the state. Bounded in bytes; what is older
 //! is read from the files.
 
@@ -14,12 +14,12 @@ const BYTES_MAX: usize = 8 * 1024 * 1024;
 
 /// An unbroken end of the log.
 #[derive(Debug, Default)]
-pub(super) struct Recent {
+pub(super) struct EntryCache {
     entries: BTreeMap<u64, (Entry, usize)>,
     bytes: usize,
 }
 
-impl Recent {
+impl EntryCache {
     /// Entries were written behind what is kept, each with its encoded length.
     pub(super) fn put(&mut self, entries: Vec<Entry>, lengths: Vec<usize>) {
         for (entry, length) in entries.into_iter().zip(lengths) {
@@ -96,10 +96,10 @@ mod tests {
         indices.map(entry).collect()
     }
 
-    fn put(recent: &mut Recent, indices: std::ops::Range<u64>, length: usize) {
+    fn put(cache: &mut EntryCache, indices: std::ops::Range<u64>, length: usize) {
         let entries = entries(indices);
         let lengths = vec![length; entries.len()];
-        recent.put(entries, lengths);
+        cache.put(entries, lengths);
     }
 
     fn indices(found: Option<Vec<Entry>>) -> Option<Vec<u64>> {
@@ -108,46 +108,46 @@ mod tests {
 
     #[test]
     fn what_is_kept_is_given_and_what_may_be_older_is_not() {
-        let mut recent = Recent::default();
-        assert_eq!(indices(recent.get(&(3..5), usize::MAX)), None);
-        put(&mut recent, 3..8, 10);
-        assert_eq!(indices(recent.get(&(2..5), usize::MAX)), None);
-        assert_eq!(indices(recent.get(&(3..5), usize::MAX)), Some(vec![3, 4]));
-        assert_eq!(indices(recent.get(&(5..=9), usize::MAX)), Some(vec![5, 6, 7]));
-        assert_eq!(indices(recent.get(&(9..12), usize::MAX)), Some(vec![]));
-        assert_eq!(indices(recent.get(&(4..8), 25)), Some(vec![4, 5]));
-        assert_eq!(indices(recent.get(&(4..8), 1)), Some(vec![4]), "one at least");
+        let mut cache = EntryCache::default();
+        assert_eq!(indices(cache.get(&(3..5), usize::MAX)), None);
+        put(&mut cache, 3..8, 10);
+        assert_eq!(indices(cache.get(&(2..5), usize::MAX)), None);
+        assert_eq!(indices(cache.get(&(3..5), usize::MAX)), Some(vec![3, 4]));
+        assert_eq!(indices(cache.get(&(5..=9), usize::MAX)), Some(vec![5, 6, 7]));
+        assert_eq!(indices(cache.get(&(9..12), usize::MAX)), Some(vec![]));
+        assert_eq!(indices(cache.get(&(4..8), 25)), Some(vec![4, 5]));
+        assert_eq!(indices(cache.get(&(4..8), 1)), Some(vec![4]), "one at least");
     }
 
     #[test]
     fn void_entries_are_gone_and_others_take_their_places() {
-        let mut recent = Recent::default();
-        put(&mut recent, 1..9, 10);
-        recent.truncate(5);
-        assert_eq!(indices(recent.get(&(1..9), usize::MAX)), Some(vec![1, 2, 3, 4]));
-        put(&mut recent, 5..7, 10);
-        assert_eq!(indices(recent.get(&(4..9), usize::MAX)), Some(vec![4, 5, 6]));
-        put(&mut recent, 20..22, 10);
+        let mut cache = EntryCache::default();
+        put(&mut cache, 1..9, 10);
+        cache.truncate(5);
+        assert_eq!(indices(cache.get(&(1..9), usize::MAX)), Some(vec![1, 2, 3, 4]));
+        put(&mut cache, 5..7, 10);
+        assert_eq!(indices(cache.get(&(4..9), usize::MAX)), Some(vec![4, 5, 6]));
+        put(&mut cache, 20..22, 10);
         assert_eq!(
-            indices(recent.get(&(6..30), usize::MAX)),
+            indices(cache.get(&(6..30), usize::MAX)),
             None,
             "a gap is not bridged"
         );
-        assert_eq!(indices(recent.get(&(20..30), usize::MAX)), Some(vec![20, 21]));
-        recent.purge(20);
-        assert_eq!(indices(recent.get(&(20..30), usize::MAX)), None);
-        assert_eq!(indices(recent.get(&(21..30), usize::MAX)), Some(vec![21]));
-        recent.truncate(0);
-        assert_eq!((recent.bytes, recent.entries.len()), (0, 0));
+        assert_eq!(indices(cache.get(&(20..30), usize::MAX)), Some(vec![20, 21]));
+        cache.purge(20);
+        assert_eq!(indices(cache.get(&(20..30), usize::MAX)), None);
+        assert_eq!(indices(cache.get(&(21..30), usize::MAX)), Some(vec![21]));
+        cache.truncate(0);
+        assert_eq!((cache.bytes, cache.entries.len()), (0, 0));
     }
 
     #[test]
     fn the_oldest_give_way() {
-        let mut recent = Recent::default();
-        put(&mut recent, 1..6, BYTES_MAX / 4);
-        assert_eq!(indices(recent.get(&(1..6), usize::MAX)), None);
-        assert_eq!(indices(recent.get(&(2..6), usize::MAX)), Some(vec![2, 3, 4, 5]));
-        put(&mut recent, 6..7, 2 * BYTES_MAX);
-        assert_eq!(indices(recent.get(&(6..7), usize::MAX)), Some(vec![6]));
+        let mut cache = EntryCache::default();
+        put(&mut cache, 1..6, BYTES_MAX / 4);
+        assert_eq!(indices(cache.get(&(1..6), usize::MAX)), None);
+        assert_eq!(indices(cache.get(&(2..6), usize::MAX)), Some(vec![2, 3, 4, 5]));
+        put(&mut cache, 6..7, 2 * BYTES_MAX);
+        assert_eq!(indices(cache.get(&(6..7), usize::MAX)), Some(vec![6]));
     }
 }

@@ -5,7 +5,7 @@ use std::{collections::BTreeSet, io};
 
 use protocol::{ids::CoordinatorId, time::Instant};
 
-use super::{log_store::LogStore, peer_table::Others};
+use super::{log_store::LogStore, peer_table::PeerTable};
 use crate::raft::state_disk::StateDisk;
 
 /// The files of Raft's log and of the state.
@@ -14,7 +14,7 @@ pub struct RaftFiles {
     pub(super) id: CoordinatorId,
     pub(super) log: LogStore,
     pub(super) state_disk: StateDisk,
-    pub(super) others: Others,
+    pub(super) others: PeerTable,
 }
 
 impl RaftFiles {

@@ -1,4 +1,4 @@
-//! The exams that somebody reads. One that was over long ago rests on the disk, and comes back for as long as it is read.
+//! Loading evicted sittings for readers, and the task that evicts them again.
 
 use std::time::Duration;
 
@@ -10,28 +10,28 @@ use protocol::{
 use super::{
     centre::Centre,
     state_disk::StateDiskError,
-    state_machine::{Awake, ScoresAwake},
+    state_machine::{LoadedScores, LoadedSitting},
 };
 
-/// How often it is looked what may rest: what was read a moment ago is often read again.
-const LOOK_EVERY: Duration = Duration::from_secs(600);
+/// The longest pause between two eviction runs. It is long because what was just read is often read again.
+const EVICTION_INTERVAL_MAX: Duration = Duration::from_secs(600);
 
 impl Centre {
-    /// The attempts of a sitting, in memory for as long as the answer lives.
-    pub async fn awake(&self, sitting: SittingId) -> Result<Awake, StateDiskError> {
+    /// Loads a sitting's attempts and scores if they are evicted, and pins them until the guard is dropped.
+    pub async fn load(&self, sitting: SittingId) -> Result<LoadedSitting, StateDiskError> {
         let centre = self.clone();
-        let waking = tokio::task::spawn_blocking(move || centre.wake(sitting));
-        waking.await.map_err(|_| StateDiskError::Stopped)?
+        let loading = tokio::task::spawn_blocking(move || centre.load_blocking(sitting));
+        loading.await.map_err(|_| StateDiskError::Stopped)?
     }
 
-    /// The same, where it may take a while.
-    pub fn wake(&self, sitting: SittingId) -> Result<Awake, StateDiskError> {
-        self.inner.machine.wake(sitting)
+    /// As [`Self::load`], for a thread that may block for seconds.
+    pub fn load_blocking(&self, sitting: SittingId) -> Result<LoadedSitting, StateDiskError> {
+        self.inner.machine.load(sitting)
     }
 
-    /// A sitting's scores alone, which takes far less.
-    pub fn wake_scores(&self, sitting: SittingId) -> Result<ScoresAwake, StateDiskError> {
-        self.inner.machine.wake_scores(sitting)
+    /// Loads and pins only a sitting's scores, which is much quicker. Blocks.
+    pub fn load_scores(&self, sitting: SittingId) -> Result<LoadedScores, StateDiskError> {
+        self.inner.machine.load_scores(sitting)
     }
 
     /// Whether a log is held up to this mark and no frame of it ends as the mark says.
@@ -41,18 +41,18 @@ impl Centre {
 
     /// Evicts now what is over and nobody reads. Blocks.
     pub fn evict_unused(&self) {
-        if let Err(error) = self.inner.machine.let_rest() {
+        if let Err(error) = self.inner.machine.evict_unused() {
             tracing::warn!(%error, "exams that are over could not be put to rest");
         }
     }
 
-    /// Lets rest what is over, again and again.
-    pub(super) async fn let_rest(self) {
+    /// Evicts what is over and unused, until the coordinator stops.
+    pub(super) async fn evict_periodically(self) {
         let after_ms = u64::try_from(self.inner.settings.rest_after_ms).unwrap_or_default();
-        let every = Duration::from_millis(after_ms).clamp(Duration::from_secs(1), LOOK_EVERY);
-        let mut looks = tokio::time::interval(every);
+        let every = Duration::from_millis(after_ms).clamp(Duration::from_secs(1), EVICTION_INTERVAL_MAX);
+        let mut ticks = tokio::time::interval(every);
         loop {
-            looks.tick().await;
+            ticks.tick().await;
             let centre = self.clone();
             if let Err(error) = tokio::task::spawn_blocking(move || centre.evict_unused()).await {
                 tracing::warn!(%error, "exams that are over could not be put to rest");

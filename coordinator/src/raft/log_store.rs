@@ -27,7 +27,7 @@ use store::disk::Disk;
 use tokio::sync::watch;
 
 use super::{
-    entry_cache::Recent,
+    entry_cache::EntryCache,
     types::{Entry, EntryId, StorageError, StorageIoError, TypeConfig, Vote},
     wal::{READ_BYTES_MAX, Wal, WalError},
 };
@@ -40,7 +40,7 @@ const ROOM_BYTES: u64 = 24 << 20;
 pub(super) struct LogStore {
     own: CoordinatorId,
     wal: Arc<Mutex<Wal>>,
-    recent: Arc<Mutex<Recent>>,
+    cache: Arc<Mutex<EntryCache>>,
     applied: Option<(watch::Receiver<u64>, CancellationToken)>,
     disk: Option<Disk>,
 }
@@ -51,7 +51,7 @@ impl LogStore {
         Ok(Self {
             own,
             wal: Arc::new(Mutex::new(Wal::open(dir, segment_bytes)?)),
-            recent: Arc::default(),
+            cache: Arc::default(),
             applied: None,
             disk: None,
         })
@@ -97,8 +97,8 @@ impl LogStore {
         self.wal.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn recent(&self) -> MutexGuard<'_, Recent> {
-        self.recent.lock().unwrap_or_else(PoisonError::into_inner)
+    fn cache(&self) -> MutexGuard<'_, EntryCache> {
+        self.cache.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Writes on a thread that may block.
@@ -123,7 +123,7 @@ impl LogStore {
         range: impl RangeBounds<u64> + Send + 'static,
         bytes_max: usize,
     ) -> Result<Vec<Entry>, StorageError> {
-        if let Some(entries) = self.recent().get(&range, bytes_max) {
+        if let Some(entries) = self.cache().get(&range, bytes_max) {
             return Ok(entries);
         }
         let store = self.clone();
@@ -198,11 +198,11 @@ impl RaftLogStorage<TypeConfig> for LogStore {
         I::IntoIter: OptionalSend,
     {
         let entries: Vec<Entry> = entries.into_iter().collect();
-        let recent = Arc::clone(&self.recent);
+        let cache = Arc::clone(&self.cache);
         let append = move |wal: &mut Wal| {
             let lengths = wal.append(&entries)?;
             // Readers find them from here on: as the files have them, and never before.
-            recent
+            cache
                 .lock()
                 .unwrap_or_else(PoisonError::into_inner)
                 .put(entries, lengths);
@@ -222,7 +222,7 @@ impl RaftLogStorage<TypeConfig> for LogStore {
     }
 
     async fn truncate(&mut self, from: EntryId) -> Result<(), StorageError> {
-        self.recent().truncate(from.index);
+        self.cache().truncate(from.index);
         let truncated = self.write(move |wal| wal.truncate(from)).await;
         truncated.map_err(|error| StorageIoError::write_logs(AnyError::new(&error)).into())
     }
@@ -236,7 +236,7 @@ impl RaftLogStorage<TypeConfig> for LogStore {
                 return Err(StorageIoError::write_logs(why).into());
             }
         }
-        self.recent().purge(upto.index);
+        self.cache().purge(upto.index);
         let purged = self.write(move |wal| wal.purge(upto)).await;
         purged.map_err(|error| StorageIoError::write_logs(AnyError::new(&error)).into())
     }

@@ -18,7 +18,7 @@ use tokio::{
 
 use super::{
     centre::{Centre, Member, MemberRole},
-    message::{Answer, Ask, Change},
+    message::{Change, PeerRequest, PeerResponse},
     peer_table::is_every_address,
     types::EntryId,
 };
@@ -32,16 +32,16 @@ const ADMIT_WITHIN: Duration = Duration::from_secs(620);
 impl Centre {
     /// Changes the members as leader; one change at a time. It goes on to its end when the asker goes away: a change
     /// that stops half-way leaves the centre needing the majorities of both the old and the new voters.
-    pub(super) async fn change_here(&self, change: Change) -> Answer {
+    pub(super) async fn change_here(&self, change: Change) -> PeerResponse {
         let Ok(one) = self.inner.changing.clone().try_lock_owned() else {
-            return Answer::Failed("another change of the members is under way; try again".to_owned());
+            return PeerResponse::Failed("another change of the members is under way; try again".to_owned());
         };
         let (done, answer) = oneshot::channel();
         let centre = self.clone();
         self.inner.tasks.spawn_brief("members", async move {
             let stop = centre.inner.tasks.shutdown_token();
             let changed = tokio::select! {
-                () = stop.cancelled() => Answer::Failed("this coordinator stops".to_owned()),
+                () = stop.cancelled() => PeerResponse::Failed("this coordinator stops".to_owned()),
                 changed = centre.carry_out(change) => changed,
             };
             drop(one);
@@ -50,10 +50,10 @@ impl Centre {
         });
         answer
             .await
-            .unwrap_or_else(|_| Answer::Failed("this coordinator stops".to_owned()))
+            .unwrap_or_else(|_| PeerResponse::Failed("this coordinator stops".to_owned()))
     }
 
-    async fn carry_out(&self, change: Change) -> Answer {
+    async fn carry_out(&self, change: Change) -> PeerResponse {
         let changed = self.inner.sending.timeout(CHANGE_SILENCE, async {
             match change {
                 Change::Add { id, link_address } => self.add_here(id, link_address).await,
@@ -63,10 +63,10 @@ impl Centre {
             }
         });
         match changed.await {
-            Some(Ok(())) => Answer::Done,
-            Some(Err(_)) if !self.is_leader() => Answer::NotLeader(self.leader()),
-            Some(Err(why)) => Answer::Refused(why),
-            None => Answer::Refused(format!("it made no progress for {} s", CHANGE_SILENCE.as_secs())),
+            Some(Ok(())) => PeerResponse::Done,
+            Some(Err(_)) if !self.is_leader() => PeerResponse::NotLeader(self.leader()),
+            Some(Err(why)) => PeerResponse::Refused(why),
+            None => PeerResponse::Refused(format!("it made no progress for {} s", CHANGE_SILENCE.as_secs())),
         }
     }
 
@@ -98,7 +98,7 @@ impl Centre {
             let link_address = if member.id == self.id() {
                 Some(self.inner.own.link_address.clone()).filter(|own| !is_every_address(own))
             } else {
-                self.inner.others.speaks_from(member.id)
+                self.inner.others.live_address(member.id)
             }?;
             let id = member.id;
             (link_address != member.link_address).then_some(Change::Move { id, link_address })
@@ -206,17 +206,22 @@ impl Centre {
     }
 
     /// A coordinator asks to be admitted; its id is from its certificate.
-    pub(super) async fn admit(&self, id: CoordinatorId, link_address: String, log_is_empty: bool) -> Answer {
+    pub(super) async fn admit(
+        &self,
+        id: CoordinatorId,
+        link_address: String,
+        log_is_empty: bool,
+    ) -> PeerResponse {
         if !self.is_leader() {
-            return Answer::NotLeader(self.leader());
+            return PeerResponse::NotLeader(self.leader());
         }
         if !self.read(|state| may_vote(state, id)) {
-            return Answer::Refused(format!(
+            return PeerResponse::Refused(format!(
                 "coordinator {id} is not registered; it was removed, or never joined: join it with a new token"
             ));
         }
         if self.voters().contains(&id.0) && log_is_empty {
-            return Answer::Refused(format!(
+            return PeerResponse::Refused(format!(
                 "coordinator {id} votes already but its log is empty: its data directory was wiped; join it with a new token"
             ));
         }
@@ -243,21 +248,21 @@ impl Centre {
                 .and_then(|id| known.iter().find(|(known, _)| *known == id));
             let (id, address) = hinted.unwrap_or(&known[next % known.len()]).clone();
             next += 1;
-            let ask = Ask::Admit {
+            let ask = PeerRequest::Admit {
                 link_address: link_address.clone(),
                 log_is_empty: false,
             };
             match self.inner.peers.ask(id, &address, &ask, ADMIT_WITHIN).await {
-                Ok(Answer::Done) => {
+                Ok(PeerResponse::Done) => {
                     // The membership entry is on its way to us.
                     self.wait_for_vote().await;
                     backoff.reset();
                 }
-                Ok(Answer::NotLeader(leader)) => hint = leader,
-                Ok(Answer::Refused(why)) => {
+                Ok(PeerResponse::NotLeader(leader)) => hint = leader,
+                Ok(PeerResponse::Refused(why)) => {
                     tracing::error!(asked = %id, why, "the centre does not admit this coordinator");
                 }
-                Ok(Answer::Failed(why)) => tracing::info!(asked = %id, why, "not admitted yet"),
+                Ok(PeerResponse::Failed(why)) => tracing::info!(asked = %id, why, "not admitted yet"),
                 Ok(other) => tracing::warn!(asked = %id, answer = ?other, "an odd answer to being admitted"),
                 Err(error) => tracing::debug!(%error, "nobody to be admitted by"),
             }

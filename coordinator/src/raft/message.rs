@@ -1,5 +1,5 @@
 //! What coordinators say to each other: one stream of the link for each question. The asker's first message is an
-//! [`Ask`]; the answer is one [`Answer`], except where the variant says more. The number behind a variant stands for it on the wire.
+//! [`PeerRequest`]; the answer is one [`PeerResponse`], except where the variant says more. The number behind a variant stands for it on the wire.
 
 use bytes::Bytes;
 use numbered::numbered;
@@ -24,8 +24,8 @@ pub(super) const SNAPSHOT_CHUNK_BYTES: usize = 16 * 1024;
 /// Bytes of frames that are asked for at once.
 pub(super) const FRAMES_BYTES: usize = 512 * 1024;
 
-/// The version of the protocol between members since which [`Ask::Here`] is the first question on each link, and
-/// [`Ask::ReadFrom`] is understood.
+/// The version of the protocol between members since which [`PeerRequest::Here`] is the first question on each link, and
+/// [`PeerRequest::ReadFrom`] is understood.
 pub(super) const PEER_HEARTBEAT_SINCE: u16 = 4;
 
 /// The version of the protocol between members since which a coordinator knows [`state::Command::FinishUpgrade`] and what it allows.
@@ -38,9 +38,9 @@ const _: () = assert!(state::LEVEL == 5, "say since which version this level is 
 /// Entries for a follower; without any, a heartbeat.
 pub(super) type Append = AppendEntriesRequest<TypeConfig>;
 
-/// What a coordinator says of itself.
+/// What a coordinator reports about itself to each peer, every second or two.
 #[derive(Debug, Clone, Serialize, Deserialize)]
-pub(super) struct Presence {
+pub(super) struct Heartbeat {
     /// A random number that each start makes anew.
     pub(super) life: u64,
     /// Where the others reach it.
@@ -53,11 +53,11 @@ pub(super) struct Presence {
     pub(super) space: Option<Space>,
 }
 
-/// What is said to one that showed itself.
+/// The answer to a [`Heartbeat`]: the receiver's own, and what it knows against the sender.
 #[derive(Debug, Clone, Serialize, Deserialize)]
-pub(super) struct Word {
+pub(super) struct HeartbeatReply {
     /// How the asked one is.
-    pub(super) own: Presence,
+    pub(super) own: Heartbeat,
     /// How far the asker was once, where that is further than it is now.
     pub(super) had: Option<EntryId>,
     /// Where another runs under the asker's name, which is listened to instead.
@@ -69,12 +69,12 @@ pub(super) struct Word {
 /// A question.
 #[numbered]
 #[derive(Debug, Serialize, Deserialize)]
-pub(super) enum Ask {
+pub(super) enum PeerRequest {
     /// Raft: stand for election.
     Vote(VoteRequest<u64>) = 0,
     /// Raft: append entries, or the heartbeat.
     Append(Append) = 1,
-    /// Raft: take over a snapshot. So many bytes of it follow as raw messages; any number of [`Answer::Working`] come
+    /// Raft: take over a snapshot. So many bytes of it follow as raw messages; any number of [`PeerResponse::Working`] come
     /// before the answer.
     Snapshot(SnapshotOffer) = 2,
     /// Propose a command, as leader, for this person or part.
@@ -116,7 +116,7 @@ pub(super) enum Ask {
     /// [`protocol::wire::centre::GATES_SINCE`].
     NotReady = 10,
     /// The asker shows itself: first on each link, then every second or two. Since [`PEER_HEARTBEAT_SINCE`].
-    Here(Presence) = 11,
+    Here(Heartbeat) = 11,
     /// As leader: which entry must be applied before something is read that is to be up to date. Since
     /// [`PEER_HEARTBEAT_SINCE`].
     ReadFrom = 12,
@@ -167,7 +167,7 @@ pub(super) struct SnapshotOffer {
 /// An answer.
 #[numbered]
 #[derive(Debug, Serialize, Deserialize)]
-pub(super) enum Answer {
+pub(super) enum PeerResponse {
     /// To a vote.
     Vote(VoteResponse<u64>) = 0,
     /// To an append.
@@ -199,7 +199,7 @@ pub(super) enum Answer {
     /// The reasons of its nodes.
     NotReady(Vec<NodeReasons>) = 14,
     /// To one that showed itself.
-    Here(Word) = 15,
+    Here(HeartbeatReply) = 15,
     /// The entry to wait for.
     ReadFrom(u64) = 16,
     /// Who spoke lately, and where from.
@@ -223,7 +223,7 @@ pub(super) fn is_transfer(append: &Append) -> bool {
     !append.entries.is_empty() || (append.prev_log_id.is_none() && append.leader_commit.is_none())
 }
 
-impl Answer {
+impl PeerResponse {
     /// The answer to one proposal alone.
     pub(super) fn alone(self) -> Self {
         match self {

@@ -21,9 +21,9 @@ use protocol::ids::CoordinatorId;
 use super::{
     activity::Activity,
     appender::Appender,
-    message::{Answer, Append, Ask, SNAPSHOT_CHUNK_BYTES, SnapshotOffer, transfer_heartbeat},
+    message::{Append, PeerRequest, PeerResponse, SNAPSHOT_CHUNK_BYTES, SnapshotOffer, transfer_heartbeat},
     peers::{AskError, Peers},
-    snapshot::Made,
+    snapshot::BuiltSnapshot,
     state_machine::Machine,
     target::{TRANSFER_SILENCE, Target},
     types::{Snapshot, SnapshotMeta, TypeConfig, Vote},
@@ -45,7 +45,7 @@ pub(super) struct Caller {
     appender: Appender,
     machine: Machine,
     /// A snapshot that has not arrived yet: it is not made anew for each try.
-    unsent: Option<Made>,
+    unsent: Option<BuiltSnapshot>,
 }
 
 impl RaftNetworkFactory<TypeConfig> for Network {
@@ -70,7 +70,7 @@ impl RaftNetworkFactory<TypeConfig> for Network {
 
 impl Caller {
     /// A snapshot that goes at least as far as openraft thinks. The receiver passes over entries that it is then sent again.
-    async fn snapshot(&mut self, vote: Vote, least: &SnapshotMeta) -> Result<Made, String> {
+    async fn snapshot(&mut self, vote: Vote, least: &SnapshotMeta) -> Result<BuiltSnapshot, String> {
         if let Some(made) = self
             .unsent
             .clone()
@@ -102,7 +102,7 @@ impl Caller {
         if let AppendEntriesResponse::HigherVote(higher) = asked {
             return Ok(higher);
         }
-        let Made { meta, bytes } = self.snapshot(vote, &least).await.map_err(unanswered)?;
+        let BuiltSnapshot { meta, bytes } = self.snapshot(vote, &least).await.map_err(unanswered)?;
         let offer = SnapshotOffer {
             vote,
             meta,
@@ -112,7 +112,7 @@ impl Caller {
         let progress = stream.progress();
         let silent = |silent: link::Silent| unanswered(silent.to_string());
         let sending = async {
-            stream.send_message(&Ask::Snapshot(offer)).await?;
+            stream.send_message(&PeerRequest::Snapshot(offer)).await?;
             for start in (0..bytes.len()).step_by(SNAPSHOT_CHUNK_BYTES) {
                 let end = bytes.len().min(start + SNAPSHOT_CHUNK_BYTES);
                 stream.send_bytes(bytes.slice(start..end)).await?;
@@ -125,15 +125,15 @@ impl Caller {
             .map_err(silent)?;
         sent.map_err(|error: StreamError| unanswered(error.to_string()))?;
         loop {
-            let answer = progress.timeout(TRANSFER_SILENCE, stream.recv_message::<Answer>());
+            let answer = progress.timeout(TRANSFER_SILENCE, stream.recv_message::<PeerResponse>());
             let answer = answer.await.map_err(silent)?;
             match answer.map_err(|error| unanswered(error.to_string()))? {
-                Some(Answer::Working) => {
-                    self.target.peers.heard(id, true);
+                Some(PeerResponse::Working) => {
+                    self.target.peers.record_answer(id, true);
                     self.target.sending.record();
                 }
-                Some(Answer::Snapshot(vote)) => return Ok(vote),
-                Some(Answer::Failed(why)) => return Err(unanswered(why)),
+                Some(PeerResponse::Snapshot(vote)) => return Ok(vote),
+                Some(PeerResponse::Failed(why)) => return Err(unanswered(why)),
                 Some(_) | None => return Err(unanswered("it gave no answer to the snapshot".to_owned())),
             }
         }
@@ -170,8 +170,11 @@ impl RaftNetwork<TypeConfig> for Caller {
         let Target {
             peers, id, address, ..
         } = &self.target;
-        match peers.ask(*id, address, &Ask::Vote(rpc), option.hard_ttl()).await {
-            Ok(Answer::Vote(response)) => Ok(response),
+        match peers
+            .ask(*id, address, &PeerRequest::Vote(rpc), option.hard_ttl())
+            .await
+        {
+            Ok(PeerResponse::Vote(response)) => Ok(response),
             Ok(other) => Err(rpc_error(&self.target.unexpected(other))),
             Err(error) => Err(rpc_error(&error)),
         }

@@ -19,8 +19,8 @@ use tokio::time::{Instant, sleep, timeout};
 
 use super::{
     centre::Centre,
-    message::{Answer, Ask, LEVELS_SINCE, PEER_HEARTBEAT_SINCE, Presence, Word},
-    rollback_guard::{Guard, Heard, judge},
+    message::{Heartbeat, HeartbeatReply, LEVELS_SINCE, PEER_HEARTBEAT_SINCE, PeerRequest, PeerResponse},
+    rollback_guard::{HeartbeatOutcome, RollbackGuard, judge},
     types::EntryId,
 };
 
@@ -38,7 +38,7 @@ const LOOK_WITHIN: Duration = Duration::from_millis(600);
 
 /// Who speaks on a link.
 #[derive(Debug)]
-pub(super) struct Speaker {
+pub(super) struct HeartbeatSource {
     peer: CoordinatorId,
     /// Where from, as the link has it.
     remote: String,
@@ -48,7 +48,7 @@ pub(super) struct Speaker {
     says: bool,
 }
 
-impl Speaker {
+impl HeartbeatSource {
     pub(super) fn on(link: &Connection, peer: CoordinatorId) -> Self {
         Self {
             peer,
@@ -60,11 +60,11 @@ impl Speaker {
 }
 
 impl Centre {
-    /// Calls the roll until the coordinator stops. `seeds` are asked while this coordinator knows no members.
+    /// Sends heartbeats until the coordinator stops. `seeds` are asked while this coordinator knows no members.
     pub(super) async fn send_peer_heartbeats(self, seeds: Vec<(CoordinatorId, String)>) {
         let begun = Instant::now();
         loop {
-            let others = self.colleagues(&seeds);
+            let others = self.other_coordinators(&seeds);
             let greeted = others.iter().map(|(id, address)| self.greet(*id, address));
             let heard = join_all(greeted).await;
             self.learn(&heard, begun.elapsed());
@@ -80,8 +80,9 @@ impl Centre {
     /// Who is not heard here may speak to another, which knows where it is now.
     async fn look_for_silent(&self, others: &[(CoordinatorId, String)]) {
         let book = &self.inner.others;
-        let (speaking, silent): (Vec<_>, Vec<_>) =
-            others.iter().partition(|(id, _)| book.speaks_from(*id).is_some());
+        let (speaking, silent): (Vec<_>, Vec<_>) = others
+            .iter()
+            .partition(|(id, _)| book.live_address(*id).is_some());
         if silent.is_empty() {
             return;
         }
@@ -91,8 +92,8 @@ impl Centre {
             if version.ok()? < LEVELS_SINCE {
                 return None;
             }
-            match peers.ask(*id, address, &Ask::Places, ANSWER_WITHIN).await {
-                Ok(Answer::Places(places)) => Some(places),
+            match peers.ask(*id, address, &PeerRequest::Places, ANSWER_WITHIN).await {
+                Ok(PeerResponse::Places(places)) => Some(places),
                 Ok(_) | Err(_) => None,
             }
         });
@@ -104,7 +105,7 @@ impl Centre {
     }
 
     /// Every other coordinator, as far as this one knows.
-    fn colleagues(&self, seeds: &[(CoordinatorId, String)]) -> Vec<(CoordinatorId, String)> {
+    fn other_coordinators(&self, seeds: &[(CoordinatorId, String)]) -> Vec<(CoordinatorId, String)> {
         let members = self.members().into_iter();
         let mut known: Vec<_> = members.map(|member| (member.id, member.link_address)).collect();
         if known.is_empty() {
@@ -117,30 +118,33 @@ impl Centre {
         known
     }
 
-    async fn greet(&self, id: CoordinatorId, address: &str) -> Heard {
+    async fn greet(&self, id: CoordinatorId, address: &str) -> HeartbeatOutcome {
         let peers = &self.inner.peers;
         match timeout(ANSWER_WITHIN, peers.version(id, address)).await {
-            Ok(Ok(version)) if version < PEER_HEARTBEAT_SINCE => return Heard::Earlier,
+            Ok(Ok(version)) if version < PEER_HEARTBEAT_SINCE => return HeartbeatOutcome::Earlier,
             Ok(Ok(_)) => {}
-            Ok(Err(_)) | Err(_) => return Heard::Silence,
+            Ok(Err(_)) | Err(_) => return HeartbeatOutcome::Silence,
         }
-        let Some(presence) = self.inner.own.presence() else {
-            return Heard::Silence;
+        let Some(heartbeat) = self.inner.own.heartbeat() else {
+            return HeartbeatOutcome::Silence;
         };
-        match peers.ask(id, address, &Ask::Here(presence), ANSWER_WITHIN).await {
-            Ok(Answer::Here(word)) => Heard::Word(word),
-            Ok(_) | Err(_) => Heard::Silence,
+        match peers
+            .ask(id, address, &PeerRequest::Here(heartbeat), ANSWER_WITHIN)
+            .await
+        {
+            Ok(PeerResponse::Here(word)) => HeartbeatOutcome::Reply(word),
+            Ok(_) | Err(_) => HeartbeatOutcome::Silence,
         }
     }
 
-    fn learn(&self, heard: &[Heard], waited: Duration) {
+    fn learn(&self, heard: &[HeartbeatOutcome], waited: Duration) {
         let words = heard.iter().filter_map(|one| match one {
-            Heard::Word(word) => Some(word),
-            Heard::Silence | Heard::Earlier => None,
+            HeartbeatOutcome::Reply(word) => Some(word),
+            HeartbeatOutcome::Silence | HeartbeatOutcome::Earlier => None,
         });
         let had = words.clone().filter_map(|word| word.had).max();
         if let Some(had) = had {
-            let applied = self.inner.own.presence().and_then(|own| own.applied);
+            let applied = self.inner.own.heartbeat().and_then(|own| own.applied);
             self.note(came_back(self.id(), applied, had));
         }
         for copy in words.filter_map(|word| word.copy.clone()) {
@@ -151,7 +155,10 @@ impl Centre {
         };
         let mut guard = self.inner.guard.write().unwrap_or_else(PoisonError::into_inner);
         // What the cluster had when this life began is asked once.
-        if !matches!((&*guard, &judged), (Guard::Knows(_), Guard::Knows(_))) {
+        if !matches!(
+            (&*guard, &judged),
+            (RollbackGuard::Knows(_), RollbackGuard::Knows(_))
+        ) {
             tracing::info!(guard = ?judged, "the other coordinators have answered");
             *guard = judged;
         }
@@ -167,30 +174,30 @@ impl Centre {
     }
 
     /// Another says how it is.
-    pub(super) async fn hear(&self, speaker: &Speaker, said: Presence) -> Answer {
-        let Some(own) = self.inner.own.presence() else {
-            return Answer::Failed("this coordinator is just starting".to_owned());
+    pub(super) async fn on_heartbeat(&self, source: &HeartbeatSource, said: Heartbeat) -> PeerResponse {
+        let Some(own) = self.inner.own.heartbeat() else {
+            return PeerResponse::Failed("this coordinator is just starting".to_owned());
         };
-        let (peer, others) = (speaker.peer, &self.inner.others);
+        let (peer, others) = (source.peer, &self.inner.others);
         if let Some(elsewhere) = others.runs_elsewhere(peer, said.life)
             && !self.is_at_its_address(peer, said.life).await
         {
-            tracing::warn!(coordinator = %peer, elsewhere, copy = speaker.remote, "a copy of a coordinator is not listened to");
-            others.saw_copy(peer, speaker.remote.clone());
-            return Answer::Here(Word {
+            tracing::warn!(coordinator = %peer, elsewhere, copy = source.remote, "a copy of a coordinator is not listened to");
+            others.saw_copy(peer, source.remote.clone());
+            return PeerResponse::Here(HeartbeatReply {
                 own,
                 had: None,
                 elsewhere: Some(elsewhere),
                 copy: None,
             });
         }
-        let had = others.hear(peer, &said);
+        let had = others.record_heartbeat(peer, &said);
         if let Some(had) = had {
             self.note(came_back(peer, said.applied, had));
         }
-        speaker.life.store(said.life, Ordering::Relaxed);
+        source.life.store(said.life, Ordering::Relaxed);
         let copies = others.copies().into_iter();
-        Answer::Here(Word {
+        PeerResponse::Here(HeartbeatReply {
             own,
             had,
             elsewhere: None,
@@ -208,12 +215,12 @@ impl Centre {
     }
 
     /// Whether what comes on this link is listened to.
-    pub(super) fn hears(&self, speaker: &Speaker) -> bool {
-        let life = speaker.life.load(Ordering::Relaxed);
-        !speaker.says || self.inner.others.is_heard(speaker.peer, life)
+    pub(super) fn accepts(&self, source: &HeartbeatSource) -> bool {
+        let life = source.life.load(Ordering::Relaxed);
+        !source.says || self.inner.others.is_current_life(source.peer, life)
     }
 
-    pub(super) fn guard(&self) -> Guard {
+    pub(super) fn guard(&self) -> RollbackGuard {
         let guard = self.inner.guard.read().unwrap_or_else(PoisonError::into_inner);
         guard.clone()
     }
@@ -232,7 +239,7 @@ impl Centre {
         let mut alarms: Vec<Alarm> = notes
             .map(|(at, text)| Alarm::new(AlarmKind::DataRecovered { text }, Place::CENTRE).since(at))
             .collect();
-        if let Guard::Second(address) = self.guard() {
+        if let RollbackGuard::Second(address) = self.guard() {
             let kind = AlarmKind::CoordinatorIsCopy { address };
             alarms.push(Alarm::new(kind, Place::coordinator(self.id())));
         }

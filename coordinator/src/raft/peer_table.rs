@@ -17,7 +17,7 @@ use serde::{Deserialize, Serialize};
 use store::{disk::Space, whole_file};
 use tokio::time::Instant;
 
-use super::{message::Presence, types::EntryId};
+use super::{message::Heartbeat, types::EntryId};
 
 const FILE: &str = "others.json";
 
@@ -33,16 +33,16 @@ const NOTED_MS: i64 = 24 * 60 * 60 * 1000;
 /// Notes that are kept.
 const NOTES_MAX: usize = 20;
 
-/// The memory. Clones are the same.
+/// What is known of each other coordinator, persisted in `others.json`. Clones share it.
 #[derive(Debug, Clone)]
-pub(super) struct Others {
-    book: Arc<Mutex<Book>>,
+pub(super) struct PeerTable {
+    inner: Arc<Mutex<Inner>>,
 }
 
 #[derive(Debug, Default)]
-struct Book {
+struct Inner {
     path: PathBuf,
-    known: BTreeMap<CoordinatorId, Known>,
+    known: BTreeMap<CoordinatorId, PeerRecord>,
     /// Where copies of coordinators run that nobody listens to, and when they spoke last.
     copies: BTreeMap<CoordinatorId, (String, Instant)>,
     notes: Vec<Note>,
@@ -51,7 +51,7 @@ struct Book {
 }
 
 #[derive(Debug, Default)]
-struct Known {
+struct PeerRecord {
     link_address: String,
     /// The furthest that it was heard to be.
     applied: Option<EntryId>,
@@ -71,13 +71,13 @@ struct Note {
 
 /// The file.
 #[derive(Debug, Default, Serialize, Deserialize)]
-struct Written {
-    coordinators: Vec<WrittenOne>,
+struct StoredPeers {
+    coordinators: Vec<StoredPeer>,
     notes: Vec<Note>,
 }
 
 #[derive(Debug, Serialize, Deserialize)]
-struct WrittenOne {
+struct StoredPeer {
     id: CoordinatorId,
     link_address: String,
     applied: Option<EntryId>,
@@ -97,84 +97,84 @@ pub(super) fn forget(data: &Path) -> io::Result<()> {
     }
 }
 
-impl Known {
-    fn speaks(&self) -> bool {
+impl PeerRecord {
+    fn is_live(&self) -> bool {
         self.spoke.is_some_and(|(_, at)| at.elapsed() < SILENCE)
     }
 }
 
-impl Others {
+impl PeerTable {
     /// Reads what was written down. A file that cannot be read as that is said and begun anew.
     pub(super) fn open(data: &Path) -> io::Result<Self> {
         let path = data.join(FILE);
-        let written: Written = match fs::read(&path) {
+        let written: StoredPeers = match fs::read(&path) {
             Ok(bytes) => serde_json::from_slice(&bytes).unwrap_or_else(|error| {
                 tracing::warn!(path = %path.display(), %error, "what was known of the other coordinators cannot be read; it is heard again");
-                Written::default()
+                StoredPeers::default()
             }),
-            Err(error) if error.kind() == ErrorKind::NotFound => Written::default(),
+            Err(error) if error.kind() == ErrorKind::NotFound => StoredPeers::default(),
             Err(error) => return Err(error),
         };
-        let known = |one: WrittenOne| {
-            let known = Known {
+        let known = |one: StoredPeer| {
+            let known = PeerRecord {
                 link_address: one.link_address,
                 applied: one.applied,
-                ..Known::default()
+                ..PeerRecord::default()
             };
             (one.id, known)
         };
-        let book = Book {
+        let inner = Inner {
             path,
             known: written.coordinators.into_iter().map(known).collect(),
             notes: written.notes,
-            ..Book::default()
+            ..Inner::default()
         };
         Ok(Self {
-            book: Arc::new(Mutex::new(book)),
+            inner: Arc::new(Mutex::new(inner)),
         })
     }
 
     /// All that are remembered, with their addresses.
     pub(super) fn addresses(&self) -> Vec<(CoordinatorId, String)> {
-        let book = self.lock();
-        let known = book.known.iter();
+        let inner = self.lock();
+        let known = inner.known.iter();
         known.map(|(id, one)| (*id, one.link_address.clone())).collect()
     }
 
     /// Where to dial a coordinator: where it said last that it is, and where the members have it, in turns while neither answers.
-    pub(super) fn whereabouts(&self, id: CoordinatorId, listed: &str, failures: u32) -> String {
-        let book = self.lock();
-        let said = book.known.get(&id).map(|known| known.link_address.as_str());
+    pub(super) fn dial_address(&self, id: CoordinatorId, listed: &str, failures: u32) -> String {
+        let inner = self.lock();
+        let said = inner.known.get(&id).map(|known| known.link_address.as_str());
         let said = said.filter(|said| !said.is_empty() && failures.is_multiple_of(2));
         said.unwrap_or(listed).to_owned()
     }
 
     /// Where a coordinator that spoke lately says that it is.
-    pub(super) fn speaks_from(&self, id: CoordinatorId) -> Option<String> {
-        let book = self.lock();
-        let known = book.known.get(&id).filter(|known| known.speaks())?;
+    pub(super) fn live_address(&self, id: CoordinatorId) -> Option<String> {
+        let inner = self.lock();
+        let known = inner.known.get(&id).filter(|known| known.is_live())?;
         (!known.link_address.is_empty()).then(|| known.link_address.clone())
     }
 
     /// All that spoke lately, with where they say that they are.
-    pub(super) fn speakers(&self) -> Vec<(CoordinatorId, String)> {
-        let book = self.lock();
-        let speakers = book
+    pub(super) fn live_peers(&self) -> Vec<(CoordinatorId, String)> {
+        let inner = self.lock();
+        let live_peers = inner
             .known
             .iter()
-            .filter(|(_, known)| known.speaks() && !known.link_address.is_empty());
-        speakers
+            .filter(|(_, known)| known.is_live() && !known.link_address.is_empty());
+        live_peers
             .map(|(id, known)| (*id, known.link_address.clone()))
             .collect()
     }
 
     /// Somebody else says where a coordinator is now.
     pub(super) fn place(&self, id: CoordinatorId, link_address: &str) {
-        let mut book = self.lock();
-        let known = book.known.entry(id).or_default();
+        let mut inner = self.lock();
+        let known = inner.known.entry(id).or_default();
         if known.link_address != link_address {
             link_address.clone_into(&mut known.link_address);
-            book.is_news = true;
+            inner.is_news = true;
         }
     }
 
@@ -185,23 +185,23 @@ impl Others {
 
     /// Where a coordinator runs in another life than this, if it does.
     pub(super) fn runs_elsewhere(&self, id: CoordinatorId, life: u64) -> Option<String> {
-        let book = self.lock();
-        let known = book.known.get(&id)?;
+        let inner = self.lock();
+        let known = inner.known.get(&id)?;
         let (other, at) = known.spoke?;
         (other != life && at.elapsed() < SILENCE).then(|| known.link_address.clone())
     }
 
     /// Whether this is the life in which a coordinator is listened to.
-    pub(super) fn is_heard(&self, id: CoordinatorId, life: u64) -> bool {
-        let book = self.lock();
-        let spoke = book.known.get(&id).and_then(|known| known.spoke);
+    pub(super) fn is_current_life(&self, id: CoordinatorId, life: u64) -> bool {
+        let inner = self.lock();
+        let spoke = inner.known.get(&id).and_then(|known| known.spoke);
         spoke.is_some_and(|(heard, _)| heard == life)
     }
 
     /// A coordinator says how it is. Gives how far it was where that is further than it is now in a new life.
-    pub(super) fn hear(&self, id: CoordinatorId, said: &Presence) -> Option<EntryId> {
-        let mut book = self.lock();
-        let known = book.known.entry(id).or_default();
+    pub(super) fn record_heartbeat(&self, id: CoordinatorId, said: &Heartbeat) -> Option<EntryId> {
+        let mut inner = self.lock();
+        let known = inner.known.entry(id).or_default();
         let is_new = known.spoke.is_none_or(|(life, _)| life != said.life);
         let had = known.applied.filter(|had| is_new && Some(*had) > said.applied);
         // Earlier versions may call every address of theirs their own, which leads nowhere.
@@ -222,8 +222,8 @@ impl Others {
 
     /// Where copies run now.
     pub(super) fn copies(&self) -> Vec<(CoordinatorId, String)> {
-        let book = self.lock();
-        let running = book
+        let inner = self.lock();
+        let running = inner
             .copies
             .iter()
             .filter(|(_, (_, spoke))| spoke.elapsed() < SILENCE);
@@ -232,15 +232,15 @@ impl Others {
 
     /// How far a coordinator is that spoke lately.
     pub(super) fn applied(&self, id: CoordinatorId) -> Option<u64> {
-        let book = self.lock();
-        let known = book.known.get(&id)?;
-        known.speaks().then_some(known.applied_now)
+        let inner = self.lock();
+        let known = inner.known.get(&id)?;
+        known.is_live().then_some(known.applied_now)
     }
 
     /// How the disks are of those that spoke lately.
     pub(super) fn spaces(&self) -> Vec<(CoordinatorId, Space)> {
-        let book = self.lock();
-        let known = book.known.iter().filter(|(_, known)| known.speaks());
+        let inner = self.lock();
+        let known = inner.known.iter().filter(|(_, known)| known.is_live());
         known
             .filter_map(|(id, known)| Some((*id, known.space?)))
             .collect()
@@ -248,49 +248,50 @@ impl Others {
 
     /// Something that a person should know for a day. Said before, it is noted once.
     pub(super) fn note(&self, now: Time, text: String) {
-        let mut book = self.lock();
-        if book.notes.iter().any(|note| note.text == text) {
+        let mut inner = self.lock();
+        if inner.notes.iter().any(|note| note.text == text) {
             return;
         }
         tracing::error!("{text}");
-        book.notes.push(Note { at_ms: now.0, text });
-        let surplus = book.notes.len().saturating_sub(NOTES_MAX);
-        book.notes.drain(..surplus);
-        book.is_news = true;
+        inner.notes.push(Note { at_ms: now.0, text });
+        let surplus = inner.notes.len().saturating_sub(NOTES_MAX);
+        inner.notes.drain(..surplus);
+        inner.is_news = true;
     }
 
     /// What was noted within a day, and when.
     pub(super) fn notes(&self, now: Time) -> Vec<(Time, String)> {
-        let book = self.lock();
-        let fresh = book.notes.iter().filter(|note| now.0 - note.at_ms < NOTED_MS);
+        let inner = self.lock();
+        let fresh = inner.notes.iter().filter(|note| now.0 - note.at_ms < NOTED_MS);
         fresh.map(|note| (Time(note.at_ms), note.text.clone())).collect()
     }
 
     /// Forgets who is no member any more and silent, and writes down what is new where that is due. Blocks on the disk.
     pub(super) fn keep(&self, members: &BTreeSet<CoordinatorId>, now: Time) -> io::Result<()> {
-        let mut book = self.lock();
+        let mut inner = self.lock();
         if !members.is_empty() {
             // A newcomer speaks before it is a member.
-            book.known
-                .retain(|id, known| members.contains(id) || known.speaks());
+            inner
+                .known
+                .retain(|id, known| members.contains(id) || known.is_live());
         }
-        book.notes.retain(|note| now.0 - note.at_ms < NOTED_MS);
-        if !book.is_news && book.written.is_some_and(|at| at.elapsed() < WRITE_EVERY) {
+        inner.notes.retain(|note| now.0 - note.at_ms < NOTED_MS);
+        if !inner.is_news && inner.written.is_some_and(|at| at.elapsed() < WRITE_EVERY) {
             return Ok(());
         }
-        let one = |(id, known): (&CoordinatorId, &Known)| WrittenOne {
+        let one = |(id, known): (&CoordinatorId, &PeerRecord)| StoredPeer {
             id: *id,
             link_address: known.link_address.clone(),
             applied: known.applied,
         };
-        let written = Written {
-            coordinators: book.known.iter().map(one).collect(),
-            notes: book.notes.clone(),
+        let written = StoredPeers {
+            coordinators: inner.known.iter().map(one).collect(),
+            notes: inner.notes.clone(),
         };
-        book.written = Some(Instant::now());
-        book.is_news = false;
-        let path = book.path.clone();
-        drop(book);
+        inner.written = Some(Instant::now());
+        inner.is_news = false;
+        let path = inner.path.clone();
+        drop(inner);
         let bytes = serde_json::to_vec_pretty(&written).map_err(io::Error::other)?;
         // An idle cluster writes nothing.
         if fs::read(&path).is_ok_and(|held| held == bytes) {
@@ -299,8 +300,8 @@ impl Others {
         whole_file::replace(&path, &bytes)
     }
 
-    fn lock(&self) -> MutexGuard<'_, Book> {
-        self.book.lock().unwrap_or_else(PoisonError::into_inner)
+    fn lock(&self) -> MutexGuard<'_, Inner> {
+        self.inner.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
@@ -317,8 +318,8 @@ mod tests {
         EntryId::new(CommittedLeaderId::new(1, 1), index)
     }
 
-    fn presence(life: u64, applied: u64) -> Presence {
-        Presence {
+    fn heartbeat(life: u64, applied: u64) -> Heartbeat {
+        Heartbeat {
             life,
             link_address: format!("10.0.0.{life}:7400"),
             applied: Some(at(applied)),
@@ -330,78 +331,83 @@ mod tests {
     #[test]
     fn who_comes_back_with_less_is_noticed_also_after_an_own_restart() {
         let data = tempfile::tempdir().unwrap();
-        let others = Others::open(data.path()).unwrap();
-        assert_eq!(others.hear(TWO, &presence(1, 900)), None);
+        let others = PeerTable::open(data.path()).unwrap();
+        assert_eq!(others.record_heartbeat(TWO, &heartbeat(1, 900)), None);
         assert_eq!(
-            others.hear(TWO, &presence(1, 800)),
+            others.record_heartbeat(TWO, &heartbeat(1, 800)),
             None,
             "an old word that came late"
         );
-        assert_eq!(others.hear(TWO, &presence(2, 900)), None);
+        assert_eq!(others.record_heartbeat(TWO, &heartbeat(2, 900)), None);
         others.keep(&BTreeSet::from([TWO]), Time(0)).unwrap();
-        let others = Others::open(data.path()).unwrap();
+        let others = PeerTable::open(data.path()).unwrap();
         assert_eq!(others.addresses(), [(TWO, "10.0.0.2:7400".to_owned())]);
-        assert_eq!(others.hear(TWO, &presence(3, 899)), Some(at(900)));
-        assert_eq!(others.hear(TWO, &presence(3, 899)), None, "said once");
+        assert_eq!(others.record_heartbeat(TWO, &heartbeat(3, 899)), Some(at(900)));
+        assert_eq!(
+            others.record_heartbeat(TWO, &heartbeat(3, 899)),
+            None,
+            "said once"
+        );
     }
 
     #[test]
     fn who_moved_is_dialled_where_it_said_and_where_it_is_listed_in_turns() {
         let data = tempfile::tempdir().unwrap();
-        let others = Others::open(data.path()).unwrap();
-        let dialled = |others: &Others| [0, 1, 2].map(|failures| others.whereabouts(TWO, "old:1", failures));
+        let others = PeerTable::open(data.path()).unwrap();
+        let dialled =
+            |others: &PeerTable| [0, 1, 2].map(|failures| others.dial_address(TWO, "old:1", failures));
         assert_eq!(dialled(&others), ["old:1"; 3]);
-        others.hear(TWO, &presence(4, 1));
-        let anywhere = Presence {
+        others.record_heartbeat(TWO, &heartbeat(4, 1));
+        let anywhere = Heartbeat {
             link_address: "0.0.0.0:7400".into(),
-            ..presence(4, 1)
+            ..heartbeat(4, 1)
         };
-        others.hear(TWO, &anywhere);
+        others.record_heartbeat(TWO, &anywhere);
         assert_eq!(dialled(&others), ["10.0.0.4:7400", "old:1", "10.0.0.4:7400"]);
-        assert_eq!(others.speaks_from(TWO).as_deref(), Some("10.0.0.4:7400"));
+        assert_eq!(others.live_address(TWO).as_deref(), Some("10.0.0.4:7400"));
         others.place(TWO, "new:1");
         others.keep(&BTreeSet::new(), Time(0)).unwrap();
-        let others = Others::open(data.path()).unwrap();
+        let others = PeerTable::open(data.path()).unwrap();
         assert_eq!(dialled(&others)[0], "new:1");
-        assert_eq!(others.speaks_from(TWO), None);
+        assert_eq!(others.live_address(TWO), None);
     }
 
     #[test]
     fn a_second_life_is_heard_when_the_first_is_silent() {
         let data = tempfile::tempdir().unwrap();
-        let others = Others::open(data.path()).unwrap();
-        others.hear(TWO, &presence(1, 5));
+        let others = PeerTable::open(data.path()).unwrap();
+        others.record_heartbeat(TWO, &heartbeat(1, 5));
         assert_eq!(others.runs_elsewhere(TWO, 1), None);
         assert_eq!(others.runs_elsewhere(TWO, 2), Some("10.0.0.1:7400".to_owned()));
-        let silent = |known: &mut Known| known.spoke = Some((1, Instant::now() - SILENCE));
+        let silent = |known: &mut PeerRecord| known.spoke = Some((1, Instant::now() - SILENCE));
         others.lock().known.get_mut(&TWO).map(silent).unwrap();
         assert_eq!(others.runs_elsewhere(TWO, 2), None);
-        others.hear(TWO, &presence(2, 5));
-        assert!(others.is_heard(TWO, 2) && !others.is_heard(TWO, 1));
+        others.record_heartbeat(TWO, &heartbeat(2, 5));
+        assert!(others.is_current_life(TWO, 2) && !others.is_current_life(TWO, 1));
     }
 
     #[test]
     fn a_newcomer_is_remembered_while_it_speaks_and_a_former_member_is_forgotten() {
         let data = tempfile::tempdir().unwrap();
-        let others = Others::open(data.path()).unwrap();
-        others.hear(TWO, &presence(1, 0));
+        let others = PeerTable::open(data.path()).unwrap();
+        others.record_heartbeat(TWO, &heartbeat(1, 0));
         let members = BTreeSet::from([CoordinatorId(1)]);
         others.keep(&members, Time(0)).unwrap();
-        assert!(others.is_heard(TWO, 1));
-        let silent = |known: &mut Known| known.spoke = Some((1, Instant::now() - SILENCE));
+        assert!(others.is_current_life(TWO, 1));
+        let silent = |known: &mut PeerRecord| known.spoke = Some((1, Instant::now() - SILENCE));
         others.lock().known.get_mut(&TWO).map(silent).unwrap();
         others.keep(&members, Time(0)).unwrap();
-        assert!(!others.is_heard(TWO, 1) && others.addresses().is_empty());
+        assert!(!others.is_current_life(TWO, 1) && others.addresses().is_empty());
     }
 
     #[test]
     fn a_note_is_shown_for_a_day() {
         let data = tempfile::tempdir().unwrap();
-        let others = Others::open(data.path()).unwrap();
+        let others = PeerTable::open(data.path()).unwrap();
         others.note(Time(0), "copied".into());
         others.note(Time(5), "copied".into());
         others.keep(&BTreeSet::new(), Time(5)).unwrap();
-        let others = Others::open(data.path()).unwrap();
+        let others = PeerTable::open(data.path()).unwrap();
         assert_eq!(others.notes(Time(NOTED_MS - 1)), [(Time(0), "copied".into())]);
         assert!(others.notes(Time(NOTED_MS)).is_empty());
     }

@@ -17,10 +17,10 @@ use tokio::{
 };
 
 use super::{
-    message::{Answer, Ask, PEER_HEARTBEAT_SINCE, Word},
-    peer_table::Others,
+    message::{HeartbeatReply, PEER_HEARTBEAT_SINCE, PeerRequest, PeerResponse},
+    peer_table::PeerTable,
 };
-use crate::raft::local_member::Own;
+use crate::raft::local_member::LocalMember;
 
 /// After a failed dial nobody dials that coordinator again for so long.
 const REDIAL_AFTER: Duration = Duration::from_millis(500);
@@ -57,8 +57,8 @@ pub(super) enum AskError {
 #[derive(Debug, Clone)]
 pub(super) struct Peers {
     endpoint: Endpoint,
-    own: Arc<Own>,
-    others: Others,
+    own: Arc<LocalMember>,
+    others: PeerTable,
     tasks: Tasks,
     links: Arc<Mutex<HashMap<CoordinatorId, Link>>>,
 }
@@ -113,7 +113,7 @@ impl Link {
 }
 
 impl Peers {
-    pub(super) fn new(endpoint: Endpoint, own: Arc<Own>, others: Others, tasks: Tasks) -> Self {
+    pub(super) fn new(endpoint: Endpoint, own: Arc<LocalMember>, others: PeerTable, tasks: Tasks) -> Self {
         Self {
             endpoint,
             own,
@@ -123,7 +123,7 @@ impl Peers {
         }
     }
 
-    pub(super) fn own(&self) -> &Own {
+    pub(super) fn own(&self) -> &LocalMember {
         &self.own
     }
 
@@ -132,9 +132,9 @@ impl Peers {
         &self,
         id: CoordinatorId,
         address: &str,
-        ask: &Ask,
+        ask: &PeerRequest,
         within: Duration,
-    ) -> Result<Answer, AskError> {
+    ) -> Result<PeerResponse, AskError> {
         let deadline = Instant::now() + within;
         self.ask_until(id, address, ask, within, |_| sleep_until(deadline))
             .await
@@ -145,9 +145,9 @@ impl Peers {
         &self,
         id: CoordinatorId,
         address: &str,
-        ask: &Ask,
+        ask: &PeerRequest,
         silence: Duration,
-    ) -> Result<Answer, AskError> {
+    ) -> Result<PeerResponse, AskError> {
         let expired = |progress: Progress| async move { progress.timer(silence).expired().await };
         self.ask_until(id, address, ask, silence, expired).await
     }
@@ -157,10 +157,10 @@ impl Peers {
         &self,
         id: CoordinatorId,
         address: &str,
-        ask: &Ask,
+        ask: &PeerRequest,
         link_within: Duration,
         expired: impl FnOnce(Progress) -> Expired,
-    ) -> Result<Answer, AskError> {
+    ) -> Result<PeerResponse, AskError> {
         let asking = async {
             let opening = timeout(LINK_WITHIN.min(link_within), self.open(id, address)).await;
             let mut stream = opening.map_err(|_| AskError::Unreachable {
@@ -176,7 +176,7 @@ impl Peers {
             answer.map_err(|why| AskError::Unanswered { id, why })
         };
         let answer = asking.await;
-        self.heard(id, answer.is_ok());
+        self.record_answer(id, answer.is_ok());
         answer
     }
 
@@ -202,7 +202,7 @@ impl Peers {
     }
 
     /// A sign of life came, or an answer did not come in time.
-    pub(super) fn heard(&self, id: CoordinatorId, answered: bool) {
+    pub(super) fn record_answer(&self, id: CoordinatorId, answered: bool) {
         let mut links = self.lock();
         let Some(link) = links.get_mut(&id) else { return };
         link.look_at_traffic();
@@ -273,7 +273,7 @@ impl Peers {
         };
         if due {
             let (done, dialling) = watch::channel(false);
-            link.address = self.others.whereabouts(id, address, link.failures);
+            link.address = self.others.dial_address(id, address, link.failures);
             link.state = LinkState::Dialling(dialling);
             link.silences = 0;
             self.tasks
@@ -316,22 +316,22 @@ impl Peers {
         let expected = Expect::Exactly(PeerName::Coordinator(id.0));
         let connection = self.endpoint.connect_to(address, expected).await?;
         if connection.protocol_version() >= PEER_HEARTBEAT_SINCE {
-            self.show_itself(&connection).await?;
+            self.send_first_heartbeat(&connection).await?;
         }
         Ok(connection)
     }
 
     /// The first words on a link: in which life this coordinator speaks.
-    async fn show_itself(&self, connection: &Connection) -> Result<Word, String> {
-        let presence = self.own.presence().ok_or("this coordinator is just starting")?;
+    async fn send_first_heartbeat(&self, connection: &Connection) -> Result<HeartbeatReply, String> {
+        let heartbeat = self.own.heartbeat().ok_or("this coordinator is just starting")?;
         let shown = async {
             let mut stream = connection.open().await.map_err(|error| error.to_string())?;
-            let answer = exchange(&mut stream, &Ask::Here(presence)).await;
+            let answer = exchange(&mut stream, &PeerRequest::Here(heartbeat)).await;
             answer.map_err(|error| error.to_string())
         };
         match connection.progress().timeout(LINK_WITHIN, shown).await {
-            Ok(Ok(Answer::Here(word))) => Ok(word),
-            Ok(Ok(Answer::Failed(why)) | Err(why)) => Err(why),
+            Ok(Ok(PeerResponse::Here(word))) => Ok(word),
+            Ok(Ok(PeerResponse::Failed(why)) | Err(why)) => Err(why),
             Ok(Ok(_)) => Err("it gave an answer to another question".to_owned()),
             Err(_) => Err("it does not answer".to_owned()),
         }
@@ -341,7 +341,7 @@ impl Peers {
     pub(super) async fn who_is_at(&self, id: CoordinatorId, address: &str) -> Option<u64> {
         let expected = Expect::Exactly(PeerName::Coordinator(id.0));
         let connection = self.endpoint.connect_to(address, expected).await.ok()?;
-        let word = self.show_itself(&connection).await;
+        let word = self.send_first_heartbeat(&connection).await;
         connection.close("that was all");
         Some(word.ok()?.own.life)
     }
@@ -351,7 +351,7 @@ impl Peers {
     }
 }
 
-async fn exchange(stream: &mut FramedStream, ask: &Ask) -> Result<Answer, StreamError> {
+async fn exchange(stream: &mut FramedStream, ask: &PeerRequest) -> Result<PeerResponse, StreamError> {
     stream.send_message(ask).await?;
     stream.finish()?;
     stream.recv_message().await?.ok_or(StreamError::Ended)

@@ -12,7 +12,7 @@ use tokio::time::{Instant, sleep, timeout, timeout_at};
 
 use super::{
     centre::Centre,
-    message::{Answer, Ask},
+    message::{PeerRequest, PeerResponse},
     peers::AskError,
 };
 
@@ -67,7 +67,7 @@ pub enum ProposeError {
 }
 
 /// What one try gave.
-pub(super) enum Try {
+pub(super) enum ProposeAttempt {
     /// It went through Raft.
     Done(Vec<Result<Outcome, Rejection>>),
     /// It was not taken; perhaps this one leads.
@@ -127,14 +127,14 @@ impl Centre {
             let tried = match leader {
                 Some(id) if id == self.id() => self.propose_here(&by, commands.clone(), deadline).await,
                 Some(id) => self.forward(id, &by, &commands, deadline).await,
-                None => Try::NotLeader(None, "nobody leads".to_owned()),
+                None => ProposeAttempt::NotLeader(None, "nobody leads".to_owned()),
             };
             let (hint, why, taken) = match tried {
-                Try::Done(answers) => return Ok(answers),
-                Try::Stopped(why) => return Err(ProposeError::Stopped(why)),
-                Try::Uncertain(why) if !idempotent => return Err(ProposeError::Uncertain(why)),
-                Try::Uncertain(why) => (None, why, true),
-                Try::NotLeader(hint, why) => (hint, why, false),
+                ProposeAttempt::Done(answers) => return Ok(answers),
+                ProposeAttempt::Stopped(why) => return Err(ProposeError::Stopped(why)),
+                ProposeAttempt::Uncertain(why) if !idempotent => return Err(ProposeError::Uncertain(why)),
+                ProposeAttempt::Uncertain(why) => (None, why, true),
+                ProposeAttempt::NotLeader(hint, why) => (hint, why, false),
             };
             if Instant::now() + PAUSE >= deadline {
                 return Err(if taken {
@@ -151,7 +151,12 @@ impl Centre {
     }
 
     /// Proposes as leader; on behalf of another coordinator too. All are handed to Raft before the first is waited for.
-    pub(super) async fn propose_here(&self, by: &str, commands: Vec<Command>, deadline: Instant) -> Try {
+    pub(super) async fn propose_here(
+        &self,
+        by: &str,
+        commands: Vec<Command>,
+        deadline: Instant,
+    ) -> ProposeAttempt {
         let mut waiting = Vec::with_capacity(commands.len());
         for command in commands {
             let stamped = Stamped {
@@ -161,8 +166,8 @@ impl Centre {
             };
             match timeout_at(deadline, self.inner.raft.client_write_ff(stamped)).await {
                 Ok(Ok(written)) => waiting.push(written),
-                Ok(Err(fatal)) => return Try::Stopped(fatal.to_string()),
-                Err(_) => return Try::Uncertain("Raft took no more of them in time".to_owned()),
+                Ok(Err(fatal)) => return ProposeAttempt::Stopped(fatal.to_string()),
+                Err(_) => return ProposeAttempt::Uncertain("Raft took no more of them in time".to_owned()),
             }
         }
         let mut answers = Vec::with_capacity(waiting.len());
@@ -171,27 +176,37 @@ impl Centre {
             match self.inner.sending.timeout_at(deadline, silence, written).await {
                 Some(Ok(Ok(written))) => match written.data.0 {
                     Some(answer) => answers.push(answer),
-                    None => return Try::Uncertain("the entry was applied without an answer".to_owned()),
+                    None => {
+                        return ProposeAttempt::Uncertain(
+                            "the entry was applied without an answer".to_owned(),
+                        );
+                    }
                 },
                 Some(Ok(Err(ClientWriteError::ForwardToLeader(forward)))) => {
                     let leader = forward.leader_id.map(CoordinatorId);
                     let why = format!("coordinator {} does not lead", self.id());
                     // What was answered before may be carried out twice: several commands are idempotent.
-                    return Try::NotLeader(leader, why);
+                    return ProposeAttempt::NotLeader(leader, why);
                 }
                 Some(Ok(Err(ClientWriteError::ChangeMembershipError(error)))) => {
-                    return Try::Uncertain(error.to_string());
+                    return ProposeAttempt::Uncertain(error.to_string());
                 }
-                Some(Err(_)) => return Try::Stopped("Raft gives no more answers".to_owned()),
-                None => return Try::Uncertain("no majority confirmed it in time".to_owned()),
+                Some(Err(_)) => return ProposeAttempt::Stopped("Raft gives no more answers".to_owned()),
+                None => return ProposeAttempt::Uncertain("no majority confirmed it in time".to_owned()),
             }
         }
-        Try::Done(answers)
+        ProposeAttempt::Done(answers)
     }
 
-    async fn forward(&self, leader: CoordinatorId, by: &str, commands: &[Command], deadline: Instant) -> Try {
+    async fn forward(
+        &self,
+        leader: CoordinatorId,
+        by: &str,
+        commands: &[Command],
+        deadline: Instant,
+    ) -> ProposeAttempt {
         let Some(address) = self.address_of(leader) else {
-            return Try::NotLeader(
+            return ProposeAttempt::NotLeader(
                 None,
                 format!("the address of coordinator {leader} is not known here"),
             );
@@ -199,7 +214,7 @@ impl Centre {
         let [command] = commands else {
             return self.forward_all(leader, &address, by, commands, deadline).await;
         };
-        let ask = Ask::Propose {
+        let ask = PeerRequest::Propose {
             by: by.to_owned(),
             command: command.clone(),
         };
@@ -207,8 +222,10 @@ impl Centre {
             .ask_to_propose(leader, &address, &ask, command.spec().is_idempotent, deadline)
             .await
         {
-            Ok(Answer::Proposed(answer)) => Try::Done(vec![answer]),
-            Ok(_) => Try::Uncertain(format!("coordinator {leader} gave an answer to another question")),
+            Ok(PeerResponse::Proposed(answer)) => ProposeAttempt::Done(vec![answer]),
+            Ok(_) => {
+                ProposeAttempt::Uncertain(format!("coordinator {leader} gave an answer to another question"))
+            }
             Err(tried) => tried,
         }
     }
@@ -221,14 +238,18 @@ impl Centre {
         by: &str,
         commands: &[Command],
         deadline: Instant,
-    ) -> Try {
-        let ask = Ask::ProposeAll {
+    ) -> ProposeAttempt {
+        let ask = PeerRequest::ProposeAll {
             by: by.to_owned(),
             commands: commands.to_vec(),
         };
         match self.ask_to_propose(leader, address, &ask, true, deadline).await {
-            Ok(Answer::ProposedAll(answers)) if answers.len() == commands.len() => Try::Done(answers),
-            Ok(_) => Try::Uncertain(format!("coordinator {leader} gave an answer to another question")),
+            Ok(PeerResponse::ProposedAll(answers)) if answers.len() == commands.len() => {
+                ProposeAttempt::Done(answers)
+            }
+            Ok(_) => {
+                ProposeAttempt::Uncertain(format!("coordinator {leader} gave an answer to another question"))
+            }
             Err(tried) => tried,
         }
     }
@@ -238,10 +259,10 @@ impl Centre {
         &self,
         leader: CoordinatorId,
         address: &str,
-        ask: &Ask,
+        ask: &PeerRequest,
         is_idempotent: bool,
         deadline: Instant,
-    ) -> Result<Answer, Try> {
+    ) -> Result<PeerResponse, ProposeAttempt> {
         let mut within = deadline.saturating_duration_since(Instant::now());
         if is_idempotent {
             // A leader that died is silent; by the end of an election there is another to ask.
@@ -254,31 +275,33 @@ impl Centre {
         };
         let peers = &self.inner.peers;
         match peers.ask_until(leader, address, ask, within, expired).await {
-            Ok(Answer::NotLeader(hint)) => Err(Try::NotLeader(
+            Ok(PeerResponse::NotLeader(hint)) => Err(ProposeAttempt::NotLeader(
                 hint,
                 format!("coordinator {leader} does not lead any more"),
             )),
-            Ok(Answer::Uncertain(why)) => Err(Try::Uncertain(why)),
-            Ok(Answer::Failed(why)) => Err(Try::NotLeader(None, why)),
+            Ok(PeerResponse::Uncertain(why)) => Err(ProposeAttempt::Uncertain(why)),
+            Ok(PeerResponse::Failed(why)) => Err(ProposeAttempt::NotLeader(None, why)),
             Ok(answer) => Ok(answer),
-            Err(error @ AskError::Unreachable { .. }) => Err(Try::NotLeader(None, error.to_string())),
-            Err(error @ AskError::Unanswered { .. }) => Err(Try::Uncertain(error.to_string())),
+            Err(error @ AskError::Unreachable { .. }) => {
+                Err(ProposeAttempt::NotLeader(None, error.to_string()))
+            }
+            Err(error @ AskError::Unanswered { .. }) => Err(ProposeAttempt::Uncertain(error.to_string())),
         }
     }
 
     /// Another coordinator's proposals; answered while it still waits.
-    pub(super) async fn propose_for_another(&self, by: &str, commands: Vec<Command>) -> Answer {
+    pub(super) async fn propose_for_another(&self, by: &str, commands: Vec<Command>) -> PeerResponse {
         let Ok(_permit) = self.inner.proposals.try_acquire() else {
-            return Answer::Failed("the leader has too many proposals under way".to_owned());
+            return PeerResponse::Failed("the leader has too many proposals under way".to_owned());
         };
         if !self.is_leader() {
-            return Answer::NotLeader(self.leader());
+            return PeerResponse::NotLeader(self.leader());
         }
         let within = self.inner.settings.propose_timeout().saturating_sub(ANSWER_TIME);
         match self.propose_here(by, commands, Instant::now() + within).await {
-            Try::Done(answers) => Answer::ProposedAll(answers),
-            Try::NotLeader(hint, _) => Answer::NotLeader(hint),
-            Try::Uncertain(why) | Try::Stopped(why) => Answer::Uncertain(why),
+            ProposeAttempt::Done(answers) => PeerResponse::ProposedAll(answers),
+            ProposeAttempt::NotLeader(hint, _) => PeerResponse::NotLeader(hint),
+            ProposeAttempt::Uncertain(why) | ProposeAttempt::Stopped(why) => PeerResponse::Uncertain(why),
         }
     }
 

@@ -11,10 +11,10 @@ use openraft::{BasicNode, CommittedLeaderId, EntryPayload};
 use protocol::{ids::CoordinatorId, time::Instant};
 
 use super::{
-    peer_table::{self, Others},
+    peer_table::{self, PeerTable},
     settings::RaftSettings,
     start::{LOG_DIRECTORY, STATE_DIRECTORY, StartError},
-    state_machine::{Machine, RestRule},
+    state_machine::{EvictionPolicy, Machine},
     types::{Entry, EntryId, Vote},
     wal::Wal,
 };
@@ -37,8 +37,8 @@ pub fn make_alone(
 ) -> Result<Recovered, StartError> {
     let (log_dir, state_dir) = (data.join(LOG_DIRECTORY), data.join(STATE_DIRECTORY));
     let mut wal = Wal::open(&log_dir, settings.segment_bytes)?;
-    let rest_rule = RestRule::new(Arc::new(SystemClock), settings);
-    let machine = Machine::open(&state_dir, &settings.store, rest_rule)?;
+    let eviction_policy = EvictionPolicy::new(Arc::new(SystemClock), settings);
+    let machine = Machine::open(&state_dir, &settings.store, eviction_policy)?;
     let applied = machine.last_applied();
     if applied.is_none() || wal.purged() > applied {
         return Err(StartError::Wiped(state_dir));
@@ -73,8 +73,8 @@ pub fn make_alone(
 /// The cluster as a coordinator has stored it. Nobody may run on `data`. Blocks.
 pub fn stored_cluster(data: &Path, settings: &RaftSettings) -> Result<state::Cluster, StartError> {
     let state_dir = data.join(STATE_DIRECTORY);
-    let rest_rule = RestRule::new(Arc::new(SystemClock), settings);
-    let machine = Machine::open(&state_dir, &settings.store, rest_rule)?;
+    let eviction_policy = EvictionPolicy::new(Arc::new(SystemClock), settings);
+    let machine = Machine::open(&state_dir, &settings.store, eviction_policy)?;
     machine
         .read(|state| state.cluster().cloned())
         .ok_or(StartError::Wiped(state_dir))
@@ -88,7 +88,7 @@ pub fn place_others(
     now: Instant,
 ) -> io::Result<Vec<CoordinatorId>> {
     fs::metadata(data)?;
-    let others = Others::open(data)?;
+    let others = PeerTable::open(data)?;
     let known = others.ids();
     for (id, link_address) in places {
         others.place(*id, link_address);

@@ -1,4 +1,4 @@
-//! The state that rows and frames on the disk amount to. What was over before an instant rests: its frames are counted once, and from then
+//! The state that rows and frames on the disk amount to. What was over before an instant is evicted: its frames are counted once, and from then
 //! on they are read only when somebody asks for that exam.
 
 use std::{collections::BTreeSet, fmt::Display};
@@ -9,7 +9,7 @@ use protocol::{
     time::Instant,
     watermark::{Continuity, Watermark},
 };
-use state::{Rested, State};
+use state::{EvictedPrefix, State};
 
 use super::state_disk::{StateDisk, StateDiskError, StoredRow};
 
@@ -20,12 +20,12 @@ const PROGRESS_FRAMES: u64 = 50_000;
 struct Restoring<'a> {
     state_disk: &'a StateDisk,
     state: State,
-    /// The sittings that may rest.
+    /// The sittings that may be evicted.
     over: BTreeSet<SittingId>,
     frames: u64,
 }
 
-/// Every log's chain is verified up to its watermark, but for what rested before: that was verified when it was read last.
+/// Every log's chain is verified up to its watermark, but for what was evicted before: that was verified when it was read last.
 pub(super) fn restore(
     state_disk: &StateDisk,
     rows: Vec<StoredRow>,
@@ -41,16 +41,16 @@ pub(super) fn restore(
         state,
         frames: 0,
     };
-    let known = state_disk.rested()?;
+    let known = state_disk.evicted()?;
     let logs: Vec<(LogId, Watermark)> = restoring.state.watermarks().collect();
-    let (nothing, mut new) = (Rested::default(), Vec::new());
+    let (nothing, mut new) = (EvictedPrefix::default(), Vec::new());
     for (log, held) in &logs {
-        let fits = |rested: &&Rested| rested.end == *held || rested.end.sequence < held.sequence;
+        let fits = |evicted: &&EvictedPrefix| evicted.end == *held || evicted.end.sequence < held.sequence;
         let known = known.get(log).filter(fits);
         new.extend(restoring.log(*log, *held, known.unwrap_or(&nothing))?);
     }
     if !new.is_empty() {
-        state_disk.put_rested(&new, restoring.state.notes())?;
+        state_disk.put_evicted(&new, restoring.state.notes())?;
     }
     tracing::info!(
         rows = count,
@@ -62,23 +62,23 @@ pub(super) fn restore(
 }
 
 impl Restoring<'_> {
-    /// Takes one log in. Gives what is known of it where more of it rests than before.
+    /// Takes one log in. Gives what is known of it where more of it is evicted than before.
     fn log(
         &mut self,
         log: LogId,
         held: Watermark,
-        rested: &Rested,
-    ) -> Result<Option<(LogId, Rested)>, StateDiskError> {
+        evicted: &EvictedPrefix,
+    ) -> Result<Option<(LogId, EvictedPrefix)>, StateDiskError> {
         if !self.state_disk.has_frames_to(log, held.sequence)? {
             return Err(damaged(&format!(
                 "log {log}: its frames do not go to {}, which are counted",
                 held.sequence
             )));
         }
-        let more = self.rests_whole(log, held, rested)?;
-        let from = more.as_ref().unwrap_or(rested);
+        let more = self.evict_whole(log, held, evicted)?;
+        let from = more.as_ref().unwrap_or(evicted);
         if from.end.sequence > Sequence(0) {
-            self.state.go_on_after(log, from.clone());
+            self.state.resume_after_evicted(log, from.clone());
         }
         let after = from.end;
         let state = &mut self.state;
@@ -97,22 +97,22 @@ impl Restoring<'_> {
                 "log {log}: frames go to {found}, {expected} are counted"
             )));
         }
-        Ok(more.map(|rested| (log, rested)))
+        Ok(more.map(|evicted| (log, evicted)))
     }
 
-    /// What is known of a log when all of it rests; `None` where it may not, or rested before. Most others say so in their first frame.
-    fn rests_whole(
+    /// What is known of a log when all of it is evicted; `None` where it may not be, or was before. Most others say so in their first frame.
+    fn evict_whole(
         &mut self,
         log: LogId,
         held: Watermark,
-        rested: &Rested,
-    ) -> Result<Option<Rested>, StateDiskError> {
-        let (mut whole, over, frames) = (rested.clone(), &self.over, &mut self.frames);
-        let end = follow(self.state_disk, log, (rested.end, held), |frame| {
+        evicted: &EvictedPrefix,
+    ) -> Result<Option<EvictedPrefix>, StateDiskError> {
+        let (mut whole, over, frames) = (evicted.clone(), &self.over, &mut self.frames);
+        let end = follow(self.state_disk, log, (evicted.end, held), |frame| {
             *frames += 1;
             Ok(whole.add(frame, |sitting| over.contains(&sitting)))
         })?;
-        Ok((end == held && rested.end != held).then_some(whole))
+        Ok((end == held && evicted.end != held).then_some(whole))
     }
 }
 

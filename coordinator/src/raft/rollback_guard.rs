@@ -7,7 +7,7 @@ use std::time::Duration;
 use openraft::raft::VoteRequest;
 
 use super::{
-    message::Word,
+    message::HeartbeatReply,
     types::{EntryId, Vote},
 };
 
@@ -16,18 +16,18 @@ const ALL_WITHIN: Duration = Duration::from_secs(2);
 
 /// What came of asking one of the others.
 #[derive(Debug)]
-pub(super) enum Heard {
+pub(super) enum HeartbeatOutcome {
     /// Nothing.
     Silence,
     /// It is of an earlier version, which says nothing of this.
     Earlier,
     /// Its word.
-    Word(Word),
+    Reply(HeartbeatReply),
 }
 
 /// What this coordinator may do.
 #[derive(Debug, Clone, PartialEq)]
-pub(super) enum Guard {
+pub(super) enum RollbackGuard {
     /// Not enough of the others have answered yet.
     Asking,
     /// Another runs under its name, at this address, and that one is listened to.
@@ -46,23 +46,26 @@ pub(super) struct Floor {
 }
 
 /// What the words of all others amount to; `None` while too few have answered.
-pub(super) fn judge(heard: &[Heard], waited: Duration) -> Option<Guard> {
+pub(super) fn judge(heard: &[HeartbeatOutcome], waited: Duration) -> Option<RollbackGuard> {
     let words = || {
         heard.iter().filter_map(|one| match one {
-            Heard::Word(word) => Some(word),
-            Heard::Silence | Heard::Earlier => None,
+            HeartbeatOutcome::Reply(word) => Some(word),
+            HeartbeatOutcome::Silence | HeartbeatOutcome::Earlier => None,
         })
     };
     if let Some(address) = words().find_map(|word| word.elsewhere.clone()) {
-        return Some(Guard::Second(address));
+        return Some(RollbackGuard::Second(address));
     }
-    let answered = heard.iter().filter(|one| !matches!(one, Heard::Silence)).count();
+    let answered = heard
+        .iter()
+        .filter(|one| !matches!(one, HeartbeatOutcome::Silence))
+        .count();
     let are_most = (answered + 1) * 2 > heard.len() + 1;
     if answered < heard.len() && (!are_most || waited < ALL_WITHIN) {
         return None;
     }
     let votes = words().map(|word| word.own.vote).filter(|vote| vote.committed);
-    Some(Guard::Knows(Floor {
+    Some(RollbackGuard::Knows(Floor {
         entry: words().filter_map(|word| word.own.applied).max(),
         vote: votes.fold(None, |greatest: Option<Vote>, vote| {
             Some(greatest.filter(|greatest| *greatest > vote).unwrap_or(vote))
@@ -70,7 +73,7 @@ pub(super) fn judge(heard: &[Heard], waited: Duration) -> Option<Guard> {
     }))
 }
 
-impl Guard {
+impl RollbackGuard {
     /// Why it does not vote, if it does not.
     pub(super) fn refuses_vote(&self, asked: &VoteRequest<u64>) -> Option<String> {
         let Self::Knows(floor) = self else {
@@ -119,7 +122,7 @@ mod tests {
     use openraft::CommittedLeaderId;
 
     use super::*;
-    use crate::raft::message::Presence;
+    use crate::raft::message::Heartbeat;
 
     const LONG: Duration = ALL_WITHIN;
     const SHORT: Duration = Duration::ZERO;
@@ -128,9 +131,9 @@ mod tests {
         EntryId::new(CommittedLeaderId::new(term, 1), index)
     }
 
-    fn word(term: u64, applied: u64) -> Heard {
-        Heard::Word(Word {
-            own: Presence {
+    fn word(term: u64, applied: u64) -> HeartbeatOutcome {
+        HeartbeatOutcome::Reply(HeartbeatReply {
+            own: Heartbeat {
                 life: 1,
                 link_address: String::new(),
                 applied: Some(entry(term, applied)),
@@ -143,18 +146,26 @@ mod tests {
         })
     }
 
-    fn knows(heard: &[Heard]) -> Guard {
+    fn knows(heard: &[HeartbeatOutcome]) -> RollbackGuard {
         judge(heard, LONG).unwrap()
     }
 
     #[test]
     fn all_are_waited_for_a_while_and_a_majority_for_ever() {
         assert!(judge(&[], SHORT).is_some(), "it is alone");
-        assert!(judge(&[word(1, 5), Heard::Earlier], SHORT).is_some());
-        assert_eq!(judge(&[word(1, 5), Heard::Silence], SHORT), None);
-        assert!(judge(&[word(1, 5), Heard::Silence], LONG).is_some());
-        assert_eq!(judge(&[Heard::Silence, Heard::Silence], LONG), None);
-        let four_others = [word(1, 5), Heard::Silence, Heard::Silence, Heard::Silence];
+        assert!(judge(&[word(1, 5), HeartbeatOutcome::Earlier], SHORT).is_some());
+        assert_eq!(judge(&[word(1, 5), HeartbeatOutcome::Silence], SHORT), None);
+        assert!(judge(&[word(1, 5), HeartbeatOutcome::Silence], LONG).is_some());
+        assert_eq!(
+            judge(&[HeartbeatOutcome::Silence, HeartbeatOutcome::Silence], LONG),
+            None
+        );
+        let four_others = [
+            word(1, 5),
+            HeartbeatOutcome::Silence,
+            HeartbeatOutcome::Silence,
+            HeartbeatOutcome::Silence,
+        ];
         assert_eq!(judge(&four_others, LONG), None, "two of five are no majority");
     }
 
@@ -175,11 +186,11 @@ mod tests {
 
     #[test]
     fn a_copy_of_one_that_runs_does_nothing() {
-        let Heard::Word(mut said) = word(1, 5) else {
+        let HeartbeatOutcome::Reply(mut said) = word(1, 5) else {
             unreachable!()
         };
         said.elsewhere = Some("10.0.0.1:7400".into());
-        let guard = judge(&[Heard::Word(said), Heard::Silence], SHORT).unwrap();
+        let guard = judge(&[HeartbeatOutcome::Reply(said), HeartbeatOutcome::Silence], SHORT).unwrap();
         assert!(guard.refuses_lead(&Vote::new_committed(9, 1)).is_some());
         assert!(
             guard

@@ -14,10 +14,12 @@ use tokio::{sync::Semaphore, task::JoinSet, time::interval};
 
 use super::{
     centre::Centre,
-    message::{Answer, Append, Ask, FRAMES_BYTES, SNAPSHOT_CHUNK_BYTES_MAX, SnapshotOffer, is_transfer},
-    peer_heartbeat::Speaker,
+    message::{
+        Append, FRAMES_BYTES, PeerRequest, PeerResponse, SNAPSHOT_CHUNK_BYTES_MAX, SnapshotOffer, is_transfer,
+    },
+    peer_heartbeat::HeartbeatSource,
     peers::PEER_MESSAGE_BYTES_MAX,
-    snapshot::{self, Made, SNAPSHOT_BYTES_MAX},
+    snapshot::{self, BuiltSnapshot, SNAPSHOT_BYTES_MAX},
     target::TRANSFER_SILENCE,
     types::{SnapshotMeta, Vote},
 };
@@ -37,7 +39,7 @@ pub(crate) async fn serve(
     link: Connection,
 ) {
     centre.inner.peers.has_linked_to_us(peer);
-    let speaker = Arc::new(Speaker::on(&link, peer));
+    let source = Arc::new(HeartbeatSource::on(&link, peer));
     let permits = Arc::new(Semaphore::new(STREAMS_MAX));
     let mut streams = JoinSet::new();
     loop {
@@ -51,10 +53,10 @@ pub(crate) async fn serve(
         let Ok(stream) = stream else { return };
         let stream = stream.with_message_bytes_max(PEER_MESSAGE_BYTES_MAX);
         let visitors = visitors.clone();
-        let (centre, speaker) = (centre.clone(), Arc::clone(&speaker));
+        let (centre, source) = (centre.clone(), Arc::clone(&source));
         streams.spawn(async move {
             let _permit = permit;
-            if let Err(error) = answer(&centre, (peer, &speaker), &*visitors, stream).await {
+            if let Err(error) = answer(&centre, (peer, &source), &*visitors, stream).await {
                 tracing::debug!(coordinator = %peer, %error, "a question was not answered");
             }
         });
@@ -63,13 +65,13 @@ pub(crate) async fn serve(
 
 async fn answer(
     centre: &Centre,
-    (peer, speaker): (CoordinatorId, &Speaker),
+    (peer, source): (CoordinatorId, &HeartbeatSource),
     visitors: &dyn Visitors,
     mut stream: FramedStream,
 ) -> Result<(), StreamError> {
     let progress = stream.progress();
     let Ok(asked) = progress
-        .timeout(TRANSFER_SILENCE, stream.recv_message::<Ask>())
+        .timeout(TRANSFER_SILENCE, stream.recv_message::<PeerRequest>())
         .await
     else {
         return Ok(());
@@ -77,53 +79,55 @@ async fn answer(
     let Some(ask) = asked? else { return Ok(()) };
     let answer = match ask {
         // Its certificate is good until it expires, its word is not. Asking for admission, it is told why.
-        ask if !matches!(ask, Ask::Admit { .. }) && centre.was_removed(peer) => failed(format_args!(
+        ask if !matches!(ask, PeerRequest::Admit { .. }) && centre.was_removed(peer) => failed(format_args!(
             "coordinator {peer} was removed: join it with a new token"
         )),
-        Ask::Here(presence) => centre.hear(speaker, presence).await,
-        _ if !centre.hears(speaker) => failed(format_args!(
+        PeerRequest::Here(heartbeat) => centre.on_heartbeat(source, heartbeat).await,
+        _ if !centre.accepts(source) => failed(format_args!(
             "coordinator {peer} runs elsewhere; this is a copy of it"
         )),
-        Ask::Vote(vote) => match centre.guard().refuses_vote(&vote) {
-            Some(why) => Answer::Failed(why),
+        PeerRequest::Vote(vote) => match centre.guard().refuses_vote(&vote) {
+            Some(why) => PeerResponse::Failed(why),
             None => centre
                 .inner
                 .raft
                 .vote(vote)
                 .await
-                .map_or_else(failed, Answer::Vote),
+                .map_or_else(failed, PeerResponse::Vote),
         },
-        Ask::Append(entries) => append(centre, entries).await,
-        Ask::Snapshot(offer) => match centre.guard().refuses_lead(&offer.vote) {
-            Some(why) => Answer::Failed(why),
+        PeerRequest::Append(entries) => append(centre, entries).await,
+        PeerRequest::Snapshot(offer) => match centre.guard().refuses_lead(&offer.vote) {
+            Some(why) => PeerResponse::Failed(why),
             None => take_over(centre, peer, offer, &mut stream).await?,
         },
-        Ask::ReadFrom => centre.read_from_here().await,
-        Ask::Places => Answer::Places(centre.inner.others.speakers()),
-        Ask::Propose { by, command } => centre.propose_for_another(&by, vec![command]).await.alone(),
-        Ask::ProposeAll { by, commands } => centre.propose_for_another(&by, commands).await,
-        Ask::Frames { log, from } => {
+        PeerRequest::ReadFrom => centre.read_from_here().await,
+        PeerRequest::Places => PeerResponse::Places(centre.inner.others.live_peers()),
+        PeerRequest::Propose { by, command } => centre.propose_for_another(&by, vec![command]).await.alone(),
+        PeerRequest::ProposeAll { by, commands } => centre.propose_for_another(&by, commands).await,
+        PeerRequest::Frames { log, from } => {
             let centre = centre.clone();
             let read = tokio::task::spawn_blocking(move || centre.frames(log, from, FRAMES_BYTES)).await;
             match read {
-                Ok(Ok(frames)) => Answer::Frames(frames.iter().map(|frame| frame.bytes().clone()).collect()),
+                Ok(Ok(frames)) => {
+                    PeerResponse::Frames(frames.iter().map(|frame| frame.bytes().clone()).collect())
+                }
                 Ok(Err(error)) => failed(error),
                 Err(error) => failed(error),
             }
         }
-        Ask::Sessions => Answer::Sessions(visitors.sessions()),
-        Ask::Clock => Answer::Clock(visitors.clock()),
-        Ask::Health => Answer::Health(visitors.health()),
-        Ask::NotReady => Answer::NotReady(visitors.not_ready()),
-        Ask::Admit {
+        PeerRequest::Sessions => PeerResponse::Sessions(visitors.sessions()),
+        PeerRequest::Clock => PeerResponse::Clock(visitors.clock()),
+        PeerRequest::Health => PeerResponse::Health(visitors.health()),
+        PeerRequest::NotReady => PeerResponse::NotReady(visitors.not_ready()),
+        PeerRequest::Admit {
             link_address,
             log_is_empty,
         } => centre.admit(peer, link_address, log_is_empty).await,
-        Ask::Change(change) => {
+        PeerRequest::Change(change) => {
             if centre.is_leader() {
                 centre.change_here(change).await
             } else {
-                Answer::NotLeader(centre.leader())
+                PeerResponse::NotLeader(centre.leader())
             }
         }
     };
@@ -132,19 +136,19 @@ async fn answer(
     stream.delivered().await
 }
 
-fn failed(error: impl std::fmt::Display) -> Answer {
-    Answer::Failed(error.to_string())
+fn failed(error: impl std::fmt::Display) -> PeerResponse {
+    PeerResponse::Failed(error.to_string())
 }
 
-async fn append(centre: &Centre, entries: Append) -> Answer {
+async fn append(centre: &Centre, entries: Append) -> PeerResponse {
     if let Some(why) = centre.guard().refuses_lead(&entries.vote) {
-        return Answer::Failed(why);
+        return PeerResponse::Failed(why);
     }
     if is_transfer(&entries) {
         centre.inner.receiving.record();
     }
     let appended = centre.inner.raft.append_entries(entries).await;
-    appended.map_or_else(failed, Answer::Append)
+    appended.map_or_else(failed, PeerResponse::Append)
 }
 
 /// Takes over a snapshot: its bytes, then the frames that it names, then the installing; the sender hears every
@@ -154,13 +158,13 @@ async fn take_over(
     sender: CoordinatorId,
     offer: SnapshotOffer,
     stream: &mut FramedStream,
-) -> Result<Answer, StreamError> {
+) -> Result<PeerResponse, StreamError> {
     let current = centre.inner.raft.metrics().borrow().vote;
     if offer.vote < current {
-        return Ok(Answer::Snapshot(current));
+        return Ok(PeerResponse::Snapshot(current));
     }
     if offer.bytes > SNAPSHOT_BYTES_MAX {
-        return Ok(Answer::Failed(format!(
+        return Ok(PeerResponse::Failed(format!(
             "a snapshot of {} bytes is over the limit",
             offer.bytes
         )));
@@ -169,10 +173,10 @@ async fn take_over(
     while (bytes.len() as u64) < offer.bytes {
         let piece = stream.progress().timeout(TRANSFER_SILENCE, stream.recv()).await;
         let Ok(Some(piece)) = piece.unwrap_or(Ok(None)) else {
-            return Ok(Answer::Failed("the snapshot broke off".to_owned()));
+            return Ok(PeerResponse::Failed("the snapshot broke off".to_owned()));
         };
         if piece.is_empty() || piece.len() > SNAPSHOT_CHUNK_BYTES_MAX {
-            return Ok(Answer::Failed(
+            return Ok(PeerResponse::Failed(
                 "a piece of the snapshot is empty or too long".to_owned(),
             ));
         }
@@ -186,10 +190,10 @@ async fn take_over(
             installed = &mut installing => {
                 return Ok(installed.map_or_else(|why| {
                     tracing::warn!(from = %sender, why, "a snapshot could not be taken over");
-                    Answer::Failed(why)
-                }, Answer::Snapshot));
+                    PeerResponse::Failed(why)
+                }, PeerResponse::Snapshot));
             }
-            _ = ticks.tick() => stream.send_message(&Answer::Working).await?,
+            _ = ticks.tick() => stream.send_message(&PeerResponse::Working).await?,
         }
     }
 }
@@ -215,7 +219,7 @@ async fn install(
     }
     let entry = offer.meta.last_log_id.map_or(0, |entry| entry.index);
     tracing::info!(from = %sender, entry, bytes = size, frames = fetched, "a snapshot is installed");
-    let made = Made {
+    let made = BuiltSnapshot {
         meta: offer.meta,
         bytes: bytes.into(),
     };
@@ -293,7 +297,7 @@ async fn fetch_some(
     log: LogId,
     mut at: Watermark,
 ) -> Result<Vec<Frame>, String> {
-    let ask = Ask::Frames {
+    let ask = PeerRequest::Frames {
         log,
         from: at.sequence.next(),
     };
@@ -303,8 +307,8 @@ async fn fetch_some(
         .transfer(from, address, &ask, TRANSFER_SILENCE)
         .await;
     let bytes = match answer.map_err(|error| error.to_string())? {
-        Answer::Frames(bytes) if !bytes.is_empty() => bytes,
-        Answer::Failed(why) => return Err(why),
+        PeerResponse::Frames(bytes) if !bytes.is_empty() => bytes,
+        PeerResponse::Failed(why) => return Err(why),
         _ => return Err(format!("coordinator {from} does not hold them")),
     };
     let mut frames = Vec::with_capacity(bytes.len());

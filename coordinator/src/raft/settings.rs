@@ -27,8 +27,8 @@ pub struct RaftSettings {
     pub propose_timeout_ms: u64,
     /// Proposals under way at once; more are answered "busy". Default 256.
     pub proposals_max: usize,
-    /// So long after its end an exam comes to rest: its answers are no longer kept in memory, but read from the disk when they are asked for.
-    /// Default 12 hours. Below zero it rests before its end, which tests make use of: nothing may depend on it.
+    /// So long after its end an exam is evicted: its answers are no longer kept in memory, but read from the disk when they are asked for.
+    /// Default 12 hours. Below zero it is evicted before its end, which tests make use of: nothing may depend on it.
     pub rest_after_ms: i64,
     /// How the state's store is opened.
     pub store: store::Settings,

@@ -13,7 +13,7 @@ use bytes::Bytes;
 use protocol::codec;
 
 use super::{
-    checksum::Tally,
+    checksum::Checksum,
     types::{Snapshot, SnapshotMeta},
 };
 use crate::raft::state_disk::{StateDiskError, StoredRow};
@@ -24,8 +24,8 @@ const MAGIC: [u8; 4] = *b"PKS\x01";
 pub(super) const SNAPSHOT_BYTES_MAX: u64 = 2 << 30;
 
 /// The rows as bytes, with the sum that they have on the disk: the receiver finds out if these are other rows.
-pub(super) fn encode(rows: Vec<StoredRow>, tally: &Tally) -> Result<Vec<u8>, StateDiskError> {
-    let sum = codec::encode(tally)?;
+pub(super) fn encode(rows: Vec<StoredRow>, checksum: &Checksum) -> Result<Vec<u8>, StateDiskError> {
+    let sum = codec::encode(checksum)?;
     let mut bytes = Vec::new();
     bytes.extend_from_slice(&MAGIC);
     bytes.extend_from_slice(&(sum.len() as u32).to_be_bytes());
@@ -46,15 +46,15 @@ pub(super) fn decode(bytes: &[u8]) -> Result<Vec<StoredRow>, StateDiskError> {
     let sum = take_length(&mut rest)
         .and_then(|length| take(&mut rest, length))
         .ok_or_else(damaged)?;
-    let expected: Tally = codec::decode(sum)?;
+    let expected: Checksum = codec::decode(sum)?;
     let mut rows = Vec::new();
-    let mut tally = Tally::default();
+    let mut checksum = Checksum::default();
     while !rest.is_empty() {
         let row = take_row(&mut rest).ok_or_else(damaged)?;
-        tally.add(&row.0, &row.1);
+        checksum.add(&row.0, &row.1);
         rows.push(row);
     }
-    if tally == expected {
+    if checksum == expected {
         Ok(rows)
     } else {
         Err(damaged())
@@ -78,17 +78,17 @@ fn take<'a>(rest: &mut &'a [u8], length: usize) -> Option<&'a [u8]> {
 
 /// A snapshot, and how far it goes.
 #[derive(Debug, Clone)]
-pub(super) struct Made {
+pub(super) struct BuiltSnapshot {
     pub(super) meta: SnapshotMeta,
     pub(super) bytes: Bytes,
 }
 
-impl Made {
+impl BuiltSnapshot {
     /// What openraft is given; the rows are read when it is sent. Nobody could install it by mistake: its sum says that they are missing.
-    pub(super) fn without_rows(meta: SnapshotMeta, tally: &Tally) -> Result<Self, StateDiskError> {
+    pub(super) fn without_rows(meta: SnapshotMeta, checksum: &Checksum) -> Result<Self, StateDiskError> {
         Ok(Self {
             meta,
-            bytes: encode(Vec::new(), tally)?.into(),
+            bytes: encode(Vec::new(), checksum)?.into(),
         })
     }
 
@@ -107,11 +107,11 @@ mod tests {
     #[test]
     fn a_snapshot_reads_back_and_a_cut_one_is_refused() {
         let rows = vec![(b"a".to_vec(), vec![1; 70_000]), (b"b".to_vec(), vec![])];
-        let mut tally = Tally::default();
+        let mut checksum = Checksum::default();
         for (key, value) in &rows {
-            tally.add(key, value);
+            checksum.add(key, value);
         }
-        let bytes = encode(rows.clone(), &tally).unwrap();
+        let bytes = encode(rows.clone(), &checksum).unwrap();
         assert_eq!(decode(&bytes).unwrap(), rows);
         for end in [0, 3, 9, bytes.len() / 2, bytes.len() - 1] {
             assert!(decode(&bytes[..end]).is_err(), "cut at {end}");

@@ -24,15 +24,15 @@ use super::{
     files::RaftFiles,
     log_store::LogStore,
     network::Network,
-    peer_table::Others,
+    peer_table::PeerTable,
     peers::Peers,
-    rollback_guard::{Floor, Guard},
+    rollback_guard::{Floor, RollbackGuard},
     settings::{RaftSettings, RaftSettingsError},
-    state_machine::{Machine, RestRule},
+    state_machine::{EvictionPolicy, Machine},
     types::Raft,
     wal::WalError,
 };
-use crate::raft::{local_member::Own, state_disk::StateDiskError};
+use crate::raft::{local_member::LocalMember, state_disk::StateDiskError};
 
 pub(super) const LOG_DIRECTORY: &str = "raft";
 pub(super) const STATE_DIRECTORY: &str = "state";
@@ -155,7 +155,7 @@ pub async fn start(start: Start, tasks: &Tasks) -> Result<Centre, StartError> {
         data.clone(),
         start.settings.clone(),
         start.disk.clone(),
-        RestRule::new(start.clock.clone(), &start.settings),
+        EvictionPolicy::new(start.clock.clone(), &start.settings),
         !seeds.is_empty(),
     )
     .await?;
@@ -165,7 +165,7 @@ pub async fn start(start: Start, tasks: &Tasks) -> Result<Centre, StartError> {
         centre.inner.peers.greet(member.id, &member.link_address);
     }
     tasks.spawn("raft", watch_over(centre.clone(), data, tasks.clone()));
-    run_until_stopped(tasks, "rest", centre.clone().let_rest());
+    run_until_stopped(tasks, "rest", centre.clone().evict_periodically());
     run_until_stopped(
         tasks,
         "roll-call",
@@ -191,7 +191,7 @@ async fn assemble(start: Start, opened: Opened, tasks: &Tasks) -> Result<Centre,
     let Opened {
         log, machine, others, ..
     } = opened;
-    let own = Arc::new(Own {
+    let own = Arc::new(LocalMember {
         life: rand::random::<u64>().max(1),
         link_address: start.link_address,
         disk: start.disk,
@@ -219,9 +219,9 @@ async fn assemble(start: Start, opened: Opened, tasks: &Tasks) -> Result<Centre,
     // Nobody was told anything before: it is set once.
     let _ = own.metrics.set(raft.metrics());
     let guard = if opened.is_new {
-        Guard::Knows(Floor::default())
+        RollbackGuard::Knows(Floor::default())
     } else {
-        Guard::Asking
+        RollbackGuard::Asking
     };
     let inner = Inner {
         id: start.id,
@@ -275,7 +275,7 @@ impl Centre {
 struct Opened {
     log: LogStore,
     machine: Machine,
-    others: Others,
+    others: PeerTable,
     /// Whether there never was a log.
     is_new: bool,
     /// What was lost, in words, if anything was.
@@ -287,7 +287,7 @@ async fn open(
     data: PathBuf,
     settings: RaftSettings,
     disk: Disk,
-    rest_rule: RestRule,
+    eviction_policy: EvictionPolicy,
     has_seeds: bool,
 ) -> Result<Opened, StartError> {
     let opening = tokio::task::spawn_blocking(move || {
@@ -296,10 +296,10 @@ async fn open(
             source,
         };
         fs::create_dir_all(&data).map_err(io)?;
-        let others = Others::open(&data).map_err(io)?;
+        let others = PeerTable::open(&data).map_err(io)?;
         let is_new = !has_begun(&data);
         let others_have_it = has_seeds || others.addresses().iter().any(|(other, _)| *other != id);
-        let (stores, lost) = match open_stores(id, &data, &settings, &rest_rule, is_new) {
+        let (stores, lost) = match open_stores(id, &data, &settings, &eviction_policy, is_new) {
             Err(error) if error.is_of_the_data() && others_have_it => {
                 let aside = set_aside(&data).map_err(io)?;
                 let lost = format!(
@@ -307,7 +307,10 @@ async fn open(
                     error.in_short(),
                     aside.display()
                 );
-                (open_stores(id, &data, &settings, &rest_rule, true)?, Some(lost))
+                (
+                    open_stores(id, &data, &settings, &eviction_policy, true)?,
+                    Some(lost),
+                )
             }
             stores => (stores?, None),
         };
@@ -335,12 +338,12 @@ fn open_stores(
     id: CoordinatorId,
     data: &Path,
     settings: &RaftSettings,
-    rest_rule: &RestRule,
+    eviction_policy: &EvictionPolicy,
     may_be_empty: bool,
 ) -> Result<(LogStore, Machine), StartError> {
     let (log_dir, state_dir) = (data.join(LOG_DIRECTORY), data.join(STATE_DIRECTORY));
     let log = LogStore::open(id, &log_dir, settings.segment_bytes)?;
-    let machine = Machine::open(&state_dir, &settings.store, rest_rule.clone())?;
+    let machine = Machine::open(&state_dir, &settings.store, eviction_policy.clone())?;
     // Where only the log is gone, the state has all that counted here, and what was voted is asked of the others.
     if log.is_empty() && machine.last_applied().is_none() && !may_be_empty {
         return Err(StartError::Wiped(log_dir));

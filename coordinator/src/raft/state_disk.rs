@@ -7,7 +7,7 @@
 //! | `r` generation, row key, part | a row; part 0: how many parts, then bytes; others: bytes (a store's value is bounded) |
 //! | `k` generation, pack's name, part | neighbouring rows in one pack ([`pack`]), in parts too |
 //! | `f` node, incarnation, first sequence | one frame, or a run of frames ([`run`]), unchanged bytes |
-//! | `z` node, incarnation | what is known of the log's frames that rest ([`rested`]) |
+//! | `z` node, incarnation | the summary of the log's evicted frames ([`evicted`]) |
 //! | `s` set of scores | the sum over its rows ([`sets`]) |
 //! | `n` note's number | what a node noted that belongs to no candidate |
 //!
@@ -39,7 +39,7 @@ use store::{
 
 use self::rows::Kind;
 use super::{
-    checksum::Tally,
+    checksum::Checksum,
     types::{EntryId, Membership},
 };
 
@@ -48,7 +48,7 @@ pub(super) const COMMIT_BYTES: usize = 8 * 1024 * 1024;
 
 const MANIFEST: &[u8] = b"m";
 const FRAME: u8 = b'f';
-const RESTED: u8 = b'z';
+const EVICTED: u8 = b'z';
 const SET: u8 = b's';
 const NOTE: u8 = b'n';
 
@@ -87,7 +87,7 @@ pub(super) struct Manifest {
     /// Under which generation the rows lie.
     pub(super) generation: u64,
     /// Their sum.
-    pub(super) tally: Tally,
+    pub(super) checksum: Checksum,
 }
 
 /// A row's key and value.
@@ -139,13 +139,13 @@ impl StateDisk {
     ) -> Result<Manifest, StateDiskError> {
         let mut new = Manifest {
             generation: old.generation + 1,
-            tally: Tally::default(),
+            checksum: Checksum::default(),
             ..new
         };
         // Rows that an earlier try left would else stay among the new ones.
         self.remove_other_generations(old)?;
         let mut batch = Batch::default();
-        new.tally = self.add_all(&mut batch, new.generation, rows)?;
+        new.checksum = self.add_all(&mut batch, new.generation, rows)?;
         batch.put(MANIFEST, &codec::encode_large(&new)?);
         self.store.commit(batch)?;
         self.remove_other_generations(&new)?;

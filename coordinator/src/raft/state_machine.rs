@@ -1,6 +1,6 @@
 //! The state in memory and on the disk, as openraft wants it: entries are applied in order, in memory first, and
 //! answered when rows, frames and "last applied" are on the disk in one commit. Restarting reads the rows back and
-//! folds the frames in again, but for those of exams that are over ([`rest`]).
+//! folds the frames in again, but for those of exams that are over ([`eviction`]).
 
 mod eviction;
 
@@ -23,11 +23,11 @@ use state::{Alarm, State};
 use store::disk::Disk;
 use tokio::{sync::watch, time::Instant};
 
-pub(super) use self::eviction::RestRule;
-pub use self::eviction::{Awake, ScoresAwake};
+pub(super) use self::eviction::EvictionPolicy;
+pub use self::eviction::{LoadedScores, LoadedSitting};
 use super::{
     restore::restore,
-    snapshot::{self, Made},
+    snapshot::{self, BuiltSnapshot},
     types::{
         Applied, Entry, EntryId, Membership, Snapshot, SnapshotMeta, StorageError, StorageIoError, TypeConfig,
     },
@@ -54,14 +54,14 @@ struct Core {
     applied: watch::Sender<u64>,
     alarms: Mutex<VecDeque<Alarm>>,
     /// What openraft takes for the last snapshot.
-    snapshot: Mutex<Option<Made>>,
+    snapshot: Mutex<Option<BuiltSnapshot>>,
     disk: OnceLock<Disk>,
     failed: CancellationToken,
-    rest_rule: RestRule,
-    /// Sittings that somebody reads, and how many do: they do not rest.
+    eviction_policy: EvictionPolicy,
+    /// Sittings that somebody reads, and how many do: they are not evicted.
     wanted: Mutex<BTreeMap<SittingId, usize>>,
-    /// Held while a sitting comes back from the disk, while others come to rest, and while the state is replaced. Taken before `manifest`.
-    resting: Mutex<()>,
+    /// Held while a sitting is loaded from the disk, while others are evicted, and while the state is replaced. Taken before `manifest`.
+    eviction_lock: Mutex<()>,
 }
 
 impl Machine {
@@ -69,12 +69,12 @@ impl Machine {
     pub(super) fn open(
         dir: &Path,
         settings: &store::Settings,
-        rest_rule: RestRule,
+        eviction_policy: EvictionPolicy,
     ) -> Result<Self, StateDiskError> {
         let (state_disk, manifest) = StateDisk::open(dir, settings)?;
         let (rows, sums) = state_disk.without_scores(&manifest)?;
-        let mut state = restore(&state_disk, rows, rest_rule.before())?;
-        state.go_on_without_scores(|set| sums.get(set).map_or(0, |sum| sum.rows as u32));
+        let mut state = restore(&state_disk, rows, eviction_policy.before())?;
+        state.mark_scores_evicted(|set| sums.get(set).map_or(0, |sum| sum.rows as u32));
         let (applied, _) = watch::channel(manifest.applied.map_or(0, |entry| entry.index));
         Ok(Self {
             core: Arc::new(Core {
@@ -86,9 +86,9 @@ impl Machine {
                 snapshot: Mutex::default(),
                 disk: OnceLock::new(),
                 failed: CancellationToken::new(),
-                rest_rule,
+                eviction_policy,
                 wanted: Mutex::default(),
-                resting: Mutex::default(),
+                eviction_lock: Mutex::default(),
             }),
         })
     }
@@ -173,7 +173,7 @@ impl Machine {
                     None
                 }
                 EntryPayload::Normal(stamped) => {
-                    self.recall(&manifest, &stamped.command)?;
+                    self.prefetch(&manifest, &stamped.command)?;
                     let mut state = self.core.state.write().unwrap_or_else(PoisonError::into_inner);
                     let effects = state.apply(&stamped);
                     drop(state);
@@ -215,31 +215,33 @@ impl Machine {
     }
 
     /// Notes how far the state on the disk goes, so that openraft may shorten its log.
-    fn mark_snapshot(&self) -> Result<Made, StateDiskError> {
+    fn mark_snapshot(&self) -> Result<BuiltSnapshot, StateDiskError> {
         let manifest = self.manifest();
-        let made = Made::without_rows(meta(&manifest), &manifest.tally)?;
+        let made = BuiltSnapshot::without_rows(meta(&manifest), &manifest.checksum)?;
         *lock(&self.core.snapshot) = Some(made.clone());
         Ok(made)
     }
 
     /// Makes a snapshot of all that is on the disk, for a coordinator that needs one. Blocks, and applying waits meanwhile.
-    pub(super) fn make_snapshot(&self) -> Result<Made, StateDiskError> {
+    pub(super) fn make_snapshot(&self) -> Result<BuiltSnapshot, StateDiskError> {
         Ok(self.snapshot_and_logs()?.0)
     }
 
     /// The same, with how far it counts each log as held.
-    pub(super) fn snapshot_and_logs(&self) -> Result<(Made, Vec<(LogId, Watermark)>), StateDiskError> {
+    pub(super) fn snapshot_and_logs(
+        &self,
+    ) -> Result<(BuiltSnapshot, Vec<(LogId, Watermark)>), StateDiskError> {
         let manifest = self.manifest();
         let logs = self.read(|state| state.watermarks().collect());
         let begun = Instant::now();
-        let (rows, meta, tally) = (
+        let (rows, meta, checksum) = (
             self.core.state_disk.rows(&manifest)?,
             meta(&manifest),
-            manifest.tally,
+            manifest.checksum,
         );
         drop(manifest);
         let pause_ms = begun.elapsed().as_millis() as u64;
-        let bytes = snapshot::encode(rows, &tally)?;
+        let bytes = snapshot::encode(rows, &checksum)?;
         tracing::info!(
             id = meta.snapshot_id,
             bytes = bytes.len(),
@@ -247,16 +249,20 @@ impl Machine {
             "a snapshot was made"
         );
         let bytes = bytes.into();
-        Ok((Made { meta, bytes }, logs))
+        Ok((BuiltSnapshot { meta, bytes }, logs))
     }
 
     /// Takes over a snapshot whose frames were fetched before; blocks. A crash leaves the old state or the new.
     pub(super) fn install(&self, meta: &SnapshotMeta, bytes: &[u8]) -> Result<(), StateDiskError> {
         self.has_room()?;
-        let _one = lock(&self.core.resting);
+        let _one = lock(&self.core.eviction_lock);
         let mut manifest = self.manifest();
         let rows = snapshot::decode(bytes)?;
-        let state = restore(&self.core.state_disk, rows.clone(), self.core.rest_rule.before())?;
+        let state = restore(
+            &self.core.state_disk,
+            rows.clone(),
+            self.core.eviction_policy.before(),
+        )?;
         let wanted = Manifest {
             applied: meta.last_log_id,
             membership: meta.last_membership.clone(),
@@ -264,7 +270,7 @@ impl Machine {
         };
         *manifest = self.core.state_disk.replace(&manifest, &rows, wanted)?;
         self.exchange(state)?;
-        *lock(&self.core.snapshot) = Some(Made::without_rows(meta.clone(), &manifest.tally)?);
+        *lock(&self.core.snapshot) = Some(BuiltSnapshot::without_rows(meta.clone(), &manifest.checksum)?);
         self.core
             .applied
             .send_replace(manifest.applied.map_or(0, |entry| entry.index));
@@ -365,6 +371,8 @@ impl RaftStateMachine<TypeConfig> for Machine {
     }
 
     async fn get_current_snapshot(&mut self) -> Result<Option<Snapshot>, StorageError> {
-        Ok(lock(&self.core.snapshot).clone().map(Made::into_snapshot))
+        Ok(lock(&self.core.snapshot)
+            .clone()
+            .map(BuiltSnapshot::into_snapshot))
     }
 }

@@ -10,7 +10,7 @@ use tokio::time::{Instant, MissedTickBehavior, interval_at};
 
 use super::{
     activity::Activity,
-    message::{Answer, Append, Ask, transfer_heartbeat},
+    message::{Append, PeerRequest, PeerResponse, transfer_heartbeat},
     peers::{AskError, Peers},
     types::{Metrics, Vote},
 };
@@ -35,7 +35,7 @@ pub(super) struct Target {
 impl Target {
     /// Sends an append and waits for as long as the link moves data.
     pub(super) async fn append(&self, append: Append) -> Result<AppendEntriesResponse<u64>, AskError> {
-        let ask = Ask::Append(append);
+        let ask = PeerRequest::Append(append);
         let answer = self
             .peers
             .transfer(self.id, &self.address, &ask, TRANSFER_SILENCE);
@@ -48,7 +48,7 @@ impl Target {
         append: Append,
         within: Duration,
     ) -> Result<AppendEntriesResponse<u64>, AskError> {
-        let ask = Ask::Append(append);
+        let ask = PeerRequest::Append(append);
         self.appended(self.peers.ask(self.id, &self.address, &ask, within).await?)
     }
 
@@ -79,10 +79,10 @@ impl Target {
     }
 
     /// What it means that the answer is not the one that was asked for.
-    pub(super) fn unexpected(&self, answer: Answer) -> AskError {
+    pub(super) fn unexpected(&self, answer: PeerResponse) -> AskError {
         let id = self.id;
         match answer {
-            Answer::Failed(why) => AskError::Unreachable { id, why },
+            PeerResponse::Failed(why) => AskError::Unreachable { id, why },
             _ => AskError::Unanswered {
                 id,
                 why: "an answer to another question".to_owned(),
@@ -90,9 +90,9 @@ impl Target {
         }
     }
 
-    fn appended(&self, answer: Answer) -> Result<AppendEntriesResponse<u64>, AskError> {
+    fn appended(&self, answer: PeerResponse) -> Result<AppendEntriesResponse<u64>, AskError> {
         match answer {
-            Answer::Append(response) => Ok(response),
+            PeerResponse::Append(response) => Ok(response),
             other => Err(self.unexpected(other)),
         }
     }

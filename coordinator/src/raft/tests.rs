@@ -275,7 +275,7 @@ async fn a_coordinator_that_is_not_registered_is_not_admitted() {
         .centre(1)
         .admit(CoordinatorId(stranger), "127.0.0.1:1".into(), true)
         .await;
-    assert!(matches!(asked, message::Answer::Refused(_)), "{asked:?}");
+    assert!(matches!(asked, message::PeerResponse::Refused(_)), "{asked:?}");
     assert!(!cluster.centre(stranger).is_voter());
     cluster.stop_all().await;
 }

@@ -8,13 +8,13 @@ use state::{ScoreRow, ScoreSetKey};
 
 use crate::raft::{Centre, StateDiskError};
 
-/// `at_once` candidates a page. All scores of the sitting are awake for as long as the answer lives; waking them blocks.
+/// `at_once` candidates a page. All scores of the sitting stay loaded while the iterator lives; loading them blocks.
 pub(crate) fn pages(
     centre: &Centre,
     set: ScoreSetKey,
     at_once: usize,
 ) -> Result<impl Iterator<Item = Vec<ScoreRow>> + use<>, StateDiskError> {
-    let scores = centre.wake_scores(set.sitting)?;
+    let scores = centre.load_scores(set.sitting)?;
     let mut after = CandidateId(0);
     Ok(iter::from_fn(move || {
         let rows: Vec<ScoreRow> =

@@ -15,7 +15,7 @@ use state::{Command, ScoreRecord, ScoreRow, ScoreSetKey, State, bounds::SCORES_B
 use crate::{
     keys::cluster_key::{ClusterKey, Secret},
     query::CANDIDATES_AT_ONCE,
-    raft::{Awake, Centre, ProposeError, StateDiskError},
+    raft::{Centre, LoadedSitting, ProposeError, StateDiskError},
     scoring::scripts::Scripts,
 };
 
@@ -80,12 +80,7 @@ pub(crate) async fn score_sitting(
     // Read first: whatever changes from here on makes the record differ, and the set is then compared row by row.
     let inputs = centre.read(|state| state.score_inputs(sitting));
     let (key, key_version) = answer_key(centre, cluster_key, sitting, None)?;
-    let scorer = Arc::new(Scorer::new(
-        centre.awake(sitting).await?,
-        cluster_key,
-        key,
-        policy,
-    ));
+    let scorer = Arc::new(Scorer::new(centre.load(sitting).await?, cluster_key, key, policy));
     let set = ScoreSetKey {
         sitting,
         key_version,
@@ -128,7 +123,7 @@ pub(crate) struct Scorer {
     key: AnswerKey,
     policy: LatePolicy,
     scripts: Scripts,
-    attempts: Arc<Awake>,
+    attempts: Arc<LoadedSitting>,
 }
 
 /// The scores of some candidates.
@@ -164,7 +159,12 @@ enum Part {
 }
 
 impl Scorer {
-    pub(crate) fn new(attempts: Awake, cluster_key: &ClusterKey, key: AnswerKey, policy: LatePolicy) -> Self {
+    pub(crate) fn new(
+        attempts: LoadedSitting,
+        cluster_key: &ClusterKey,
+        key: AnswerKey,
+        policy: LatePolicy,
+    ) -> Self {
         let attempts = Arc::new(attempts);
         Self {
             scripts: Scripts::new(&attempts, cluster_key, &key),

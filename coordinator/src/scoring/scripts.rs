@@ -21,7 +21,7 @@ pub(crate) use self::rules::{ByHand, KeyVersions};
 use crate::{
     keys::cluster_key::ClusterKey,
     query::{self, CANDIDATES_AT_ONCE},
-    raft::Awake,
+    raft::LoadedSitting,
 };
 
 /// What the key of the names is derived for.
@@ -31,7 +31,7 @@ const CONTEXT: &str = "pariksha 2026-11 names of scripts";
 pub(crate) struct Scripts {
     naming: [u8; 32],
     sitting: SittingId,
-    attempts: Arc<Awake>,
+    attempts: Arc<LoadedSitting>,
     /// What each brings at most, and how far markers may differ.
     items: BTreeMap<ItemNo, ByHand>,
     /// What every item of the key is worth, for the marks that a review gave.
@@ -47,7 +47,7 @@ pub(crate) struct Script {
 
 impl Scripts {
     /// The items that this key leaves to people.
-    pub(crate) fn new(attempts: &Arc<Awake>, cluster_key: &ClusterKey, key: &AnswerKey) -> Self {
+    pub(crate) fn new(attempts: &Arc<LoadedSitting>, cluster_key: &ClusterKey, key: &AnswerKey) -> Self {
         let sitting = attempts.sitting();
         let is_by_hand = |item: &papers::ItemKey| matches!(item.key, Key::ByHand);
         let mut items = BTreeMap::new();

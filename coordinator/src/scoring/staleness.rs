@@ -55,13 +55,13 @@ impl Staleness {
     pub(crate) fn warnings(&self, set: ScoreSetKey) -> Result<Vec<ScoreWarning>, ScoreError> {
         let (mut warnings, is_superseded) = self.centre.read(|state| {
             let key = newer_key(state, set);
-            let is_superseded = key.is_some() && state.standing_scores(set.sitting) != Some(set);
+            let is_superseded = key.is_some() && state.current_scores(set.sitting) != Some(set);
             let all = [key, withdrawal(state, set.sitting), notices::policy(state, set)];
             (all.into_iter().flatten().collect::<Vec<_>>(), is_superseded)
         });
         // Such a set is history: it is out of date whatever else changed.
         if !is_superseded {
-            let _scores = self.centre.wake_scores(set.sitting)?;
+            let _scores = self.centre.load_scores(set.sitting)?;
             let stored = Stored::read(&self.centre, set)?;
             warnings.extend(self.findings(set, &stored)?.warnings());
             warnings.extend(stored.warnings());
@@ -100,7 +100,12 @@ impl Staleness {
         let (centre, set) = (&self.centre, now.set);
         let was_evicted = centre.read(|state| state.attempts_of(set.sitting).is_none());
         let (key, _) = scorer::answer_key(centre, &self.cluster_key, set.sitting, Some(set.key_version))?;
-        let scorer = Scorer::new(centre.wake(set.sitting)?, &self.cluster_key, key, set.policy);
+        let scorer = Scorer::new(
+            centre.load_blocking(set.sitting)?,
+            &self.cluster_key,
+            key,
+            set.policy,
+        );
         let findings = compare::findings(&scorer, set, recorded, now.inputs)?;
         drop(scorer);
         // A merit list of many old sittings must not keep the attempts of them all.

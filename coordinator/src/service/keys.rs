@@ -117,7 +117,7 @@ pub(super) async fn correct_key(
 fn score_again(api: &Api, paper: PaperRef) -> Vec<ScoreAgain> {
     api.centre.read(|state| {
         let sittings = state.sittings().filter(|sitting| sitting.paper == paper);
-        let sets = sittings.filter_map(|sitting| state.standing_scores(sitting.id));
+        let sets = sittings.filter_map(|sitting| state.current_scores(sitting.id));
         sets.map(|set| ScoreAgain {
             sitting: set.sitting,
             count_late: set.policy == LatePolicy::CountLate,

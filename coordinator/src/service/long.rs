@@ -11,13 +11,13 @@ use axum::{
 use import::spreadsheet;
 
 use super::problem::Problem;
-use crate::blocking_stream::{PieceError, pieces};
+use crate::blocking_stream::{ChunkError, blocking_stream};
 
 /// What tables are sent as.
 const CSV: &str = "text/csv; charset=utf-8";
 
 /// Rows of a table, as many as are read at once.
-pub(super) type Rows = Result<Vec<Vec<String>>, PieceError>;
+pub(super) type Rows = Result<Vec<Vec<String>>, ChunkError>;
 
 /// Does what may take a while.
 pub(super) async fn work<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> Result<T, Problem> {
@@ -36,9 +36,9 @@ pub(super) fn split<T>(list: Vec<T>, at_once: usize) -> impl Iterator<Item = Vec
 /// An answer of all these pieces.
 pub(super) fn answer(
     kind: &'static str,
-    parts: impl Iterator<Item = Result<Vec<u8>, PieceError>> + Send + 'static,
+    parts: impl Iterator<Item = Result<Vec<u8>, ChunkError>> + Send + 'static,
 ) -> Response {
-    let body = Body::from_stream(pieces(parts));
+    let body = Body::from_stream(blocking_stream(parts));
     ([(header::CONTENT_TYPE, kind)], body).into_response()
 }
 

@@ -56,7 +56,7 @@ pub(super) struct LateQuery {
 /// The items of a sitting that people mark, by its latest answer key.
 async fn by_hand(api: &Api, sitting: SittingId) -> Result<Scripts, Problem> {
     let (key, _) = scorer::answer_key(&api.centre, &api.cluster_key, sitting, None)?;
-    let attempts = Arc::new(api.centre.awake(sitting).await?);
+    let attempts = Arc::new(api.centre.load(sitting).await?);
     Ok(Scripts::new(&attempts, &api.cluster_key, &key))
 }
 

@@ -7,7 +7,7 @@
 use axum::extract::State;
 use bytes::Bytes;
 use import::{
-    Kept,
+    KeepOrder,
     csv::Imported,
     format::Format,
     paper::{self, Source},
@@ -127,7 +127,7 @@ pub(super) fn read_file(bytes: &[u8], query: &ImportQuery) -> Result<(Imported, 
         language: query.language.as_deref().unwrap_or("en"),
         title: &query.title,
     };
-    let kept: Option<Kept> = match query.keep_order.as_deref() {
+    let kept: Option<KeepOrder> = match query.keep_order.as_deref() {
         None | Some("") => None,
         Some(word) => Some(
             word.parse()

@@ -22,14 +22,14 @@ pub(super) async fn check(
     let (centre, receipt) = (api.centre.clone(), signed.receipt.clone());
     let look = move || {
         let contradicted = centre.contradicts(receipt.log, receipt.checkpoint)?;
-        Ok::<_, Problem>((contradicted, centre.wake(receipt.attempt.sitting)?))
+        Ok::<_, Problem>((contradicted, centre.load_blocking(receipt.attempt.sitting)?))
     };
     let (contradicted, attempts) = long::work(look).await??;
     let mut answer = attempts.read(|state, attempts| {
         let attempt = attempts.get(signed.receipt.attempt.candidate);
         answer(state, attempt, &signed, contradicted)
     });
-    if let Some(set) = api.centre.read(|state| state.standing_scores(attempts.sitting())) {
+    if let Some(set) = api.centre.read(|state| state.current_scores(attempts.sitting())) {
         answer.warnings = results::warnings::of(&api, set).await?;
     }
     Ok(axum::Json(answer))
@@ -72,7 +72,7 @@ fn answer(
         expected(LatePolicy::InTimeOnly),
         &mut differences,
     );
-    let set = state.standing_scores(receipt.attempt.sitting);
+    let set = state.current_scores(receipt.attempt.sitting);
     let score = set.and_then(|set| state.score(set, receipt.attempt.candidate));
     if set.is_some() && score.is_none() {
         differences.push("the sitting is scored, but this candidate has no score".to_owned());

@@ -33,8 +33,8 @@ pub(super) async fn reconcile(
     let heads = heads(&api, &sessions);
     arrival(&api, &heads).await;
     let now = api.now();
-    let attempts = api.centre.awake(sitting).await?;
-    let standing = api.centre.read(|state| state.standing_scores(sitting));
+    let attempts = api.centre.load(sitting).await?;
+    let standing = api.centre.read(|state| state.current_scores(sitting));
     let warnings = match standing {
         Some(set) => {
             let staleness = api.staleness.clone();

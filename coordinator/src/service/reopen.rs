@@ -44,7 +44,7 @@ pub(super) async fn reopen(
             "give {MINUTES_MAX} minutes at most"
         )));
     }
-    let _awake = api.centre.awake(attempt.sitting).await.map_err(Problem::fault)?;
+    let _loaded = api.centre.load(attempt.sitting).await.map_err(Problem::fault)?;
     let (district, name, order) = api
         .centre
         .read(|state| order_for(state, attempt, &asked, api.now()))?;

@@ -36,9 +36,9 @@ use super::{
 use set::SetQuery;
 
 use crate::{
-    blocking_stream::PieceError,
+    blocking_stream::ChunkError,
     query::{self, CANDIDATES_AT_ONCE},
-    raft::Awake,
+    raft::LoadedSitting,
     scoring::scorer::{self, ScoreError},
 };
 
@@ -55,7 +55,7 @@ pub(super) async fn score(
     let tally = scorer::score_sitting(&api.centre, &api.cluster_key, sitting, policy).await?;
     let set = api
         .wait_until_applied(|state| {
-            let standing = state.standing_scores(sitting)?;
+            let standing = state.current_scores(sitting)?;
             (standing.key_version == tally.key_version && standing.policy == policy).then_some(standing)
         })
         .await?;
@@ -115,14 +115,14 @@ pub(super) async fn attempts(
     Path(sitting): Path<String>,
 ) -> Result<Response, Problem> {
     let sitting = known_sitting(&api, &sitting)?;
-    let attempts = api.centre.awake(sitting).await?;
+    let attempts = api.centre.load(sitting).await?;
     let candidates = api.centre.read(query::candidate_ids);
     let pieces = long::split(candidates, CANDIDATES_AT_ONCE);
     let lines = pieces.map(move |some| attempt_lines(&attempts, &some));
     Ok(long::answer("application/x-ndjson", lines))
 }
 
-fn attempt_lines(attempts: &Awake, candidates: &[CandidateId]) -> Result<Vec<u8>, PieceError> {
+fn attempt_lines(attempts: &LoadedSitting, candidates: &[CandidateId]) -> Result<Vec<u8>, ChunkError> {
     let attempts: Vec<(CandidateId, MergedAttempt)> = attempts.read(|_, attempts| {
         let attempt = |candidate: &CandidateId| Some((*candidate, attempts.get(*candidate)?));
         candidates.iter().filter_map(attempt).collect()

@@ -79,7 +79,7 @@ pub(crate) fn router(api: Api) -> Router {
             Problem::not_found("there is nothing here; docs/reference/ops-api.md lists the paths")
         })
         .method_not_allowed_fallback(|| async { Problem::method() })
-        .layer(middleware::from_fn(daemon::drain::hear_out))
+        .layer(middleware::from_fn(daemon::drain::drain_request_body))
         .with_state(api)
 }
 

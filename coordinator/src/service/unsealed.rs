@@ -45,8 +45,8 @@ pub(super) fn is_over(api: &Api, paper: PaperRef) -> bool {
     };
     let nobody_sits = |sitting| {
         api.centre
-            .wake(sitting)
-            .is_ok_and(|_awake| !progress::any(api, sitting, is_open))
+            .load_blocking(sitting)
+            .is_ok_and(|_loaded| !progress::any(api, sitting, is_open))
     };
     !sittings.is_empty()
         && has_ended

@@ -3,7 +3,7 @@
 
 use axum::extract::State;
 use futures::future::join_all;
-use link::Known;
+use link::TrustAnchor;
 use ops_api::{UpgradeNode, UpgradeRow, UpgradeState};
 use state::{Command, LEVEL};
 
@@ -35,7 +35,7 @@ pub(super) async fn finish(State(api): State<Api>) -> Result<axum::Json<UpgradeS
 
 async fn upgrade(api: &Api) -> UpgradeState {
     let (levels, sessions) = tokio::join!(api.centre.who_knows_levels(), status::all_sessions(api));
-    let known = Known::Trusted(api.certificates.endpoint.identity().authorities().clone());
+    let known = TrustAnchor::Trusted(api.certificates.endpoint.identity().authorities().clone());
     let members = api.centre.members();
     let row = async |(id, ready)| {
         let version = match members.iter().find(|member| member.id == id && ready) {

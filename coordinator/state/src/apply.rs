@@ -10,13 +10,13 @@ mod roster;
 mod scores;
 mod world;
 
-use deliver::Bringer;
+use deliver::Courier;
 
 use crate::{
     audit::enter,
     command::{Command, Stamped},
     effects::{Changes, Effects, Outcome},
-    registry::InTheWay,
+    registry::Clashes,
     rejection::Rejection,
     state::State,
 };
@@ -29,7 +29,7 @@ impl State {
             Err(rejection) if !matches!(stamped.command, Command::InitCluster { .. }) => Err(rejection),
             Ok(_) | Err(_) => self.decide(stamped, &mut changes),
         };
-        self.ledger.recalled.clear();
+        self.ledger.prefetched.clear();
         if let Ok(outcome) = &outcome
             && stamped.command.spec().is_audited
         {
@@ -76,7 +76,7 @@ impl State {
             | Command::Release { .. } => self.decide_paper(stamped, changes),
             Command::CreateSitting(new) => self.registry.create_sitting(new, changes),
             Command::Frames { frames } => {
-                let bringer = Bringer {
+                let bringer = Courier {
                     at: stamped.at,
                     by: &stamped.by,
                 };
@@ -97,11 +97,11 @@ impl State {
             Command::SetCheck(check) => self.registry.set_check(*check, changes),
             Command::SetGate { district, gate } => self.registry.set_gate(*district, gate, changes),
             Command::PlanSitting { sitting, versions } => {
-                let rule = InTheWay::Every;
+                let rule = Clashes::Every;
                 self.registry.plan_sitting(sitting, versions, rule, changes)
             }
             Command::PlanPastWithdrawn { sitting, versions } => {
-                let rule = InTheWay::NotWithdrawn;
+                let rule = Clashes::NotWithdrawn;
                 self.registry.plan_sitting(sitting, versions, rule, changes)
             }
             Command::Reopen { district, order } => {

@@ -24,8 +24,8 @@ use protocol::{
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub(crate) struct Attempts {
     sittings: BTreeMap<SittingId, OfSitting>,
-    /// Sittings whose attempts rest on the disk; what is in memory of them came since.
-    resting: BTreeSet<SittingId>,
+    /// Sittings whose attempts are evicted; what is in memory of them came since.
+    evicted: BTreeSet<SittingId>,
 }
 
 /// The attempts of one sitting, by candidate.
@@ -40,7 +40,7 @@ pub(crate) struct PackedAttempt {
     epoch: Option<Epoch>,
     answers: Answers,
     /// Everything but the items.
-    rest: Box<MergedAttempt>,
+    remainder: Box<MergedAttempt>,
     /// Whether the rest says what was handed in: then a change of an item is the merge's alone to make.
     is_handed_in: bool,
 }
@@ -85,7 +85,7 @@ impl PackedAttempt {
             Event::Answered { item, .. } => item,
             Event::HandedIn(_) => return self.hand_in(record),
             _ => {
-                self.rest.apply(record);
+                self.remainder.apply(record);
                 return self.note_epoch();
             }
         };
@@ -109,7 +109,7 @@ impl PackedAttempt {
         self.items = items.map(|(no, state)| (no, Held::pack(state))).collect();
         self.items.shrink_to_fit();
         self.is_handed_in = !whole.handed_in.is_empty();
-        *self.rest = whole;
+        *self.remainder = whole;
         self.note_epoch();
     }
 
@@ -156,7 +156,7 @@ impl PackedAttempt {
             },
         }
         if self.epoch != Some(epoch) && epoch != Epoch::UNPROVED {
-            self.rest.epochs.insert(epoch);
+            self.remainder.epochs.insert(epoch);
             self.note_epoch();
         }
         true
@@ -164,10 +164,10 @@ impl PackedAttempt {
 
     fn apply_in_full(&mut self, item: ItemNo, record: &Record, place: Result<usize, usize>) {
         if let Ok(index) = place {
-            self.rest.items.insert(item, self.items[index].1.unpack());
+            self.remainder.items.insert(item, self.items[index].1.unpack());
         }
-        self.rest.apply(record);
-        if let Some(state) = self.rest.items.remove(&item) {
+        self.remainder.apply(record);
+        if let Some(state) = self.remainder.items.remove(&item) {
             let held = Held::pack(state);
             match place {
                 Ok(index) => self.items[index].1 = held,
@@ -177,7 +177,7 @@ impl PackedAttempt {
     }
 
     fn note_epoch(&mut self) {
-        self.epoch = self.rest.epochs.last().copied();
+        self.epoch = self.remainder.epochs.last().copied();
     }
 
     /// The attempt as the merge knows it.
@@ -187,7 +187,7 @@ impl PackedAttempt {
 
     /// The same with what counts under a policy alone: of each item the one register. For scoring, which asks for no more.
     pub(crate) fn unpack_under(&self, policy: LatePolicy) -> MergedAttempt {
-        let handed_in = self.rest.handed_in();
+        let handed_in = self.remainder.handed_in();
         self.with_items(|no, held| match handed_in {
             // Which register counts depends on more than the policy.
             Some(handed_in) if !handed_in.is_as_held(no) => held.unpack(),
@@ -196,7 +196,7 @@ impl PackedAttempt {
     }
 
     fn with_items(&self, unpack: impl Fn(ItemNo, &Held) -> ItemState) -> MergedAttempt {
-        let mut attempt = (*self.rest).clone();
+        let mut attempt = (*self.remainder).clone();
         attempt.items = self
             .items
             .iter()
@@ -206,8 +206,8 @@ impl PackedAttempt {
     }
 
     /// Everything but the items; cheap.
-    pub(crate) fn rest(&self) -> &MergedAttempt {
-        &self.rest
+    pub(crate) fn remainder(&self) -> &MergedAttempt {
+        &self.remainder
     }
 
     pub(crate) fn has_items(&self) -> bool {
@@ -249,19 +249,19 @@ impl Attempts {
         })
     }
 
-    /// Whether a sitting's attempts rest on the disk.
-    pub(crate) fn rests(&self, sitting: SittingId) -> bool {
-        self.resting.contains(&sitting)
+    /// Whether a sitting's attempts are evicted.
+    pub(crate) fn is_evicted(&self, sitting: SittingId) -> bool {
+        self.evicted.contains(&sitting)
     }
 
-    /// Some of a sitting's records rest. What is in memory of others stays.
-    pub(crate) fn note_resting(&mut self, sitting: SittingId) {
-        self.resting.insert(sitting);
+    /// Some of a sitting's records are evicted. What is in memory of others stays.
+    pub(crate) fn mark_evicted(&mut self, sitting: SittingId) {
+        self.evicted.insert(sitting);
     }
 
-    /// From now on all of a sitting's records rest; gives what was in memory, which takes a while to drop.
-    pub(crate) fn let_rest(&mut self, sitting: SittingId) -> OfSitting {
-        self.note_resting(sitting);
+    /// From now on all of a sitting's records are evicted; gives what was in memory, which takes a while to drop.
+    pub(crate) fn evict(&mut self, sitting: SittingId) -> OfSitting {
+        self.mark_evicted(sitting);
         self.sittings.remove(&sitting).unwrap_or_default()
     }
 
@@ -270,12 +270,12 @@ impl Attempts {
         self.sittings.remove(&sitting).unwrap_or_default()
     }
 
-    /// Takes back what rested of a sitting, beside what came since.
-    pub(crate) fn wake(&mut self, sitting: SittingId, rested: OfSitting) {
-        if !self.resting.remove(&sitting) {
+    /// Takes back what was evicted of a sitting, beside what came since.
+    pub(crate) fn load(&mut self, sitting: SittingId, evicted: OfSitting) {
+        if !self.evicted.remove(&sitting) {
             return;
         }
-        let since = self.sittings.insert(sitting, rested).unwrap_or_default();
+        let since = self.sittings.insert(sitting, evicted).unwrap_or_default();
         let attempts = self.sittings.entry(sitting).or_default();
         for (candidate, came) in since {
             match attempts.entry(candidate) {

@@ -50,7 +50,7 @@ impl State {
         }
     }
 
-    /// Every answer in the logs was merged once, and nothing else was. Of sittings that rest nobody can say.
+    /// Every answer in the logs was merged once, and nothing else was. Evicted sittings are not checked.
     fn check_answers(&self, broken: &mut Vec<String>) {
         let mut balance: BTreeMap<(NodeId, SittingId), i64> = BTreeMap::new();
         for (log, folded) in &self.ledger.folded {
@@ -59,11 +59,11 @@ impl State {
                 *balance.entry((log.node, sitting)).or_default() += folded.answers_of(sitting) as i64;
             }
         }
-        balance.retain(|(_, sitting), _| !self.attempts.rests(*sitting));
+        balance.retain(|(_, sitting), _| !self.attempts.is_evicted(*sitting));
         for (key, attempt) in self
             .attempts
             .iter()
-            .filter(|(key, _)| !self.attempts.rests(key.sitting))
+            .filter(|(key, _)| !self.attempts.is_evicted(key.sitting))
         {
             for (node, answers) in attempt.answers() {
                 *balance.entry((node, key.sitting)).or_default() -= i64::from(answers);

@@ -1,8 +1,8 @@
-//! What is over rests: its merged attempts and the marks of its frames leave the memory, and the frames on the disk are the only place
-//! where they are. [`State::wake`] brings the attempts of a sitting back.
+//! Eviction of sittings that are over: their merged attempts and frame marks leave memory, and only the frames on disk hold
+//! them. [`State::load_attempts`] brings the attempts of a sitting back.
 //!
-//! Each coordinator lets rest what it likes and when it likes: rows, frames and outcomes do not depend on it. For that, the marks of resting
-//! frames that a command speaks of are recalled before it is applied ([`State::to_recall`]).
+//! Each coordinator evicts what and when it likes: rows, frames and outcomes do not depend on it. To keep that true, the marks
+//! of evicted frames that a command refers to are prefetched before it is applied ([`State::frames_to_prefetch`]).
 
 mod scores;
 
@@ -18,33 +18,33 @@ use protocol::{
 use crate::{
     attempt::{Attempts, OfSitting},
     command::Command,
-    ledger::{Folded, Rested, mark},
+    ledger::{EvictedPrefix, Folded, mark},
     state::State,
 };
 
-/// What came to rest.
+/// What one call of [`State::evict`] removed from memory.
 #[derive(Debug)]
 #[must_use = "what is known of the logs must be stored, or all frames are read at the next start"]
-pub struct Rest {
-    /// The logs whose frames rest now, with what stays known of them.
-    pub logs: Vec<(LogId, Rested)>,
-    /// The sittings.
+pub struct Eviction {
+    /// The logs whose frames are now evicted, each with the summary that stays in memory.
+    pub logs: Vec<(LogId, EvictedPrefix)>,
+    /// The sittings whose attempts left memory.
     pub sittings: Vec<SittingId>,
-    /// What nodes noted that belongs to no candidate: it stays in memory, and is not looked for in frames that rest.
+    /// Nodes' notes that belong to no candidate. They stay in memory, because a start does not read evicted frames.
     pub notes: BTreeMap<GrantId, String>,
     /// Dropping it takes a while: best done where nobody waits.
     _attempts: Vec<OfSitting>,
 }
 
-/// The attempts of one sitting, as they are folded from frames that rest.
+/// The attempts of one evicted sitting while they are folded from its frames again.
 #[derive(Debug)]
-pub struct Recalled {
+pub struct ReloadedAttempts {
     sitting: SittingId,
     attempts: Attempts,
 }
 
-impl Recalled {
-    /// Of this sitting; nothing yet.
+impl ReloadedAttempts {
+    /// Starts with no attempts; [`Self::add`] ignores records of other sittings.
     pub fn new(sitting: SittingId) -> Self {
         Self {
             sitting,
@@ -63,11 +63,11 @@ impl Recalled {
 }
 
 impl State {
-    /// Lets rest what was over before an instant and nobody wants to read. An attempt's records may lie in several logs, and a log's
-    /// records may be of several sittings: what is tied to something that stays, stays too.
-    pub fn rest(&mut self, before: Instant, is_wanted: impl Fn(SittingId) -> bool) -> Rest {
+    /// Evicts the sittings that closed before `before` and that nobody is reading. An attempt's records may lie in several
+    /// logs, and a log may hold several sittings: a sitting that shares a log with a loaded one stays loaded.
+    pub fn evict(&mut self, before: Instant, is_wanted: impl Fn(SittingId) -> bool) -> Eviction {
         let over = self.sittings().filter(|sitting| sitting.closes < before);
-        let mut resting: BTreeSet<SittingId> = over
+        let mut evicting: BTreeSet<SittingId> = over
             .map(|sitting| sitting.id)
             .filter(|sitting| self.attempts.of(*sitting).is_some() && !is_wanted(*sitting))
             .collect();
@@ -76,68 +76,68 @@ impl State {
                 .ledger
                 .folded
                 .values()
-                .filter(|folded| !folded.may_rest(&resting));
+                .filter(|folded| !folded.may_evict(&evicting));
             let tied: Vec<SittingId> = staying
-                .flat_map(Folded::awake)
-                .filter(|sitting| resting.contains(sitting))
+                .flat_map(Folded::loaded_sittings)
+                .filter(|sitting| evicting.contains(sitting))
                 .collect();
             if tied.is_empty() {
                 break;
             }
             for sitting in tied {
-                resting.remove(&sitting);
+                evicting.remove(&sitting);
             }
         }
         let mut logs = Vec::new();
         for (log, folded) in &mut self.ledger.folded {
             let end = self.ledger.watermarks.get(log).copied().unwrap_or_default();
-            if folded.is_awake() && folded.ends_with(end) && folded.may_rest(&resting) {
-                folded.rest(end);
-                logs.push((*log, folded.rested().clone()));
+            if folded.has_loaded_frames() && folded.ends_with(end) && folded.may_evict(&evicting) {
+                folded.evict(end);
+                logs.push((*log, folded.evicted().clone()));
             }
         }
-        let attempts = resting.iter().map(|sitting| self.attempts.let_rest(*sitting));
-        Rest {
+        let attempts = evicting.iter().map(|sitting| self.attempts.evict(*sitting));
+        Eviction {
             logs,
             _attempts: attempts.collect(),
-            sittings: resting.into_iter().collect(),
+            sittings: evicting.into_iter().collect(),
             notes: self.notes().clone(),
         }
     }
 
-    /// Where the frames of a sitting that rests lie: its logs, and how far they rest. Empty for one that does not rest.
-    pub fn rests_in(&self, sitting: SittingId) -> Vec<(LogId, Sequence)> {
+    /// The logs that hold an evicted sitting, each with the last evicted sequence. Empty for a loaded sitting.
+    pub fn evicted_logs(&self, sitting: SittingId) -> Vec<(LogId, Sequence)> {
         let logs = self.ledger.folded.iter().filter(|(_, folded)| {
-            self.attempts.rests(sitting) && folded.rested().answered.contains_key(&sitting)
+            self.attempts.is_evicted(sitting) && folded.evicted().answered.contains_key(&sitting)
         });
-        logs.map(|(log, folded)| (*log, folded.rested().end.sequence))
+        logs.map(|(log, folded)| (*log, folded.evicted().end.sequence))
             .collect()
     }
 
-    /// Takes back the attempts of a sitting that rests, folded from all frames that [`Self::rests_in`] names.
-    pub fn wake(&mut self, recalled: Recalled) {
-        let Recalled { sitting, attempts } = recalled;
-        self.attempts.wake(sitting, attempts.into_sitting(sitting));
+    /// Puts back the attempts of an evicted sitting, folded from all frames that [`Self::evicted_logs`] names.
+    pub fn load_attempts(&mut self, reloaded: ReloadedAttempts) {
+        let ReloadedAttempts { sitting, attempts } = reloaded;
+        self.attempts.load(sitting, attempts.into_sitting(sitting));
     }
 
-    /// After [`Self::restore`]: the beginning of a log rests and is not refolded.
-    pub fn go_on_after(&mut self, log: LogId, rested: Rested) {
-        for sitting in rested.answered.keys() {
+    /// After [`Self::restore`]: marks a log's prefix as evicted, so that it is not refolded.
+    pub fn resume_after_evicted(&mut self, log: LogId, evicted: EvictedPrefix) {
+        for sitting in evicted.answered.keys() {
             if *sitting != AttemptKey::OF_NO_CANDIDATE.sitting {
-                self.attempts.note_resting(*sitting);
+                self.attempts.mark_evicted(*sitting);
             }
         }
-        self.ledger.folded.insert(log, Folded::after(rested));
+        self.ledger.folded.insert(log, Folded::after(evicted));
     }
 
     /// What nodes noted that belongs to no candidate.
     pub fn notes(&self) -> &BTreeMap<GrantId, String> {
         const NONE: &BTreeMap<GrantId, String> = &BTreeMap::new();
         let noted = self.attempts.get(AttemptKey::OF_NO_CANDIDATE);
-        noted.map_or(NONE, |noted| &noted.rest().incidents)
+        noted.map_or(NONE, |noted| &noted.remainder().incidents)
     }
 
-    /// Takes back [`Rest::notes`], after [`Self::restore`].
+    /// Takes back [`Eviction::notes`], after [`Self::restore`].
     pub fn note(&mut self, notes: BTreeMap<GrantId, String>) {
         for (id, note) in notes {
             let record = Record {
@@ -153,31 +153,34 @@ impl State {
         }
     }
 
-    /// Whether a log's frame that ends there rests.
-    pub fn rests_at(&self, log: &LogId, sequence: Sequence) -> bool {
+    /// Whether the frame that ends at `sequence` is evicted.
+    pub fn is_evicted_at(&self, log: &LogId, sequence: Sequence) -> bool {
         let folded = self.ledger.folded.get(log);
-        folded.is_some_and(|folded| folded.rests_at(sequence))
+        folded.is_some_and(|folded| folded.is_evicted_at(sequence))
     }
 
-    /// The frames that rest and that a command speaks of: from which sequence to which of each log. [`Self::recall`] them before the command
-    /// is applied.
-    pub fn to_recall(&self, command: &Command) -> BTreeMap<LogId, (Sequence, Sequence)> {
+    /// The evicted frames that a command refers to, as a range of sequences for each log. [`Self::prefetch`] them before the
+    /// command is applied.
+    pub fn frames_to_prefetch(&self, command: &Command) -> BTreeMap<LogId, (Sequence, Sequence)> {
         let ends: Vec<(LogId, Sequence)> = match command {
             Command::Frames { frames } => frames.iter().filter_map(|bytes| Frame::end_of(bytes)).collect(),
             Command::NoteHead(signed) => vec![(signed.checkpoint.log, signed.checkpoint.head.sequence)],
             _ => Vec::new(),
         };
         let mut wanted: BTreeMap<LogId, (Sequence, Sequence)> = BTreeMap::new();
-        for (log, end) in ends.into_iter().filter(|(log, end)| self.rests_at(log, *end)) {
+        for (log, end) in ends
+            .into_iter()
+            .filter(|(log, end)| self.is_evicted_at(log, *end))
+        {
             let (from, to) = wanted.entry(log).or_insert((end, end));
             (*from, *to) = (end.min(*from), end.max(*to));
         }
         wanted
     }
 
-    /// Notes a frame that rests, for the command that is applied next.
-    pub fn recall(&mut self, frame: &Frame) {
-        let marks = self.ledger.recalled.entry(frame.log()).or_default();
+    /// Keeps the mark of an evicted frame for the command that is applied next.
+    pub fn prefetch(&mut self, frame: &Frame) {
+        let marks = self.ledger.prefetched.entry(frame.log()).or_default();
         marks.insert(frame.last(), mark(frame.hash()));
     }
 }

@@ -51,7 +51,7 @@ impl State {
             .collect()
     }
 
-    /// Never asks whether there is such a note: what rests differs from coordinator to coordinator.
+    /// Never asks whether there is such a note: what is evicted differs from coordinator to coordinator.
     pub(crate) fn see_incidents(&mut self, ids: &[u64], changes: &mut Changes) -> Result<Outcome, Rejection> {
         let seen = &mut self.registry.seen;
         count_within("incidents at once", ids.len(), SEEN_PER_COMMAND_MAX)?;

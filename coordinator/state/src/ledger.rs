@@ -6,7 +6,7 @@ mod forks;
 
 use std::collections::BTreeMap;
 
-pub use folded::Rested;
+pub use folded::EvictedPrefix;
 pub(crate) use folded::{Folded, Mark, mark};
 pub use forks::Fork;
 use protocol::{
@@ -29,8 +29,8 @@ pub(crate) struct Ledger {
     pub(crate) forks: Table<(LogId, Number), Fork>,
     /// Folded from the frames.
     pub(crate) folded: BTreeMap<LogId, Folded>,
-    /// Marks of frames that rest, for the command that is applied next.
-    pub(crate) recalled: BTreeMap<LogId, BTreeMap<Sequence, Mark>>,
+    /// Marks of evicted frames, for the command that is applied next.
+    pub(crate) prefetched: BTreeMap<LogId, BTreeMap<Sequence, Mark>>,
 }
 
 /// Why a stored frame cannot be folded again: the store lacks or doubles frames.
@@ -54,7 +54,7 @@ impl Ledger {
             watermarks: Table::new(Tag::Watermarks),
             forks: Table::new(Tag::Forks),
             folded: BTreeMap::new(),
-            recalled: BTreeMap::new(),
+            prefetched: BTreeMap::new(),
         }
     }
 
@@ -98,8 +98,8 @@ impl Ledger {
 
     fn mark_at(&self, log: &LogId, sequence: Sequence) -> Option<Mark> {
         let none = BTreeMap::new();
-        let recalled = self.recalled.get(log).unwrap_or(&none);
-        self.folded.get(log)?.mark_at(sequence, recalled)
+        let prefetched = self.prefetched.get(log).unwrap_or(&none);
+        self.folded.get(log)?.mark_at(sequence, prefetched)
     }
 
     /// Logs whose frames were not (all) refolded, with how far they are and should be.

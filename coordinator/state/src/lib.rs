@@ -10,10 +10,10 @@
 //!
 //! Each module uses only those before it: what is asked and answered (`command`, `effects`, `rejection`); `table`, which makes
 //! a row of every change; the tables by subject (`registry`, `ledger`, `marks`, ...); [`State`], which holds them all; and
-//! beside each other `apply`, `restore`, `rest`, and what others read (`query`, `feed`, `reconcile`, `check`).
+//! beside each other `apply`, `restore`, `eviction`, and what others read (`query`, `feed`, `reconcile`, `check`).
 //!
 //! Memory (measured with 4,000 attempts of 100 answered choices): 7.7 KB a merged attempt, frames' marks included; so
-//! 40,000 candidates need about 310 MB a sitting while it is open, and until it rests (`rest`). An item answered with a number takes some
+//! 40,000 candidates need about 310 MB a sitting while it is open, and until it is evicted. An item answered with a number takes some
 //! 300 bytes instead of 40. The bounds stand in [`bounds`].
 
 mod act;
@@ -57,10 +57,10 @@ pub use command::{
 };
 pub use decisions::{ReviewDecision, subject};
 pub use effects::{Delivery, Effects, Outcome, Row};
-pub use eviction::{Recalled, Rest};
+pub use eviction::{Eviction, ReloadedAttempts};
 pub use fill::Fill;
 pub use incidents::{Incident, IncidentSource};
-pub use ledger::{Fork, RefoldError, Rested};
+pub use ledger::{EvictedPrefix, Fork, RefoldError};
 pub use level::LEVEL;
 pub use marks::{GivenMark, MARKERS, ScriptMarks, Tolerance, WithdrawnMark};
 pub use pack::{pack_of, set_of};

@@ -100,7 +100,7 @@ struct Draft<'a> {
 }
 
 impl State {
-    /// The reconciliation of a sitting from what the centre holds; `None` for an unknown sitting, and for one that rests.
+    /// The reconciliation of a sitting from what the centre holds; `None` for an unknown sitting, and for an evicted one.
     pub fn reconcile(&self, sitting: SittingId) -> Option<Reconciliation> {
         self.reconcile_with(sitting, &BTreeMap::new())
     }
@@ -117,7 +117,7 @@ impl State {
         let mut draft = Draft {
             state: self,
             sitting: row,
-            scores: self.scores.standing(sitting),
+            scores: self.scores.current(sitting),
             districts: BTreeMap::new(),
         };
         row.districts.iter().for_each(|district| {
@@ -192,7 +192,7 @@ impl Draft<'_> {
                 sitting: self.sitting.id,
                 candidate: id,
             });
-            let started = attempt.is_some_and(|attempt| attempt.rest().started.is_some());
+            let started = attempt.is_some_and(|attempt| attempt.remainder().started.is_some());
             let district = self.district(candidate.district);
             district.registered += 1;
             if started {
@@ -215,7 +215,7 @@ impl Draft<'_> {
                 let district = self.district_of_node(node);
                 self.district(district).committed += u64::from(answers);
             }
-            let took_part = attempt.rest().started.is_some() || attempt.has_items();
+            let took_part = attempt.remainder().started.is_some() || attempt.has_items();
             if took_part && !rostered.contains(&id) {
                 let home = state.person(self.sitting.id, id).map(|person| person.district);
                 let at = attempt
@@ -225,7 +225,7 @@ impl Draft<'_> {
                 // Who has begun keeps the exam, whatever the roster said later: of another batch, of another district.
                 if let Some(sat_in) = at
                     .or(home)
-                    .filter(|_| home.is_some() && attempt.rest().started.is_some())
+                    .filter(|_| home.is_some() && attempt.remainder().started.is_some())
                 {
                     let district = self.district(sat_in);
                     district.registered += 1;

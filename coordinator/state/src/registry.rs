@@ -30,7 +30,7 @@ use protocol::{
 use certificates::AuthoritiesRow;
 pub(crate) use consent::Consent;
 pub use consent::{APPROVAL_LIFE_MS, ApprovalRow, AuthorisedRow, OfficerRow, ScheduleRow, WithdrawalRow};
-pub(crate) use gates::{Gates, InTheWay};
+pub(crate) use gates::{Clashes, Gates};
 pub(crate) use hosts::{HostsRow, PrivateAddresses};
 pub(crate) use joins::Shown;
 pub(crate) use left::{LeftRow, Moved};

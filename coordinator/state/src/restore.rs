@@ -37,7 +37,7 @@ impl State {
         self.ledger.unfolded().collect()
     }
 
-    /// All rows, table by table, but for scores that rest.
+    /// All rows, table by table, but for evicted scores.
     pub fn rows(&self) -> impl Iterator<Item = (Vec<u8>, Vec<u8>)> {
         let registry = &self.registry;
         let world = registry

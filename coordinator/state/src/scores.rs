@@ -99,7 +99,7 @@ pub(crate) struct Scores {
     /// How many rows each set has; follows from them.
     pub(crate) counts: BTreeMap<ScoreSetKey, u32>,
     /// Sittings whose rows are on the disk alone.
-    pub(crate) resting: BTreeSet<SittingId>,
+    pub(crate) evicted: BTreeSet<SittingId>,
 }
 
 impl Scores {
@@ -109,7 +109,7 @@ impl Scores {
             rows: Table::new(Tag::Scores),
             records: Table::new(Tag::ScoreRecords),
             counts: BTreeMap::new(),
-            resting: BTreeSet::new(),
+            evicted: BTreeSet::new(),
         }
     }
 
@@ -138,7 +138,7 @@ impl Scores {
             text("a score's greatest total", &score.max, DECIMAL_BYTES_MAX)?;
             size("a score's items", score.items.len(), SCORE_ITEMS_BYTES_MAX)?;
         }
-        self.awake(key);
+        self.loaded(key);
         let count = self.counts.entry(key).or_default();
         let mut is_changed = false;
         for score in scores {
@@ -163,18 +163,18 @@ impl Scores {
         Ok(Outcome::Scores { recorded })
     }
 
-    /// The rows, for whoever has woken this set. To go on without them would be a wrong result.
-    pub(crate) fn awake(&self, key: ScoreSetKey) -> &Table<(ScoreSetKey, CandidateId), ScoreRow> {
+    /// The rows, for whoever has loaded this set. To go on without them would be a wrong result.
+    pub(crate) fn loaded(&self, key: ScoreSetKey) -> &Table<(ScoreSetKey, CandidateId), ScoreRow> {
         assert!(
-            !self.resting.contains(&key.sitting),
-            "scores are woken before they are used"
+            !self.evicted.contains(&key.sitting),
+            "scores are loaded before they are used"
         );
         &self.rows
     }
 
     /// A set's rows by candidate.
     pub(crate) fn of(&self, key: ScoreSetKey) -> impl Iterator<Item = &ScoreRow> {
-        self.awake(key)
+        self.loaded(key)
             .range((key, CandidateId(0))..=(key, CandidateId(u32::MAX)))
             .map(|(_, row)| row)
     }
@@ -185,7 +185,7 @@ impl Scores {
     }
 
     pub(crate) fn get(&self, key: ScoreSetKey, candidate: CandidateId) -> Option<&ScoreRow> {
-        self.awake(key).get(&(key, candidate))
+        self.loaded(key).get(&(key, candidate))
     }
 
     /// Whether any candidate of a sitting was ever scored.
@@ -205,7 +205,7 @@ impl Scores {
     }
 
     /// The set that stands: the one finished last; of two at once, that of the newer key.
-    pub(crate) fn standing(&self, sitting: SittingId) -> Option<ScoreSetKey> {
+    pub(crate) fn current(&self, sitting: SittingId) -> Option<ScoreSetKey> {
         self.sets_of(sitting)
             .filter_map(|(key, set)| set.finished.map(|finished| (finished, *key)))
             .max()

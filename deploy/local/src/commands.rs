@@ -9,7 +9,7 @@ use daemon::CancellationToken;
 use crate::{
     control::{Answer, Command},
     plan::{DISTRICTS, LineName},
-    process::Life,
+    process::ProcessState,
     relay::Line,
     setup,
     system::System,
@@ -34,14 +34,14 @@ pub async fn serve(system: &mut System, stop: &CancellationToken) {
 fn report_ended(system: &mut System, reported: &mut BTreeMap<String, String>) {
     for (name, life) in system.processes.lives() {
         match life {
-            Life::Ended(how) if reported.get(&name) != Some(&how) => {
+            ProcessState::Ended(how) if reported.get(&name) != Some(&how) => {
                 daemon::telemetry::say(format_args!(
                     "{name} ended by itself ({how}); its last words are in {}; start it again with: start {name}",
                     system.plan.log_of(&name).display()
                 ));
                 reported.insert(name, how);
             }
-            Life::Running(_) => drop(reported.remove(&name)),
+            ProcessState::Running(_) => drop(reported.remove(&name)),
             _ => {}
         }
     }

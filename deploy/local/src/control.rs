@@ -22,7 +22,7 @@ use crate::{
     line::{Conditions, Traffic},
     plan::Plan,
     ports::another_system,
-    process::Life,
+    process::ProcessState,
     relay::Line,
 };
 
@@ -74,7 +74,7 @@ pub enum Answer {
     /// How everything is.
     Status {
         /// Each process.
-        processes: BTreeMap<String, Life>,
+        processes: BTreeMap<String, ProcessState>,
         /// Each district's line.
         wan: BTreeMap<String, Conditions>,
         /// What each district's line has carried since the start.

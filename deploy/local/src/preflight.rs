@@ -1,4 +1,4 @@
-//! The ground that a system stands on, checked before anything starts: a directory of its own, and space. Each failure is a
+//! Checks before anything starts: a directory of its own, and space. Each failure is a
 //! sentence that says what to do.
 
 use std::{fs, os::unix::fs::DirBuilderExt, path::Path};

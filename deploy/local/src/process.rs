@@ -40,7 +40,7 @@ pub struct Processes {
 /// Whether a child runs.
 #[derive(Debug, Clone, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 #[serde(rename_all = "lowercase")]
-pub enum Life {
+pub enum ProcessState {
     /// It runs under this process id.
     Running(u32),
     /// It was killed or stopped on purpose.
@@ -53,7 +53,7 @@ impl Processes {
     /// Starts a job, or says that its name runs already.
     pub fn start(&mut self, job: Job) -> anyhow::Result<()> {
         const FOLLOWS: &str = "PARIKSHA_NODE_LINK__FOLLOW_DIRECTORY";
-        if matches!(self.life(&job.name), Life::Running(_)) {
+        if matches!(self.life(&job.name), ProcessState::Running(_)) {
             bail!("{} runs already", job.name);
         }
         let log = log_file(&job.log)?;
@@ -123,19 +123,19 @@ impl Processes {
     }
 
     /// How a child is.
-    pub fn life(&mut self, name: &str) -> Life {
+    pub fn life(&mut self, name: &str) -> ProcessState {
         match self.running.get_mut(name) {
-            None => Life::Stopped,
+            None => ProcessState::Stopped,
             Some(child) => match child.try_wait() {
-                Ok(Some(status)) => Life::Ended(status.to_string()),
-                Ok(None) => child.id().map_or(Life::Stopped, Life::Running),
-                Err(error) => Life::Ended(error.to_string()),
+                Ok(Some(status)) => ProcessState::Ended(status.to_string()),
+                Ok(None) => child.id().map_or(ProcessState::Stopped, ProcessState::Running),
+                Err(error) => ProcessState::Ended(error.to_string()),
             },
         }
     }
 
     /// All names with how they are.
-    pub fn lives(&mut self) -> BTreeMap<String, Life> {
+    pub fn lives(&mut self) -> BTreeMap<String, ProcessState> {
         let names: Vec<String> = self.jobs.keys().cloned().collect();
         names
             .into_iter()

@@ -15,7 +15,7 @@ use crate::{
 };
 
 /// How long the centre may take to answer while it starts.
-const READY_TRIES: usize = 240;
+const READY_POLLS_MAX: usize = 240;
 const READY_PAUSE: Duration = Duration::from_millis(250);
 
 /// Brings up coordinators and nodes, making what does not exist yet.
@@ -135,7 +135,7 @@ pub async fn join_coordinator(system: &mut System, coordinator: &CoordinatorPlan
 /// Takes out of the members what the centre knows at a coordinator's address.
 async fn forget(system: &mut System, coordinator: &CoordinatorPlan) -> anyhow::Result<()> {
     let mut refused = None;
-    for _ in 0..READY_TRIES {
+    for _ in 0..READY_POLLS_MAX {
         let Some(id) = ids_of(system, coordinator).await?.pop() else {
             return Ok(());
         };
@@ -164,7 +164,7 @@ fn leader_link(system: &System, but: &CoordinatorPlan) -> anyhow::Result<String>
 
 /// The Raft id under which the centre knows a coordinator; waits until it is registered.
 pub async fn coordinator_id(system: &mut System, coordinator: &CoordinatorPlan) -> anyhow::Result<u64> {
-    for _ in 0..READY_TRIES {
+    for _ in 0..READY_POLLS_MAX {
         if let Some(id) = ids_of(system, coordinator).await?.pop() {
             return Ok(id);
         }
@@ -182,7 +182,7 @@ async fn ids_of(system: &mut System, coordinator: &CoordinatorPlan) -> anyhow::R
 }
 
 async fn wait_for_voters(system: &mut System, count: usize) -> anyhow::Result<()> {
-    for _ in 0..READY_TRIES {
+    for _ in 0..READY_POLLS_MAX {
         let status = system.ask(&["status"]).await?;
         let up = status["coordinators"]
             .as_array()

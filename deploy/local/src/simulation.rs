@@ -41,7 +41,7 @@ const COMES_LATER: [&str; 3] = ["not-open", "not-released", "no-paper"];
 const IS_ELSEWHERE: [&str; 2] = ["open-elsewhere", "unlock-needed"];
 
 /// How often a call is tried when nodes are busy or gone.
-const TRIES: usize = 600;
+const RETRY_LIMIT: usize = 600;
 
 #[derive(Debug, Default)]
 struct Counts {
@@ -123,7 +123,7 @@ async fn sit(mut hall: Hall, counts: &Counts) -> anyhow::Result<()> {
         answer_all(&mut client, &started, &mut random, counts).await?;
         let submission = submission_id(&mut random);
         client
-            .submit_with_retry(&submission, TRIES)
+            .submit_with_retry(&submission, RETRY_LIMIT)
             .await
             .context("submit")?;
         counts.submitted.fetch_add(1, Ordering::Relaxed);
@@ -135,10 +135,10 @@ async fn sit(mut hall: Hall, counts: &Counts) -> anyhow::Result<()> {
 
 /// Starts the candidate's exam as soon as it can be; nothing when there is none for them any more.
 async fn start_when_possible(client: &mut Client) -> anyhow::Result<Option<Started>> {
-    let mut sittings = client.sign_in_with_retry(TRIES).await.context("sign-in")?;
+    let mut sittings = client.sign_in_with_retry(RETRY_LIMIT).await.context("sign-in")?;
     loop {
         match next_step(&sittings) {
-            Step::Start(sitting) => match client.start_with_retry(sitting, TRIES).await {
+            Step::Start(sitting) => match client.start_with_retry(sitting, RETRY_LIMIT).await {
                 Err(refused) if COMES_LATER.contains(&refused.slug()) => {}
                 // In an earlier run, or in a browser.
                 Err(refused) if IS_ELSEWHERE.contains(&refused.slug()) => return Ok(None),
@@ -150,7 +150,7 @@ async fn start_when_possible(client: &mut Client) -> anyhow::Result<Option<Start
         tokio::time::sleep(LOOK_AGAIN).await;
         sittings = match client.sittings().await {
             Ok(sittings) => sittings,
-            Err(_) => client.sign_in_with_retry(TRIES).await.context("sign-in")?,
+            Err(_) => client.sign_in_with_retry(RETRY_LIMIT).await.context("sign-in")?,
         };
     }
 }
@@ -189,7 +189,10 @@ async fn answer_all(
             response: Some(response),
             marked: random.random_bool(0.1),
         };
-        let saved = client.save_with_retry(&[given], TRIES).await.context("save")?;
+        let saved = client
+            .save_with_retry(&[given], RETRY_LIMIT)
+            .await
+            .context("save")?;
         anyhow::ensure!(
             saved.refused.is_empty(),
             "a response was refused: {:?}",

@@ -1,4 +1,4 @@
-//! The table of how everything is. Figures come from the nodes' own operator ports and from the centre, never from what this
+//! The table of how everything is. The numbers come from the nodes' own operator ports and from the centre, never from what this
 //! program believes.
 
 use std::{fmt::Write as _, time::Duration};
@@ -13,7 +13,7 @@ use crate::{
     ctl::Ctl,
     line::Conditions,
     plan::Plan,
-    process::Life,
+    process::ProcessState,
 };
 
 /// How long a node may take to say how it is.
@@ -85,7 +85,7 @@ fn table(headers: &[&str]) -> Table {
 
 fn node_table(
     plan: &Plan,
-    processes: &std::collections::BTreeMap<String, Life>,
+    processes: &std::collections::BTreeMap<String, ProcessState>,
     wan: &std::collections::BTreeMap<String, Conditions>,
     nodes: &[(String, Value)],
 ) -> Table {
@@ -170,10 +170,10 @@ fn words(value: Option<&Value>) -> String {
     }
 }
 
-fn life_words(life: &Life) -> String {
+fn life_words(life: &ProcessState) -> String {
     match life {
-        Life::Running(pid) => format!("running (pid {pid})"),
-        Life::Stopped => "stopped".to_owned(),
-        Life::Ended(how) => format!("ended: {how}"),
+        ProcessState::Running(pid) => format!("running (pid {pid})"),
+        ProcessState::Stopped => "stopped".to_owned(),
+        ProcessState::Ended(how) => format!("ended: {how}"),
     }
 }

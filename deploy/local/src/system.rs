@@ -12,17 +12,17 @@ use crate::{
     ctl::Ctl,
     plan::Plan,
     ports, preflight,
-    process::{Job, Life, Processes},
+    process::{Job, ProcessState, Processes},
     relay::{self, Lines},
     role::Role,
 };
 
 /// How long the centre may take to answer while it starts.
-const ASK_TRIES: usize = 240;
+const ASK_RETRY_LIMIT: usize = 240;
 const ASK_PAUSE: Duration = Duration::from_millis(250);
 
 /// How often a node is asked whether it is ready, and how long it may take to say so.
-const READY_TRIES: usize = 480;
+const READY_POLLS_MAX: usize = 480;
 const READY_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// How long relays and the control socket may take to stop.
@@ -94,7 +94,7 @@ impl System {
     /// Runs a `parikshactl` command and gives its JSON. Waits for a centre that is not up yet, but not for one whose
     /// processes ended.
     pub async fn ask(&mut self, arguments: &[&str]) -> anyhow::Result<serde_json::Value> {
-        for _ in 0..ASK_TRIES {
+        for _ in 0..ASK_RETRY_LIMIT {
             if let Some(answer) = self.ctl.ask_once(arguments).await? {
                 return Ok(answer);
             }
@@ -123,7 +123,7 @@ impl System {
                     Err(error) => error.to_string(),
                 };
                 self.none_has_ended()?;
-                if tries == READY_TRIES {
+                if tries == READY_POLLS_MAX {
                     let log = self.plan.log_of(&node.name);
                     bail!("{} is not ready: {last}; its log is {}", node.name, log.display());
                 }
@@ -136,7 +136,7 @@ impl System {
     /// Fails with the last words of a child that ended by itself.
     pub(crate) fn none_has_ended(&mut self) -> anyhow::Result<()> {
         for (name, life) in self.processes.lives() {
-            if let Life::Ended(how) = life {
+            if let ProcessState::Ended(how) = life {
                 let words = fs::read_to_string(self.plan.log_of(&name)).unwrap_or_default();
                 bail!(
                     "{name} ended by itself ({how}): {}",

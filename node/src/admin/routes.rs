@@ -117,7 +117,7 @@ pub(super) fn router(own: SocketAddr, port: Arc<Port>) -> Router {
     }
     router
         .layer(GlobalConcurrencyLimitLayer::new(REQUESTS_MAX))
-        .layer(from_fn(daemon::drain::hear_out))
+        .layer(from_fn(daemon::drain::drain_request_body))
         .with_state(port)
 }
 

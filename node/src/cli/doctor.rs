@@ -9,12 +9,12 @@ use std::net::SocketAddr;
 
 use anyhow::anyhow;
 use daemon::{Clock, SystemClock, stdout};
-use link::{Identity, IdentityError, Known};
+use link::{Identity, IdentityError, TrustAnchor};
 use protocol::time::Instant;
 use upkeep::{
     Finding, Findings, Package, block_on,
     bundle::{self, Bundle},
-    centre::Way,
+    centre::Reachability,
     machine,
 };
 
@@ -127,8 +127,8 @@ fn centre(
         // The centre answers, and probes would take the line from the answers for half a minute.
         return Ok(vec![slow_line(backlog)]);
     }
-    let known = Known::Trusted(identity.authorities().clone());
-    let to = |coordinators| Way::to(coordinators, &known, None, &settings.link.limits);
+    let known = TrustAnchor::Trusted(identity.authorities().clone());
+    let to = |coordinators| Reachability::to(coordinators, &known, None, &settings.link.limits);
     let way = block_on(async {
         // Each look costs a slow line some seconds.
         if settings.link.coordinators.iter().all(|set| listed.contains(set)) {
@@ -153,7 +153,7 @@ fn centre(
 }
 
 /// The probes have sockets of their own, so they may get through where a link that is bound to one address cannot.
-fn not_linked(way: &Way, bound: SocketAddr) -> Finding {
+fn not_linked(way: &Reachability, bound: SocketAddr) -> Finding {
     if !bound.ip().is_unspecified()
         && way
             .answering_addresses()

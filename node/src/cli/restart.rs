@@ -1,6 +1,6 @@
 //! Why the node starts again in its own process's place, and whether it does. Called by `run` when everything has ended.
 
-use daemon::run_again;
+use daemon::reexec;
 
 use super::Failure;
 
@@ -57,7 +57,7 @@ pub(super) fn begin(why: RestartReason) -> Failure {
     }
     tracing::warn!(?why, forks, "the node starts again with a new log");
     daemon::telemetry::flush();
-    let error = run_again(&[(BEGAN_ANEW, &forks.to_string())]);
+    let error = reexec(&[(BEGAN_ANEW, &forks.to_string())]);
     anyhow::Error::new(error)
         .context("the node cannot start itself again; start it")
         .into()
@@ -104,7 +104,7 @@ mod tests {
                 let own = std::env::current_exe().unwrap();
                 fs::remove_file(&own).unwrap();
                 fs::write(&own, "an upgrade that is half written").unwrap();
-                panic!("not run again: {}", run_again(&[(RUN, "second")]));
+                panic!("not run again: {}", reexec(&[(RUN, "second")]));
             }
             Ok("second") => println!("\nbegan anew"),
             _ => {}

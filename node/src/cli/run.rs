@@ -60,7 +60,7 @@ pub(super) fn run(place: &PathArgs) -> Result<(), Failure> {
         Ok::<_, Failure>((signals, reasons))
     })?;
     // Asked as late as can be: the signals are watched until this process is another program.
-    match restart::why(reasons, signals.were_heard()) {
+    match restart::why(reasons, signals.were_received()) {
         Some(why) => Err(restart::begin(why)),
         None => Ok(()),
     }

@@ -8,11 +8,11 @@ use std::{
 
 use anyhow::{Result, ensure};
 use daemon::stdout;
-use link::{Fingerprint, Known, Limits};
+use link::{Fingerprint, Limits, TrustAnchor};
 use protocol::wire::{invitation::Invitation, join::Newcomer};
 use upkeep::{
     Finding, Findings, Package, block_on,
-    centre::{self, Way},
+    centre::{self, Reachability},
     machine, prompt, within,
 };
 
@@ -148,8 +148,13 @@ fn checked(flags: &Setup) -> Result<Join> {
 
 fn way_to_the_centre(invitation: &Invitation) -> Result<Vec<Finding>> {
     let (token, limits) = (&invitation.token, Limits::default());
-    let known = Known::Pinned(Fingerprint::from(token.ca_fingerprint.0));
-    let way = block_on(Way::to(&invitation.coordinators, &known, Some(token), &limits))?;
+    let known = TrustAnchor::Pinned(Fingerprint::from(token.ca_fingerprint.0));
+    let way = block_on(Reachability::to(
+        &invitation.coordinators,
+        &known,
+        Some(token),
+        &limits,
+    ))?;
     let mut findings = Vec::from_iter(way.names("sudo pariksha-node setup --centre ADDRESS:7400"));
     findings.extend(way.lines(Finding::fault));
     findings.push(way.clock());

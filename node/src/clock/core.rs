@@ -211,7 +211,7 @@ impl TimeCore {
             error_ms: error_ms.saturating_add(GOSSIP_AGE_MAX_MS),
             measured_ms: heard_ms,
         };
-        self.peers.hear(node, word);
+        self.peers.record(node, word);
         let is_believed = self.confirmed.is_none()
             && self.may_be_so_early(&word, heard_ms)
             && self.peers.contradicting(&word, heard_ms).is_empty();
@@ -222,7 +222,7 @@ impl TimeCore {
     pub fn observe(&mut self, sample: ClockSample, from: CoordinatorId) -> Verdict {
         let now_ms = sample.heard_ms;
         let word = ClockEstimate::from_sample(sample);
-        self.coordinators.hear(from, word);
+        self.coordinators.record(from, word);
         let aside = Verdict::SetAside(word.ahead_of_ms(&self.estimate, now_ms));
         match self.coordinators.majority(self.known, now_ms) {
             Some(majority) if word.agrees_with(&majority, now_ms) => self.follow(word, now_ms),

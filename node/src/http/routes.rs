@@ -15,7 +15,7 @@ use axum::{
     response::{IntoResponse, Response},
     routing::get,
 };
-use daemon::drain::read_off;
+use daemon::drain::drain_body;
 use hyper::body::{Body as _, Incoming};
 use tower::ServiceExt;
 
@@ -122,7 +122,7 @@ impl Routes {
     /// at once.
     async fn too_large(&self, request: Request<Incoming>) -> Response {
         if !request.headers().contains_key(header::EXPECT) {
-            read_off(request.into_body()).await;
+            drain_body(request.into_body()).await;
         }
         Problem::too_large(self.backend.settings().body_bytes_max).into_response()
     }

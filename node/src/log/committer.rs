@@ -6,7 +6,7 @@
 
 use std::io;
 
-use daemon::Pulse;
+use daemon::LivenessProbe;
 use protocol::{
     frame::{Frame, FrameBuilder, FrameError},
     ids::{LogId, Sequence},
@@ -50,7 +50,7 @@ pub(super) struct Committer {
     pub(super) written: mpsc::Sender<Written>,
     pub(super) mark: SharedMark,
     pub(super) disk: Disk,
-    pub(super) pulse: Pulse,
+    pub(super) pulse: LivenessProbe,
 }
 
 // === impl Committer ===

@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use daemon::Pulse;
+use daemon::LivenessProbe;
 use protocol::{
     frame::{EncodedRecord, Frame},
     ids::{LogId, Sequence},
@@ -46,7 +46,7 @@ pub(super) struct Shared {
     pub(super) copied: watch::Receiver<Sequence>,
     pub(super) live_peers: watch::Receiver<usize>,
     pub(super) disk: Disk,
-    pub(super) pulse: Pulse,
+    pub(super) pulse: LivenessProbe,
 }
 
 // === impl Log ===
@@ -139,7 +139,7 @@ impl Log {
     }
 
     /// Shows whether the committer is stuck in a write.
-    pub fn pulse(&self) -> Pulse {
+    pub fn pulse(&self) -> LivenessProbe {
         self.shared.pulse.clone()
     }
 

@@ -10,7 +10,7 @@
 
 use std::{fs, path::Path, sync::Arc, time::Duration};
 
-use daemon::{CancellationToken, Pulse, Tasks};
+use daemon::{CancellationToken, LivenessProbe, Tasks};
 use protocol::{
     frame::Frame,
     ids::{Incarnation, LogId, NodeId, Sequence},
@@ -126,7 +126,7 @@ pub fn open(
         written,
         mark,
         disk: disk.clone(),
-        pulse: Pulse::default(),
+        pulse: LivenessProbe::default(),
     };
     let pulse = committer.pulse.clone();
     start(committer, requests.clone(), tasks, closing)?;

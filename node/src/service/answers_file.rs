@@ -12,7 +12,7 @@ use std::collections::BTreeMap;
 
 use bytes::Bytes;
 use protocol::{
-    answers_file::{self, AnswersFile, AnswersFileError, KeptResponse, ToldResponse},
+    answers_file::{self, AnswersFile, AnswersFileError, LocalResponse, RemoteResponse},
     hash::Hash,
     ids::{AttemptKey, PaperRef, SittingId},
     outline::Outline,
@@ -238,7 +238,7 @@ const OTHER_ANSWERS: &str = "the candidate handed in other answers than this nod
 const GONE_ON: &str = "the candidate went on at another device since this file was made, and hands in there; the answers \
      are kept";
 
-fn given(kept: &KeptResponse) -> AnswerRequest {
+fn given(kept: &LocalResponse) -> AnswerRequest {
     AnswerRequest {
         item: kept.item,
         seq: kept.seq,
@@ -248,7 +248,7 @@ fn given(kept: &KeptResponse) -> AnswerRequest {
     }
 }
 
-fn told(told: &ToldResponse) -> AnswerRequest {
+fn told(told: &RemoteResponse) -> AnswerRequest {
     AnswerRequest {
         item: told.item,
         seq: told.seq,
@@ -259,7 +259,7 @@ fn told(told: &ToldResponse) -> AnswerRequest {
 }
 
 /// The responses by the stay that gave them, the earliest first, each stay's in the order in which they were given.
-fn in_stays(responses: &[KeptResponse]) -> BTreeMap<u16, Vec<AnswerRequest>> {
+fn in_stays(responses: &[LocalResponse]) -> BTreeMap<u16, Vec<AnswerRequest>> {
     let mut stays: BTreeMap<u16, Vec<AnswerRequest>> = BTreeMap::new();
     for response in responses {
         stays.entry(response.epoch).or_default().push(given(response));

@@ -10,9 +10,9 @@
 //! 5. [`Tasks::join`] waits for the token, grants a grace time and gives the [`Outcome`] that main returns.
 //! 6. All the while a [`Service`] tells systemd that the daemon is ready, and alive.
 //!
-//! Time comes from a [`Clock`], figures for operators go to [`Metrics`], what a command was asked for to [`stdout`]. Servers
-//! [`hear_out`] whoever sends them what they refuse, so that the reason is read; ports on loopback ask [`local_user`] who is there. A daemon that must begin anew does so by
-//! [`run_again()`].
+//! Time comes from a [`Clock`], metrics go to [`Metrics`], a command's output to [`stdout`]. Servers [`drain`] the body of a
+//! request that they refuse, so that the client reads the reason; ports on loopback ask [`local_user`] who is there. A daemon
+//! restarts itself with [`reexec()`].
 
 pub mod clock;
 pub mod drain;
@@ -29,10 +29,10 @@ pub mod telemetry;
 
 pub use clock::{Clock, ManualClock, SystemClock};
 pub use metrics::Metrics;
-pub use reexec::run_again;
+pub use reexec::reexec;
 pub use settings::{Origin, Settings, SettingsError, Shown};
 pub use signals::{Hangup, Signals};
-pub use systemd::{Pulse, Service};
+pub use systemd::{LivenessProbe, Service};
 pub use tasks::{Ended, Outcome, TaskEnd, TaskResult, Tasks};
 pub use telemetry::{LogFormat, LogSettings};
 pub use tokio_util::sync::CancellationToken;

@@ -1,4 +1,4 @@
-//! The figures that operators watch: one registry a process, written out as OpenMetrics text.
+//! The metrics that operators watch: one registry a process, written out as OpenMetrics text.
 //!
 //! Each part registers its own metrics when it is built and keeps the returned handle; `/metrics` calls
 //! [`Metrics::encode`]. Labels must come from a bounded set (never a candidate): each new one stays in memory.
@@ -73,12 +73,12 @@ impl Metrics {
         metrics
     }
 
-    /// A figure that only grows. `name` comes without `_total`, which the text format adds.
+    /// A metric that only grows. `name` comes without `_total`, which the text format adds.
     pub fn counter(&self, name: &str, help: &str) -> Counter {
         self.register(name, help, Counter::default())
     }
 
-    /// A figure that goes up and down.
+    /// A metric that goes up and down.
     pub fn gauge(&self, name: &str, help: &str) -> Gauge {
         self.register(name, help, Gauge::default())
     }
@@ -114,7 +114,7 @@ impl Metrics {
         metric
     }
 
-    /// Registers figures that are computed when somebody asks for them.
+    /// Registers metrics that are computed when somebody asks for them.
     pub fn register_collector(&self, collector: Box<dyn Collector>) {
         self.lock().registry.register_collector(collector);
     }

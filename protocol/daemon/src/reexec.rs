@@ -1,5 +1,5 @@
-//! The program begins again in its own process's place: the same process id, so no supervisor is needed, and nothing of the ended
-//! run (sockets, databases, threads) is left.
+//! Restarts the program by `exec`: the process id stays, so no supervisor is needed, and nothing of the ended run (sockets,
+//! databases, threads) is left.
 
 use std::{ffi::OsString, io, os::unix::process::CommandExt, path::PathBuf, process::Command};
 
@@ -7,7 +7,7 @@ use std::{ffi::OsString, io, os::unix::process::CommandExt, path::PathBuf, proce
 const RUNNING_PROGRAM: &str = "/proc/self/exe";
 
 /// Runs the program again with its arguments and these variables beside its own. Comes back only when that failed.
-pub fn run_again(variables: &[(&str, &str)]) -> io::Error {
+pub fn reexec(variables: &[(&str, &str)]) -> io::Error {
     let arguments: Vec<OsString> = std::env::args_os().collect();
     let run = |program: PathBuf| {
         let mut command = Command::new(program);

@@ -24,7 +24,7 @@ const EXIT_CODE_BASE: i32 = 128;
 #[derive(Debug)]
 pub struct Signals {
     watch: JoinHandle<()>,
-    heard: Arc<AtomicBool>,
+    received: Arc<AtomicBool>,
 }
 
 /// What becomes of SIGHUP, which a terminal sends when it closes.
@@ -55,16 +55,16 @@ impl Signals {
         if hangup == Hangup::Stops {
             stopping.push((SignalKind::hangup(), hung_up));
         }
-        let heard = Arc::new(AtomicBool::new(false));
+        let received = Arc::new(AtomicBool::new(false));
         Ok(Self {
-            watch: tokio::spawn(watch(shutdown, Arc::clone(&heard), stopping)),
-            heard,
+            watch: tokio::spawn(watch(shutdown, Arc::clone(&received), stopping)),
+            received,
         })
     }
 
     /// Whether a signal has asked the daemon to stop; a shutdown may also have come from within.
-    pub fn were_heard(&self) -> bool {
-        self.heard.load(Ordering::Acquire)
+    pub fn were_received(&self) -> bool {
+        self.received.load(Ordering::Acquire)
     }
 }
 
@@ -77,9 +77,9 @@ impl Drop for Signals {
 /// Signals that ask to stop.
 type Stopping = Vec<(SignalKind, Signal)>;
 
-async fn watch(shutdown: CancellationToken, heard: Arc<AtomicBool>, mut stopping: Stopping) {
+async fn watch(shutdown: CancellationToken, received: Arc<AtomicBool>, mut stopping: Stopping) {
     let first = next(&mut stopping).await;
-    heard.store(true, Ordering::Release);
+    received.store(true, Ordering::Release);
     tracing::info!(
         signal = name(first),
         "stopping; a second signal ends the process at once"
@@ -97,8 +97,8 @@ async fn watch(shutdown: CancellationToken, heard: Arc<AtomicBool>, mut stopping
 /// tokio's streams of signals never end while the runtime lives.
 async fn next(stopping: &mut Stopping) -> SignalKind {
     poll_fn(|context| {
-        let mut heard = stopping.iter_mut();
-        match heard.find_map(|(kind, signal)| signal.poll_recv(context).is_ready().then_some(*kind)) {
+        let mut received = stopping.iter_mut();
+        match received.find_map(|(kind, signal)| signal.poll_recv(context).is_ready().then_some(*kind)) {
             Some(kind) => Poll::Ready(kind),
             None => Poll::Pending,
         }
@@ -148,17 +148,17 @@ mod tests {
                 println!("\nstopping");
             });
             if mode == "self-stopping" {
-                assert!(!signals.were_heard());
+                assert!(!signals.were_received());
                 tasks.shutdown_token().cancel();
             }
             if mode == "deaf" {
                 tasks.spawn("deaf", std::future::pending::<()>());
             }
             let outcome = tasks.join(LONG).await;
-            while mode == "self-stopping" && !signals.were_heard() {
+            while mode == "self-stopping" && !signals.were_received() {
                 tokio::time::sleep(Duration::from_millis(1)).await;
             }
-            println!("\nheard {}", signals.were_heard());
+            println!("\nheard {}", signals.were_received());
             outcome
         });
         process::exit(i32::from(!outcome.is_clean()));

@@ -14,16 +14,16 @@ const FEEDS: u32 = 6;
 
 /// Shows whether a thread is still within the same piece of work. Clones are the same.
 #[derive(Debug, Clone, Default)]
-pub struct Pulse(Arc<AtomicU64>);
+pub struct LivenessProbe(Arc<AtomicU64>);
 
 /// Feeds the watchdog until it is dropped.
 #[derive(Debug)]
 pub struct Service {
-    writer: Arc<OnceLock<Pulse>>,
+    writer: Arc<OnceLock<LivenessProbe>>,
     _feeding: JoinSet<()>,
 }
 
-impl Pulse {
+impl LivenessProbe {
     /// Does work that must end soon.
     pub fn during<T>(&self, work: impl FnOnce() -> T) -> T {
         self.0.fetch_add(1, Ordering::Relaxed);
@@ -43,16 +43,16 @@ impl Service {
     /// Begins to feed, before the daemon is built: one that starts anew in its own process is watched all the time. Must be called within
     /// a tokio runtime of several threads.
     pub fn begin() -> Self {
-        let (writer, mut feeding) = (Arc::<OnceLock<Pulse>>::default(), JoinSet::new());
+        let (writer, mut feeding) = (Arc::<OnceLock<LivenessProbe>>::default(), JoinSet::new());
         if let Some(limit) = sd_notify::watchdog_enabled() {
             let writer = Arc::clone(&writer);
             feeding.spawn(async move {
                 let mut before = 0;
                 loop {
-                    if writer.get().is_some_and(|pulse| pulse.is_stuck(&mut before)) {
+                    if writer.get().is_some_and(|probe| probe.is_stuck(&mut before)) {
                         tracing::error!("a write to the disk does not come back; if it stays so, systemd starts the program anew");
                     } else {
-                        tell(NotifyState::Watchdog);
+                        notify(NotifyState::Watchdog);
                     }
                     tokio::time::sleep(limit / FEEDS).await;
                 }
@@ -65,13 +65,13 @@ impl Service {
     }
 
     /// It serves from now on; `writer` is the thread that must not get stuck.
-    pub fn ready(&self, writer: Pulse) {
+    pub fn ready(&self, writer: LivenessProbe) {
         self.writer.get_or_init(|| writer);
-        tell(NotifyState::Ready);
+        notify(NotifyState::Ready);
     }
 }
 
-fn tell(state: NotifyState<'_>) {
+fn notify(state: NotifyState<'_>) {
     if let Err(error) = sd_notify::notify(&[state]) {
         tracing::warn!(%error, "systemd cannot be told how this program fares");
     }
@@ -83,18 +83,18 @@ mod tests {
 
     #[test]
     fn a_writer_is_stuck_only_within_one_and_the_same_write() {
-        let (pulse, mut before) = (Pulse::default(), 0);
+        let (probe, mut before) = (LivenessProbe::default(), 0);
         assert!(
-            !pulse.is_stuck(&mut before) && !pulse.is_stuck(&mut before),
+            !probe.is_stuck(&mut before) && !probe.is_stuck(&mut before),
             "idle"
         );
         for _ in 0..2 {
             assert!(
-                !pulse.during(|| pulse.is_stuck(&mut before)),
+                !probe.during(|| probe.is_stuck(&mut before)),
                 "always busy, with other work"
             );
         }
-        assert!(pulse.during(|| !pulse.is_stuck(&mut before) && pulse.is_stuck(&mut before)));
-        assert!(!pulse.is_stuck(&mut before), "it came back");
+        assert!(probe.during(|| !probe.is_stuck(&mut before) && probe.is_stuck(&mut before)));
+        assert!(!probe.is_stuck(&mut before), "it came back");
     }
 }

@@ -36,13 +36,13 @@ pub struct Tasks {
 #[derive(Debug)]
 struct Shared {
     shutdown: CancellationToken,
-    book: Mutex<Book>,
+    registry: Mutex<Registry>,
     running: watch::Sender<usize>,
 }
 
 /// Who runs, and what has been learned from those who ended.
 #[derive(Debug, Default)]
-struct Book {
+struct Registry {
     next_id: u64,
     running: BTreeMap<u64, Entry>,
     cause: Option<TaskEnd>,
@@ -73,7 +73,7 @@ impl Tasks {
         Self {
             shared: Arc::new(Shared {
                 shutdown,
-                book: Mutex::default(),
+                registry: Mutex::default(),
                 running,
             }),
         }
@@ -164,7 +164,7 @@ impl Tasks {
     /// The names of the tasks that run now, in the order in which they were started.
     pub fn running(&self) -> Vec<String> {
         self.shared
-            .book()
+            .registry()
             .running
             .values()
             .map(|entry| entry.name.clone())
@@ -178,16 +178,18 @@ impl Tasks {
         let mut running = self.shared.running.subscribe();
         let all_ended = running.wait_for(|count| *count == 0);
         let in_time = tokio::time::timeout(grace, all_ended).await.is_ok();
-        let mut book = self.shared.book();
-        let (cause, failed_while_stopping) =
-            (book.cause.take(), std::mem::take(&mut book.failed_while_stopping));
+        let mut registry = self.shared.registry();
+        let (cause, failed_while_stopping) = (
+            registry.cause.take(),
+            std::mem::take(&mut registry.failed_while_stopping),
+        );
         let stragglers = if in_time {
             Vec::new()
         } else {
-            book.running.values().cloned().collect()
+            registry.running.values().cloned().collect()
         };
         // Closed before anybody is aborted: an aborted task may be dropped on the spot and wants the book.
-        drop(book);
+        drop(registry);
         Outcome {
             cause,
             failed_while_stopping,
@@ -219,25 +221,25 @@ impl Tasks {
         let span = tracing::error_span!("task", name);
         let handle = tokio::spawn(body.instrument(span));
         // The task may have ended already; then its entry is gone.
-        if let Some(entry) = self.shared.book().running.get_mut(&id) {
+        if let Some(entry) = self.shared.registry().running.get_mut(&id) {
             entry.abort = Some(handle.abort_handle());
         }
     }
 
-    fn enter(&self, name: &str, weight: Weight) -> Watched {
-        let mut book = self.shared.book();
-        let id = book.next_id;
-        book.next_id += 1;
-        book.running.insert(
+    fn enter(&self, name: &str, weight: Weight) -> ExitGuard {
+        let mut registry = self.shared.registry();
+        let id = registry.next_id;
+        registry.next_id += 1;
+        registry.running.insert(
             id,
             Entry {
                 name: name.to_owned(),
                 abort: None,
             },
         );
-        drop(book);
+        drop(registry);
         self.shared.running.send_modify(|count| *count += 1);
-        Watched {
+        ExitGuard {
             id,
             weight,
             shared: Arc::clone(&self.shared),
@@ -247,38 +249,38 @@ impl Tasks {
 }
 
 impl Shared {
-    fn book(&self) -> MutexGuard<'_, Book> {
-        self.book.lock().unwrap_or_else(PoisonError::into_inner)
+    fn registry(&self) -> MutexGuard<'_, Registry> {
+        self.registry.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// The one place where the end of a task is noticed. The book is closed again before anybody is woken: a waker
+    /// The one place where the end of a task is noticed. The registry is unlocked before anybody is woken: a waker
     /// may drop another task on the spot, and that ends up here too.
     fn leave(&self, id: u64, weight: Weight, ended: Ended) {
-        let mut book = self.book();
-        let Some(entry) = book.running.remove(&id) else {
+        let mut registry = self.registry();
+        let Some(entry) = registry.running.remove(&id) else {
             return;
         };
         let end = TaskEnd {
             name: entry.name,
             ended,
         };
-        let stopping = self.shutdown.is_cancelled() || book.cause.is_some();
+        let stopping = self.shutdown.is_cancelled() || registry.cause.is_some();
         let meaning = match (weight, stopping) {
-            (Weight::Critical, false) => Meaning::StopsTheDaemon,
-            (Weight::Critical, true) if end.ended.is_failure() => Meaning::FailedWhileStopping,
-            (Weight::Brief, _) if end.ended.is_failure() => Meaning::Failed,
-            (Weight::Critical | Weight::Brief, _) => Meaning::Nothing,
+            (Weight::Critical, false) => EndEffect::StopsTheDaemon,
+            (Weight::Critical, true) if end.ended.is_failure() => EndEffect::FailedWhileStopping,
+            (Weight::Brief, _) if end.ended.is_failure() => EndEffect::Failed,
+            (Weight::Critical | Weight::Brief, _) => EndEffect::Nothing,
         };
         meaning.log(&end);
         match meaning {
-            Meaning::StopsTheDaemon => book.cause = Some(end),
-            Meaning::FailedWhileStopping if book.failed_while_stopping.len() < FAILURES_KEPT_MAX => {
-                book.failed_while_stopping.push(end);
+            EndEffect::StopsTheDaemon => registry.cause = Some(end),
+            EndEffect::FailedWhileStopping if registry.failed_while_stopping.len() < FAILURES_KEPT_MAX => {
+                registry.failed_while_stopping.push(end);
             }
-            Meaning::FailedWhileStopping | Meaning::Failed | Meaning::Nothing => {}
+            EndEffect::FailedWhileStopping | EndEffect::Failed | EndEffect::Nothing => {}
         }
-        drop(book);
-        if meaning == Meaning::StopsTheDaemon {
+        drop(registry);
+        if meaning == EndEffect::StopsTheDaemon {
             self.shutdown.cancel();
         }
         self.running.send_modify(|count| *count = count.saturating_sub(1));
@@ -287,14 +289,14 @@ impl Shared {
 
 /// What the end of a task means for the daemon.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Meaning {
+enum EndEffect {
     StopsTheDaemon,
     FailedWhileStopping,
     Failed,
     Nothing,
 }
 
-impl Meaning {
+impl EndEffect {
     fn log(self, end: &TaskEnd) {
         let (name, ended) = (end.name.as_str(), &end.ended);
         match self {
@@ -312,20 +314,20 @@ impl Meaning {
 
 /// Travels with a task; however the task goes away, dropping this reports it.
 #[derive(Debug)]
-struct Watched {
+struct ExitGuard {
     id: u64,
     weight: Weight,
     shared: Arc<Shared>,
     ended: Ended,
 }
 
-impl Watched {
+impl ExitGuard {
     fn end(mut self, ended: Ended) {
         self.ended = ended;
     }
 }
 
-impl Drop for Watched {
+impl Drop for ExitGuard {
     fn drop(&mut self) {
         let ended = std::mem::replace(&mut self.ended, Ended::Dropped);
         self.shared.leave(self.id, self.weight, ended);

@@ -1,4 +1,4 @@
-//! Compression of a stream: each half that packs carries one zstd context for the stream's whole life, so that a short
+//! Compression of a stream: each half that compresses carries one zstd context for the stream's whole life, so that a short
 //! message profits from all that came before it. What is inside a message is not looked at and not changed.
 //!
 //! A packed message is four bytes of its length when unpacked (big-endian), then what zstd made of it, flushed. The
@@ -25,10 +25,10 @@ const LEVEL: i32 = 5;
 const LENGTH_BYTES: usize = 4;
 
 /// Packs what is sent.
-pub(crate) struct Packer(Encoder<'static>);
+pub(crate) struct Compressor(Encoder<'static>);
 
 /// Unpacks what is received. After a failure it can do nothing more.
-pub(crate) struct Unpacker {
+pub(crate) struct Decompressor {
     decoder: Decoder<'static>,
     failed: bool,
 }
@@ -38,7 +38,7 @@ fn failed(why: impl ToString) -> FramingError {
     FramingError::NotPacked(why.to_string())
 }
 
-impl Packer {
+impl Compressor {
     pub(crate) fn new() -> Result<Self, FramingError> {
         let mut encoder = Encoder::new(LEVEL).map_err(failed)?;
         encoder
@@ -65,7 +65,7 @@ impl Packer {
     }
 }
 
-impl Unpacker {
+impl Decompressor {
     pub(crate) fn new() -> Result<Self, FramingError> {
         let mut decoder = Decoder::new().map_err(failed)?;
         decoder
@@ -116,13 +116,13 @@ impl Unpacker {
     }
 }
 
-impl std::fmt::Debug for Packer {
+impl std::fmt::Debug for Compressor {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.write_str("Packer")
     }
 }
 
-impl std::fmt::Debug for Unpacker {
+impl std::fmt::Debug for Decompressor {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.write_str("Unpacker")
     }
@@ -145,30 +145,30 @@ mod tests {
 
     #[test]
     fn every_message_comes_back_as_soon_as_it_is_packed() {
-        let (mut packer, mut unpacker) = (Packer::new().unwrap(), Unpacker::new().unwrap());
+        let (mut compressor, mut decompressor) = (Compressor::new().unwrap(), Decompressor::new().unwrap());
         let (long, zeros) = (noise(1, 300_000), vec![0; 500_000]);
         for message in [&b"first"[..], b"", b"first", &long, &long, &zeros, b"last"] {
-            let packed = packer.pack(message).unwrap();
-            assert_eq!(unpacker.unpack(&packed, MAX).unwrap(), message);
+            let packed = compressor.pack(message).unwrap();
+            assert_eq!(decompressor.unpack(&packed, MAX).unwrap(), message);
         }
     }
 
     #[test]
     fn what_came_before_makes_a_repeat_short() {
-        let mut packer = Packer::new().unwrap();
+        let mut compressor = Compressor::new().unwrap();
         let message = noise(2, 400);
-        let first = packer.pack(&message).unwrap().len();
-        let again = packer.pack(&message).unwrap().len();
+        let first = compressor.pack(&message).unwrap().len();
+        let again = compressor.pack(&message).unwrap().len();
         assert!(first > 400 && again < 40, "{first}, then {again}");
     }
 
     #[test]
     fn a_message_that_is_longer_than_it_may_be_or_than_it_says_is_refused() {
-        let mut packer = Packer::new().unwrap();
+        let mut compressor = Compressor::new().unwrap();
         // A bomb: half a megabyte in a few bytes.
-        let packed = packer.pack(&vec![7; 500_000]).unwrap();
+        let packed = compressor.pack(&vec![7; 500_000]).unwrap();
         assert!(packed.len() < 1000, "{}", packed.len());
-        let refusal = Unpacker::new().unwrap().unpack(&packed, 1000).unwrap_err();
+        let refusal = Decompressor::new().unwrap().unpack(&packed, 1000).unwrap_err();
         assert!(
             matches!(
                 refusal,
@@ -181,29 +181,29 @@ mod tests {
         );
         let mut lying = packed.to_vec();
         lying[..4].copy_from_slice(&999u32.to_be_bytes());
-        let mut unpacker = Unpacker::new().unwrap();
-        let refusal = unpacker.unpack(&lying, 1000).unwrap_err();
+        let mut decompressor = Decompressor::new().unwrap();
+        let refusal = decompressor.unpack(&lying, 1000).unwrap_err();
         assert!(matches!(refusal, FramingError::NotPacked(_)), "{refusal}");
         assert!(
-            unpacker.unpack(&packed, MAX).is_err(),
+            decompressor.unpack(&packed, MAX).is_err(),
             "nothing follows a failure"
         );
         lying[..4].copy_from_slice(&500_001u32.to_be_bytes());
-        assert!(Unpacker::new().unwrap().unpack(&lying, MAX).is_err());
+        assert!(Decompressor::new().unwrap().unpack(&lying, MAX).is_err());
     }
 
     #[test]
     fn cut_altered_and_foreign_bytes_are_refused_without_a_panic() {
         let message = noise(3, 2000);
-        let packed = Packer::new().unwrap().pack(&message).unwrap();
+        let packed = Compressor::new().unwrap().pack(&message).unwrap();
         for end in 0..packed.len() {
             assert!(
-                Unpacker::new().unwrap().unpack(&packed[..end], MAX).is_err(),
+                Decompressor::new().unwrap().unpack(&packed[..end], MAX).is_err(),
                 "cut at {end}"
             );
         }
         for seed in 0..200 {
-            let _ = Unpacker::new().unwrap().unpack(&noise(seed, 300), MAX);
+            let _ = Decompressor::new().unwrap().unpack(&noise(seed, 300), MAX);
         }
         // A window larger than ours.
         let mut encoder = Encoder::new(1).unwrap();
@@ -214,6 +214,6 @@ mod tests {
         let mut out = OutBuffer::around_pos(&mut packed, 4);
         encoder.run(&mut InBuffer::around(&message), &mut out).unwrap();
         encoder.flush(&mut out).unwrap();
-        assert!(Unpacker::new().unwrap().unpack(&packed, MAX).is_err());
+        assert!(Decompressor::new().unwrap().unpack(&packed, MAX).is_err());
     }
 }

@@ -24,7 +24,7 @@ use crate::join::{Joining, renewal_connect};
 use crate::limits::{Limits, LimitsError};
 use crate::name::PeerName;
 use crate::socket;
-use crate::time_source::Times;
+use crate::time_source::TimeSource;
 use crate::tls::{self, Guests, TlsError};
 use crate::tunnel;
 use crate::verifier::Expect;
@@ -62,7 +62,7 @@ pub struct Endpoint {
     socket: quinn::Endpoint,
     identity: Arc<RwLock<Identity>>,
     guests: Guests,
-    times: Times,
+    times: TimeSource,
     limits: Arc<Limits>,
     tunnels: Arc<Tunnels>,
     only_by: Option<Carrier>,
@@ -85,7 +85,7 @@ impl Endpoint {
         guests: Guests,
         limits: Limits,
     ) -> Result<Self, BindError> {
-        Self::bind_by(address, identity, guests, Times::default(), limits)
+        Self::bind_by(address, identity, guests, TimeSource::default(), limits)
     }
 
     /// The same where others than the machine's clock say at what time certificates are judged.
@@ -93,7 +93,7 @@ impl Endpoint {
         address: SocketAddr,
         identity: &Identity,
         guests: Guests,
-        times: Times,
+        times: TimeSource,
         limits: Limits,
     ) -> Result<Self, BindError> {
         limits.check()?;

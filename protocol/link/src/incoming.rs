@@ -13,7 +13,7 @@ use crate::closed::{self, Closed, code};
 use crate::connection::{Connection, MemberError};
 use crate::greeting;
 use crate::handshake::Protocol;
-use crate::join::{Guest, Wish};
+use crate::join::{Guest, GuestPurpose};
 use crate::limits::Limits;
 
 /// A peer that has begun to dial us. Dropping it refuses the peer.
@@ -94,9 +94,9 @@ impl Incoming {
         let failed = |reason| AcceptError::Handshake { remote, reason };
         let connection = self.inner.await.map_err(|error| failed(error.into()))?;
         let accepted = match Protocol::of(&connection) {
-            Some(Protocol::Join) => Accepted::Guest(Guest::new(connection.clone(), Wish::Join)),
-            Some(Protocol::Renewal) => Accepted::Guest(Guest::new(connection.clone(), Wish::Renewal)),
-            Some(Protocol::Probe) => Accepted::Guest(Guest::new(connection.clone(), Wish::Probe)),
+            Some(Protocol::Join) => Accepted::Guest(Guest::new(connection.clone(), GuestPurpose::Join)),
+            Some(Protocol::Renewal) => Accepted::Guest(Guest::new(connection.clone(), GuestPurpose::Renewal)),
+            Some(Protocol::Probe) => Accepted::Guest(Guest::new(connection.clone(), GuestPurpose::Probe)),
             Some(Protocol::Member(_)) | None => {
                 Connection::of_member(connection.clone(), self.carrier, &self.limits)
                     .map(Accepted::Member)

@@ -21,7 +21,7 @@ use crate::handshake::presented_chain;
 use crate::identity::Identity;
 use crate::limits::Limits;
 use crate::stream::{FramedStream, StreamError};
-use crate::time_source::Times;
+use crate::time_source::TimeSource;
 use crate::tls;
 use crate::verifier::{Expect, Trust, pinned};
 
@@ -36,7 +36,7 @@ pub const GUEST_STREAMS_MAX: u8 = 4;
 
 /// What a guest comes for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Wish {
+pub enum GuestPurpose {
     /// To become a member.
     Join,
     /// For a certificate in the place of one that ends, or has ended.
@@ -47,7 +47,7 @@ pub enum Wish {
 
 /// By what a machine knows its cluster.
 #[derive(Debug, Clone)]
-pub enum Known {
+pub enum TrustAnchor {
     /// By a token's fingerprint.
     Pinned(Fingerprint),
     /// As a member.
@@ -58,7 +58,7 @@ pub enum Known {
 #[derive(Debug, Clone)]
 pub struct Guest {
     inner: quinn::Connection,
-    wish: Wish,
+    purpose: GuestPurpose,
 }
 
 /// The guest's end: the answering side is a coordinator under the pinned CA.
@@ -100,7 +100,7 @@ pub async fn join_connect(
 pub(crate) async fn renewal_connect(
     address: SocketAddr,
     identity: &Identity,
-    times: Times,
+    times: TimeSource,
     limits: &Limits,
 ) -> Result<Joining, ConnectError> {
     let config = tls::renewal_client_config(identity, times, limits)?;
@@ -115,13 +115,13 @@ pub(crate) async fn renewal_connect(
 /// Dials a coordinator for a look, by one carrier and whatever this machine's clock says.
 pub async fn probe_connect(
     address: SocketAddr,
-    known: Known,
+    known: TrustAnchor,
     carrier: Carrier,
     limits: &Limits,
 ) -> Result<Joining, ConnectError> {
     let trust = match known {
-        Known::Pinned(fingerprint) => Trust::Pinned(fingerprint),
-        Known::Trusted(authorities) => Trust::Member {
+        TrustAnchor::Pinned(fingerprint) => Trust::Pinned(fingerprint),
+        TrustAnchor::Trusted(authorities) => Trust::Member {
             authorities,
             expect: Expect::AnyCoordinator,
         },
@@ -168,14 +168,14 @@ async fn dial_as_guest(
 // === impl Guest ===
 
 impl Guest {
-    pub(crate) fn new(inner: quinn::Connection, wish: Wish) -> Self {
+    pub(crate) fn new(inner: quinn::Connection, purpose: GuestPurpose) -> Self {
         inner.set_max_concurrent_bi_streams(GUEST_STREAMS_MAX.into());
-        Self { inner, wish }
+        Self { inner, purpose }
     }
 
     /// What it comes for.
-    pub fn wish(&self) -> Wish {
-        self.wish
+    pub fn purpose(&self) -> GuestPurpose {
+        self.purpose
     }
 
     /// The next stream that the guest opens. Cancel-safe.

@@ -83,8 +83,8 @@ pub use handshake::{JOIN_PROTOCOLS, MEMBER_PROTOCOLS, PROBE_PROTOCOLS, RENEWAL_P
 pub use identity::{CA_FILE, CERTIFICATE_FILE, Identity, IdentityError, KEY_FILE};
 pub use incoming::{AcceptError, Accepted, Incoming};
 pub use join::{
-    GUEST_MESSAGE_BYTES_MAX, GUEST_STREAMS_MAX, GUEST_TIME_MAX, Guest, Joining, Known, Wish, join_connect,
-    probe_connect,
+    GUEST_MESSAGE_BYTES_MAX, GUEST_STREAMS_MAX, GUEST_TIME_MAX, Guest, GuestPurpose, Joining, TrustAnchor,
+    join_connect, probe_connect,
 };
 pub use limits::{IDLE_TIMEOUT_MS_MAX, Limits, LimitsError, TCP_PORT};
 pub use name::{MEMBER_DOMAIN, NameError, PeerName};
@@ -92,7 +92,7 @@ pub use pki::{CertificateAuthority, HTTPS_NAMES_MAX, PkiError, SIGNING_REQUEST_B
 pub use private_key::{KeyError, PrivateKey};
 pub use progress::{Progress, SilenceTimer, Silent, Traffic};
 pub use stream::{FramedStream, MESSAGE_BYTES_MAX, RecvHalf, SendHalf, StreamError};
-pub use time_source::Times;
+pub use time_source::TimeSource;
 pub use tls::{Guests, TlsError};
 pub use validity::{CA_VALIDITY, CLOCK_BEHIND_ALLOWED, LEAF_VALIDITY, Validity};
 pub use verifier::Expect;

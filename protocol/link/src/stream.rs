@@ -9,7 +9,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use crate::closed::Closed;
-use crate::compression::{Packer, Unpacker};
+use crate::compression::{Compressor, Decompressor};
 use crate::framing::{self, Form, FramingError, Parsed};
 use crate::progress::Progress;
 
@@ -70,7 +70,7 @@ pub struct SendHalf {
     stream: SendStream,
     bytes_max: usize,
     torn: bool,
-    packer: Option<Packer>,
+    compressor: Option<Compressor>,
 }
 
 /// The half that receives. Dropping it tells the peer to send no more.
@@ -81,7 +81,7 @@ pub struct RecvHalf {
     bytes_max: usize,
     /// Whether packed messages are read: members' are, not those of a machine that has not proved who it is.
     takes_packed: bool,
-    unpacker: Option<Unpacker>,
+    decompressor: Option<Decompressor>,
     progress: Progress,
 }
 
@@ -99,14 +99,14 @@ impl FramedStream {
                 stream: stream_out,
                 bytes_max,
                 torn: false,
-                packer: None,
+                compressor: None,
             },
             recv: RecvHalf {
                 stream: stream_in,
                 buffer: BytesMut::new(),
                 bytes_max,
                 takes_packed: true,
-                unpacker: None,
+                decompressor: None,
                 progress: Progress::new(link.clone()),
             },
         }
@@ -134,8 +134,8 @@ impl FramedStream {
     /// The same stream, which packs what is sent from now on: for a flow of many messages that resemble each other. Changes
     /// nothing where a machine joins. Costs some megabytes here and one at the peer.
     pub fn packed(mut self) -> Result<Self, StreamError> {
-        if self.recv.takes_packed && self.send.packer.is_none() {
-            self.send.packer = Some(Packer::new()?);
+        if self.recv.takes_packed && self.send.compressor.is_none() {
+            self.send.compressor = Some(Compressor::new()?);
         }
         Ok(self)
     }
@@ -204,8 +204,8 @@ impl SendHalf {
         }
         self.torn = true;
         let mut payload = payload;
-        if let Some(packer) = &mut self.packer {
-            payload = packer.pack(&payload)?;
+        if let Some(compressor) = &mut self.compressor {
+            payload = compressor.pack(&payload)?;
             header = framing::header(payload.len(), self.bytes_max, Form::Packed)?;
         }
         let mut parts = [Bytes::copy_from_slice(&header), payload];
@@ -310,11 +310,11 @@ impl RecvHalf {
             let version = framing::MESSAGE_VERSION_PACKED;
             return Err(FramingError::UnknownVersion { version });
         }
-        let unpacker = match &mut self.unpacker {
-            Some(unpacker) => unpacker,
-            none => none.insert(Unpacker::new()?),
+        let decompressor = match &mut self.decompressor {
+            Some(decompressor) => decompressor,
+            none => none.insert(Decompressor::new()?),
         };
-        unpacker.unpack(message, self.bytes_max)
+        decompressor.unpack(message, self.bytes_max)
     }
 
     /// The next message, decoded; all its bytes must be the value's. Cancel-safe, like [`RecvHalf::recv`].

@@ -10,9 +10,9 @@ use crate::certificate::unix_time;
 /// Says what time it may be; several where that is in question. A certificate counts that is good at one of them. By default it is the
 /// machine's clock.
 #[derive(Clone, Default)]
-pub struct Times(Option<Arc<dyn Fn() -> Vec<SystemTime> + Send + Sync>>);
+pub struct TimeSource(Option<Arc<dyn Fn() -> Vec<SystemTime> + Send + Sync>>);
 
-impl Times {
+impl TimeSource {
     /// As `say` says, each time anew.
     pub fn by(say: impl Fn() -> Vec<SystemTime> + Send + Sync + 'static) -> Self {
         Self(Some(Arc::new(say)))
@@ -34,8 +34,8 @@ impl Times {
     }
 }
 
-impl fmt::Debug for Times {
+impl fmt::Debug for TimeSource {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("Times")
+        f.write_str("TimeSource")
     }
 }

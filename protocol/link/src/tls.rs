@@ -20,7 +20,7 @@ use crate::fingerprint::Fingerprint;
 use crate::handshake::{JOIN_PROTOCOLS, MEMBER_PROTOCOLS, PROBE_PROTOCOLS, RENEWAL_PROTOCOLS};
 use crate::identity::Identity;
 use crate::limits::Limits;
-use crate::time_source::Times;
+use crate::time_source::TimeSource;
 use crate::verifier::{ClientVerifier, Expect, PeerVerifier, Trust};
 
 /// A server admits a client with one short stream of its own; a client opens none.
@@ -63,7 +63,7 @@ pub(crate) fn provider() -> Arc<CryptoProvider> {
 pub(crate) fn server_config(
     identity: &Identity,
     guests: Guests,
-    times: Times,
+    times: TimeSource,
     limits: &Limits,
 ) -> Result<ServerConfig, TlsError> {
     let provider = provider();
@@ -102,7 +102,7 @@ pub(crate) fn server_config(
 pub(crate) fn member_client_config(
     identity: &Identity,
     expect: Expect,
-    times: Times,
+    times: TimeSource,
     limits: &Limits,
 ) -> Result<ClientConfig, TlsError> {
     let authorities = identity.authorities().clone();
@@ -121,13 +121,13 @@ pub(crate) fn join_client_config(
     fingerprint: Fingerprint,
     limits: &Limits,
 ) -> Result<ClientConfig, TlsError> {
-    let tls = client_builder(Trust::Pinned(fingerprint), Times::default())?.with_no_client_auth();
+    let tls = client_builder(Trust::Pinned(fingerprint), TimeSource::default())?.with_no_client_auth();
     client_config(tls, JOIN_PROTOCOLS, limits, WAN_FIRST_RTT)
 }
 
 pub(crate) fn renewal_client_config(
     identity: &Identity,
-    times: Times,
+    times: TimeSource,
     limits: &Limits,
 ) -> Result<ClientConfig, TlsError> {
     let (authorities, expect) = (identity.authorities().clone(), Expect::AnyCoordinator);
@@ -136,14 +136,14 @@ pub(crate) fn renewal_client_config(
 }
 
 pub(crate) fn probe_client_config(trust: Trust, limits: &Limits) -> Result<ClientConfig, TlsError> {
-    let tls = client_builder(Trust::Whenever(Box::new(trust)), Times::default())?.with_no_client_auth();
+    let tls = client_builder(Trust::Whenever(Box::new(trust)), TimeSource::default())?.with_no_client_auth();
     client_config(tls, PROBE_PROTOCOLS, limits, WAN_FIRST_RTT)
 }
 
 /// The TLS around a tunnel. It takes any certificate, also that of a firewall which looks inside: the link within trusts nobody for it.
 pub(crate) fn tunnel_client_config() -> Result<Arc<rustls::ClientConfig>, TlsError> {
     Ok(Arc::new(
-        client_builder(Trust::Anybody, Times::default())?.with_no_client_auth(),
+        client_builder(Trust::Anybody, TimeSource::default())?.with_no_client_auth(),
     ))
 }
 
@@ -157,7 +157,7 @@ pub(crate) fn tunnel_server_config(identity: &Identity) -> Result<Arc<rustls::Se
 
 type ClientBuilder = rustls::ConfigBuilder<rustls::ClientConfig, rustls::client::WantsClientCert>;
 
-fn client_builder(trust: Trust, times: Times) -> Result<ClientBuilder, TlsError> {
+fn client_builder(trust: Trust, times: TimeSource) -> Result<ClientBuilder, TlsError> {
     let provider = provider();
     let verifier = PeerVerifier {
         trust,
@@ -214,7 +214,7 @@ pub(crate) fn anonymous_member(
     fingerprint: &Fingerprint,
     limits: &Limits,
 ) -> (ClientConfig, quinn::Endpoint) {
-    let tls = client_builder(Trust::Pinned(*fingerprint), Times::default())
+    let tls = client_builder(Trust::Pinned(*fingerprint), TimeSource::default())
         .unwrap()
         .with_no_client_auth();
     let config = client_config(tls, MEMBER_PROTOCOLS, limits, FIRST_RTT).unwrap();

@@ -17,7 +17,7 @@ use crate::authorities::Authorities;
 use crate::certificate::{self, CertificateError, Usage};
 use crate::fingerprint::Fingerprint;
 use crate::name::PeerName;
-use crate::time_source::Times;
+use crate::time_source::TimeSource;
 
 /// Whom the caller expects at the other end.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
@@ -62,7 +62,7 @@ pub(crate) enum Trust {
 #[derive(Debug)]
 pub(crate) struct PeerVerifier {
     pub(crate) trust: Trust,
-    pub(crate) times: Times,
+    pub(crate) times: TimeSource,
     pub(crate) provider: Arc<CryptoProvider>,
 }
 
@@ -186,7 +186,7 @@ impl Trust {
 #[derive(Debug)]
 pub(crate) struct ClientVerifier {
     pub(crate) rules: Arc<dyn ClientCertVerifier>,
-    pub(crate) times: Times,
+    pub(crate) times: TimeSource,
 }
 
 impl ClientCertVerifier for ClientVerifier {

@@ -17,8 +17,8 @@ fn token_key() -> Hash {
     Hash::blake3(b"token key")
 }
 
-fn told() -> ToldResponse {
-    ToldResponse {
+fn told() -> RemoteResponse {
+    RemoteResponse {
         epoch: Epoch::first(DeviceTag(9)),
         item: ItemNo(4),
         seq: ResponseSeq(4),
@@ -28,7 +28,7 @@ fn told() -> ToldResponse {
 }
 
 fn file() -> AnswersFile {
-    let given = |item, seq, response| KeptResponse {
+    let given = |item, seq, response| LocalResponse {
         epoch: 1,
         item: ItemNo(item),
         seq: ResponseSeq(seq),

@@ -1,4 +1,4 @@
-//! Bytes that a program once wrote, kept in tests beside the value that they stand for: they must be read for ever, and
+//! Support for golden tests: bytes that a program once wrote, kept in tests beside the value that they stand for: they must be read for ever, and
 //! written the same. Called by tests alone, of every crate that stores or sends something.
 //!
 //! Bytes are hexadecimal; `07x32` stands for 32 bytes 07, and spaces part what is easier read apart.

@@ -18,11 +18,11 @@ const BYTES_MAX: u64 = 1024 * 1024;
 const FILES_MAX: usize = 100;
 
 /// The files that were there when the daemon started, as they were seen last: certificates are renewed.
-pub struct Kept {
+pub struct ProtectedFiles {
     files: Vec<(PathBuf, Mutex<Vec<u8>>)>,
 }
 
-impl std::fmt::Debug for Kept {
+impl std::fmt::Debug for ProtectedFiles {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.debug_list()
             .entries(self.files.iter().map(|(path, _)| path))
@@ -30,7 +30,7 @@ impl std::fmt::Debug for Kept {
     }
 }
 
-impl Kept {
+impl ProtectedFiles {
     /// Remembers these files, and those that lie in these directories.
     pub fn of(places: &[PathBuf]) -> io::Result<Self> {
         let mut files = Vec::new();
@@ -99,7 +99,8 @@ mod tests {
         fs::write(identity.join("link.crt"), "old").unwrap();
         fs::write(&settings, "[http]").unwrap();
         fs::write(identity.join("https.next.crt"), "waits").unwrap();
-        let kept = Kept::of(&[identity.clone(), settings.clone(), place.path().join("none")]).unwrap();
+        let kept =
+            ProtectedFiles::of(&[identity.clone(), settings.clone(), place.path().join("none")]).unwrap();
         assert!(kept.put_back().unwrap().is_empty());
         fs::write(identity.join("link.crt"), "renewed").unwrap();
         fs::remove_file(identity.join("link.key")).unwrap();

@@ -1,4 +1,4 @@
-//! Small files beside the logs (marks, floors, tombstones, settings, keys): written whole, readable by their owner alone
+//! Atomic writes of small files beside the logs (marks, floors, tombstones, settings, keys): written whole, readable by their owner alone
 //! unless they are public, and on the disk when the call returns. A reader sees the old file or the new one, never half of either.
 
 use std::{

@@ -4,7 +4,7 @@ use std::{net::SocketAddr, time::Duration};
 
 use daemon::{Clock, SystemClock};
 use futures::{StreamExt, future::join_all, stream::FuturesUnordered};
-use link::{Carrier, Closed, ConnectError, Known, Limits};
+use link::{Carrier, Closed, ConnectError, Limits, TrustAnchor};
 use protocol::{
     time::Instant,
     wire::{
@@ -24,14 +24,14 @@ const CLOCK_OFF_MS_MAX: i64 = 10_000;
 
 /// What came of a look at all coordinators.
 #[derive(Debug)]
-pub struct Way {
-    looks: Vec<Look>,
+pub struct Reachability {
+    looks: Vec<ProbeResult>,
     tcp_port: u16,
 }
 
 /// What came of a look at one.
 #[derive(Debug)]
-struct Look {
+struct ProbeResult {
     name: String,
     /// Where it answered, or else its first address. None where the name was not found.
     found: Option<SocketAddr>,
@@ -57,7 +57,7 @@ pub async fn look_up(name: &str) -> Vec<SocketAddr> {
 }
 
 /// The version of the coordinator at `host:port`, if it says one.
-pub async fn version_at(name: &str, known: &Known) -> Option<String> {
+pub async fn version_at(name: &str, known: &TrustAnchor) -> Option<String> {
     let found = look_up(name).await;
     match ask_any(&found, known, Carrier::Udp, Probe::default(), &Limits::default())
         .await
@@ -71,7 +71,7 @@ pub async fn version_at(name: &str, known: &Known) -> Option<String> {
 /// Asks at all addresses of a name, as a link does: a line may carry only one of IPv4 and IPv6. Gives the first that answers.
 async fn ask_any(
     addresses: &[SocketAddr],
-    known: &Known,
+    known: &TrustAnchor,
     carrier: Carrier,
     probe: Probe,
     limits: &Limits,
@@ -91,7 +91,13 @@ async fn ask_any(
     (None, otherwise)
 }
 
-async fn ask(address: SocketAddr, known: &Known, carrier: Carrier, probe: Probe, limits: &Limits) -> Reply {
+async fn ask(
+    address: SocketAddr,
+    known: &TrustAnchor,
+    carrier: Carrier,
+    probe: Probe,
+    limits: &Limits,
+) -> Reply {
     let link = match Box::pin(link::probe_connect(address, known.clone(), carrier, limits)).await {
         Ok(link) => link,
         Err(ConnectError::Refused {
@@ -120,11 +126,11 @@ impl Reply {
     }
 }
 
-impl Way {
+impl Reachability {
     /// Looks at all of them at once, by both carriers, and has the token looked at.
     pub async fn to(
         coordinators: &[String],
-        known: &Known,
+        known: &TrustAnchor,
         token: Option<&JoinToken>,
         limits: &Limits,
     ) -> Self {
@@ -133,7 +139,7 @@ impl Way {
             let found = look_up(name).await;
             let by = |carrier| ask_any(&found, known, carrier, Probe { token }, limits);
             let ((by_udp, udp), (by_tcp, tcp)) = tokio::join!(by(Carrier::Udp), by(Carrier::Tcp));
-            Look {
+            ProbeResult {
                 name: name.clone(),
                 found: by_udp.or(by_tcp).or(found.first().copied()),
                 udp,
@@ -166,7 +172,7 @@ impl Way {
 
     /// Those that answer by UDP and not by TCP, where that is tried.
     pub fn without_tcp(&self, limits: &Limits) -> Vec<String> {
-        let is_tried = |look: &&Look| look.found.is_some_and(|udp| limits.tcp_address(udp).is_some());
+        let is_tried = |look: &&ProbeResult| look.found.is_some_and(|udp| limits.tcp_address(udp).is_some());
         let lacking = self.looks.iter().filter(is_tried);
         let lacking = lacking.filter(|look| look.udp.is_there() && !look.tcp.is_there());
         lacking.map(|look| look.name.clone()).collect()
@@ -198,7 +204,8 @@ impl Way {
             .looks
             .iter()
             .filter(|look| look.name.parse::<SocketAddr>().is_err());
-        let (found, lost): (Vec<&Look>, Vec<&Look>) = named.partition(|look| look.found.is_some());
+        let (found, lost): (Vec<&ProbeResult>, Vec<&ProbeResult>) =
+            named.partition(|look| look.found.is_some());
         let Some(first) = lost.first() else {
             return found
                 .first()
@@ -216,8 +223,9 @@ impl Way {
         let (there, all, port) = (self.answering().len(), self.looks.len(), self.tcp_port);
         let address = self.looks.iter().find_map(|look| look.found);
         if there == 0 {
-            let is_stranger =
-                |look: &Look| matches!(look.udp, Reply::Stranger) || matches!(look.tcp, Reply::Stranger);
+            let is_stranger = |look: &ProbeResult| {
+                matches!(look.udp, Reply::Stranger) || matches!(look.tcp, Reply::Stranger)
+            };
             let said = match address {
                 _ if self.looks.iter().any(is_stranger) => {
                     "Another cluster answers at the centre's address. Ask the centre.".to_owned()

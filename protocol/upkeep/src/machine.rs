@@ -20,7 +20,7 @@ use crate::{finding::Finding, network, package::Package, system::run};
 const FREE_BYTES_MIN: u64 = 256 << 20;
 
 /// With less, a large exam day may not fit.
-const FREE_BYTES_WISHED: u64 = 2 << 30;
+const FREE_BYTES_RECOMMENDED: u64 = 2 << 30;
 
 /// Writes that are timed.
 const WRITES: usize = 15;
@@ -62,7 +62,7 @@ pub fn disk(data: &Path) -> Vec<Finding> {
     if free < FREE_BYTES_MIN {
         return vec![Finding::fault("space", left, largest)];
     }
-    let space = if free < FREE_BYTES_WISHED {
+    let space = if free < FREE_BYTES_RECOMMENDED {
         Finding::warning("space", left, largest)
     } else {
         Finding::good("space", format!("{} GiB are free.", free >> 30))

@@ -41,8 +41,10 @@ pub(crate) async fn run(district: &District, pace: u32, seconds: u64, seed: u64)
     let mut clients = Vec::new();
     for one in few {
         let mut client = crowd::client(address.clone(), one)?;
-        client.sign_in_with_retry(crowd::TRIES).await?;
-        let started = client.start_with_retry(district.sitting, crowd::TRIES).await?;
+        client.sign_in_with_retry(crowd::RETRY_LIMIT).await?;
+        let started = client
+            .start_with_retry(district.sitting, crowd::RETRY_LIMIT)
+            .await?;
         clients.push((client, started.next_seq));
     }
     let (log, head) = district.log().await?;
@@ -107,7 +109,7 @@ async fn save(
         };
         seq += 1;
         let told = client
-            .save_with_retry(&[given], crowd::TRIES)
+            .save_with_retry(&[given], crowd::RETRY_LIMIT)
             .await
             .context("save")?;
         saved.fetch_add(told.acknowledged.len() as u64, Ordering::Relaxed);

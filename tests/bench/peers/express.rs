@@ -8,7 +8,7 @@ use super::postgres::Database;
 use crate::{
     connection::Dialler,
     cores::Cores,
-    fixture::Ground,
+    fixture::Fixture,
     load::{self, Expect, Lane},
     server::Server,
     session::Session,
@@ -32,7 +32,7 @@ impl Express {
         cores: Cores,
         directory: &Path,
         database: &Database,
-        ground: &Ground,
+        fixture: &Fixture,
         sessions: &[Session],
     ) -> Result<Option<Self>> {
         let home = directory.join("express");
@@ -47,14 +47,14 @@ impl Express {
             .arg("server.mjs")
             .current_dir(&home)
             .env("NODE_ENV", "production")
-            .env("IDENTITY", ground.identity())
+            .env("IDENTITY", fixture.identity())
             .env("PGHOST", &database.socket)
             .env("PGUSER", &database.user);
         let mut server = Server::start("express", &mut command, directory)?;
         let address: SocketAddr = server
             .comes_up(|words| words.lines().next()?.parse().ok())
             .await?;
-        let dialler = Dialler::new(address, &ground.certificate())?;
+        let dialler = Dialler::new(address, &fixture.certificate())?;
         let sessions: Vec<Session> = sessions.iter().map(Session::with_bare_number).collect();
         Ok(Some(Self {
             lanes: load::lanes(&dialler, CLIENTS, &sessions).await?,

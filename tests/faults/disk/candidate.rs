@@ -14,7 +14,7 @@ use protocol::ids::{ItemNo, SittingId};
 use rand::{Rng, SeedableRng, rngs::StdRng, seq::IndexedRandom};
 use serde_json::Value;
 use tests::{
-    crowd::{self, SignIn, TRIES},
+    crowd::{self, RETRY_LIMIT, SignIn},
     exam::Exam,
 };
 
@@ -68,8 +68,11 @@ impl Candidate {
         tally: Arc<Tally>,
     ) -> anyhow::Result<Self> {
         let mut client = crowd::client(vec![node], sign_in)?;
-        client.sign_in_with_retry(TRIES).await.context("sign-in")?;
-        let started = client.start_with_retry(sitting, TRIES).await.context("start")?;
+        client.sign_in_with_retry(RETRY_LIMIT).await.context("sign-in")?;
+        let started = client
+            .start_with_retry(sitting, RETRY_LIMIT)
+            .await
+            .context("start")?;
         Ok(Self {
             client,
             exam,
@@ -173,7 +176,7 @@ impl Candidate {
 
     /// Hands in, once everything that waits is acknowledged.
     pub(super) async fn submit(mut self) -> anyhow::Result<Self> {
-        for _ in 0..TRIES {
+        for _ in 0..RETRY_LIMIT {
             if self.waiting.is_empty() {
                 break;
             }
@@ -181,7 +184,7 @@ impl Candidate {
         }
         let submission = submission_id(&mut self.random);
         self.client
-            .submit_with_retry(&submission, TRIES)
+            .submit_with_retry(&submission, RETRY_LIMIT)
             .await
             .context("submit")?;
         Ok(self)

@@ -13,7 +13,7 @@ use rand::{rngs::StdRng, seq::IndexedRandom};
 use rustix::process::Signal;
 use tests::{
     cluster::eventually,
-    crowd::{self, Memories, TRIES},
+    crowd::{self, Memories, RETRY_LIMIT},
 };
 
 use super::BACK_MAX;
@@ -37,8 +37,11 @@ impl Few {
         let mut clients: BTreeMap<&'static str, Vec<(Client, u32)>> = BTreeMap::new();
         for sign_in in &campaign.sign_ins {
             let mut client = crowd::client(crowd::addresses(&campaign.cluster, sign_in), sign_in)?;
-            client.sign_in_with_retry(TRIES).await?;
-            let seq = client.start_with_retry(campaign.sitting, TRIES).await?.next_seq;
+            client.sign_in_with_retry(RETRY_LIMIT).await?;
+            let seq = client
+                .start_with_retry(campaign.sitting, RETRY_LIMIT)
+                .await?
+                .next_seq;
             let node = campaign.cluster.nodes_of(&sign_in.district);
             let district = node.first().context("every district has a node")?.district;
             clients.entry(district).or_default().push((client, seq));
@@ -73,7 +76,7 @@ impl Few {
                 });
                 *seq += 1;
             }
-            let saved = client.save_with_retry(&responses, TRIES).await?;
+            let saved = client.save_with_retry(&responses, RETRY_LIMIT).await?;
             ensure!(saved.refused.is_empty(), "refused: {:?}", saved.refused);
         }
         Ok(())
@@ -152,7 +155,7 @@ impl Few {
         let mut memories = Memories::new();
         for (client, _) in self.clients.values_mut().flatten() {
             let submission = submission_id(&mut self.random);
-            client.submit_with_retry(&submission, TRIES).await?;
+            client.submit_with_retry(&submission, RETRY_LIMIT).await?;
             memories.insert(client.memory.candidate, client.memory.clone());
         }
         Ok(memories)

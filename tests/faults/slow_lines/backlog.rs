@@ -15,7 +15,7 @@ use rand::{Rng, SeedableRng, rngs::StdRng, seq::IndexedRandom};
 use serde_json::Value;
 use tests::{
     cluster::{Cluster, eventually},
-    crowd::{self, Memories, SignIn, TRIES},
+    crowd::{self, Memories, RETRY_LIMIT, SignIn},
     oracle::{self, CentralLogs},
 };
 use tokio::time::{Instant, sleep};
@@ -157,8 +157,8 @@ async fn answer(
 ) -> anyhow::Result<(protocol::ids::CandidateId, local::teacher::Memory)> {
     let mut random = StdRng::seed_from_u64(seed ^ u64::from(sign_in.candidate.0));
     let mut client = crowd::client(crowd::addresses(cluster, sign_in), sign_in)?;
-    client.sign_in_with_retry(TRIES).await?;
-    let started = client.start_with_retry(sitting, TRIES).await?;
+    client.sign_in_with_retry(RETRY_LIMIT).await?;
+    let started = client.start_with_retry(sitting, RETRY_LIMIT).await?;
     for (seq, no) in (started.next_seq..).zip(1..=TICKS + 1) {
         let response = if no > TICKS {
             Response::Text(essay(&mut random))
@@ -171,7 +171,7 @@ async fn answer(
             response: Some(response),
             marked: false,
         };
-        let saved = client.save_with_retry(&[given], TRIES).await?;
+        let saved = client.save_with_retry(&[given], RETRY_LIMIT).await?;
         ensure!(saved.refused.is_empty(), "{:?}", saved.refused);
     }
     Ok((sign_in.candidate, client.memory))

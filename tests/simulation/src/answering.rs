@@ -10,7 +10,7 @@ use store::frames::FrameStore;
 
 use super::{
     committer::{Asked, QUEUE_MAX, Waiter},
-    event::{Event, Party, Reply, Request, Told},
+    event::{Event, Party, Reply, ReplyKind, Request},
     exam::key_of,
     node::Node,
     step::{BrokenRule, Step},
@@ -58,7 +58,7 @@ impl Node {
             return;
         }
         if live.committer.queue.len() >= QUEUE_MAX {
-            answer(number, &request, Told::Busy, step);
+            answer(number, &request, ReplyKind::Busy, step);
             return;
         }
         match live.decide(id, key, &request, step.now_ms) {
@@ -187,7 +187,7 @@ impl Node {
     }
 }
 
-fn answer(node: usize, request: &Request, told: Told, step: &mut Step<'_>) {
+fn answer(node: usize, request: &Request, told: ReplyKind, step: &mut Step<'_>) {
     let reply = Reply {
         node,
         number: request.number,

@@ -20,7 +20,7 @@ use rand::Rng;
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::{
-    event::{Event, Party, Reply, Request, Saved, Told, Wish},
+    event::{Event, Party, Reply, ReplyKind, Request, RequestKind, Saved},
     exam,
     step::Step,
 };
@@ -111,8 +111,8 @@ impl Candidate {
         for index in 0..self.browsers.len() {
             let is_newest = index + 1 == self.browsers.len();
             let browser = &mut self.browsers[index];
-            if let Some(wish) = browser.wish(is_calm, is_newest, step) {
-                if let Wish::Save { sender, answers } = &wish {
+            if let Some(kind) = browser.kind(is_calm, is_newest, step) {
+                if let RequestKind::Save { sender, answers } = &kind {
                     for answer in answers {
                         let AnswerRequest {
                             item,
@@ -133,7 +133,7 @@ impl Candidate {
                     candidate,
                     number: self.requests,
                     device: browser.device,
-                    wish,
+                    kind,
                 };
                 step.send(
                     Party::Candidate(candidate),
@@ -145,7 +145,7 @@ impl Candidate {
     }
 
     /// Hears an answer. Also one that comes late or twice was said.
-    pub fn hear(&mut self, reply: Reply, step: &mut Step<'_>) {
+    pub fn receive(&mut self, reply: Reply, step: &mut Step<'_>) {
         let Some(browser) = self
             .browsers
             .iter_mut()
@@ -160,7 +160,7 @@ impl Candidate {
             browser.under_way = None;
         }
         match reply.told {
-            Told::Started {
+            ReplyKind::Started {
                 epoch,
                 deadline,
                 extra_time_ms,
@@ -179,11 +179,11 @@ impl Candidate {
                     browser.is_done = true;
                 }
             }
-            Told::NotStarted { is_elsewhere } => {
+            ReplyKind::NotStarted { is_elsewhere } => {
                 browser.is_done |= is_elsewhere;
                 browser.is_started = false;
             }
-            Told::Saved {
+            ReplyKind::Saved {
                 epoch,
                 durability,
                 answers,
@@ -196,7 +196,7 @@ impl Candidate {
                         .extend(acknowledged(saved, epoch, durability, reply.node, step));
                 }
             }
-            Told::HandedIn {
+            ReplyKind::HandedIn {
                 id,
                 place,
                 durability,
@@ -208,13 +208,13 @@ impl Candidate {
                     None => step.wrong("a submission was acknowledged that lies nowhere".to_owned()),
                 }
             }
-            Told::Over => browser.is_done = true,
-            Told::DigestDiffers { expected } => {
+            ReplyKind::Over => browser.is_done = true,
+            ReplyKind::DigestDiffers { expected } => {
                 if let Some((_, digest)) = &mut browser.submission {
                     *digest = expected;
                 }
             }
-            Told::Busy => {}
+            ReplyKind::Busy => {}
         }
     }
 }
@@ -298,7 +298,7 @@ impl Browser {
         }
     }
 
-    fn wish(&mut self, is_calm: bool, is_newest: bool, step: &mut Step<'_>) -> Option<Wish> {
+    fn kind(&mut self, is_calm: bool, is_newest: bool, step: &mut Step<'_>) -> Option<RequestKind> {
         if self.is_done {
             return None;
         }
@@ -332,14 +332,14 @@ impl Browser {
                 deadline: self.deadline,
                 stays: self.stays.clone(),
             };
-            return Some(Wish::Save { sender, answers });
+            return Some(RequestKind::Save { sender, answers });
         }
         self.submission
-            .map(|(id, digest)| Wish::Submit { id, digest, epoch })
+            .map(|(id, digest)| RequestKind::Submit { id, digest, epoch })
     }
 
     /// A start, with what proves the stay that the browser is in.
-    fn start(&self) -> Wish {
+    fn start(&self) -> RequestKind {
         let stay = self.epoch.map(|epoch| AttemptClaim {
             sitting: exam::sitting().id,
             epoch,
@@ -347,7 +347,7 @@ impl Browser {
             extra_time_ms: self.extra_time_ms,
             entitled_ms: 0,
         });
-        Wish::Start {
+        RequestKind::Start {
             elsewhere: self.elsewhere,
             stay,
         }

@@ -115,7 +115,7 @@ impl Centre {
     }
 
     /// Something arrives from a node. `has_majority` says whether anything can be proposed.
-    pub fn hear(
+    pub fn receive(
         &mut self,
         node: usize,
         connection: u64,

@@ -97,7 +97,7 @@ fn each_item(wrong: impl Fn(ItemNo) -> Option<&'static str>) -> Option<String> {
 /// may be lost since.
 fn given<'a>(records: &[&'a Record]) -> BTreeMap<ItemNo, Given<'a>> {
     let mut items: BTreeMap<ItemNo, Given<'a>> = BTreeMap::new();
-    let mut hear = |item, answer, at| {
+    let mut receive = |item, answer, at| {
         let given = items.entry(item).or_default();
         let heard = given.entry(answer).or_insert(at);
         *heard = at.min(*heard);
@@ -113,9 +113,9 @@ fn given<'a>(records: &[&'a Record]) -> BTreeMap<ItemNo, Given<'a>> {
                 late: false,
             } => {
                 let content = (epoch.device, *marked, response.as_ref());
-                hear(*item, ((epoch.number, *seq), content), record.when.at);
+                receive(*item, ((epoch.number, *seq), content), record.when.at);
             }
-            Event::HandedIn(part) => in_time(part).for_each(|(item, answer)| hear(item, answer, part.at)),
+            Event::HandedIn(part) => in_time(part).for_each(|(item, answer)| receive(item, answer, part.at)),
             _ => {}
         }
     }

@@ -18,21 +18,21 @@ use protocol::{
 use store::frames::FrameStore;
 
 use super::{
-    event::{Request, Saved, Told, Wish},
+    event::{ReplyKind, Request, RequestKind, Saved},
     exam::{self, key_of},
     node::Live,
 };
 
 /// Records to make and, for a save, what becomes of each answer; or what to say at once.
-type Decided = Result<(Vec<RecordEvent>, Option<Decision>), Told>;
+type Decided = Result<(Vec<RecordEvent>, Option<Decision>), ReplyKind>;
 
 impl Live {
     /// Decides by the rules.
     pub fn decide(&mut self, node: NodeId, key: AttemptKey, request: &Request, now_ms: u64) -> Decided {
         let now = self.now(now_ms);
         let slot = self.book.slot(key);
-        slot.read(|held| match &request.wish {
-            Wish::Start { elsewhere, stay } => {
+        slot.read(|held| match &request.kind {
+            RequestKind::Start { elsewhere, stay } => {
                 let sitting = exam::sitting();
                 let start = StartRequest {
                     sitting: &sitting,
@@ -43,7 +43,7 @@ impl Live {
                     release: ReleaseState::Released,
                     stay: *stay,
                 };
-                let mut events = decide_start(held, start, now).map_err(|refusal| Told::NotStarted {
+                let mut events = decide_start(held, start, now).map_err(|refusal| ReplyKind::NotStarted {
                     is_elsewhere: refusal == StartRefusal::OpenElsewhere,
                 })?;
                 if held.merged.signed_in.is_none() && !events.is_empty() {
@@ -52,11 +52,11 @@ impl Live {
                 }
                 Ok((events, None))
             }
-            Wish::Save { sender, answers } => {
+            RequestKind::Save { sender, answers } => {
                 let decision = decide_answers(held, exam::outline(), sender, answers, now);
                 Ok((decision.events.clone(), Some(decision)))
             }
-            Wish::Submit { id, digest, epoch } => {
+            RequestKind::Submit { id, digest, epoch } => {
                 let submit = SubmitRequest {
                     id: *id,
                     digest: *digest,
@@ -65,9 +65,11 @@ impl Live {
                 match decide_submit(held, submit, now) {
                     Ok(SubmitOutcome::Record(events)) => Ok((events, None)),
                     Ok(SubmitOutcome::Repeated | SubmitOutcome::Already) => Ok((Vec::new(), None)),
-                    Err(SubmitRefusal::DigestDiffers { expected }) => Err(Told::DigestDiffers { expected }),
-                    Err(SubmitRefusal::NotStarted) => Err(Told::NotStarted { is_elsewhere: false }),
-                    Err(SubmitRefusal::OpenElsewhere) => Err(Told::NotStarted { is_elsewhere: true }),
+                    Err(SubmitRefusal::DigestDiffers { expected }) => {
+                        Err(ReplyKind::DigestDiffers { expected })
+                    }
+                    Err(SubmitRefusal::NotStarted) => Err(ReplyKind::NotStarted { is_elsewhere: false }),
+                    Err(SubmitRefusal::OpenElsewhere) => Err(ReplyKind::NotStarted { is_elsewhere: true }),
                 }
             }
         })
@@ -80,11 +82,11 @@ impl Live {
         decision: Option<&Decision>,
         first: Option<Sequence>,
         durability: Durability,
-    ) -> Told {
+    ) -> ReplyKind {
         let slot = self.book.slot(key_of(request.candidate));
-        match (&request.wish, decision) {
-            (Wish::Save { .. }, Some(Decision { refusal: Some(_), .. })) => Told::Over,
-            (Wish::Save { sender, answers }, Some(decision)) => {
+        match (&request.kind, decision) {
+            (RequestKind::Save { .. }, Some(Decision { refusal: Some(_), .. })) => ReplyKind::Over,
+            (RequestKind::Save { sender, answers }, Some(decision)) => {
                 let mut next = first;
                 let log = self.own.id();
                 let answers = decision.verdicts.iter().zip(answers).map(|(verdict, answer)| {
@@ -102,14 +104,14 @@ impl Live {
                         place,
                     }
                 });
-                Told::Saved {
+                ReplyKind::Saved {
                     epoch: sender.epoch,
                     durability,
                     answers: answers.collect(),
                     is_epoch_current: decision.is_epoch_current,
                 }
             }
-            (Wish::Submit { id, .. }, _) => slot.read(|held| {
+            (RequestKind::Submit { id, .. }, _) => slot.read(|held| {
                 let standing = held.merged.submission().map(|standing| standing.submission.id);
                 let id = standing.unwrap_or(*id);
                 let own = held.own_place_of(&id, self.own.id().node);
@@ -121,22 +123,22 @@ impl Live {
                     log: self.own.id(),
                     sequence,
                 });
-                Told::HandedIn {
+                ReplyKind::HandedIn {
                     id,
                     place: own.or(first).or(any),
                     durability,
                 }
             }),
-            (Wish::Start { .. } | Wish::Save { .. }, _) => {
+            (RequestKind::Start { .. } | RequestKind::Save { .. }, _) => {
                 slot.read(|held| match (held.merged.epoch(), held.merged.deadline()) {
-                    (Some(epoch), Some(deadline)) => Told::Started {
+                    (Some(epoch), Some(deadline)) => ReplyKind::Started {
                         epoch,
                         deadline,
                         extra_time_ms: held.merged.extra_time_ms(),
                         next_seq: held.next_seq(),
                         stays: Stays::of(held.merged.epochs.iter().copied()),
                     },
-                    _ => Told::NotStarted { is_elsewhere: false },
+                    _ => ReplyKind::NotStarted { is_elsewhere: false },
                 })
             }
         }

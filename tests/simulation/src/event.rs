@@ -105,12 +105,12 @@ pub struct Request {
     pub candidate: usize,
     pub number: u64,
     pub device: DeviceTag,
-    pub wish: Wish,
+    pub kind: RequestKind,
 }
 
 /// What for.
 #[derive(Debug, Clone)]
-pub enum Wish {
+pub enum RequestKind {
     Start {
         elsewhere: Elsewhere,
         stay: Option<AttemptClaim>,
@@ -133,12 +133,12 @@ pub struct Reply {
     pub node: usize,
     pub number: u64,
     pub device: DeviceTag,
-    pub told: Told,
+    pub told: ReplyKind,
 }
 
 /// What.
 #[derive(Debug, Clone)]
-pub enum Told {
+pub enum ReplyKind {
     Started {
         epoch: Epoch,
         deadline: Instant,

@@ -68,7 +68,13 @@ impl Node {
     }
 
     /// Something arrives from the other node.
-    pub fn hear_peer(&mut self, connection: u64, log: LogId, message: PeerMessage, step: &mut Step<'_>) {
+    pub fn receive_from_peer(
+        &mut self,
+        connection: u64,
+        log: LogId,
+        message: PeerMessage,
+        step: &mut Step<'_>,
+    ) {
         if self.live.is_none() {
             return;
         }
@@ -81,7 +87,7 @@ impl Node {
                 Ok(frame) => self.copy(connection, &frame, step),
                 Err(error) => step.wrong(format!("a frame was altered on the way: {error}")),
             },
-            PeerMessage::Copied(watermark) => self.hear_copied(connection, log, watermark, step),
+            PeerMessage::Copied(watermark) => self.receive_copied(connection, log, watermark, step),
             PeerMessage::Closed => self.close(connection, log, step),
             PeerMessage::AskLogs => {
                 let logs = self.live.as_ref().map(|live| live.logs()).unwrap_or_default();
@@ -181,7 +187,7 @@ impl Node {
         }
     }
 
-    fn hear_copied(&mut self, connection: u64, log: LogId, theirs: Watermark, step: &mut Step<'_>) {
+    fn receive_copied(&mut self, connection: u64, log: LogId, theirs: Watermark, step: &mut Step<'_>) {
         let Some(live) = self.live.as_mut() else { return };
         let is_own = log == live.own.id();
         let held = live.read(&log, &self.disk, theirs.sequence, 1).pop();

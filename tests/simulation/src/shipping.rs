@@ -113,7 +113,7 @@ impl Node {
     }
 
     /// Something arrives from the centre.
-    pub fn hear_centre(&mut self, connection: u64, message: Down, step: &mut Step<'_>) {
+    pub fn receive_from_centre(&mut self, connection: u64, message: Down, step: &mut Step<'_>) {
         let number = self.number;
         let Some(live) = self.live.as_mut() else { return };
         let Some((centre, _)) = live.uplink.linked.filter(|(_, current)| *current == connection) else {

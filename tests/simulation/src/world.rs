@@ -88,7 +88,7 @@ impl World {
         }
         if self.wrong.is_empty() {
             self.with_step(&mut tally, World::calm);
-            self.come_to_rest(&mut tally, &mut history);
+            self.quiesce(&mut tally, &mut history);
         }
         if self.wrong.is_empty() {
             self.with_step(&mut tally, World::check_the_end);
@@ -105,7 +105,7 @@ impl World {
         }
     }
 
-    fn come_to_rest(&mut self, tally: &mut Tally, history: &mut History) {
+    fn quiesce(&mut self, tally: &mut Tally, history: &mut History) {
         let end_ms = self.now_ms + CALM_MS;
         while self.wrong.is_empty() {
             for _ in 0..LOOK_EVENTS {
@@ -184,14 +184,14 @@ impl World {
         match event {
             Event::Candidate(candidate) => self.candidates[candidate].act(self.is_calm, step),
             Event::Request { node, request } => self.nodes[node].request(request, step),
-            Event::Reply { candidate, reply } => self.candidates[candidate].hear(reply, step),
+            Event::Reply { candidate, reply } => self.candidates[candidate].receive(reply, step),
             Event::Peer {
                 node,
                 connection,
                 log,
                 message,
             } => {
-                self.nodes[node].hear_peer(connection, log, message, step);
+                self.nodes[node].receive_from_peer(connection, log, message, step);
             }
             Event::Up {
                 centre,
@@ -205,13 +205,13 @@ impl World {
                     .filter(|centre| centre.state.is_some())
                     .count()
                     >= 2;
-                self.centres[centre].hear(node, connection, message, majority, step);
+                self.centres[centre].receive(node, connection, message, majority, step);
             }
             Event::Down {
                 node,
                 connection,
                 message,
-            } => self.nodes[node].hear_centre(connection, message, step),
+            } => self.nodes[node].receive_from_centre(connection, message, step),
             Event::Committed {
                 centre,
                 life,

@@ -11,7 +11,7 @@ use tokio::time::Instant;
 use super::{
     connection::{self, Connection},
     meter::Meter,
-    request_error::Trouble,
+    request_error::RequestError,
 };
 use crate::{message::NodeAddress, operation::Operation};
 
@@ -83,7 +83,7 @@ impl Client {
         &mut self,
         request: Request<'_>,
         random: &mut SmallRng,
-    ) -> Result<Answer, Trouble> {
+    ) -> Result<Answer, RequestError> {
         loop {
             let trouble = match self.ask_once(request).await {
                 Ok(answer) => {
@@ -111,10 +111,10 @@ impl Client {
     }
 
     /// Goes on at a node that was named, or at the next.
-    fn move_on(&mut self, trouble: &Trouble) {
+    fn move_on(&mut self, trouble: &RequestError) {
         self.close();
         let named = match trouble {
-            Trouble::Problem { nodes, .. } => nodes
+            RequestError::Problem { nodes, .. } => nodes
                 .iter()
                 .find_map(|url| self.nodes.iter().position(|node| node.url == *url)),
             _ => None,
@@ -128,11 +128,11 @@ impl Client {
     }
 
     /// Asks once, and waits so long as a page does.
-    pub(crate) async fn ask_once(&mut self, request: Request<'_>) -> Result<Answer, Trouble> {
+    pub(crate) async fn ask_once(&mut self, request: Request<'_>) -> Result<Answer, RequestError> {
         self.meter.readings().gauges.in_flight += 1;
         let exchanged = tokio::time::timeout(request.operation.silence(), self.exchange(request)).await;
         self.meter.readings().gauges.in_flight -= 1;
-        let outcome = exchanged.unwrap_or(Err(Trouble::Silence));
+        let outcome = exchanged.unwrap_or(Err(RequestError::Silence));
         match outcome {
             Ok(answer) if answer.status < 400 => {
                 if answer.is_last {
@@ -140,7 +140,7 @@ impl Client {
                 }
                 Ok(answer)
             }
-            Ok(answer) => Err(Trouble::of_answer(answer.status, answer.body())),
+            Ok(answer) => Err(RequestError::of_answer(answer.status, answer.body())),
             Err(trouble) => {
                 // What comes on it later would answer another request.
                 self.close();
@@ -149,7 +149,7 @@ impl Client {
         }
     }
 
-    async fn exchange(&mut self, request: Request<'_>) -> Result<Answer, Trouble> {
+    async fn exchange(&mut self, request: Request<'_>) -> Result<Answer, RequestError> {
         let bytes = http::request(request.method, request.path, &self.token, request.body);
         loop {
             if self.connection.is_none() {
@@ -176,7 +176,7 @@ impl Client {
         }
     }
 
-    async fn connect(&mut self) -> Result<(), Trouble> {
+    async fn connect(&mut self) -> Result<(), RequestError> {
         let begun = Instant::now();
         let opened = connection::open(self.from, self.nodes[self.at].https, Arc::clone(&self.tls)).await?;
         let mut readings = self.meter.readings();

@@ -12,7 +12,7 @@ use tests::http;
 use tokio::net::{TcpSocket, TcpStream};
 use tokio_rustls::{TlsConnector, client::TlsStream};
 
-use super::request_error::Trouble;
+use super::request_error::RequestError;
 
 /// HTTPS.
 pub(crate) type Connection = http::Connection<TlsStream<TcpStream>>;
@@ -22,20 +22,22 @@ pub(crate) async fn open(
     from: IpAddr,
     to: SocketAddr,
     tls: Arc<ClientConfig>,
-) -> Result<Connection, Trouble> {
-    let socket = TcpSocket::new_v4().map_err(Trouble::Exhausted)?;
+) -> Result<Connection, RequestError> {
+    let socket = TcpSocket::new_v4().map_err(RequestError::Exhausted)?;
     socket
         .bind(SocketAddr::new(from, 0))
-        .map_err(Trouble::Exhausted)?;
+        .map_err(RequestError::Exhausted)?;
     let stream = socket.connect(to).await.map_err(|error| match error.kind() {
-        io::ErrorKind::AddrNotAvailable | io::ErrorKind::AddrInUse => Trouble::Exhausted(error),
-        _ => Trouble::Unreachable(error),
+        io::ErrorKind::AddrNotAvailable | io::ErrorKind::AddrInUse => RequestError::Exhausted(error),
+        _ => RequestError::Unreachable(error),
     })?;
     // Small requests go out at once.
-    stream.set_nodelay(true).map_err(Trouble::Unreachable)?;
+    stream.set_nodelay(true).map_err(RequestError::Unreachable)?;
     let name = ServerName::try_from("localhost").expect("localhost is a name");
     let connecting = TlsConnector::from(tls).connect(name, stream);
-    Ok(Connection::new(connecting.await.map_err(Trouble::Handshake)?))
+    Ok(Connection::new(
+        connecting.await.map_err(RequestError::Handshake)?,
+    ))
 }
 
 /// Whether the handshake resumed an earlier session.

@@ -8,7 +8,7 @@ use std::{
 use tokio::time::Instant;
 
 use crate::{
-    histogram::Times,
+    histogram::Latencies,
     message::{Gauges, Spans, Tick},
     operation::Operation,
 };
@@ -20,9 +20,9 @@ pub(crate) struct Meter(Arc<Mutex<Readings>>);
 /// What is read off it.
 #[derive(Debug, Default)]
 pub(crate) struct Readings {
-    latency: [Times; Operation::ALL.len()],
-    service: [Times; Operation::ALL.len()],
-    late: Times,
+    latency: [Latencies; Operation::ALL.len()],
+    service: [Latencies; Operation::ALL.len()],
+    late: Latencies,
     errors: BTreeMap<(Operation, String), u64>,
     /// How things stand.
     pub gauges: Gauges,

@@ -15,7 +15,7 @@ const BACK_OFF_MAX: Duration = Duration::from_secs(15);
 
 /// What went wrong.
 #[derive(Debug)]
-pub(crate) enum Trouble {
+pub(crate) enum RequestError {
     /// This machine has no more descriptors or ports.
     Exhausted(std::io::Error),
     /// No TCP connection.
@@ -52,7 +52,7 @@ struct Form<'a> {
     nodes: Vec<String>,
 }
 
-impl Trouble {
+impl RequestError {
     /// What a node said with a status of 400 or more.
     pub(crate) fn of_answer(status: u16, body: &[u8]) -> Self {
         match serde_json::from_slice::<Form<'_>>(body) {
@@ -114,7 +114,7 @@ impl Trouble {
     }
 }
 
-impl From<Failure> for Trouble {
+impl From<Failure> for RequestError {
     fn from(failure: Failure) -> Self {
         match failure {
             Failure::Closed => Self::Closed,
@@ -133,18 +133,18 @@ mod tests {
     #[test]
     fn a_node_that_is_busy_is_waited_for_and_one_that_is_full_is_left() {
         let busy = br#"{"type":"urn:pariksha:problem:busy","title":"x","status":503,"detail":"\"","retry_after_ms":90000}"#;
-        let busy = Trouble::of_answer(503, busy);
+        let busy = RequestError::of_answer(503, busy);
         let mut random = SmallRng::seed_from_u64(1);
         let pause = busy.back_off(1, &mut random);
         assert!(busy.label() == "503 busy" && pause >= RETRY_MAX, "{pause:?}");
-        let silence = (1..50).map(|tries| Trouble::Silence.back_off(tries, &mut random));
+        let silence = (1..50).map(|tries| RequestError::Silence.back_off(tries, &mut random));
         assert!(silence.max() > Some(BACK_OFF_MAX / 2), "it grows");
         assert!(busy.is_passing() && !busy.is_of_the_node());
         let full = br#"{"type":"urn:pariksha:problem:disk-full","nodes":["http://localhost:1"]}"#;
-        let full = Trouble::of_answer(507, full);
+        let full = RequestError::of_answer(507, full);
         assert!(full.is_passing() && full.is_of_the_node());
-        let refused = Trouble::of_answer(401, br#"{"type":"urn:pariksha:problem:sign-in-refused"}"#);
+        let refused = RequestError::of_answer(401, br#"{"type":"urn:pariksha:problem:sign-in-refused"}"#);
         assert!(!refused.is_passing());
-        assert!(!Trouble::of_answer(500, b"<html>").is_passing());
+        assert!(!RequestError::of_answer(500, b"<html>").is_passing());
     }
 }

@@ -10,8 +10,10 @@ use protocol::outline::ResponseKind;
 use rand::{Rng, SeedableRng, rngs::SmallRng};
 use tokio::time::Instant;
 
-use super::{client::Client, request_error::Trouble};
-use crate::{acknowledgements::Acknowledgements, message::Told, operation::Operation, timetable::Timetable};
+use super::{client::Client, request_error::RequestError};
+use crate::{
+    acknowledgements::Acknowledgements, message::TeacherResult, operation::Operation, timetable::Timetable,
+};
 
 /// The first look for delivery comes so long after handing in; each pause is half as long again.
 const DELIVERY_FIRST: Duration = Duration::from_secs(2);
@@ -83,7 +85,7 @@ impl Teacher {
     }
 
     /// Sits from sign-in to receipt; gives what was told, also by a teacher who gave up.
-    pub(crate) async fn sit(mut self, begins: Instant, timetable: Timetable) -> Told {
+    pub(crate) async fn sit(mut self, begins: Instant, timetable: Timetable) -> TeacherResult {
         let sat = self.day(begins, timetable).await;
         let mut readings = self.client.meter().readings();
         readings.gauges.ended += 1;
@@ -95,7 +97,7 @@ impl Teacher {
             }
         };
         drop(readings);
-        Told {
+        TeacherResult {
             candidate: self.candidate,
             slot: self.slot,
             acknowledgements: self.told,
@@ -104,7 +106,11 @@ impl Teacher {
         }
     }
 
-    async fn day(&mut self, begins: Instant, timetable: Timetable) -> Result<Box<str>, (Operation, Trouble)> {
+    async fn day(
+        &mut self,
+        begins: Instant,
+        timetable: Timetable,
+    ) -> Result<Box<str>, (Operation, RequestError)> {
         let Timetable {
             sign_in,
             paper,
@@ -156,7 +162,7 @@ impl Teacher {
     }
 
     /// Looks at the sittings as the page does, until something is due.
-    async fn lobby(&mut self, until: Instant) -> Result<(), Trouble> {
+    async fn lobby(&mut self, until: Instant) -> Result<(), RequestError> {
         loop {
             let due = self.next_look;
             if due >= until {
@@ -169,7 +175,7 @@ impl Teacher {
     }
 
     /// Waits until something is due; the page looks at the attempt when that takes long.
-    async fn idle(&mut self, until: Instant) -> Result<(), Trouble> {
+    async fn idle(&mut self, until: Instant) -> Result<(), RequestError> {
         loop {
             let due = Instant::now() + self.common.look.mul_f64(self.random.random_range(0.8..1.2));
             if due >= until {
@@ -182,7 +188,7 @@ impl Teacher {
     }
 
     /// Looks, less and less often, whether the centre has the submission; goes home after some looks.
-    async fn wait_for_delivery(&mut self) -> Result<(), Trouble> {
+    async fn wait_for_delivery(&mut self) -> Result<(), RequestError> {
         let mut pause = DELIVERY_FIRST;
         for _ in 0..DELIVERY_LOOKS {
             let due = Instant::now() + pause.mul_f64(self.random.random_range(0.8..1.2));
@@ -195,7 +201,12 @@ impl Teacher {
         Ok(())
     }
 
-    async fn answers(&mut self, begins: Instant, due: &[Duration], order: &[u16]) -> Result<(), Trouble> {
+    async fn answers(
+        &mut self,
+        begins: Instant,
+        due: &[Duration],
+        order: &[u16],
+    ) -> Result<(), RequestError> {
         let mut next = 0;
         for due in due {
             let due = begins + *due;

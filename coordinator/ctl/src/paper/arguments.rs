@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use clap::Subcommand;
-use import::{Kept, format::Format};
+use import::{KeepOrder, format::Format};
 
 use super::template::TemplateFormat;
 use crate::release::ReleaseCommand;
@@ -34,7 +34,7 @@ pub(crate) enum PaperCommand {
         language: String,
         /// What keeps the file's order for everybody: sections, questions or all; else candidates get orders of their own
         #[arg(long, value_name = "WHAT")]
-        keep_order: Option<Kept>,
+        keep_order: Option<KeepOrder>,
         /// Say what would be published, and publish nothing; asks nobody
         #[arg(long)]
         dry_run: bool,
@@ -120,7 +120,7 @@ pub(crate) enum PaperCommand {
         language: String,
         /// What keeps the file's order, as it was said at the import
         #[arg(long, value_name = "WHAT")]
-        keep_order: Option<Kept>,
+        keep_order: Option<KeepOrder>,
     },
     /// Writes a page to be printed and read by people: each question in all its languages, the answer key apart
     ///

@@ -5,7 +5,7 @@ use std::path::Path;
 use import::{
     exported_paper::{BEGINNING, ExportedPaper},
     format::Format,
-    tagged::{self, Wish},
+    tagged::{self, TagOptions},
 };
 use ops_api::{InputError, input_errors};
 
@@ -24,7 +24,7 @@ struct Collected {
 /// Writes the file. With `partial` questions with errors are left out, without it they are a failure.
 pub(super) fn run(
     folder: &Path,
-    options: &Wish<'_>,
+    options: &TagOptions<'_>,
     partial: bool,
     out: &Path,
     output: &Output,

@@ -1,7 +1,7 @@
 //! `parikshactl paper import --dry-run`: what an import would publish, read here and by nobody else. It shows how many
 //! questions of which kind there are and what is wrong; what is right stands in the file alone.
 
-use import::{Kept, paper, summary::Summary};
+use import::{KeepOrder, paper, summary::Summary};
 use ops_api::{InputError, input_errors};
 use serde::Serialize;
 
@@ -24,7 +24,7 @@ pub(super) struct ImportOptions<'a> {
     /// Whether questions with errors are left out.
     pub(super) partial: bool,
     /// What keeps the file's order.
-    pub(super) keep_order: Option<Kept>,
+    pub(super) keep_order: Option<KeepOrder>,
 }
 
 /// Reads and shows; with `partial` what would be left out is listed, without it that is a failure.

@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 use export::proof::{self, page};
 use import::{
-    Kept,
+    KeepOrder,
     exported_paper::{BEGINNING, ExportedPaper},
     format::Format,
 };
@@ -40,7 +40,7 @@ struct Written {
 pub(super) async fn compare(
     paper: &str,
     file: &Path,
-    (format, language, keep_order): (Option<Format>, String, Option<Kept>),
+    (format, language, keep_order): (Option<Format>, String, Option<KeepOrder>),
     client: &Client,
     output: &Output,
 ) -> Result<(), Failure> {

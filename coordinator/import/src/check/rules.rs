@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use papers::answer_key::{AnswerKey, ItemKey, Key, Standing};
+use papers::answer_key::{AnswerKey, ItemKey, ItemStatus, Key};
 use protocol::paper::{Item, Paper};
 use qti::marks::Marks;
 use rust_decimal::Decimal;
@@ -81,8 +81,8 @@ pub(crate) fn essays_with_keys(paper: &Paper, key: &AnswerKey) -> Vec<Finding> {
 pub(crate) fn carried_over(paper: &Paper, key: &AnswerKey) -> Vec<Finding> {
     let mut found = Vec::new();
     for (standing, column, effect) in [
-        (Standing::Dropped, "dropped", "count for nobody"),
-        (Standing::Bonus, "bonus", "give every candidate full marks"),
+        (ItemStatus::Dropped, "dropped", "count for nobody"),
+        (ItemStatus::Bonus, "bonus", "give every candidate full marks"),
     ] {
         let items = key.items.iter().filter(|(_, item)| item.standing == standing);
         let numbers: Vec<String> = items.map(|(no, _)| no.to_string()).collect();

@@ -80,7 +80,7 @@ fn at_arrow(text: &str) -> Option<(&str, &str)> {
 fn part(of: &Passage, written: &str) -> Result<Passage, Problem> {
     match of.markup() {
         Markup::Plain => Ok(Passage::of_cell(written.to_owned())),
-        markup => Passage::new(markup, written).map_err(|fault| Problem::Told(fault.to_string())),
+        markup => Passage::new(markup, written).map_err(|fault| Problem::Message(fault.to_string())),
     }
 }
 
@@ -113,10 +113,10 @@ mod tests {
             cell(&[("en", "flows to the sea -> river"), ("mr", "समुद्राला मिळते -> नदी")]),
             cell(&[("en", "flows into it -> stream"), ("mr", "तिला मिळते -> नदी")]),
         ];
-        let told = matched(&cells).err().unwrap().1.to_string();
+        let message = matched(&cells).err().unwrap().1.to_string();
         assert!(
-            told.contains("`नदी`") && told.contains("`mr`") && told.contains("`en`"),
-            "{told}"
+            message.contains("`नदी`") && message.contains("`mr`") && message.contains("`en`"),
+            "{message}"
         );
     }
 }

@@ -1,10 +1,10 @@
 //! What a cell shows beside its text: pictures, which it names as `[map.png: the rivers of Pune]` or which lie on it, and tables,
 //! whose lines begin and end with `|`.
 
-use crate::{beside::is_picture, table::Laid};
+use crate::{beside::is_picture, table::AnchoredPicture};
 
 /// The cell as HTML; `None` where it is plain text.
-pub(super) fn html(text: &str, formatted: Option<&str>, laid: &[&Laid]) -> Option<String> {
+pub(super) fn html(text: &str, formatted: Option<&str>, laid: &[&AnchoredPicture]) -> Option<String> {
     if formatted.is_none() && laid.is_empty() && !text.contains(['|', '[']) {
         return None;
     }
@@ -146,10 +146,10 @@ mod tests {
 
     #[test]
     fn a_picture_that_lies_on_a_cell_stands_below_its_text() {
-        let laid = Laid {
+        let laid = AnchoredPicture {
             name: "laid-2.png".to_owned(),
             words: "a map".to_owned(),
-            ..Laid::default()
+            ..AnchoredPicture::default()
         };
         assert_eq!(
             html("Which river?", Some("Which <b>river</b>?"), &[&laid]).unwrap(),

@@ -7,7 +7,7 @@ use crate::{
     fault::{Problem, excerpt},
     limits::{OPTION_CHARS_MAX, STEM_CHARS_MAX},
     numbering,
-    table::Laid,
+    table::AnchoredPicture,
 };
 
 /// A text's column in one language.
@@ -166,7 +166,7 @@ impl<'a> Reading<'a> {
             .collect();
         let own = &columns.texts[main].options;
         let row = self.row;
-        let pictures: Vec<Vec<&Laid>> = (0..options.len())
+        let pictures: Vec<Vec<&AnchoredPicture>> = (0..options.len())
             .map(|one| row.laid_first([places[one], own.get(&one).copied()]))
             .collect();
         let mut held: Vec<String> = Vec::with_capacity(options.len());
@@ -197,7 +197,7 @@ impl<'a> Reading<'a> {
 
     /// The pictures that lie on a text. One that lies on the main language's shows in the others too, and one that lies on no
     /// text at all belongs to the question.
-    fn laid(&self, language: &str, base: &str, column_of: ColumnOf) -> Vec<&'a Laid> {
+    fn laid(&self, language: &str, base: &str, column_of: ColumnOf) -> Vec<&'a AnchoredPicture> {
         let (row, columns) = (self.row, self.columns);
         let of = |language: &str| columns.texts.get(language).and_then(column_of);
         let mut laid = row.laid_first([of(language), of(&columns.main)]);
@@ -209,7 +209,13 @@ impl<'a> Reading<'a> {
     }
 
     /// A cell's text with its formatting and its pictures.
-    fn passage(&mut self, name: &str, column: Option<usize>, text: String, laid: &[&Laid]) -> Passage {
+    fn passage(
+        &mut self,
+        name: &str,
+        column: Option<usize>,
+        text: String,
+        laid: &[&AnchoredPicture],
+    ) -> Passage {
         let formatted = column.and_then(|column| self.row.formatted.get(&column));
         // The letter of an option, which was taken off its text.
         let letter = self.cell(column).strip_suffix(&text).unwrap_or_default();
@@ -227,7 +233,7 @@ impl<'a> Reading<'a> {
             return Passage::of_cell(text);
         };
         Passage::new(Markup::Html, &html).unwrap_or_else(|fault| {
-            self.fault(name, &Problem::Told(fault.to_string()));
+            self.fault(name, &Problem::Message(fault.to_string()));
             Passage::of_cell(text)
         })
     }
@@ -246,7 +252,7 @@ impl<'a> Reading<'a> {
     /// Refuses a cell with something that candidates would see raw, or would have to type so.
     pub(super) fn check_raw(&mut self, name: &str, text: &str) {
         if let Err(raw) = self.topic.check(text).and_then(|()| self.topic.check_html(text)) {
-            self.fault(name, &Problem::Told(raw.to_string()));
+            self.fault(name, &Problem::Message(raw.to_string()));
         }
     }
 }

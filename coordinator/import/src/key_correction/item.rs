@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use papers::answer_key::{ALSO_MAX, ItemKey, Key, NamedKey, Standing};
+use papers::answer_key::{ALSO_MAX, ItemKey, ItemStatus, Key, NamedKey};
 use protocol::{
     ids::OptionId,
     outline::{ItemOutline, KindOf},
@@ -88,14 +88,14 @@ impl Question<'_> {
             set_case(row, is_case_sensitive, &mut item);
             if matches!(self.outline.kind, KindOf::Parts(_)) {
                 let problem = "changes nothing: the item's own rules (QTI) say whether capitals matter";
-                warnings.add(row.line(), "case", &Problem::Told(problem.to_owned()));
+                warnings.add(row.line(), "case", &Problem::Message(problem.to_owned()));
             }
         }
         if !item.fits(self.outline) {
             return Err(("key", Problem::not_a(row.text("key"), "a key that fits the item")));
         }
         if let Some(doubt) = self.doubt(row, &item.key) {
-            warnings.add(row.line(), "key", &Problem::Told(doubt));
+            warnings.add(row.line(), "key", &Problem::Message(doubt));
         }
         Ok(item)
     }
@@ -126,7 +126,7 @@ impl Question<'_> {
         };
         cell.and_then(|cell| key_of(self.outline, &cell, marks, capitals))
             .map_err(|problem| match problem {
-                Problem::KeyNotOneOption(cell) => Problem::Told(format!(
+                Problem::KeyNotOneOption(cell) => Problem::Message(format!(
                     "`{cell}` is not one option; write its letter, e.g. B, a second right one into the column `also`, or yes into \
                      `dropped` or `bonus`"
                 )),
@@ -289,7 +289,7 @@ fn essay(row: &Cells<'_>, mut item: ItemKey) -> Result<ItemKey, Fault> {
                  question's number",
                 excerpt(cell)
             );
-            return Err((column, Problem::Told(problem)));
+            return Err((column, Problem::Message(problem)));
         }
     }
     if row.has_dash("key") || !row.text("key").is_empty() {
@@ -301,16 +301,16 @@ fn essay(row: &Cells<'_>, mut item: ItemKey) -> Result<ItemKey, Fault> {
     Ok(item)
 }
 
-fn standing(row: &Cells<'_>, held: Standing) -> Result<Standing, Fault> {
+fn standing(row: &Cells<'_>, held: ItemStatus) -> Result<ItemStatus, Fault> {
     match (row.yes_or_no("dropped")?, row.yes_or_no("bonus")?) {
         (Some(true), Some(true)) => {
             let why = "an item is either dropped or a bonus";
             Err(("bonus", Problem::KeyNotEmpty(why)))
         }
-        (Some(true), _) => Ok(Standing::Dropped),
-        (_, Some(true)) => Ok(Standing::Bonus),
-        (Some(false), _) if held == Standing::Dropped => Ok(Standing::Counts),
-        (_, Some(false)) if held == Standing::Bonus => Ok(Standing::Counts),
+        (Some(true), _) => Ok(ItemStatus::Dropped),
+        (_, Some(true)) => Ok(ItemStatus::Bonus),
+        (Some(false), _) if held == ItemStatus::Dropped => Ok(ItemStatus::Counts),
+        (_, Some(false)) if held == ItemStatus::Bonus => Ok(ItemStatus::Counts),
         _ => Ok(held),
     }
 }

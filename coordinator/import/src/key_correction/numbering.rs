@@ -72,7 +72,7 @@ impl<'a> Numbering<'a> {
                  in `{}` too. If so, write the numbers of `paper proof` and leave the column `section` empty",
                 row.section.name
             );
-            warnings.add(row.line, "item", &Problem::Told(problem));
+            warnings.add(row.line, "item", &Problem::Message(problem));
         }
         numbering
     }
@@ -136,7 +136,7 @@ impl<'a> Numbering<'a> {
             _ => format!("write one of {}, …", listed.join(", ")),
         };
         let problem = format!("`{}` is not a section of this paper; {remedy}", excerpt(name));
-        ("section", Problem::Told(problem))
+        ("section", Problem::Message(problem))
     }
 
     /// The place in the key of the section that an item stands in.
@@ -161,7 +161,7 @@ impl<'a> Numbering<'a> {
         } else {
             self.through(row).filter(|no| section.items.contains(no))
         };
-        found.ok_or_else(|| ("item", Problem::Told(self.not_in_section(row, section))))
+        found.ok_or_else(|| ("item", Problem::Message(self.not_in_section(row, section))))
     }
 
     fn not_in_section(&self, row: &Cells<'_>, section: &Section) -> String {

@@ -50,7 +50,7 @@ fn place(name: &str, texts: &[Vec<String>]) -> Result<Option<usize>, Problem> {
         .or_else(|| place_of_text(name, texts, is_same_but_for_capitals))
         .or_else(|| place_of_text(name, texts, is_same_but_for_unit));
     match (position, text) {
-        (Some(position), Some(text)) if position != text => Err(Problem::Told(format!(
+        (Some(position), Some(text)) if position != text => Err(Problem::Message(format!(
             "`{}` can be a position or the text of an option; write {} for the position or {} for the text",
             excerpt(name),
             letter(position),

@@ -35,7 +35,7 @@ pub(super) fn by_ids(question: &Question<'_>, cell: &str) -> Result<String, Prob
         let ids = format!("{first}-{second}");
         if pairs.contains(&ids) {
             let problem = format!("the pair `{}` is named twice; name each once", excerpt(piece));
-            return Err(Problem::Told(problem));
+            return Err(Problem::Message(problem));
         }
         pairs.push(ids);
     }
@@ -49,7 +49,7 @@ fn pair(question: &Question<'_>, piece: &str) -> Result<(OptionId, OptionId), Pr
     match (&question.names, question.pair_lines) {
         (Some(names), _) => key_names::pair(names, piece),
         (None, Some(lines)) => by_places(lines, piece),
-        (None, None) => Err(Problem::Told(
+        (None, None) => Err(Problem::Message(
             "this paper was imported when the order of its pairs in the file was not kept, so a number could mean \
              another answer; write each pair in its words, e.g. Pune -> Mutha;Nashik -> Godavari"
                 .to_owned(),
@@ -107,14 +107,14 @@ fn half(
             [] => {}
             [only] => return Ok(only.id),
             _ => {
-                return Err(Problem::Told(format!(
+                return Err(Problem::Message(format!(
                     "`{}` stands more than once on the {side}; name this pair by its places in the file, e.g. 1-2",
                     excerpt(words)
                 )));
             }
         }
     }
-    Err(Problem::Told(format!(
+    Err(Problem::Message(format!(
         "`{}` does not stand on the {side} of this question; write the words as the paper has them, with a semicolon \
          between the pairs",
         excerpt(words)

@@ -37,7 +37,7 @@ fn each_column_changes_what_it_names_and_nothing_else() {
     let item = |no| &made.key.items[&ItemNo(no)];
     assert!(item(1).key == Key::Choice(OptionId(2)) && item(1).also == [Key::Choice(OptionId(3))]);
     assert_eq!(item(1).penalty.to_string(), "0.25");
-    assert_eq!(item(2).standing, Standing::Dropped);
+    assert_eq!(item(2).standing, ItemStatus::Dropped);
     assert!(
         matches!(&item(3).key, Key::Texts(texts) if texts.accepted.len() == 2 && texts.is_case_sensitive)
     );

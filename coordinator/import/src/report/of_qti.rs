@@ -63,7 +63,7 @@ fn remark(report: &mut FileReport, remarks: Vec<Remark>, severity: Severity) {
 fn undeliverable(kind: Kind, title: &str, faults: Faults) -> Vec<Refusal> {
     let name = if kind == Kind::Test { "the test" } else { title };
     let refusal =
-        |fault: qti::Fault| refused_question(u64::from(fault.line), name, &Reason::Told(fault.problem));
+        |fault: qti::Fault| refused_question(u64::from(fault.line), name, &Reason::Message(fault.problem));
     faults
         .faults
         .into_iter()
@@ -79,7 +79,7 @@ fn refused(format: Format, faults: Faults) -> FileReport {
         .into_iter()
         .map(|fault| Refusal {
             line: u64::from(fault.line),
-            ..refused_file(&Reason::Told(fault.problem))
+            ..refused_file(&Reason::Message(fault.problem))
         })
         .collect();
     report.more_refused = faults.more;

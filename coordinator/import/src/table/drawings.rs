@@ -29,22 +29,22 @@ const UNITS_A_POINT: f64 = 12_700.0;
 /// Everything on one sheet.
 #[derive(Default)]
 pub(super) struct Drawings {
-    pub(super) on_cells: Vec<Drawn>,
+    pub(super) on_cells: Vec<Drawing>,
     /// What is tied to no cell.
     pub(super) unplaced: Vec<Problem>,
 }
 
 /// Something that lies on a cell; both places from 0.
-pub(super) struct Drawn {
+pub(super) struct Drawing {
     pub(super) row: u32,
     /// The last row that it reaches, as far as the drawing says it.
     pub(super) last_row: u32,
     pub(super) column: usize,
-    pub(super) what: What,
+    pub(super) what: DrawingKind,
 }
 
 /// What it is.
-pub(super) enum What {
+pub(super) enum DrawingKind {
     /// A picture: its bytes, the words for those who do not see it, the ending of its name.
     Picture {
         content: Arc<[u8]>,
@@ -174,7 +174,7 @@ fn within<'a>(element: &'a Element, name: &str) -> Option<&'a Element> {
     element.elements().find_map(|inner| within(inner, name))
 }
 
-impl Drawn {
+impl Drawing {
     /// What begins at the very end of a row lies on the next one: hands are not so exact.
     fn on_row_below(mut self, offset: f64, heights: &Heights) -> Self {
         if offset > heights.of_row(self.row) * ROW_PART_MIN {
@@ -243,7 +243,7 @@ fn of(
     pictures: &BTreeMap<String, String>,
     media: &mut Media<'_>,
     objects: &mut Objects,
-) -> Option<(Drawn, f64)> {
+) -> Option<(Drawing, f64)> {
     let from = anchor.first("from")?;
     let place = |name| {
         from.first(name)
@@ -254,15 +254,15 @@ fn of(
     let id = within(anchor, "cNvPr").and_then(|shape| shape.attribute("id"));
     let picture = within(anchor, "pic").filter(|_| shapes_in(anchor) == 1);
     let what = match (id.and_then(|id| objects.take(id)), picture) {
-        (Some(Role::Embedded(what)), _) => What::Other(Problem::Object(what, cell)),
+        (Some(Role::Embedded(what)), _) => DrawingKind::Other(Problem::Object(what, cell)),
         (_, Some(picture)) => of_picture(picture, &cell, pictures, media),
         (Some(Role::Control), None) => return None,
-        (None, None) => What::Other(other(anchor, cell)?),
+        (None, None) => DrawingKind::Other(other(anchor, cell)?),
     };
     let offset = f64::from(place("rowOff").unwrap_or(0)) / UNITS_A_POINT;
     let to = anchor.first("to").and_then(|to| to.first("row"));
     let last_row = to.and_then(|row| row.text().trim().parse().ok()).unwrap_or(row);
-    let drawn = Drawn {
+    let drawn = Drawing {
         row,
         last_row,
         column,
@@ -276,25 +276,25 @@ fn of_picture(
     cell: &str,
     pictures: &BTreeMap<String, String>,
     media: &mut Media<'_>,
-) -> What {
+) -> DrawingKind {
     let path = within(picture, "blip")
         .and_then(|blip| by_id(blip, ":embed"))
         .and_then(|id| pictures.get(id));
     let content = path.and_then(|path| media.get(path));
     let (Some(path), Some(content)) = (path, content) else {
-        return What::Other(Problem::PictureElsewhere(cell.to_owned()));
+        return DrawingKind::Other(Problem::PictureElsewhere(cell.to_owned()));
     };
     let is_cut = within(picture, "srcRect").is_some_and(|cut| {
         let mut sides = cut.attributes.iter().map(|side| side.value.trim_end_matches('%'));
         sides.any(|side| side.parse::<f64>().is_ok_and(|side| side != 0.0))
     });
     if is_cut {
-        return What::Other(Problem::PictureCut(cell.to_owned()));
+        return DrawingKind::Other(Problem::PictureCut(cell.to_owned()));
     }
     let words = within(picture, "cNvPr").and_then(|named| named.attribute("descr"));
     // Excel writes the name of the file there.
     let words = words.filter(|words| !is_picture(words.trim()));
-    What::Picture {
+    DrawingKind::Picture {
         content,
         words: words
             .unwrap_or_default()

@@ -35,7 +35,7 @@ pub(crate) enum NotShown {
 
 impl From<NotShown> for Problem {
     fn from(why: NotShown) -> Self {
-        Self::Told(why.to_string())
+        Self::Message(why.to_string())
     }
 }
 

@@ -11,8 +11,8 @@ use qti::archive::Archive;
 use rust_decimal::Decimal;
 
 use super::{
-    IsHeader, Laid, ROW_CELLS_MAX, Row, TITLE_ROWS_MAX, Table, bounded_text, column_letters,
-    drawings::{self, Drawings, Drawn, What},
+    AnchoredPicture, IsHeader, ROW_CELLS_MAX, Row, TITLE_ROWS_MAX, Table, bounded_text, column_letters,
+    drawings::{self, Drawing, DrawingKind, Drawings},
     lost, number_format, signs,
 };
 use crate::fault::{ImportErrors, Problem};
@@ -176,7 +176,7 @@ fn rows(workbook: &mut Xlsx<Cursor<Vec<u8>>>, name: &str, rows_max: usize) -> Re
 impl Table {
     /// Gives each row what lies on it. What lies where nobody wrote belongs to the row above, as far as that is one of the table.
     /// What lies on a merged cell lies on all its rows.
-    fn lay(&mut self, drawn: Vec<Drawn>, merged: &[Dimensions], header_rows: usize) {
+    fn lay(&mut self, drawn: Vec<Drawing>, merged: &[Dimensions], header_rows: usize) {
         let header = self.rows[..header_rows].first().map_or(0, |row| row.line);
         for (number, mut one) in (1..).zip(drawn) {
             // What touches the columns' names from below lies on the first question.
@@ -190,15 +190,15 @@ impl Table {
             }
             let cell = format!("{}{line}", column_letters(one.column));
             match one.what {
-                What::Picture { .. } | What::Other(_) if self.rows[place - 1].line < line => {
+                DrawingKind::Picture { .. } | DrawingKind::Other(_) if self.rows[place - 1].line < line => {
                     self.rows[place - 1].drawn.push(Problem::PictureBelow(cell));
                 }
-                What::Picture {
+                DrawingKind::Picture {
                     content,
                     words,
                     ending,
                 } => {
-                    let laid = Laid {
+                    let laid = AnchoredPicture {
                         column: one.column,
                         name: format!("picture-{number}-on-{cell}.{ending}"),
                         words,
@@ -213,7 +213,7 @@ impl Table {
                     rows.take_while(|row| row.line <= last)
                         .for_each(|row| row.laid.push(laid.clone()));
                 }
-                What::Other(problem) => self.rows[place - 1].drawn.push(problem),
+                DrawingKind::Other(problem) => self.rows[place - 1].drawn.push(problem),
             }
         }
     }

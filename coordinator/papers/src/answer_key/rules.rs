@@ -13,7 +13,7 @@ pub const SECTIONS_MAX: usize = 500;
 /// Whether an item counts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
-pub enum Standing {
+pub enum ItemStatus {
     /// As its key says.
     #[default]
     Counts,
@@ -23,7 +23,7 @@ pub enum Standing {
     Bonus,
 }
 
-impl Standing {
+impl ItemStatus {
     #[expect(
         clippy::trivially_copy_pass_by_ref,
         reason = "serde calls it with a reference"

@@ -96,7 +96,7 @@ fn a_key_with_rules_has_a_form_that_readers_without_them_refuse() {
     let mut key = answer_key();
     let first = key.items.get_mut(&ItemNo(1)).unwrap();
     first.also.push(Key::Choice(OptionId(3)));
-    key.items.get_mut(&ItemNo(2)).unwrap().standing = Standing::Dropped;
+    key.items.get_mut(&ItemNo(2)).unwrap().standing = ItemStatus::Dropped;
     key.sections.push(Section {
         name: "A".to_owned(),
         items: [ItemNo(1), ItemNo(3)].into(),

@@ -8,7 +8,7 @@ use protocol::{
 };
 use qti::{ProgramKey, value::Scalar};
 
-use super::{FileNames, ItemKey, Key, Share, Standing};
+use super::{FileNames, ItemKey, ItemStatus, Key, Share};
 
 /// Characters of one answer's text.
 const CHARS_MAX: usize = 120;
@@ -22,9 +22,9 @@ pub(crate) struct Wording<'a> {
 pub fn words(item: &Item, key: &ItemKey, languages: &[String]) -> String {
     let wording = Wording { languages };
     match key.standing {
-        Standing::Dropped => return "dropped: it counts for nobody".to_owned(),
-        Standing::Bonus => return "bonus: everybody who started has its marks".to_owned(),
-        Standing::Counts => {}
+        ItemStatus::Dropped => return "dropped: it counts for nobody".to_owned(),
+        ItemStatus::Bonus => return "bonus: everybody who started has its marks".to_owned(),
+        ItemStatus::Counts => {}
     }
     let keys = std::iter::once(&key.key).chain(&key.also);
     let each: Vec<String> = keys.map(|key| wording.key(&item.kind, key)).collect();

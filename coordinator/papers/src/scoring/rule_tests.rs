@@ -166,7 +166,7 @@ fn of_several_keys_the_one_that_brings_most_counts() {
 #[test]
 fn a_bonus_is_for_everybody_who_started_and_nobody_else() {
     let mut bonus = item(Key::Choice(OptionId(2)), "2", "1");
-    bonus.standing = Standing::Bonus;
+    bonus.standing = ItemStatus::Bonus;
     let key = of(vec![bonus, item(Key::Choice(OptionId(1)), "1", "0")]);
     for given in [vec![], vec![(1, choice(1)), (2, choice(2))]] {
         let mut some = attempt(&given);
@@ -221,7 +221,7 @@ fn an_item_by_hand_waits_for_its_mark_and_takes_no_other() {
 fn a_section_below_its_minimum_says_so_and_keeps_its_marks() {
     let right = || item(Key::Choice(OptionId(1)), "2", "0.5");
     let mut key = of(vec![right(), right(), right(), right()]);
-    key.items.get_mut(&ItemNo(2)).unwrap().standing = Standing::Dropped;
+    key.items.get_mut(&ItemNo(2)).unwrap().standing = ItemStatus::Dropped;
     let section = |name: &str, items: [u16; 2], minimum: Option<&str>| Section {
         name: name.to_owned(),
         items: items.map(ItemNo).into(),
@@ -261,9 +261,9 @@ fn any_item() -> impl Strategy<Value = (ItemKey, Option<Response>)> {
             .prop_map(|options| Some(Response::Choices(options))),
     ];
     let standing = prop_oneof![
-        6 => Just(Standing::Counts),
-        1 => Just(Standing::Dropped),
-        1 => Just(Standing::Bonus)
+        6 => Just(ItemStatus::Counts),
+        1 => Just(ItemStatus::Dropped),
+        1 => Just(ItemStatus::Bonus)
     ];
     (key, 0u32..10_000_000, 0u32..10_000, standing, response).prop_map(
         |(key, marks, penalty, standing, response)| {
@@ -309,7 +309,7 @@ proptest! {
         }
         let max: Decimal = numbered
             .iter()
-            .filter(|(_, (item, _))| item.standing != Standing::Dropped)
+            .filter(|(_, (item, _))| item.standing != ItemStatus::Dropped)
             .map(|(_, (item, _))| item.marks.decimal())
             .sum();
         prop_assert_eq!(score.max, max);
@@ -322,7 +322,7 @@ proptest! {
         let mut numbered: Vec<_> = (1u16..).zip(items).collect();
         let before = scored(&numbered);
         let dropped = which.index(numbered.len());
-        numbered[dropped].1.0.standing = Standing::Dropped;
+        numbered[dropped].1.0.standing = ItemStatus::Dropped;
         let after = scored(&numbered);
         let no = ItemNo(numbered[dropped].0);
         prop_assert_eq!(after.items[&no].verdict, Verdict::Dropped);

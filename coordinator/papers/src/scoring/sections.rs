@@ -7,7 +7,7 @@ use qti::marks::rounded;
 use rust_decimal::Decimal;
 
 use super::ItemScore;
-use crate::answer_key::{AnswerKey, Section, Standing};
+use crate::answer_key::{AnswerKey, ItemStatus, Section};
 
 /// What one section brought.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -33,7 +33,7 @@ pub fn sections(key: &AnswerKey, items: &BTreeMap<ItemNo, ItemScore>) -> Vec<Sec
             .items
             .iter()
             .filter_map(|no| key.items.get(no))
-            .filter(|item| item.standing != Standing::Dropped)
+            .filter(|item| item.standing != ItemStatus::Dropped)
             .map(|item| item.marks.decimal())
             .sum();
         let minimum = section.minimum.map(crate::Marks::decimal);

@@ -17,7 +17,7 @@ use super::{
     place::{Place, Within},
     plain,
     reason::Reason,
-    walk::{Met, Walk},
+    walk::{Occurrence, Walk},
 };
 use crate::{
     html::is_block,
@@ -188,7 +188,7 @@ impl Walk<'_> {
         }
     }
 
-    fn add_part(&mut self, part: (paper::Part, Answered, Met), line: u32, nodes: &mut Vec<Node>) {
+    fn add_part(&mut self, part: (paper::Part, Answered, Occurrence), line: u32, nodes: &mut Vec<Node>) {
         if self
             .parts
             .iter()

@@ -16,7 +16,7 @@ use super::{
     reason::Reason,
 };
 use crate::{
-    deliver::walk::{Met, Walk},
+    deliver::walk::{Occurrence, Walk},
     fault::{Fault, Problem},
     program::{Role, Variable},
     tag::Tag,
@@ -25,7 +25,7 @@ use crate::{
 };
 
 /// What was made of an interaction, beside its prompt.
-struct Made {
+struct Converted {
     kind: PartKind,
     form: Form,
     is_fixed: bool,
@@ -36,7 +36,7 @@ struct Made {
     places: Vec<u8>,
 }
 
-impl Made {
+impl Converted {
     /// One or several of these, or an order of them.
     fn of_options(kind: PartKind, names: Vec<Name>) -> Self {
         let places = names.iter().map(|name| name.place).collect();
@@ -69,8 +69,8 @@ pub(super) fn part(
     walk: &mut Walk<'_>,
     element: &Element,
     place: Place,
-) -> Result<(Part, Answered, Met), Fault> {
-    let of = Of::new(walk, element)?;
+) -> Result<(Part, Answered, Occurrence), Fault> {
+    let of = BoundInteraction::new(walk, element)?;
     let made = match element.name.as_str() {
         "choiceInteraction" => picked::choice(walk, &of, place),
         "inlineChoiceInteraction" => picked::inline_choice(walk, &of, place),
@@ -104,7 +104,7 @@ pub(super) fn part(
         form: made.form,
         places: made.places,
     };
-    let met = Met {
+    let met = Occurrence {
         is_inline: matches!(
             element.name.as_str(),
             "inlineChoiceInteraction" | "textEntryInteraction"
@@ -115,12 +115,12 @@ pub(super) fn part(
 }
 
 /// An interaction and the variable that it fills.
-struct Of<'a> {
+struct BoundInteraction<'a> {
     element: &'a Element,
     variable: Variable,
 }
 
-impl<'a> Of<'a> {
+impl<'a> BoundInteraction<'a> {
     fn new(walk: &mut Walk<'_>, element: &'a Element) -> Result<Self, Fault> {
         let tag = Tag(element);
         let identifier = tag.required("responseIdentifier")?;

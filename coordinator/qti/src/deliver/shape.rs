@@ -7,7 +7,7 @@ use protocol::{
 
 use super::{answered::Answered, plain, reason::Reason, room};
 use crate::{
-    deliver::walk::{Met, Walk},
+    deliver::walk::{Occurrence, Walk},
     fault::Faults,
     xml::Element,
 };
@@ -16,7 +16,7 @@ use crate::{
 pub(super) fn shaped(
     walk: &mut Walk<'_>,
     body: Vec<Node>,
-    parts: Vec<(Part, Answered, Met)>,
+    parts: Vec<(Part, Answered, Occurrence)>,
     root: &Element,
 ) -> Result<(Item, Vec<Answered>), Faults> {
     let is_own = matches!(&parts[..], [(_, _, met)] if !met.is_inline) && ends_with_part(&body);

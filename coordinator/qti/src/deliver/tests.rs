@@ -44,7 +44,7 @@ pub(super) fn declared(cardinality: &str, base: &str, correct: &[&str]) -> Strin
 
 pub(super) fn try_item(xml: &str) -> Result<Delivered, Faults> {
     let package = Package::single("media/a.png", PNG);
-    let wanted = Wanted {
+    let wanted = DeliveryOptions {
         language: "en",
         source: Source::Package(&package, ""),
         weight: Real::from(1),

@@ -29,7 +29,7 @@ pub(super) struct Walk<'a> {
     pub(super) order_seed: String,
     /// What template variables hold; they are the same for everybody.
     pub(super) templates: BTreeMap<String, Value>,
-    pub(super) parts: Vec<(paper::Part, Answered, Met)>,
+    pub(super) parts: Vec<(paper::Part, Answered, Occurrence)>,
     pub(super) gaps: Vec<Name>,
     pub(super) hottexts: Vec<Name>,
     pub(super) pictures: BTreeMap<String, Picture>,
@@ -45,7 +45,7 @@ pub(super) struct Walk<'a> {
 
 /// Where an interaction was met, and what it is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) struct Met {
+pub(super) struct Occurrence {
     /// Within a line of text.
     pub(super) is_inline: bool,
     /// A person marks it.

@@ -9,14 +9,14 @@ use protocol::{
 };
 
 use super::{
-    manifest::{Beginning, beginning},
+    manifest::{EntryPoint, beginning},
     reading::{Reader, language_of, title_of},
     refusal::{Refusal, Refusals},
     test::Test,
 };
 use crate::{
     compile::compile_normalised,
-    deliver::{self, Judged, Source, Wanted},
+    deliver::{self, DeliveryOptions, Judged, Source},
     fault::{Fault, Faults, excerpt},
     files::{Package, folder_of, resolve},
     names::Normalised,
@@ -48,8 +48,8 @@ pub struct Assembled {
 pub fn assemble(package: &Package, language: &str, title: &str) -> Result<Assembled, Refusals> {
     let mut builder = Builder::new(package);
     match beginning(package)? {
-        Beginning::Test(path) => builder.test(&path, language, title)?,
-        Beginning::Items(paths) => builder.items(&paths, language, title)?,
+        EntryPoint::Test(path) => builder.test(&path, language, title)?,
+        EntryPoint::Items(paths) => builder.items(&paths, language, title)?,
     }
     builder.finish()
 }
@@ -69,7 +69,7 @@ struct Builder<'a> {
 }
 
 /// An item to be added.
-struct Wish<'a> {
+struct ItemOptions<'a> {
     path: &'a str,
     section: &'a str,
     weight: Real,
@@ -129,7 +129,7 @@ impl<'a> Builder<'a> {
                 self.refused.add(Refusal::at(path, &what, fault));
                 continue;
             };
-            self.add(&Wish {
+            self.add(&ItemOptions {
                 path: file,
                 section: &item.section,
                 weight,
@@ -146,7 +146,7 @@ impl<'a> Builder<'a> {
             self.begin(&first.root, paths.iter(), language, title)?;
         }
         for path in paths {
-            self.add(&Wish {
+            self.add(&ItemOptions {
                 path,
                 section: "",
                 weight: Real::from(1),
@@ -178,12 +178,12 @@ impl<'a> Builder<'a> {
         Ok(())
     }
 
-    fn add(&mut self, wish: &Wish<'_>) {
+    fn add(&mut self, options: &ItemOptions<'_>) {
         if self.items.len() >= ITEMS_MAX {
             let why = format!("a paper has at most {ITEMS_MAX} items; split the test");
-            return self.refused.add(Refusal::file(wish.path, why));
+            return self.refused.add(Refusal::file(options.path, why));
         }
-        let normalised = match self.reader.read(wish.path) {
+        let normalised = match self.reader.read(options.path) {
             Ok(normalised) => normalised,
             Err(refusal) => return self.refused.add(refusal),
         };
@@ -191,16 +191,16 @@ impl<'a> Builder<'a> {
             "" => "the question".to_owned(),
             title => format!("question `{}`", excerpt(title)),
         };
-        if let Err(faults) = self.add_read(wish, &normalised) {
-            self.refused.add_all(wish.path, &what, faults);
+        if let Err(faults) = self.add_read(options, &normalised) {
+            self.refused.add_all(options.path, &what, faults);
         }
     }
 
-    fn add_read(&mut self, wish: &Wish<'_>, normalised: &Normalised) -> Result<(), Faults> {
+    fn add_read(&mut self, options: &ItemOptions<'_>, normalised: &Normalised) -> Result<(), Faults> {
         let line = normalised.root.line;
         let refused = |problem: String| Faults::from(Fault { line, problem });
-        let mut made = deliver::item(normalised, self.wanted(folder_of(wish.path), wish.weight))?;
-        let above = self.above(wish, &made.stimuli)?;
+        let mut made = deliver::item(normalised, self.wanted(folder_of(options.path), options.weight))?;
+        let above = self.above(options, &made.stimuli)?;
         made.pictures.extend(above.pictures);
         let bytes: usize = made
             .pictures
@@ -217,7 +217,7 @@ impl<'a> Builder<'a> {
         self.pictures.extend(made.pictures);
         let no = ItemNo(u16::try_from(self.items.len() + 1).unwrap_or(u16::MAX));
         made.item.no = no;
-        wish.section.clone_into(&mut made.item.section);
+        options.section.clone_into(&mut made.item.section);
         made.item.stimulus = self.stimulus(above.nodes);
         self.judged.insert(no, made.judged);
         self.items.push(made.item);
@@ -226,15 +226,15 @@ impl<'a> Builder<'a> {
                 "its language is `{other}`, the paper's is `{}`; it is delivered as the paper's",
                 self.language
             );
-            self.warn(wish.path, [Remark { line, text }]);
+            self.warn(options.path, [Remark { line, text }]);
         }
-        self.warn(wish.path, made.wordless);
-        self.warn(wish.path, made.remarks.into_iter().chain(above.remarks));
+        self.warn(options.path, made.wordless);
+        self.warn(options.path, made.remarks.into_iter().chain(above.remarks));
         Ok(())
     }
 
-    fn wanted<'w>(&'w self, folder: &'w str, weight: Real) -> Wanted<'w> {
-        Wanted {
+    fn wanted<'w>(&'w self, folder: &'w str, weight: Real) -> DeliveryOptions<'w> {
+        DeliveryOptions {
             language: &self.language,
             source: Source::Package(self.reader.package, folder),
             weight,
@@ -242,9 +242,16 @@ impl<'a> Builder<'a> {
     }
 
     /// What stands above an item: the sections' rubrics, then its shared stimuli.
-    fn above(&self, wish: &Wish<'_>, stimuli: &[(String, u32)]) -> Result<deliver::Content, Faults> {
-        let mut content =
-            deliver::content(wish.rubrics, None, self.wanted(wish.rubrics_folder, wish.weight))?;
+    fn above(
+        &self,
+        options: &ItemOptions<'_>,
+        stimuli: &[(String, u32)],
+    ) -> Result<deliver::Content, Faults> {
+        let mut content = deliver::content(
+            options.rubrics,
+            None,
+            self.wanted(options.rubrics_folder, options.weight),
+        )?;
         for (href, line) in stimuli {
             let missing = || {
                 let problem = format!(
@@ -254,7 +261,7 @@ impl<'a> Builder<'a> {
                 Faults::from(Fault { line: *line, problem })
             };
             let path =
-                resolve(folder_of(wish.path), href).filter(|path| self.reader.package.get(path).is_some());
+                resolve(folder_of(options.path), href).filter(|path| self.reader.package.get(path).is_some());
             let path = path.ok_or_else(missing)?;
             let refused = |fault: &str| {
                 let problem = format!(
@@ -271,7 +278,7 @@ impl<'a> Builder<'a> {
             let more = deliver::content(
                 &[body],
                 Some(&read.root),
-                self.wanted(folder_of(&path), wish.weight),
+                self.wanted(folder_of(&path), options.weight),
             );
             content.add(more.map_err(|faults| refused(&faults.to_string()))?);
         }

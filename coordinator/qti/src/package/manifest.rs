@@ -18,14 +18,14 @@ const RESOURCES_MAX: usize = 5_000;
 
 /// What a paper is made of.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) enum Beginning {
+pub(super) enum EntryPoint {
     /// A test's file.
     Test(String),
     /// Items' files, in the order of the manifest or of their names.
     Items(Vec<String>),
 }
 
-pub(super) fn beginning(package: &Package) -> Result<Beginning, Refusal> {
+pub(super) fn beginning(package: &Package) -> Result<EntryPoint, Refusal> {
     let mut tests = Vec::new();
     let mut items = Vec::new();
     let named = match manifest(package)? {
@@ -46,8 +46,8 @@ pub(super) fn beginning(package: &Package) -> Result<Beginning, Refusal> {
         }
     }
     match (&tests[..], items.is_empty()) {
-        ([_], _) => Ok(Beginning::Test(tests.remove(0))),
-        ([], false) => Ok(Beginning::Items(items)),
+        ([_], _) => Ok(EntryPoint::Test(tests.remove(0))),
+        ([], false) => Ok(EntryPoint::Items(items)),
         ([], true) => Err(Refusal::file(
             "",
             "there is no QTI item and no QTI test in it; give a package of QTI 2.1, 2.2 or 3.0",

@@ -44,7 +44,7 @@ pub(super) struct Structure<'a> {
 
 /// Where in the test one is.
 #[derive(Clone, Default)]
-struct Around<'a> {
+struct Scope<'a> {
     section: String,
     rubrics: Vec<&'a Element>,
     is_shuffled: bool,
@@ -53,7 +53,7 @@ struct Around<'a> {
 impl<'a> Structure<'a> {
     pub(super) fn of(test: &'a Element) -> Self {
         let mut structure = Self::default();
-        structure.inside(test, &Around::default());
+        structure.inside(test, &Scope::default());
         let order = structure.orderings.order();
         if let Some(text) = structure.orderings.lost(order) {
             structure.remark(test.line, text);
@@ -62,7 +62,7 @@ impl<'a> Structure<'a> {
         structure
     }
 
-    fn inside(&mut self, parent: &'a Element, around: &Around<'a>) {
+    fn inside(&mut self, parent: &'a Element, around: &Scope<'a>) {
         let mut around = around.clone();
         let rubrics = parent.elements_named("rubricBlock");
         around
@@ -97,7 +97,7 @@ impl<'a> Structure<'a> {
         }
     }
 
-    fn section(&mut self, element: &Element, around: &Around<'a>) -> Around<'a> {
+    fn section(&mut self, element: &Element, around: &Scope<'a>) -> Scope<'a> {
         let title = element.attribute("title").unwrap_or_default().trim();
         let is_seen = element.attribute("visible") != Some("false") && !title.is_empty();
         let mut within = around.clone();
@@ -119,7 +119,7 @@ impl<'a> Structure<'a> {
         within
     }
 
-    fn item(&mut self, element: &'a Element, around: &Around<'a>) {
+    fn item(&mut self, element: &'a Element, around: &Scope<'a>) {
         let tag = Tag(element);
         if element.first("timeLimits").is_some() {
             self.remark(

@@ -48,7 +48,7 @@ impl Cluster {
                 let time = self.rules[asked].now(self.now_ms, wall);
                 let reading = ClockReading { wall, time };
                 let (id, known) = (CoordinatorId(asked as u64 + 1), self.rules.len());
-                self.rules[asking].heard(id, reading, (self.now_ms, self.now_ms), known);
+                self.rules[asking].record_reading(id, reading, (self.now_ms, self.now_ms), known);
             }
         }
     }
@@ -100,7 +100,8 @@ fn a_suspended_machine_takes_the_time_that_the_others_and_its_own_clock_show() {
     let wall = cluster.wall(0);
     cluster.rules[0].now(cluster.now_ms, wall);
     let reading = ClockReading { wall, time: wall };
-    let moved = cluster.rules[0].heard(CoordinatorId(2), reading, (cluster.now_ms, cluster.now_ms), 3);
+    let moved =
+        cluster.rules[0].record_reading(CoordinatorId(2), reading, (cluster.now_ms, cluster.now_ms), 3);
     assert_eq!(moved, Some(HOUR));
 }
 

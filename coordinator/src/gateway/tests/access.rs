@@ -14,7 +14,7 @@ use protocol::{
 };
 use reqwest::{Method, StatusCode};
 
-use super::steps::{self, Linked, exam, hear, open, say, ship};
+use super::steps::{self, Linked, exam, open, receive, send, ship};
 use crate::harness::Cluster;
 
 /// Every path with its methods, as the router has them.
@@ -82,13 +82,13 @@ async fn a_node_hears_of_its_own_district_alone() {
     let elsewhere = steps::joined(&cluster, "nagpur-1", "Nagpur").await;
     for (link, is_own) in [(&link, true), (&elsewhere, false)] {
         let mut stream = open(link, Open::Ship).await;
-        say(&mut stream, &Up::Logs(vec![node.log])).await;
+        send(&mut stream, &Up::Logs(vec![node.log])).await;
         let known = if is_own { held } else { Watermark::default() };
         assert_eq!(
-            hear::<Down>(&mut stream).await,
+            receive::<Down>(&mut stream).await,
             Down::Watermarks(vec![(node.log, known)])
         );
-        let logs: Logs = hear(&mut open(link, Open::Logs).await).await;
+        let logs: Logs = receive(&mut open(link, Open::Logs).await).await;
         assert_eq!(logs.logs, if is_own { vec![(node.log, held)] } else { vec![] });
         let documents = feed(link).await;
         let has = |is_it: fn(&Document) -> bool| documents.iter().any(is_it);
@@ -103,7 +103,7 @@ async fn a_node_hears_of_its_own_district_alone() {
 async fn feed(link: &link::Connection) -> Vec<Document> {
     let mut feed = open(link, Open::Feed { after: Revision(0) }).await;
     let mut documents = Vec::new();
-    while let FeedMessage::Entry(entry) = hear(&mut feed).await {
+    while let FeedMessage::Entry(entry) = receive(&mut feed).await {
         documents.push(entry.document);
     }
     documents
@@ -116,7 +116,7 @@ async fn nobody_reports_for_another_node() {
     let neighbour = cluster.join_node(&token).await.unwrap();
     let neighbours_link = cluster.link(&neighbour.identity).await.unwrap();
     let mut stream = open(&neighbours_link, Open::Ship).await;
-    say(&mut stream, &Up::NotReady(vec!["its disk is full".into()])).await;
+    send(&mut stream, &Up::NotReady(vec!["its disk is full".into()])).await;
     steps::report(&mut stream, &node, Watermark::default()).await;
     let status: Status = cluster.get("status").await;
     assert_eq!(
@@ -167,7 +167,7 @@ async fn a_node_is_no_coordinator() {
     // What one coordinator asks another, by the number of its message.
     for message in 0_u32..16 {
         let mut stream = link.open().await.unwrap();
-        say(&mut stream, &(message, u64::MAX)).await;
+        send(&mut stream, &(message, u64::MAX)).await;
         let answer = tokio::time::timeout(crate::harness::LONG, stream.recv_message::<Down>()).await;
         assert!(!matches!(answer, Ok(Ok(Some(_)))), "{message}: {answer:?}");
     }

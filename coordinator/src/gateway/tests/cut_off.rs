@@ -8,7 +8,7 @@ use protocol::{
 };
 use tokio::time::{sleep, timeout};
 
-use super::steps::{Linked, hear, open};
+use super::steps::{Linked, open, receive};
 use crate::{harness::LONG, raft::MemberRole};
 
 /// Longer than a feed's pause between two signs of life and the asking before each, together.
@@ -26,13 +26,13 @@ async fn a_coordinator_that_is_cut_off_stops_saying_that_the_feed_is_up_to_date(
     };
     timeout(LONG, both_vote).await.expect("both come to vote");
     let mut feed = open(&link, Open::Feed { after: Revision(0) }).await;
-    while !matches!(hear(&mut feed).await, FeedMessage::UpToDate(_)) {}
+    while !matches!(receive(&mut feed).await, FeedMessage::UpToDate(_)) {}
 
     second.shutdown.cancel();
     assert!(second.running.join().await.is_clean());
 
     // What was said before may still be on its way.
-    let falls_silent = async { while timeout(SILENCE, hear::<FeedMessage>(&mut feed)).await.is_ok() {} };
+    let falls_silent = async { while timeout(SILENCE, receive::<FeedMessage>(&mut feed)).await.is_ok() {} };
     timeout(LONG, falls_silent).await.expect("the feed falls silent");
     cluster.stop().await;
 }

@@ -8,7 +8,7 @@ use protocol::{
     wire::centre::{Health, Open, Up},
 };
 
-use super::steps::{Linked, open, paper, report, say, until_shown};
+use super::steps::{Linked, open, paper, report, send, until_shown};
 use crate::harness::{self, Cluster, Node};
 
 async fn asks_for_a_bundle(cluster: &Cluster) -> bool {
@@ -24,7 +24,7 @@ async fn cut_after(cluster: &Cluster, node: &Node, sittings: Option<Vec<(Sitting
     let link = cluster.link(&node.identity).await.unwrap();
     let mut stream = open(&link, Open::Ship).await;
     if let Some(sittings) = sittings {
-        say(
+        send(
             &mut stream,
             &Up::Health(Health {
                 is_replicated: false,

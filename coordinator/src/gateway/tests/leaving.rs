@@ -10,7 +10,7 @@ use protocol::{
     },
 };
 
-use super::steps::{Linked, hear, open, report};
+use super::steps::{Linked, open, receive, report};
 use crate::harness::{Cluster, LONG};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -56,7 +56,7 @@ async fn move_to(cluster: &Cluster, link: &link::Connection, host: &str) -> Move
         https_csr: Some(key.signing_request().unwrap()),
     };
     let mut stream = open(link, Open::Move(Box::new(place))).await;
-    let answer = hear(&mut stream).await;
+    let answer = receive(&mut stream).await;
     let nodes: Vec<NodeRow> = cluster.get("nodes").await;
     assert_eq!(
         nodes[0].candidate_url == format!("https://{host}:8443"),

@@ -31,11 +31,11 @@ pub(super) const PAPER: &str = "kind,key,stem,a,b,c,marks,penalty\n\
     choices,A;C,Rivers?,Godavari,Sahyadri,Krishna,2,0\n\
     number,3.5,Seven halves?,,,,1,0\n";
 
-pub(super) async fn say<T: Serialize>(stream: &mut FramedStream, message: &T) {
+pub(super) async fn send<T: Serialize>(stream: &mut FramedStream, message: &T) {
     stream.send_message(message).await.unwrap();
 }
 
-pub(super) async fn hear<T: DeserializeOwned>(stream: &mut FramedStream) -> T {
+pub(super) async fn receive<T: DeserializeOwned>(stream: &mut FramedStream) -> T {
     tokio::time::timeout(LONG, stream.recv_message())
         .await
         .expect("an answer in time")
@@ -45,12 +45,12 @@ pub(super) async fn hear<T: DeserializeOwned>(stream: &mut FramedStream) -> T {
 
 pub(super) async fn open(link: &link::Connection, open: Open) -> FramedStream {
     let mut stream = link.open().await.unwrap();
-    say(&mut stream, &open).await;
+    send(&mut stream, &open).await;
     stream
 }
 
 pub(super) async fn ship(stream: &mut FramedStream, node: &Node, frames: Vec<Bytes>) -> Down {
-    say(
+    send(
         stream,
         &Up::Frames {
             log: node.log,
@@ -58,7 +58,7 @@ pub(super) async fn ship(stream: &mut FramedStream, node: &Node, frames: Vec<Byt
         },
     )
     .await;
-    hear(stream).await
+    receive(stream).await
 }
 
 /// A prepared cluster, its node in Pune, and the node's link.
@@ -234,8 +234,8 @@ pub(super) async fn report(stream: &mut FramedStream, node: &Node, head: Waterma
         counts,
         version: "test".into(),
     };
-    say(stream, &Up::Report(report)).await;
-    let answer = hear::<Down>(stream).await;
+    send(stream, &Up::Report(report)).await;
+    let answer = receive::<Down>(stream).await;
     assert!(
         matches!(answer, Down::Time { asked_ms: 77, now } if now.0 > 1_600_000_000_000),
         "{answer:?}"
@@ -259,7 +259,7 @@ pub(super) async fn fetch(link: &link::Connection, hash: Hash) -> Vec<u8> {
     for offset in [0, 10] {
         bytes.truncate(offset as usize);
         let mut stream = open(link, Open::Blob { hash, offset }).await;
-        while let BlobAnswer::Chunk(chunk) = hear(&mut stream).await {
+        while let BlobAnswer::Chunk(chunk) = receive(&mut stream).await {
             bytes.extend_from_slice(&chunk);
         }
     }

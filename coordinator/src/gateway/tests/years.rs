@@ -169,8 +169,8 @@ async fn years_of_exams() {
         let centre = cluster.running.centre().clone();
         prepare(&centre).await;
         for sitting in 1..=OVER {
-            // As the scorer does: else its scores would rest, and be read again, each second.
-            let _awake = centre.awake(SittingId(sitting)).await.unwrap();
+            // As the scorer does: else its scores would be evicted and loaded again, each second.
+            let _loaded = centre.load(SittingId(sitting)).await.unwrap();
             sit(&centre, node, sitting, (attempts - OPEN_ATTEMPTS) / OVER).await;
             for first in (1..=(attempts - OPEN_ATTEMPTS) / OVER).step_by(500) {
                 give(

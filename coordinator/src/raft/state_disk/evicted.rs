@@ -1,4 +1,5 @@
-//! What is known of logs whose frames rest. It follows from the frames: what is missing here or does not fit is computed anew.
+//! The stored summaries of evicted log prefixes. They are derived from the frames: one that is missing or does not fit is
+//! computed again.
 
 use std::collections::BTreeMap;
 
@@ -6,20 +7,20 @@ use protocol::{
     codec,
     ids::{GrantId, Incarnation, LogId, NodeId, Sequence},
 };
-use state::Rested;
+use state::EvictedPrefix;
 use store::durable::Batch;
 
-use super::{COMMIT_BYTES, FRAME, NOTE, RESTED, frames::log_key, run};
+use super::{COMMIT_BYTES, EVICTED, FRAME, NOTE, frames::log_key, run};
 use crate::raft::state_disk::{StateDisk, StateDiskError};
 
 impl StateDisk {
-    /// All that was stored by [`Self::put_rested`] and can be read.
-    pub(in crate::raft) fn rested(&self) -> Result<BTreeMap<LogId, Rested>, StateDiskError> {
+    /// All that was stored by [`Self::put_evicted`] and can be read.
+    pub(in crate::raft) fn evicted(&self) -> Result<BTreeMap<LogId, EvictedPrefix>, StateDiskError> {
         let mut logs = BTreeMap::new();
-        for stored in self.store.prefix(&[RESTED]) {
+        for stored in self.store.prefix(&[EVICTED]) {
             let (key, value) = stored?;
-            if let (Some(log), Ok(rested)) = (log_of(&key), codec::decode_large(&value)) {
-                logs.insert(log, rested);
+            if let (Some(log), Ok(evicted)) = (log_of(&key), codec::decode_large(&value)) {
+                logs.insert(log, evicted);
             }
         }
         Ok(logs)
@@ -40,9 +41,9 @@ impl StateDisk {
         Ok(notes)
     }
 
-    pub(in crate::raft) fn put_rested(
+    pub(in crate::raft) fn put_evicted(
         &self,
-        logs: &[(LogId, Rested)],
+        logs: &[(LogId, EvictedPrefix)],
         notes: &BTreeMap<GrantId, String>,
     ) -> Result<(), StateDiskError> {
         let mut batch = Batch::default();
@@ -50,8 +51,8 @@ impl StateDisk {
             let key = [&[NOTE][..], &id.0.to_be_bytes()].concat();
             batch.put(&key, text.as_bytes());
         }
-        for (log, rested) in logs {
-            batch.put(&log_key(RESTED, *log), &codec::encode_large(rested)?);
+        for (log, evicted) in logs {
+            batch.put(&log_key(EVICTED, *log), &codec::encode_large(evicted)?);
             if batch.bytes() >= COMMIT_BYTES {
                 self.store.commit(std::mem::take(&mut batch))?;
             }
@@ -60,9 +61,9 @@ impl StateDisk {
     }
 
     /// Forgets what is known, so that the next start reads and verifies every frame.
-    pub(in crate::raft) fn forget_rested(&self) -> Result<(), StateDiskError> {
+    pub(in crate::raft) fn forget_evicted(&self) -> Result<(), StateDiskError> {
         let mut batch = Batch::default();
-        for stored in self.store.prefix(&[RESTED]) {
+        for stored in self.store.prefix(&[EVICTED]) {
             batch.remove(&stored?.0);
         }
         Ok(self.store.commit(batch)?)

@@ -10,7 +10,7 @@ use super::{
     pack::{self, Pack},
 };
 use crate::raft::{
-    checksum::Tally,
+    checksum::Checksum,
     state_disk::{StateDisk, StateDiskError},
 };
 
@@ -41,7 +41,7 @@ impl StateDisk {
         self.visit_packed(manifest.generation, &[], |key, value| {
             rows.push((key.to_vec(), value.to_vec()));
         })?;
-        self.check(Tally::of(&rows), manifest.tally)?;
+        self.check(Checksum::of(&rows), manifest.checksum)?;
         Ok(rows)
     }
 
@@ -122,13 +122,13 @@ impl StateDisk {
                 None => self.add_alone(batch, manifest, key, value)?,
             }
         }
-        let mut sets: BTreeMap<&[u8], Tally> = BTreeMap::new();
+        let mut sets: BTreeMap<&[u8], Checksum> = BTreeMap::new();
         for (name, changes) in &packs {
             let by = sets.entry(state::set_of(name)).or_default();
             self.add_packed(batch, manifest.generation, name, changes, by)?;
         }
         for (set, by) in sets {
-            manifest.tally = [manifest.tally, by].into_iter().sum();
+            manifest.checksum = [manifest.checksum, by].into_iter().sum();
             self.change_set(batch, set, by)?;
         }
         Ok(())
@@ -142,7 +142,7 @@ impl StateDisk {
         value: Option<&[u8]>,
     ) -> Result<(), StateDiskError> {
         let old = self.value(Kind::Alone, manifest.generation, key)?;
-        change(&mut manifest.tally, key, old.as_deref(), value);
+        change(&mut manifest.checksum, key, old.as_deref(), value);
         exchange(
             batch,
             (Kind::Alone, manifest.generation, key),
@@ -158,7 +158,7 @@ impl StateDisk {
         generation: u64,
         name: &[u8],
         changes: &[Changed<'_>],
-        by: &mut Tally,
+        by: &mut Checksum,
     ) -> Result<(), StateDiskError> {
         let old = self.value(Kind::Packed, generation, name)?;
         let mut pack = old.as_deref().map_or(Ok(Pack::new()), pack::read)?;
@@ -216,9 +216,9 @@ impl StateDisk {
         batch: &mut Batch,
         generation: u64,
         rows: &[StoredRow],
-    ) -> Result<Tally, StateDiskError> {
+    ) -> Result<Checksum, StateDiskError> {
         let mut packs: BTreeMap<Vec<u8>, Pack<'_>> = BTreeMap::new();
-        let mut tally = Tally::default();
+        let mut checksum = Checksum::default();
         let full = |batch: &mut Batch| {
             if batch.bytes() < COMMIT_BYTES {
                 return Ok(());
@@ -226,7 +226,7 @@ impl StateDisk {
             self.store.commit(std::mem::take(batch))
         };
         for (key, value) in rows {
-            tally.add(key, value);
+            checksum.add(key, value);
             if let Some(name) = state::pack_of(key) {
                 packs.entry(name).or_default().insert(key, value);
             } else {
@@ -238,16 +238,16 @@ impl StateDisk {
             put(batch, Kind::Packed, generation, &name, &pack::write(&pack));
             full(batch)?;
         }
-        Ok(tally)
+        Ok(checksum)
     }
 }
 
-fn change(tally: &mut Tally, key: &[u8], old: Option<&[u8]>, new: Option<&[u8]>) {
+fn change(checksum: &mut Checksum, key: &[u8], old: Option<&[u8]>, new: Option<&[u8]>) {
     if let Some(old) = old {
-        tally.remove(key, old);
+        checksum.remove(key, old);
     }
     if let Some(new) = new {
-        tally.add(key, new);
+        checksum.add(key, new);
     }
 }
 

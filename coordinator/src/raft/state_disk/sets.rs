@@ -7,10 +7,10 @@ use protocol::codec;
 use store::durable::Batch;
 
 use super::{Manifest, SET, StateDisk, StateDiskError, StoredRow};
-use crate::raft::checksum::Tally;
+use crate::raft::checksum::Checksum;
 
 /// By [`state::set_of`].
-type Sums = BTreeMap<Vec<u8>, Tally>;
+type Sums = BTreeMap<Vec<u8>, Checksum>;
 
 impl StateDisk {
     /// What a start reads: all rows but scores, and the sums of those.
@@ -19,13 +19,13 @@ impl StateDisk {
         manifest: &Manifest,
     ) -> Result<(Vec<StoredRow>, Sums), StateDiskError> {
         let rows = self.alone(manifest.generation)?;
-        let alone = Tally::of(&rows);
-        let whole = |sums: &Sums| sums.values().copied().chain([alone]).sum::<Tally>();
+        let alone = Checksum::of(&rows);
+        let whole = |sums: &Sums| sums.values().copied().chain([alone]).sum::<Checksum>();
         let mut sums = self.sums(&[])?;
-        if whole(&sums) != manifest.tally {
+        if whole(&sums) != manifest.checksum {
             sums = self.sum_sets_anew(manifest.generation)?;
         }
-        self.check(whole(&sums), manifest.tally)?;
+        self.check(whole(&sums), manifest.checksum)?;
         Ok((rows, sums))
     }
 
@@ -39,12 +39,17 @@ impl StateDisk {
         self.visit_packed(manifest.generation, beginning, |key, value| {
             rows.push((key.to_vec(), value.to_vec()));
         })?;
-        self.check(Tally::of(&rows), self.sums(beginning)?.into_values().sum())?;
+        self.check(Checksum::of(&rows), self.sums(beginning)?.into_values().sum())?;
         Ok(rows)
     }
 
-    pub(super) fn change_set(&self, batch: &mut Batch, set: &[u8], by: Tally) -> Result<(), StateDiskError> {
-        let sum: Tally = self.sums(set)?.into_values().chain([by]).sum();
+    pub(super) fn change_set(
+        &self,
+        batch: &mut Batch,
+        set: &[u8],
+        by: Checksum,
+    ) -> Result<(), StateDiskError> {
+        let sum: Checksum = self.sums(set)?.into_values().chain([by]).sum();
         batch.put(&key(set), &codec::encode(&sum)?);
         Ok(())
     }
@@ -66,7 +71,7 @@ impl StateDisk {
         Ok(sums)
     }
 
-    pub(super) fn check(&self, found: Tally, expected: Tally) -> Result<(), StateDiskError> {
+    pub(super) fn check(&self, found: Checksum, expected: Checksum) -> Result<(), StateDiskError> {
         if found == expected {
             return Ok(());
         }
@@ -79,7 +84,7 @@ impl StateDisk {
     /// Gives the error, and leaves a sum that belongs to no set: so the next start reads every score, and finds the damage too.
     pub(super) fn doubt_sets(&self, error: StateDiskError) -> Result<(), StateDiskError> {
         let mut batch = Batch::default();
-        batch.put(&key(&[]), &codec::encode(&Tally::of(&[StoredRow::default()]))?);
+        batch.put(&key(&[]), &codec::encode(&Checksum::of(&[StoredRow::default()]))?);
         if let Err(error) = self.store.commit(batch) {
             tracing::warn!(%error, "damage could not be noted for the next start");
         }

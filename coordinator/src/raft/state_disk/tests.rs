@@ -179,7 +179,7 @@ fn rows_that_an_earlier_version_stored_alone_are_packed_at_the_start() {
     let rows = score_rows(10..100, 5);
     for (key, value) in &rows {
         rows::put(&mut batch, Kind::Alone, 0, key, value);
-        manifest.tally.add(key, value);
+        manifest.checksum.add(key, value);
     }
     batch.put(MANIFEST, &codec::encode_large(&manifest).unwrap());
     state_disk.store.commit(batch).unwrap();

@@ -1,5 +1,5 @@
-//! What is over rests: in memory is what is open now, and an exam that ended is read back from its frames when somebody asks for it. This
-//! coordinator's own affair: nothing that is agreed on depends on it.
+//! Evicting and loading: memory holds what is open now, and an exam that ended is read back from its frames on demand. Each
+//! coordinator does this by itself; the replicated state does not depend on it.
 
 use std::sync::{Arc, PoisonError};
 
@@ -9,7 +9,7 @@ use protocol::{
     time::Instant,
     watermark::Watermark,
 };
-use state::{Command, Recalled, SittingAttempts, State};
+use state::{Command, ReloadedAttempts, SittingAttempts, State};
 
 use super::{Machine, lock};
 use crate::raft::{
@@ -17,23 +17,23 @@ use crate::raft::{
     state_disk::{Manifest, StateDisk, StateDiskError},
 };
 
-/// When an exam that is over comes to rest.
+/// How long after its end a sitting may be evicted.
 #[derive(Debug, Clone)]
-pub(in crate::raft) struct RestRule {
+pub(in crate::raft) struct EvictionPolicy {
     clock: Arc<dyn Clock>,
     after_ms: i64,
 }
 
-/// A sitting whose attempts and scores are in memory, and stay there until this is dropped.
-pub struct Awake(ScoresAwake);
+/// A guard that pins a sitting's attempts and scores in memory until it is dropped.
+pub struct LoadedSitting(LoadedScores);
 
-/// The same for its scores alone.
-pub struct ScoresAwake {
+/// A guard that pins a sitting's scores in memory until it is dropped.
+pub struct LoadedScores {
     machine: Machine,
     sitting: SittingId,
 }
 
-impl RestRule {
+impl EvictionPolicy {
     pub(in crate::raft) fn new(clock: Arc<dyn Clock>, settings: &RaftSettings) -> Self {
         Self {
             clock,
@@ -41,14 +41,14 @@ impl RestRule {
         }
     }
 
-    /// What closed before this may rest.
+    /// Sittings that closed before this instant may be evicted.
     pub(super) fn before(&self) -> Instant {
         Instant(self.clock.wall_ms()).plus_ms(-self.after_ms)
     }
 }
 
-impl Awake {
-    /// Which sitting.
+impl LoadedSitting {
+    /// The sitting that this guard pins.
     pub fn sitting(&self) -> SittingId {
         self.0.sitting
     }
@@ -57,19 +57,19 @@ impl Awake {
     pub fn read<T>(&self, read: impl FnOnce(&State, SittingAttempts<'_>) -> T) -> T {
         self.0.read(|state| {
             let attempts = state.attempts_of(self.0.sitting);
-            read(state, attempts.expect("what somebody reads does not rest"))
+            read(state, attempts.expect("a pinned sitting is not evicted"))
         })
     }
 }
 
-impl ScoresAwake {
+impl LoadedScores {
     /// Reads the state. Keep it short: applying waits meanwhile.
     pub fn read<T>(&self, read: impl FnOnce(&State) -> T) -> T {
         self.machine.read(read)
     }
 }
 
-impl Drop for ScoresAwake {
+impl Drop for LoadedScores {
     fn drop(&mut self) {
         let mut wanted = lock(&self.machine.core.wanted);
         if let Some(readers) = wanted.get_mut(&self.sitting) {
@@ -82,97 +82,98 @@ impl Drop for ScoresAwake {
 }
 
 impl Machine {
-    /// Lets rest what is over and nobody reads. Blocks.
-    pub(in crate::raft) fn let_rest(&self) -> Result<(), StateDiskError> {
-        let _one = lock(&self.core.resting);
+    /// Evicts the sittings that are over and not pinned. Blocks.
+    pub(in crate::raft) fn evict_unused(&self) -> Result<(), StateDiskError> {
+        let _one = lock(&self.core.eviction_lock);
         // With this held, all that is in memory is on the disk too.
         let manifest = self.manifest();
         let wanted = lock(&self.core.wanted);
         let mut state = self.core.state.write().unwrap_or_else(PoisonError::into_inner);
-        let (before, is_wanted) = (self.core.rest_rule.before(), |sitting| {
+        let (before, is_wanted) = (self.core.eviction_policy.before(), |sitting| {
             wanted.contains_key(&sitting)
         });
-        state.rest_scores(before, is_wanted);
-        let rest = state.rest(before, is_wanted);
+        state.evict_scores(before, is_wanted);
+        let eviction = state.evict(before, is_wanted);
         drop((state, wanted, manifest));
-        if !rest.logs.is_empty() {
-            self.core.state_disk.put_rested(&rest.logs, &rest.notes)?;
+        if !eviction.logs.is_empty() {
+            self.core
+                .state_disk
+                .put_evicted(&eviction.logs, &eviction.notes)?;
         }
-        if !rest.sittings.is_empty() {
-            let (sittings, logs) = (rest.sittings.len(), rest.logs.len());
+        if !eviction.sittings.is_empty() {
+            let (sittings, logs) = (eviction.sittings.len(), eviction.logs.len());
             tracing::info!(sittings, logs, "exams that are over were put to rest");
         }
         Ok(())
     }
 
-    /// Keeps a sitting's attempts in memory while the answer lives. Where they rest they are read from the disk first, which may take
-    /// seconds. Blocks.
-    pub(in crate::raft) fn wake(&self, sitting: SittingId) -> Result<Awake, StateDiskError> {
-        let awake = Awake(self.wake_scores(sitting)?);
+    /// Pins a sitting's attempts in memory. If they are evicted they are read from disk first, which may take seconds. Blocks.
+    pub(in crate::raft) fn load(&self, sitting: SittingId) -> Result<LoadedSitting, StateDiskError> {
+        let loaded = LoadedSitting(self.load_scores(sitting)?);
         if self.read(|state| state.attempts_of(sitting).is_some()) {
-            return Ok(awake);
+            return Ok(loaded);
         }
-        let _one = lock(&self.core.resting);
-        let logs = self.read(|state| state.rests_in(sitting));
-        let recalled = recalled(&self.core.state_disk, sitting, logs)?;
+        let _one = lock(&self.core.eviction_lock);
+        let logs = self.read(|state| state.evicted_logs(sitting));
+        let reloaded = reload(&self.core.state_disk, sitting, logs)?;
         let mut state = self.core.state.write().unwrap_or_else(PoisonError::into_inner);
-        state.wake(recalled);
+        state.load_attempts(reloaded);
         drop(state);
         tracing::info!(%sitting, "an exam that rested was read back");
-        Ok(awake)
+        Ok(loaded)
     }
 
     /// The same for its scores alone. Blocks.
-    pub(in crate::raft) fn wake_scores(&self, sitting: SittingId) -> Result<ScoresAwake, StateDiskError> {
+    pub(in crate::raft) fn load_scores(&self, sitting: SittingId) -> Result<LoadedScores, StateDiskError> {
         *lock(&self.core.wanted).entry(sitting).or_default() += 1;
-        let awake = ScoresAwake {
+        let loaded = LoadedScores {
             machine: self.clone(),
             sitting,
         };
-        if self.read(|state| state.resting_scores(sitting).is_some()) {
-            self.recall_scores(&self.manifest(), sitting)?;
+        if self.read(|state| state.evicted_scores_prefix(sitting).is_some()) {
+            self.read_evicted_scores(&self.manifest(), sitting)?;
         }
-        Ok(awake)
+        Ok(loaded)
     }
 
-    /// With the manifest held, nobody else wakes them or adds to them.
-    fn recall_scores(&self, manifest: &Manifest, sitting: SittingId) -> Result<(), StateDiskError> {
-        let Some(beginning) = self.read(|state| state.resting_scores(sitting)) else {
+    /// While the manifest is held, nobody else loads them or adds to them.
+    fn read_evicted_scores(&self, manifest: &Manifest, sitting: SittingId) -> Result<(), StateDiskError> {
+        let Some(beginning) = self.read(|state| state.evicted_scores_prefix(sitting)) else {
             return Ok(());
         };
         let rows = self.core.state_disk.scores(manifest, &beginning)?;
         let mut state = self.core.state.write().unwrap_or_else(PoisonError::into_inner);
         state
-            .wake_scores(sitting, rows)
+            .load_scores(sitting, rows)
             .map_err(|error| StateDiskError::Damaged(error.to_string()))
     }
 
-    /// Puts a new state in the place of the old one. What somebody reads is awake in it too.
+    /// Replaces the state. Pinned sittings are loaded in the new one too.
     pub(super) fn exchange(&self, mut new: State) -> Result<(), StateDiskError> {
         let wanted = lock(&self.core.wanted);
         for sitting in wanted.keys() {
             if new.attempts_of(*sitting).is_none() {
-                let logs = new.rests_in(*sitting);
-                new.wake(recalled(&self.core.state_disk, *sitting, logs)?);
+                let logs = new.evicted_logs(*sitting);
+                new.load_attempts(reload(&self.core.state_disk, *sitting, logs)?);
             }
         }
         *self.core.state.write().unwrap_or_else(PoisonError::into_inner) = new;
         Ok(())
     }
 
-    /// Recalls the frames and scores that rest and that a command speaks of.
-    pub(super) fn recall(&self, manifest: &Manifest, command: &Command) -> Result<(), StateDiskError> {
+    /// Reads the evicted frames and scores that a command refers to.
+    pub(super) fn prefetch(&self, manifest: &Manifest, command: &Command) -> Result<(), StateDiskError> {
         if let Command::RecordScores { sitting, .. } = command {
-            self.recall_scores(manifest, *sitting)?;
+            self.read_evicted_scores(manifest, *sitting)?;
         }
-        for (log, (from, to)) in self.read(|state| state.to_recall(command)) {
+        for (log, (from, to)) in self.read(|state| state.frames_to_prefetch(command)) {
             for frame in self.core.state_disk.frames_from(log, from)? {
                 let frame = frame?;
                 if frame.first() > to {
                     break;
                 }
                 let mut state = self.core.state.write().unwrap_or_else(PoisonError::into_inner);
-                state.recall(&frame);
+                state.prefetch(&frame);
             }
         }
         Ok(())
@@ -180,7 +181,7 @@ impl Machine {
 
     /// Whether a log is held up to this mark and no frame of it ends as the mark says.
     pub(in crate::raft) fn contradicts(&self, log: LogId, said: Watermark) -> Result<bool, StateDiskError> {
-        if !self.read(|state| state.rests_at(&log, said.sequence)) {
+        if !self.read(|state| state.is_evicted_at(&log, said.sequence)) {
             return Ok(self.read(|state| state.contradicts(&log, said)));
         }
         let mut frames = self.core.state_disk.frames_from(log, said.sequence)?;
@@ -189,28 +190,28 @@ impl Machine {
     }
 }
 
-/// A sitting's attempts from the frames that rest. Damaged frames are an error, and are looked for at the next start: then the coordinator
-/// takes everything from the others.
-fn recalled(
+/// Folds a sitting's attempts from its evicted frames. Damaged frames are an error, and the next start looks for them: then the
+/// coordinator takes everything from the others.
+fn reload(
     state_disk: &StateDisk,
     sitting: SittingId,
     logs: Vec<(LogId, Sequence)>,
-) -> Result<Recalled, StateDiskError> {
-    let mut recalled = Recalled::new(sitting);
+) -> Result<ReloadedAttempts, StateDiskError> {
+    let mut reloaded = ReloadedAttempts::new(sitting);
     for (log, end) in logs {
-        if let Err(error) = read_log(state_disk, log, end, &mut recalled) {
-            state_disk.forget_rested()?;
+        if let Err(error) = read_log(state_disk, log, end, &mut reloaded) {
+            state_disk.forget_evicted()?;
             return Err(error);
         }
     }
-    Ok(recalled)
+    Ok(reloaded)
 }
 
 fn read_log(
     state_disk: &StateDisk,
     log: LogId,
     end: Sequence,
-    recalled: &mut Recalled,
+    reloaded: &mut ReloadedAttempts,
 ) -> Result<(), StateDiskError> {
     let mut last = Sequence(0);
     for frame in state_disk.frames_from(log, last.next())? {
@@ -218,7 +219,7 @@ fn read_log(
         if last >= end || frame.first() != last.next() {
             break;
         }
-        recalled.add(&frame);
+        reloaded.add(&frame);
         last = frame.last();
     }
     if last == end {

@@ -20,23 +20,23 @@ async fn plan(cluster: &Cluster, at: u64) {
     }
 }
 
-fn rests(centre: &Centre) -> bool {
+fn is_evicted(centre: &Centre) -> bool {
     centre.read(|state| state.attempts_of(SITTING).is_none())
 }
 
 async fn attempts(centre: &Centre) -> BTreeMap<CandidateId, MergedAttempt> {
-    let awake = centre.awake(SITTING).await.unwrap();
+    let loaded = centre.load(SITTING).await.unwrap();
     // What somebody reads stays.
-    centre.inner.machine.let_rest().unwrap();
-    let attempts = awake.read(|_, attempts| attempts.iter().collect());
-    drop(awake);
-    centre.inner.machine.let_rest().unwrap();
-    assert!(rests(centre));
+    centre.inner.machine.evict_unused().unwrap();
+    let attempts = loaded.read(|_, attempts| attempts.iter().collect());
+    drop(loaded);
+    centre.inner.machine.evict_unused().unwrap();
+    assert!(is_evicted(centre));
     attempts
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 4)]
-async fn an_exam_that_is_over_rests_and_comes_back_whole() {
+async fn an_exam_that_is_over_is_evicted_and_loaded_whole() {
     let mut cluster = Cluster::of(3).await;
     let mut node = cluster.register_node("mumbai-1").await;
     let leader = cluster.leader().await;
@@ -47,7 +47,7 @@ async fn an_exam_that_is_over_rests_and_comes_back_whole() {
     let whole = attempts(cluster.centre(1)).await;
     assert_eq!(whole.len(), 17);
 
-    // The same again, more, and another history: each coordinator says the same, also where nothing rests.
+    // The same again, more, and another history: each coordinator says the same, also where nothing is evicted.
     let forged = Writer::of(node.log().node).frames(3, 4);
     for command in [first, node.frames(4, 5), forged] {
         cluster.give(leader, command).await;
@@ -66,7 +66,7 @@ async fn an_exam_that_is_over_rests_and_comes_back_whole() {
     // A start reads none of it, and a newcomer keeps none.
     cluster.stop(2).await;
     cluster.start(2).await;
-    assert!(rests(cluster.centre(2)));
+    assert!(is_evicted(cluster.centre(2)));
     let newcomer = cluster.join().await;
     eventually("the newcomer votes", || cluster.centre(newcomer).is_voter()).await;
     cluster.caught_up(&[1, 2, 3, newcomer]).await;
@@ -79,7 +79,7 @@ async fn an_exam_that_is_over_rests_and_comes_back_whole() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 4)]
-async fn a_restart_keeps_late_answers_in_a_log_that_does_not_rest() {
+async fn a_restart_keeps_late_answers_in_a_log_that_is_not_evicted() {
     let mut cluster = Cluster::of(1).await;
     let mut mixed = cluster.register_node("mumbai-1").await;
     plan(&cluster, 1).await;
@@ -90,20 +90,20 @@ async fn a_restart_keeps_late_answers_in_a_log_that_does_not_rest() {
     let mut own = mixed.with_next_log();
     cluster.give(1, own.frames(2, 20)).await;
     let all = |centre: Centre| async move {
-        let awake = centre.awake(SITTING).await.unwrap();
-        awake.read(|_, attempts| attempts.iter().collect::<BTreeMap<_, _>>())
+        let loaded = centre.load(SITTING).await.unwrap();
+        loaded.read(|_, attempts| attempts.iter().collect::<BTreeMap<_, _>>())
     };
     let before = all(cluster.centre(1).clone()).await;
     cluster.stop(1).await;
     cluster.start(1).await;
-    assert!(rests(cluster.centre(1)));
+    assert!(is_evicted(cluster.centre(1)));
     cluster.caught_up(&[1]).await;
     assert_eq!(all(cluster.centre(1).clone()).await, before);
     cluster.stop_all().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 4)]
-async fn scores_that_rest_are_added_to_kept_over_a_restart_and_reach_a_newcomer() {
+async fn evicted_scores_are_added_to_kept_over_a_restart_and_reach_a_newcomer() {
     let mut cluster = Cluster::of(1).await;
     cluster.register_node("mumbai-1").await;
     plan(&cluster, 1).await;
@@ -117,11 +117,11 @@ async fn scores_that_rest_are_added_to_kept_over_a_restart_and_reach_a_newcomer(
                 recorded: piece * 5 + 10
             }
         );
-        cluster.centre(1).inner.machine.let_rest().unwrap();
+        cluster.centre(1).inner.machine.evict_unused().unwrap();
         assert!(
             cluster
                 .centre(1)
-                .read(|state| state.resting_scores(SITTING).is_some())
+                .read(|state| state.evicted_scores_prefix(SITTING).is_some())
         );
     }
     cluster.stop(1).await;
@@ -131,17 +131,17 @@ async fn scores_that_rest_are_added_to_kept_over_a_restart_and_reach_a_newcomer(
     cluster.caught_up(&[1, newcomer]).await;
     let set = cluster
         .centre(1)
-        .read(|state| state.standing_scores(SITTING))
+        .read(|state| state.current_scores(SITTING))
         .unwrap();
     for centre in [cluster.centre(1), cluster.centre(newcomer)] {
         eventually("all are counted", || {
             centre.read(|state| state.score_count(set)) == 305
         })
         .await;
-        centre.inner.machine.let_rest().unwrap();
-        let awake = centre.wake_scores(SITTING).unwrap();
-        centre.inner.machine.let_rest().unwrap();
-        assert!(awake.read(|state| state.scores(set).map(|row| row.candidate.0).eq(1..=305)));
+        centre.inner.machine.evict_unused().unwrap();
+        let loaded = centre.load_scores(SITTING).unwrap();
+        centre.inner.machine.evict_unused().unwrap();
+        assert!(loaded.read(|state| state.scores(set).map(|row| row.candidate.0).eq(1..=305)));
     }
     cluster.stop_all().await;
 }

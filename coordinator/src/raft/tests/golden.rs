@@ -1,4 +1,4 @@
-//! What coordinators say to each other, as bytes that must never change. They follow from the declarations of 13700c9.
+//! Golden tests: what coordinators say to each other, as bytes that must never change. They follow from the declarations of 13700c9.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -22,7 +22,7 @@ use store::disk::{Space, SpaceState};
 use crate::{
     clock::ClockReading,
     raft::{
-        message::{Answer, Ask, Change, Presence, SnapshotOffer, Word},
+        message::{Change, Heartbeat, HeartbeatReply, PeerRequest, PeerResponse, SnapshotOffer},
         types::{Entry, EntryId, Membership, SnapshotMeta, TypeConfig, Vote},
     },
     sessions::{NodeHealth, NodeReasons, NodeSession},
@@ -90,14 +90,14 @@ fn offer() -> SnapshotOffer {
     }
 }
 
-fn presence() -> Presence {
+fn heartbeat() -> Heartbeat {
     let space = Space {
         free_bytes: 4,
         high_water: 3,
         ballast: 2,
         state: SpaceState::Full,
     };
-    Presence {
+    Heartbeat {
         life: 5,
         link_address: "a:1".into(),
         applied: Some(id(9)),
@@ -140,44 +140,47 @@ fn every_question() {
         incarnation: Incarnation(6),
     };
     let from = Sequence(8);
-    let propose = Ask::Propose {
+    let propose = PeerRequest::Propose {
         by: "x".into(),
         command: command(),
     };
-    let admit = Ask::Admit {
+    let admit = PeerRequest::Admit {
         link_address: "a:1".into(),
         log_is_empty: true,
     };
-    let propose_all = Ask::ProposeAll {
+    let propose_all = PeerRequest::ProposeAll {
         by: "x".into(),
         commands: vec![command()],
     };
     let table = [
         (
             "00 070201 01060309",
-            Ask::Vote(VoteRequest::new(vote(), Some(id(9)))),
+            PeerRequest::Vote(VoteRequest::new(vote(), Some(id(9)))),
         ),
         (
             "01 070201 01060309 03 06030a00 06030b010e0178010450756e65 06030c02010102010203613a31 01060308",
-            Ask::Append(append()),
+            PeerRequest::Append(append()),
         ),
         (
             "02 070201 01060309 01060308 010102010203613a31 0178 fb2c01",
-            Ask::Snapshot(offer()),
+            PeerRequest::Snapshot(offer()),
         ),
         ("03 0178 010450756e65", propose),
-        ("04 0506 08", Ask::Frames { log, from }),
-        ("05", Ask::Sessions),
+        ("04 0506 08", PeerRequest::Frames { log, from }),
+        ("05", PeerRequest::Sessions),
         ("06 03613a31 01", admit),
-        ("07 02", Ask::Change(Change::Finish)),
-        ("08", Ask::Clock),
+        ("07 02", PeerRequest::Change(Change::Finish)),
+        ("08", PeerRequest::Clock),
         ("09 0178 01 010450756e65", propose_all),
-        ("0a", Ask::NotReady),
+        ("0a", PeerRequest::NotReady),
         // Since then
-        ("0b 05 03613a31 01060309 070201 0104030201", Ask::Here(presence())),
-        ("0c", Ask::ReadFrom),
-        ("0d", Ask::Places),
-        ("0e", Ask::Health),
+        (
+            "0b 05 03613a31 01060309 070201 0104030201",
+            PeerRequest::Here(heartbeat()),
+        ),
+        ("0c", PeerRequest::ReadFrom),
+        ("0d", PeerRequest::Places),
+        ("0e", PeerRequest::Health),
     ];
     check_variants(&table.map(|(bytes, ask)| (bytes, Printed(ask))));
 }
@@ -212,8 +215,8 @@ fn every_answer() {
         told: Instant(7),
         reasons: vec!["x".into()],
     };
-    let word = Word {
-        own: presence(),
+    let word = HeartbeatReply {
+        own: heartbeat(),
         had: Some(id(10)),
         elsewhere: Some("x".into()),
         copy: None,
@@ -221,41 +224,41 @@ fn every_answer() {
     let partly = AppendEntriesResponse::PartialSuccess(Some(id(9)));
     let outcomes = vec![Ok(Outcome::Done), Err(Rejection::NotInitialised)];
     let table = [
-        ("00 070201 00 01060309", Answer::Vote(voted)),
-        ("01 00", Answer::Append(AppendEntriesResponse::Success)),
-        ("01 01 01060309", Answer::Append(partly)),
-        ("01 02", Answer::Append(AppendEntriesResponse::Conflict)),
+        ("00 070201 00 01060309", PeerResponse::Vote(voted)),
+        ("01 00", PeerResponse::Append(AppendEntriesResponse::Success)),
+        ("01 01 01060309", PeerResponse::Append(partly)),
+        ("01 02", PeerResponse::Append(AppendEntriesResponse::Conflict)),
         (
             "01 03 070201",
-            Answer::Append(AppendEntriesResponse::HigherVote(vote())),
+            PeerResponse::Append(AppendEntriesResponse::HigherVote(vote())),
         ),
-        ("02", Answer::Working),
-        ("03 070201", Answer::Snapshot(vote())),
-        ("04 0000", Answer::Proposed(Ok(Outcome::Done))),
-        ("05 0104", Answer::NotLeader(Some(CoordinatorId(4)))),
-        ("06 0178", Answer::Uncertain("x".into())),
-        ("07 01 0178", Answer::Frames(vec!["x".into()])),
+        ("02", PeerResponse::Working),
+        ("03 070201", PeerResponse::Snapshot(vote())),
+        ("04 0000", PeerResponse::Proposed(Ok(Outcome::Done))),
+        ("05 0104", PeerResponse::NotLeader(Some(CoordinatorId(4)))),
+        ("06 0178", PeerResponse::Uncertain("x".into())),
+        ("07 01 0178", PeerResponse::Frames(vec!["x".into()])),
         (
             "08 01 05020e00 fb2c01 01020304 0178",
-            Answer::Sessions(vec![session()]),
+            PeerResponse::Sessions(vec![session()]),
         ),
-        ("09", Answer::Done),
-        ("0a 0178", Answer::Refused("x".into())),
-        ("0b 0178", Answer::Failed("x".into())),
-        ("0c 0e10", Answer::Clock(clock)),
-        ("0d 02 0000 0100", Answer::ProposedAll(outcomes)),
-        ("0e 01 050e 010178", Answer::NotReady(vec![reasons])),
+        ("09", PeerResponse::Done),
+        ("0a 0178", PeerResponse::Refused("x".into())),
+        ("0b 0178", PeerResponse::Failed("x".into())),
+        ("0c 0e10", PeerResponse::Clock(clock)),
+        ("0d 02 0000 0100", PeerResponse::ProposedAll(outcomes)),
+        ("0e 01 050e 010178", PeerResponse::NotReady(vec![reasons])),
         // Since then
         (
             "0f 05 03613a31 01060309 070201 0104030201 0106030a 010178 00",
-            Answer::Here(word),
+            PeerResponse::Here(word),
         ),
-        ("10 09", Answer::ReadFrom(9)),
+        ("10 09", PeerResponse::ReadFrom(9)),
         (
             "11 01 04 03613a31",
-            Answer::Places(vec![(CoordinatorId(4), "a:1".into())]),
+            PeerResponse::Places(vec![(CoordinatorId(4), "a:1".into())]),
         ),
-        ("12 01 050e 06 01 000000", Answer::Health(vec![health()])),
+        ("12 01 050e 06 01 000000", PeerResponse::Health(vec![health()])),
     ];
     check_variants(&table.map(|(bytes, answer)| (bytes, Printed(answer))));
 }

@@ -10,7 +10,7 @@ use tempfile::TempDir;
 use crate::raft::{
     RaftSettings,
     log_store::LogStore,
-    state_machine::{Machine, RestRule},
+    state_machine::{EvictionPolicy, Machine},
     types::{StorageError, TypeConfig},
 };
 
@@ -21,8 +21,8 @@ impl StoreBuilder<TypeConfig, LogStore, Machine, TempDir> for Fresh {
         let dir = tempfile::tempdir().unwrap();
         let log = LogStore::open(CoordinatorId(1), &dir.path().join("raft"), 4096).unwrap();
         let settings = store::Settings::default().with_cache_bytes(1 << 20);
-        let rest_rule = RestRule::new(Arc::new(SystemClock), &RaftSettings::default());
-        let machine = Machine::open(&dir.path().join("state"), &settings, rest_rule).unwrap();
+        let eviction_policy = EvictionPolicy::new(Arc::new(SystemClock), &RaftSettings::default());
+        let machine = Machine::open(&dir.path().join("state"), &settings, eviction_policy).unwrap();
         Ok((dir, log, machine))
     }
 }

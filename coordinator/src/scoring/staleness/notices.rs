@@ -70,7 +70,7 @@ pub(crate) fn withdrawal(state: &State, sitting: SittingId) -> Option<ScoreWarni
 
 /// Whether the set that stands treats late answers otherwise than this one.
 pub(super) fn policy(state: &State, set: ScoreSetKey) -> Option<ScoreWarning> {
-    let standing = state.standing_scores(set.sitting)?.policy;
+    let standing = state.current_scores(set.sitting)?.policy;
     let text = match standing {
         LatePolicy::CountLate => "the scores that stand count late answers, and these do not",
         LatePolicy::InTimeOnly => "these scores count late answers, and those that stand do not",

@@ -112,12 +112,7 @@ pub(super) fn effects(
     after: &AnswerKey,
 ) -> Result<Vec<KeyEffect>, Problem> {
     let sittings: Vec<(SittingId, String, LatePolicy)> = api.centre.read(|state| {
-        let policy = |id| {
-            state
-                .standing_scores(id)
-                .map(|set| set.policy)
-                .unwrap_or_default()
-        };
+        let policy = |id| state.current_scores(id).map(|set| set.policy).unwrap_or_default();
         let sittings = state.sittings().filter(|sitting| sitting.paper == paper);
         sittings
             .map(|one| (one.id, one.title.clone(), policy(one.id)))
@@ -148,7 +143,7 @@ fn effect(
     before: &AnswerKey,
     after: &AnswerKey,
 ) -> Result<KeyEffect, Problem> {
-    let held = Arc::new(api.centre.wake(effect.sitting)?);
+    let held = Arc::new(api.centre.load_blocking(effect.sitting)?);
     let scripts = [before, after].map(|key| Scripts::new(&held, &api.cluster_key, key));
     let candidates = api.centre.read(query::candidate_ids);
     for piece in candidates.chunks(CANDIDATES_AT_ONCE) {

@@ -25,7 +25,7 @@ use super::{
 };
 use crate::{
     query::policy_name,
-    raft::Awake,
+    raft::LoadedSitting,
     scoring::{score_pages, scorer},
     service::{
         Api,
@@ -47,7 +47,7 @@ pub(in crate::service) async fn analyse(
     let sitting = known_sitting(&api, &sitting)?;
     let set = chosen(&api, sitting, query)?;
     let (key, _) = scorer::answer_key(&api.centre, &api.cluster_key, sitting, Some(set.key_version))?;
-    let _attempts = api.centre.awake(sitting).await?;
+    let _attempts = api.centre.load(sitting).await?;
     let warnings = warnings::of(&api, set).await?;
     let row = long::work(move || analysed(&api, set, &key)).await??;
     Ok(axum::Json(AnalysisRow { warnings, ..row }))
@@ -60,7 +60,7 @@ fn analysed(api: &Api, set: ScoreSetKey, key: &AnswerKey) -> Result<AnalysisRow,
         .iter()
         .map(|(no, item)| (*no, item.marks.decimal()))
         .collect();
-    let attempts = api.centre.wake(set.sitting)?;
+    let attempts = api.centre.load_blocking(set.sitting)?;
     let mut totals = Vec::new();
     for row in score_pages::pages(&api.centre, set, CANDIDATES)?.flatten() {
         totals.push((total(&row)?, row.candidate));
@@ -89,7 +89,7 @@ fn total(row: &ScoreRow) -> Result<Decimal, Problem> {
 }
 
 fn add(
-    attempts: &Awake,
+    attempts: &LoadedSitting,
     policy: LatePolicy,
     order: &ItemOrder,
     rows: &[ScoreRow],

@@ -26,7 +26,7 @@ pub(super) struct Before {
 
 impl Before {
     pub(super) fn of(api: &Api, sitting: SittingId) -> Result<Self, Problem> {
-        let set = api.centre.read(|state| state.standing_scores(sitting));
+        let set = api.centre.read(|state| state.current_scores(sitting));
         let mut rows = BTreeMap::new();
         if let Some(set) = set {
             let scored = score_pages::pages(&api.centre, set, CANDIDATES_AT_ONCE)?.flatten();
@@ -44,7 +44,7 @@ impl Before {
 
     /// How many totals differ now, and the first of them. Nothing differs where nothing stood.
     pub(super) fn compared(self, api: &Api) -> Result<(u64, Vec<MarksChange>), Problem> {
-        let now = api.centre.read(|state| state.standing_scores(self.sitting));
+        let now = api.centre.read(|state| state.current_scores(self.sitting));
         let (Some(before), Some(now)) = (self.set, now) else {
             return Ok((0, Vec::new()));
         };
@@ -193,7 +193,7 @@ mod tests {
             marks: marks.parse().unwrap(),
             penalty: "0".parse().unwrap(),
             also: Vec::new(),
-            standing: papers::answer_key::Standing::Counts,
+            standing: papers::answer_key::ItemStatus::Counts,
         }
     }
 

@@ -19,7 +19,7 @@ pub(in crate::service) async fn correct(
 ) -> Result<axum::Json<NamesCorrected>, Problem> {
     let sitting = known_sitting(&api, &sitting)?;
     check(&request)?;
-    let attempts = api.centre.awake(sitting).await?;
+    let attempts = api.centre.load(sitting).await?;
     let (mut done, mut names) = (NamesCorrected::default(), Vec::new());
     attempts.read(|state, _| {
         for wanted in request.candidates {

@@ -15,9 +15,9 @@ use super::{
     warnings::{self, WarningCells},
 };
 use crate::{
-    blocking_stream::PieceError,
+    blocking_stream::ChunkError,
     query::CANDIDATES_AT_ONCE,
-    raft::ScoresAwake,
+    raft::LoadedScores,
     scoring::score_pages,
     service::{
         Api,
@@ -68,9 +68,9 @@ pub(in crate::service) async fn normalise(
         );
         all_warnings.push((*sitting, warnings));
     }
-    let (list, awake) = long::work(move || placed(&api, &sets)).await??;
+    let (list, loaded) = long::work(move || placed(&api, &sets)).await??;
     let rows = long::split(list, CANDIDATES_AT_ONCE).map(move |some| {
-        let _until_the_last_row = &awake;
+        let _until_the_last_row = &loaded;
         some.iter().map(|placed| row(&results, placed)).collect()
     });
     let mut response = long::table(NORMALISED.header(), rows);
@@ -82,14 +82,14 @@ pub(in crate::service) async fn normalise(
 
 type Sets = BTreeMap<SittingId, ScoreSetKey>;
 
-fn placed(api: &Api, sets: &Sets) -> Result<(Vec<Placed>, Vec<ScoresAwake>), Problem> {
-    let (mut slots, mut awake) = (BTreeMap::new(), Vec::new());
+fn placed(api: &Api, sets: &Sets) -> Result<(Vec<Placed>, Vec<LoadedScores>), Problem> {
+    let (mut slots, mut loaded) = (BTreeMap::new(), Vec::new());
     for (sitting, set) in sets {
-        awake.push(api.centre.wake_scores(*sitting)?);
+        loaded.push(api.centre.load_scores(*sitting)?);
         slots.insert(*sitting, slot(api, *set)?);
     }
     let list = normalise::normalise(&slots).map_err(|error| Problem::conflict(error.to_string()))?;
-    Ok((list, awake))
+    Ok((list, loaded))
 }
 
 fn slot(api: &Api, set: ScoreSetKey) -> Result<Vec<Sat>, Problem> {
@@ -110,7 +110,7 @@ fn slot(api: &Api, set: ScoreSetKey) -> Result<Vec<Sat>, Problem> {
     Ok(slot)
 }
 
-fn row(results: &BTreeMap<SittingId, Results>, placed: &Placed) -> Result<Vec<String>, PieceError> {
+fn row(results: &BTreeMap<SittingId, Results>, placed: &Placed) -> Result<Vec<String>, ChunkError> {
     let results = results
         .get(&placed.sitting)
         .ok_or("a sitting that was not asked for is on the list")?;

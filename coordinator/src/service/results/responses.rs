@@ -13,7 +13,7 @@ use state::{ScoreRow, ScoreSetKey};
 
 use super::warnings;
 use crate::{
-    blocking_stream::PieceError,
+    blocking_stream::ChunkError,
     scoring::{score_pages, scorer, scripts::Scripts},
     service::{Api, long, problem::Problem},
 };
@@ -24,7 +24,7 @@ const CANDIDATES: usize = 50;
 /// As CSV: a row for each candidate and item, whether it has a response or not.
 pub(super) async fn csv(api: &Api, set: ScoreSetKey) -> Result<Response, Problem> {
     let (key, _) = scorer::answer_key(&api.centre, &api.cluster_key, set.sitting, Some(set.key_version))?;
-    let attempts = Arc::new(api.centre.awake(set.sitting).await?);
+    let attempts = Arc::new(api.centre.load(set.sitting).await?);
     let warnings = warnings::of(api, set).await?;
     let scripts = Scripts::new(&attempts, &api.cluster_key, &key);
     let pages = score_pages::pages(&api.centre, set, CANDIDATES)?;
@@ -51,7 +51,7 @@ fn of_candidate(
     score: &ScoreRow,
     attempt: &MergedAttempt,
     reasons: &BTreeMap<ItemNo, String>,
-) -> Result<Vec<Vec<String>>, PieceError> {
+) -> Result<Vec<Vec<String>>, ChunkError> {
     let counting = attempt.counting(set.policy);
     let rows = decode_items(&score.items)?.into_iter().map(|(item, brought)| {
         let mut cells = row(scripts, score.candidate, item, &brought, counting.register(item));

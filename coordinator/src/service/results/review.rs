@@ -13,7 +13,7 @@ use protocol::{
 use state::{Command, NewDecision, Ruling, subject};
 
 use crate::{
-    raft::Awake,
+    raft::LoadedSitting,
     scoring::scorer,
     service::{
         Api,
@@ -39,7 +39,7 @@ struct Case {
 
 /// Finds the cases of a sitting by its newest key.
 struct Reviewer {
-    attempts: Awake,
+    attempts: LoadedSitting,
     key: AnswerKey,
     /// `None` while it is not released: a district may have opened it with shares.
     paper: Option<Paper>,
@@ -114,7 +114,7 @@ impl Reviewer {
         });
         let released = paper.ok_or_else(|| unknown_sitting(sitting))?;
         Ok(Self {
-            attempts: api.centre.wake(sitting)?,
+            attempts: api.centre.load_blocking(sitting)?,
             key: scorer::answer_key(&api.centre, &api.cluster_key, sitting, None)?.0,
             paper: released.map(|paper| publish::opened(api, paper)).transpose()?,
         })

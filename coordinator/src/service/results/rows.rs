@@ -14,7 +14,7 @@ use state::{ScoreRow, ScoreSetKey};
 
 use super::warnings::{self, WarningCells};
 use crate::{
-    blocking_stream::PieceError,
+    blocking_stream::ChunkError,
     query::{self, CANDIDATES_AT_ONCE},
     scoring::{score_pages, scorer},
     service::{Api, long, problem::Problem},
@@ -108,7 +108,7 @@ impl Results {
     }
 
     /// The row of a candidate who has a score in the set. The scores must be loaded.
-    pub(super) fn row_of(&self, candidate: CandidateId) -> Result<Option<ResultRow>, PieceError> {
+    pub(super) fn row_of(&self, candidate: CandidateId) -> Result<Option<ResultRow>, ChunkError> {
         let score = self
             .api
             .centre
@@ -116,7 +116,7 @@ impl Results {
         score.map(|score| self.row(&score)).transpose()
     }
 
-    fn row(&self, score: &ScoreRow) -> Result<ResultRow, PieceError> {
+    fn row(&self, score: &ScoreRow) -> Result<ResultRow, ChunkError> {
         let items = decode_items(&score.items)?;
         let (counts, sections) = (counts_of(&items), scoring::sections(&self.key, &items));
         let below = sections.iter().filter(|section| section.is_below);

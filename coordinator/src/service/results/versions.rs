@@ -18,7 +18,7 @@ use super::{
     warnings,
 };
 use crate::{
-    blocking_stream::PieceError,
+    blocking_stream::ChunkError,
     query::{CANDIDATES_AT_ONCE, policy_name},
     scoring::score_pages,
     service::{
@@ -36,7 +36,7 @@ pub(in crate::service) async fn list(
 ) -> Result<axum::Json<Vec<ScoreSetRow>>, Problem> {
     let sitting = known_sitting(&api, &sitting)?;
     let sets: Vec<(ScoreSetKey, ScoreSetRow)> = api.centre.read(|state| {
-        let standing = state.standing_scores(sitting);
+        let standing = state.current_scores(sitting);
         let row = |(key, set): (ScoreSetKey, &state::ScoreSet)| {
             let row = ScoreSetRow {
                 key_version: key.key_version.0,
@@ -116,7 +116,7 @@ fn changed(
     sitting: SittingId,
     from: Option<&ScoreRow>,
     to: &ScoreRow,
-) -> Result<ChangedRow, PieceError> {
+) -> Result<ChangedRow, ChunkError> {
     let items = |row: &ScoreRow| decode_items(&row.items);
     let before = from.map(items).transpose()?.unwrap_or_default();
     let after = items(to)?;

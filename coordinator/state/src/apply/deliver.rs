@@ -23,7 +23,7 @@ use crate::{
 
 /// Who brought frames, and when.
 #[derive(Clone, Copy)]
-pub(super) struct Bringer<'a> {
+pub(super) struct Courier<'a> {
     pub(super) at: Instant,
     pub(super) by: &'a str,
 }
@@ -32,7 +32,7 @@ impl State {
     pub(super) fn deliver(
         &mut self,
         frames: &[Bytes],
-        bringer: Bringer<'_>,
+        bringer: Courier<'_>,
         changes: &mut Changes,
     ) -> Result<Outcome, Rejection> {
         count_within("frames in one command", frames.len(), FRAMES_PER_COMMAND_MAX)?;
@@ -74,7 +74,7 @@ impl State {
     fn take(
         &mut self,
         frame: &Frame,
-        bringer: Bringer<'_>,
+        bringer: Courier<'_>,
         changes: &mut Changes,
     ) -> Result<Watermark, Refusal> {
         let log = frame.log();
@@ -94,7 +94,7 @@ impl State {
         }
     }
 
-    fn may_hold(&mut self, log: LogId, bringer: Bringer<'_>, changes: &mut Changes) -> Result<(), Refusal> {
+    fn may_hold(&mut self, log: LogId, bringer: Courier<'_>, changes: &mut Changes) -> Result<(), Refusal> {
         if !self.registry.nodes.contains(&log.node) {
             let detail = format!(
                 "frames of node {} came, which this cluster does not know",
@@ -112,7 +112,7 @@ impl State {
         )))
     }
 
-    fn advance(&mut self, frame: &Frame, bringer: Bringer<'_>, changes: &mut Changes) -> Watermark {
+    fn advance(&mut self, frame: &Frame, bringer: Courier<'_>, changes: &mut Changes) -> Watermark {
         let log = frame.log();
         let unreadable = self.ledger.fold(frame, &mut self.attempts);
         if unreadable > 0 {
@@ -137,7 +137,7 @@ impl State {
         watermark
     }
 
-    fn fork(&mut self, frame: &Frame, bringer: Bringer<'_>, changes: &mut Changes) -> Refusal {
+    fn fork(&mut self, frame: &Frame, bringer: Courier<'_>, changes: &mut Changes) -> Refusal {
         let log = frame.log();
         self.ledger.keep_fork(frame, bringer.at, bringer.by, changes);
         let detail = format!(

@@ -5,7 +5,7 @@ use protocol::roster::Candidate;
 use crate::{
     command::{Command, Stamped},
     effects::{Changes, Outcome},
-    registry::InTheWay,
+    registry::Clashes,
     rejection::Rejection,
     roster_history::{Overwritten, Person},
     state::State,
@@ -19,9 +19,9 @@ impl State {
     ) -> Result<Outcome, Rejection> {
         match &stamped.command {
             Command::ImportCandidates { candidates } => self.enrol(candidates, None, stamped, changes),
-            Command::Enrol { candidates } => self.enrol(candidates, Some(InTheWay::Every), stamped, changes),
+            Command::Enrol { candidates } => self.enrol(candidates, Some(Clashes::Every), stamped, changes),
             Command::EnrolPastWithdrawn { candidates } => {
-                self.enrol(candidates, Some(InTheWay::NotWithdrawn), stamped, changes)
+                self.enrol(candidates, Some(Clashes::NotWithdrawn), stamped, changes)
             }
             Command::MoveLater { moves } => self.registry.move_later(moves, changes),
             Command::SetNeeds { candidates } => self.registry.set_needs(candidates, changes),
@@ -34,7 +34,7 @@ impl State {
     fn enrol(
         &mut self,
         candidates: &[Candidate],
-        rule: Option<InTheWay>,
+        rule: Option<Clashes>,
         stamped: &Stamped,
         changes: &mut Changes,
     ) -> Result<Outcome, Rejection> {

@@ -1,5 +1,5 @@
-//! Scores rest as attempts do: their rows stay on the disk, and in memory is only which sets there are and how large. They are woken before
-//! they are read, and before a command adds to them.
+//! Eviction of scores: their rows stay on disk, and memory holds only which sets exist and how large they are. They are loaded
+//! before they are read, and before a command adds to them.
 
 use std::collections::BTreeSet;
 
@@ -12,37 +12,38 @@ use crate::{
 };
 
 impl State {
-    /// After [`Self::restore`] without the rows of scores: all of them rest. `count` says how many rows a set has, by its [`crate::set_of`].
-    pub fn go_on_without_scores(&mut self, count: impl Fn(&[u8]) -> u32) {
+    /// After [`Self::restore`] without the rows of scores: marks all of them as evicted. `count` gives the number of rows in a
+    /// set, by its [`crate::set_of`].
+    pub fn mark_scores_evicted(&mut self, count: impl Fn(&[u8]) -> u32) {
         for (set, rows) in &mut self.scores.counts {
             *rows = count(&key_bytes(Tag::Scores as u8, set));
-            self.scores.resting.insert(set.sitting);
+            self.scores.evicted.insert(set.sitting);
         }
     }
 
-    /// Lets the scores rest of what was over before an instant and nobody wants to read.
-    pub fn rest_scores(&mut self, before: Instant, is_wanted: impl Fn(SittingId) -> bool) {
+    /// Evicts the scores of sittings that closed before `before` and that nobody is reading.
+    pub fn evict_scores(&mut self, before: Instant, is_wanted: impl Fn(SittingId) -> bool) {
         let is_over = |id| self.sitting(id).is_some_and(|sitting| sitting.closes < before);
         let scored = self.scores.counts.keys().map(|set| set.sitting);
         let due: BTreeSet<SittingId> = scored
-            .filter(|id| !self.scores.resting.contains(id) && is_over(*id) && !is_wanted(*id))
+            .filter(|id| !self.scores.evicted.contains(id) && is_over(*id) && !is_wanted(*id))
             .collect();
         if !due.is_empty() {
             self.scores.rows.unload(|(set, _)| due.contains(&set.sitting));
-            self.scores.resting.extend(due);
+            self.scores.evicted.extend(due);
         }
     }
 
-    /// Where a sitting's scores rest: how the keys of their rows begin.
-    pub fn resting_scores(&self, sitting: SittingId) -> Option<Vec<u8>> {
+    /// The key prefix of a sitting's score rows if they are evicted; `None` while they are loaded.
+    pub fn evicted_scores_prefix(&self, sitting: SittingId) -> Option<Vec<u8>> {
         self.scores
-            .resting
+            .evicted
             .contains(&sitting)
             .then(|| key_bytes(Tag::Scores as u8, &sitting))
     }
 
-    /// Takes back all rows that [`Self::resting_scores`] names.
-    pub fn wake_scores(
+    /// Puts back all rows under [`Self::evicted_scores_prefix`].
+    pub fn load_scores(
         &mut self,
         sitting: SittingId,
         rows: Vec<(Vec<u8>, Vec<u8>)>,
@@ -50,7 +51,7 @@ impl State {
         for (key, value) in rows {
             self.scores.rows.load(key.get(1..).unwrap_or_default(), &value)?;
         }
-        self.scores.resting.remove(&sitting);
+        self.scores.evicted.remove(&sitting);
         Ok(())
     }
 }

@@ -1,5 +1,5 @@
-//! What is known of the frames of one log. Of those that rest on the disk, at its beginning, a few numbers; of each other one a mark, by
-//! which a repeat is told from a second history.
+//! What is known of the frames of one log: a summary of its evicted prefix, and a mark for each later frame. The marks tell a
+//! duplicate from a fork.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -15,10 +15,10 @@ use serde::{Deserialize, Serialize};
 /// The first half of a frame's hash: 128 bits tell histories apart.
 pub(crate) type Mark = [u8; 16];
 
-/// The beginning of a log whose exams are over, while its frames lie on the disk alone. Follows from the frames; fields are added at the
-/// end only.
+/// A summary of the beginning of a log whose exams are over and whose frames are only on disk. It is derived from the frames
+/// and stored; fields are added at the end only.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
-pub struct Rested {
+pub struct EvictedPrefix {
     /// Where it ends.
     pub end: Watermark,
     /// How many frames it has.
@@ -30,12 +30,12 @@ pub struct Rested {
 /// What the frames of one log hold.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub(crate) struct Folded {
-    rested: Rested,
+    evicted: EvictedPrefix,
     /// The last sequence of each further frame, and its mark.
     marks: Vec<(u64, Mark)>,
-    /// The same of these frames as [`Rested::answered`].
+    /// The same of these frames as [`EvictedPrefix::answered`].
     answered: BTreeMap<SittingId, u64>,
-    /// Records that this program cannot read. What has any does not rest: a newer program may read them.
+    /// Records that this program cannot read. A log that has any is not evicted: a newer program may read them.
     unreadable: u64,
 }
 
@@ -59,15 +59,15 @@ fn visit(frame: &Frame, answered: &mut BTreeMap<SittingId, u64>, mut show: impl 
     u64::from(frame.count()) - read
 }
 
-impl Rested {
-    /// Goes on by the next frame. `false` where that must be folded instead: not all of its exams may rest, or it has records that cannot
-    /// be read.
-    pub fn add(&mut self, frame: &Frame, may_rest: impl Fn(SittingId) -> bool) -> bool {
+impl EvictedPrefix {
+    /// Extends the prefix by the next frame. `false` where the frame must be folded instead: one of its sittings may not be
+    /// evicted, or it has unreadable records.
+    pub fn add(&mut self, frame: &Frame, may_evict: impl Fn(SittingId) -> bool) -> bool {
         let mut all_may = true;
         let unreadable = visit(frame, &mut self.answered, |record| {
             let sitting = record.attempt.sitting;
             all_may &=
-                sitting != AttemptKey::OF_NO_CANDIDATE.sitting && (sitting.is_drill() || may_rest(sitting));
+                sitting != AttemptKey::OF_NO_CANDIDATE.sitting && (sitting.is_drill() || may_evict(sitting));
         });
         self.end = Watermark::after(frame);
         self.frames += 1;
@@ -76,10 +76,10 @@ impl Rested {
 }
 
 impl Folded {
-    /// A log whose beginning rests.
-    pub(crate) fn after(rested: Rested) -> Self {
+    /// A log of which only the evicted prefix is known so far.
+    pub(crate) fn after(evicted: EvictedPrefix) -> Self {
         Self {
-            rested,
+            evicted,
             ..Self::default()
         }
     }
@@ -95,26 +95,26 @@ impl Folded {
     /// The last sequence that is known.
     pub(crate) fn last(&self) -> Sequence {
         let last = self.marks.last().map(|(last, _)| Sequence(*last));
-        last.unwrap_or(self.rested.end.sequence)
+        last.unwrap_or(self.evicted.end.sequence)
     }
 
     pub(crate) fn ends_with(&self, watermark: Watermark) -> bool {
         match self.marks.last() {
             Some((last, held)) => *last == watermark.sequence.0 && *held == mark(watermark.hash),
-            None => self.rested.end == watermark,
+            None => self.evicted.end == watermark,
         }
     }
 
-    /// Whether the frame that ends there rests: then [`Self::mark_at`] knows it only if it was recalled.
-    pub(crate) fn rests_at(&self, sequence: Sequence) -> bool {
-        sequence < self.rested.end.sequence
+    /// Whether the frame that ends there is evicted: then [`Self::mark_at`] knows it only if it was prefetched.
+    pub(crate) fn is_evicted_at(&self, sequence: Sequence) -> bool {
+        sequence < self.evicted.end.sequence
     }
 
-    /// The mark of the frame that ends there, if one does. `recalled` are marks of frames that rest.
-    pub(crate) fn mark_at(&self, sequence: Sequence, recalled: &BTreeMap<Sequence, Mark>) -> Option<Mark> {
-        let end = self.rested.end;
+    /// The mark of the frame that ends there, if one does. `prefetched` are marks of evicted frames.
+    pub(crate) fn mark_at(&self, sequence: Sequence, prefetched: &BTreeMap<Sequence, Mark>) -> Option<Mark> {
+        let end = self.evicted.end;
         if sequence < end.sequence {
-            return recalled.get(&sequence).copied();
+            return prefetched.get(&sequence).copied();
         }
         if sequence == end.sequence {
             return Some(mark(end.hash));
@@ -125,23 +125,23 @@ impl Folded {
 
     /// How many frames there are.
     pub(crate) fn frames(&self) -> u64 {
-        self.rested.frames + self.marks.len() as u64
+        self.evicted.frames + self.marks.len() as u64
     }
 
     /// Answers in all, and those of one sitting: what the log's node acknowledged.
     pub(crate) fn answers(&self) -> u64 {
-        let all = self.rested.answered.values().chain(self.answered.values());
+        let all = self.evicted.answered.values().chain(self.answered.values());
         all.sum()
     }
 
     pub(crate) fn answers_of(&self, sitting: SittingId) -> u64 {
-        let both = [&self.rested.answered, &self.answered];
+        let both = [&self.evicted.answered, &self.answered];
         both.iter().filter_map(|counts| counts.get(&sitting)).sum()
     }
 
     /// Every sitting that a record is of.
     pub(crate) fn sittings(&self) -> impl Iterator<Item = SittingId> {
-        let all = self.rested.answered.keys().chain(self.answered.keys());
+        let all = self.evicted.answered.keys().chain(self.answered.keys());
         all.copied()
     }
 
@@ -149,35 +149,38 @@ impl Folded {
         self.unreadable
     }
 
-    /// The part that rests.
-    pub(crate) fn rested(&self) -> &Rested {
-        &self.rested
+    /// The summary of the frames that are only on disk.
+    pub(crate) fn evicted(&self) -> &EvictedPrefix {
+        &self.evicted
     }
 
-    /// The sittings that the other part has records of.
-    pub(crate) fn awake(&self) -> impl Iterator<Item = SittingId> {
+    /// The sittings that have records after the evicted prefix.
+    pub(crate) fn loaded_sittings(&self) -> impl Iterator<Item = SittingId> {
         self.answered.keys().copied()
     }
 
-    /// Whether all of it may rest when these sittings do. Nobody asks for the attempts of a drill, so they hold nothing back.
-    pub(crate) fn may_rest(&self, resting: &BTreeSet<SittingId>) -> bool {
+    /// Whether the whole log may be evicted together with these sittings. Nobody asks for the attempts of a drill, so they hold
+    /// nothing back.
+    pub(crate) fn may_evict(&self, evicting: &BTreeSet<SittingId>) -> bool {
         let may = |sitting: SittingId| {
-            sitting == AttemptKey::OF_NO_CANDIDATE.sitting || sitting.is_drill() || resting.contains(&sitting)
+            sitting == AttemptKey::OF_NO_CANDIDATE.sitting
+                || sitting.is_drill()
+                || evicting.contains(&sitting)
         };
-        self.unreadable == 0 && self.awake().all(may)
+        self.unreadable == 0 && self.loaded_sittings().all(may)
     }
 
-    /// Lets all of it rest. `end` is where it ends.
-    pub(crate) fn rest(&mut self, end: Watermark) {
-        self.rested.end = end;
-        self.rested.frames += std::mem::take(&mut self.marks).len() as u64;
+    /// Adds all loaded frames to the evicted prefix. `end` is the log's watermark.
+    pub(crate) fn evict(&mut self, end: Watermark) {
+        self.evicted.end = end;
+        self.evicted.frames += std::mem::take(&mut self.marks).len() as u64;
         for (sitting, answers) in std::mem::take(&mut self.answered) {
-            *self.rested.answered.entry(sitting).or_default() += answers;
+            *self.evicted.answered.entry(sitting).or_default() += answers;
         }
     }
 
-    /// Whether there is anything that could rest.
-    pub(crate) fn is_awake(&self) -> bool {
+    /// Whether there is anything left to evict.
+    pub(crate) fn has_loaded_frames(&self) -> bool {
         !self.marks.is_empty()
     }
 }

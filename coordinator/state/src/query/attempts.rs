@@ -22,9 +22,9 @@ pub struct SittingAttempts<'a> {
 }
 
 impl State {
-    /// The attempts of a sitting; `None` while they rest on the disk.
+    /// The attempts of a sitting; `None` while they are evicted.
     pub fn attempts_of(&self, sitting: SittingId) -> Option<SittingAttempts<'_>> {
-        (!self.attempts.rests(sitting)).then_some(SittingAttempts {
+        (!self.attempts.is_evicted(sitting)).then_some(SittingAttempts {
             sitting,
             held: self.attempts.of(sitting),
             decisions: &self.decisions,
@@ -47,9 +47,9 @@ impl State {
             .on(((attempt.sitting, attempt.candidate), item), register)
     }
 
-    /// How far an attempt is: everything but its answers. Where the sitting rests, only what came since.
+    /// How far an attempt is: everything but its answers. Where the sitting is evicted, only what came since.
     pub fn progress(&self, key: AttemptKey) -> Option<&MergedAttempt> {
-        self.attempts.get(key).map(PackedAttempt::rest)
+        self.attempts.get(key).map(PackedAttempt::remainder)
     }
 }
 

@@ -68,8 +68,8 @@ impl State {
         self.evidence.heads.get(log)
     }
 
-    /// Whether the log is held up to this mark's sequence and no frame of it ends as the mark says. Where [`Self::rests_at`] says that
-    /// the frame rests, only its bytes can tell.
+    /// Whether the log is held up to this mark's sequence and no frame of it ends as the mark says. Where [`Self::is_evicted_at`] says that
+    /// the frame is evicted, only its bytes can tell.
     pub fn contradicts(&self, log: &LogId, mark: Watermark) -> bool {
         self.ledger.contradicts(log, mark)
     }

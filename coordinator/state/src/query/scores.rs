@@ -1,4 +1,4 @@
-//! What was scored. A sitting's rows must be awake: see [`State::resting_scores`].
+//! What was scored. A sitting's rows must be loaded: see [`State::evicted_scores_prefix`].
 
 use std::ops::Bound;
 
@@ -21,8 +21,8 @@ impl State {
     }
 
     /// The set of scores that stands: finished last. `None` before the sitting is scored.
-    pub fn standing_scores(&self, sitting: SittingId) -> Option<ScoreSetKey> {
-        self.scores.standing(sitting)
+    pub fn current_scores(&self, sitting: SittingId) -> Option<ScoreSetKey> {
+        self.scores.current(sitting)
     }
 
     /// A set's scores by candidate.
@@ -40,7 +40,7 @@ impl State {
         let last = Bound::Included((set, CandidateId(u32::MAX)));
         let rows = self
             .scores
-            .awake(set)
+            .loaded(set)
             .range((Bound::Excluded((set, candidate)), last));
         rows.map(|(_, row)| row)
     }
@@ -50,7 +50,7 @@ impl State {
         self.scores.records.get(&set).copied()
     }
 
-    /// What a scoring of the sitting would be computed from now. The sitting may rest.
+    /// What a scoring of the sitting would be computed from now. The sitting may be evicted.
     pub fn score_inputs(&self, sitting: SittingId) -> ScoreInputs {
         let mut logs = Vec::new();
         for (log, folded) in &self.ledger.folded {

@@ -44,7 +44,7 @@ pub(crate) struct Gates {
 
 /// Which sittings keep a candidate from another one at the same time.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum InTheWay {
+pub(crate) enum Clashes {
     Every,
     /// Nobody sits a paper that was withdrawn.
     NotWithdrawn,
@@ -87,7 +87,7 @@ impl Registry {
         &mut self,
         new: &NewSitting,
         versions: &VersionRange,
-        rule: InTheWay,
+        rule: Clashes,
         changes: &mut Changes,
     ) -> Result<Outcome, Rejection> {
         self.may_be_planned(new, versions, rule)?;
@@ -100,7 +100,7 @@ impl Registry {
         &self,
         new: &NewSitting,
         versions: &VersionRange,
-        rule: InTheWay,
+        rule: Clashes,
     ) -> Result<(), Rejection> {
         versions
             .check()
@@ -123,7 +123,7 @@ impl Registry {
     pub(crate) fn enrol(
         &mut self,
         candidates: &[Candidate],
-        rule: InTheWay,
+        rule: Clashes,
         changes: &mut Changes,
     ) -> Result<Outcome, Rejection> {
         for candidate in candidates {
@@ -139,7 +139,7 @@ impl Registry {
     }
 
     /// Two sittings of a candidate that overlap in time.
-    fn clash(&self, candidate: &Candidate, rule: InTheWay) -> Option<(&Sitting, &Sitting)> {
+    fn clash(&self, candidate: &Candidate, rule: Clashes) -> Option<(&Sitting, &Sitting)> {
         let mut theirs: Vec<&Sitting> = self
             .sittings_in(candidate.district)
             .map(|row| &row.sitting)
@@ -152,11 +152,11 @@ impl Registry {
         pairs.find(|(first, second)| overlap(first, second))
     }
 
-    fn is_in_the_way(&self, sitting: &Sitting, rule: InTheWay) -> bool {
-        rule == InTheWay::Every || !self.consent.withdrawals.contains(&sitting.paper)
+    fn is_in_the_way(&self, sitting: &Sitting, rule: Clashes) -> bool {
+        rule == Clashes::Every || !self.consent.withdrawals.contains(&sitting.paper)
     }
 
-    fn check_overlap(&self, new: &Sitting, rule: InTheWay) -> Result<(), Rejection> {
+    fn check_overlap(&self, new: &Sitting, rule: Clashes) -> Result<(), Rejection> {
         let others = self.sittings.values().map(|row| &row.sitting);
         for other in others.filter(|other| overlap(other, new) && self.is_in_the_way(other, rule)) {
             let both = |one: &(CandidateId, &Candidate)| new.includes(one.1.district, &one.1.batch);

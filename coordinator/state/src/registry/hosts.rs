@@ -201,13 +201,13 @@ impl Place {
 }
 
 /// How a machine says that it is reached.
-pub(super) struct Told<'a> {
+pub(super) struct ClaimedAddresses<'a> {
     pub(super) link_address: &'a str,
     pub(super) public_url: &'a str,
     pub(super) names: &'a [String],
 }
 
-impl Told<'_> {
+impl ClaimedAddresses<'_> {
     /// Each place with the text that it was read from; the first that cannot be read is refused.
     fn places(&self) -> Result<Vec<(&str, Place)>, Rejection> {
         let read = |text, place: Result<Place, Flaw>| match place {
@@ -244,7 +244,7 @@ impl Registry {
     pub(super) fn check_hosts(
         &self,
         newcomer: Newcomer,
-        told: &Told<'_>,
+        told: &ClaimedAddresses<'_>,
         private: PrivateAddresses,
     ) -> Result<(), Rejection> {
         count_within("names in one certificate", told.names.len(), HOST_NAMES_MAX)?;

@@ -10,7 +10,7 @@ use protocol::{
     wire::join::Newcomer,
 };
 
-use super::{HostsRow, JoinRow, NodeContact, NodeRow, PrivateAddresses, Registry, hosts::Told};
+use super::{HostsRow, JoinRow, NodeContact, NodeRow, PrivateAddresses, Registry, hosts::ClaimedAddresses};
 use crate::{
     bounds::{ADDRESS_BYTES_MAX, COORDINATORS_MAX, NAME_BYTES_MAX, NODES_MAX, room, text},
     command::{Command, NewNewcomer},
@@ -174,7 +174,7 @@ impl Registry {
             return Err(Rejection::JoinUsed);
         }
         if let Some(names) = shown.names {
-            let told = Told {
+            let told = ClaimedAddresses {
                 link_address: shown.link_address,
                 public_url: shown.public_url,
                 names,

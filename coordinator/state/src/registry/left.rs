@@ -10,7 +10,9 @@ use protocol::{
 };
 use serde::{Deserialize, Serialize};
 
-use super::{Cluster, DistrictRow, HostsRow, NodeContact, NodeRow, PrivateAddresses, Registry, hosts::Told};
+use super::{
+    Cluster, DistrictRow, HostsRow, NodeContact, NodeRow, PrivateAddresses, Registry, hosts::ClaimedAddresses,
+};
 use crate::{
     bounds::{ADDRESS_BYTES_MAX, text},
     command::Command,
@@ -163,7 +165,7 @@ impl Registry {
         let row = held.ok_or(Rejection::UnknownNode(id))?;
         let contact = row.contact.clone().ok_or(Rejection::UnknownNode(id))?;
         let machine = Newcomer::Node(id);
-        let told = Told {
+        let told = ClaimedAddresses {
             link_address: moved.link_address,
             public_url: moved.public_url,
             names: moved.https_names,

@@ -3,7 +3,7 @@
 
 use protocol::{gate::VersionRange, ids::SittingId, sitting::Sitting, time::Instant};
 
-use super::{InTheWay, Registry};
+use super::{Clashes, Registry};
 use crate::{
     bounds::{
         DISTRICTS_MAX, NAME_BYTES_MAX, SITTINGS_MAX, TITLE_BYTES_MAX, count_within, optional_text, text,
@@ -60,7 +60,7 @@ impl Registry {
             // Nobody begins it any more, so it is in nobody's way, also where somebody planned it anew. Its answers must count.
             self.check_sitting(&new)?;
         } else {
-            self.may_be_planned(&new, &versions, InTheWay::NotWithdrawn)?;
+            self.may_be_planned(&new, &versions, Clashes::NotWithdrawn)?;
         }
         self.place_planned(sitting, versions, changes);
         self.lost.remove(changes, &id);

@@ -1,34 +1,34 @@
-//! A coordinator that lets things rest does and says the same as one that never does.
+//! A coordinator that evicts does and says the same as one that never does.
 
 use proptest::prelude::*;
 use protocol::ids::GrantId;
 
 use super::*;
-use crate::{Recalled, Rest, Rested};
+use crate::{EvictedPrefix, Eviction, ReloadedAttempts};
 
 /// After the exam of [`World::ready`].
 const LATER: Instant = Instant(i64::MAX);
 
 /// Brings a sitting back as a coordinator does: from the stored frames.
-fn wake(state: &mut State, frames: &[Frame]) {
-    let mut recalled = Recalled::new(SITTING);
-    for (log, end) in state.rests_in(SITTING) {
-        let resting = frames
+fn load(state: &mut State, frames: &[Frame]) {
+    let mut reloaded = ReloadedAttempts::new(SITTING);
+    for (log, end) in state.evicted_logs(SITTING) {
+        let evicting = frames
             .iter()
             .filter(|frame| frame.log() == log && frame.last() <= end);
-        resting.for_each(|frame| recalled.add(frame));
+        evicting.for_each(|frame| reloaded.add(frame));
     }
-    state.wake(recalled);
+    state.load_attempts(reloaded);
 }
 
-/// Applies a command as a coordinator does: what it speaks of is recalled before.
+/// Applies a command as a coordinator does: what it speaks of is prefetched before.
 fn apply(state: &mut State, stamped: &Stamped, frames: &[Frame]) -> Effects {
-    for (log, (from, to)) in state.to_recall(&stamped.command) {
+    for (log, (from, to)) in state.frames_to_prefetch(&stamped.command) {
         let wanted = frames
             .iter()
             .filter(|frame| frame.log() == log && frame.last() >= from);
         for frame in wanted.take_while(|frame| frame.first() <= to) {
-            state.recall(frame);
+            state.prefetch(frame);
         }
     }
     state.apply(stamped)
@@ -50,25 +50,25 @@ fn sat() -> (World, Vec<Frame>) {
 }
 
 #[test]
-fn what_rests_comes_back_whole_with_what_came_since() {
+fn what_is_evicted_is_loaded_whole_with_what_came_since() {
     let (mut world, frames) = sat();
-    let awake = world.state.clone();
+    let loaded = world.state.clone();
     assert!(
-        world.state.rest(Instant(0), |_| false).sittings.is_empty(),
+        world.state.evict(Instant(0), |_| false).sittings.is_empty(),
         "it is not over"
     );
     assert!(
-        world.state.rest(LATER, |_| true).sittings.is_empty(),
+        world.state.evict(LATER, |_| true).sittings.is_empty(),
         "somebody reads it"
     );
-    let rest = world.state.rest(LATER, |_| false);
-    assert_eq!(rest.sittings, [SITTING]);
+    let eviction = world.state.evict(LATER, |_| false);
+    assert_eq!(eviction.sittings, [SITTING]);
     assert!(world.state.attempts_of(SITTING).is_none());
     assert!(world.state.reconcile(SITTING).is_none());
-    assert_eq!(world.state.log_counts(&log(1)), awake.log_counts(&log(1)));
+    assert_eq!(world.state.log_counts(&log(1)), loaded.log_counts(&log(1)));
     assert_eq!(
         world.state.rows().collect::<Vec<_>>(),
-        awake.rows().collect::<Vec<_>>()
+        loaded.rows().collect::<Vec<_>>()
     );
 
     world.deliver(&[&frames[3]]);
@@ -76,7 +76,7 @@ fn what_rests_comes_back_whole_with_what_came_since() {
         world.state.attempts_of(SITTING).is_none(),
         "a part is not the whole"
     );
-    wake(&mut world.state, &frames);
+    load(&mut world.state, &frames);
     let mut never = State::new();
     for stamped in &world.history {
         drop(never.apply(stamped));
@@ -87,34 +87,34 @@ fn what_rests_comes_back_whole_with_what_came_since() {
 }
 
 #[test]
-fn a_start_goes_on_after_what_rests() {
+fn a_start_goes_on_after_what_is_evicted() {
     let (mut world, frames) = sat();
-    let Rest { logs, notes, .. } = world.state.rest(LATER, |_| false);
+    let Eviction { logs, notes, .. } = world.state.evict(LATER, |_| false);
     world.deliver(&[&frames[3]]);
     let mut restored = State::restore(world.disk.clone()).unwrap();
     restored.note(notes);
-    for (log, rested) in logs {
-        restored.go_on_after(log, rested);
+    for (log, evicted) in logs {
+        restored.resume_after_evicted(log, evicted);
     }
-    assert!(restored.refold(&frames[2]).is_err(), "it rests");
+    assert!(restored.refold(&frames[2]).is_err(), "it is evicted");
     restored.refold(&frames[3]).unwrap();
     assert_eq!(restored, world.state);
     assert_eq!(restored.unfolded(), []);
 }
 
-/// A late answer to an old exam stands in a log of today, which is read first, and the exam's own log rests.
+/// A late answer to an old exam stands in a log of today, which is read first, and the exam's own log is evicted.
 #[test]
-fn a_start_keeps_what_other_logs_have_of_an_exam_that_rests() {
+fn a_start_keeps_what_other_logs_have_of_an_exam_that_is_evicted() {
     let mut world = World::ready();
     let today = chain(log(1), &[vec![answered(1, 3, 9, 1)]]);
     let own = chain(log(2), &[vec![started(1), answered(1, 1, 1, 2)]]);
     world.deliver(&[&today[0], &own[0]]);
     let mut restored = State::restore(world.disk.clone()).unwrap();
     restored.refold(&today[0]).unwrap();
-    let mut rested = Rested::default();
-    assert!(rested.add(&own[0], |_| true));
-    restored.go_on_after(log(2), rested);
-    wake(&mut restored, &own);
+    let mut evicted = EvictedPrefix::default();
+    assert!(evicted.add(&own[0], |_| true));
+    restored.resume_after_evicted(log(2), evicted);
+    load(&mut restored, &own);
     assert_eq!(merged(&restored), merged(&world.state));
     assert_eq!(restored.check(), Vec::<String>::new());
 }
@@ -132,62 +132,62 @@ fn notes_of_no_candidate_stay() {
     };
     let frames = chain(log(2), &[vec![note]]);
     world.deliver(&[&frames[0]]);
-    let rest = world.state.rest(LATER, |_| false);
-    assert_eq!(rest.logs.len(), 2);
-    assert_eq!(rest.notes.len(), 1);
-    assert_eq!(world.state.notes(), &rest.notes);
+    let eviction = world.state.evict(LATER, |_| false);
+    assert_eq!(eviction.logs.len(), 2);
+    assert_eq!(eviction.notes.len(), 1);
+    assert_eq!(world.state.notes(), &eviction.notes);
 }
 
 #[test]
-fn a_log_with_records_of_a_newer_program_does_not_rest() {
+fn a_log_with_records_of_a_newer_program_is_not_evicted() {
     let mut world = World::ready();
     let known = &chain(log(1), &[vec![answered(1, 1, 1, 1)]])[0];
     let unknown = &of_a_newer_program(known);
     world.deliver(&[unknown]);
     let begun = &chain(log(2), &[vec![started(1)]])[0];
     world.deliver(&[begun]);
-    let rest = world.state.rest(LATER, |_| false);
-    assert_eq!(rest.logs.len(), 1, "{rest:?}");
-    assert!(Rested::default().add(known, |_| true));
-    assert!(!Rested::default().add(known, |_| false));
-    assert!(!Rested::default().add(unknown, |_| true));
+    let eviction = world.state.evict(LATER, |_| false);
+    assert_eq!(eviction.logs.len(), 1, "{eviction:?}");
+    assert!(EvictedPrefix::default().add(known, |_| true));
+    assert!(!EvictedPrefix::default().add(known, |_| false));
+    assert!(!EvictedPrefix::default().add(unknown, |_| true));
 }
 
 #[derive(Debug, Clone)]
 enum Step {
     Deliver(usize, usize),
     Forge(usize),
-    Rest,
-    Wake,
+    Evict,
+    Load,
 }
 
 proptest! {
     #[test]
-    fn nothing_that_is_agreed_on_depends_on_what_rests(
+    fn nothing_that_is_agreed_on_depends_on_what_is_evicted(
         steps in prop::collection::vec(prop_oneof![
             (0..12usize, 1..4usize).prop_map(|(from, count)| Step::Deliver(from, count)),
             (0..12usize).prop_map(Step::Forge),
-            Just(Step::Rest),
-            Just(Step::Wake),
+            Just(Step::Evict),
+            Just(Step::Load),
         ], 1..24)
     ) {
         let records = |option: u8| -> Vec<Vec<Record>> {
             (1..=12u16).map(|item| vec![answered(1 + u32::from(item % 2), item, u32::from(item), option)]).collect()
         };
         let (frames, forged) = (chain(log(1), &records(1)), chain(log(1), &records(2)));
-        let mut resting = World::ready().state;
-        let mut never = resting.clone();
+        let mut evicting = World::ready().state;
+        let mut never = evicting.clone();
         let mut stored: Vec<Frame> = Vec::new();
         for (at, step) in steps.into_iter().enumerate() {
             let given = match step {
                 Step::Deliver(from, count) => &frames[from..frames.len().min(from + count)],
                 Step::Forge(at) => &forged[at..=at],
-                Step::Rest => {
-                    drop(resting.rest(LATER, |_| false));
+                Step::Evict => {
+                    drop(evicting.evict(LATER, |_| false));
                     continue;
                 }
-                Step::Wake => {
-                    wake(&mut resting, &stored);
+                Step::Load => {
+                    load(&mut evicting, &stored);
                     continue;
                 }
             };
@@ -197,10 +197,10 @@ proptest! {
                 command: Command::Frames { frames: given.iter().map(|frame| frame.bytes().clone()).collect() },
             };
             let expected = never.apply(&stamped);
-            prop_assert_eq!(apply(&mut resting, &stamped, &stored), expected.clone());
+            prop_assert_eq!(apply(&mut evicting, &stamped, &stored), expected.clone());
             stored.extend(expected.frames);
         }
-        wake(&mut resting, &stored);
-        prop_assert_eq!(merged(&resting), merged(&never));
+        load(&mut evicting, &stored);
+        prop_assert_eq!(merged(&evicting), merged(&never));
     }
 }

@@ -1,4 +1,4 @@
-//! Bytes of what the centre stores and coordinators send each other. Those above a line `// Since then` were written by the
+//! Golden tests: bytes of what the centre stores and coordinators send each other. Those above a line `// Since then` were written by the
 //! program of commit 13700c9.
 
 mod acts;

@@ -174,12 +174,12 @@ fn both_versions_of_the_scores_stay_on_record() {
     });
     world.apply(scores(2, vec![score(1, "0", digest)], false));
     assert_eq!(
-        world.state.standing_scores(SITTING),
+        world.state.current_scores(SITTING),
         Some(set(1)),
         "the second is not finished"
     );
     world.apply(scores(2, vec![], true));
-    assert_eq!(world.state.standing_scores(SITTING), Some(set(2)));
+    assert_eq!(world.state.current_scores(SITTING), Some(set(2)));
     let totals: Vec<String> = world
         .state
         .score_sets(SITTING)

@@ -63,7 +63,7 @@ fn a_late_duplicate_of_a_piece_leaves_a_finished_set_finished() {
     let effects = world.try_apply(scores(1, &piece, false));
     assert_eq!(effects.rows, vec![], "it says nothing new");
     assert_eq!(finished(&world, 1), at);
-    assert_eq!(world.state.standing_scores(SITTING), Some(set(1)));
+    assert_eq!(world.state.current_scores(SITTING), Some(set(1)));
 }
 
 #[test]
@@ -73,7 +73,7 @@ fn a_changed_row_reopens_a_finished_set_until_its_last_piece() {
     let before = finished(&world, 1);
     world.apply(scores(1, &[row(1, "2"), row(2, "4")], false));
     assert_eq!(finished(&world, 1), None);
-    assert_eq!(world.state.standing_scores(SITTING), None);
+    assert_eq!(world.state.current_scores(SITTING), None);
     world.apply(scores(1, &[], true));
     assert!(finished(&world, 1) > before);
     assert_eq!(world.state.score_count(set(1)), 2);
@@ -88,7 +88,7 @@ fn an_older_set_stays_readable_and_stands_again_once_it_is_scored_again() {
         wrapped_answer_key: vec![9; 60],
     });
     world.apply(scores(2, &[row(1, "1")], true));
-    assert_eq!(world.state.standing_scores(SITTING), Some(set(2)));
+    assert_eq!(world.state.current_scores(SITTING), Some(set(2)));
     let total = |version| {
         world
             .state
@@ -101,7 +101,7 @@ fn an_older_set_stays_readable_and_stands_again_once_it_is_scored_again() {
 
     world.apply(scores(1, &[], true));
     assert_eq!(
-        world.state.standing_scores(SITTING),
+        world.state.current_scores(SITTING),
         Some(set(1)),
         "finished last, nothing changed"
     );

@@ -5,7 +5,7 @@ use std::{collections::BTreeMap, time::Duration};
 use base64::{Engine, engine::general_purpose::STANDARD};
 use bytes::Bytes;
 use protocol::{
-    answers_file::{self, AnswersFile, AnswersFileError, KeptResponse, ToldResponse},
+    answers_file::{self, AnswersFile, AnswersFileError, LocalResponse, RemoteResponse},
     epoch::Epoch,
     feed::Document,
     hash::Hash,
@@ -23,8 +23,8 @@ use crate::{
 
 const DAY: Duration = Duration::from_secs(24 * 3_600);
 
-fn kept(epoch: u16, item: u16, seq: u32, response: Response) -> KeptResponse {
-    KeptResponse {
+fn kept(epoch: u16, item: u16, seq: u32, response: Response) -> LocalResponse {
+    LocalResponse {
         epoch,
         item: ItemNo(item),
         seq: ResponseSeq(seq),
@@ -34,7 +34,7 @@ fn kept(epoch: u16, item: u16, seq: u32, response: Response) -> KeptResponse {
 }
 
 /// One option, several, a number: what fits the three items.
-fn three() -> Vec<KeptResponse> {
+fn three() -> Vec<LocalResponse> {
     vec![
         kept(1, 1, 1, Response::Choice(OptionId(2))),
         kept(1, 2, 2, Response::Choices([OptionId(1), OptionId(3)].into())),
@@ -43,9 +43,9 @@ fn three() -> Vec<KeptResponse> {
 }
 
 /// The same as another device was told it of the stay that `started` began.
-fn told(started: &Value, given: &[KeptResponse]) -> Vec<ToldResponse> {
+fn told(started: &Value, given: &[LocalResponse]) -> Vec<RemoteResponse> {
     let epoch: Epoch = serde_json::from_value(started["epoch"].clone()).unwrap();
-    let told = |kept: &KeptResponse| ToldResponse {
+    let told = |kept: &LocalResponse| RemoteResponse {
         epoch,
         item: kept.item,
         seq: kept.seq,
@@ -60,7 +60,7 @@ fn digest() -> Hash {
 }
 
 /// What the page would write after this start.
-fn file(started: &Value, responses: Vec<KeptResponse>) -> AnswersFile {
+fn file(started: &Value, responses: Vec<LocalResponse>) -> AnswersFile {
     let epoch = u16::try_from(started["epoch"]["number"].as_u64().unwrap()).unwrap();
     AnswersFile {
         version: 1,

@@ -257,5 +257,8 @@ fn a_runtime_that_goes_away_under_a_critical_task_is_noticed() {
     runtime.block_on(async { tasks.spawn("feed", pending::<()>()) });
     drop(runtime);
     assert!(shutdown.is_cancelled());
-    assert_eq!(tasks.shared.book().cause.clone().unwrap().ended, Ended::Dropped);
+    assert_eq!(
+        tasks.shared.registry().cause.clone().unwrap().ended,
+        Ended::Dropped
+    );
 }

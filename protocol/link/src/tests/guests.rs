@@ -60,7 +60,7 @@ async fn a_member_whose_certificate_has_expired_gets_a_new_one_and_nothing_else(
     let Accepted::Guest(guest) = guest.unwrap() else {
         panic!("it shows no certificate")
     };
-    assert_eq!(guest.wish(), crate::Wish::Renewal);
+    assert_eq!(guest.purpose(), crate::GuestPurpose::Renewal);
     let answering = async {
         let mut stream = guest.accept_stream().await.unwrap();
         let request: String = stream.recv_message().await.unwrap().unwrap();
@@ -85,7 +85,7 @@ async fn who_does_not_know_the_time_judges_by_all_that_it_may_be() {
     let coordinator = bind(&identity(&authority, COORDINATOR), Guests::Welcome);
     let years_ahead = now() + 3 * 365 * DAY;
     for (may_be, links) in [(vec![years_ahead], false), (vec![years_ahead, now()], true)] {
-        let times = crate::Times::by(move || may_be.clone());
+        let times = crate::TimeSource::by(move || may_be.clone());
         let node = identity(&authority, NODE);
         let node = Endpoint::bind_by(local(0), &node, Guests::Refused, times, quick()).unwrap();
         let (dialled, _answered) = attempt(&node, &coordinator, Expect::AnyCoordinator).await;

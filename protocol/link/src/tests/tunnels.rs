@@ -5,7 +5,7 @@ use tokio::net::{TcpListener, TcpStream, UdpSocket};
 use tokio::task::JoinSet;
 
 use super::*;
-use crate::{Carrier, Known, Wish, join_connect, probe_connect};
+use crate::{Carrier, GuestPurpose, TrustAnchor, join_connect, probe_connect};
 
 /// A coordinator that listens by TCP too, and a socket that swallows what is sent to it.
 struct Office {
@@ -110,7 +110,7 @@ async fn tcp_admits_nobody_whom_udp_would_not() {
         answer(&office.coordinator)
     );
     assert!(joining.is_ok());
-    assert!(matches!(answered, Ok(Accepted::Guest(guest)) if guest.wish() == Wish::Join));
+    assert!(matches!(answered, Ok(Accepted::Guest(guest)) if guest.purpose() == GuestPurpose::Join));
 }
 
 #[tokio::test]
@@ -121,7 +121,12 @@ async fn a_probe_gets_through_with_a_wrong_clock_but_not_to_another_cluster() {
     for carrier in [Carrier::Udp, Carrier::Tcp] {
         for (of, is_ours) in [(&office.authority, true), (&authority(), false)] {
             let (probing, _) = tokio::join!(
-                probe_connect(address, Known::Pinned(of.fingerprint()), carrier, &office.limits),
+                probe_connect(
+                    address,
+                    TrustAnchor::Pinned(of.fingerprint()),
+                    carrier,
+                    &office.limits
+                ),
                 answer(&office.coordinator)
             );
             assert_eq!(probing.is_ok(), is_ours, "{carrier:?}: {probing:?}");

@@ -14,7 +14,7 @@ use crate::{
     operation::Operation,
     share::{
         client::Request,
-        request_error::Trouble,
+        request_error::RequestError,
         shapes::{Looked, Safe, Saved, SignedIn, Sitting, Sittings, Started, Submitted},
     },
 };
@@ -24,7 +24,7 @@ const LOOK_MIN: Duration = Duration::from_secs(1);
 
 impl Teacher {
     /// Signs in by number and access code.
-    pub(super) async fn sign_in(&mut self, due: Instant) -> Result<(), Trouble> {
+    pub(super) async fn sign_in(&mut self, due: Instant) -> Result<(), RequestError> {
         let device = self.device.map_or("null".to_owned(), |device| device.to_string());
         let body = format!(
             r#"{{"candidate":{},"access_code":"{}","device":{device}}}"#,
@@ -42,7 +42,7 @@ impl Teacher {
     }
 
     /// Looks at the sittings, and where the sealed paper is.
-    pub(super) async fn sittings(&mut self, due: Instant) -> Result<(), Trouble> {
+    pub(super) async fn sittings(&mut self, due: Instant) -> Result<(), RequestError> {
         let request = Request {
             operation: Operation::Lobby,
             due,
@@ -50,7 +50,7 @@ impl Teacher {
             path: "/api/v1/sittings",
             body: "",
         };
-        let answer = self.surely(request).await?;
+        let answer = self.with_retry(request).await?;
         let told: Sittings<'_> = shape(&answer)?;
         if let Some(paper) = sealed_of(&told.sittings, self.sitting) {
             self.paper = Some(paper);
@@ -66,7 +66,7 @@ impl Teacher {
     }
 
     /// Fetches the sealed paper and compares it with its hash.
-    pub(super) async fn paper(&mut self, due: Instant) -> Result<(), Trouble> {
+    pub(super) async fn paper(&mut self, due: Instant) -> Result<(), RequestError> {
         while self.paper.is_none() {
             let next = self.next_look;
             self.until(next).await;
@@ -80,9 +80,9 @@ impl Teacher {
             path: &path,
             body: "",
         };
-        let answer = self.surely(request).await?;
+        let answer = self.with_retry(request).await?;
         if Hash::blake3(answer.body()).to_string() != *hash {
-            return Err(Trouble::Unexpected(
+            return Err(RequestError::Unexpected(
                 "a sealed paper that differs from its hash".into(),
             ));
         }
@@ -90,7 +90,7 @@ impl Teacher {
     }
 
     /// Starts, or takes the attempt up at another node; gives the items in the teacher's order.
-    pub(super) async fn start(&mut self, due: Instant) -> Result<Box<[u16]>, Trouble> {
+    pub(super) async fn start(&mut self, due: Instant) -> Result<Box<[u16]>, RequestError> {
         let path = format!("/api/v1/sittings/{}/start", self.sitting);
         loop {
             let request = Request {
@@ -108,10 +108,10 @@ impl Teacher {
         }
     }
 
-    fn started(&mut self, answer: &Answer) -> Result<Box<[u16]>, Trouble> {
+    fn started(&mut self, answer: &Answer) -> Result<Box<[u16]>, RequestError> {
         let started: Started<'_> = shape(answer)?;
         if started.key.is_empty() {
-            return Err(Trouble::Unexpected("a start without the paper's key".into()));
+            return Err(RequestError::Unexpected("a start without the paper's key".into()));
         }
         self.client.token = started.token.into();
         self.next_seq = self.next_seq.max(started.next_seq);
@@ -119,7 +119,7 @@ impl Teacher {
     }
 
     /// Says whether the centre has the submission.
-    pub(super) async fn look(&mut self, due: Instant) -> Result<bool, Trouble> {
+    pub(super) async fn look(&mut self, due: Instant) -> Result<bool, RequestError> {
         let request = Request {
             operation: Operation::Look,
             due,
@@ -127,17 +127,17 @@ impl Teacher {
             path: "/api/v1/attempt",
             body: "",
         };
-        let answer = self.surely(request).await?;
+        let answer = self.with_retry(request).await?;
         Ok(shape::<Looked>(&answer)?.delivered)
     }
 
     /// Gives, changes or clears the answer to an item, and remembers where it is safe.
-    pub(super) async fn answer(&mut self, due: Instant, item: u16) -> Result<(), Trouble> {
+    pub(super) async fn answer(&mut self, due: Instant, item: u16) -> Result<(), RequestError> {
         let kind = self
             .common
             .kinds
             .get(&item)
-            .ok_or_else(|| Trouble::Unexpected(format!("the paper has an item {item}")))?;
+            .ok_or_else(|| RequestError::Unexpected(format!("the paper has an item {item}")))?;
         let choice = Choice::any(kind, &mut self.random);
         let marked = self.random.random_ratio(self.common.mark_percent.into(), 100);
         let seq = self.next_seq;
@@ -159,12 +159,14 @@ impl Teacher {
             },
         ] = saved.acknowledged.as_slice()
         else {
-            return Err(Trouble::Unexpected(
+            return Err(RequestError::Unexpected(
                 "another number of acknowledgements than answers".into(),
             ));
         };
         if (*told_item, *told_seq) != (item, seq) {
-            return Err(Trouble::Unexpected("an acknowledgement of another answer".into()));
+            return Err(RequestError::Unexpected(
+                "an acknowledgement of another answer".into(),
+            ));
         }
         let mut readings = self.client.meter().readings();
         readings.gauges.acknowledged += 1;
@@ -185,7 +187,7 @@ impl Teacher {
     }
 
     /// Hands in the digest of what was acknowledged; gives the receipt.
-    pub(super) async fn submit(&mut self, due: Instant) -> Result<Box<str>, Trouble> {
+    pub(super) async fn submit(&mut self, due: Instant) -> Result<Box<str>, RequestError> {
         let submission = hex::encode(self.random.random::<[u8; 16]>());
         let digest = self.told.digest(&self.common.kinds);
         let body = format!(r#"{{"submission":"{submission}","digest":"{digest}"}}"#);
@@ -194,7 +196,7 @@ impl Teacher {
             .await?;
         let submitted: Submitted<'_> = shape(&answer)?;
         if submitted.reference.is_empty() {
-            return Err(Trouble::Unexpected("a receipt without a reference".into()));
+            return Err(RequestError::Unexpected("a receipt without a reference".into()));
         }
         Ok(String::from_utf8_lossy(answer.body()).into())
     }
@@ -205,7 +207,7 @@ impl Teacher {
         due: Instant,
         path: &str,
         body: &str,
-    ) -> Result<Answer, Trouble> {
+    ) -> Result<Answer, RequestError> {
         let request = Request {
             operation,
             due,
@@ -213,12 +215,12 @@ impl Teacher {
             path,
             body,
         };
-        self.surely(request).await
+        self.with_retry(request).await
     }
 
     /// Asks until it is answered or refused for good, at whichever node answers; where the attempt goes on at another
     /// node, it is taken up there first.
-    async fn surely(&mut self, request: Request<'_>) -> Result<Answer, Trouble> {
+    async fn with_retry(&mut self, request: Request<'_>) -> Result<Answer, RequestError> {
         loop {
             let moves = self.client.moves;
             match self.client.ask(request, &mut self.random).await {
@@ -236,7 +238,7 @@ impl Teacher {
         }
     }
 
-    fn may_go_on(&self, trouble: &Trouble) -> bool {
+    fn may_go_on(&self, trouble: &RequestError) -> bool {
         trouble.is_passing() && trouble.is_of_the_node() && self.client.may_try_again()
     }
 }
@@ -247,7 +249,7 @@ fn sealed_of(sittings: &[Sitting<'_>], sitting: u32) -> Option<(Box<str>, Box<st
     Some((sealed.url.as_ref().into(), sealed.hash.as_ref().into()))
 }
 
-fn shape<'a, T: Deserialize<'a>>(answer: &'a Answer) -> Result<T, Trouble> {
+fn shape<'a, T: Deserialize<'a>>(answer: &'a Answer) -> Result<T, RequestError> {
     serde_json::from_slice(answer.body())
-        .map_err(|error| Trouble::Unexpected(format!("another shape: {error}")))
+        .map_err(|error| RequestError::Unexpected(format!("another shape: {error}")))
 }

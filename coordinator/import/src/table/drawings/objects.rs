@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use super::{Drawn, What};
+use super::{Drawing, DrawingKind};
 use crate::{fault::Problem, table::column_letters};
 
 /// Shapes that are no part of a question: comments, and controls for whoever fills the sheet in.
@@ -66,7 +66,7 @@ impl Objects {
     }
 
     /// What the drawing did not show, and the objects of which no part says where they lie.
-    pub(super) fn rest(mut self) -> (Vec<Drawn>, Vec<Problem>) {
+    pub(super) fn rest(mut self) -> (Vec<Drawing>, Vec<Problem>) {
         let mut drawn = Vec::new();
         for shape in self
             .shapes
@@ -82,11 +82,11 @@ impl Objects {
                 Some(what) => Problem::Object(what, cell),
                 None => Problem::Shape(cell),
             };
-            drawn.push(Drawn {
+            drawn.push(Drawing {
                 row,
                 last_row,
                 column,
-                what: What::Other(problem),
+                what: DrawingKind::Other(problem),
             });
         }
         let unplaced = self.embedded.into_values();

@@ -11,7 +11,7 @@ use super::{
         limit,
         reason::Reason,
     },
-    Made, Of, Walk,
+    BoundInteraction, Converted, Walk,
 };
 use crate::{
     fault::Fault,
@@ -28,7 +28,7 @@ const LINES: u8 = 6;
 /// Lines that a field may have.
 const LINES_MAX: u8 = 40;
 
-pub(super) fn text_entry(walk: &mut Walk<'_>, of: &Of<'_>) -> Result<Made, Fault> {
+pub(super) fn text_entry(walk: &mut Walk<'_>, of: &BoundInteraction<'_>) -> Result<Converted, Fault> {
     let bases = [BaseType::String, BaseType::Integer, BaseType::Float];
     of.expect(
         "one text or number",
@@ -51,15 +51,15 @@ pub(super) fn text_entry(walk: &mut Walk<'_>, of: &Of<'_>) -> Result<Made, Fault
         );
     }
     let mut made = match of.variable.base {
-        Some(BaseType::Integer | BaseType::Float) => Made::new(PartKind::Number, Form::Number(None)),
+        Some(BaseType::Integer | BaseType::Float) => Converted::new(PartKind::Number, Form::Number(None)),
         // A record is made of what was typed: digits, places, exponent.
-        _ => Made::new(PartKind::Text(line(of)?), Form::Text),
+        _ => Converted::new(PartKind::Text(line(of)?), Form::Text),
     };
     made.as_typed = as_typed(walk, of)?;
     Ok(made)
 }
 
-fn line(of: &Of<'_>) -> Result<TextField, Fault> {
+fn line(of: &BoundInteraction<'_>) -> Result<TextField, Fault> {
     let expected = limit::whole(of.element, "expectedLength")?.filter(|length| *length > 0);
     let expected = expected.map(|length| length.min(TEXT_CHARS_MAX));
     Ok(TextField {
@@ -69,7 +69,7 @@ fn line(of: &Of<'_>) -> Result<TextField, Fault> {
     })
 }
 
-fn as_typed(walk: &Walk<'_>, of: &Of<'_>) -> Result<Option<String>, Fault> {
+fn as_typed(walk: &Walk<'_>, of: &BoundInteraction<'_>) -> Result<Option<String>, Fault> {
     let Some(name) = of.element.attribute("stringIdentifier") else {
         return Ok(None);
     };
@@ -90,7 +90,7 @@ fn as_typed(walk: &Walk<'_>, of: &Of<'_>) -> Result<Option<String>, Fault> {
     }
 }
 
-pub(super) fn extended_text(of: &Of<'_>) -> Result<Made, Fault> {
+pub(super) fn extended_text(of: &BoundInteraction<'_>) -> Result<Converted, Fault> {
     of.expect("one text", &[Cardinality::Single], &[BaseType::String])?;
     if of.element.attribute("format") == Some("xhtml") {
         return Err(bad(
@@ -109,10 +109,10 @@ pub(super) fn extended_text(of: &Of<'_>) -> Result<Made, Fault> {
         chars_max: TEXT_CHARS_MAX,
         chars_expected: limit::whole(of.element, "expectedLength")?.filter(|length| *length > 0),
     });
-    Ok(Made::new(kind, Form::Text))
+    Ok(Converted::new(kind, Form::Text))
 }
 
-pub(super) fn slider(walk: &mut Walk<'_>, of: &Of<'_>) -> Result<Made, Fault> {
+pub(super) fn slider(walk: &mut Walk<'_>, of: &BoundInteraction<'_>) -> Result<Converted, Fault> {
     of.expect(
         "one number",
         &[Cardinality::Single],
@@ -156,11 +156,11 @@ pub(super) fn slider(walk: &mut Walk<'_>, of: &Of<'_>) -> Result<Made, Fault> {
         to: to.0,
         step: step.0,
     });
-    Ok(Made::new(kind, Form::Number(Some(scale))))
+    Ok(Converted::new(kind, Form::Number(Some(scale))))
 }
 
 /// A number as the paper has it and as the rules have it.
-fn bound(of: &Of<'_>, attribute: &'static str) -> Result<(String, Real), Fault> {
+fn bound(of: &BoundInteraction<'_>, attribute: &'static str) -> Result<(String, Real), Fault> {
     let text = of.tag().required(attribute)?;
     let number: Option<Number> = text.parse().ok();
     let shown = number.map(|number| number.to_string());
@@ -168,7 +168,7 @@ fn bound(of: &Of<'_>, attribute: &'static str) -> Result<(String, Real), Fault> 
     both.ok_or_else(|| bad(of, attribute, text, "write a number with digits and a point"))
 }
 
-fn bad(of: &Of<'_>, attribute: &'static str, given: &str, expected: &'static str) -> Fault {
+fn bad(of: &BoundInteraction<'_>, attribute: &'static str, given: &str, expected: &'static str) -> Fault {
     let reason = Reason::Attribute {
         element: of.element.name.clone(),
         attribute,

@@ -13,7 +13,7 @@ use super::{
         place::Within,
         reason::Reason,
     },
-    Made, Of, Place, Walk,
+    BoundInteraction, Converted, Place, Walk,
 };
 use crate::{
     fault::Fault,
@@ -34,7 +34,11 @@ fn paired(is_shuffled: bool, max: usize) -> Rules {
     }
 }
 
-pub(super) fn matching(walk: &mut Walk<'_>, of: &Of<'_>, place: Place) -> Result<Made, Fault> {
+pub(super) fn matching(
+    walk: &mut Walk<'_>,
+    of: &BoundInteraction<'_>,
+    place: Place,
+) -> Result<Converted, Fault> {
     of.expect(
         "pairs, source first (directedPair)",
         &ONE_OR_SEVERAL,
@@ -59,10 +63,14 @@ pub(super) fn matching(walk: &mut Walk<'_>, of: &Of<'_>, place: Place) -> Result
         columns: columns.options,
         max,
     });
-    Ok(Made::new(kind, form).shuffled(is_shuffled))
+    Ok(Converted::new(kind, form).shuffled(is_shuffled))
 }
 
-pub(super) fn associate(walk: &mut Walk<'_>, of: &Of<'_>, place: Place) -> Result<Made, Fault> {
+pub(super) fn associate(
+    walk: &mut Walk<'_>,
+    of: &BoundInteraction<'_>,
+    place: Place,
+) -> Result<Converted, Fault> {
     of.expect("pairs in any order (pair)", &ONE_OR_SEVERAL, &[BaseType::Pair])?;
     let is_shuffled = of.is_shuffled()?;
     let rules = paired(is_shuffled, OPTIONS_MAX);
@@ -70,11 +78,11 @@ pub(super) fn associate(walk: &mut Walk<'_>, of: &Of<'_>, place: Place) -> Resul
     let max = pairs_max(walk, of, options.len() * options.len().saturating_sub(1) / 2)?;
     let min = limit::at_least(of.element, "minAssociations", max)?;
     let form = Form::Together { of: names, max };
-    Ok(Made::new(PartKind::Associate(Select { options, min, max }), form).shuffled(is_shuffled))
+    Ok(Converted::new(PartKind::Associate(Select { options, min, max }), form).shuffled(is_shuffled))
 }
 
 /// How many pairs there may be: one where the file does not say and the key needs no more.
-fn pairs_max(walk: &mut Walk<'_>, of: &Of<'_>, possible: usize) -> Result<u8, Fault> {
+fn pairs_max(walk: &mut Walk<'_>, of: &BoundInteraction<'_>, possible: usize) -> Result<u8, Fault> {
     if of.variable.cardinality == Cardinality::Single {
         return Ok(1);
     }
@@ -84,7 +92,11 @@ fn pairs_max(walk: &mut Walk<'_>, of: &Of<'_>, possible: usize) -> Result<u8, Fa
     limit::at_most(walk, of.element, "maxAssociations", 1, possible)
 }
 
-pub(super) fn gap_match(walk: &mut Walk<'_>, of: &Of<'_>, place: Place) -> Result<Made, Fault> {
+pub(super) fn gap_match(
+    walk: &mut Walk<'_>,
+    of: &BoundInteraction<'_>,
+    place: Place,
+) -> Result<Converted, Fault> {
     of.expect(
         "pairs of a word and a gap (directedPair)",
         &ONE_OR_SEVERAL,
@@ -116,7 +128,7 @@ pub(super) fn gap_match(walk: &mut Walk<'_>, of: &Of<'_>, place: Place) -> Resul
         words: words.options,
         gaps: count,
     });
-    let mut made = Made::new(kind, form).shuffled(is_shuffled);
+    let mut made = Converted::new(kind, form).shuffled(is_shuffled);
     made.body = body;
     Ok(made)
 }

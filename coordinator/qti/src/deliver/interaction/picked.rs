@@ -15,7 +15,7 @@ use super::{
         plain,
         reason::Reason,
     },
-    Made, Of, Place, Walk,
+    BoundInteraction, Converted, Place, Walk,
 };
 use crate::{
     fault::{Fault, Problem, excerpt},
@@ -26,7 +26,11 @@ use crate::{
 const ONE_OR_SEVERAL: [Cardinality; 2] = [Cardinality::Single, Cardinality::Multiple];
 const NAMES: [BaseType; 1] = [BaseType::Identifier];
 
-pub(super) fn choice(walk: &mut Walk<'_>, of: &Of<'_>, place: Place) -> Result<Made, Fault> {
+pub(super) fn choice(
+    walk: &mut Walk<'_>,
+    of: &BoundInteraction<'_>,
+    place: Place,
+) -> Result<Converted, Fault> {
     of.expect("one or several identifiers", &ONE_OR_SEVERAL, &NAMES)?;
     let is_shuffled = of.is_shuffled()?;
     let read = choices(
@@ -44,11 +48,11 @@ pub(super) fn choice(walk: &mut Walk<'_>, of: &Of<'_>, place: Place) -> Result<M
         let min = limit::at_least(of.element, "minChoices", max)?;
         PartKind::Select(Select { options, min, max })
     };
-    Ok(Made::of_options(kind, read.names).shuffled(is_shuffled))
+    Ok(Converted::of_options(kind, read.names).shuffled(is_shuffled))
 }
 
 /// How many may be picked.
-fn picks(walk: &mut Walk<'_>, of: &Of<'_>, count: usize) -> Result<u8, Fault> {
+fn picks(walk: &mut Walk<'_>, of: &BoundInteraction<'_>, count: usize) -> Result<u8, Fault> {
     let max = limit::at_most(walk, of.element, "maxChoices", 1, count)?;
     if of.variable.cardinality == Cardinality::Single && max != 1 {
         let text = format!(
@@ -61,7 +65,11 @@ fn picks(walk: &mut Walk<'_>, of: &Of<'_>, count: usize) -> Result<u8, Fault> {
     Ok(max)
 }
 
-pub(super) fn inline_choice(walk: &mut Walk<'_>, of: &Of<'_>, place: Place) -> Result<Made, Fault> {
+pub(super) fn inline_choice(
+    walk: &mut Walk<'_>,
+    of: &BoundInteraction<'_>,
+    place: Place,
+) -> Result<Converted, Fault> {
     of.expect("one identifier", &[Cardinality::Single], &NAMES)?;
     let is_shuffled = of.is_shuffled()?;
     let rules = Rules {
@@ -69,10 +77,14 @@ pub(super) fn inline_choice(walk: &mut Walk<'_>, of: &Of<'_>, place: Place) -> R
         ..Rules::options(is_shuffled)
     };
     let read = choices(walk, of.element, &["inlineChoice"], rules, place)?;
-    Ok(Made::of_options(PartKind::Dropdown(read.options), read.names).shuffled(is_shuffled))
+    Ok(Converted::of_options(PartKind::Dropdown(read.options), read.names).shuffled(is_shuffled))
 }
 
-pub(super) fn order(walk: &mut Walk<'_>, of: &Of<'_>, place: Place) -> Result<Made, Fault> {
+pub(super) fn order(
+    walk: &mut Walk<'_>,
+    of: &BoundInteraction<'_>,
+    place: Place,
+) -> Result<Converted, Fault> {
     of.expect("identifiers in an order", &[Cardinality::Ordered], &NAMES)?;
     let is_shuffled = of.is_shuffled()?;
     let read = choices(
@@ -87,10 +99,14 @@ pub(super) fn order(walk: &mut Walk<'_>, of: &Of<'_>, place: Place) -> Result<Ma
     let min = limit::at_least(of.element, "minChoices", max)?;
     let options = read.options;
     let kind = PartKind::Order(Order { options, min, max });
-    Ok(Made::of_options(kind, read.names).shuffled(is_shuffled))
+    Ok(Converted::of_options(kind, read.names).shuffled(is_shuffled))
 }
 
-pub(super) fn hot_text(walk: &mut Walk<'_>, of: &Of<'_>, place: Place) -> Result<Made, Fault> {
+pub(super) fn hot_text(
+    walk: &mut Walk<'_>,
+    of: &BoundInteraction<'_>,
+    place: Place,
+) -> Result<Converted, Fault> {
     of.expect("one or several identifiers", &ONE_OR_SEVERAL, &NAMES)?;
     walk.hottexts.clear();
     let mut body = Vec::new();
@@ -106,7 +122,7 @@ pub(super) fn hot_text(walk: &mut Walk<'_>, of: &Of<'_>, place: Place) -> Result
         count: u8::try_from(names.len()).unwrap_or(u8::MAX),
         max,
     });
-    let mut made = Made::of_options(kind, names);
+    let mut made = Converted::of_options(kind, names);
     made.body = body;
     Ok(made)
 }
@@ -124,7 +140,7 @@ pub(in crate::deliver) fn hottext(
     super::paired::numbered(&mut walk.hottexts, identifier, element, "texts to choose from")
 }
 
-pub(super) fn hotspot(walk: &mut Walk<'_>, of: &Of<'_>) -> Result<Made, Fault> {
+pub(super) fn hotspot(walk: &mut Walk<'_>, of: &BoundInteraction<'_>) -> Result<Converted, Fault> {
     of.expect("one or several identifiers", &ONE_OR_SEVERAL, &NAMES)?;
     let element = of.element;
     let image = match (element.first("object"), element.first("img")) {
@@ -150,7 +166,7 @@ pub(super) fn hotspot(walk: &mut Walk<'_>, of: &Of<'_>) -> Result<Made, Fault> {
     let image = image.ok_or_else(|| refused(walk).unwrap_or_else(|| Reason::NoPicture.at(element.line)))?;
     let max = picks(walk, of, areas.len())?;
     let kind = PartKind::Hotspot(Hotspots { image, areas, max });
-    Ok(Made::of_options(kind, names))
+    Ok(Converted::of_options(kind, names))
 }
 
 fn area(walk: &Walk<'_>, choice: &Element, number: u8) -> Result<Area, Fault> {

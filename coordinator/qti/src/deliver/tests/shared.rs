@@ -40,7 +40,7 @@ pub(super) fn files(folder: PathBuf, name: &str) -> Vec<PathBuf> {
 /// The item and its XML; `None` where it is refused.
 pub(super) fn deliverable(bytes: &[u8]) -> Option<(Delivered, Element)> {
     let normalised = normalise(xml::parse(bytes).ok()?);
-    let wanted = Wanted {
+    let wanted = DeliveryOptions {
         language: "en",
         source: Source::Alone,
         weight: Real::from(1),

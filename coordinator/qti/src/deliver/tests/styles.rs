@@ -64,7 +64,7 @@ fn the_stylesheet_of_a_package_is_read() {
     );
     let with_css = |css: &str| {
         let package = Package::single("a.css", css.as_bytes());
-        let wanted = Wanted {
+        let wanted = DeliveryOptions {
             language: "en",
             source: Source::Package(&package, ""),
             weight: Real::from(1),

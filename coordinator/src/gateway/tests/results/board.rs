@@ -198,7 +198,7 @@ impl Board {
             ClusterKey::read(&cluster.path("cluster.key")).unwrap(),
         );
         let (key, _) = scorer::answer_key(centre, &cluster_key, sitting, None).unwrap();
-        let scripts = Scripts::new(&centre.awake(sitting).await.unwrap().into(), &cluster_key, &key);
+        let scripts = Scripts::new(&centre.load(sitting).await.unwrap().into(), &cluster_key, &key);
         let script = scripts.name(
             CandidateId(self.number(who)),
             ESSAY,

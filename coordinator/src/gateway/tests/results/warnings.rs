@@ -70,7 +70,7 @@ async fn marks_a_tolerance_or_a_moderator_after_the_scoring_make_it_out_of_date(
 async fn scores_without_a_record_are_out_of_date_only_if_they_differ() {
     let board = marked_and_scored().await;
     let (centre, sitting) = (board.linked.cluster.running.centre(), SittingId(2));
-    let set = centre.read(|state| state.standing_scores(sitting).unwrap());
+    let set = centre.read(|state| state.current_scores(sitting).unwrap());
     assert!(centre.read(|state| state.score_record(set).is_some()));
     // As an earlier version leaves a set: the rows alone.
     let rows_alone = Command::RecordScores {
@@ -83,7 +83,7 @@ async fn scores_without_a_record_are_out_of_date_only_if_they_differ() {
     centre.propose("test", rows_alone).await.unwrap();
     assert!(centre.read(|state| {
         state
-            .score_record(state.standing_scores(sitting).unwrap())
+            .score_record(state.current_scores(sitting).unwrap())
             .is_none()
     }));
     let exports = board.exports().await;

@@ -15,7 +15,7 @@ use super::super::log;
 use crate::{AlarmKind, Decision, Delivery, Outcome, Rejection, ScriptId};
 
 /// Its bytes, and a rejection.
-type Kept = (&'static str, Rejection);
+type Golden = (&'static str, Rejection);
 
 const DISTRICT: DistrictId = DistrictId(1);
 const PAPER: PaperRef = PaperRef {
@@ -121,7 +121,7 @@ fn rejections() {
     check_variants(&all.concat());
 }
 
-fn about_the_world() -> Vec<Kept> {
+fn about_the_world() -> Vec<Golden> {
     vec![
         ("00", Rejection::NotInitialised),
         ("010178", Rejection::AlreadyInitialised { name: "x".into() }),
@@ -162,7 +162,7 @@ fn about_the_world() -> Vec<Kept> {
     ]
 }
 
-fn about_papers() -> Vec<Kept> {
+fn about_papers() -> Vec<Golden> {
     vec![
         (
             "10fc70110100fc70110100",
@@ -202,7 +202,7 @@ fn about_papers() -> Vec<Kept> {
     ]
 }
 
-fn about_sittings_and_marks() -> Vec<Kept> {
+fn about_sittings_and_marks() -> Vec<Golden> {
     vec![
         ("1a", Rejection::SittingWindow),
         ("1bfc70110100", Rejection::SittingDuration(70_000)),
@@ -243,7 +243,7 @@ fn about_sittings_and_marks() -> Vec<Kept> {
     ]
 }
 
-fn about_officers() -> Vec<Kept> {
+fn about_officers() -> Vec<Golden> {
     vec![
         ("26", Rejection::OfficerNeeded),
         ("270178", Rejection::UnknownOfficer("x".into())),
@@ -266,7 +266,7 @@ fn about_officers() -> Vec<Kept> {
     ]
 }
 
-fn since() -> Vec<Kept> {
+fn since() -> Vec<Golden> {
     vec![
         // Since then
         (

@@ -19,7 +19,7 @@ use super::samples::{
 use crate::{Act, Command, MarkerRole, NewMark, NewNewcomer, ScriptId};
 
 /// Its bytes, and a command.
-type Kept = (&'static str, Command);
+type Golden = (&'static str, Command);
 
 #[test]
 fn every_command() {
@@ -29,7 +29,7 @@ fn every_command() {
 /// The first number that came after 13700c9.
 pub(super) const SINCE: u8 = 23;
 
-pub(super) fn commands() -> Vec<Kept> {
+pub(super) fn commands() -> Vec<Golden> {
     [
         world(),
         papers(),
@@ -48,7 +48,7 @@ fn candidates(ids: &[u32]) -> Vec<Candidate> {
     ids.iter().copied().map(candidate).collect()
 }
 
-fn world() -> Vec<Kept> {
+fn world() -> Vec<Golden> {
     let link_address = "127.0.0.1:7411".into();
     let public_url = "https://127.0.0.1:8443".into();
     vec![
@@ -88,7 +88,7 @@ fn world() -> Vec<Kept> {
     ]
 }
 
-fn papers() -> Vec<Kept> {
+fn papers() -> Vec<Golden> {
     vec![
         (
             "040201010b43616e6469646174652031000141fb4e01 02x33 010b43616e6469646174652032000141fb4e01 02x32",
@@ -141,7 +141,7 @@ fn papers() -> Vec<Kept> {
     ]
 }
 
-fn results() -> Vec<Kept> {
+fn results() -> Vec<Golden> {
     vec![
         (
             "0a016a504b460100000001 00x7 4d 00x7 0100000001 00x32 \
@@ -191,7 +191,7 @@ fn results() -> Vec<Kept> {
     ]
 }
 
-fn officers() -> Vec<Kept> {
+fn officers() -> Vec<Golden> {
     vec![
         ("12050441736861 01x32 00", decide(officer("Asha", 1), None)),
         ("12050442616c75 02x32 00", decide(officer("Balu", 2), None)),
@@ -250,7 +250,7 @@ fn officers() -> Vec<Kept> {
     ]
 }
 
-fn since() -> Vec<Kept> {
+fn since() -> Vec<Golden> {
     vec![
         // Since then
         (
@@ -309,7 +309,7 @@ fn since() -> Vec<Kept> {
     ]
 }
 
-fn machines() -> Vec<Kept> {
+fn machines() -> Vec<Golden> {
     vec![
         ("1d01", Command::FinishUpgrade { level: 1 }),
         (
@@ -347,7 +347,7 @@ fn machines() -> Vec<Kept> {
     ]
 }
 
-fn of_level_two() -> Vec<Kept> {
+fn of_level_two() -> Vec<Golden> {
     let used = CertificatesInUse {
         link_ends: Instant(1),
         https_ends: Instant(2),
@@ -419,7 +419,7 @@ fn of_level_two() -> Vec<Kept> {
     ]
 }
 
-fn sharing_private_addresses() -> Vec<Kept> {
+fn sharing_private_addresses() -> Vec<Golden> {
     vec![
         (
             "2a0002 05x32 0e3132372e302e302e313a373431321668747470733a2f2f3132372e302e302e313a38343434 \

@@ -42,7 +42,7 @@ fn rename_at_level_five(state: &mut State) {
 }
 
 /// A row of each table, its key before the comma.
-fn kept() -> Vec<Row> {
+fn golden() -> Vec<Row> {
     let row = |text: &&str| {
         text.split_once(',')
             .map(|(key, value)| (bytes(key), bytes(value)))
@@ -65,7 +65,7 @@ fn the_commands_of_then_leave_the_rows_of_then() {
     let rows: BTreeSet<Row> = rows.into_iter().chain(state.rows()).collect();
     rename_at_level_five(&mut state);
     let rows: BTreeSet<Row> = rows.into_iter().chain(state.rows()).collect();
-    for (key, value) in kept() {
+    for (key, value) in golden() {
         let of_table: Vec<&Row> = rows.iter().filter(|(other, _)| other[0] == key[0]).collect();
         assert!(rows.contains(&(key, value)), "{of_table:x?}");
     }
@@ -73,7 +73,7 @@ fn the_commands_of_then_leave_the_rows_of_then() {
 
 #[test]
 fn a_row_of_each_table_is_read_back() {
-    let rows = kept();
+    let rows = golden();
     let tables: BTreeSet<u8> = rows.iter().map(|(key, _)| key[0]).collect();
     let known: BTreeSet<u8> = (0..=u8::MAX).filter(|tag| Tag::of(*tag).is_some()).collect();
     assert_eq!(tables, known, "each table has a kept row");

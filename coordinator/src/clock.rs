@@ -37,7 +37,7 @@ struct Inner {
 /// A coordinator whose machine's clock contradicts the coordinators' time.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ClockDoubt {
-    /// Which.
+    /// The coordinator whose clock is off.
     pub coordinator: CoordinatorId,
     /// By how many milliseconds it is ahead; negative: behind.
     pub ahead_ms: i64,

@@ -131,11 +131,11 @@ impl DiskSettings {
 /// Flags of `run` that set something.
 #[derive(Debug, Clone, Default)]
 pub struct Overrides {
-    /// `--link-address`
+    /// The value of `--link-address`, if it was given.
     pub link_address: Option<String>,
-    /// `--ops-address`
+    /// The value of `--ops-address`, if it was given.
     pub ops_address: Option<String>,
-    /// `--cluster-key`
+    /// The value of `--cluster-key`, if it was given.
     pub cluster_key: Option<PathBuf>,
 }
 

@@ -18,7 +18,6 @@ use state::State;
 /// Candidates that are looked at under one lock of the state, so that applying never waits long.
 pub(crate) const CANDIDATES_AT_ONCE: usize = 500;
 
-/// All districts.
 pub(crate) fn districts(state: &State) -> Vec<DistrictRow> {
     let mut rows: Vec<DistrictRow> = state
         .districts()
@@ -82,7 +81,6 @@ pub(crate) fn papers(state: &State) -> Vec<PaperRow> {
     state.papers().map(row).collect()
 }
 
-/// All sittings.
 pub(crate) fn sittings(state: &State) -> Vec<SittingRow> {
     sitting_rows(state, state.sittings())
 }
@@ -121,7 +119,6 @@ fn sitting_rows<'a>(state: &State, sittings: impl Iterator<Item = &'a Sitting>) 
     sittings.map(row).collect()
 }
 
-/// All logs.
 pub(crate) fn logs(state: &State) -> Vec<LogRow> {
     state.watermarks().map(|(log, _)| log_row(state, log)).collect()
 }

@@ -20,7 +20,7 @@ use serde::{Deserialize, Serialize};
 /// What one coordinator knows of one node. Sent between coordinators.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NodeSession {
-    /// Which node.
+    /// The node that this session is with.
     pub node: NodeId,
     /// How many of its links to this coordinator are open now.
     pub links: u32,
@@ -39,12 +39,12 @@ pub struct NodeSession {
 /// Why a node is not ready, in its own words; none when it is.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NodeReasons {
-    /// Which.
+    /// The node that gave the reasons.
     pub node: NodeId,
     /// When it said so. A node that moved to another coordinator says it anew there, and its old link may live on here
     /// for a while: the latest word counts.
     pub told: Instant,
-    /// Its reasons.
+    /// Sentences for the status; empty when the node is ready.
     pub reasons: Vec<String>,
 }
 

@@ -119,7 +119,7 @@ pub type ToldResponse = RemoteResponse;
 /// Why bytes are no answers file that can be used.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum AnswersFileError {
-    /// Other bytes.
+    /// The bytes do not begin as an answers file does.
     #[error("this is not a file of answers: it does not begin as one")]
     NotOne,
     /// More than there can be.

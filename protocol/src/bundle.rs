@@ -82,7 +82,7 @@ pub struct Contents {
     pub candidates: u32,
     /// The district's sittings, past ones too.
     pub sittings: u32,
-    /// Sealed papers.
+    /// How many sealed papers the bundle holds.
     pub papers: u32,
     /// Papers whose key is in the bundle, withdrawn ones aside.
     pub released: u32,

@@ -11,11 +11,11 @@ const CONTEXT: &[u8] = b"pariksha checkpoint v1\0";
 /// How far a log goes, at an instant.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Checkpoint {
-    /// The log.
+    /// The log whose head this states.
     pub log: LogId,
     /// Its last durable frame.
     pub head: Watermark,
-    /// District time.
+    /// When the node stated it, in district time.
     pub at: Instant,
 }
 

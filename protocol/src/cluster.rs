@@ -54,7 +54,7 @@ pub struct SignedEndorsement {
 /// What a node keeps of its cluster.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Credentials {
-    /// The cluster.
+    /// The cluster's public keys.
     pub cluster: ClusterKeys,
     /// Its word for the node.
     pub endorsement: SignedEndorsement,

@@ -51,7 +51,7 @@ pub struct Stays(Vec<Run>);
 struct Run(u16, u16, DeviceTag);
 
 impl Stays {
-    /// These stays.
+    /// Collects epochs, joining consecutive ones of one device into runs.
     pub fn of(epochs: impl IntoIterator<Item = Epoch>) -> Self {
         let runs = epochs
             .into_iter()

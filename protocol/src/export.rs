@@ -57,7 +57,7 @@ const KIND_END: u8 = 2;
 pub struct ExportHeader {
     /// The cluster that can read it: [`crate::cluster::ClusterKeys::id`].
     pub cluster: Hash,
-    /// Which log.
+    /// The log whose frames the file holds.
     pub log: LogId,
     /// The first sequence that is in it.
     pub from: Sequence,
@@ -97,9 +97,9 @@ pub enum ExportError {
     /// Frames are not there.
     #[error("the frames with sequences {from} to {to} are missing from the file")]
     Missing {
-        /// The first.
+        /// The first sequence that is missing.
         from: Sequence,
-        /// The last.
+        /// The last sequence that is missing.
         to: Sequence,
     },
     /// A frame is not where it belongs.
@@ -109,7 +109,7 @@ pub enum ExportError {
     Reordered {
         /// What was due.
         expected: Sequence,
-        /// What came.
+        /// The sequence at which the misplaced frame begins.
         found: Sequence,
     },
     /// The file has no end.
@@ -118,9 +118,9 @@ pub enum ExportError {
     /// A frame opens, but does not belong there.
     #[error("the frame at sequence {first} cannot be taken: {why}")]
     Frame {
-        /// Where.
+        /// The sequence at which the frame begins.
         first: Sequence,
-        /// Why.
+        /// What is wrong with it, for the message.
         why: String,
     },
     /// The keys do not work.

@@ -51,9 +51,9 @@ pub struct FeedEntry {
 /// A document that a node holds, in a few bytes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct HeldDocument {
-    /// Which.
+    /// The key that identifies the document in the feed.
     pub key: DocumentKey,
-    /// Its revision.
+    /// The revision that the node holds.
     pub revision: Revision,
     /// The first bytes of its BLAKE3: after the centre was put back from a copy, a revision may say something else.
     pub hash: [u8; 8],
@@ -114,11 +114,11 @@ pub enum Document {
 pub enum DocumentKey {
     /// The district's document.
     District = 0,
-    /// The directory.
+    /// The list of nodes and coordinators.
     Directory = 1,
     /// A page of the roster.
     Roster(u32) = 2,
-    /// A sitting.
+    /// The plan of one sitting.
     Sitting(SittingId) = 3,
     /// A sealed paper.
     Paper(PaperRef) = 4,
@@ -188,9 +188,9 @@ impl Document {
 /// A district and what its nodes must share. Secrets: kept on the node's disk readable by its user alone.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct District {
-    /// Which.
+    /// The number by which all other documents name the district.
     pub id: DistrictId,
-    /// Its name.
+    /// The name that rosters and commands use for the district.
     pub name: String,
     /// The key under which candidates' tokens are sealed, the same in the whole state.
     pub token_key: Hash,
@@ -208,7 +208,7 @@ pub struct FormerTokenKeys {
 /// Such a key: whoever had a token under it is not signed out by its end.
 #[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FormerTokenKey {
-    /// The key.
+    /// A secret under which earlier tokens were sealed.
     pub key: Hash,
     /// Until when tokens under it are good.
     pub until: Instant,
@@ -225,18 +225,18 @@ impl std::fmt::Debug for FormerTokenKey {
 pub struct Directory {
     /// All nodes of the state.
     pub nodes: Vec<NodeEntry>,
-    /// The coordinators.
+    /// The coordinators that a node may dial.
     pub coordinators: Vec<CoordinatorEntry>,
 }
 
 /// A node as others find it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NodeEntry {
-    /// Which.
+    /// The number that the node's logs are named by.
     pub id: NodeId,
     /// Its name, e.g. `mumbai-1`.
     pub name: String,
-    /// Its district.
+    /// The district whose candidates the node serves.
     pub district: DistrictId,
     /// Where peers reach it (QUIC), `host:port`.
     pub link_address: String,
@@ -249,7 +249,7 @@ pub struct NodeEntry {
 /// A coordinator as nodes find it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CoordinatorEntry {
-    /// Which.
+    /// The coordinator's number; one that left is never reused.
     pub id: CoordinatorId,
     /// Where (QUIC), `host:port`.
     pub link_address: String,
@@ -260,7 +260,7 @@ pub struct CoordinatorEntry {
 pub struct RosterPage {
     /// Which page, from 0.
     pub page: u32,
-    /// Its candidates.
+    /// At most [`crate::limits::ROSTER_PAGE_MAX`] candidates of the district.
     pub candidates: Vec<Candidate>,
 }
 
@@ -276,11 +276,11 @@ pub struct NeedsPage {
 /// A sealed paper: where it is and what may be known of it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PaperNotice {
-    /// Which.
+    /// The paper and version that is announced.
     pub paper: PaperRef,
     /// BLAKE3 of the sealed bytes: the blob to fetch.
     pub blob: Hash,
-    /// Its length.
+    /// The length of the sealed paper, in bytes.
     pub bytes: u32,
     /// Enough to check responses.
     pub outline: Outline,
@@ -289,16 +289,16 @@ pub struct PaperNotice {
 /// The key of a released paper.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Release {
-    /// Which.
+    /// The paper and version that the key opens.
     pub paper: PaperRef,
-    /// AES-256 key.
+    /// The AES-256 key that the paper is sealed with.
     pub key: [u8; 32],
 }
 
 /// By what a paper's key is recognised when officers bring it in shares ([`crate::shares`]); gives nothing of the key away.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct KeyCheck {
-    /// Which paper.
+    /// The paper whose key is to be recognised.
     pub paper: PaperRef,
     /// [`crate::shares::commitment`] of its key.
     pub commitment: Hash,
@@ -307,7 +307,7 @@ pub struct KeyCheck {
 /// A paper that must not be sat any more.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Withdrawal {
-    /// Which paper.
+    /// The version of the paper that is withdrawn.
     pub paper: PaperRef,
     /// Why, as candidates are told.
     pub reason: String,
@@ -318,7 +318,7 @@ pub struct Withdrawal {
 pub struct Reopening {
     /// Tells it from others.
     pub id: GrantId,
-    /// Which exam.
+    /// The attempt to open again.
     pub attempt: AttemptKey,
     /// When the submission was made that is undone. A later one stands.
     pub submitted: Instant,

@@ -291,10 +291,10 @@ impl EncodedRecord {
 /// Why a record cannot be encoded.
 #[derive(Debug, thiserror::Error)]
 pub enum EncodeRecordError {
-    /// Not expressible.
+    /// The codec refused the record.
     #[error(transparent)]
     Codec(#[from] CodecError),
-    /// Too large.
+    /// The encoded record does not fit into a frame.
     #[error(transparent)]
     Frame(#[from] FrameError),
 }

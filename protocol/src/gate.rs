@@ -15,7 +15,7 @@ use crate::{
 /// A sitting's gate in one district.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SittingGate {
-    /// Which sitting.
+    /// The sitting that the gate guards.
     pub sitting: SittingId,
     /// BLAKE3 of the sealed paper.
     pub blob: Hash,
@@ -30,9 +30,9 @@ pub struct SittingGate {
 /// Versions from one to another, both included; an empty text sets no bound.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct VersionRange {
-    /// The oldest.
+    /// The oldest version that is allowed; empty for no bound.
     pub min: String,
-    /// The newest.
+    /// The newest version that is allowed; empty for no bound.
     pub max: String,
 }
 

@@ -37,7 +37,7 @@ impl Hash {
         groups.join("-")
     }
 
-    /// The bytes.
+    /// The raw hash, not its text form.
     pub fn as_bytes(&self) -> &[u8; 32] {
         &self.0
     }

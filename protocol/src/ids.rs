@@ -118,9 +118,9 @@ impl Sequence {
 /// One candidate in one sitting: the natural key of an attempt. Two nodes that start it during a partition mean the same.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema)]
 pub struct AttemptKey {
-    /// The sitting.
+    /// The sitting that the attempt belongs to.
     pub sitting: SittingId,
-    /// The candidate.
+    /// The candidate who sits it.
     pub candidate: CandidateId,
 }
 
@@ -151,9 +151,9 @@ impl fmt::Display for AttemptKey {
 /// A paper's published version.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema)]
 pub struct PaperRef {
-    /// The paper.
+    /// The paper's number, which all its versions share.
     pub paper: PaperId,
-    /// Its version.
+    /// Which publication of the paper this is.
     pub version: PaperVersion,
 }
 

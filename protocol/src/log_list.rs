@@ -46,7 +46,7 @@ pub struct LogList {
 /// One log that there must be.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ListedLog {
-    /// Which.
+    /// The node and incarnation that name the log.
     pub log: LogId,
     /// The district of its node.
     pub district: DistrictId,
@@ -59,7 +59,7 @@ pub struct ListedLog {
 /// Why a text is not a list to rely on.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum LogListFault {
-    /// Something else.
+    /// The text is not a list of logs at all.
     #[error("this is not a list of logs; `parikshactl log list --out FILE` makes one")]
     NotAList,
     /// A line that this version does not know.

@@ -62,7 +62,7 @@ pub struct MergedAttempt {
 /// How an attempt began. Ordered by time first, so that the least is the earliest.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Start {
-    /// When.
+    /// When the attempt began, in district time.
     pub at: Instant,
     /// The deadline that was fixed then.
     pub deadline: Instant,
@@ -73,7 +73,7 @@ pub struct Start {
 /// A submission and when it was first seen.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Submitted {
-    /// When.
+    /// The earliest time at which a node recorded it, in district time.
     pub at: Instant,
     /// What was handed in.
     pub submission: Submission,

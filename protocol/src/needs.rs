@@ -12,7 +12,7 @@ use crate::{ids::GrantId, merge::MergedAttempt, record::Event};
 /// The identity of the first need's note. It stands in logs: never change it. Notes of overtaken answers have greater ones.
 const FIRST_NOTE: u64 = 0x4e45_4544_0000;
 
-/// One need.
+/// An accommodation that a candidate with a disability is granted.
 #[numbered]
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
@@ -21,9 +21,9 @@ pub enum Need {
     Time = 0,
     /// Somebody enters the answers for the candidate.
     Scribe = 1,
-    /// Large letters.
+    /// The page shows large letters.
     Letters = 2,
-    /// High contrast.
+    /// The page uses high contrast.
     Contrast = 3,
     /// A screen reader, or somebody who reads aloud.
     Reader = 4,

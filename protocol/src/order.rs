@@ -10,7 +10,7 @@ use crate::{
 /// One item's place in a candidate's order.
 #[derive(Debug, Clone, PartialEq, Eq, serde::Serialize, serde::Deserialize, schemars::JsonSchema)]
 pub struct Place {
-    /// The item.
+    /// The item's number in the paper, not its position.
     pub item: ItemNo,
     /// Its options in the candidate's order; empty where there are none.
     pub options: Vec<OptionId>,

@@ -34,7 +34,7 @@ pub enum KindOf<Parts> {
         /// How many there are.
         options: u8,
     } = 1,
-    /// A number.
+    /// A decimal number is entered.
     Number = 2,
     /// At most `max` of `options` options; the response is one of choices.
     Select {
@@ -43,7 +43,7 @@ pub enum KindOf<Parts> {
         /// How many may be chosen.
         max: u8,
     } = 3,
-    /// A text.
+    /// A text is typed.
     Text {
         /// Characters that it may have.
         chars_max: u16,
@@ -105,7 +105,7 @@ impl<Parts> KindOf<Parts> {
 /// One item of the outline.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ItemOutline {
-    /// Its number.
+    /// The number by which responses and keys refer to the item.
     pub no: ItemNo,
     /// How it is answered.
     pub kind: ResponseKind,
@@ -114,7 +114,7 @@ pub struct ItemOutline {
 /// A paper without its text.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Outline {
-    /// Which paper.
+    /// The paper and version that is outlined.
     pub paper: PaperRef,
     /// The items by number.
     pub items: BTreeMap<ItemNo, ItemOutline>,

@@ -26,9 +26,9 @@ pub type Text = BTreeMap<String, String>;
 /// A paper without answers.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Paper {
-    /// Which paper.
+    /// The number and version under which the paper is published.
     pub paper: PaperRef,
-    /// Its title.
+    /// The title that candidates see, by language.
     pub title: Text,
     /// The languages it is complete in, the main one first.
     pub languages: Vec<String>,
@@ -59,10 +59,10 @@ pub enum PaperOrder {
     Fixed,
 }
 
-/// One question.
+/// One question as candidates see it, without its answer.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Item {
-    /// Its number.
+    /// The number by which responses and keys refer to the item.
     pub no: ItemNo,
     /// The section it stands in; empty where the paper has none.
     #[serde(default)]

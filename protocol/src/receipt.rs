@@ -20,7 +20,7 @@ const CONTEXT: &[u8] = b"pariksha receipt v2\0";
 /// What a receipt says.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Receipt {
-    /// Whose attempt.
+    /// The sitting and the candidate that the receipt is for.
     pub attempt: AttemptKey,
     /// On which paper.
     pub paper: PaperRef,

@@ -31,7 +31,7 @@ pub struct ReceiptForm {
 /// A receipt in JSON.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ReceiptText {
-    /// Whose attempt.
+    /// The sitting and the candidate that the receipt is for.
     pub attempt: AttemptKey,
     /// On which paper.
     pub paper: PaperRef,
@@ -56,9 +56,9 @@ pub struct ReceiptText {
 pub struct EndorsementText {
     /// The cluster's identity.
     pub cluster: Hash,
-    /// The node.
+    /// The node whose signing key is endorsed.
     pub node: NodeId,
-    /// Its district.
+    /// The district whose candidates the node serves.
     pub district: DistrictId,
     /// The node's Ed25519 public key.
     pub signing_key: Hash,

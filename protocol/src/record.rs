@@ -15,14 +15,14 @@ use crate::{
     time::{Instant, When},
 };
 
-/// One record.
+/// One entry of a node's log: something that happened to one attempt.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Record {
     /// When it was made.
     pub when: When,
-    /// Whose attempt.
+    /// The attempt that the event happened to.
     pub attempt: AttemptKey,
-    /// What happened.
+    /// What happened, with the data that the merge needs.
     pub event: Event,
 }
 
@@ -66,24 +66,24 @@ pub enum Event {
     Submitted(Submission) = 3,
     /// More time was granted.
     Extended {
-        /// Which grant.
+        /// Identifies the grant, so that a repeated record counts once.
         id: GrantId,
         /// How much, in milliseconds.
         extra_ms: u32,
     } = 4,
     /// The clock was stopped.
     Paused {
-        /// Which pause.
+        /// Identifies the pause; [`Event::Resumed`] names it to end it.
         id: GrantId,
     } = 5,
     /// The clock goes on after a pause.
     Resumed {
-        /// Which pause.
+        /// The id of the [`Event::Paused`] that ends here.
         id: GrantId,
     } = 6,
     /// A submitted attempt was opened again.
     Reopened {
-        /// Which reopening.
+        /// Identifies the reopening, so that a repeated record counts once.
         id: GrantId,
     } = 7,
     /// The attempt went on at another device or node.
@@ -93,7 +93,7 @@ pub enum Event {
     } = 8,
     /// Something an invigilator noted.
     Incident {
-        /// Which.
+        /// Identifies the note, so that a repeated record counts once.
         id: GrantId,
         /// At most [`crate::limits::NOTE_CHARS_MAX`] characters.
         note: String,
@@ -105,11 +105,11 @@ pub enum Event {
 /// The answers of a submission, or some of them.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct HandedInPart {
-    /// Which submission.
+    /// The submission that these answers were handed in with.
     pub submission: SubmissionId,
-    /// Its digest.
+    /// The digest of the whole submission, not of this part.
     pub digest: Hash,
-    /// When.
+    /// When the attempt was handed in, in district time.
     pub at: Instant,
     /// The greatest place among each device's responses that the node had heard of.
     pub heard: Vec<(DeviceTag, ResponseSeq)>,
@@ -139,20 +139,20 @@ pub struct HandedInAnswer {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum SubmittedBy {
-    /// The candidate.
+    /// The candidate handed in at their own device.
     Candidate = 0,
     /// The node, when the deadline had passed.
     Deadline = 1,
-    /// An invigilator.
+    /// An invigilator handed in for the candidate.
     Invigilator = 2,
 }
 
-/// A submission.
+/// The handing in of an attempt, with the digest of its responses.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Submission {
-    /// Its identity.
+    /// Tells a repeat of this submission from another one.
     pub id: SubmissionId,
-    /// By whom.
+    /// Whether a person or the deadline ended the attempt.
     pub by: SubmittedBy,
     /// The digest of the responses that it hands in ([`crate::digest`]).
     pub digest: Hash,

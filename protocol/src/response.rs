@@ -41,7 +41,7 @@ pub type PartResponse = ResponseOf<NoParts>;
 #[serde(rename_all = "lowercase")]
 #[schemars(rename = "Response")]
 pub enum ResponseOf<Parts> {
-    /// One option.
+    /// The one option that was chosen.
     Choice(OptionId) = 0,
     /// Several options; never empty (an empty selection is no response).
     Choices(BTreeSet<OptionId>) = 1,

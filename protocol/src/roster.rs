@@ -7,7 +7,7 @@ use crate::{
     ids::{CandidateId, DistrictId},
 };
 
-/// A candidate.
+/// One person on the roster, as their district's nodes know them.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Candidate {
     /// The number on the admit card.

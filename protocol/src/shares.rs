@@ -47,7 +47,7 @@ pub enum SharesError {
     /// Of another paper.
     #[error("share {number} is of paper {given}, not of {asked}; take the shares of {asked}")]
     OtherPaper {
-        /// Which share.
+        /// The number of the share that belongs to another paper.
         number: u8,
         /// Of which paper it is.
         given: PaperRef,
@@ -60,7 +60,7 @@ pub enum SharesError {
     /// The same number with another content.
     #[error("share {0} was given twice with different words; one of them is wrong")]
     Contradiction(u8),
-    /// Not enough.
+    /// Fewer different shares were given than the key needs.
     #[error("{have} different shares were given, {need} are needed")]
     TooFew {
         /// How many there are.

@@ -11,7 +11,7 @@ use crate::{
 /// A sitting as the centre plans it and every node of its districts knows it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Sitting {
-    /// Its number.
+    /// The number that the centre gave it when it was planned.
     pub id: SittingId,
     /// What people call it.
     pub title: String,
@@ -19,7 +19,7 @@ pub struct Sitting {
     pub paper: PaperRef,
     /// From when an attempt may be started.
     pub opens: Instant,
-    /// Until when.
+    /// The end of the sitting's window.
     pub closes: Instant,
     /// How long an attempt lasts, in milliseconds, before extra time.
     pub duration_ms: u32,

@@ -42,7 +42,7 @@ impl fmt::Display for Instant {
 /// When a record was made. Its place in the log orders it; these say when that was, and how sure the node is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct When {
-    /// District time.
+    /// The node's estimate of district time; `error_ms` bounds its error.
     pub at: Instant,
     /// Milliseconds of the node's monotonic clock since it started.
     pub elapsed_ms: u64,

@@ -14,13 +14,13 @@ use crate::{
 /// The claims of a token.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Claims {
-    /// Whose.
+    /// The candidate who signed in.
     pub candidate: CandidateId,
     /// Where they are registered.
     pub district: DistrictId,
     /// For which device.
     pub device: DeviceTag,
-    /// Until when.
+    /// When nodes stop accepting the token.
     pub expires: Instant,
     /// The attempt it is for, once one was started.
     pub attempt: Option<AttemptClaim>,
@@ -33,7 +33,7 @@ pub struct Claims {
 /// What another district needs to take a guest in.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AttemptClaim {
-    /// The sitting.
+    /// The sitting that the attempt belongs to.
     pub sitting: SittingId,
     /// The device's stay.
     pub epoch: Epoch,

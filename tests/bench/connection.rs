@@ -36,7 +36,6 @@ pub(crate) struct Dialler {
     dialled: Arc<AtomicU32>,
 }
 
-/// One connection.
 pub(crate) type Connection = http::Connection<Box<dyn Stream>>;
 
 /// TLS, or plain TCP.

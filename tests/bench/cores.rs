@@ -12,7 +12,7 @@ use anyhow::{Context, Result, ensure};
 pub(crate) struct Cores {
     /// Whoever is measured.
     pub(crate) server: usize,
-    /// Whoever asks.
+    /// The core that generates the load.
     pub(crate) client: usize,
     /// Whether the measured one may use both: where the other only waits meanwhile.
     pub(crate) is_shared: bool,

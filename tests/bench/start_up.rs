@@ -38,7 +38,6 @@ pub(crate) struct StartUp {
     seed: u64,
 }
 
-/// One start.
 struct Start {
     verified: Duration,
     started: Duration,

@@ -15,7 +15,7 @@ use local::{
 use serde_json::Value;
 use tests::cluster::{Cluster, eventually};
 
-/// Each way.
+/// The delay in each direction.
 const DELAY_MS: u16 = 300;
 
 fn is_full_size() -> bool {

@@ -221,7 +221,7 @@ impl Cluster {
         Ok(rustix::process::kill_process(pid, signal)?)
     }
 
-    /// kill -9.
+    /// Ends the named process with SIGKILL.
     pub async fn kill(&self, name: &str) -> anyhow::Result<()> {
         self.control(Control::Kill(name.to_owned())).await.map(drop)
     }

@@ -23,11 +23,11 @@ pub const RETRY_LIMIT: usize = 600;
 /// A candidate's way to sign in.
 #[derive(Debug, Clone)]
 pub struct SignIn {
-    /// The number.
+    /// The candidate number that is typed at sign-in.
     pub candidate: CandidateId,
     /// The access code.
     pub code: String,
-    /// The district.
+    /// The name of the candidate's district.
     pub district: String,
 }
 
@@ -77,13 +77,13 @@ pub async fn enrol_roster(cluster: &Cluster, roster: String) -> anyhow::Result<V
 pub struct Plan<'a> {
     /// What it is called.
     pub title: &'a str,
-    /// From when.
+    /// The start of the window, as `--opens` takes it.
     pub opens: &'a str,
-    /// Until when.
+    /// The end of the window, as `--closes` takes it.
     pub closes: &'a str,
     /// How long an exam lasts.
     pub duration: &'a str,
-    /// Where.
+    /// The districts' names, as the command line takes them.
     pub districts: &'a str,
     /// Whose; of everybody where it is empty.
     pub batch: &'a str,

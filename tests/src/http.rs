@@ -34,7 +34,7 @@ pub struct Connection<S> {
     pub was_used: bool,
 }
 
-/// An answer.
+/// An HTTP response that was read whole.
 #[derive(Debug)]
 pub struct Answer {
     /// The HTTP status.
@@ -88,7 +88,7 @@ pub fn request(method: &str, path: &str, token: &str, body: &str) -> Vec<u8> {
 // === impl Answer ===
 
 impl Answer {
-    /// The body.
+    /// The bytes after the response's header.
     pub fn body(&self) -> &[u8] {
         &self.bytes[self.body_from..]
     }

@@ -59,7 +59,7 @@ pub struct Processors {
 }
 
 impl Processors {
-    /// Until now.
+    /// Reads the current totals from `/proc/stat`.
     pub fn now() -> Result<Self> {
         let text = fs::read_to_string("/proc/stat").context("/proc/stat cannot be read")?;
         let numbers = text.lines().next().unwrap_or_default().split_whitespace().skip(1);

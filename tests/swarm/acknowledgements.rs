@@ -29,7 +29,6 @@ pub(crate) struct Choice(u8);
 pub(crate) struct Acknowledgement {
     /// Its place in the log; 0 when no record was needed.
     pub sequence: u64,
-    /// The item.
     pub item: u16,
     /// Its place among the device's answers.
     pub seq: u16,
@@ -37,7 +36,7 @@ pub(crate) struct Acknowledgement {
     pub log: u16,
     /// What was given.
     pub choice: Choice,
-    /// [`MARKED`], [`BY_TWO`].
+    /// The bits [`MARKED`] and [`BY_TWO`].
     pub flags: u8,
 }
 
@@ -72,7 +71,6 @@ impl Choice {
         })
     }
 
-    /// The response.
     pub(crate) fn response(self, kind: &ResponseKind) -> Option<Response> {
         (self.0 != CLEARED).then(|| match kind {
             ResponseKind::Choice { .. } => Response::Choice(OptionId(self.0)),
@@ -104,7 +102,6 @@ impl Choice {
 // === impl Acknowledgements ===
 
 impl Acknowledgements {
-    /// Notes one.
     pub(crate) fn push(&mut self, acknowledgement: Acknowledgement) {
         self.0.push(acknowledgement);
     }

@@ -26,7 +26,7 @@ impl Default for Latencies {
 }
 
 impl Latencies {
-    /// Notes one.
+    /// Adds one measured duration.
     pub(crate) fn note(&mut self, time: Duration) {
         self.0
             .saturating_record(u64::try_from(time.as_micros()).unwrap_or(MICROS_MAX).max(1));
@@ -51,7 +51,6 @@ impl Latencies {
         }
     }
 
-    /// Adds others.
     pub(crate) fn add(&mut self, other: &Self) {
         // Both have the same bounds.
         let _ = self.0.add(&other.0);
@@ -67,7 +66,7 @@ impl Latencies {
         Ok(STANDARD.encode(bytes))
     }
 
-    /// From text.
+    /// Parses the text that [`Self::take_packed`] makes.
     pub(crate) fn unpack(text: &str) -> anyhow::Result<Self> {
         let bytes = STANDARD.decode(text).context("a histogram is not base64")?;
         Deserializer::new()

@@ -10,11 +10,11 @@ use serde::Serialize;
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub(crate) enum Group {
-    /// The load.
+    /// The processes that generate the load.
     Swarm,
-    /// The districts.
+    /// The nodes of all districts.
     Nodes,
-    /// The centre.
+    /// The coordinators of the centre.
     Coordinators,
     /// The program that started them, with the relays on every line.
     Relays,
@@ -24,7 +24,6 @@ impl Group {
     /// All of them.
     pub(crate) const ALL: [Self; 4] = [Self::Swarm, Self::Nodes, Self::Coordinators, Self::Relays];
 
-    /// In words.
     pub(crate) fn name(self) -> &'static str {
         match self {
             Self::Swarm => "swarm",
@@ -38,11 +37,9 @@ impl Group {
 /// A process that is watched.
 #[derive(Debug, Clone)]
 pub(crate) struct Watched {
-    /// Its name.
     pub name: String,
     /// Whose it is.
     pub group: Group,
-    /// Its id.
     pub pid: u32,
 }
 
@@ -66,7 +63,6 @@ pub(crate) struct Load {
     pub all_cores: f64,
 }
 
-/// The watch.
 pub(crate) struct Watch {
     processes: Vec<(Watched, f64)>,
     /// Each process's use so far.

@@ -24,7 +24,6 @@ pub(crate) struct Orders {
     pub authority: String,
     /// HTTPS addresses of the nodes of each district.
     pub districts: Vec<Vec<NodeAddress>>,
-    /// The slots.
     pub slots: Vec<SlotOrders>,
     /// The items by number.
     pub items: Vec<(u16, ResponseKind)>,
@@ -36,7 +35,6 @@ pub(crate) struct Orders {
     pub change_percent: u8,
     /// Of a hundred.
     pub mark_percent: u8,
-    /// The teachers.
     pub teachers: Vec<TeacherOrders>,
     /// Where what they were told is to be written.
     pub outcome: PathBuf,
@@ -47,23 +45,21 @@ pub(crate) struct Orders {
 pub(crate) struct NodeAddress {
     /// The address that candidates are given.
     pub url: String,
-    /// HTTPS.
+    /// The address of the node's HTTPS listener.
     pub https: SocketAddr,
 }
 
-/// A slot.
+/// What a share must know of one slot.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub(crate) struct SlotOrders {
-    /// Its sitting.
     pub sitting: u32,
     /// When what happens.
     pub hours: Hours,
 }
 
-/// A teacher.
+/// What a share must know of one teacher.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub(crate) struct TeacherOrders {
-    /// The number.
     pub candidate: u32,
     /// The access code.
     pub code: String,
@@ -73,7 +69,7 @@ pub(crate) struct TeacherOrders {
     pub slot: u8,
     /// Which of the district's nodes is asked first.
     pub node: u8,
-    /// From where.
+    /// The local address that the teacher's connections come from.
     pub address: Ipv4Addr,
 }
 
@@ -95,7 +91,6 @@ pub(crate) struct Tick {
 /// An operation's times in microseconds, each a packed histogram.
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) struct Spans {
-    /// Which.
     pub operation: Operation,
     /// From when it should have been sent.
     pub latency: String,
@@ -164,18 +159,15 @@ pub(crate) enum Line {
 pub(crate) struct Outcome {
     /// The logs that [`Acknowledgements`] name by number.
     pub logs: Vec<String>,
-    /// The teachers.
     pub teachers: Vec<TeacherResult>,
 }
 
 /// What a teacher was told.
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) struct TeacherResult {
-    /// Who.
     pub candidate: u32,
     /// Place in [`Orders::slots`].
     pub slot: u8,
-    /// Every acknowledgement.
     pub acknowledgements: Acknowledgements,
     /// The receipt as it came.
     pub receipt: Option<Box<str>>,

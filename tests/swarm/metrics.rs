@@ -39,7 +39,6 @@ struct Open {
     errors: u64,
 }
 
-/// One second.
 #[derive(Debug, Default, Clone, Serialize)]
 pub(crate) struct Second {
     /// What was answered.
@@ -55,32 +54,31 @@ pub(crate) struct Second {
 /// An operation in one second; milliseconds.
 #[derive(Debug, Default, Clone, Copy, Serialize)]
 pub(crate) struct Point {
-    /// How many.
+    /// How many requests were measured.
     pub count: u64,
     /// Half were faster.
     pub p50_ms: f64,
     /// Of a hundred, one was slower.
     pub p99_ms: f64,
-    /// The slowest.
+    /// The longest latency, in milliseconds.
     pub max_ms: f64,
 }
 
 /// An operation over the whole run; milliseconds.
 #[derive(Debug, Clone, Serialize)]
 pub(crate) struct Row {
-    /// Which.
     pub operation: Operation,
     /// How many were answered.
     pub count: u64,
     /// Quantiles from when it should have been sent.
     pub p50_ms: f64,
-    /// ...
+    /// The 90th percentile, in milliseconds.
     pub p90_ms: f64,
-    /// ...
+    /// The 99th percentile, in milliseconds.
     pub p99_ms: f64,
-    /// ...
+    /// The 99.9th percentile, in milliseconds.
     pub p999_ms: f64,
-    /// The slowest.
+    /// The longest latency, in milliseconds.
     pub max_ms: f64,
     /// The 99th percentile from when it was sent.
     pub service_p99_ms: f64,

@@ -24,11 +24,11 @@ pub(crate) enum Operation {
     Paper,
     /// The start, which gives key and order.
     Start,
-    /// One response.
+    /// Saving one response.
     Answer,
     /// A look at the attempt by a page that has had nothing to send: for the time, for another device, for delivery.
     Look,
-    /// Handing in.
+    /// Handing the attempt in.
     Submit,
 }
 

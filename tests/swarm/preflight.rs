@@ -30,7 +30,7 @@ const ADDRESS_FIRST: u32 = 0x7F10_0001;
 /// How the teachers are spread.
 #[derive(Debug, Clone)]
 pub(crate) struct Spread {
-    /// Load processes.
+    /// How many processes generate the load.
     pub processes: usize,
     /// What was found, in words.
     pub words: Vec<String>,

@@ -30,25 +30,21 @@ const FULL: f64 = 0.95;
 pub(crate) struct Report {
     /// The name that it was asked for by.
     pub name: String,
-    /// What ran.
     pub scenario: Scenario,
     /// Repeats the teachers' choices.
     pub seed: u64,
-    /// Load processes.
+    /// How many processes generate the load.
     pub processes: usize,
     /// What was said of this machine beforehand.
     pub ground: Vec<String>,
     /// How long each stage took.
     pub stages: Stages,
-    /// Each operation.
     pub operations: Vec<Row>,
     /// What failed: operation, how, how often.
     pub errors: Vec<(String, String, u64)>,
     /// How things stood at the end.
     pub gauges: Gauges,
-    /// The machine.
     pub machine: Machine,
-    /// The judgement.
     pub verdict: Verdict,
     /// Second by second.
     pub seconds: BTreeMap<u64, Second>,
@@ -67,13 +63,13 @@ pub(crate) struct Machine {
     pub busiest_all: f64,
     /// How late the load processes woke their teachers: p99 and worst, in milliseconds.
     pub late_p99_ms: f64,
-    /// The worst.
+    /// The longest that the load was behind its timetable, in milliseconds.
     pub late_max_ms: f64,
     /// Memory that the load processes took for each connected teacher, in bytes.
     pub swarm_bytes_per_teacher: u64,
     /// Memory that the nodes took for each, in bytes: the connection and all that is kept of the candidate.
     pub node_bytes_per_teacher: u64,
-    /// Each process.
+    /// What each process used, by its name.
     pub processes: BTreeMap<String, Usage>,
     /// Which limit was met, in words.
     pub limit: String,
@@ -203,7 +199,7 @@ impl Report {
         )
     }
 
-    /// Into files.
+    /// Writes the HTML page, and the JSON if a path is given.
     pub(crate) fn write(&self, page: &Path, json: Option<&Path>) -> anyhow::Result<()> {
         if let Some(folder) = page.parent() {
             fs::create_dir_all(folder).with_context(|| format!("{} cannot be made", folder.display()))?;

@@ -25,7 +25,6 @@ pub(crate) const BUILT_IN: [(&str, &str); 6] = [
 /// Teachers at most: candidate numbers of a district leave room for this many.
 pub(crate) const CANDIDATES_MAX: u32 = 90_000;
 
-/// A scenario.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct Scenario {
@@ -40,7 +39,6 @@ pub(crate) struct Scenario {
     pub slots: Vec<Slot>,
     /// How they behave.
     pub pace: Pace,
-    /// The paper.
     pub exam: Exam,
     /// What is broken and mended meanwhile.
     #[serde(default)]
@@ -95,11 +93,11 @@ pub(crate) struct Pace {
     pub per_address: u32,
 }
 
-/// The paper.
+/// The shape of the paper that everybody sits.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct Exam {
-    /// Its items.
+    /// How many items the paper has.
     pub items: u16,
 }
 
@@ -109,7 +107,6 @@ pub(crate) struct Exam {
 pub(crate) struct Event {
     /// When, from the beginning of the scenario.
     pub at_seconds: f64,
-    /// What.
     pub action: Action,
     /// To which district, node or coordinator; `all` for every WAN.
     pub target: String,
@@ -123,9 +120,9 @@ pub(crate) enum Action {
     CutWan,
     /// It carries again.
     HealWan,
-    /// kill -9.
+    /// The process is ended with SIGKILL.
     Kill,
-    /// Started again.
+    /// A killed process is started again.
     Start,
 }
 
@@ -212,7 +209,7 @@ impl Scenario {
         Ok(())
     }
 
-    /// All teachers.
+    /// How many teachers sit, over all slots.
     pub(crate) fn candidates(&self) -> u32 {
         self.districts.values().sum()
     }

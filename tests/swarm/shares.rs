@@ -41,11 +41,9 @@ pub(crate) struct Shares {
 
 /// What all shares have in common.
 pub(crate) struct Common<'a> {
-    /// The scenario.
     pub scenario: &'a Scenario,
     /// Its sittings, by slot.
     pub sittings: &'a [SittingId],
-    /// Its paper.
     pub exam: &'a Exam,
     /// The beginning, in milliseconds of the wall clock.
     pub begins_at_ms: i64,

@@ -26,9 +26,8 @@ const ATTEMPT: &str = "3h";
 /// How long a step took.
 #[derive(Debug, Clone, Serialize)]
 pub(crate) struct Stage {
-    /// What.
     pub what: String,
-    /// Seconds.
+    /// How long the stage took.
     pub seconds: f64,
 }
 

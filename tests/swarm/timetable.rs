@@ -24,15 +24,15 @@ pub(crate) struct Hours {
 /// One teacher's day.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Timetable {
-    /// Signing in.
+    /// When the teacher signs in.
     pub sign_in: Duration,
     /// Fetching the sealed paper.
     pub paper: Duration,
-    /// Starting.
+    /// When the teacher starts the attempt.
     pub start: Duration,
-    /// Each answer.
+    /// When each answer is given.
     pub answers: Vec<Duration>,
-    /// Handing in.
+    /// When the teacher hands in.
     pub submit: Duration,
 }
 

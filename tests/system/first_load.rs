@@ -105,7 +105,7 @@ async fn text_of(address: std::net::SocketAddr, path: &str) -> anyhow::Result<St
 /// The addresses of the document and of what a browser loads with it: files whose address has the page's version.
 struct Page {
     links: Vec<String>,
-    /// `/v/<version>/`.
+    /// The prefix of the page's files: `/v/<version>/`.
     home: String,
 }
 

@@ -27,7 +27,7 @@ pub(crate) struct Officers {
 }
 
 impl Officers {
-    /// Makes them.
+    /// Registers the officers at the centre.
     pub(crate) async fn add(cluster: &Cluster) -> anyhow::Result<Self> {
         let mut files = Vec::new();
         for name in ["Asha", "Vikram"] {

@@ -32,9 +32,9 @@ pub enum FontError {
     /// A file that was named cannot be read.
     #[error("the font {} cannot be read: {error}", .path.display())]
     File {
-        /// Which.
+        /// The font file as it was named.
         path: PathBuf,
-        /// Why.
+        /// What the operating system answered.
         error: io::Error,
     },
     /// A file that was named is no font.
@@ -53,18 +53,18 @@ pub enum FontError {
         "no font here has the {script} characters {characters} (first needed {place}); install one (on Debian: apt-get install {package}) or name a file with --font"
     )]
     Missing {
-        /// Which script.
+        /// The name of the writing system, for the message.
         script: &'static str,
-        /// Which characters.
+        /// The characters that no loaded font can show.
         characters: String,
-        /// Where.
+        /// Where they were first needed, in words for the message.
         place: String,
         /// What has them.
         package: &'static str,
     },
 }
 
-/// Fonts, loaded.
+/// The loaded fonts that cards are set in.
 pub struct Fonts {
     fonts: Vec<Font>,
     book: LazyHash<FontBook>,

@@ -20,9 +20,9 @@ pub enum OutputError {
     /// It cannot be written.
     #[error("{}: {error}", .path.display())]
     File {
-        /// Which.
+        /// The file that was to be written.
         path: PathBuf,
-        /// Why.
+        /// What the operating system answered.
         error: io::Error,
     },
     /// The name is no file's.

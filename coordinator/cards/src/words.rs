@@ -28,7 +28,7 @@ pub(crate) struct Words {
     pub(crate) candidate_signs: &'static str,
     pub(crate) invigilator_signs: &'static str,
     pub(crate) instructions: [&'static str; INSTRUCTIONS],
-    /// January first.
+    /// The names of the months, January first.
     pub(crate) months: [&'static str; 12],
 }
 

@@ -54,7 +54,7 @@ pub(crate) struct Columns {
 pub(crate) struct TextColumns {
     /// What the question is about, with others.
     pub(crate) passage: Option<usize>,
-    /// The question.
+    /// The index of the column with the question's text.
     pub(crate) stem: Option<usize>,
     /// The options by their place, from 0 for A.
     pub(crate) options: BTreeMap<usize, usize>,

@@ -39,11 +39,11 @@ pub struct Draft {
     pub category: Option<String>,
     /// The least that its section asks for, where the file says it here.
     pub minimum: Option<Marks>,
-    /// Its tags.
+    /// The labels that its file gives it; [`crate::tagged`] selects by them.
     pub tags: Vec<String>,
     /// What the question is about, with others; empty for nothing.
     pub about: Passages,
-    /// The question.
+    /// The question's own text, without its options.
     pub stem: Passages,
     /// Whether the answer stands within the stem, at the underscores.
     pub is_embedded: bool,
@@ -114,25 +114,25 @@ pub enum ChoicesRule {
     SumOfFractions,
 }
 
-/// One option.
+/// One option of a choice question, as its file gives it.
 #[derive(Clone, PartialEq, Eq)]
 pub struct DraftOption {
     /// What it says.
     pub text: Passages,
     /// What choosing it brings.
     pub fraction: Fraction,
-    /// Kept aside.
+    /// The file's feedback for this answer; it is read, but candidates never see it.
     pub feedback: Option<Passage>,
 }
 
 /// A number that is accepted.
 #[derive(Clone, PartialEq, Eq)]
 pub struct AcceptedNumber {
-    /// Which numbers.
+    /// The numbers that earn the fraction.
     pub range: NumberRange,
     /// What they bring.
     pub fraction: Fraction,
-    /// Kept aside.
+    /// The file's feedback for this answer; it is read, but candidates never see it.
     pub feedback: Option<Passage>,
 }
 
@@ -143,7 +143,7 @@ pub struct AcceptedText {
     pub text: Passage,
     /// What it brings.
     pub fraction: Fraction,
-    /// Kept aside.
+    /// The file's feedback for this answer; it is read, but candidates never see it.
     pub feedback: Option<Passage>,
 }
 
@@ -152,7 +152,7 @@ pub struct AcceptedText {
 pub struct Pair {
     /// What is to be matched; `None` for an answer that belongs to no prompt.
     pub prompt: Option<Passage>,
-    /// Its answer.
+    /// What belongs to the prompt.
     pub answer: Passage,
 }
 

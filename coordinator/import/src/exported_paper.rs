@@ -35,7 +35,7 @@ pub struct ExportedPaper {
 }
 
 impl ExportedPaper {
-    /// This version's.
+    /// Stamps a paper and its key with the format version that this program writes.
     pub fn new(paper: Paper, key: Option<AnswerKey>) -> Self {
         Self {
             pariksha_paper: VERSION,

@@ -17,11 +17,11 @@ pub const HEAD_BYTES: usize = 64 * 1024;
 pub enum Format {
     /// Rows and columns as text.
     Csv,
-    /// GIFT.
+    /// Moodle's text format with answers in braces, read by [`crate::gift`].
     Gift,
-    /// Aiken.
+    /// Lettered options and an `ANSWER:` line, read by [`crate::aiken`].
     Aiken,
-    /// Moodle's XML.
+    /// Moodle's XML export of a question bank, read by [`crate::moodle`].
     MoodleXml,
     /// One QTI item.
     QtiItem,

@@ -4,7 +4,6 @@ use qti::number::Number;
 
 use super::{draft::NumberRange, drafts::Reason};
 
-/// One number.
 pub(super) fn exactly(text: &str) -> Result<NumberRange, Reason> {
     number(text).map(NumberRange::Exactly)
 }

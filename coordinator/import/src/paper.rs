@@ -27,7 +27,7 @@ use super::{
 pub struct Source<'a> {
     /// Its name, which may say its format; empty where nobody knows it.
     pub name: &'a str,
-    /// Its bytes.
+    /// The whole file, not yet decoded.
     pub bytes: &'a [u8],
     /// Its format, where somebody said it.
     pub format: Option<Format>,

@@ -47,7 +47,7 @@ const SHALLOW: [&str; 16] = [
 /// What Moodle writes before the name of a file of the question.
 const MOODLE_FILE: &str = "@@PLUGINFILE@@/";
 
-/// Sanitised HTML.
+/// HTML of which only allowed elements and attributes are left.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Fragment {
     html: String,

@@ -58,7 +58,6 @@ const DITTO: [&str; 10] = [
 /// Compound files: what Excel 97 saved, and workbooks with a password.
 pub(crate) const COMPOUND: [u8; 8] = [0xd0, 0xcf, 0x11, 0xe0, 0xa1, 0xb1, 0x1a, 0xe1];
 
-/// One row.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub(crate) struct Row {
     /// The line it begins on, from 1.

@@ -43,11 +43,11 @@ pub(crate) const PLACES: u32 = 4;
 /// One candidate's attempt, as it was scored.
 #[derive(Debug)]
 pub struct Taken<'a> {
-    /// Whose.
+    /// The candidate who sat the attempt.
     pub candidate: CandidateId,
     /// Where they are registered.
     pub district: DistrictId,
-    /// Their marks.
+    /// The candidate's marks over all items.
     pub total: Decimal,
     /// What each item brought.
     pub items: &'a BTreeMap<ItemNo, ItemScore>,
@@ -85,7 +85,7 @@ pub struct Analysis {
 /// What is known of one item.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ItemReport {
-    /// Which.
+    /// The item's number in the paper.
     pub item: ItemNo,
     /// Its greatest marks.
     pub max: String,
@@ -105,7 +105,7 @@ pub struct ItemReport {
     pub not_reached: Option<u32>,
     /// What was given how often, the most frequent first; none for texts.
     pub given: Vec<GivenReport>,
-    /// By district.
+    /// The same statistics for each district by itself.
     pub districts: Vec<DistrictReport>,
 }
 
@@ -127,7 +127,7 @@ pub struct GivenReport {
 /// An item in one district.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DistrictReport {
-    /// Which.
+    /// The district whose candidates are counted here.
     pub district: DistrictId,
     /// Candidates for whom it is decided.
     pub candidates: u32,

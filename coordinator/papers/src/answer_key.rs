@@ -88,7 +88,7 @@ pub struct ItemKey {
 /// Bytes that are not an answer key.
 #[derive(Debug, thiserror::Error)]
 pub enum AnswerKeyError {
-    /// Another format.
+    /// The bytes name a format that this program does not know.
     #[error(
         "these bytes are not an answer key of a known format; a newer coordinator wrote them or they are damaged"
     )]

@@ -24,7 +24,7 @@ pub struct Sheet {
     pub language: Language,
     /// From when an attempt may be started, in milliseconds since 1970.
     pub opens_ms: i64,
-    /// Until when.
+    /// The end of the sitting's window, in milliseconds since the Unix epoch.
     pub closes_ms: i64,
     /// Instructions instead of the ones that every card has; empty for those.
     pub instructions: Vec<String>,
@@ -40,7 +40,7 @@ pub struct Card {
     pub name: String,
     /// Roll number; empty for none, as all that follow up to the seat.
     pub roll: String,
-    /// Which batch.
+    /// The candidate's batch, as the roster names it.
     pub batch: String,
     /// Which part of the day.
     pub slot: String,

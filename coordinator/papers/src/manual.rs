@@ -22,7 +22,7 @@ const SCALED_PLACES: u32 = 14;
 pub enum Marking {
     /// Nobody has marked it.
     New,
-    /// One has.
+    /// One marker has marked it; it waits for the second.
     Once,
     /// Two have, and they agree.
     Agreed(Decimal),

@@ -22,9 +22,9 @@ pub const CANDIDATES_MAX: usize = 400_000;
 /// One candidate's total.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Sat {
-    /// Whose.
+    /// The candidate who sat the attempt.
     pub candidate: CandidateId,
-    /// Their marks.
+    /// The candidate's marks over all items.
     pub total: Decimal,
     /// Their wrong responses.
     pub wrong: u16,
@@ -43,7 +43,7 @@ pub struct Placed {
     pub slot: u32,
     /// Of these, those with a total of at most theirs.
     pub at_most: u32,
-    /// Their percentile.
+    /// The candidate's percentile within their own slot.
     pub percentile: Percentile,
 }
 
@@ -59,7 +59,7 @@ pub enum NormaliseError {
         "candidate {candidate} was scored in sittings {one} and {other}; a merit list has everybody once: leave one of the sittings out"
     )]
     Twice {
-        /// Who.
+        /// The candidate who was scored in both sittings.
         candidate: CandidateId,
         /// In this one.
         one: SittingId,

@@ -58,7 +58,7 @@ pub struct ItemScore {
     /// The marks it brought, negative for a penalty.
     #[serde(with = "decimal_text")]
     pub marks: Decimal,
-    /// Why.
+    /// The judgement that led to these marks.
     pub verdict: Verdict,
 }
 
@@ -72,7 +72,7 @@ pub enum Verdict {
     Wrong,
     /// Part of the marks.
     Partial,
-    /// No response.
+    /// The candidate gave no response.
     Omitted,
     /// Not decided: a person must look.
     Review,
@@ -102,11 +102,11 @@ impl ItemScore {
 /// How many items were judged how.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Counts {
-    /// Right.
+    /// Items judged [`Verdict::Right`].
     pub right: u16,
-    /// Wrong.
+    /// Items judged [`Verdict::Wrong`].
     pub wrong: u16,
-    /// Partly right.
+    /// Items that earned a part of their marks.
     pub partial: u16,
     /// Without a response.
     pub omitted: u16,
@@ -114,9 +114,9 @@ pub struct Counts {
     pub review: u16,
     /// Of these, not marked.
     pub unmarked: u16,
-    /// Dropped.
+    /// Items that count for nobody.
     pub dropped: u16,
-    /// Bonus.
+    /// Items whose full marks everybody gets who started.
     pub bonus: u16,
 }
 

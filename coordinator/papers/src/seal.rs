@@ -25,7 +25,7 @@ pub enum SealError {
         max = BLOB_BYTES_MAX
     )]
     TooLarge {
-        /// Which paper.
+        /// The paper that was to be sealed.
         paper: PaperRef,
         /// How large it is when sealed or opened.
         bytes: u64,
@@ -36,7 +36,7 @@ pub enum SealError {
     /// The bytes end too early or go on after the end.
     #[error("the sealed paper {paper} has {held} bytes, its header promises {promised}; fetch it again")]
     WrongLength {
-        /// Which paper.
+        /// The paper that the header names.
         paper: PaperRef,
         /// How many bytes there are.
         held: u64,

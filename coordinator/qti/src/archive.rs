@@ -67,9 +67,9 @@ pub enum ArchiveError {
         "`{entry}` unpacks to more than {ratio} times its size, as archives do that are made to do harm; pack it anew"
     )]
     Bomb {
-        /// Which entry.
+        /// The entry's path in the archive.
         entry: String,
-        /// The bound.
+        /// The largest allowed ratio of unpacked to packed size.
         ratio: usize,
     },
     /// A path that leaves the folder, or one that no system agrees on.
@@ -128,7 +128,7 @@ impl Archive {
         Ok(archive)
     }
 
-    /// A file.
+    /// The content of the file with exactly this path, if there is one.
     pub fn get(&self, path: &str) -> Option<&[u8]> {
         self.files.get(path).map(Vec::as_slice)
     }

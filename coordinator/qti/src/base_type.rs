@@ -9,13 +9,13 @@ pub enum BaseType {
     Boolean,
     /// A whole number.
     Integer,
-    /// A number.
+    /// A number that may have a fraction: QTI's `float`.
     Float,
-    /// Text.
+    /// Any text: QTI's `string`.
     String,
     /// The name of something in the item.
     Identifier,
-    /// An address.
+    /// A URI, kept as text.
     Uri,
     /// Two identifiers, either first.
     Pair,
@@ -34,13 +34,13 @@ pub enum BaseType {
 /// How many values there are.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Cardinality {
-    /// One.
+    /// One value, not a container.
     Single,
     /// Any number, their order without meaning.
     Multiple,
     /// Any number in an order.
     Ordered,
-    /// Named fields.
+    /// Values by name, each with a type of its own.
     Record,
 }
 

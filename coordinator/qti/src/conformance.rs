@@ -40,7 +40,7 @@ pub struct CaseResult {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Verdict {
-    /// As expected.
+    /// Every outcome was as the case expects.
     Passed,
     /// Not as expected.
     Failed,
@@ -51,7 +51,7 @@ pub enum Verdict {
 /// One thing that is not as expected.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct Difference {
-    /// What.
+    /// The name of what differs.
     pub what: String,
     /// As the case says.
     pub expected: String,

@@ -75,7 +75,7 @@ pub(crate) struct Delivered {
     pub(crate) item: Item,
     /// Who judges it: stays at the centre.
     pub(crate) judged: Judged,
-    /// By name.
+    /// The pictures that the item shows, by the names that its content uses.
     pub(crate) pictures: BTreeMap<String, Picture>,
     /// Pictures that it names, where none were looked for.
     pub(crate) references: BTreeSet<String>,

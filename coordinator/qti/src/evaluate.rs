@@ -43,10 +43,10 @@ pub struct Outcomes {
 /// Why an evaluation was stopped.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum EvaluationError {
-    /// Above [`STEPS_MAX`].
+    /// The rules took more than [`STEPS_MAX`] steps.
     #[error("the rules take more than {STEPS_MAX} steps; simplify them, repetitions first")]
     TooManySteps,
-    /// Above [`super::value::MEMBERS_MAX`].
+    /// A container would have more than [`super::value::MEMBERS_MAX`] members.
     #[error(
         "a container would hold more than {} values; simplify the rules",
         super::value::MEMBERS_MAX

@@ -21,7 +21,7 @@ const RESOURCES_MAX: usize = 5000;
 pub struct Examined {
     /// What it is.
     pub kind: Kind,
-    /// Its identifier.
+    /// The `identifier` of the file's root element.
     pub identifier: String,
     /// Its title; may be empty.
     pub title: String,
@@ -37,7 +37,7 @@ pub struct Examined {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Kind {
-    /// A question.
+    /// One question: an `assessmentItem`.
     Item,
     /// A paper: which questions in which order.
     Test,

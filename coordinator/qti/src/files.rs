@@ -33,7 +33,7 @@ impl Package {
         }
     }
 
-    /// A file.
+    /// The content of the file with exactly this path, if there is one.
     pub fn get(&self, path: &str) -> Option<&[u8]> {
         self.files.get(path).map(Vec::as_slice)
     }

@@ -26,9 +26,9 @@ pub struct Mapping {
 /// What one value is worth.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct MapEntry {
-    /// The value.
+    /// The response value that this entry matches.
     pub key: Scalar,
-    /// Its worth.
+    /// What a matching value adds to the mapped sum.
     pub worth: Real,
     /// Whether small and capital letters differ; only text knows of that.
     pub case_sensitive: bool,

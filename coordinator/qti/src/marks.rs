@@ -24,12 +24,12 @@ pub struct Marks(Decimal);
 pub struct NotMarks(String);
 
 impl Marks {
-    /// No marks.
+    /// The least that marks can be.
     pub const ZERO: Self = Self(Decimal::ZERO);
-    /// One mark.
+    /// Exactly 1, as a decimal.
     pub const ONE: Self = Self(Decimal::ONE);
 
-    /// The value.
+    /// The exact value, from 0 to 1000.
     pub fn decimal(self) -> Decimal {
         self.0
     }

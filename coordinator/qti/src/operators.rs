@@ -28,9 +28,9 @@ use crate::tag::Tag;
 pub enum Operator {
     /// Sums, roundings, greatest and smallest.
     Numeric(numeric::Numeric),
-    /// `mathOperator`.
+    /// A `mathOperator`, such as a sine or a logarithm.
     Function(functions::Function),
-    /// `statsOperator`.
+    /// A `statsOperator`, such as a mean.
     Statistic(statistics::Statistic),
     /// Greater, smaller, equal.
     Comparison(comparison::Comparison),
@@ -38,11 +38,11 @@ pub enum Operator {
     Logic(logic::Logic),
     /// Containers and records.
     Container(containers::Containing),
-    /// Texts.
+    /// An operator that compares or cuts texts.
     Text(text::Text),
     /// Whether a point lies in a shape.
     Inside(Shape),
-    /// Chance.
+    /// An operator that draws from the seeded generator.
     Random(random::Random),
     /// A table in place.
     Lookup(Table),

@@ -13,7 +13,7 @@ const NAME_DIGITS: usize = 16;
 /// Why bytes are no picture of a paper.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum NotAPicture {
-    /// Too large.
+    /// More than [`PICTURE_BYTES_MAX`] bytes; holds the length.
     #[error("has {0} bytes, at most {PICTURE_BYTES_MAX} are taken; make it smaller")]
     TooLarge(usize),
     /// Of another kind.

@@ -32,7 +32,7 @@ pub struct Program {
     pub identifier: String,
     /// Its title; may be empty.
     pub title: String,
-    /// By [`VariableId`].
+    /// All declared variables, indexed by [`VariableId`].
     pub variables: Vec<Variable>,
     /// Run before the candidate sees the item.
     pub template_rules: Vec<Rule>,
@@ -51,7 +51,7 @@ pub struct Program {
 /// A declared variable.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct Variable {
-    /// Its name.
+    /// The name under which the file declares it.
     pub identifier: String,
     /// Whose it is.
     pub role: Role,
@@ -67,20 +67,20 @@ pub struct Variable {
     pub mapping: Option<Mapping>,
     /// What a response is worth by place.
     pub areas: Option<AreaMapping>,
-    /// For `lookupOutcomeValue`.
+    /// The table that `lookupOutcomeValue` consults.
     pub table: Option<Table>,
     /// The greatest value that an outcome is meant to have.
     pub normal_maximum: Option<Real>,
-    /// The smallest.
+    /// The smallest value that an outcome is meant to have.
     pub normal_minimum: Option<Real>,
 }
 
 /// Who gives a variable its value.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Role {
-    /// The candidate.
+    /// The candidate sets it by answering.
     Response,
-    /// The rules.
+    /// Response or outcome processing sets it.
     Outcome,
     /// The template rules.
     Template,
@@ -122,7 +122,7 @@ pub enum Expression {
     Variable(VariableId),
     /// Its correct response.
     Correct(VariableId),
-    /// Its default.
+    /// The default value that the variable's declaration gives.
     Default(VariableId),
     /// What a response is worth by its mapping.
     MapResponse(VariableId),
@@ -152,7 +152,7 @@ pub struct Feedback {
 pub struct Remark {
     /// The line in the file; 0 where it was seen while running.
     pub line: u32,
-    /// What.
+    /// How it was read instead, as a sentence for the importer's report.
     pub text: String,
 }
 

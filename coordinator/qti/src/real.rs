@@ -10,7 +10,7 @@ use rust_decimal::{Decimal, RoundingStrategy, prelude::ToPrimitive};
 /// A number with a fraction.
 #[derive(Debug, Clone, Copy)]
 pub enum Real {
-    /// Exact.
+    /// An exact decimal, without binary rounding.
     Decimal(Decimal),
     /// The nearest double; finite.
     Double(Double),
@@ -30,7 +30,7 @@ const DECIMAL_DIGITS: usize = 20;
 pub struct NotReal;
 
 impl Real {
-    /// Zero.
+    /// Zero, as an exact decimal.
     pub const ZERO: Self = Self::Decimal(Decimal::ZERO);
 
     /// This double; `None` if it is infinite or not a number.

@@ -15,7 +15,7 @@ const CORNERS_MAX: usize = 500;
 /// A region of an image, in its own coordinates.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub enum Shape {
-    /// Everywhere.
+    /// The whole image: every point lies in it.
     Default,
     /// Left, top, right, bottom.
     Rect([Real; 4]),

@@ -31,7 +31,7 @@ pub struct ItemReference {
 pub struct ItemResult {
     /// The item's name in the test.
     pub identifier: String,
-    /// Its outcomes.
+    /// The item's outcome variables, by identifier.
     pub values: BTreeMap<String, Value>,
     /// `normalMaximum` of its outcomes, where declared.
     pub maxima: BTreeMap<String, Real>,
@@ -60,7 +60,7 @@ pub enum TestQuery {
     Item {
         /// The item's name in the test.
         item: String,
-        /// The outcome.
+        /// The identifier of the outcome within the item.
         variable: String,
         /// The name of a weight.
         weight: Option<String>,
@@ -83,13 +83,13 @@ pub struct Subset {
 /// What is counted.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Counted {
-    /// Answered right.
+    /// Items that were answered correctly.
     Correct,
     /// Answered, but not right.
     Incorrect,
-    /// Shown.
+    /// Items that were shown to the candidate.
     Presented,
-    /// Answered.
+    /// Items that have a response, right or not.
     Responded,
     /// In the test.
     Selected,
@@ -115,7 +115,7 @@ pub(super) fn read(tag: Tag<'_>) -> Result<Option<TestQuery>, Fault> {
     Ok(Some(query))
 }
 
-/// `variable identifier="ITEM.OUTCOME"`.
+/// The query for a `variable` whose identifier has the form `ITEM.OUTCOME`.
 pub(super) fn item_variable(tag: Tag<'_>, item: &str, variable: &str) -> TestQuery {
     TestQuery::Item {
         item: item.to_owned(),

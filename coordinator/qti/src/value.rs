@@ -12,20 +12,20 @@ use crate::typed::comparable;
 /// Values in one container.
 pub const MEMBERS_MAX: usize = 1000;
 
-/// One value.
+/// A single value of one of QTI's base types.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub enum Scalar {
     /// `true` or `false`.
     Boolean(bool),
     /// A whole number.
     Integer(i64),
-    /// A number.
+    /// A number that may have a fraction: QTI's `float`.
     Float(Real),
     /// Text; never empty.
     String(String),
     /// The name of something in the item.
     Identifier(String),
-    /// An address.
+    /// A URI, kept as text.
     Uri(String),
     /// Two identifiers, either first.
     Pair(String, String),
@@ -33,7 +33,7 @@ pub enum Scalar {
     DirectedPair(String, String),
     /// A place in an image, in its own coordinates.
     Point(Real, Real),
-    /// Seconds.
+    /// A length of time, in seconds.
     Duration(Real),
     /// A file's name.
     File(String),
@@ -42,12 +42,12 @@ pub enum Scalar {
 /// What a variable holds or an expression gives.
 #[derive(Debug, Clone, PartialEq, Default, Serialize, Deserialize)]
 pub enum Value {
-    /// Nothing.
+    /// QTI's NULL: no value, which is also what an empty container is.
     #[default]
     Null,
-    /// One value.
+    /// A value of single cardinality.
     One(Scalar),
-    /// Several.
+    /// A value of multiple or ordered cardinality.
     Many(Container),
     /// Named fields; a field that is absent is NULL.
     Record(BTreeMap<String, Scalar>),
@@ -58,7 +58,7 @@ pub enum Value {
 pub struct Container {
     /// Whether their order means something.
     pub ordered: bool,
-    /// The values.
+    /// At least one value; duplicates are allowed.
     pub members: Vec<Scalar>,
     /// Whether a NULL was among what it was made of. QTI's `multiple` leaves NULLs out, and its `statsOperator` wants to
     /// know of them.
@@ -84,7 +84,7 @@ impl Value {
         })
     }
 
-    /// A truth.
+    /// A single value of base type `boolean`.
     pub fn boolean(value: bool) -> Self {
         Self::One(Scalar::Boolean(value))
     }

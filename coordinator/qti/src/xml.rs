@@ -42,13 +42,13 @@ pub struct Element {
 /// What stands inside an element. Comments and processing instructions are left out.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Node {
-    /// An element.
+    /// A child element, with all that it contains.
     Element(Element),
     /// Text, entities and CDATA resolved, white space kept.
     Text(String),
 }
 
-/// `name="value"`.
+/// One `name="value"` of an element.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Attribute {
     /// The name as written, with its prefix (`xml:lang`).

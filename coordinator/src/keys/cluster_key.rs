@@ -23,7 +23,7 @@ pub enum ClusterKeyError {
         "the cluster key file {path}: {source}; check that it belongs to the user that runs the coordinator"
     )]
     File {
-        /// Which file.
+        /// Where the key file was expected.
         path: PathBuf,
         /// What the system said.
         source: io::Error,

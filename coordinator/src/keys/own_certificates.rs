@@ -30,7 +30,7 @@ pub(crate) const HTTPS_KEY_FILE: &str = "https.key";
 #[derive(Clone)]
 pub(crate) struct OwnCertificates {
     pub(crate) endpoint: Endpoint,
-    /// Their directory.
+    /// The directory that holds the certificate files.
     pub(crate) directory: PathBuf,
     /// The ops API's.
     pub(crate) served: https::InUse,

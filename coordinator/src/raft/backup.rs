@@ -47,7 +47,7 @@ enum Piece {
 pub(crate) struct Restored {
     /// Who made it.
     pub(crate) by: CoordinatorId,
-    /// When.
+    /// When the backup was made.
     pub(crate) made: Instant,
     pub(crate) cluster: state::Cluster,
     /// Where the coordinators were.

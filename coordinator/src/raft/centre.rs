@@ -76,7 +76,7 @@ pub(super) struct Inner {
 /// A coordinator as Raft's membership has it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Member {
-    /// Which.
+    /// The coordinator's id, which is its Raft node id too.
     pub id: CoordinatorId,
     /// Where the others reach it (QUIC).
     pub link_address: String,
@@ -92,14 +92,14 @@ pub struct Member {
 /// What a member does.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum MemberRole {
-    /// It votes.
+    /// It counts towards the majority in elections and commits.
     Voter,
     /// It gets every entry and does not vote (yet).
     Learner,
 }
 
 impl Centre {
-    /// This coordinator.
+    /// The id of the coordinator that this process is.
     pub fn id(&self) -> CoordinatorId {
         self.inner.id
     }

@@ -6,7 +6,6 @@ use serde::{Deserialize, Serialize};
 /// How many rows there are, and the sum of their hashes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub(super) struct Checksum {
-    /// Rows.
     pub(super) rows: u64,
     sum: u128,
 }

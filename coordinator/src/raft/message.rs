@@ -66,7 +66,7 @@ pub(super) struct HeartbeatReply {
     pub(super) copy: Option<String>,
 }
 
-/// A question.
+/// What one coordinator asks of another; each request has a stream of its own.
 #[numbered]
 #[derive(Debug, Serialize, Deserialize)]
 pub(super) enum PeerRequest {
@@ -81,14 +81,14 @@ pub(super) enum PeerRequest {
     Propose {
         /// Who wants it.
         by: String,
-        /// What.
+        /// The command to append to the Raft log.
         command: Command,
     } = 3,
     /// The frames of a log that the asked coordinator's state holds.
     Frames {
-        /// Which log.
+        /// The log whose frames are wanted.
         log: LogId,
-        /// From where.
+        /// The first sequence that is wanted.
         from: Sequence,
     } = 4,
     /// The sessions of the nodes that are linked to the asked coordinator.
@@ -132,21 +132,21 @@ pub(super) enum PeerRequest {
 pub(super) enum Change {
     /// Bring it up to date, then let it vote.
     Add {
-        /// Who.
+        /// The coordinator that is to become a voter.
         id: CoordinatorId,
         /// Where the others reach it.
         link_address: String,
     } = 0,
     /// It votes no more and gets no entries.
     Remove {
-        /// Who.
+        /// The coordinator that leaves the membership.
         id: CoordinatorId,
     } = 1,
     /// End a change that was begun and not ended.
     Finish = 2,
     /// It is reached elsewhere.
     Move {
-        /// Who.
+        /// The coordinator whose address changed.
         id: CoordinatorId,
         /// Where the others reach it.
         link_address: String,
@@ -164,7 +164,7 @@ pub(super) struct SnapshotOffer {
     pub(super) bytes: u64,
 }
 
-/// An answer.
+/// The answer to a [`PeerRequest`], on the same stream.
 #[numbered]
 #[derive(Debug, Serialize, Deserialize)]
 pub(super) enum PeerResponse {
@@ -184,7 +184,7 @@ pub(super) enum PeerResponse {
     Uncertain(String) = 6,
     /// Frames in order; none when it has no more.
     Frames(Vec<Bytes>) = 7,
-    /// Its sessions.
+    /// The sessions of the nodes that the answering coordinator knows.
     Sessions(Vec<NodeSession>) = 8,
     /// Done: a member was admitted or changed.
     Done = 9,
@@ -192,7 +192,7 @@ pub(super) enum PeerResponse {
     Refused(String) = 10,
     /// It cannot answer just now, or never; in words.
     Failed(String) = 11,
-    /// Its clocks.
+    /// What the answering coordinator's clocks show.
     Clock(ClockReading) = 12,
     /// What came of each of the proposals.
     ProposedAll(Vec<Result<Outcome, Rejection>>) = 13,

@@ -69,7 +69,7 @@ struct Note {
     text: String,
 }
 
-/// The file.
+/// The JSON of `others.json`.
 #[derive(Debug, Default, Serialize, Deserialize)]
 struct StoredPeers {
     coordinators: Vec<StoredPeer>,

@@ -33,7 +33,7 @@ const LINK_WITHIN: Duration = Duration::from_secs(1);
 /// idle time.
 const SILENCES_MAX: u32 = 3;
 
-/// See [`SILENCES_MAX`].
+/// How long a silence lasts that counts towards [`SILENCES_MAX`].
 const SILENCE: Duration = Duration::from_secs(3);
 
 /// A peer that links to us, owes us an answer and has given none for so long was restarted.

@@ -5,7 +5,7 @@ use super::centre::Centre;
 /// How far Raft is here.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Progress {
-    /// The term.
+    /// The current Raft term, which grows with each election.
     pub term: u64,
     /// The last entry of this coordinator's log.
     pub last: u64,

@@ -17,11 +17,11 @@ const ALL_WITHIN: Duration = Duration::from_secs(2);
 /// What came of asking one of the others.
 #[derive(Debug)]
 pub(super) enum HeartbeatOutcome {
-    /// Nothing.
+    /// No reply came in time.
     Silence,
     /// It is of an earlier version, which says nothing of this.
     Earlier,
-    /// Its word.
+    /// The peer answered the heartbeat.
     Reply(HeartbeatReply),
 }
 

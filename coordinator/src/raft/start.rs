@@ -64,13 +64,13 @@ pub enum Founding {
 /// Why Raft could not be started.
 #[derive(Debug, thiserror::Error)]
 pub enum StartError {
-    /// The settings.
+    /// The settings of Raft are not valid.
     #[error(transparent)]
     Settings(#[from] RaftSettingsError),
-    /// The log.
+    /// The Raft log cannot be opened.
     #[error(transparent)]
     Log(#[from] WalError),
-    /// The state.
+    /// The stored state cannot be opened.
     #[error(transparent)]
     State(#[from] StateDiskError),
     /// The log or the state was removed.
@@ -84,13 +84,13 @@ pub enum StartError {
     /// The operating system refuses.
     #[error("{path}: {source}; check that this user may write there")]
     Io {
-        /// Where.
+        /// The file or directory that was being accessed.
         path: PathBuf,
         /// What it says.
         #[source]
         source: io::Error,
     },
-    /// openraft refuses.
+    /// openraft refused to start; holds its message.
     #[error("Raft does not start: {0}")]
     Raft(String),
 }
@@ -122,7 +122,7 @@ impl StartError {
 
 /// What Raft is started with.
 pub struct Start {
-    /// This coordinator.
+    /// The id of the coordinator that starts.
     pub id: CoordinatorId,
     /// Its data directory; `raft/` and `state/` lie in it.
     pub data: PathBuf,

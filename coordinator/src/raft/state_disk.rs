@@ -86,7 +86,7 @@ pub(super) struct Manifest {
     pub(super) membership: Membership,
     /// Under which generation the rows lie.
     pub(super) generation: u64,
-    /// Their sum.
+    /// The checksum over all rows of this generation.
     pub(super) checksum: Checksum,
 }
 

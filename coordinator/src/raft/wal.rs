@@ -35,7 +35,7 @@ pub enum WalError {
     /// The operating system refuses.
     #[error("{path}: {source}; check the disk, that it has room and that this user may write there")]
     Io {
-        /// Which file.
+        /// The file or directory that was being accessed.
         path: PathBuf,
         /// What it says.
         #[source]
@@ -46,9 +46,9 @@ pub enum WalError {
         "the Raft log {path} is damaged at byte {at}: keep the directory for an inquiry, and join this machine anew with a new token"
     )]
     Damaged {
-        /// Which file.
+        /// The segment that is damaged.
         path: PathBuf,
-        /// Where.
+        /// The offset in the segment, in bytes.
         at: u64,
     },
     /// A segment is missing.
@@ -56,7 +56,7 @@ pub enum WalError {
         "the Raft log in {dir} has a gap before entry {index}: keep the directory for an inquiry, and join this machine anew with a new token"
     )]
     Gap {
-        /// Where.
+        /// The directory of the log's segments.
         dir: PathBuf,
         /// The first entry after the gap.
         index: u64,

@@ -15,16 +15,16 @@ pub enum Act {
     Release(PaperRef) = 0,
     /// It may be given out from a time on.
     Schedule {
-        /// Which paper.
+        /// The paper whose key is to be released.
         paper: PaperRef,
-        /// From when.
+        /// The earliest time of the release.
         at: Instant,
     } = 1,
     /// The time that was set does not count.
     Unschedule(PaperRef) = 2,
     /// The paper must not be sat any more.
     Withdraw {
-        /// Which paper.
+        /// The version of the paper that is withdrawn.
         paper: PaperRef,
         /// Why, as candidates are told.
         reason: String,
@@ -33,28 +33,28 @@ pub enum Act {
     Deal(PaperRef) = 4,
     /// Somebody may take part in such decisions.
     AddOfficer {
-        /// Their name.
+        /// The name under which the new officer's approvals are recorded.
         name: String,
         /// BLAKE3 of their token.
         token_hash: Hash,
     } = 5,
     /// Somebody may not any more.
     RemoveOfficer {
-        /// Their name.
+        /// The name under which the officer was added.
         name: String,
     } = 6,
     /// Somebody may take part in such decisions, by a secret that they made themselves. Both approvals name the same hash, so
     /// nobody can put another secret in. [`Act::AddOfficer`] is what a centre proposes for its first officers, and what
     /// stands in older logs.
     AppointOfficer {
-        /// Their name.
+        /// The name under which the new officer's approvals are recorded.
         name: String,
         /// BLAKE3 of their secret.
         secret_hash: Hash,
     } = 7,
     /// Its key may be dealt to so many officers. [`Act::Deal`], which does not say to how many, stands in older logs.
     DealShares {
-        /// Which paper.
+        /// The paper whose key is split into shares.
         paper: PaperRef,
         /// To how many.
         officers: u8,
@@ -64,7 +64,7 @@ pub enum Act {
     /// Somebody may not any more, and two others stay who can decide. [`Act::RemoveOfficer`], which could leave one who then
     /// appoints whom they like, stands in older logs.
     DismissOfficer {
-        /// Their name.
+        /// The name under which the officer was added.
         name: String,
     } = 9,
 }
@@ -75,12 +75,12 @@ pub enum Act {
 pub enum Decision {
     /// It is done.
     Done {
-        /// What.
+        /// What was decided, in words for the officer.
         what: String,
     } = 0,
     /// It waits for another officer.
     Waits {
-        /// What.
+        /// What waits for approval, in words for the officer.
         what: String,
         /// Who approved it first.
         first: String,

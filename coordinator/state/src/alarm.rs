@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 /// An alarm as it is kept and shown.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Alarm {
-    /// What kind.
+    /// With the log, it identifies the alarm: a repeat only raises the count.
     pub kind: AlarmKind,
     /// Of which log.
     pub log: LogId,
@@ -18,7 +18,7 @@ pub struct Alarm {
     pub first: Instant,
     /// When it was raised last.
     pub last: Instant,
-    /// How often.
+    /// How often it was raised, the first time included.
     pub count: u64,
 }
 

@@ -31,7 +31,6 @@ pub(crate) struct Attempts {
 /// The attempts of one sitting, by candidate.
 pub(crate) type OfSitting = BTreeMap<CandidateId, PackedAttempt>;
 
-/// One attempt.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub(crate) struct PackedAttempt {
     /// The items in their order.

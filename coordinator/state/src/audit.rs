@@ -12,12 +12,12 @@ use crate::{
     table::Table,
 };
 
-/// An entry.
+/// One line of the audit log: a command, who asked for it and how it ended.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AuditEntry {
-    /// When.
+    /// The leader's time that the command was stamped with.
     pub at: Instant,
-    /// Who.
+    /// The caller's name, cut to a bounded length.
     pub by: String,
     /// What, e.g. `create sitting`.
     pub what: String,

@@ -33,7 +33,7 @@ pub const CANDIDATES_MAX: usize = 400_000;
 pub const PAPERS_MAX: usize = 2000;
 /// Versions of one paper's answer key.
 pub const KEY_VERSIONS_MAX: u16 = 100;
-/// Sittings.
+/// The most sittings that the state holds, past ones included.
 pub const SITTINGS_MAX: usize = 5000;
 /// The shortest and the longest attempt, in milliseconds: one second (for tests) to a day.
 pub const DURATION_MS: std::ops::RangeInclusive<u32> = 1000..=86_400_000;

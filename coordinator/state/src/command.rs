@@ -49,7 +49,7 @@ pub struct Stamped {
     pub command: Command,
 }
 
-/// One change.
+/// A change to the state; each is one entry of the Raft log.
 #[numbered]
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Command {
@@ -75,7 +75,7 @@ pub enum Command {
     } = 1,
     /// A one-time token, and the newcomer's id. Answered by [`crate::Outcome::Join`].
     MakeJoin {
-        /// For whom.
+        /// The kind of machine that may use the token.
         newcomer: NewNewcomer,
         /// What is kept of the token's secret ([`protocol::wire::join::JoinToken::secret_hash`]).
         secret_hash: Hash,
@@ -84,7 +84,7 @@ pub enum Command {
     } = 2,
     /// A newcomer shows its token. Answered by [`crate::Outcome::Joined`].
     UseJoin {
-        /// Who.
+        /// The machine that the token was made for.
         newcomer: Newcomer,
         /// The hash of the secret it showed.
         secret_hash: Hash,
@@ -100,7 +100,7 @@ pub enum Command {
     /// Candidates, new or changed; at most [`protocol::limits::ROSTER_PAGE_MAX`]. Answered by
     /// [`crate::Outcome::Candidates`].
     ImportCandidates {
-        /// They.
+        /// The roster rows to add or to replace.
         candidates: Vec<Candidate>,
     } = 4,
     /// A piece of a blob, at most [`protocol::limits::BLOB_CHUNK_BYTES`], in order. Answered by [`crate::Outcome::Blob`].
@@ -111,7 +111,7 @@ pub enum Command {
         offset: u32,
         /// The length of the whole.
         total: u32,
-        /// The piece.
+        /// The bytes that follow at `offset`.
         bytes: Bytes,
     } = 5,
     /// A paper, or the next version of one. The outline names the version it expects to become
@@ -123,7 +123,7 @@ pub enum Command {
         title: String,
         /// The sealed bytes, put before.
         blob: Hash,
-        /// Their length.
+        /// The length of the sealed paper, in bytes.
         bytes: u32,
         /// What nodes may know of it.
         outline: Outline,
@@ -143,9 +143,9 @@ pub enum Command {
     CreateSitting(NewSitting) = 8,
     /// Gives a paper's key to the districts that need it. The same key again changes nothing.
     Release {
-        /// Which paper.
+        /// The paper to release.
         paper: PaperRef,
-        /// Its key.
+        /// The paper's AES-256 key, in the clear.
         key: [u8; 32],
     } = 9,
     /// Frames, unchanged bytes; of one log in its order. Answered by [`crate::Outcome::Delivered`].
@@ -171,12 +171,12 @@ pub enum Command {
     } = 11,
     /// A coordinator and its address, for the directory.
     SetCoordinator {
-        /// It.
+        /// Replaces any entry with the same id.
         entry: CoordinatorEntry,
     } = 12,
     /// A coordinator left; its id never returns.
     RemoveCoordinator {
-        /// Which.
+        /// The coordinator to take out of the directory.
         id: CoordinatorId,
     } = 13,
     /// The keys by which the cluster endorses nodes and reads exported logs; the first stand, others change nothing.
@@ -191,7 +191,7 @@ pub enum Command {
         item: ItemNo,
         /// By whom: a label that operators chose.
         marker: String,
-        /// As what.
+        /// Whether the person acts as a marker or as the moderator.
         role: MarkerRole,
         /// At most [`crate::bounds::MARKS_PER_COMMAND_MAX`], each script once.
         marks: Vec<NewMark>,
@@ -208,7 +208,7 @@ pub enum Command {
     /// Something that two officers decide together, where there are officers; the proposer has checked the token. Answered
     /// by [`crate::Outcome::Decided`].
     Decide {
-        /// What.
+        /// What the officer approves.
         act: Act,
         /// Who, by name; `None` for an operator without an officer's token.
         officer: Option<String>,
@@ -217,28 +217,28 @@ pub enum Command {
     SetCheck(KeyCheck) = 19,
     /// What the nodes of a district must hold for a sitting; the same again changes nothing.
     SetGate {
-        /// Which district.
+        /// The district whose feed carries the gate.
         district: DistrictId,
-        /// What.
+        /// Replaces the district's earlier gate of that sitting.
         gate: SittingGate,
     } = 20,
     /// A sitting that overlaps no other of its candidates, for nodes whose program is in a range. Answered by
     /// [`crate::Outcome::Sitting`].
     PlanSitting {
-        /// It.
+        /// The plan; the state gives it its number.
         sitting: NewSitting,
         /// Which programs may serve it.
         versions: VersionRange,
     } = 21,
     /// The same as [`Command::ImportCandidates`], refused where one of them would sit two exams at once.
     Enrol {
-        /// They.
+        /// The roster rows to add or to replace.
         candidates: Vec<Candidate>,
     } = 22,
     /// The same as [`Command::UseJoin`], refused where the newcomer calls a host name or an address its own that is another
     /// machine's. Answered by [`crate::Outcome::Joined`].
     Admit {
-        /// Who.
+        /// The machine that the token was made for.
         newcomer: Newcomer,
         /// The hash of the secret it showed.
         secret_hash: Hash,
@@ -255,9 +255,9 @@ pub enum Command {
     } = 23,
     /// Host names by which a coordinator is reached; those that are known stay.
     NoteHosts {
-        /// Which coordinator.
+        /// The coordinator that the names belong to.
         coordinator: CoordinatorId,
-        /// They.
+        /// Host names to add to the known ones.
         names: Vec<String>,
     } = 24,
     /// Changes of district that wait until the candidate's exam is over; the leader makes them then.
@@ -267,14 +267,14 @@ pub enum Command {
     } = 25,
     /// The same as [`Command::PlanSitting`] and [`Command::Enrol`] where sittings of withdrawn papers are in nobody's way.
     PlanPastWithdrawn {
-        /// It.
+        /// The plan; the state gives it its number.
         sitting: NewSitting,
         /// Which programs may serve it.
         versions: VersionRange,
     } = 26,
-    /// See [`Command::PlanPastWithdrawn`].
+    /// As [`Command::Enrol`], but sittings of withdrawn papers do not count as overlaps.
     EnrolPastWithdrawn {
-        /// They.
+        /// The roster rows to add or to replace.
         candidates: Vec<Candidate>,
     } = 27,
     /// Registers a node again that joined after the copy from which the centre was put back; whoever proposes it has seen the
@@ -285,19 +285,19 @@ pub enum Command {
     } = 28,
     /// All coordinators know the commands up to this [`crate::LEVEL`]; whoever proposes it has asked them.
     FinishUpgrade {
-        /// Which.
+        /// The level whose commands are allowed from now on.
         level: u16,
     } = 29,
     /// A node left, or was stolen: it is no member any more, and the tokens' key that it knew is replaced.
     RemoveNode {
-        /// Which.
+        /// The node that loses its membership.
         node: NodeId,
         /// The new key.
         token_key: Hash,
     } = 30,
     /// A node is reached elsewhere.
     MoveNode {
-        /// Which.
+        /// The node whose addresses change.
         node: NodeId,
         /// Where peers reach it (QUIC).
         link_address: String,
@@ -308,19 +308,19 @@ pub enum Command {
     } = 31,
     /// Sittings that nodes hold and the centre has lost. Their numbers are given to no other.
     NoteLost {
-        /// They.
+        /// The sittings as the nodes hold them.
         sittings: Vec<Sitting>,
     } = 32,
     /// A lost sitting is planned again, under its number and as it was. Answered by [`crate::Outcome::Sitting`].
     TakeBackSitting {
-        /// Which.
+        /// One that [`Command::NoteLost`] has noted.
         sitting: SittingId,
     } = 33,
     /// What certificates a machine uses, as it says itself.
     NoteCertificates {
-        /// Which.
+        /// The node or coordinator that reports.
         machine: Newcomer,
-        /// They.
+        /// Replaces what the machine reported before.
         used: CertificatesInUse,
     } = 34,
     /// The CA is replaced, or the one before is trusted no more.
@@ -341,9 +341,9 @@ pub enum Command {
     } = 36,
     /// Where a coordinator's ops API is now, as it says itself.
     NoteOpsUrl {
-        /// Which.
+        /// The coordinator that reports.
         coordinator: CoordinatorId,
-        /// Where.
+        /// The base URL of its ops API.
         url: String,
     } = 37,
     /// Replaces the needs of registered candidates.
@@ -358,21 +358,21 @@ pub enum Command {
     } = 39,
     /// A node asks for a certificate that browsers trust; whoever proposes it has read the request.
     NoteWebRequest {
-        /// Which.
+        /// The node that made the signing request.
         node: NodeId,
         /// Its signing request, PEM.
         request: String,
     } = 40,
     /// Such a certificate, for the feed; whoever proposes it has compared it with the request.
     SetWebCertificate {
-        /// Whose.
+        /// The node that the certificate is for.
         node: NodeId,
         /// The chain, PEM.
         chain: String,
     } = 41,
     /// The same as [`Command::Admit`] where nodes of different districts may have the same private address.
     AdmitSharingPrivate {
-        /// Who joins.
+        /// The machine that the token was made for.
         newcomer: Newcomer,
         /// The hash of the secret it showed.
         secret_hash: Hash,

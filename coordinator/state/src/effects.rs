@@ -41,7 +41,7 @@ pub enum Outcome {
     Join(Newcomer) = 2,
     /// The newcomer is welcome.
     Joined {
-        /// Who.
+        /// The machine that is now a member.
         newcomer: Newcomer,
         /// The node's name; empty for a coordinator.
         name: String,
@@ -50,7 +50,7 @@ pub enum Outcome {
     } = 3,
     /// How the roster changed.
     Candidates {
-        /// New ones.
+        /// How many were not on the roster before.
         added: u32,
         /// Known ones with other data.
         changed: u32,
@@ -105,7 +105,7 @@ pub enum Outcome {
 /// How one log's frames were taken.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Delivery {
-    /// Which log.
+    /// The log that the frames belong to.
     pub log: LogId,
     /// How far it is held now; or why its frames (from the first refused one on) were not taken.
     pub result: Result<Watermark, Refusal>,

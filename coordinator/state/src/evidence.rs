@@ -11,7 +11,6 @@ use crate::{
     table::{Table, Tag},
 };
 
-/// The tables.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Evidence {
     pub(crate) keys: Table<(), EvidenceKeys>,

@@ -21,7 +21,6 @@ use crate::{
     table::{Table, Tag},
 };
 
-/// The ledger.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Ledger {
     pub(crate) watermarks: Table<LogId, Watermark>,
@@ -40,7 +39,7 @@ pub(crate) struct Ledger {
      the store of this coordinator is damaged, restore it from the others"
 )]
 pub struct RefoldError {
-    /// Which log.
+    /// The log whose stored frames do not fit.
     pub log: LogId,
     /// Where the frame begins.
     pub first: Sequence,

@@ -34,11 +34,11 @@ pub const MARKERS: usize = 2;
 pub struct GivenMark {
     /// By whom: a label that operators chose.
     pub marker: String,
-    /// As what.
+    /// Whether the person acts as a marker or as the moderator.
     pub role: MarkerRole,
     /// The marks and the worth that they are out of, `3/10`; only `3` if stored below command level 5.
     pub marks: String,
-    /// When.
+    /// The leader's time when the mark was recorded.
     pub at: Instant,
 }
 
@@ -56,7 +56,7 @@ pub struct WithdrawnMark {
 /// All marks that a script was given and that are not withdrawn, in their order.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct ScriptMarks {
-    /// They.
+    /// The marks, oldest first.
     pub given: Vec<GivenMark>,
 }
 
@@ -141,7 +141,6 @@ impl ScriptMarks {
 /// Where an item's scripts stand.
 pub(crate) type OfItem = (SittingId, ItemNo);
 
-/// The tables.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct ManualMarks {
     pub(crate) scripts: Table<(OfItem, ScriptId), ScriptMarks>,

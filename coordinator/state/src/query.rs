@@ -62,12 +62,12 @@ impl State {
         self.registry.web.get(&node)
     }
 
-    /// A district.
+    /// The district with this id, if it is registered.
     pub fn district(&self, id: DistrictId) -> Option<&DistrictRow> {
         self.registry.districts.get(&id)
     }
 
-    /// All districts.
+    /// All districts, in the order of their ids.
     pub fn districts(&self) -> impl Iterator<Item = (DistrictId, &DistrictRow)> {
         self.registry.districts.iter().map(|(id, row)| (*id, row))
     }
@@ -111,7 +111,7 @@ impl State {
         self.registry.hosts.get(&machine).map(|row| row.names.as_slice())
     }
 
-    /// A candidate.
+    /// The candidate as the roster has them now; a past sitting may know them otherwise.
     pub fn candidate(&self, id: CandidateId) -> Option<&Candidate> {
         self.registry.candidates.get(&id).map(|row| &row.candidate)
     }
@@ -156,7 +156,7 @@ impl State {
         held.is_none_or(|row| row.gate != gate).then_some(gate)
     }
 
-    /// A sitting.
+    /// The sitting with this id, whether planned, open or over.
     pub fn sitting(&self, id: SittingId) -> Option<&Sitting> {
         self.registry.sittings.get(&id).map(|row| &row.sitting)
     }
@@ -171,7 +171,7 @@ impl State {
         self.registry.lost.values()
     }
 
-    /// All sittings.
+    /// All sittings, past ones too, in the order of their ids.
     pub fn sittings(&self) -> impl Iterator<Item = &Sitting> {
         self.registry.sittings.values().map(|row| &row.sitting)
     }

@@ -19,7 +19,7 @@ use crate::{attempt::PackedAttempt, scores::ScoreSetKey, state::State};
 /// A sitting's reconciliation.
 #[derive(Debug, Clone, Serialize, Deserialize, PartialEq, Eq)]
 pub struct Reconciliation {
-    /// Which sitting.
+    /// The sitting that was reconciled.
     pub sitting: SittingId,
     /// The scores that stand, if it is scored.
     pub scores: Option<ScoreSetKey>,
@@ -30,7 +30,7 @@ pub struct Reconciliation {
 /// One district's part.
 #[derive(Debug, Clone, Serialize, Deserialize, PartialEq, Eq, Default)]
 pub struct DistrictReconciliation {
-    /// Which.
+    /// The district whose candidates are counted here.
     pub district: DistrictId,
     /// Candidates that the sitting is for.
     pub registered: u64,

@@ -54,7 +54,7 @@ use crate::{
 pub(crate) struct Registry {
     pub(crate) counters: Table<(), Counters>,
     pub(crate) cluster: Table<(), Cluster>,
-    /// See [`crate::level`].
+    /// The highest level of commands that the cluster allows ([`crate::level`]).
     pub(crate) level: Table<(), u16>,
     /// The keys under which candidates' tokens were sealed, by the revision that replaced them.
     pub(crate) former_keys: Table<Number, FormerTokenKey>,

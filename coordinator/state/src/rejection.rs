@@ -21,39 +21,39 @@ pub enum Rejection {
     /// A second, different initialisation.
     #[error("the cluster is initialised already, as {name}; use the data directory of that cluster")]
     AlreadyInitialised {
-        /// Its name.
+        /// The name that the cluster already has.
         name: String,
     } = 1,
     /// A text that must not be empty.
     #[error("{what} is empty; give one")]
     Empty {
-        /// Which text.
+        /// The field at fault, in words for the message.
         what: String,
     } = 2,
     /// A text that would garble terminals and files.
     #[error("{what} has a control character (a tab or a line break); take it out")]
     ControlCharacter {
-        /// Which text.
+        /// The field at fault, in words for the message.
         what: String,
     } = 3,
     /// Over its length.
     #[error("{what} has {bytes} bytes; at most {max} are allowed, shorten it")]
     TooLong {
-        /// What.
+        /// The field at fault, in words for the message.
         what: String,
-        /// Its length.
+        /// The length that was given, in bytes.
         bytes: u64,
-        /// The limit.
+        /// The most bytes that are allowed.
         max: u64,
     } = 4,
     /// Over a count.
     #[error("{count} {what} are more than the {max} that are allowed")]
     TooMany {
-        /// Of what.
+        /// What was counted, in the plural, for the message.
         what: String,
         /// How many there would be.
         count: u64,
-        /// The limit.
+        /// The largest count that is allowed.
         max: u64,
     } = 5,
     /// No such district.
@@ -70,9 +70,9 @@ pub enum Rejection {
     /// A node of that name is expected elsewhere.
     #[error("a node named {name} is planned in district {district}; give this one another name")]
     NodeElsewhere {
-        /// The name.
+        /// The name that was asked for.
         name: String,
-        /// Where.
+        /// The district in which that name is planned.
         district: DistrictId,
     } = 9,
     /// No token was made for it, or the secret is another.
@@ -80,7 +80,7 @@ pub enum Rejection {
         "the join token is not one that this cluster gave, or a newer one has replaced it; copy it whole, or have a new one made"
     )]
     JoinUnknown = 10,
-    /// Too late.
+    /// The join token was used after its expiry.
     #[error("the join token has expired; have a new one made")]
     JoinExpired = 11,
     /// By somebody else.
@@ -100,7 +100,7 @@ pub enum Rejection {
     BlobOffset {
         /// Where it goes on.
         expected: u32,
-        /// What came.
+        /// The offset that the piece named, in bytes.
         given: u32,
     } = 16,
     /// The pieces do not fit the length that was told, or are empty.
@@ -108,9 +108,9 @@ pub enum Rejection {
         "the piece at byte {offset} of {bytes} bytes does not fit a blob of {total}; send the blob again"
     )]
     BlobLength {
-        /// Where.
+        /// Where the piece begins in the blob, in bytes.
         offset: u32,
-        /// How much.
+        /// The length of the piece.
         bytes: u32,
         /// Of how much.
         total: u32,
@@ -151,13 +151,13 @@ pub enum Rejection {
     /// Two keys for one paper.
     #[error("paper {0} was released with another key; nodes hold that one, nothing was changed")]
     ReleasedOtherwise(PaperRef) = 25,
-    /// The window.
+    /// The sitting would close before it opens.
     #[error("the sitting closes before it opens; give a later --closes")]
     SittingWindow = 26,
-    /// The duration.
+    /// The attempt's duration is out of bounds; holds it in milliseconds.
     #[error("an attempt of {0} ms is not possible; it lasts one second to one day")]
     SittingDuration(u32) = 27,
-    /// Nowhere.
+    /// The sitting names no district, or one twice.
     #[error("the sitting names no district, or one twice")]
     SittingDistricts = 28,
     /// No such sitting.
@@ -168,7 +168,7 @@ pub enum Rejection {
     UnknownKey {
         /// Of which paper.
         paper: PaperRef,
-        /// Which version.
+        /// The version that was asked for.
         version: KeyVersion,
     } = 30,
     /// A fault of this program; an error and not a panic, so that it cannot stop every coordinator at once.
@@ -181,7 +181,7 @@ pub enum Rejection {
     UnknownItem {
         /// Of which sitting.
         sitting: SittingId,
-        /// Which.
+        /// The item number that was asked for.
         item: ItemNo,
     } = 32,
     /// Twice in one command.
@@ -190,7 +190,7 @@ pub enum Rejection {
     /// Two have marked it.
     #[error("script {script} has two markers already; {marker} can only moderate it, where the two differ")]
     ThirdMarker {
-        /// Which.
+        /// The script that has two marks already.
         script: ScriptId,
         /// Who came third.
         marker: String,
@@ -204,9 +204,9 @@ pub enum Rejection {
     /// A moderator is a third person.
     #[error("{marker} has marked script {script} and cannot moderate it; a third person must")]
     OwnModerator {
-        /// Which.
+        /// The script that was to be moderated.
         script: ScriptId,
-        /// Who.
+        /// The person who is one of its two markers.
         marker: String,
     } = 37,
     /// Where there are officers, one of them must say so.
@@ -230,7 +230,7 @@ pub enum Rejection {
     /// There is nothing left to schedule.
     #[error("paper {0} is released already; nothing was scheduled")]
     ReleasedAlready(PaperRef) = 44,
-    /// The past.
+    /// The time of the release has passed already.
     #[error("the time of release has passed; give a later one, or release it now")]
     ScheduleTime = 45,
     /// There is no time to take back.
@@ -244,7 +244,7 @@ pub enum Rejection {
         "candidate {candidate} would sit two exams at once: {first}, and {second}; give them other times, batches or districts"
     )]
     TwoAtOnce {
-        /// Who.
+        /// The candidate whom both sittings include.
         candidate: CandidateId,
         /// In which sitting.
         first: String,
@@ -325,7 +325,7 @@ pub enum RejectionKind {
 }
 
 impl Rejection {
-    /// Its kind.
+    /// The class of the rejection, for callers that need not tell all variants apart.
     pub fn kind(&self) -> RejectionKind {
         match self {
             Self::NotInitialised | Self::Misrouted => RejectionKind::NotReady,

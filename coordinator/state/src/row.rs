@@ -19,9 +19,9 @@ const VERSION: u8 = 1;
 
 /// A key of fixed width.
 pub(crate) trait RowKey: Ord + Clone + Sized {
-    /// Its width.
+    /// The length of every encoded key of this type.
     const BYTES: usize;
-    /// Appends it.
+    /// Appends exactly [`Self::BYTES`] bytes.
     fn write(&self, out: &mut Vec<u8>);
     /// Reads it from exactly [`Self::BYTES`] bytes.
     fn read(bytes: &[u8]) -> Option<Self>;

@@ -25,7 +25,7 @@ use crate::{
 /// What a set of scores is of.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ScoreSetKey {
-    /// Which sitting.
+    /// The sitting that was scored.
     pub sitting: SittingId,
     /// By which version of the answer key.
     pub key_version: KeyVersion,
@@ -85,7 +85,7 @@ impl RowKey for ScoreSetKey {
 pub struct ScoreSet {
     /// When it was finished; `None` while rows are still coming.
     pub finished: Option<Instant>,
-    /// By whom.
+    /// The caller who had it scored.
     pub by: String,
 }
 

@@ -144,7 +144,7 @@ pub enum RestoreError {
         "a stored row of table {table} has a key that is damaged; restore this coordinator from the others"
     )]
     Key {
-        /// Which table.
+        /// The table's tag: the first byte of the row's key.
         table: u8,
     },
     /// A value that cannot be read.
@@ -152,9 +152,9 @@ pub enum RestoreError {
         "a stored row of table {table} cannot be read: {reason}; restore this coordinator from the others"
     )]
     Value {
-        /// Which table.
+        /// The table's tag: the first byte of the row's key.
         table: u8,
-        /// Why.
+        /// The decoder's message about the value.
         reason: String,
     },
 }

@@ -36,7 +36,7 @@ pub enum Line {
 pub enum Way {
     /// Away from the home end.
     FromHome,
-    /// To it.
+    /// Towards the home end of the line.
     ToHome,
 }
 

@@ -41,14 +41,14 @@ const COMMAND_TIMEOUT: Duration = Duration::from_secs(5);
 pub enum Command {
     /// Spoil or heal the WAN of a district, or of `all`.
     Wan {
-        /// Which.
+        /// The district's name, or `all`.
         district: String,
         /// How it shall be.
         line: Line,
     },
     /// The same for the link between the nodes of a district.
     Peer {
-        /// Which.
+        /// The district's name, or `all`.
         district: String,
         /// How it shall be.
         line: Line,
@@ -63,7 +63,7 @@ pub enum Command {
     Status,
 }
 
-/// The answer.
+/// The running system's reply to a [`Command`], sent as one line of JSON.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Answer {
@@ -73,7 +73,7 @@ pub enum Answer {
     Failed(String),
     /// How everything is.
     Status {
-        /// Each process.
+        /// The state of each child process, by its name.
         processes: BTreeMap<String, ProcessState>,
         /// Each district's line.
         wan: BTreeMap<String, Conditions>,

@@ -43,7 +43,7 @@ struct Direction {
 /// What a line has carried since the start, one way.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, serde::Serialize, serde::Deserialize)]
 pub struct Carried {
-    /// Datagrams.
+    /// How many datagrams the line has passed on.
     pub datagrams: u64,
     /// Bytes in them, without [`HEADER_BYTES`].
     pub bytes: u64,
@@ -57,7 +57,7 @@ pub struct Carried {
 pub struct Traffic {
     /// Away from the home end.
     pub from_home: Carried,
-    /// To it.
+    /// Towards the home end of the line.
     pub to_home: Carried,
 }
 

@@ -35,29 +35,29 @@ pub struct Plan {
     pub port_base: u16,
 }
 
-/// One coordinator.
+/// The name, directory and ports of one local coordinator.
 #[derive(Debug, Clone)]
 pub struct CoordinatorPlan {
-    /// `coordinator-1`.
+    /// The name that commands use, such as `coordinator-1`.
     pub name: String,
-    /// From 1.
+    /// Its position among the coordinators, from 1; its ports derive from it.
     pub index: u16,
     /// Its data directory.
     pub data: PathBuf,
-    /// QUIC.
+    /// The address of its QUIC link.
     pub link: SocketAddr,
     /// The ops API.
     pub ops: SocketAddr,
 }
 
-/// One node.
+/// The name, district, directory and ports of one local node.
 #[derive(Debug, Clone)]
 pub struct NodePlan {
-    /// `mumbai-1`.
+    /// The name that commands use, such as `mumbai-1`.
     pub name: String,
-    /// Its district.
+    /// The name of the district that it serves.
     pub district: &'static str,
-    /// From 1.
+    /// Its position among all nodes, from 1; its ports derive from it.
     pub index: u16,
     /// Its data directory.
     pub data: PathBuf,
@@ -71,7 +71,7 @@ pub struct NodePlan {
     pub operator: SocketAddr,
 }
 
-/// Which line.
+/// Names a line that can be cut or slowed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum LineName {
     /// A district's way to the centre; the home end is the district.
@@ -110,12 +110,12 @@ impl Plan {
         }
     }
 
-    /// All coordinators.
+    /// The plans of all coordinators, by index.
     pub fn coordinators(&self) -> Vec<CoordinatorPlan> {
         (1..=COORDINATORS).map(|index| self.coordinator(index)).collect()
     }
 
-    /// All nodes.
+    /// The plans of the nodes of all districts, by index.
     pub fn nodes(&self) -> Vec<NodePlan> {
         let names = DISTRICTS
             .iter()
@@ -243,9 +243,9 @@ impl Plan {
 /// What a port is bound for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Transport {
-    /// UDP.
+    /// For QUIC links and their relays.
     Udp,
-    /// TCP.
+    /// For HTTP and HTTPS listeners.
     Tcp,
 }
 

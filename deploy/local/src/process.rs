@@ -20,9 +20,9 @@ const STOP_GRACE: Duration = Duration::from_secs(15);
 /// What to run under a name.
 #[derive(Debug, Clone)]
 pub struct Job {
-    /// `mumbai-1`.
+    /// The name that commands use, such as `mumbai-1`.
     pub name: String,
-    /// As what.
+    /// Which of the three programs the child acts as.
     pub role: Role,
     /// With which arguments.
     pub arguments: Vec<OsString>,

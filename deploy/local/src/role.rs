@@ -14,11 +14,11 @@ use crate::plan::Plan;
 /// Who this process is to be.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Role {
-    /// `pariksha-node`.
+    /// Acts as `pariksha-node`, a district's exam server.
     Node,
-    /// `pariksha-coordinator`.
+    /// Acts as `pariksha-coordinator`, a member of the centre.
     Coordinator,
-    /// `parikshactl`.
+    /// Acts as `parikshactl`, the operators' command line.
     Ctl,
 }
 

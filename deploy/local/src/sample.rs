@@ -10,7 +10,7 @@ use crate::plan::DISTRICTS;
 /// The sample paper, in the columns that `parikshactl paper import` takes.
 pub const PAPER: &str = include_str!("../sample/paper.csv");
 
-/// Its title.
+/// The title under which the sample paper is published.
 pub(crate) const PAPER_TITLE: &str = "Sample paper";
 
 /// Candidates in each district when nobody asks for more.

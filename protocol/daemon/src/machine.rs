@@ -28,7 +28,7 @@ pub enum DataError {
         "{data} is in use: {program} runs on it already{process}; stop that one first, or give this one another data directory"
     )]
     InUse {
-        /// The directory.
+        /// The data directory that is locked.
         data: PathBuf,
         /// The program, as people type it.
         program: &'static str,
@@ -40,7 +40,7 @@ pub enum DataError {
         "{data}: {source}; check that the directory exists and belongs to the user that runs the service"
     )]
     Missing {
-        /// The directory.
+        /// The data directory that was expected.
         data: PathBuf,
         /// What the operating system said.
         source: io::Error,

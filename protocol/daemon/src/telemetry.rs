@@ -62,7 +62,7 @@ pub enum TelemetryError {
          trace) or levels by module such as \"info,node::ship=debug\""
     )]
     Filter {
-        /// As configured.
+        /// The filter's text, as it was configured.
         filter: String,
         /// What is wrong with it.
         source: ParseError,

@@ -27,7 +27,7 @@ pub struct Authorities {
 // === impl Authorities ===
 
 impl Authorities {
-    /// Reads them.
+    /// Parses the certificates of a `ca.crt`, and keeps its text.
     pub fn from_pem(pem: &str) -> Result<Self, CertificateError> {
         Ok(Self {
             validity: certificate::validity_of(pem)?,

@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Carrier {
-    /// Datagrams.
+    /// QUIC's own UDP datagrams.
     Udp,
     /// A TLS connection, where a network drops UDP.
     Tcp,

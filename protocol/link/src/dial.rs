@@ -18,7 +18,6 @@ const TCP_AFTER: Duration = Duration::from_secs(2);
 /// A link that was admitted.
 pub(crate) struct Dialled {
     pub(crate) connection: quinn::Connection,
-    /// Its socket.
     pub(crate) socket: quinn::Endpoint,
     pub(crate) carrier: Carrier,
 }
@@ -40,7 +39,7 @@ pub enum ConnectError {
     NotDialled {
         /// Whom we dialled.
         address: SocketAddr,
-        /// Why not.
+        /// Why the attempt could not begin, for the message.
         reason: String,
     },
     /// Nobody answered in time.

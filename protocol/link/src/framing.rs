@@ -53,7 +53,7 @@ pub enum FramingError {
 pub(crate) enum Form {
     /// As it is.
     Plain,
-    /// Packed.
+    /// Compressed with the stream's zstd context.
     Packed,
 }
 

@@ -31,7 +31,7 @@ pub const PROBE_PROTOCOLS: &[&str] = &["pariksha-probe/1"];
 pub(crate) enum Protocol {
     /// Between members, in this version.
     Member(u16),
-    /// For joining.
+    /// A guest's link, for a machine that wants to join.
     Join,
     /// For a new certificate.
     Renewal,

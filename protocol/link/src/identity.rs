@@ -43,7 +43,7 @@ pub enum IdentityError {
         "{path}: {source}; check that the directory exists and belongs to the user that runs the service"
     )]
     File {
-        /// Which file.
+        /// The file that was being accessed.
         path: PathBuf,
         /// What the operating system said.
         source: io::Error,

@@ -53,7 +53,7 @@ pub enum PkiError {
         /// Why it is refused.
         reason: &'static str,
     },
-    /// Signing failed.
+    /// rcgen could not sign the certificate.
     #[error("the certificate could not be signed: {0}")]
     NotSigned(rcgen::Error),
 }

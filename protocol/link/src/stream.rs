@@ -150,37 +150,37 @@ impl FramedStream {
         (self.send, self.recv)
     }
 
-    /// See [`SendHalf::send`].
+    /// Sends one message. Not cancel-safe: see [`SendHalf::send`].
     pub async fn send(&mut self, payload: &[u8]) -> Result<(), StreamError> {
         self.send.send(payload).await
     }
 
-    /// See [`SendHalf::send_bytes`].
+    /// Sends one message without copying it. Not cancel-safe: see [`SendHalf::send`].
     pub async fn send_bytes(&mut self, payload: Bytes) -> Result<(), StreamError> {
         self.send.send_bytes(payload).await
     }
 
-    /// See [`SendHalf::send_message`].
+    /// Encodes a value and sends it as one message. Not cancel-safe: see [`SendHalf::send`].
     pub async fn send_message<T: Serialize>(&mut self, message: &T) -> Result<(), StreamError> {
         self.send.send_message(message).await
     }
 
-    /// See [`RecvHalf::recv`].
+    /// The next message, or `None` at the stream's end. Cancel-safe: see [`RecvHalf::recv`].
     pub async fn recv(&mut self) -> Result<Option<Bytes>, StreamError> {
         self.recv.recv().await
     }
 
-    /// See [`RecvHalf::recv_message`].
+    /// The next message, decoded. Cancel-safe: see [`RecvHalf::recv`].
     pub async fn recv_message<T: DeserializeOwned>(&mut self) -> Result<Option<T>, StreamError> {
         self.recv.recv_message().await
     }
 
-    /// See [`SendHalf::finish`].
+    /// Ends the sending half cleanly; the receiving half stays open.
     pub fn finish(&mut self) -> Result<(), StreamError> {
         self.send.finish()
     }
 
-    /// See [`SendHalf::delivered`].
+    /// Waits until the peer's transport has all that was sent: see [`SendHalf::delivered`].
     pub async fn delivered(&mut self) -> Result<(), StreamError> {
         self.send.delivered().await
     }
@@ -263,7 +263,7 @@ impl Drop for SendHalf {
 // === impl RecvHalf ===
 
 impl RecvHalf {
-    /// See [`FramedStream::progress`].
+    /// What the stream's link moves, for timeouts that measure silence.
     pub fn progress(&self) -> Progress {
         self.progress.clone()
     }

@@ -165,7 +165,7 @@ impl WebAuthority {
         &self.certificate_pem
     }
 
-    /// Its secret.
+    /// The authority's private key as PEM; it must be kept secret.
     pub fn key_pem(&self) -> String {
         self.issuer.key().serialize_pem()
     }

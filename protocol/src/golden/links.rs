@@ -122,7 +122,7 @@ fn what_a_newcomer_gets() {
     ]);
 }
 
-/// Since then.
+// Since then.
 #[test]
 fn what_a_member_asks_and_gets_whose_certificate_ends() {
     let held = |certificate: &str| renewal::HeldCertificate {

@@ -19,7 +19,7 @@ pub struct Counting<'a> {
 pub struct SetAside {
     /// Given before, while the node that took the submission could not hear of it; something else was handed in.
     pub before: BTreeSet<ItemNo>,
-    /// Given afterwards.
+    /// Given after the attempt was handed in.
     pub after: BTreeSet<ItemNo>,
 }
 
@@ -106,7 +106,7 @@ impl<'a> Counting<'a> {
         self.responses().map(|(item, _)| item).filter(is_besides)
     }
 
-    /// Their digest.
+    /// The digest of the responses that count, as [`crate::digest`] defines it.
     pub fn digest(self) -> Hash {
         digest::of_responses(self.responses())
     }

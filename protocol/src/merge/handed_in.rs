@@ -15,7 +15,7 @@ use crate::{
 /// The answers that one submission handed in.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct HandedIn {
-    /// When.
+    /// When the attempt was handed in, in district time.
     pub at: Instant,
     /// How far the node that took it had heard each device.
     pub heard: BTreeMap<DeviceTag, ResponseSeq>,

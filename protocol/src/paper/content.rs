@@ -14,7 +14,7 @@ pub type Flow = BTreeMap<String, Vec<Node>>;
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(untagged)]
 pub enum Node {
-    /// Text.
+    /// Plain text, never read as markup.
     Text(String),
     /// An element with what stands in it: `{"tag":"p","content":[…]}`.
     Element(Element),
@@ -22,7 +22,7 @@ pub enum Node {
     Image(Image),
     /// The place of a part of the item: `{"part":1}`.
     Part {
-        /// Which.
+        /// The part's position in the item's list of parts, from 1.
         part: PartNo,
     },
     /// A gap that is filled with one of the item's words: `{"gap":1}`.
@@ -32,14 +32,14 @@ pub enum Node {
     },
     /// A text that can be chosen: `{"hottext":1,"content":[…]}`.
     Hottext {
-        /// Which.
+        /// The option that a response names to choose this text.
         hottext: OptionId,
         /// What it says.
         content: Vec<Node>,
     },
 }
 
-/// An element.
+/// An element of formatted content, with its children.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Element {
     /// Its name: one of HTML's or MathML's that importers keep.

@@ -15,9 +15,9 @@ pub type PartKind = KindOf<NoParts>;
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum KindOf<Parts> {
-    /// Choose one.
+    /// The candidate chooses one of these options.
     Choice(Vec<Choice>),
-    /// Choose any.
+    /// The candidate chooses any number of these options.
     Choices(Vec<Choice>),
     /// Type a number.
     Number,
@@ -45,7 +45,7 @@ pub enum KindOf<Parts> {
     Parts(Parts),
 }
 
-/// One option.
+/// One option that a candidate can choose.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Choice {
     /// The same in every language.
@@ -74,7 +74,7 @@ fn is_zero(number: &u8) -> bool {
 /// Options of which several may be chosen, or pairs of options.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Select {
-    /// The options.
+    /// The options to choose from.
     pub options: Vec<Choice>,
     /// How many are asked for at least; shown, never enforced.
     #[serde(default)]
@@ -98,7 +98,7 @@ pub struct TextField {
 /// Options to be put into an order.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Order {
-    /// The options.
+    /// The options to put into order.
     pub options: Vec<Choice>,
     /// How many are asked for at least; shown, never enforced.
     #[serde(default)]
@@ -121,7 +121,7 @@ pub struct Match {
 /// Words for the gaps of a text. The gaps stand in the item's body ([`super::Node::Gap`]).
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Gaps {
-    /// The words.
+    /// The words that can be put into the gaps.
     pub words: Vec<Choice>,
     /// How many gaps there are.
     pub gaps: u8,
@@ -139,9 +139,9 @@ pub struct Hottexts {
 /// Places of a picture.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Hotspots {
-    /// The picture.
+    /// The picture that the areas lie on.
     pub image: Image,
-    /// The places.
+    /// The areas that can be chosen.
     pub areas: Vec<Area>,
     /// How many may be chosen.
     pub max: u8,
@@ -150,11 +150,11 @@ pub struct Hotspots {
 /// A place of a picture.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Area {
-    /// Which.
+    /// The option that a response names to choose this area.
     pub id: OptionId,
     /// What it is called where it is read out; its number where the file has no name.
     pub text: Text,
-    /// Its form.
+    /// Says how the coordinates are read.
     pub shape: AreaShape,
     /// Its coordinates in the picture's pixels, as HTML's `area` has them.
     pub coordinates: Vec<i32>,
@@ -168,7 +168,7 @@ pub enum AreaShape {
     Circle,
     /// Left, top, right, bottom.
     Rect,
-    /// Corners.
+    /// A polygon, given by its corners.
     Poly,
     /// The whole picture.
     Default,
@@ -177,9 +177,9 @@ pub enum AreaShape {
 /// A scale. Its numbers are decimal texts.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Slider {
-    /// The least.
+    /// The least number that can be set.
     pub from: String,
-    /// The greatest.
+    /// The greatest number that can be set.
     pub to: String,
     /// The distance of two that can be set.
     pub step: String,

@@ -15,17 +15,17 @@ pub enum ResponseError {
     /// The response is of another kind than the item asks for.
     #[error("item {item} takes {expected}, not {given}; send the form that the paper shows for it")]
     WrongKind {
-        /// The item.
+        /// The number of the item that the response was for.
         item: u16,
         /// What it takes.
         expected: &'static str,
-        /// What came.
+        /// The kind of response that was sent, in words.
         given: &'static str,
     },
     /// The option does not exist.
     #[error("item {item} has no option {option}; its options are 1 to {count}")]
     NoSuchOption {
-        /// The item.
+        /// The number of the item that the response was for.
         item: u16,
         /// What was named.
         option: u8,
@@ -35,7 +35,7 @@ pub enum ResponseError {
     /// The part does not exist.
     #[error("item {item} has no part {part}; its parts are 1 to {count}")]
     NoSuchPart {
-        /// The item.
+        /// The number of the item that the response was for.
         item: u16,
         /// What was named.
         part: u8,
@@ -45,21 +45,21 @@ pub enum ResponseError {
     /// A selection, order, list of pairs, text or set of parts with nothing in it.
     #[error("item {item}: an empty selection is not a response; send null to clear it")]
     Empty {
-        /// The item.
+        /// The number of the item that the response was for.
         item: u16,
     },
     /// An option twice in an order.
     #[error("item {item}: option {option} stands twice in the order; each can stand there once")]
     Twice {
-        /// The item.
+        /// The number of the item that the response was for.
         item: u16,
-        /// Which option.
+        /// The option that is repeated.
         option: u8,
     },
     /// More than may be chosen.
     #[error("item {item}: {given} were chosen, at most {max} may be")]
     TooMany {
-        /// The item.
+        /// The number of the item that the response was for.
         item: u16,
         /// How many were.
         given: usize,
@@ -71,13 +71,13 @@ pub enum ResponseError {
         "item {item}: a number is digits with an optional sign and decimal point, at most {NUMBER_CHARS_MAX} characters"
     )]
     NotANumber {
-        /// The item.
+        /// The number of the item that the response was for.
         item: u16,
     },
     /// A text with more characters than the item takes.
     #[error("item {item}: the text has {given} characters, at most {max} are taken; shorten it")]
     TextTooLong {
-        /// The item.
+        /// The number of the item that the response was for.
         item: u16,
         /// How many it has.
         given: usize,
@@ -87,9 +87,9 @@ pub enum ResponseError {
     /// A text with codes that no keyboard types.
     #[error("item {item}: the text holds a control character (code {code}); remove it")]
     ControlCharacter {
-        /// The item.
+        /// The number of the item that the response was for.
         item: u16,
-        /// Which.
+        /// The character's Unicode code point.
         code: u32,
     },
     /// More bytes than a record takes.
@@ -97,7 +97,7 @@ pub enum ResponseError {
         "item {item}: the response has {given} bytes, at most {RESPONSE_BYTES_MAX} are taken; shorten its texts"
     )]
     TooLarge {
-        /// The item.
+        /// The number of the item that the response was for.
         item: u16,
         /// How many it has.
         given: usize,

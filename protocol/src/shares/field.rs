@@ -4,7 +4,6 @@
 /// What x^8 is replaced with.
 const REDUCTION: u8 = 0x1b;
 
-/// The product.
 pub(super) fn multiply(a: u8, b: u8) -> u8 {
     let (mut a, mut product) = (a, 0);
     for bit in 0..8 {

@@ -39,9 +39,9 @@ pub enum Open {
     } = 2,
     /// The frames of a log from a sequence, as the centre has them (refetch after quarantine): then [`FramesAnswer`]s.
     Frames {
-        /// Which log.
+        /// The log whose frames are wanted.
         log: LogId,
-        /// From where.
+        /// The first sequence that is wanted.
         from: Sequence,
     } = 3,
     /// Which logs of the node's district the centre holds and how far; answered by [`super::peer::Logs`].
@@ -72,7 +72,7 @@ pub const LOST_MAX: usize = 100;
 pub struct NewPlace {
     /// By peers (QUIC), `host:port`.
     pub link_address: String,
-    /// By candidates.
+    /// The URL at which candidates' browsers reach the node.
     pub public_url: String,
     /// Host names and addresses for the HTTPS certificate.
     pub https_names: Vec<String>,
@@ -112,7 +112,7 @@ pub enum Up {
     Logs(Vec<LogId>) = 0,
     /// Frames of one log in order, unchanged bytes; answered by [`Down::Delivered`] or [`Down::Refused`].
     Frames {
-        /// Which log.
+        /// The log that the frames belong to.
         log: LogId,
         /// Each one frame.
         frames: Vec<Bytes>,
@@ -214,23 +214,23 @@ pub enum Down {
     Watermarks(Vec<(LogId, Watermark)>) = 0,
     /// The centre holds the log up to here, committed by a majority.
     Delivered {
-        /// Which log.
+        /// The log that the frames belong to.
         log: LogId,
-        /// How far.
+        /// The last committed sequence, and its frame's hash.
         watermark: Watermark,
     } = 1,
     /// The frames were not taken.
     Refused {
-        /// Which log.
+        /// The log whose frames were refused.
         log: LogId,
-        /// Why.
+        /// Why they were refused, which tells the node what to do next.
         reason: Refusal,
     } = 2,
     /// The centre's time.
     Time {
         /// [`Report::asked_ms`] of the question.
         asked_ms: u64,
-        /// Its clock.
+        /// The coordinator's time when it answered.
         now: Instant,
     } = 3,
 }

@@ -33,7 +33,7 @@ pub struct Chain {
 struct Link {
     /// How many records.
     count: u32,
-    /// The records.
+    /// The frame's encoded records, without its header.
     body: Bytes,
 }
 

@@ -22,7 +22,7 @@ pub struct JoinToken {
     pub ca_fingerprint: Hash,
 }
 
-/// Who joins.
+/// A machine that joins: a node or a coordinator, by its id.
 #[numbered]
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Newcomer {
@@ -109,7 +109,7 @@ pub struct JoinRequest {
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum JoinAnswer {
-    /// Welcome.
+    /// The token was good; holds the new member's identity.
     Joined(Box<Joined>) = 0,
     /// Not so; why, and what to do.
     Refused(String) = 1,

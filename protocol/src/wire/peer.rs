@@ -28,9 +28,9 @@ pub enum Open {
     /// The frames of a log the other side holds: then [`super::centre::FramesAnswer`]s. Of a log that it held whole and removed
     /// when its retention time had passed there are no frames, only how far it went; an unknown log ends at zero.
     Frames {
-        /// Which log.
+        /// The log whose frames are wanted.
         log: LogId,
-        /// From where.
+        /// The first sequence that is wanted.
         from: Sequence,
     } = 2,
     /// Asks how the opener looks from the other side; answered by [`Seen`]. This and what follows since [`super::centre::WEB_SINCE`].
@@ -97,7 +97,7 @@ pub struct CopyFrame {
 /// The copy is on disk up to here.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Copied {
-    /// How far.
+    /// The last durable sequence of the copy, and its frame's hash.
     pub watermark: Watermark,
 }
 

@@ -77,7 +77,7 @@ pub const CARRIED_BYTES_MAX: usize = 64 * 1024;
 pub struct RenewalRequest {
     /// For the link.
     pub link: HeldCertificate,
-    /// For HTTPS.
+    /// The certificate of its HTTPS listener, if that is to be renewed too.
     pub https: Option<HeldCertificate>,
 }
 

@@ -73,7 +73,7 @@ impl Durable {
         &self.0.dir
     }
 
-    /// A row.
+    /// The value stored under this key, if there is one.
     pub fn get(&self, key: &[u8]) -> Result<Option<Bytes>, StoreError> {
         self.guarded(|| Ok(self.0.tree.get(key)?.map(|value| Bytes::copy_from_slice(&value))))
     }

@@ -38,7 +38,7 @@ pub enum Doubt {
     /// A stored frame is damaged.
     #[error("the entry at sequence {at} is damaged: {why}")]
     Damaged {
-        /// Its key.
+        /// The sequence that the frame is stored under.
         at: Sequence,
         /// What is wrong with it.
         why: String,
@@ -98,7 +98,7 @@ pub enum OpenError {
         "{dir} cannot be opened: {source}; check that the disk has room and that this user may write there"
     )]
     Io {
-        /// Which directory.
+        /// The store's directory on disk.
         dir: PathBuf,
         /// What it says.
         #[source]
@@ -107,9 +107,9 @@ pub enum OpenError {
     /// The data cannot be trusted.
     #[error("{dir} cannot be trusted: {doubt}; it is kept, put it into quarantine and fetch the data anew")]
     Doubt {
-        /// Which directory.
+        /// The store's directory on disk.
         dir: PathBuf,
-        /// Why.
+        /// What was found wrong with the directory.
         doubt: Doubt,
     },
 }
@@ -132,7 +132,7 @@ pub enum StoreError {
         "the store in {dir} has failed ({why}); acknowledge nothing more, end the process, open it again"
     )]
     Failed {
-        /// Which directory.
+        /// The store's directory on disk.
         dir: PathBuf,
         /// What the first failure was.
         why: String,
@@ -161,9 +161,9 @@ pub enum StoreError {
     /// The frame is of another log. Nothing was written.
     #[error("a frame of log {frame} was given to log {log}")]
     OtherLog {
-        /// This log.
+        /// The log that this store holds.
         log: LogId,
-        /// The frame's.
+        /// The log that the frame names.
         frame: LogId,
     },
 }

@@ -78,14 +78,14 @@ pub struct FrameLog {
 pub enum Outcome {
     /// Every frame up to the head, and those after it, were verified and visited.
     Opened {
-        /// The log.
+        /// The log, ready for appending and reading.
         log: FrameLog,
         /// How far it goes.
         head: Watermark,
     },
     /// The directory cannot be trusted. What was visited must be thrown away.
     Doubt {
-        /// Why.
+        /// What was found wrong with the directory.
         reason: Doubt,
     },
 }

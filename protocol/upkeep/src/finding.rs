@@ -22,7 +22,7 @@ pub struct Finding {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Verdict {
-    /// In order.
+    /// Nothing needs to be done.
     Good,
     /// Exams can be held, but somebody should look.
     Warning,
@@ -35,7 +35,7 @@ pub enum Verdict {
 pub struct Findings(pub Vec<Finding>);
 
 impl Finding {
-    /// In order.
+    /// A check that passed, with what it saw.
     pub fn good(subject: &'static str, said: impl Into<String>) -> Self {
         Self {
             subject,
@@ -64,7 +64,7 @@ impl Finding {
 }
 
 impl Findings {
-    /// Adds some.
+    /// Appends findings, keeping their order.
     pub fn add(&mut self, more: impl IntoIterator<Item = Finding>) {
         self.0.extend(more);
     }

@@ -29,7 +29,7 @@ impl Package {
         data: "/var/lib/pariksha-node",
     };
 
-    /// A coordinator.
+    /// The paths and the service of the coordinator's package.
     pub const COORDINATOR: Self = Self {
         name: "pariksha-coordinator",
         data: "/var/lib/pariksha-coordinator",

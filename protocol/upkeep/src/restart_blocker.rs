@@ -36,9 +36,9 @@ pub enum RestartBlocker {
 /// Who wants the restart, and how much.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum ForceLevel {
-    /// A timer.
+    /// An unattended upgrade, started by a timer.
     Timer,
-    /// A person.
+    /// A person who gave no flag to override anything.
     Person,
     /// One who knows that these are exam days.
     ExamDays,

@@ -13,7 +13,6 @@ use crate::{
 /// Requests of the first turn, when its rate is not known.
 const REQUESTS_FIRST: u64 = 50_000;
 
-/// The server.
 pub(crate) struct Redis {
     address: SocketAddr,
     server: Rc<Server>,

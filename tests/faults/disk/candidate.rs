@@ -27,7 +27,7 @@ const PAUSE: Duration = Duration::from_millis(50);
 /// What nodes said, of all candidates.
 #[derive(Debug, Default)]
 pub(super) struct Tally {
-    /// Answers acknowledged.
+    /// How many answers the nodes acknowledged.
     pub(super) acknowledged: AtomicU64,
     /// Saves refused because the disk is full.
     pub(super) full: AtomicU64,
@@ -45,7 +45,6 @@ impl Tally {
     }
 }
 
-/// One candidate.
 pub(super) struct Candidate {
     pub(super) client: Client,
     exam: Arc<Exam>,

@@ -36,12 +36,12 @@ pub fn csv(bytes: &[u8]) {
     look(Ok(drafts));
 }
 
-/// GIFT.
+/// Imports any bytes as a GIFT file.
 pub fn gift(bytes: &[u8]) {
     look(gift_file::read(bytes, "en"));
 }
 
-/// Aiken.
+/// Imports any bytes as an Aiken file.
 pub fn aiken(bytes: &[u8]) {
     look(aiken_file::read(bytes, "mr"));
 }

@@ -7,7 +7,7 @@ pub(crate) enum Token {
     Name(String),
     /// `{`, `;`, `*`.
     Sign(char),
-    /// `::`.
+    /// The path separator `::`.
     Path,
 }
 

@@ -30,7 +30,7 @@ const PATIENCE_MS: u64 = 1_500;
 /// Answers in one request.
 const ANSWERS_MAX: usize = 5;
 
-/// One candidate.
+/// A simulated candidate, with their browsers and all that was acknowledged to them.
 pub struct Candidate {
     pub number: usize,
     pub browsers: Vec<Browser>,
@@ -55,7 +55,7 @@ pub struct Acknowledged {
     pub by: usize,
 }
 
-/// One device.
+/// One device of a candidate, with what it still has to send.
 pub struct Browser {
     pub device: DeviceTag,
     node: usize,

@@ -31,7 +31,7 @@ pub enum Party {
     Candidate(usize),
     /// A node of the district.
     Node(usize),
-    /// A coordinator.
+    /// A coordinator, by its index.
     Centre(usize),
 }
 
@@ -108,7 +108,7 @@ pub struct Request {
     pub kind: RequestKind,
 }
 
-/// What for.
+/// What a browser asks a node to do.
 #[derive(Debug, Clone)]
 pub enum RequestKind {
     Start {
@@ -136,7 +136,7 @@ pub struct Reply {
     pub told: ReplyKind,
 }
 
-/// What.
+/// What a node answers to a browser's request.
 #[derive(Debug, Clone)]
 pub enum ReplyKind {
     Started {
@@ -188,7 +188,7 @@ pub enum PeerMessage {
     Closed,
     /// Which logs do you hold?
     AskLogs,
-    /// These.
+    /// The logs that the sender holds, each with its watermark.
     Logs(Vec<(LogId, Watermark)>),
     /// Give me frames of it.
     AskFrames(Sequence),

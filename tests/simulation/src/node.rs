@@ -106,7 +106,7 @@ impl Node {
         }
     }
 
-    /// Its id.
+    /// The id that names the node's logs.
     pub fn id(&self) -> NodeId {
         NodeId(self.number as u32 + 1)
     }

@@ -145,7 +145,7 @@ impl Step<'_> {
         self.outs.push(Out::After(ms, event));
     }
 
-    /// Sends something.
+    /// Queues a message, which the simulated network may delay or lose.
     pub fn send(&mut self, from: Party, to: Party, event: Event) {
         self.outs.push(Out::Send(from, to, event));
     }

@@ -25,7 +25,7 @@ const LOSS_NOTICED_MS: u64 = 2_000;
 /// How often it is looked whether it has.
 const LOOK_EVENTS: u64 = 400;
 
-/// The world.
+/// All parties, the network between them and the schedule of events.
 pub struct World {
     pub(super) nodes: [Node; 2],
     pub(super) centres: [Centre; 3],

@@ -41,7 +41,7 @@ pub enum Refusal {
     Full,
 }
 
-/// A disk.
+/// A whole file system in memory, with what would survive a power cut.
 #[derive(Debug)]
 pub struct Image {
     entries: BTreeMap<Inode, Entry>,
@@ -56,7 +56,7 @@ pub struct Image {
 /// What a number stands for.
 #[derive(Debug)]
 pub struct Entry {
-    /// Permission bits.
+    /// The Unix permission bits, as in `chmod`.
     pub mode: u16,
     /// What it is.
     pub body: Body,
@@ -65,11 +65,11 @@ pub struct Entry {
 /// A file or a directory.
 #[derive(Debug)]
 pub enum Body {
-    /// A file.
+    /// A regular file and its bytes.
     File(Content),
     /// A directory: its names now, and on the platter.
     Directory {
-        /// Now.
+        /// As readers see them, synced or not.
         now: Names,
         /// On the platter.
         platter: Names,

@@ -27,7 +27,7 @@ pub(super) struct Faults {
 /// What it has done.
 #[derive(Debug, Default, Clone, Copy)]
 pub struct Counts {
-    /// Writes taken.
+    /// How many writes it has accepted.
     pub writes: u64,
     /// Bytes of them.
     pub bytes: u64,

@@ -18,7 +18,7 @@ pub type CentralLogs = BTreeMap<String, CentralLog>;
 /// A log as the centre holds it.
 #[derive(Debug, Default)]
 pub struct CentralLog {
-    /// Its end.
+    /// The last sequence, and its frame's hash.
     pub watermark: Watermark,
     /// Every record by sequence.
     pub records: BTreeMap<Sequence, Record>,

@@ -17,21 +17,17 @@ const COLOURS: [&str; 7] = [
     "#0072b2", "#d55e00", "#009e73", "#cc79a7", "#e69f00", "#56b4e9", "#555555",
 ];
 
-/// A line.
 pub(super) struct Line {
-    /// Its name.
     pub name: String,
-    /// (second, value).
+    /// Pairs of a second of the run and its value.
     pub points: Vec<(f64, f64)>,
 }
 
-/// A plot.
 pub(super) struct Plot<'a> {
     /// What is shown.
     pub title: &'a str,
     /// Of the values.
     pub unit: &'a str,
-    /// The lines.
     pub lines: Vec<Line>,
     /// Where the axis of time ends, so that all plots can be laid over one another.
     pub last_second: f64,

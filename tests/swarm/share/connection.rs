@@ -14,7 +14,7 @@ use tokio_rustls::{TlsConnector, client::TlsStream};
 
 use super::request_error::RequestError;
 
-/// HTTPS.
+/// A connection over TLS, as browsers make them.
 pub(crate) type Connection = http::Connection<TlsStream<TcpStream>>;
 
 /// Connects; resumes an earlier session where it can.

@@ -20,7 +20,7 @@ pub(crate) enum RequestError {
     Exhausted(std::io::Error),
     /// No TCP connection.
     Unreachable(std::io::Error),
-    /// No TLS.
+    /// The TLS handshake failed.
     Handshake(std::io::Error),
     /// The connection ended before an answer began.
     Closed,
@@ -34,7 +34,7 @@ pub(crate) enum RequestError {
     Problem {
         /// The HTTP status.
         status: u16,
-        /// Which problem.
+        /// The name of the problem in the node's error response.
         slug: String,
         /// When to come again.
         retry_after: Option<Duration>,

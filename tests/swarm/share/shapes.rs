@@ -7,7 +7,6 @@ use serde::Deserialize;
 /// Of a sign-in.
 #[derive(Debug, Deserialize)]
 pub(crate) struct SignedIn<'a> {
-    /// The token.
     #[serde(borrow)]
     pub token: Cow<'a, str>,
     /// The device's tag.
@@ -29,10 +28,8 @@ pub(crate) struct Sittings<'a> {
     pub look_again_ms: u64,
 }
 
-/// A sitting.
 #[derive(Debug, Deserialize)]
 pub(crate) struct Sitting<'a> {
-    /// Its number.
     pub id: u32,
     /// Where the sealed paper is, once the node has it.
     #[serde(borrow)]
@@ -42,7 +39,7 @@ pub(crate) struct Sitting<'a> {
 /// A sealed paper.
 #[derive(Debug, Deserialize)]
 pub(crate) struct Sealed<'a> {
-    /// Its path.
+    /// The path from which the sealed paper is fetched.
     #[serde(borrow)]
     pub url: Cow<'a, str>,
     /// BLAKE3 of its bytes, in hexadecimal.
@@ -68,7 +65,6 @@ pub(crate) struct Started<'a> {
 /// An item in the order.
 #[derive(Debug, Deserialize)]
 pub(crate) struct Place {
-    /// Its number.
     pub item: u16,
 }
 
@@ -86,9 +82,8 @@ pub(crate) struct Saved<'a> {
 /// An answer that is safe.
 #[derive(Debug, Deserialize)]
 pub(crate) struct Safe<'a> {
-    /// The item.
     pub item: u16,
-    /// Its place.
+    /// The response's sequence number on its device.
     pub seq: u16,
     /// In which log.
     #[serde(borrow)]

@@ -24,7 +24,6 @@ const DELIVERY_LOOKS: u32 = 4;
 /// What all teachers of a share have in common.
 #[derive(Debug)]
 pub(crate) struct Common {
-    /// The items.
     pub kinds: BTreeMap<u16, ResponseKind>,
     /// Between two looks at the sittings at most, however long the node asks for.
     pub look_max: Duration,
@@ -36,7 +35,6 @@ pub(crate) struct Common {
     pub mark_percent: u8,
 }
 
-/// A teacher.
 pub(crate) struct Teacher {
     common: Arc<Common>,
     client: Client,
@@ -55,13 +53,11 @@ pub(crate) struct Teacher {
 
 /// Who a teacher is.
 pub(crate) struct Who {
-    /// The number.
     pub candidate: u32,
     /// The access code.
     pub code: Box<str>,
-    /// Which slot.
+    /// The index of the teacher's slot.
     pub slot: u8,
-    /// Its sitting.
     pub sitting: u32,
 }
 

@@ -29,7 +29,7 @@ pub(crate) struct Question {
     body: &'static str,
     /// Responses that a person might give, as a list in JSON.
     pub(crate) likely: &'static str,
-    /// The rule.
+    /// Computes the marks that a response must earn.
     pub(crate) marks: fn(&Seen) -> Decimal,
 }
 

@@ -39,9 +39,9 @@ pub enum Undeliverable {
     /// An element that is not shown.
     #[error("{part}: the element `{element}` is not shown to candidates; write it in another way")]
     Markup {
-        /// Of what.
+        /// The part of the question that has the fault, in words for the message.
         part: String,
-        /// Which element.
+        /// The element's name, without brackets.
         element: String,
     },
     /// A style, a font or an object that is not shown.
@@ -55,7 +55,7 @@ pub enum Undeliverable {
     /// Elements within elements.
     #[error("{part}: its elements stand more than {max} deep within each other; simplify it")]
     TooDeep {
-        /// Of what.
+        /// The part of the question that has the fault, in words for the message.
         part: String,
         /// How deep they may.
         max: usize,
@@ -71,7 +71,7 @@ pub enum Undeliverable {
         /// Which character it is, and what to do.
         why: String,
     },
-    /// Markdown.
+    /// Markdown that uses markup; holds the part of the question, in words.
     #[error("{0}: Markdown with markup in it is not shown; write plain text or HTML")]
     Markdown(String),
     /// A picture that is not there.
@@ -82,21 +82,21 @@ pub enum Undeliverable {
     /// A picture that is not taken.
     #[error("the picture `{name}` {why}")]
     Picture {
-        /// Which.
+        /// The name by which the text refers to the picture.
         name: String,
-        /// Why not.
+        /// What is wrong with its bytes.
         why: NotAPicture,
     },
     /// Too many of them.
     #[error("its pictures have more than {PICTURES_BYTES_MAX} bytes together; make them smaller")]
     Pictures,
-    /// No text.
+    /// A text that is required is empty; holds the part of the question, in words.
     #[error("{0} has no text; write it")]
     Empty(String),
     /// A text that is too long to be shown.
     #[error("{part} has {held} characters, at most {max} are shown; shorten it")]
     TooLong {
-        /// Of what.
+        /// The part of the question that has the fault, in words for the message.
         part: String,
         /// How many it has.
         held: usize,

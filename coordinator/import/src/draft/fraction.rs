@@ -9,7 +9,7 @@ use rust_decimal::Decimal;
 /// Characters of a fraction as written.
 const CHARS_MAX: usize = 16;
 
-/// A percentage.
+/// What an answer earns, as a percentage of the question's marks from -100 to 100.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Fraction(Decimal);
 
@@ -24,7 +24,7 @@ impl Fraction {
     /// It brings all marks.
     pub const ALL: Self = Self(Decimal::ONE_HUNDRED);
 
-    /// The percentage.
+    /// The value, from -100 to 100.
     pub fn percent(self) -> Decimal {
         self.0
     }

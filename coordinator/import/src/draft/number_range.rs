@@ -6,20 +6,20 @@ use rust_decimal::Decimal;
 /// Numbers in the form that the file gives them; all bounds belong to the range.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum NumberRange {
-    /// This one.
+    /// Only this number is accepted.
     Exactly(Number),
     /// This one, or off by at most so much.
     Within {
-        /// The middle.
+        /// The middle of the range.
         number: Number,
         /// How far it may be off; not negative.
         tolerance: Number,
     },
     /// From one to another.
     Between {
-        /// The least.
+        /// The least number that is accepted.
         from: Number,
-        /// The greatest.
+        /// The greatest number that is accepted.
         to: Number,
     },
 }

@@ -11,9 +11,9 @@ pub const PASSAGE_CHARS_MAX: usize = 20_000;
 pub enum Markup {
     /// As it stands.
     Plain,
-    /// HTML.
+    /// HTML, which is sanitised before it is shown.
     Html,
-    /// Markdown.
+    /// Markdown, which is delivered only if it uses no markup.
     Markdown,
     /// Moodle's own: HTML in which a line's end is one.
     Moodle,
@@ -32,7 +32,7 @@ pub struct Passage {
 pub enum Shown {
     /// Text without any markup.
     Plain(String),
-    /// Sanitised HTML.
+    /// HTML of which only allowed elements and attributes are left.
     Html(Fragment),
     /// Markdown with markup in it; nothing renders it yet.
     Unrendered,
@@ -41,7 +41,7 @@ pub enum Shown {
 /// A text that is not taken.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum PassageFault {
-    /// Too long.
+    /// The text has more than [`PASSAGE_CHARS_MAX`] characters.
     #[error("the text has {held} characters, at most {PASSAGE_CHARS_MAX} are read; shorten it")]
     TooLong {
         /// How many it has.

@@ -18,7 +18,6 @@ pub(super) struct Answer<'a> {
     pub(super) is_right: bool,
     /// What it brings.
     pub(super) fraction: Fraction,
-    /// Its text.
     pub(super) text: &'a str,
     /// The feedback to it.
     pub(super) feedback: &'a str,

@@ -29,7 +29,7 @@ impl<'a> Reading<'a> {
         Err(())
     }
 
-    /// The question.
+    /// Reads the question's own text, without its options.
     pub(super) fn stem(&mut self, only: Option<&str>) -> Passages {
         let main = only.unwrap_or(&self.columns.main).to_owned();
         let stem = self.in_each_language("stem", |texts| texts.stem, only);

@@ -74,7 +74,7 @@ fn has_only_changes(archive: &Archive) -> bool {
     lines.any(|line| line == "file.users,delta")
 }
 
-/// Reads it.
+/// Adds the candidates of a OneRoster archive to `reading`.
 pub(super) fn read(archive: &Archive, reading: &mut Reading<'_>) -> Result<(), ImportErrors> {
     if has_only_changes(archive) {
         return Err(ImportErrors::only(0, &Problem::OnlyChanges));

@@ -1,7 +1,7 @@
 //! The tags of an HTML text, without understanding it: enough to count them, to name them and to read an attribute of
 //! sanitised ones. It never decides what is safe.
 
-/// One tag.
+/// One opening or closing tag, as it stands in the text.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct Tag<'a> {
     /// Its name as written.
@@ -21,7 +21,6 @@ pub(super) fn tags(html: &str) -> Tags<'_> {
     Tags { html, from: 0 }
 }
 
-/// See [`tags`].
 pub(super) struct Tags<'a> {
     html: &'a str,
     from: usize,

@@ -27,7 +27,7 @@ pub const ACCEPTED_MAX: usize = 100;
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Key {
-    /// This option.
+    /// Exactly this option is right.
     Choice(OptionId),
     /// Exactly these options.
     Choices(BTreeSet<OptionId>),
@@ -48,7 +48,7 @@ pub enum Key {
     Numbers(Vec<NumberShare>),
     /// Exactly this order.
     Order(Vec<OptionId>),
-    /// These pairs.
+    /// Rows must be matched with the right columns.
     Pairs(PairsKey),
     /// A person marks it.
     #[serde(rename = "by_hand")]
@@ -64,7 +64,7 @@ pub enum Key {
 pub struct NamedKey {
     /// What is right.
     pub key: Key,
-    /// The names.
+    /// What the board's own file calls the choices.
     pub names: FileNames,
 }
 

@@ -36,9 +36,9 @@ impl ItemStatus {
 /// A section of the paper.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Section {
-    /// Its name.
+    /// The name by which keys and results refer to the section.
     pub name: String,
-    /// Its items.
+    /// The numbers of the items that belong to it.
     pub items: BTreeSet<ItemNo>,
     /// The least that its items must bring together; a result below it says so and keeps its total.
     #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -29,9 +29,9 @@ pub struct Share(Decimal);
 pub struct NotAShare(String);
 
 impl Share {
-    /// Everything.
+    /// 100 percent: the item's full marks.
     pub const ALL: Self = Self(Decimal::ONE_HUNDRED);
-    /// Nothing.
+    /// 0 percent: no marks and no penalty.
     pub const NONE: Self = Self(Decimal::ZERO);
 
     /// A share of so many per cent.
@@ -43,7 +43,7 @@ impl Share {
         Ok(Self(value))
     }
 
-    /// The percentage.
+    /// The value, from -100 to 100.
     pub fn percent(self) -> Decimal {
         self.0
     }

@@ -46,16 +46,16 @@ pub enum JobError {
         /// What is wrong with it.
         kind: &'static str,
     },
-    /// No cards.
+    /// The job has no card.
     #[error("there are no cards to make")]
     Empty,
-    /// Too many.
+    /// The job has more than [`CARDS_MAX`] cards.
     #[error("there are more than {CARDS_MAX} cards; make them in parts")]
     TooMany,
 }
 
 impl Job {
-    /// Writes it.
+    /// Writes the job as lines of JSON, as [`Job::read`] expects them.
     pub fn write(&self, out: &mut impl Write) -> io::Result<()> {
         line_out(out, &self.sheet)?;
         self.cards.iter().try_for_each(|card| line_out(out, card))

@@ -7,14 +7,14 @@ use serde::{Deserialize, Serialize};
 /// A language of cards.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub enum Language {
-    /// English.
+    /// English, in Latin script.
     #[default]
     #[serde(rename = "en")]
     English,
-    /// Marathi.
+    /// Marathi, in Devanagari.
     #[serde(rename = "mr")]
     Marathi,
-    /// Hindi.
+    /// Hindi, in Devanagari.
     #[serde(rename = "hi")]
     Hindi,
 }

@@ -12,7 +12,7 @@ use crate::answer_key::{AnswerKey, ItemStatus, Section};
 /// What one section brought.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SectionScore {
-    /// Its name.
+    /// The name by which keys and results refer to the section.
     pub name: String,
     /// The sum of its items' marks, rounded once like the whole.
     pub total: Decimal,

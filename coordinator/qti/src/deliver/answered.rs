@@ -42,21 +42,20 @@ pub(crate) enum Form {
     },
     /// Two of these, either first.
     Together {
-        /// They.
+        /// The choices from which both members of a pair come.
         of: Vec<Name>,
         /// How many pairs there may be.
         max: u8,
     },
     /// A number, on a scale where there is one.
     Number(Option<Scale>),
-    /// A text.
+    /// Free text, passed to the rules unchanged.
     Text,
 }
 
 /// The identifier of something that stands in pairs.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Name {
-    /// QTI's.
     pub(crate) identifier: String,
     /// In how many pairs it may stand; 0 for any number.
     #[serde(default)]
@@ -69,11 +68,11 @@ pub(crate) struct Name {
 /// The numbers that can be set.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Scale {
-    /// The least.
+    /// The least number that can be set.
     pub(crate) from: Real,
-    /// The greatest.
+    /// The greatest number that can be set.
     pub(crate) to: Real,
-    /// Their distance.
+    /// The distance between two neighbouring numbers.
     pub(crate) step: Real,
 }
 

@@ -16,7 +16,7 @@ pub struct FileNames {
 /// A choice as the file has it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FileName {
-    /// Its identifier.
+    /// The choice's `identifier` in the QTI file.
     pub identifier: String,
     /// Its place, from 1; 0 where that was not kept.
     #[serde(default)]

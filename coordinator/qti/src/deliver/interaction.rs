@@ -32,7 +32,7 @@ struct Converted {
     /// Content of its own: with gaps or hot texts in it.
     body: Vec<protocol::paper::Node>,
     as_typed: Option<String>,
-    /// See [`Answered::places`].
+    /// Becomes [`Answered::places`], which says what it holds.
     places: Vec<u8>,
 }
 

@@ -28,7 +28,7 @@ pub const SCORE_PLACES_MAX: u32 = 14;
 /// The rules of one item.
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
 pub struct ProgramKey {
-    /// What judges.
+    /// The item's compiled response processing.
     program: Program,
     /// The interactions: one, or one for each part.
     answered: Vec<Answered>,

@@ -12,9 +12,9 @@ use crate::{
 /// An operator on truths.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Logic {
-    /// All hold.
+    /// True if all operands are true.
     And,
-    /// One holds.
+    /// True if at least one operand is true.
     Or,
     /// It does not hold.
     Not,

@@ -13,9 +13,9 @@ use crate::{
 /// An operator on numbers.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Numeric {
-    /// Of all.
+    /// The sum of all operands.
     Sum,
-    /// Of all.
+    /// The product of all operands.
     Product,
     /// First less second.
     Subtract,
@@ -23,7 +23,7 @@ pub enum Numeric {
     Divide,
     /// First to the second.
     Power,
-    /// Rounded down.
+    /// First by second, rounded down to an integer.
     IntegerDivide,
     /// What that division leaves.
     IntegerModulus,
@@ -40,9 +40,9 @@ pub enum Numeric {
     },
     /// The same number as a float.
     IntegerToFloat,
-    /// The greatest.
+    /// The greatest of all operands.
     Max,
-    /// The smallest.
+    /// The smallest of all operands.
     Min,
     /// The greatest common divisor.
     Gcd,

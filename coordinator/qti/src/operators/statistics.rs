@@ -12,11 +12,11 @@ pub enum Statistic {
     Mean,
     /// Squared distances from the mean by the count less one.
     SampleVariance,
-    /// Its root.
+    /// The square root of the sample variance.
     SampleSd,
     /// Squared distances from the mean by the count.
     PopVariance,
-    /// Its root.
+    /// The square root of the population variance.
     PopSd,
 }
 

@@ -30,7 +30,6 @@ pub(super) struct Listed<'a> {
     pub(super) rubrics: Vec<&'a Element>,
 }
 
-/// A test.
 #[derive(Debug, Default)]
 pub(super) struct Structure<'a> {
     pub(super) items: Vec<Listed<'a>>,

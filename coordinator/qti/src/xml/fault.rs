@@ -16,12 +16,12 @@ pub enum XmlFault {
     /// Nothing but white space.
     #[error("the file is empty; nothing to read")]
     Empty,
-    /// Above [`super::Limits::bytes_max`].
+    /// The file is longer than [`super::Limits::bytes_max`].
     #[error("the file has {bytes} bytes, at most {max} are read; split it")]
     TooLarge {
         /// Of the file.
         bytes: usize,
-        /// Allowed.
+        /// The limit, in bytes.
         max: usize,
     },
     /// Another encoding than UTF-8 or UTF-16.
@@ -30,19 +30,19 @@ pub enum XmlFault {
     /// The bytes are not what they say they are.
     #[error("the text is not {0}; save the file as UTF-8")]
     NotText(&'static str),
-    /// Above [`super::Limits::depth_max`].
+    /// Elements are nested deeper than [`super::Limits::depth_max`].
     #[error("more than {0} elements stand within each other; flatten the file")]
     TooDeep(usize),
-    /// Above [`super::Limits::elements_max`].
+    /// The file has more elements than [`super::Limits::elements_max`].
     #[error("the file has more than {0} elements; split it")]
     TooManyElements(usize),
-    /// Above [`super::Limits::attributes_max`].
+    /// One element has more attributes than [`super::Limits::attributes_max`].
     #[error("the element has more than {0} attributes; remove some")]
     TooManyAttributes(usize),
-    /// Above [`super::Limits::all_attributes_max`].
+    /// All elements together have more attributes than [`super::Limits::all_attributes_max`].
     #[error("the file has more than {0} attributes; split it")]
     TooManyAttributesInAll(usize),
-    /// Above [`super::Limits::name_bytes_max`].
+    /// A name is longer than [`super::Limits::name_bytes_max`].
     #[error("a name is longer than {0} bytes; shorten it")]
     NameTooLong(usize),
     /// A document type that declares things of its own.

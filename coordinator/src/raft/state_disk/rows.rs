@@ -24,7 +24,6 @@ type Changed<'a> = (&'a [u8], Option<&'a [u8]>);
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[repr(u8)]
 pub(super) enum Kind {
-    /// One row.
     Alone = b'r',
     /// A pack of rows.
     Packed = b'k',

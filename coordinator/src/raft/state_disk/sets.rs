@@ -9,7 +9,7 @@ use store::durable::Batch;
 use super::{Manifest, SET, StateDisk, StateDiskError, StoredRow};
 use crate::raft::checksum::Checksum;
 
-/// By [`state::set_of`].
+/// The checksum of each set of scores, by its key prefix ([`state::set_of`]).
 type Sums = BTreeMap<Vec<u8>, Checksum>;
 
 impl StateDisk {

@@ -37,7 +37,6 @@ use crate::{
 
 pub(super) const PATIENCE: Duration = Duration::from_secs(60);
 
-/// Nobody visits.
 struct Nobody;
 
 impl Visitors for Nobody {

@@ -17,10 +17,10 @@ use tokio::{
     time::{Instant, sleep_until},
 };
 
-/// 1 Mbit/s.
+/// The speed of the relayed line: 1 Mbit/s.
 const BYTES_PER_SECOND: u32 = 125_000;
 
-/// One way.
+/// The delay in each direction.
 const DELAY: Duration = Duration::from_millis(20);
 
 /// The router's queue; what would wait longer is lost.

@@ -55,9 +55,7 @@ pub(super) struct Metadata {
 /// A record's payload.
 #[derive(Debug)]
 pub(super) enum Payload {
-    /// A mark.
     Mark(Mark),
-    /// An entry.
     Entry(Box<Entry>),
 }
 
@@ -65,7 +63,7 @@ pub(super) enum Payload {
 pub(super) enum Read<'a> {
     /// A record's payload.
     Record(&'a [u8]),
-    /// Nothing more.
+    /// The segment has no further record.
     End,
     /// Bytes that are no record.
     Bad,

@@ -15,7 +15,7 @@ use protocol::{
 pub(super) enum Held {
     /// One content, in time or wholly late.
     Plain(Plain),
-    /// Anything else.
+    /// Any state that the compact form cannot express.
     Full(Box<ItemState>),
 }
 

@@ -21,7 +21,7 @@ pub enum NewNewcomer {
     NewNode {
         /// Its name, e.g. `mumbai-1`, unique in the state.
         name: String,
-        /// Its district.
+        /// The district whose candidates the node serves.
         district: DistrictId,
     } = 0,
     /// A coordinator; always under a new id.
@@ -37,11 +37,11 @@ pub struct NewSitting {
     pub paper: PaperRef,
     /// From when an attempt may be started.
     pub opens: Instant,
-    /// Until when.
+    /// The end of the sitting's window.
     pub closes: Instant,
     /// How long an attempt lasts, before extra time.
     pub duration_ms: u32,
-    /// Where.
+    /// The districts whose nodes deliver it.
     pub districts: Vec<DistrictId>,
     /// Whose; any when empty.
     pub batch: String,
@@ -84,7 +84,7 @@ impl NewSitting {
 /// A mark for one script.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NewMark {
-    /// For which.
+    /// The script that the mark is given to.
     pub script: ScriptId,
     /// Written like [`crate::GivenMark::marks`].
     pub marks: String,
@@ -93,17 +93,17 @@ pub struct NewMark {
 /// One candidate's score. Decimals are text; the state never computes with them.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ScoreRow {
-    /// Whose.
+    /// The candidate whose attempt was scored.
     pub candidate: CandidateId,
-    /// Marks, decimal.
+    /// The marks over all items, as a decimal text.
     pub total: String,
     /// Greatest possible marks, decimal.
     pub max: String,
     /// The digest of the responses that were scored.
     pub digest: Hash,
-    /// Items right.
+    /// How many items were judged right.
     pub right: u16,
-    /// Items wrong.
+    /// How many items were judged wrong.
     pub wrong: u16,
     /// Items without a response.
     pub omitted: u16,

@@ -25,7 +25,7 @@ pub struct Fork {
     pub by: String,
     /// Where it begins.
     pub first: Sequence,
-    /// Its hash.
+    /// The hash of the frame that contradicts.
     pub hash: Hash,
     /// All its bytes.
     pub bytes: Bytes,

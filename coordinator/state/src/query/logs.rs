@@ -15,7 +15,7 @@ use crate::{
 /// What the centre holds of a log.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct LogCounts {
-    /// How far.
+    /// The last sequence that is held, and its frame's hash.
     pub watermark: Watermark,
     /// In how many frames.
     pub frames: u64,

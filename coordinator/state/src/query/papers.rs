@@ -17,12 +17,12 @@ impl State {
         self.registry.next_paper(paper)
     }
 
-    /// A paper.
+    /// The published paper of exactly this version, if there is one.
     pub fn paper(&self, paper: PaperRef) -> Option<&PaperRow> {
         self.registry.papers.get(&paper)
     }
 
-    /// All papers.
+    /// Every published version of every paper, by number and then by version.
     pub fn papers(&self) -> impl Iterator<Item = (PaperRef, &PaperRow)> {
         self.registry.papers.iter().map(|(paper, row)| (*paper, row))
     }

@@ -22,14 +22,14 @@ use crate::{
 /// An approval that nobody joined for so long does not count any more.
 pub const APPROVAL_LIFE_MS: i64 = 24 * 3_600_000;
 
-/// An officer.
+/// A person who may approve what takes two officers; a removed one keeps the row.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct OfficerRow {
     /// Their name, unique.
     pub name: String,
     /// BLAKE3 of their token.
     pub token_hash: Hash,
-    /// Since when.
+    /// When the officer was added.
     pub since: Instant,
     /// Whether they were removed; kept, so that the audit's names stay theirs.
     pub is_removed: bool,
@@ -38,11 +38,11 @@ pub struct OfficerRow {
 /// The first of two approvals.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ApprovalRow {
-    /// Of what.
+    /// The act that a second officer must approve.
     pub act: Act,
-    /// By whom.
+    /// The name of the officer who approved first.
     pub officer: String,
-    /// When.
+    /// When the first approval was given.
     pub at: Instant,
 }
 
@@ -51,7 +51,7 @@ pub struct ApprovalRow {
 pub struct AuthorisedRow {
     /// The officers, or `ops`.
     pub by: String,
-    /// When.
+    /// When the decision was made.
     pub at: Instant,
 }
 
@@ -67,15 +67,14 @@ pub struct ScheduleRow {
 /// A withdrawn paper.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct WithdrawalRow {
-    /// Why.
+    /// The reason that the officers gave.
     pub reason: String,
-    /// When.
+    /// When the withdrawal was decided.
     pub at: Instant,
     /// Its place in the feed.
     pub(crate) revision: Revision,
 }
 
-/// The tables.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Consent {
     pub(crate) officers: Table<Number, OfficerRow>,

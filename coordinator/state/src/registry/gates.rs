@@ -32,7 +32,6 @@ pub(crate) struct GateRow {
     pub(crate) revision: Revision,
 }
 
-/// The tables.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Gates {
     pub(crate) checks: Table<PaperRef, CheckRow>,

@@ -33,7 +33,7 @@ const FORMER_KEYS_MAX: usize = 32;
 /// A node that left.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct LeftRow {
-    /// When.
+    /// When the node was removed.
     pub(crate) at: Instant,
 }
 

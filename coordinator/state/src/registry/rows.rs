@@ -71,10 +71,10 @@ impl std::fmt::Debug for Cluster {
     }
 }
 
-/// A district.
+/// What the registry stores under a district's id.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DistrictRow {
-    /// Its name.
+    /// The name that rosters and commands use for the district.
     pub name: String,
     /// Its place in the feed.
     pub revision: Revision,
@@ -83,9 +83,9 @@ pub struct DistrictRow {
 /// A node, planned or joined.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NodeRow {
-    /// Its name.
+    /// The name that commands and the status use for the node.
     pub name: String,
-    /// Its district.
+    /// The district whose candidates the node serves.
     pub district: DistrictId,
     /// How it is reached; `None` until it has joined.
     pub contact: Option<NodeContact>,
@@ -96,16 +96,16 @@ pub struct NodeRow {
 pub struct NodeContact {
     /// By peers (QUIC).
     pub link_address: String,
-    /// By candidates.
+    /// The URL at which candidates' browsers reach the node.
     pub candidate_url: String,
     /// The key of its checkpoints and receipts.
     pub signing_key: PublicKey,
 }
 
-/// A coordinator.
+/// What the registry stores under a coordinator's id; a removed one keeps the row.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CoordinatorRow {
-    /// Its address.
+    /// Its id and link address, as the nodes' directory lists them.
     pub entry: CoordinatorEntry,
     /// Whether it left; kept so that its id never returns.
     pub removed: bool,
@@ -144,9 +144,9 @@ pub struct PaperRow {
     pub title: String,
     /// BLAKE3 of the sealed bytes.
     pub blob: Hash,
-    /// Their length.
+    /// The length of the sealed paper, in bytes.
     pub bytes: u32,
-    /// Its items.
+    /// Its items' numbers and response kinds, without any text.
     pub outline: Outline,
     /// Its key, wrapped under the cluster key.
     pub wrapped_key: Vec<u8>,
@@ -163,7 +163,7 @@ pub struct PaperRow {
 pub struct AnswerKeyRow {
     /// The key, wrapped under the cluster key.
     pub wrapped: Vec<u8>,
-    /// Since when.
+    /// When this version was stored.
     pub since: Instant,
 }
 

@@ -13,7 +13,7 @@ pub enum SettingsError {
     /// The file is not there or may not be read.
     #[error("cannot read the configuration file {}: {source}", path.display())]
     Unreadable {
-        /// The file.
+        /// The configuration file, as it was named.
         path: PathBuf,
         /// What the system said.
         source: io::Error,
@@ -21,13 +21,13 @@ pub enum SettingsError {
     /// The file cannot be a configuration file.
     #[error("the configuration file {} is larger than {FILE_BYTES_MAX} bytes; is it the right file?", path.display())]
     TooLarge {
-        /// The file.
+        /// The configuration file, as it was named.
         path: PathBuf,
     },
     /// The file is not TOML. The text of the line is left out: it may be a secret.
     #[error("{} is not valid TOML at line {line}, column {column}: {problem}", path.display())]
     Syntax {
-        /// The file.
+        /// The configuration file, as it was named.
         path: PathBuf,
         /// Counted from 1.
         line: usize,
@@ -39,13 +39,13 @@ pub enum SettingsError {
     /// A variable's value is not UTF-8.
     #[error("the environment variable {variable} is not valid UTF-8")]
     NotText {
-        /// Its name.
+        /// The variable's name; its value is left out, as it may be a secret.
         variable: String,
     },
     /// There is no such setting.
     #[error("unknown setting \"{key}\" ({origin}); the settings there are: {}", known.join(", "))]
     UnknownKey {
-        /// Dotted.
+        /// The setting's full name, with dots between its sections.
         key: String,
         /// Who set it.
         origin: Origin,
@@ -55,13 +55,13 @@ pub enum SettingsError {
     /// A setting without a default is not set.
     #[error("the setting \"{key}\" has no default and must be set")]
     Missing {
-        /// Dotted.
+        /// The setting's full name, with dots between its sections.
         key: String,
     },
     /// A value does not fit its setting.
     #[error("the setting \"{key}\" ({origin}) is not valid: {problem}")]
     Invalid {
-        /// Dotted.
+        /// The setting's full name, with dots between its sections.
         key: String,
         /// Who set it.
         origin: Origin,

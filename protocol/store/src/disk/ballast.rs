@@ -15,7 +15,6 @@ const FILE: &str = "ballast";
 /// What is written at a time where the file system cannot reserve room by itself.
 static CHUNK: [u8; 64 * 1024] = [0; 64 * 1024];
 
-/// The file.
 #[derive(Debug)]
 pub(super) struct Ballast {
     path: PathBuf,

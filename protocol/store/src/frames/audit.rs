@@ -17,14 +17,14 @@ use crate::{Doubt, OpenError, Settings, directory};
 pub enum Audit {
     /// Every frame is there, unaltered, in order, up to the head.
     Sound {
-        /// Which log.
+        /// The log that the directory holds.
         log: LogId,
         /// How many frames.
         frames: u64,
-        /// How far.
+        /// The last sequence, and its frame's hash.
         head: Watermark,
     },
-    /// Not so.
+    /// Something is damaged, missing or out of order.
     Doubtful {
         /// What the opening found first.
         doubt: Doubt,

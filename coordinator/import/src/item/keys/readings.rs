@@ -32,7 +32,7 @@ pub(super) enum Notation {
     Labelled,
     /// A letter or number alone, such as `B` or `2`.
     Bare(Numerals),
-    /// `(b)`, `2.`
+    /// With brackets or a full stop, as in `(b)` or `2.`.
     Punctuated(Numerals),
 }
 

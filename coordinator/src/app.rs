@@ -118,8 +118,8 @@ pub async fn start(
         },
     };
     serve(core, settings, data, endpoint.clone(), listener, &tasks);
-    let kept = ProtectedFiles::of(&[identity_directory, data.join(config::CONFIG_FILE)])?;
-    tend(disk, kept, &tasks);
+    let protected = ProtectedFiles::of(&[identity_directory, data.join(config::CONFIG_FILE)])?;
+    tend(disk, protected, &tasks);
     tracing::info!(coordinator = id, %link_address, %ops_address, "the coordinator runs");
     Ok(Running {
         tasks,
@@ -145,10 +145,10 @@ fn answer_tcp(settings: &CoordinatorSettings, endpoint: &Endpoint, udp: SocketAd
 
 /// Keeps the disk's room measured, the ballast in place, and what the next start needs there, until shutdown. Nobody waits for
 /// room then.
-fn tend(disk: Disk, kept: ProtectedFiles, tasks: &Tasks) {
+fn tend(disk: Disk, protected: ProtectedFiles, tasks: &Tasks) {
     tasks.tend("disk-space", TEND_EVERY, move |is_last| {
         disk.tend();
-        if let Err(error) = kept.put_back() {
+        if let Err(error) = protected.put_back() {
             tracing::warn!(%error, "deleted files cannot be written anew yet");
         }
         if is_last {
@@ -213,13 +213,13 @@ fn serve(
         own_url: own_url.as_str().into(),
     };
     tasks.spawn("ops", listener.serve(service::router(api), tasks.child_token()));
-    let leader_duties = LeaderTasks {
+    let leader_tasks = LeaderTasks {
         centre: centre.clone(),
         cluster_key: cluster_key.clone(),
         clock: leaders_clock,
     };
-    tasks.spawn("leader-duties", leader_duties.run(tasks.child_token()));
-    let own_duties = Maintenance {
+    tasks.spawn("leader-duties", leader_tasks.run(tasks.child_token()));
+    let maintenance = Maintenance {
         centre,
         cluster_key,
         data: data.to_owned(),
@@ -228,7 +228,7 @@ fn serve(
         own_url,
         certificates,
     };
-    tasks.spawn("own-duties", own_duties.run(tasks.child_token()));
+    tasks.spawn("own-duties", maintenance.run(tasks.child_token()));
 }
 
 impl Running {
@@ -308,7 +308,7 @@ fn founding(data: &Path) -> Result<Founding> {
 /// the interface by which another coordinator is reached.
 async fn advertised(settings: &CoordinatorSettings, bound: SocketAddr, founding: &Founding) -> String {
     let configured = settings.link.advertised();
-    let told = if configured.ends_with(":0") {
+    let advertised = if configured.ends_with(":0") {
         bound.to_string()
     } else {
         configured.to_owned()
@@ -317,14 +317,14 @@ async fn advertised(settings: &CoordinatorSettings, bound: SocketAddr, founding:
         Founding::First => Vec::new(),
         Founding::Joined(others) => others.iter().map(|(_, address)| address.clone()).collect(),
     };
-    if let Some(dialable) = link::dialable(&told, &others).await {
+    if let Some(dialable) = link::dialable(&advertised, &others).await {
         return dialable;
     }
     tracing::warn!(
-        told,
+        told = advertised,
         "nobody can reach this coordinator there: set link.advertise in coordinator.toml"
     );
-    told
+    advertised
 }
 
 fn public_url(settings: &CoordinatorSettings, bound: SocketAddr) -> String {

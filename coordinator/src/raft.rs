@@ -11,7 +11,7 @@
 //! | `appender`, `target`, `activity` | transfers that take long, and the waits that depend on them |
 //! | `lag`, `lag_history` | how long each coordinator has been behind |
 //! | `local_member`, `peer_heartbeat`, `rollback_guard`, `peer_table` | who runs, how far, and whether a disk was put back or copied |
-//! | `centre`, `loaded`, `proposer`, `membership` | what the rest of the coordinator calls |
+//! | `centre`, `loading`, `proposer`, `membership` | what the rest of the coordinator calls |
 //! | `backup` | the state and all frames as a row of pieces, and back |
 //! | `recover` | what a person does to a coordinator that does not run |
 

@@ -53,11 +53,11 @@ impl Claims {
     #[must_use]
     pub fn started(self, attempt: AttemptClaim, known: &BTreeSet<Epoch>) -> Self {
         let before = self.attempt.filter(|before| before.sitting == attempt.sitting);
-        let told = before.map(|before| self.stays.with(&Stays::of([before.epoch])));
+        let claimed = before.map(|before| self.stays.with(&Stays::of([before.epoch])));
         let others = known.iter().copied().filter(|epoch| *epoch != attempt.epoch);
         Self {
             attempt: Some(attempt),
-            stays: told.unwrap_or_default().with(&Stays::of(others)),
+            stays: claimed.unwrap_or_default().with(&Stays::of(others)),
             ..self
         }
     }

@@ -116,7 +116,7 @@ mod tests {
         }
     }
 
-    fn heard(origins: &[i64]) -> Witnesses<usize> {
+    fn witnesses_of(origins: &[i64]) -> Witnesses<usize> {
         let mut witnesses = Witnesses::default();
         for (who, origin) in origins.iter().enumerate() {
             witnesses.record(who, word(*origin, 0));
@@ -127,24 +127,24 @@ mod tests {
     #[test]
     fn only_more_than_half_of_the_known_and_two_at_least_are_a_majority() {
         let hour = 3_600_000;
-        assert_eq!(heard(&[hour]).majority(1, 0), None, "one clock alone");
-        assert_eq!(heard(&[0, hour]).majority(2, 0), None, "one against one");
-        assert_eq!(heard(&[0, 3]).majority(5, 0), None, "two of five");
-        let of_three = heard(&[0, hour, 700]).majority(3, 0).unwrap();
+        assert_eq!(witnesses_of(&[hour]).majority(1, 0), None, "one clock alone");
+        assert_eq!(witnesses_of(&[0, hour]).majority(2, 0), None, "one against one");
+        assert_eq!(witnesses_of(&[0, 3]).majority(5, 0), None, "two of five");
+        let of_three = witnesses_of(&[0, hour, 700]).majority(3, 0).unwrap();
         assert!(of_three.origin.0 < 1_000);
-        assert!(heard(&[0, 3]).majority(3, 0).is_some());
+        assert!(witnesses_of(&[0, 3]).majority(3, 0).is_some());
     }
 
     #[test]
     fn a_word_counts_for_a_minute() {
-        let witnesses = heard(&[0, 3, 5]);
+        let witnesses = witnesses_of(&[0, 3, 5]);
         assert!(witnesses.majority(3, WORD_LASTS_MS).is_some());
         assert!(witnesses.majority(3, WORD_LASTS_MS + 1).is_none());
     }
 
     #[test]
     fn contradictions_are_told_with_their_sign() {
-        let witnesses = heard(&[0, 3_600_000, -7_200_000]);
+        let witnesses = witnesses_of(&[0, 3_600_000, -7_200_000]);
         assert_eq!(
             witnesses.contradicting(&word(2, 0), 0),
             [(1, 3_599_998), (2, -7_200_002)]

@@ -57,9 +57,9 @@ fn shown(text: &str, body: &Flow) -> String {
 }
 
 /// A paper in words: `Section: Question [option / option] = key`, a line for each item.
-fn told(imported: &Imported) -> String {
+fn message(imported: &Imported) -> String {
     assert_eq!(imported.key.check(&imported.paper.outline()), Ok(()));
-    let mut told = String::new();
+    let mut message = String::new();
     for item in &imported.paper.items {
         let options = item
             .kind
@@ -76,18 +76,22 @@ fn told(imported: &Imported) -> String {
             format!("{}: ", item.section)
         };
         let stem = shown(&item.stem["en"], &item.body);
-        let _ = writeln!(told, "{section}{stem} [{}]{order} = {key}", options.join(" / "));
+        let _ = writeln!(
+            message,
+            "{section}{stem} [{}]{order} = {key}",
+            options.join(" / ")
+        );
         for (language, stem) in item.stem.iter().filter(|(language, _)| *language != "en") {
-            let _ = writeln!(told, "{language}: {stem}");
+            let _ = writeln!(message, "{language}: {stem}");
         }
     }
     if imported.paper.order == PaperOrder::Fixed {
-        told.push_str("questions in this order\n");
+        message.push_str("questions in this order\n");
     }
     for warning in &imported.warnings {
-        let _ = writeln!(told, "{warning}");
+        let _ = writeln!(message, "{warning}");
     }
-    told
+    message
 }
 
 /// Whether a message has a line for each piece, and no other.

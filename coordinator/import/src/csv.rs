@@ -113,10 +113,13 @@ pub(crate) fn drafts_in(bytes: &[u8], language: &str) -> Drafts {
         ..Drafts::default()
     };
     for draft in &mut drafts.drafts {
-        let own = warnings.errors.iter().filter(|told| told.line == draft.line);
+        let own = warnings
+            .errors
+            .iter()
+            .filter(|warning| warning.line == draft.line);
         draft
             .remarks
-            .extend(own.map(|told| format!("{}{}", column_said(told), told.problem)));
+            .extend(own.map(|warning| format!("{}{}", column_prefix(warning), warning.problem)));
     }
     for error in errors.errors {
         drafts.add(Err(error.into()));
@@ -131,8 +134,8 @@ pub(crate) fn section_names_in(bytes: &[u8], language: &str) -> SectionNames {
         .unwrap_or_default()
 }
 
-fn column_said(told: &RowError) -> String {
-    match told.column.as_str() {
+fn column_prefix(warning: &RowError) -> String {
+    match warning.column.as_str() {
         "" => String::new(),
         column => format!("column {column}: "),
     }
@@ -166,21 +169,21 @@ fn read(bytes: &[u8], language: &str) -> Result<Read, ImportErrors> {
     let mut rows = BTreeMap::new();
     let mut taken = Vec::new();
     for (place, row) in (1..).zip(&table.rows[first..]) {
-        let told = Diagnostics {
+        let diagnostics = Diagnostics {
             errors: &mut errors,
             warnings: &mut warnings,
         };
-        if let Some(read) = item::read(row, place, &columns, &keys, told) {
+        if let Some(read) = item::read(row, place, &columns, &keys, diagnostics) {
             taken.push(row);
             keep(read, &mut rows, &mut errors);
         }
     }
     check_minimums(&rows, &mut errors);
-    let mut told = Diagnostics {
+    let mut diagnostics = Diagnostics {
         errors: &mut errors,
         warnings: &mut warnings,
     };
-    let section_names = section_names::of_rows(rows.values(), &columns, &mut told);
+    let section_names = section_names::of_rows(rows.values(), &columns, &mut diagnostics);
     script::check_english(&rows, &columns, language, &mut warnings);
     script::check_devanagari(&taken, &columns, &mut warnings);
     let in_section = |row: &&ItemRow| row.draft.category.is_some();
@@ -302,13 +305,13 @@ fn columns_of(table: &Table, language: &str) -> Result<(Columns, usize), ImportE
 fn keep(read: ItemRow, rows: &mut BTreeMap<ItemNo, ItemRow>, errors: &mut ImportErrors) {
     let no = read.no;
     match rows.get(&no) {
-        Some(standing) => errors.add(
+        Some(earlier) => errors.add(
             read.draft.line,
             "item",
             &Problem::Twice {
                 what: "item",
                 number: u32::from(no.0),
-                first: standing.draft.line,
+                first: earlier.draft.line,
             },
         ),
         None => {

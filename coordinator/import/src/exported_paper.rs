@@ -218,8 +218,8 @@ mod tests {
         ] {
             let changed = text.replacen(from, to, 1);
             assert_ne!(changed, text, "{from}");
-            let told = import(changed.as_bytes(), "T").unwrap_err();
-            assert!(told.contains(said), "{told}");
+            let message = import(changed.as_bytes(), "T").unwrap_err();
+            assert!(message.contains(said), "{message}");
         }
     }
 }

@@ -204,7 +204,7 @@ fn text_of(head: &[u8]) -> Result<&str, std::str::Utf8Error> {
 mod tests {
     use super::*;
 
-    fn told(name: &str, head: &[u8]) -> Recognised {
+    fn recognised(name: &str, head: &[u8]) -> Recognised {
         recognise(name, head)
     }
 
@@ -264,13 +264,13 @@ mod tests {
             ("a.xlsx", b"PK\x03\x04", Format::Xlsx),
         ];
         for (name, head, format) in cases {
-            assert_eq!(told(name, head), Recognised::Questions(format), "{name}");
+            assert_eq!(recognised(name, head), Recognised::Questions(format), "{name}");
         }
     }
 
     #[test]
     fn what_is_something_else_or_cannot_be_told_says_so() {
-        assert!(matches!(told("a.png", b""), Recognised::Other(_)));
+        assert!(matches!(recognised("a.png", b""), Recognised::Other(_)));
         for (name, head, why) in [
             ("a.xml", &b"hello"[..], "no root element"),
             ("a.xml", b"<html>", "`html`"),
@@ -278,10 +278,10 @@ mod tests {
             ("LICENSE", b"You may {", "neither its name"),
             ("a.txt", b"\xff\xfe\x00", "not UTF-8"),
         ] {
-            let Recognised::Unknown(told) = told(name, head) else {
+            let Recognised::Unknown(reason) = recognised(name, head) else {
                 panic!("{name}")
             };
-            assert!(told.contains(why), "{name}: {told}");
+            assert!(reason.contains(why), "{name}: {reason}");
         }
     }
 }

@@ -247,12 +247,7 @@ impl Correction<'_> {
         let findings = essays.into_iter().flatten().chain(rules::minimums(&key));
         let mut warnings = self.warnings.errors;
         warnings.extend(findings.map(RowError::from));
-        let count = |standing| {
-            key.items
-                .values()
-                .filter(|item| item.standing == standing)
-                .count()
-        };
+        let count = |status| key.items.values().filter(|item| item.standing == status).count();
         Corrected {
             changed,
             dropped: count(ItemStatus::Dropped),

@@ -136,10 +136,10 @@ mod tests {
         let table = "sitting,item,script,marks\n1,2,00000000000000ab,3\n";
         let of = |below: &str| read(format!("{table}{below}").as_bytes());
         assert_eq!(of("Total,,,3\n").unwrap().len(), 1);
-        let told = of("1,2,,3\n").unwrap_err().to_string();
+        let message = of("1,2,,3\n").unwrap_err().to_string();
         assert!(
-            told.contains("line 3, column script: is empty; write the script's name"),
-            "{told}"
+            message.contains("line 3, column script: is empty; write the script's name"),
+            "{message}"
         );
     }
 

@@ -183,11 +183,11 @@ pub fn read(
     errors.sort();
     let last = errors.errors.last().map(|error| error.line);
     if let (Some(line), true) = (last, errors.more > 0) {
-        let told = format!(
+        let message = format!(
             "and {} more faults in and after this line; mend these first",
             errors.more
         );
-        errors.errors.push(RowError::whole(line, told));
+        errors.errors.push(RowError::whole(line, message));
     }
     Roster {
         rows,

@@ -17,7 +17,7 @@ pub(crate) type SectionNames = BTreeMap<String, Text>;
 pub(crate) fn of_rows<'a>(
     rows: impl Iterator<Item = &'a ItemRow>,
     columns: &Columns,
-    told: &mut Diagnostics<'_>,
+    diagnostics: &mut Diagnostics<'_>,
 ) -> SectionNames {
     let mut found: BTreeMap<&str, (u64, Text)> = BTreeMap::new();
     for row in rows {
@@ -34,7 +34,8 @@ pub(crate) fn of_rows<'a>(
                     "the section `{section}` is called `{first}` in another row; give its name once, or the same each time"
                 )
             };
-            told.errors
+            diagnostics
+                .errors
                 .add(line, &format!("section_{language}"), &Problem::Message(why));
         }
     }
@@ -48,7 +49,8 @@ pub(crate) fn of_rows<'a>(
             let why = format!(
                 "the section `{section}` has no name in `{language}`, so candidates read this one; write it"
             );
-            told.warnings
+            diagnostics
+                .warnings
                 .add(*line, &format!("section_{language}"), &Problem::Message(why));
         }
     }
@@ -85,8 +87,8 @@ mod tests {
     fn a_second_name_and_a_name_of_nothing_are_refused() {
         for (second, said) in [("Sums,बेरीज", "is called `गणित`"), (",गणित", "in no section")]
         {
-            let told = read("Sums,गणित", second).unwrap_err().to_string();
-            assert!(told.contains(said) && told.contains("section_mr"), "{told}");
+            let found = read("Sums,गणित", second).unwrap_err().to_string();
+            assert!(found.contains(said) && found.contains("section_mr"), "{found}");
         }
         let foreign = csv::paper(b"section,section_hi,kind,key,stem\nS,T,number,1,One?\n", "T");
         assert!(foreign.unwrap_err().to_string().contains("stem_hi"));
@@ -100,8 +102,8 @@ mod tests {
         );
         assert!(bare.paper.stimuli.is_empty());
         assert!(bare.warnings[0].problem.contains("no name in `mr`"));
-        let told = differences((&bare.paper, &bare.key), (&named.paper, &named.key));
-        assert_eq!(told[0], "question 1: its section's name in another language");
+        let found = differences((&bare.paper, &bare.key), (&named.paper, &named.key));
+        assert_eq!(found[0], "question 1: its section's name in another language");
     }
 
     #[test]

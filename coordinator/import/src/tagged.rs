@@ -48,7 +48,7 @@ pub fn paper(folder: &[u8], options: &TagOptions<'_>) -> Result<PartlyImported, 
         let format = match recognise(path, content) {
             Recognised::Questions(format) => format,
             Recognised::Unknown(why) => {
-                selection.tell(path, RowError::whole(0, why), Severity::Warns);
+                selection.report(path, RowError::whole(0, why), Severity::Warns);
                 continue;
             }
             Recognised::Other(_) => continue,
@@ -62,7 +62,7 @@ pub fn paper(folder: &[u8], options: &TagOptions<'_>) -> Result<PartlyImported, 
                 } else {
                     Severity::Warns
                 };
-                selection.tell(path, RowError::from(refusal), severity);
+                selection.report(path, RowError::from(refusal), severity);
                 continue;
             }
         };
@@ -122,12 +122,12 @@ impl Selection {
             if lines.contains(&finding.line) {
                 left_out.extend((finding.severity == Severity::Blocks).then_some(finding.line));
                 let severity = finding.severity;
-                self.tell(path, RowError::from(finding), severity);
+                self.report(path, RowError::from(finding), severity);
             }
         }
         // Nobody knows which tags they have.
         for refusal in read.refused {
-            self.tell(path, RowError::from(refusal), Severity::Blocks);
+            self.report(path, RowError::from(refusal), Severity::Blocks);
         }
         let is_taken = |draft: &Draft| lines.contains(&draft.line) && !left_out.contains(&draft.line);
         for draft in read.drafts.into_iter().filter(is_taken) {
@@ -138,7 +138,7 @@ impl Selection {
     fn take_one(&mut self, path: &str, draft: Draft) {
         let (line, place) = (draft.line, format!("{path}, line {}", draft.line));
         if let Err(why) = self.check_languages(&draft, &place) {
-            return self.tell(path, RowError::whole(line, why), Severity::Blocks);
+            return self.report(path, RowError::whole(line, why), Severity::Blocks);
         }
         let said = said(&draft);
         if let Some((earlier, where_earlier)) = self.taken.get(&said) {
@@ -150,13 +150,13 @@ impl Selection {
                     "the same text stands in {where_earlier} with another key, marks or picture; check that both are meant"
                 )
             };
-            self.tell(path, RowError::whole(line, why), Severity::Warns);
+            self.report(path, RowError::whole(line, why), Severity::Warns);
             if is_same {
                 return;
             }
         }
         for why in self.doubts(&draft, &place) {
-            self.tell(path, RowError::whole(line, why), Severity::Warns);
+            self.report(path, RowError::whole(line, why), Severity::Warns);
         }
         let before = self.questions.errors.errors.len();
         let warned = self.questions.warnings.errors.len();
@@ -215,8 +215,8 @@ impl Selection {
         doubts
     }
 
-    fn tell(&mut self, path: &str, mut error: RowError, severity: Severity) {
-        let told = match severity {
+    fn report(&mut self, path: &str, mut error: RowError, severity: Severity) {
+        let reported = match severity {
             Severity::Blocks => &mut self.questions.errors,
             Severity::Warns => &mut self.questions.warnings,
         };
@@ -224,10 +224,10 @@ impl Selection {
             0 => path.to_owned(),
             line => format!("{path}, line {line}"),
         };
-        if told.errors.len() < ERRORS_MAX {
-            told.errors.push(error);
+        if reported.errors.len() < ERRORS_MAX {
+            reported.errors.push(error);
         } else {
-            told.more += 1;
+            reported.more += 1;
         }
     }
 
@@ -371,7 +371,7 @@ mod tests {
             "{}",
             taken.errors
         );
-        let told: Vec<String> = taken.imported.warnings.iter().map(ToString::to_string).collect();
+        let reported: Vec<String> = taken.imported.warnings.iter().map(ToString::to_string).collect();
         for part in [
             "a.csv, line 2: the section `S` asked for at least 2 marks",
             "a.csv, line 3: speaks of other questions",
@@ -379,7 +379,10 @@ mod tests {
             "b.csv, line 2: the section `s` is written `S` in a.csv, line 2",
             "c.xlsx: the name ends in .xlsx but the file is none",
         ] {
-            assert!(told.iter().any(|told| told.contains(part)), "{part}\n{told:#?}");
+            assert!(
+                reported.iter().any(|reported| reported.contains(part)),
+                "{part}\n{reported:#?}"
+            );
         }
     }
 }

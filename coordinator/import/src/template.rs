@@ -99,14 +99,14 @@ mod tests {
     #[test]
     fn the_table_names_every_column_that_is_read() {
         let header: Vec<&str> = TABLE.lines().next().unwrap().split(',').collect();
-        let told = crate::csv::paper(b"stem,nothing\nx,y\n", "T")
+        let message = crate::csv::paper(b"stem,nothing\nx,y\n", "T")
             .unwrap_err()
             .to_string();
         for name in [
             "item", "section", "minimum", "kind", "marks", "penalty", "key", "also", "case", "fixed", "only",
             "passage", "stem",
         ] {
-            assert!(header.contains(&name) && told.contains(name), "{name}");
+            assert!(header.contains(&name) && message.contains(name), "{name}");
         }
     }
 }

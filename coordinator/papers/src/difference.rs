@@ -8,19 +8,19 @@ use super::answer_key::AnswerKey;
 /// What differs, in words; nothing where both ask the same and accept the same. Of the keys only that they differ.
 pub fn differences(one: (&Paper, &AnswerKey), other: (&Paper, &AnswerKey)) -> Vec<String> {
     let ((one, one_key), (other, other_key)) = (one, other);
-    let mut told = Vec::new();
+    let mut found = Vec::new();
     if one.languages != other.languages {
-        told.push("the languages".to_owned());
+        found.push("the languages".to_owned());
     }
     if one.order != other.order {
-        told.push("the order of the questions for candidates".to_owned());
+        found.push("the order of the questions for candidates".to_owned());
     }
     for item in &one.items {
         match other.items.iter().find(|same| same.no == item.no) {
-            None => told.push(format!("question {}: only the sealed paper has it", item.no)),
+            None => found.push(format!("question {}: only the sealed paper has it", item.no)),
             Some(same) => {
                 let what = of_item((one, item), (other, same));
-                told.extend(what.map(|what| format!("question {}: {what}", item.no)));
+                found.extend(what.map(|what| format!("question {}: {what}", item.no)));
             }
         }
     }
@@ -28,11 +28,11 @@ pub fn differences(one: (&Paper, &AnswerKey), other: (&Paper, &AnswerKey)) -> Ve
         .items
         .iter()
         .filter(|item| one.items.iter().all(|known| known.no != item.no));
-    told.extend(added.map(|item| format!("question {}: only the file has it", item.no)));
+    found.extend(added.map(|item| format!("question {}: only the file has it", item.no)));
     if one_key.items != other_key.items || one_key.sections != other_key.sections {
-        told.push("the answer key".to_owned());
+        found.push("the answer key".to_owned());
     }
-    told
+    found
 }
 
 fn of_item((one, item): (&Paper, &Item), (other, same): (&Paper, &Item)) -> Option<&'static str> {

@@ -42,15 +42,15 @@ pub(super) async fn joined(join: &Join) -> Result<PeerName> {
     let key_path = std::path::absolute(&join.cluster_key)?;
     ClusterKey::read(&key_path)?;
     let (link_key, https_key) = (PrivateKey::generate()?, PrivateKey::generate()?);
-    let told = place.advertised();
-    let link_address = link::dialable(told, slice::from_ref(&join.from)).await;
+    let advertised = place.advertised();
+    let link_address = link::dialable(advertised, slice::from_ref(&join.from)).await;
     let request = JoinRequest {
         newcomer: token.newcomer,
         secret: token.secret,
         link_csr: link_key.signing_request()?.into_bytes(),
         https_csr: https_key.signing_request()?.into_bytes(),
         https_names: place.https_names(),
-        link_address: link_address.unwrap_or_else(|| told.to_owned()),
+        link_address: link_address.unwrap_or_else(|| advertised.to_owned()),
         public_url: place.ops_url(),
         // A coordinator signs no checkpoints; the field is the nodes'.
         signing_key: rand::random(),

@@ -75,13 +75,13 @@ impl Rules {
     }
 
     pub(super) fn doubts(&self, now_ms: u64) -> Vec<ClockDoubt> {
-        let told = self.times.contradicting(&self.held, now_ms);
+        let contradicting = self.times.contradicting(&self.held, now_ms);
         let doubted = self.walls.contradicting(&self.held, now_ms).into_iter();
         doubted
             .map(|(coordinator, ahead_ms)| ClockDoubt {
                 coordinator,
                 ahead_ms,
-                is_told: told.iter().any(|(who, _)| *who == coordinator),
+                is_told: contradicting.iter().any(|(who, _)| *who == coordinator),
             })
             .collect()
     }

@@ -14,7 +14,7 @@ pub(super) struct LagHistory {
     /// When the furthest coordinator was first seen at an entry; both ascend.
     samples: Vec<(Instant, u64)>,
     /// Since when each is heard without a break, and its lag. One that was off does not lag for the time that it was off.
-    heard: BTreeMap<CoordinatorId, (Instant, Duration)>,
+    observed: BTreeMap<CoordinatorId, (Instant, Duration)>,
 }
 
 impl LagHistory {
@@ -28,16 +28,16 @@ impl LagHistory {
             self.samples = self.samples.iter().copied().step_by(2).collect();
         }
         let lags = applied.into_iter().map(|(id, applied)| {
-            let heard_since = self.heard.get(&id).map_or(now, |(since, _)| *since);
+            let observed_since = self.observed.get(&id).map_or(now, |(since, _)| *since);
             let lacked = self.samples.iter().find(|(_, entry)| *entry > applied);
             let behind_since = lacked.filter(|_| applied < furthest).map_or(now, |(at, _)| *at);
-            (id, (heard_since, now - behind_since.max(heard_since)))
+            (id, (observed_since, now - behind_since.max(observed_since)))
         });
-        self.heard = lags.collect();
+        self.observed = lags.collect();
     }
 
     pub(super) fn lags(&self) -> BTreeMap<CoordinatorId, Duration> {
-        self.heard.iter().map(|(id, (_, lag))| (*id, *lag)).collect()
+        self.observed.iter().map(|(id, (_, lag))| (*id, *lag)).collect()
     }
 }
 
@@ -50,9 +50,9 @@ mod tests {
         let (mut history, began) = (LagHistory::default(), Instant::now());
         for second in 0..=seconds {
             let (first, other) = applied(second);
-            let mut heard = BTreeMap::from([(CoordinatorId(1), first)]);
-            heard.extend(other.map(|other| (CoordinatorId(2), other)));
-            history.observe(began + Duration::from_secs(second), heard);
+            let mut observed = BTreeMap::from([(CoordinatorId(1), first)]);
+            observed.extend(other.map(|other| (CoordinatorId(2), other)));
+            history.observe(began + Duration::from_secs(second), observed);
         }
         assert!(history.samples.len() <= SAMPLES_MAX);
         assert_eq!(history.lags()[&CoordinatorId(1)], Duration::ZERO);

@@ -66,8 +66,8 @@ impl Centre {
         loop {
             let others = self.other_coordinators(&seeds);
             let greeted = others.iter().map(|(id, address)| self.greet(*id, address));
-            let heard = join_all(greeted).await;
-            self.learn(&heard, begun.elapsed());
+            let outcomes = join_all(greeted).await;
+            self.learn(&outcomes, begun.elapsed());
             self.measure_lags();
             self.look_for_silent(&others).await;
             let may_stand = self.guard().may_stand(self.last_entry());
@@ -132,25 +132,25 @@ impl Centre {
             .ask(id, address, &PeerRequest::Here(heartbeat), ANSWER_WITHIN)
             .await
         {
-            Ok(PeerResponse::Here(word)) => HeartbeatOutcome::Reply(word),
+            Ok(PeerResponse::Here(reply)) => HeartbeatOutcome::Reply(reply),
             Ok(_) | Err(_) => HeartbeatOutcome::Silence,
         }
     }
 
-    fn learn(&self, heard: &[HeartbeatOutcome], waited: Duration) {
-        let words = heard.iter().filter_map(|one| match one {
-            HeartbeatOutcome::Reply(word) => Some(word),
+    fn learn(&self, outcomes: &[HeartbeatOutcome], waited: Duration) {
+        let replies = outcomes.iter().filter_map(|one| match one {
+            HeartbeatOutcome::Reply(reply) => Some(reply),
             HeartbeatOutcome::Silence | HeartbeatOutcome::Earlier => None,
         });
-        let had = words.clone().filter_map(|word| word.had).max();
+        let had = replies.clone().filter_map(|reply| reply.had).max();
         if let Some(had) = had {
             let applied = self.inner.own.heartbeat().and_then(|own| own.applied);
             self.note(came_back(self.id(), applied, had));
         }
-        for copy in words.filter_map(|word| word.copy.clone()) {
+        for copy in replies.filter_map(|reply| reply.copy.clone()) {
             self.inner.others.saw_copy(self.id(), copy);
         }
-        let Some(judged) = judge(heard, waited) else {
+        let Some(judged) = judge(outcomes, waited) else {
             return;
         };
         let mut guard = self.inner.guard.write().unwrap_or_else(PoisonError::into_inner);

@@ -144,9 +144,9 @@ impl PeerTable {
     /// Where to dial a coordinator: where it said last that it is, and where the members have it, in turns while neither answers.
     pub(super) fn dial_address(&self, id: CoordinatorId, listed: &str, failures: u32) -> String {
         let inner = self.lock();
-        let said = inner.known.get(&id).map(|known| known.link_address.as_str());
-        let said = said.filter(|said| !said.is_empty() && failures.is_multiple_of(2));
-        said.unwrap_or(listed).to_owned()
+        let reported = inner.known.get(&id).map(|known| known.link_address.as_str());
+        let reported = reported.filter(|reported| !reported.is_empty() && failures.is_multiple_of(2));
+        reported.unwrap_or(listed).to_owned()
     }
 
     /// Where a coordinator that spoke lately says that it is.
@@ -195,23 +195,25 @@ impl PeerTable {
     pub(super) fn is_current_life(&self, id: CoordinatorId, life: u64) -> bool {
         let inner = self.lock();
         let spoke = inner.known.get(&id).and_then(|known| known.spoke);
-        spoke.is_some_and(|(heard, _)| heard == life)
+        spoke.is_some_and(|(current, _)| current == life)
     }
 
     /// A coordinator says how it is. Gives how far it was where that is further than it is now in a new life.
-    pub(super) fn record_heartbeat(&self, id: CoordinatorId, said: &Heartbeat) -> Option<EntryId> {
+    pub(super) fn record_heartbeat(&self, id: CoordinatorId, reported: &Heartbeat) -> Option<EntryId> {
         let mut inner = self.lock();
         let known = inner.known.entry(id).or_default();
-        let is_new = known.spoke.is_none_or(|(life, _)| life != said.life);
-        let had = known.applied.filter(|had| is_new && Some(*had) > said.applied);
+        let is_new = known.spoke.is_none_or(|(life, _)| life != reported.life);
+        let had = known
+            .applied
+            .filter(|had| is_new && Some(*had) > reported.applied);
         // Earlier versions may call every address of theirs their own, which leads nowhere.
-        if !is_every_address(&said.link_address) {
-            known.link_address.clone_from(&said.link_address);
+        if !is_every_address(&reported.link_address) {
+            known.link_address.clone_from(&reported.link_address);
         }
-        known.applied = known.applied.max(said.applied);
-        known.applied_now = said.applied.map_or(0, |entry| entry.index);
-        known.spoke = Some((said.life, Instant::now()));
-        known.space = said.space;
+        known.applied = known.applied.max(reported.applied);
+        known.applied_now = reported.applied.map_or(0, |entry| entry.index);
+        known.spoke = Some((reported.life, Instant::now()));
+        known.space = reported.space;
         had
     }
 

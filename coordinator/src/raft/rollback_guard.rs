@@ -46,27 +46,29 @@ pub(super) struct Floor {
 }
 
 /// What the words of all others amount to; `None` while too few have answered.
-pub(super) fn judge(heard: &[HeartbeatOutcome], waited: Duration) -> Option<RollbackGuard> {
-    let words = || {
-        heard.iter().filter_map(|one| match one {
-            HeartbeatOutcome::Reply(word) => Some(word),
+pub(super) fn judge(outcomes: &[HeartbeatOutcome], waited: Duration) -> Option<RollbackGuard> {
+    let replies = || {
+        outcomes.iter().filter_map(|one| match one {
+            HeartbeatOutcome::Reply(reply) => Some(reply),
             HeartbeatOutcome::Silence | HeartbeatOutcome::Earlier => None,
         })
     };
-    if let Some(address) = words().find_map(|word| word.elsewhere.clone()) {
+    if let Some(address) = replies().find_map(|reply| reply.elsewhere.clone()) {
         return Some(RollbackGuard::Second(address));
     }
-    let answered = heard
+    let answered = outcomes
         .iter()
         .filter(|one| !matches!(one, HeartbeatOutcome::Silence))
         .count();
-    let are_most = (answered + 1) * 2 > heard.len() + 1;
-    if answered < heard.len() && (!are_most || waited < ALL_WITHIN) {
+    let are_most = (answered + 1) * 2 > outcomes.len() + 1;
+    if answered < outcomes.len() && (!are_most || waited < ALL_WITHIN) {
         return None;
     }
-    let votes = words().map(|word| word.own.vote).filter(|vote| vote.committed);
+    let votes = replies()
+        .map(|reply| reply.own.vote)
+        .filter(|vote| vote.committed);
     Some(RollbackGuard::Knows(Floor {
-        entry: words().filter_map(|word| word.own.applied).max(),
+        entry: replies().filter_map(|reply| reply.own.applied).max(),
         vote: votes.fold(None, |greatest: Option<Vote>, vote| {
             Some(greatest.filter(|greatest| *greatest > vote).unwrap_or(vote))
         }),
@@ -131,7 +133,7 @@ mod tests {
         EntryId::new(CommittedLeaderId::new(term, 1), index)
     }
 
-    fn word(term: u64, applied: u64) -> HeartbeatOutcome {
+    fn reply(term: u64, applied: u64) -> HeartbeatOutcome {
         HeartbeatOutcome::Reply(HeartbeatReply {
             own: Heartbeat {
                 life: 1,
@@ -146,22 +148,22 @@ mod tests {
         })
     }
 
-    fn knows(heard: &[HeartbeatOutcome]) -> RollbackGuard {
-        judge(heard, LONG).unwrap()
+    fn knows(outcomes: &[HeartbeatOutcome]) -> RollbackGuard {
+        judge(outcomes, LONG).unwrap()
     }
 
     #[test]
     fn all_are_waited_for_a_while_and_a_majority_for_ever() {
         assert!(judge(&[], SHORT).is_some(), "it is alone");
-        assert!(judge(&[word(1, 5), HeartbeatOutcome::Earlier], SHORT).is_some());
-        assert_eq!(judge(&[word(1, 5), HeartbeatOutcome::Silence], SHORT), None);
-        assert!(judge(&[word(1, 5), HeartbeatOutcome::Silence], LONG).is_some());
+        assert!(judge(&[reply(1, 5), HeartbeatOutcome::Earlier], SHORT).is_some());
+        assert_eq!(judge(&[reply(1, 5), HeartbeatOutcome::Silence], SHORT), None);
+        assert!(judge(&[reply(1, 5), HeartbeatOutcome::Silence], LONG).is_some());
         assert_eq!(
             judge(&[HeartbeatOutcome::Silence, HeartbeatOutcome::Silence], LONG),
             None
         );
         let four_others = [
-            word(1, 5),
+            reply(1, 5),
             HeartbeatOutcome::Silence,
             HeartbeatOutcome::Silence,
             HeartbeatOutcome::Silence,
@@ -171,7 +173,7 @@ mod tests {
 
     #[test]
     fn who_has_less_than_the_cluster_had_gets_no_vote_from_an_old_copy() {
-        let guard = knows(&[word(3, 90), word(2, 95)]);
+        let guard = knows(&[reply(3, 90), reply(2, 95)]);
         let ask = |vote, last| VoteRequest::new(Vote::new(vote, 2), last);
         assert!(guard.refuses_vote(&ask(4, Some(entry(2, 95)))).is_some());
         assert!(guard.refuses_vote(&ask(4, Some(entry(3, 90)))).is_none());
@@ -186,7 +188,7 @@ mod tests {
 
     #[test]
     fn a_copy_of_one_that_runs_does_nothing() {
-        let HeartbeatOutcome::Reply(mut said) = word(1, 5) else {
+        let HeartbeatOutcome::Reply(mut said) = reply(1, 5) else {
             unreachable!()
         };
         said.elsewhere = Some("10.0.0.1:7400".into());

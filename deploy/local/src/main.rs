@@ -7,7 +7,7 @@ use local::role::Role;
 fn main() -> ExitCode {
     let arguments: Vec<OsString> = std::env::args_os().collect();
     match Role::asked_for(arguments.get(1..).unwrap_or_default()) {
-        Some((role, told)) => role.play(told.into_iter()),
+        Some((role, role_arguments)) => role.play(role_arguments.into_iter()),
         None => local::cli::main_from(arguments),
     }
 }

@@ -75,11 +75,11 @@ impl Relay {
             // Errors here are what ICMP told of a closed port: the line itself is whole, so go on.
             tokio::select! {
                 () = stop.cancelled() => return Ok(()),
-                heard = self.near.recv_from(&mut up) => if let Ok((length, from)) = heard {
+                received = self.near.recv_from(&mut up) => if let Ok((length, from)) = received {
                     self.speaker = Some(from);
                     self.take(Side::Far, &up[..length]).await;
                 },
-                heard = self.far.recv(&mut down) => match heard {
+                received = self.far.recv(&mut down) => match received {
                     Ok(length) => self.take(Side::Near, &down[..length]).await,
                     Err(_) => tokio::task::yield_now().await,
                 },

@@ -130,9 +130,12 @@ mod tests {
 
     fn asked_for(line: &str) -> Option<(Role, String)> {
         let arguments: Vec<OsString> = line.split(' ').map(OsString::from).collect();
-        let (role, told) = Role::asked_for(&arguments)?;
-        let told: Vec<&str> = told.iter().filter_map(|argument| argument.to_str()).collect();
-        Some((role, told.join(" ")))
+        let (role, role_arguments) = Role::asked_for(&arguments)?;
+        let role_arguments: Vec<&str> = role_arguments
+            .iter()
+            .filter_map(|argument| argument.to_str())
+            .collect();
+        Some((role, role_arguments.join(" ")))
     }
 
     #[test]
@@ -168,13 +171,16 @@ mod tests {
 
     #[test]
     fn a_program_gets_its_own_arguments_as_they_stand() {
-        let told = |line| asked_for(line).map(|(_, told)| told);
-        assert_eq!(told("as-ctl --json status").as_deref(), Some("--json status"));
+        let role_arguments = |line| asked_for(line).map(|(_, role_arguments)| role_arguments);
         assert_eq!(
-            told("--data D as-node photos add -- --data").as_deref(),
+            role_arguments("as-ctl --json status").as_deref(),
+            Some("--json status")
+        );
+        assert_eq!(
+            role_arguments("--data D as-node photos add -- --data").as_deref(),
             Some("photos add --data D -- --data")
         );
-        assert_eq!(told("ctl paper import as-node"), None);
-        assert_eq!(told("--data D status"), None);
+        assert_eq!(role_arguments("ctl paper import as-node"), None);
+        assert_eq!(role_arguments("--data D status"), None);
     }
 }

@@ -34,12 +34,12 @@ pub async fn addresses(name: &str) -> io::Result<Vec<SocketAddr>> {
     Ok(found)
 }
 
-/// How others can dial a machine that is told to be at `told`. "Every address" leads nowhere: then it is that of the interface by which one of
+/// How others can dial a machine that is told to be at `advertised`. "Every address" leads nowhere: then it is that of the interface by which one of
 /// `others` is reached. `None` where none is.
-pub async fn dialable(told: &str, others: &[String]) -> Option<String> {
-    let port = match told.parse::<SocketAddr>() {
+pub async fn dialable(advertised: &str, others: &[String]) -> Option<String> {
+    let port = match advertised.parse::<SocketAddr>() {
         Ok(every) if every.ip().is_unspecified() => every.port(),
-        Ok(_) | Err(_) => return Some(told.to_owned()),
+        Ok(_) | Err(_) => return Some(advertised.to_owned()),
     };
     for other in others {
         if let Some(own) = own_address_towards(other).await {
@@ -105,11 +105,11 @@ mod tests {
     #[tokio::test]
     async fn every_address_is_told_as_the_one_by_which_another_is_reached() {
         let others = ["127.0.0.1:9".to_owned()];
-        let told = |told| dialable(told, &others);
-        assert_eq!(told("0.0.0.0:7411").await.unwrap(), "127.0.0.1:7411");
-        assert_eq!(told("10.2.0.5:7411").await.unwrap(), "10.2.0.5:7411");
+        let advertised = |advertised| dialable(advertised, &others);
+        assert_eq!(advertised("0.0.0.0:7411").await.unwrap(), "127.0.0.1:7411");
+        assert_eq!(advertised("10.2.0.5:7411").await.unwrap(), "10.2.0.5:7411");
         assert_eq!(
-            told("mumbai-1.example:7411").await.unwrap(),
+            advertised("mumbai-1.example:7411").await.unwrap(),
             "mumbai-1.example:7411"
         );
         assert_eq!(dialable("0.0.0.0:7411", &[]).await, None);

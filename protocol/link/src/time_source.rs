@@ -13,9 +13,9 @@ use crate::certificate::unix_time;
 pub struct TimeSource(Option<Arc<dyn Fn() -> Vec<SystemTime> + Send + Sync>>);
 
 impl TimeSource {
-    /// As `say` says, each time anew.
-    pub fn by(say: impl Fn() -> Vec<SystemTime> + Send + Sync + 'static) -> Self {
-        Self(Some(Arc::new(say)))
+    /// As `source` says, each time anew.
+    pub fn by(source: impl Fn() -> Vec<SystemTime> + Send + Sync + 'static) -> Self {
+        Self(Some(Arc::new(source)))
     }
 
     /// Judges at each of them until it is good; else why not at the first. `machine`: what the machine's clock says.
@@ -24,8 +24,8 @@ impl TimeSource {
         machine: UnixTime,
         judge: impl Fn(UnixTime) -> Result<T, E>,
     ) -> Result<T, E> {
-        let told = self.0.as_ref().map(|say| say()).unwrap_or_default();
-        let mut times = told.into_iter().map(unix_time);
+        let candidates = self.0.as_ref().map(|source| source()).unwrap_or_default();
+        let mut times = candidates.into_iter().map(unix_time);
         let first = judge(times.next().unwrap_or(machine));
         if first.is_ok() {
             return first;

@@ -27,10 +27,10 @@ impl MergedAttempt {
     /// What a person handed in, as far as that submission stands. An attempt whose node was of a version that did not note it
     /// has none: there the greatest register of each item counts.
     pub fn handed_in(&self) -> Option<&HandedIn> {
-        let standing = &self.submission()?.submission;
-        match standing.by {
+        let current = &self.submission()?.submission;
+        match current.by {
             SubmittedBy::Candidate | SubmittedBy::Invigilator => {
-                self.handed_in.get(&(standing.id, standing.digest))
+                self.handed_in.get(&(current.id, current.digest))
             }
             SubmittedBy::Deadline => None,
         }
@@ -67,7 +67,7 @@ fn unheard<'a>(handed_in: &HandedIn, state: &'a ItemState) -> impl Iterator<Item
         .registers()
         .flat_map(|register| register.versions.iter().map(|version| (register.seq, version)));
     versions
-        .filter(|(seq, version)| !handed_in.has_heard(version.content.device, *seq))
+        .filter(|(seq, version)| !handed_in.has_seen(version.content.device, *seq))
         .map(|(_, version)| version)
 }
 

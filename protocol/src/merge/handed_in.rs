@@ -129,7 +129,7 @@ impl HandedIn {
     }
 
     /// Whether the node that took the submission had heard of an answer.
-    pub(super) fn has_heard(&self, device: DeviceTag, seq: ResponseSeq) -> bool {
+    pub(super) fn has_seen(&self, device: DeviceTag, seq: ResponseSeq) -> bool {
         self.heard.get(&device).is_some_and(|heard| seq <= *heard)
     }
 }

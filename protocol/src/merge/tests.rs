@@ -167,22 +167,22 @@ fn more_time_undoes_what_the_deadline_handed_in_and_not_what_the_candidate_did()
         let id = GrantId::EXTRA_TIME;
         record(105, Event::Extended { id, extra_ms })
     };
-    let standing = |records: &[Record]| {
+    let current = |records: &[Record]| {
         fold(records)
             .submission()
             .map(|submitted| submitted.submission.by)
     };
     let timed_out = [record(0, started.clone()), by(SubmittedBy::Deadline, 110)];
     let deadline = Some(SubmittedBy::Deadline);
-    assert_eq!(standing(&timed_out), deadline);
+    assert_eq!(current(&timed_out), deadline);
     assert_eq!(
-        standing(&[&timed_out[..], &[more(10)]].concat()),
+        current(&[&timed_out[..], &[more(10)]].concat()),
         deadline,
         "it was over with these too"
     );
-    assert_eq!(standing(&[&timed_out[..], &[more(11)]].concat()), None);
+    assert_eq!(current(&[&timed_out[..], &[more(11)]].concat()), None);
     let by_hand = [record(0, started), by(SubmittedBy::Candidate, 90), more(50)];
-    assert_eq!(standing(&by_hand), Some(SubmittedBy::Candidate));
+    assert_eq!(current(&by_hand), Some(SubmittedBy::Candidate));
 }
 
 #[test]
@@ -375,8 +375,8 @@ fn a_persons_hand_in_stands_before_the_deadlines_which_fixes_nothing() {
     assert_eq!(counts(&records), [(1, 2), (2, 4)]);
     records.extend(handing_in(1, 10, &[handed]));
     let attempt = fold(&records);
-    let standing = attempt.submission().map(|standing| standing.submission.by);
-    assert_eq!(standing, Some(SubmittedBy::Candidate));
+    let current = attempt.submission().map(|current| current.submission.by);
+    assert_eq!(current, Some(SubmittedBy::Candidate));
     assert_eq!(counts(&records), [(1, 2), (2, 4)]);
 }
 

@@ -108,7 +108,7 @@ mod tests {
 
     #[test]
     fn an_end_is_told_at_sixty_days_and_urgently_at_fourteen_with_its_own_remedy() {
-        let told = |link_days: i64, https_days: i64, https_issuer| {
+        let warning = |link_days: i64, https_days: i64, https_issuer| {
             let used = CertificatesInUse {
                 link_ends: Instant(link_days * 86_400_000),
                 https_ends: Instant(https_days * 86_400_000),
@@ -117,11 +117,11 @@ mod tests {
             };
             used.alarm(Instant(0), "Give it a line").unwrap_or_default()
         };
-        assert_eq!(told(61, 61, None), "");
-        assert!(told(60, 60, None).ends_with("ends in 60 days. Give it a line"));
-        assert!(told(14, 300, None).ends_with("ends in 14 days: ACT TODAY. Give it a line"));
-        assert!(told(-1, -1, None).contains("HAS ENDED"));
-        assert!(told(300, 30, None).contains("30 days. Others issued it"));
-        assert!(told(300, 30, Some(Hash::ZERO)).contains("when nobody sits"));
+        assert_eq!(warning(61, 61, None), "");
+        assert!(warning(60, 60, None).ends_with("ends in 60 days. Give it a line"));
+        assert!(warning(14, 300, None).ends_with("ends in 14 days: ACT TODAY. Give it a line"));
+        assert!(warning(-1, -1, None).contains("HAS ENDED"));
+        assert!(warning(300, 30, None).contains("30 days. Others issued it"));
+        assert!(warning(300, 30, Some(Hash::ZERO)).contains("when nobody sits"));
     }
 }

@@ -99,16 +99,16 @@ mod tests {
         fs::write(identity.join("link.crt"), "old").unwrap();
         fs::write(&settings, "[http]").unwrap();
         fs::write(identity.join("https.next.crt"), "waits").unwrap();
-        let kept =
+        let protected =
             ProtectedFiles::of(&[identity.clone(), settings.clone(), place.path().join("none")]).unwrap();
-        assert!(kept.put_back().unwrap().is_empty());
+        assert!(protected.put_back().unwrap().is_empty());
         fs::write(identity.join("link.crt"), "renewed").unwrap();
         fs::remove_file(identity.join("link.key")).unwrap();
         fs::remove_file(&settings).unwrap();
-        assert_eq!(kept.put_back().unwrap().len(), 2);
+        assert_eq!(protected.put_back().unwrap().len(), 2);
         assert_eq!(fs::read(identity.join("link.crt")).unwrap(), b"renewed");
         fs::remove_dir_all(&identity).unwrap();
-        kept.put_back().unwrap();
+        protected.put_back().unwrap();
         assert_eq!(fs::read(identity.join("link.key")).unwrap(), b"secret");
         assert_eq!(fs::read(identity.join("link.crt")).unwrap(), b"renewed");
         assert!(!identity.join("https.next.crt").exists());

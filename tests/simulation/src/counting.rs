@@ -28,16 +28,16 @@ type Given<'a> = BTreeMap<(Place, Content<'a>), Instant>;
 pub fn wrongly_counted(records: &[&Record], merged: &MergedAttempt) -> Option<String> {
     let counted: BTreeMap<ItemNo, &Response> = merged.responses(LatePolicy::InTimeOnly).collect();
     let given = given(records);
-    let Some(standing) = handed_in_by_candidate(records) else {
+    let Some(current) = handed_in_by_candidate(records) else {
         return each_item(|item| {
             let latest = greatest(given.get(&item)?, |_| true);
             (!latest.allows(counted.get(&item).copied())).then_some("the latest answer")
         });
     };
-    let parts = parts_of(records, standing);
+    let parts = parts_of(records, current);
     if parts.is_empty() {
         let digest = digest::of_responses(counted);
-        return (digest != standing.digest).then(|| "CHANGED: not what was handed in counts".to_owned());
+        return (digest != current.digest).then(|| "CHANGED: not what was handed in counts".to_owned());
     }
     let (handed_in, at) = content(&parts);
     let digest = digest::of_responses(
@@ -45,7 +45,7 @@ pub fn wrongly_counted(records: &[&Record], merged: &MergedAttempt) -> Option<St
             .iter()
             .filter_map(|(item, latest)| Some((*item, latest.only()?))),
     );
-    if digest != standing.digest {
+    if digest != current.digest {
         return Some("what a node noted as handed in is not what it gave a receipt for".to_owned());
     }
     let none = Given::new();

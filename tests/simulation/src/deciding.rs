@@ -112,8 +112,8 @@ impl Live {
                 }
             }
             (RequestKind::Submit { id, .. }, _) => slot.read(|held| {
-                let standing = held.merged.submission().map(|standing| standing.submission.id);
-                let id = standing.unwrap_or(*id);
+                let current = held.merged.submission().map(|current| current.submission.id);
+                let id = current.unwrap_or(*id);
                 let own = held.own_place_of(&id, self.own.id().node);
                 let any = held
                     .submissions

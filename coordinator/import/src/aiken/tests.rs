@@ -30,8 +30,8 @@ fn a_faulty_question_is_told_by_line_and_leaves_the_others() {
     let text = "Q1\nA. a\nC. c\nANSWER: A\nQ2\nA. a\nB. b\nANSWER: C\nANSWER: A\nQ4\nA. a\nB. b\nwhat is this\nANSWER: A\nQ5\nA. a\nB. b\nANSWER: A, B\nQ6\nA. a\nB. b\nANSWER: B\nQ7\nA. a\nB. b\n";
     let read = drafts(text);
     assert_eq!(read.drafts.len(), 1);
-    let told: Vec<String> = read.refused.iter().map(ToString::to_string).collect();
-    for (refusal, expected) in told.iter().zip([
+    let message: Vec<String> = read.refused.iter().map(ToString::to_string).collect();
+    for (refusal, expected) in message.iter().zip([
         "line 3: question `Q1`: option C stands where option B belongs",
         "line 8: question `Q2`: `C` is not one of the options",
         "line 9: a question: the question has no text",
@@ -41,7 +41,7 @@ fn a_faulty_question_is_told_by_line_and_leaves_the_others() {
     ]) {
         assert!(refusal.starts_with(expected), "{refusal}\n  not {expected}");
     }
-    assert_eq!(told.len(), 6);
+    assert_eq!(message.len(), 6);
 }
 
 proptest! {

@@ -8,7 +8,7 @@ use crate::draft::Draft;
 /// Findings for sections that differ only in capitals and spaces, each once.
 pub(super) fn sections<'a>(drafts: impl Iterator<Item = &'a Draft>) -> Vec<Finding> {
     let mut first: BTreeMap<String, (&str, u64)> = BTreeMap::new();
-    let mut told = BTreeSet::new();
+    let mut reported = BTreeSet::new();
     let mut found = Vec::new();
     for draft in drafts {
         let Some(section) = draft.category.as_deref() else {
@@ -17,7 +17,7 @@ pub(super) fn sections<'a>(drafts: impl Iterator<Item = &'a Draft>) -> Vec<Findi
         let words: Vec<&str> = section.split_whitespace().collect();
         let alike = words.join(" ").to_lowercase();
         let (earlier, line) = *first.entry(alike).or_insert((section, draft.line));
-        if earlier != section && told.insert(section) {
+        if earlier != section && reported.insert(section) {
             let problem = format!(
                 "the section `{section}` is written `{earlier}` in line {line}, and so there are two; write both alike"
             );

@@ -80,11 +80,11 @@ pub(crate) fn essays_with_keys(paper: &Paper, key: &AnswerKey) -> Vec<Finding> {
 /// What the corrections of an earlier exam left in an exported paper, and would apply to the next one.
 pub(crate) fn carried_over(paper: &Paper, key: &AnswerKey) -> Vec<Finding> {
     let mut found = Vec::new();
-    for (standing, column, effect) in [
+    for (status, column, effect) in [
         (ItemStatus::Dropped, "dropped", "count for nobody"),
         (ItemStatus::Bonus, "bonus", "give every candidate full marks"),
     ] {
-        let items = key.items.iter().filter(|(_, item)| item.standing == standing);
+        let items = key.items.iter().filter(|(_, item)| item.standing == status);
         let numbers: Vec<String> = items.map(|(no, _)| no.to_string()).collect();
         let questions = match numbers.as_slice() {
             [] => continue,

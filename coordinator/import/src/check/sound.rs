@@ -14,13 +14,13 @@ pub(crate) fn alike(item: &Item, line: u64) -> Vec<Finding> {
     if let KindOf::Parts(parts) = &item.kind {
         lists.extend(parts.iter().flat_map(|part| lists_of(&part.kind)));
     }
-    let twice: BTreeMap<String, &str> = lists.into_iter().flat_map(heard_twice).collect();
-    let finding = |(heard, language): (String, &str)| Finding {
+    let twice: BTreeMap<String, &str> = lists.into_iter().flat_map(homophones).collect();
+    let finding = |(spoken, language): (String, &str)| Finding {
         severity: Severity::Blocks,
         line,
         problem: format!(
             "two options sound alike in `{language}`: a screen reader says `{}` for both; put the difference into words, or into the pictures' texts",
-            excerpt(&heard)
+            excerpt(&spoken)
         ),
     };
     twice.into_iter().map(finding).collect()
@@ -47,16 +47,16 @@ fn lists_of<Parts>(kind: &KindOf<Parts>) -> Vec<&[Choice]> {
 }
 
 /// The words with their language. What also looks the same, as a word that a sentence has twice, puts nobody at a loss.
-fn heard_twice(options: &[Choice]) -> Vec<(String, &str)> {
+fn homophones(options: &[Choice]) -> Vec<(String, &str)> {
     let mut first: HashMap<(String, &str), Vec<Node>> = HashMap::new();
     let mut twice = Vec::new();
     for option in options {
         for (language, text) in &option.text {
             let plain = || vec![Node::Text(text.split_whitespace().collect::<Vec<_>>().join(" "))];
             let seen = option.body.get(language).cloned().unwrap_or_else(plain);
-            let heard = (words(&seen), language.as_str());
-            if *first.entry(heard.clone()).or_insert_with(|| seen.clone()) != seen {
-                twice.push(heard);
+            let spoken = (words(&seen), language.as_str());
+            if *first.entry(spoken.clone()).or_insert_with(|| seen.clone()) != seen {
+                twice.push(spoken);
             }
         }
     }
@@ -117,7 +117,9 @@ mod tests {
             };
             let warnings = read(source).unwrap().warnings;
             assert!(
-                warnings.iter().any(|told| told.problem.contains("sound alike")),
+                warnings
+                    .iter()
+                    .any(|warning| warning.problem.contains("sound alike")),
                 "{file:?}"
             );
         }

@@ -41,7 +41,7 @@ fn marks_are_taken_from_whatever_the_marker_saved() {
         "unicode-text.txt",
     ] {
         let scripts = read(name).unwrap_or_else(|errors| panic!("{name}: {errors}"));
-        let told = scripts.iter().map(|one| {
+        let message = scripts.iter().map(|one| {
             format!(
                 "{} {} {} {} {}",
                 one.line, one.sitting, one.item, one.script, one.marks
@@ -52,7 +52,7 @@ fn marks_are_taken_from_whatever_the_marker_saved() {
             "3 1 4 5c6d7e8f9a0b1c2d 3",
             "4 1 4 b7c8d9e0f1a2b3c4 5",
         ];
-        assert_eq!(told.collect::<Vec<_>>(), expected, "{name}");
+        assert_eq!(message.collect::<Vec<_>>(), expected, "{name}");
     }
     let wrong = read("wrong-mark-in-line-3.csv").unwrap();
     assert_eq!((wrong[1].line, wrong[1].marks.as_str()), (3, "AB"));

@@ -1,6 +1,6 @@
 //! Questions as teachers save them: what a candidate would see and what is right, or why the file is refused.
 
-use super::{assert_refused, imported, told};
+use super::{assert_refused, imported, message};
 use crate::csv;
 
 const RIVERS: &str = "Which river is the longest? [Tapi / Godavari / Mula] = Godavari\n";
@@ -298,7 +298,7 @@ const REFUSED: [(&str, &[&str]); 15] = [
 #[test]
 fn questions_are_read_as_the_clerk_sees_them() {
     let wrong = PAPERS.iter().filter_map(|(name, expected)| {
-        let read = imported(&format!("questions/{name}")).map_or_else(|why| why, |read| told(&read));
+        let read = imported(&format!("questions/{name}")).map_or_else(|why| why, |read| message(&read));
         (read != *expected).then(|| format!("{name}:\n{read}instead of\n{expected}"))
     });
     let wrong: Vec<String> = wrong.collect();
@@ -325,7 +325,7 @@ fn other_names_of_columns_are_understood_and_those_left_over_are_refused() {
         let key = if header.contains('1') { "2" } else { "b" };
         let paper =
             read(&format!("{header}\n1,Which?,x,y,{key}\n")).unwrap_or_else(|why| panic!("{header}: {why}"));
-        assert_eq!(told(&paper), "Which? [x / y] = y\n", "{header}");
+        assert_eq!(message(&paper), "Which? [x / y] = y\n", "{header}");
     }
     let refused = read("key,stem,a,b,stem_old\nA,Which?,x,y,Who?\n").unwrap_err();
     assert!(refused.contains("`stem_old` is not a column"), "{refused}");

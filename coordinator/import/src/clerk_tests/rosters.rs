@@ -8,10 +8,10 @@ use super::{assert_refused, bytes};
 use crate::roster::{self, candidates};
 
 /// Candidates in words, a line for each; then the errors.
-fn told_roster(name: &str) -> String {
+fn roster_message(name: &str) -> String {
     let districts = BTreeMap::from([("pune".to_owned(), DistrictId(1))]);
     let (rows, errors) = candidates(&bytes(&format!("rosters/{name}")), &districts);
-    let mut told = String::new();
+    let mut message = String::new();
     for row in rows {
         let place = [
             &row.roll,
@@ -25,12 +25,12 @@ fn told_roster(name: &str) -> String {
             .map(String::as_str)
             .filter(|part| !part.is_empty())
             .collect();
-        let _ = writeln!(told, "{} {}, {}", row.number, row.name, place.join(", "));
+        let _ = writeln!(message, "{} {}, {}", row.number, row.name, place.join(", "));
     }
     for error in errors {
-        let _ = writeln!(told, "{error}");
+        let _ = writeln!(message, "{error}");
     }
-    told
+    message
 }
 
 #[test]
@@ -67,9 +67,9 @@ fn rosters_are_read_as_the_clerk_sees_them() {
             "270051 Asha Patil, PUN-0051, Morning\n270052 Ramesh Jadhav, PUN-0052, Morning\n",
         ),
     ] {
-        assert_eq!(told_roster(name), expected, "{name}");
+        assert_eq!(roster_message(name), expected, "{name}");
     }
-    assert_eq!(told_roster("oneroster-in-a-folder.zip").lines().count(), 2);
+    assert_eq!(roster_message("oneroster-in-a-folder.zip").lines().count(), 2);
 }
 
 #[test]
@@ -124,10 +124,10 @@ fn rosters_that_were_lost_or_can_mean_two_things_are_refused_with_what_to_do() {
         ("libreoffice.ods", &[".ods workbooks are not read"]),
         ("with-password.xlsx", &["the workbook has a password"]),
     ] {
-        let told = told_roster(name);
-        assert_refused(name, &told, pieces);
+        let message = roster_message(name);
+        assert_refused(name, &message, pieces);
     }
-    let total = told_roster("total-and-signature.xlsx");
+    let total = roster_message("total-and-signature.xlsx");
     let below = "does not look like a candidate's row; delete what stands below the table";
     assert!(
         total.starts_with("270121 Asha Patil")

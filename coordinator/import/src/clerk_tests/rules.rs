@@ -24,7 +24,7 @@ fn qti_that_can_never_count_is_said_and_a_pattern_may_stand_in_a_variable() {
             .map(|finding| format!("line {}: {}", finding.line, finding.problem))
             .collect();
         assert!(
-            found.iter().any(|told| told.starts_with(said)),
+            found.iter().any(|message| message.starts_with(said)),
             "{name}: {found:?}"
         );
     }

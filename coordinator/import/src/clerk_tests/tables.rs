@@ -202,18 +202,22 @@ fn slips_that_show_only_beside_other_questions_are_told() {
          Reading,A,,Why?,\"|a|b|\n|c|d\",y\n",
     )
     .unwrap();
-    let told: Vec<String> = imported.warnings.iter().map(ToString::to_string).collect();
+    let message: Vec<String> = imported.warnings.iter().map(ToString::to_string).collect();
     for part in [
         "line 3: the section `reading` is written `Reading` in line 2",
         "line 5: the passage of line 4 stands above that question alone",
         "line 5, column a: looks like a table",
     ] {
-        assert!(told.iter().any(|told| told.contains(part)), "{told:?}");
+        assert!(
+            message.iter().any(|message| message.contains(part)),
+            "{message:?}"
+        );
     }
     assert!(
-        told.iter()
-            .any(|told| told.contains("line 3: the passage of line 2")),
-        "{told:?}"
+        message
+            .iter()
+            .any(|message| message.contains("line 3: the passage of line 2")),
+        "{message:?}"
     );
-    assert_eq!(told.len(), 4, "{told:?}");
+    assert_eq!(message.len(), 4, "{message:?}");
 }

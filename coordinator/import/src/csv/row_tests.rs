@@ -158,8 +158,8 @@ proptest! {
         };
         let outline = partly.imported.paper.outline();
         prop_assert_eq!(partly.imported.key.check(&outline), Ok(()));
-        let told: std::collections::BTreeSet<u64> = partly.errors.errors.iter().map(|error| error.line).collect();
-        prop_assert_eq!(outline.items.len() + told.len(), rows.len());
+        let message: std::collections::BTreeSet<u64> = partly.errors.errors.iter().map(|error| error.line).collect();
+        prop_assert_eq!(outline.items.len() + message.len(), rows.len());
         for (no, item) in &outline.items {
             let (kind, cell, penalty, _) = &rows[usize::from(no.0) - 1];
             let own = &partly.imported.key.items[no];

@@ -59,7 +59,7 @@ fn a_paper_is_written_without_any_correct_response() {
 }
 
 /// Each row has one fault; it is told in these words.
-fn assert_told(rows: &[(&str, &str)]) {
+fn assert_reported(rows: &[(&str, &str)]) {
     for (row, expected) in rows {
         let faults = faults(&[row]);
         assert!(
@@ -72,7 +72,7 @@ fn assert_told(rows: &[(&str, &str)]) {
 
 #[test]
 fn a_wrong_key_is_named_by_line_and_column_with_what_to_do() {
-    assert_told(&[
+    assert_reported(&[
         (
             "1,,choice,1,0,E,S,a,b,c,d",
             "line 2, column key: option E does not exist, the item has A to D",
@@ -111,7 +111,7 @@ fn a_wrong_key_is_named_by_line_and_column_with_what_to_do() {
 
 #[test]
 fn a_wrong_row_is_named_by_line_and_column_with_what_to_do() {
-    assert_told(&[
+    assert_reported(&[
         (
             "1,,number,1,0,3,S,x,,,",
             "column a: an item of kind number has no options",

@@ -42,8 +42,8 @@ fn a_fault_is_told_by_line_and_leaves_the_other_questions() {
     let text = "Good? {T}\n\n::Open::Never closed {\n=a\n\nBad weight? {\n=%500%a\n~b\n}\n\nTwo {T} sets {F}\n\n{T}\n\nSmall {true}\n\nPairs {=a -> b =c}\n\nNumber {#x}\n\nArrow {=a ->}\n\n::t: open";
     let read = drafts(text);
     assert_eq!(read.drafts.len(), 1);
-    let told: Vec<String> = read.refused.iter().map(ToString::to_string).collect();
-    for (refusal, expected) in told.iter().zip([
+    let message: Vec<String> = read.refused.iter().map(ToString::to_string).collect();
+    for (refusal, expected) in message.iter().zip([
         "line 3: question `Open`: the brace that opens",
         "line 7: question `Bad weight? {`: `500` is not a percentage",
         "line 11: question `Two {T} sets {F}`: a brace stands where none belongs",
@@ -56,7 +56,7 @@ fn a_fault_is_told_by_line_and_leaves_the_other_questions() {
     ]) {
         assert!(refusal.starts_with(expected), "{refusal}\n  not {expected}");
     }
-    assert_eq!(told.len(), 9);
+    assert_eq!(message.len(), 9);
 }
 
 #[test]
@@ -93,8 +93,11 @@ fn feedback_is_kept_aside_and_never_part_of_what_is_shown() {
 
 #[test]
 fn an_unescaped_equals_sign_within_html_is_refused_and_an_escaped_one_is_text() {
-    let told = refusals("[html]Q {=<span lang=\"mr\">a</span> ~b}");
-    assert!(told.contains("`<span lang`") && told.contains("\\="), "{told}");
+    let message = refusals("[html]Q {=<span lang=\"mr\">a</span> ~b}");
+    assert!(
+        message.contains("`<span lang`") && message.contains("\\="),
+        "{message}"
+    );
     let read = drafts("[html]Q {=<span lang\\=\"mr\">a</span> ~b <c =d}");
     let Interaction::Choice(options) = &read.drafts[0].interaction else {
         panic!("one choice")
@@ -167,11 +170,11 @@ fn a_sign_that_may_begin_an_answer_is_asked_for() {
             .first()
             .map(ToString::to_string)
     };
-    let told = refused("Which is level? {=y=3 ~x=4}").unwrap();
-    assert!(told.contains("`=` stands within `y=3`"), "{told}");
+    let message = refused("Which is level? {=y=3 ~x=4}").unwrap();
+    assert!(message.contains("`=` stands within `y=3`"), "{message}");
     // Copied from a web page, with a blank that does not break.
-    let told = refused("Which is level? {=\u{a0}y=3 ~x=4 =z}").unwrap();
-    assert!(told.contains("`=` stands within `y=3`"), "{told}");
+    let message = refused("Which is level? {=\u{a0}y=3 ~x=4 =z}").unwrap();
+    assert!(message.contains("`=` stands within `y=3`"), "{message}");
     assert_eq!(refused("Which is level? {=y\\=3 ~x\\=4}"), None);
     assert_eq!(refused("Which? {=a=b}"), None);
     assert_eq!(refused("Which? {~a=b~c}"), None);

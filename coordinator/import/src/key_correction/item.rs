@@ -72,7 +72,7 @@ impl Question<'_> {
         let mut item = self.held.clone();
         item.marks = row.marks("marks")?.unwrap_or(item.marks);
         item.penalty = row.marks("penalty")?.unwrap_or(item.penalty);
-        item.standing = standing(row, item.standing)?;
+        item.standing = status(row, item.standing)?;
         if item.marks != self.held.marks {
             for key in std::iter::once(&mut item.key).chain(&mut item.also) {
                 key.set_marks(item.marks);
@@ -301,7 +301,7 @@ fn essay(row: &Cells<'_>, mut item: ItemKey) -> Result<ItemKey, Fault> {
     Ok(item)
 }
 
-fn standing(row: &Cells<'_>, held: ItemStatus) -> Result<ItemStatus, Fault> {
+fn status(row: &Cells<'_>, held: ItemStatus) -> Result<ItemStatus, Fault> {
     match (row.yes_or_no("dropped")?, row.yes_or_no("bonus")?) {
         (Some(true), Some(true)) => {
             let why = "an item is either dropped or a bonus";

@@ -90,8 +90,8 @@ fn a_faulty_correction_is_told_by_line_and_changes_nothing() {
         ("item,key\n", "the file is empty"),
         ("item,key\n,A\n", "write the item's number"),
     ] {
-        let told = corrected(csv).unwrap_err().to_string();
-        assert!(told.contains(expected), "{csv}\n  gave {told}");
+        let message = corrected(csv).unwrap_err().to_string();
+        assert!(message.contains(expected), "{csv}\n  gave {message}");
     }
 }
 
@@ -137,10 +137,10 @@ fn a_letter_means_the_choice_of_the_boards_own_file() {
         let again = correct(&stored, &outline, b"item,key\n1,A\n").unwrap().key;
         assert_eq!(says(&again), "one (1 marks)");
     }
-    let told = correct(&key, &outline, b"item,marks\n1,2\n")
+    let message = correct(&key, &outline, b"item,marks\n1,2\n")
         .unwrap_err()
         .to_string();
-    assert!(told.contains("own rules"), "{told}");
+    assert!(message.contains("own rules"), "{message}");
 }
 
 #[test]
@@ -152,10 +152,13 @@ fn where_the_order_of_the_file_was_not_kept_a_letter_is_refused_and_the_identifi
     let answered = &mut json["items"]["1"]["key"]["program"]["answered"][0];
     assert!(answered.as_object_mut().unwrap().remove("places").is_some());
     let before: AnswerKey = serde_json::from_value(json).unwrap();
-    let told = correct(&before, &outline, b"item,key\n1,B\n")
+    let message = correct(&before, &outline, b"item,key\n1,B\n")
         .unwrap_err()
         .to_string();
-    assert!(told.contains("first") && told.contains("identifier"), "{told}");
+    assert!(
+        message.contains("first") && message.contains("identifier"),
+        "{message}"
+    );
     let made = correct(&before, &outline, b"item,key\n1,second\n").unwrap().key;
     let says = papers::answer_key::words(&items[0], &made.items[&ItemNo(1)], &["en".to_owned()]);
     assert_eq!(says, "two (1 marks)");

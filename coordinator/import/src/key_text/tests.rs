@@ -101,10 +101,10 @@ fn what_is_no_key_of_the_kind_is_told_what_to_write() {
         (pairs, "1-3", "is no pair that the item has"),
         (KindOf::Parts(Vec::new()), "A", "several parts"),
     ] {
-        let told = read(kind, text)
+        let message = read(kind, text)
             .err()
             .map(|why| why.to_string())
             .unwrap_or_default();
-        assert!(told.contains(expected), "{text}: {told}");
+        assert!(message.contains(expected), "{text}: {message}");
     }
 }

@@ -140,8 +140,8 @@ fn what_is_not_imported_is_refused_by_name_and_line() {
         ("essay", "<defaultgrade>-1</defaultgrade>".to_owned(), "is not marks"),
         ("essay", "<generalfeedback><text/><file name=\"a\" encoding=\"base64\">?</file></generalfeedback><file name=\"x.png\" encoding=\"hex\">00</file>".to_owned(), "is not base64"),
     ] {
-        let told = refusal(kind, &inside);
-        assert!(told.contains(expected), "{kind}\n  gave {told}");
+        let message = refusal(kind, &inside);
+        assert!(message.contains(expected), "{kind}\n  gave {message}");
     }
     let multilang = "<question type=\"essay\"><questiontext><text>&lt;span class=\"multilang\"&gt;</text></questiontext></question>";
     assert!(drafts(multilang).refused[0].why.contains("several languages"));

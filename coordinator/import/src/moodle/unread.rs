@@ -92,10 +92,10 @@ pub(super) fn remarks(question: &Element) -> Vec<String> {
         .filter(|name| !KNOWN.contains(name) && !limits.contains(name))
         .collect();
     unknown.dedup();
-    let told = unknown
+    let unread_remarks = unknown
         .into_iter()
         .map(|name| format!("has `{name}`, which is not read; look at the question before it is used"));
-    remarks.extend(told);
+    remarks.extend(unread_remarks);
     remarks
 }
 

@@ -173,12 +173,12 @@ fn a_package_is_taken_whole_or_each_item_that_cannot_be_is_named() {
         ("p/q/two.xml", &two),
         ("p/q/x.css", ""),
     ]);
-    let told = paper(&files, "en", "T").unwrap_err();
+    let message = paper(&files, "en", "T").unwrap_err();
     assert_eq!(
-        (told.refused.len(), told.refused[0].file.as_str()),
+        (message.refused.len(), message.refused[0].file.as_str()),
         (1, "p/q/two.xml")
     );
-    assert!(told.refused[0].what.contains("two") && told.refused[0].why.contains("`video`"));
+    assert!(message.refused[0].what.contains("two") && message.refused[0].why.contains("`video`"));
     let partly = paper_partly(&files, "en", "T").unwrap();
     assert_eq!(
         (partly.imported.paper.items.len(), partly.refused.refused.len()),

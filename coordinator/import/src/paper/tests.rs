@@ -24,7 +24,7 @@ fn zip(files: &[(&str, &[u8])]) -> Vec<u8> {
     zip.finish().unwrap().into_inner()
 }
 
-fn told(name: &str, bytes: &[u8]) -> String {
+fn message(name: &str, bytes: &[u8]) -> String {
     read(source(name, bytes)).unwrap_err().to_string()
 }
 
@@ -61,9 +61,9 @@ fn a_picture_beside_the_file_in_an_archive_is_taken_with_it() {
     let imported = read(source("p.zip", &bytes)).unwrap_or_else(|why| panic!("{why}"));
     assert_eq!(imported.paper.pictures.len(), 1);
     let without = zip(&[("q/paper.gift", gift)]);
-    assert!(told("p.zip", &without).contains("`img/map.png`, which is not in the file"));
+    assert!(message("p.zip", &without).contains("`img/map.png`, which is not in the file"));
     let two = zip(&[("a.gift", b"Q {T}"), ("b.gift", b"Q {F}")]);
-    assert!(told("p.zip", &two).contains("the archive has 2 (a.gift, b.gift)"));
+    assert!(message("p.zip", &two).contains("the archive has 2 (a.gift, b.gift)"));
 }
 
 #[test]
@@ -101,9 +101,9 @@ fn what_cannot_be_delivered_is_told_by_line_and_left_out_only_where_that_is_want
         (partly.imported.paper.items.len(), partly.errors.errors.len()),
         (1, 3)
     );
-    assert!(told("a.gift", b"Just a text").contains("nothing to answer"));
-    assert!(told("a.pdf", b"x").contains("hold no questions"));
-    assert!(told("", b"\0\0").contains("or say its format"));
+    assert!(message("a.gift", b"Just a text").contains("nothing to answer"));
+    assert!(message("a.pdf", b"x").contains("hold no questions"));
+    assert!(message("", b"\0\0").contains("or say its format"));
     let other = Source {
         language: "English",
         ..source("a.gift", b"Q {T}")

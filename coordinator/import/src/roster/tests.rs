@@ -377,14 +377,14 @@ fn what_is_repeated_is_read_and_what_is_no_candidate_is_not() {
     let (rows, errors) = candidates(file.as_bytes(), &districts());
     let batches: Vec<&str> = rows.iter().map(|row| row.batch.as_str()).collect();
     assert_eq!(batches, ["M1", "M1", "M1"]);
-    let told: Vec<String> = errors.iter().map(ToString::to_string).collect();
-    assert_eq!(told.len(), 2, "{told:?}");
+    let message: Vec<String> = errors.iter().map(ToString::to_string).collect();
+    assert_eq!(message.len(), 2, "{message:?}");
     assert!(
-        told[0].starts_with("line 6: does not look like a candidate's row"),
-        "{told:?}"
+        message[0].starts_with("line 6: does not look like a candidate's row"),
+        "{message:?}"
     );
     assert!(
-        told[1].starts_with("line 7, column district: is empty; write the district"),
-        "{told:?}"
+        message[1].starts_with("line 7, column district: is empty; write the district"),
+        "{message:?}"
     );
 }

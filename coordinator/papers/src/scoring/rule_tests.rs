@@ -260,16 +260,16 @@ fn any_item() -> impl Strategy<Value = (ItemKey, Option<Response>)> {
         proptest::collection::btree_set((1u8..5).prop_map(OptionId), 1..4)
             .prop_map(|options| Some(Response::Choices(options))),
     ];
-    let standing = prop_oneof![
+    let status = prop_oneof![
         6 => Just(ItemStatus::Counts),
         1 => Just(ItemStatus::Dropped),
         1 => Just(ItemStatus::Bonus)
     ];
-    (key, 0u32..10_000_000, 0u32..10_000, standing, response).prop_map(
-        |(key, marks, penalty, standing, response)| {
+    (key, 0u32..10_000_000, 0u32..10_000, status, response).prop_map(
+        |(key, marks, penalty, status, response)| {
             let text = |units: u32| format!("{}.{:04}", units / 10_000, units % 10_000);
             let mut item = item(key, &text(marks), &text(penalty));
-            item.standing = standing;
+            item.standing = status;
             (item, response)
         },
     )

@@ -291,7 +291,7 @@ impl<'a> Builder<'a> {
             return None;
         }
         let flow = Flow::from([(self.language.clone(), nodes)]);
-        let place = self.stimuli.iter().position(|standing| *standing == flow);
+        let place = self.stimuli.iter().position(|existing| *existing == flow);
         let place = place.unwrap_or_else(|| {
             self.stimuli.push(flow);
             self.stimuli.len() - 1

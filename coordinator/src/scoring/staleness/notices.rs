@@ -70,10 +70,10 @@ pub(crate) fn withdrawal(state: &State, sitting: SittingId) -> Option<ScoreWarni
 
 /// Whether the set that stands treats late answers otherwise than this one.
 pub(super) fn policy(state: &State, set: ScoreSetKey) -> Option<ScoreWarning> {
-    let standing = state.current_scores(set.sitting)?.policy;
-    let text = match standing {
+    let current = state.current_scores(set.sitting)?.policy;
+    let text = match current {
         LatePolicy::CountLate => "the scores that stand count late answers, and these do not",
         LatePolicy::InTimeOnly => "these scores count late answers, and those that stand do not",
     };
-    (standing != set.policy).then(|| ScoreWarning::new(WarningKind::Policy, text))
+    (current != set.policy).then(|| ScoreWarning::new(WarningKind::Policy, text))
 }

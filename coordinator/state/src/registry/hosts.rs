@@ -244,20 +244,20 @@ impl Registry {
     pub(super) fn check_hosts(
         &self,
         newcomer: Newcomer,
-        told: &ClaimedAddresses<'_>,
+        claimed: &ClaimedAddresses<'_>,
         private: PrivateAddresses,
     ) -> Result<(), Rejection> {
-        count_within("names in one certificate", told.names.len(), HOST_NAMES_MAX)?;
-        for name in told.names {
+        count_within("names in one certificate", claimed.names.len(), HOST_NAMES_MAX)?;
+        for name in claimed.names {
             text("a name for the certificate", name, ADDRESS_BYTES_MAX)?;
         }
-        let mut told = told.places()?;
+        let mut claimed = claimed.places()?;
         let taken = |(_, place): &(&str, Place), owned: &[Place]| owned.iter().any(|own| place.is_also(own));
         for (id, row) in self.coordinators.iter().filter(|(_, row)| !row.removed) {
             let owner = Newcomer::Coordinator(*id);
             let owned = self.places_of(owner, &row.entry.link_address, self.url_of(owner));
             if owner != newcomer
-                && let Some((host, _)) = told.iter().find(|place| taken(place, &owned))
+                && let Some((host, _)) = claimed.iter().find(|place| taken(place, &owned))
             {
                 return Err(Rejection::HostOfCoordinator {
                     host: (*host).to_owned(),
@@ -267,14 +267,14 @@ impl Registry {
         }
         let home = self.home_of(newcomer);
         if private == PrivateAddresses::Shared && home.is_some() {
-            told.retain(|(_, place)| !place.host.is_private());
+            claimed.retain(|(_, place)| !place.host.is_private());
         }
         let elsewhere =
             |(id, row): &(&NodeId, &NodeRow)| Some(row.district) != home && !self.left.contains(id);
         for (id, row) in self.nodes.iter().filter(elsewhere) {
             let Some(contact) = &row.contact else { continue };
             let owned = self.places_of(Newcomer::Node(*id), &contact.link_address, &contact.candidate_url);
-            if let Some((host, _)) = told.iter().find(|place| taken(place, &owned)) {
+            if let Some((host, _)) = claimed.iter().find(|place| taken(place, &owned)) {
                 let district = self.districts.get(&row.district);
                 return Err(Rejection::HostOfNode {
                     host: (*host).to_owned(),

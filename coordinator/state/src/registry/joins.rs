@@ -174,12 +174,12 @@ impl Registry {
             return Err(Rejection::JoinUsed);
         }
         if let Some(names) = shown.names {
-            let told = ClaimedAddresses {
+            let claimed = ClaimedAddresses {
                 link_address: shown.link_address,
                 public_url: shown.public_url,
                 names,
             };
-            self.check_hosts(shown.newcomer, &told, shown.private)?;
+            self.check_hosts(shown.newcomer, &claimed, shown.private)?;
         }
         let used = JoinRow {
             used_by: Some(shown.signing_key),

@@ -165,12 +165,12 @@ impl Registry {
         let row = held.ok_or(Rejection::UnknownNode(id))?;
         let contact = row.contact.clone().ok_or(Rejection::UnknownNode(id))?;
         let machine = Newcomer::Node(id);
-        let told = ClaimedAddresses {
+        let claimed = ClaimedAddresses {
             link_address: moved.link_address,
             public_url: moved.public_url,
             names: moved.https_names,
         };
-        self.check_hosts(machine, &told, moved.private)?;
+        self.check_hosts(machine, &claimed, moved.private)?;
         let hosts = HostsRow {
             names: moved.https_names.to_vec(),
         };

@@ -79,7 +79,7 @@ impl Write for Lines {
 }
 
 fn write_lines(waiting: &Receiver<Message>, mut writer: impl Write, dropped: &AtomicU64) {
-    let (mut told, mut is_broken_off) = (0, false);
+    let (mut reported, mut is_broken_off) = (0, false);
     for message in waiting {
         let line = match message {
             Message::Line(line) => line,
@@ -102,8 +102,8 @@ fn write_lines(waiting: &Receiver<Message>, mut writer: impl Write, dropped: &At
         }
         is_broken_off = false;
         let lost = dropped.load(Ordering::Relaxed);
-        if lost > told {
-            told = lost;
+        if lost > reported {
+            reported = lost;
             tracing::warn!(lines = lost, "log lines were dropped: nobody took them");
         }
     }

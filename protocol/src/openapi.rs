@@ -39,7 +39,7 @@ pub struct Operation {
     pub method: &'static str,
     /// With parameters in braces: `/sittings/{id}/start`.
     pub path: &'static str,
-    /// One line.
+    /// What the operation does, in one line.
     pub summary: String,
     /// Markdown; left out when empty.
     pub description: String,
@@ -84,7 +84,7 @@ pub struct Header {
 /// The body of a request or a response.
 #[derive(Debug, Clone, Copy)]
 pub enum Body {
-    /// `application/json`.
+    /// An `application/json` body of this type.
     Json(Type),
     /// `application/problem+json` (RFC 9457).
     Problem(Type),

@@ -4,7 +4,7 @@
 //! What runs is what runs in production: this binary executes itself as `pariksha-node`, `pariksha-coordinator` and
 //! `parikshactl` ([`role`]). The parts: [`plan`] says who there is, `ports` where, `preflight` prepares the directory,
 //! [`relay`] carries the lines and [`line`] spoils them, [`process`] owns the children, `ctl` asks the centre, [`setup`]
-//! makes the cluster, [`fill`] brings the [`sample`] into an empty one, [`system`] owns it all, [`control`] takes
+//! makes the cluster, [`seed`] brings the [`sample`] into an empty one, [`system`] owns it all, [`control`] takes
 //! [`commands`] from other terminals, `invocation` knows what people type here, [`teacher`] is a candidate's client (used by
 //! the simulation here and by the whole-system tests).
 

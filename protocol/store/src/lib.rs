@@ -8,7 +8,7 @@
 //! * [`memory`]: a twin of the log in memory that can crash, for tests of what stands above.
 //!
 //! Beside them, [`whole_file`] writes what is small and stands alone, [`page_cache`] has files read from the disk itself,
-//! [`disk`] watches how full it is, and [`kept`] remembers what a daemon cannot start without.
+//! [`disk`] watches how full it is, and [`protected_files`] remembers what a daemon cannot start without.
 //!
 //! Doubt is a value, not a panic: a directory that cannot be trusted comes back as [`Doubt`], and
 //! [`frames::quarantine`] puts it aside without deleting a byte.

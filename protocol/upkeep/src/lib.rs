@@ -7,7 +7,7 @@
 //! | [`finding`] | what a check says, with its remedy |
 //! | [`machine`], [`centre`] | the checks of this machine, and of its way to the centre |
 //! | [`network`] | the networks that this machine is plugged into |
-//! | [`asking`] | what only a person knows: the invitation, an address |
+//! | [`prompt`] | what only a person knows: the invitation, an address |
 //! | [`restart_blocker`], [`versions`], [`upgrade`] | when a service may be restarted; versions side by side; the switch |
 //! | [`setting`], [`bundle`] | changing one setting; all that an engineer needs, in one file |
 

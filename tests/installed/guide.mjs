@@ -2,8 +2,9 @@
 import assert from "node:assert/strict";
 import { readFileSync, readdirSync } from "node:fs";
 
-const pages = readdirSync("docs/operating").map((page) => readFileSync(`docs/operating/${page}`, "utf8"));
-const commands = new Set(pages.flatMap((page) => [...page.matchAll(/```sh\n(.*?)\n```/gsu)].flatMap(([, block]) => block.split("\n"))));
+const commandsOf = (page) =>
+  [...readFileSync(`docs/operating/${page}`, "utf8").matchAll(/```sh\n(.*?)\n```/gsu)].flatMap(([, block]) => block.split("\n"));
+const commands = new Set(readdirSync("docs/operating").flatMap(commandsOf));
 const untyped = new Set(commands);
 
 /** The guide's command that is, or begins with, these words; with what its reader would put in the place of the examples. */
@@ -15,3 +16,6 @@ export function fromGuide(words, instead = {}) {
 }
 
 export const notTyped = () => [...untyped];
+
+/** The steps of this page are skipped, so nobody types its commands. */
+export const skipPage = (page) => commandsOf(page).forEach((command) => untyped.delete(command));

@@ -15,7 +15,8 @@ export async function theImage() {
   const inside = (words) => `env -i ${config.Env.join(" ")} /usr/sbin/chroot --userspec ${config.User} ${image}/root ${config.Entrypoint} ${words}`;
   await sh(inside("init --cluster Boxed --link-address 127.0.0.1:7400 --ops-address 127.0.0.1:7500 --cluster-key /run/secrets/cluster.key"));
   const running = serve(`exec ${inside(config.Cmd.join(" "))}`);
-  await eventually(() => sh(`${WORK}/programs/parikshactl --context ${image}/volume/ops.json district add Boxed`));
+  await sh(`dpkg-deb --extract ${WORK}/this/parikshactl_*.deb ${image}/ctl`);
+  await eventually(() => sh(`${image}/ctl/usr/bin/parikshactl --context ${image}/volume/ops.json district add Boxed`));
   assert.match(await sh(inside("backup /tmp")), /restored as a check/u);
   running.kill();
 }

@@ -21,11 +21,10 @@ const installation = [
 const life = [
   install.unitsAreHardened, install.drills,
   https.byAcme, https.inTheBrowser, https.byOtherWays,
-  upgrade.byTheTimer, upgrade.duringADayOfExams,
   recover.nodesAndLines, recover.disksAndTheWatchdog, recover.bundlesAndTheDashboard, recover.anExamWithoutALine,
   recover.aClockAtTheCentre, recover.aSlowLineAtTheCentre,
   recover.aNodeIsStolen, recover.coordinatorsAreLost, recover.allAreLost, recover.aDiskIsCopied,
-  upgrade.fromTheReleasedVersion, theImage, allWasTried,
+  upgrade.fromReleasedPackages, upgrade.fromAnInstallationByHand, theImage, allWasTried,
 ];
 
 const chosen = new RegExp(process.env.PARIKSHA_STEPS ?? "", "u");
@@ -33,8 +32,8 @@ let failed = 0;
 for (const step of [...installation, ...life.filter(({ name }) => chosen.test(name))]) {
   const began = performance.now();
   try {
-    await step();
-    console.log(`passed ${step.name} (${Math.round((performance.now() - began) / 1000)} s)`);
+    const { skipped } = await step() ?? {};
+    console.log(skipped ? `SKIPPED ${step.name}: ${skipped}` : `passed ${step.name} (${Math.round((performance.now() - began) / 1000)} s)`);
   } catch (error) {
     failed++;
     console.log(`FAILED ${step.name}: ${error.stack}`);

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { setTimeout as sleep } from "node:timers/promises";
 
-export const { WORK, ROOTS, THIS, NEXT } = process.env;
+export const { WORK, ROOTS } = process.env;
 
 /** Runs a program to its end. `all` is what a person at the terminal reads. */
 export function run([program, ...args], input = "") {

@@ -1,52 +1,130 @@
-// docs/operating/upgrade.md: by the timer, during a day of exams, back, and from an installation by hand of the released version.
+// docs/operating/upgrade.md: from the programs of released versions to today's packages, on machines of their own.
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 
 import { Board } from "./exams.mjs";
-import { fromGuide } from "./guide.mjs";
-import { board, desk, machines } from "./install.mjs";
+import { fromGuide, skipPage } from "./guide.mjs";
 import { Machine } from "./machine.mjs";
-import { NEXT, THIS, eventually, sh } from "./shell.mjs";
+import { enter } from "./outside.mjs";
+import { WORK, eventually, sh } from "./shell.mjs";
 
-const RELEASED = "../shared/released/13700c9/pariksha.zst";
+/** The last released program, and one from before there were packages. */
+const [PACKAGED, BY_HAND] = ["cc40ab1", "13700c9"].map((release) => `../shared/released/${release}/pariksha.zst`);
 
-const unitOf = ({ name }) => (name.startsWith("centre") ? "pariksha-coordinator" : "pariksha-node");
+const OLD = "0.1.0";
+const NEW = await sh(`dpkg-deb --field ${WORK}/this/parikshactl_*.deb Version`);
+
+const CENTRE = ["centre-a", "centre-b", "centre-c"];
+const DISTRICTS = { Nashik: ["nashik-1", "nashik-2"], Thane: ["thane-1", "thane-2"] };
+
+const machines = {};
+const named = (names) => names.map((name) => machines[name]);
+const desk = () => machines["centre-a"];
+const board = new Board(desk);
+
+const isCoordinator = ({ name }) => name.startsWith("centre");
+const unitOf = (machine) => (isCoordinator(machine) ? "pariksha-coordinator" : "pariksha-node");
 
 /** The version of the process that serves. */
-const runs = async (machine) => (await machine.do(`sudo readlink /proc/${await machine.service(unitOf(machine), "MainPID")}/exe`)).match(/(\d+\.\d+\.\d+)-/u)[1];
+const runs = async (machine) => (await machine.do(`sudo /proc/${await machine.service(unitOf(machine), "MainPID")}/exe --version`)).split(" ")[1];
+
+const unpack = (program, machine) => sh(`zstd -qdc ${program} | install /dev/stdin ${machine.root}/opt/released`);
+
+function skip(program) {
+  skipPage("upgrade.md");
+  return { skipped: `${program} is not there` };
+}
+
+/** Only the program of a released version is kept, so it takes the place of today's programs in today's packages. */
+const packageReleased = () => sh(`mkdir ${WORK}/released
+  for name in pariksha-node pariksha-coordinator parikshactl; do
+    tree=${WORK}/released/$name
+    dpkg-deb --raw-extract ${WORK}/this/"$name"_*.deb $tree
+    install tests/installed/released-program $tree/usr/bin/$name
+    sed -i 's/^Version: .*/Version: ${OLD}/' $tree/DEBIAN/control
+    dpkg-deb --root-owner-group --build $tree ${WORK}/released
+  done`);
+
+async function installReleased() {
+  await packageReleased();
+  for (const [place, name] of [...CENTRE, ...Object.values(DISTRICTS).flat()].entries()) {
+    const machine = await Machine.fresh(name, place % 2 ? "trixie" : "bookworm", 51 + place);
+    machines[name] = machine;
+    await enter(`${name}.example.org`, machine.address);
+    await unpack(PACKAGED, machine);
+    await machine.bring("released");
+    await machine.follow(`sudo apt install ./${unitOf(machine)}`);
+  }
+  await desk().do("sudo pariksha-coordinator setup --cluster Released --name centre-a.example.org");
+  for (const machine of named(CENTRE.slice(1))) {
+    machine.write("cluster.key", desk().read("/etc/pariksha/cluster.key"));
+    const invitation = await eventually(() => desk().do("sudo parikshactl coordinator invite"));
+    await machine.do(`sudo pariksha-coordinator setup ${invitation} --cluster-key cluster.key --name ${machine.name}.example.org`);
+  }
+  for (const [district, names] of Object.entries(DISTRICTS)) {
+    await eventually(() => board.ctl(`district add ${district}`));
+    for (const name of names) {
+      await machines[name].do(`sudo pariksha-node setup ${await desk().do(`sudo parikshactl node invite ${name} --district ${district}`)}`);
+    }
+  }
+  await board.enrol(Object.fromEntries(Object.entries(DISTRICTS).map(([district, names]) => [district, named(names).map(({ address }) => address)])));
+}
 
 async function install(machine) {
   // The test gives what the timer would, so that nothing depends on the minute.
   await machine.do(`sudo systemctl is-active ${unitOf(machine)}-upgrade.timer && sudo systemctl stop ${unitOf(machine)}-upgrade.timer`);
-  await machine.bring("next");
-  assert.match(await machine.follow(`sudo apt install ./${unitOf(machine)}`), /What runs goes on/u);
-  assert.equal(await runs(machine), THIS);
+  await machine.bring("this");
+  // apt says "Upgrading" on Debian 13. It would refuse a lower version.
+  assert.match(await machine.follow(`sudo apt install ./${unitOf(machine)}`), /([12] upgraded|Upgrading: [12]),.*What runs goes on/su);
+  assert.equal(await runs(machine), OLD);
 }
 
 /** The other machines may still be finding their way back. */
 const upgrade = (machine, words, flags = "") =>
   eventually(() => machine.do(`${fromGuide(`sudo ${unitOf(machine)} ${words}`)} ${flags}`));
 
-export async function byTheTimer() {
-  const both = [machines["pune-1"], machines["pune-2"]];
-  const ring = () => Promise.all(both.map((machine) => machine.do("sudo systemctl start pariksha-node-upgrade.service")));
+/** One after the other, though a sitting is near. */
+async function switchTo(version, names) {
+  for (const machine of named(names)) {
+    await upgrade(machine, version === OLD ? "upgrade --back" : "upgrade", isCoordinator(machine) ? "--force" : "--exam-days");
+    assert.equal(await runs(machine), version);
+  }
+}
+
+async function sitAnExam(atBoard = board) {
+  await atBoard.beginExam();
+  await atBoard.answer(6);
+  await atBoard.handIn();
+}
+
+/** Waits until the centre's alarms are those that match, and no others. */
+const alarmsAre = (...expected) => eventually(async () => {
+  const { alarms } = JSON.parse((await desk().try("sudo parikshactl --json status")).out);
+  assert.ok(alarms.length === expected.length && alarms.every((alarm, place) => expected[place].test(alarm)), `alarms: ${alarms.join("\n")}`);
+});
+
+async function byTheTimer() {
+  const both = named(DISTRICTS.Thane);
   for (const machine of both) await install(machine);
-  await ring();
+  await Promise.all(both.map((machine) => machine.do("sudo systemctl start pariksha-node-upgrade.service")));
   const versions = await Promise.all(both.map(runs));
-  assert.deepEqual(versions.toSorted(), [THIS, NEXT], "one has switched, and the other has served");
-  const [switched, waiting] = versions[0] === NEXT ? both : both.toReversed();
+  assert.deepEqual(versions.toSorted(), [OLD, NEW], "one has switched, and the other has served");
+  await alarmsAre();
+  const [switched, waiting] = versions[0] === NEW ? both : both.toReversed();
   await upgrade(switched, "upgrade --back");
   await switched.do("sudo systemctl start pariksha-node-upgrade.service");
   assert.match((await switched.try("sudo pariksha-node upgrade --back")).all, /nothing was changed/u);
-  assert.equal(await runs(switched), THIS, "no timer switches to what somebody left");
+  assert.equal(await runs(switched), OLD, "no timer switches to what somebody left");
 
   await waiting.do("echo 'damaged' | sudo tee /usr/lib/pariksha-node/newest/pariksha-node");
   await eventually(async () => assert.match((await waiting.try("sudo pariksha-node upgrade")).all, /did not start, so .* runs again/u));
-  assert.equal(await runs(waiting), THIS);
+  assert.equal(await runs(waiting), OLD);
+  await waiting.do("sudo cp /usr/bin/pariksha-node /usr/lib/pariksha-node/newest/");
 }
 
-export async function duringADayOfExams() {
-  const all = ["centre-1", "centre-2", "centre-3", "mumbai-1", "mumbai-2"].map((name) => machines[name]);
+async function duringAnExam() {
+  const all = named([...CENTRE, ...DISTRICTS.Nashik]);
+  const [first, second] = named(DISTRICTS.Nashik);
   const started = () => Promise.all(all.map((machine) => machine.service(unitOf(machine), "ExecMainStartTimestampMonotonic")));
   await board.beginExam();
   await board.answer(3);
@@ -56,39 +134,61 @@ export async function duringADayOfExams() {
     await machine.do(`sudo systemctl start ${unitOf(machine)}-upgrade.service`);
     assert.match((await machine.try(`sudo ${unitOf(machine)} upgrade --force`)).all, /nothing was changed.*somebody sits/u);
   }
-  assert.match((await machines["mumbai-2"].try("sudo pariksha-node drill")).all, /no drill now: somebody sits/u);
+  assert.match((await second.try("sudo pariksha-node drill")).all, /no drill now: somebody sits/u);
   assert.deepEqual(await started(), before, "nothing was restarted");
-  await machines["mumbai-1"].cutPower();
+  await first.cutPower();
   await board.answer(3);
-  await machines["mumbai-1"].boot();
-  assert.equal(await runs(machines["mumbai-1"]), THIS);
+  await first.boot();
+  assert.equal(await runs(first), OLD);
   await board.answer(3);
   await board.handIn();
+  await eventually(async () => assert.match((await first.try("sudo pariksha-node upgrade")).all, /within three days.*--exam-days/u));
+}
 
-  await eventually(async () => assert.match((await machines["mumbai-1"].try("sudo pariksha-node upgrade")).all, /within three days.*--exam-days/u));
-  const flags = (machine) => (machine.name.startsWith("centre") ? "--force" : "--exam-days");
-  for (const machine of all) await upgrade(machine, "upgrade", flags(machine));
+/** There is an exam with both versions at the centre and in a district, one with old nodes under a new centre, and one after going back. */
+async function oneByOneAndBack() {
+  await switchTo(NEW, ["centre-a", "nashik-1"]);
+  await sitAnExam();
+  assert.match((await desk().try("sudo parikshactl upgrade finish")).all, /not finished: coordinator 2, 3 /u);
+  await switchTo(NEW, ["centre-b", "centre-c", "nashik-2"]);
   await eventually(async () => {
     const shown = await desk().follow("sudo parikshactl upgrade show");
-    assert.deepEqual([NEXT, THIS].map((version) => shown.split(version).length - 1), [5, 2], shown);
+    assert.deepEqual([NEW, OLD].map((version) => shown.split(version).length - 1), [5, 2], shown);
   });
-  await board.beginExam();
-  await board.answer(6);
-  await board.handIn();
-  for (const machine of all.toReversed()) {
-    await upgrade(machine, "upgrade --back", flags(machine));
-    assert.equal(await runs(machine), THIS);
-  }
+  await alarmsAre(/waits until the upgrade is finished/u);
+  await sitAnExam();
+  await switchTo(OLD, [...CENTRE, ...DISTRICTS.Nashik].toReversed());
   await eventually(() => board.ctl("district list"));
+  await sitAnExam();
   await board.judge();
 }
 
-export async function fromTheReleasedVersion() {
-  if (!existsSync(RELEASED)) return console.log(`  NOT TRIED: ${RELEASED} is not there`);
+async function finish() {
+  await switchTo(NEW, Object.keys(machines));
+  assert.match(await eventually(() => desk().follow("sudo parikshactl upgrade finish")), /The upgrade is finished/u);
+  await eventually(async () => assert.match((await desk().try("sudo pariksha-coordinator upgrade --back --force")).all, /that version cannot read/u));
+  assert.equal(await runs(desk()), NEW);
+  await sitAnExam();
+  await board.judge();
+  await alarmsAre();
+}
+
+export async function fromReleasedPackages() {
+  if (!existsSync(PACKAGED)) return skip(PACKAGED);
+  for (const stage of [installReleased, byTheTimer, duringAnExam, oneByOneAndBack, finish]) {
+    await stage();
+    console.log(`  ${stage.name}`);
+  }
+  for (const machine of Object.values(machines)) await machine.lose();
+  return undefined;
+}
+
+export async function fromAnInstallationByHand() {
+  if (!existsSync(BY_HAND)) return skip(BY_HAND);
   const [centre, node] = [await Machine.fresh("centre-old", "bookworm", 31), await Machine.fresh("old-1", "trixie", 32)];
   const byHand = async (machine, role, first) => {
     const unit = unitOf(machine);
-    await sh(`zstd -qd ${RELEASED} -o ${machine.root}/opt/released; chmod 755 ${machine.root}/opt/released`);
+    await unpack(BY_HAND, machine);
     machine.write(`/usr/local/bin/${unit}`, `#!/bin/sh\nexec /opt/released as-${role} "$@"\n`);
     machine.write(`/etc/systemd/system/${unit}.service`,
       `[Service]\nUser=pariksha\nExecStart=/usr/local/bin/${unit} run --data /var/lib/${unit}\n[Install]\nWantedBy=multi-user.target\n`);
@@ -103,9 +203,7 @@ export async function fromTheReleasedVersion() {
   await byHand(node, "node",
     `join --token ${token} --coordinator ${centre.address}:7400 --link-address ${node.address}:7411 --public-url https://${node.address}:8443`);
   await old.enrol({ Old: [`${node.address}:8443`] });
-  await old.beginExam();
-  await old.answer(6);
-  await old.handIn();
+  await sitAnExam(old);
 
   for (const machine of [centre, node]) {
     const own = { "pariksha-node": unitOf(machine) };
@@ -115,9 +213,7 @@ export async function fromTheReleasedVersion() {
   }
   old.program = "sudo parikshactl";
   assert.match(await centre.follow("sudo parikshactl upgrade finish"), /The upgrade is finished/u);
-  await old.beginExam();
-  await old.answer(6);
-  await old.handIn();
+  await sitAnExam(old);
   await old.judge();
   for (const machine of [centre, node]) await machine.lose();
   return undefined;

@@ -31,6 +31,7 @@ use crate::{
     config::{self, CoordinatorSettings},
     data_dir::{founding_file, members_file::MembersFile},
     gateway::Gateway,
+    http::Listener,
     keys::{
         authority,
         cluster_key::ClusterKey,
@@ -38,7 +39,7 @@ use crate::{
     },
     raft::{self, Centre, Founding, RaftFiles, Start},
     scoring::staleness::Staleness,
-    service::{self, Api, Listener},
+    service::{self, Api},
 };
 
 /// How long tasks may take to end.

@@ -14,6 +14,7 @@ mod data_dir;
 pub mod gateway;
 #[cfg(test)]
 mod harness;
+pub mod http;
 mod keys;
 mod query;
 pub mod raft;

@@ -14,7 +14,6 @@ mod extract;
 mod health;
 mod incidents;
 mod keys;
-mod listener;
 mod logs;
 mod long;
 mod marks;
@@ -34,8 +33,6 @@ mod roster;
 mod router;
 mod sittings;
 mod status;
-#[cfg(test)]
-mod tests;
 mod unsealed;
 mod upgrade;
 mod web;
@@ -55,7 +52,6 @@ use crate::{
     scoring::staleness::Staleness,
 };
 pub(crate) use alarms::RECOMMENDED_COORDINATORS;
-pub use listener::{Listener, ListenerError};
 pub(crate) use metrics::Gauges;
 pub(crate) use own::{OwnStatus, own_token};
 use problem::Problem;

@@ -1,0 +1,7 @@
+//! The ops API's socket.
+
+mod listener;
+#[cfg(test)]
+mod tests;
+
+pub use listener::{Listener, ListenerError};

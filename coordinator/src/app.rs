@@ -31,7 +31,7 @@ use crate::{
     config::{self, CoordinatorSettings},
     data_dir::{founding_file, members_file::MembersFile},
     gateway::Gateway,
-    http::Listener,
+    http::{self, Listener},
     keys::{
         authority,
         cluster_key::ClusterKey,
@@ -39,7 +39,7 @@ use crate::{
     },
     raft::{self, Centre, Founding, RaftFiles, Start},
     scoring::staleness::Staleness,
-    service::{self, Api},
+    service::{self, Service},
 };
 
 /// How long tasks may take to end.
@@ -199,7 +199,7 @@ fn serve(
     tasks.spawn("clock-watch", watch);
     accept::spawn(tasks, endpoint, centre.clone(), Arc::new(gateway.clone()));
     let leaders_clock = clock.clone();
-    let api = Api {
+    let service = Service {
         centre: centre.clone(),
         gateway,
         cluster_key: cluster_key.clone(),
@@ -210,10 +210,10 @@ fn serve(
         metrics,
         uploads: Arc::new(tokio::sync::Semaphore::new(settings.ops.uploads_max)),
         uploads_max: settings.ops.uploads_max,
-        body_silence: Duration::from_millis(settings.ops.read_timeout_ms),
         own_url: own_url.as_str().into(),
     };
-    tasks.spawn("ops", listener.serve(service::router(api), tasks.child_token()));
+    let router = http::router(&service, Duration::from_millis(settings.ops.read_timeout_ms));
+    tasks.spawn("ops", listener.serve(router, tasks.child_token()));
     let leader_tasks = LeaderTasks {
         centre: centre.clone(),
         cluster_key: cluster_key.clone(),

@@ -7,7 +7,7 @@ use daemon::{LogSettings, Settings, SettingsError};
 use serde::{Deserialize, Serialize};
 use store::disk::Reserve;
 
-use crate::{gateway::GatewaySettings, raft::RaftSettings, service::OpsSettings};
+use crate::{gateway::GatewaySettings, http::OpsSettings, raft::RaftSettings};
 
 /// The file in the data directory.
 pub const CONFIG_FILE: &str = "coordinator.toml";

@@ -1,8 +1,8 @@
 //! The centre of Pariksha: the Raft-replicated registry, frames and results, the gateway that nodes link to, and the ops API, in
 //! the program `pariksha-coordinator`.
 //!
-//! One direction: [`cli`] builds [`app`], which builds [`raft`] (the `Centre`), the [`gateway`] and the ops API ([`service`]) around
-//! it. The gateway and the API read the state and propose commands; only `raft` names openraft.
+//! One direction: [`cli`] builds [`app`], which builds [`raft`] (the `Centre`), the [`gateway`] for nodes and the `service` for people
+//! around it; [`http`] serves the service as the ops API. The gateway and the service read the state and propose commands; only `raft` names openraft.
 //! They share `keys` (the cluster's secrets), `scoring`, and [`sessions`] (what nodes last reported).
 
 pub mod app;
@@ -19,5 +19,5 @@ mod keys;
 mod query;
 pub mod raft;
 mod scoring;
-pub mod service;
+mod service;
 pub mod sessions;

@@ -4,8 +4,8 @@
 use std::collections::BTreeMap;
 
 use ops_api::{
-    AttemptRow, DistrictRow, ForkRow, FrameHex, LogRow, NodeRow, PaperRow, ResponseRow, SignedHead,
-    SittingRow, SubmissionRow,
+    AttemptRow, ForkRow, FrameHex, LogRow, NodeRow, PaperRow, ResponseRow, SignedHead, SittingRow,
+    SubmissionRow,
 };
 use protocol::{
     frame::Frame,
@@ -17,27 +17,6 @@ use state::State;
 
 /// Candidates that are looked at under one lock of the state, so that applying never waits long.
 pub(crate) const CANDIDATES_AT_ONCE: usize = 500;
-
-pub(crate) fn districts(state: &State) -> Vec<DistrictRow> {
-    let mut rows: Vec<DistrictRow> = state
-        .districts()
-        .map(|(id, row)| DistrictRow {
-            id: id.0,
-            name: row.name.clone(),
-            candidates: 0,
-            nodes: state
-                .nodes()
-                .filter(|(_, node)| node.district == id && node.contact.is_some())
-                .count() as u64,
-        })
-        .collect();
-    for candidate in state.candidates() {
-        if let Some(row) = rows.iter_mut().find(|row| row.id == candidate.district.0) {
-            row.candidates += 1;
-        }
-    }
-    rows
-}
 
 /// A district's name; its number where it has none.
 pub(crate) fn district_name(state: &State, id: DistrictId) -> String {

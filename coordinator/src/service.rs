@@ -1,5 +1,7 @@
-//! The ops API: HTTPS with a bearer token, the same at every coordinator; changes are forwarded to the leader.
-//! Documented in `docs/reference/ops-api.md`. Handlers parse, propose, read; the rules are the state's.
+//! What people and programs can do at the centre. Each operation of [`ops_api::operations`] has a [`Handler`] here: a function from a
+//! caller and a request to a result or a [`ServiceError`]. Handlers read the state and propose commands.
+//!
+//! Nothing here knows of HTTP or terminals. An error names its [`Remedy`] as a value, and each adapter puts that in its own words.
 
 mod access;
 mod alarms;
@@ -9,18 +11,20 @@ mod bundle;
 mod ca;
 mod certificates;
 mod copies;
+mod districts;
+mod error;
 mod exported;
-mod extract;
 mod health;
 mod incidents;
 mod keys;
 mod logs;
 mod long;
+mod lookup;
 mod marks;
 mod metrics;
 mod own;
 mod place;
-mod problem;
+mod probes;
 mod progress;
 mod publish;
 mod receipts;
@@ -30,7 +34,6 @@ mod release;
 mod reopen;
 mod results;
 mod roster;
-mod router;
 mod sittings;
 mod status;
 mod unsealed;
@@ -40,9 +43,10 @@ mod web;
 use std::{sync::Arc, time::Duration};
 
 use daemon::{Clock, Metrics};
+use ops_api::Operation;
 use protocol::time::Instant;
-use serde::{Deserialize, Serialize};
 use state::{Command, Outcome, State};
+use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
 use crate::{
     clock::CentreClock,
@@ -51,58 +55,18 @@ use crate::{
     raft::{Centre, disk_nearly_full},
     scoring::staleness::Staleness,
 };
+pub(crate) use access::{Caller, Credentials, host_token};
 pub(crate) use alarms::RECOMMENDED_COORDINATORS;
+pub(crate) use error::{ErrorKind, Remedy, ServiceError};
 pub(crate) use metrics::Gauges;
-pub(crate) use own::{OwnStatus, own_token};
-use problem::Problem;
-pub(crate) use router::router;
 
 /// How long a coordinator that forwarded a change waits until it has applied it itself, so that the caller's next
 /// request here sees it. One that is catching up waits for as long as entries come.
 const APPLIED_WITHIN: Duration = Duration::from_secs(5);
 
-/// The ops API's settings.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct OpsSettings {
-    /// The TCP address to bind, `ip:port`.
-    pub address: String,
-    /// Where others reach it, when that is another address; empty for `https://<address>`.
-    pub url: String,
-    /// Connections served at once. Default 128.
-    pub connections_max: usize,
-    /// Uploads (each up to 64 MiB in memory) handled at once. Default 4.
-    pub uploads_max: usize,
-    /// How long a request's header may take, and how long its body may pause. Default 60 s.
-    pub read_timeout_ms: u64,
-}
-
-impl Default for OpsSettings {
-    fn default() -> Self {
-        Self {
-            address: "127.0.0.1:7500".to_owned(),
-            url: String::new(),
-            connections_max: 128,
-            uploads_max: 4,
-            read_timeout_ms: 60_000,
-        }
-    }
-}
-
-impl OpsSettings {
-    /// The address that operators' tools are told.
-    pub fn public_url(&self) -> String {
-        if self.url.is_empty() {
-            format!("https://{}", self.address)
-        } else {
-            self.url.clone()
-        }
-    }
-}
-
 /// What every handler has. Clones share everything.
 #[derive(Clone)]
-pub(crate) struct Api {
+pub(crate) struct Service {
     pub(crate) centre: Centre,
     pub(crate) gateway: Gateway,
     pub(crate) cluster_key: ClusterKey,
@@ -111,24 +75,52 @@ pub(crate) struct Api {
     pub(crate) metrics: Metrics,
     pub(crate) gauges: Gauges,
     pub(crate) staleness: Staleness,
-    pub(crate) uploads: Arc<tokio::sync::Semaphore>,
+    pub(crate) uploads: Arc<Semaphore>,
     pub(crate) uploads_max: usize,
-    /// See [`OpsSettings::read_timeout_ms`].
-    pub(crate) body_silence: Duration,
     /// This coordinator's own address for operators.
     pub(crate) own_url: Arc<str>,
 }
 
-/// Who stands in the audit for what came through this API. There is one token, so there is one name.
-const BY: &str = "ops";
+/// Carries out one operation. Adapters go through [`Service::call`], which checks the caller's permission first.
+pub(crate) trait Handler: Operation {
+    fn run(
+        self,
+        service: Service,
+        caller: Caller,
+    ) -> impl Future<Output = Result<Self::Output, ServiceError>> + Send;
+}
 
-impl Api {
-    pub(crate) fn now(&self) -> Instant {
+impl Service {
+    /// Carries out an operation, if the caller has the permission that it declares.
+    pub(crate) async fn call<O: Handler>(
+        &self,
+        caller: Caller,
+        request: O,
+    ) -> Result<O::Output, ServiceError> {
+        caller.require(O::SPEC.permission)?;
+        request.run(self.clone(), caller).await
+    }
+
+    /// A place among the large files that may be in memory at once. It is free again when the permit is dropped.
+    pub(crate) fn upload_permit(&self) -> Result<OwnedSemaphorePermit, ServiceError> {
+        let permit = self.uploads.clone().try_acquire_owned();
+        permit.map_err(|_| ServiceError::unavailable("other large files are under way; try again"))
+    }
+
+    /// The mark of the CA that clients should trust, once the first one has been replaced.
+    pub(crate) fn ca_mark(&self) -> Option<String> {
+        self.centre.read(|state| {
+            let cluster = state.authorities_before().and(state.cluster())?;
+            Some(ops_api::ca_mark(&cluster.ca_certificate))
+        })
+    }
+
+    fn now(&self) -> Instant {
         Instant(self.clock.wall_ms())
     }
 
     /// Where the ops APIs of all coordinators are, as far as it is known; this one's first.
-    fn urls(&self) -> Vec<String> {
+    pub(crate) fn urls(&self) -> Vec<String> {
         let mut urls = vec![self.own_url.to_string()];
         self.centre.read(|state| {
             let serving = state
@@ -139,27 +131,27 @@ impl Api {
         urls
     }
 
-    pub(crate) async fn propose(&self, command: Command) -> Result<Outcome, Problem> {
-        Ok(self.centre.propose(BY, command).await?)
+    async fn propose(&self, caller: &Caller, command: Command) -> Result<Outcome, ServiceError> {
+        Ok(self.centre.propose(&caller.audit_name(), command).await?)
     }
 
     /// Refuses what would fill a disk of the centre: every coordinator keeps all of it.
-    pub(crate) fn has_room(&self) -> Result<(), Problem> {
+    fn has_room(&self) -> Result<(), ServiceError> {
         match self.centre.short_of_room().first() {
-            Some((id, space)) => Err(Problem::disk_full(format!(
-                "nothing was taken: {}, then send it again",
-                disk_nearly_full(*id, space)
-            ))),
+            Some((id, space)) => Err(ServiceError::new(
+                ErrorKind::DiskFull,
+                format!(
+                    "nothing was taken: {}, then send it again",
+                    disk_nearly_full(*id, space)
+                ),
+            )),
             None => Ok(()),
         }
     }
 
     /// Waits until this coordinator's own state shows something: a change that was forwarded is applied here a moment
     /// after its answer.
-    pub(crate) async fn wait_until_applied<T>(
-        &self,
-        look: impl Fn(&State) -> Option<T>,
-    ) -> Result<T, Problem> {
+    async fn wait_until_applied<T>(&self, look: impl Fn(&State) -> Option<T>) -> Result<T, ServiceError> {
         let mut applied = self.centre.applied();
         let seen = async {
             loop {
@@ -177,7 +169,7 @@ impl Api {
             self.centre.read(&look)
         };
         found.ok_or_else(|| {
-            Problem::unavailable("the change was made, but this coordinator lags behind; ask again")
+            ServiceError::unavailable("the change was made, but this coordinator lags behind; ask again")
         })
     }
 }

@@ -1,7 +1,9 @@
 //! Tests that the files under docs/reference which are made from this crate's route declarations are up to date. With
 //! `PARIKSHA_UPDATE_DOCS=1` they rewrite the files instead.
 
-use std::{fmt::Write as _, fs, path::PathBuf};
+use std::path::PathBuf;
+
+use daemon::generated_docs::{assert_file, assert_permission_table};
 
 use crate::{
     admin,
@@ -14,40 +16,9 @@ fn path(name: &str) -> PathBuf {
         .collect()
 }
 
-fn read(name: &str) -> String {
-    fs::read_to_string(path(name)).expect("the file is committed")
-}
-
-fn assert_up_to_date(name: &str, generated: &str) {
-    if std::env::var_os("PARIKSHA_UPDATE_DOCS").is_some_and(|value| value == "1") {
-        fs::write(path(name), generated).expect("the checkout can be written");
-    }
-    assert!(
-        read(name) == generated,
-        "docs/reference/{name} is out of date: run this test with PARIKSHA_UPDATE_DOCS=1"
-    );
-}
-
-/// `page` with a new table between the markers of `name`. A row is a request, who may send it, and what it does.
-fn with_table(page: &str, name: &str, rows: impl Iterator<Item = [String; 3]>) -> String {
-    let (begin, end) = (
-        format!("<!-- generated: {name} -->\n"),
-        "<!-- end of generated -->",
-    );
-    let (before, rest) = page
-        .split_once(&begin)
-        .expect("the page marks the table's beginning");
-    let (_, after) = rest.split_once(end).expect("the page marks the table's end");
-    let mut table = "| request | who | what |\n|---|---|---|\n".to_owned();
-    for [request, who, what] in rows {
-        let _ = writeln!(table, "| `{request}` | {who} | {what} |");
-    }
-    format!("{before}{begin}\n{table}\n{end}{after}")
-}
-
 #[test]
 fn the_candidates_openapi_document_is_up_to_date() {
-    assert_up_to_date("candidate.openapi.json", &http::api::document());
+    assert_file(&path("candidate.openapi.json"), &http::api::document());
 }
 
 #[test]
@@ -62,7 +33,7 @@ fn the_tables_of_permissions_are_up_to_date() {
         let request = format!("{} {}{}", operation.method, http::api::BASE_PATH, operation.path);
         [request, who.to_owned(), operation.summary]
     });
-    let page = with_table(&read("permissions.md"), "candidates' API", candidates);
+    assert_permission_table(&path("permissions.md"), "candidates' API", candidates);
     let operators = admin::routes::routes().into_iter().map(|route| {
         let who = match route.access {
             admin::routes::Access::Anyone => "anyone",
@@ -74,6 +45,5 @@ fn the_tables_of_permissions_are_up_to_date() {
             route.summary.to_owned(),
         ]
     });
-    let page = with_table(&page, "operator port", operators);
-    assert_up_to_date("permissions.md", &page);
+    assert_permission_table(&path("permissions.md"), "operator port", operators);
 }

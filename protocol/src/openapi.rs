@@ -19,6 +19,8 @@ pub struct Api {
     pub bearer_schemes: Vec<BearerScheme>,
     /// No two share an id, or a method and a path.
     pub operations: Vec<Operation>,
+    /// Types that no operation refers to, such as the lines of a stream.
+    pub other_schemas: Vec<Type>,
 }
 
 /// A kind of token that is sent as `Authorization: Bearer …`.
@@ -45,10 +47,8 @@ pub struct Operation {
     pub description: String,
     /// The name of a [`BearerScheme`]; `None` if the operation needs no token.
     pub security: Option<&'static str>,
-    /// The types of the path's parameters, in the path's order. A parameter without one is a string.
-    pub path_parameters: Vec<Type>,
-    /// A struct whose fields are the query's parameters.
-    pub query: Option<Type>,
+    /// Those that the path names stand in the path, all others in the query.
+    pub parameters: Vec<Parameter>,
     /// Headers that the request may carry.
     pub headers: Vec<Header>,
     /// The request's body.
@@ -68,6 +68,19 @@ pub struct Response {
     pub headers: Vec<Header>,
     /// `None` for an answer without a body.
     pub body: Option<Body>,
+}
+
+/// A parameter of a path or query.
+#[derive(Debug, Clone, Copy)]
+pub struct Parameter {
+    /// As it stands in the path's braces, or in the query.
+    pub name: &'static str,
+    /// Left out when empty.
+    pub description: &'static str,
+    /// Always true of a parameter of the path.
+    pub is_required: bool,
+    /// The type of its value.
+    pub value: Type,
 }
 
 /// A header of a request or a response.
@@ -96,7 +109,6 @@ pub enum Body {
 #[derive(Debug, Clone, Copy)]
 pub struct Type {
     reference: fn(&mut SchemaGenerator) -> Schema,
-    inline: fn(&mut SchemaGenerator) -> Schema,
 }
 
 impl Type {
@@ -104,7 +116,6 @@ impl Type {
     pub const fn of<T: JsonSchema + ?Sized>() -> Self {
         Self {
             reference: SchemaGenerator::subschema_for::<T>,
-            inline: T::json_schema,
         }
     }
 }
@@ -163,6 +174,9 @@ impl Api {
             }
             document["paths"][operation.path][operation.method.to_ascii_lowercase()] = described;
         }
+        for other in &self.other_schemas {
+            (other.reference)(&mut sent);
+        }
         for scheme in &self.bearer_schemes {
             document["components"]["securitySchemes"][scheme.name] =
                 json!({ "type": "http", "scheme": "bearer", "description": scheme.description });
@@ -196,21 +210,18 @@ impl Operation {
 
     fn parameters(&self, schemas: &mut SchemaGenerator) -> Vec<Value> {
         let mut parameters = Vec::new();
-        let segments = self.path.split('/');
-        let names = segments.filter_map(|segment| segment.strip_prefix('{')?.strip_suffix('}'));
-        for (index, name) in names.enumerate() {
-            let declared = self.path_parameters.get(index).copied();
-            let schema = (declared.unwrap_or(Type::of::<String>()).reference)(schemas);
-            parameters.push(json!({ "name": name, "in": "path", "required": true, "schema": schema }));
-        }
-        if let Some(query) = self.query {
-            let query = (query.inline)(schemas).to_value();
-            for (name, schema) in query["properties"].as_object().into_iter().flatten() {
-                let required = query["required"].as_array();
-                let required = required.is_some_and(|names| names.iter().any(|listed| listed == name));
-                parameters
-                    .push(json!({ "name": name, "in": "query", "required": required, "schema": schema }));
+        for declared in &self.parameters {
+            let is_in_path = self.path.contains(&format!("{{{}}}", declared.name));
+            let mut parameter = json!({
+                "name": declared.name,
+                "in": if is_in_path { "path" } else { "query" },
+                "required": declared.is_required,
+                "schema": (declared.value.reference)(schemas),
+            });
+            if !declared.description.is_empty() {
+                parameter["description"] = declared.description.into();
             }
+            parameters.push(parameter);
         }
         for header in &self.headers {
             let mut parameter = header.to_json(schemas);
@@ -248,13 +259,18 @@ mod tests {
 
     #[test]
     fn an_operation_lists_its_parameters_and_refers_to_the_schemas_of_its_types() {
+        let parameter = |name, is_required| Parameter {
+            name,
+            description: "",
+            is_required,
+            value: Type::of::<SittingId>(),
+        };
         let operation = Operation {
             id: "find",
             method: "GET",
-            path: "/sittings/{id}/files/{name}",
+            path: "/sittings/{id}",
             security: Some("token"),
-            path_parameters: vec![Type::of::<SittingId>()],
-            query: Some(Type::of::<AttemptKey>()),
+            parameters: vec![parameter("id", true), parameter("after", false)],
             responses: vec![Response::new(
                 200,
                 "Done.",
@@ -267,19 +283,13 @@ mod tests {
             ..Api::default()
         };
         let document: Value = serde_json::from_str(&api.document()).unwrap();
-        let found = &document["paths"]["/sittings/{id}/files/{name}"]["get"];
+        let found = &document["paths"]["/sittings/{id}"]["get"];
         let parameters = found["parameters"].as_array().unwrap().iter();
         let parameters: Value = parameters
             .map(|one| json!([one["name"], one["in"], one["required"]]))
             .collect();
-        let expected = json!([
-            ["id", "path", true],
-            ["name", "path", true],
-            ["candidate", "query", true],
-            ["sitting", "query", true]
-        ]);
+        let expected = json!([["id", "path", true], ["after", "query", false]]);
         assert_eq!(parameters, expected);
-        assert_eq!(found["parameters"][1]["schema"]["type"], "string");
         assert_eq!(found["security"], json!([{ "token": [] }]));
         let reference = found["responses"]["200"]["content"]["application/json"]["schema"]["$ref"].as_str();
         let schema = document

@@ -1,6 +1,5 @@
-//! Holds docs/reference/permissions.md against the sources: every route and every message of the links has a row, no row is left over, and
-//! every test that a row names is there. And docs/reference/ops-api.md: it describes every route of the operators' API, and no other.
-//! The node's tables are generated, and tested in node/src/generated_docs.rs.
+//! Holds the tables of links in docs/reference/permissions.md against the sources: every message has a row, no row is left over, and every
+//! test that a row names is there. The page's tables of HTTP routes are generated.
 
 use std::{
     collections::BTreeSet,
@@ -25,29 +24,6 @@ fn rows(page: &str) -> Vec<(String, &str)> {
     let rows = page.lines().filter(|line| line.starts_with("| `"));
     rows.map(|row| (quoted(row).next().unwrap_or_default().to_owned(), row))
         .collect()
-}
-
-/// The routes of an axum router as its source has them, each with its method.
-fn routes(path: &str, under: &str) -> Vec<String> {
-    let source = source(path);
-    let mut routes = Vec::new();
-    for call in source.split(".route(").skip(1) {
-        // Up to the next call on the router: rustfmt puts each on a line of its own.
-        let call = call.split("\n        .").next().unwrap_or_default();
-        let route = call.split('"').nth(1).unwrap_or_default();
-        for (word, method) in [
-            ("get(", "GET"),
-            ("post(", "POST"),
-            ("delete(", "DELETE"),
-            ("put(", "PUT"),
-        ] {
-            if call.contains(word) {
-                routes.push(format!("{method} {under}{route}"));
-            }
-        }
-    }
-    assert!(!routes.is_empty(), "{path} has routes");
-    routes
 }
 
 /// The variants of an enum as its source has them.
@@ -84,12 +60,11 @@ fn functions(directory: &Path, found: &mut BTreeSet<String>) {
 }
 
 #[test]
-fn every_route_and_message_has_its_row_and_every_row_its_tests() {
+fn every_message_has_its_row_and_every_row_its_tests() {
     let page_of_access = source("docs/reference/permissions.md");
-    let (_, after_the_node) = page_of_access.split_once("## Operators' API").unwrap();
-    let rows = rows(after_the_node);
+    let (_, links) = page_of_access.split_once("## Links").unwrap();
+    let rows = rows(links);
     let known = [
-        routes("coordinator/src/service/router.rs", ""),
         messages("protocol/src/wire/centre.rs", "centre", "Open"),
         messages("protocol/src/wire/centre.rs", "centre", "Up"),
         messages("protocol/src/wire/peer.rs", "peer", "Open"),
@@ -125,18 +100,4 @@ fn every_route_and_message_has_its_row_and_every_row_its_tests() {
             assert!(tests.contains(test), "{what}: there is no test {test}");
         }
     }
-}
-
-#[test]
-fn the_page_of_the_operators_api_describes_each_route() {
-    let page = source("docs/reference/ops-api.md");
-    let described: Vec<String> = rows(&page).into_iter().map(|(route, _)| route).collect();
-    let mut known = routes("coordinator/src/service/router.rs", "");
-    let mut sorted = described.clone();
-    known.sort();
-    sorted.sort();
-    assert_eq!(
-        sorted, known,
-        "docs/reference/ops-api.md describes what coordinator/src/service/router.rs has"
-    );
 }

@@ -1,6 +1,7 @@
 //! The cluster's CA and the machines' certificates.
 
 use protocol::{hash::Hash, wire::renewal::Renewed};
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// The header of each answer, once the CA was replaced, with the [`ca_mark`] of what tools should trust.
@@ -12,24 +13,24 @@ pub fn ca_mark(pem: &str) -> String {
 }
 
 /// The CA that issues, and who has its certificates.
-#[derive(Debug, Clone, Serialize, Deserialize)]
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 pub struct CaState {
     /// SHA-256 of its certificate.
     pub fingerprint: String,
-    /// Its certificate, PEM.
+    /// The certificate of the CA that issues now, as PEM.
     pub certificate: String,
     /// Days until it ends.
     pub days_left: i64,
     /// Whether the CA before it is still trusted.
     pub replacing: bool,
-    /// Coordinators and nodes.
+    /// Every coordinator, and every node that has joined.
     pub machines: Vec<CaMachine>,
 }
 
-/// A machine's certificates.
-#[derive(Debug, Clone, Serialize, Deserialize)]
+/// How long a machine's certificates last.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 pub struct CaMachine {
-    /// Which machine.
+    /// A node's name, or `coordinator N`.
     pub name: String,
     /// Days until the first of them ends, as it said last.
     pub days_left: Option<i64>,
@@ -38,14 +39,14 @@ pub struct CaMachine {
 }
 
 /// Whom a tool trusts.
-#[derive(Debug, Clone, Serialize, Deserialize)]
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 pub struct Trusted {
-    /// Certificates, PEM.
+    /// The certificates of the trusted CAs, as PEM.
     pub ca: String,
 }
 
 /// The answer to a request that was carried from a node.
-#[derive(Debug, Clone, Serialize, Deserialize)]
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 pub struct NodeRenewed {
     /// The node's name.
     pub node: String,

@@ -13,14 +13,14 @@ pub const CONTEXT_FILE: &str = "ops.json";
 /// Where `pariksha-coordinator setup` puts a copy, and where `parikshactl` looks last.
 pub const INSTALLED_CONTEXT: &str = "/etc/pariksha/ops.json";
 
-/// What it holds.
+/// Where the cluster is, and what a client needs to call it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ContextFile {
     /// The ops API's addresses, one for each coordinator that is known; the client tries them in order.
     pub urls: Vec<String>,
     /// The cluster CA's certificate, PEM.
     pub ca: String,
-    /// The bearer token.
+    /// The operators' token, sent as a bearer token.
     pub token: String,
 }
 

@@ -1,10 +1,11 @@
 //! The cluster's public key, imports of exported logs, checks of receipts, as JSON.
 
 use protocol::receipt_text::ReceiptForm;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// Who the cluster is to others.
-#[derive(Debug, Clone, Serialize, Deserialize)]
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 pub struct ClusterRow {
     /// What people call it.
     pub name: String,
@@ -15,9 +16,9 @@ pub struct ClusterRow {
 }
 
 /// What a node last signed as the end of its log.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct SignedHead {
-    /// The last sequence.
+    /// The sequence of the log's last record.
     pub sequence: u64,
     /// The hash of the frame that ends there.
     pub hash: String,
@@ -26,9 +27,9 @@ pub struct SignedHead {
 }
 
 /// What became of a part of an exported log.
-#[derive(Debug, Clone, Serialize, Deserialize)]
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 pub struct ImportedPart {
-    /// Which log.
+    /// The log's id, `<node>-<incarnation>`.
     pub log: String,
     /// Frames in the part.
     pub frames: u64,
@@ -39,14 +40,14 @@ pub struct ImportedPart {
 }
 
 /// A receipt to be checked.
-#[derive(Debug, Clone, Serialize, Deserialize)]
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 pub struct ReceiptQuestion {
     /// As the candidate has it.
     pub receipt: ReceiptForm,
 }
 
 /// What the centre says of a receipt.
-#[derive(Debug, Clone, Serialize, Deserialize)]
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 pub struct ReceiptAnswer {
     /// Whether the node signed exactly this.
     pub genuine: bool,

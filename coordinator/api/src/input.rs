@@ -1,10 +1,11 @@
 //! What is wrong with a file that somebody brought, by line.
 
 use import::{ImportErrors, RowError};
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// A line of an input file that cannot be taken.
-#[derive(Debug, Clone, Serialize, Deserialize)]
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 pub struct InputError {
     /// The line, from 1; 0 for the file as a whole.
     pub line: u64,

@@ -1,6 +1,7 @@
 //! Corrected answer keys: what a correction would do, and what it did.
 
 use protocol::ids::{CandidateId, SittingId};
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::InputError;
@@ -9,9 +10,9 @@ use crate::InputError;
 pub const CHANGES_NAMED_MAX: usize = 1_000;
 
 /// A corrected answer key.
-#[derive(Debug, Clone, Serialize, Deserialize)]
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 pub struct KeyCorrected {
-    /// Of which paper.
+    /// The paper's version, such as `1v1`.
     pub paper: String,
     /// The new version; the earlier ones are kept.
     pub key_version: u16,
@@ -30,7 +31,7 @@ pub struct KeyCorrected {
 }
 
 /// A sitting that must be scored again for a corrected key to count.
-#[derive(Debug, Clone, Serialize, Deserialize)]
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 pub struct ScoreAgain {
     /// The sitting's number.
     pub sitting: SittingId,
@@ -39,9 +40,9 @@ pub struct ScoreAgain {
 }
 
 /// What a correction would do; nothing was changed.
-#[derive(Debug, Clone, Serialize, Deserialize)]
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 pub struct KeyPreview {
-    /// Of which paper.
+    /// The paper's version, such as `1v1`.
     pub paper: String,
     /// The version that it was compared with.
     pub key_version: u16,
@@ -58,47 +59,47 @@ pub struct KeyPreview {
 }
 
 /// What is right for an item before and after, in the question's own words.
-#[derive(Debug, Clone, Serialize, Deserialize)]
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 pub struct KeyChange {
     /// `item 7`, or `section Physics`.
     pub what: String,
     /// How the question begins; empty for a section.
     pub question: String,
-    /// What was right.
+    /// What the key accepts now, in words.
     pub before: String,
-    /// What would be.
+    /// What it would accept after the correction.
     pub after: String,
 }
 
 /// Whose marks another key changes in a sitting, by the answers that the centre has.
-#[derive(Debug, Clone, Serialize, Deserialize)]
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 pub struct KeyEffect {
-    /// Which.
+    /// A sitting that uses the paper.
     pub sitting: SittingId,
-    /// Its title.
+    /// The title of that sitting.
     pub title: String,
     /// How many gain marks.
     pub gain: u64,
     /// How many lose some.
     pub lose: u64,
-    /// Whose marks stay.
+    /// How many candidates keep their total.
     pub same: u64,
     /// The first of those whose marks change, at most [`CHANGES_NAMED_MAX`].
     pub candidates: Vec<MarksChange>,
 }
 
 /// A candidate's total before and after.
-#[derive(Debug, Clone, Serialize, Deserialize)]
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 pub struct MarksChange {
-    /// Whose.
+    /// The number on the admit card.
     pub candidate: CandidateId,
-    /// The roll number.
+    /// The roll number as the results show it.
     pub roll: String,
-    /// The name.
+    /// The name as the results show it.
     pub name: String,
     /// The total before; none for somebody who had none.
     pub from: Option<String>,
-    /// The total after.
+    /// The new total, as decimal text.
     pub to: String,
     /// What it comes from.
     #[serde(default, skip_serializing_if = "String::is_empty")]

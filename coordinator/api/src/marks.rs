@@ -1,18 +1,19 @@
 //! Manual marks as JSON.
 
-use protocol::ids::ItemNo;
+use protocol::ids::{ItemNo, SittingId};
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// How far the marking of one item is.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct MarkingRow {
-    /// Which.
+    /// The item's number in the paper.
     pub item: ItemNo,
-    /// Its greatest marks.
+    /// What the item is worth, as decimal text.
     pub max: String,
     /// How far two markers may differ.
     pub tolerance: String,
-    /// Responses to it.
+    /// How many responses there are to mark.
     pub scripts: u32,
     /// Of these, those that nobody has marked.
     pub new: u32,
@@ -29,13 +30,13 @@ pub struct MarkingRow {
 }
 
 /// How a file of marks was taken.
-#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize, JsonSchema)]
 pub struct MarksTaken {
     /// New ones, and changes of mind.
     pub taken: u64,
     /// Given before, the same.
     pub unchanged: u64,
-    /// Lines without marks.
+    /// How many lines have no marks yet.
     pub empty: u64,
     /// Every mark that the file replaced with another.
     #[serde(default)]
@@ -43,10 +44,22 @@ pub struct MarksTaken {
     /// What a person should check although the file was taken.
     #[serde(default)]
     pub warnings: Vec<String>,
+    /// The items of which every mark is the same as another marker's. A warning names that marker.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub suspected_copies: Vec<SittingItem>,
+}
+
+/// An item as it was asked in one sitting.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct SittingItem {
+    /// The sitting's number.
+    pub sitting: SittingId,
+    /// The item's number in the paper.
+    pub item: ItemNo,
 }
 
 /// A mark that counts in place of another. Both are out of what the item is worth now.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ChangedMark {
     /// The item that the script answers.
     pub item: ItemNo,
@@ -59,7 +72,7 @@ pub struct ChangedMark {
 }
 
 /// What came of withdrawing a person's marks.
-#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize, JsonSchema)]
 pub struct MarksWithdrawn {
     /// The name as the centre has it.
     pub marker: String,
@@ -72,7 +85,7 @@ pub struct MarksWithdrawn {
 }
 
 /// A question as plain text, for the people who mark it.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct MarkedQuestion {
     /// The question in each language of the paper, the main one first.
     pub question: Vec<String>,
@@ -83,11 +96,11 @@ pub struct MarkedQuestion {
 }
 
 /// How far two markers may differ for an item.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct SetTolerance {
-    /// Which item.
+    /// The item's number in the paper.
     pub item: ItemNo,
-    /// Marks, decimal.
+    /// By how many marks two markers may differ, as decimal text.
     pub tolerance: String,
 }

@@ -1,9 +1,10 @@
 //! Releases, withdrawals, shares and officers as JSON.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// What came of an approval.
-#[derive(Debug, Clone, Serialize, Deserialize)]
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 pub struct Decided {
     /// The paper's version, where it is about one.
     pub paper: Option<String>,
@@ -16,15 +17,15 @@ pub struct Decided {
 }
 
 /// When a paper is to be released.
-#[derive(Debug, Clone, Serialize, Deserialize)]
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ScheduleRequest {
-    /// From when.
+    /// The time of the release.
     pub at: i64,
 }
 
-/// A withdrawal.
-#[derive(Debug, Clone, Serialize, Deserialize)]
+/// Why a paper is to be withdrawn.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct WithdrawRequest {
     /// Why, as candidates are told.
@@ -32,7 +33,7 @@ pub struct WithdrawRequest {
 }
 
 /// Shares to be made.
-#[derive(Debug, Clone, Serialize, Deserialize)]
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct MakeShares {
     /// For how many officers.
@@ -42,11 +43,11 @@ pub struct MakeShares {
 }
 
 /// One officer's share. A secret.
-#[derive(Clone, Serialize, Deserialize)]
+#[derive(Clone, Serialize, Deserialize, JsonSchema)]
 pub struct ShareRow {
-    /// Which, from 1.
+    /// The share's number, from 1.
     pub number: u8,
-    /// Its words.
+    /// What the officer types to open the paper.
     pub words: String,
 }
 
@@ -57,19 +58,19 @@ impl std::fmt::Debug for ShareRow {
 }
 
 /// Shares that were made; none while the approval waits.
-#[derive(Debug, Clone, Serialize, Deserialize)]
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 pub struct SharesMade {
     /// What came of the approval.
     pub decided: Decided,
-    /// The shares.
+    /// One share for each officer.
     pub shares: Vec<ShareRow>,
 }
 
 /// An officer to be added.
-#[derive(Debug, Clone, Serialize, Deserialize)]
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct AddOfficer {
-    /// Their name, unique.
+    /// It must differ from other officers' by more than capitals and blanks.
     pub name: String,
     /// BLAKE3 of the secret that they made themselves, as `parikshactl officer secret` prints it. Left out, the centre makes
     /// one and shows it to the caller: possible for the first two officers alone.
@@ -77,12 +78,12 @@ pub struct AddOfficer {
     pub secret_hash: Option<String>,
 }
 
-/// An officer.
-#[derive(Clone, Serialize, Deserialize)]
+/// A person who may approve releases, or once could.
+#[derive(Clone, Serialize, Deserialize, JsonSchema)]
 pub struct OfficerRow {
-    /// Their name.
+    /// As approvals and the audit log show it.
     pub name: String,
-    /// Since when.
+    /// When they were added.
     pub since: i64,
     /// Whether they were removed.
     pub removed: bool,

@@ -1,12 +1,13 @@
 //! Opening an exam again from the centre.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// Which exam of a sitting.
-#[derive(Debug, Clone, Serialize, Deserialize)]
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Reopen {
-    /// The candidate's number.
+    /// The number on the admit card.
     pub candidate: u32,
     /// How many minutes they have at least; 0: what is left of their time.
     #[serde(default)]
@@ -16,9 +17,9 @@ pub struct Reopen {
 }
 
 /// What came of it.
-#[derive(Debug, Clone, Serialize, Deserialize)]
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 pub struct ReopenOrdered {
-    /// The candidate's name.
+    /// The candidate's name, to check that the number was right.
     pub name: String,
     /// When the exam ends now; none while the district has not confirmed that it is open.
     pub deadline: Option<i64>,

@@ -4,12 +4,13 @@ use protocol::{
     ids::{CandidateId, SittingId},
     needs::Needs,
 };
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::{MarksChange, ScoreWarning};
 
 /// How a sitting is to be scored.
-#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct ScoreRequest {
     /// Whether responses count that came after the deadline.
@@ -17,9 +18,9 @@ pub struct ScoreRequest {
 }
 
 /// What a scoring did.
-#[derive(Debug, Clone, Serialize, Deserialize)]
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 pub struct Scored {
-    /// The sitting.
+    /// The sitting that was scored.
     pub sitting: SittingId,
     /// The answer key's version.
     pub key_version: u16,
@@ -38,26 +39,26 @@ pub struct Scored {
     pub warnings: Vec<ScoreWarning>,
 }
 
-/// One candidate's result.
-#[derive(Debug, Clone, Serialize, Deserialize)]
+/// One candidate's result in one set of scores.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 pub struct ResultRow {
-    /// Whose.
+    /// The number on the admit card.
     pub candidate: CandidateId,
-    /// Roll number.
+    /// The roll number at the time of the sitting, unless it was corrected.
     pub roll: String,
-    /// Name.
+    /// The name at the time of the sitting, unless it was corrected.
     pub name: String,
-    /// District name.
+    /// The name of the candidate's district.
     pub district: String,
     /// Total marks as exact decimal text; empty when not scored.
     pub total: String,
     /// What could be had.
     pub max: String,
-    /// Items answered right.
+    /// How many items were answered rightly.
     pub right: u16,
-    /// Wrong.
+    /// How many items were answered wrongly.
     pub wrong: u16,
-    /// Without a response.
+    /// How many items have no response.
     pub omitted: u16,
     /// That a person must decide.
     pub review: u16,
@@ -65,7 +66,7 @@ pub struct ResultRow {
     pub digest: String,
     /// The answer key's version.
     pub key_version: u16,
-    /// `in-time-only` or `count-late`.
+    /// Whether late answers count: `in-time-only` or `count-late`.
     pub policy: String,
     /// Items answered partly right.
     #[serde(default)]
@@ -73,10 +74,10 @@ pub struct ResultRow {
     /// Of `review`, those that a person has not marked yet.
     #[serde(default)]
     pub unmarked: u16,
-    /// Dropped items.
+    /// How many items the key leaves out for everybody.
     #[serde(default)]
     pub dropped: u16,
-    /// Bonus items.
+    /// How many items the key makes a bonus.
     #[serde(default)]
     pub bonus: u16,
     /// The paper's sections with what each brought, as JSON text (`{"Physics":"12"}`); empty where it has none.
@@ -94,9 +95,9 @@ pub struct ResultRow {
 }
 
 /// One response of a merged attempt.
-#[derive(Debug, Clone, Serialize, Deserialize)]
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 pub struct ResponseRow {
-    /// To which item.
+    /// The item's number in the paper.
     pub item: u16,
     /// By which stay of a device.
     pub epoch: u16,
@@ -111,13 +112,13 @@ pub struct ResponseRow {
 }
 
 /// A submission that stands.
-#[derive(Debug, Clone, Serialize, Deserialize)]
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 pub struct SubmissionRow {
-    /// Its identity, hexadecimal.
+    /// The id in the candidate's receipt, in hexadecimal digits.
     pub id: String,
-    /// By whom.
+    /// Whether the candidate or the node handed it in.
     pub by: protocol::record::SubmittedBy,
-    /// When.
+    /// When it was handed in.
     pub at: i64,
     /// The digest that was handed in.
     pub digest: String,
@@ -126,11 +127,11 @@ pub struct SubmissionRow {
 }
 
 /// A merged attempt; one line of the NDJSON.
-#[derive(Debug, Clone, Serialize, Deserialize)]
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 pub struct AttemptRow {
-    /// Whose.
+    /// The number on the admit card.
     pub candidate: CandidateId,
-    /// When it started.
+    /// Null if the centre has answers but no start.
     pub started: Option<i64>,
     /// Its deadline, with extensions.
     pub deadline: Option<i64>,
@@ -154,13 +155,13 @@ pub struct AttemptRow {
 }
 
 /// The reconciliation of a sitting.
-#[derive(Debug, Clone, Serialize, Deserialize)]
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 pub struct Reconciliation {
-    /// Which sitting.
+    /// The sitting that was checked.
     pub sitting: SittingId,
     /// Whether every district balances and the scores are current.
     pub balances: bool,
-    /// By district.
+    /// The counts and differences of each district.
     pub districts: Vec<ReconciledDistrict>,
     /// The policy of the scores that stand; `null` before the scoring.
     #[serde(default)]
@@ -171,21 +172,21 @@ pub struct Reconciliation {
 }
 
 /// One district of a reconciliation.
-#[derive(Debug, Clone, Serialize, Deserialize)]
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 pub struct ReconciledDistrict {
-    /// Its number.
+    /// The district's number, which never changes.
     pub id: u16,
-    /// Its name.
+    /// The district's name today.
     pub name: String,
     /// Candidates of the sitting.
     pub registered: u64,
-    /// Without a start.
+    /// How many registered candidates did not start.
     pub absent: u64,
-    /// With a start.
+    /// How many candidates started the exam.
     pub started: u64,
-    /// Handed in.
+    /// How many exams were handed in.
     pub submitted: u64,
-    /// With a score.
+    /// How many candidates have a score.
     pub scored: u64,
     /// Answers in the logs of the district's nodes, as far as the centre holds them; what their signed heads say is
     /// missing is a difference.
@@ -200,10 +201,10 @@ pub struct ReconciledDistrict {
 }
 
 /// What does not fit for one candidate.
-#[derive(Debug, Clone, Serialize, Deserialize)]
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 pub struct Difference {
     /// Whose; 0 for the district as a whole.
     pub candidate: u32,
-    /// What.
+    /// What does not balance, in a sentence.
     pub what: String,
 }

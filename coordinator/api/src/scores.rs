@@ -4,16 +4,17 @@ use std::collections::BTreeMap;
 
 use papers::analysis::ItemReport;
 use protocol::ids::{CandidateId, ItemNo, SittingId};
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::ScoreWarning;
 
 /// One set of scores of a sitting.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ScoreSetRow {
     /// By which version of the answer key.
     pub key_version: u16,
-    /// `in-time-only` or `count-late`.
+    /// Whether late answers count: `in-time-only` or `count-late`.
     pub policy: String,
     /// When it was finished; `null` while rows are still coming.
     pub finished: Option<i64>,
@@ -30,11 +31,11 @@ pub struct ScoreSetRow {
 }
 
 /// A candidate whose score differs between two sets; one line of the NDJSON.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ChangedRow {
-    /// Whose.
+    /// The number on the admit card.
     pub candidate: CandidateId,
-    /// Roll number.
+    /// The roll number as the results show it.
     pub roll: String,
     /// The total in the first set; `null` where it has none.
     pub from: Option<String>,
@@ -47,30 +48,30 @@ pub struct ChangedRow {
 }
 
 /// An item whose marks differ.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ChangedItem {
-    /// Which.
+    /// The item's number in the paper.
     pub item: ItemNo,
     /// Its marks in the first set; `null` where it has none.
     pub from: Option<String>,
-    /// In the second.
+    /// The marks in the second set.
     pub to: Option<String>,
 }
 
 /// The item analysis of a set of scores.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct AnalysisRow {
-    /// Of which sitting.
+    /// The sitting that was analysed.
     pub sitting: SittingId,
     /// By which version of the answer key.
     pub key_version: u16,
-    /// `in-time-only` or `count-late`.
+    /// Whether late answers count: `in-time-only` or `count-late`.
     pub policy: String,
-    /// Scored candidates.
+    /// How many candidates have a score.
     pub candidates: u32,
     /// Names of the districts by number.
     pub districts: BTreeMap<u16, String>,
-    /// By item.
+    /// One report for each item of the paper.
     pub items: Vec<ItemReport>,
     /// What a reader of the analysed scores must know.
     #[serde(default)]

@@ -3,7 +3,7 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::{Alarm, CoordinatorRow};
+use super::Alarm;
 
 /// The centre at a glance.
 #[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
@@ -23,10 +23,8 @@ pub struct Status {
 
 impl Status {
     /// Fills `alarms` from `alarm_details`. The service leaves it empty, because it names commands.
-    #[must_use]
-    pub fn with_command_line_alarms(self) -> Self {
-        let alarms = self.alarm_details.iter().map(Alarm::command_line_text).collect();
-        Self { alarms, ..self }
+    pub fn write_command_line_alarms(&mut self) {
+        self.alarms = self.alarm_details.iter().map(Alarm::command_line_text).collect();
     }
 }
 
@@ -110,4 +108,29 @@ pub struct NodeStatus {
     /// Sittings that have not closed, and of which it has not confirmed that it holds them with their paper.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub missing_sittings: Vec<u32>,
+}
+
+/// A coordinator, as the one that answers sees it.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+pub struct CoordinatorRow {
+    /// Its Raft id, which is never used again.
+    pub id: u64,
+    /// Whether it answered just now.
+    pub up: bool,
+    /// The last change that it has applied, as far as it could be asked.
+    pub applied: Option<u64>,
+    /// Whether it is the Raft leader.
+    pub leader: bool,
+    /// False while a new coordinator catches up.
+    pub voter: bool,
+    /// Where nodes reach it.
+    pub link_address: String,
+    /// Where its ops API is.
+    pub ops_url: String,
+    /// Free bytes on its disk, as it said last.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub free_bytes: Option<u64>,
+    /// Days until the first of its certificates ends, as it said last.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub certificate_days: Option<i64>,
 }

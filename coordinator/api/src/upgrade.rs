@@ -1,5 +1,6 @@
 //! The end of an upgrade, and what operators' tools learn of the coordinators on the way.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// The header of each answer that says where the ops APIs of all coordinators are, with blanks between them.
@@ -9,30 +10,30 @@ pub const COORDINATORS_HEADER: &str = "pariksha-coordinators";
 pub const REMOVED: &str = "coordinator-removed";
 
 /// Whether the centre uses all that its version can do.
-#[derive(Debug, Clone, Serialize, Deserialize)]
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 pub struct UpgradeState {
     /// Whether it does. Until then every machine can go back to the version before.
     pub finished: bool,
-    /// The coordinators.
+    /// All must be ready before the upgrade can be finished.
     pub coordinators: Vec<UpgradeRow>,
-    /// The nodes.
+    /// Every node that has joined.
     #[serde(default)]
     pub nodes: Vec<UpgradeNode>,
 }
 
 /// A node in an upgrade.
-#[derive(Debug, Clone, Serialize, Deserialize)]
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 pub struct UpgradeNode {
-    /// Its name.
+    /// As the list of nodes has it.
     pub name: String,
     /// Its program's version, as it was when the node was heard last.
     pub version: Option<String>,
 }
 
 /// A coordinator in an upgrade.
-#[derive(Debug, Clone, Serialize, Deserialize)]
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 pub struct UpgradeRow {
-    /// Its Raft id.
+    /// The coordinator's Raft id.
     pub id: u64,
     /// Whether it answers and runs a version that knows what this one knows.
     pub ready: bool,

@@ -1,11 +1,12 @@
 //! Certificates that browsers trust.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// A node, what it asks for, and what it has.
-#[derive(Debug, Clone, Serialize, Deserialize)]
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 pub struct WebRow {
-    /// The node's name.
+    /// The name of the node that needs the certificate.
     pub node: String,
     /// The host name by which candidates reach it; none where that is an address.
     pub host: Option<String>,
@@ -18,7 +19,7 @@ pub struct WebRow {
 }
 
 /// A certificate for a node.
-#[derive(Debug, Clone, Serialize, Deserialize)]
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct WebChain {
     /// The node's certificate and those above it, PEM.

@@ -6,9 +6,10 @@ use clap::{CommandFactory, Parser, Subcommand, error::ContextKind};
 use protocol::ids::Sequence;
 
 use super::{
-    attempts::AttemptCommand, capacity, certificates::CaCommand, failure::EXIT_CODES,
-    incidents::IncidentCommand, invitations::InviteOptions, marks::MarksCommand, paper::PaperCommand,
-    release::OfficerCommand, results::ResultCommand, roster::RosterCommand, times, web::WebCommand,
+    attempts::AttemptCommand, capacity, certificates::CaCommand, districts::DistrictCommand,
+    failure::EXIT_CODES, incidents::IncidentCommand, invitations::InviteOptions, marks::MarksCommand,
+    paper::PaperCommand, release::OfficerCommand, results::ResultCommand, roster::RosterCommand, times,
+    web::WebCommand,
 };
 
 /// Central operations of Pariksha: rosters, papers, sittings, releases, status, results.
@@ -95,27 +96,6 @@ pub(super) enum Command {
     Completion {
         /// Which shell
         shell: clap_complete::Shell,
-    },
-}
-
-#[derive(Debug, Subcommand)]
-pub(super) enum DistrictCommand {
-    /// Adds a district
-    Add {
-        /// Its name, unique in the state
-        name: String,
-    },
-    /// Lists the districts
-    List,
-    /// Writes a district's roster, sittings and papers into a file, for `pariksha-node feed import` where there is no line
-    ///
-    /// Only the nodes that the district has now can read the file. It holds a paper's key only if the paper is released.
-    Bundle {
-        /// The district's name
-        district: String,
-        /// The file to write, e.g. pune.bundle
-        #[arg(long, value_name = "FILE")]
-        out: PathBuf,
     },
 }
 

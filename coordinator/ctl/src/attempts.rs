@@ -1,7 +1,10 @@
 //! `parikshactl attempt`: merged attempts, one JSON object a line, as they come; and opening one again.
 
 use clap::Subcommand;
-use ops_api::{Reopen, ReopenOrdered};
+use ops_api::{
+    Reopen,
+    operations::sittings::{ExportAttempts, ReopenAttempt},
+};
 use protocol::ids::SittingId;
 
 use super::{
@@ -58,9 +61,14 @@ pub(super) async fn run(command: AttemptCommand, client: &Client, output: &Outpu
 }
 
 async fn reopen(sitting: SittingId, asked: &Reopen, client: &Client, output: &Output) -> Result<(), Failure> {
-    let path = ["sittings", &sitting.to_string(), "reopen"];
-    let ordered: ReopenOrdered = output
-        .spin("asking the district", client.post(&path, asked))
+    let ordered = output
+        .spin(
+            "asking the district",
+            client.call(ReopenAttempt {
+                sitting,
+                body: asked.clone(),
+            }),
+        )
         .await?;
     let outcome = match ordered.deadline {
         Some(deadline) => format!(
@@ -81,8 +89,7 @@ async fn reopen(sitting: SittingId, asked: &Reopen, client: &Client, output: &Ou
 }
 
 async fn list(sitting: SittingId, client: &Client, output: &Output) -> Result<(), Failure> {
-    let path = ["sittings", &sitting.to_string(), "attempts"];
-    let mut response = client.stream(&path, &[]).await?;
+    let mut response = client.download(ExportAttempts { sitting }).await?;
     while let Some(piece) = client::piece(&mut response).await? {
         output.data(&piece)?;
     }

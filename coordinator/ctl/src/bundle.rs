@@ -7,7 +7,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use ops_api::ClusterRow;
+use ops_api::operations::{districts::GetBundle, logs::GetCluster};
 use protocol::{
     bundle::{BundleError, BundleReader, Contents, FILE_BYTES_MAX, Head, MAGIC},
     cluster::ClusterKeys,
@@ -35,7 +35,7 @@ struct Bundle {
 }
 
 pub(super) async fn run(district: &str, out: &Path, client: &Client, output: &Output) -> Result<(), Failure> {
-    let cluster: ClusterRow = client.get(&["cluster"]).await?;
+    let cluster = client.call(GetCluster {}).await?;
     let keys = cluster.public_key.parse::<ClusterKeys>();
     let keys = keys.map_err(|error| Failure::Other(format!("the centre's public key: {error}")))?;
     let mut file = NewFile::replacing(out, MAGIC)?;
@@ -61,7 +61,11 @@ pub(super) async fn run(district: &str, out: &Path, client: &Client, output: &Ou
 }
 
 async fn fetch(district: &str, file: &mut NewFile<'_>, client: &Client) -> Result<(), Failure> {
-    let mut response = client.stream(&["districts", district, "bundle"], &[]).await?;
+    let mut response = client
+        .download(GetBundle {
+            district: district.to_owned(),
+        })
+        .await?;
     let mut bytes = 0;
     while let Some(piece) = client::piece(&mut response).await? {
         bytes += piece.len() as u64;

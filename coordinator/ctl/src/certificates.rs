@@ -3,7 +3,10 @@
 use std::path::{Path, PathBuf};
 
 use clap::Subcommand;
-use ops_api::{CaState, NodeRenewed, Trusted, ca_mark};
+use ops_api::{
+    CaState, Trusted, ca_mark,
+    operations::machines::{FinishCaReplacement, FollowCa, GetCa, RenewNode, ReplaceCa},
+};
 use protocol::wire::renewal::RenewalRequest;
 
 use super::{
@@ -30,9 +33,9 @@ pub(super) enum CaCommand {
 
 pub(super) async fn ca(command: CaCommand, client: &Client, output: &Output) -> Result<(), Failure> {
     let state: CaState = match command {
-        CaCommand::Show { .. } => client.get(&["ca"]).await?,
-        CaCommand::Replace => client.post(&["ca", "replace"], &()).await?,
-        CaCommand::Finish => client.post(&["ca", "finish"], &()).await?,
+        CaCommand::Show { .. } => client.call(GetCa {}).await?,
+        CaCommand::Replace => client.call(ReplaceCa {}).await?,
+        CaCommand::Finish => client.call(FinishCaReplacement {}).await?,
     };
     if let CaCommand::Show { out: Some(out) } = &command {
         write(out, "-----BEGIN CERTIFICATE", &state.certificate)?;
@@ -93,7 +96,7 @@ pub(super) async fn renew(file: &Path, out: &Path, client: &Client, output: &Out
                 file.display()
             ))
         })?;
-    let answer: NodeRenewed = client.post(&["renewals"], &request).await?;
+    let answer = client.call(RenewNode { body: request }).await?;
     let json = serde_json::to_string(&answer).map_err(|error| Failure::Other(error.to_string()))?;
     write(out, r#"{"node":"#, &json)?;
     output.show(&answer, |answer| {
@@ -117,6 +120,6 @@ pub(super) async fn to_trust(client: &Client, held: &str) -> String {
     if client.heard().ca_mark.is_none_or(|mark| mark == ca_mark(held)) {
         return now.ca;
     }
-    let later = client.post(&["ca", "follow"], &now).await;
+    let later = client.call(FollowCa { body: now.clone() }).await;
     later.unwrap_or(now).ca
 }

@@ -6,9 +6,13 @@ use std::{
     time::Duration,
 };
 
-use ops_api::{CA_HEADER, COORDINATORS_HEADER, ProblemBody, REMOVED};
-use reqwest::{Method, Response, Url, header};
-use serde::{Serialize, de::DeserializeOwned};
+use bytes::Bytes;
+use ops_api::{
+    BodyKind, CA_HEADER, COORDINATORS_HEADER, Method, OFFICER_HEADER, Operation, Parameters, ProblemBody,
+    REMOVED, Spec, download,
+};
+use reqwest::{Response, Url, header};
+use serde::de::DeserializeOwned;
 
 use super::{context::Context, failure::Failure, heard::Heard, upload::Upload};
 
@@ -31,15 +35,6 @@ pub(super) struct Client {
     heard: Arc<Mutex<Heard>>,
     /// Where the addresses were read.
     file: std::path::PathBuf,
-}
-
-/// What a request carries.
-#[derive(Clone)]
-pub(super) enum Body {
-    Empty,
-    Json(Vec<u8>),
-    Csv(Vec<u8>),
-    Bytes(bytes::Bytes),
 }
 
 impl Client {
@@ -92,93 +87,28 @@ impl Client {
         }
     }
 
-    /// Reads.
-    pub(super) async fn get<T: DeserializeOwned>(&self, path: &[&str]) -> Result<T, Failure> {
-        self.get_with(path, &[]).await
+    /// Calls an operation whose result is JSON.
+    pub(super) async fn call<O>(&self, request: O) -> Result<O::Output, Failure>
+    where
+        O: Operation<Output: DeserializeOwned>,
+    {
+        decode(self.download(request).await?).await
     }
 
-    /// Reads, with a query.
-    pub(super) async fn get_with<T: DeserializeOwned>(
-        &self,
-        path: &[&str],
-        query: &[(&str, String)],
-    ) -> Result<T, Failure> {
-        decode(self.stream(path, query).await?).await
-    }
-
-    /// Reads something long, piece by piece.
-    pub(super) async fn stream(&self, path: &[&str], query: &[(&str, String)]) -> Result<Response, Failure> {
-        self.send(Method::GET, path, query, Body::Empty).await
-    }
-
-    /// Changes, with a JSON body.
-    pub(super) async fn post<T: DeserializeOwned>(
-        &self,
-        path: &[&str],
-        body: &(impl Serialize + Sync),
-    ) -> Result<T, Failure> {
-        let json = serde_json::to_vec(body).map_err(|error| Failure::Other(error.to_string()))?;
-        decode(self.send(Method::POST, path, &[], Body::Json(json)).await?).await
-    }
-
-    /// Changes, with a CSV file as the body.
-    pub(super) async fn post_csv<T: DeserializeOwned>(
-        &self,
-        path: &[&str],
-        query: &[(&str, String)],
-        csv: Vec<u8>,
-    ) -> Result<T, Failure> {
-        decode(self.send(Method::POST, path, query, Body::Csv(csv)).await?).await
-    }
-
-    /// Changes, with a file as the body.
-    pub(super) async fn post_file<T: DeserializeOwned>(
-        &self,
-        path: &[&str],
-        query: &[(&str, String)],
-        file: Vec<u8>,
-    ) -> Result<T, Failure> {
-        decode(
-            self.send(Method::POST, path, query, Body::Bytes(file.into()))
-                .await?,
-        )
-        .await
-    }
-
-    /// Changes, with a binary body. Only for what may be sent twice.
-    pub(super) async fn post_bytes<T: DeserializeOwned>(
-        &self,
-        path: &[&str],
-        query: &[(&str, String)],
-        bytes: bytes::Bytes,
-    ) -> Result<T, Failure> {
-        decode(self.send(Method::POST, path, query, Body::Bytes(bytes)).await?).await
-    }
-
-    /// Removes.
-    pub(super) async fn delete(&self, path: &[&str]) -> Result<(), Failure> {
-        self.delete_with(path, &[]).await
-    }
-
-    /// Removes, with a query.
-    pub(super) async fn delete_with(&self, path: &[&str], query: &[(&str, String)]) -> Result<(), Failure> {
-        self.send(Method::DELETE, path, query, Body::Empty)
-            .await
-            .map(drop)
+    /// Calls an operation whose result is a file, which [`piece`] then reads.
+    pub(super) async fn download<O: Operation>(&self, request: O) -> Result<Response, Failure> {
+        let (parameters, body) = request
+            .encode()
+            .map_err(|error| Failure::Other(error.to_string()))?;
+        self.send(O::SPEC, &parameters, body).await
     }
 
     /// Tries the URLs in order. A read goes on after any failure to talk; a change only if it cannot have arrived.
-    async fn send(
-        &self,
-        method: Method,
-        path: &[&str],
-        query: &[(&str, String)],
-        body: Body,
-    ) -> Result<Response, Failure> {
+    async fn send(&self, spec: Spec, parameters: &Parameters, body: Bytes) -> Result<Response, Failure> {
         let mut problems = Vec::new();
         for base in &self.urls {
-            let url = address(base, path, query);
-            let (request, upload) = self.request(method.clone(), url, body.clone());
+            let url = address(base, spec, parameters);
+            let (request, upload) = self.request(spec, url, body.clone());
             let answer = upload.timeout(SILENCE_MAX, request.send()).await;
             match answer.ok_or(None).and_then(|answer| answer.map_err(Some)) {
                 Ok(response) if response.status().is_success() => {
@@ -192,7 +122,7 @@ impl Client {
                     let failure = Failure::from_problem(problem);
                     if is_gone {
                         self.lock().silent.push(base.clone());
-                    } else if !matches!(failure, Failure::Unreachable(_)) || method != Method::GET {
+                    } else if !matches!(failure, Failure::Unreachable(_)) || spec.method != Method::Get {
                         return Err(failure);
                     }
                     problems.push(format!("{base}: {failure}"));
@@ -201,7 +131,7 @@ impl Client {
                     let why = error.as_ref().map_or_else(silence, sentence);
                     problems.push(format!("{base}: {why}"));
                     self.lock().silent.push(base.clone());
-                    if method != Method::GET && !error.is_some_and(|error| error.is_connect()) {
+                    if spec.method != Method::Get && !error.is_some_and(|error| error.is_connect()) {
                         problems.push(
                             "it is not known whether the change was made; look before you repeat it".into(),
                         );
@@ -223,31 +153,45 @@ impl Client {
         )))
     }
 
-    fn request(&self, method: Method, url: Url, body: Body) -> (reqwest::RequestBuilder, Upload) {
+    fn request(&self, spec: Spec, url: Url, body: Bytes) -> (reqwest::RequestBuilder, Upload) {
+        let method = match spec.method {
+            Method::Get => reqwest::Method::GET,
+            Method::Post => reqwest::Method::POST,
+            Method::Delete => reqwest::Method::DELETE,
+        };
         let request = self.http.request(method, url).bearer_auth(&self.token);
         let request = match &self.officer {
-            Some(officer) => request.header("pariksha-officer", officer),
+            Some(officer) => request.header(OFFICER_HEADER, officer),
             None => request,
         };
         let upload = Upload::new();
-        let (kind, bytes) = match body {
-            Body::Empty => return (request, upload),
-            Body::Json(bytes) => ("application/json", bytes.into()),
-            Body::Bytes(bytes) => ("application/octet-stream", bytes),
-            Body::Csv(bytes) => ("text/csv", bytes.into()),
+        let media_type = match spec.body {
+            None => return (request, upload),
+            Some(BodyKind::Json) => download::JSON,
+            Some(BodyKind::Upload) => download::BINARY,
         };
-        let request = request.header(header::CONTENT_TYPE, kind);
-        (request.body(upload.body(bytes)), upload)
+        let request = request.header(header::CONTENT_TYPE, media_type);
+        (request.body(upload.body(body)), upload)
     }
 }
 
-fn address(base: &Url, path: &[&str], query: &[(&str, String)]) -> Url {
+/// The operation's path below `base`, with its parameters filled in and percent-encoded.
+fn address(base: &Url, spec: Spec, Parameters(parameters): &Parameters) -> Url {
+    let (in_path, in_query): (Vec<_>, Vec<_>) = parameters
+        .iter()
+        .partition(|(name, _)| spec.has_path_parameter(name));
+    let fill = |segment| {
+        let parameter = in_path.iter().find(|(name, _)| segment == format!("{{{name}}}"));
+        parameter.map_or(segment, |(_, value)| value.as_str())
+    };
     let mut url = base.clone();
     if let Ok(mut segments) = url.path_segments_mut() {
-        segments.pop_if_empty().extend(["api", "v1"]).extend(path);
+        segments
+            .pop_if_empty()
+            .extend(spec.path.split('/').skip(1).map(fill));
     }
-    if !query.is_empty() {
-        url.query_pairs_mut().extend_pairs(query);
+    if !in_query.is_empty() {
+        url.query_pairs_mut().extend_pairs(in_query);
     }
     url
 }
@@ -289,7 +233,7 @@ async fn bounded(mut response: Response) -> Result<Vec<u8>, Failure> {
 }
 
 /// The next piece of a long answer.
-pub(super) async fn piece(response: &mut Response) -> Result<Option<bytes::Bytes>, Failure> {
+pub(super) async fn piece(response: &mut Response) -> Result<Option<Bytes>, Failure> {
     let piece = tokio::time::timeout(SILENCE_MAX, response.chunk()).await;
     piece
         .map_err(|_| silence())

@@ -1,6 +1,6 @@
 //! `parikshactl cluster`: who the cluster is.
 
-use ops_api::ClusterRow;
+use ops_api::operations::logs::GetCluster;
 
 use super::{
     client::Client,
@@ -9,7 +9,7 @@ use super::{
 };
 
 pub(super) async fn show(client: &Client, output: &Output) -> Result<(), Failure> {
-    let row: ClusterRow = client.get(&["cluster"]).await?;
+    let row = client.call(GetCluster {}).await?;
     output.show(&row, |row| {
         let rows = [
             ("name", &row.name),

@@ -1,7 +1,10 @@
 //! `parikshactl incident`: what happened at nodes and to logs.
 
 use clap::Subcommand;
-use ops_api::{IncidentRow, SeeIncidents};
+use ops_api::{
+    IncidentRow, SeeIncidents,
+    operations::monitoring::{AcknowledgeIncidents, ListIncidents},
+};
 
 use super::{client::Client, failure::Failure, output::Output};
 
@@ -14,13 +17,17 @@ pub(super) enum IncidentCommand {
 }
 
 pub(super) async fn run(command: IncidentCommand, client: &Client, output: &Output) -> Result<(), Failure> {
-    let all: Vec<IncidentRow> = client.get(&["incidents"]).await?;
+    let all = client.call(ListIncidents {}).await?;
     match command {
         IncidentCommand::List => output.show(&all, |all| lines(all, "There are no incidents.")),
         IncidentCommand::Seen => {
             let new = all.into_iter().filter(|one| !one.seen);
             let ids = new.map(|one| one.id).collect();
-            let seen: Vec<IncidentRow> = client.post(&["incidents", "seen"], &SeeIncidents { ids }).await?;
+            let seen = client
+                .call(AcknowledgeIncidents {
+                    body: SeeIncidents { ids },
+                })
+                .await?;
             output.show(&seen, |seen| lines(seen, "There are no new incidents."))
         }
     }

@@ -3,8 +3,13 @@
 
 use std::{fs, path::PathBuf};
 
-use ops_api::{CoordinatorRow, JoinTokenMade, MakeNodeToken, NodeRow};
-use protocol::wire::invitation::Invitation;
+use ops_api::{
+    JoinTokenMade, MakeNodeToken, NodeRow,
+    operations::machines::{
+        InviteCoordinator, InviteNode, ListCoordinators, ListNodes, RemoveCoordinator, RemoveNode,
+    },
+};
+use protocol::{ids::CoordinatorId, wire::invitation::Invitation};
 use upkeep::prompt::{EXTENSION, STICK_FOLDER};
 
 use super::{client::Client, failure::Failure, output::Output, times};
@@ -30,7 +35,7 @@ pub(super) async fn node(
     output: &Output,
 ) -> Result<(), Failure> {
     let folder = options.prepare()?;
-    let made = client.post(&["nodes", "token"], &asked).await?;
+    let made = client.call(InviteNode { body: asked.clone() }).await?;
     let invitation = invitation(&made, options.host, client).await?;
     show(&made, &invitation, "sudo pariksha-node setup", output)?;
     if invitation.host.is_none() {
@@ -54,13 +59,13 @@ pub(super) async fn node(
 /// The new machine gets the old one's name, district and host name.
 pub(super) async fn replace_node(
     name: &str,
-    removal: &[(&str, String)],
+    undelivered: bool,
     mut options: InviteOptions,
     client: &Client,
     output: &Output,
 ) -> Result<(), Failure> {
     options.prepare()?;
-    let nodes: Vec<NodeRow> = client.get(&["nodes"]).await?;
+    let nodes = client.call(ListNodes {}).await?;
     let is_meant =
         |row: &NodeRow| row.name.to_lowercase() == name.to_lowercase() || row.id.to_string() == name;
     let old = nodes.into_iter().find(is_meant);
@@ -70,7 +75,10 @@ pub(super) async fn replace_node(
         ))
     })?;
     client
-        .delete_with(&["nodes", &old.id.to_string()], removal)
+        .call(RemoveNode {
+            node: old.id.to_string(),
+            undelivered,
+        })
         .await?;
     output.note(&format!(
         "{} was removed: nobody listens to its machine any more.",
@@ -93,14 +101,16 @@ pub(super) async fn coordinator(
         output
             .spin(
                 "removing the coordinator",
-                client.delete(&["coordinators", &id.to_string()]),
+                client.call(RemoveCoordinator {
+                    id: CoordinatorId(id),
+                }),
             )
             .await?;
         output.note(&format!(
             "Coordinator {id} was removed. If its machine still runs, stop it."
         ));
     }
-    let made = client.post(&["coordinators", "token"], &()).await?;
+    let made = client.call(InviteCoordinator {}).await?;
     let invitation = invitation(&made, None, client).await?;
     show(
         &made,
@@ -145,7 +155,7 @@ async fn invitation(
     host: Option<String>,
     client: &Client,
 ) -> Result<Invitation, Failure> {
-    let rows: Vec<CoordinatorRow> = client.get(&["coordinators"]).await?;
+    let rows = client.call(ListCoordinators {}).await?;
     made.invitation(&rows, host)
         .map_err(|_| Failure::Other("the centre's token cannot be read".into()))
 }

@@ -13,6 +13,7 @@ mod client;
 mod cluster;
 mod conformance;
 mod context;
+mod districts;
 mod failure;
 mod files;
 mod heard;
@@ -133,7 +134,7 @@ fn run(arguments: Arguments, output: &Output) -> Result<(), Failure> {
 
 async fn dispatch(command: Command, client: &Client, output: &Output) -> Result<(), Failure> {
     match command {
-        Command::District(command) => registry::district(command, client, output).await,
+        Command::District(command) => districts::run(command, client, output).await,
         Command::Node(command) => registry::node(command, client, output).await,
         Command::Coordinator(command) => registry::coordinator(command, client, output).await,
         Command::Roster(command) => roster::run(command, client, output).await,

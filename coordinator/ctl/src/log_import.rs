@@ -3,8 +3,7 @@
 
 use std::path::Path;
 
-use bytes::Bytes;
-use ops_api::{ClusterRow, ImportedPart};
+use ops_api::operations::logs::{GetCluster, ImportLog};
 use protocol::{cluster::ClusterKeys, ids::Sequence};
 use serde::Serialize;
 use store::exported::{Exported, ExportedError, Step};
@@ -31,7 +30,7 @@ struct Part {
 }
 
 pub(super) async fn run(path: &Path, client: &Client, output: &Output) -> Result<(), Failure> {
-    let cluster: ClusterRow = client.get(&["cluster"]).await?;
+    let cluster = client.call(GetCluster {}).await?;
     let keys: ClusterKeys = cluster
         .public_key
         .parse()
@@ -123,13 +122,12 @@ async fn deliver(part: Option<Part>, client: &Client, logs: &mut [ImportedLog]) 
     let (Some(part), Some(log)) = (part, logs.last_mut()) else {
         return Ok(());
     };
-    let query = [
-        ("index", part.index.to_string()),
-        ("after", part.after.to_string()),
-    ];
-    let answer: ImportedPart = client
-        .post_bytes(&["logs", "import"], &query, Bytes::from(part.bytes))
-        .await?;
+    let request = ImportLog {
+        index: Some(part.index),
+        after: Some(part.after.0),
+        body: part.bytes.into(),
+    };
+    let answer = client.call(request).await?;
     if log.frames == 0 {
         log.before = answer.before;
     }

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use ops_api::{ForkRow, LogRow};
+use ops_api::operations::logs::{ExportFrames, GetSignedLogList, ListForks, ListLogs};
 
 use super::{
     arguments::LogCommand,
@@ -19,7 +19,7 @@ pub(super) async fn run(command: LogCommand, client: &Client, output: &Output) -
             district,
         } => signed_list(&out, district, client, output).await,
         LogCommand::List { out: None, .. } => {
-            let rows: Vec<LogRow> = client.get(&["logs"]).await?;
+            let rows = client.call(ListLogs {}).await?;
             output.show(&rows, |rows| {
                 table(
                     &["log", "node", "records", "hash of the last frame", "signed head"],
@@ -39,7 +39,7 @@ pub(super) async fn run(command: LogCommand, client: &Client, output: &Output) -
             })
         }
         LogCommand::Forks { log, out } => {
-            let rows: Vec<ForkRow> = client.get(&["logs", &log, "forks"]).await?;
+            let rows = client.call(ListForks { log: log.clone() }).await?;
             if let Some(out) = out {
                 let mut file = NewFile::create(&out)?;
                 for row in &rows {
@@ -64,9 +64,12 @@ pub(super) async fn run(command: LogCommand, client: &Client, output: &Output) -
         }
         LogCommand::Import { file } => crate::log_import::run(&file, client, output).await,
         LogCommand::Frames { log, from, to, out } => {
-            let mut query = vec![("from", from.to_string())];
-            query.extend(to.map(|to| ("to", to.to_string())));
-            let mut response = client.stream(&["logs", &log, "frames"], &query).await?;
+            let request = ExportFrames {
+                log: log.clone(),
+                from: Some(from.0),
+                to: to.map(|to| to.0),
+            };
+            let mut response = client.download(request).await?;
             let bytes = write(&mut response, &out, output).await?;
             let said = serde_json::json!({ "log": log, "bytes": bytes, "out": out });
             output.show(&said, |_| {
@@ -82,8 +85,7 @@ async fn signed_list(
     client: &Client,
     output: &Output,
 ) -> Result<(), Failure> {
-    let query: Vec<_> = district.map(|name| ("district", name)).into_iter().collect();
-    let mut response = client.stream(&["logs", "signed"], &query).await?;
+    let mut response = client.download(GetSignedLogList { district }).await?;
     let bytes = write(&mut response, out, output).await?;
     let said = serde_json::json!({ "bytes": bytes, "out": out });
     output.show(&said, |_| {

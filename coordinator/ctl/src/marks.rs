@@ -6,7 +6,12 @@ use clap::Subcommand;
 use daemon::telemetry::say;
 use export::workbook::Layout;
 use import::marks;
-use ops_api::{ChangedMark, MarkedQuestion, MarkingRow, MarksTaken, MarksWithdrawn, SetTolerance};
+use ops_api::{
+    ChangedMark, Download, MarkingRow, Operation, SetTolerance, SittingItem, Upload,
+    operations::marks::{
+        ChangeTolerance, ExportScripts, GetMarkedQuestion, GetMarkingStatus, ImportMarks, WithdrawMarks,
+    },
+};
 use protocol::ids::{ItemNo, SittingId};
 
 use super::{
@@ -106,18 +111,14 @@ pub(super) async fn run(command: MarksCommand, client: &Client, output: &Output)
             count_late,
             out,
         } => {
-            let path = ["sittings", &sitting.to_string(), "scripts", &item.to_string()];
-            let query = [
-                ("marker", marker),
-                ("moderate", moderate.to_string()),
-                ("count_late", count_late.to_string()),
-            ];
-            match out.as_deref() {
-                Some(out) if table_file::is_wanted(out) => {
-                    save_workbook(&path, &query, out, client, output).await
-                }
-                out => save(&path, &query, out, client, output).await,
-            }
+            let request = ExportScripts {
+                sitting,
+                item,
+                marker,
+                moderate,
+                count_late,
+            };
+            export(request, out.as_deref(), client, output).await
         }
         MarksCommand::Import {
             file,
@@ -125,12 +126,14 @@ pub(super) async fn run(command: MarksCommand, client: &Client, output: &Output)
             moderate,
             overwrite,
         } => {
-            let query = [
-                ("marker", marker),
-                ("moderate", moderate.to_string()),
-                ("overwrite", overwrite.to_string()),
-            ];
-            import(&file, &query, client, output).await
+            let body = read(&file)?;
+            let request = ImportMarks {
+                marker,
+                moderate,
+                overwrite,
+                body,
+            };
+            import(request, client, output).await
         }
         MarksCommand::Withdraw {
             sitting,
@@ -139,42 +142,70 @@ pub(super) async fn run(command: MarksCommand, client: &Client, output: &Output)
             reason,
             file,
         } => {
-            let query = [
-                ("marker", marker),
-                ("reason", reason),
-                ("all", file.is_none().to_string()),
-            ];
-            withdraw((sitting, item), &query, file.as_deref(), client, output).await
+            let (all, body) = (
+                file.is_none(),
+                file.as_deref().map(read).transpose()?.unwrap_or_default(),
+            );
+            let request = WithdrawMarks {
+                sitting,
+                item,
+                marker,
+                reason,
+                all,
+                body,
+            };
+            withdraw(request, client, output).await
         }
         MarksCommand::Status { sitting, count_late } => {
-            let path = ["sittings", &sitting.to_string(), "marks"];
-            let query = [("count_late", count_late.to_string())];
-            let rows: Vec<MarkingRow> = output.spin("counting", client.get_with(&path, &query)).await?;
+            let request = GetMarkingStatus { sitting, count_late };
+            let rows = output.spin("counting", client.call(request)).await?;
             output.show(&rows, |rows| status(rows))
         }
         MarksCommand::Tolerance { sitting, item, marks } => {
-            let path = ["sittings", &sitting.to_string(), "tolerance"];
-            let request = SetTolerance {
-                item,
-                tolerance: marks,
-            };
-            let set: SetTolerance = client.post(&path, &request).await?;
-            output.show(&set, |set| {
-                format!("item {}: two markers may differ by {}", set.item, set.tolerance)
-            })
+            tolerate(sitting, item, marks, client, output).await
         }
     }
 }
 
-/// Writes a long answer into a file or to stdout.
-pub(super) async fn save(
-    path: &[&str],
-    query: &[(&str, String)],
+async fn tolerate(
+    sitting: SittingId,
+    item: ItemNo,
+    tolerance: String,
+    client: &Client,
+    output: &Output,
+) -> Result<(), Failure> {
+    let body = SetTolerance { item, tolerance };
+    let set = client.call(ChangeTolerance { sitting, body }).await?;
+    output.show(&set, |set| {
+        format!("item {}: two markers may differ by {}", set.item, set.tolerance)
+    })
+}
+
+async fn export(
+    request: ExportScripts,
     out: Option<&Path>,
     client: &Client,
     output: &Output,
 ) -> Result<(), Failure> {
-    let mut response = output.spin("asking", client.stream(path, query)).await?;
+    match out {
+        Some(out) if table_file::is_wanted(out) => save_workbook(request, out, client, output).await,
+        out => save(request, out, client, output).await,
+    }
+}
+
+/// A marker's file as it is sent.
+fn read(file: &Path) -> Result<Upload, Failure> {
+    Ok(without_responses(&read_input(file)?)?.into())
+}
+
+/// Writes a long answer into a file or to stdout.
+pub(super) async fn save(
+    request: impl Operation<Output = Download>,
+    out: Option<&Path>,
+    client: &Client,
+    output: &Output,
+) -> Result<(), Failure> {
+    let mut response = output.spin("asking", client.download(request)).await?;
     if let Some(path) = out.filter(|path| table_file::is_wanted(path)) {
         table_file::save(&mut response, Layout::Table, path).await?;
         output.note(&format!("it is in {}", path.display()));
@@ -196,17 +227,14 @@ pub(super) async fn save(
 
 /// Writes the scripts into a workbook for reading, with their question if the centre gives it.
 async fn save_workbook(
-    path: &[&str],
-    query: &[(&str, String)],
+    request: ExportScripts,
     out: &Path,
     client: &Client,
     output: &Output,
 ) -> Result<(), Failure> {
-    let mut response = output.spin("asking", client.stream(path, query)).await?;
-    let question = match client
-        .get::<MarkedQuestion>(&[path, &["question"]].concat())
-        .await
-    {
+    let (sitting, item) = (request.sitting, request.item);
+    let mut response = output.spin("asking", client.download(request)).await?;
+    let question = match client.call(GetMarkedQuestion { sitting, item }).await {
         Ok(question) => Some(question),
         Err(Failure::Refused(problem)) => {
             say(format_args!(
@@ -227,17 +255,16 @@ async fn save_workbook(
     Ok(())
 }
 
-async fn import(
-    file: &Path,
-    query: &[(&str, String)],
-    client: &Client,
-    output: &Output,
-) -> Result<(), Failure> {
-    let slim = without_responses(&read_input(file)?)?;
-    let sent = client.post_csv(&["marks"], query, slim);
-    let taken: MarksTaken = output.spin("taking marks", sent).await?;
+async fn import(request: ImportMarks, client: &Client, output: &Output) -> Result<(), Failure> {
+    let marker = request.marker.clone();
+    let taken = output.spin("taking marks", client.call(request)).await?;
     for warning in &taken.warnings {
         say(format_args!("warning: {warning}"));
+    }
+    for SittingItem { sitting, item } in &taken.suspected_copies {
+        say(format_args!(
+            "to withdraw them: parikshactl marks withdraw {sitting} {item} --marker \"{marker}\" --file FILE --reason TEXT"
+        ));
     }
     output.show(&taken, |taken| {
         format!(
@@ -250,25 +277,10 @@ async fn import(
     })
 }
 
-async fn withdraw(
-    (sitting, item): (SittingId, ItemNo),
-    query: &[(&str, String)],
-    file: Option<&Path>,
-    client: &Client,
-    output: &Output,
-) -> Result<(), Failure> {
-    let slim = file
-        .map(|file| without_responses(&read_input(file)?))
-        .transpose()?;
-    let path = [
-        "sittings",
-        &sitting.to_string(),
-        "scripts",
-        &item.to_string(),
-        "withdraw",
-    ];
-    let sent = client.post_csv(&path, query, slim.unwrap_or_default());
-    let done: MarksWithdrawn = output.spin("withdrawing marks", sent).await?;
+async fn withdraw(request: WithdrawMarks, client: &Client, output: &Output) -> Result<(), Failure> {
+    let (sitting, item) = (request.sitting, request.item);
+
+    let done = output.spin("withdrawing marks", client.call(request)).await?;
     output.show(&done, |done| {
         let moderations = match done.moderations {
             0 => String::new(),

@@ -9,7 +9,10 @@ mod sealed;
 mod template;
 
 use import::tagged::TagOptions;
-use ops_api::{PaperImported, PaperRow};
+use ops_api::{
+    PaperImported, PaperRow,
+    operations::papers::{ImportPaper, ListPapers},
+};
 
 use arguments::KeyCommand;
 pub(super) use arguments::PaperCommand;
@@ -115,7 +118,7 @@ pub(super) async fn run(command: PaperCommand, client: &Client, output: &Output)
         | PaperCommand::Proof { .. }
         | PaperCommand::Template { .. } => Ok(()),
         PaperCommand::List => {
-            let rows: Vec<PaperRow> = client.get(&["papers"]).await?;
+            let rows = client.call(ListPapers {}).await?;
             output.show(&rows, |rows| papers(rows))
         }
         PaperCommand::Release(command) => release::run(command, client, output).await,
@@ -143,15 +146,15 @@ async fn import(command: PaperCommand, client: &Client, output: &Output) -> Resu
             file.display()
         ))
     })?;
-    let mut query = vec![
-        ("title", title),
-        ("partial", partial.to_string()),
-        ("format", id.to_owned()),
-        ("language", language),
-    ];
-    query.extend(version_of.map(|paper| ("version_of", paper.to_string())));
-    query.extend(keep_order.map(|keep_order| ("keep_order", keep_order.name().to_owned())));
-    let work = client.post_file(&["papers"], &query, input.bytes);
+    let work = client.call(ImportPaper {
+        title: Some(title),
+        partial,
+        version_of,
+        format: Some(id.to_owned()),
+        language: Some(language),
+        keep_order: keep_order.map(|order| order.name().to_owned()),
+        body: input.bytes.into(),
+    });
     let imported: PaperImported = output.spin("importing and sealing the paper", work).await?;
     let heading = format!("{} lines were left out:", imported.skipped.len());
     output.left_out(&heading, &imported.skipped);

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use ops_api::{ReceiptAnswer, ReceiptQuestion};
+use ops_api::{ReceiptAnswer, ReceiptQuestion, operations::logs::CheckReceipt};
 use protocol::{
     cluster::ClusterKeys,
     receipt::{ReceiptFault, SignedReceipt},
@@ -72,7 +72,7 @@ pub(super) async fn check(file: &Path, client: &Client, output: &Output) -> Resu
     let form = read(file)?;
     let sitting = signed(&form)?.receipt.attempt.sitting;
     let question = ReceiptQuestion { receipt: form };
-    let answer: ReceiptAnswer = client.post(&["receipts", "check"], &question).await?;
+    let answer = client.call(CheckReceipt { body: question }).await?;
     output.show(&answer, sentences)?;
     let policy = answer.policy.as_deref().unwrap_or_default();
     crate::results::warnings::show(sitting, policy, &answer.warnings, output);

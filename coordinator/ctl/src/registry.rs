@@ -1,48 +1,23 @@
-//! `parikshactl district`, `node` and `coordinator`.
+//! `parikshactl node`, `coordinator` and `upgrade`.
 
 use ops_api::{
-    AddDistrict, CoordinatorRow, DistrictRow, JoinTokenMade, MakeNodeToken, NodeRow, UpgradeState,
+    CoordinatorRow, JoinTokenMade, MakeNodeToken, UpgradeState,
+    operations::machines::{
+        FinishUpgrade, GetUpgrade, InviteCoordinator, InviteNode, ListCoordinators, ListNodes,
+        RemoveCoordinator, RemoveNode,
+    },
 };
+use protocol::ids::CoordinatorId;
 
 use super::{
-    arguments::{CoordinatorCommand, DistrictCommand, NodeCommand, UpgradeCommand},
-    bundle, certificates,
+    arguments::{CoordinatorCommand, NodeCommand, UpgradeCommand},
+    certificates,
     client::Client,
     failure::Failure,
     invitations,
     output::{Output, table},
     times,
 };
-
-pub(super) async fn district(
-    command: DistrictCommand,
-    client: &Client,
-    output: &Output,
-) -> Result<(), Failure> {
-    match command {
-        DistrictCommand::Add { name } => {
-            let row: DistrictRow = client.post(&["districts"], &AddDistrict { name }).await?;
-            output.show(&row, |row| format!("district {} {}", row.id, row.name))
-        }
-        DistrictCommand::Bundle { district, out } => bundle::run(&district, &out, client, output).await,
-        DistrictCommand::List => {
-            let rows: Vec<DistrictRow> = client.get(&["districts"]).await?;
-            output.show(&rows, |rows| {
-                table(
-                    &["id", "name", "candidates", "nodes"],
-                    rows.iter().map(|row| {
-                        vec![
-                            row.id.to_string(),
-                            row.name.clone(),
-                            row.candidates.to_string(),
-                            row.nodes.to_string(),
-                        ]
-                    }),
-                )
-            })
-        }
-    }
-}
 
 pub(super) async fn node(command: NodeCommand, client: &Client, output: &Output) -> Result<(), Failure> {
     match command {
@@ -55,29 +30,28 @@ pub(super) async fn node(command: NodeCommand, client: &Client, output: &Output)
             name,
             undelivered,
             carried,
-        } => {
-            let query = [("undelivered", undelivered.to_string())];
-            invitations::replace_node(&name, &query, carried, client, output).await
-        }
+        } => invitations::replace_node(&name, undelivered, carried, client, output).await,
         NodeCommand::Token { name, district } => {
-            let made: JoinTokenMade = client
-                .post(&["nodes", "token"], &MakeNodeToken { name, district })
+            let made = client
+                .call(InviteNode {
+                    body: MakeNodeToken { name, district },
+                })
                 .await?;
             show_token(&made, output)
         }
         NodeCommand::Remove { name, undelivered } => {
-            let query = [("undelivered", undelivered.to_string())];
-            let path = ["nodes", name.as_str()];
-            output
-                .spin("removing the node", client.delete_with(&path, &query))
-                .await?;
+            let request = RemoveNode {
+                node: name.clone(),
+                undelivered,
+            };
+            output.spin("removing the node", client.call(request)).await?;
             output.show(&serde_json::json!({ "removed": name }), |_| {
                 format!("node {name} was removed; if its machine was stolen, change the district's access to the network too")
             })
         }
         NodeCommand::Renew { file, out } => certificates::renew(&file, &out, client, output).await,
         NodeCommand::List => {
-            let rows: Vec<NodeRow> = client.get(&["nodes"]).await?;
+            let rows = client.call(ListNodes {}).await?;
             output.show(&rows, |rows| {
                 table(
                     &["id", "name", "district", "link", "candidates' address"],
@@ -105,20 +79,19 @@ pub(super) async fn coordinator(
         CoordinatorCommand::Invite => invitations::coordinator(None, client, output).await,
         CoordinatorCommand::Replace { id } => invitations::coordinator(Some(id), client, output).await,
         CoordinatorCommand::Token => {
-            let made: JoinTokenMade = client.post(&["coordinators", "token"], &()).await?;
+            let made = client.call(InviteCoordinator {}).await?;
             show_token(&made, output)
         }
         CoordinatorCommand::List => {
-            let rows: Vec<CoordinatorRow> = client.get(&["coordinators"]).await?;
+            let rows = client.call(ListCoordinators {}).await?;
             output.show(&rows, |rows| coordinators(rows))
         }
         CoordinatorCommand::Remove { id } => {
-            let path = id.to_string();
+            let request = RemoveCoordinator {
+                id: CoordinatorId(id),
+            };
             output
-                .spin(
-                    "removing the coordinator",
-                    client.delete(&["coordinators", &path]),
-                )
+                .spin("removing the coordinator", client.call(request))
                 .await?;
             output.show(&serde_json::json!({ "removed": id }), |_| {
                 format!("coordinator {id} was removed")
@@ -133,8 +106,8 @@ pub(super) async fn upgrade(
     output: &Output,
 ) -> Result<(), Failure> {
     let state: UpgradeState = match command {
-        UpgradeCommand::Show => client.get(&["upgrade"]).await?,
-        UpgradeCommand::Finish => client.post(&["upgrade", "finish"], &()).await?,
+        UpgradeCommand::Show => client.call(GetUpgrade {}).await?,
+        UpgradeCommand::Finish => client.call(FinishUpgrade {}).await?,
     };
     let version = |said: Option<&str>| said.unwrap_or("?").to_owned();
     output.show(&state, |state| {

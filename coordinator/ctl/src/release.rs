@@ -4,7 +4,11 @@ use std::path::{Path, PathBuf};
 
 use clap::Subcommand;
 use ops_api::{
-    AddOfficer, Decided, MakeShares, OfficerRow, ScheduleRequest, ShareRow, SharesMade, WithdrawRequest,
+    AddOfficer, Decided, MakeShares, OfficerRow, ScheduleRequest, ShareRow, WithdrawRequest,
+    operations::papers::{
+        AppointOfficer, DealShares, ListOfficers, ReleasePaper, RemoveOfficer, ScheduleRelease,
+        UnscheduleRelease, WithdrawPaper,
+    },
 };
 use qrcode::{
     QrCode,
@@ -152,24 +156,20 @@ pub(super) async fn run(command: ReleaseCommand, client: &Client, output: &Outpu
     match command {
         ReleaseCommand::Release { paper, officer } => {
             let client = officer.on(client)?;
-            let path = ["papers", &paper, "release"];
-            let work = client.post(&path, &());
+            let work = client.call(ReleasePaper { paper });
             let decided: Decided = output.spin("releasing the paper's key", work).await?;
             output.show(&decided, said)
         }
         ReleaseCommand::Schedule { paper, at, officer } => {
-            let request = ScheduleRequest {
-                at: at.resolve_ms(times::now_ms()),
-            };
-            let path = ["papers", &paper, "schedule"];
-            let decided: Decided = officer.on(client)?.post(&path, &request).await?;
+            let at = at.resolve_ms(times::now_ms());
+            let body = ScheduleRequest { at };
+            let decided = officer.on(client)?.call(ScheduleRelease { paper, body }).await?;
             output.show(&decided, |decided| {
-                format!("{} ({})", said(decided), times::shown(request.at))
+                format!("{} ({})", said(decided), times::shown(at))
             })
         }
         ReleaseCommand::Unschedule { paper, officer } => {
-            let path = ["papers", &paper, "unschedule"];
-            let decided: Decided = officer.on(client)?.post(&path, &()).await?;
+            let decided = officer.on(client)?.call(UnscheduleRelease { paper }).await?;
             output.show(&decided, said)
         }
         ReleaseCommand::Withdraw {
@@ -177,11 +177,8 @@ pub(super) async fn run(command: ReleaseCommand, client: &Client, output: &Outpu
             reason,
             officer,
         } => {
-            let path = ["papers", &paper, "withdraw"];
-            let decided: Decided = officer
-                .on(client)?
-                .post(&path, &WithdrawRequest { reason })
-                .await?;
+            let body = WithdrawRequest { reason };
+            let decided = officer.on(client)?.call(WithdrawPaper { paper, body }).await?;
             output.show(&decided, said)
         }
         ReleaseCommand::Shares {
@@ -191,12 +188,12 @@ pub(super) async fn run(command: ReleaseCommand, client: &Client, output: &Outpu
             out,
             officer,
         } => {
-            let path = ["papers", &paper, "shares"];
             prepare(&out, &paper)?;
-            let made: SharesMade = officer
-                .on(client)?
-                .post(&path, &MakeShares { officers, need })
-                .await?;
+            let request = DealShares {
+                paper: paper.clone(),
+                body: MakeShares { officers, need },
+            };
+            let made = officer.on(client)?.call(request).await?;
             for share in &made.shares {
                 write_share(&out, &paper, (officers, need), share)?;
             }
@@ -222,8 +219,8 @@ pub(super) async fn officers(
             secret_hash,
             officer,
         } => {
-            let request = AddOfficer { name, secret_hash };
-            let answer: (Decided, OfficerRow) = officer.on(client)?.post(&["officers"], &request).await?;
+            let body = AddOfficer { name, secret_hash };
+            let answer = officer.on(client)?.call(AppointOfficer { body }).await?;
             if answer.1.token.is_some() {
                 output.note(
                     "the token is shown once: write it to a file that only this officer can read. Whoever sees it can act as \
@@ -236,12 +233,11 @@ pub(super) async fn officers(
             })
         }
         OfficerCommand::Remove { name, officer } => {
-            let path = ["officers", &name, "remove"];
-            let decided: Decided = officer.on(client)?.post(&path, &()).await?;
+            let decided = officer.on(client)?.call(RemoveOfficer { officer: name }).await?;
             output.show(&decided, said)
         }
         OfficerCommand::List => {
-            let rows: Vec<OfficerRow> = client.get(&["officers"]).await?;
+            let rows = client.call(ListOfficers {}).await?;
             output.show(&rows, |rows| {
                 let line = |row: &OfficerRow| {
                     let state = if row.removed { "removed" } else { "active" };

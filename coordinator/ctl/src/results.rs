@@ -11,7 +11,10 @@ pub(crate) mod warnings;
 
 use std::fmt::Write;
 
-use ops_api::{Decide, NameCorrection, Reconciliation, ScoreRequest, Scored, WarningKind};
+use ops_api::{
+    Decide, NameCorrection, Reconciliation, ScoreRequest, Scored, WarningKind,
+    operations::results::{ExportMeritList, ExportResults, Reconcile, ScoreSitting},
+};
 use protocol::ids::SittingId;
 
 use super::{
@@ -43,8 +46,11 @@ pub(super) async fn run(command: ResultCommand, client: &Client, output: &Output
         }
         ResultCommand::Normalise { sittings, out } => {
             let numbers: Vec<String> = sittings.iter().map(ToString::to_string).collect();
-            let query = [("sittings", numbers.join(","))];
-            save(&["normalised"], &query, out.as_deref(), client, output).await?;
+            let request = ExportMeritList {
+                sittings: numbers.join(","),
+                count_late: None,
+            };
+            save(request, out.as_deref(), client, output).await?;
             warnings::fetch_all(&sittings, client, output).await;
             Ok(())
         }
@@ -100,8 +106,15 @@ async fn score(
     client: &Client,
     output: &Output,
 ) -> Result<(), Failure> {
-    let path = ["sittings", &sitting.to_string(), "score"];
-    let scored: Scored = output.spin("scoring", client.post(&path, request)).await?;
+    let scored = output
+        .spin(
+            "scoring",
+            client.call(ScoreSitting {
+                sitting,
+                body: request.clone(),
+            }),
+        )
+        .await?;
     output.show(&scored, tallied)?;
     let mut shown = scored.warnings;
     for dropped in shown
@@ -159,21 +172,21 @@ async fn one_table(options: &ExportOptions, client: &Client, output: &Output) ->
             ));
         }
     };
-    let path = ["sittings", &options.sitting.to_string(), "results"];
-    let mut query = vec![("format", format.to_owned())];
-    query.extend(
-        options
-            .key_version
-            .map(|version| ("key_version", version.to_string())),
-    );
-    save(&path, &query, options.out.as_deref(), client, output).await?;
+    let request = ExportResults {
+        sitting: options.sitting,
+        format: Some(format.to_owned()),
+        key_version: options.key_version,
+        count_late: None,
+    };
+    save(request, options.out.as_deref(), client, output).await?;
     warnings::fetch(options.sitting, options.key_version, client, output).await;
     Ok(())
 }
 
 async fn reconcile(sitting: SittingId, client: &Client, output: &Output) -> Result<(), Failure> {
-    let path = ["sittings", &sitting.to_string(), "reconciliation"];
-    let report: Reconciliation = output.spin("reconciling", client.get(&path)).await?;
+    let report = output
+        .spin("reconciling", client.call(Reconcile { sitting }))
+        .await?;
     output.show(&report, text)?;
     // The report itself lists what is open or missing.
     let mut shown = report.warnings.clone();

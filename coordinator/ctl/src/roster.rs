@@ -19,8 +19,9 @@ use import::{
     template,
 };
 use ops_api::{
-    Concerned, DistrictRow, InputError, NamesCorrected, PastSitting, Registered, RosterChunk, RosterEntry,
+    Concerned, DistrictRow, InputError, NamesCorrected, Operation, PastSitting, RosterChunk, RosterEntry,
     RosterTaken,
+    operations::districts::{ImportRoster, ListCandidates, ListDistricts, PreviewRoster},
     roster_file::{self, RosterFile},
 };
 use protocol::{ids::SittingId, limits::ROSTER_PAGE_MAX};
@@ -146,7 +147,7 @@ async fn preview(file: &Path, client: &Client, output: &Output) -> Result<(), Fa
         .filter(|row| read.known.contains_key(&row.number.0))
         .collect();
     let RosterTaken { concerned, past, .. } =
-        send(&["roster", "preview"], &rows, &read.known, client, output).await?;
+        send(|body| PreviewRoster { body }, &rows, &read.known, client, output).await?;
     let previewed = PreviewReport {
         difference,
         concerned,
@@ -209,7 +210,7 @@ fn described(difference: &Difference, concerned: &[Concerned]) -> String {
 
 async fn read(file: &Path, client: &Client, output: &Output) -> Result<RosterFile, Failure> {
     let bytes = files::read_input(file)?;
-    let districts: Vec<DistrictRow> = client.get(&["districts"]).await?;
+    let districts = client.call(ListDistricts {}).await?;
     let known = registered(client).await?;
     let file = RosterFile::read(&bytes, districts, known, &times::today());
     for (note, columns) in [
@@ -227,9 +228,8 @@ async fn read(file: &Path, client: &Client, output: &Output) -> Result<RosterFil
 async fn registered(client: &Client) -> Result<Candidates, Failure> {
     let mut known = Candidates::new();
     let mut after = Some(0);
-    while let Some(from) = after {
-        let query = [("after", from.to_string()), ("needs", true.to_string())];
-        let page: Registered = client.get_with(&["candidates"], &query).await?;
+    while after.is_some() {
+        let page = client.call(ListCandidates { after, needs: true }).await?;
         known.extend(page.candidates.into_iter().map(|one| (one.number, one.into())));
         after = page.next_after;
     }
@@ -266,7 +266,7 @@ async fn import(options: &ImportOptions, client: &Client, output: &Output) -> Re
         _ => None,
     };
     let all: Vec<&RosterRow> = rows.iter().collect();
-    let sent = send(&["roster"], &all, &known, client, output).await;
+    let sent = send(|body| ImportRoster { body }, &all, &known, client, output).await;
     let mut taken = sent.inspect_err(|_| {
         if let Some(path) = &codes_file {
             output.note(&format!(
@@ -321,8 +321,8 @@ fn write_codes(path: &Path, rows: &[RosterRow], districts: &[DistrictRow]) -> Re
 }
 
 /// Sends rows in chunks; says how many were imported, and whose exams that concerns.
-async fn send(
-    path: &[&str],
+async fn send<O: Operation<Output = RosterTaken>>(
+    request: impl Fn(RosterChunk) -> O,
     rows: &[&RosterRow],
     known: &Candidates,
     client: &Client,
@@ -332,7 +332,7 @@ async fn send(
     let mut all = RosterTaken::default();
     for chunk in rows.chunks(ROSTER_PAGE_MAX) {
         let candidates = chunk.iter().map(|row| RosterEntry::of_row(row, known)).collect();
-        let taken: RosterTaken = client.post(path, &RosterChunk { candidates }).await?;
+        let taken = client.call(request(RosterChunk { candidates })).await?;
         all.add(taken);
         progress.inc(chunk.len() as u64);
     }

@@ -1,6 +1,10 @@
 //! `parikshactl sitting`: create, list, and take back what a restored centre lacks.
 
-use ops_api::{CreateSitting, SittingRow};
+use ops_api::{
+    CreateSitting, SittingRow,
+    operations::sittings::{ListLostSittings, ListSittings, PlanSitting, TakeBackSitting},
+};
+use protocol::ids::SittingId;
 
 use super::{
     arguments::SittingCommand,
@@ -41,26 +45,29 @@ pub(super) async fn run(command: SittingCommand, client: &Client, output: &Outpu
                 node_min,
                 node_max,
             };
-            let row: SittingRow = client.post(&["sittings"], &request).await?;
+            let row = client.call(PlanSitting { body: request }).await?;
             if row.candidates == 0 {
                 output.note(&nobody(&row));
             }
             output.show(&row, |row| sittings(std::slice::from_ref(row)))
         }
         SittingCommand::List => {
-            let rows: Vec<SittingRow> = client.get(&["sittings"]).await?;
+            let rows = client.call(ListSittings {}).await?;
             output.show(&rows, |rows| sittings(rows))
         }
         SittingCommand::Lost => {
-            let rows: Vec<SittingRow> = client.get(&["sittings", "lost"]).await?;
+            let rows = client.call(ListLostSittings {}).await?;
             if rows.is_empty() {
                 output.note("no sitting was lost, as far as the nodes that are connected know");
             }
             output.show(&rows, |rows| sittings(rows))
         }
         SittingCommand::TakeBack { sitting } => {
-            let number = sitting.to_string();
-            let row: SittingRow = client.post(&["sittings", &number, "take-back"], &()).await?;
+            let row = client
+                .call(TakeBackSitting {
+                    sitting: SittingId(sitting),
+                })
+                .await?;
             output.show(&row, |row| sittings(std::slice::from_ref(row)))
         }
     }

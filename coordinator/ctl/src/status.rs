@@ -1,6 +1,6 @@
 //! `parikshactl status`: coordinators and districts at a glance.
 
-use ops_api::{DistrictStatus, NodeStatus, Status, Wan};
+use ops_api::{DistrictStatus, NodeStatus, Status, Wan, operations::monitoring::GetStatus};
 
 use super::{
     certificates,
@@ -11,8 +11,8 @@ use super::{
 };
 
 pub(super) async fn run(client: &Client, output: &Output) -> Result<(), Failure> {
-    let status: Status = output
-        .spin("asking the coordinators", client.get(&["status"]))
+    let status = output
+        .spin("asking the coordinators", client.call(GetStatus {}))
         .await?;
     output.show(&status, text)
 }

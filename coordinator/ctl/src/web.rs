@@ -10,7 +10,10 @@ use std::{
 
 use clap::Subcommand;
 use link::{Validity, web::WebAuthority};
-use ops_api::{WebChain, WebRow};
+use ops_api::{
+    WebChain, WebRow,
+    operations::machines::{ListWebCertificates, SetWebCertificate},
+};
 use store::whole_file;
 
 use super::{
@@ -69,7 +72,7 @@ pub(super) enum WebCommand {
 }
 
 pub(super) async fn run(command: WebCommand, client: &Client, output: &Output) -> Result<(), Failure> {
-    let rows: Vec<WebRow> = client.get(&["web"]).await?;
+    let rows = client.call(ListWebCertificates {}).await?;
     match command {
         WebCommand::List => output.show(&rows, |rows| text(rows)),
         WebCommand::Request { node } => output.data(request_of(named(&rows, &node)?)?.as_bytes()),
@@ -99,7 +102,7 @@ pub(super) async fn run(command: WebCommand, client: &Client, output: &Output) -
                     failures.concat()
                 )));
             }
-            output.show(&client.get::<Vec<WebRow>>(&["web"]).await?, |rows| text(rows))
+            output.show(&client.call(ListWebCertificates {}).await?, |rows| text(rows))
         }
         // Answered before a client is made.
         WebCommand::Ca { .. } => Ok(()),
@@ -158,7 +161,12 @@ fn by_hook(hook: &str, row: &WebRow, request: &str) -> Result<String, Failure> {
 /// Only certificates leave this machine, whatever else the file has.
 async fn put(node: &str, pem: &str, client: &Client) -> Result<WebRow, Failure> {
     let chain = link::web::certificates_in(pem).map_err(other)?;
-    client.post(&["web", node], &WebChain { chain }).await
+    client
+        .call(SetWebCertificate {
+            node: node.to_owned(),
+            body: WebChain { chain },
+        })
+        .await
 }
 
 fn named<'a>(rows: &'a [WebRow], node: &str) -> Result<&'a WebRow, Failure> {

@@ -96,8 +96,7 @@ mod tests {
         let district = DistrictRow {
             id: 3,
             name: "=Nashik".into(),
-            candidates: 0,
-            nodes: 0,
+            ..DistrictRow::default()
         };
         let row = RosterRow {
             line: 2,

@@ -23,6 +23,7 @@ use protocol::{
     response::Response,
 };
 use rust_decimal::{Decimal, RoundingStrategy};
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 pub use labels::LABELS_MAX;
@@ -83,7 +84,7 @@ pub struct Analysis {
 }
 
 /// What is known of one item.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ItemReport {
     /// The item's number in the paper.
     pub item: ItemNo,
@@ -110,7 +111,7 @@ pub struct ItemReport {
 }
 
 /// One response to an item, or an option of it.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct GivenReport {
     /// An option's number, a number, an order (`3,1,2`), a pair (`1-2`), a part's (`2:3`); `other` for all beyond
     /// [`LABELS_MAX`].
@@ -125,7 +126,7 @@ pub struct GivenReport {
 }
 
 /// An item in one district.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct DistrictReport {
     /// The district whose candidates are counted here.
     pub district: DistrictId,

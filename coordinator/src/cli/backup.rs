@@ -10,7 +10,7 @@ use std::{
 use anyhow::{Context, Result, bail, ensure};
 use daemon::{Clock, SystemClock, stdout};
 use link::{Authorities, Limits, TrustAnchor};
-use ops_api::context_file::ContextFile;
+use ops_api::{context_file::ContextFile, operations::monitoring::GetBackup};
 use protocol::time::Instant;
 use store::whole_file;
 use upkeep::{Package, block_on, centre::Reachability};
@@ -156,7 +156,7 @@ pub(super) fn restore(flags: &Restore) -> Result<()> {
 }
 
 async fn fetch(run: &Run, to: &Path) -> Result<()> {
-    let mut answer = local_client::get(run, "backup").await?;
+    let mut answer = local_client::get::<GetBackup>(run).await?;
     let file = OpenOptions::new()
         .write(true)
         .create_new(true)

@@ -6,7 +6,7 @@ use std::{fs, path::Path};
 use anyhow::{Result, ensure};
 use daemon::{Clock, SystemClock, stdout};
 use link::{Identity, IdentityError, TrustAnchor};
-use ops_api::{AlarmKind, Status};
+use ops_api::{AlarmKind, HostStatus, Status};
 use protocol::{time::Instant, wire::renewal::days_until};
 use upkeep::{
     Finding, Findings, Package, block_on,
@@ -19,7 +19,7 @@ use super::{Run, local_client};
 use crate::{
     config::CoordinatorSettings,
     keys::{cluster_key::ClusterKey, own_certificates::IDENTITY_DIRECTORY},
-    service::{OwnStatus, RECOMMENDED_COORDINATORS},
+    service::RECOMMENDED_COORDINATORS,
 };
 
 const PACKAGE: Package = Package::COORDINATOR;
@@ -127,7 +127,7 @@ pub(super) fn ports(settings: &CoordinatorSettings) -> Vec<Finding> {
     )
 }
 
-fn cluster_key(settings: &CoordinatorSettings, status: Option<&OwnStatus>) -> Finding {
+fn cluster_key(settings: &CoordinatorSettings, status: Option<&HostStatus>) -> Finding {
     let file = settings.cluster_key_file.display();
     let remedy = format!(
         "sudo install -o pariksha -m 600 cluster.key {file} && sudo systemctl restart pariksha-coordinator"
@@ -147,7 +147,7 @@ fn cluster_key(settings: &CoordinatorSettings, status: Option<&OwnStatus>) -> Fi
     }
 }
 
-fn others(status: &OwnStatus, identity: &Identity, settings: &CoordinatorSettings) -> Result<Vec<Finding>> {
+fn others(status: &HostStatus, identity: &Identity, settings: &CoordinatorSettings) -> Result<Vec<Finding>> {
     let (centre, limits) = (&status.centre, settings.link.limits());
     let addresses: Vec<String> = centre
         .coordinators

@@ -7,13 +7,10 @@ use std::{
 
 use anyhow::{Context, Result, bail};
 use link::Identity;
-use ops_api::ProblemBody;
+use ops_api::{HostStatus, Operation, ProblemBody, operations::monitoring::GetHostStatus};
 
 use super::Run;
-use crate::{
-    keys::own_certificates::IDENTITY_DIRECTORY,
-    service::{OwnStatus, own_token},
-};
+use crate::{keys::own_certificates::IDENTITY_DIRECTORY, service::host_token};
 
 /// How long it may be silent: the rows of years are read before a backup begins.
 const SILENCE_MAX: Duration = Duration::from_secs(120);
@@ -21,8 +18,8 @@ const SILENCE_MAX: Duration = Duration::from_secs(120);
 /// How long it may take to give its status.
 const STATUS_WITHIN: Duration = Duration::from_secs(20);
 
-/// What it answers at a path below `own/`.
-pub(super) async fn get(run: &Run, path: &str) -> Result<reqwest::Response> {
+/// Calls an operation that has no parameters and takes the host's token.
+pub(super) async fn get<O: Operation>(run: &Run) -> Result<reqwest::Response> {
     let configured = run.settings()?.ops.address;
     let identity = Identity::load(&run.data.join(IDENTITY_DIRECTORY))?;
     let mut address: SocketAddr = configured
@@ -39,8 +36,8 @@ pub(super) async fn get(run: &Run, path: &str) -> Result<reqwest::Response> {
         .no_proxy()
         .read_timeout(SILENCE_MAX)
         .build()?;
-    let asked = client.get(format!("https://localhost:{}/api/v1/own/{path}", address.port()));
-    let answer = asked.bearer_auth(own_token(&identity)).send().await;
+    let asked = client.get(format!("https://localhost:{}{}", address.port(), O::SPEC.path));
+    let answer = asked.bearer_auth(host_token(&identity)).send().await;
     let answer = answer.with_context(|| {
         format!("no coordinator answers at {address}; `pariksha-coordinator doctor` says why")
     })?;
@@ -55,8 +52,8 @@ pub(super) async fn get(run: &Run, path: &str) -> Result<reqwest::Response> {
 }
 
 /// The status of that coordinator and its centre.
-pub(super) fn status(run: &Run) -> Result<OwnStatus> {
-    let asked = async { Ok(get(run, "standing").await?.json().await?) };
+pub(super) fn status(run: &Run) -> Result<HostStatus> {
+    let asked = async { Ok(get::<GetHostStatus>(run).await?.json().await?) };
     upkeep::block_on(async { tokio::time::timeout(STATUS_WITHIN, asked).await })?
         .context("the coordinator does not answer in time")?
 }

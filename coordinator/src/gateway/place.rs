@@ -26,6 +26,10 @@ pub(super) fn refusal(machine: Newcomer, error: &ProposeError) -> String {
              finished: ask the centre to give `parikshactl upgrade finish`, then try again"
             )
         }
+        (_, ProposeError::Rejected(Rejection::HostOfCoordinator { coordinator, .. })) => {
+            format!("{error}: parikshactl coordinator remove {coordinator}")
+        }
+        (_, ProposeError::UpgradeNotFinished(_)) => format!("{error}: parikshactl upgrade finish"),
         _ => error.to_string(),
     }
 }

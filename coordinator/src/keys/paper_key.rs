@@ -13,7 +13,7 @@ use crate::{
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum KeyError {
     /// There is none.
-    #[error("there is no paper {0}; parikshactl paper list shows them")]
+    #[error("there is no paper {0}")]
     Unknown(PaperRef),
     /// It does not open.
     #[error("the key of paper {0} does not open here: is the cluster key file this cluster's?")]

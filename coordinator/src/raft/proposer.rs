@@ -58,7 +58,7 @@ pub enum ProposeError {
     TooLarge(usize),
     /// Another coordinator may be of an earlier version, and would stop at it.
     #[error(
-        "not every coordinator may know this yet ({0}); when all machines run the new version, finish the upgrade: parikshactl upgrade finish"
+        "not every coordinator may know this yet ({0}); when all machines run the new version, finish the upgrade"
     )]
     UpgradeNotFinished(&'static str),
     /// This coordinator's Raft has ended.

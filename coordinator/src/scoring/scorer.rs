@@ -35,7 +35,7 @@ const READ_AT_ONCE: usize = 64;
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum ScoreError {
     /// No such sitting.
-    #[error("there is no sitting {0}; parikshactl sitting list shows them")]
+    #[error("there is no sitting {0}")]
     UnknownSitting(SittingId),
     /// Its paper or key is missing.
     #[error("the answer key of sitting {0} is not held")]

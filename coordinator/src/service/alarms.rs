@@ -3,9 +3,9 @@
 use daemon::machine::{files_alarm, open_files};
 use ops_api::{Alarm, AlarmKind, DistrictStatus, NodeStatus, Place, Wan};
 use protocol::{ids::CoordinatorId, time::Instant};
-use state::{Fill, LEVEL, State as Centrals};
+use state::{Fill, LEVEL, State};
 
-use super::{Api, certificates, incidents, place::node_place, web};
+use super::{Service, certificates, incidents, place::node_place, web};
 use crate::{clock::ClockDoubt, keys::authority::is_every_address, raft::MemberRole};
 
 /// A node that is silent beside another is an alarm after this long. A restart takes less.
@@ -18,25 +18,25 @@ const LAGGING_SECONDS: u64 = 10;
 pub(crate) const RECOMMENDED_COORDINATORS: usize = 3;
 
 /// The alarms that need no report of a node. `answered` lists the coordinators that answered just now.
-pub(super) fn of_centre(api: &Api, answered: &[CoordinatorId]) -> Vec<Alarm> {
-    let mut alarms = api.centre.read(incidents::alarms);
-    alarms.extend(api.centre.read(near_limits));
-    alarms.extend(api.centre.read(lost_sittings));
-    alarms.extend(api.centre.read(wildcard_addresses));
+pub(super) fn of_centre(service: &Service, answered: &[CoordinatorId]) -> Vec<Alarm> {
+    let mut alarms = service.centre.read(incidents::alarms);
+    alarms.extend(service.centre.read(near_limits));
+    alarms.extend(service.centre.read(lost_sittings));
+    alarms.extend(service.centre.read(wildcard_addresses));
     if let Some((open, max)) = open_files().filter(|files| files_alarm(*files).is_some()) {
         let kind = AlarmKind::OpenFiles { open, max };
-        alarms.push(Alarm::new(kind, Place::coordinator(api.centre.id())));
+        alarms.push(Alarm::new(kind, Place::coordinator(service.centre.id())));
     }
-    alarms.extend(api.centre.disk_alarms());
-    alarms.extend(lagging(api));
-    alarms.extend(api.clock.doubts().iter().map(ClockDoubt::alarm));
-    alarms.extend(certificates::alarms(api));
-    alarms.extend(web::alarms(api));
-    if !is_upgrade_finished(api) {
+    alarms.extend(service.centre.disk_alarms());
+    alarms.extend(lagging(service));
+    alarms.extend(service.clock.doubts().iter().map(ClockDoubt::alarm));
+    alarms.extend(certificates::alarms(service));
+    alarms.extend(web::alarms(service));
+    if !is_upgrade_finished(service) {
         alarms.push(Alarm::new(AlarmKind::UpgradeUnfinished, Place::CENTRE));
     }
-    let members = api.centre.members();
-    if api.centre.leader().is_none() {
+    let members = service.centre.members();
+    if service.centre.leader().is_none() {
         let kind = AlarmKind::NoLeader {
             answering: answered.len() as u64,
             members: members.len() as u64,
@@ -70,10 +70,10 @@ fn too_few(voters: usize) -> Option<Alarm> {
 }
 
 /// Whether nothing waits for the end of an upgrade.
-pub(super) fn is_upgrade_finished(api: &Api) -> bool {
-    let (level, is_founded) = api
+pub(super) fn is_upgrade_finished(service: &Service) -> bool {
+    let (level, is_founded) = service
         .centre
-        .read(|state: &Centrals| (state.level(), state.cluster().is_some()));
+        .read(|state: &State| (state.level(), state.cluster().is_some()));
     level >= LEVEL || !is_founded
 }
 
@@ -101,14 +101,14 @@ pub(super) fn silent_nodes(district: &DistrictStatus, now: Instant) -> Vec<Alarm
     district.nodes.iter().filter_map(alarm).collect()
 }
 
-fn lost_sittings(state: &Centrals) -> Option<Alarm> {
+fn lost_sittings(state: &State) -> Option<Alarm> {
     let sittings: Vec<u32> = state.lost_sittings().map(|sitting| sitting.id.0).collect();
     (!sittings.is_empty()).then(|| Alarm::new(AlarmKind::SittingsLost { sittings }, Place::CENTRE))
 }
 
 /// Coordinators that run and stay behind the others.
-fn lagging(api: &Api) -> impl Iterator<Item = Alarm> {
-    api.centre.lags().into_iter().filter_map(|(id, lag)| {
+fn lagging(service: &Service) -> impl Iterator<Item = Alarm> {
+    service.centre.lags().into_iter().filter_map(|(id, lag)| {
         let lag_seconds = lag.as_secs();
         let kind = AlarmKind::CoordinatorLags { lag_seconds };
         (lag_seconds >= LAGGING_SECONDS).then(|| Alarm::new(kind, Place::coordinator(id)))
@@ -116,7 +116,7 @@ fn lagging(api: &Api) -> impl Iterator<Item = Alarm> {
 }
 
 /// Bounds that years of use reach.
-fn near_limits(state: &Centrals) -> Vec<Alarm> {
+fn near_limits(state: &State) -> Vec<Alarm> {
     let alarm = |fill: Fill| {
         let kind = AlarmKind::NearLimit {
             what: fill.what.to_owned(),
@@ -129,7 +129,7 @@ fn near_limits(state: &Centrals) -> Vec<Alarm> {
 }
 
 /// Machines that others are told to dial at an address such as `0.0.0.0`.
-fn wildcard_addresses(state: &Centrals) -> Vec<Alarm> {
+fn wildcard_addresses(state: &State) -> Vec<Alarm> {
     let coordinators = state
         .coordinators()
         .filter(|(_, row)| !row.removed)

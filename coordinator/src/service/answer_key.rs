@@ -4,22 +4,30 @@
 use papers::AnswerKey;
 use protocol::ids::{KeyVersion, PaperRef};
 
-use super::{Api, problem::Problem};
+use super::{Service, ServiceError};
 use crate::keys::cluster_key::{ClusterKey, Secret};
 
 /// A version of it.
-pub(super) fn of_version(api: &Api, paper: PaperRef, version: KeyVersion) -> Result<AnswerKey, Problem> {
-    let wrapped = api
+pub(super) fn of_version(
+    service: &Service,
+    paper: PaperRef,
+    version: KeyVersion,
+) -> Result<AnswerKey, ServiceError> {
+    let wrapped = service
         .centre
         .read(|state| Some(state.answer_key(paper, version)?.wrapped.clone()));
-    let wrapped = wrapped.ok_or_else(|| Problem::fault("the answer key is not held"))?;
-    open(&api.cluster_key, paper, &wrapped)
+    let wrapped = wrapped.ok_or_else(|| ServiceError::fault("the answer key is not held"))?;
+    open(&service.cluster_key, paper, &wrapped)
 }
 
 /// The key that was wrapped.
-pub(super) fn open(cluster_key: &ClusterKey, paper: PaperRef, wrapped: &[u8]) -> Result<AnswerKey, Problem> {
+pub(super) fn open(
+    cluster_key: &ClusterKey,
+    paper: PaperRef,
+    wrapped: &[u8],
+) -> Result<AnswerKey, ServiceError> {
     let bytes = cluster_key
         .unwrap(Secret::Answers(paper), wrapped)
-        .map_err(Problem::fault)?;
-    AnswerKey::from_bytes(&bytes).map_err(|error| Problem::conflict(error.to_string()))
+        .map_err(ServiceError::fault)?;
+    AnswerKey::from_bytes(&bytes).map_err(|error| ServiceError::conflict(error.to_string()))
 }

@@ -12,7 +12,7 @@ use protocol::{
 };
 use state::State;
 
-use super::{Api, alarms::seconds_before};
+use super::{Service, alarms::seconds_before};
 use crate::{
     query::{self, CANDIDATES_AT_ONCE},
     sessions::NodeSession,
@@ -51,9 +51,9 @@ struct Hall {
 
 impl Attendance {
     /// Goes through the candidates in pieces, so that applying never waits long.
-    pub(super) async fn of(api: &Api) -> Self {
-        let now = api.now();
-        let (candidates, sittings) = api.centre.read(|state| {
+    pub(super) async fn of(service: &Service) -> Self {
+        let now = service.now();
+        let (candidates, sittings) = service.centre.read(|state| {
             let sittings = state.sittings();
             let counted = sittings.filter(|sitting| now < sitting.closes.plus_ms(COUNTED_FOR_MS));
             let counted: Vec<Sitting> = counted.cloned().collect();
@@ -61,7 +61,7 @@ impl Attendance {
         });
         let mut attendance = Self::default();
         for piece in candidates.chunks(CANDIDATES_AT_ONCE) {
-            api.centre.read(|state| {
+            service.centre.read(|state| {
                 for candidate in piece {
                     attendance.count(state, *candidate, &sittings, now);
                 }
@@ -129,9 +129,9 @@ impl Attendance {
 }
 
 /// When a node made its last record, if the centre has all of them.
-pub(super) fn last_record_at(api: &Api, session: &NodeSession) -> Option<Instant> {
+pub(super) fn last_record_at(service: &Service, session: &NodeSession) -> Option<Instant> {
     let checkpoint = session.checkpoint?;
-    let frames = api
+    let frames = service
         .centre
         .frames(checkpoint.log, checkpoint.head.sequence, 0)
         .ok()?;

@@ -1,18 +1,17 @@
 //! The certificates of all machines as the centre knows them: how long they last, when that is an alarm, and renewal by a file.
 
-use axum::extract::State;
 use link::PeerName;
-use ops_api::{Alarm, AlarmKind, CertificateCause, NodeRenewed, Place};
+use ops_api::{Alarm, AlarmKind, CertificateCause, NodeRenewed, Place, operations::machines::RenewNode};
 use protocol::{
     ids::NodeId,
     time::Instant,
     wire::{
         join::Newcomer,
-        renewal::{ALARM_DAYS, CertificatesInUse, RenewalRequest, days_until},
+        renewal::{ALARM_DAYS, CertificatesInUse, days_until},
     },
 };
 
-use super::{Api, extract::Json, place::node_place, problem::Problem};
+use super::{Caller, Handler, Remedy, Service, ServiceError, place::node_place};
 
 /// Every hall's computers must be given the next CA: that takes months.
 const CA_ALARM_DAYS: i64 = 365;
@@ -26,12 +25,12 @@ pub(super) struct Machine {
 }
 
 /// All that have joined and were not removed.
-pub(super) fn machines(api: &Api) -> Vec<Machine> {
+pub(super) fn machines(service: &Service) -> Vec<Machine> {
     let (own, own_used) = (
-        Newcomer::Coordinator(api.centre.id()),
-        api.certificates.in_use().ok(),
+        Newcomer::Coordinator(service.centre.id()),
+        service.certificates.in_use().ok(),
     );
-    api.centre.read(|state| {
+    service.centre.read(|state| {
         let coordinators = state
             .coordinators()
             .filter(|(_, row)| !row.removed)
@@ -55,30 +54,30 @@ pub(super) fn days_of(machines: &[Machine], id: Newcomer, now: Instant) -> Optio
 }
 
 /// Days until the CA ends.
-pub(super) fn ca_days(api: &Api) -> i64 {
-    let ends = api
+pub(super) fn ca_days(service: &Service) -> i64 {
+    let ends = service
         .certificates
         .endpoint
         .identity()
         .authorities()
         .validity()
         .not_after;
-    days_until(ends.into(), api.now())
+    days_until(ends.into(), service.now())
 }
 
 /// Certificates of machines that end soon, and the CA.
-pub(super) fn alarms(api: &Api) -> Vec<Alarm> {
+pub(super) fn alarms(service: &Service) -> Vec<Alarm> {
     let alarm = |machine: Machine| {
-        let kind = ending(&machine.used?, api.now())?;
+        let kind = ending(&machine.used?, service.now())?;
         let place = match machine.id {
-            Newcomer::Node(id) => api.centre.read(|state| node_place(state, id)),
+            Newcomer::Node(id) => service.centre.read(|state| node_place(state, id)),
             Newcomer::Coordinator(id) => Place::coordinator(id),
         };
         Some(Alarm::new(kind, place))
     };
-    let mut alarms: Vec<Alarm> = machines(api).into_iter().filter_map(alarm).collect();
-    let days_left = ca_days(api);
-    if api.certificates.endpoint.identity().authorities().overlap() {
+    let mut alarms: Vec<Alarm> = machines(service).into_iter().filter_map(alarm).collect();
+    let days_left = ca_days(service);
+    if service.certificates.endpoint.identity().authorities().overlap() {
         alarms.push(Alarm::new(AlarmKind::CaBeingReplaced, Place::CENTRE));
     } else if days_left <= CA_ALARM_DAYS {
         alarms.push(Alarm::new(AlarmKind::CaEnds { days_left }, Place::CENTRE));
@@ -99,23 +98,22 @@ fn ending(used: &CertificatesInUse, now: Instant) -> Option<AlarmKind> {
 }
 
 /// Answers the request that somebody carried here from a node.
-pub(super) async fn renew(
-    State(api): State<Api>,
-    Json(request): Json<RenewalRequest>,
-) -> Result<axum::Json<NodeRenewed>, Problem> {
-    let renewed = api.gateway.renew_carried(&request);
-    let (name, renewed) = renewed.map_err(|why| Problem::conflict(format!("nothing was renewed: {why}")))?;
-    let PeerName::Node(id) = name else {
-        return Err(Problem::bad_request(
-            "this is a coordinator's certificate: see `pariksha-coordinator renew`",
-        ));
-    };
-    let node = api
-        .centre
-        .read(|state| state.node(NodeId(id)).map(|row| row.name.clone()))
-        .unwrap_or_default();
-    tracing::info!(node, "a node gets new certificates by a file");
-    Ok(axum::Json(NodeRenewed { node, renewed }))
+impl Handler for RenewNode {
+    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+        let renewed = service.gateway.renew_carried(&self.body);
+        let (name, renewed) =
+            renewed.map_err(|why| ServiceError::conflict(format!("nothing was renewed: {why}")))?;
+        let PeerName::Node(id) = name else {
+            return Err(ServiceError::bad_request("this is a coordinator's certificate")
+                .remedy(Remedy::RenewCoordinator));
+        };
+        let node = service
+            .centre
+            .read(|state| state.node(NodeId(id)).map(|row| row.name.clone()))
+            .unwrap_or_default();
+        tracing::info!(node, "a node gets new certificates by a file");
+        Ok(NodeRenewed { node, renewed })
+    }
 }
 
 #[cfg(test)]

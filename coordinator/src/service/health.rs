@@ -10,7 +10,7 @@ use protocol::{
 };
 use state::State;
 
-use super::Api;
+use super::Service;
 use crate::sessions::{NodeHealth, latest_health, visitors::Visitors};
 
 /// A node that was restarted confirms copies again within this time, and one that was switched off counts as cut.
@@ -20,9 +20,9 @@ const UNREPLICATED_AFTER_MS: i64 = 10_000;
 pub(super) struct HealthReports(BTreeMap<NodeId, NodeHealth>);
 
 impl HealthReports {
-    pub(super) async fn of(api: &Api) -> Self {
-        let others = api.centre.health_at_others().await;
-        Self(latest_health(others.into_iter().chain(api.gateway.health())))
+    pub(super) async fn of(service: &Service) -> Self {
+        let others = service.centre.health_at_others().await;
+        Self(latest_health(others.into_iter().chain(service.gateway.health())))
     }
 
     /// Sets `replicated`, `slow_line` and `missing_sittings`.

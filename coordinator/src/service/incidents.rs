@@ -2,12 +2,14 @@
 
 use std::collections::BTreeSet;
 
-use axum::extract::State;
-use ops_api::{Alarm, AlarmKind, IncidentRow, LogFault, Place, SeeIncidents};
+use ops_api::{
+    Alarm, AlarmKind, IncidentRow, LogFault, Place,
+    operations::monitoring::{AcknowledgeIncidents, ListIncidents},
+};
 use protocol::time::Instant;
-use state::{Command, Incident, IncidentSource, State as Centrals, bounds::SEEN_PER_COMMAND_MAX};
+use state::{Command, Incident, IncidentSource, State, bounds::SEEN_PER_COMMAND_MAX};
 
-use super::{Api, extract::Json, place::node_place, problem::Problem};
+use super::{Caller, Handler, Service, ServiceError, place::node_place};
 
 /// The status lists at most this many incidents.
 const LISTED_MAX: usize = 100;
@@ -15,33 +17,35 @@ const LISTED_MAX: usize = 100;
 /// The time zone in which nodes date their notes.
 const NOTE_ZONE: &str = "Asia/Kolkata";
 
-pub(super) async fn list(State(api): State<Api>) -> axum::Json<Vec<IncidentRow>> {
-    let all = api.centre.read(Centrals::incidents);
-    axum::Json(rows(&api, all))
+impl Handler for ListIncidents {
+    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+        let all = service.centre.read(State::incidents);
+        Ok(rows(&service, all))
+    }
 }
 
 /// Marks incidents as seen, and returns those of them that were new.
-pub(super) async fn see(
-    State(api): State<Api>,
-    Json(asked): Json<SeeIncidents>,
-) -> Result<axum::Json<Vec<IncidentRow>>, Problem> {
-    let asked: BTreeSet<String> = asked.ids.into_iter().collect();
-    let mut new = api.centre.read(unseen);
-    new.retain(|one| asked.contains(&hex_id(one.id)));
-    let ids: BTreeSet<u64> = new.iter().map(|one| one.id).collect();
-    for part in new.chunks(SEEN_PER_COMMAND_MAX) {
-        let ids = part.iter().map(|one| one.id).collect();
-        api.propose(Command::SeeIncidents { ids }).await?;
+impl Handler for AcknowledgeIncidents {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
+        let asked: BTreeSet<String> = self.body.ids.into_iter().collect();
+        let mut new = service.centre.read(unseen);
+        new.retain(|one| asked.contains(&hex_id(one.id)));
+        let ids: BTreeSet<u64> = new.iter().map(|one| one.id).collect();
+        for part in new.chunks(SEEN_PER_COMMAND_MAX) {
+            let ids = part.iter().map(|one| one.id).collect();
+            service.propose(&caller, Command::SeeIncidents { ids }).await?;
+        }
+        let are_seen = |state: &State| unseen(state).iter().all(|one| !ids.contains(&one.id));
+        service
+            .wait_until_applied(|state| are_seen(state).then_some(()))
+            .await?;
+        let seen = new.into_iter().map(|one| Incident { is_seen: true, ..one });
+        Ok(rows(&service, seen))
     }
-    let are_seen = |state: &Centrals| unseen(state).iter().all(|one| !ids.contains(&one.id));
-    api.wait_until_applied(|state| are_seen(state).then_some(()))
-        .await?;
-    let seen = new.into_iter().map(|one| Incident { is_seen: true, ..one });
-    Ok(axum::Json(rows(&api, seen)))
 }
 
 /// The incidents that nobody has seen, followed by one alarm that asks to mark them.
-pub(super) fn alarms(state: &Centrals) -> Vec<Alarm> {
+pub(super) fn alarms(state: &State) -> Vec<Alarm> {
     let unseen = unseen(state);
     let omitted = unseen.len().saturating_sub(LISTED_MAX) as u64;
     let reminder =
@@ -50,7 +54,7 @@ pub(super) fn alarms(state: &Centrals) -> Vec<Alarm> {
     listed.map(|one| alarm(state, one)).chain(reminder).collect()
 }
 
-fn unseen(state: &Centrals) -> Vec<Incident> {
+fn unseen(state: &State) -> Vec<Incident> {
     let mut all = state.incidents();
     all.retain(|one| !one.is_seen);
     all
@@ -62,15 +66,15 @@ fn hex_id(id: u64) -> String {
 }
 
 /// Takes the state's lock for one incident at a time: those of years are many.
-fn rows(api: &Api, incidents: impl IntoIterator<Item = Incident>) -> Vec<IncidentRow> {
+fn rows(service: &Service, incidents: impl IntoIterator<Item = Incident>) -> Vec<IncidentRow> {
     let row = |incident: Incident| {
         let (id, seen) = (hex_id(incident.id), incident.is_seen);
-        IncidentRow::new(id, seen, api.centre.read(|state| alarm(state, incident)))
+        IncidentRow::new(id, seen, service.centre.read(|state| alarm(state, incident)))
     };
     incidents.into_iter().map(row).collect()
 }
 
-fn alarm(state: &Centrals, incident: Incident) -> Alarm {
+fn alarm(state: &State, incident: Incident) -> Alarm {
     let id = hex_id(incident.id);
     match incident.source {
         IncidentSource::Log(stored) => {

@@ -1,27 +1,25 @@
-//! Answers that take their time: none is made on the runtime's own threads, and long ones are sent while they are made. An
-//! error on the way breaks such an answer off, so that it is never taken for whole.
+//! Work that takes its time. None is done on the runtime's own threads, and long tables are made while they are sent.
 
 use std::iter;
 
-use axum::{
-    body::Body,
-    http::header,
-    response::{IntoResponse, Response},
-};
 use import::spreadsheet;
+use ops_api::{
+    Download,
+    download::{CSV, ChunkError},
+};
 
-use super::problem::Problem;
-use crate::blocking_stream::{ChunkError, blocking_stream};
-
-/// What tables are sent as.
-const CSV: &str = "text/csv; charset=utf-8";
+use super::ServiceError;
 
 /// Rows of a table, as many as are read at once.
 pub(super) type Rows = Result<Vec<Vec<String>>, ChunkError>;
 
 /// Does what may take a while.
-pub(super) async fn work<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> Result<T, Problem> {
-    tokio::task::spawn_blocking(work).await.map_err(Problem::fault)
+pub(super) async fn work<T: Send + 'static>(
+    work: impl FnOnce() -> T + Send + 'static,
+) -> Result<T, ServiceError> {
+    tokio::task::spawn_blocking(work)
+        .await
+        .map_err(ServiceError::fault)
 }
 
 /// A list in pieces of so many.
@@ -33,17 +31,8 @@ pub(super) fn split<T>(list: Vec<T>, at_once: usize) -> impl Iterator<Item = Vec
     })
 }
 
-/// An answer of all these pieces.
-pub(super) fn answer(
-    kind: &'static str,
-    parts: impl Iterator<Item = Result<Vec<u8>, ChunkError>> + Send + 'static,
-) -> Response {
-    let body = Body::from_stream(blocking_stream(parts));
-    ([(header::CONTENT_TYPE, kind)], body).into_response()
-}
-
 /// A table as CSV, under its header line.
-pub(super) fn table(header: Vec<u8>, rows: impl Iterator<Item = Rows> + Send + 'static) -> Response {
+pub(super) fn table(header: Vec<u8>, rows: impl Iterator<Item = Rows> + Send + 'static) -> Download {
     let rows = rows.map(|rows| Ok(spreadsheet::rows(rows?)?));
-    answer(CSV, iter::once(Ok(header)).chain(rows))
+    Download::new(CSV, iter::once(Ok(header)).chain(rows))
 }

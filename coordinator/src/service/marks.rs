@@ -11,28 +11,20 @@ mod withdrawing;
 
 use std::{collections::BTreeSet, sync::Arc};
 
-use axum::extract::{Path, State};
-use ops_api::{KeyChange, MarkingRow, SetTolerance};
+use ops_api::{
+    KeyChange, MarkingRow, SetTolerance,
+    operations::marks::{ChangeTolerance, GetMarkingStatus},
+};
 use papers::{
     AnswerKey, Key, Marks,
     manual::{Mark, Marking, is_same_person},
 };
 use protocol::ids::{ItemNo, SittingId};
-use serde::Deserialize;
 use state::{Command, GivenMark, MARKERS, MarkerRole, ScriptId, ScriptMarks};
 
 pub(super) use history::{Withdrawn, history};
-pub(super) use question::question;
-pub(super) use scripts::scripts;
-pub(super) use taking::take;
-pub(super) use withdrawing::withdraw;
 
-use super::{
-    Api,
-    extract::{Json, Query},
-    long,
-    problem::Problem,
-};
+use super::{Caller, Handler, Remedy, Service, ServiceError, long, lookup::known_sitting};
 use crate::{
     query::policy_of,
     raft::ProposeError,
@@ -40,49 +32,35 @@ use crate::{
         scorer,
         scripts::{ByHand, Script, Scripts},
     },
-    service::extract::known_sitting,
 };
 
 /// The command level from which all coordinators read marks and tolerances that name their worth ([`Mark`]).
 const WORTH_LEVEL: u16 = 5;
 
-/// Which responses are marked: those that count with or without late ones.
-#[derive(Debug, Clone, Copy, Deserialize)]
-pub(super) struct LateQuery {
-    #[serde(default)]
-    count_late: bool,
-}
-
 /// The items of a sitting that people mark, by its latest answer key.
-async fn by_hand(api: &Api, sitting: SittingId) -> Result<Scripts, Problem> {
-    let (key, _) = scorer::answer_key(&api.centre, &api.cluster_key, sitting, None)?;
-    let attempts = Arc::new(api.centre.load(sitting).await?);
-    Ok(Scripts::new(&attempts, &api.cluster_key, &key))
+async fn by_hand(service: &Service, sitting: SittingId) -> Result<Scripts, ServiceError> {
+    let (key, _) = scorer::answer_key(&service.centre, &service.cluster_key, sitting, None)?;
+    let attempts = Arc::new(service.centre.load(sitting).await?);
+    Ok(Scripts::new(&attempts, &service.cluster_key, &key))
 }
 
-fn item_number(item: &str) -> Result<ItemNo, Problem> {
-    item.parse()
-        .map_err(|_| Problem::bad_request(format!("`{item}` is not an item's number")))
-}
-
-fn not_by_hand(sitting: SittingId, item: ItemNo) -> Problem {
-    Problem::conflict(format!(
-        "item {item} of sitting {sitting} is not marked by hand; parikshactl marks status {sitting} lists those that are"
-    ))
+fn not_by_hand(sitting: SittingId, item: ItemNo) -> ServiceError {
+    ServiceError::conflict(format!("item {item} of sitting {sitting} is not marked by hand"))
+        .remedy(Remedy::ListMarkedItems(sitting))
 }
 
 /// The name by which a person has marked an item already, whatever capitals and blanks it is typed with now: under two names one
 /// person would be two markers who agree.
-fn known_as(api: &Api, sitting: SittingId, item: ItemNo, marker: &str) -> String {
-    let names = marker_names(api, sitting, item);
+fn known_as(service: &Service, sitting: SittingId, item: ItemNo, marker: &str) -> String {
+    let names = marker_names(service, sitting, item);
     let same = || names.iter().find(|name| is_same_person(name, marker));
     let known = names.get(marker).or_else(same).cloned();
     known.unwrap_or_else(|| marker.split_whitespace().collect::<Vec<_>>().join(" "))
 }
 
 /// The names under which marks for an item stand.
-fn marker_names(api: &Api, sitting: SittingId, item: ItemNo) -> BTreeSet<String> {
-    api.centre.read(|state| {
+fn marker_names(service: &Service, sitting: SittingId, item: ItemNo) -> BTreeSet<String> {
+    service.centre.read(|state| {
         let given = state
             .marked_scripts(sitting, item)
             .flat_map(|(_, held)| &held.given);
@@ -92,25 +70,23 @@ fn marker_names(api: &Api, sitting: SittingId, item: ItemNo) -> BTreeSet<String>
 }
 
 /// How far the marking of each item is.
-pub(super) async fn status(
-    State(api): State<Api>,
-    Path(sitting): Path<String>,
-    Query(query): Query<LateQuery>,
-) -> Result<axum::Json<Vec<MarkingRow>>, Problem> {
-    let sitting = known_sitting(&api, &sitting)?;
-    let scripts = Arc::new(by_hand(&api, sitting).await?);
-    let work = move || {
-        let row = |(item, rules)| {
-            let all = scripts.of(item, policy_of(query.count_late));
-            marking_row(&api, (sitting, item), rules, &all)
+impl Handler for GetMarkingStatus {
+    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+        let sitting = known_sitting(&service, self.sitting)?;
+        let scripts = Arc::new(by_hand(&service, sitting).await?);
+        let work = move || {
+            let row = |(item, rules)| {
+                let all = scripts.of(item, policy_of(self.count_late));
+                marking_row(&service, (sitting, item), rules, &all)
+            };
+            scripts.items().map(row).collect()
         };
-        scripts.items().map(row).collect()
-    };
-    Ok(axum::Json(long::work(work).await?))
+        long::work(work).await
+    }
 }
 
 fn marking_row(
-    api: &Api,
+    service: &Service,
     (sitting, item): (SittingId, ItemNo),
     rules: &ByHand,
     scripts: &[Script],
@@ -133,7 +109,7 @@ fn marking_row(
             let held = state.script_marks(sitting, item, script.id)?;
             (!held.given.is_empty()).then(|| rules.marking(held))
         };
-        let standing = api.centre.read(held);
+        let standing = service.centre.read(held);
         marked += u32::from(standing.is_some());
         let count = match standing {
             None | Some(Marking::New) => &mut row.new,
@@ -144,7 +120,7 @@ fn marking_row(
         };
         *count += 1;
     }
-    let held = api.centre.read(|state| {
+    let held = service.centre.read(|state| {
         let scripts = state.marked_scripts(sitting, item);
         scripts.filter(|(_, held)| !held.given.is_empty()).count()
     });
@@ -153,41 +129,45 @@ fn marking_row(
 }
 
 /// Says how far two markers of an item may differ.
-pub(super) async fn tolerate(
-    State(api): State<Api>,
-    Path(sitting): Path<String>,
-    Json(request): Json<SetTolerance>,
-) -> Result<axum::Json<SetTolerance>, Problem> {
-    let sitting = known_sitting(&api, &sitting)?;
-    let scripts = by_hand(&api, sitting).await?;
-    let item = request.item;
-    let rules = scripts.item(item).ok_or_else(|| not_by_hand(sitting, item))?;
-    let marks: Marks = request
-        .tolerance
-        .parse()
-        .map_err(|error: qti::marks::NotMarks| Problem::bad_request(error.to_string()))?;
-    let out_of = rules.max;
-    let stored = api.centre.read(|state| {
-        if state.level() >= WORTH_LEVEL {
-            Ok(Mark { marks, out_of }.to_string())
-        } else if rules.first_worth(state, sitting, item) == out_of {
-            Ok(marks.to_string())
-        } else {
-            Err(ProposeError::UpgradeNotFinished(
-                "a tolerance for an item whose worth has changed",
-            ))
-        }
-    })?;
-    api.propose(Command::SetTolerance {
-        sitting,
-        item,
-        tolerance: stored.clone(),
-    })
-    .await?;
-    api.wait_until_applied(|state| (state.tolerance(sitting, item)? == stored).then_some(()))
-        .await?;
-    let tolerance = marks.to_string();
-    Ok(axum::Json(SetTolerance { item, tolerance }))
+impl Handler for ChangeTolerance {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
+        let request = self.body;
+        let sitting = known_sitting(&service, self.sitting)?;
+        let scripts = by_hand(&service, sitting).await?;
+        let item = request.item;
+        let rules = scripts.item(item).ok_or_else(|| not_by_hand(sitting, item))?;
+        let marks: Marks = request
+            .tolerance
+            .parse()
+            .map_err(|error: qti::marks::NotMarks| ServiceError::bad_request(error.to_string()))?;
+        let out_of = rules.max;
+        let stored = service.centre.read(|state| {
+            if state.level() >= WORTH_LEVEL {
+                Ok(Mark { marks, out_of }.to_string())
+            } else if rules.first_worth(state, sitting, item) == out_of {
+                Ok(marks.to_string())
+            } else {
+                Err(ProposeError::UpgradeNotFinished(
+                    "a tolerance for an item whose worth has changed",
+                ))
+            }
+        })?;
+        service
+            .propose(
+                &caller,
+                Command::SetTolerance {
+                    sitting,
+                    item,
+                    tolerance: stored.clone(),
+                },
+            )
+            .await?;
+        service
+            .wait_until_applied(|state| (state.tolerance(sitting, item)? == stored).then_some(()))
+            .await?;
+        let tolerance = marks.to_string();
+        Ok(SetTolerance { item, tolerance })
+    }
 }
 
 /// What the preview of a corrected key says about marks by people. Candidates see an item's worth, so this tells nothing

@@ -8,7 +8,7 @@ use daemon::{
 use ops_api::Wan;
 use protocol::wire::join::Newcomer;
 
-use super::{Api, certificates, status, web};
+use super::{Service, certificates, status, web};
 
 type Coordinator = [(&'static str, u64); 1];
 type Node = [(&'static str, String); 1];
@@ -62,7 +62,7 @@ impl Gauges {
             districts: DistrictGauges::register(metrics),
             alarms: metrics.gauge(
                 "alarms",
-                "Alarms that a person should look at, as parikshactl status lists them",
+                "Alarms that a person should look at, as the status lists them",
             ),
             coordinators_silent: metrics
                 .gauge("coordinators_silent", "Coordinators that do not answer this one"),
@@ -96,36 +96,42 @@ impl Gauges {
     }
 
     /// Sets all of them. Waits for the other coordinators' answers: 0.8 s for a silent one, 4 s behind a busy line.
-    pub(super) async fn set(&self, api: &Api) {
-        self.raft.set(api);
-        let status = status::without_candidates(api).await;
+    pub(super) async fn set(&self, service: &Service) {
+        self.raft.set(service);
+        let status = status::without_candidates(service).await;
         self.districts.set(&status.districts);
         self.alarms.set(count(status.alarm_details.len()));
         self.coordinators_silent
             .set(count(status.coordinators.iter().filter(|row| !row.up).count()));
         // One that fell silent is not shown with what it said once.
         self.disk_free_bytes.clear();
-        for (coordinator, space) in api.centre.spaces() {
+        for (coordinator, space) in service.centre.spaces() {
             let free = self
                 .disk_free_bytes
                 .get_or_create(&[("coordinator", coordinator.0)]);
             free.set(whole(space.free_bytes));
         }
         self.uploads.set(count(
-            api.uploads_max.saturating_sub(api.uploads.available_permits()),
+            service
+                .uploads_max
+                .saturating_sub(service.uploads.available_permits()),
         ));
-        self.clock_ahead_ms.set(api.clock.machine_ahead_ms());
-        self.clocks_doubted.set(count(api.clock.doubts().len()));
-        let machines = certificates::machines(api);
-        let own = certificates::days_of(&machines, Newcomer::Coordinator(api.centre.id()), api.now());
+        self.clock_ahead_ms.set(service.clock.machine_ahead_ms());
+        self.clocks_doubted.set(count(service.clock.doubts().len()));
+        let machines = certificates::machines(service);
+        let own = certificates::days_of(
+            &machines,
+            Newcomer::Coordinator(service.centre.id()),
+            service.now(),
+        );
         self.certificate_days.set(own.unwrap_or_default());
         let days = machines
             .iter()
-            .filter_map(|one| Some(one.used?.days_left(api.now())));
+            .filter_map(|one| Some(one.used?.days_left(service.now())));
         self.least_certificate_days.set(days.min().unwrap_or_default());
-        self.ca_days.set(certificates::ca_days(api));
+        self.ca_days.set(certificates::ca_days(service));
         self.web_certificate_days.clear();
-        for (_, row) in web::rows(api) {
+        for (_, row) in web::rows(service) {
             if let Some(days) = row.days_left {
                 self.web_certificate_days
                     .get_or_create(&[("node", row.node)])
@@ -163,10 +169,10 @@ impl RaftGauges {
         }
     }
 
-    fn set(&self, api: &Api) {
-        let progress = api.centre.progress();
-        self.is_leader.set(i64::from(api.centre.is_leader()));
-        self.has_leader.set(i64::from(api.centre.leader().is_some()));
+    fn set(&self, service: &Service) {
+        let progress = service.centre.progress();
+        self.is_leader.set(i64::from(service.centre.is_leader()));
+        self.has_leader.set(i64::from(service.centre.leader().is_some()));
         self.term.set(whole(progress.term));
         self.last.set(whole(progress.last));
         self.applied.set(whole(progress.applied));
@@ -174,14 +180,14 @@ impl RaftGauges {
         self.purged.set(whole(progress.purged));
         self.proposals.set(whole(progress.proposals));
         self.lag_seconds.clear();
-        for (id, lag) in api.centre.lags() {
+        for (id, lag) in service.centre.lags() {
             let gauge = self.lag_seconds.get_or_create(&[("coordinator", id.0)]);
             gauge.set(whole(lag.as_secs()));
         }
         // What an earlier leader knew of the others is no longer so.
         self.lag.clear();
-        if api.centre.is_leader() {
-            for member in api.centre.members() {
+        if service.centre.is_leader() {
+            for member in service.centre.members() {
                 let lacks = progress.last.saturating_sub(member.matched.unwrap_or(0));
                 self.lag
                     .get_or_create(&[("coordinator", member.id.0)])

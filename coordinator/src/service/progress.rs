@@ -5,14 +5,14 @@ use protocol::{
     merge::MergedAttempt,
 };
 
-use super::Api;
+use super::Service;
 use crate::query::{self, CANDIDATES_AT_ONCE};
 
 /// Whether it is so of any attempt that is in memory; looked at in pieces, so that applying never waits long.
-pub(super) fn any(api: &Api, sitting: SittingId, is_so: impl Fn(&MergedAttempt) -> bool) -> bool {
-    let candidates = api.centre.read(query::candidate_ids);
+pub(super) fn any(service: &Service, sitting: SittingId, is_so: impl Fn(&MergedAttempt) -> bool) -> bool {
+    let candidates = service.centre.read(query::candidate_ids);
     candidates.chunks(CANDIDATES_AT_ONCE).any(|piece| {
-        api.centre.read(|state| {
+        service.centre.read(|state| {
             piece
                 .iter()
                 .filter_map(|&candidate| state.progress(AttemptKey { sitting, candidate }))

@@ -1,38 +1,39 @@
 //! What the centre says of a candidate's receipt: is it genuine, is the submission held, was the published score computed
 //! from exactly those responses.
 
-use axum::extract::State;
-use ops_api::{ReceiptAnswer, ReceiptQuestion};
+use ops_api::{ReceiptAnswer, operations::logs::CheckReceipt};
 use protocol::{
     hash::Hash,
     merge::{LatePolicy, MergedAttempt},
     receipt::{Receipt, SignedReceipt},
 };
 
-use super::{Api, extract::Json, long, problem::Problem, results};
+use super::{Caller, Handler, Service, ServiceError, long, results};
 use crate::query::policy_name;
 
-pub(super) async fn check(
-    State(api): State<Api>,
-    Json(question): Json<ReceiptQuestion>,
-) -> Result<axum::Json<ReceiptAnswer>, Problem> {
-    let signed = question.receipt.signed();
-    let signed =
-        signed.ok_or_else(|| Problem::bad_request("log or signature of the receipt cannot be read"))?;
-    let (centre, receipt) = (api.centre.clone(), signed.receipt.clone());
-    let look = move || {
-        let contradicted = centre.contradicts(receipt.log, receipt.checkpoint)?;
-        Ok::<_, Problem>((contradicted, centre.load_blocking(receipt.attempt.sitting)?))
-    };
-    let (contradicted, attempts) = long::work(look).await??;
-    let mut answer = attempts.read(|state, attempts| {
-        let attempt = attempts.get(signed.receipt.attempt.candidate);
-        answer(state, attempt, &signed, contradicted)
-    });
-    if let Some(set) = api.centre.read(|state| state.current_scores(attempts.sitting())) {
-        answer.warnings = results::warnings::of(&api, set).await?;
+impl Handler for CheckReceipt {
+    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+        let signed = self.body.receipt.signed();
+        let signed = signed
+            .ok_or_else(|| ServiceError::bad_request("log or signature of the receipt cannot be read"))?;
+        let (centre, receipt) = (service.centre.clone(), signed.receipt.clone());
+        let look = move || {
+            let contradicted = centre.contradicts(receipt.log, receipt.checkpoint)?;
+            Ok::<_, ServiceError>((contradicted, centre.load_blocking(receipt.attempt.sitting)?))
+        };
+        let (contradicted, attempts) = long::work(look).await??;
+        let mut answer = attempts.read(|state, attempts| {
+            let attempt = attempts.get(signed.receipt.attempt.candidate);
+            answer(state, attempt, &signed, contradicted)
+        });
+        if let Some(set) = service
+            .centre
+            .read(|state| state.current_scores(attempts.sitting()))
+        {
+            answer.warnings = results::warnings::of(&service, set).await?;
+        }
+        Ok(answer)
     }
-    Ok(axum::Json(answer))
 }
 
 /// `contradicted`: whether the log is held as far as the receipt's mark and says otherwise.

@@ -2,19 +2,20 @@
 
 use std::{collections::BTreeMap, time::Duration};
 
-use axum::extract::{Path, State};
-use ops_api::{Difference, ReconciledDistrict, Reconciliation, ScoreWarning, WarningKind};
+use ops_api::{
+    Difference, ReconciledDistrict, Reconciliation, ScoreWarning, WarningKind, operations::results::Reconcile,
+};
 use protocol::{
     ids::{DistrictId, LogId, NodeId, Sequence, SittingId},
     time::Instant,
 };
-use state::State as Centrals;
+use state::State;
 
-use super::{Api, long, problem::Problem, status};
+use super::{Caller, Handler, Service, ServiceError, long, status};
 use crate::{
     query,
     scoring::staleness,
-    service::extract::{known_sitting, unknown_sitting},
+    service::lookup::{known_sitting, unknown_sitting},
     sessions::NodeSession,
 };
 
@@ -24,47 +25,46 @@ const ARRIVAL_WITHIN: Duration = Duration::from_secs(3);
 
 type Sessions = BTreeMap<NodeId, NodeSession>;
 
-pub(super) async fn reconcile(
-    State(api): State<Api>,
-    Path(sitting): Path<String>,
-) -> Result<axum::Json<Reconciliation>, Problem> {
-    let sitting = known_sitting(&api, &sitting)?;
-    let sessions = status::all_sessions(&api).await;
-    let heads = heads(&api, &sessions);
-    arrival(&api, &heads).await;
-    let now = api.now();
-    let attempts = api.centre.load(sitting).await?;
-    let standing = api.centre.read(|state| state.current_scores(sitting));
-    let warnings = match standing {
-        Some(set) => {
-            let staleness = api.staleness.clone();
-            long::work(move || staleness.warnings(set)).await??
-        }
-        None => Vec::from_iter(api.centre.read(|state| staleness::withdrawal(state, sitting))),
-    };
-    let report = attempts.read(|state, _| {
-        let mut report = state.reconcile_with(sitting, &heads)?;
-        let is_outdated = warnings.iter().any(|warning| warning.outdated);
-        if is_outdated {
-            report.mark_outdated();
-        }
-        let districts = report.districts.iter();
-        let districts = districts.map(|district| reconciled(state, district, &sessions, now));
-        Some(Reconciliation {
-            sitting,
-            balances: report.balances() && !is_outdated,
-            districts: districts.collect(),
-            policy: standing.map(|set| query::policy_name(set.policy).to_owned()),
-            warnings,
-        })
-    });
-    report.map(axum::Json).ok_or_else(|| unknown_sitting(sitting))
+impl Handler for Reconcile {
+    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+        let sitting = known_sitting(&service, self.sitting)?;
+        let sessions = status::all_sessions(&service).await;
+        let heads = heads(&service, &sessions);
+        arrival(&service, &heads).await;
+        let now = service.now();
+        let attempts = service.centre.load(sitting).await?;
+        let standing = service.centre.read(|state| state.current_scores(sitting));
+        let warnings = match standing {
+            Some(set) => {
+                let staleness = service.staleness.clone();
+                long::work(move || staleness.warnings(set)).await??
+            }
+            None => Vec::from_iter(service.centre.read(|state| staleness::withdrawal(state, sitting))),
+        };
+        let report = attempts.read(|state, _| {
+            let mut report = state.reconcile_with(sitting, &heads)?;
+            let is_outdated = warnings.iter().any(|warning| warning.outdated);
+            if is_outdated {
+                report.mark_outdated();
+            }
+            let districts = report.districts.iter();
+            let districts = districts.map(|district| reconciled(state, district, &sessions, now));
+            Some(Reconciliation {
+                sitting,
+                balances: report.balances() && !is_outdated,
+                districts: districts.collect(),
+                policy: standing.map(|set| query::policy_name(set.policy).to_owned()),
+                warnings,
+            })
+        });
+        report.ok_or_else(|| unknown_sitting(sitting))
+    }
 }
 
 /// A warning if nodes of the sitting's districts are not heard: their candidates may be missing from its scores altogether.
-pub(super) async fn unheard(api: &Api, sitting: SittingId) -> Option<ScoreWarning> {
-    let (sessions, now) = (status::all_sessions(api).await, api.now());
-    let names: Vec<String> = api.centre.read(|state| {
+pub(super) async fn unheard(service: &Service, sitting: SittingId) -> Option<ScoreWarning> {
+    let (sessions, now) = (status::all_sessions(service).await, service.now());
+    let names: Vec<String> = service.centre.read(|state| {
         let districts = state
             .sitting(sitting)
             .into_iter()
@@ -84,13 +84,13 @@ pub(super) async fn unheard(api: &Api, sitting: SittingId) -> Option<ScoreWarnin
 }
 
 /// Waits a little until all that the nodes say they have is here.
-pub(super) async fn arrived(api: &Api) {
-    let sessions = status::all_sessions(api).await;
-    arrival(api, &heads(api, &sessions)).await;
+pub(super) async fn arrived(service: &Service) {
+    let sessions = status::all_sessions(service).await;
+    arrival(service, &heads(service, &sessions)).await;
 }
 
 fn reconciled(
-    state: &Centrals,
+    state: &State,
     district: &state::DistrictReconciliation,
     sessions: &Sessions,
     now: Instant,
@@ -115,7 +115,7 @@ fn reconciled(
 }
 
 /// What nodes that are not heard may hold and the centre cannot know.
-fn not_known(state: &Centrals, district: DistrictId, sessions: &Sessions, now: Instant) -> Vec<String> {
+fn not_known(state: &State, district: DistrictId, sessions: &Sessions, now: Instant) -> Vec<String> {
     let joined = state
         .nodes()
         .filter(|(_, row)| row.district == district && row.contact.is_some());
@@ -137,10 +137,10 @@ fn not_known(state: &Centrals, district: DistrictId, sessions: &Sessions, now: I
 }
 
 /// How many records a node has, by its signed word, that the centre lacks.
-pub(super) async fn undelivered(api: &Api, node: NodeId) -> u64 {
-    let heads = heads(api, &status::all_sessions(api).await);
+pub(super) async fn undelivered(service: &Service, node: NodeId) -> u64 {
+    let heads = heads(service, &status::all_sessions(service).await);
     let lacking = |(log, head): (&LogId, &Sequence)| {
-        let held = api.centre.read(|state| state.watermark(log).sequence);
+        let held = service.centre.read(|state| state.watermark(log).sequence);
         head.0.saturating_sub(held.0)
     };
     heads
@@ -152,8 +152,8 @@ pub(super) async fn undelivered(api: &Api, node: NodeId) -> u64 {
 
 /// How far logs go by their nodes' signed words: the last that any coordinator heard, and the last that the state keeps,
 /// which outlives the coordinators' processes.
-fn heads(api: &Api, sessions: &Sessions) -> BTreeMap<LogId, Sequence> {
-    let mut heads: BTreeMap<LogId, Sequence> = api.centre.read(|state| {
+fn heads(service: &Service, sessions: &Sessions) -> BTreeMap<LogId, Sequence> {
+    let mut heads: BTreeMap<LogId, Sequence> = service.centre.read(|state| {
         let signed = state.signed_heads();
         signed
             .map(|(log, signed)| (log, signed.checkpoint.head.sequence))
@@ -167,13 +167,13 @@ fn heads(api: &Api, sessions: &Sessions) -> BTreeMap<LogId, Sequence> {
 }
 
 /// Waits a little until this coordinator has applied what the nodes say they have.
-async fn arrival(api: &Api, heads: &BTreeMap<LogId, Sequence>) {
-    let all_here = |state: &Centrals| {
+async fn arrival(service: &Service, heads: &BTreeMap<LogId, Sequence>) {
+    let all_here = |state: &State| {
         heads
             .iter()
             .all(|(log, head)| state.watermark(log).sequence >= *head)
             .then_some(())
     };
     // Not in time: the caller goes on with what is there, and the reconciliation names what is missing.
-    let _ = tokio::time::timeout(ARRIVAL_WITHIN, api.wait_until_applied(all_here)).await;
+    let _ = tokio::time::timeout(ARRIVAL_WITHIN, service.wait_until_applied(all_here)).await;
 }

@@ -1,8 +1,7 @@
 //! The centre has an exam opened again. Only nodes write to attempts, so this is an order to the district, which lapses if it does not
 //! arrive soon: the candidate may have gone home.
 
-use axum::extract::{Path, State};
-use ops_api::{Reopen, ReopenOrdered};
+use ops_api::{Reopen, ReopenOrdered, operations::sittings::ReopenAttempt};
 use protocol::{
     feed::Reopening,
     ids::{AttemptKey, CandidateId, DistrictId, GrantId},
@@ -10,11 +9,7 @@ use protocol::{
 };
 use state::Command;
 
-use super::{
-    Api,
-    extract::{Json, known_sitting},
-    problem::Problem,
-};
+use super::{Caller, Handler, Remedy, Service, ServiceError, lookup::known_sitting};
 
 const MINUTE_MS: u32 = 60_000;
 
@@ -27,41 +22,46 @@ const MINUTES_MAX: u16 = 240;
 /// With less time left, none may be left when the order arrives.
 const LEFT_MIN_MS: u32 = 2 * MINUTE_MS;
 
-pub(super) async fn reopen(
-    State(api): State<Api>,
-    Path(sitting): Path<String>,
-    Json(asked): Json<Reopen>,
-) -> Result<axum::Json<ReopenOrdered>, Problem> {
-    let attempt = AttemptKey {
-        sitting: known_sitting(&api, &sitting)?,
-        candidate: CandidateId(asked.candidate),
-    };
-    if asked.why.trim().is_empty() {
-        return Err(Problem::bad_request("say why: it is kept with the exam"));
+impl Handler for ReopenAttempt {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
+        let asked = self.body;
+        let attempt = AttemptKey {
+            sitting: known_sitting(&service, self.sitting)?,
+            candidate: CandidateId(asked.candidate),
+        };
+        if asked.why.trim().is_empty() {
+            return Err(ServiceError::bad_request("say why: it is kept with the exam"));
+        }
+        if asked.minutes > MINUTES_MAX {
+            return Err(ServiceError::bad_request(format!(
+                "give {MINUTES_MAX} minutes at most"
+            )));
+        }
+        let _loaded = service
+            .centre
+            .load(attempt.sitting)
+            .await
+            .map_err(ServiceError::fault)?;
+        let (district, name, order) = service
+            .centre
+            .read(|state| order_for(state, attempt, &asked, service.now()))?;
+        let (id, lapses) = (order.id, order.lapses.0);
+        service
+            .propose(&caller, Command::Reopen { district, order })
+            .await?;
+        let carried_out = service.wait_until_applied(|state| {
+            state
+                .progress(attempt)
+                .filter(|held| held.reopened.contains_key(&id))?
+                .deadline()
+        });
+        let deadline = carried_out.await.ok().map(|at| at.0);
+        Ok(ReopenOrdered {
+            name,
+            deadline,
+            lapses,
+        })
     }
-    if asked.minutes > MINUTES_MAX {
-        return Err(Problem::bad_request(format!(
-            "give {MINUTES_MAX} minutes at most"
-        )));
-    }
-    let _loaded = api.centre.load(attempt.sitting).await.map_err(Problem::fault)?;
-    let (district, name, order) = api
-        .centre
-        .read(|state| order_for(state, attempt, &asked, api.now()))?;
-    let (id, lapses) = (order.id, order.lapses.0);
-    api.propose(Command::Reopen { district, order }).await?;
-    let carried_out = api.wait_until_applied(|state| {
-        state
-            .progress(attempt)
-            .filter(|held| held.reopened.contains_key(&id))?
-            .deadline()
-    });
-    let deadline = carried_out.await.ok().map(|at| at.0);
-    Ok(axum::Json(ReopenOrdered {
-        name,
-        deadline,
-        lapses,
-    }))
 }
 
 /// Where it goes, the candidate's name, and the order.
@@ -70,15 +70,15 @@ fn order_for(
     attempt: AttemptKey,
     asked: &Reopen,
     now: Instant,
-) -> Result<(DistrictId, String, Reopening), Problem> {
+) -> Result<(DistrictId, String, Reopening), ServiceError> {
     let number = attempt.candidate;
     let who = state.candidate(number).ok_or_else(|| {
-        Problem::not_found(format!(
+        ServiceError::not_found(format!(
             "the roster has no candidate {number}; give the number on the admit card"
         ))
     })?;
     let refused = |why: &str| {
-        Problem::conflict(format!(
+        ServiceError::conflict(format!(
             "the exam of candidate {number} ({}) is not opened again: {why}",
             who.name
         ))
@@ -98,9 +98,10 @@ fn order_for(
         )));
     }
     if asked.minutes == 0 && ends.since_ms(now) < LEFT_MIN_MS.into() {
-        return Err(refused(
-            "its time is over, or nearly so: say with --minutes how long the candidate may go on",
-        ));
+        return Err(
+            refused("its time is over, or nearly so: say how long the candidate may go on")
+                .remedy(Remedy::GiveMinutes),
+        );
     }
     let order = Reopening {
         id: GrantId(rand::random()),

@@ -5,9 +5,11 @@ mod concerned;
 mod needs;
 mod past;
 
-use axum::extract::State;
 use import::spreadsheet;
-use ops_api::{InputError, REGISTERED_PAGE, Registered, RosterChunk, RosterEntry, RosterTaken};
+use ops_api::{
+    InputError, REGISTERED_PAGE, Registered, RosterChunk, RosterEntry, RosterTaken,
+    operations::districts::{ImportRoster, ListCandidates, PreviewRoster},
+};
 use protocol::{
     hash::Hash,
     ids::{CandidateId, DistrictId},
@@ -15,41 +17,27 @@ use protocol::{
     roster::{Candidate, access_code_hash, normal_access_code},
     time::Instant,
 };
-use serde::Deserialize;
 use state::Command;
 
-use super::{
-    Api,
-    extract::{Json, Query},
-    problem::Problem,
-};
+use super::{Caller, Handler, Service, ServiceError};
 
-/// Which page of the registered.
-#[derive(Debug, Deserialize)]
-pub(super) struct Page {
-    /// The last number of the page before; 0 for the first.
-    #[serde(default)]
-    after: u32,
-    /// Whether needs are told. Only when asked: an earlier `parikshactl` refuses a field that it does not know.
-    #[serde(default)]
-    needs: bool,
-}
-
-pub(super) async fn registered(State(api): State<Api>, Query(page): Query<Page>) -> axum::Json<Registered> {
-    let candidates: Vec<RosterEntry> = api.centre.read(|state| {
-        let after = state.candidates_after(CandidateId(page.after));
-        let entry = |candidate: &Candidate| RosterEntry {
-            needs: state.needs(candidate.id).filter(|_| page.needs).cloned(),
-            ..entry(&registered_as(state, candidate))
-        };
-        after.take(REGISTERED_PAGE).map(entry).collect()
-    });
-    let is_full = candidates.len() == REGISTERED_PAGE;
-    let next_after = candidates.last().filter(|_| is_full).map(|last| last.number);
-    axum::Json(Registered {
-        candidates,
-        next_after,
-    })
+impl Handler for ListCandidates {
+    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+        let candidates: Vec<RosterEntry> = service.centre.read(|state| {
+            let after = state.candidates_after(CandidateId(self.after.unwrap_or_default()));
+            let entry = |candidate: &Candidate| RosterEntry {
+                needs: state.needs(candidate.id).filter(|_| self.needs).cloned(),
+                ..entry(&registered_as(state, candidate))
+            };
+            after.take(REGISTERED_PAGE).map(entry).collect()
+        });
+        let is_full = candidates.len() == REGISTERED_PAGE;
+        let next_after = candidates.last().filter(|_| is_full).map(|last| last.number);
+        Ok(Registered {
+            candidates,
+            next_after,
+        })
+    }
 }
 
 /// A candidate as they were last registered: a change of district that waits counts.
@@ -75,66 +63,65 @@ fn entry(candidate: &Candidate) -> RosterEntry {
 }
 
 /// Takes a chunk whole or not at all. An entry's place in the chunk, from 1, is its line in the errors.
-pub(super) async fn take(
-    State(api): State<Api>,
-    Json(chunk): Json<RosterChunk>,
-) -> Result<axum::Json<RosterTaken>, Problem> {
-    let needs = needs::wanted(&api, &chunk)?;
-    let wanted = checked(&api, chunk)?;
-    let imported = wanted.len() as u64;
-    let now = api.now();
-    let past = api.centre.read(|state| past::sittings(state, &wanted, now));
-    let (candidates, moves, concerned) = api.centre.read(|state| {
-        let concerned = wanted
-            .iter()
-            .flat_map(|one| concerned::of(state, one, now))
-            .collect();
-        let mut moves = Vec::new();
-        let placed = wanted.iter().map(|one| placed(state, one, now, &mut moves));
-        (placed.collect::<Vec<Candidate>>(), moves, concerned)
-    });
-    let last = candidates.last().cloned();
-    let command = if api.centre.read(state::State::has_withdrawals) {
-        Command::EnrolPastWithdrawn { candidates }
-    } else {
-        Command::Enrol { candidates }
-    };
-    api.propose(command).await?;
-    // Coordinators of before 20 December 2026 stop at this command: it is given only where somebody sits.
-    if !moves.is_empty() {
-        api.propose(Command::MoveLater { moves }).await?;
+impl Handler for ImportRoster {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
+        let needs = needs::wanted(&service, &self.body)?;
+        let wanted = checked(&service, self.body)?;
+        let imported = wanted.len() as u64;
+        let now = service.now();
+        let past = service.centre.read(|state| past::sittings(state, &wanted, now));
+        let (candidates, moves, concerned) = service.centre.read(|state| {
+            let concerned = wanted
+                .iter()
+                .flat_map(|one| concerned::of(state, one, now))
+                .collect();
+            let mut moves = Vec::new();
+            let placed = wanted.iter().map(|one| placed(state, one, now, &mut moves));
+            (placed.collect::<Vec<Candidate>>(), moves, concerned)
+        });
+        let last = candidates.last().cloned();
+        let command = if service.centre.read(state::State::has_withdrawals) {
+            Command::EnrolPastWithdrawn { candidates }
+        } else {
+            Command::Enrol { candidates }
+        };
+        service.propose(&caller, command).await?;
+        // Coordinators of level 0 stop at this command: it is given only where somebody sits.
+        if !moves.is_empty() {
+            service.propose(&caller, Command::MoveLater { moves }).await?;
+        }
+        needs::set(&service, &caller, needs).await?;
+        if let Some(last) = last {
+            service
+                .wait_until_applied(|state| (state.candidate(last.id) == Some(&last)).then_some(()))
+                .await?;
+        }
+        Ok(RosterTaken {
+            imported,
+            concerned,
+            past,
+        })
     }
-    needs::set(&api, needs).await?;
-    if let Some(last) = last {
-        api.wait_until_applied(|state| (state.candidate(last.id) == Some(&last)).then_some(()))
-            .await?;
-    }
-    Ok(axum::Json(RosterTaken {
-        imported,
-        concerned,
-        past,
-    }))
 }
 
 /// Whom a chunk would concern; changes nothing.
-pub(super) async fn preview(
-    State(api): State<Api>,
-    Json(chunk): Json<RosterChunk>,
-) -> Result<axum::Json<RosterTaken>, Problem> {
-    needs::wanted(&api, &chunk)?;
-    let wanted = checked(&api, chunk)?;
-    let now = api.now();
-    let concerned = api.centre.read(|state| {
-        wanted
-            .iter()
-            .flat_map(|one| concerned::of(state, one, now))
-            .collect()
-    });
-    Ok(axum::Json(RosterTaken {
-        imported: 0,
-        concerned,
-        past: api.centre.read(|state| past::sittings(state, &wanted, now)),
-    }))
+impl Handler for PreviewRoster {
+    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+        needs::wanted(&service, &self.body)?;
+        let wanted = checked(&service, self.body)?;
+        let now = service.now();
+        let concerned = service.centre.read(|state| {
+            wanted
+                .iter()
+                .flat_map(|one| concerned::of(state, one, now))
+                .collect()
+        });
+        Ok(RosterTaken {
+            imported: 0,
+            concerned,
+            past: service.centre.read(|state| past::sittings(state, &wanted, now)),
+        })
+    }
 }
 
 /// The candidate as registered now: who sits an exam stays in their district until it is over.
@@ -156,24 +143,24 @@ fn placed(
 }
 
 /// The candidates that a chunk names, or everything that is wrong with it.
-fn checked(api: &Api, chunk: RosterChunk) -> Result<Vec<Candidate>, Problem> {
+fn checked(service: &Service, chunk: RosterChunk) -> Result<Vec<Candidate>, ServiceError> {
     let count = chunk.candidates.len();
     if count > ROSTER_PAGE_MAX {
-        return Err(Problem::bad_request(format!(
+        return Err(ServiceError::bad_request(format!(
             "at most {ROSTER_PAGE_MAX} candidates a request; send it in chunks"
         )));
     }
-    let cluster = api
+    let cluster = service
         .centre
         .read(|state| state.cluster().map(|cluster| cluster.code_key));
     let code_key =
-        cluster.ok_or_else(|| Problem::unavailable("this coordinator does not know its cluster yet"))?;
+        cluster.ok_or_else(|| ServiceError::unavailable("this coordinator does not know its cluster yet"))?;
     let mut candidates = Vec::with_capacity(count);
     let mut errors = Vec::new();
     for (line, entry) in (1..).zip(chunk.candidates) {
         errors.extend(formulas(line, &entry));
         errors.extend(needs::fault(line, &entry));
-        let held = api.centre.read(|state| {
+        let held = service.centre.read(|state| {
             let held = state.candidate(CandidateId(entry.number))?;
             Some(registered_as(state, held))
         });
@@ -189,7 +176,7 @@ fn checked(api: &Api, chunk: RosterChunk) -> Result<Vec<Candidate>, Problem> {
     if errors.is_empty() {
         Ok(candidates)
     } else {
-        Err(Problem::input(errors))
+        Err(ServiceError::input(errors))
     }
 }
 

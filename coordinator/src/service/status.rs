@@ -3,17 +3,19 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use axum::extract::State;
-use ops_api::{Alarm, AlarmKind, CandidateCounts, CoordinatorRow, DistrictStatus, NodeStatus, Status, Wan};
+use ops_api::{
+    Alarm, AlarmKind, CandidateCounts, CoordinatorRow, DistrictStatus, NodeStatus, Status, Wan,
+    operations::{machines::ListCoordinators, monitoring::GetStatus},
+};
 use protocol::{
     ids::{CoordinatorId, DistrictId, NodeId},
     time::Instant,
     wire::join::Newcomer,
 };
-use state::State as Centrals;
+use state::State;
 
 use super::{
-    Api,
+    Caller, Handler, Service, ServiceError,
     alarms::{self, silent_nodes},
     attendance::{self, Attendance},
     certificates, copies,
@@ -28,23 +30,28 @@ use crate::{
 /// A node reports every second; silence for this long is a cut. A busy machine may leave out several.
 const CUT_AFTER_MS: i64 = 10_000;
 
-pub(super) async fn status(State(api): State<Api>) -> axum::Json<Status> {
-    let attendance = Attendance::of(&api).await;
-    axum::Json(status_with(&api, &attendance).await.with_command_line_alarms())
+impl Handler for GetStatus {
+    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+        let attendance = Attendance::of(&service).await;
+        Ok(status_with(&service, &attendance).await)
+    }
 }
 
 /// The status without the walk over all candidates: their counts are zero, and alarms about halls are missing.
-pub(super) async fn without_candidates(api: &Api) -> Status {
-    status_with(api, &Attendance::default()).await
+pub(super) async fn without_candidates(service: &Service) -> Status {
+    status_with(service, &Attendance::default()).await
 }
 
-async fn status_with(api: &Api, attendance: &Attendance) -> Status {
-    let ((reported, answered), readiness, health) =
-        tokio::join!(sessions_and_answers(api), reasons(api), HealthReports::of(api));
-    let now = api.now();
-    let twice = running_twice(api, &reported, now).await;
+async fn status_with(service: &Service, attendance: &Attendance) -> Status {
+    let ((reported, answered), readiness, health) = tokio::join!(
+        sessions_and_answers(service),
+        reasons(service),
+        HealthReports::of(service)
+    );
+    let now = service.now();
+    let twice = running_twice(service, &reported, now).await;
     let sessions = freshest(reported);
-    let districts: Vec<DistrictStatus> = api.centre.read(|state| {
+    let districts: Vec<DistrictStatus> = service.centre.read(|state| {
         let district = |(id, row): (DistrictId, &state::DistrictRow)| {
             let mut nodes = node_statuses(state, id, &sessions, now);
             for node in &mut nodes {
@@ -55,54 +62,56 @@ async fn status_with(api: &Api, attendance: &Attendance) -> Status {
         };
         state.districts().map(district).collect()
     });
-    let mut alarms = alarms::of_centre(api, &answered);
+    let mut alarms = alarms::of_centre(service, &answered);
     alarms.extend(attendance.alarms(
         &districts,
-        |node| attendance::last_record_at(api, sessions.get(&node)?),
+        |node| attendance::last_record_at(service, sessions.get(&node)?),
         now,
     ));
     alarms.extend(districts.iter().flat_map(|district| silent_nodes(district, now)));
-    alarms.extend(api.centre.read(|state| health.alarms(state, &districts, now)));
+    alarms.extend(service.centre.read(|state| health.alarms(state, &districts, now)));
     let nodes = districts.iter().flat_map(|district| &district.nodes);
     for id in nodes.map(|node| NodeId(node.id)).filter(|id| twice.contains(id)) {
-        let place = api.centre.read(|state| node_place(state, id));
+        let place = service.centre.read(|state| node_place(state, id));
         alarms.push(Alarm::new(AlarmKind::NodeRunsTwice, place));
     }
     Status {
-        leader: api.centre.leader().map(|id| id.0),
-        coordinators: coordinator_rows(api, &answered),
+        leader: service.centre.leader().map(|id| id.0),
+        coordinators: coordinator_rows(service, &answered),
         districts,
         alarms: Vec::new(),
         alarm_details: alarms,
     }
 }
 
-pub(super) async fn coordinators(State(api): State<Api>) -> axum::Json<Vec<CoordinatorRow>> {
-    let (_, answered) = sessions_and_answers(&api).await;
-    axum::Json(coordinator_rows(&api, &answered))
+impl Handler for ListCoordinators {
+    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+        let (_, answered) = sessions_and_answers(&service).await;
+        Ok(coordinator_rows(&service, &answered))
+    }
 }
 
 /// What all coordinators know of all nodes.
-pub(super) async fn all_sessions(api: &Api) -> BTreeMap<NodeId, NodeSession> {
-    freshest(sessions_and_answers(api).await.0)
+pub(super) async fn all_sessions(service: &Service) -> BTreeMap<NodeId, NodeSession> {
+    freshest(sessions_and_answers(service).await.0)
 }
 
 /// Looks a second time where a node has two logs: it may only have been restarted.
-async fn running_twice(api: &Api, reported: &[NodeSession], now: Instant) -> BTreeSet<NodeId> {
+async fn running_twice(service: &Service, reported: &[NodeSession], now: Instant) -> BTreeSet<NodeId> {
     let lately = now.plus_ms(-(copies::REPORTS_WITHIN.as_millis() as i64));
     let suspects = copies::with_several_logs(reported, lately);
     if suspects.is_empty() {
         return suspects;
     }
     tokio::time::sleep(copies::REPORTS_WITHIN).await;
-    let (reported, _) = sessions_and_answers(api).await;
+    let (reported, _) = sessions_and_answers(service).await;
     &copies::with_several_logs(&reported, now) & &suspects
 }
 
 /// What each coordinator has heard of nodes, and which of them answered.
-async fn sessions_and_answers(api: &Api) -> (Vec<NodeSession>, Vec<CoordinatorId>) {
-    let others = api.centre.sessions_of_others().await;
-    let mut answered = vec![api.centre.id()];
+async fn sessions_and_answers(service: &Service) -> (Vec<NodeSession>, Vec<CoordinatorId>) {
+    let others = service.centre.sessions_of_others().await;
+    let mut answered = vec![service.centre.id()];
     answered.extend(
         others
             .iter()
@@ -110,13 +119,13 @@ async fn sessions_and_answers(api: &Api) -> (Vec<NodeSession>, Vec<CoordinatorId
             .map(|(id, _)| *id),
     );
     let reported = others.into_iter().filter_map(|(_, sessions)| sessions).flatten();
-    (reported.chain(api.gateway.sessions()).collect(), answered)
+    (reported.chain(service.gateway.sessions()).collect(), answered)
 }
 
 /// What nodes gave as reasons why they are not ready, to whichever coordinator.
-async fn reasons(api: &Api) -> BTreeMap<NodeId, Vec<String>> {
-    let others = api.centre.not_ready_at_others().await;
-    let own = Visitors::not_ready(&api.gateway);
+async fn reasons(service: &Service) -> BTreeMap<NodeId, Vec<String>> {
+    let others = service.centre.not_ready_at_others().await;
+    let own = Visitors::not_ready(&service.gateway);
     latest(others.into_iter().chain(own))
 }
 
@@ -129,7 +138,7 @@ fn latest(readiness: impl Iterator<Item = NodeReasons>) -> BTreeMap<NodeId, Vec<
 
 /// The node's own reasons while it is linked, and what is known here of its program.
 fn not_ready(
-    state: &Centrals,
+    state: &State,
     district: DistrictId,
     node: &NodeStatus,
     readiness: &BTreeMap<NodeId, Vec<String>>,
@@ -153,14 +162,14 @@ fn not_ready(
         .collect()
 }
 
-fn coordinator_rows(api: &Api, answered: &[CoordinatorId]) -> Vec<CoordinatorRow> {
-    let leader = api.centre.leader();
-    let members = api.centre.members();
-    let own = api.centre.id();
-    let applied = *api.centre.applied().borrow();
-    let spaces = api.centre.spaces();
-    let machines = certificates::machines(api);
-    api.centre.read(|state| {
+fn coordinator_rows(service: &Service, answered: &[CoordinatorId]) -> Vec<CoordinatorRow> {
+    let leader = service.centre.leader();
+    let members = service.centre.members();
+    let own = service.centre.id();
+    let applied = *service.centre.applied().borrow();
+    let spaces = service.centre.spaces();
+    let machines = certificates::machines(service);
+    service.centre.read(|state| {
         let registered = state.coordinators().filter(|(_, row)| !row.removed);
         let row = |(id, row): (CoordinatorId, &state::CoordinatorRow)| {
             let member = members.iter().find(|member| member.id == id);
@@ -172,7 +181,7 @@ fn coordinator_rows(api: &Api, answered: &[CoordinatorId]) -> Vec<CoordinatorRow
                 } else {
                     member.and_then(|member| member.matched)
                 },
-                certificate_days: certificates::days_of(&machines, Newcomer::Coordinator(id), api.now()),
+                certificate_days: certificates::days_of(&machines, Newcomer::Coordinator(id), service.now()),
                 leader: leader == Some(id),
                 voter: member.is_some_and(|member| member.role == MemberRole::Voter),
                 free_bytes: spaces
@@ -182,7 +191,7 @@ fn coordinator_rows(api: &Api, answered: &[CoordinatorId]) -> Vec<CoordinatorRow
                 link_address: row.entry.link_address.clone(),
                 ops_url: state.ops_url(id).unwrap_or_else(|| {
                     if id == own {
-                        api.own_url.to_string()
+                        service.own_url.to_string()
                     } else {
                         String::new()
                     }
@@ -194,7 +203,7 @@ fn coordinator_rows(api: &Api, answered: &[CoordinatorId]) -> Vec<CoordinatorRow
 }
 
 fn node_statuses(
-    state: &Centrals,
+    state: &State,
     district: DistrictId,
     sessions: &BTreeMap<NodeId, NodeSession>,
     now: Instant,
@@ -214,7 +223,7 @@ pub(super) fn is_connected(session: &NodeSession, now: Instant) -> bool {
 }
 
 fn node_status(
-    state: &Centrals,
+    state: &State,
     id: NodeId,
     name: &str,
     session: Option<&NodeSession>,

@@ -1,13 +1,12 @@
 //! A sealed paper read again by the people who made it: to keep it, to print it, to prove that it is the file that a second setter
 //! read. **Nobody reads a paper here before it is released, nor its answer key before its last sitting is over.**
 
-use axum::{
-    extract::{Path, State},
-    http::header,
-    response::IntoResponse,
-};
 use import::exported_paper::ExportedPaper;
-use ops_api::{KeyChange, PaperCompared};
+use ops_api::{
+    Document, KeyChange, PaperCompared,
+    download::JSON,
+    operations::papers::{ComparePaper, ExportPaper, ImportPaper},
+};
 use papers::difference::differences;
 use protocol::{
     ids::{KeyVersion, PaperRef},
@@ -15,21 +14,19 @@ use protocol::{
 };
 
 use super::{
-    Api, answer_key,
-    extract::{Query, Upload, paper_ref},
-    long,
-    problem::Problem,
+    Caller, Handler, Remedy, Service, ServiceError, answer_key, long,
+    lookup::{paper_ref, unknown_paper},
     progress,
-    publish::{self, ImportQuery, read_file},
+    publish::{self, read_file},
 };
 
 /// The version of a key that came with its paper.
 const FIRST_KEY: KeyVersion = KeyVersion(1);
 
 /// Whether nobody can sit a paper any more: from then on its answer key may be read. A paper that nobody ever sat is not over.
-pub(super) fn is_over(api: &Api, paper: PaperRef) -> bool {
-    let now = api.now();
-    let sittings: Vec<_> = api.centre.read(|state| {
+pub(super) fn is_over(service: &Service, paper: PaperRef) -> bool {
+    let now = service.now();
+    let sittings: Vec<_> = service.centre.read(|state| {
         state
             .sittings()
             .filter(|sitting| sitting.paper == paper)
@@ -44,9 +41,10 @@ pub(super) fn is_over(api: &Api, paper: PaperRef) -> bool {
         attempt.submission().is_none() && attempt.deadline().is_some_and(|end| now < end)
     };
     let nobody_sits = |sitting| {
-        api.centre
+        service
+            .centre
             .load_blocking(sitting)
-            .is_ok_and(|_loaded| !progress::any(api, sitting, is_open))
+            .is_ok_and(|_loaded| !progress::any(service, sitting, is_open))
     };
     !sittings.is_empty()
         && has_ended
@@ -64,76 +62,78 @@ pub(super) fn not_yet() -> KeyChange {
 }
 
 /// The paper with its corrected key, as a file that can be imported again.
-pub(super) async fn content(
-    State(api): State<Api>,
-    Path(paper): Path<String>,
-) -> Result<impl IntoResponse, Problem> {
-    let paper = paper_ref(&paper)?;
-    let version = api.centre.read(|state| Some(state.paper(paper)?.key_version));
-    let version = version.ok_or_else(|| {
-        Problem::not_found(format!(
-            "there is no paper {paper}; parikshactl paper list shows them"
-        ))
-    })?;
-    let (is_released, is_withdrawn) = api
-        .centre
-        .read(|state| (state.is_released(paper), state.withdrawal(paper).is_some()));
-    if !is_released {
-        let why = if is_withdrawn {
-            "was withdrawn before its release"
-        } else {
-            "is not released"
+impl Handler for ExportPaper {
+    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+        let paper = paper_ref(&self.paper)?;
+        let version = service.centre.read(|state| Some(state.paper(paper)?.key_version));
+        let version = version.ok_or_else(|| unknown_paper(paper))?;
+        let (is_released, is_withdrawn) = service
+            .centre
+            .read(|state| (state.is_released(paper), state.withdrawal(paper).is_some()));
+        if !is_released {
+            let why = if is_withdrawn {
+                "was withdrawn before its release"
+            } else {
+                "is not released"
+            };
+            return Err(ServiceError::conflict(format!(
+                "paper {paper} {why}, and nobody reads it before that; compare it with the file instead"
+            ))
+            .remedy(Remedy::ComparePaper));
+        }
+        let work = move || {
+            let key = is_over(&service, paper)
+                .then(|| answer_key::of_version(&service, paper, version))
+                .transpose()?;
+            let exported = ExportedPaper::new(publish::opened(&service, paper)?, key);
+            serde_json::to_vec(&exported).map_err(ServiceError::fault)
         };
-        return Err(Problem::conflict(format!(
-            "paper {paper} {why}, and nobody reads it before that; compare it with the file instead \
-             (parikshactl paper compare)"
-        )));
+        let json = long::work(work).await??;
+        Ok(Document::new(JSON, json))
     }
-    let work = move || {
-        let key = is_over(&api, paper)
-            .then(|| answer_key::of_version(&api, paper, version))
-            .transpose()?;
-        let exported = ExportedPaper::new(publish::opened(&api, paper)?, key);
-        serde_json::to_vec(&exported).map_err(Problem::fault)
-    };
-    let json = long::work(work).await??;
-    Ok(([(header::CONTENT_TYPE, "application/json")], json))
 }
 
 /// Compares the sealed paper, as it was published, with a file. Says which questions differ, and nothing of what they say.
-pub(super) async fn compare(
-    State(api): State<Api>,
-    Path(paper): Path<String>,
-    Query(query): Query<ImportQuery>,
-    upload: Upload,
-) -> Result<axum::Json<PaperCompared>, Problem> {
-    let paper = paper_ref(&paper)?;
-    let work = move || {
-        let sealed = publish::opened(&api, paper)?;
-        let (file, _) = read_file(&upload.bytes, &query.titled())?;
-        let version = api.centre.read(|state| Some(state.paper(paper)?.key_version));
-        let with = |version| {
-            let key = answer_key::of_version(&api, paper, version)?;
-            Ok::<_, Problem>(differences((&sealed, &key), (&file.paper, &file.key)))
+impl Handler for ComparePaper {
+    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+        let paper = paper_ref(&self.paper)?;
+        let import = ImportPaper {
+            // The file is not published, so any title will do.
+            title: Some("compared".to_owned()),
+            partial: self.partial,
+            version_of: None,
+            format: self.format,
+            language: self.language,
+            keep_order: self.keep_order,
+            body: self.body,
         };
-        let mut differences = with(FIRST_KEY)?;
-        let mut remark = String::new();
-        if let Some(version) = version.filter(|version| *version != FIRST_KEY) {
-            let with_corrected = with(version)?;
-            remark = if with_corrected.len() < differences.len() {
-                differences = with_corrected;
-                format!("the answer key is the corrected one, version {version}")
-            } else {
-                format!(
-                    "the answer key was corrected since; it was compared as it was published, and version {version} counts"
-                )
+        let work = move || {
+            let sealed = publish::opened(&service, paper)?;
+            let (file, _) = read_file(&import)?;
+            let version = service.centre.read(|state| Some(state.paper(paper)?.key_version));
+            let with = |version| {
+                let key = answer_key::of_version(&service, paper, version)?;
+                Ok::<_, ServiceError>(differences((&sealed, &key), (&file.paper, &file.key)))
             };
-        }
-        Ok::<_, Problem>(PaperCompared {
-            paper: paper.to_string(),
-            differences,
-            remark,
-        })
-    };
-    Ok(axum::Json(long::work(work).await??))
+            let mut differences = with(FIRST_KEY)?;
+            let mut remark = String::new();
+            if let Some(version) = version.filter(|version| *version != FIRST_KEY) {
+                let with_corrected = with(version)?;
+                remark = if with_corrected.len() < differences.len() {
+                    differences = with_corrected;
+                    format!("the answer key is the corrected one, version {version}")
+                } else {
+                    format!(
+                        "the answer key was corrected since; it was compared as it was published, and version {version} counts"
+                    )
+                };
+            }
+            Ok::<_, ServiceError>(PaperCompared {
+                paper: paper.to_string(),
+                differences,
+                remark,
+            })
+        };
+        long::work(work).await?
+    }
 }

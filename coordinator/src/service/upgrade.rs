@@ -1,45 +1,54 @@
 //! The end of an upgrade: a person says that all machines run the new version and that none will go back. From then on the centre gives
 //! commands that earlier coordinators do not know.
 
-use axum::extract::State;
 use futures::future::join_all;
 use link::TrustAnchor;
-use ops_api::{UpgradeNode, UpgradeRow, UpgradeState};
+use ops_api::{
+    UpgradeNode, UpgradeRow, UpgradeState,
+    operations::machines::{FinishUpgrade, GetUpgrade},
+};
 use state::{Command, LEVEL};
 
-use super::{Api, alarms, problem::Problem, status};
+use super::{Caller, Handler, Service, ServiceError, alarms, status};
 
-pub(super) async fn show(State(api): State<Api>) -> axum::Json<UpgradeState> {
-    axum::Json(upgrade(&api).await)
-}
-
-pub(super) async fn finish(State(api): State<Api>) -> Result<axum::Json<UpgradeState>, Problem> {
-    let found = upgrade(&api).await;
-    let late: Vec<String> = found
-        .coordinators
-        .iter()
-        .filter(|one| !one.ready)
-        .map(|one| one.id.to_string())
-        .collect();
-    if !late.is_empty() {
-        return Err(Problem::conflict(format!(
-            "the upgrade is not finished: coordinator {} does not answer or runs an earlier version. Start it with this version, or remove it",
-            late.join(", ")
-        )));
+impl Handler for GetUpgrade {
+    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+        Ok(upgrade(&service).await)
     }
-    api.propose(Command::FinishUpgrade { level: LEVEL }).await?;
-    api.wait_until_applied(|state| (state.level() >= LEVEL).then_some(()))
-        .await?;
-    Ok(axum::Json(upgrade(&api).await))
 }
 
-async fn upgrade(api: &Api) -> UpgradeState {
-    let (levels, sessions) = tokio::join!(api.centre.who_knows_levels(), status::all_sessions(api));
-    let known = TrustAnchor::Trusted(api.certificates.endpoint.identity().authorities().clone());
-    let members = api.centre.members();
+impl Handler for FinishUpgrade {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
+        let found = upgrade(&service).await;
+        let late: Vec<String> = found
+            .coordinators
+            .iter()
+            .filter(|one| !one.ready)
+            .map(|one| one.id.to_string())
+            .collect();
+        if !late.is_empty() {
+            return Err(ServiceError::conflict(format!(
+                "the upgrade is not finished: coordinator {} does not answer or runs an earlier version. Start it with this version, or remove it",
+                late.join(", ")
+            )));
+        }
+        service
+            .propose(&caller, Command::FinishUpgrade { level: LEVEL })
+            .await?;
+        service
+            .wait_until_applied(|state| (state.level() >= LEVEL).then_some(()))
+            .await?;
+        Ok(upgrade(&service).await)
+    }
+}
+
+async fn upgrade(service: &Service) -> UpgradeState {
+    let (levels, sessions) = tokio::join!(service.centre.who_knows_levels(), status::all_sessions(service));
+    let known = TrustAnchor::Trusted(service.certificates.endpoint.identity().authorities().clone());
+    let members = service.centre.members();
     let row = async |(id, ready)| {
         let version = match members.iter().find(|member| member.id == id && ready) {
-            _ if id == api.centre.id() => Some(env!("CARGO_PKG_VERSION").to_owned()),
+            _ if id == service.centre.id() => Some(env!("CARGO_PKG_VERSION").to_owned()),
             Some(member) => upkeep::centre::version_at(&member.link_address, &known).await,
             None => None,
         };
@@ -49,7 +58,7 @@ async fn upgrade(api: &Api) -> UpgradeState {
             version,
         }
     };
-    let nodes = api.centre.read(|state| {
+    let nodes = service.centre.read(|state| {
         let joined = state.nodes().filter(|(_, row)| row.contact.is_some());
         let nodes = joined.map(|(id, row)| UpgradeNode {
             name: row.name.clone(),
@@ -61,7 +70,7 @@ async fn upgrade(api: &Api) -> UpgradeState {
         nodes.collect()
     });
     UpgradeState {
-        finished: alarms::is_upgrade_finished(api),
+        finished: alarms::is_upgrade_finished(service),
         coordinators: join_all(levels.into_iter().map(row)).await,
         nodes,
     }

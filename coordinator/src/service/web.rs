@@ -1,8 +1,10 @@
 //! Certificates that browsers trust: which nodes need one, and handing one to its node by the feed. `parikshactl web` obtains them.
 
-use axum::extract::{Path, State};
 use link::web::{self, Request};
-use ops_api::{Alarm, AlarmKind, WebChain, WebRow};
+use ops_api::{
+    Alarm, AlarmKind, WebRow,
+    operations::machines::{ListWebCertificates, SetWebCertificate},
+};
 use protocol::{
     ids::NodeId,
     time::Instant,
@@ -10,59 +12,65 @@ use protocol::{
 };
 use state::Command;
 
-use super::{Api, extract::Json, place::node_place, problem::Problem};
+use super::{Caller, Handler, Remedy, Service, ServiceError, place::node_place};
 
-pub(super) async fn list(State(api): State<Api>) -> axum::Json<Vec<WebRow>> {
-    axum::Json(rows(&api).into_iter().map(|(_, row)| row).collect())
+impl Handler for ListWebCertificates {
+    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+        Ok(rows(&service).into_iter().map(|(_, row)| row).collect())
+    }
 }
 
-pub(super) async fn put(
-    State(api): State<Api>,
-    Path(name): Path<String>,
-    Json(given): Json<WebChain>,
-) -> Result<axum::Json<WebRow>, Problem> {
-    let its_row = || {
-        let found = rows(&api)
-            .into_iter()
-            .find(|(_, row)| row.node.eq_ignore_ascii_case(&name));
-        found.ok_or_else(|| {
-            Problem::not_found(format!(
-                "there is no node {name}; parikshactl web list shows them"
-            ))
-        })
-    };
-    let (node, row) = its_row()?;
-    let refused = |why: String| Problem::conflict(format!("the certificate for {name} was not taken: {why}"));
-    let request = row.request.and_then(|request| Request::read(&request).ok());
-    let request = request
-        .ok_or_else(|| refused("the node has asked for none; parikshactl web list says why".into()))?;
-    let chain = web::certificates_in(&given.chain).map_err(|error| refused(error.to_string()))?;
-    if Instant::from(request.answered_by(&chain).map_err(refused)?.not_after) <= api.now() {
-        return Err(refused("it has ended".into()));
+impl Handler for SetWebCertificate {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
+        let name = self.node;
+        let its_row = || {
+            let found = rows(&service)
+                .into_iter()
+                .find(|(_, row)| row.node.eq_ignore_ascii_case(&name));
+            found.ok_or_else(|| {
+                ServiceError::not_found(format!("there is no node {name}"))
+                    .remedy(Remedy::ListWebCertificates)
+            })
+        };
+        let (node, row) = its_row()?;
+        let refused =
+            |why: String| ServiceError::conflict(format!("the certificate for {name} was not taken: {why}"));
+        let request = row.request.and_then(|request| Request::read(&request).ok());
+        let request = request
+            .ok_or_else(|| refused("the node has asked for none".into()).remedy(Remedy::CheckWebRequests))?;
+        let chain = web::certificates_in(&self.body.chain).map_err(|error| refused(error.to_string()))?;
+        if Instant::from(request.answered_by(&chain).map_err(refused)?.not_after) <= service.now() {
+            return Err(refused("it has ended".into()));
+        }
+        service
+            .propose(
+                &caller,
+                Command::SetWebCertificate {
+                    node,
+                    chain: chain.clone(),
+                },
+            )
+            .await?;
+        service
+            .wait_until_applied(|state| (state.web(node)?.chain == chain).then_some(()))
+            .await?;
+        Ok(its_row()?.1)
     }
-    api.propose(Command::SetWebCertificate {
-        node,
-        chain: chain.clone(),
-    })
-    .await?;
-    api.wait_until_applied(|state| (state.web(node)?.chain == chain).then_some(()))
-        .await?;
-    Ok(axum::Json(its_row()?.1))
 }
 
 /// Certificates for browsers that end soon.
-pub(super) fn alarms(api: &Api) -> Vec<Alarm> {
+pub(super) fn alarms(service: &Service) -> Vec<Alarm> {
     let alarm = |(id, row): (NodeId, WebRow)| {
         let days_left = row.days_left.filter(|days| *days <= URGENT_DAYS)?;
-        let place = api.centre.read(|state| node_place(state, id));
+        let place = service.centre.read(|state| node_place(state, id));
         Some(Alarm::new(AlarmKind::WebCertificateEnds { days_left }, place))
     };
-    rows(api).into_iter().filter_map(alarm).collect()
+    rows(service).into_iter().filter_map(alarm).collect()
 }
 
 /// Of all nodes that have joined. Requests and chains are read outside the state's lock.
-pub(super) fn rows(api: &Api) -> Vec<(NodeId, WebRow)> {
-    let nodes: Vec<_> = api.centre.read(|state| {
+pub(super) fn rows(service: &Service) -> Vec<(NodeId, WebRow)> {
+    let nodes: Vec<_> = service.centre.read(|state| {
         let nodes = state.nodes().filter_map(|(id, row)| {
             let host = web::name_in(&row.contact.as_ref()?.candidate_url);
             Some((
@@ -74,7 +82,7 @@ pub(super) fn rows(api: &Api) -> Vec<(NodeId, WebRow)> {
         });
         nodes.collect()
     });
-    let now = api.now();
+    let now = service.now();
     let rows = nodes.into_iter().map(|(id, node, host, held)| {
         let request = Request::read(&held.request)
             .ok()

@@ -43,6 +43,7 @@ impl State {
     }
 
     fn decide(&mut self, stamped: &Stamped, changes: &mut Changes) -> Result<Outcome, Rejection> {
+        let (at, by) = (stamped.at, stamped.by.as_str());
         match &stamped.command {
             Command::InitCluster { .. }
             | Command::AddDistrict { .. }
@@ -63,7 +64,7 @@ impl State {
             | Command::MoveNode { .. }
             | Command::MoveSharingPrivate { .. } => self.decide_world(&stamped.command, changes),
             Command::RemoveNode { node, token_key } => {
-                self.registry.remove_node(*node, *token_key, stamped.at, changes)
+                self.registry.remove_node(*node, *token_key, at, changes)
             }
             Command::ImportCandidates { .. }
             | Command::Enrol { .. }
@@ -75,25 +76,17 @@ impl State {
             | Command::CorrectKey { .. }
             | Command::Release { .. } => self.decide_paper(stamped, changes),
             Command::CreateSitting(new) => self.registry.create_sitting(new, changes),
-            Command::Frames { frames } => {
-                let bringer = Courier {
-                    at: stamped.at,
-                    by: &stamped.by,
-                };
-                self.deliver(frames, bringer, changes)
-            }
+            Command::Frames { frames } => self.deliver(frames, Courier { at, by }, changes),
             Command::RecordScores { .. }
             | Command::RecordScoreInputs { .. }
             | Command::DecideReview { .. }
             | Command::CorrectNames { .. } => self.decide_results(stamped, changes),
             Command::SetEvidenceKeys(keys) => self.evidence.set_keys(keys, changes),
-            Command::NoteHead(signed) => Ok(self.note_head(signed, stamped.at, changes)),
+            Command::NoteHead(signed) => Ok(self.note_head(signed, at, changes)),
             Command::AssignMarks { .. } | Command::WithdrawMarks { .. } | Command::SetTolerance { .. } => {
                 self.decide_marks(stamped, changes)
             }
-            Command::Decide { act, officer } => {
-                self.registry.decide(act, officer.as_deref(), stamped.at, changes)
-            }
+            Command::Decide { act, officer } => self.registry.decide(act, officer.as_deref(), at, changes),
             Command::SetCheck(check) => self.registry.set_check(*check, changes),
             Command::SetGate { district, gate } => self.registry.set_gate(*district, gate, changes),
             Command::PlanSitting { sitting, versions } => {
@@ -104,14 +97,10 @@ impl State {
                 let rule = Clashes::NotWithdrawn;
                 self.registry.plan_sitting(sitting, versions, rule, changes)
             }
-            Command::Reopen { district, order } => {
-                self.registry.reopen(*district, order, stamped.at, changes)
-            }
+            Command::Reopen { district, order } => self.registry.reopen(*district, order, at, changes),
             Command::SeeIncidents { ids } => self.see_incidents(ids, changes),
             Command::NoteLost { sittings } => self.registry.note_lost(sittings, changes),
-            Command::TakeBackSitting { sitting } => {
-                self.registry.take_back_sitting(*sitting, stamped.at, changes)
-            }
+            Command::TakeBackSitting { sitting } => self.registry.take_back_sitting(*sitting, at, changes),
         }
     }
 }

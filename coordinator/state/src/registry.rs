@@ -4,6 +4,7 @@
 mod certificates;
 mod cluster;
 mod consent;
+mod districts;
 mod gates;
 mod hosts;
 mod joins;

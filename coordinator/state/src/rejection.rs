@@ -14,9 +14,7 @@ use crate::script::ScriptId;
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 pub enum Rejection {
     /// Before the first command of all.
-    #[error(
-        "the cluster is not initialised; start the first coordinator (pariksha-coordinator init, then run)"
-    )]
+    #[error("the cluster is not initialised; start the first coordinator")]
     NotInitialised = 0,
     /// A second, different initialisation.
     #[error("the cluster is initialised already, as {name}; use the data directory of that cluster")]
@@ -57,14 +55,14 @@ pub enum Rejection {
         max: u64,
     } = 5,
     /// No such district.
-    #[error("there is no district {0}; parikshactl district list shows them")]
+    #[error("there is no district {0}")]
     UnknownDistrict(DistrictId) = 6,
     /// The name is in use.
     #[error("a district named {0} exists already")]
     DistrictNameTaken(String) = 7,
     /// The name is in use.
     #[error(
-        "a node named {0} has joined already; give the new node another name, or first remove the old one: parikshactl node remove {0}. `node replace {0}` removes it and invites the new one"
+        "a node named {0} has joined already; give the new node another name, or first remove the old one"
     )]
     NodeNameTaken(String) = 8,
     /// A node of that name is expected elsewhere.
@@ -130,10 +128,10 @@ pub enum Rejection {
         given: u32,
     } = 20,
     /// No such paper.
-    #[error("there is no paper {0}; parikshactl paper list shows them")]
+    #[error("there is no paper {0}")]
     UnknownPaper(PaperId) = 21,
     /// No such version.
-    #[error("there is no paper {0}; parikshactl paper list shows them")]
+    #[error("there is no paper {0}")]
     UnknownPaperVersion(PaperRef) = 22,
     /// Somebody else published meanwhile.
     #[error(
@@ -152,7 +150,7 @@ pub enum Rejection {
     #[error("paper {0} was released with another key; nodes hold that one, nothing was changed")]
     ReleasedOtherwise(PaperRef) = 25,
     /// The sitting would close before it opens.
-    #[error("the sitting closes before it opens; give a later --closes")]
+    #[error("the sitting closes before it opens")]
     SittingWindow = 26,
     /// The attempt's duration is out of bounds; holds it in milliseconds.
     #[error("an attempt of {0} ms is not possible; it lasts one second to one day")]
@@ -161,7 +159,7 @@ pub enum Rejection {
     #[error("the sitting names no district, or one twice")]
     SittingDistricts = 28,
     /// No such sitting.
-    #[error("there is no sitting {0}; parikshactl sitting list shows them")]
+    #[error("there is no sitting {0}")]
     UnknownSitting(SittingId) = 29,
     /// No such version of the key.
     #[error("paper {paper} has no answer key version {version}")]
@@ -175,9 +173,7 @@ pub enum Rejection {
     #[error("the command was not routed to what applies it: a fault of this program, report it")]
     Misrouted = 31,
     /// The paper has no such item.
-    #[error(
-        "sitting {sitting} has no item {item}; parikshactl marks status {sitting} lists the items marked by hand"
-    )]
+    #[error("sitting {sitting} has no item {item}")]
     UnknownItem {
         /// Of which sitting.
         sitting: SittingId,
@@ -210,10 +206,10 @@ pub enum Rejection {
         marker: String,
     } = 37,
     /// Where there are officers, one of them must say so.
-    #[error("this needs an officer's approval: give an officer's token with --officer-token FILE")]
+    #[error("this needs an officer's approval")]
     OfficerNeeded = 38,
     /// Not an officer, or not any more.
-    #[error("there is no officer {0}; parikshactl officer list shows them")]
+    #[error("there is no officer {0}")]
     UnknownOfficer(String) = 39,
     /// The name is in use, or was.
     #[error("an officer named {0} is known already; give another name")]
@@ -262,7 +258,7 @@ pub enum Rejection {
     /// A newcomer calls a coordinator's host its own.
     #[error(
         "`{host}` belongs to coordinator {coordinator}; give host names and addresses of this machine's own. If that \
-         coordinator is lost, remove it first: parikshactl coordinator remove {coordinator}"
+         coordinator is lost, remove it first"
     )]
     HostOfCoordinator {
         /// What was given.
@@ -284,14 +280,10 @@ pub enum Rejection {
         district: String,
     } = 51,
     /// One person, two officers.
-    #[error(
-        "this secret is officer {0}'s already; each officer makes their own: parikshactl officer secret FILE"
-    )]
+    #[error("this secret is officer {0}'s already; each officer makes their own")]
     OfficerSecretTaken(String) = 52,
     /// Everybody who operates would be that officer.
-    #[error(
-        "this is the operators' token; the officer makes a secret of their own: parikshactl officer secret FILE"
-    )]
+    #[error("this is the operators' token; the officer makes a secret of their own")]
     OperatorsToken = 53,
     /// One would be left, who could appoint anybody.
     #[error(
@@ -299,13 +291,13 @@ pub enum Rejection {
     )]
     TwoOfficersStay(String) = 54,
     /// No such node, or one that left.
-    #[error("there is no node {0}; parikshactl node list shows them")]
+    #[error("there is no node {0}")]
     UnknownNode(NodeId) = 55,
     /// It was removed, perhaps because it was stolen.
     #[error("node {0} was removed and never returns; join the machine with a new token")]
     NodeLeft(NodeId) = 56,
     /// Two operators at once.
-    #[error("somebody else has changed the CA just now; parikshactl ca show says how it stands")]
+    #[error("somebody else has changed the CA just now")]
     AuthoritiesChanged = 57,
 }
 

@@ -64,8 +64,8 @@ fn before_the_exam() -> [Route; 4] {
             .problem(404, "`no-photo`: nobody brought one to this node."),
         Route::get("get_paper", "/papers/{paper}/{version}", papers::paper)
             .summary("Get the sealed paper of one of my sittings, until it is withdrawn")
-            .parameter::<PaperId>()
-            .parameter::<PaperVersion>()
+            .parameter::<PaperId>("paper")
+            .parameter::<PaperVersion>("version")
             .returns_media(&["application/octet-stream"])
             .conditional(&[])
             .in_district()
@@ -78,7 +78,7 @@ fn before_the_exam() -> [Route; 4] {
                  device has the attempt: a node that has not heard of that stay, or of the attempt, goes on after it, with its \
                  deadline. Once the attempt is handed in, another device gets only the receipt.",
             )
-            .parameter::<SittingId>()
+            .parameter::<SittingId>("id")
             .takes::<StartForm>()
             .returns::<StartReply>()
             .writes()
@@ -142,6 +142,7 @@ pub fn document() -> String {
                       address may carry the query `ask`, 1 to 32 random characters of a-z and 0-9, and its answer then has the \
                       header `Asked` with the same.",
         base_path: BASE_PATH,
+        other_schemas: Vec::new(),
         bearer_schemes: vec![
             BearerScheme {
                 name: "sign_in_token",

@@ -5,7 +5,7 @@ use axum::{
     handler::Handler,
     routing::{MethodFilter, MethodRouter, on},
 };
-use protocol::openapi::{Body, Header, Operation, Response, Type};
+use protocol::openapi::{Body, Header, Operation, Parameter, Response, Type};
 use schemars::JsonSchema;
 
 use super::{
@@ -142,9 +142,14 @@ impl Route {
         self
     }
 
-    /// The type of the path's next parameter.
-    pub(super) fn parameter<T: JsonSchema>(mut self) -> Self {
-        self.operation.path_parameters.push(Type::of::<T>());
+    /// The type of a parameter that the path names.
+    pub(super) fn parameter<T: JsonSchema>(mut self, name: &'static str) -> Self {
+        self.operation.parameters.push(Parameter {
+            name,
+            description: "",
+            is_required: true,
+            value: Type::of::<T>(),
+        });
         self
     }
 

@@ -16,6 +16,7 @@
 
 pub mod clock;
 pub mod drain;
+pub mod generated_docs;
 pub mod local_user;
 pub mod machine;
 pub mod metrics;

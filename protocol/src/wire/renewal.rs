@@ -72,8 +72,9 @@ pub struct HeldCertificate {
 /// A request or its answer as a file that somebody carries is smaller than this. The file is the message as JSON.
 pub const CARRIED_BYTES_MAX: usize = 64 * 1024;
 
-/// What a member asks.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+/// A member's certificates, with proofs that it has their keys.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[schemars(with = "serde_json::Map<String, serde_json::Value>")]
 pub struct RenewalRequest {
     /// For the link.
     pub link: HeldCertificate,

@@ -2,7 +2,10 @@
 
 use std::path::Path;
 
-use ops_api::{KeyChange, KeyCorrected, KeyEffect, KeyPreview, MarksChange, ScoreAgain};
+use ops_api::{
+    KeyChange, KeyCorrected, KeyEffect, KeyPreview, MarksChange, ScoreAgain, Upload,
+    operations::papers::{CorrectKey, PreviewKey},
+};
 
 use crate::{client::Client, failure::Failure, files, output::Output};
 
@@ -16,9 +19,11 @@ pub(super) async fn correct(
     client: &Client,
     output: &Output,
 ) -> Result<(), Failure> {
-    let csv = files::read_input(file)?;
-    let path = ["papers", paper, "key", "preview"];
-    let work = client.post_csv(&path, &[], csv.clone());
+    let (paper, body) = (paper.to_owned(), Upload::from(files::read_input(file)?));
+    let work = client.call(PreviewKey {
+        paper: paper.clone(),
+        body: body.clone(),
+    });
     let preview: KeyPreview = output.spin("comparing the keys", work).await?;
     if dry_run {
         output.show(&preview, described)?;
@@ -32,8 +37,7 @@ pub(super) async fn correct(
     if !yes && !preview.changes.is_empty() && !output.agreed("Make this the answer key?") {
         return Err(Failure::Other("nothing was changed".to_owned()));
     }
-    let path = ["papers", paper, "key"];
-    let work = client.post_csv(&path, &[], csv);
+    let work = client.call(CorrectKey { paper, body });
     let corrected: KeyCorrected = output.spin("correcting the answer key", work).await?;
     output.show(&corrected, correction)
 }

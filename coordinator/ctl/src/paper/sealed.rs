@@ -8,7 +8,10 @@ use import::{
     exported_paper::{BEGINNING, ExportedPaper},
     format::Format,
 };
-use ops_api::{PaperCompared, input_errors};
+use ops_api::{
+    PaperCompared, input_errors,
+    operations::papers::{ComparePaper, ExportPaper},
+};
 
 use super::input;
 use crate::{
@@ -45,11 +48,14 @@ pub(super) async fn compare(
     output: &Output,
 ) -> Result<(), Failure> {
     let input = input::read(file, format)?;
-    let mut query = vec![("language", language)];
-    query.extend(input.format.id().map(|id| ("format", id.to_owned())));
-    query.extend(keep_order.map(|keep_order| ("keep_order", keep_order.name().to_owned())));
-    let path = ["papers", paper, "compare"];
-    let work = client.post_file(&path, &query, input.bytes);
+    let work = client.call(ComparePaper {
+        paper: paper.to_owned(),
+        partial: false,
+        format: input.format.id().map(str::to_owned),
+        language: Some(language),
+        keep_order: keep_order.map(|order| order.name().to_owned()),
+        body: input.bytes.into(),
+    });
     let compared: PaperCompared = output.spin("comparing", work).await?;
     output.show(&compared, |compared| {
         let remark = match compared.remark.as_str() {
@@ -107,8 +113,14 @@ pub(super) async fn export(
 }
 
 async fn content(paper: &str, client: &Client, output: &Output) -> Result<Vec<u8>, Failure> {
-    let path = ["papers", paper, "content"];
-    let mut response = output.spin("asking", client.stream(&path, &[])).await?;
+    let mut response = output
+        .spin(
+            "asking",
+            client.download(ExportPaper {
+                paper: paper.to_owned(),
+            }),
+        )
+        .await?;
     let mut bytes = Vec::new();
     while let Some(piece) = client::piece(&mut response).await? {
         bytes.extend_from_slice(&piece);

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use export::analysis::{HEADER, row, workbook};
-use ops_api::AnalysisRow;
+use ops_api::{AnalysisRow, operations::results::AnalyseItems};
 use protocol::ids::SittingId;
 
 use super::warnings;
@@ -25,12 +25,12 @@ pub(super) async fn analyse(
     client: &Client,
     output: &Output,
 ) -> Result<(), Failure> {
-    let path = ["sittings", &sitting.to_string(), "analysis"];
-    let query: Vec<(&str, String)> = key_version
-        .iter()
-        .map(|version| ("key_version", version.to_string()))
-        .collect();
-    let report: AnalysisRow = output.spin("analysing", client.get_with(&path, &query)).await?;
+    let request = AnalyseItems {
+        sitting,
+        key_version,
+        count_late: None,
+    };
+    let report = output.spin("analysing", client.call(request)).await?;
     match out {
         Some(out) => save(&report, out, output)?,
         None => output.show(&report, text)?,

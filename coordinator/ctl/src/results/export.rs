@@ -12,7 +12,8 @@ use export::{
     table::{Format, TableWriter},
 };
 use ops_api::{
-    ClusterRow, ScoreSetRow, ScoreWarning,
+    ScoreSetRow, ScoreWarning,
+    operations::{logs::GetCluster, results::ExportTable},
     tables::{self, Table},
 };
 
@@ -44,7 +45,7 @@ pub(super) async fn folder(
     }
     prepare(folder)?;
     let set = chosen(options, &sets::list(options.sitting, client).await?)?;
-    let cluster: ClusterRow = client.get(&["cluster"]).await?;
+    let cluster = client.call(GetCluster {}).await?;
     let mut files = Vec::new();
     for table in tables::EXPORTED {
         let what = format!("writing {}", table.name);
@@ -116,13 +117,14 @@ async fn write_table(
     (folder, format): (&Path, ExportFormat),
     client: &Client,
 ) -> Result<FileEntry, Failure> {
-    let path = ["sittings", &options.sitting.to_string(), "tables", table.name];
-    let query = [
-        ("key_version", set.key_version.to_string()),
-        ("count_late", (set.policy == warnings::COUNT_LATE).to_string()),
-        ("all_columns", true.to_string()),
-    ];
-    let mut response = client.stream(&path, &query).await?;
+    let request = ExportTable {
+        sitting: options.sitting,
+        table: table.name.to_owned(),
+        key_version: Some(set.key_version),
+        count_late: Some(set.policy == warnings::COUNT_LATE),
+        all_columns: true,
+    };
+    let mut response = client.download(request).await?;
     let name = format!("{}.{}", table.name, format.ending());
     let file: PathBuf = folder.join(&name);
     let broken = |error| Failure::Other(format!("{}: {error}", file.display()));

@@ -1,6 +1,9 @@
 //! Corrections of names in results: `parikshactl result correct-name`, and `roster import --correct-results`.
 
-use ops_api::{CorrectNames, NameChange, NameCorrection, NamesCorrected, ShownName};
+use ops_api::{
+    CorrectNames, NameChange, NameCorrection, NamesCorrected, ShownName,
+    operations::results::CorrectResultNames,
+};
 use protocol::{ids::SittingId, limits::ROSTER_PAGE_MAX};
 
 use crate::{client::Client, failure::Failure, output::Output};
@@ -11,11 +14,12 @@ pub(crate) async fn correct(
     corrections: &[NameCorrection],
     client: &Client,
 ) -> Result<NamesCorrected, Failure> {
-    let path = ["sittings", &sitting.to_string(), "names"];
     let mut all = NamesCorrected::default();
     for chunk in corrections.chunks(ROSTER_PAGE_MAX) {
-        let candidates = chunk.to_vec();
-        let done: NamesCorrected = client.post(&path, &CorrectNames { candidates }).await?;
+        let body = CorrectNames {
+            candidates: chunk.to_vec(),
+        };
+        let done = client.call(CorrectResultNames { sitting, body }).await?;
         all.corrected.extend(done.corrected);
         all.skipped.extend(done.skipped);
         all.unchanged += done.unchanged;

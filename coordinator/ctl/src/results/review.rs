@@ -1,14 +1,18 @@
 //! `parikshactl result review` and `decide`: answers that no rule can score.
 
-use ops_api::{Decide, DecisionRow, ReviewRow};
+use ops_api::{
+    Decide, DecisionRow, ReviewRow,
+    operations::results::{DecideReview, ListReviews},
+};
 use protocol::ids::SittingId;
 
 use super::{sets, warnings};
 use crate::{client::Client, failure::Failure, output::Output, times};
 
 pub(super) async fn list(sitting: SittingId, client: &Client, output: &Output) -> Result<(), Failure> {
-    let path = ["sittings", &sitting.to_string(), "review"];
-    let rows: Vec<ReviewRow> = output.spin("reading the answers", client.get(&path)).await?;
+    let rows = output
+        .spin("reading the answers", client.call(ListReviews { sitting }))
+        .await?;
     output.show(&rows, |rows| {
         let waiting = rows.iter().filter(|row| row.decision.is_none()).count();
         let summary = format!(
@@ -26,8 +30,12 @@ pub(super) async fn decide(
     client: &Client,
     output: &Output,
 ) -> Result<(), Failure> {
-    let path = ["sittings", &sitting.to_string(), "review"];
-    let row: ReviewRow = client.post(&path, request).await?;
+    let row = client
+        .call(DecideReview {
+            sitting,
+            body: request.clone(),
+        })
+        .await?;
     output.show(&row, |row| case(sitting, row))?;
     let all = sets::list(sitting, client).await.unwrap_or_default();
     if let Some(current) = sets::select(&all, None) {

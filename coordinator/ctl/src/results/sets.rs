@@ -1,13 +1,13 @@
 //! The sets of scores of a sitting, and which of them a command means.
 
-use ops_api::{ScoreSetRow, ScoreWarning, WarningKind};
+use ops_api::{ScoreSetRow, ScoreWarning, WarningKind, operations::results::ListScoreSets};
 use protocol::ids::SittingId;
 
 use crate::{client::Client, failure::Failure};
 
 /// The sets of a sitting.
 pub(super) async fn list(sitting: SittingId, client: &Client) -> Result<Vec<ScoreSetRow>, Failure> {
-    client.get(&["sittings", &sitting.to_string(), "versions"]).await
+    client.call(ListScoreSets { sitting }).await
 }
 
 /// The finished set of this key version, or the current one; as the centre chooses it.

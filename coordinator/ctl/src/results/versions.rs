@@ -1,6 +1,6 @@
 //! `parikshactl result versions` and `compare`.
 
-use ops_api::{ChangedItem, ChangedRow, ScoreSetRow};
+use ops_api::{ChangedItem, ChangedRow, ScoreSetRow, operations::results::CompareScores};
 use protocol::ids::SittingId;
 
 use super::{
@@ -55,9 +55,13 @@ pub(super) async fn compare(
     client: &Client,
     output: &Output,
 ) -> Result<(), Failure> {
-    let path = ["sittings", &sitting.to_string(), "compare"];
-    let query = [("from", from.to_string()), ("to", to.to_string())];
-    let mut response = output.spin("comparing", client.stream(&path, &query)).await?;
+    let request = CompareScores {
+        sitting,
+        from,
+        to,
+        count_late: None,
+    };
+    let mut response = output.spin("comparing", client.download(request)).await?;
     let (mut rest, mut changed) = (Vec::new(), 0u64);
     while let Some(piece) = client::piece(&mut response).await? {
         rest.extend_from_slice(&piece);

@@ -10,7 +10,11 @@ use std::{
 };
 
 use export::cards::{Addresses, CardsError, Missing, of_sitting};
-use ops_api::{InputError, NodeRow, SittingRow, roster_file::RosterFile};
+use ops_api::{
+    InputError, SittingRow,
+    operations::{machines::ListNodes, sittings::ListSittings},
+    roster_file::RosterFile,
+};
 use papers::cards::{Job, Language, Sheet};
 use protocol::ids::SittingId;
 use serde::{Deserialize, Serialize};
@@ -91,7 +95,7 @@ fn described(made: &CardsMade) -> String {
 }
 
 async fn sitting(id: SittingId, client: &Client) -> Result<SittingRow, Failure> {
-    let all: Vec<SittingRow> = client.get(&["sittings"]).await?;
+    let all = client.call(ListSittings {}).await?;
     let found = all.into_iter().find(|sitting| sitting.id == id.0);
     found.ok_or_else(|| {
         Failure::Usage(format!(
@@ -123,7 +127,7 @@ async fn addresses(everywhere: Option<String>, client: &Client) -> Result<Addres
     if let Some(address) = everywhere {
         return Addresses::everywhere(address).map_err(failure);
     }
-    let nodes: Vec<NodeRow> = client.get(&["nodes"]).await?;
+    let nodes = client.call(ListNodes {}).await?;
     Ok(Addresses::of_nodes(nodes))
 }
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use ops_api::{NameChange, NameCorrection, NamesCorrected, PastSitting, SittingRow};
+use ops_api::{NameChange, NameCorrection, NamesCorrected, PastSitting, operations::sittings::ListSittings};
 use protocol::ids::SittingId;
 
 use crate::{client::Client, failure::Failure, output::Output, results::names};
@@ -12,7 +12,7 @@ pub(super) async fn check(sittings: &[SittingId], client: &Client) -> Result<(),
     if sittings.is_empty() {
         return Ok(());
     }
-    let known: Vec<SittingRow> = client.get(&["sittings"]).await?;
+    let known = client.call(ListSittings {}).await?;
     let unknown = sittings.iter().find(|id| known.iter().all(|row| row.id != id.0));
     unknown.map_or(Ok(()), |id| {
         Err(Failure::Usage(format!(

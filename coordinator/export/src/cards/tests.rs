@@ -73,8 +73,7 @@ fn who_cannot_have_a_card_is_listed_by_line_and_nobody_gets_one() {
     let districts = [(1, "Pune"), (2, "Nashik")].map(|(id, name)| DistrictRow {
         id,
         name: name.into(),
-        candidates: 0,
-        nodes: 0,
+        ..DistrictRow::default()
     });
     let mut sitting = sitting("");
     sitting.districts.push("Nashik".into());

@@ -1,7 +1,7 @@
 //! Who may ask the centre what: docs/reference/permissions.md. Wrong callers are refused, right ones served.
 
-use link::{Fingerprint, Limits, join_connect};
-use ops_api::Status;
+use link::{Fingerprint, Identity, Limits, join_connect};
+use ops_api::{OFFICER_HEADER, Permission, Status};
 use protocol::{
     feed::Document,
     ids::Revision,
@@ -12,59 +12,68 @@ use protocol::{
         peer::Logs,
     },
 };
-use reqwest::{Method, StatusCode};
+use reqwest::StatusCode;
 
 use super::steps::{self, Linked, exam, open, receive, send, ship};
-use crate::harness::Cluster;
-
-/// Every path with its methods, as the router has them.
-fn routes() -> Vec<(Method, String)> {
-    let source = include_str!("../../service/router.rs");
-    let calls = source.split(".route(").skip(1);
-    let mut routes = Vec::new();
-    for call in calls {
-        let call = call.split("\n        .").next().unwrap();
-        let path = call.split('"').nth(1).unwrap();
-        for (word, method) in [
-            ("get(", Method::GET),
-            ("post(", Method::POST),
-            ("delete(", Method::DELETE),
-        ] {
-            if call.contains(word) {
-                routes.push((method, path.to_owned()));
-            }
-        }
-    }
-    routes
-}
+use crate::{harness::Cluster, keys::own_certificates::IDENTITY_DIRECTORY, service::host_token};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn every_path_of_the_operators_api_takes_the_token_alone() {
+async fn every_operation_refuses_callers_without_its_permission() {
     let cluster = Cluster::start().await;
-    let routes = routes();
-    assert!(routes.len() > 40, "{routes:?}");
-    let http = cluster.http();
-    for (method, path) in routes {
+    let (http, operator) = (cluster.http(), cluster.context.token.as_str());
+    let identity = Identity::load(&cluster.path("data").join(IDENTITY_DIRECTORY)).unwrap();
+    let host = host_token(&identity);
+    let specs = ops_api::operations::specs();
+    assert!(specs.len() > 60, "{specs:?}");
+    for spec in specs {
         // A number that nothing has.
-        let filled = path
+        let filled = spec
+            .path
             .split('/')
             .map(|part| if part.starts_with('{') { "77" } else { part });
-        let filled: Vec<&str> = filled.collect();
-        let url = format!("{}{}", cluster.context.urls[0], filled.join("/"));
-        let ask = async |token: &str| {
-            let request = http.request(method.clone(), &url).bearer_auth(token);
-            request.send().await.unwrap().status()
+        let url = format!(
+            "{}{}",
+            cluster.context.urls[0],
+            filled.collect::<Vec<_>>().join("/")
+        );
+        let is_refused = async |token: Option<&str>, officer: Option<&str>| {
+            let mut request = http.request(spec.method.as_str().parse().unwrap(), &url);
+            if let Some(token) = token {
+                request = request.bearer_auth(token);
+            }
+            if let Some(officer) = officer {
+                request = request.header(OFFICER_HEADER, officer);
+            }
+            let status = request.send().await.unwrap().status();
+            assert_ne!(status, StatusCode::METHOD_NOT_ALLOWED, "{spec:?}");
+            status == StatusCode::UNAUTHORIZED
         };
-        let is_open = ["/healthz", "/readyz"].contains(&path.as_str());
-        for wrong in ["", "pko1-wrong"] {
-            let refused = ask(wrong).await == StatusCode::UNAUTHORIZED;
-            assert_ne!(refused, is_open, "{method} {path} with `{wrong}`");
-        }
-        let status = ask(&cluster.context.token).await;
-        // These take the token of the coordinator's own machine.
-        let is_own = path.starts_with("/api/v1/own/");
-        assert_eq!(status == StatusCode::UNAUTHORIZED, is_own, "{method} {path}");
+        let refused = [
+            is_refused(None, None).await,
+            is_refused(Some(""), None).await,
+            is_refused(Some("pko1-wrong"), None).await,
+            is_refused(Some(&host), None).await,
+            is_refused(Some(operator), Some("pkof1-wrong")).await,
+            is_refused(Some(operator), None).await,
+        ];
+        let expected = match spec.permission {
+            Permission::Anyone => [false; 6],
+            Permission::Operator => [true, true, true, true, false, false],
+            Permission::Officers => [true, true, true, true, true, false],
+            Permission::Host => [true, true, true, false, true, true],
+        };
+        assert_eq!(refused, expected, "{spec:?}");
     }
+    let with = |permission| {
+        let specs = ops_api::operations::specs().into_iter();
+        let specs = specs.filter(|spec| spec.permission == permission);
+        specs.map(|spec| spec.path).collect::<Vec<_>>()
+    };
+    assert_eq!(with(Permission::Anyone), ["/healthz", "/readyz"]);
+    assert_eq!(
+        with(Permission::Host),
+        ["/api/v1/own/standing", "/api/v1/own/backup"]
+    );
     cluster.stop().await;
 }
 

@@ -1,7 +1,7 @@
 //! Incidents as the status, the list and the coordinator's own machine see them.
 
 use link::Identity;
-use ops_api::{AlarmKind, IncidentRow, LogFault, Place, Status};
+use ops_api::{AlarmKind, HostStatus, IncidentRow, LogFault, Place, Status};
 use protocol::{
     ids::{AttemptKey, GrantId},
     record::Event,
@@ -9,11 +9,7 @@ use protocol::{
 };
 
 use super::steps::{Linked, open, ship};
-use crate::{
-    harness::Cluster,
-    keys::own_certificates::IDENTITY_DIRECTORY,
-    service::{OwnStatus, own_token},
-};
+use crate::{harness::Cluster, keys::own_certificates::IDENTITY_DIRECTORY, service::host_token};
 
 const DATED: &str = "2026-12-18 11:42:10 IST, pune-1: more time for Asha Kale, because: she fainted";
 const UNDATED: &str = "the exam of Asha Kale was unlocked";
@@ -84,7 +80,7 @@ async fn the_status_for_the_own_machine_shows_no_personal_data() {
 
     let identity = Identity::load(&cluster.path("data").join(IDENTITY_DIRECTORY)).unwrap();
     let request = cluster.http().get(cluster.url("own/standing"));
-    let answer = request.bearer_auth(own_token(&identity)).send().await.unwrap();
+    let answer = request.bearer_auth(host_token(&identity)).send().await.unwrap();
     let body = answer.text().await.unwrap();
     assert!(
         !body.contains("Asha") && !body.contains("incident seen"),
@@ -94,7 +90,7 @@ async fn the_status_for_the_own_machine_shows_no_personal_data() {
         body.contains("\"hindrances\":"),
         "released programs read this field"
     );
-    let own: OwnStatus = serde_json::from_str(&body).unwrap();
+    let own: HostStatus = serde_json::from_str(&body).unwrap();
     assert!(own.centre.alarms[0].starts_with("fork: log"), "{body}");
     cluster.stop().await;
 }

@@ -17,7 +17,7 @@ use protocol::{
 use crate::{
     query::{self, CANDIDATES_AT_ONCE},
     scoring::scripts::Scripts,
-    service::{Api, problem::Problem},
+    service::{Service, ServiceError},
 };
 
 /// Characters of a question that are shown.
@@ -106,12 +106,12 @@ pub(in crate::service) fn question(item: &Item, languages: &[String]) -> String 
 
 /// Whose marks differ, in each sitting of the paper that somebody has begun. Takes a while where many sat.
 pub(super) fn effects(
-    api: &Api,
+    service: &Service,
     paper: PaperRef,
     before: &AnswerKey,
     after: &AnswerKey,
-) -> Result<Vec<KeyEffect>, Problem> {
-    let sittings: Vec<(SittingId, String, LatePolicy)> = api.centre.read(|state| {
+) -> Result<Vec<KeyEffect>, ServiceError> {
+    let sittings: Vec<(SittingId, String, LatePolicy)> = service.centre.read(|state| {
         let policy = |id| state.current_scores(id).map(|set| set.policy).unwrap_or_default();
         let sittings = state.sittings().filter(|sitting| sitting.paper == paper);
         sittings
@@ -128,7 +128,7 @@ pub(super) fn effects(
             same: 0,
             candidates: Vec::new(),
         };
-        let effect = effect(api, none, policy, before, after)?;
+        let effect = effect(service, none, policy, before, after)?;
         if effect.gain + effect.lose + effect.same > 0 {
             effects.push(effect);
         }
@@ -137,15 +137,15 @@ pub(super) fn effects(
 }
 
 fn effect(
-    api: &Api,
+    service: &Service,
     mut effect: KeyEffect,
     policy: LatePolicy,
     before: &AnswerKey,
     after: &AnswerKey,
-) -> Result<KeyEffect, Problem> {
-    let held = Arc::new(api.centre.load_blocking(effect.sitting)?);
-    let scripts = [before, after].map(|key| Scripts::new(&held, &api.cluster_key, key));
-    let candidates = api.centre.read(query::candidate_ids);
+) -> Result<KeyEffect, ServiceError> {
+    let held = Arc::new(service.centre.load_blocking(effect.sitting)?);
+    let scripts = [before, after].map(|key| Scripts::new(&held, &service.cluster_key, key));
+    let candidates = service.centre.read(query::candidate_ids);
     for piece in candidates.chunks(CANDIDATES_AT_ONCE) {
         let attempts = held.read(|state, attempts| {
             let begun = attempts

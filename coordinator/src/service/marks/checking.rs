@@ -16,7 +16,7 @@ use super::{
     file::{Line, fault},
     predecessors, revision,
 };
-use crate::{raft::Centre, scoring::scripts::ByHand};
+use crate::{raft::Centre, scoring::scripts::ByHand, service::Remedy};
 
 /// From so many marks on, two people who agree on every one are suspicious even if each file names its marker.
 const COPIED_FROM: usize = 10;
@@ -41,21 +41,28 @@ pub(super) struct Checked {
     pub(super) marks: Vec<NewMark>,
     pub(super) changed: Vec<ChangedMark>,
     pub(super) warnings: Vec<String>,
+    /// Whether every mark is the same as another marker's.
+    pub(super) is_suspected_copy: bool,
     pub(super) errors: Vec<InputError>,
+    /// What would make the errors go away, besides mending the file.
+    pub(super) remedy: Option<Remedy>,
 }
 
 impl Import {
     pub(super) fn check(&self, centre: &Centre, lines: &[Line]) -> Checked {
         let mut checked = Checked::default();
         // One error says it all; the lines of another person's file would only add confusing ones.
-        if let Some(error) = lines.iter().find_map(|line| self.other_marker(line)) {
+        if let Some((error, remedy)) = lines.iter().find_map(|line| self.other_marker(line)) {
+            checked.remedy = Some(remedy);
             checked.errors.push(error);
             return checked;
         }
         let mut seen = BTreeSet::new();
         for line in lines {
             let taken = self.mark(line, &mut seen);
-            match taken.and_then(|mark| centre.read(|state| self.against_held(state, line, mark))) {
+            match taken.and_then(|mark| {
+                centre.read(|state| self.against_held(state, line, mark, &mut checked.remedy))
+            }) {
                 Ok((marks, changed)) => {
                     let script = line.script;
                     checked.marks.push(NewMark { script, marks });
@@ -65,11 +72,12 @@ impl Import {
             }
         }
         checked.warnings.extend(self.copy_warning(centre, lines));
+        checked.is_suspected_copy = !checked.warnings.is_empty();
         checked.warnings.extend(self.worth_warnings(lines));
         checked
     }
 
-    fn other_marker(&self, line: &Line) -> Option<InputError> {
+    fn other_marker(&self, line: &Line) -> Option<(InputError, Remedy)> {
         let named = line.marker.as_ref()?;
         // A spreadsheet saves the name 007 as 7.
         let is_same = is_same_person(named.trim_start_matches('0'), self.marker.trim_start_matches('0'));
@@ -77,10 +85,10 @@ impl Import {
             let named: String = named.chars().take(NAME_BYTES_MAX).collect();
             let marker = &self.marker;
             let problem = format!(
-                "this file was exported for {named}, not for {marker}; import it with --marker \"{named}\". Each marker needs \
+                "this file was exported for {named}, not for {marker}; import it under that name. Each marker needs \
                  a file of their own; if {marker} filled in this one, write that name in the whole column"
             );
-            fault(line.number, "marker", problem)
+            (fault(line.number, "marker", problem), Remedy::ImportMarksAs(named))
         })
     }
 
@@ -131,6 +139,7 @@ impl Import {
         state: &State,
         line: &Line,
         mark: Mark,
+        remedy: &mut Option<Remedy>,
     ) -> Result<(String, Option<ChangedMark>), InputError> {
         let (script, none) = (line.script, ScriptMarks::default());
         let held = state
@@ -161,9 +170,10 @@ impl Import {
         if goes_back && line.revision != Some(now) && !self.may_overwrite {
             let problem = format!(
                 "script {script} had the mark {to}, which {} corrected to {from}; this older file would undo that. Import the \
-                 newest file, or add --overwrite if {to} is right",
+                 newest file, or overwrite the correction if {to} is right",
                 replaced.marker
             );
+            *remedy = Some(Remedy::OverwriteMarks);
             return Err(fault(line.number, "marks", problem));
         }
         let changed = ChangedMark {
@@ -194,7 +204,7 @@ impl Import {
             });
         }
         let (other, count) = same.into_iter().find(|(_, count)| *count == lines.len())?;
-        let (sitting, item, marker) = (self.sitting, self.item, &self.marker);
+        let (item, marker) = (self.item, &self.marker);
         let unnamed = if is_named {
             ""
         } else {
@@ -202,7 +212,7 @@ impl Import {
         };
         Some(format!(
             "item {item}: every mark of this file ({count}) is the same as that of {other}{unnamed}. If {marker} did not give them, \
-             withdraw them: parikshactl marks withdraw {sitting} {item} --marker \"{marker}\" --file FILE --reason TEXT"
+             withdraw them"
         ))
     }
 

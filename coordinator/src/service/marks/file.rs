@@ -10,7 +10,10 @@ use qti::marks::NotMarks;
 use serde::Deserialize;
 use state::ScriptId;
 
-use crate::{scoring::scripts::ByHand, service::problem::Problem};
+use crate::{
+    scoring::scripts::ByHand,
+    service::{Remedy, ServiceError},
+};
 
 /// Lines of one file.
 const LINES_MAX: usize = 500_000;
@@ -61,27 +64,29 @@ pub(super) struct MarksFile {
     pub(super) errors: Vec<InputError>,
 }
 
-pub(super) fn read(bytes: &[u8]) -> Result<MarksFile, Problem> {
+pub(super) fn read(bytes: &[u8]) -> Result<MarksFile, ServiceError> {
     let mut csv = csv::ReaderBuilder::new().trim(csv::Trim::All).from_reader(bytes);
     let headers = csv
         .headers()
-        .map_err(|error| Problem::bad_request(error.to_string()))?
+        .map_err(|error| ServiceError::bad_request(error.to_string()))?
         .clone();
     for name in ["sitting", "item", "script", "marks"] {
         if !headers.iter().any(|header| header == name) {
-            return Err(Problem::bad_request(format!(
-                "the file has no column {name}; fill in the file that `parikshactl marks export` wrote"
-            )));
+            return Err(ServiceError::bad_request(format!(
+                "the file has no column {name}; fill in the file that was exported for the marker"
+            ))
+            .remedy(Remedy::ExportScripts));
         }
     }
     let mut file = MarksFile::default();
     for (place, record) in csv.records().enumerate() {
         if place >= LINES_MAX {
-            return Err(Problem::bad_request(format!(
+            return Err(ServiceError::bad_request(format!(
                 "the file has more than {LINES_MAX} lines; split it"
             )));
         }
-        let record = record.map_err(|error| Problem::bad_request(format!("the file is not CSV: {error}")))?;
+        let record =
+            record.map_err(|error| ServiceError::bad_request(format!("the file is not CSV: {error}")))?;
         let at = record.position().map_or(0, csv::Position::line);
         match record.deserialize::<Record>(Some(&headers)) {
             Err(error) => file.errors.push(fault(at, "", error.to_string())),
@@ -125,7 +130,7 @@ pub(super) fn fault(line: u64, column: &str, problem: String) -> InputError {
 }
 
 /// Refuses a file that has any error, and lists the first ones.
-pub(super) fn refuse(mut errors: Vec<InputError>) -> Result<(), Problem> {
+pub(super) fn refuse(mut errors: Vec<InputError>) -> Result<(), ServiceError> {
     if errors.is_empty() {
         return Ok(());
     }
@@ -135,7 +140,7 @@ pub(super) fn refuse(mut errors: Vec<InputError>) -> Result<(), Problem> {
     if more > 0 {
         errors.push(fault(0, "", format!("and {more} more errors; mend these first")));
     }
-    Err(Problem::input(errors))
+    Err(ServiceError::input(errors))
 }
 
 impl Line {

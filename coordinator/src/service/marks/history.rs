@@ -2,8 +2,7 @@
 
 use std::{collections::BTreeMap, iter};
 
-use axum::response::Response;
-use ops_api::tables::MARKS;
+use ops_api::{Download, tables::MARKS};
 use papers::manual::WorthHistory;
 use protocol::ids::{ItemNo, SittingId};
 use state::{GivenMark, MarkerRole, ScriptId, State, WithdrawnMark};
@@ -11,7 +10,7 @@ use state::{GivenMark, MarkerRole, ScriptId, State, WithdrawnMark};
 use crate::{
     query::CANDIDATES_AT_ONCE,
     scoring::scripts::KeyVersions,
-    service::{Api, long},
+    service::{Service, long},
 };
 
 /// A place among the scripts.
@@ -27,14 +26,14 @@ pub(in crate::service) enum Withdrawn {
 }
 
 /// The table as CSV, by item, script and time.
-pub(in crate::service) fn history(api: Api, sitting: SittingId, withdrawn: Withdrawn) -> Response {
-    let versions = api.centre.read(|state| KeyVersions::of(state, sitting));
-    let worths = versions.worths(&api.cluster_key);
+pub(in crate::service) fn history(service: Service, sitting: SittingId, withdrawn: Withdrawn) -> Download {
+    let versions = service.centre.read(|state| KeyVersions::of(state, sitting));
+    let worths = versions.worths(&service.cluster_key);
     let mut next = Some((ItemNo(0), ScriptId(0)));
     let pages = iter::from_fn(move || {
         let from = next?;
         let rows;
-        (rows, next) = api
+        (rows, next) = service
             .centre
             .read(|state| page(state, sitting, &worths, withdrawn, from));
         Some(Ok(rows))

@@ -1,35 +1,31 @@
 //! The question that markers read beside the responses. It is part of the paper, so nobody gets it before the release.
 
-use axum::extract::{Path, State};
 use import::sanitise::plain_of;
-use ops_api::MarkedQuestion;
+use ops_api::{MarkedQuestion, operations::marks::GetMarkedQuestion};
 use protocol::paper::{Flow, Item, Node, Paper, Text};
 
-use super::{item_number, not_by_hand};
+use super::not_by_hand;
 use crate::service::{
-    Api,
-    extract::{known_sitting, unknown_sitting},
-    long,
-    problem::Problem,
+    Caller, Handler, Service, ServiceError, long,
+    lookup::{known_sitting, unknown_sitting},
     publish,
 };
 
-pub(in crate::service) async fn question(
-    State(api): State<Api>,
-    Path((sitting, item)): Path<(String, String)>,
-) -> Result<axum::Json<MarkedQuestion>, Problem> {
-    let (sitting, no) = (known_sitting(&api, &sitting)?, item_number(&item)?);
-    let paper = api.centre.read(|state| Some(state.sitting(sitting)?.paper));
-    let paper = paper.ok_or_else(|| unknown_sitting(sitting))?;
-    if !api.centre.read(|state| state.is_released(paper)) {
-        return Err(Problem::conflict(format!(
-            "paper {paper} is not released, and nobody reads it before that"
-        )));
+impl Handler for GetMarkedQuestion {
+    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+        let (sitting, no) = (known_sitting(&service, self.sitting)?, self.item);
+        let paper = service.centre.read(|state| Some(state.sitting(sitting)?.paper));
+        let paper = paper.ok_or_else(|| unknown_sitting(sitting))?;
+        if !service.centre.read(|state| state.is_released(paper)) {
+            return Err(ServiceError::conflict(format!(
+                "paper {paper} is not released, and nobody reads it before that"
+            )));
+        }
+        let paper = long::work(move || publish::opened(&service, paper)).await??;
+        let item = paper.items.iter().find(|item| item.no == no);
+        let item = item.ok_or_else(|| not_by_hand(sitting, no))?;
+        Ok(in_plain_text(&paper, item))
     }
-    let paper = long::work(move || publish::opened(&api, paper)).await??;
-    let item = paper.items.iter().find(|item| item.no == no);
-    let item = item.ok_or_else(|| not_by_hand(sitting, no))?;
-    Ok(axum::Json(in_plain_text(&paper, item)))
 }
 
 fn in_plain_text(paper: &Paper, item: &Item) -> MarkedQuestion {

@@ -3,8 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use axum::extract::{Path, State};
-use ops_api::AnalysisRow;
+use ops_api::{AnalysisRow, operations::results::AnalyseItems};
 use papers::{
     AnswerKey,
     analysis::{Analysis, Groups, ItemOrder, Taken},
@@ -28,10 +27,8 @@ use crate::{
     raft::LoadedSitting,
     scoring::{score_pages, scorer},
     service::{
-        Api,
-        extract::{Query, known_sitting, unknown_sitting},
-        long,
-        problem::Problem,
+        Caller, Handler, Service, ServiceError, long,
+        lookup::{known_sitting, unknown_sitting},
         publish,
     },
 };
@@ -39,37 +36,44 @@ use crate::{
 /// Candidates that are looked at in one turn of the state.
 const CANDIDATES: usize = 100;
 
-pub(in crate::service) async fn analyse(
-    State(api): State<Api>,
-    Path(sitting): Path<String>,
-    Query(query): Query<SetQuery>,
-) -> Result<axum::Json<AnalysisRow>, Problem> {
-    let sitting = known_sitting(&api, &sitting)?;
-    let set = chosen(&api, sitting, query)?;
-    let (key, _) = scorer::answer_key(&api.centre, &api.cluster_key, sitting, Some(set.key_version))?;
-    let _attempts = api.centre.load(sitting).await?;
-    let warnings = warnings::of(&api, set).await?;
-    let row = long::work(move || analysed(&api, set, &key)).await??;
-    Ok(axum::Json(AnalysisRow { warnings, ..row }))
+impl Handler for AnalyseItems {
+    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+        let sitting = known_sitting(&service, self.sitting)?;
+        let query = SetQuery {
+            key_version: self.key_version,
+            count_late: self.count_late,
+        };
+        let set = chosen(&service, sitting, query)?;
+        let (key, _) = scorer::answer_key(
+            &service.centre,
+            &service.cluster_key,
+            sitting,
+            Some(set.key_version),
+        )?;
+        let _attempts = service.centre.load(sitting).await?;
+        let warnings = warnings::of(&service, set).await?;
+        let row = long::work(move || analysed(&service, set, &key)).await??;
+        Ok(AnalysisRow { warnings, ..row })
+    }
 }
 
-fn analysed(api: &Api, set: ScoreSetKey, key: &AnswerKey) -> Result<AnalysisRow, Problem> {
-    let (paper, order) = paper_and_order(api, set.sitting)?;
+fn analysed(service: &Service, set: ScoreSetKey, key: &AnswerKey) -> Result<AnalysisRow, ServiceError> {
+    let (paper, order) = paper_and_order(service, set.sitting)?;
     let maxima = key
         .items
         .iter()
         .map(|(no, item)| (*no, item.marks.decimal()))
         .collect();
-    let attempts = api.centre.load_blocking(set.sitting)?;
+    let attempts = service.centre.load_blocking(set.sitting)?;
     let mut totals = Vec::new();
-    for row in score_pages::pages(&api.centre, set, CANDIDATES)?.flatten() {
+    for row in score_pages::pages(&service.centre, set, CANDIDATES)?.flatten() {
         totals.push((total(&row)?, row.candidate));
     }
     let mut analysis = Analysis::new(maxima, Groups::of(totals));
-    for rows in score_pages::pages(&api.centre, set, CANDIDATES)? {
+    for rows in score_pages::pages(&service.centre, set, CANDIDATES)? {
         add(&attempts, set.policy, &order, &rows, &mut analysis)?;
     }
-    let districts = api.centre.read(|state| {
+    let districts = service.centre.read(|state| {
         let name = |(id, row): (DistrictId, &state::DistrictRow)| (id.0, row.name.clone());
         state.districts().map(name).collect()
     });
@@ -84,8 +88,8 @@ fn analysed(api: &Api, set: ScoreSetKey, key: &AnswerKey) -> Result<AnalysisRow,
     })
 }
 
-fn total(row: &ScoreRow) -> Result<Decimal, Problem> {
-    row.total.parse().map_err(Problem::fault)
+fn total(row: &ScoreRow) -> Result<Decimal, ServiceError> {
+    row.total.parse().map_err(ServiceError::fault)
 }
 
 fn add(
@@ -94,7 +98,7 @@ fn add(
     order: &ItemOrder,
     rows: &[ScoreRow],
     analysis: &mut Analysis,
-) -> Result<(), Problem> {
+) -> Result<(), ServiceError> {
     let numbers: Vec<CandidateId> = rows.iter().map(|row| row.candidate).collect();
     let sitting = attempts.sitting();
     let (attempts, districts) = attempts.read(|state, attempts| {
@@ -110,7 +114,7 @@ fn add(
     });
     let attempts: BTreeMap<CandidateId, MergedAttempt> = attempts.into_iter().collect();
     for (row, district) in rows.iter().zip(districts) {
-        let items = decode_items(&row.items).map_err(Problem::fault)?;
+        let items = decode_items(&row.items).map_err(ServiceError::fault)?;
         let attempt = attempts.get(&row.candidate);
         let responses: BTreeMap<ItemNo, &Response> = attempt
             .into_iter()
@@ -129,10 +133,10 @@ fn add(
 }
 
 /// The sitting's paper, opened, and the order in which candidates met its items.
-fn paper_and_order(api: &Api, sitting: SittingId) -> Result<(Paper, ItemOrder), Problem> {
-    let found = api.centre.read(|state| state.sitting(sitting).cloned());
+fn paper_and_order(service: &Service, sitting: SittingId) -> Result<(Paper, ItemOrder), ServiceError> {
+    let found = service.centre.read(|state| state.sitting(sitting).cloned());
     let sitting = found.ok_or_else(|| unknown_sitting(sitting))?;
-    let paper = publish::opened(api, sitting.paper)?;
+    let paper = publish::opened(service, sitting.paper)?;
     let order = ItemOrder::of(&paper, sitting.order_secret);
     Ok((paper, order))
 }

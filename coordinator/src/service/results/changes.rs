@@ -14,7 +14,7 @@ use state::{ScoreRow, ScoreSetKey, State};
 use crate::{
     query::CANDIDATES_AT_ONCE,
     scoring::{score_pages, scorer},
-    service::{Api, problem::Problem},
+    service::{Service, ServiceError},
 };
 
 /// The results that stood when the scoring began. The same set may be written over by it, so its rows are kept here.
@@ -25,11 +25,11 @@ pub(super) struct Before {
 }
 
 impl Before {
-    pub(super) fn of(api: &Api, sitting: SittingId) -> Result<Self, Problem> {
-        let set = api.centre.read(|state| state.current_scores(sitting));
+    pub(super) fn of(service: &Service, sitting: SittingId) -> Result<Self, ServiceError> {
+        let set = service.centre.read(|state| state.current_scores(sitting));
         let mut rows = BTreeMap::new();
         if let Some(set) = set {
-            let scored = score_pages::pages(&api.centre, set, CANDIDATES_AT_ONCE)?.flatten();
+            let scored = score_pages::pages(&service.centre, set, CANDIDATES_AT_ONCE)?.flatten();
             rows.extend(scored.map(|row| (row.candidate, row)));
         }
         Ok(Self { sitting, set, rows })
@@ -43,12 +43,13 @@ impl Before {
     }
 
     /// How many totals differ now, and the first of them. Nothing differs where nothing stood.
-    pub(super) fn compared(self, api: &Api) -> Result<(u64, Vec<MarksChange>), Problem> {
-        let now = api.centre.read(|state| state.current_scores(self.sitting));
+    pub(super) fn compared(self, service: &Service) -> Result<(u64, Vec<MarksChange>), ServiceError> {
+        let now = service.centre.read(|state| state.current_scores(self.sitting));
         let (Some(before), Some(now)) = (self.set, now) else {
             return Ok((0, Vec::new()));
         };
-        let key = |version| scorer::answer_key(&api.centre, &api.cluster_key, self.sitting, Some(version));
+        let key =
+            |version| scorer::answer_key(&service.centre, &service.cluster_key, self.sitting, Some(version));
         let (old, _) = key(before.key_version)?;
         let (new, _) = key(now.key_version)?;
         let reasons = Reasons {
@@ -58,7 +59,7 @@ impl Before {
             new: new.items,
         };
         let (mut count, mut changes) = (0, Vec::new());
-        for row in score_pages::pages(&api.centre, now, CANDIDATES_AT_ONCE)?.flatten() {
+        for row in score_pages::pages(&service.centre, now, CANDIDATES_AT_ONCE)?.flatten() {
             let held = self.rows.get(&row.candidate);
             if held.is_some_and(|held| is_same(&held.total, &row.total)) {
                 continue;
@@ -69,10 +70,13 @@ impl Before {
                     sitting: self.sitting,
                     candidate: row.candidate,
                 };
-                let decided: Vec<ItemNo> = api.centre.read(|state| state.decided_items(attempt).collect());
+                let decided: Vec<ItemNo> = service
+                    .centre
+                    .read(|state| state.decided_items(attempt).collect());
                 let why = reasons.of(held, &row, &decided);
                 changes.push(
-                    api.centre
+                    service
+                        .centre
                         .read(|state| change(state, self.sitting, held, &row, why)),
                 );
             }

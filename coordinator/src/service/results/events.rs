@@ -1,7 +1,6 @@
 //! Every record of a sitting in the nodes' logs, log by log in its order: the event log.
 
-use axum::response::Response;
-use ops_api::tables::EVENTS;
+use ops_api::{Download, tables::EVENTS};
 use protocol::{
     frame::Frame,
     ids::{LogId, Sequence, SittingId},
@@ -9,7 +8,7 @@ use protocol::{
 };
 
 use crate::service::{
-    Api,
+    Service,
     long::{self, Rows},
 };
 
@@ -17,8 +16,8 @@ use crate::service::{
 const FRAMES_BYTES: usize = 256 * 1024;
 
 /// As CSV. A record that cannot be read here names no sitting; it stands in each sitting's table.
-pub(super) fn csv(api: &Api, sitting: SittingId) -> Response {
-    let centre = api.centre.clone();
+pub(super) fn csv(service: &Service, sitting: SittingId) -> Download {
+    let centre = service.centre.clone();
     let logs: Vec<LogId> = centre.read(|state| state.watermarks().map(|(log, _)| log).collect());
     let frames = logs
         .into_iter()

@@ -2,8 +2,7 @@
 
 use std::{collections::BTreeMap, sync::Arc};
 
-use axum::response::Response;
-use ops_api::tables::RESPONSES;
+use ops_api::{Download, tables::RESPONSES};
 use papers::scoring::{ItemScore, Verdict, decode_items};
 use protocol::{
     ids::{CandidateId, ItemNo},
@@ -15,19 +14,24 @@ use super::warnings;
 use crate::{
     blocking_stream::ChunkError,
     scoring::{score_pages, scorer, scripts::Scripts},
-    service::{Api, long, problem::Problem},
+    service::{Service, ServiceError, long},
 };
 
 /// Candidates of one page: 500 items each are a few megabytes.
 const CANDIDATES: usize = 50;
 
 /// As CSV: a row for each candidate and item, whether it has a response or not.
-pub(super) async fn csv(api: &Api, set: ScoreSetKey) -> Result<Response, Problem> {
-    let (key, _) = scorer::answer_key(&api.centre, &api.cluster_key, set.sitting, Some(set.key_version))?;
-    let attempts = Arc::new(api.centre.load(set.sitting).await?);
-    let warnings = warnings::of(api, set).await?;
-    let scripts = Scripts::new(&attempts, &api.cluster_key, &key);
-    let pages = score_pages::pages(&api.centre, set, CANDIDATES)?;
+pub(super) async fn csv(service: &Service, set: ScoreSetKey) -> Result<Download, ServiceError> {
+    let (key, _) = scorer::answer_key(
+        &service.centre,
+        &service.cluster_key,
+        set.sitting,
+        Some(set.key_version),
+    )?;
+    let attempts = Arc::new(service.centre.load(set.sitting).await?);
+    let warnings = warnings::of(service, set).await?;
+    let scripts = Scripts::new(&attempts, &service.cluster_key, &key);
+    let pages = score_pages::pages(&service.centre, set, CANDIDATES)?;
     let rows = pages.map(move |scores| {
         let numbers: Vec<CandidateId> = scores.iter().map(|row| row.candidate).collect();
         let counting = attempts.read(|_, attempts| attempts.counting_of(&numbers, set.policy));
@@ -41,8 +45,7 @@ pub(super) async fn csv(api: &Api, set: ScoreSetKey) -> Result<Response, Problem
         }
         Ok(rows)
     });
-    let response = long::table(RESPONSES.header(), rows);
-    Ok(warnings::announce(response, set.sitting, &warnings))
+    Ok(long::table(RESPONSES.header(), rows).with_warnings(set.sitting, &warnings))
 }
 
 fn of_candidate(

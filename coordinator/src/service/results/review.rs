@@ -1,8 +1,10 @@
 //! Answers that no rule can score, and people's decisions on them. The list never says which answer is right: the decision is about what
 //! the candidate meant.
 
-use axum::extract::{Path, State};
-use ops_api::{Decide, DecisionRow, ReviewAnswer, ReviewRow};
+use ops_api::{
+    Decide, DecisionRow, ReviewAnswer, ReviewRow,
+    operations::results::{DecideReview, ListReviews},
+};
 use papers::{AnswerKey, Marks, Verdict, answer_key::response_words, manual::Mark};
 use protocol::{
     ids::{AttemptKey, CandidateId, ItemNo, SittingId},
@@ -16,11 +18,10 @@ use crate::{
     raft::LoadedSitting,
     scoring::scorer,
     service::{
-        Api,
-        extract::{Json, known_sitting, unknown_sitting},
+        Caller, Handler, Service, ServiceError,
         keys::question,
         long,
-        problem::Problem,
+        lookup::{known_sitting, unknown_sitting},
         publish,
     },
 };
@@ -46,49 +47,52 @@ struct Reviewer {
 }
 
 /// All cases of a sitting, decided ones too.
-pub(in crate::service) async fn list(
-    State(api): State<Api>,
-    Path(sitting): Path<String>,
-) -> Result<axum::Json<Vec<ReviewRow>>, Problem> {
-    let sitting = known_sitting(&api, &sitting)?;
-    let work = move || {
-        let reviewer = Reviewer::new(&api, sitting)?;
-        let candidates = reviewer.attempts.read(|_, attempts| attempts.candidates());
-        let cases = candidates
-            .into_iter()
-            .flat_map(|candidate| reviewer.cases(candidate));
-        Ok::<_, Problem>(cases.map(|case| reviewer.row(&case)).collect())
-    };
-    Ok(axum::Json(long::work(work).await??))
+impl Handler for ListReviews {
+    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+        let sitting = known_sitting(&service, self.sitting)?;
+        let work = move || {
+            let reviewer = Reviewer::new(&service, sitting)?;
+            let candidates = reviewer.attempts.read(|_, attempts| attempts.candidates());
+            let cases = candidates
+                .into_iter()
+                .flat_map(|candidate| reviewer.cases(candidate));
+            Ok::<_, ServiceError>(cases.map(|case| reviewer.row(&case)).collect())
+        };
+        long::work(work).await?
+    }
 }
 
 /// Decides one case, and shows it as it is then.
-pub(in crate::service) async fn decide(
-    State(api): State<Api>,
-    Path(sitting): Path<String>,
-    Json(request): Json<Decide>,
-) -> Result<axum::Json<ReviewRow>, Problem> {
-    let sitting = known_sitting(&api, &sitting)?;
-    let of = api.clone();
-    let reviewer = long::work(move || Reviewer::new(&of, sitting)).await??;
-    let (case, ruling) = reviewer.ruling(&request)?;
-    let decision = NewDecision {
-        subject: subject(&case.register),
-        ruling,
-        reason: request.reason.trim().to_owned(),
-    };
-    api.propose(Command::DecideReview {
-        attempt: case.attempt,
-        item: case.item,
-        decision: decision.clone(),
-    })
-    .await?;
-    api.wait_until_applied(|state| {
-        let made = state.decision(case.attempt, case.item, &case.register)?;
-        (made.decision == decision).then_some(())
-    })
-    .await?;
-    Ok(axum::Json(reviewer.row(&case)))
+impl Handler for DecideReview {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
+        let request = self.body;
+        let sitting = known_sitting(&service, self.sitting)?;
+        let of = service.clone();
+        let reviewer = long::work(move || Reviewer::new(&of, sitting)).await??;
+        let (case, ruling) = reviewer.ruling(&request)?;
+        let decision = NewDecision {
+            subject: subject(&case.register),
+            ruling,
+            reason: request.reason.trim().to_owned(),
+        };
+        service
+            .propose(
+                &caller,
+                Command::DecideReview {
+                    attempt: case.attempt,
+                    item: case.item,
+                    decision: decision.clone(),
+                },
+            )
+            .await?;
+        service
+            .wait_until_applied(|state| {
+                let made = state.decision(case.attempt, case.item, &case.register)?;
+                (made.decision == decision).then_some(())
+            })
+            .await?;
+        Ok(reviewer.row(&case))
+    }
 }
 
 impl Case {
@@ -107,16 +111,18 @@ impl Case {
 }
 
 impl Reviewer {
-    fn new(api: &Api, sitting: SittingId) -> Result<Self, Problem> {
-        let paper = api.centre.read(|state| {
+    fn new(service: &Service, sitting: SittingId) -> Result<Self, ServiceError> {
+        let paper = service.centre.read(|state| {
             let paper = state.sitting(sitting)?.paper;
             Some(state.is_released(paper).then_some(paper))
         });
         let released = paper.ok_or_else(|| unknown_sitting(sitting))?;
         Ok(Self {
-            attempts: api.centre.load_blocking(sitting)?,
-            key: scorer::answer_key(&api.centre, &api.cluster_key, sitting, None)?.0,
-            paper: released.map(|paper| publish::opened(api, paper)).transpose()?,
+            attempts: service.centre.load_blocking(sitting)?,
+            key: scorer::answer_key(&service.centre, &service.cluster_key, sitting, None)?.0,
+            paper: released
+                .map(|paper| publish::opened(service, paper))
+                .transpose()?,
         })
     }
 
@@ -163,12 +169,12 @@ impl Reviewer {
         unscorable.collect()
     }
 
-    fn ruling(&self, request: &Decide) -> Result<(Case, Ruling), Problem> {
+    fn ruling(&self, request: &Decide) -> Result<(Case, Ruling), ServiceError> {
         let (candidate, item) = (request.candidate, request.item);
         let mut cases = self.cases(candidate);
         cases.retain(|case| case.item == item);
         if cases.is_empty() {
-            return Err(Problem::not_found(format!(
+            return Err(ServiceError::not_found(format!(
                 "candidate {candidate} has no answer to item {item} that waits for a decision; look at the list of answers under review"
             )));
         }
@@ -177,14 +183,14 @@ impl Reviewer {
         let ruling = match (case.is_dispute(), request.marks.as_deref()) {
             (true, None) => Ruling::Answer(index),
             (true, Some(_)) => {
-                return Err(Problem::bad_request(
+                return Err(ServiceError::bad_request(
                     "two devices disagree here: name the answer that counts, and the key gives the marks",
                 ));
             }
             (false, marks) => {
                 let marks = marks.and_then(|marks| marks.trim().parse::<Marks>().ok());
                 let marks = marks.filter(|marks| *marks <= max).ok_or_else(|| {
-                    Problem::bad_request(format!(
+                    ServiceError::bad_request(format!(
                         "the key cannot judge this answer: give it marks from 0 to {max}"
                     ))
                 })?;
@@ -257,7 +263,7 @@ impl Reviewer {
 }
 
 /// The case that has the answer of this id, and its index there. An item with one answer needs no id.
-fn chosen(mut cases: Vec<Case>, id: Option<&str>) -> Result<(Case, u8), Problem> {
+fn chosen(mut cases: Vec<Case>, id: Option<&str>) -> Result<(Case, u8), ServiceError> {
     let answers: Vec<(String, usize, u8)> = cases
         .iter()
         .enumerate()
@@ -275,7 +281,7 @@ fn chosen(mut cases: Vec<Case>, id: Option<&str>) -> Result<(Case, u8), Problem>
     };
     let Some((_, place, index)) = found else {
         let ids: Vec<&str> = answers.iter().map(|(id, ..)| id.as_str()).collect();
-        return Err(Problem::conflict(format!(
+        return Err(ServiceError::conflict(format!(
             "name the answer by its id in the list of answers under review; this item has {}",
             ids.join(", ")
         )));

@@ -2,14 +2,12 @@
 
 use std::iter;
 
-use axum::response::Response;
-use ops_api::{ResultRow, tables::RESULTS};
+use ops_api::{Download, ResultRow, download::JSON, tables::RESULTS};
 use papers::{
     AnswerKey,
     scoring::{self, SectionScore, counts_of, decode_items},
 };
 use protocol::ids::CandidateId;
-use serde::Deserialize;
 use state::{ScoreRow, ScoreSetKey};
 
 use super::warnings::{self, WarningCells};
@@ -17,20 +15,18 @@ use crate::{
     blocking_stream::ChunkError,
     query::{self, CANDIDATES_AT_ONCE},
     scoring::{score_pages, scorer},
-    service::{Api, long, problem::Problem},
+    service::{Service, ServiceError, long},
 };
 
-#[derive(Debug, Clone, Copy, Default, Deserialize)]
-#[serde(rename_all = "lowercase")]
+#[derive(Debug, Clone, Copy)]
 pub(super) enum Format {
     Csv,
-    #[default]
     Json,
 }
 
 /// Makes the result rows of one set.
 pub(super) struct Results {
-    api: Api,
+    service: Service,
     set: ScoreSetKey,
     /// The key that the set was scored by: it knows the sections.
     key: AnswerKey,
@@ -38,18 +34,22 @@ pub(super) struct Results {
 }
 
 /// The results of a set, with its warnings.
-pub(super) async fn respond(api: Api, set: ScoreSetKey, format: Format) -> Result<Response, Problem> {
-    let warnings = warnings::of(&api, set).await?;
-    let results = Results::new(api, set, WarningCells::of(&warnings))?;
-    let response = long::work(move || match format {
+pub(super) async fn respond(
+    service: Service,
+    set: ScoreSetKey,
+    format: Format,
+) -> Result<Download, ServiceError> {
+    let warnings = warnings::of(&service, set).await?;
+    let results = Results::new(service, set, WarningCells::of(&warnings))?;
+    let download = long::work(move || match format {
         Format::Csv => csv(results),
         Format::Json => json(results),
     });
-    Ok(warnings::announce(response.await??, set.sitting, &warnings))
+    Ok(download.await??.with_warnings(set.sitting, &warnings))
 }
 
-fn csv(results: Results) -> Result<Response, Problem> {
-    let pages = score_pages::pages(&results.api.centre, results.set, CANDIDATES_AT_ONCE)?;
+fn csv(results: Results) -> Result<Download, ServiceError> {
+    let pages = score_pages::pages(&results.service.centre, results.set, CANDIDATES_AT_ONCE)?;
     let rows = pages.map(move |scores| scores.iter().map(|score| results.row(score).map(cells)).collect());
     Ok(long::table(RESULTS.header(), rows))
 }
@@ -82,9 +82,9 @@ fn cells(row: ResultRow) -> Vec<String> {
 }
 
 /// One array.
-fn json(results: Results) -> Result<Response, Problem> {
+fn json(results: Results) -> Result<Download, ServiceError> {
     let mut before = "\n";
-    let pages = score_pages::pages(&results.api.centre, results.set, CANDIDATES_AT_ONCE)?;
+    let pages = score_pages::pages(&results.service.centre, results.set, CANDIDATES_AT_ONCE)?;
     let rows = pages.map(move |scores| {
         let mut json = Vec::new();
         for score in &scores {
@@ -95,22 +95,29 @@ fn json(results: Results) -> Result<Response, Problem> {
         Ok(json)
     });
     let array = iter::once(Ok(b"[".to_vec())).chain(rows);
-    Ok(long::answer(
-        "application/json",
-        array.chain(iter::once(Ok(b"]\n".to_vec()))),
-    ))
+    Ok(Download::new(JSON, array.chain(iter::once(Ok(b"]\n".to_vec())))))
 }
 
 impl Results {
-    pub(super) fn new(api: Api, set: ScoreSetKey, cells: WarningCells) -> Result<Self, Problem> {
-        let (key, _) = scorer::answer_key(&api.centre, &api.cluster_key, set.sitting, Some(set.key_version))?;
-        Ok(Self { api, set, key, cells })
+    pub(super) fn new(service: Service, set: ScoreSetKey, cells: WarningCells) -> Result<Self, ServiceError> {
+        let (key, _) = scorer::answer_key(
+            &service.centre,
+            &service.cluster_key,
+            set.sitting,
+            Some(set.key_version),
+        )?;
+        Ok(Self {
+            service,
+            set,
+            key,
+            cells,
+        })
     }
 
     /// The row of a candidate who has a score in the set. The scores must be loaded.
     pub(super) fn row_of(&self, candidate: CandidateId) -> Result<Option<ResultRow>, ChunkError> {
         let score = self
-            .api
+            .service
             .centre
             .read(|state| state.score(self.set, candidate).cloned());
         score.map(|score| self.row(&score)).transpose()
@@ -121,7 +128,7 @@ impl Results {
         let (counts, sections) = (counts_of(&items), scoring::sections(&self.key, &items));
         let below = sections.iter().filter(|section| section.is_below);
         let below: Vec<&str> = below.map(|section| section.name.as_str()).collect();
-        let person = self.api.centre.read(|state| {
+        let person = self.service.centre.read(|state| {
             let person = state.person(self.set.sitting, score.candidate)?;
             let district = query::district_name(state, person.district);
             Some((person.roll.to_owned(), person.name.to_owned(), district))

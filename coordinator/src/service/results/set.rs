@@ -1,16 +1,15 @@
 //! Which set of scores a request is about.
 
 use protocol::ids::{KeyVersion, SittingId};
-use serde::Deserialize;
 use state::{ScoreSet, ScoreSetKey, State};
 
 use crate::{
     query::policy_of,
-    service::{Api, problem::Problem},
+    service::{Remedy, Service, ServiceError},
 };
 
-/// The part of a query that names a set; the one that stands where nothing is named.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Deserialize)]
+/// Chooses a set of scores. What is left out matches any set.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(in crate::service) struct SetQuery {
     /// By this version of the answer key.
     pub(in crate::service) key_version: Option<u16>,
@@ -20,20 +19,18 @@ pub(in crate::service) struct SetQuery {
 
 /// The finished set that is meant: of several the one finished last.
 pub(in crate::service) fn chosen(
-    api: &Api,
+    service: &Service,
     sitting: SittingId,
     query: SetQuery,
-) -> Result<ScoreSetKey, Problem> {
-    let found = api.centre.read(|state| find(state, sitting, query));
-    found.ok_or_else(|| {
-        Problem::conflict(match query.key_version {
-            None => format!(
-                "sitting {sitting} is not scored yet; score it first (parikshactl result score {sitting})"
-            ),
-            Some(version) => format!(
-                "sitting {sitting} has no finished scores by answer key version {version}; parikshactl result versions {sitting} lists what there is"
-            ),
-        })
+) -> Result<ScoreSetKey, ServiceError> {
+    let found = service.centre.read(|state| find(state, sitting, query));
+    found.ok_or_else(|| match query.key_version {
+        None => ServiceError::conflict(format!("sitting {sitting} is not scored yet"))
+            .remedy(Remedy::Score(sitting)),
+        Some(version) => ServiceError::conflict(format!(
+            "sitting {sitting} has no finished scores by answer key version {version}"
+        ))
+        .remedy(Remedy::ListScoreSets(sitting)),
     })
 }
 

@@ -1,31 +1,16 @@
 //! The tables of a sitting's export, as CSV, page by page.
 
-use axum::{
-    body::Body,
-    extract::{Path, State},
-    response::Response,
+use ops_api::{
+    Download,
+    operations::results::ExportTable,
+    tables::{EVENTS, MARKS, RESPONSES, RESULTS},
 };
-use futures::TryStreamExt as _;
-use ops_api::tables::{EVENTS, MARKS, RESPONSES, RESULTS};
-use serde::Deserialize;
 
 use super::{events, responses, rows, set};
-use crate::service::{
-    Api,
-    extract::{Query, known_sitting},
-    marks,
-    problem::Problem,
-};
+use crate::service::{Caller, Handler, Service, ServiceError, lookup::known_sitting, marks};
 
-/// How many columns these tables had in the versions whose `parikshactl` refuses a table with any further column.
+/// How many columns these tables had in the versions whose client refuses a table with any further column.
 const FIRST_COLUMNS: [(&str, usize); 3] = [(RESULTS.name, 19), (RESPONSES.name, 8), (MARKS.name, 6)];
-
-#[derive(Debug, Deserialize)]
-pub(in crate::service) struct ColumnsQuery {
-    /// Whether the caller takes the columns after [`FIRST_COLUMNS`] too.
-    #[serde(default)]
-    all_columns: bool,
-}
 
 /// Drops the later cells of every row from CSV that comes in pieces.
 #[derive(Default)]
@@ -37,43 +22,44 @@ struct Narrowing {
 }
 
 /// One table by its name.
-pub(in crate::service) async fn table(
-    State(api): State<Api>,
-    Path((sitting, table)): Path<(String, String)>,
-    Query(query): Query<set::SetQuery>,
-    Query(ColumnsQuery { all_columns }): Query<ColumnsQuery>,
-) -> Result<Response, Problem> {
-    let sitting = known_sitting(&api, &sitting)?;
-    // Without its last columns, a withdrawn mark would look like one that counts.
-    let withdrawn = if all_columns {
-        marks::Withdrawn::Listed
-    } else {
-        marks::Withdrawn::LeftOut
-    };
-    let set = || set::chosen(&api, sitting, query);
-    let response = match table.as_str() {
-        name if name == RESULTS.name => rows::respond(api.clone(), set()?, rows::Format::Csv).await,
-        name if name == RESPONSES.name => responses::csv(&api, set()?).await,
-        name if name == EVENTS.name => Ok(events::csv(&api, sitting)),
-        name if name == MARKS.name => Ok(marks::history(api, sitting, withdrawn)),
-        name => Err(Problem::not_found(format!(
-            "there is no table {name}; there are results, responses, events and marks"
-        ))),
-    }?;
-    let first = FIRST_COLUMNS.into_iter().find(|(name, _)| *name == table);
-    let Some((_, columns)) = first.filter(|_| !all_columns) else {
-        return Ok(response);
-    };
-    let mut narrowing = Narrowing {
-        columns,
-        ..Narrowing::default()
-    };
-    Ok(response.map(|body| {
-        Body::from_stream(
-            body.into_data_stream()
-                .map_ok(move |piece| narrowing.take(&piece)),
-        )
-    }))
+impl Handler for ExportTable {
+    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+        let (table, all_columns) = (self.table, self.all_columns);
+        let sitting = known_sitting(&service, self.sitting)?;
+        // Without its last columns, a withdrawn mark would look like one that counts.
+        let withdrawn = if all_columns {
+            marks::Withdrawn::Listed
+        } else {
+            marks::Withdrawn::LeftOut
+        };
+        let query = set::SetQuery {
+            key_version: self.key_version,
+            count_late: self.count_late,
+        };
+        let set = || set::chosen(&service, sitting, query);
+        let download = match table.as_str() {
+            name if name == RESULTS.name => rows::respond(service.clone(), set()?, rows::Format::Csv).await,
+            name if name == RESPONSES.name => responses::csv(&service, set()?).await,
+            name if name == EVENTS.name => Ok(events::csv(&service, sitting)),
+            name if name == MARKS.name => Ok(marks::history(service, sitting, withdrawn)),
+            name => Err(ServiceError::not_found(format!(
+                "there is no table {name}; there are results, responses, events and marks"
+            ))),
+        }?;
+        let first = FIRST_COLUMNS.into_iter().find(|(name, _)| *name == table);
+        let Some((_, columns)) = first.filter(|_| !all_columns) else {
+            return Ok(download);
+        };
+        let mut narrowing = Narrowing {
+            columns,
+            ..Narrowing::default()
+        };
+        let chunks = download.chunks.map(move |chunk| Ok(narrowing.take(&chunk?)));
+        Ok(Download {
+            chunks: Box::new(chunks),
+            ..download
+        })
+    }
 }
 
 impl Narrowing {

@@ -2,15 +2,14 @@
 
 use std::collections::BTreeSet;
 
-use axum::{
-    extract::{Path, State},
-    response::Response,
+use ops_api::{
+    ChangedItem, ChangedRow, Download, ScoreSetRow, ScoreWarning,
+    download::NDJSON,
+    operations::results::{CompareScores, ListScoreSets},
 };
-use ops_api::{ChangedItem, ChangedRow, ScoreSetRow, ScoreWarning};
 use papers::scoring::{ItemScore, decode_items};
 use protocol::ids::{CandidateId, ItemNo, SittingId};
 use rust_decimal::Decimal;
-use serde::Deserialize;
 use state::{ScoreRow, ScoreSetKey};
 
 use super::{
@@ -21,98 +20,84 @@ use crate::{
     blocking_stream::ChunkError,
     query::{CANDIDATES_AT_ONCE, policy_name},
     scoring::score_pages,
-    service::{
-        Api,
-        extract::{Query, known_sitting},
-        long,
-        problem::Problem,
-    },
+    service::{Caller, Handler, Service, ServiceError, long, lookup::known_sitting},
 };
 
 /// Every set of a sitting, finished or not.
-pub(in crate::service) async fn list(
-    State(api): State<Api>,
-    Path(sitting): Path<String>,
-) -> Result<axum::Json<Vec<ScoreSetRow>>, Problem> {
-    let sitting = known_sitting(&api, &sitting)?;
-    let sets: Vec<(ScoreSetKey, ScoreSetRow)> = api.centre.read(|state| {
-        let standing = state.current_scores(sitting);
-        let row = |(key, set): (ScoreSetKey, &state::ScoreSet)| {
-            let row = ScoreSetRow {
-                key_version: key.key_version.0,
-                policy: policy_name(key.policy).to_owned(),
-                finished: set.finished.map(|at| at.0),
-                rows: state.score_count(key),
-                stands: standing == Some(key),
-                outdated: None,
-                warnings: Vec::new(),
+impl Handler for ListScoreSets {
+    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+        let sitting = known_sitting(&service, self.sitting)?;
+        let sets: Vec<(ScoreSetKey, ScoreSetRow)> = service.centre.read(|state| {
+            let standing = state.current_scores(sitting);
+            let row = |(key, set): (ScoreSetKey, &state::ScoreSet)| {
+                let row = ScoreSetRow {
+                    key_version: key.key_version.0,
+                    policy: policy_name(key.policy).to_owned(),
+                    finished: set.finished.map(|at| at.0),
+                    rows: state.score_count(key),
+                    stands: standing == Some(key),
+                    outdated: None,
+                    warnings: Vec::new(),
+                };
+                (key, row)
             };
-            (key, row)
-        };
-        state.score_sets(sitting).map(row).collect()
-    });
-    let mut rows = Vec::with_capacity(sets.len());
-    for (set, mut row) in sets {
-        if row.finished.is_some() {
-            row.warnings = warnings::of(&api, set).await?;
-            row.outdated = ScoreWarning::why_outdated(&row.warnings).filter(|_| row.stands);
+            state.score_sets(sitting).map(row).collect()
+        });
+        let mut rows = Vec::with_capacity(sets.len());
+        for (set, mut row) in sets {
+            if row.finished.is_some() {
+                row.warnings = warnings::of(&service, set).await?;
+                row.outdated = ScoreWarning::why_outdated(&row.warnings).filter(|_| row.stands);
+            }
+            rows.push(row);
         }
-        rows.push(row);
+        Ok(rows)
     }
-    Ok(axum::Json(rows))
-}
-
-#[derive(Debug, Deserialize)]
-pub(in crate::service) struct CompareQuery {
-    from: u16,
-    to: u16,
-    count_late: Option<bool>,
 }
 
 /// Each candidate whose total or marks of an item differ, one JSON object a line. Everybody who stands in either set is
 /// looked at.
-pub(in crate::service) async fn compare(
-    State(api): State<Api>,
-    Path(sitting): Path<String>,
-    Query(query): Query<CompareQuery>,
-) -> Result<Response, Problem> {
-    let sitting = known_sitting(&api, &sitting)?;
-    let of = |version| {
-        let query = SetQuery {
-            key_version: Some(version),
-            count_late: query.count_late,
+impl Handler for CompareScores {
+    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+        let sitting = known_sitting(&service, self.sitting)?;
+        let of = |version| {
+            let query = SetQuery {
+                key_version: Some(version),
+                count_late: self.count_late,
+            };
+            chosen(&service, sitting, query)
         };
-        chosen(&api, sitting, query)
-    };
-    let (from, to) = (of(query.from)?, of(query.to)?);
-    let warnings = warnings::of(&api, to).await?;
-    // The second set has everybody of the first, and who started in what arrived since: scores are never taken back.
-    let centre = api.centre.clone();
-    let pages = long::work(move || score_pages::pages(&centre, to, CANDIDATES_AT_ONCE)).await??;
-    let lines = pages.map(move |rows| {
-        let mut lines = Vec::new();
-        for row in &rows {
-            let held = api.centre.read(|state| state.score(from, row.candidate).cloned());
-            if held
-                .as_ref()
-                .is_some_and(|held| held.items == row.items && held.total == row.total)
-            {
-                continue;
+        let (from, to) = (of(self.from)?, of(self.to)?);
+        let warnings = warnings::of(&service, to).await?;
+        // The second set has everybody of the first, and who started in what arrived since: scores are never taken back.
+        let centre = service.centre.clone();
+        let pages = long::work(move || score_pages::pages(&centre, to, CANDIDATES_AT_ONCE)).await??;
+        let lines = pages.map(move |rows| {
+            let mut lines = Vec::new();
+            for row in &rows {
+                let held = service
+                    .centre
+                    .read(|state| state.score(from, row.candidate).cloned());
+                if held
+                    .as_ref()
+                    .is_some_and(|held| held.items == row.items && held.total == row.total)
+                {
+                    continue;
+                }
+                let changed = changed(&service, sitting, held.as_ref(), row)?;
+                if changed.from != changed.to || !changed.items.is_empty() {
+                    serde_json::to_writer(&mut lines, &changed)?;
+                    lines.push(b'\n');
+                }
             }
-            let changed = changed(&api, sitting, held.as_ref(), row)?;
-            if changed.from != changed.to || !changed.items.is_empty() {
-                serde_json::to_writer(&mut lines, &changed)?;
-                lines.push(b'\n');
-            }
-        }
-        Ok(lines)
-    });
-    let response = long::answer("application/x-ndjson", lines);
-    Ok(warnings::announce(response, sitting, &warnings))
+            Ok(lines)
+        });
+        Ok(Download::new(NDJSON, lines).with_warnings(sitting, &warnings))
+    }
 }
 
 fn changed(
-    api: &Api,
+    service: &Service,
     sitting: SittingId,
     from: Option<&ScoreRow>,
     to: &ScoreRow,
@@ -135,7 +120,7 @@ fn changed(
     };
     Ok(ChangedRow {
         candidate: to.candidate,
-        roll: roll(api, sitting, to.candidate),
+        roll: roll(service, sitting, to.candidate),
         from: from.map(|row| row.total.clone()),
         to: Some(to.total.clone()),
         difference,
@@ -143,7 +128,7 @@ fn changed(
     })
 }
 
-fn roll(api: &Api, sitting: SittingId, candidate: CandidateId) -> String {
+fn roll(service: &Service, sitting: SittingId, candidate: CandidateId) -> String {
     let roll = |state: &state::State| Some(state.person(sitting, candidate)?.roll.to_owned());
-    api.centre.read(roll).unwrap_or_default()
+    service.centre.read(roll).unwrap_or_default()
 }

@@ -1,11 +1,9 @@
-//! How the API says what [`crate::scoring::staleness`] found: in a header of every stream, and in two columns of every table of totals.
+//! What [`crate::scoring::staleness`] found about a set of scores, also as two columns of every table of totals.
 
-use axum::{http::HeaderValue, response::Response};
-use ops_api::{ScoreWarning, WARNINGS_HEADER, WarningKind};
-use protocol::ids::SittingId;
+use ops_api::{ScoreWarning, WarningKind};
 use state::ScoreSetKey;
 
-use crate::service::{Api, long, problem::Problem};
+use crate::service::{Service, ServiceError, long};
 
 /// The cells `outdated` and `warnings`, the same in all rows of a set.
 #[derive(Debug, Clone, Default)]
@@ -34,23 +32,10 @@ impl WarningCells {
 }
 
 /// Checks a set on a thread that may take its time.
-pub(in crate::service) async fn of(api: &Api, set: ScoreSetKey) -> Result<Vec<ScoreWarning>, Problem> {
-    let staleness = api.staleness.clone();
+pub(in crate::service) async fn of(
+    service: &Service,
+    set: ScoreSetKey,
+) -> Result<Vec<ScoreWarning>, ServiceError> {
+    let staleness = service.staleness.clone();
     Ok(long::work(move || staleness.warnings(set)).await??)
-}
-
-/// Adds a sitting's warnings to the header.
-pub(super) fn announce(mut response: Response, sitting: SittingId, warnings: &[ScoreWarning]) -> Response {
-    let before = response.headers().get(WARNINGS_HEADER);
-    let before = before.and_then(|value| value.to_str().ok()).map(str::to_owned);
-    let named = warnings
-        .iter()
-        .map(|warning| format!("{sitting}={}", warning.kind.name()));
-    let all: Vec<String> = before.into_iter().chain(named).collect();
-    if !all.is_empty()
-        && let Ok(value) = HeaderValue::try_from(all.join(", "))
-    {
-        response.headers_mut().insert(WARNINGS_HEADER, value);
-    }
-    response
 }

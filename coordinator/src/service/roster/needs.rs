@@ -8,23 +8,26 @@ use protocol::{
 };
 use state::{Command, State};
 
-use crate::service::{Api, problem::Problem};
+use crate::service::{Caller, Remedy, Service, ServiceError};
 
 /// The needs that a chunk gives or takes back. Refuses before anything is imported if the cluster cannot keep them yet.
-pub(super) fn wanted(api: &Api, chunk: &RosterChunk) -> Result<Vec<(CandidateId, Needs)>, Problem> {
+pub(super) fn wanted(
+    service: &Service,
+    chunk: &RosterChunk,
+) -> Result<Vec<(CandidateId, Needs)>, ServiceError> {
     let named = |entry: &RosterEntry| Some((CandidateId(entry.number), entry.needs.clone()?));
     let wanted: Vec<_> = chunk.candidates.iter().filter_map(named).collect();
     let command = Command::SetNeeds {
         candidates: Vec::new(),
     };
-    if command.at_level(api.centre.read(State::level)).is_some() {
+    if command.at_level(service.centre.read(State::level)).is_some() {
         return Ok(wanted);
     }
     match wanted.iter().find(|(_, needs)| !needs.is_empty()) {
-        Some((id, _)) => Err(Problem::conflict(format!(
+        Some((id, _)) => Err(ServiceError::conflict(format!(
             "candidate {id} has needs, which not every coordinator may know yet; import the roster without them, or finish the \
-             upgrade first: parikshactl upgrade finish"
-        ))),
+             upgrade first"
+        )).remedy(Remedy::FinishUpgrade)),
         None => Ok(Vec::new()),
     }
 }
@@ -39,17 +42,22 @@ pub(super) fn fault(line: u64, entry: &RosterEntry) -> Option<InputError> {
 }
 
 /// Sets them; this coordinator tells them when it returns.
-pub(super) async fn set(api: &Api, wanted: Vec<(CandidateId, Needs)>) -> Result<(), Problem> {
+pub(super) async fn set(
+    service: &Service,
+    caller: &Caller,
+    wanted: Vec<(CandidateId, Needs)>,
+) -> Result<(), ServiceError> {
     if wanted.is_empty() {
         return Ok(());
     }
     let candidates = wanted.clone();
-    api.propose(Command::SetNeeds { candidates }).await?;
-    api.wait_until_applied(|state| {
-        let is_set = |(id, needs): &(CandidateId, Needs)| {
-            state.needs(*id).map_or(needs.is_empty(), |held| held == needs)
-        };
-        wanted.iter().all(is_set).then_some(())
-    })
-    .await
+    service.propose(caller, Command::SetNeeds { candidates }).await?;
+    service
+        .wait_until_applied(|state| {
+            let is_set = |(id, needs): &(CandidateId, Needs)| {
+                state.needs(*id).map_or(needs.is_empty(), |held| held == needs)
+            };
+            wanted.iter().all(is_set).then_some(())
+        })
+        .await
 }

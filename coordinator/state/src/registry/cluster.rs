@@ -1,15 +1,12 @@
-//! The cluster itself, its districts, and which coordinators there are.
+//! The cluster itself, and which coordinators there are.
 
-use protocol::{
-    feed::CoordinatorEntry,
-    ids::{CoordinatorId, DistrictId},
-};
+use protocol::{feed::CoordinatorEntry, ids::CoordinatorId};
 
-use super::{Cluster, CoordinatorRow, DistrictRow, Registry};
+use super::{Cluster, CoordinatorRow, Registry};
 use crate::{
     bounds::{
-        ADDRESS_BYTES_MAX, CERTIFICATE_BYTES_MAX, COORDINATORS_MAX, DISTRICTS_MAX, NAME_BYTES_MAX,
-        WRAPPED_BYTES_MAX, room, size, text,
+        ADDRESS_BYTES_MAX, CERTIFICATE_BYTES_MAX, COORDINATORS_MAX, NAME_BYTES_MAX, WRAPPED_BYTES_MAX, room,
+        size, text,
     },
     effects::{Changes, Outcome},
     rejection::Rejection,
@@ -43,31 +40,6 @@ impl Registry {
             None => self.cluster.put(changes, (), cluster),
         }
         Ok(Outcome::Done)
-    }
-
-    pub(crate) fn add_district(&mut self, name: &str, changes: &mut Changes) -> Result<Outcome, Rejection> {
-        let name = name.trim();
-        text("the district's name", name, NAME_BYTES_MAX)?;
-        room("districts", self.districts.len(), DISTRICTS_MAX)?;
-        let folded = name.to_lowercase();
-        if self
-            .districts
-            .values()
-            .any(|row| row.name.to_lowercase() == folded)
-        {
-            return Err(Rejection::DistrictNameTaken(name.into()));
-        }
-        let revision = self.bump(changes);
-        let id = self.count(changes, |counters| {
-            counters.district = DistrictId(counters.district.0 + 1);
-            counters.district
-        });
-        let row = DistrictRow {
-            name: name.into(),
-            revision,
-        };
-        self.districts.put(changes, id, row);
-        Ok(Outcome::District(id))
     }
 
     pub(crate) fn set_coordinator(

@@ -1,0 +1,183 @@
+//! Writes `docs/reference/ops.openapi.json` and the table of operations in `docs/reference/permissions.md` from the declarations. The
+//! tests fail when a file is out of date, and rewrite it when `PARIKSHA_UPDATE_DOCS=1` is set.
+
+use std::{any::TypeId, path::Path};
+
+use daemon::generated_docs;
+use protocol::openapi::{self, Api, BearerScheme, Body, Header, Response, Type};
+use schemars::JsonSchema;
+
+use crate::{
+    AttemptRow, ChangedRow, OFFICER_HEADER, Operation, Parameter, Permission, ProblemBody, ResultRow, Spec,
+    Upload, Visit, download, operations,
+};
+
+const REFERENCE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/reference");
+
+/// What a declaration says beyond its [`Spec`].
+pub(crate) struct Docs {
+    /// The doc comment, as one line.
+    pub(crate) text: &'static str,
+    pub(crate) parameters: Vec<openapi::Parameter>,
+    pub(crate) request: Option<Body>,
+    pub(crate) response: Option<Body>,
+}
+
+pub(crate) trait Documented: Operation {
+    fn docs() -> Docs;
+}
+
+/// How a type is described as the body of a request or response.
+pub(crate) trait Schema {
+    fn body() -> Option<Body>;
+}
+
+impl<T: JsonSchema + 'static> Schema for T {
+    fn body() -> Option<Body> {
+        (TypeId::of::<T>() != TypeId::of::<()>()).then_some(Body::Json(Type::of::<T>()))
+    }
+}
+
+impl Schema for Upload {
+    fn body() -> Option<Body> {
+        Some(Body::Media(&[download::BINARY]))
+    }
+}
+
+/// Parameters that many operations have are described here, once.
+pub(crate) fn parameter<T: Parameter + JsonSchema>(
+    name: &'static str,
+    description: &'static str,
+) -> openapi::Parameter {
+    openapi::Parameter {
+        name,
+        description: match (description.trim(), name) {
+            ("", "paper") => "The paper's version, such as `1v1`.",
+            ("", "log") => "The log's id, `<node>-<incarnation>`.",
+            ("", "key_version") => {
+                "Use the scores by this version of the answer key. Without it, those finished last."
+            }
+            ("", "count_late") => {
+                "Whether late answers count. Of several sets of scores that fit, the one finished last is used."
+            }
+            (own, _) => own,
+        },
+        is_required: T::absent().is_none(),
+        value: Type::of::<T>(),
+    }
+}
+
+struct Declarations(Vec<(Spec, Docs)>);
+
+impl<O: Documented> Visit<O> for Declarations {
+    fn visit(&mut self) {
+        self.0.push((O::SPEC, O::docs()));
+    }
+}
+
+fn declarations() -> Vec<(Spec, Docs)> {
+    let mut all = Declarations(Vec::new());
+    operations::visit(&mut all);
+    all.0
+}
+
+impl Docs {
+    /// The first sentence, and the rest.
+    fn summary_and_description(&self) -> (&str, &str) {
+        let text = self.text.trim();
+        text.split_at(text.find(". ").map_or(text.len(), |end| end + 1))
+    }
+}
+
+fn describe((spec, docs): (Spec, Docs)) -> openapi::Operation {
+    let (summary, description) = docs.summary_and_description();
+    let officer = Header {
+        name: OFFICER_HEADER,
+        description: "An officer's token. Once there are officers, two of them must each send the same request.",
+        value: Type::of::<String>(),
+    };
+    let error = Response {
+        description: "An error. `docs/reference/ops-api.md` lists their types.".into(),
+        body: Some(Body::Problem(Type::of::<ProblemBody>())),
+        ..Response::default()
+    };
+    let status = if docs.response.is_some() { 200 } else { 204 };
+    openapi::Operation {
+        id: spec.name,
+        method: spec.method.as_str(),
+        path: spec.path,
+        summary: summary.into(),
+        description: description.trim().into(),
+        security: match spec.permission {
+            Permission::Anyone => None,
+            Permission::Operator | Permission::Officers => Some("operator"),
+            Permission::Host => Some("host"),
+        },
+        parameters: docs.parameters.clone(),
+        headers: Vec::from_iter((spec.permission == Permission::Officers).then_some(officer)),
+        request: docs.request,
+        responses: vec![Response::new(status, "Done.", docs.response), error],
+    }
+}
+
+#[test]
+fn the_openapi_document_is_up_to_date() {
+    let api = Api {
+        title: "Pariksha: the operators' API",
+        version: "1",
+        description: "Every coordinator serves it. Times are milliseconds since 1970 (UTC), marks are decimal text, and a paper's \
+                      version is written `1v1`. `docs/reference/ops-api.md` has the limits, errors and headers.",
+        base_path: "",
+        bearer_schemes: vec![
+            BearerScheme {
+                name: "operator",
+                description: "The operators' token, from `ops.json`.",
+            },
+            BearerScheme {
+                name: "host",
+                description: "Derived from the private key of the coordinator that is asked.",
+            },
+        ],
+        operations: declarations().into_iter().map(describe).collect(),
+        other_schemas: vec![
+            Type::of::<AttemptRow>(),
+            Type::of::<ChangedRow>(),
+            Type::of::<ResultRow>(),
+        ],
+    };
+    generated_docs::assert_file(&Path::new(REFERENCE).join("ops.openapi.json"), &api.document());
+}
+
+#[test]
+fn the_table_of_permissions_is_up_to_date() {
+    let rows = declarations().into_iter().map(|(spec, docs)| {
+        let who = match spec.permission {
+            Permission::Anyone => "anyone",
+            Permission::Operator => "operators",
+            Permission::Officers => "officers",
+            Permission::Host => "host",
+        };
+        let request = format!("{} {}", spec.method.as_str(), spec.path);
+        [
+            request,
+            who.to_owned(),
+            docs.summary_and_description().0.to_owned(),
+        ]
+    });
+    generated_docs::assert_permission_table(
+        &Path::new(REFERENCE).join("permissions.md"),
+        "operators' API",
+        rows,
+    );
+}
+
+#[test]
+fn every_parameter_that_a_path_names_is_a_required_field_of_its_request() {
+    for (spec, docs) in declarations() {
+        let fields = docs
+            .parameters
+            .iter()
+            .filter(|one| one.is_required && spec.has_path_parameter(one.name));
+        assert_eq!(fields.count(), spec.path.matches('{').count(), "{}", spec.name);
+    }
+}

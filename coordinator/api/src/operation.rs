@@ -1,0 +1,272 @@
+//! What an operation of the ops API is, and the macro that declares one. The declarations are in [`crate::operations`].
+
+use bytes::Bytes;
+use serde::{Serialize, de::DeserializeOwned};
+
+use crate::{
+    Document, Download,
+    parameter::{BadRequest, Parameters},
+};
+
+/// Who may call an operation.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Permission {
+    /// No token is needed.
+    Anyone,
+    /// Whoever has the operators' token.
+    Operator,
+    /// Operators until the cluster has officers. From then on two officers must each call it, with their own token besides.
+    Officers,
+    /// Whoever can read the private key of the coordinator that is asked. The operators' token is not enough.
+    Host,
+}
+
+/// The HTTP method of an operation.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Method {
+    /// Changes nothing, so a client may retry it at any coordinator.
+    Get,
+    /// May change something.
+    Post,
+    /// Removes a machine.
+    Delete,
+}
+
+/// What the body of a request is.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum BodyKind {
+    /// At most [`crate::JSON_BYTES_MAX`].
+    Json,
+    /// A file of at most [`crate::UPLOAD_BYTES_MAX`].
+    Upload,
+}
+
+/// The part of a declaration that is plain data.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Spec {
+    /// The name of the request's type, and the `operationId` of the OpenAPI document.
+    pub name: &'static str,
+    /// Several operations may share a path and differ in this.
+    pub method: Method,
+    /// With parameters in braces: `/api/v1/sittings/{sitting}/score`.
+    pub path: &'static str,
+    /// Checked before the body is read.
+    pub permission: Permission,
+    /// `None` if the operation reads no body.
+    pub body: Option<BodyKind>,
+}
+
+/// A request of the ops API. The client encodes it, the server decodes it, and both know the type of its result.
+pub trait Operation: Sized + Send + 'static {
+    /// What a caller gets unless the operation fails.
+    type Output: Output;
+
+    /// Its method, path and permission.
+    const SPEC: Spec;
+
+    /// Splits the request into the parameters of its path and query, and its body.
+    fn encode(self) -> Result<(Parameters, Bytes), serde_json::Error>;
+
+    /// The inverse of [`Self::encode`]. Parameters that the operation does not have are ignored.
+    fn decode(parameters: &Parameters, body: Bytes) -> Result<Self, BadRequest>;
+}
+
+/// Does something for one operation. See [`crate::operations::visit`].
+pub trait Visit<O: Operation> {
+    /// Called once for `O`.
+    fn visit(&mut self);
+}
+
+/// A file as the body of a request.
+#[derive(Debug, Clone, Default)]
+pub struct Upload(pub Bytes);
+
+/// The body of a request: any JSON type, or an [`Upload`].
+pub trait Body: Sized {
+    /// Decides the media type and the size limit.
+    const KIND: BodyKind;
+
+    /// The bytes that are sent.
+    fn encode(self) -> Result<Bytes, serde_json::Error>;
+
+    /// The inverse of [`Self::encode`].
+    fn decode(bytes: Bytes) -> Result<Self, BadRequest>;
+}
+
+/// The result of an operation: any JSON type, `()`, a [`Document`] or a [`Download`].
+pub trait Output: Send + 'static {
+    /// The result without its type, for an adapter to send.
+    fn into_reply(self) -> Result<Reply, serde_json::Error>;
+}
+
+/// An encoded result.
+pub enum Reply {
+    /// The operation returns `()`.
+    Empty,
+    /// A whole JSON document.
+    Json(Vec<u8>),
+    /// A JSON document from a readiness probe that failed.
+    NotReady(Vec<u8>),
+    /// A file in one piece.
+    Document(Document),
+    /// A file that is sent while it is made.
+    Download(Download),
+}
+
+// === impl ===
+
+impl Method {
+    /// As HTTP writes it.
+    pub fn as_str(self) -> &'static str {
+        match self {
+            Self::Get => "GET",
+            Self::Post => "POST",
+            Self::Delete => "DELETE",
+        }
+    }
+}
+
+impl Spec {
+    /// Whether the parameter of this name stands in the path. All others stand in the query.
+    pub fn has_path_parameter(&self, name: &str) -> bool {
+        self.path.contains(&format!("{{{name}}}"))
+    }
+}
+
+impl<T: Serialize + DeserializeOwned> Body for T {
+    const KIND: BodyKind = BodyKind::Json;
+
+    fn encode(self) -> Result<Bytes, serde_json::Error> {
+        serde_json::to_vec(&self).map(Bytes::from)
+    }
+
+    fn decode(bytes: Bytes) -> Result<Self, BadRequest> {
+        serde_json::from_slice(&bytes)
+            .map_err(|error| BadRequest(format!("the body is not the JSON that is expected: {error}")))
+    }
+}
+
+impl From<Vec<u8>> for Upload {
+    fn from(bytes: Vec<u8>) -> Self {
+        Self(bytes.into())
+    }
+}
+
+impl Body for Upload {
+    const KIND: BodyKind = BodyKind::Upload;
+
+    fn encode(self) -> Result<Bytes, serde_json::Error> {
+        Ok(self.0)
+    }
+
+    fn decode(bytes: Bytes) -> Result<Self, BadRequest> {
+        Ok(Self(bytes))
+    }
+}
+
+impl<T: Serialize + Send + 'static> Output for T {
+    fn into_reply(self) -> Result<Reply, serde_json::Error> {
+        let json = serde_json::to_vec(&self)?;
+        Ok(if json == b"null" {
+            Reply::Empty
+        } else {
+            Reply::Json(json)
+        })
+    }
+}
+
+impl Output for Document {
+    fn into_reply(self) -> Result<Reply, serde_json::Error> {
+        Ok(Reply::Document(self))
+    }
+}
+
+impl Output for Download {
+    fn into_reply(self) -> Result<Reply, serde_json::Error> {
+        Ok(Reply::Download(self))
+    }
+}
+
+/// Declares operations. Each becomes a struct that implements [`Operation`]:
+///
+/// ```text
+/// /// The first sentence is the summary in the manual.
+/// Post "/api/v1/sittings/{sitting}/score", Operator,
+/// ScoreSitting { sitting: SittingId } with ScoreRequest => Scored;
+/// ```
+///
+/// A field is a parameter of the path if the path names it, and otherwise one of the query. The type after `with` becomes the field
+/// `body`. A file names its media types: `=> Download as [CSV]`.
+macro_rules! operations {
+    ($(
+        $(#[doc = $doc:literal])+
+        $method:ident $path:literal, $permission:ident,
+        $name:ident { $($(#[doc = $field_doc:literal])* $field:ident: $type:ty),* $(,)? }
+        $(with $body:ty)? => $output:ty $(as [$($media_type:ident),+])?;
+    )+) => {
+        $(
+            $(#[doc = $doc])+
+            #[derive(Debug, Clone)]
+            #[allow(missing_docs, reason = "the path explains its parameters")]
+            pub struct $name {
+                $($(#[doc = $field_doc])* pub $field: $type,)*
+                $(pub body: $body,)?
+            }
+
+            #[allow(unused_mut, unused_variables, reason = "not every operation has parameters and a body")]
+            impl $crate::Operation for $name {
+                type Output = $output;
+
+                const SPEC: $crate::Spec = $crate::Spec {
+                    name: stringify!($name),
+                    method: $crate::Method::$method,
+                    path: $path,
+                    permission: $crate::Permission::$permission,
+                    body: operations!(@or None $(, Some(<$body as $crate::Body>::KIND))?),
+                };
+
+                fn encode(self) -> Result<($crate::Parameters, bytes::Bytes), serde_json::Error> {
+                    let mut parameters = $crate::Parameters::default();
+                    $(parameters.set(stringify!($field), self.$field);)*
+                    let body = operations!(@or bytes::Bytes::new() $(, <$body as $crate::Body>::encode(self.body)?)?);
+                    Ok((parameters, body))
+                }
+
+                fn decode(parameters: &$crate::Parameters, body: bytes::Bytes) -> Result<Self, $crate::BadRequest> {
+                    Ok(Self {
+                        $($field: parameters.get(stringify!($field))?,)*
+                        $(body: <$body as $crate::Body>::decode(body)?,)?
+                    })
+                }
+            }
+
+            #[cfg(test)]
+            impl $crate::manual::Documented for $name {
+                fn docs() -> $crate::manual::Docs {
+                    #[allow(unused_imports, reason = "a file has no schema")]
+                    use $crate::manual::Schema as _;
+                    $crate::manual::Docs {
+                        text: concat!($($doc),+),
+                        parameters: vec![$($crate::manual::parameter::<$type>(stringify!($field), concat!($($field_doc),*))),*],
+                        request: operations!(@or None $(, <$body>::body())?),
+                        response: operations!(@or <$output>::body() $(, Some(protocol::openapi::Body::Media(&[$($crate::download::$media_type),+])))?),
+                    }
+                }
+            }
+        )+
+
+        /// Visits the operations of this module.
+        pub trait Visitor: $($crate::Visit<$name> +)+ Sized {
+            /// In the order of their declarations.
+            fn visit_all(&mut self) {
+                $($crate::Visit::<$name>::visit(self);)+
+            }
+        }
+
+        impl<V: $($crate::Visit<$name> +)+ Sized> Visitor for V {}
+    };
+    (@or $default:expr) => { $default };
+    (@or $default:expr, $given:expr) => { $given };
+}
+
+pub(crate) use operations;

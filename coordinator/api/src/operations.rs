@@ -1,0 +1,44 @@
+//! Every operation of the ops API, declared once: method, path, permission, request and result. The coordinator's router, the calls of
+//! `parikshactl`, `docs/reference/ops.openapi.json` and the table in `docs/reference/permissions.md` are made from these declarations.
+//!
+//! The coordinator does not compile until a new operation has a handler in its `service`.
+
+pub mod districts;
+pub mod logs;
+pub mod machines;
+pub mod marks;
+pub mod monitoring;
+pub mod papers;
+pub mod results;
+pub mod sittings;
+
+use crate::{Operation, Spec, Visit};
+
+/// Calls [`Visit::visit`] for each operation.
+pub fn visit<V>(visitor: &mut V)
+where
+    V: monitoring::Visitor + machines::Visitor + districts::Visitor + papers::Visitor,
+    V: sittings::Visitor + results::Visitor + marks::Visitor + logs::Visitor,
+{
+    monitoring::Visitor::visit_all(visitor);
+    machines::Visitor::visit_all(visitor);
+    districts::Visitor::visit_all(visitor);
+    papers::Visitor::visit_all(visitor);
+    sittings::Visitor::visit_all(visitor);
+    results::Visitor::visit_all(visitor);
+    marks::Visitor::visit_all(visitor);
+    logs::Visitor::visit_all(visitor);
+}
+
+/// The method, path and permission of each operation.
+pub fn specs() -> Vec<Spec> {
+    let mut specs = Vec::new();
+    visit(&mut specs);
+    specs
+}
+
+impl<O: Operation> Visit<O> for Vec<Spec> {
+    fn visit(&mut self) {
+        self.push(O::SPEC);
+    }
+}

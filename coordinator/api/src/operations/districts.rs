@@ -1,0 +1,159 @@
+//! Districts and their candidates.
+
+use protocol::needs::Needs;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::{Download, PastSitting, operation::operations};
+
+operations! {
+    /// Lists the districts.
+    Get "/api/v1/districts", Operator,
+    ListDistricts {} => Vec<DistrictRow>;
+
+    /// Adds a district.
+    Post "/api/v1/districts", Operator,
+    AddDistrict {} with DistrictName => DistrictRow;
+
+    /// Gives a district's feed as a file. Only its current nodes can decrypt it, and it holds a paper's key only after the release.
+    /// Needs a node that has joined, and a majority of the coordinators.
+    Get "/api/v1/districts/{district}/bundle", Operator,
+    GetBundle {
+        /// Its name or number.
+        district: String,
+    } => Download as [BINARY];
+
+    /// Lists the candidates, without access codes. A page has 5,000.
+    Get "/api/v1/candidates", Operator,
+    ListCandidates {
+        /// The `next_after` of the page before.
+        after: Option<u32>,
+        /// Include their needs. Clients of version 0.1 may refuse that field.
+        needs: bool,
+    } => Registered;
+
+    /// Registers or changes up to 500 candidates. It takes all or none. In `errors`, `line` is the place in the list, from 1.
+    Post "/api/v1/roster", Operator,
+    ImportRoster {} with RosterChunk => RosterTaken;
+
+    /// Says whose open exam a roster would concern. Changes nothing.
+    Post "/api/v1/roster/preview", Operator,
+    PreviewRoster {} with RosterChunk => RosterTaken;
+}
+
+/// What a district is to be called.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct DistrictName {
+    /// Its name, unique in the state.
+    pub name: String,
+}
+
+/// A district, with how many candidates and nodes it has.
+#[derive(Debug, Clone, Default, Serialize, Deserialize, JsonSchema)]
+pub struct DistrictRow {
+    /// Given by the centre, from 1. It never changes.
+    pub id: u16,
+    /// Unique, whatever its capitals.
+    pub name: String,
+    /// How many candidates the roster has here.
+    pub candidates: u64,
+    /// How many nodes have joined here.
+    pub nodes: u64,
+}
+
+/// One candidate of a roster upload.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct RosterEntry {
+    /// The number on the admit card.
+    pub number: u32,
+    /// Name as shown. This and what follows may be left out of a registered candidate, who then keeps what they have.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub name: Option<String>,
+    /// Roll number as shown.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub roll: Option<String>,
+    /// The `id` of the candidate's district.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub district: Option<u16>,
+    /// The batch; empty for none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub batch: Option<String>,
+    /// Extra time in thousandths of the duration.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub extra_permille: Option<u16>,
+    /// All needs beside extra time; empty for none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub needs: Option<Needs>,
+    /// The access code in the clear; the centre keeps only its keyed hash. Left out: a registered candidate keeps the
+    /// code they have.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub access_code: Option<String>,
+}
+
+/// A chunk of a roster, at most [`protocol::limits::ROSTER_PAGE_MAX`] candidates; taken whole or not at all.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct RosterChunk {
+    /// What an entry leaves out of a registered candidate stays.
+    pub candidates: Vec<RosterEntry>,
+}
+
+/// What became of a chunk.
+#[derive(Debug, Clone, Default, Serialize, Deserialize, JsonSchema)]
+pub struct RosterTaken {
+    /// How many entries were taken; 0 in a preview.
+    pub imported: u64,
+    /// Whose open exam it concerns, as far as the centre has heard.
+    #[serde(default)]
+    pub concerned: Vec<Concerned>,
+    /// The past sittings of those whose name or roll number changes.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub past: Vec<PastSitting>,
+}
+
+/// Somebody who sits an exam while their entry changes.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+pub struct Concerned {
+    /// The number on the admit card.
+    pub candidate: u32,
+    /// The name as the roster has it.
+    pub name: String,
+    /// The sitting that is open for them.
+    pub sitting: u32,
+    /// What comes of it.
+    pub effect: OnExam,
+    /// The same for a person.
+    pub what: String,
+}
+
+/// What a changed entry does to an exam that is open.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum OnExam {
+    /// The change of district waits until it is over.
+    MovesLater,
+    /// It is of another batch now, and goes on.
+    GoesOn,
+    /// It gets more time.
+    MoreTime,
+    /// It keeps its time, though there is less now.
+    KeepsTime,
+    /// Signing in again takes the new access code.
+    NewCode,
+    /// The sitting is open, was not begun, and cannot be begun any more, or elsewhere only.
+    NotBegun,
+}
+
+/// A page of the registered candidates, by number.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+pub struct Registered {
+    /// At most [`REGISTERED_PAGE`]; never with an access code.
+    pub candidates: Vec<RosterEntry>,
+    /// Where the next page begins (`?after=`); none after the last.
+    pub next_after: Option<u32>,
+}
+
+/// Candidates in a page of the registered.
+pub const REGISTERED_PAGE: usize = 5_000;

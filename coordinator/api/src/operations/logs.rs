@@ -1,0 +1,116 @@
+//! The nodes' logs, and proofs made from them. `{log}` is `<node>-<incarnation>`.
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::{
+    ClusterRow, Document, Download, ImportedPart, ReceiptAnswer, ReceiptQuestion, SignedHead, Upload,
+    operation::operations,
+};
+
+operations! {
+    /// Gives the cluster's public key. Receipts are checked with it offline.
+    Get "/api/v1/cluster", Operator,
+    GetCluster {} => ClusterRow;
+
+    /// Checks a candidate's receipt against what is held and scored.
+    Post "/api/v1/receipts/check", Operator,
+    CheckReceipt {} with ReceiptQuestion => ReceiptAnswer;
+
+    /// Lists the logs and how far the centre holds them.
+    Get "/api/v1/logs", Operator,
+    ListLogs {} => Vec<LogRow>;
+
+    /// Gives the list of logs with the cluster's signature.
+    Get "/api/v1/logs/signed", Operator,
+    GetSignedLogList {
+        /// Only the logs of the district with this name or number.
+        district: Option<String>,
+    } => Document as [TEXT];
+
+    /// Takes a part of an exported log. The body is the file's header and some of its pieces. Sending a part twice changes nothing.
+    /// Altered parts, other clusters' files and gaps are refused.
+    Post "/api/v1/logs/import", Operator,
+    ImportLog {
+        /// The index of the part's first piece.
+        index: Option<u64>,
+        /// The last sequence before the part. Without it, what the header says.
+        after: Option<u64>,
+    } with Upload => ImportedPart;
+
+    /// Gives a log's frames. Each is its length (4 bytes, big-endian) and its bytes.
+    Get "/api/v1/logs/{log}/frames", Operator,
+    ExportFrames {
+        log: String,
+        /// The first sequence that is wanted.
+        from: Option<u64>,
+        /// The last frame ends at this sequence or before it.
+        to: Option<u64>,
+    } => Download as [BINARY];
+
+    /// Lists frames of another history that came for a log. They are kept as evidence.
+    Get "/api/v1/logs/{log}/forks", Operator,
+    ListForks { log: String } => Vec<ForkRow>;
+}
+
+/// A log as the centre holds it.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+pub struct LogRow {
+    /// The log's id, `<node>-<incarnation>`.
+    pub log: String,
+    /// The id of the node that writes it.
+    pub node: u32,
+    /// The name of that node.
+    pub name: String,
+    /// The last sequence held.
+    pub sequence: u64,
+    /// The hash of the last frame.
+    pub hash: String,
+    /// In how many frames.
+    pub frames: u64,
+    /// Answers among the records.
+    pub answered: u64,
+    /// Records that this version cannot read; kept.
+    pub unreadable: u64,
+    /// Frames of another history that are kept as evidence.
+    pub forks: u64,
+    /// The latest head that the node signed and that was noted.
+    pub signed_head: Option<SignedHead>,
+}
+
+/// A frame of another history than the one that is held, kept as evidence.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+pub struct ForkRow {
+    /// When it came, in milliseconds since 1970 (UTC).
+    pub at: i64,
+    /// The node or import that brought it.
+    pub by: String,
+    /// The first sequence that it claims.
+    pub first: u64,
+    /// The last sequence that it claims.
+    pub last: u64,
+    /// The frame's hash, in hexadecimal digits.
+    pub hash: String,
+    /// The whole frame as it came.
+    pub frame: FrameHex,
+}
+
+/// A frame's bytes, as hexadecimal digits in JSON.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(try_from = "String", into = "String")]
+#[schemars(with = "String")]
+pub struct FrameHex(pub Vec<u8>);
+
+impl From<FrameHex> for String {
+    fn from(frame: FrameHex) -> Self {
+        hex::encode(frame.0)
+    }
+}
+
+impl TryFrom<String> for FrameHex {
+    type Error = hex::FromHexError;
+
+    fn try_from(digits: String) -> Result<Self, Self::Error> {
+        hex::decode(digits).map(Self)
+    }
+}

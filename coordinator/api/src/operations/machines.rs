@@ -1,0 +1,115 @@
+//! Nodes and coordinators: joining, leaving, certificates, upgrades.
+
+use protocol::{ids::CoordinatorId, wire::renewal::RenewalRequest};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::{
+    CaState, CoordinatorRow, NodeRenewed, Trusted, UpgradeState, WebChain, WebRow, operation::operations,
+};
+
+operations! {
+    /// Lists the nodes.
+    Get "/api/v1/nodes", Operator,
+    ListNodes {} => Vec<NodeRow>;
+
+    /// Makes a join token for a node. It works once, for seven days.
+    Post "/api/v1/nodes/token", Operator,
+    InviteNode {} with MakeNodeToken => JoinTokenMade;
+
+    /// Removes a node for good. Nobody listens to it any more.
+    Delete "/api/v1/nodes/{node}", Operator,
+    RemoveNode {
+        /// Its name or number.
+        node: String,
+        /// Remove it even if it has records that the centre lacks.
+        undelivered: bool,
+    } => ();
+
+    /// Lists the coordinators.
+    Get "/api/v1/coordinators", Operator,
+    ListCoordinators {} => Vec<CoordinatorRow>;
+
+    /// Makes a join token for a coordinator. It works once, for seven days.
+    Post "/api/v1/coordinators/token", Operator,
+    InviteCoordinator {} => JoinTokenMade;
+
+    /// Removes a coordinator for good. Refused if the others would have no majority that answers.
+    Delete "/api/v1/coordinators/{id}", Operator,
+    RemoveCoordinator { id: CoordinatorId } => ();
+
+    /// Shows which machines run the new version.
+    Get "/api/v1/upgrade", Operator,
+    GetUpgrade {} => UpgradeState;
+
+    /// Finishes an upgrade. No machine can go back afterwards. Refused while a coordinator is not ready.
+    Post "/api/v1/upgrade/finish", Operator,
+    FinishUpgrade {} => UpgradeState;
+
+    /// Renews a node's certificates by file. Takes the file of `pariksha-node renew request`, and gives that for `renew take`.
+    Post "/api/v1/renewals", Operator,
+    RenewNode {} with RenewalRequest => NodeRenewed;
+
+    /// Shows the CA and how long all certificates last.
+    Get "/api/v1/ca", Operator,
+    GetCa {} => CaState;
+
+    /// Begins to replace the CA. Refused during a replacement or an upgrade, or while a machine could not follow.
+    Post "/api/v1/ca/replace", Operator,
+    ReplaceCa {} => CaState;
+
+    /// Ends the trust in the old CA. Refused while a machine needs it.
+    Post "/api/v1/ca/finish", Operator,
+    FinishCaReplacement {} => CaState;
+
+    /// Says which CA a client should trust now. Takes the `ca` of `ops.json`.
+    Post "/api/v1/ca/follow", Operator,
+    FollowCa {} with Trusted => Trusted;
+
+    /// Lists the nodes' certificates for browsers. Each comes with the node's signing request.
+    Get "/api/v1/web", Operator,
+    ListWebCertificates {} => Vec<WebRow>;
+
+    /// Sends a node its certificate for browsers. Refused if the chain is for another key or name, or has ended.
+    Post "/api/v1/web/{node}", Operator,
+    SetWebCertificate {
+        /// Its name.
+        node: String,
+    } with WebChain => WebRow;
+}
+
+/// A join token to be made for a node.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct MakeNodeToken {
+    /// The node's name, e.g. `mumbai-1`.
+    pub name: String,
+    /// Its district, by name or number.
+    pub district: String,
+}
+
+/// A one-time join token. Shown once: the centre keeps only a hash of its secret.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+pub struct JoinTokenMade {
+    /// What the newcomer's `join` command takes.
+    pub token: String,
+    /// The id that the newcomer will have.
+    pub id: u64,
+    /// Until when it can be used.
+    pub expires: i64,
+}
+
+/// A node. Its addresses are empty until it has joined.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+pub struct NodeRow {
+    /// Given by the centre, and never used again.
+    pub id: u32,
+    /// As its invitation names it, such as `pune-1`.
+    pub name: String,
+    /// The name of the district that it serves.
+    pub district: String,
+    /// Where peers reach it.
+    pub link_address: String,
+    /// Where candidates reach it.
+    pub candidate_url: String,
+}

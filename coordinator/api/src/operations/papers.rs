@@ -1,0 +1,138 @@
+//! Papers, their answer keys, and the officers who release them. `{paper}` is a paper's version, such as `1v1`.
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::{
+    AddOfficer, Decided, Document, InputError, KeyCorrected, KeyPreview, MakeShares, OfficerRow,
+    ScheduleRequest, SharesMade, Upload, WithdrawRequest, operation::operations,
+};
+
+operations! {
+    /// Lists the papers, without questions and keys.
+    Get "/api/v1/papers", Operator,
+    ListPapers {} => Vec<PaperRow>;
+
+    /// Imports and seals a paper.
+    Post "/api/v1/papers", Operator,
+    ImportPaper {
+        /// What staff call the paper.
+        title: Option<String>,
+        /// Leave out questions with errors, instead of refusing the file.
+        partial: bool,
+        /// The number of the paper of which this is a new version.
+        version_of: Option<u32>,
+        /// `csv`, `xlsx`, `gift`, `aiken`, `moodle-xml`, `qti-item`, `package` or `exported`. Without it, CSV or a workbook.
+        format: Option<String>,
+        /// For formats that name no language. Without it, `en`.
+        language: Option<String>,
+        /// What keeps the file's order: `sections`, `questions` or `all`.
+        keep_order: Option<String>,
+    } with Upload => PaperImported;
+
+    /// Gives a released paper as a file that can be imported again. It is `{pariksha_paper: 1, paper, key}`, and `key` is null until
+    /// the paper's last sitting is over.
+    Get "/api/v1/papers/{paper}/content", Operator,
+    ExportPaper { paper: String } => Document as [JSON];
+
+    /// Says which questions of a sealed paper differ from a file. It shows none of their text. The query is that of the import.
+    Post "/api/v1/papers/{paper}/compare", Operator,
+    ComparePaper {
+        paper: String,
+        partial: bool,
+        format: Option<String>,
+        language: Option<String>,
+        keep_order: Option<String>,
+    } with Upload => PaperCompared;
+
+    /// Corrects the answer key. Takes CSV with the rows that change; results change at the next scoring. Refused if nothing changes,
+    /// or if another correction came first.
+    Post "/api/v1/papers/{paper}/key", Operator,
+    CorrectKey { paper: String } with Upload => KeyCorrected;
+
+    /// Says whose marks a correction would change. It shows nothing of the key until the paper's last sitting is over.
+    Post "/api/v1/papers/{paper}/key/preview", Operator,
+    PreviewKey { paper: String } with Upload => KeyPreview;
+
+    /// Releases a paper to the districts that sit it.
+    Post "/api/v1/papers/{paper}/release", Officers,
+    ReleasePaper { paper: String } => Decided;
+
+    /// Sets the time at which a paper is released.
+    Post "/api/v1/papers/{paper}/schedule", Officers,
+    ScheduleRelease { paper: String } with ScheduleRequest => Decided;
+
+    /// Takes the time of a release back.
+    Post "/api/v1/papers/{paper}/unschedule", Officers,
+    UnscheduleRelease { paper: String } => Decided;
+
+    /// Withdraws a paper. Nobody can begin it any more.
+    Post "/api/v1/papers/{paper}/withdraw", Officers,
+    WithdrawPaper { paper: String } with WithdrawRequest => Decided;
+
+    /// Splits a paper's key into shares for officers. The shares are in this response and nowhere else.
+    Post "/api/v1/papers/{paper}/shares", Officers,
+    DealShares { paper: String } with MakeShares => SharesMade;
+
+    /// Lists the officers, without tokens.
+    Get "/api/v1/officers", Operator,
+    ListOfficers {} => Vec<OfficerRow>;
+
+    /// Adds an officer.
+    Post "/api/v1/officers", Officers,
+    AppointOfficer {} with AddOfficer => (Decided, OfficerRow);
+
+    /// Removes an officer.
+    Post "/api/v1/officers/{officer}/remove", Officers,
+    RemoveOfficer {
+        /// Their name.
+        officer: String,
+    } => Decided;
+}
+
+/// A paper's published version.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+pub struct PaperRow {
+    /// As commands name it, `1v1`.
+    pub paper: String,
+    /// What staff call the paper.
+    pub title: String,
+    /// How many questions it has.
+    pub items: u64,
+    /// The size of the sealed paper.
+    pub bytes: u64,
+    /// BLAKE3 of the sealed bytes.
+    pub blob: String,
+    /// Whether its key was released to the nodes.
+    pub released: bool,
+    /// The answer key's version.
+    pub key_version: u16,
+    /// Whether it was withdrawn: nobody may sit it any more.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub withdrawn: bool,
+}
+
+/// How a sealed paper differs from a file of questions.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+pub struct PaperCompared {
+    /// The paper's version, such as `1v1`.
+    pub paper: String,
+    /// What differs, in words; nothing where both ask and accept the same.
+    pub differences: Vec<String>,
+    /// With which version of the key, where it was corrected.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub remark: String,
+}
+
+/// A paper that was imported, with the findings about its file.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+pub struct PaperImported {
+    /// The paper as the list shows it.
+    #[serde(flatten)]
+    pub row: PaperRow,
+    /// Lines that were left out (only with `partial`).
+    pub skipped: Vec<InputError>,
+    /// What is allowed but looks like a slip.
+    #[serde(default)]
+    pub warnings: Vec<InputError>,
+}

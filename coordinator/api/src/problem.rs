@@ -1,0 +1,31 @@
+//! The body of every error response.
+
+use std::collections::BTreeMap;
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::InputError;
+
+/// An error as RFC 9457 has it.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+pub struct ProblemBody {
+    /// `urn:pariksha:problem:<slug>`, by which programs tell errors apart.
+    #[serde(rename = "type")]
+    pub kind: String,
+    /// The reason phrase of the status.
+    pub title: String,
+    /// The same as the response's status.
+    pub status: u16,
+    /// What happened and what to do.
+    pub detail: String,
+    /// The lines of the input at fault, where there are any.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub errors: Vec<InputError>,
+    /// When to try again.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub retry_after_ms: Option<u64>,
+    /// What a newer server says besides.
+    #[serde(flatten)]
+    pub more: BTreeMap<String, serde_json::Value>,
+}

@@ -1,0 +1,64 @@
+//! `parikshactl district`.
+
+use std::path::PathBuf;
+
+use clap::Subcommand;
+use ops_api::{
+    DistrictName, DistrictRow,
+    operations::districts::{AddDistrict, ListDistricts},
+};
+
+use super::{
+    bundle,
+    client::Client,
+    failure::Failure,
+    output::{Output, table},
+};
+
+#[derive(Debug, Subcommand)]
+pub(super) enum DistrictCommand {
+    /// Adds a district
+    Add {
+        /// Its name, unique in the state
+        name: String,
+    },
+    /// Lists the districts
+    List,
+    /// Writes a district's roster, sittings and papers into a file, for `pariksha-node feed import` where there is no line
+    ///
+    /// Only the nodes that the district has now can read the file. It holds a paper's key only if the paper is released.
+    Bundle {
+        /// The district's name
+        district: String,
+        /// The file to write, e.g. pune.bundle
+        #[arg(long, value_name = "FILE")]
+        out: PathBuf,
+    },
+}
+
+pub(super) async fn run(command: DistrictCommand, client: &Client, output: &Output) -> Result<(), Failure> {
+    match command {
+        DistrictCommand::Add { name } => {
+            let body = DistrictName { name };
+            output.show(&client.call(AddDistrict { body }).await?, line)
+        }
+        DistrictCommand::Bundle { district, out } => bundle::run(&district, &out, client, output).await,
+        DistrictCommand::List => output.show(&client.call(ListDistricts {}).await?, |rows| list(rows)),
+    }
+}
+
+fn line(row: &DistrictRow) -> String {
+    format!("district {} {}", row.id, row.name)
+}
+
+fn list(rows: &[DistrictRow]) -> String {
+    let cells = |row: &DistrictRow| {
+        vec![
+            row.id.to_string(),
+            row.name.clone(),
+            row.candidates.to_string(),
+            row.nodes.to_string(),
+        ]
+    };
+    table(&["id", "name", "candidates", "nodes"], rows.iter().map(cells))
+}

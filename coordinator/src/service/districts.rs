@@ -1,0 +1,64 @@
+//! Districts: listing them, adding one, and finding the one that a request names.
+
+use ops_api::{
+    DistrictRow,
+    operations::districts::{AddDistrict, ListDistricts},
+};
+use protocol::ids::DistrictId;
+use state::{Command, Outcome, State};
+
+use super::{Caller, Handler, Service, ServiceError};
+
+impl Handler for ListDistricts {
+    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+        Ok(service.centre.read(rows))
+    }
+}
+
+impl Handler for AddDistrict {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
+        let command = Command::AddDistrict { name: self.body.name };
+        let Outcome::District(id) = service.propose(&caller, command).await? else {
+            return Err(ServiceError::fault("adding a district gave an unexpected answer"));
+        };
+        let row = |state: &State| rows(state).into_iter().find(|row| row.id == id.0);
+        service.wait_until_applied(row).await
+    }
+}
+
+/// A district by its name, whatever the capitals, or else by its number.
+pub(super) fn find(service: &Service, text: &str) -> Result<DistrictId, ServiceError> {
+    let wanted = text.trim();
+    let is_wanted = |name: &String| name.to_lowercase() == wanted.to_lowercase();
+    let districts = service.centre.read(rows);
+    let by_name = districts.iter().find(|row| is_wanted(&row.name));
+    let found = by_name.or_else(|| districts.iter().find(|row| row.id.to_string() == wanted));
+    found.map(|row| DistrictId(row.id)).ok_or_else(|| {
+        let known: Vec<&str> = districts.iter().map(|row| row.name.as_str()).collect();
+        ServiceError::not_found(format!(
+            "there is no district `{wanted}`; known are: {}",
+            known.join(", ")
+        ))
+    })
+}
+
+fn rows(state: &State) -> Vec<DistrictRow> {
+    let mut rows: Vec<DistrictRow> = state
+        .districts()
+        .map(|(id, row)| DistrictRow {
+            id: id.0,
+            name: row.name.clone(),
+            candidates: 0,
+            nodes: state
+                .nodes()
+                .filter(|(_, node)| node.district == id && node.contact.is_some())
+                .count() as u64,
+        })
+        .collect();
+    for candidate in state.candidates() {
+        if let Some(row) = rows.iter_mut().find(|row| row.id == candidate.district.0) {
+            row.candidates += 1;
+        }
+    }
+    rows
+}

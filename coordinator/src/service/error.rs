@@ -1,0 +1,248 @@
+//! Why an operation failed, and what would help. A message names no command, flag or button: an adapter adds those from the [`Remedy`].
+
+use import::ImportErrors;
+use ops_api::{BadRequest, InputError, input_errors};
+use protocol::{
+    export::ExportError,
+    ids::{CoordinatorId, SittingId},
+};
+use state::{Rejection, RejectionKind};
+
+use crate::{
+    keys::{evidence::EvidenceError, paper_key::KeyError},
+    raft::{ProposeError, StateDiskError},
+    scoring::scorer::ScoreError,
+};
+
+/// The error of every operation.
+#[derive(Debug, thiserror::Error)]
+#[error("{message}")]
+pub(crate) struct ServiceError {
+    pub(crate) kind: ErrorKind,
+    /// What happened, in English.
+    pub(crate) message: String,
+    /// The lines at fault, for [`ErrorKind::InputHasErrors`].
+    pub(crate) errors: Vec<InputError>,
+    pub(crate) remedy: Option<Remedy>,
+}
+
+/// What a caller can tell apart without reading the message.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum ErrorKind {
+    /// The request cannot be understood.
+    BadRequest,
+    /// No token, or not the one that the operation needs.
+    TokenInvalid,
+    OfficerTokenInvalid,
+    NotFound,
+    /// The request contradicts what is stored.
+    Conflict,
+    /// A bound of the state is reached.
+    Full,
+    TooLarge,
+    /// The state refuses a value.
+    Invalid,
+    /// Lines of a file are wrong, and nothing of it was taken.
+    InputHasErrors,
+    /// A fault of ours, which is in the log.
+    Fault,
+    /// The change was proposed, and may or may not have been applied.
+    OutcomeUnknown,
+    /// A retry may succeed.
+    Unavailable,
+    /// This coordinator is no member any more, and did nothing.
+    Removed,
+    DiskFull,
+}
+
+/// What a person can do about an error, in whichever way their adapter offers.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) enum Remedy {
+    GiveToken,
+    InitCluster,
+    CheckStatus,
+    ListDistricts,
+    ListNodes,
+    ReplaceNode(String),
+    RemoveUndelivered,
+    ListCoordinators,
+    InviteCoordinator,
+    RemoveCoordinator(CoordinatorId),
+    RenewCoordinator,
+    CheckUpgrade,
+    FinishUpgrade,
+    CheckCa,
+    ListWebCertificates,
+    CheckWebRequests,
+    ListPapers,
+    ComparePaper,
+    ListOfficers,
+    GiveOfficerToken,
+    MakeOfficerSecret,
+    /// Add the officer with this name by the hash of a secret that they made.
+    AppointByHash(String),
+    ListSittings,
+    ListLostSittings,
+    CloseLater,
+    GiveMinutes,
+    Score(SittingId),
+    ListScoreSets(SittingId),
+    ListMarkedItems(SittingId),
+    ExportScripts,
+    /// Import the file under this marker's name.
+    ImportMarksAs(String),
+    OverwriteMarks,
+    ListLogs,
+}
+
+impl ServiceError {
+    pub(crate) fn new(kind: ErrorKind, message: impl Into<String>) -> Self {
+        Self {
+            kind,
+            message: message.into(),
+            errors: Vec::new(),
+            remedy: None,
+        }
+    }
+
+    pub(crate) fn not_found(message: impl Into<String>) -> Self {
+        Self::new(ErrorKind::NotFound, message)
+    }
+
+    pub(crate) fn bad_request(message: impl Into<String>) -> Self {
+        Self::new(ErrorKind::BadRequest, message)
+    }
+
+    pub(super) fn conflict(message: impl Into<String>) -> Self {
+        Self::new(ErrorKind::Conflict, message)
+    }
+
+    pub(super) fn unavailable(message: impl Into<String>) -> Self {
+        Self::new(ErrorKind::Unavailable, message)
+    }
+
+    pub(super) fn input(errors: Vec<InputError>) -> Self {
+        let message = format!("the input has {} errors; nothing was imported", errors.len());
+        Self {
+            errors,
+            ..Self::new(ErrorKind::InputHasErrors, message)
+        }
+    }
+
+    /// Also logs the error.
+    pub(crate) fn fault(error: impl std::fmt::Display) -> Self {
+        tracing::error!(%error, "an ops request failed");
+        Self::new(
+            ErrorKind::Fault,
+            format!("{error}; the coordinator's log says more"),
+        )
+    }
+
+    pub(super) fn remedy(self, remedy: Remedy) -> Self {
+        let remedy = Some(remedy);
+        Self { remedy, ..self }
+    }
+}
+
+impl From<BadRequest> for ServiceError {
+    fn from(error: BadRequest) -> Self {
+        Self::bad_request(error.0)
+    }
+}
+
+impl From<ImportErrors> for ServiceError {
+    fn from(errors: ImportErrors) -> Self {
+        Self::input(input_errors(errors))
+    }
+}
+
+impl From<ExportError> for ServiceError {
+    fn from(error: ExportError) -> Self {
+        Self::conflict(error.to_string())
+    }
+}
+
+impl From<StateDiskError> for ServiceError {
+    fn from(error: StateDiskError) -> Self {
+        Self::fault(error)
+    }
+}
+
+impl From<KeyError> for ServiceError {
+    fn from(error: KeyError) -> Self {
+        match error {
+            KeyError::Unknown(_) => Self::not_found(error.to_string()).remedy(Remedy::ListPapers),
+            KeyError::Closed(_) => Self::fault(error),
+        }
+    }
+}
+
+impl From<EvidenceError> for ServiceError {
+    fn from(error: EvidenceError) -> Self {
+        match error {
+            EvidenceError::Propose(error) => error.into(),
+            EvidenceError::NotHere => Self::unavailable(error.to_string()),
+            EvidenceError::Wrap(_) | EvidenceError::Export(_) | EvidenceError::Malformed(_) => {
+                Self::fault(error)
+            }
+        }
+    }
+}
+
+impl From<ScoreError> for ServiceError {
+    fn from(error: ScoreError) -> Self {
+        match error {
+            ScoreError::UnknownSitting(_) => Self::not_found(error.to_string()).remedy(Remedy::ListSittings),
+            ScoreError::Propose(error) => error.into(),
+            ScoreError::NoKey(_) | ScoreError::Key { .. } | ScoreError::Disk(_) | ScoreError::Failed(_) => {
+                Self::fault(error)
+            }
+        }
+    }
+}
+
+impl From<ProposeError> for ServiceError {
+    fn from(error: ProposeError) -> Self {
+        let message = error.to_string();
+        match error {
+            ProposeError::Rejected(rejection) => rejection.into(),
+            ProposeError::Busy(_) | ProposeError::NoLeader(_) | ProposeError::Stopped(_) => {
+                Self::unavailable(message)
+            }
+            ProposeError::Uncertain(_) => Self::new(ErrorKind::OutcomeUnknown, message),
+            ProposeError::UpgradeNotFinished(_) => Self::conflict(message).remedy(Remedy::FinishUpgrade),
+            ProposeError::TooLarge(_) => Self::new(ErrorKind::TooLarge, message),
+        }
+    }
+}
+
+impl From<Rejection> for ServiceError {
+    fn from(rejection: Rejection) -> Self {
+        let kind = match rejection.kind() {
+            RejectionKind::NotFound => ErrorKind::NotFound,
+            RejectionKind::Conflict => ErrorKind::Conflict,
+            RejectionKind::Invalid => ErrorKind::Invalid,
+            RejectionKind::Full => ErrorKind::Full,
+            RejectionKind::NotReady => ErrorKind::Unavailable,
+        };
+        let error = Self::new(kind, rejection.to_string());
+        let remedy = match rejection {
+            Rejection::NotInitialised => Remedy::InitCluster,
+            Rejection::UnknownDistrict(_) => Remedy::ListDistricts,
+            Rejection::UnknownNode(_) => Remedy::ListNodes,
+            Rejection::NodeNameTaken(name) => Remedy::ReplaceNode(name),
+            Rejection::HostOfCoordinator { coordinator, .. } => Remedy::RemoveCoordinator(coordinator),
+            Rejection::AuthoritiesChanged => Remedy::CheckCa,
+            Rejection::UnknownPaper(_) | Rejection::UnknownPaperVersion(_) => Remedy::ListPapers,
+            Rejection::UnknownOfficer(_) => Remedy::ListOfficers,
+            Rejection::OfficerNeeded => Remedy::GiveOfficerToken,
+            Rejection::OfficerSecretTaken(_) | Rejection::OperatorsToken => Remedy::MakeOfficerSecret,
+            Rejection::UnknownSitting(_) => Remedy::ListSittings,
+            Rejection::SittingWindow => Remedy::CloseLater,
+            Rejection::UnknownItem { sitting, .. } => Remedy::ListMarkedItems(sitting),
+            // The others say all that there is to do.
+            _ => return error,
+        };
+        error.remedy(remedy)
+    }
+}

@@ -1,0 +1,30 @@
+//! The papers and sittings that a request names.
+
+use protocol::ids::{PaperRef, SittingId};
+
+use super::{Remedy, Service, ServiceError};
+
+/// Reads a paper's version: `1v1`.
+pub(super) fn paper_ref(text: &str) -> Result<PaperRef, ServiceError> {
+    text.parse().map_err(|_| {
+        ServiceError::bad_request(format!(
+            "`{text}` does not name a paper's version; write for example 1v1"
+        ))
+    })
+}
+
+/// Refuses a number that no sitting has.
+pub(super) fn known_sitting(service: &Service, sitting: SittingId) -> Result<SittingId, ServiceError> {
+    let is_known = service.centre.read(|state| state.sitting(sitting).is_some());
+    is_known
+        .then_some(sitting)
+        .ok_or_else(|| unknown_sitting(sitting))
+}
+
+pub(super) fn unknown_sitting(sitting: SittingId) -> ServiceError {
+    ServiceError::not_found(format!("there is no sitting {sitting}")).remedy(Remedy::ListSittings)
+}
+
+pub(super) fn unknown_paper(paper: PaperRef) -> ServiceError {
+    ServiceError::not_found(format!("there is no paper {paper}")).remedy(Remedy::ListPapers)
+}

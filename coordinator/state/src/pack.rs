@@ -10,65 +10,13 @@ const SCORES_BITS: u32 = 6;
 /// The name of the pack that a row belongs to, which all rows of the pack share and no other pack has; `None` for a row
 /// that stands alone. Rows of a pack follow each other in the order of their keys.
 pub fn pack_of(key: &[u8]) -> Option<Vec<u8>> {
-    match key.first().copied().and_then(Tag::of)? {
-        Tag::Scores => {
-            let mut pack = key.to_vec();
-            let last = pack.last_mut()?;
-            *last = *last >> SCORES_BITS << SCORES_BITS;
-            Some(pack)
-        }
-        Tag::Counters
-        | Tag::Cluster
-        | Tag::Districts
-        | Tag::Nodes
-        | Tag::Coordinators
-        | Tag::Joins
-        | Tag::Candidates
-        | Tag::Pages
-        | Tag::BlobHeads
-        | Tag::BlobChunks
-        | Tag::Papers
-        | Tag::AnswerKeys
-        | Tag::Sittings
-        | Tag::Releases
-        | Tag::Watermarks
-        | Tag::Forks
-        | Tag::ScoreSets
-        | Tag::Alarms
-        | Tag::Audit
-        | Tag::Evidence
-        | Tag::Heads
-        | Tag::Marks
-        | Tag::WithdrawnMarks
-        | Tag::Tolerances
-        | Tag::Officers
-        | Tag::Approvals
-        | Tag::Authorised
-        | Tag::Schedules
-        | Tag::Withdrawals
-        | Tag::Checks
-        | Tag::Gates
-        | Tag::Versions
-        | Tag::Hosts
-        | Tag::Moves
-        | Tag::Level
-        | Tag::Left
-        | Tag::FormerKeys
-        | Tag::Certificates
-        | Tag::Authorities
-        | Tag::Reopenings
-        | Tag::OpsUrls
-        | Tag::Seen
-        | Tag::Web
-        | Tag::Needs
-        | Tag::NeedsPages
-        | Tag::ScoreRecords
-        | Tag::Decisions
-        | Tag::RosterSnapshots
-        | Tag::NumberHistories
-        | Tag::CorrectedNames
-        | Tag::Lost => None,
+    if key.first() != Some(&(Tag::Scores as u8)) {
+        return None;
     }
+    let mut pack = key.to_vec();
+    let last = pack.last_mut()?;
+    *last = *last >> SCORES_BITS << SCORES_BITS;
+    Some(pack)
 }
 
 /// How the names of all packs begin that belong to the same set of scores as this one. A store need not read a set before it is asked for.

@@ -13,7 +13,7 @@ use crate::{
     row::{RowKey, key_bytes, read_value, value_bytes},
 };
 
-/// The tables' tags: the first byte of every row. Never reused.
+/// The tables' tags: the first byte of every row. Never reused. `restore.rs` says which field each stands for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[repr(u8)]
 pub(crate) enum Tag {
@@ -69,68 +69,6 @@ pub(crate) enum Tag {
     NumberHistories = 50,
     CorrectedNames = 51,
     WithdrawnMarks = 52,
-}
-
-impl Tag {
-    const ALL: [Self; 52] = [
-        Self::Counters,
-        Self::Cluster,
-        Self::Districts,
-        Self::Nodes,
-        Self::Coordinators,
-        Self::Joins,
-        Self::Candidates,
-        Self::Pages,
-        Self::BlobHeads,
-        Self::BlobChunks,
-        Self::Papers,
-        Self::AnswerKeys,
-        Self::Sittings,
-        Self::Releases,
-        Self::Watermarks,
-        Self::Forks,
-        Self::ScoreSets,
-        Self::Scores,
-        Self::Alarms,
-        Self::Audit,
-        Self::Evidence,
-        Self::Heads,
-        Self::Marks,
-        Self::Tolerances,
-        Self::Officers,
-        Self::Approvals,
-        Self::Authorised,
-        Self::Schedules,
-        Self::Withdrawals,
-        Self::Checks,
-        Self::Gates,
-        Self::Versions,
-        Self::Hosts,
-        Self::Moves,
-        Self::Level,
-        Self::Left,
-        Self::FormerKeys,
-        Self::Lost,
-        Self::Certificates,
-        Self::Authorities,
-        Self::Reopenings,
-        Self::OpsUrls,
-        Self::Needs,
-        Self::NeedsPages,
-        Self::Seen,
-        Self::Web,
-        Self::ScoreRecords,
-        Self::Decisions,
-        Self::RosterSnapshots,
-        Self::NumberHistories,
-        Self::CorrectedNames,
-        Self::WithdrawnMarks,
-    ];
-
-    /// The table that a row's first byte names.
-    pub(crate) fn of(tag: u8) -> Option<Self> {
-        Self::ALL.into_iter().find(|known| *known as u8 == tag)
-    }
 }
 
 /// Why stored rows are not a state.

@@ -5,7 +5,7 @@
 use crate::{command::Command, state::State};
 
 /// The level of this program. 0 is that of 18 December 2026.
-pub const LEVEL: u16 = 5;
+pub const LEVEL: u16 = 6;
 
 impl State {
     /// The level that all coordinators of this cluster have.

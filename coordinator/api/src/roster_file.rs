@@ -27,7 +27,9 @@ pub struct RosterFile {
 impl RosterFile {
     /// Reads CSV, a workbook or a OneRoster zip. `today` is a date such as `2027-01-31`.
     pub fn read(bytes: &[u8], districts: Vec<DistrictRow>, known: Candidates, today: &str) -> Self {
-        let by_name = districts.iter().map(|row| (row.name.clone(), DistrictId(row.id)));
+        let by_name = districts
+            .iter()
+            .flat_map(|row| row.names().map(|name| (name.clone(), DistrictId(row.id))));
         let registered = |number: CandidateId| known.get(&number.0).cloned();
         let roster = roster::read(bytes, &by_name.collect(), &registered, today);
         Self {

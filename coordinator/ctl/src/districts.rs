@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use clap::Subcommand;
 use ops_api::{
     DistrictName, DistrictRow,
-    operations::districts::{AddDistrict, ListDistricts},
+    operations::districts::{AddDistrict, ListDistricts, RenameDistrict},
 };
 
 use super::{
@@ -20,6 +20,13 @@ pub(super) enum DistrictCommand {
     /// Adds a district
     Add {
         /// Its name, unique in the state
+        name: String,
+    },
+    /// Gives a district another name. Rosters and commands may still use the former one
+    Rename {
+        /// Its name or number
+        district: String,
+        /// Its name from now on
         name: String,
     },
     /// Lists the districts
@@ -42,20 +49,32 @@ pub(super) async fn run(command: DistrictCommand, client: &Client, output: &Outp
             let body = DistrictName { name };
             output.show(&client.call(AddDistrict { body }).await?, line)
         }
+        DistrictCommand::Rename { district, name } => {
+            let body = DistrictName { name };
+            output.show(&client.call(RenameDistrict { district, body }).await?, line)
+        }
         DistrictCommand::Bundle { district, out } => bundle::run(&district, &out, client, output).await,
         DistrictCommand::List => output.show(&client.call(ListDistricts {}).await?, |rows| list(rows)),
     }
 }
 
 fn line(row: &DistrictRow) -> String {
-    format!("district {} {}", row.id, row.name)
+    format!("district {} {}", row.id, name(row))
+}
+
+fn name(row: &DistrictRow) -> String {
+    if row.former_names.is_empty() {
+        row.name.clone()
+    } else {
+        format!("{} (formerly {})", row.name, row.former_names.join(", "))
+    }
 }
 
 fn list(rows: &[DistrictRow]) -> String {
     let cells = |row: &DistrictRow| {
         vec![
             row.id.to_string(),
-            row.name.clone(),
+            name(row),
             row.candidates.to_string(),
             row.nodes.to_string(),
         ]

@@ -4,6 +4,7 @@ mod officers;
 mod slow_line;
 
 use ops_api::{CoordinatorRow, DistrictRow, PaperRow, Registered};
+use protocol::ids::DistrictId;
 
 use crate::{
     harness::{Cluster, LONG},
@@ -45,6 +46,54 @@ async fn every_exit_code_means_what_help_says() {
     context.token = "pko1-wrong".into();
     cluster.write_context(&context);
     assert_eq!(cluster.ctl(&["status"]).await, 4, "the token is wrong");
+    cluster.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_renamed_district_keeps_its_former_names_for_rosters_and_commands() {
+    const NEW: &str = "छत्रपती संभाजीनगर";
+    let cluster = Cluster::start().await;
+    let district = async |words: &[&str]| cluster.ctl(&[&["district"], words].concat()).await;
+    let first = async || cluster.get::<Vec<DistrictRow>>("districts").await.remove(0);
+    let revision = async || {
+        cluster
+            .until(|state| Some(state.district(DistrictId(1))?.revision))
+            .await
+    };
+    assert_eq!(district(&["add", "Aurangabad"]).await, 0);
+    assert_eq!(district(&["add", "Pune"]).await, 0);
+    let before = revision().await;
+    assert_eq!(district(&["rename", "aurangabad", NEW]).await, 0);
+    assert!(revision().await > before, "the feed brings nodes the new name");
+    assert_eq!(
+        district(&["rename", "Aurangabad", NEW]).await,
+        0,
+        "a retry changes nothing"
+    );
+    assert_eq!(first().await.names().collect::<Vec<_>>(), [NEW, "Aurangabad"]);
+
+    let roster = format!("number,name,district\n27001,Asha Kale,AURANGABAD\n27002,Mira Rao,{NEW}\n");
+    let roster = cluster.file("roster.csv", &roster);
+    let codes = cluster.path("codes.csv").display().to_string();
+    assert_eq!(
+        cluster
+            .ctl(&["roster", "import", &roster, "--codes", &codes])
+            .await,
+        0
+    );
+    assert_eq!(first().await.candidates, 2);
+
+    for refused in [
+        &["add", "aurangabad"][..],
+        &["rename", "Pune", "Aurangabad"],
+        &["rename", "Pune", NEW],
+        &["rename", "Pune", " "],
+        &["rename", "Atlantis", "Thane"],
+    ] {
+        assert_eq!(district(refused).await, 4, "{refused:?}");
+    }
+    assert_eq!(district(&["rename", "1", "Aurangabad"]).await, 0, "and back");
+    assert_eq!(first().await.names().collect::<Vec<_>>(), ["Aurangabad", NEW]);
     cluster.stop().await;
 }
 

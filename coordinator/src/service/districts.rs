@@ -1,8 +1,8 @@
-//! Districts: listing them, adding one, and finding the one that a request names.
+//! Districts: listing them, adding and renaming one, and finding the one that a request names.
 
 use ops_api::{
     DistrictRow,
-    operations::districts::{AddDistrict, ListDistricts},
+    operations::districts::{AddDistrict, ListDistricts, RenameDistrict},
 };
 use protocol::ids::DistrictId;
 use state::{Command, Outcome, State};
@@ -26,12 +26,27 @@ impl Handler for AddDistrict {
     }
 }
 
-/// A district by its name, whatever the capitals, or else by its number.
+impl Handler for RenameDistrict {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
+        let (district, name) = (find(&service, &self.district)?, self.body.name.trim());
+        let command = Command::RenameDistrict {
+            district,
+            name: name.to_owned(),
+        };
+        service.propose(&caller, command).await?;
+        let is_renamed = |row: &DistrictRow| row.id == district.0 && row.name == name;
+        service
+            .wait_until_applied(|state| rows(state).into_iter().find(is_renamed))
+            .await
+    }
+}
+
+/// A district by a name that it has or had, whatever the capitals, or else by its number.
 pub(super) fn find(service: &Service, text: &str) -> Result<DistrictId, ServiceError> {
     let wanted = text.trim();
     let is_wanted = |name: &String| name.to_lowercase() == wanted.to_lowercase();
     let districts = service.centre.read(rows);
-    let by_name = districts.iter().find(|row| is_wanted(&row.name));
+    let by_name = districts.iter().find(|row| row.names().any(is_wanted));
     let found = by_name.or_else(|| districts.iter().find(|row| row.id.to_string() == wanted));
     found.map(|row| DistrictId(row.id)).ok_or_else(|| {
         let known: Vec<&str> = districts.iter().map(|row| row.name.as_str()).collect();
@@ -48,6 +63,7 @@ fn rows(state: &State) -> Vec<DistrictRow> {
         .map(|(id, row)| DistrictRow {
             id: id.0,
             name: row.name.clone(),
+            former_names: state.former_district_names(id).to_vec(),
             candidates: 0,
             nodes: state
                 .nodes()

@@ -63,6 +63,9 @@ impl State {
             | Command::SetAuthorities { .. }
             | Command::MoveNode { .. }
             | Command::MoveSharingPrivate { .. } => self.decide_world(&stamped.command, changes),
+            Command::RenameDistrict { district, name } => {
+                self.registry.rename_district(*district, name, changes)
+            }
             Command::RemoveNode { node, token_key } => {
                 self.registry.remove_node(*node, *token_key, at, changes)
             }

@@ -28,11 +28,13 @@ use protocol::{
 };
 use serde::{Deserialize, Serialize};
 
-pub use self::content::{
-    CorrectedName, EvidenceKeys, NewDecision, NewMark, NewNewcomer, NewSitting, Ruling, ScoreInputs,
-    ScoreRecord, ScoreRow,
+pub use self::{
+    content::{
+        CorrectedName, EvidenceKeys, NewDecision, NewMark, NewNewcomer, NewSitting, Ruling, ScoreInputs,
+        ScoreRecord, ScoreRow,
+    },
+    spec::CommandSpec,
 };
-pub use self::spec::CommandSpec;
 use crate::{
     act::Act,
     script::{MarkerRole, ScriptId},
@@ -438,6 +440,13 @@ pub enum Command {
         /// Each mark by its script and the time it was given; at most [`crate::bounds::MARKS_PER_COMMAND_MAX`].
         marks: Vec<(ScriptId, Instant)>,
     } = 47,
+    /// Gives a district another name. Its former names still mean it, so no other district can take them.
+    RenameDistrict {
+        /// It keeps this number.
+        district: DistrictId,
+        /// The name from now on, which may be one that it had before.
+        name: String,
+    } = 48,
 }
 
 /// Only the name: commands carry keys and answers, which never stand in a log file.

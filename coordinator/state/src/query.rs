@@ -72,6 +72,11 @@ impl State {
         self.registry.districts.iter().map(|(id, row)| (*id, row))
     }
 
+    /// What a district was called before, the oldest name first.
+    pub fn former_district_names(&self, id: DistrictId) -> &[String] {
+        self.registry.former_names(id)
+    }
+
     /// A node, planned, joined, or one that left: whose a log is.
     pub fn node(&self, id: NodeId) -> Option<&NodeRow> {
         self.registry.nodes.get(&id)

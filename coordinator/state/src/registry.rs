@@ -60,6 +60,8 @@ pub(crate) struct Registry {
     /// The keys under which candidates' tokens were sealed, by the revision that replaced them.
     pub(crate) former_keys: Table<Number, FormerTokenKey>,
     pub(crate) districts: Table<DistrictId, DistrictRow>,
+    /// What a district was called before it was renamed, the oldest name first.
+    pub(crate) former_district_names: Table<DistrictId, Vec<String>>,
     /// Those that left stay here: they wrote logs.
     pub(crate) nodes: Table<NodeId, NodeRow>,
     /// Nodes that left.
@@ -109,6 +111,7 @@ impl Registry {
             level: Table::new(Tag::Level),
             former_keys: Table::new(Tag::FormerKeys),
             districts: Table::new(Tag::Districts),
+            former_district_names: Table::new(Tag::FormerDistrictNames),
             nodes: Table::new(Tag::Nodes),
             left: Table::new(Tag::Left),
             coordinators: Table::new(Tag::Coordinators),

@@ -117,4 +117,5 @@ tables! {
     NumberHistories => roster_history.numbers,
     CorrectedNames => roster_history.corrections,
     WithdrawnMarks => marks.withdrawn,
+    FormerDistrictNames => registry.former_district_names,
 }

@@ -69,6 +69,7 @@ pub(crate) enum Tag {
     NumberHistories = 50,
     CorrectedNames = 51,
     WithdrawnMarks = 52,
+    FormerDistrictNames = 53,
 }
 
 /// Why stored rows are not a state.

@@ -15,6 +15,13 @@ operations! {
     Post "/api/v1/districts", Operator,
     AddDistrict {} with DistrictName => DistrictRow;
 
+    /// Renames a district. Rosters and requests may still use its former names, so no other district can take them.
+    Post "/api/v1/districts/{district}/rename", Operator,
+    RenameDistrict {
+        /// Its name or number.
+        district: String,
+    } with DistrictName => DistrictRow;
+
     /// Gives a district's feed as a file. Only its current nodes can decrypt it, and it holds a paper's key only after the release.
     /// Needs a node that has joined, and a majority of the coordinators.
     Get "/api/v1/districts/{district}/bundle", Operator,
@@ -56,10 +63,20 @@ pub struct DistrictRow {
     pub id: u16,
     /// Unique, whatever its capitals.
     pub name: String,
+    /// What it was called before, the oldest name first. Rosters may use these too.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub former_names: Vec<String>,
     /// How many candidates the roster has here.
     pub candidates: u64,
     /// How many nodes have joined here.
     pub nodes: u64,
+}
+
+impl DistrictRow {
+    /// Every name that means this district, today's first.
+    pub fn names(&self) -> impl Iterator<Item = &String> {
+        std::iter::once(&self.name).chain(&self.former_names)
+    }
 }
 
 /// One candidate of a roster upload.

@@ -85,6 +85,7 @@ impl Command {
             Self::DecideReview { .. } => ("decide answer under review", 5, Idempotent, Audited),
             Self::CorrectNames { .. } => ("correct names in results", 5, Idempotent, Audited),
             Self::WithdrawMarks { .. } => ("withdraw marks", 5, Idempotent, Audited),
+            Self::RenameDistrict { .. } => ("rename district", 6, Idempotent, Audited),
         };
         CommandSpec { name, level, is_idempotent: retry == Idempotent, is_audited: audit == Audited }
     }

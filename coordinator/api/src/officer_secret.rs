@@ -12,16 +12,16 @@ pub fn new() -> String {
 
 /// The hash of a secret as its officer tells it to others. The last four digits show when one was mistyped: nobody could ever
 /// act as an officer whose hash is wrong.
-pub fn told(secret_hash: &Hash) -> String {
+pub fn encode_hash(secret_hash: &Hash) -> String {
     format!("{secret_hash}-{}", &secret_hash.fingerprint()[..CHECK_DIGITS])
 }
 
-/// Reads it; the digits alone are enough for programs, which do not mistype.
-pub fn heard(text: &str) -> Option<Hash> {
+/// The inverse of [`encode_hash`]. The digits alone are enough for programs, which do not mistype.
+pub fn parse_hash(text: &str) -> Option<Hash> {
     let text = text.trim();
     let digits = text.split('-').next().unwrap_or_default();
     let secret_hash = digits.parse().ok()?;
-    (text == digits || text.eq_ignore_ascii_case(&told(&secret_hash))).then_some(secret_hash)
+    (text == digits || text.eq_ignore_ascii_case(&encode_hash(&secret_hash))).then_some(secret_hash)
 }
 
 /// What the state keeps of a token.

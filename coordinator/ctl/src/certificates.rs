@@ -117,7 +117,11 @@ fn write(path: &Path, beginning: &str, text: &str) -> Result<(), Failure> {
 /// Whom a context should trust that trusts `held`. What cannot be learnt now is learnt with the next command.
 pub(super) async fn to_trust(client: &Client, held: &str) -> String {
     let now = Trusted { ca: held.to_owned() };
-    if client.heard().ca_mark.is_none_or(|mark| mark == ca_mark(held)) {
+    if client
+        .discovery()
+        .ca_mark
+        .is_none_or(|mark| mark == ca_mark(held))
+    {
         return now.ca;
     }
     let later = client.call(FollowCa { body: now.clone() }).await;

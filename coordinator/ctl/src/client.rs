@@ -14,7 +14,7 @@ use ops_api::{
 use reqwest::{Response, Url, header};
 use serde::de::DeserializeOwned;
 
-use super::{context::Context, failure::Failure, heard::Heard, upload::Upload};
+use super::{context::Context, discovery::Discovery, failure::Failure, upload::Upload};
 
 /// How long a coordinator may take to accept the connection. The TLS handshake alone takes 2 s at 16 kbit/s.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
@@ -32,7 +32,7 @@ pub(super) struct Client {
     urls: Vec<Url>,
     token: String,
     officer: Option<String>,
-    heard: Arc<Mutex<Heard>>,
+    discovery: Arc<Mutex<Discovery>>,
     /// Where the addresses were read.
     file: std::path::PathBuf,
 }
@@ -56,18 +56,18 @@ impl Client {
             urls: context.urls.clone(),
             token: context.token.clone(),
             officer: None,
-            heard: Arc::default(),
+            discovery: Arc::default(),
             file: context.path.clone(),
         })
     }
 
     /// What was learnt of the coordinators.
-    pub(super) fn heard(&self) -> Heard {
+    pub(super) fn discovery(&self) -> Discovery {
         self.lock().clone()
     }
 
-    fn lock(&self) -> MutexGuard<'_, Heard> {
-        self.heard.lock().unwrap_or_else(PoisonError::into_inner)
+    fn lock(&self) -> MutexGuard<'_, Discovery> {
+        self.discovery.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     fn note(&self, response: &Response) {

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use ops_api::context_file::{ContextFile, INSTALLED_CONTEXT};
 use reqwest::Url;
 
-use super::{failure::Failure, heard::Heard};
+use super::{discovery::Discovery, failure::Failure};
 
 /// Where the file is looked for when nothing names it.
 const DEFAULT_FILE: &str = "ops.json";
@@ -60,13 +60,13 @@ impl Context {
     /// Writes the coordinators into the file that were not there when it was made, and those last that do not answer: so it leads
     /// somewhere after all of them were replaced, one after the other. Where the file cannot be written, nothing is lost.
     /// `ca` is whom it trusts from now on.
-    pub(super) fn follow(&self, heard: &Heard, ca: String) {
+    pub(super) fn follow(&self, discovery: &Discovery, ca: String) {
         let (silent, mut urls): (Vec<Url>, Vec<Url>) = self
             .urls
             .iter()
             .cloned()
-            .partition(|url| heard.silent.contains(url));
-        let listed = heard.listed.iter().filter_map(|url| url.parse::<Url>().ok());
+            .partition(|url| discovery.silent.contains(url));
+        let listed = discovery.listed.iter().filter_map(|url| url.parse::<Url>().ok());
         for url in listed.filter(|url| url.scheme() == "https") {
             if !urls.contains(&url) && !silent.contains(&url) {
                 urls.push(url);
@@ -74,7 +74,7 @@ impl Context {
         }
         urls.extend(silent);
         urls.truncate(URLS_MAX);
-        if heard.listed.is_empty() || (urls == self.urls && ca == self.ca) {
+        if discovery.listed.is_empty() || (urls == self.urls && ca == self.ca) {
             return;
         }
         let file = ContextFile {
@@ -135,13 +135,13 @@ mod tests {
     fn followed(listed: &[&str], silent: &[&str], ca: &str) -> ContextFile {
         let place = tempfile::tempdir().unwrap();
         file(&[A, B], "ca").write(place.path()).unwrap();
-        let heard = Heard {
+        let discovery = Discovery {
             listed: listed.iter().copied().map(String::from).collect(),
             silent: silent.iter().map(|url| url.parse().unwrap()).collect(),
-            ..Heard::default()
+            ..Discovery::default()
         };
         let context = Context::read(Some(&place.path().join(DEFAULT_FILE))).unwrap();
-        context.follow(&heard, ca.into());
+        context.follow(&discovery, ca.into());
         ContextFile::read(place.path()).unwrap().unwrap()
     }
 

@@ -13,10 +13,10 @@ mod client;
 mod cluster;
 mod conformance;
 mod context;
+mod discovery;
 mod districts;
 mod failure;
 mod files;
-mod heard;
 mod incidents;
 mod invitations;
 mod log_import;
@@ -128,7 +128,7 @@ fn run(arguments: Arguments, output: &Output) -> Result<(), Failure> {
         .map_err(|error| Failure::Other(format!("cannot start: {error}")))?;
     let done = runtime.block_on(dispatch(arguments.command, &client, output));
     let ca = runtime.block_on(certificates::to_trust(&client, &context.ca));
-    context.follow(&client.heard(), ca);
+    context.follow(&client.discovery(), ca);
     done
 }
 

@@ -7,7 +7,7 @@ use std::{
     path::Path,
 };
 
-use ops_api::officer_secret::{new as new_officer_secret, token_hash, told};
+use ops_api::officer_secret::{encode_hash, new as new_officer_secret, token_hash};
 use serde::Serialize;
 
 use super::{failure::Failure, output::Output};
@@ -41,7 +41,7 @@ pub(super) fn make(path: &Path, output: &Output) -> Result<(), Failure> {
     let hash = token_hash(&secret);
     let made = NewSecret {
         file: path,
-        secret_hash: told(&hash),
+        secret_hash: encode_hash(&hash),
         fingerprint: hash.fingerprint(),
     };
     output.note(&format!(

@@ -11,7 +11,7 @@ use protocol::{
     time::Instant,
 };
 
-use super::{Caller, Handler, Remedy, Service, ServiceError, districts, long};
+use super::{Caller, Handler, Remedy, Service, ServiceError, blocking, districts};
 use crate::{keys::evidence, query};
 
 /// How long it may take to learn that this coordinator has all that was decided.
@@ -40,7 +40,7 @@ impl Handler for GetBundle {
         };
         let snapshot = settled(&service, district).await?;
         let (name, revision) = (snapshot.district_name.clone(), snapshot.revision.0);
-        let pieces = long::work(move || bundle::write(snapshot, &keys.public, secrets)).await?;
+        let pieces = blocking::run(move || bundle::write(snapshot, &keys.public, secrets)).await?;
         let pieces = pieces.map_err(|error| ServiceError::conflict(format!("{name}: {error}")))?;
         tracing::info!(district = name, revision, "a bundle is made");
         let pieces = pieces.map(move |piece| {
@@ -59,7 +59,7 @@ async fn settled(service: &Service, district: DistrictId) -> Result<Snapshot, Se
         let read = move |state: &state::State| {
             is_settled(state, district, now).then(|| snapshot(state, district, now))
         };
-        if let Some(snapshot) = long::work(move || centre.read(read)).await? {
+        if let Some(snapshot) = blocking::run(move || centre.read(read)).await? {
             return snapshot;
         }
         tokio::time::sleep(SETTLE_PAUSE).await;

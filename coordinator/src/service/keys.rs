@@ -18,7 +18,7 @@ use protocol::{
 use state::{Command, Outcome};
 
 use super::{
-    Caller, Handler, Service, ServiceError, answer_key, long,
+    Caller, Handler, Service, ServiceError, answer_key, blocking,
     lookup::{paper_ref, unknown_paper},
     publish, unsealed,
 };
@@ -55,7 +55,7 @@ impl Handler for PreviewKey {
                 warnings,
             })
         };
-        long::work(work).await?
+        blocking::run(work).await?
     }
 }
 
@@ -72,7 +72,7 @@ impl Handler for CorrectKey {
         let held = held(&service, paper)?;
         let before = held.version;
         let (worker, bytes) = (service.clone(), self.body.0);
-        let (corrected, wrapped) = long::work(move || corrected(&worker, paper, &held, &bytes)).await??;
+        let (corrected, wrapped) = blocking::run(move || corrected(&worker, paper, &held, &bytes)).await??;
         if corrected.changed == 0 {
             return Err(ServiceError::conflict(
                 "the file changes nothing of the key that is held; nothing was done",

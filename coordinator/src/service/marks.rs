@@ -24,7 +24,7 @@ use state::{Command, GivenMark, MARKERS, MarkerRole, ScriptId, ScriptMarks};
 
 pub(super) use history::{Withdrawn, history};
 
-use super::{Caller, Handler, Remedy, Service, ServiceError, long, lookup::known_sitting};
+use super::{Caller, Handler, Remedy, Service, ServiceError, blocking, lookup::known_sitting};
 use crate::{
     query::policy_of,
     raft::ProposeError,
@@ -81,7 +81,7 @@ impl Handler for GetMarkingStatus {
             };
             scripts.items().map(row).collect()
         };
-        long::work(work).await
+        blocking::run(work).await
     }
 }
 

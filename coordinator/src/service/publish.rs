@@ -25,7 +25,7 @@ use protocol::{
 };
 use state::{Command, Outcome, Rejection};
 
-use super::{Caller, Handler, Service, ServiceError, long};
+use super::{Caller, Handler, Service, ServiceError, blocking};
 use crate::{
     keys::{
         cluster_key::{ClusterKey, Secret},
@@ -67,7 +67,7 @@ impl Handler for ImportPaper {
             self.title.clone().unwrap_or_default(),
             self.version_of.map(PaperId),
         );
-        let (imported, skipped) = long::work(move || read_file(&self)).await??;
+        let (imported, skipped) = blocking::run(move || read_file(&self)).await??;
         let warnings = imported.warnings.iter().cloned().map(InputError::from).collect();
         let paper = publish(&service, &caller, imported, &title, version_of).await?;
         let row = service
@@ -157,7 +157,7 @@ async fn publish(
 
 async fn seal(service: &Service, imported: Imported) -> Result<Sealed, ServiceError> {
     let cluster_key = service.cluster_key.clone();
-    long::work(move || seal_and_wrap(&cluster_key, &imported)).await?
+    blocking::run(move || seal_and_wrap(&cluster_key, &imported)).await?
 }
 
 fn seal_and_wrap(cluster_key: &ClusterKey, imported: &Imported) -> Result<Sealed, ServiceError> {

@@ -8,7 +8,7 @@ use protocol::{
     receipt::{Receipt, SignedReceipt},
 };
 
-use super::{Caller, Handler, Service, ServiceError, long, results};
+use super::{Caller, Handler, Service, ServiceError, blocking, results};
 use crate::query::policy_name;
 
 impl Handler for CheckReceipt {
@@ -21,7 +21,7 @@ impl Handler for CheckReceipt {
             let contradicted = centre.contradicts(receipt.log, receipt.checkpoint)?;
             Ok::<_, ServiceError>((contradicted, centre.load_blocking(receipt.attempt.sitting)?))
         };
-        let (contradicted, attempts) = long::work(look).await??;
+        let (contradicted, attempts) = blocking::run(look).await??;
         let mut answer = attempts.read(|state, attempts| {
             let attempt = attempts.get(signed.receipt.attempt.candidate);
             answer(state, attempt, &signed, contradicted)

@@ -11,7 +11,7 @@ use protocol::{
 };
 use state::State;
 
-use super::{Caller, Handler, Service, ServiceError, long, status};
+use super::{Caller, Handler, Service, ServiceError, blocking, status};
 use crate::{
     query,
     scoring::staleness,
@@ -37,7 +37,7 @@ impl Handler for Reconcile {
         let warnings = match standing {
             Some(set) => {
                 let staleness = service.staleness.clone();
-                long::work(move || staleness.warnings(set)).await??
+                blocking::run(move || staleness.warnings(set)).await??
             }
             None => Vec::from_iter(service.centre.read(|state| staleness::withdrawal(state, sitting))),
         };

@@ -156,7 +156,7 @@ impl Handler for AppointOfficer {
         let Some(secret_hash) = &self.body.secret_hash else {
             return add_first_officer(&service, &caller, name).await;
         };
-        let secret_hash = officer_secret::heard(secret_hash).ok_or_else(|| {
+        let secret_hash = officer_secret::parse_hash(secret_hash).ok_or_else(|| {
             ServiceError::bad_request(
                 "secret_hash is not the hash of an officer's secret: 64 hexadecimal digits, a dash and four more; a \
                  digit is missing or mistyped, so copy it whole",

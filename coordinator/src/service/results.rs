@@ -23,7 +23,7 @@ use ops_api::{
 };
 use protocol::{ids::CandidateId, merge::MergedAttempt};
 
-use super::{Caller, Handler, Service, ServiceError, long, lookup::known_sitting, reconciliation};
+use super::{Caller, Handler, Service, ServiceError, blocking, lookup::known_sitting, reconciliation};
 use set::SetQuery;
 
 use crate::{
@@ -39,7 +39,7 @@ impl Handler for ScoreSitting {
         let policy = query::policy_of(self.body.count_late);
         reconciliation::arrived(&service).await;
         let of = service.clone();
-        let before = long::work(move || changes::Before::of(&of, sitting)).await??;
+        let before = blocking::run(move || changes::Before::of(&of, sitting)).await??;
         let tally = scorer::score_sitting(&service.centre, &service.cluster_key, sitting, policy).await?;
         let set = service
             .wait_until_applied(|state| {
@@ -50,7 +50,7 @@ impl Handler for ScoreSitting {
         let mut warnings = warnings::of(&service, set).await?;
         warnings.extend(before.late_answers_dropped(policy));
         warnings.extend(reconciliation::unheard(&service, sitting).await);
-        let (changed, changes) = long::work(move || before.compared(&service)).await??;
+        let (changed, changes) = blocking::run(move || before.compared(&service)).await??;
         Ok(Scored {
             sitting,
             key_version: tally.key_version.0,
@@ -91,7 +91,7 @@ impl Handler for ExportAttempts {
         let sitting = known_sitting(&service, self.sitting)?;
         let attempts = service.centre.load(sitting).await?;
         let candidates = service.centre.read(query::candidate_ids);
-        let pieces = long::split(candidates, CANDIDATES_AT_ONCE);
+        let pieces = blocking::split(candidates, CANDIDATES_AT_ONCE);
         let lines = pieces.map(move |some| attempt_lines(&attempts, &some));
         Ok(Download::new(NDJSON, lines))
     }

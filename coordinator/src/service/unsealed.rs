@@ -14,7 +14,7 @@ use protocol::{
 };
 
 use super::{
-    Caller, Handler, Remedy, Service, ServiceError, answer_key, long,
+    Caller, Handler, Remedy, Service, ServiceError, answer_key, blocking,
     lookup::{paper_ref, unknown_paper},
     progress,
     publish::{self, read_file},
@@ -88,7 +88,7 @@ impl Handler for ExportPaper {
             let exported = ExportedPaper::new(publish::opened(&service, paper)?, key);
             serde_json::to_vec(&exported).map_err(ServiceError::fault)
         };
-        let json = long::work(work).await??;
+        let json = blocking::run(work).await??;
         Ok(Document::new(JSON, json))
     }
 }
@@ -134,6 +134,6 @@ impl Handler for ComparePaper {
                 remark,
             })
         };
-        long::work(work).await?
+        blocking::run(work).await?
     }
 }

@@ -1,6 +1,6 @@
 //! Officers and their secrets, by the commands that people use: nobody becomes two officers.
 
-use ops_api::officer_secret::{token_hash, told};
+use ops_api::officer_secret::{encode_hash, token_hash};
 use serde_json::{Value, json};
 
 use crate::harness::Cluster;
@@ -11,7 +11,7 @@ const PAPER: &str = "kind,key,stem,a,b\nchoice,A,One?,x,y\n";
 async fn secret(cluster: &Cluster, name: &str) -> (String, String) {
     let file = cluster.path(&format!("{name}.token")).display().to_string();
     assert_eq!(cluster.ctl(&["officer", "secret", &file]).await, 0);
-    let hash = told(&token_hash(&std::fs::read_to_string(&file).unwrap()));
+    let hash = encode_hash(&token_hash(&std::fs::read_to_string(&file).unwrap()));
     (file, hash)
 }
 

@@ -10,7 +10,7 @@ use state::{GivenMark, MarkerRole, ScriptId, State, WithdrawnMark};
 use crate::{
     query::CANDIDATES_AT_ONCE,
     scoring::scripts::KeyVersions,
-    service::{Service, long},
+    service::{Service, blocking},
 };
 
 /// A place among the scripts.
@@ -38,7 +38,7 @@ pub(in crate::service) fn history(service: Service, sitting: SittingId, withdraw
             .read(|state| page(state, sitting, &worths, withdrawn, from));
         Some(Ok(rows))
     });
-    long::table(MARKS.header(), pages)
+    blocking::table(MARKS.header(), pages)
 }
 
 fn page(

@@ -6,7 +6,7 @@ use protocol::paper::{Flow, Item, Node, Paper, Text};
 
 use super::not_by_hand;
 use crate::service::{
-    Caller, Handler, Service, ServiceError, long,
+    Caller, Handler, Service, ServiceError, blocking,
     lookup::{known_sitting, unknown_sitting},
     publish,
 };
@@ -21,7 +21,7 @@ impl Handler for GetMarkedQuestion {
                 "paper {paper} is not released, and nobody reads it before that"
             )));
         }
-        let paper = long::work(move || publish::opened(&service, paper)).await??;
+        let paper = blocking::run(move || publish::opened(&service, paper)).await??;
         let item = paper.items.iter().find(|item| item.no == no);
         let item = item.ok_or_else(|| not_by_hand(sitting, no))?;
         Ok(in_plain_text(&paper, item))

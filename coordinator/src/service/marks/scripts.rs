@@ -9,7 +9,7 @@ use super::{by_hand, is_open_to, known_as, not_by_hand, revision};
 use crate::{
     query::policy_of,
     scoring::scripts::{self, ByHand, Script, Scripts},
-    service::{Caller, Handler, Service, ServiceError, long, lookup::known_sitting},
+    service::{Caller, Handler, Service, ServiceError, blocking, lookup::known_sitting},
 };
 
 /// Scripts of one page: each text may have tens of kilobytes.
@@ -58,9 +58,9 @@ impl Handler for ExportScripts {
         } else {
             format!("{HEADER}{ORIGIN}\n")
         };
-        let (open, pages) = long::work(move || (pages.open(), pages)).await?;
-        let rows = long::split(open, SCRIPTS_AT_ONCE).map(move |some| Ok(pages.page(&some)));
-        Ok(long::table(header.into_bytes(), rows))
+        let (open, pages) = blocking::run(move || (pages.open(), pages)).await?;
+        let rows = blocking::split(open, SCRIPTS_AT_ONCE).map(move |some| Ok(pages.page(&some)));
+        Ok(blocking::table(header.into_bytes(), rows))
     }
 }
 

@@ -17,7 +17,7 @@ use super::{
 };
 use crate::{
     scoring::scripts,
-    service::{Caller, Handler, Service, ServiceError, long, lookup::unknown_sitting},
+    service::{Caller, Handler, Service, ServiceError, blocking, lookup::unknown_sitting},
 };
 
 impl Handler for ImportMarks {
@@ -82,7 +82,7 @@ async fn check(
         let checked = import.check(&service.centre, &lines);
         Ok((import, checked))
     };
-    long::work(move || lines.into_iter().map(of_item).collect()).await?
+    blocking::run(move || lines.into_iter().map(of_item).collect()).await?
 }
 
 async fn propose(service: &Service, import: &Import, marks: &[NewMark]) -> Result<(u64, u64), ServiceError> {

@@ -27,7 +27,7 @@ use crate::{
     raft::LoadedSitting,
     scoring::{score_pages, scorer},
     service::{
-        Caller, Handler, Service, ServiceError, long,
+        Caller, Handler, Service, ServiceError, blocking,
         lookup::{known_sitting, unknown_sitting},
         publish,
     },
@@ -52,7 +52,7 @@ impl Handler for AnalyseItems {
         )?;
         let _attempts = service.centre.load(sitting).await?;
         let warnings = warnings::of(&service, set).await?;
-        let row = long::work(move || analysed(&service, set, &key)).await??;
+        let row = blocking::run(move || analysed(&service, set, &key)).await??;
         Ok(AnalysisRow { warnings, ..row })
     }
 }

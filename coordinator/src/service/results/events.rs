@@ -9,7 +9,7 @@ use protocol::{
 
 use crate::service::{
     Service,
-    long::{self, Rows},
+    blocking::{self, Rows},
 };
 
 /// Bytes of frames that are read at once; as CSV they are some ten times as long.
@@ -24,7 +24,7 @@ pub(super) fn csv(service: &Service, sitting: SittingId) -> Download {
         .flat_map(move |log| centre.all_frames(log, Sequence(1), FRAMES_BYTES));
     let rows = frames
         .map(move |frames| -> Rows { Ok(frames?.iter().flat_map(|frame| rows(sitting, frame)).collect()) });
-    long::table(EVENTS.header(), rows)
+    blocking::table(EVENTS.header(), rows)
 }
 
 fn rows(sitting: SittingId, frame: &Frame) -> Vec<Vec<String>> {

@@ -17,7 +17,7 @@ use crate::{
     query::CANDIDATES_AT_ONCE,
     raft::LoadedScores,
     scoring::score_pages,
-    service::{Caller, Handler, Service, ServiceError, long, lookup::known_sitting},
+    service::{Caller, Handler, Service, ServiceError, blocking, lookup::known_sitting},
 };
 
 /// Slots of one list.
@@ -56,12 +56,12 @@ impl Handler for ExportMeritList {
             );
             all_warnings.push((*sitting, warnings));
         }
-        let (list, loaded) = long::work(move || placed(&service, &sets)).await??;
-        let rows = long::split(list, CANDIDATES_AT_ONCE).map(move |some| {
+        let (list, loaded) = blocking::run(move || placed(&service, &sets)).await??;
+        let rows = blocking::split(list, CANDIDATES_AT_ONCE).map(move |some| {
             let _until_the_last_row = &loaded;
             some.iter().map(|placed| row(&results, placed)).collect()
         });
-        let mut download = long::table(NORMALISED.header(), rows);
+        let mut download = blocking::table(NORMALISED.header(), rows);
         for (sitting, warnings) in all_warnings {
             download = download.with_warnings(sitting, &warnings);
         }

@@ -14,7 +14,7 @@ use super::warnings;
 use crate::{
     blocking_stream::ChunkError,
     scoring::{score_pages, scorer, scripts::Scripts},
-    service::{Service, ServiceError, long},
+    service::{Service, ServiceError, blocking},
 };
 
 /// Candidates of one page: 500 items each are a few megabytes.
@@ -45,7 +45,7 @@ pub(super) async fn csv(service: &Service, set: ScoreSetKey) -> Result<Download,
         }
         Ok(rows)
     });
-    Ok(long::table(RESPONSES.header(), rows).with_warnings(set.sitting, &warnings))
+    Ok(blocking::table(RESPONSES.header(), rows).with_warnings(set.sitting, &warnings))
 }
 
 fn of_candidate(

@@ -18,9 +18,8 @@ use crate::{
     raft::LoadedSitting,
     scoring::scorer,
     service::{
-        Caller, Handler, Service, ServiceError,
+        Caller, Handler, Service, ServiceError, blocking,
         keys::question,
-        long,
         lookup::{known_sitting, unknown_sitting},
         publish,
     },
@@ -58,7 +57,7 @@ impl Handler for ListReviews {
                 .flat_map(|candidate| reviewer.cases(candidate));
             Ok::<_, ServiceError>(cases.map(|case| reviewer.row(&case)).collect())
         };
-        long::work(work).await?
+        blocking::run(work).await?
     }
 }
 
@@ -68,7 +67,7 @@ impl Handler for DecideReview {
         let request = self.body;
         let sitting = known_sitting(&service, self.sitting)?;
         let of = service.clone();
-        let reviewer = long::work(move || Reviewer::new(&of, sitting)).await??;
+        let reviewer = blocking::run(move || Reviewer::new(&of, sitting)).await??;
         let (case, ruling) = reviewer.ruling(&request)?;
         let decision = NewDecision {
             subject: subject(&case.register),

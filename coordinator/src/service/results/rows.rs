@@ -15,7 +15,7 @@ use crate::{
     blocking_stream::ChunkError,
     query::{self, CANDIDATES_AT_ONCE},
     scoring::{score_pages, scorer},
-    service::{Service, ServiceError, long},
+    service::{Service, ServiceError, blocking},
 };
 
 #[derive(Debug, Clone, Copy)]
@@ -41,7 +41,7 @@ pub(super) async fn respond(
 ) -> Result<Download, ServiceError> {
     let warnings = warnings::of(&service, set).await?;
     let results = Results::new(service, set, WarningCells::of(&warnings))?;
-    let download = long::work(move || match format {
+    let download = blocking::run(move || match format {
         Format::Csv => csv(results),
         Format::Json => json(results),
     });
@@ -51,7 +51,7 @@ pub(super) async fn respond(
 fn csv(results: Results) -> Result<Download, ServiceError> {
     let pages = score_pages::pages(&results.service.centre, results.set, CANDIDATES_AT_ONCE)?;
     let rows = pages.map(move |scores| scores.iter().map(|score| results.row(score).map(cells)).collect());
-    Ok(long::table(RESULTS.header(), rows))
+    Ok(blocking::table(RESULTS.header(), rows))
 }
 
 /// The cells in the order of [`RESULTS`].

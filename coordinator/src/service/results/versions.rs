@@ -20,7 +20,7 @@ use crate::{
     blocking_stream::ChunkError,
     query::{CANDIDATES_AT_ONCE, policy_name},
     scoring::score_pages,
-    service::{Caller, Handler, Service, ServiceError, long, lookup::known_sitting},
+    service::{Caller, Handler, Service, ServiceError, blocking, lookup::known_sitting},
 };
 
 /// Every set of a sitting, finished or not.
@@ -71,7 +71,7 @@ impl Handler for CompareScores {
         let warnings = warnings::of(&service, to).await?;
         // The second set has everybody of the first, and who started in what arrived since: scores are never taken back.
         let centre = service.centre.clone();
-        let pages = long::work(move || score_pages::pages(&centre, to, CANDIDATES_AT_ONCE)).await??;
+        let pages = blocking::run(move || score_pages::pages(&centre, to, CANDIDATES_AT_ONCE)).await??;
         let lines = pages.map(move |rows| {
             let mut lines = Vec::new();
             for row in &rows {

@@ -3,7 +3,7 @@
 use ops_api::{ScoreWarning, WarningKind};
 use state::ScoreSetKey;
 
-use crate::service::{Service, ServiceError, long};
+use crate::service::{Service, ServiceError, blocking};
 
 /// The cells `outdated` and `warnings`, the same in all rows of a set.
 #[derive(Debug, Clone, Default)]
@@ -37,5 +37,5 @@ pub(in crate::service) async fn of(
     set: ScoreSetKey,
 ) -> Result<Vec<ScoreWarning>, ServiceError> {
     let staleness = service.staleness.clone();
-    Ok(long::work(move || staleness.warnings(set)).await??)
+    Ok(blocking::run(move || staleness.warnings(set)).await??)
 }

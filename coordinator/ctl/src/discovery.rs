@@ -4,7 +4,7 @@ use reqwest::Url;
 
 /// Where they are, and who is silent.
 #[derive(Debug, Clone, Default)]
-pub(super) struct Heard {
+pub(super) struct Discovery {
     /// Where the ops APIs are, as the last answer had it.
     pub(super) listed: Vec<String>,
     /// Who could not be talked to.

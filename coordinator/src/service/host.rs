@@ -7,7 +7,7 @@ use ops_api::{
 };
 use upkeep::RestartBlocker;
 
-use super::{Caller, Handler, Service, ServiceError, long, status};
+use super::{Caller, Handler, Service, ServiceError, blocking, status};
 use crate::keys::{authority, backup_file};
 
 impl Handler for GetHostStatus {
@@ -57,7 +57,7 @@ impl Handler for GetBackup {
         // Under another key nobody could restore it.
         authority::of_cluster(&service.centre, &service.cluster_key).map_err(ServiceError::conflict)?;
         let centre = service.centre.clone();
-        let pieces = long::work(move || centre.backup()).await??;
+        let pieces = blocking::run(move || centre.backup()).await??;
         Ok(Download::new(
             BINARY,
             backup_file::sealed(&service.cluster_key, pieces),

@@ -14,7 +14,7 @@ use protocol::{
 };
 use state::Outcome;
 
-use super::{Caller, Handler, Service, ServiceError, long};
+use super::{Caller, Handler, Service, ServiceError, blocking};
 use crate::{gateway::entries, keys::evidence};
 
 /// A part that was checked and opened.
@@ -44,7 +44,7 @@ impl Handler for ImportLog {
         let secret = evidence::sealing_secret(&keys, &service.cluster_key)?;
         // The frames are as large as the upload, so its permit is held until they are delivered.
         let request = self.clone();
-        let (part, maker) = long::work(move || opened(&request, &keys.public, &secret)).await??;
+        let (part, maker) = blocking::run(move || opened(&request, &keys.public, &secret)).await??;
         let log = part.log;
         let may_bring = service.centre.read(|state| {
             let row = state.node(log.node);

@@ -17,5 +17,7 @@ pub mod disk;
 pub mod exam;
 pub mod folder;
 pub mod http;
+#[cfg(test)]
+mod layers;
 pub mod oracle;
 pub mod process;

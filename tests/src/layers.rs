@@ -1,0 +1,36 @@
+//! Keeps the service layers free of their adapters, so that a page for staff can call them as the JSON API does.
+
+use std::{fs, path::Path};
+
+/// The lines of code in a module and its folder that hold one of these words.
+fn lines_with(path: &Path, words: &[&str]) -> Vec<String> {
+    if path.is_dir() {
+        let entries = fs::read_dir(path).expect("the folder can be listed").flatten();
+        return entries
+            .flat_map(|entry| lines_with(&entry.path(), words))
+            .collect();
+    }
+    let source = fs::read_to_string(path).expect("the module is there");
+    let code = source.lines().filter(|line| !line.trim_start().starts_with("//"));
+    let found = code.filter(|line| words.iter().any(|word| line.contains(word)));
+    found.map(|line| format!("{}: {line}", path.display())).collect()
+}
+
+fn in_module(module: &str, words: &[&str]) -> Vec<String> {
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("..").join(module);
+    [
+        lines_with(&folder.with_extension("rs"), words),
+        lines_with(&folder, words),
+    ]
+    .concat()
+}
+
+#[test]
+fn neither_service_uses_http_types_and_the_centres_names_no_command() {
+    let http = ["axum::", "hyper::", "http::", "reqwest::"];
+    assert_eq!(in_module("node/src/service", &http), [""; 0]);
+    assert_eq!(in_module("coordinator/src/service", &http), [""; 0]);
+    assert_eq!(in_module("coordinator/src/service", &["parikshactl"]), [""; 0]);
+    assert!(!in_module("coordinator/src/http", &http).is_empty());
+    assert!(!in_module("coordinator/src/http", &["parikshactl"]).is_empty());
+}

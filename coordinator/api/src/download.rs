@@ -4,7 +4,7 @@ use protocol::ids::SittingId;
 
 use crate::{ScoreWarning, WarningKind};
 
-/// Tables.
+/// Tables, which begin with a header line.
 pub const CSV: &str = "text/csv; charset=utf-8";
 /// One JSON document.
 pub const JSON: &str = "application/json";

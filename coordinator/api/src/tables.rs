@@ -15,7 +15,7 @@ pub enum Column {
 /// Marks, as [`Column::Decimal`] has them.
 const MARKS_COLUMN: Column = Decimal(4);
 
-/// A table.
+/// The name and columns of one exported table.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Table {
     /// Its name, and that of its file.

@@ -43,7 +43,7 @@ pub(super) enum Command {
     /// Members of the centre
     #[command(subcommand)]
     Coordinator(CoordinatorCommand),
-    /// Candidates
+    /// Rosters of candidates, and their admit cards
     #[command(subcommand)]
     Roster(RosterCommand),
     /// Papers: import, list, release
@@ -165,7 +165,7 @@ pub(super) enum CoordinatorCommand {
     Invite,
     /// Removes a coordinator whose machine is lost, and makes the invitation for the one that takes its place
     Replace {
-        /// Its id
+        /// Its id, as `coordinator list` shows it
         id: u64,
     },
     /// Makes a one-time token with which a coordinator joins
@@ -174,7 +174,7 @@ pub(super) enum CoordinatorCommand {
     List,
     /// Removes a coordinator that will not come back; a wiped one joins under a new id
     Remove {
-        /// Its id
+        /// Its id, as `coordinator list` shows it
         id: u64,
     },
 }
@@ -207,7 +207,7 @@ pub(super) enum SittingCommand {
         /// The oldest version of the node's program that may serve it, e.g. 1.4.0
         #[arg(long, value_name = "VERSION", default_value = "")]
         node_min: String,
-        /// The newest
+        /// The newest version of the node's program that may serve it
         #[arg(long, value_name = "VERSION", default_value = "")]
         node_max: String,
     },

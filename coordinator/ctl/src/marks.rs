@@ -51,9 +51,9 @@ pub(super) enum MarksCommand {
     /// Lines without marks are left for later. A mark that differs from an earlier one of the same marker is a change of
     /// mind; it is listed, and both are kept. An older file that would bring back a corrected mark is refused.
     Import {
-        /// The file
+        /// The file that the marker filled in
         file: PathBuf,
-        /// Who marked
+        /// The name of the person who marked
         #[arg(long)]
         marker: String,
         /// As the moderator

@@ -118,7 +118,7 @@ pub(super) enum OfficerCommand {
     },
     /// Removes an officer; where there are two, two must approve it
     Remove {
-        /// Their name
+        /// Their name, as `officer list` shows it
         name: String,
         #[command(flatten)]
         officer: OfficerToken,

@@ -14,7 +14,7 @@ type Coordinator = [(&'static str, u64); 1];
 type Node = [(&'static str, String); 1];
 type District = [(&'static str, String); 1];
 
-/// The gauges.
+/// The metrics that are computed at each scrape.
 #[derive(Debug, Clone)]
 pub(crate) struct Gauges {
     raft: RaftGauges,

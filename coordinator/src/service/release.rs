@@ -122,7 +122,6 @@ fn deal(key: &[u8; 32], paper: PaperRef, officers: u8, need: u8) -> Result<Vec<S
     Ok(dealt.iter().map(row).collect())
 }
 
-/// All officers.
 impl Handler for ListOfficers {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
         Ok(service.centre.read(|state| {
@@ -171,7 +170,7 @@ impl Handler for AppointOfficer {
     }
 }
 
-/// The way of 13700c9: the token is made here and shown to whoever asked. It stands for the first two officers alone: until
+/// For clients of format 1: the token is made here and shown to whoever asked. It stands for the first two officers alone: until
 /// there are two, whoever operates could make both anyway. After that, it would make one officer two.
 async fn add_first_officer(
     service: &Service,

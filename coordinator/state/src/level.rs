@@ -4,7 +4,7 @@
 
 use crate::{command::Command, state::State};
 
-/// The level of this program. 0 is that of 18 December 2026.
+/// The level of this program. A cluster that never finished an upgrade may be at level 0.
 pub const LEVEL: u16 = 6;
 
 impl State {

@@ -13,7 +13,7 @@ use protocol::{
     witness::{CLOCKS_APART_MAX_MS, Witnesses},
 };
 
-use super::floor::{Floor, Kept};
+use super::floor::{CarriedTime, Floor};
 
 /// The error that is shown while the time is only the operating system's.
 const UNMEASURED_ERROR_MS: u32 = 60_000;
@@ -49,7 +49,7 @@ enum Start {
     /// The operating system's clock alone.
     Wall,
     /// What was measured before the restart, carried over it by the operating system's clock.
-    Kept {
+    Stored {
         /// Where it certainly was, carried on by the monotonic clock alone.
         floor: ClockEstimate,
         /// What the operating system's clock makes of that.
@@ -101,7 +101,7 @@ impl TimeCore {
                 let wall_went_back = passed_ms < -i64::from(CLOCKS_APART_MAX_MS);
                 let floor = estimate(floor.at, floor.error_ms);
                 let wall = estimate(kept.at, kept.error_ms);
-                let start = Start::Kept {
+                let start = Start::Stored {
                     floor,
                     wall,
                     wall_went_back,
@@ -124,7 +124,7 @@ impl TimeCore {
 
     /// The same where the machine has run on since the time was known: it is known still.
     #[must_use]
-    pub(super) fn of_same_start(mut self, monotonic_ms: u64, kept: &Kept) -> Self {
+    pub(super) fn of_same_start(mut self, monotonic_ms: u64, kept: &CarriedTime) -> Self {
         self.set(
             estimate(monotonic_ms, kept.at, kept.error_ms),
             monotonic_ms,
@@ -172,8 +172,8 @@ impl TimeCore {
 
     fn told(&self) -> &ClockEstimate {
         match &self.start {
-            Start::Kept { floor, .. } if self.confirmed.is_none() => floor,
-            Start::Kept { .. } | Start::Wall => &self.estimate,
+            Start::Stored { floor, .. } if self.confirmed.is_none() => floor,
+            Start::Stored { .. } | Start::Wall => &self.estimate,
         }
     }
 
@@ -184,7 +184,7 @@ impl TimeCore {
 
     /// Whether somebody must: this machine knew the time once, and was off since.
     pub fn is_in_question(&self) -> bool {
-        self.confirmed.is_none() && matches!(self.start, Start::Kept { .. })
+        self.confirmed.is_none() && matches!(self.start, Start::Stored { .. })
     }
 
     /// A person has compared the machine's clock with a watch.
@@ -286,7 +286,7 @@ impl TimeCore {
     /// Whether a word is no earlier than the time certainly is.
     fn may_be_so_early(&self, word: &ClockEstimate, now_ms: u64) -> bool {
         match &self.start {
-            Start::Kept { floor, .. } => {
+            Start::Stored { floor, .. } => {
                 word.agrees_with(floor, now_ms) || word.ahead_of_ms(floor, now_ms) > 0
             }
             Start::Wall => true,
@@ -298,8 +298,8 @@ impl TimeCore {
         let of_peers = self.peers.agreeing(word, now_ms);
         match self.start {
             Start::Wall => of_peers >= self.peers.contradicting(word, now_ms).len(),
-            Start::Kept { .. } if word.agrees_with(&self.estimate, now_ms) => true,
-            Start::Kept {
+            Start::Stored { .. } if word.agrees_with(&self.estimate, now_ms) => true,
+            Start::Stored {
                 wall, wall_went_back, ..
             } => match of_peers.cmp(&self.peers.agreeing(&self.estimate, now_ms)) {
                 std::cmp::Ordering::Greater => true,

@@ -43,17 +43,17 @@ impl TimeError {
 }
 
 /// District time with its error.
-pub(super) struct Kept {
+pub(super) struct CarriedTime {
     pub(super) at: Instant,
     pub(super) error_ms: u32,
 }
 
 impl Floor {
     /// District time after so many milliseconds of the wall clock, and never below the floor.
-    pub(super) fn carried(&self, passed_ms: i64) -> Kept {
+    pub(super) fn carried(&self, passed_ms: i64) -> CarriedTime {
         let passed_ms = passed_ms.max(0);
         let drift_ms = passed_ms.unsigned_abs().saturating_mul(DRIFT_PPM) / 1_000_000;
-        Kept {
+        CarriedTime {
             at: self.at.plus_ms(passed_ms),
             error_ms: self
                 .error_ms

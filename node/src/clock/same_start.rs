@@ -8,7 +8,7 @@ use daemon::clock::Uptime;
 use protocol::time::{DRIFT_PPM, Instant};
 use serde::{Deserialize, Serialize};
 
-use super::floor::Kept;
+use super::floor::CarriedTime;
 
 /// By how much what is on the disk may be off before it is written anew, in milliseconds: drift takes ten minutes for it.
 const OFF_MAX_MS: u32 = 60;
@@ -33,10 +33,10 @@ impl SameStart {
     }
 
     /// District time now; `None` where the machine was started anew.
-    pub(super) fn carried(&self, uptime: Uptime) -> Option<Kept> {
+    pub(super) fn carried(&self, uptime: Uptime) -> Option<CarriedTime> {
         let passed_ms = uptime.ms.checked_sub(self.ran_ms)?;
         let drift_ms = passed_ms.saturating_mul(DRIFT_PPM) / 1_000_000;
-        (uptime.boot == self.boot).then(|| Kept {
+        (uptime.boot == self.boot).then(|| CarriedTime {
             at: self.at.plus_ms(i64::try_from(passed_ms).unwrap_or(i64::MAX)),
             error_ms: self
                 .error_ms

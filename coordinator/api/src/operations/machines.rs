@@ -73,7 +73,7 @@ operations! {
     /// Sends a node its certificate for browsers. Refused if the chain is for another key or name, or has ended.
     Post "/api/v1/web/{node}", Operator,
     SetWebCertificate {
-        /// Its name.
+        /// The node's name, whatever the capitals.
         node: String,
     } with WebChain => WebRow;
 }

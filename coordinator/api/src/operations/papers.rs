@@ -85,7 +85,7 @@ operations! {
     /// Removes an officer.
     Post "/api/v1/officers/{officer}/remove", Officers,
     RemoveOfficer {
-        /// Their name.
+        /// The name as the list of officers has it.
         officer: String,
     } => Decided;
 }

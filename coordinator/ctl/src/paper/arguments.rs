@@ -41,7 +41,7 @@ pub(crate) enum PaperCommand {
     },
     /// Writes a file to be filled in, with every column and kind of question; asks nobody
     Template {
-        /// Which
+        /// The template's format
         #[arg(long, value_enum, default_value = "csv")]
         format: TemplateFormat,
         /// Into a new file instead of stdout

@@ -81,7 +81,7 @@ fn cells(row: ResultRow) -> Vec<String> {
     ]
 }
 
-/// One array.
+/// One JSON array, with a row on each line.
 fn json(results: Results) -> Result<Download, ServiceError> {
     let mut before = "\n";
     let pages = score_pages::pages(&results.service.centre, results.set, CANDIDATES_AT_ONCE)?;

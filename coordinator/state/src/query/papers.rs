@@ -62,7 +62,7 @@ impl State {
         self.registry.consent.withdrawals.get(&paper)
     }
 
-    /// Whether any paper was withdrawn. Coordinators of before 20 December 2026 stop at the commands that look past the
+    /// Whether any paper was withdrawn. Coordinators of level 0 stop at the commands that look past the
     /// sittings of such papers, so these are given only then.
     pub fn has_withdrawals(&self) -> bool {
         self.registry.consent.withdrawals.iter().next().is_some()

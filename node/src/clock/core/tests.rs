@@ -302,7 +302,7 @@ fn a_person_with_a_watch_confirms_the_machines_clock_unless_it_is_behind() {
 
 #[test]
 fn a_machine_that_ran_on_knows_the_time_and_one_that_slept_learns_it() {
-    let carried = |off_ms: i64| Kept {
+    let carried = |off_ms: i64| CarriedTime {
         at: Instant(TRUTH + off_ms),
         error_ms: 5,
     };

@@ -185,9 +185,25 @@ impl Api {
         let mut schemas = sent.take_definitions(true);
         schemas.extend(received.take_definitions(true));
         document["components"]["schemas"] = schemas.into();
+        add_items_to_tuples(&mut document);
         document.sort_all_objects();
         // Links of rustdoc lead nowhere outside it: only their text stays.
         format!("{document:#}\n").replace("[`", "`").replace("`]", "`")
+    }
+}
+
+/// JSON Schema describes a tuple by `prefixItems` alone, but many OpenAPI tools refuse an array without `items`.
+/// The empty schema allows nothing more, because `maxItems` ends the tuple.
+fn add_items_to_tuples(value: &mut Value) {
+    match value {
+        Value::Object(object) => {
+            if object.contains_key("prefixItems") {
+                object.entry("items").or_insert_with(|| json!({}));
+            }
+            object.values_mut().for_each(add_items_to_tuples);
+        }
+        Value::Array(values) => values.iter_mut().for_each(add_items_to_tuples),
+        _ => {}
     }
 }
 

@@ -147,7 +147,7 @@ fn answer_tcp(settings: &CoordinatorSettings, endpoint: &Endpoint, udp: SocketAd
 /// Keeps the disk's room measured, the ballast in place, and what the next start needs there, until shutdown. Nobody waits for
 /// room then.
 fn tend(disk: Disk, protected: ProtectedFiles, tasks: &Tasks) {
-    tasks.tend("disk-space", TEND_EVERY, move |is_last| {
+    tasks.spawn_periodic("disk-space", TEND_EVERY, move |is_last| {
         disk.tend();
         if let Err(error) = protected.put_back() {
             tracing::warn!(%error, "deleted files cannot be written anew yet");

@@ -111,7 +111,7 @@ impl App {
         let storage = Storage::open(data, settings, &own, time, &tasks, closing.clone())?;
         let (time, feed) = (storage.time.clone(), storage.feed.clone());
         let (attempts, on_disk) = (storage.attempts.clone(), storage.on_disk.clone());
-        let (asked, peer_requests) = tokio::sync::mpsc::channel(requests::ERRANDS_MAX);
+        let (asked, peer_requests) = tokio::sync::mpsc::channel(requests::REQUESTS_MAX);
         let network = Network::start(data, settings, &own, &endpoint, storage, asked, &tasks)?;
         let maintenance = maintenance::Maintenance {
             endpoint: &endpoint,
@@ -229,7 +229,7 @@ fn watch_attempts(attempts: &Attempts, settings: &NodeSettings, feed: &Feed, tas
 /// Looks for files that somebody deleted and writes them anew: what the centre said, and what the next start needs.
 fn put_files_back(data: &DataDirectory, feed: Feed, tasks: &Tasks) -> Result<()> {
     let kept = ProtectedFiles::of(&[data.identity(), data.configuration()])?;
-    tasks.tend("kept-files", PUT_BACK_EVERY, move |_| {
+    tasks.spawn_periodic("kept-files", PUT_BACK_EVERY, move |_| {
         if let Err(error) = kept.put_back().and_then(|_| feed.put_back()) {
             tracing::warn!(%error, "deleted files cannot be written anew yet");
         }

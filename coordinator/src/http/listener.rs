@@ -29,7 +29,7 @@ pub enum ListenerError {
         "TCP {address} cannot be bound: {source}; another process may use it, or the address is not this machine's (ops.address)"
     )]
     Bind {
-        /// As configured.
+        /// The address as the settings give it.
         address: String,
         /// What the system said.
         source: io::Error,

@@ -42,7 +42,7 @@ impl Centre {
     /// Evicts now what is over and nobody reads. Blocks.
     pub fn evict_unused(&self) {
         if let Err(error) = self.inner.machine.evict_unused() {
-            tracing::warn!(%error, "exams that are over could not be put to rest");
+            tracing::warn!(%error, "exams that are over could not be evicted");
         }
     }
 
@@ -55,7 +55,7 @@ impl Centre {
             ticks.tick().await;
             let centre = self.clone();
             if let Err(error) = tokio::task::spawn_blocking(move || centre.evict_unused()).await {
-                tracing::warn!(%error, "exams that are over could not be put to rest");
+                tracing::warn!(%error, "exams that are over could not be evicted");
             }
         }
     }

@@ -168,7 +168,7 @@ pub async fn start(start: Start, tasks: &Tasks) -> Result<Centre, StartError> {
     run_until_stopped(tasks, "rest", centre.clone().evict_periodically());
     run_until_stopped(
         tasks,
-        "roll-call",
+        "peer-heartbeat",
         centre.clone().send_peer_heartbeats(seeds.clone()),
     );
     match (founding, lost) {

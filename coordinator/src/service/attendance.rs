@@ -18,7 +18,7 @@ use crate::{
     sessions::NodeSession,
 };
 
-/// Exams that closed before that are not counted any more: their attempts may rest on the disk.
+/// Exams that closed before that are not counted any more: their attempts may be evicted.
 const COUNTED_FOR_MS: i64 = 12 * 3_600_000;
 
 /// So long after its opening somebody has begun, in every hall.

@@ -88,7 +88,7 @@ enum Verb {
     },
     /// Show districts, nodes, coordinators and lines.
     Status {
-        /// For machines.
+        /// Print JSON instead of tables.
         #[arg(long)]
         json: bool,
     },

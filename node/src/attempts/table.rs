@@ -115,7 +115,7 @@ impl Slot {
 // === impl AttemptTable ===
 
 impl AttemptTable {
-    /// An empty book of this node.
+    /// An empty table for this node.
     pub fn new(own: NodeId) -> Self {
         let shards = (0..SHARDS).map(|_| Shard::default()).collect();
         Self {
@@ -129,7 +129,7 @@ impl AttemptTable {
         }
     }
 
-    /// Whose book it is.
+    /// The node that this table belongs to.
     pub fn own(&self) -> NodeId {
         self.shared.own
     }

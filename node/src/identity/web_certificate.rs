@@ -81,7 +81,7 @@ impl WebCertificate {
         };
         web.settle(|| true);
         let tended = web.clone();
-        tasks.tend("web-certificate", POLL_EVERY, move |_| {
+        tasks.spawn_periodic("web-certificate", POLL_EVERY, move |_| {
             let Deps {
                 settings,
                 table,

@@ -131,7 +131,7 @@ pub fn open(
     let pulse = committer.pulse.clone();
     start(committer, requests.clone(), tasks, closing)?;
     let tended = disk.clone();
-    tasks.tend("disk-space", TEND_EVERY, move |_| tended.tend());
+    tasks.spawn_periodic("disk-space", TEND_EVERY, move |_| tended.tend());
     let (copied, copied_by_peer) = watch::channel(Sequence(0));
     let (live_peers, live) = watch::channel(0);
     let acknowledger = Acknowledger {

@@ -26,7 +26,7 @@ const DIAL_MAX: Duration = Duration::from_secs(4);
 const ANSWER_MAX: Duration = Duration::from_secs(10);
 
 /// Questions that wait.
-pub const ERRANDS_MAX: usize = 8;
+pub const REQUESTS_MAX: usize = 8;
 
 /// Why another node gave no answer.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error, serde::Serialize, serde::Deserialize)]
@@ -70,7 +70,7 @@ pub fn start(
     exchange: Exchange,
     tasks: &Tasks,
 ) {
-    tasks.spawn_endless("errands", async move {
+    tasks.spawn_endless("peer-requests", async move {
         while let Some((peer, open, stream)) = peer_requests.recv().await {
             if let Open::Bundle(head) = open {
                 exchange.answer(peer, head, stream);

@@ -2,7 +2,7 @@
 //! removes a whole directory when the rule allows it: delivered at the centre and copied by a peer to its head, every
 //! attempt in it over, and the retention time gone by. Nothing is ever deleted inside a log.
 //!
-//! [`rule`] decides (pure), `keeper` is the task that gathers the facts and has [`LogsOnDisk`] remove a log.
+//! [`rule`] decides (pure), `sweeper` is the task that gathers the facts and has [`LogsOnDisk`] remove a log.
 //!
 //! [`LogsOnDisk`]: crate::log::on_disk::LogsOnDisk
 

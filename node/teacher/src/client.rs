@@ -34,7 +34,7 @@ pub struct Problem {
     /// `urn:pariksha:problem:<slug>`.
     #[serde(rename = "type", default)]
     pub kind: String,
-    /// What happened.
+    /// The explanation for a person, in English.
     #[serde(default)]
     pub detail: String,
     /// When to try again.
@@ -52,7 +52,7 @@ pub enum Refused {
     Problem {
         /// The HTTP status.
         status: StatusCode,
-        /// Its words.
+        /// The fields that every error body has.
         problem: Problem,
         /// The whole body.
         body: Value,
@@ -150,7 +150,7 @@ impl Client {
         token.clone_into(&mut self.token);
     }
 
-    /// Signs in.
+    /// Trades the access code for a token, and returns the candidate's sittings.
     pub async fn sign_in(&mut self) -> Result<Vec<SittingView>, Refused> {
         let body = json!({ "candidate": self.memory.candidate, "access_code": self.access_code, "device": self.device });
         let answer: Value = self.call(Method::POST, "sign-in", Some(body)).await?;

@@ -40,7 +40,7 @@ pub struct Started {
 /// One response as it goes to and comes from the node.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Given {
-    /// The item.
+    /// By its number in the paper, not by its position for this candidate.
     pub item: ItemNo,
     /// Its place among this device's responses.
     pub seq: u32,
@@ -50,10 +50,10 @@ pub struct Given {
     pub marked: bool,
 }
 
-/// One acknowledgement.
+/// A node's confirmation that a response is on its disk.
 #[derive(Debug, Clone, Deserialize)]
 pub struct Acknowledgement {
-    /// The item.
+    /// As in the [`Given`] that was sent.
     pub item: ItemNo,
     /// The response's place.
     pub seq: u32,
@@ -70,13 +70,13 @@ pub struct Acknowledgement {
 /// A response that was not taken.
 #[derive(Debug, Clone, Deserialize)]
 pub struct RefusedResponse {
-    /// The item.
+    /// As in the [`Given`] that was sent.
     pub item: ItemNo,
-    /// Its place.
+    /// Tells it from other responses to that item.
     pub seq: u32,
-    /// Which problem.
+    /// Names the kind of refusal, for programs.
     pub problem: String,
-    /// In words.
+    /// The reason in English.
     pub detail: String,
 }
 
@@ -107,7 +107,7 @@ pub struct Submitted {
 /// A sitting as the candidate sees it.
 #[derive(Debug, Clone, Deserialize)]
 pub struct SittingView {
-    /// Its number.
+    /// What [`Client::start`] takes.
     pub id: SittingId,
     /// `waiting`, `open`, `started`, `submitted` or `closed`.
     pub state: String,

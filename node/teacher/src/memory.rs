@@ -28,7 +28,7 @@ pub struct Acknowledged {
 /// Everything one client was told.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub struct Memory {
-    /// Whose.
+    /// The number with which the client signs in.
     pub candidate: CandidateId,
     /// Every acknowledgement, in order.
     pub acknowledged: Vec<Acknowledged>,
@@ -41,7 +41,7 @@ pub struct Memory {
     pub lacking: Vec<Acknowledged>,
     /// The receipt, once there is one.
     pub receipt: Option<serde_json::Value>,
-    /// Its reference.
+    /// The short form of the receipt, which a person can read out.
     pub reference: Option<String>,
 }
 

@@ -24,7 +24,6 @@ pub(crate) type Sources = BTreeMap<String, String>;
 pub(crate) struct Bundle {
     /// The path of the module for whose sake it is loaded.
     pub(crate) name: String,
-    /// Its lines.
     pub(crate) lines: Vec<Line>,
 }
 

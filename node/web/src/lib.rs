@@ -26,7 +26,7 @@ pub const FIRST: &str = "js/first.js";
 /// The oldest browsers that are good for an exam, as people read them.
 pub const BROWSERS: &str = include_str!("../browsers.txt").trim_ascii_end();
 
-/// The stylesheet.
+/// The name of the file that holds all styles.
 pub const STYLE: &str = "app.css";
 
 /// The service worker's source: served at the root of a site, with the version and the names of the files put in.

@@ -110,7 +110,7 @@ impl Tasks {
 
     /// Does work that blocks, at once and then again after each `pause`, and one last time when the daemon stops, so that whoever begins
     /// anew finds all in order. The work is told whether it is the last time.
-    pub fn tend(&self, name: &str, pause: Duration, work: impl Fn(bool) + Send + Sync + 'static) {
+    pub fn spawn_periodic(&self, name: &str, pause: Duration, work: impl Fn(bool) + Send + Sync + 'static) {
         let (shutdown, work) = (self.shutdown_token(), Arc::new(work));
         self.spawn(name, async move {
             let mut is_last = false;

@@ -102,7 +102,7 @@ impl Machine {
         }
         if !eviction.sittings.is_empty() {
             let (sittings, logs) = (eviction.sittings.len(), eviction.logs.len());
-            tracing::info!(sittings, logs, "exams that are over were put to rest");
+            tracing::info!(sittings, logs, "exams that are over were evicted");
         }
         Ok(())
     }
@@ -119,7 +119,7 @@ impl Machine {
         let mut state = self.core.state.write().unwrap_or_else(PoisonError::into_inner);
         state.load_attempts(reloaded);
         drop(state);
-        tracing::info!(%sitting, "an exam that rested was read back");
+        tracing::info!(%sitting, "an evicted exam was loaded");
         Ok(loaded)
     }
 

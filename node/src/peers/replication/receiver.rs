@@ -82,9 +82,9 @@ async fn serve_stream(
             stream.send_message(&Logs { logs: on_disk.logs() }).await?;
             Ok(stream.finish()?)
         }
-        Some(errand @ (Open::Look | Open::Drill(_) | Open::Bundle(_))) => {
+        Some(request @ (Open::Look | Open::Drill(_) | Open::Bundle(_))) => {
             // One that finds no room is refused by being dropped.
-            let _ = peer_requests.try_send((peer, errand, stream));
+            let _ = peer_requests.try_send((peer, request, stream));
             Ok(())
         }
         Some(Open::Frames { log, from }) => hand_out(stream, log, from, on_disk).await,

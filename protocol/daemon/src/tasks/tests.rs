@@ -55,7 +55,7 @@ async fn what_has_no_end_is_dropped_at_the_stop_and_missed_when_it_ends_before()
 async fn what_is_tended_is_tended_again_and_once_more_at_the_end() {
     let (shutdown, tasks) = supervisor();
     let (said, mut heard) = tokio::sync::mpsc::channel(1);
-    tasks.tend("disk", Duration::from_millis(1), move |is_last| {
+    tasks.spawn_periodic("disk", Duration::from_millis(1), move |is_last| {
         said.blocking_send(is_last).unwrap();
     });
     for _ in 0..3 {
@@ -70,7 +70,7 @@ async fn what_is_tended_is_tended_again_and_once_more_at_the_end() {
     assert!(tasks.join(LONG).await.is_clean());
 
     let (_, tasks) = supervisor();
-    tasks.tend("disk", LONG, |_| panic!("no such disk"));
+    tasks.spawn_periodic("disk", LONG, |_| panic!("no such disk"));
     let cause = tasks.join(LONG).await.cause.unwrap();
     assert_eq!(cause.ended, Ended::Panicked("no such disk".into()));
 }

@@ -116,7 +116,9 @@ pub enum Part {
 #[derive(Debug, thiserror::Error)]
 pub enum BundleError {
     /// It does not begin as one.
-    #[error("this is not a bundle; ask the centre for the district's bundle")]
+    #[error(
+        "this is not a bundle; the centre makes one with `parikshactl district bundle DISTRICT --out FILE`"
+    )]
     NotABundle,
     /// A later format.
     #[error(

@@ -3,6 +3,9 @@
 
 pub mod golden;
 
+/// The former name of [`golden`].
+pub use golden as kept;
+
 use serde::{Serialize, de::DeserializeOwned};
 
 use crate::limits::MESSAGE_BYTES_MAX;

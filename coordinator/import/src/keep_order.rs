@@ -24,13 +24,11 @@ pub enum KeepOrder {
 #[error("`{0}` is nothing that can keep its order; write sections, questions or all")]
 pub struct UnknownKeepOrder(String);
 
-/// The former name of [`KeepOrder`].
-#[deprecated(since = "0.2.0", note = "renamed to `KeepOrder`")]
-pub type Kept = KeepOrder;
+/// The former name of [`KeepOrder`]. A type alias would not let programs import its variants.
+pub use KeepOrder as Kept;
 
 /// The former name of [`UnknownKeepOrder`].
-#[deprecated(since = "0.2.0", note = "renamed to `UnknownKeepOrder`")]
-pub type NotKept = UnknownKeepOrder;
+pub use UnknownKeepOrder as NotKept;
 
 impl FromStr for KeepOrder {
     type Err = UnknownKeepOrder;

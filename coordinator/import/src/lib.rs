@@ -60,8 +60,6 @@ mod text_file;
 
 pub use drafts::{Drafts, Refusal};
 pub use fault::{ERRORS_MAX, ImportErrors, RowError};
-pub use keep_order::{KeepOrder, UnknownKeepOrder};
-#[expect(deprecated, reason = "the former names stay usable")]
-pub use keep_order::{Kept, NotKept};
+pub use keep_order::{KeepOrder, Kept, NotKept, UnknownKeepOrder};
 pub use table::IMPORT_BYTES_MAX;
 pub use text_file::TEXT_BYTES_MAX;

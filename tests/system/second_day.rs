@@ -21,6 +21,8 @@ async fn a_system_goes_on_with_what_is_there_wherever_it_lies() -> anyhow::Resul
     a_second_copy_says_how_to_reach_the_first(&cluster).await?;
     let before = cluster.ctl(&["paper", "list"]).await?;
     assert_eq!(before[0]["released"], false);
+    cluster.ctl(&["district", "rename", "pune", "Poona"]).await?;
+    cluster.ctl(&["district", "rename", "mumbai", "Mumbai"]).await?;
 
     cluster.restart_elsewhere().await?;
 

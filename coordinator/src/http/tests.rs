@@ -62,9 +62,16 @@ async fn a_renamed_district_keeps_its_former_names_for_rosters_and_commands() {
     };
     assert_eq!(district(&["add", "Aurangabad"]).await, 0);
     assert_eq!(district(&["add", "Pune"]).await, 0);
+    let is_in_metrics = async |name: &str| {
+        let request = cluster.http().get(format!("{}/metrics", cluster.context.urls[0]));
+        let response = request.bearer_auth(&cluster.context.token).send().await;
+        response.unwrap().text().await.unwrap().contains(name)
+    };
+    assert!(is_in_metrics("Aurangabad").await);
     let before = revision().await;
     assert_eq!(district(&["rename", "aurangabad", NEW]).await, 0);
     assert!(revision().await > before, "the feed brings nodes the new name");
+    assert!(is_in_metrics(NEW).await && !is_in_metrics("Aurangabad").await);
     assert_eq!(
         district(&["rename", "Aurangabad", NEW]).await,
         0,

@@ -225,6 +225,18 @@ impl DistrictGauges {
     }
 
     fn set(&self, districts: &[ops_api::DistrictStatus]) {
+        // Otherwise a renamed district's series would stay, and keep its alerts firing.
+        let families = [
+            &self.acknowledged,
+            &self.delivered,
+            &self.lag_ms,
+            &self.nodes,
+            &self.nodes_not_ready,
+            &self.nodes_cut,
+        ];
+        for family in families {
+            family.clear();
+        }
         for district in districts {
             let label = [("district", district.name.clone())];
             let cut = district.nodes.iter().filter(|node| node.wan != Wan::Connected);

@@ -3,7 +3,7 @@
 
 use std::{fmt::Write, ops::RangeInclusive};
 
-use protocol::ids::ItemNo;
+use protocol::ids::{CandidateId, ItemNo};
 
 use crate::plan::DISTRICTS;
 
@@ -90,6 +90,12 @@ pub(crate) fn roster_of(places: RangeInclusive<usize>) -> String {
 /// The number of a district's candidate, both counted from the plan's order; `index` from 1.
 pub fn candidate_number(district: usize, index: usize) -> usize {
     (district + 1) * NUMBERS_PER_DISTRICT + index
+}
+
+/// The plan's name of the district that a sample candidate's number belongs to.
+pub(crate) fn district_of(candidate: CandidateId) -> Option<&'static str> {
+    let place = (candidate.0 as usize / NUMBERS_PER_DISTRICT).checked_sub(1)?;
+    Some(DISTRICTS.get(place)?.0)
 }
 
 /// How an item of the sample paper is answered, as its CSV says (`choice`, `choices`, `number`).

@@ -201,11 +201,12 @@ async fn wait_for_voters(system: &mut System, count: usize) -> anyhow::Result<()
 
 async fn nodes(system: &mut System, say: &dyn Fn(&str)) -> anyhow::Result<()> {
     let listed = system.ask(&["district", "list"]).await?;
-    let known = |name: &str| {
-        listed
-            .as_array()
-            .is_some_and(|all| all.iter().any(|district| district["name"] == name))
-    };
+    let names = listed.as_array().into_iter().flatten().flat_map(|district| {
+        let former = district["former_names"].as_array().into_iter().flatten();
+        former.chain([&district["name"]]).filter_map(|name| name.as_str())
+    });
+    let names: Vec<&str> = names.collect();
+    let known = |planned: &str| names.iter().any(|name| name.eq_ignore_ascii_case(planned));
     for (district, _) in DISTRICTS.iter().filter(|(district, _)| !known(district)) {
         system.ask(&["district", "add", district]).await?;
     }

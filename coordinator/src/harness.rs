@@ -194,6 +194,17 @@ impl Cluster {
         answer.json().await.unwrap()
     }
 
+    pub(crate) async fn post<T: DeserializeOwned>(&self, path: &str, body: serde_json::Value) -> T {
+        let request = self.http().post(self.url(path)).bearer_auth(&self.context.token);
+        let answer = request.json(&body).send().await.unwrap();
+        assert!(
+            answer.status().is_success(),
+            "{path}: {}",
+            answer.text().await.unwrap()
+        );
+        answer.json().await.unwrap()
+    }
+
     /// A further coordinator, joined by its program's own command.
     pub(crate) async fn join_coordinator(&self, name: &str) -> Second {
         let answer = self

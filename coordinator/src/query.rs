@@ -94,6 +94,7 @@ fn sitting_rows<'a>(state: &State, sittings: impl Iterator<Item = &'a Sitting>) 
             .collect(),
         batch: sitting.batch.clone(),
         candidates: may_sit(sitting),
+        withdrawn: state.withdrawal(sitting.paper).is_some(),
     };
     sittings.map(row).collect()
 }

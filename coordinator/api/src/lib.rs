@@ -52,7 +52,7 @@ pub use operations::{
     machines::{JoinTokenMade, MakeNodeToken, NodeRow},
     monitoring::{HostStatus, Readiness},
     papers::{PaperCompared, PaperImported, PaperRow},
-    sittings::{CreateSitting, SittingRow},
+    sittings::{CreateSitting, PlanWarning, PlannedSitting, SittingRow},
 };
 pub use parameter::{BadRequest, Parameter, Parameters};
 pub use problem::ProblemBody;

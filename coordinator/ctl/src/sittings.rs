@@ -1,7 +1,7 @@
 //! `parikshactl sitting`: create, list, and take back what a restored centre lacks.
 
 use ops_api::{
-    CreateSitting, SittingRow,
+    CreateSitting, PlanWarning, SittingRow,
     operations::sittings::{ListLostSittings, ListSittings, PlanSitting, TakeBackSitting},
 };
 use protocol::ids::SittingId;
@@ -45,11 +45,16 @@ pub(super) async fn run(command: SittingCommand, client: &Client, output: &Outpu
                 node_min,
                 node_max,
             };
-            let row = client.call(PlanSitting { body: request }).await?;
+            let planned = client.call(PlanSitting { body: request }).await?;
+            let row = &planned.sitting;
+            output.show(&planned, |_| sittings(std::slice::from_ref(row)))?;
             if row.candidates == 0 {
-                output.note(&nobody(&row));
+                output.note(&nobody(row));
             }
-            output.show(&row, |row| sittings(std::slice::from_ref(row)))
+            for warning in &planned.warnings {
+                output.warn(&describe(warning, row));
+            }
+            Ok(())
         }
         SittingCommand::List => {
             let rows = client.call(ListSittings {}).await?;
@@ -70,6 +75,26 @@ pub(super) async fn run(command: SittingCommand, client: &Client, output: &Outpu
                 .await?;
             output.show(&row, |row| sittings(std::slice::from_ref(row)))
         }
+    }
+}
+
+fn describe(warning: &PlanWarning, row: &SittingRow) -> String {
+    match warning {
+        PlanWarning::ShortWindow => format!(
+            "the exam lasts {}, but the sitting closes {} after it opens: nobody gets the full time",
+            times::length(row.duration_ms.into()),
+            times::length(row.closes - row.opens)
+        ),
+        PlanWarning::OpensInPast => format!("the sitting is open already, since {}", times::shown(row.opens)),
+        PlanWarning::ClosesInPast => format!(
+            "the sitting closed on {}, so nobody can sit it; plan another with the right date",
+            times::shown(row.closes)
+        ),
+        PlanWarning::NoNode { districts } => format!(
+            "no node has joined in {}, so nobody can sit there yet; invite one with parikshactl node invite",
+            districts.join(", ")
+        ),
+        PlanWarning::Unknown => "the centre has a warning that needs a newer parikshactl".to_owned(),
     }
 }
 
@@ -102,7 +127,11 @@ fn sittings(rows: &[SittingRow]) -> String {
             vec![
                 row.id.to_string(),
                 row.title.clone(),
-                row.paper.clone(),
+                if row.withdrawn {
+                    format!("{} (withdrawn)", row.paper)
+                } else {
+                    row.paper.clone()
+                },
                 times::shown(row.opens),
                 times::shown(row.closes),
                 (row.duration_ms / MS_PER_MINUTE).to_string(),

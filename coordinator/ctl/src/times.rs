@@ -52,6 +52,11 @@ fn duration(text: &str) -> Result<SignedDuration, String> {
         .ok_or_else(|| format!("`{text}` is not a duration; write for example 45s, 30m, 2h or 1h30m"))
 }
 
+/// A duration for a person, in whole seconds: `1h 30m`.
+pub(super) fn length(ms: i64) -> String {
+    format!("{:#}", SignedDuration::from_secs(ms / 1000))
+}
+
 /// An instant for a person, in Indian Standard Time.
 pub(super) fn shown(ms: i64) -> String {
     let zone = TimeZone::get("Asia/Kolkata").unwrap_or(TimeZone::UTC);
@@ -92,6 +97,7 @@ mod tests {
         assert_eq!(duration_ms("1h30m"), Ok(5_400_000));
         assert!(duration_ms("0s").is_err());
         assert!(duration_ms("-5m").is_err());
+        assert_eq!(length(5_400_400), "1h 30m");
         assert_eq!(shown(0), "01 Jan 1970 05:30:00 IST");
     }
 }

@@ -1,6 +1,7 @@
 //! `parikshactl` against a real coordinator: exit codes, and what they stand for.
 
 mod officers;
+mod sittings;
 mod slow_line;
 
 use ops_api::{CoordinatorRow, DistrictRow, PaperRow, Registered};

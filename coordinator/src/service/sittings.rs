@@ -1,7 +1,7 @@
 //! Sittings: planned and listed.
 
 use ops_api::{
-    SittingRow,
+    PlanWarning, PlannedSitting, SittingRow,
     operations::sittings::{ListLostSittings, ListSittings, PlanSitting, TakeBackSitting},
 };
 use protocol::{gate::VersionRange, hash::Hash, time::Instant};
@@ -12,6 +12,9 @@ use crate::query;
 
 /// The word for all districts that there are now.
 const ALL: &str = "all";
+
+/// A client turns "now" into a time by its own clock, which may be this far behind.
+const CLIENT_SKEW_MS: i64 = 5 * 60_000;
 
 impl Handler for ListSittings {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
@@ -68,13 +71,39 @@ impl Handler for PlanSitting {
             batch: request.batch,
             order_secret: Hash(rand::random()),
         };
+        let warnings = service
+            .centre
+            .read(|state| warnings(state, &sitting, service.now()));
         let command = if service.centre.read(State::has_withdrawals) {
             Command::PlanPastWithdrawn { sitting, versions }
         } else {
             Command::PlanSitting { sitting, versions }
         };
-        planned(&service, &caller, command).await
+        let sitting = planned(&service, &caller, command).await?;
+        Ok(PlannedSitting { sitting, warnings })
     }
+}
+
+fn warnings(state: &State, plan: &NewSitting, now: Instant) -> Vec<PlanWarning> {
+    let mut warnings = Vec::new();
+    if plan.closes.since_ms(plan.opens) < plan.duration_ms.into() {
+        warnings.push(PlanWarning::ShortWindow);
+    }
+    if plan.closes <= now {
+        warnings.push(PlanWarning::ClosesInPast);
+    } else if now.since_ms(plan.opens) > CLIENT_SKEW_MS {
+        warnings.push(PlanWarning::OpensInPast);
+    }
+    let nodes = state.directory().nodes;
+    let unserved = plan
+        .districts
+        .iter()
+        .filter(|id| nodes.iter().all(|node| node.district != **id));
+    let districts: Vec<String> = unserved.map(|id| query::district_name(state, *id)).collect();
+    if !districts.is_empty() {
+        warnings.push(PlanWarning::NoNode { districts });
+    }
+    warnings
 }
 
 async fn planned(service: &Service, caller: &Caller, command: Command) -> Result<SittingRow, ServiceError> {

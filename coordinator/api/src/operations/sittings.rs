@@ -11,9 +11,9 @@ operations! {
     Get "/api/v1/sittings", Operator,
     ListSittings {} => Vec<SittingRow>;
 
-    /// Plans a sitting.
+    /// Plans a sitting. It is planned even if the result has warnings.
     Post "/api/v1/sittings", Operator,
-    PlanSitting {} with CreateSitting => SittingRow;
+    PlanSitting {} with CreateSitting => PlannedSitting;
 
     /// Lists sittings that nodes have and the centre has lost.
     Get "/api/v1/sittings/lost", Operator,
@@ -82,4 +82,38 @@ pub struct SittingRow {
     /// How many candidates of the roster may sit it.
     #[serde(default)]
     pub candidates: usize,
+    /// Whether its paper was withdrawn, so that nobody can begin it.
+    #[serde(default)]
+    pub withdrawn: bool,
+}
+
+/// A sitting that was just planned.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+pub struct PlannedSitting {
+    /// As the list of sittings has it.
+    #[serde(flatten)]
+    pub sitting: SittingRow,
+    /// What is allowed but probably not meant.
+    #[serde(default)]
+    pub warnings: Vec<PlanWarning>,
+}
+
+/// Something in a plan that would cost candidates time, or their exam.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(tag = "kind", rename_all = "kebab-case")]
+pub enum PlanWarning {
+    /// The window is shorter than the duration, so nobody gets the full time.
+    ShortWindow,
+    /// It opened more than five minutes ago.
+    OpensInPast,
+    /// It has closed already.
+    ClosesInPast,
+    /// No node has joined in these districts.
+    NoNode {
+        /// By name, in the order of the plan.
+        districts: Vec<String>,
+    },
+    /// A warning of a newer version.
+    #[serde(other)]
+    Unknown,
 }

@@ -4,6 +4,7 @@ use super::*;
 
 fn sitting(batch: &str) -> SittingRow {
     SittingRow {
+        withdrawn: false,
         id: 3,
         title: "Morning".into(),
         paper: "1v1".into(),

@@ -1,0 +1,47 @@
+//! What a planner is told about a sitting.
+
+use daemon::{Clock, SystemClock};
+use ops_api::{PlanWarning, PlannedSitting, SittingRow};
+use serde_json::json;
+
+use crate::harness::{self, Cluster};
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_doubtful_plan_gets_warnings_and_a_withdrawn_sitting_is_marked() {
+    let cluster = Cluster::start().await;
+    for district in ["Pune", "Beed"] {
+        assert_eq!(cluster.ctl(&["district", "add", district]).await, 0);
+    }
+    let token = cluster.node_token("pune-1", "Pune").await;
+    cluster.join_node(&token).await.unwrap();
+    // Invited, but not joined.
+    cluster.node_token("beed-1", "Beed").await;
+    for command in harness::paper(1) {
+        cluster.running.centre().propose("test", command).await.unwrap();
+    }
+    let plan = async |minutes: [i64; 2], districts: &str| {
+        let now = SystemClock.wall_ms();
+        let [opens, closes] = minutes.map(|minutes| now + minutes * 60_000);
+        let body = json!({
+            "paper": "1v1", "title": "T", "opens": opens, "closes": closes, "duration_ms": 3_600_000, "districts": [districts],
+        });
+        cluster.post::<PlannedSitting>("sittings", body).await.warnings
+    };
+    assert_eq!(plan([0, 60], "Pune").await, []);
+    assert_eq!(plan([0, 59], "Pune").await, [PlanWarning::ShortWindow]);
+    assert_eq!(plan([-10, 60], "Pune").await, [PlanWarning::OpensInPast]);
+    assert_eq!(plan([-90, -1], "Pune").await, [PlanWarning::ClosesInPast]);
+    let districts = vec!["Beed".into()];
+    assert_eq!(plan([0, 60], "all").await, [PlanWarning::NoNode { districts }]);
+
+    let is_withdrawn = async || cluster.get::<Vec<SittingRow>>("sittings").await[0].withdrawn;
+    assert!(!is_withdrawn().await);
+    assert_eq!(
+        cluster
+            .ctl(&["paper", "withdraw", "1v1", "--reason", "seen"])
+            .await,
+        0
+    );
+    assert!(is_withdrawn().await);
+    cluster.stop().await;
+}

@@ -6,6 +6,7 @@
 mod access;
 mod alarms;
 mod answer_key;
+mod approvals;
 mod attendance;
 mod blocking;
 mod bundle;

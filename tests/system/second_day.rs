@@ -12,11 +12,17 @@ async fn a_system_goes_on_with_what_is_there_wherever_it_lies() -> anyhow::Resul
     let settings = [("HTTP_PROXY", &*address), ("NO_PROXY", "")];
     let mut cluster = Cluster::start_with(&["--empty"], &settings).await?;
     for officer in ["asha", "vikram"] {
-        cluster.ctl(&["officer", "add", officer]).await?;
+        let added = cluster.local(&["ctl", "officer", "add", officer]).await?;
+        cluster.file(officer, added.stdout)?;
     }
     let paper = cluster.file("paper.csv", Exam::made(3).csv)?;
     cluster
         .ctl(&["paper", "import", &paper, "--title", "Not released"])
+        .await?;
+    // What `officer add` printed is a token's file.
+    let token = cluster.path("asha").display().to_string();
+    let asked = cluster
+        .ctl(&["paper", "release", "1v1", "--officer-token", &token])
         .await?;
     a_second_copy_says_how_to_reach_the_first(&cluster).await?;
     let before = cluster.ctl(&["paper", "list"]).await?;
@@ -28,6 +34,8 @@ async fn a_system_goes_on_with_what_is_there_wherever_it_lies() -> anyhow::Resul
 
     assert_eq!(cluster.ctl(&["paper", "list"]).await?, before);
     assert_eq!(cluster.ctl(&["sitting", "list"]).await?, serde_json::json!([]));
+    let waiting = cluster.ctl(&["approval", "list"]).await?;
+    assert!(asked["request"].is_string() && waiting[0]["id"] == asked["request"]);
     let healed = cluster.local(&["wan", "heal", "Mumbai"]).await?;
     assert!(healed.status.success(), "as the welcome writes it: {healed:?}");
     the_data_directory_may_stand_on_either_side(&cluster).await

@@ -93,7 +93,7 @@ fn describe((spec, docs): (Spec, Docs)) -> openapi::Operation {
     let (summary, description) = docs.summary_and_description();
     let officer = Header {
         name: OFFICER_HEADER,
-        description: "An officer's token. Once there are officers, two of them must each send the same request.",
+        description: "An officer's token. Once there are officers, one makes a request, and another approves it or sends the same.",
         value: Type::of::<String>(),
     };
     let error = Response {

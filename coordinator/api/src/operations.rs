@@ -3,6 +3,7 @@
 //!
 //! The coordinator does not compile until a new operation has a handler in its `service`.
 
+pub mod approvals;
 pub mod districts;
 pub mod logs;
 pub mod machines;
@@ -19,11 +20,13 @@ pub fn visit<V>(visitor: &mut V)
 where
     V: monitoring::Visitor + machines::Visitor + districts::Visitor + papers::Visitor,
     V: sittings::Visitor + results::Visitor + marks::Visitor + logs::Visitor,
+    V: approvals::Visitor,
 {
     monitoring::Visitor::visit_all(visitor);
     machines::Visitor::visit_all(visitor);
     districts::Visitor::visit_all(visitor);
     papers::Visitor::visit_all(visitor);
+    approvals::Visitor::visit_all(visitor);
     sittings::Visitor::visit_all(visitor);
     results::Visitor::visit_all(visitor);
     marks::Visitor::visit_all(visitor);

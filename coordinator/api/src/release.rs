@@ -14,6 +14,9 @@ pub struct Decided {
     pub done: bool,
     /// Who approved it first, while it waits.
     pub first: Option<String>,
+    /// The id by which a second officer approves it, while it waits. Absent until the upgrade to 0.2.0 is finished.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub request: Option<String>,
 }
 
 /// When a paper is to be released.

@@ -6,10 +6,10 @@ use clap::{CommandFactory, Parser, Subcommand, error::ContextKind};
 use protocol::ids::Sequence;
 
 use super::{
-    attempts::AttemptCommand, capacity, certificates::CaCommand, districts::DistrictCommand,
-    failure::EXIT_CODES, incidents::IncidentCommand, invitations::InviteOptions, marks::MarksCommand,
-    paper::PaperCommand, release::OfficerCommand, results::ResultCommand, roster::RosterCommand, times,
-    web::WebCommand,
+    approvals::ApprovalCommand, attempts::AttemptCommand, capacity, certificates::CaCommand,
+    districts::DistrictCommand, failure::EXIT_CODES, incidents::IncidentCommand, invitations::InviteOptions,
+    marks::MarksCommand, paper::PaperCommand, release::OfficerCommand, results::ResultCommand,
+    roster::RosterCommand, times, web::WebCommand,
 };
 
 /// Central operations of Pariksha: rosters, papers, sittings, releases, status, results.
@@ -52,6 +52,9 @@ pub(super) enum Command {
     /// Officers: two of them release papers
     #[command(subcommand)]
     Officer(OfficerCommand),
+    /// Requests that wait for a second officer
+    #[command(subcommand)]
+    Approval(ApprovalCommand),
     /// Sittings: a paper in a time window for a batch in districts
     #[command(subcommand)]
     Sitting(SittingCommand),

@@ -3,6 +3,7 @@
 //!
 //! It speaks to the API only and never reads a coordinator's files, except for the context file that names the cluster.
 
+mod approvals;
 mod arguments;
 mod attempts;
 mod bundle;
@@ -31,6 +32,7 @@ mod release;
 mod results;
 mod roster;
 mod secret;
+mod share_files;
 mod sittings;
 mod status;
 mod table_file;
@@ -140,6 +142,7 @@ async fn dispatch(command: Command, client: &Client, output: &Output) -> Result<
         Command::Roster(command) => roster::run(command, client, output).await,
         Command::Paper(command) => paper::run(command, client, output).await,
         Command::Officer(command) => release::officers(command, client, output).await,
+        Command::Approval(command) => approvals::run(command, client, output).await,
         Command::Sitting(command) => sittings::run(command, client, output).await,
         Command::Ca(command) => certificates::ca(command, client, output).await,
         Command::Web(command) => web::run(command, client, output).await,

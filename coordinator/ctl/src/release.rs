@@ -1,26 +1,21 @@
 //! `parikshactl paper release|schedule|unschedule|withdraw|shares` and `parikshactl officer`: what two officers decide.
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use clap::Subcommand;
 use ops_api::{
-    AddOfficer, Decided, MakeShares, OfficerRow, ScheduleRequest, ShareRow, WithdrawRequest,
+    AddOfficer, Decided, MakeShares, OfficerRow, ScheduleRequest, WithdrawRequest,
     operations::papers::{
         AppointOfficer, DealShares, ListOfficers, ReleasePaper, RemoveOfficer, ScheduleRelease,
         UnscheduleRelease, WithdrawPaper,
     },
 };
-use qrcode::{
-    QrCode,
-    render::{svg, unicode::Dense1x2},
-};
 
 use super::{
     client::Client,
     failure::Failure,
-    files::NewFile,
     output::{Output, table},
-    times,
+    share_files, times,
 };
 
 /// A token's file is not longer.
@@ -45,7 +40,7 @@ pub(super) enum ReleaseCommand {
         #[command(flatten)]
         officer: OfficerToken,
     },
-    /// Sets the time at which a paper is released by itself; two officers must name the same time
+    /// Sets the time at which a paper is released by itself; a second officer approves it with `approval approve`
     Schedule {
         /// The paper's version, e.g. 1v1
         paper: String,
@@ -129,7 +124,7 @@ pub(super) enum OfficerCommand {
 
 impl OfficerToken {
     /// A client that shows the officer's token too.
-    fn on(&self, client: &Client) -> Result<Client, Failure> {
+    pub(super) fn on(&self, client: &Client) -> Result<Client, Failure> {
         let Some(path) = &self.officer_token else {
             return Ok(client.clone());
         };
@@ -158,19 +153,23 @@ pub(super) async fn run(command: ReleaseCommand, client: &Client, output: &Outpu
             let client = officer.on(client)?;
             let work = client.call(ReleasePaper { paper });
             let decided: Decided = output.spin("releasing the paper's key", work).await?;
-            output.show(&decided, said)
+            output.show(&decided, summary)
         }
         ReleaseCommand::Schedule { paper, at, officer } => {
             let at = at.resolve_ms(times::now_ms());
             let body = ScheduleRequest { at };
             let decided = officer.on(client)?.call(ScheduleRelease { paper, body }).await?;
             output.show(&decided, |decided| {
-                format!("{} ({})", said(decided), times::shown(at))
+                let what = format!("{} ({})", decided.what, times::shown(at));
+                summary(&Decided {
+                    what,
+                    ..decided.clone()
+                })
             })
         }
         ReleaseCommand::Unschedule { paper, officer } => {
             let decided = officer.on(client)?.call(UnscheduleRelease { paper }).await?;
-            output.show(&decided, said)
+            output.show(&decided, summary)
         }
         ReleaseCommand::Withdraw {
             paper,
@@ -179,7 +178,7 @@ pub(super) async fn run(command: ReleaseCommand, client: &Client, output: &Outpu
         } => {
             let body = WithdrawRequest { reason };
             let decided = officer.on(client)?.call(WithdrawPaper { paper, body }).await?;
-            output.show(&decided, said)
+            output.show(&decided, summary)
         }
         ReleaseCommand::Shares {
             paper,
@@ -188,20 +187,14 @@ pub(super) async fn run(command: ReleaseCommand, client: &Client, output: &Outpu
             out,
             officer,
         } => {
-            prepare(&out, &paper)?;
+            share_files::prepare(&out, &paper)?;
             let request = DealShares {
                 paper: paper.clone(),
                 body: MakeShares { officers, need },
             };
             let made = officer.on(client)?.call(request).await?;
-            for share in &made.shares {
-                write_share(&out, &paper, (officers, need), share)?;
-            }
-            if made.decided.done {
-                let advice = "print them, hand them over in sealed envelopes, then delete the files";
-                output.note(&format!("{officers} shares are in {}: {advice}", out.display()));
-            }
-            output.show(&made.decided, said)
+            share_files::write(&out, &paper, need, &made.shares, output)?;
+            output.show(&made.decided, summary)
         }
     }
 }
@@ -222,19 +215,21 @@ pub(super) async fn officers(
             let body = AddOfficer { name, secret_hash };
             let answer = officer.on(client)?.call(AppointOfficer { body }).await?;
             if answer.1.token.is_some() {
+                // Not on stdout, so that `> FILE` makes a token's file.
+                output.note(&summary(&answer.0));
                 output.note(
                     "the token is shown once: write it to a file that only this officer can read. Whoever sees it can act as \
                      this officer: better let them make it themselves (parikshactl officer secret) and add them by its hash",
                 );
             }
             output.show(&answer, |(decided, row)| match &row.token {
-                Some(token) => format!("{}\n{token}", said(decided)),
-                None => said(decided),
+                Some(token) => token.clone(),
+                None => summary(decided),
             })
         }
         OfficerCommand::Remove { name, officer } => {
             let decided = officer.on(client)?.call(RemoveOfficer { officer: name }).await?;
-            output.show(&decided, said)
+            output.show(&decided, summary)
         }
         OfficerCommand::List => {
             let rows = client.call(ListOfficers {}).await?;
@@ -253,93 +248,17 @@ pub(super) async fn officers(
     }
 }
 
-fn said(decided: &Decided) -> String {
-    match &decided.first {
-        Some(first) => format!(
-            "{}: approved by {first}; a second officer must approve it too",
-            decided.what
-        ),
-        None => format!("{}: done", decided.what),
-    }
-}
-
-/// Refuses before anything is dealt where a share could not be written.
-fn prepare(out: &Path, paper: &str) -> Result<(), Failure> {
-    std::fs::create_dir_all(out).map_err(|error| Failure::file(out, &error))?;
-    let first = out.join(format!("paper-{paper}-share-1.txt"));
-    if first.exists() {
-        return Err(Failure::Usage(format!(
-            "{} is there already; give another directory, so that no earlier share is lost",
-            first.display()
-        )));
-    }
-    // Shows whether files can be written here at all.
-    let probe = out.join(".share");
-    NewFile::create(&probe)?.finish()?;
-    std::fs::remove_file(&probe).map_err(|error| Failure::file(&probe, &error))
-}
-
-fn write_share(out: &Path, paper: &str, (officers, need): (u8, u8), share: &ShareRow) -> Result<(), Failure> {
-    let name = format!("paper-{paper}-share-{}", share.number);
-    let code = QrCode::new(share.words.replace('\n', " ").to_uppercase())
-        .map_err(|error| Failure::Other(format!("the QR code cannot be made: {error}")))?;
-    let text = format!(
-        "Share {} of {officers} of the key of paper {paper}. Any {need} of them open it.\n\n{}\n\n{}\n",
-        share.number,
-        share.words,
-        code.render::<Dense1x2>().build()
+/// Whether the act is done, or how a second officer approves it.
+pub(super) fn summary(decided: &Decided) -> String {
+    let Some(first) = &decided.first else {
+        return format!("{}: done", decided.what);
+    };
+    let waits = format!(
+        "{}: approved by {first}; a second officer must approve it too",
+        decided.what
     );
-    let picture = code.render::<svg::Color>().build();
-    for (ending, content) in [("txt", text), ("svg", picture)] {
-        let path = out.join(format!("{name}.{ending}"));
-        let mut file = NewFile::create(&path)?;
-        file.write(content.as_bytes())?;
-        file.finish()?;
-    }
-    Ok(())
-}
-
-#[cfg(test)]
-mod tests {
-    use std::os::unix::fs::PermissionsExt;
-
-    use super::*;
-
-    #[test]
-    fn a_share_is_written_as_words_and_code_for_its_owner_alone_and_never_over_another() {
-        let directory = tempfile::tempdir().unwrap();
-        let out = directory.path().join("shares");
-        let dealt = protocol::shares::deal(
-            &[7; 32],
-            protocol::ids::PaperRef {
-                paper: protocol::ids::PaperId(1),
-                version: protocol::ids::PaperVersion(1),
-            },
-            3,
-            9,
-            &[[5; 32]],
-        )
-        .unwrap();
-        prepare(&out, "1v1").unwrap();
-        let row = ShareRow {
-            number: 1,
-            words: dealt[0].to_string(),
-        };
-        write_share(&out, "1v1", (3, 2), &row).unwrap();
-        let path = out.join("paper-1v1-share-1.txt");
-        let text = std::fs::read_to_string(&path).unwrap();
-        assert!(text.contains(&row.words), "{text}");
-        assert!(text.contains('█') || text.contains('▀'));
-        assert!(
-            std::fs::read_to_string(out.join("paper-1v1-share-1.svg"))
-                .unwrap()
-                .contains("<svg")
-        );
-        assert_eq!(
-            std::fs::metadata(&path).unwrap().permissions().mode() & 0o777,
-            0o600
-        );
-        assert!(prepare(&out, "1v1").is_err());
-        assert!(!format!("{row:?}").contains(&row.words[..11]));
+    match &decided.request {
+        Some(id) => format!("{waits}:\n  parikshactl approval approve {id} --officer-token FILE"),
+        None => waits,
     }
 }

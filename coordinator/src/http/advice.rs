@@ -40,6 +40,7 @@ pub(super) fn advice(remedy: &Remedy) -> String {
         Remedy::ListPapers => list("paper"),
         Remedy::ComparePaper => "the command is parikshactl paper compare".into(),
         Remedy::ListOfficers => list("officer"),
+        Remedy::ListRequests => "parikshactl approval list shows what waits".into(),
         Remedy::GiveOfficerToken => "give an officer's token with --officer-token FILE".into(),
         Remedy::MakeOfficerSecret => "`parikshactl officer secret FILE` makes one and prints its hash".into(),
         Remedy::AppointByHash(name) => format!(

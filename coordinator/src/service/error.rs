@@ -77,6 +77,7 @@ pub(crate) enum Remedy {
     ListPapers,
     ComparePaper,
     ListOfficers,
+    ListRequests,
     GiveOfficerToken,
     MakeOfficerSecret,
     /// Add the officer with this name by the hash of a secret that they made.
@@ -235,6 +236,7 @@ impl From<Rejection> for ServiceError {
             Rejection::AuthoritiesChanged => Remedy::CheckCa,
             Rejection::UnknownPaper(_) | Rejection::UnknownPaperVersion(_) => Remedy::ListPapers,
             Rejection::UnknownOfficer(_) => Remedy::ListOfficers,
+            Rejection::UnknownRequest(_) => Remedy::ListRequests,
             Rejection::OfficerNeeded => Remedy::GiveOfficerToken,
             Rejection::OfficerSecretTaken(_) | Rejection::OperatorsToken => Remedy::MakeOfficerSecret,
             Rejection::UnknownSitting(_) => Remedy::ListSittings,

@@ -1,7 +1,7 @@
 //! What two officers decide: releases, their times, withdrawals, shares; and who is an officer. The rule of two is the state's.
 
 use ops_api::{
-    Decided, OfficerRow, ShareRow, SharesMade,
+    Decided, OfficerRow,
     officer_secret::{self, token_hash},
     operations::papers::{
         AppointOfficer, DealShares, ListOfficers, ReleasePaper, RemoveOfficer, ScheduleRelease,
@@ -9,47 +9,20 @@ use ops_api::{
     },
 };
 use papers::manual::is_same_person;
-use protocol::{hash::Hash, ids::PaperRef, shares, time::Instant};
-use state::{Act, Command, Decision, Outcome};
+use protocol::{hash::Hash, shares, time::Instant};
+use state::Act;
 
-use super::{Caller, Handler, Remedy, Service, ServiceError, lookup::paper_ref};
-use crate::keys::paper_key::{make_check, paper_key};
+use super::{Caller, Handler, Remedy, Service, ServiceError, approvals, lookup::paper_ref};
 
-/// Takes one approval in; says whether it is done now.
+/// For an act that deals no shares.
 async fn decide(service: &Service, caller: &Caller, act: Act) -> Result<Decided, ServiceError> {
-    let paper = act.paper().map(|paper| paper.to_string());
-    let command = Command::Decide {
-        act,
-        officer: caller.officer().map(str::to_owned),
-    };
-    let decided = |what, done, first| Decided {
-        paper,
-        what,
-        done,
-        first,
-    };
-    match service.propose(caller, command).await? {
-        Outcome::Decided(Decision::Done { what }) => Ok(decided(what, true, None)),
-        Outcome::Decided(Decision::Waits { what, first }) => Ok(decided(what, false, Some(first))),
-        _ => Err(ServiceError::fault("a decision gave an unexpected answer")),
-    }
+    Ok(approvals::submit(service, caller, act).await?.decided)
 }
 
 /// Gives a paper's key to the nodes: at once where there are no officers, else with the second approval.
 impl Handler for ReleasePaper {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
-        let paper = paper_ref(&self.paper)?;
-        // First, so that a wrong cluster key is known before anybody's approval counts.
-        let key = paper_key(&service.centre, &service.cluster_key, paper)?;
-        let decided = decide(&service, &caller, Act::Release(paper)).await?;
-        if decided.done {
-            service.propose(&caller, Command::Release { paper, key }).await?;
-            service
-                .wait_until_applied(|state| state.is_released(paper).then_some(()))
-                .await?;
-            tracing::info!(%paper, "a paper's key was released");
-        }
-        Ok(decided)
+        decide(&service, &caller, Act::Release(paper_ref(&self.paper)?)).await
     }
 }
 
@@ -57,7 +30,6 @@ impl Handler for ReleasePaper {
 impl Handler for ScheduleRelease {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let (paper, at) = (paper_ref(&self.paper)?, Instant(self.body.at));
-        paper_key(&service.centre, &service.cluster_key, paper)?;
         decide(&service, &caller, Act::Schedule { paper, at }).await
     }
 }
@@ -93,33 +65,13 @@ impl Handler for DealShares {
                 shares::SharesError::Numbers.to_string(),
             ));
         }
-        let key = paper_key(&service.centre, &service.cluster_key, paper)?;
-        make_check(&service.centre, &key, paper).await?;
         let act = Act::DealShares {
             paper,
             officers,
             need,
         };
-        let decided = decide(&service, &caller, act).await?;
-        let shares = if decided.done {
-            tracing::warn!(%paper, officers, need, "a paper's key was dealt to officers");
-            deal(&key, paper, officers, need)?
-        } else {
-            Vec::new()
-        };
-        Ok(SharesMade { decided, shares })
+        approvals::submit(&service, &caller, act).await
     }
-}
-
-fn deal(key: &[u8; 32], paper: PaperRef, officers: u8, need: u8) -> Result<Vec<ShareRow>, ServiceError> {
-    let coefficients: Vec<[u8; 32]> = (1..need).map(|_| rand::random()).collect();
-    let dealt = shares::deal(key, paper, officers, rand::random(), &coefficients);
-    let dealt = dealt.map_err(|error| ServiceError::bad_request(error.to_string()))?;
-    let row = |share: &shares::Share| ShareRow {
-        number: share.number,
-        words: share.to_string(),
-    };
-    Ok(dealt.iter().map(row).collect())
 }
 
 impl Handler for ListOfficers {

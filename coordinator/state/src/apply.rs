@@ -42,6 +42,10 @@ impl State {
         changes.into_effects(outcome)
     }
 
+    #[expect(
+        clippy::too_many_lines,
+        reason = "one arm for each command, so that none is forgotten"
+    )]
     fn decide(&mut self, stamped: &Stamped, changes: &mut Changes) -> Result<Outcome, Rejection> {
         let (at, by) = (stamped.at, stamped.by.as_str());
         match &stamped.command {
@@ -90,6 +94,14 @@ impl State {
                 self.decide_marks(stamped, changes)
             }
             Command::Decide { act, officer } => self.registry.decide(act, officer.as_deref(), at, changes),
+            Command::ApproveRequest { request, officer } => {
+                self.registry.approve(request, officer, at, changes)
+            }
+            Command::RejectRequest {
+                request,
+                officer,
+                reason,
+            } => self.registry.reject(request, officer, reason, at, changes),
             Command::SetCheck(check) => self.registry.set_check(*check, changes),
             Command::SetGate { district, gate } => self.registry.set_gate(*district, gate, changes),
             Command::PlanSitting { sitting, versions } => {

@@ -447,6 +447,22 @@ pub enum Command {
         /// The name from now on, which may be one that it had before.
         name: String,
     } = 48,
+    /// A second officer approves the request with this id, and no other. Answered by [`crate::Outcome::Decided`].
+    ApproveRequest {
+        /// See [`crate::ApprovalRow::id`].
+        request: String,
+        /// By name; the proposer has checked the token.
+        officer: String,
+    } = 49,
+    /// An officer turns a request down, or takes their own back. Answered by [`crate::Outcome::Decided`].
+    RejectRequest {
+        /// See [`crate::ApprovalRow::id`].
+        request: String,
+        /// By name; the proposer has checked the token.
+        officer: String,
+        /// It stays in the audit log.
+        reason: String,
+    } = 50,
 }
 
 /// Only the name: commands carry keys and answers, which never stand in a log file.

@@ -17,6 +17,11 @@ impl State {
     pub fn keeps_result_records(&self) -> bool {
         self.level() >= 5
     }
+
+    /// Whether all coordinators can approve a request by its id.
+    pub fn approves_by_id(&self) -> bool {
+        self.level() >= 6
+    }
 }
 
 impl Command {

@@ -14,6 +14,7 @@ mod moves;
 mod needs;
 mod papers;
 mod reopenings;
+mod requests;
 mod roster;
 mod rows;
 mod sittings;

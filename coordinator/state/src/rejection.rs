@@ -299,6 +299,9 @@ pub enum Rejection {
     /// Two operators at once.
     #[error("somebody else has changed the CA just now")]
     AuthoritiesChanged = 57,
+    /// No approval with this id waits.
+    #[error("no request {0} is waiting; it may have been approved or rejected, or have lapsed")]
+    UnknownRequest(String) = 58,
 }
 
 /// What kind of refusal, for status codes.
@@ -330,6 +333,7 @@ impl Rejection {
             | Self::UnknownItem { .. }
             | Self::UnknownOfficer(_)
             | Self::UnknownNode(_)
+            | Self::UnknownRequest(_)
             | Self::NotScheduled(_) => RejectionKind::NotFound,
             Self::AlreadyInitialised { .. }
             | Self::DistrictNameTaken(_)

@@ -1,9 +1,12 @@
 //! Officers and their secrets, by the commands that people use: nobody becomes two officers.
 
-use ops_api::officer_secret::{encode_hash, token_hash};
+use ops_api::{
+    officer_secret::{encode_hash, token_hash},
+    operations::approvals::PendingRequest,
+};
 use serde_json::{Value, json};
 
-use crate::harness::Cluster;
+use crate::harness::{self, Cluster};
 
 const PAPER: &str = "kind,key,stem,a,b\nchoice,A,One?,x,y\n";
 
@@ -159,5 +162,52 @@ async fn the_first_two_officers_can_still_be_added_as_before() {
     }
     assert_eq!(cluster.ctl(&["officer", "add", "meera"]).await, 4);
     assert_eq!(active(&cluster).await, ["controller", "secretary"]);
+    cluster.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_second_officer_sees_what_waits_and_approves_exactly_that() {
+    let cluster = Cluster::start().await;
+    let [first, second] = founded(&cluster).await;
+    let paper = cluster.file("paper.csv", PAPER);
+    assert_eq!(cluster.ctl(&["paper", "import", &paper, "--title", "T"]).await, 0);
+    let run = async |officer: &str, line: &str| {
+        let words: Vec<&str> = line.split(' ').chain(["--officer-token", officer]).collect();
+        cluster.ctl(&words).await
+    };
+    let ask = async |line: &str| {
+        assert_eq!(run(&first, line).await, 0, "{line}");
+        let [request]: [PendingRequest; 1] = cluster.get("approvals").await;
+        (format!("approval approve {}", request.id), request)
+    };
+    let centre = cluster.running.centre();
+
+    let (approve, request) = ask("paper schedule 1v1 --at +3h").await;
+    assert_eq!(cluster.ctl(&["approval", "list"]).await, 0);
+    assert_eq!(cluster.ctl(&["approval", "approve", &request.id]).await, 4);
+    assert_eq!(run(&first, &approve).await, 4, "nobody approves their own");
+    assert_eq!(run(&second, &approve).await, 0);
+    let scheduled = centre.read(|state| state.schedule(harness::PAPER).unwrap().at.0);
+    assert_eq!(request.release_at, Some(scheduled));
+    assert_eq!(run(&second, &approve).await, 4, "it is used up");
+
+    let (approve, request) = ask("paper withdraw 1v1 --reason rumour").await;
+    assert_eq!(request.reason.as_deref(), Some("rumour"));
+    let reject = format!("approval reject {} --reason untrue", request.id);
+    assert_eq!(run(&second, &reject).await, 0);
+    assert_eq!(run(&second, &approve).await, 4);
+
+    let out = cluster.path("shares").display().to_string();
+    let (approve, _) = ask(&format!("paper shares 1v1 --officers 3 --need 2 --out {out}")).await;
+    assert_eq!(run(&second, &approve).await, 2, "the shares would be lost");
+    assert_eq!(run(&second, &format!("{approve} --out {out}")).await, 0);
+    let share = std::fs::read_to_string(cluster.path("shares/paper-1v1-share-3.txt")).unwrap();
+    assert!(share.starts_with("Share 3 of 3 of the key of paper 1v1. Any 2"));
+
+    let (_, decided) = post(&cluster, "papers/1v1/release", json!({}), &first).await;
+    assert!(!centre.read(|state| state.is_released(harness::PAPER)));
+    let approve = format!("approval approve {}", decided["request"].as_str().unwrap());
+    assert_eq!(run(&second, &approve).await, 0);
+    assert!(centre.read(|state| state.is_released(harness::PAPER)));
     cluster.stop().await;
 }

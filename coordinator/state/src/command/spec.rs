@@ -86,6 +86,8 @@ impl Command {
             Self::CorrectNames { .. } => ("correct names in results", 5, Idempotent, Audited),
             Self::WithdrawMarks { .. } => ("withdraw marks", 5, Idempotent, Audited),
             Self::RenameDistrict { .. } => ("rename district", 6, Idempotent, Audited),
+            Self::ApproveRequest { .. } => ("approve request", 6, AtMostOnce, Audited),
+            Self::RejectRequest { .. } => ("reject request", 6, AtMostOnce, Audited),
         };
         CommandSpec { name, level, is_idempotent: retry == Idempotent, is_audited: audit == Audited }
     }

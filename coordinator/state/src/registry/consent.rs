@@ -100,6 +100,18 @@ impl Consent {
         self.officers.values().filter(|row| !row.is_removed)
     }
 
+    pub(super) fn require_active(&self, name: &str) -> Result<(), Rejection> {
+        let found = self.active().find(|row| row.name == name);
+        found
+            .map(drop)
+            .ok_or_else(|| Rejection::UnknownOfficer(name.into()))
+    }
+
+    /// Whether a first approval is recent enough, and its officer still is one.
+    pub(super) fn counts(&self, approval: &ApprovalRow, at: Instant) -> bool {
+        at.since_ms(approval.at) < APPROVAL_LIFE_MS && self.require_active(&approval.officer).is_ok()
+    }
+
     /// The first officers are added, and the last but one may go, without two others who could say so.
     fn needs_two(&self, act: &Act) -> bool {
         let officers = self.active().count();
@@ -141,16 +153,10 @@ impl Registry {
             return Ok(Outcome::Decided(Decision::Done { what }));
         }
         let name = officer.ok_or(Rejection::OfficerNeeded)?;
-        if !self.consent.active().any(|row| row.name == name) {
-            return Err(Rejection::UnknownOfficer(name.into()));
-        }
+        self.consent.require_active(name)?;
         let subject = act.subject();
         let held = self.consent.approvals.get(&subject).cloned();
-        let counts = |row: &ApprovalRow| {
-            at.since_ms(row.at) < APPROVAL_LIFE_MS
-                && self.consent.active().any(|officer| officer.name == row.officer)
-        };
-        match held.filter(counts) {
+        match held.filter(|row| self.consent.counts(row, at)) {
             Some(first) if first.officer == name => Err(Rejection::SameOfficer(name.into())),
             Some(first) => {
                 let by = format!("{} and {name}", first.officer);
@@ -184,7 +190,7 @@ impl Registry {
             .collect()
     }
 
-    fn check_act(&self, act: &Act, at: Instant) -> Result<(), Rejection> {
+    pub(super) fn check_act(&self, act: &Act, at: Instant) -> Result<(), Rejection> {
         if let Some(paper) = act.paper() {
             self.known_paper(paper)?;
             if self.consent.withdrawals.contains(&paper) {

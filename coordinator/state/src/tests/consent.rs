@@ -254,3 +254,64 @@ fn the_last_two_officers_stay() {
     assert!(!decide(&mut world, removal(), Some("Asha")));
     assert!(decide(&mut world, removal(), Some("Vikram")));
 }
+
+fn pending(world: &World, at: i64) -> Vec<String> {
+    world
+        .state
+        .pending_requests(Instant(at))
+        .map(crate::ApprovalRow::id)
+        .collect()
+}
+
+fn approve(request: &str, officer: &str) -> Command {
+    Command::ApproveRequest {
+        request: request.into(),
+        officer: officer.into(),
+    }
+}
+
+#[test]
+fn an_id_approves_the_request_that_was_read_and_no_later_one() {
+    let mut world = with_officers();
+    let withdraw = |reason: &str| Act::Withdraw {
+        paper: PAPER,
+        reason: reason.into(),
+    };
+    decide(&mut world, withdraw("misprint"), Some("Asha"));
+    let first = pending(&world, 0).remove(0);
+    let reject = |officer: &str| Command::RejectRequest {
+        request: first.clone(),
+        officer: officer.into(),
+        reason: "no".into(),
+    };
+    assert_eq!(
+        world.refused(approve(&first, "Asha")),
+        Rejection::SameOfficer("Asha".into())
+    );
+    for command in [approve(&first, "Ravi"), reject("Ravi")] {
+        assert_eq!(world.refused(command), Rejection::UnknownOfficer("Ravi".into()));
+    }
+    world.apply(reject("Asha"));
+    decide(&mut world, withdraw("leak"), Some("Asha"));
+    assert_eq!(
+        world.refused(approve(&first, "Vikram")),
+        Rejection::UnknownRequest(first)
+    );
+    world.apply(approve(&pending(&world, 0)[0], "Vikram"));
+    assert_eq!(world.state.withdrawal(PAPER).unwrap().reason, "leak");
+    assert!(pending(&world, 0).is_empty());
+}
+
+#[test]
+fn only_what_can_still_be_approved_is_pending() {
+    let mut world = with_officers();
+    let schedule = Act::Schedule {
+        paper: PAPER,
+        at: Instant(500),
+    };
+    for act in [schedule, Act::Release(PAPER), add("Ravi")] {
+        assert!(!decide(&mut world, act, Some("Asha")));
+    }
+    let counts = [499, 500, 500 + APPROVAL_LIFE_MS].map(|at| pending(&world, at).len());
+    assert_eq!(counts, [2, 1, 0]);
+}

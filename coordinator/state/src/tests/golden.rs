@@ -5,5 +5,6 @@ mod acts;
 mod answers;
 mod commands;
 mod level_five;
+mod level_six;
 mod rows;
 mod samples;

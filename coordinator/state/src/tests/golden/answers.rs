@@ -297,5 +297,6 @@ fn since() -> Vec<Golden> {
         ("3709", Rejection::UnknownNode(NodeId(9))),
         ("3809", Rejection::NodeLeft(NodeId(9))),
         ("39", Rejection::AuthoritiesChanged),
+        ("3a0178", Rejection::UnknownRequest("x".into())),
     ]
 }

@@ -5,7 +5,7 @@ use protocol::{
     codec::golden::{bytes, check_variants},
     feed::{CoordinatorEntry, KeyCheck, NodeEntry, Reopening},
     hash::Hash,
-    ids::{AttemptKey, CandidateId, CoordinatorId, DistrictId, GrantId, NodeId, SittingId},
+    ids::{AttemptKey, CandidateId, CoordinatorId, GrantId, NodeId, SittingId},
     needs::Need,
     roster::Candidate,
     time::Instant,
@@ -40,7 +40,7 @@ pub(super) fn commands() -> Vec<Golden> {
         of_level_two(),
         sharing_private_addresses(),
         super::level_five::commands(),
-        of_level_six(),
+        super::level_six::commands(),
     ]
     .concat()
 }
@@ -447,11 +447,6 @@ fn sharing_private_addresses() -> Vec<Golden> {
     ]
 }
 
-fn of_level_six() -> Vec<Golden> {
-    let (district, name) = (DistrictId(1), "Poona".into());
-    vec![("300105506f6f6e61", Command::RenameDistrict { district, name })]
-}
-
 /// Commands are numbered in the order in which they came, so a new one with an old level shows here.
 #[test]
 fn each_command_has_the_level_of_the_version_that_brought_it() {
@@ -463,7 +458,7 @@ fn each_command_has_the_level_of_the_version_that_brought_it() {
             40..=41 => 3,
             42..=43 => 4,
             44..=47 => 5,
-            48 => 6,
+            48..=50 => 6,
             _ => panic!("say here which level {command:?} has; a released level takes no more commands"),
         };
         assert_eq!(command.spec().level, level, "{command:?}");

@@ -1,0 +1,57 @@
+//! Requests of one officer that wait for a second.
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::{Decided, SharesMade, operation::operations};
+
+operations! {
+    /// Lists the requests that wait for a second officer. The oldest comes first.
+    Get "/api/v1/approvals", Operator,
+    ListRequests {} => Vec<PendingRequest>;
+
+    /// Gives one request that waits.
+    Get "/api/v1/approvals/{request}", Operator,
+    GetRequest { request: String } => PendingRequest;
+
+    /// Approves another officer's request, and carries it out. `shares` is empty unless the request deals a key.
+    Post "/api/v1/approvals/{request}/approve", Officers,
+    ApproveRequest { request: String } => SharesMade;
+
+    /// Rejects a request, which any one officer may do.
+    Post "/api/v1/approvals/{request}/reject", Officers,
+    RejectRequest { request: String } with Reason => Decided;
+}
+
+/// Why somebody does something.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Reason {
+    /// One line of at most 390 bytes.
+    pub reason: String,
+}
+
+/// What one officer has asked for, with everything that the second agrees to.
+#[derive(Debug, Clone, Default, Serialize, Deserialize, JsonSchema)]
+pub struct PendingRequest {
+    /// Names this request alone. Asking for the same again gives another id.
+    pub id: String,
+    /// The act in words.
+    pub what: String,
+    /// The officer who asked.
+    pub by: String,
+    /// When they asked.
+    pub at: i64,
+    /// From when it can no longer be approved.
+    pub lapses: i64,
+    /// The paper's version, where it is about one.
+    pub paper: Option<String>,
+    /// That paper's title.
+    pub title: Option<String>,
+    /// For a schedule, the time of the release.
+    pub release_at: Option<i64>,
+    /// For a withdrawal, what candidates will be told.
+    pub reason: Option<String>,
+    /// For shares, how many of them open the paper.
+    pub shares_needed: Option<u8>,
+}

@@ -1,0 +1,126 @@
+//! `parikshactl approval`: what waits for a second officer.
+
+use std::path::PathBuf;
+
+use clap::Subcommand;
+use ops_api::operations::approvals::{
+    ApproveRequest, GetRequest, ListRequests, PendingRequest, Reason, RejectRequest,
+};
+
+use super::{
+    client::Client,
+    failure::Failure,
+    output::{Output, table},
+    release::{OfficerToken, summary},
+    share_files, times,
+};
+
+#[derive(Debug, Subcommand)]
+pub(super) enum ApprovalCommand {
+    /// Lists the requests that wait for a second officer
+    List,
+    /// Approves exactly what another officer asked for, and carries it out
+    Approve {
+        /// The request's id, as `approval list` shows it
+        request: String,
+        /// For a request that deals shares: the directory to write them to
+        #[arg(long, value_name = "DIR")]
+        out: Option<PathBuf>,
+        #[command(flatten)]
+        officer: OfficerToken,
+    },
+    /// Turns a request down, or takes your own back
+    Reject {
+        /// The request's id, as `approval list` shows it
+        request: String,
+        /// Why; the centre records it with your name
+        #[arg(long)]
+        reason: String,
+        #[command(flatten)]
+        officer: OfficerToken,
+    },
+}
+
+pub(super) async fn run(command: ApprovalCommand, client: &Client, output: &Output) -> Result<(), Failure> {
+    match command {
+        ApprovalCommand::List => output.show(&client.call(ListRequests {}).await?, |rows| list(rows)),
+        ApprovalCommand::Approve {
+            request,
+            out,
+            officer,
+        } => approve(request.to_lowercase(), out, &officer.on(client)?, output).await,
+        ApprovalCommand::Reject {
+            request,
+            reason,
+            officer,
+        } => {
+            let (request, body) = (request.to_lowercase(), Reason { reason });
+            output.show(
+                &officer.on(client)?.call(RejectRequest { request, body }).await?,
+                summary,
+            )
+        }
+    }
+}
+
+async fn approve(
+    request: String,
+    out: Option<PathBuf>,
+    client: &Client,
+    output: &Output,
+) -> Result<(), Failure> {
+    let pending = client
+        .call(GetRequest {
+            request: request.clone(),
+        })
+        .await?;
+    // The centre gives the shares only once, so their directory is checked first.
+    let shares = match (pending.paper.as_ref().zip(pending.shares_needed), out) {
+        (Some((paper, need)), Some(out)) => {
+            share_files::prepare(&out, paper)?;
+            Some((out, paper, need))
+        }
+        (Some(_), None) => {
+            return Err(Failure::Usage(
+                "this request deals shares: say with --out DIR where to write them".into(),
+            ));
+        }
+        (None, _) => None,
+    };
+    let made = client.call(ApproveRequest { request }).await?;
+    if let Some((out, paper, need)) = shares {
+        share_files::write(&out, paper, need, &made.shares, output)?;
+    }
+    output.show(&made.decided, |_| format!("done: {}", details(&pending)))
+}
+
+fn list(requests: &[PendingRequest]) -> String {
+    if requests.is_empty() {
+        return "no request is waiting".to_owned();
+    }
+    let cells = |request: &PendingRequest| {
+        let asked = format!("{}\n{}", request.by, times::shown(request.at));
+        vec![
+            request.id.clone(),
+            details(request),
+            asked,
+            times::shown(request.lapses),
+        ]
+    };
+    table(
+        &["id", "request", "asked by", "lapses"],
+        requests.iter().map(cells),
+    )
+}
+
+fn details(request: &PendingRequest) -> String {
+    let lines = [
+        Some(request.what.clone()),
+        request.title.as_ref().map(|title| format!("title: {title}")),
+        request
+            .release_at
+            .map(|at| format!("release: {}", times::shown(at))),
+        request.reason.as_ref().map(|reason| format!("reason: {reason}")),
+    ];
+    lines.into_iter().flatten().collect::<Vec<_>>().join("\n")
+}

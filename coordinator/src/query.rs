@@ -139,11 +139,6 @@ fn log_row(state: &State, log: LogId) -> LogRow {
     }
 }
 
-/// The numbers of all candidates, to go through them in pieces.
-pub(crate) fn candidate_ids(state: &State) -> Vec<CandidateId> {
-    state.candidates().map(|candidate| candidate.id).collect()
-}
-
 /// An attempt as the API shows it.
 pub(crate) fn attempt_row(candidate: CandidateId, attempt: &MergedAttempt) -> AttemptRow {
     let submission = attempt.submission().map(|submitted| SubmissionRow {

@@ -11,6 +11,7 @@ mod attendance;
 mod blocking;
 mod bundle;
 mod ca;
+mod candidates;
 mod certificates;
 mod copies;
 mod districts;

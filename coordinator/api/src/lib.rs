@@ -45,8 +45,8 @@ pub use marks::{
 pub use operation::{Body, BodyKind, Method, Operation, Output, Permission, Reply, Spec, Upload, Visit};
 pub use operations::{
     districts::{
-        Concerned, DistrictName, DistrictRow, OnExam, REGISTERED_PAGE, Registered, RosterChunk, RosterEntry,
-        RosterTaken,
+        Concerned, DistrictName, DistrictRow, OnExam, REGISTERED_PAGE, Registered, RosterChecked,
+        RosterChunk, RosterEntry, RosterTaken,
     },
     logs::{ForkRow, FrameHex, LogRow},
     machines::{JoinTokenMade, MakeNodeToken, NodeRow},

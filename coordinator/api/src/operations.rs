@@ -4,6 +4,7 @@
 //! The coordinator does not compile until a new operation has a handler in its `service`.
 
 pub mod approvals;
+pub mod candidates;
 pub mod districts;
 pub mod logs;
 pub mod machines;
@@ -20,11 +21,12 @@ pub fn visit<V>(visitor: &mut V)
 where
     V: monitoring::Visitor + machines::Visitor + districts::Visitor + papers::Visitor,
     V: sittings::Visitor + results::Visitor + marks::Visitor + logs::Visitor,
-    V: approvals::Visitor,
+    V: approvals::Visitor + candidates::Visitor,
 {
     monitoring::Visitor::visit_all(visitor);
     machines::Visitor::visit_all(visitor);
     districts::Visitor::visit_all(visitor);
+    candidates::Visitor::visit_all(visitor);
     papers::Visitor::visit_all(visitor);
     approvals::Visitor::visit_all(visitor);
     sittings::Visitor::visit_all(visitor);

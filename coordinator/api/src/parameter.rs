@@ -2,7 +2,7 @@
 
 use std::{fmt::Display, str::FromStr};
 
-use protocol::ids::{CoordinatorId, ItemNo, SittingId};
+use protocol::ids::{CandidateId, CoordinatorId, ItemNo, SittingId};
 
 /// Names and values, without percent-encoding.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -77,6 +77,7 @@ numbers! {
     u16: "a whole number below 65536",
     u32: "a whole number",
     u64: "a whole number",
+    CandidateId: "a candidate's number",
     SittingId: "a sitting's number",
     ItemNo: "an item's number",
     CoordinatorId: "a coordinator's number"

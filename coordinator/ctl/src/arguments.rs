@@ -6,10 +6,10 @@ use clap::{CommandFactory, Parser, Subcommand, error::ContextKind};
 use protocol::ids::Sequence;
 
 use super::{
-    approvals::ApprovalCommand, attempts::AttemptCommand, capacity, certificates::CaCommand,
-    districts::DistrictCommand, failure::EXIT_CODES, incidents::IncidentCommand, invitations::InviteOptions,
-    marks::MarksCommand, paper::PaperCommand, release::OfficerCommand, results::ResultCommand,
-    roster::RosterCommand, times, web::WebCommand,
+    approvals::ApprovalCommand, attempts::AttemptCommand, candidates::CandidateCommand, capacity,
+    certificates::CaCommand, districts::DistrictCommand, failure::EXIT_CODES, incidents::IncidentCommand,
+    invitations::InviteOptions, marks::MarksCommand, paper::PaperCommand, release::OfficerCommand,
+    results::ResultCommand, roster::RosterCommand, times, web::WebCommand,
 };
 
 /// Central operations of Pariksha: rosters, papers, sittings, releases, status, results.
@@ -46,6 +46,9 @@ pub(super) enum Command {
     /// Rosters of candidates, and their admit cards
     #[command(subcommand)]
     Roster(RosterCommand),
+    /// One candidate: find, show, correct, remove
+    #[command(subcommand)]
+    Candidate(CandidateCommand),
     /// Papers: import, list, release
     #[command(subcommand)]
     Paper(PaperCommand),
@@ -317,7 +320,7 @@ pub(super) fn advice_on(error: &clap::Error) -> Option<&'static str> {
         ),
         (
             "CANDIDATE",
-            "A candidate is named by the candidate number, as on the admit card.",
+            "A candidate is named by the candidate number, as on the admit card. `parikshactl candidate find` looks it up.",
         ),
     ];
     let found = advice.into_iter().find(|(name, _)| argument.contains(name));

@@ -41,6 +41,14 @@ pub(super) enum Failure {
         /// Line by line.
         errors: Vec<InputError>,
     },
+    /// The lines are well-formed, but the centre would refuse them.
+    #[error("{message}")]
+    LinesRefused {
+        /// What was not done.
+        message: String,
+        /// The centre's reason for each line.
+        errors: Vec<InputError>,
+    },
     /// The sitting does not balance; the report was printed.
     #[error("the reconciliation does not balance: {0} differences; the report lists them by candidate")]
     Unbalanced(usize),
@@ -62,7 +70,7 @@ impl Failure {
             Self::Other(_) => 1,
             Self::Usage(_) => USAGE,
             Self::Unreachable(_) => 3,
-            Self::Refused(_) => 4,
+            Self::Refused(_) | Self::LinesRefused { .. } => 4,
             Self::Input { .. } | Self::Check(_) | Self::Differs(_) => 5,
             Self::Unbalanced(_) => 6,
             Self::NotProved(_) => 7,

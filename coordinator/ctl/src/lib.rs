@@ -7,6 +7,7 @@ mod approvals;
 mod arguments;
 mod attempts;
 mod bundle;
+mod candidates;
 mod capacity;
 mod certificates;
 mod check;
@@ -140,6 +141,7 @@ async fn dispatch(command: Command, client: &Client, output: &Output) -> Result<
         Command::Node(command) => registry::node(command, client, output).await,
         Command::Coordinator(command) => registry::coordinator(command, client, output).await,
         Command::Roster(command) => roster::run(command, client, output).await,
+        Command::Candidate(command) => candidates::run(command, client, output).await,
         Command::Paper(command) => paper::run(command, client, output).await,
         Command::Officer(command) => release::officers(command, client, output).await,
         Command::Approval(command) => approvals::run(command, client, output).await,

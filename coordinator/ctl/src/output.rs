@@ -121,7 +121,7 @@ impl Output {
         }
         say(format_args!("parikshactl: {failure}"));
         let errors = match failure {
-            Failure::Input { errors, .. } => errors.as_slice(),
+            Failure::Input { errors, .. } | Failure::LinesRefused { errors, .. } => errors.as_slice(),
             Failure::Refused(problem) => problem.errors.as_slice(),
             _ => &[],
         };

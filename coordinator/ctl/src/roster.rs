@@ -3,6 +3,8 @@
 
 mod arguments;
 mod cards;
+mod check;
+pub(super) mod correction;
 mod past;
 
 use std::{
@@ -61,7 +63,10 @@ struct PreviewReport {
 
 /// What the command line asked for.
 struct ImportOptions {
-    file: PathBuf,
+    /// What a person is told if the roster has errors.
+    refusal: String,
+    /// What finishes an import that broke off, after importing the codes file.
+    repeat: String,
     partial: bool,
     codes: Option<PathBuf>,
     replace_codes: bool,
@@ -81,13 +86,15 @@ pub(super) async fn run(command: RosterCommand, client: &Client, output: &Output
             correct_results,
         } => {
             let options = ImportOptions {
-                file,
+                refusal: format!("{} has errors; nothing was imported", file.display()),
+                repeat: file.display().to_string(),
                 partial,
                 codes,
                 replace_codes,
                 correct_results,
             };
-            let done = import(&options, client, output).await?;
+            let roster = read(&file, client, output).await?;
+            let done = import(roster, &options, client, output).await?;
             show(&done, output)?;
             let stage = if replace_codes {
                 Stage::ImportedWithNewCodes
@@ -130,15 +137,13 @@ fn show(done: &ImportReport, output: &Output) -> Result<(), Failure> {
     })
 }
 
-/// What an import of the file would change. Sends nothing.
+/// What an import of the file would change. Changes nothing.
 async fn preview(file: &Path, client: &Client, output: &Output) -> Result<(), Failure> {
-    let read = read(file, client, output).await?;
-    let refused = |errors| Failure::Input {
-        message: format!("{} has errors; an import would take nothing", file.display()),
-        errors,
-    };
-    if read.rows.is_empty() && !read.errors.is_empty() {
-        return Err(refused(read.errors));
+    let mut read = read(file, client, output).await?;
+    let findings = check::run(&mut read, client, output).await?;
+    let refusal = format!("{} has errors; an import would take nothing", file.display());
+    if read.rows.is_empty() && !findings.errors.is_empty() {
+        return Err(findings.into_failure(refusal));
     }
     let difference = read.difference();
     // Who is new sits no exam, and has no access code yet.
@@ -157,10 +162,11 @@ async fn preview(file: &Path, client: &Client, output: &Output) -> Result<(), Fa
         described(&previewed.difference, &previewed.concerned)
     })?;
     past::warn(&previewed.past, Stage::Preview, output);
-    if read.errors.is_empty() {
+    findings.warn_of_removed(output);
+    if findings.errors.is_empty() {
         return Ok(());
     }
-    Err(refused(read.errors))
+    Err(findings.into_failure(refusal))
 }
 
 fn described(difference: &Difference, concerned: &[Concerned]) -> String {
@@ -236,35 +242,38 @@ async fn registered(client: &Client) -> Result<Candidates, Failure> {
     Ok(known)
 }
 
-async fn import(options: &ImportOptions, client: &Client, output: &Output) -> Result<ImportReport, Failure> {
+async fn import(
+    mut roster: RosterFile,
+    options: &ImportOptions,
+    client: &Client,
+    output: &Output,
+) -> Result<ImportReport, Failure> {
     past::check(&options.correct_results, client).await?;
-    let read = read(&options.file, client, output).await?;
-    let difference = read.difference();
+    let findings = check::run(&mut roster, client, output).await?;
+    let difference = roster.difference();
     let RosterFile {
         mut rows,
-        errors: skipped,
         districts,
         known,
         ..
-    } = read;
-    if rows.is_empty() || (!skipped.is_empty() && !options.partial) {
-        let message = format!("{} has errors; nothing was imported", options.file.display());
-        return Err(Failure::Input {
-            message,
-            errors: skipped,
-        });
+    } = roster;
+    if rows.is_empty() || (!findings.errors.is_empty() && !options.partial) {
+        return Err(findings.into_failure(options.refusal.clone()));
     }
+    findings.warn_of_removed(output);
     let made = make_codes(&mut rows, options, &known)?;
+    let codes_file = options.codes.clone().filter(|_| !made.is_empty());
+    if let Some(path) = &codes_file {
+        write_codes(path, &rows, &districts)?;
+    }
     let renamed = roster_file::name_corrections(&rows, &known);
-    // First: if the import breaks off, the roster must still have the former names when it is repeated.
-    let corrected_results = past::correct(&options.correct_results, &renamed, client).await?;
-    let codes_file = match (&options.codes, made.is_empty()) {
-        (Some(path), false) => {
-            write_codes(path, &rows, &districts)?;
-            Some(path.clone())
-        }
-        _ => None,
-    };
+    // Before the roster: if the import breaks off, that must still have the former names when it is repeated.
+    let corrected = past::correct(&options.correct_results, &renamed, client).await;
+    if let (Err(_), Some(path)) = (&corrected, &codes_file) {
+        // Nobody has these codes, and the file would be in the way of the next try.
+        let _ = std::fs::remove_file(path);
+    }
+    let corrected_results = corrected?;
     let all: Vec<&RosterRow> = rows.iter().collect();
     let sent = send(|body| ImportRoster { body }, &all, &known, client, output).await;
     let mut taken = sent.inspect_err(|_| {
@@ -272,7 +281,7 @@ async fn import(options: &ImportOptions, client: &Client, output: &Output) -> Re
             output.note(&format!(
                 "the import broke off; finish it by importing {}, then {} again",
                 path.display(),
-                options.file.display()
+                options.repeat
             ));
         }
     })?;
@@ -284,7 +293,7 @@ async fn import(options: &ImportOptions, client: &Client, output: &Output) -> Re
         codes_made: made.len(),
         codes_kept: rows.iter().filter(|row| row.access_code.is_none()).count(),
         codes_file,
-        skipped,
+        skipped: findings.errors,
         difference,
         concerned: taken.concerned,
         past: taken.past,

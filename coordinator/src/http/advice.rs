@@ -23,6 +23,7 @@ pub(super) fn advice(remedy: &Remedy) -> String {
         Remedy::InitCluster => "give pariksha-coordinator init, then run".into(),
         Remedy::CheckStatus => "see `parikshactl status` if it stays so".into(),
         Remedy::ListDistricts => list("district"),
+        Remedy::FindCandidate => "parikshactl candidate find takes a name or a roll number".into(),
         Remedy::ListNodes => list("node"),
         Remedy::ReplaceNode(name) => format!(
             "`parikshactl node remove {name}` does that, and `node replace {name}` also invites the new one"

@@ -1,5 +1,6 @@
 //! `parikshactl` against a real coordinator: exit codes, and what they stand for.
 
+mod candidates;
 mod officers;
 mod sittings;
 mod slow_line;

@@ -18,11 +18,7 @@ use protocol::{
 use state::{MarkerRole, Ruling, ScriptId, SittingAttempts, State};
 
 pub(crate) use self::rules::{ByHand, KeyVersions};
-use crate::{
-    keys::cluster_key::ClusterKey,
-    query::{self, CANDIDATES_AT_ONCE},
-    raft::LoadedSitting,
-};
+use crate::{keys::cluster_key::ClusterKey, query::CANDIDATES_AT_ONCE, raft::LoadedSitting};
 
 /// What the key of the names is derived for.
 const CONTEXT: &str = "pariksha 2026-11 names of scripts";
@@ -129,7 +125,7 @@ impl Scripts {
     /// The scripts of an item in the order of their names, which says nothing of the candidates. Reads all attempts of the
     /// sitting, piece by piece; call it where that may take a while.
     pub(crate) fn of(&self, item: ItemNo, policy: LatePolicy) -> Vec<Script> {
-        let candidates = self.attempts.read(|state, _| query::candidate_ids(state));
+        let candidates = self.attempts.read(|state, _| state.candidate_ids());
         let mut scripts = Vec::new();
         for some in candidates.chunks(CANDIDATES_AT_ONCE) {
             for (script, _) in self.read(some, item, policy) {

@@ -13,10 +13,7 @@ use protocol::{
 use state::State;
 
 use super::{Service, alarms::seconds_before};
-use crate::{
-    query::{self, CANDIDATES_AT_ONCE},
-    sessions::NodeSession,
-};
+use crate::{query::CANDIDATES_AT_ONCE, sessions::NodeSession};
 
 /// Exams that closed before that are not counted any more: their attempts may be evicted.
 const COUNTED_FOR_MS: i64 = 12 * 3_600_000;
@@ -57,7 +54,7 @@ impl Attendance {
             let sittings = state.sittings();
             let counted = sittings.filter(|sitting| now < sitting.closes.plus_ms(COUNTED_FOR_MS));
             let counted: Vec<Sitting> = counted.cloned().collect();
-            (query::candidate_ids(state), counted)
+            (state.candidate_ids(), counted)
         });
         let mut attendance = Self::default();
         for piece in candidates.chunks(CANDIDATES_AT_ONCE) {
@@ -72,9 +69,10 @@ impl Attendance {
     }
 
     fn count(&mut self, state: &State, id: CandidateId, sittings: &[Sitting], now: Instant) {
-        let Some(candidate) = state.candidate(id) else {
+        let Some(candidate) = state.registration(id) else {
             return;
         };
+        let is_registered = state.removal(id).is_none();
         let (mut signed_in, mut open, mut submitted) = (false, false, false);
         for sitting in sittings {
             let attempt = state.progress(AttemptKey {
@@ -86,7 +84,8 @@ impl Attendance {
             signed_in |= has_begun || attempt.is_some_and(|attempt| attempt.signed_in.is_some());
             open |= has_begun && !handed_in;
             submitted |= handed_in;
-            let is_meant = sitting.includes(candidate.district, &candidate.batch)
+            let is_meant = sitting.includes(candidate.district, candidate.batch)
+                && (is_registered || has_begun)
                 && state.withdrawal(sitting.paper).is_none();
             if is_meant && is_going_on(sitting, now) {
                 let hall = self.halls.entry((sitting.id, candidate.district));
@@ -100,6 +99,10 @@ impl Attendance {
                 hall.begun += u64::from(has_begun);
                 hall.open += u64::from(has_begun && !handed_in);
             }
+        }
+        // Somebody who was removed counts only for an exam that they had begun.
+        if !(is_registered || open || submitted) {
+            return;
         }
         let counts = self.districts.entry(candidate.district).or_default();
         counts.registered += 1;

@@ -62,6 +62,7 @@ pub(crate) enum Remedy {
     InitCluster,
     CheckStatus,
     ListDistricts,
+    FindCandidate,
     ListNodes,
     ReplaceNode(String),
     RemoveUndelivered,
@@ -230,6 +231,7 @@ impl From<Rejection> for ServiceError {
         let remedy = match rejection {
             Rejection::NotInitialised => Remedy::InitCluster,
             Rejection::UnknownDistrict(_) => Remedy::ListDistricts,
+            Rejection::UnknownCandidate(_) => Remedy::FindCandidate,
             Rejection::UnknownNode(_) => Remedy::ListNodes,
             Rejection::NodeNameTaken(name) => Remedy::ReplaceNode(name),
             Rejection::HostOfCoordinator { coordinator, .. } => Remedy::RemoveCoordinator(coordinator),

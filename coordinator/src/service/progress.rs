@@ -6,11 +6,11 @@ use protocol::{
 };
 
 use super::Service;
-use crate::query::{self, CANDIDATES_AT_ONCE};
+use crate::query::CANDIDATES_AT_ONCE;
 
 /// Whether it is so of any attempt that is in memory; looked at in pieces, so that applying never waits long.
 pub(super) fn any(service: &Service, sitting: SittingId, is_so: impl Fn(&MergedAttempt) -> bool) -> bool {
-    let candidates = service.centre.read(query::candidate_ids);
+    let candidates = service.centre.read(state::State::candidate_ids);
     candidates.chunks(CANDIDATES_AT_ONCE).any(|piece| {
         service.centre.read(|state| {
             piece

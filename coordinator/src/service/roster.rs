@@ -7,19 +7,25 @@ mod past;
 
 use import::spreadsheet;
 use ops_api::{
-    InputError, REGISTERED_PAGE, Registered, RosterChunk, RosterEntry, RosterTaken,
-    operations::districts::{ImportRoster, ListCandidates, PreviewRoster},
+    InputError, REGISTERED_PAGE, Registered, RosterChecked, RosterChunk, RosterEntry, RosterTaken,
+    operations::districts::{CheckRoster, ImportRoster, ListCandidates, PreviewRoster},
 };
 use protocol::{
     hash::Hash,
     ids::{CandidateId, DistrictId},
     limits::ROSTER_PAGE_MAX,
-    roster::{Candidate, access_code_hash, normal_access_code},
+    roster::{Candidate, access_code, access_code_hash, normal_access_code},
     time::Instant,
 };
-use state::Command;
+use state::{Command, bounds::CANDIDATES_MAX};
 
-use super::{Caller, Handler, Service, ServiceError};
+use super::{Caller, Handler, Service, ServiceError, candidates};
+
+/// The entries of a chunk, each with its place in it.
+struct Parsed {
+    candidates: Vec<(u64, Candidate)>,
+    errors: Vec<InputError>,
+}
 
 impl Handler for ListCandidates {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
@@ -124,6 +130,46 @@ impl Handler for PreviewRoster {
     }
 }
 
+impl Handler for CheckRoster {
+    async fn run(mut self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+        needs::wanted(&service, &self.body)?;
+        // Codes are made after the check, and no rule depends on which they are.
+        let any_code = access_code([0; 10]);
+        for entry in &mut self.body.candidates {
+            entry.access_code.get_or_insert_with(|| any_code.clone());
+        }
+        let Parsed {
+            candidates,
+            mut errors,
+        } = parse(&service, self.body)?;
+        let now = service.now();
+        Ok(service.centre.read(|state| {
+            let mut removed = Vec::new();
+            for (line, wanted) in candidates {
+                // Somebody who sits stays in their district for now, so they must fit into both.
+                let both = [&placed(state, &wanted, now, &mut Vec::new()), &wanted];
+                if let Err(rejection) = both.into_iter().try_for_each(|one| state.check_enrolment(one)) {
+                    let (column, problem) = (String::new(), rejection.to_string());
+                    errors.push(InputError {
+                        line,
+                        column,
+                        problem,
+                    });
+                } else if state.removal(wanted.id).is_some() {
+                    removed.extend(candidates::row(state, wanted.id));
+                }
+            }
+            errors.sort_by_key(|error| error.line);
+            let room = CANDIDATES_MAX.saturating_sub(state.candidates().len());
+            RosterChecked {
+                errors,
+                removed,
+                room,
+            }
+        }))
+    }
+}
+
 /// The candidate as registered now: who sits an exam stays in their district until it is over.
 fn placed(
     state: &state::State,
@@ -131,7 +177,7 @@ fn placed(
     now: Instant,
     moves: &mut Vec<(CandidateId, DistrictId)>,
 ) -> Candidate {
-    let held = state.candidate(wanted.id).map(|held| held.district);
+    let held = state.registration(wanted.id).map(|held| held.district);
     let stays = held.filter(|held| *held != wanted.district && state.held_by(wanted, now).is_some());
     if stays.is_some() {
         moves.push((wanted.id, wanted.district));
@@ -144,6 +190,15 @@ fn placed(
 
 /// The candidates that a chunk names, or everything that is wrong with it.
 fn checked(service: &Service, chunk: RosterChunk) -> Result<Vec<Candidate>, ServiceError> {
+    let Parsed { candidates, errors } = parse(service, chunk)?;
+    if errors.is_empty() {
+        Ok(candidates.into_iter().map(|(_, candidate)| candidate).collect())
+    } else {
+        Err(ServiceError::input(errors))
+    }
+}
+
+fn parse(service: &Service, chunk: RosterChunk) -> Result<Parsed, ServiceError> {
     let count = chunk.candidates.len();
     if count > ROSTER_PAGE_MAX {
         return Err(ServiceError::bad_request(format!(
@@ -165,7 +220,7 @@ fn checked(service: &Service, chunk: RosterChunk) -> Result<Vec<Candidate>, Serv
             Some(registered_as(state, held))
         });
         match candidate(entry, held.as_ref(), &code_key) {
-            Ok(candidate) => candidates.push(candidate),
+            Ok(candidate) => candidates.push((line, candidate)),
             Err((column, problem)) => errors.push(InputError {
                 line,
                 column: column.into(),
@@ -173,11 +228,7 @@ fn checked(service: &Service, chunk: RosterChunk) -> Result<Vec<Candidate>, Serv
             }),
         }
     }
-    if errors.is_empty() {
-        Ok(candidates)
-    } else {
-        Err(ServiceError::input(errors))
-    }
+    Ok(Parsed { candidates, errors })
 }
 
 /// Texts that would be computed where results are opened with a spreadsheet.

@@ -77,6 +77,7 @@ impl State {
             | Command::Enrol { .. }
             | Command::EnrolPastWithdrawn { .. }
             | Command::MoveLater { .. }
+            | Command::RemoveCandidate { .. }
             | Command::SetNeeds { .. } => self.decide_roster(stamped, changes),
             Command::PutBlob { .. }
             | Command::PublishPaper { .. }

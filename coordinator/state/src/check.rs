@@ -99,6 +99,12 @@ impl State {
             if self.district(candidate.district).is_none() {
                 broken.push(format!("candidate {} is of no district", candidate.id));
             }
+            if self.removal(candidate.id).is_some() {
+                broken.push(format!(
+                    "candidate {} is both registered and removed",
+                    candidate.id
+                ));
+            }
         }
     }
 

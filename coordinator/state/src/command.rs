@@ -463,6 +463,13 @@ pub enum Command {
         /// It stays in the audit log.
         reason: String,
     } = 50,
+    /// Takes somebody off the roster. Their attempts and results stay, and a later roster can register the number again.
+    RemoveCandidate {
+        /// Removing them a second time changes nothing.
+        candidate: CandidateId,
+        /// It stays with the removal.
+        reason: String,
+    } = 51,
 }
 
 /// Only the name: commands carry keys and answers, which never stand in a log file.

@@ -40,6 +40,7 @@ mod query;
 mod reconcile;
 mod registry;
 mod rejection;
+mod removals;
 mod restore;
 mod roster_history;
 mod row;
@@ -71,6 +72,7 @@ pub use registry::{
     JoinRow, NodeContact, NodeRow, OfficerRow, PaperRow, ScheduleRow, WebRow, WithdrawalRow,
 };
 pub use rejection::{Rejection, RejectionKind};
+pub use removals::Removal;
 pub use roster_history::Person;
 pub use scores::{ScoreSet, ScoreSetKey};
 pub use script::{MarkerRole, ScriptId};

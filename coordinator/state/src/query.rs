@@ -122,7 +122,7 @@ impl State {
     }
 
     /// All candidates by number.
-    pub fn candidates(&self) -> impl Iterator<Item = &Candidate> {
+    pub fn candidates(&self) -> impl ExactSizeIterator<Item = &Candidate> {
         self.registry.candidates.values().map(|row| &row.candidate)
     }
 

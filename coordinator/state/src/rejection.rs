@@ -302,6 +302,9 @@ pub enum Rejection {
     /// No approval with this id waits.
     #[error("no request {0} is waiting; it may have been approved or rejected, or have lapsed")]
     UnknownRequest(String) = 58,
+    /// No roster ever had this number.
+    #[error("there is no candidate {0}; give the number on the admit card")]
+    UnknownCandidate(CandidateId) = 59,
 }
 
 /// What kind of refusal, for status codes.
@@ -333,6 +336,7 @@ impl Rejection {
             | Self::UnknownItem { .. }
             | Self::UnknownOfficer(_)
             | Self::UnknownNode(_)
+            | Self::UnknownCandidate(_)
             | Self::UnknownRequest(_)
             | Self::NotScheduled(_) => RejectionKind::NotFound,
             Self::AlreadyInitialised { .. }

@@ -118,4 +118,5 @@ tables! {
     CorrectedNames => roster_history.corrections,
     WithdrawnMarks => marks.withdrawn,
     FormerDistrictNames => registry.former_district_names,
+    Removals => removals.numbers,
 }

@@ -10,6 +10,7 @@ use crate::{
     ledger::Ledger,
     marks::ManualMarks,
     registry::Registry,
+    removals::Removals,
     roster_history::RosterHistory,
     row::Number,
     scores::Scores,
@@ -30,6 +31,7 @@ pub struct State {
     pub(crate) marks: ManualMarks,
     pub(crate) decisions: Decisions,
     pub(crate) roster_history: RosterHistory,
+    pub(crate) removals: Removals,
 }
 
 impl Default for State {
@@ -53,6 +55,7 @@ impl State {
             marks: ManualMarks::new(),
             decisions: Decisions::new(),
             roster_history: RosterHistory::new(),
+            removals: Removals::new(),
         }
     }
 }

@@ -70,6 +70,7 @@ pub(crate) enum Tag {
     CorrectedNames = 51,
     WithdrawnMarks = 52,
     FormerDistrictNames = 53,
+    Removals = 54,
 }
 
 /// Why stored rows are not a state.

@@ -4,7 +4,8 @@ use protocol::needs::Needs;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::{Download, PastSitting, operation::operations};
+use super::candidates::CandidateRow;
+use crate::{Download, InputError, PastSitting, operation::operations};
 
 operations! {
     /// Lists the districts.
@@ -46,6 +47,11 @@ operations! {
     /// Says whose open exam a roster would concern. Changes nothing.
     Post "/api/v1/roster/preview", Operator,
     PreviewRoster {} with RosterChunk => RosterTaken;
+
+    /// Lists the entries that an import would refuse. It changes nothing and needs no access codes. Check every chunk of a roster
+    /// before you import the first.
+    Post "/api/v1/roster/check", Operator,
+    CheckRoster {} with RosterChunk => RosterChecked;
 }
 
 /// What a district is to be called.
@@ -115,6 +121,17 @@ pub struct RosterEntry {
 pub struct RosterChunk {
     /// What an entry leaves out of a registered candidate stays.
     pub candidates: Vec<RosterEntry>,
+}
+
+/// What stands against importing a chunk.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+pub struct RosterChecked {
+    /// `line` is the place in the chunk, from 1.
+    pub errors: Vec<InputError>,
+    /// Removed candidates whose numbers it would register again.
+    pub removed: Vec<CandidateRow>,
+    /// How many new candidates the cluster can still take.
+    pub room: usize,
 }
 
 /// What became of a chunk.

@@ -70,11 +70,22 @@ pub(super) async fn run(options: CardsOptions, client: &Client, output: &Output)
         rows,
         errors,
         districts,
+        known,
         ..
     } = read(&options.codes, client, output).await?;
     if !errors.is_empty() {
         let message = format!("{} has errors; no cards were made", options.codes.display());
         return Err(Failure::Input { message, errors });
+    }
+    let unknown: Vec<_> = rows
+        .iter()
+        .filter(|row| !known.contains_key(&row.number.0))
+        .collect();
+    if let Some(first) = unknown.first() {
+        output.warn(&format!(
+            "{} of the file's candidates cannot sign in, because they were removed or never imported; the first is {} in line {}",
+            unknown.len(), first.number, first.line
+        ));
     }
     let addresses = addresses(options.address.clone(), client).await?;
     let cards = of_sitting(&rows, &districts, &sitting, &addresses).map_err(failure)?;

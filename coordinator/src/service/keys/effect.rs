@@ -15,7 +15,7 @@ use protocol::{
 };
 
 use crate::{
-    query::{self, CANDIDATES_AT_ONCE},
+    query::CANDIDATES_AT_ONCE,
     scoring::scripts::Scripts,
     service::{Service, ServiceError},
 };
@@ -145,7 +145,7 @@ fn effect(
 ) -> Result<KeyEffect, ServiceError> {
     let held = Arc::new(service.centre.load_blocking(effect.sitting)?);
     let scripts = [before, after].map(|key| Scripts::new(&held, &service.cluster_key, key));
-    let candidates = service.centre.read(query::candidate_ids);
+    let candidates = service.centre.read(state::State::candidate_ids);
     for piece in candidates.chunks(CANDIDATES_AT_ONCE) {
         let attempts = held.read(|state, attempts| {
             let begun = attempts

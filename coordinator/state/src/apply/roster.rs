@@ -1,13 +1,13 @@
 //! Roster changes, and what past sittings keep of the roster before them.
 
-use protocol::roster::Candidate;
+use protocol::{ids::CandidateId, roster::Candidate};
 
 use crate::{
     command::{Command, Stamped},
     effects::{Changes, Outcome},
     registry::Clashes,
     rejection::Rejection,
-    roster_history::{Overwritten, Person},
+    roster_history::Overwritten,
     state::State,
 };
 
@@ -18,7 +18,15 @@ impl State {
         changes: &mut Changes,
     ) -> Result<Outcome, Rejection> {
         match &stamped.command {
-            Command::ImportCandidates { candidates } => self.enrol(candidates, None, stamped, changes),
+            Command::ImportCandidates { candidates } => {
+                // The leader proposes this for moves that were due. One that crosses a removal must not undo it.
+                let mut candidates = candidates.clone();
+                candidates.retain(|one| self.removal(one.id).is_none());
+                self.enrol(&candidates, None, stamped, changes)
+            }
+            Command::RemoveCandidate { candidate, reason } => {
+                self.remove(*candidate, reason, stamped, changes)
+            }
             Command::Enrol { candidates } => self.enrol(candidates, Some(Clashes::Every), stamped, changes),
             Command::EnrolPastWithdrawn { candidates } => {
                 self.enrol(candidates, Some(Clashes::NotWithdrawn), stamped, changes)
@@ -46,7 +54,43 @@ impl State {
         }?;
         let past: Vec<_> = self.past_sittings(stamped.at).map(|past| past.id).collect();
         self.roster_history.save(&past, overwritten, changes);
+        for candidate in candidates {
+            self.removals.end(candidate.id, stamped.at, changes);
+        }
         Ok(outcome)
+    }
+
+    /// Why enrolling this candidate alone would be rejected now.
+    pub fn check_enrolment(&self, candidate: &Candidate) -> Result<(), Rejection> {
+        // Level 0 lacks `EnrolPastWithdrawn`.
+        let rule = if self.level() == 0 {
+            Clashes::Every
+        } else {
+            Clashes::NotWithdrawn
+        };
+        let alone = std::slice::from_ref(candidate);
+        self.roster_history.check_room(&self.overwritten_by(alone))?;
+        self.registry.check_clash(candidate, rule)?;
+        self.registry.check_import(alone)
+    }
+
+    fn remove(
+        &mut self,
+        id: CandidateId,
+        reason: &str,
+        stamped: &Stamped,
+        changes: &mut Changes,
+    ) -> Result<Outcome, Rejection> {
+        if self.removal(id).is_none() {
+            let row = self
+                .registry
+                .candidates
+                .get(&id)
+                .ok_or(Rejection::UnknownCandidate(id))?;
+            self.removals.begin(&row.candidate, reason, stamped, changes)?;
+            self.registry.remove_candidate(id, changes);
+        }
+        Ok(Outcome::Done)
     }
 
     fn overwritten_by(&self, candidates: &[Candidate]) -> Vec<Overwritten> {
@@ -54,7 +98,7 @@ impl State {
             return Vec::new();
         }
         let changed = candidates.iter().filter_map(|candidate| {
-            let before = self.candidate(candidate.id).map(Person::from);
+            let before = self.registration(candidate.id);
             (before != Some(candidate.into())).then(|| (candidate.id, before.map(Into::into)))
         });
         changed.collect()

@@ -6,7 +6,7 @@ use protocol::{
     time::Instant,
 };
 
-use crate::{roster_history::Person, state::State};
+use crate::{removals::Removal, roster_history::Person, state::State};
 
 impl State {
     /// The sittings that have closed or were scored. A roster change no longer reaches them.
@@ -15,9 +15,33 @@ impl State {
             .filter(move |sitting| sitting.closes < now || self.scores.has_any(sitting.id))
     }
 
+    /// The removal of a candidate whom no later roster has registered again.
+    pub fn removal(&self, candidate: CandidateId) -> Option<&Removal> {
+        self.removals.current(candidate)
+    }
+
+    /// Who has this number, or had it until they were removed.
+    pub fn registration(&self, candidate: CandidateId) -> Option<Person<'_>> {
+        let registered = self.candidate(candidate).map(Person::from);
+        registered.or_else(|| Some(self.removal(candidate)?.person()))
+    }
+
+    /// Every number that has a [`Self::registration`], in ascending order.
+    pub fn candidate_ids(&self) -> Vec<CandidateId> {
+        let removed = self.removals.numbers.iter().map(|(id, _)| *id);
+        let mut ids: Vec<_> = self.candidates().map(|one| one.id).chain(removed).collect();
+        // The stable sort merges two ascending runs in linear time.
+        ids.sort();
+        ids.dedup();
+        ids
+    }
+
     /// Who has this number in a sitting and its results.
     pub fn person(&self, sitting: SittingId, candidate: CandidateId) -> Option<Person<'_>> {
-        Some(self.roster_history.person(sitting, self.candidate(candidate)?))
+        Some(
+            self.roster_history
+                .person(sitting, candidate, self.registration(candidate)?),
+        )
     }
 
     /// Whether somebody corrected how the results of a sitting name this candidate.
@@ -30,12 +54,13 @@ impl State {
         self.person(sitting.id, candidate).filter(|person| {
             sitting.includes(person.district, person.batch)
                 && !self.roster_history.is_later(sitting.id, candidate)
+                && !self.removals.was_removed_at(candidate, sitting.closes)
         })
     }
 
     /// Everybody whom a sitting is or was for, by number.
     pub fn rostered_people(&self, sitting: &Sitting) -> impl Iterator<Item = (CandidateId, Person<'_>)> {
-        self.candidates()
-            .filter_map(|candidate| Some((candidate.id, self.rostered_person(sitting, candidate.id)?)))
+        let ids = self.candidate_ids().into_iter();
+        ids.filter_map(|id| Some((id, self.rostered_person(sitting, id)?)))
     }
 }

@@ -126,15 +126,20 @@ impl Registry {
         changes: &mut Changes,
     ) -> Result<Outcome, Rejection> {
         for candidate in candidates {
-            if let Some((first, second)) = self.clash(candidate, rule) {
-                return Err(Rejection::TwoAtOnce {
-                    candidate: candidate.id,
-                    first: named(first),
-                    second: named(second),
-                });
-            }
+            self.check_clash(candidate, rule)?;
         }
         self.import_candidates(candidates, changes)
+    }
+
+    pub(crate) fn check_clash(&self, candidate: &Candidate, rule: Clashes) -> Result<(), Rejection> {
+        match self.clash(candidate, rule) {
+            Some((first, second)) => Err(Rejection::TwoAtOnce {
+                candidate: candidate.id,
+                first: named(first),
+                second: named(second),
+            }),
+            None => Ok(()),
+        }
     }
 
     /// Two sittings of a candidate that overlap in time.

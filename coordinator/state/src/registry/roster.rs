@@ -61,7 +61,21 @@ impl Registry {
         })
     }
 
-    fn check_import(&self, candidates: &[Candidate]) -> Result<(), Rejection> {
+    /// Drops all that the roster has of a candidate, and sends their page to the district again.
+    pub(crate) fn remove_candidate(&mut self, id: CandidateId, changes: &mut Changes) {
+        let Some(page) = self.page_of(id) else { return };
+        if self.needs.contains(&id) {
+            self.needs.remove(changes, &id);
+            self.send_needs([page].into(), changes);
+        }
+        self.moves.remove(changes, &id);
+        self.candidates.remove(changes, &id);
+        self.page_index.entry(page).or_default().remove(&id);
+        let revision = self.bump(changes);
+        self.pages.put(changes, page, PageRow { revision });
+    }
+
+    pub(crate) fn check_import(&self, candidates: &[Candidate]) -> Result<(), Rejection> {
         count_within("candidates in one import", candidates.len(), ROSTER_PAGE_MAX)?;
         let mut seen = BTreeSet::new();
         let mut new = 0;

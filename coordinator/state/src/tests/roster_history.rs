@@ -7,19 +7,20 @@ use protocol::{
 };
 
 use super::{MUMBAI, SITTING, World, candidate, sitting};
-use crate::{Command, LEVEL, NewSitting, Stamped, State};
+use crate::{Command, LEVEL, NewSitting, Rejection, Stamped, State};
 
 fn rename_at(world: &mut World, at: i64, id: u32, name: &str) {
     let candidates = vec![Candidate {
         name: name.into(),
         ..candidate(id, MUMBAI)
     }];
-    let stamped = Stamped {
-        at: Instant(at),
-        by: "test".into(),
-        command: Command::ImportCandidates { candidates },
-    };
-    world.state.apply(&stamped).outcome.unwrap();
+    apply_at(world, at, Command::ImportCandidates { candidates });
+}
+
+fn apply_at(world: &mut World, at: i64, command: Command) {
+    let (at, by) = (Instant(at), "test".into());
+    world.state.apply(&Stamped { at, by, command }).outcome.unwrap();
+    assert_eq!(world.state.check(), Vec::<String>::new());
 }
 
 fn name(state: &State, sitting: u32, id: u32) -> &str {
@@ -86,4 +87,42 @@ fn until_the_upgrade_is_finished_a_roster_writes_no_row_that_an_earlier_coordina
             .rows()
             .all(|(key, _)| key[0] <= crate::table::Tag::Web as u8)
     );
+}
+
+#[test]
+fn a_removed_candidate_stays_in_earlier_sittings_also_when_the_number_is_used_again() {
+    let (mut world, [first, second, _]) = three_years();
+    world.apply(Command::FinishUpgrade { level: LEVEL });
+    let remove = |id, reason: &str| Command::RemoveCandidate {
+        candidate: CandidateId(id),
+        reason: reason.into(),
+    };
+    let names = |state: &State| {
+        [1, 2, 3].map(|id| {
+            let mut people = state.rostered_people(state.sitting(SittingId(id)).unwrap());
+            people
+                .find(|(id, _)| id.0 == 1)
+                .map_or("-".to_owned(), |(_, person)| person.name.to_owned())
+        })
+    };
+    assert_eq!(
+        world.refused(remove(9, "x")),
+        Rejection::UnknownCandidate(CandidateId(9))
+    );
+    assert!(matches!(world.refused(remove(1, " ")), Rejection::Empty { .. }));
+    rename_at(&mut world, first - 1, 1, "Asha");
+    apply_at(&mut world, first + 1, remove(1, "withdrew"));
+    apply_at(&mut world, first + 2, remove(1, "a retry"));
+    rename_at(&mut world, first + 3, 1, "A move that was under way");
+    assert_eq!(world.state.removal(CandidateId(1)).unwrap().reason, "withdrew");
+    assert_eq!(names(&world.state), ["Asha", "-", "-"]);
+    assert_eq!(State::restore(world.state.rows()).unwrap(), world.state);
+
+    let candidates = vec![Candidate {
+        name: "Sana".into(),
+        ..candidate(1, MUMBAI)
+    }];
+    apply_at(&mut world, second + 1, Command::Enrol { candidates });
+    assert_eq!(names(&world.state), ["Asha", "-", "Sana"]);
+    assert_eq!(world.state.candidate_ids(), [1, 2, 3].map(CandidateId));
 }

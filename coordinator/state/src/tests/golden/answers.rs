@@ -298,5 +298,6 @@ fn since() -> Vec<Golden> {
         ("3809", Rejection::NodeLeft(NodeId(9))),
         ("39", Rejection::AuthoritiesChanged),
         ("3a0178", Rejection::UnknownRequest("x".into())),
+        ("3b09", Rejection::UnknownCandidate(CandidateId(9))),
     ]
 }

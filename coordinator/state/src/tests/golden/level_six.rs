@@ -1,13 +1,11 @@
-//! The bytes of the commands of level 6. The ids of requests pin the formula that makes them.
+//! The bytes of the commands of level 6.
+
+use protocol::{ids::CandidateId, time::Instant};
 
 use super::samples::{PUNE, paper};
-use crate::{Act, Command};
+use crate::{Act, ApprovalRow, Command};
 
 pub(super) fn commands() -> Vec<(&'static str, Command)> {
-    let request = Command::Decide {
-        act: Act::Release(paper(2)),
-        officer: Some("Asha".into()),
-    };
     vec![
         (
             "300105506f6f6e61",
@@ -16,22 +14,37 @@ pub(super) fn commands() -> Vec<(&'static str, Command)> {
                 name: "Poona".into(),
             },
         ),
-        ("12000201010441736861", request.clone()),
         (
-            "310a 62346461326262636363 0442616c75",
+            "3101610442616c75",
             Command::ApproveRequest {
-                request: "b4da2bbccc".into(),
+                request: "a".into(),
                 officer: "Balu".into(),
             },
         ),
-        ("12000201010441736861", request),
         (
-            "320a 63653963616637323133 0442616c750178",
+            "3201610442616c750178",
             Command::RejectRequest {
-                request: "ce9caf7213".into(),
+                request: "a".into(),
                 officer: "Balu".into(),
                 reason: "x".into(),
             },
         ),
+        (
+            "33020178",
+            Command::RemoveCandidate {
+                candidate: CandidateId(2),
+                reason: "x".into(),
+            },
+        ),
     ]
+}
+
+#[test]
+fn a_request_keeps_the_id_by_which_the_log_names_it() {
+    let row = ApprovalRow {
+        act: Act::Release(paper(2)),
+        officer: "Asha".into(),
+        at: Instant(63),
+    };
+    assert_eq!(row.id(), "b4da2bbccc");
 }

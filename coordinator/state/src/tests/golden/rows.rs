@@ -61,7 +61,8 @@ fn the_commands_of_then_leave_the_rows_of_then() {
     });
     let rows: BTreeSet<Row> = state.rows().collect();
     assert_eq!(Hash::blake3(&all).to_string(), ALL_ROWS, "{rows:x?}");
-    apply(&mut state, |number| number >= SINCE);
+    // These two need a pending request, and have no table of their own.
+    apply(&mut state, |number| number >= SINCE && !matches!(number, 49 | 50));
     let rows: BTreeSet<Row> = rows.into_iter().chain(state.rows()).collect();
     rename_at_level_five(&mut state);
     let rows: BTreeSet<Row> = rows.into_iter().chain(state.rows()).collect();
@@ -149,4 +150,5 @@ const ROWS: &[&str] = &[
     "330000000100000001, 01014e0152",
     "34000000010001 00x7 ab, 010101410003322e352c7a0178",
     "350001, 01010450756e65",
+    "3600000002, 01010b43616e64696461746520320001014182036f7073017800",
 ];

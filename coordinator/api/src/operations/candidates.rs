@@ -1,0 +1,168 @@
+//! One candidate: finding them, reading their exams, removing them. A correction is a roster of one entry.
+
+use protocol::{
+    ids::{CandidateId, SittingId},
+    needs::Needs,
+    record::SubmittedBy,
+};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use super::approvals::Reason;
+use crate::operation::operations;
+
+operations! {
+    /// Finds candidates by number, roll number or part of a name. Removed ones are found too.
+    Get "/api/v1/candidates/search", Operator,
+    FindCandidates {
+        /// At most 100 characters. A name may be in another script than the roster's.
+        text: String,
+    } => CandidatesFound;
+
+    /// Gives a candidate with their exams, as far as the nodes have delivered them. It shows no answers and no marks.
+    Get "/api/v1/candidates/{candidate}", Operator,
+    GetCandidate {
+        candidate: CandidateId,
+        /// Only this sitting, even if it is `archived`.
+        sitting: Option<SittingId>,
+    } => CandidateRecord;
+
+    /// Takes a candidate off the roster. An exam that they have begun goes on and is scored, and their results stay.
+    Post "/api/v1/candidates/{candidate}/remove", Operator,
+    RemoveCandidate { candidate: CandidateId } with Reason => CandidateRecord;
+}
+
+/// The result of a search.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+pub struct CandidatesFound {
+    /// At most 50: matches of number or roll number first, then of the name as typed, then of names that sound alike.
+    pub candidates: Vec<CandidateRow>,
+    /// How many match in all.
+    pub total: u64,
+}
+
+/// Who has a candidate number, or had it last.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+pub struct CandidateRow {
+    /// The number on the admit card.
+    pub number: CandidateId,
+    /// As the roster has it now. Results of past sittings may have another.
+    pub name: String,
+    /// The roll number; may be empty.
+    pub roll: String,
+    /// The name of the district whose nodes know them.
+    pub district: String,
+    /// Empty for none.
+    pub batch: String,
+    /// Null while they are on the roster.
+    pub removed: Option<Removal>,
+}
+
+/// Why a candidate is off the roster.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+pub struct Removal {
+    /// When they were removed.
+    pub at: i64,
+    /// Who removed them.
+    pub by: String,
+    /// In that person's words.
+    pub reason: String,
+}
+
+/// What the centre knows of one candidate.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+pub struct CandidateRecord {
+    /// As a search gives them.
+    #[serde(flatten)]
+    pub candidate: CandidateRow,
+    /// Extra time in thousandths of a sitting's duration.
+    pub extra_permille: u16,
+    /// Their needs beside extra time.
+    pub needs: Needs,
+    /// The district that they move to once their exam is over.
+    pub moves_to: Option<String>,
+    /// The sittings that are or were for them, in the order in which they open.
+    pub exams: Vec<CandidateExam>,
+}
+
+/// One candidate in one sitting.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+pub struct CandidateExam {
+    /// As the list of sittings numbers it.
+    pub sitting: SittingId,
+    /// The title of the sitting.
+    pub title: String,
+    /// From when attempts may start.
+    pub opens: i64,
+    /// The name in this sitting's results: a number can pass to somebody else.
+    pub name: String,
+    /// How far they are.
+    pub status: ExamStatus,
+    /// The end of their time, with all that was added. Null unless they began.
+    pub deadline: Option<i64>,
+    /// Time added after the start, in the hall or by the roster.
+    pub more_time_ms: u64,
+    /// Questions that have an answer given in time.
+    pub answered: u32,
+    /// Questions whose answer changes if late answers count.
+    pub late: u32,
+    /// On how many devices they sat.
+    pub devices: u32,
+    /// What happened, the oldest first.
+    pub events: Vec<ExamEvent>,
+    /// What nodes noted with the attempt, such as why it was opened again.
+    pub notes: Vec<String>,
+}
+
+/// How far a candidate is in a sitting.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum ExamStatus {
+    /// They can still begin, now or later.
+    NotBegun,
+    /// They did not begin before it closed.
+    Absent,
+    /// They did not begin, and the paper was withdrawn.
+    Withdrawn,
+    /// They began, and no hand-in has arrived.
+    Open,
+    /// By them, by an invigilator or by the deadline.
+    HandedIn,
+    /// An older sitting that was not read from the disk, so the counts say nothing. Ask for it by its number.
+    Archived,
+    /// A status of a newer version.
+    #[serde(other)]
+    Unknown,
+}
+
+/// One step of a candidate's exam.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct ExamEvent {
+    /// By the clock of the node that recorded it.
+    pub at: i64,
+    /// Which step it was.
+    #[serde(flatten)]
+    pub kind: ExamEventKind,
+}
+
+/// The steps of an exam that have a time.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(tag = "kind", rename_all = "kebab-case")]
+pub enum ExamEventKind {
+    /// Only the first sign-in is listed.
+    SignedIn,
+    /// Their time began to run.
+    Started,
+    /// The newest answer that the centre has.
+    LastAnswer,
+    /// A reopening or more time may have undone it.
+    HandedIn {
+        /// Who or what ended the exam.
+        by: SubmittedBy,
+    },
+    /// The exam was opened again after a hand-in.
+    Reopened,
+    /// An event of a newer version.
+    #[serde(other)]
+    Unknown,
+}

@@ -1,0 +1,206 @@
+//! `parikshactl candidate`: one person at a time.
+
+use clap::Subcommand;
+use ops_api::operations::{
+    approvals::Reason,
+    candidates::{
+        CandidateExam, CandidateRecord, CandidateRow, CandidatesFound, ExamEventKind, ExamStatus,
+        FindCandidates, GetCandidate, RemoveCandidate,
+    },
+};
+use protocol::{
+    ids::{CandidateId, SittingId},
+    needs,
+    record::SubmittedBy,
+};
+
+use super::{
+    client::Client,
+    failure::Failure,
+    output::{Output, table},
+    roster::correction::{self, Correction},
+    times,
+};
+
+#[derive(Debug, Subcommand)]
+pub(super) enum CandidateCommand {
+    /// Finds candidates by number, roll number or part of a name, in Latin letters or Devanagari
+    Find {
+        /// For example 27001, PUN-0042, sunita patil or पाटील
+        #[arg(required = true)]
+        text: Vec<String>,
+    },
+    /// Shows a candidate and what happened in their exams, without answers or marks
+    Show {
+        /// The number on the admit card
+        candidate: CandidateId,
+        /// Only this sitting, however long ago it was
+        #[arg(long)]
+        sitting: Option<SittingId>,
+    },
+    /// Changes what the roster says of a candidate, or gives them a new access code
+    Correct(Correction),
+    /// Takes a candidate off the roster, so that they can begin no exam
+    ///
+    /// An exam that they have begun goes on and is scored, and their results stay. To undo it, import their line of the codes file.
+    Remove {
+        /// The number on the admit card
+        candidate: CandidateId,
+        /// Why; `candidate show` tells it
+        #[arg(long)]
+        reason: String,
+    },
+}
+
+pub(super) async fn run(command: CandidateCommand, client: &Client, output: &Output) -> Result<(), Failure> {
+    match command {
+        CandidateCommand::Find { text } => {
+            let search = client.call(FindCandidates { text: text.join(" ") });
+            output.show(&output.spin("searching", search).await?, list)
+        }
+        CandidateCommand::Show { candidate, sitting } => {
+            let record = client.call(GetCandidate { candidate, sitting });
+            output.show(&output.spin("reading the exam", record).await?, describe)?;
+            output.note("\nThis is what has reached the centre. `parikshactl status` shows whether the district has more.");
+            Ok(())
+        }
+        CandidateCommand::Correct(correction) => correction::run(correction, client, output).await,
+        CandidateCommand::Remove { candidate, reason } => {
+            let body = Reason { reason };
+            let record = client.call(RemoveCandidate { candidate, body }).await?;
+            output.show(&record, registration)?;
+            for exam in record.exams.iter().filter(|exam| exam.status == ExamStatus::Open) {
+                output.warn(&format!(
+                    "they have begun sitting {}: that exam goes on and is scored",
+                    exam.sitting
+                ));
+            }
+            output.note("A district without a line learns of it when the line is back, or from a bundle.");
+            Ok(())
+        }
+    }
+}
+
+fn list(found: &CandidatesFound) -> String {
+    if found.total == 0 {
+        return "nobody matches; try fewer words, or the beginning of the surname".to_owned();
+    }
+    let cells = |row: &CandidateRow| {
+        let state = if row.removed.is_some() {
+            "removed"
+        } else {
+            "registered"
+        };
+        [
+            &row.number.to_string(),
+            &row.name,
+            &row.roll,
+            &row.district,
+            &row.batch,
+            state,
+        ]
+        .map(str::to_owned)
+        .to_vec()
+    };
+    let table = table(
+        &["number", "name", "roll", "district", "batch", "state"],
+        found.candidates.iter().map(cells),
+    );
+    match found.total.saturating_sub(found.candidates.len() as u64) {
+        0 => table,
+        more => format!("{table}\nand {more} more; give more of the name"),
+    }
+}
+
+fn describe(record: &CandidateRecord) -> String {
+    let mut parts = vec![registration(record)];
+    parts.extend(record.exams.iter().map(|one| exam(one, &record.candidate.name)));
+    if record.exams.is_empty() {
+        parts.push("no sitting of theirs was found".to_owned());
+    }
+    parts.join("\n\n")
+}
+
+fn registration(record: &CandidateRecord) -> String {
+    let row = &record.candidate;
+    let extra = match (u32::from(record.extra_permille) * 60 + 500) / 1000 {
+        0 => String::new(),
+        minutes => format!("{minutes} minutes an hour"),
+    };
+    let moves = record
+        .moves_to
+        .as_ref()
+        .map(|to| format!("to {to}, after the exam"));
+    let removed = row.removed.as_ref().map(|removal| {
+        format!(
+            "{} by {}: {}",
+            times::shown(removal.at),
+            removal.by,
+            removal.reason
+        )
+    });
+    let fields = [
+        ("roll", row.roll.clone()),
+        ("district", row.district.clone()),
+        ("moves", moves.unwrap_or_default()),
+        ("batch", row.batch.clone()),
+        ("extra time", extra),
+        ("needs", needs::listed(&record.needs)),
+        ("removed", removed.unwrap_or_default()),
+    ];
+    section(format!("candidate {}, {}", row.number, row.name), fields)
+}
+
+fn exam(exam: &CandidateExam, current_name: &str) -> String {
+    let status = match exam.status {
+        ExamStatus::NotBegun => "not begun",
+        ExamStatus::Absent => "absent",
+        ExamStatus::Withdrawn => "the paper was withdrawn",
+        ExamStatus::Open => "begun, not handed in",
+        ExamStatus::HandedIn => "handed in",
+        ExamStatus::Archived => &format!("add --sitting {} to read it", exam.sitting),
+        ExamStatus::Unknown => "needs a newer parikshactl",
+    };
+    let mut fields = vec![("opens", times::shown(exam.opens))];
+    fields.extend(exam.events.iter().map(|event| {
+        let (what, how) = match event.kind {
+            ExamEventKind::SignedIn => ("signed in", ""),
+            ExamEventKind::Started => ("began", ""),
+            ExamEventKind::LastAnswer => ("last answer", ""),
+            ExamEventKind::HandedIn { by } => ("handed in", handed_in_by(by)),
+            ExamEventKind::Reopened => ("reopened", ""),
+            ExamEventKind::Unknown => ("other", ", needs a newer parikshactl"),
+        };
+        (what, times::shown(event.at) + how)
+    }));
+    if let Some(deadline) = exam.deadline {
+        fields.push(("time ends", times::shown(deadline)));
+        fields
+            .extend((exam.more_time_ms > 0).then(|| ("more time", times::length(exam.more_time_ms as i64))));
+        fields.push(("answered", exam.answered.to_string()));
+        fields.extend((exam.late > 0).then(|| ("late answers", exam.late.to_string())));
+        fields.push(("computers", exam.devices.to_string()));
+    }
+    fields.extend((exam.name != current_name).then(|| ("name then", exam.name.clone())));
+    fields.extend(exam.notes.iter().map(|note| ("note", note.clone())));
+    section(
+        format!("sitting {}, {}: {status}", exam.sitting, exam.title),
+        fields,
+    )
+}
+
+fn handed_in_by(by: SubmittedBy) -> &'static str {
+    match by {
+        SubmittedBy::Candidate => ", by the candidate",
+        SubmittedBy::Deadline => ", because the time was over",
+        SubmittedBy::Invigilator => ", by an invigilator",
+    }
+}
+
+/// Leaves empty fields out. A node's note cannot steer the terminal.
+fn section(heading: String, fields: impl IntoIterator<Item = (&'static str, String)>) -> String {
+    let filled = fields.into_iter().filter(|(_, value)| !value.is_empty());
+    let lines =
+        filled.map(|(label, value)| format!("\n  {label:<13}{}", value.replace(char::is_control, " ")));
+    std::iter::once(heading).chain(lines).collect()
+}

@@ -1,0 +1,122 @@
+//! Rosters that the centre refuses, and corrections of one candidate.
+
+use ops_api::{
+    Registered, RosterChecked,
+    operations::candidates::{CandidateRecord, CandidatesFound},
+};
+use protocol::{ids::CandidateId, needs::Need, roster::is_access_code};
+use serde_json::json;
+
+use crate::harness::{self, Cluster};
+
+/// Pune has no sitting. Beed has two at the same time, which is allowed while nobody is registered there.
+async fn cluster() -> Cluster {
+    let cluster = Cluster::start().await;
+    for command in harness::paper(1) {
+        cluster.running.centre().propose("test", command).await.unwrap();
+    }
+    let plan = "sitting create --paper 1v1 --title T --opens +1h --closes +2h --duration 1h --districts Beed";
+    for line in ["district add Pune", "district add Beed", plan, plan] {
+        assert_eq!(run(&cluster, line).await, 0, "{line}");
+    }
+    cluster
+}
+
+async fn run(cluster: &Cluster, line: &str) -> u8 {
+    cluster.ctl(&line.split(' ').collect::<Vec<_>>()).await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_roster_that_is_refused_in_a_later_chunk_imports_nobody() {
+    let cluster = cluster().await;
+    let rows = (1..=1200).map(|number| match number {
+        700 => format!("{number},Clash,Beed,"),
+        // Few enough characters for a file, but too many bytes for the centre.
+        1100 => format!("{number},Long,Pune,{}", "क".repeat(30)),
+        _ => format!("{number},Asha Kale,Pune,"),
+    });
+    let roster = format!(
+        "number,name,district,roll\n{}",
+        rows.collect::<Vec<_>>().join("\n")
+    );
+    let (roster, codes) = (cluster.file("roster.csv", &roster), cluster.path("codes.csv"));
+    let import = format!("roster import {roster} --codes {}", codes.display());
+    let registered = async || cluster.get::<Registered>("candidates").await.candidates;
+    assert_eq!(run(&cluster, &format!("roster preview {roster}")).await, 4);
+    assert_eq!(run(&cluster, &import).await, 4);
+    assert!(registered().await.is_empty() && !codes.exists());
+
+    assert_eq!(run(&cluster, &format!("{import} --partial")).await, 0);
+    let expected = (1..=1200).filter(|number| ![700, 1100].contains(number));
+    assert!(registered().await.iter().map(|one| one.number).eq(expected));
+    let found: CandidatesFound = cluster.get("candidates/search?text=काळे").await;
+    assert_eq!((found.candidates.len(), found.total), (50, 1198));
+
+    assert_eq!(run(&cluster, "candidate remove 5 --reason twice").await, 0);
+    let entries = json!([{ "number": 5, "name": "A", "district": 1 }, { "number": 6, "district": 2 }]);
+    let checked: RosterChecked = cluster
+        .post("roster/check", json!({ "candidates": entries }))
+        .await;
+    assert_eq!(checked.removed[0].number, CandidateId(5));
+    assert_eq!((checked.errors.len(), checked.errors[0].line), (1, 2));
+    assert_eq!(checked.room, state::bounds::CANDIDATES_MAX - 1197);
+    cluster.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_correction_changes_what_it_names_by_the_rules_of_a_roster() {
+    const CODE: &str = "ABCD-EFGH-JKLM-NPQR";
+    let cluster = cluster().await;
+    let roster = cluster.file(
+        "roster.csv",
+        &format!("number,name,roll,district,batch,needs,access_code\n7,Asa,R7,Pune,A,scribe,{CODE}\n"),
+    );
+    assert_eq!(run(&cluster, &format!("roster import {roster}")).await, 0);
+    let opens = |code: &str| {
+        cluster.running.centre().read(|state| {
+            is_access_code(
+                &state.cluster().unwrap().code_key,
+                state.candidate(CandidateId(7)).unwrap(),
+                code,
+            )
+        })
+    };
+    for (line, exit_code) in [
+        ("7 --name Kale,\"Asha\";R --batch= --extra-minutes-per-hour 30", 0),
+        ("7", 2),
+        ("6 --name Nobody", 4),
+        ("7 --district Beed", 4),
+        ("7 --district Atlantis", 5),
+        ("7 --name =SUM(A1)", 5),
+        ("7 --name=", 5),
+    ] {
+        assert_eq!(
+            run(&cluster, &format!("candidate correct {line}")).await,
+            exit_code,
+            "{line}"
+        );
+    }
+    assert!(opens(CODE));
+    let codes = cluster.path("new.csv");
+    assert_eq!(
+        run(
+            &cluster,
+            &format!("candidate correct 7 --new-code {}", codes.display())
+        )
+        .await,
+        0
+    );
+    let written = csv::Reader::from_path(codes).unwrap().into_records().next();
+    assert!(!opens(CODE) && opens(&written.unwrap().unwrap()[6]));
+    let record: CandidateRecord = cluster.get("candidates/7").await;
+    let row = record.candidate;
+    assert_eq!(
+        [row.name, row.roll, row.district, row.batch],
+        ["Kale,\"Asha\";R", "R7", "Pune", ""]
+    );
+    assert_eq!(
+        (record.extra_permille, record.needs),
+        (500, [Need::Scribe].into())
+    );
+    cluster.stop().await;
+}

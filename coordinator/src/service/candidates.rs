@@ -1,0 +1,114 @@
+//! One candidate: finding them, reading their exams, removing them.
+
+mod exams;
+mod search;
+
+use ops_api::operations::candidates::{
+    CandidateRecord, CandidateRow, CandidatesFound, FindCandidates, GetCandidate, Removal, RemoveCandidate,
+};
+use protocol::{
+    ids::{CandidateId, SittingId},
+    time::Instant,
+};
+use state::{Command, Rejection, State};
+
+use self::search::Search;
+use super::{Caller, Handler, Service, ServiceError, blocking, lookup::known_sitting};
+use crate::query::{CANDIDATES_AT_ONCE, district_name};
+
+const FOUND_MAX: usize = 50;
+/// As long as the longest name.
+const SEARCH_CHARS_MAX: usize = 100;
+
+impl Handler for FindCandidates {
+    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+        if !(1..=SEARCH_CHARS_MAX).contains(&self.text.trim().chars().count()) {
+            return Err(ServiceError::bad_request(format!(
+                "give a number, a roll number or part of a name, in 1 to {SEARCH_CHARS_MAX} characters"
+            )));
+        }
+        blocking::run(move || find(&service, &Search::new(&self.text))).await
+    }
+}
+
+impl Handler for GetCandidate {
+    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+        let (id, now) = (self.candidate, service.now());
+        // Loading an evicted sitting takes seconds and much memory, so only one is loaded.
+        let wanted = match self.sitting {
+            Some(sitting) => Some(known_sitting(&service, sitting)?),
+            None => service.centre.read(|state| exams::latest_opened(state, id, now)),
+        };
+        let _loaded = match wanted {
+            Some(sitting) => Some(service.centre.load(sitting).await?),
+            None => None,
+        };
+        let found = service.centre.read(|state| record(state, id, self.sitting, now));
+        Ok(found.ok_or(Rejection::UnknownCandidate(id))?)
+    }
+}
+
+impl Handler for RemoveCandidate {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
+        let (candidate, now) = (self.candidate, service.now());
+        let reason = self.body.reason.trim().to_owned();
+        service
+            .propose(&caller, Command::RemoveCandidate { candidate, reason })
+            .await?;
+        let removed = |state: &State| {
+            state
+                .removal(candidate)
+                .and_then(|_| record(state, candidate, None, now))
+        };
+        service.wait_until_applied(removed).await
+    }
+}
+
+/// Reads the state in pieces, so that applying never waits long.
+fn find(service: &Service, search: &Search) -> CandidatesFound {
+    let mut matches = Vec::new();
+    for ids in service
+        .centre
+        .read(State::candidate_ids)
+        .chunks(CANDIDATES_AT_ONCE)
+    {
+        service.centre.read(|state| {
+            let ranked = |&id| Some((search.rank(id, state.registration(id)?)?, id));
+            matches.extend(ids.iter().filter_map(ranked));
+        });
+    }
+    matches.sort_unstable();
+    let best = matches.iter().take(FOUND_MAX);
+    CandidatesFound {
+        candidates: service
+            .centre
+            .read(|state| best.filter_map(|(_, id)| row(state, *id)).collect()),
+        total: matches.len() as u64,
+    }
+}
+
+pub(super) fn row(state: &State, number: CandidateId) -> Option<CandidateRow> {
+    let person = state.registration(number)?;
+    Some(CandidateRow {
+        number,
+        name: person.name.to_owned(),
+        roll: person.roll.to_owned(),
+        district: district_name(state, person.district),
+        batch: person.batch.to_owned(),
+        removed: state.removal(number).map(|removal| Removal {
+            at: removal.at.0,
+            by: removal.by.clone(),
+            reason: removal.reason.clone(),
+        }),
+    })
+}
+
+fn record(state: &State, id: CandidateId, only: Option<SittingId>, now: Instant) -> Option<CandidateRecord> {
+    Some(CandidateRecord {
+        candidate: row(state, id)?,
+        extra_permille: state.candidate(id).map_or(0, |one| one.extra_permille),
+        needs: state.needs(id).cloned().unwrap_or_default(),
+        moves_to: state.waiting_move(id).map(|to| district_name(state, to)),
+        exams: exams::of(state, id, only, now),
+    })
+}

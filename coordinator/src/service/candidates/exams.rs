@@ -1,0 +1,131 @@
+//! A candidate's exams, from their merged attempts. Nothing here reads an answer key, so it may be shown while people sit.
+
+use std::collections::BTreeSet;
+
+use ops_api::operations::candidates::{CandidateExam, ExamEvent, ExamEventKind, ExamStatus};
+use protocol::{
+    ids::{CandidateId, SittingId},
+    merge::{LatePolicy, MergedAttempt},
+    sitting::Sitting,
+    time::Instant,
+};
+use state::State;
+
+pub(super) fn of(
+    state: &State,
+    id: CandidateId,
+    only: Option<SittingId>,
+    now: Instant,
+) -> Vec<CandidateExam> {
+    let mut sittings = sittings(state, id);
+    sittings.retain(|sitting| only.is_none_or(|only| only == sitting.id));
+    sittings
+        .into_iter()
+        .map(|sitting| exam(state, id, sitting, now))
+        .collect()
+}
+
+pub(super) fn latest_opened(state: &State, id: CandidateId, now: Instant) -> Option<SittingId> {
+    Some(
+        sittings(state, id)
+            .into_iter()
+            .rfind(|sitting| sitting.opens <= now)?
+            .id,
+    )
+}
+
+/// Those that are or were for the candidate, and those that they began or could begin before a change of the roster.
+fn sittings(state: &State, id: CandidateId) -> Vec<&Sitting> {
+    let begun: Vec<SittingId> = state.begun(id).map(|(sitting, _)| sitting.id).collect();
+    let may_have_begun = |sitting: &Sitting| {
+        let is_evicted = state.attempts_of(sitting.id).is_none();
+        let removal = state
+            .removal(id)
+            .filter(|removal| (sitting.opens..=sitting.closes).contains(&removal.at));
+        is_evicted
+            && removal
+                .is_some_and(|removal| sitting.includes(removal.person().district, removal.person().batch))
+    };
+    let is_theirs = |sitting: &&Sitting| {
+        begun.contains(&sitting.id) || state.rostered_person(sitting, id).is_some() || may_have_begun(sitting)
+    };
+    let mut sittings: Vec<&Sitting> = state.sittings().filter(is_theirs).collect();
+    sittings.sort_by_key(|sitting| sitting.opens);
+    sittings
+}
+
+fn exam(state: &State, id: CandidateId, sitting: &Sitting, now: Instant) -> CandidateExam {
+    let attempts = state.attempts_of(sitting.id);
+    let attempt = attempts.and_then(|attempts| attempts.get(id)).unwrap_or_default();
+    let status = if attempts.is_none() {
+        ExamStatus::Archived
+    } else if attempt.submission().is_some() {
+        ExamStatus::HandedIn
+    } else if attempt.started.is_some() {
+        ExamStatus::Open
+    } else if state.withdrawal(sitting.paper).is_some() {
+        ExamStatus::Withdrawn
+    } else if sitting.closes <= now {
+        ExamStatus::Absent
+    } else {
+        ExamStatus::NotBegun
+    };
+    let [in_time, with_late] =
+        [LatePolicy::InTimeOnly, LatePolicy::CountLate].map(|policy| attempt.counting(policy));
+    let late = attempt
+        .items
+        .keys()
+        .filter(|item| in_time.response(**item) != with_late.response(**item));
+    let devices: BTreeSet<_> = attempt.epochs.iter().map(|epoch| epoch.device).collect();
+    // A note that has a time begins with it.
+    let notes: BTreeSet<String> = attempt.incidents.values().cloned().collect();
+    CandidateExam {
+        sitting: sitting.id,
+        title: sitting.title.clone(),
+        opens: sitting.opens.0,
+        name: state
+            .person(sitting.id, id)
+            .map_or("", |person| person.name)
+            .to_owned(),
+        status,
+        deadline: attempt.deadline().map(|deadline| deadline.0),
+        more_time_ms: attempt.extensions.values().copied().map(u64::from).sum(),
+        late: late.count() as u32,
+        answered: in_time.responses().count() as u32,
+        devices: devices.len() as u32,
+        events: events(&attempt),
+        notes: notes.into_iter().collect(),
+    }
+}
+
+fn events(attempt: &MergedAttempt) -> Vec<ExamEvent> {
+    let event = |at: Instant, kind| ExamEvent { at: at.0, kind };
+    let registers = attempt
+        .items
+        .values()
+        .filter_map(|item| item.register(LatePolicy::CountLate));
+    let last_answer = registers
+        .flat_map(|register| &register.versions)
+        .map(|version| version.at)
+        .max();
+    let mut events = Vec::from_iter(attempt.signed_in.map(|at| event(at, ExamEventKind::SignedIn)));
+    events.extend(
+        attempt
+            .started
+            .map(|start| event(start.at, ExamEventKind::Started)),
+    );
+    events.extend(last_answer.map(|at| event(at, ExamEventKind::LastAnswer)));
+    for submitted in attempt.submissions.values() {
+        let by = submitted.submission.by;
+        events.push(event(submitted.at, ExamEventKind::HandedIn { by }));
+    }
+    events.extend(
+        attempt
+            .reopened
+            .values()
+            .map(|at| event(*at, ExamEventKind::Reopened)),
+    );
+    events.sort_by_key(|event| event.at);
+    events.dedup();
+    events
+}

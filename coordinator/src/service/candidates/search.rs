@@ -1,0 +1,169 @@
+//! Whether what somebody typed means a candidate. A roster may have `पाटील` where a clerk types `Patil`, so names are also compared by
+//! a phonetic key. That errs towards too many matches, and ranks them last.
+
+use any_ascii::any_ascii;
+use protocol::ids::CandidateId;
+use state::Person;
+
+/// A shorter key must equal a whole word's: as a prefix it would match most names.
+const PREFIX_LETTERS_MIN: usize = 4;
+
+/// Latin spellings of one sound, replaced in this order.
+const SPELLINGS: [(&str, &str); 11] = [
+    ("dny", "jn"),
+    ("ee", "i"),
+    ("oo", "u"),
+    ("ou", "u"),
+    ("ru", "ri"),
+    ("w", "v"),
+    ("x", "ks"),
+    ("z", "j"),
+    ("f", "p"),
+    ("q", "k"),
+    ("y", "i"),
+];
+
+pub(super) struct Search {
+    number: Option<CandidateId>,
+    roll: String,
+    /// Each word in lower case, and its phonetic key.
+    words: Vec<(String, String)>,
+}
+
+/// How a candidate matches, the best first.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Rank {
+    Number,
+    Roll,
+    Name,
+    Sound,
+}
+
+impl Search {
+    pub(super) fn new(text: &str) -> Self {
+        Self {
+            number: any_ascii(text.trim()).parse().ok(),
+            roll: plain(text),
+            words: words(text)
+                .map(|word| (word.to_lowercase(), phonetic_key(word)))
+                .collect(),
+        }
+    }
+
+    /// Every word must match the name, in any order.
+    pub(super) fn rank(&self, number: CandidateId, person: Person) -> Option<Rank> {
+        if self.number == Some(number) {
+            return Some(Rank::Number);
+        }
+        if !self.roll.is_empty() && self.roll == plain(person.roll) {
+            return Some(Rank::Roll);
+        }
+        let name = person.name.to_lowercase();
+        let mut worst = None;
+        for (word, key) in &self.words {
+            let rank = if name.contains(word) {
+                Rank::Name
+            } else if sounds_like(&name, key) {
+                Rank::Sound
+            } else {
+                return None;
+            };
+            worst = worst.max(Some(rank));
+        }
+        worst
+    }
+}
+
+fn sounds_like(name: &str, key: &str) -> bool {
+    let matches =
+        |theirs: String| theirs == key || (key.len() >= PREFIX_LETTERS_MIN && theirs.starts_with(key));
+    !key.is_empty() && words(name).map(phonetic_key).any(matches)
+}
+
+fn words(text: &str) -> impl Iterator<Item = &str> {
+    let words = text.split(|letter: char| letter.is_whitespace() || matches!(letter, '.' | ',' | '-'));
+    words.filter(|word| !word.is_empty())
+}
+
+/// Latin small letters and digits alone.
+fn plain(text: &str) -> String {
+    let mut plain = any_ascii(text);
+    plain.retain(|letter| letter.is_ascii_alphanumeric());
+    plain.make_ascii_lowercase();
+    plain
+}
+
+/// Leaves out what spellings of one name differ in: `a`, which Devanagari mostly does not write, `h`, and doubled letters.
+fn phonetic_key(word: &str) -> String {
+    let mut latin = plain(&word.replace(['ृ', 'ऋ'], "ri"));
+    if latin.contains(|letter: char| letter.is_ascii_digit()) {
+        return String::new();
+    }
+    for (from, to) in SPELLINGS {
+        if latin.contains(from) {
+            latin = latin.replace(from, to);
+        }
+    }
+    let letters = latin
+        .chars()
+        .enumerate()
+        .filter_map(|(place, letter)| match letter {
+            'a' | 'h' if place > 0 => None,
+            // The anusvara is written as either.
+            'm' if place > 0 => Some('n'),
+            other => Some(other),
+        });
+    let mut key: Vec<char> = letters.collect();
+    key.dedup();
+    key.into_iter().collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use protocol::ids::DistrictId;
+
+    use super::*;
+
+    fn rank(text: &str, name: &str) -> Option<Rank> {
+        let person = Person {
+            name,
+            roll: "PUN-0042",
+            district: DistrictId(1),
+            batch: "",
+        };
+        Search::new(text).rank(CandidateId(27_001), person)
+    }
+
+    #[test]
+    fn a_number_a_roll_number_and_parts_of_a_name_find_a_candidate() {
+        for (text, expected) in [
+            ("27001", Some(Rank::Number)),
+            (" २७००१ ", Some(Rank::Number)),
+            ("pun 0042", Some(Rank::Roll)),
+            ("KULK, sun", Some(Rank::Name)),
+            ("Suneeta Kulkarni", Some(Rank::Sound)),
+            ("Sunita Patil", None),
+            ("2700", None),
+            ("...", None),
+            ("%", None),
+        ] {
+            assert_eq!(rank(text, "Sunita R. Kulkarni"), expected, "{text}");
+        }
+        assert_eq!(rank("कुलक", "सुनीता कुलकर्णी"), Some(Rank::Name));
+        assert_eq!(rank("kulk", "सुनीता कुलकर्णी"), Some(Rank::Sound));
+    }
+
+    #[test]
+    fn each_name_finds_its_spelling_in_the_other_script_and_none_of_the_others() {
+        let latin = "Patil Deshmukh Shinde Kamble Chavan Gaikwad Pawar Jadhav Joshi Asha Pooja Deepak Laxmi Dnyaneshwar Krishna Amruta \
+                     Choudhari Fatima Sanjay Bhosale Waghmare Zende";
+        let devanagari = "पाटील देशमुख शिंदे कांबळे चव्हाण गायकवाड पवार जाधव जोशी आशा पूजा दीपक लक्ष्मी ज्ञानेश्वर कृष्णा अमृता \
+                          चौधरी फातिमा संजय भोसले वाघमारे झेंडे";
+        for (typed, roster) in [(latin, devanagari), (devanagari, latin)] {
+            for (text, expected) in words(typed).zip(words(roster)) {
+                let found: Vec<&str> = words(roster).filter(|name| rank(text, name).is_some()).collect();
+                assert_eq!(found, [expected], "{text}");
+            }
+        }
+    }
+}

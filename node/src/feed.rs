@@ -8,6 +8,7 @@ pub mod bundles;
 mod catalogue;
 mod document_file;
 pub mod drill;
+mod erasure;
 mod fetcher;
 mod follower;
 mod former_candidates;
@@ -42,7 +43,7 @@ pub use import::{Age, Origin};
 use as_of::AsOfFile;
 use blobs::Blobs;
 use document_file::{DocumentFile, Documents, keep_newer};
-use former_candidates::FormerCandidates;
+use former_candidates::{Cause, FormerCandidates};
 use lapsed::Lapsed;
 use readiness::Readiness;
 use unlocked::Unlocked;
@@ -249,7 +250,9 @@ impl Feed {
         let same = (!fresh.iter().any(is_roster)).then_some(&*before);
         let catalogue = disk.catalogue(same);
         // Before the roster that lacks them is on the disk.
-        disk.former.note(&before, &catalogue).map_err(failed("left"))?;
+        disk.former
+            .note(&before, &catalogue, Cause::Change)
+            .map_err(failed("left"))?;
         let Disk { file, documents, .. } = &mut *disk;
         file.append(&fresh, documents).map_err(failed("documents"))?;
         self.publish(disk.catalogue(same));
@@ -280,6 +283,7 @@ impl Feed {
 
     /// Puts documents in the place of the held ones and lets go of others, in one write.
     fn rewrite(&self, disk: &mut Disk, instead: &[FeedEntry], gone: &[DocumentKey]) -> Result<(), FeedError> {
+        let cause = erasure::cause_of(&disk.documents, instead, gone);
         let mut documents = disk.documents.clone();
         let has = instead.iter().map(|entry| entry.document.key());
         for key in disk.lapsed.settle(has, gone).map_err(failed("lapsed"))? {
@@ -288,7 +292,7 @@ impl Feed {
         documents.extend(instead.iter().map(|entry| (entry.document.key(), entry.clone())));
         let after = Catalogue::of(&documents, None, Revision(0));
         disk.former
-            .note(&self.catalogue(), &after)
+            .note(&self.catalogue(), &after, cause)
             .map_err(failed("left"))?;
         disk.file.write_anew(&documents).map_err(failed("documents"))?;
         disk.documents = documents;

@@ -4,6 +4,7 @@ mod alarms;
 mod answers_file;
 mod bad_input;
 mod browser;
+mod candidates;
 mod cards;
 mod care;
 mod careless;

@@ -1,5 +1,7 @@
 //! What keeps the node fit over the years: its certificates, its names in the hall, drills, bundles, and the other nodes' questions.
 
+use std::time::Duration;
+
 use anyhow::Result;
 use daemon::Tasks;
 use link::{Endpoint, FramedStream, https::InUse};
@@ -10,14 +12,14 @@ use super::network::{self, Network};
 use crate::{
     admin::DiagnosticsDeps,
     app::config::{DataDirectory, NodeSettings},
-    attempts::Attempts,
+    attempts::{Attempts, eligibility},
     clock::DistrictTime,
     dns,
     feed::{
         Feed,
         bundles::{self, Bundles, Exchange},
     },
-    http::listener::KEY_FILE,
+    http::{listener::KEY_FILE, photos::Photos},
     identity::{
         credentials, join,
         relocation::Relocator,
@@ -44,6 +46,7 @@ impl Maintenance<'_> {
         settings: &NodeSettings,
         tasks: &Tasks,
     ) -> Result<(Renewal, Relocator, DiagnosticsDeps, Option<WebCertificate>)> {
+        self.erase_former_candidates(data, settings, tasks);
         let ((feed, attempts, time), uplink) = (self.known, &self.network.uplink);
         let table = attempts.table();
         let files = CertificateFiles::new(data.identity(), self.endpoint.clone(), self.served.clone());
@@ -95,5 +98,30 @@ impl Maintenance<'_> {
             diagnostics,
             web,
         ))
+    }
+
+    /// Deletes the names and photos of those who left the roster, once no exam here needs them.
+    fn erase_former_candidates(&self, data: &DataDirectory, settings: &NodeSettings, tasks: &Tasks) {
+        let (feed, attempts, time) = self.known;
+        let (feed, table, time) = (feed.clone(), attempts.table().clone(), time.clone());
+        let photos = Photos::at(data.photos());
+        let pause = Duration::from_millis(settings.retention.look_every_ms.max(1));
+        tasks.spawn_periodic("former-candidates", pause, move |is_last| {
+            if is_last || time.is_in_question() {
+                return;
+            }
+            let now = time.now();
+            let erased = feed.erase_former_candidates(
+                |catalogue, former| eligibility::is_needed(catalogue, &table, former, now),
+                |id| photos.remove(id),
+            );
+            match erased {
+                Ok(0) => {}
+                Ok(candidates) => {
+                    tracing::info!(candidates, "names and photos of former candidates were erased");
+                }
+                Err(error) => tracing::warn!(%error, "former candidates cannot be erased yet"),
+            }
+        });
     }
 }

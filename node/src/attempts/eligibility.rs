@@ -6,9 +6,13 @@ use protocol::{
     ids::{AttemptKey, CandidateId},
     roster::Candidate,
     sitting::Sitting,
+    time::Instant,
 };
 
 use crate::{attempts::AttemptTable, feed::Catalogue};
+
+/// No exam runs for longer after its sitting has closed.
+const OVERRUN_MS: i64 = 24 * 3_600_000;
 
 /// A candidate of this node: one of the roster, or one who left it and has begun an exam here.
 pub fn candidate<'a>(
@@ -44,6 +48,16 @@ pub fn is_theirs(
         && !catalogue.lapsed.contains(&sitting.id)
         && sitting.includes(candidate.district, &candidate.batch);
     may_begin || table.has_begun(key(sitting.id, candidate.id))
+}
+
+/// Whether this node may still have to serve somebody who left its roster. While their sitting runs, they may have begun it at another
+/// node whose records have not arrived.
+pub fn is_needed(catalogue: &Catalogue, table: &AttemptTable, former: &Candidate, now: Instant) -> bool {
+    catalogue.sittings.values().any(|sitting| {
+        let is_running = (sitting.opens..sitting.closes.plus_ms(OVERRUN_MS)).contains(&now);
+        (is_running && sitting.includes(former.district, &former.batch))
+            || table.has_begun(key(sitting.id, former.id))
+    })
 }
 
 /// Everybody whose sitting it is.

@@ -3,13 +3,14 @@
 //! do something is [`crate::attempts::eligibility`]'s to say.
 
 use std::{
-    collections::HashMap,
+    collections::{BTreeSet, HashMap},
     io,
     path::{Path, PathBuf},
     sync::Arc,
 };
 
 use protocol::{codec, ids::CandidateId, roster::Candidate};
+use serde::de::DeserializeOwned;
 use store::whole_file;
 
 use super::Catalogue;
@@ -17,34 +18,41 @@ use super::Catalogue;
 /// More than sit in a district on one day; of more the greatest numbers are forgotten.
 const LEFT_MAX: usize = 20_000;
 
+const LOST_FILE: &str = "left-by-restore";
+
 /// They, and the file that they stand in.
 #[derive(Debug)]
 pub(super) struct FormerCandidates {
     path: PathBuf,
     candidates: Arc<HashMap<CandidateId, Candidate>>,
+    /// Those who left by a [`Cause::Restore`]. In a file of its own, because older versions read the other.
+    lost: BTreeSet<CandidateId>,
+}
+
+/// Why a roster lacks people that it had.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Cause {
+    /// The board removed or moved them.
+    Change,
+    /// The centre was restored from an older backup. The board will import them again, and only this node has their photos.
+    Restore,
 }
 
 impl FormerCandidates {
     /// Reads what is there. A file that cannot be read is said and begun anew.
     pub(super) fn open(directory: &Path) -> io::Result<Self> {
         let path = directory.join("left");
-        let candidates: Vec<Candidate> = match std::fs::read(&path) {
-            Ok(bytes) => codec::decode_large(&bytes).unwrap_or_else(|error| {
-                tracing::error!(path = %path.display(), %error, "who left the roster in the middle of an exam cannot be read");
-                Vec::new()
-            }),
-            Err(error) if error.kind() == io::ErrorKind::NotFound => Vec::new(),
-            Err(error) => return Err(error),
-        };
+        let candidates: Vec<Candidate> = read(&path)?;
         let candidates = candidates.into_iter().map(|one| (one.id, one)).collect();
         Ok(Self {
+            lost: read(&path.with_file_name(LOST_FILE))?,
             path,
             candidates: Arc::new(candidates),
         })
     }
 
     /// Makes durable who stood in the roster before and does not now.
-    pub(super) fn note(&mut self, before: &Catalogue, now: &Catalogue) -> io::Result<()> {
+    pub(super) fn note(&mut self, before: &Catalogue, now: &Catalogue, cause: Cause) -> io::Result<()> {
         if Arc::ptr_eq(&before.candidates, &now.candidates) {
             return Ok(());
         }
@@ -61,11 +69,31 @@ impl FormerCandidates {
             return Ok(());
         }
         self.candidates = Arc::new(left.into_iter().map(|one| (one.id, one)).collect());
+        if cause == Cause::Restore {
+            self.lost.extend(before.candidates.keys());
+        }
+        self.lost.retain(|id| self.candidates.contains_key(id));
         self.write()
+    }
+
+    /// Those whom the board removed or moved.
+    pub(super) fn erasable(&self) -> impl Iterator<Item = &Candidate> {
+        self.candidates
+            .values()
+            .filter(|one| !self.lost.contains(&one.id))
+    }
+
+    /// Keeps them if the write fails, so that it is tried again.
+    pub(super) fn erase(&mut self, ids: &BTreeSet<CandidateId>) -> io::Result<()> {
+        let before = Arc::clone(&self.candidates);
+        Arc::make_mut(&mut self.candidates).retain(|id, _| !ids.contains(id));
+        self.write().inspect_err(|_| self.candidates = before)
     }
 
     /// Makes them durable.
     pub(super) fn write(&self) -> io::Result<()> {
+        let lost = codec::encode_large(&self.lost).map_err(io::Error::other)?;
+        whole_file::replace(&self.path.with_file_name(LOST_FILE), &lost)?;
         let mut left: Vec<&Candidate> = self.candidates.values().collect();
         left.sort_unstable_by_key(|one| one.id);
         let bytes = codec::encode_large(&left).map_err(io::Error::other)?;
@@ -75,5 +103,16 @@ impl FormerCandidates {
     /// Puts them beside the roster.
     pub(super) fn join(&self, catalogue: &mut Catalogue) {
         catalogue.former_candidates = Arc::clone(&self.candidates);
+    }
+}
+
+fn read<T: DeserializeOwned + Default>(path: &Path) -> io::Result<T> {
+    match std::fs::read(path) {
+        Ok(bytes) => Ok(codec::decode_large(&bytes).unwrap_or_else(|error| {
+            tracing::error!(path = %path.display(), %error, "who left the roster in the middle of an exam cannot be read");
+            T::default()
+        })),
+        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(T::default()),
+        Err(error) => Err(error),
     }
 }

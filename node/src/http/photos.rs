@@ -139,6 +139,14 @@ impl Photos {
         fs::rename(coming, self.path(candidate))
     }
 
+    /// Deletes a candidate's photo, if there is one.
+    pub fn remove(&self, candidate: CandidateId) -> io::Result<()> {
+        match fs::remove_file(self.path(candidate)) {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),
+            other => other,
+        }
+    }
+
     fn path(&self, candidate: CandidateId) -> PathBuf {
         self.0.join(candidate.0.to_string())
     }

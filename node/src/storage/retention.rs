@@ -24,7 +24,7 @@ pub struct Settings {
     /// How long a log stays on this disk after the last thing that happened to an attempt in it, in days, once the centre
     /// and a peer hold it whole. With 0 it goes as soon as they do and its attempts are over.
     pub days: u32,
-    /// How often the logs are looked at, in milliseconds.
+    /// How often the logs and former candidates are looked at, in milliseconds.
     pub look_every_ms: u64,
     /// Whether a running node begins a new log at night, between 02:00 and 05:00 district time, by starting itself anew for
     /// a second or two. Without it a new log begins only when the node is started on another day.

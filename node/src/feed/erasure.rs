@@ -1,0 +1,70 @@
+//! Erases former candidates from the feed's files. The caller says who is still needed.
+
+use std::{collections::BTreeSet, io};
+
+use protocol::{
+    feed::{DocumentKey, FeedEntry},
+    ids::CandidateId,
+    roster::Candidate,
+};
+
+use super::{Catalogue, Cause, Documents, Feed};
+
+impl Feed {
+    /// Erases those who were removed or moved and are not needed, and says how many. `erase_photo` runs first, so that a crash leaves
+    /// them listed for the next call. Blocks on the disk.
+    pub fn erase_former_candidates(
+        &self,
+        is_needed: impl Fn(&Catalogue, &Candidate) -> bool,
+        erase_photo: impl Fn(CandidateId) -> io::Result<()>,
+    ) -> io::Result<usize> {
+        let disk = &mut *self.disk();
+        let catalogue = self.catalogue();
+        // After a crash between two writes, somebody can be both listed and on the roster.
+        let is_done =
+            |one: &&Candidate| !catalogue.candidates.contains_key(&one.id) && !is_needed(&catalogue, one);
+        let ids: BTreeSet<CandidateId> = disk.former.erasable().filter(is_done).map(|one| one.id).collect();
+        if !ids.is_empty() {
+            ids.iter().copied().try_for_each(erase_photo)?;
+            // The file is appended to, so its outdated pages still have their names.
+            disk.file.write_anew(&disk.documents)?;
+            disk.former.erase(&ids)?;
+            self.publish(disk.catalogue(Some(&catalogue)));
+        }
+        Ok(ids.len())
+    }
+}
+
+/// Only a restored centre drops a document, or replaces one by another that is not newer.
+pub(super) fn cause_of(held: &Documents, instead: &[FeedEntry], gone: &[DocumentKey]) -> Cause {
+    let goes_back = |entry: &FeedEntry| {
+        held.get(&entry.document.key())
+            .is_some_and(|held| held.revision >= entry.revision)
+    };
+    if !gone.is_empty() || instead.iter().any(goes_back) {
+        Cause::Restore
+    } else {
+        Cause::Change
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::feed::tests::{candidate, page};
+
+    #[test]
+    fn whom_a_restored_centre_lacks_is_kept_until_the_board_removes_them() {
+        let directory = tempfile::tempdir().unwrap();
+        let open = || Feed::open(directory.path()).unwrap();
+        let erase = || open().erase_former_candidates(|_, _| false, |_| Ok(())).unwrap();
+        open().store(vec![page(9, vec![candidate(1, "Asha")])]).unwrap();
+        open().set_right(vec![page(5, Vec::new())], &[]).unwrap();
+        assert_eq!(erase(), 0);
+        open().store(vec![page(6, vec![candidate(1, "Asha")])]).unwrap();
+        open().store(vec![page(7, Vec::new())]).unwrap();
+        let failed = open().erase_former_candidates(|_, _| false, |_| Err(io::Error::other("read-only")));
+        assert!(failed.is_err());
+        assert_eq!([erase(), erase()], [1, 0]);
+    }
+}

@@ -144,7 +144,8 @@ async fn reopen(
         })
         .await?;
     }
-    says(cluster, &["status"], "चुकून जमा केली", 1).await?;
+    // One incident, which stands in both `alarms` and `alarm_details`.
+    says(cluster, &["status"], "चुकून जमा केली", 2).await?;
     says(
         cluster,
         &["result", "versions", &number],

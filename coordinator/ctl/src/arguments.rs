@@ -46,7 +46,7 @@ pub(super) enum Command {
     /// Rosters of candidates, and their admit cards
     #[command(subcommand)]
     Roster(RosterCommand),
-    /// One candidate: find, show, correct, remove
+    /// One candidate: find, show, correct, remove, restore
     #[command(subcommand)]
     Candidate(CandidateCommand),
     /// Papers: import, list, release

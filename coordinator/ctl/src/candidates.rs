@@ -5,7 +5,7 @@ use ops_api::operations::{
     approvals::Reason,
     candidates::{
         CandidateExam, CandidateRecord, CandidateRow, CandidatesFound, ExamEventKind, ExamStatus,
-        FindCandidates, GetCandidate, RemoveCandidate,
+        FindCandidates, GetCandidate, RemoveCandidate, RestoreCandidate,
     },
 };
 use protocol::{
@@ -21,6 +21,9 @@ use super::{
     roster::correction::{self, Correction},
     times,
 };
+
+const WITHOUT_A_LINE: &str =
+    "A district without a line learns of it when the line is back, or from a bundle.";
 
 #[derive(Debug, Subcommand)]
 pub(super) enum CandidateCommand {
@@ -42,13 +45,18 @@ pub(super) enum CandidateCommand {
     Correct(Correction),
     /// Takes a candidate off the roster, so that they can begin no exam
     ///
-    /// An exam that they have begun goes on and is scored, and their results stay. To undo it, import their line of the codes file.
+    /// An exam that they have begun goes on and is scored, and their results stay. `candidate restore` undoes it.
     Remove {
         /// The number on the admit card
         candidate: CandidateId,
         /// Why; `candidate show` tells it
         #[arg(long)]
         reason: String,
+    },
+    /// Undoes a removal: the candidate has their access code, extra time and needs again
+    Restore {
+        /// The number on the admit card
+        candidate: CandidateId,
     },
 }
 
@@ -64,18 +72,30 @@ pub(super) async fn run(command: CandidateCommand, client: &Client, output: &Out
             output.note("\nThis is what has reached the centre. `parikshactl status` shows whether the district has more.");
             Ok(())
         }
-        CandidateCommand::Correct(correction) => correction::run(correction, client, output).await,
+        CandidateCommand::Correct(correction) => {
+            correction::run(correction, client, output).await?;
+            output.note(WITHOUT_A_LINE);
+            Ok(())
+        }
         CandidateCommand::Remove { candidate, reason } => {
             let body = Reason { reason };
             let record = client.call(RemoveCandidate { candidate, body }).await?;
             output.show(&record, registration)?;
-            for exam in record.exams.iter().filter(|exam| exam.status == ExamStatus::Open) {
+            let has_begun =
+                |exam: &&CandidateExam| matches!(exam.status, ExamStatus::Open | ExamStatus::HandedIn);
+            for exam in record.exams.iter().filter(has_begun) {
                 output.warn(&format!(
-                    "they have begun sitting {}: that exam goes on and is scored",
+                    "they began sitting {} before: that exam stays theirs, and is scored",
                     exam.sitting
                 ));
             }
-            output.note("A district without a line learns of it when the line is back, or from a bundle.");
+            output.note(WITHOUT_A_LINE);
+            Ok(())
+        }
+        CandidateCommand::Restore { candidate } => {
+            output.show(&client.call(RestoreCandidate { candidate }).await?, registration)?;
+            output.note("If they had a photo, have the district import it again.");
+            output.note(WITHOUT_A_LINE);
             Ok(())
         }
     }
@@ -130,7 +150,7 @@ fn registration(record: &CandidateRecord) -> String {
     let moves = record
         .moves_to
         .as_ref()
-        .map(|to| format!("to {to}, after the exam"));
+        .map(|to| format!("to {to}, once their exam is over and cannot be begun again there"));
     let removed = row.removed.as_ref().map(|removal| {
         format!(
             "{} by {}: {}",
@@ -161,7 +181,10 @@ fn exam(exam: &CandidateExam, current_name: &str) -> String {
         ExamStatus::Archived => &format!("add --sitting {} to read it", exam.sitting),
         ExamStatus::Unknown => "needs a newer parikshactl",
     };
-    let mut fields = vec![("opens", times::shown(exam.opens))];
+    let mut fields = vec![(
+        "open",
+        format!("{} to {}", times::shown(exam.opens), times::shown(exam.closes)),
+    )];
     fields.extend(exam.events.iter().map(|event| {
         let (what, how) = match event.kind {
             ExamEventKind::SignedIn => ("signed in", ""),

@@ -84,7 +84,7 @@ impl Attendance {
             signed_in |= has_begun || attempt.is_some_and(|attempt| attempt.signed_in.is_some());
             open |= has_begun && !handed_in;
             submitted |= handed_in;
-            let is_meant = sitting.includes(candidate.district, candidate.batch)
+            let is_meant = sitting.includes(candidate.district, &candidate.batch)
                 && (is_registered || has_begun)
                 && state.withdrawal(sitting.paper).is_none();
             if is_meant && is_going_on(sitting, now) {

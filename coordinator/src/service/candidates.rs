@@ -5,6 +5,7 @@ mod search;
 
 use ops_api::operations::candidates::{
     CandidateRecord, CandidateRow, CandidatesFound, FindCandidates, GetCandidate, Removal, RemoveCandidate,
+    RestoreCandidate,
 };
 use protocol::{
     ids::{CandidateId, SittingId},
@@ -64,6 +65,21 @@ impl Handler for RemoveCandidate {
     }
 }
 
+impl Handler for RestoreCandidate {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
+        let (candidate, now) = (self.candidate, service.now());
+        service
+            .propose(&caller, Command::RestoreCandidate { candidate })
+            .await?;
+        let restored = |state: &State| {
+            state
+                .candidate(candidate)
+                .and_then(|_| record(state, candidate, None, now))
+        };
+        service.wait_until_applied(restored).await
+    }
+}
+
 /// Reads the state in pieces, so that applying never waits long.
 fn find(service: &Service, search: &Search) -> CandidatesFound {
     let mut matches = Vec::new();
@@ -73,7 +89,7 @@ fn find(service: &Service, search: &Search) -> CandidatesFound {
         .chunks(CANDIDATES_AT_ONCE)
     {
         service.centre.read(|state| {
-            let ranked = |&id| Some((search.rank(id, state.registration(id)?)?, id));
+            let ranked = |&id| Some((search.rank(id, state.registration(id)?.into())?, id));
             matches.extend(ids.iter().filter_map(ranked));
         });
     }
@@ -91,10 +107,10 @@ pub(super) fn row(state: &State, number: CandidateId) -> Option<CandidateRow> {
     let person = state.registration(number)?;
     Some(CandidateRow {
         number,
-        name: person.name.to_owned(),
-        roll: person.roll.to_owned(),
+        name: person.name.clone(),
+        roll: person.roll.clone(),
         district: district_name(state, person.district),
-        batch: person.batch.to_owned(),
+        batch: person.batch.clone(),
         removed: state.removal(number).map(|removal| Removal {
             at: removal.at.0,
             by: removal.by.clone(),
@@ -104,10 +120,11 @@ pub(super) fn row(state: &State, number: CandidateId) -> Option<CandidateRow> {
 }
 
 fn record(state: &State, id: CandidateId, only: Option<SittingId>, now: Instant) -> Option<CandidateRecord> {
+    let needs = state.needs(id).or_else(|| Some(&state.removal(id)?.needs));
     Some(CandidateRecord {
         candidate: row(state, id)?,
-        extra_permille: state.candidate(id).map_or(0, |one| one.extra_permille),
-        needs: state.needs(id).cloned().unwrap_or_default(),
+        extra_permille: state.registration(id)?.extra_permille,
+        needs: needs.cloned().unwrap_or_default(),
         moves_to: state.waiting_move(id).map(|to| district_name(state, to)),
         exams: exams::of(state, id, only, now),
     })

@@ -111,5 +111,5 @@ fn order_for(
         lapses: now.plus_ms(LAPSES_AFTER_MS.into()),
         why: asked.why.trim().to_owned(),
     };
-    Ok((who.district, who.name.to_owned(), order))
+    Ok((who.district, who.name.clone(), order))
 }

@@ -78,6 +78,7 @@ impl State {
             | Command::EnrolPastWithdrawn { .. }
             | Command::MoveLater { .. }
             | Command::RemoveCandidate { .. }
+            | Command::RestoreCandidate { .. }
             | Command::SetNeeds { .. } => self.decide_roster(stamped, changes),
             Command::PutBlob { .. }
             | Command::PublishPaper { .. }

@@ -470,6 +470,11 @@ pub enum Command {
         /// It stays with the removal.
         reason: String,
     } = 51,
+    /// Undoes a removal: the candidate has their access code, extra time and needs again.
+    RestoreCandidate {
+        /// Nothing changes if the roster has this number.
+        candidate: CandidateId,
+    } = 52,
 }
 
 /// Only the name: commands carry keys and answers, which never stand in a log file.

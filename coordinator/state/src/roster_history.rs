@@ -91,7 +91,7 @@ impl From<Person<'_>> for Registration {
 }
 
 impl Registration {
-    pub(crate) fn person(&self) -> Person<'_> {
+    fn person(&self) -> Person<'_> {
         Person {
             name: &self.name,
             roll: &self.roll,
@@ -157,18 +157,13 @@ impl RosterHistory {
     }
 
     /// Who had the number for a sitting. For a number that was enrolled later, who had it first.
-    pub(crate) fn person<'a>(
-        &'a self,
-        sitting: SittingId,
-        id: CandidateId,
-        current: Person<'a>,
-    ) -> Person<'a> {
+    pub(crate) fn person<'a>(&'a self, sitting: SittingId, current: &'a Candidate) -> Person<'a> {
         let saved = self.snapshots.get(&sitting).and_then(|snapshot| {
-            let former = &self.numbers.get(&id)?.former;
+            let former = &self.numbers.get(&current.id)?.former;
             former.iter().find(|(generation, _)| generation >= snapshot)
         });
-        let person = saved.map_or(current, |(_, saved)| saved.person());
-        match self.corrections.get(&(sitting, id)) {
+        let person = saved.map_or_else(|| current.into(), |(_, saved)| saved.person());
+        match self.corrections.get(&(sitting, current.id)) {
             Some(CorrectedName { name, roll }) => Person { name, roll, ..person },
             None => person,
         }

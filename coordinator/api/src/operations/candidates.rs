@@ -30,6 +30,10 @@ operations! {
     /// Takes a candidate off the roster. An exam that they have begun goes on and is scored, and their results stay.
     Post "/api/v1/candidates/{candidate}/remove", Operator,
     RemoveCandidate { candidate: CandidateId } with Reason => CandidateRecord;
+
+    /// Undoes a removal. The candidate has their access code, extra time and needs again.
+    Post "/api/v1/candidates/{candidate}/restore", Operator,
+    RestoreCandidate { candidate: CandidateId } => CandidateRecord;
 }
 
 /// The result of a search.
@@ -94,6 +98,8 @@ pub struct CandidateExam {
     pub title: String,
     /// From when attempts may start.
     pub opens: i64,
+    /// Until when attempts may start.
+    pub closes: i64,
     /// The name in this sitting's results: a number can pass to somebody else.
     pub name: String,
     /// How far they are.

@@ -94,7 +94,8 @@ impl Findings {
         {
             let Some(removal) = removed else { continue };
             output.warn(&format!(
-                "this file registers number {number} again; {name} was removed on {}: {}",
+                "{name} was removed on {} ({}), and this file registers number {number} as a new candidate, without earlier \
+                 corrections or needs. parikshactl candidate restore, before the import, keeps those",
                 times::shown(removal.at),
                 removal.reason
             ));

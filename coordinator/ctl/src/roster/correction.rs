@@ -81,7 +81,7 @@ impl Correction {
         let Some(entry) = page.candidates.into_iter().find(|entry| entry.number == number) else {
             return Err(Failure::LinesRefused {
                 message: format!(
-                    "candidate {number} is not on the roster; look them up with parikshactl candidate find, or register them with roster import"
+                    "candidate {number} was removed or never registered; parikshactl candidate show {number} says which"
                 ),
                 errors: Vec::new(),
             });

@@ -37,7 +37,7 @@ pub(super) async fn correct(
 /// Each result that was corrected, and each that was not.
 pub(super) fn described(sitting: SittingId, done: &NamesCorrected) -> String {
     let summary = format!(
-        "sitting {sitting}: {} of its results corrected; only what this file changes in the roster reaches them",
+        "sitting {sitting}: {} of its results corrected; only what changes in the roster now reaches them",
         done.corrected.len()
     );
     let corrected = done

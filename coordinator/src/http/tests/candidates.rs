@@ -64,7 +64,7 @@ async fn a_roster_that_is_refused_in_a_later_chunk_imports_nobody() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_correction_changes_what_it_names_by_the_rules_of_a_roster() {
+async fn a_correction_follows_the_rules_of_a_roster_and_outlives_a_removal_that_is_undone() {
     const CODE: &str = "ABCD-EFGH-JKLM-NPQR";
     let cluster = cluster().await;
     let roster = cluster.file(
@@ -106,6 +106,19 @@ async fn a_correction_changes_what_it_names_by_the_rules_of_a_roster() {
         .await,
         0
     );
+    for (line, exit_code) in [
+        ("remove 7 --reason mistake", 0),
+        ("correct 7 --name X", 4),
+        ("restore 6", 4),
+        ("restore 7", 0),
+        ("restore 7", 0),
+    ] {
+        assert_eq!(
+            run(&cluster, &format!("candidate {line}")).await,
+            exit_code,
+            "{line}"
+        );
+    }
     let written = csv::Reader::from_path(codes).unwrap().into_records().next();
     assert!(!opens(CODE) && opens(&written.unwrap().unwrap()[6]));
     let record: CandidateRecord = cluster.get("candidates/7").await;

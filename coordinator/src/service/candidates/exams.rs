@@ -44,7 +44,7 @@ fn sittings(state: &State, id: CandidateId) -> Vec<&Sitting> {
             .filter(|removal| (sitting.opens..=sitting.closes).contains(&removal.at));
         is_evicted
             && removal
-                .is_some_and(|removal| sitting.includes(removal.person().district, removal.person().batch))
+                .is_some_and(|removal| sitting.includes(removal.candidate.district, &removal.candidate.batch))
     };
     let is_theirs = |sitting: &&Sitting| {
         begun.contains(&sitting.id) || state.rostered_person(sitting, id).is_some() || may_have_begun(sitting)
@@ -83,6 +83,7 @@ fn exam(state: &State, id: CandidateId, sitting: &Sitting, now: Instant) -> Cand
         sitting: sitting.id,
         title: sitting.title.clone(),
         opens: sitting.opens.0,
+        closes: sitting.closes.0,
         name: state
             .person(sitting.id, id)
             .map_or("", |person| person.name)

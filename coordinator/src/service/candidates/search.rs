@@ -9,7 +9,9 @@ use state::Person;
 const PREFIX_LETTERS_MIN: usize = 4;
 
 /// Latin spellings of one sound, replaced in this order.
-const SPELLINGS: [(&str, &str); 11] = [
+const SPELLINGS: [(&str, &str); 13] = [
+    ("shaik", "shek"),
+    ("sheik", "shek"),
     ("dny", "jn"),
     ("ee", "i"),
     ("oo", "u"),
@@ -156,9 +158,9 @@ mod tests {
     #[test]
     fn each_name_finds_its_spelling_in_the_other_script_and_none_of_the_others() {
         let latin = "Patil Deshmukh Shinde Kamble Chavan Gaikwad Pawar Jadhav Joshi Asha Pooja Deepak Laxmi Dnyaneshwar Krishna Amruta \
-                     Choudhari Fatima Sanjay Bhosale Waghmare Zende";
+                     Choudhari Fatima Sanjay Bhosale Waghmare Zende Shaikh";
         let devanagari = "पाटील देशमुख शिंदे कांबळे चव्हाण गायकवाड पवार जाधव जोशी आशा पूजा दीपक लक्ष्मी ज्ञानेश्वर कृष्णा अमृता \
-                          चौधरी फातिमा संजय भोसले वाघमारे झेंडे";
+                          चौधरी फातिमा संजय भोसले वाघमारे झेंडे शेख";
         for (typed, roster) in [(latin, devanagari), (devanagari, latin)] {
             for (text, expected) in words(typed).zip(words(roster)) {
                 let found: Vec<&str> = words(roster).filter(|name| rank(text, name).is_some()).collect();

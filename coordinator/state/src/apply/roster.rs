@@ -7,7 +7,8 @@ use crate::{
     effects::{Changes, Outcome},
     registry::Clashes,
     rejection::Rejection,
-    roster_history::Overwritten,
+    removals::Removal,
+    roster_history::{Overwritten, Person},
     state::State,
 };
 
@@ -27,6 +28,7 @@ impl State {
             Command::RemoveCandidate { candidate, reason } => {
                 self.remove(*candidate, reason, stamped, changes)
             }
+            Command::RestoreCandidate { candidate } => self.undo_removal(*candidate, stamped, changes),
             Command::Enrol { candidates } => self.enrol(candidates, Some(Clashes::Every), stamped, changes),
             Command::EnrolPastWithdrawn { candidates } => {
                 self.enrol(candidates, Some(Clashes::NotWithdrawn), stamped, changes)
@@ -82,15 +84,40 @@ impl State {
         changes: &mut Changes,
     ) -> Result<Outcome, Rejection> {
         if self.removal(id).is_none() {
-            let row = self
-                .registry
-                .candidates
-                .get(&id)
-                .ok_or(Rejection::UnknownCandidate(id))?;
-            self.removals.begin(&row.candidate, reason, stamped, changes)?;
+            let removal = Removal {
+                candidate: self.candidate(id).ok_or(Rejection::UnknownCandidate(id))?.clone(),
+                needs: self.needs(id).cloned().unwrap_or_default(),
+                moves_to: self.waiting_move(id),
+                at: stamped.at,
+                by: stamped.by.clone(),
+                reason: reason.to_owned(),
+                until: None,
+            };
+            self.removals.begin(removal, changes)?;
             self.registry.remove_candidate(id, changes);
         }
         Ok(Outcome::Done)
+    }
+
+    fn undo_removal(
+        &mut self,
+        id: CandidateId,
+        stamped: &Stamped,
+        changes: &mut Changes,
+    ) -> Result<Outcome, Rejection> {
+        if self.candidate(id).is_some() {
+            return Ok(Outcome::Done);
+        }
+        let removal = self.removal(id).ok_or(Rejection::UnknownCandidate(id))?.clone();
+        self.enrol(
+            &[removal.candidate],
+            Some(Clashes::NotWithdrawn),
+            stamped,
+            changes,
+        )?;
+        self.registry.set_needs(&[(id, removal.needs)], changes)?;
+        self.registry
+            .move_later(removal.moves_to.map(|to| (id, to)).as_slice(), changes)
     }
 
     fn overwritten_by(&self, candidates: &[Candidate]) -> Vec<Overwritten> {
@@ -98,7 +125,7 @@ impl State {
             return Vec::new();
         }
         let changed = candidates.iter().filter_map(|candidate| {
-            let before = self.registration(candidate.id);
+            let before = self.registration(candidate.id).map(Person::from);
             (before != Some(candidate.into())).then(|| (candidate.id, before.map(Into::into)))
         });
         changed.collect()

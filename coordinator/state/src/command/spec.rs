@@ -89,6 +89,7 @@ impl Command {
             Self::ApproveRequest { .. } => ("approve request", 6, AtMostOnce, Audited),
             Self::RejectRequest { .. } => ("reject request", 6, AtMostOnce, Audited),
             Self::RemoveCandidate { .. } => ("remove candidate", 6, Idempotent, Audited),
+            Self::RestoreCandidate { .. } => ("restore candidate", 6, Idempotent, Audited),
         };
         CommandSpec { name, level, is_idempotent: retry == Idempotent, is_audited: audit == Audited }
     }

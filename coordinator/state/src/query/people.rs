@@ -2,6 +2,7 @@
 
 use protocol::{
     ids::{CandidateId, SittingId},
+    roster::Candidate,
     sitting::Sitting,
     time::Instant,
 };
@@ -21,9 +22,9 @@ impl State {
     }
 
     /// Who has this number, or had it until they were removed.
-    pub fn registration(&self, candidate: CandidateId) -> Option<Person<'_>> {
-        let registered = self.candidate(candidate).map(Person::from);
-        registered.or_else(|| Some(self.removal(candidate)?.person()))
+    pub fn registration(&self, candidate: CandidateId) -> Option<&Candidate> {
+        self.candidate(candidate)
+            .or_else(|| Some(&self.removal(candidate)?.candidate))
     }
 
     /// Every number that has a [`Self::registration`], in ascending order.
@@ -38,10 +39,7 @@ impl State {
 
     /// Who has this number in a sitting and its results.
     pub fn person(&self, sitting: SittingId, candidate: CandidateId) -> Option<Person<'_>> {
-        Some(
-            self.roster_history
-                .person(sitting, candidate, self.registration(candidate)?),
-        )
+        Some(self.roster_history.person(sitting, self.registration(candidate)?))
     }
 
     /// Whether somebody corrected how the results of a sitting name this candidate.

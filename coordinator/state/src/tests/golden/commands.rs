@@ -458,7 +458,7 @@ fn each_command_has_the_level_of_the_version_that_brought_it() {
             40..=41 => 3,
             42..=43 => 4,
             44..=47 => 5,
-            48..=51 => 6,
+            48..=52 => 6,
             _ => panic!("say here which level {command:?} has; a released level takes no more commands"),
         };
         assert_eq!(command.spec().level, level, "{command:?}");

@@ -36,6 +36,12 @@ pub(super) fn commands() -> Vec<(&'static str, Command)> {
                 reason: "x".into(),
             },
         ),
+        (
+            "3402",
+            Command::RestoreCandidate {
+                candidate: CandidateId(2),
+            },
+        ),
     ]
 }
 

@@ -17,7 +17,7 @@ const FIRST_NOTE: u64 = 0x4e45_4544_0000;
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum Need {
-    /// Extra time. The roster has it as [`crate::roster::Candidate::extra_permille`], never among the others.
+    /// Extra time. The roster has it as `extra_permille`, never among the others.
     Time = 0,
     /// Somebody enters the answers for the candidate.
     Scribe = 1,

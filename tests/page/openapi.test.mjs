@@ -19,6 +19,7 @@ async function faults(document) {
 
 for (const name of readdirSync(FOLDER).filter((file) => file.endsWith(".openapi.json"))) {
   test(`${name} is valid OpenAPI`, async () => assert.deepEqual(await faults(read(name)), []));
+  test(`${name} names no Rust path or constant`, () => assert.equal(JSON.stringify(read(name)).match(/\w+::\w+|\b[A-Z_]+_MAX\b/gu), null));
 }
 
 /** A fault, how it is made, and words that the report of it has. */

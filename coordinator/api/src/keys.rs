@@ -84,7 +84,7 @@ pub struct KeyEffect {
     pub lose: u64,
     /// How many candidates keep their total.
     pub same: u64,
-    /// The first of those whose marks change, at most [`CHANGES_NAMED_MAX`].
+    /// The first of those whose marks change, at most 1,000.
     pub candidates: Vec<MarksChange>,
 }
 

@@ -31,7 +31,7 @@ pub struct Scored {
     /// Candidates whose total is another than in the results that stood before.
     #[serde(default)]
     pub changed: u64,
-    /// The first of them, at most [`super::CHANGES_NAMED_MAX`], and what it comes from.
+    /// The first of them, at most 1,000, and what it comes from.
     #[serde(default)]
     pub changes: Vec<MarksChange>,
     /// What a reader of the new scores must know.

@@ -74,7 +74,7 @@ pub struct Decide {
     pub reason: String,
 }
 
-/// Corrects names in the results of one sitting; at most [`protocol::limits::ROSTER_PAGE_MAX`] at once.
+/// Corrects names in the results of one sitting; at most 500 at once.
 #[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct CorrectNames {

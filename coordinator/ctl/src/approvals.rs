@@ -33,7 +33,7 @@ pub(super) enum ApprovalCommand {
     Reject {
         /// The request's id, as `approval list` shows it
         request: String,
-        /// Why; the centre records it with your name
+        /// Why; the coordinator's log has it, with your name
         #[arg(long)]
         reason: String,
         #[command(flatten)]

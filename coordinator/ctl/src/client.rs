@@ -16,6 +16,9 @@ use serde::de::DeserializeOwned;
 
 use super::{context::Context, discovery::Discovery, failure::Failure, upload::Upload};
 
+/// How every version begins its 404 for a path that it lacks. The problem's type is the same as for a missing thing.
+const UNKNOWN_PATH: &str = "there is nothing here";
+
 /// How long a coordinator may take to accept the connection. The TLS handshake alone takes 2 s at 16 kbit/s.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 /// How long a request may move no byte either way: scoring 40,000 attempts is the longest. TCP's keep-alive finds a dead line sooner.
@@ -116,7 +119,12 @@ impl Client {
                     return Ok(response);
                 }
                 Ok(response) => {
-                    let problem = refused(response).await;
+                    let mut problem = refused(response).await;
+                    if problem.detail.starts_with(UNKNOWN_PATH) {
+                        problem.detail = format!(
+                            "{base} does not know this request; if it runs an older version than this parikshactl, upgrade it"
+                        );
+                    }
                     // It did nothing, and never will.
                     let is_gone = problem.kind.rsplit(':').next() == Some(REMOVED);
                     let failure = Failure::from_problem(problem);

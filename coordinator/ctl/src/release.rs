@@ -5,6 +5,7 @@ use std::path::PathBuf;
 use clap::Subcommand;
 use ops_api::{
     AddOfficer, Decided, MakeShares, OfficerRow, ScheduleRequest, WithdrawRequest,
+    operations::approvals::ListRequests,
     operations::papers::{
         AppointOfficer, DealShares, ListOfficers, ReleasePaper, RemoveOfficer, ScheduleRelease,
         UnscheduleRelease, WithdrawPaper,
@@ -156,16 +157,13 @@ pub(super) async fn run(command: ReleaseCommand, client: &Client, output: &Outpu
             output.show(&decided, summary)
         }
         ReleaseCommand::Schedule { paper, at, officer } => {
-            let at = at.resolve_ms(times::now_ms());
-            let body = ScheduleRequest { at };
-            let decided = officer.on(client)?.call(ScheduleRelease { paper, body }).await?;
-            output.show(&decided, |decided| {
-                let what = format!("{} ({})", decided.what, times::shown(at));
-                summary(&Decided {
-                    what,
-                    ..decided.clone()
-                })
-            })
+            schedule(
+                paper,
+                at.resolve_ms(times::now_ms()),
+                &officer.on(client)?,
+                output,
+            )
+            .await
         }
         ReleaseCommand::Unschedule { paper, officer } => {
             let decided = officer.on(client)?.call(UnscheduleRelease { paper }).await?;
@@ -197,6 +195,33 @@ pub(super) async fn run(command: ReleaseCommand, client: &Client, output: &Outpu
             output.show(&made.decided, summary)
         }
     }
+}
+
+async fn schedule(paper: String, at: i64, client: &Client, output: &Output) -> Result<(), Failure> {
+    let body = ScheduleRequest { at };
+    let decided = client.call(ScheduleRelease { paper, body }).await?;
+    output.show(&decided, |decided| {
+        let what = format!("{} ({})", decided.what, times::shown(at));
+        summary(&Decided {
+            what,
+            ..decided.clone()
+        })
+    })?;
+    // Two officers who both type `+30m` name different instants. The request stands even if the list cannot be had.
+    for other in client.call(ListRequests {}).await.unwrap_or_default() {
+        if let Some(theirs) = other
+            .release_at
+            .filter(|theirs| other.paper == decided.paper && *theirs != at)
+        {
+            output.warn(&format!(
+                "{} has asked for another instant, {}. To agree to that one: parikshactl approval approve {}",
+                other.by,
+                times::shown(theirs),
+                other.id
+            ));
+        }
+    }
+    Ok(())
 }
 
 pub(super) async fn officers(

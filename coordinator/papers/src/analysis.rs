@@ -114,7 +114,7 @@ pub struct ItemReport {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct GivenReport {
     /// An option's number, a number, an order (`3,1,2`), a pair (`1-2`), a part's (`2:3`); `other` for all beyond
-    /// [`LABELS_MAX`].
+    /// the first 200.
     pub given: String,
     /// The same in the question's words, where the numbers in `given` are not the places in the paper's file.
     #[serde(default, skip_serializing_if = "String::is_empty")]

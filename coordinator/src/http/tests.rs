@@ -97,6 +97,9 @@ async fn a_renamed_district_keeps_its_former_names_for_rosters_and_commands() {
         &["rename", "Pune", "Aurangabad"],
         &["rename", "Pune", NEW],
         &["rename", "Pune", " "],
+        &["rename", "Pune", "1"],
+        &["rename", "Pune", "All"],
+        &["rename", "Pune", "a,b"],
         &["rename", "Atlantis", "Thane"],
     ] {
         assert_eq!(district(refused).await, 4, "{refused:?}");

@@ -132,6 +132,7 @@ async fn propose(
         _ => return Err(ServiceError::fault("a decision gave an unexpected answer")),
     };
     let (done, now) = (first.is_none(), service.now());
+    tracing::info!(by = caller.audit_name(), what, done, "a decision was recorded");
     // So that the list of requests here is current. The decision stands even if this coordinator lags.
     let applied = service.wait_until_applied(|state| {
         let pending = state.pending_requests(now).find(|row| row.act == *act);
@@ -176,13 +177,12 @@ fn describe(state: &State, row: &ApprovalRow) -> PendingRequest {
         }
         Act::Withdraw { reason, .. } => request.reason = Some(reason.clone()),
         Act::DealShares { need, .. } => request.shares_needed = Some(*need),
+        Act::AddOfficer { .. } | Act::AppointOfficer { .. } => request.what.insert_str(0, "adding "),
         // `what` says all of these.
         Act::Release(_)
         | Act::Unschedule(_)
         | Act::Deal(_)
-        | Act::AddOfficer { .. }
         | Act::RemoveOfficer { .. }
-        | Act::AppointOfficer { .. }
         | Act::DismissOfficer { .. } => {}
     }
     request

@@ -9,6 +9,9 @@ use state::{Command, Outcome, State};
 
 use super::{Caller, Handler, Service, ServiceError};
 
+/// The word for all districts that there are now.
+pub(super) const ALL: &str = "all";
+
 impl Handler for ListDistricts {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
         Ok(service.centre.read(rows))
@@ -29,6 +32,12 @@ impl Handler for AddDistrict {
 impl Handler for RenameDistrict {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let (district, name) = (find(&service, &self.district)?, self.body.name.trim());
+        // A former name is never free again, so such a name would hide another district for good.
+        if name.parse::<u64>().is_ok() || name.eq_ignore_ascii_case(ALL) || name.contains(',') {
+            return Err(ServiceError::bad_request(format!(
+                "`{name}` would mean other districts in a list; choose a name that is no number, is not `{ALL}` and has no comma"
+            )));
+        }
         let command = Command::RenameDistrict {
             district,
             name: name.to_owned(),

@@ -4,14 +4,15 @@ use ops_api::{
     PlanWarning, PlannedSitting, SittingRow,
     operations::sittings::{ListLostSittings, ListSittings, PlanSitting, TakeBackSitting},
 };
-use protocol::{gate::VersionRange, hash::Hash, time::Instant};
+use protocol::{
+    gate::{Version, VersionRange},
+    hash::Hash,
+    time::Instant,
+};
 use state::{Command, NewSitting, Outcome, State};
 
 use super::{Caller, Handler, Remedy, Service, ServiceError, districts, lookup::paper_ref};
 use crate::query;
-
-/// The word for all districts that there are now.
-const ALL: &str = "all";
 
 /// A client turns "now" into a time by its own clock, which may be this far behind.
 const CLIENT_SKEW_MS: i64 = 5 * 60_000;
@@ -49,7 +50,7 @@ impl Handler for PlanSitting {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let request = self.body;
         let districts = match request.districts.as_slice() {
-            [word] if word == ALL => service
+            [word] if word == districts::ALL => service
                 .centre
                 .read(|state| state.districts().map(|(id, _)| id).collect()),
             named => named
@@ -61,6 +62,14 @@ impl Handler for PlanSitting {
             min: request.node_min,
             max: request.node_max,
         };
+        if let (Ok(min), Ok(max)) = (versions.min.parse::<Version>(), versions.max.parse())
+            && min > max
+        {
+            return Err(ServiceError::bad_request(format!(
+                "no node's version is at least {} and at most {}; swap the two",
+                versions.min, versions.max
+            )));
+        }
         let sitting = NewSitting {
             title: request.title,
             paper: paper_ref(&request.paper)?,

@@ -39,6 +39,9 @@ fn wrong(catalogue: &Catalogue, program: &str) -> Vec<(Instant, String)> {
         let Some(sitting) = catalogue.sittings.get(&gate.sitting) else {
             continue;
         };
+        if catalogue.withdrawn.contains_key(&sitting.paper) {
+            continue;
+        }
         let notice = catalogue.papers.get(&sitting.paper);
         for why in failures(catalogue, district, gate, notice, program) {
             wrong.push((sitting.closes, format!("sitting {}: {why}", sitting.id)));

@@ -115,7 +115,7 @@ pub struct RosterEntry {
     pub access_code: Option<String>,
 }
 
-/// A chunk of a roster, at most [`protocol::limits::ROSTER_PAGE_MAX`] candidates; taken whole or not at all.
+/// A chunk of a roster, at most 500 candidates; taken whole or not at all.
 #[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct RosterChunk {
@@ -183,7 +183,7 @@ pub enum OnExam {
 /// A page of the registered candidates, by number.
 #[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 pub struct Registered {
-    /// At most [`REGISTERED_PAGE`]; never with an access code.
+    /// At most 5,000; never with an access code.
     pub candidates: Vec<RosterEntry>,
     /// Where the next page begins (`?after=`); none after the last.
     pub next_after: Option<u32>,

@@ -13,7 +13,7 @@ use crate::{
     http::Settings,
 };
 
-fn told(node: &Node, document: Document) {
+fn deliver(node: &Node, document: Document) {
     let revision = Revision(node.feed.catalogue().revision.0 + 1);
     node.feed.store(vec![FeedEntry { revision, document }]).unwrap();
 }
@@ -33,7 +33,7 @@ async fn a_withdrawn_paper_is_given_out_no_more_and_answers_stay() {
     let save = |seq: u32| json!({ "responses": [{ "item": 1, "seq": seq, "response": { "choice": 2 } }] });
     let saved = node.post("attempt/responses", &token, &save(1)).await.ok();
     assert!(saved.get("withdrawn").is_none(), "{saved}");
-    told(&node, withdrawal());
+    deliver(&node, withdrawal());
     let saved = node.post("attempt/responses", &token, &save(2)).await.ok();
     assert_eq!(saved["withdrawn"], "item 3 is misprinted");
     assert_eq!(saved["acknowledged"][0]["state"], "saved");
@@ -89,7 +89,7 @@ async fn shares_open_a_paper_over_a_restart_and_never_a_withdrawn_one() {
     let node = Node::start(directory.path().to_owned(), Settings::default(), sealed()).await;
     let unchecked = node.feed.unlock(paper(), &dealt);
     assert!(matches!(unchecked, Err(UnlockError::NoCheck(_))), "{unchecked:?}");
-    told(
+    deliver(
         &node,
         Document::Check(KeyCheck {
             paper: paper(),
@@ -138,7 +138,7 @@ async fn a_node_that_holds_something_else_than_its_gate_says_which() {
     };
     let before = sitting.opens;
     let says = |gate: &protocol::gate::SittingGate| {
-        told(&node, Document::Gate(gate.clone()));
+        deliver(&node, Document::Gate(gate.clone()));
         node.feed.not_ready("1.2.0", before).join("; ")
     };
     assert_eq!(says(&gate), "");
@@ -158,5 +158,7 @@ async fn a_node_that_holds_something_else_than_its_gate_says_which() {
         [""; 0],
         "it is over"
     );
+    deliver(&node, withdrawal());
+    assert_eq!(says(&newer), "", "a withdrawn sitting blocks nothing");
     node.stop().await;
 }

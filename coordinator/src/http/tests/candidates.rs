@@ -2,9 +2,16 @@
 
 use ops_api::{
     Registered, RosterChecked,
-    operations::candidates::{CandidateRecord, CandidatesFound},
+    operations::candidates::{CandidateRecord, CandidatesFound, ExamStatus},
 };
-use protocol::{ids::CandidateId, needs::Need, roster::is_access_code};
+use protocol::{
+    epoch::Epoch,
+    ids::{AttemptKey, CandidateId, SittingId},
+    needs::Need,
+    record::Event,
+    roster::is_access_code,
+    time::Instant,
+};
 use serde_json::json;
 
 use crate::harness::{self, Cluster};
@@ -131,5 +138,49 @@ async fn a_correction_follows_the_rules_of_a_roster_and_outlives_a_removal_that_
         (record.extra_permille, record.needs),
         (500, [Need::Scribe].into())
     );
+    cluster.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_latest_evicted_exam_is_loaded_and_an_older_one_on_request() {
+    let cluster = cluster().await;
+    let roster = cluster.file(
+        "roster.csv",
+        "number,name,district,access_code\n7,Asha,Pune,ABCD-EFGH-JKLM-NPQR\n",
+    );
+    assert_eq!(run(&cluster, &format!("roster import {roster}")).await, 0);
+    let token = cluster.node_token("pune-1", "Pune").await;
+    let mut node = cluster.join_node(&token).await.unwrap();
+    let centre = cluster.running.centre();
+    for (sitting, opens) in [(SittingId(3), 0), (SittingId(4), 10_000)] {
+        let (candidate, deadline) = (CandidateId(7), Instant(opens + 5_000));
+        let started = Event::Started {
+            epoch: Epoch::UNPROVED,
+            paper: harness::PAPER,
+            deadline,
+        };
+        let frame = node.frame(vec![(AttemptKey { sitting, candidate }, started)]);
+        let frames = vec![frame.bytes().clone()];
+        for command in [
+            harness::sitting("Long ago", Instant(opens), deadline),
+            state::Command::Frames { frames },
+        ] {
+            centre.propose("test", command).await.unwrap();
+        }
+    }
+    let statuses = async |path: &str| {
+        centre.evict_unused();
+        let record: CandidateRecord = cluster.get(path).await;
+        record
+            .exams
+            .iter()
+            .map(|exam| (exam.sitting.0, exam.status))
+            .collect::<Vec<_>>()
+    };
+    assert_eq!(
+        statuses("candidates/7").await,
+        [(3, ExamStatus::Archived), (4, ExamStatus::Open)]
+    );
+    assert_eq!(statuses("candidates/7?sitting=3").await, [(3, ExamStatus::Open)]);
     cluster.stop().await;
 }

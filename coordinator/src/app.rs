@@ -210,6 +210,7 @@ fn serve(
         metrics,
         uploads: Arc::new(tokio::sync::Semaphore::new(settings.ops.uploads_max)),
         uploads_max: settings.ops.uploads_max,
+        limits: Arc::default(),
         own_url: own_url.as_str().into(),
     };
     let router = http::router(&service, Duration::from_millis(settings.ops.read_timeout_ms));

@@ -221,6 +221,7 @@ impl Gateway {
             Open::Move(place) => self.move_node(node, *place, stream).await,
             Open::Certificates(used) => self.note_certificates(node, used, stream).await,
             Open::WebRequest(request) => self.note_web_request(node, request, stream).await,
+            Open::LostChange(change) => self.note_lost_change(node, *change, stream).await,
             Open::Lost(sittings) => {
                 self.note_lost(node, sittings).await;
                 Ok(())

@@ -1,5 +1,6 @@
 //! The cluster's secrets in use: the cluster key, and the CA, paper keys, signing keys and backups that are encrypted under it.
 
+pub(crate) mod account_secrets;
 pub(crate) mod authority;
 pub(crate) mod backup_file;
 pub(crate) mod cluster_key;

@@ -1,19 +1,19 @@
 //! From the state to the shapes of the ops API. Pure reads of one state; handlers call them under the state's lock, so
 //! each is bounded by what it names.
 
-use std::collections::BTreeMap;
+mod sittings;
 
 use ops_api::{
-    AttemptRow, ForkRow, FrameHex, LogRow, NodeRow, PaperRow, ResponseRow, SignedHead, SittingRow,
-    SubmissionRow,
+    AttemptRow, ForkRow, FrameHex, LogRow, NodeRow, PaperRow, ResponseRow, SignedHead, SubmissionRow,
 };
 use protocol::{
     frame::Frame,
     ids::{CandidateId, DistrictId, ItemNo, LogId},
     merge::{LatePolicy, MergedAttempt, Register},
-    sitting::Sitting,
 };
 use state::State;
+
+pub(crate) use self::sittings::{count, district_terms, lost_sittings, sittings};
 
 /// Candidates that are looked at under one lock of the state, so that applying never waits long.
 pub(crate) const CANDIDATES_AT_ONCE: usize = 500;
@@ -58,45 +58,6 @@ pub(crate) fn papers(state: &State) -> Vec<PaperRow> {
         withdrawn: state.withdrawal(paper).is_some(),
     };
     state.papers().map(row).collect()
-}
-
-pub(crate) fn sittings(state: &State) -> Vec<SittingRow> {
-    sitting_rows(state, state.sittings())
-}
-
-/// Those that nodes hold and the centre has lost.
-pub(crate) fn lost_sittings(state: &State) -> Vec<SittingRow> {
-    sitting_rows(state, state.lost_sittings())
-}
-
-fn sitting_rows<'a>(state: &State, sittings: impl Iterator<Item = &'a Sitting>) -> Vec<SittingRow> {
-    let mut counts: BTreeMap<(DistrictId, &str), usize> = BTreeMap::new();
-    for candidate in state.candidates() {
-        *counts.entry((candidate.district, &candidate.batch)).or_default() += 1;
-    }
-    let may_sit = |sitting: &Sitting| {
-        let theirs = counts
-            .iter()
-            .filter(|((district, batch), _)| sitting.includes(*district, batch));
-        theirs.map(|(_, count)| count).sum()
-    };
-    let row = |sitting: &Sitting| SittingRow {
-        id: sitting.id.0,
-        title: sitting.title.clone(),
-        paper: sitting.paper.to_string(),
-        opens: sitting.opens.0,
-        closes: sitting.closes.0,
-        duration_ms: sitting.duration_ms,
-        districts: sitting
-            .districts
-            .iter()
-            .map(|id| district_name(state, *id))
-            .collect(),
-        batch: sitting.batch.clone(),
-        candidates: may_sit(sitting),
-        withdrawn: state.withdrawal(sitting.paper).is_some(),
-    };
-    sittings.map(row).collect()
 }
 
 pub(crate) fn logs(state: &State) -> Vec<LogRow> {

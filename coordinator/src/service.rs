@@ -4,15 +4,19 @@
 //! Nothing here knows of HTTP or terminals. An error names its [`Remedy`] as a value, and each adapter puts that in its own words.
 
 mod access;
+mod accounts;
 mod alarms;
 mod answer_key;
 mod approvals;
 mod attendance;
+mod audit;
 mod blocking;
 mod bundle;
 mod ca;
+mod caller;
 mod candidates;
 mod certificates;
+mod changes;
 mod copies;
 mod districts;
 mod error;
@@ -20,6 +24,7 @@ mod health;
 mod host;
 mod incidents;
 mod keys;
+mod limits;
 mod log_import;
 mod logs;
 mod lookup;
@@ -27,19 +32,25 @@ mod machines;
 mod marks;
 mod metrics;
 mod place;
+mod preview;
 mod probes;
 mod progress;
 mod publish;
 mod receipts;
 mod reconciliation;
+mod refusals;
 mod release;
 mod reopen;
+mod requests;
 mod results;
 mod roster;
+mod sign_in;
+mod sitting_detail;
 mod sittings;
 mod status;
 mod unsealed;
 mod upgrade;
+mod verdicts;
 mod web;
 
 use std::{sync::Arc, time::Duration};
@@ -57,8 +68,9 @@ use crate::{
     raft::{Centre, disk_nearly_full},
     scoring::staleness::Staleness,
 };
-pub(crate) use access::{Caller, Credentials, host_token};
+pub(crate) use access::{Credentials, host_token};
 pub(crate) use alarms::RECOMMENDED_COORDINATORS;
+pub(crate) use caller::Caller;
 pub(crate) use error::{ErrorKind, Remedy, ServiceError};
 pub(crate) use metrics::Gauges;
 
@@ -79,6 +91,7 @@ pub(crate) struct Service {
     pub(crate) staleness: Staleness,
     pub(crate) uploads: Arc<Semaphore>,
     pub(crate) uploads_max: usize,
+    pub(crate) limits: Arc<limits::Limits>,
     /// This coordinator's own address for operators.
     pub(crate) own_url: Arc<str>,
 }
@@ -99,8 +112,15 @@ impl Service {
         caller: Caller,
         request: O,
     ) -> Result<O::Output, ServiceError> {
-        caller.require(O::SPEC.permission)?;
-        request.run(self.clone(), caller).await
+        let parameters = request.parameters();
+        let outcome = match self.authorize(&caller, O::SPEC.permission, &parameters).await {
+            Ok(()) => request.run(self.clone(), caller.clone()).await,
+            Err(error) => Err(error),
+        };
+        match outcome {
+            Ok(output) => Ok(output),
+            Err(error) => Err(self.audit_refusal(&caller, O::SPEC, &parameters, error).await),
+        }
     }
 
     /// A place among the large files that may be in memory at once. It is free again when the permit is dropped.
@@ -135,6 +155,17 @@ impl Service {
 
     async fn propose(&self, caller: &Caller, command: Command) -> Result<Outcome, ServiceError> {
         Ok(self.centre.propose(&caller.audit_name(), command).await?)
+    }
+
+    /// Refuses what needs accounts, changes or the audit log, before anybody reads a preview of it.
+    fn require_upgrade(&self) -> Result<(), ServiceError> {
+        if self.centre.read(State::has_accounts) {
+            return Ok(());
+        }
+        Err(
+            ServiceError::conflict("this is possible once the upgrade of the centre is finished")
+                .remedy(Remedy::FinishUpgrade),
+        )
     }
 
     /// Refuses what would fill a disk of the centre: every coordinator keeps all of it.

@@ -10,6 +10,7 @@ scrape_configs:
   - job_name: pariksha
     scheme: https
     tls_config: { ca_file: pariksha-ca.crt }
+    # A token that reads only metrics: parikshactl token add prometheus --roles metrics --out pariksha.token
     authorization: { credentials_file: pariksha.token }
     static_configs:
       - targets: ["centre-1.example.org:7500", "centre-2.example.org:7500", "centre-3.example.org:7500"]

@@ -32,7 +32,7 @@ use self::{
 use crate::{
     admin,
     app::config::{DataDirectory, NodeSettings},
-    attempts::{Attempts, entitled, expiry, ordered},
+    attempts::{Attempts, amended, entitled, expiry, ordered},
     clock::DistrictTime,
     disk_work::disk_work,
     feed::Feed,
@@ -219,10 +219,11 @@ fn bind_link(settings: &uplink::Settings, identity: &Identity, time: &DistrictTi
     )?)
 }
 
-/// Ends exams whose time is over, gives open ones what the roster says, and opens again what the centre names.
+/// Ends exams whose time is over, gives open ones what the roster and the board say, and opens again what the centre names.
 fn watch_attempts(attempts: &Attempts, settings: &NodeSettings, feed: &Feed, tasks: &Tasks) {
     expiry::start(attempts.clone(), &settings.attempts, tasks);
     entitled::start(attempts.clone(), feed.clone(), tasks);
+    amended::start(attempts.clone(), feed.clone(), tasks);
     ordered::start(attempts.clone(), feed.clone(), tasks);
 }
 

@@ -4,6 +4,7 @@
 //!
 //! Beside them: the tokens that prove who holds an attempt, who is eligible for a sitting, and which exams block a restart.
 
+pub mod amended;
 mod completion;
 pub mod eligibility;
 pub mod entitled;

@@ -18,6 +18,7 @@ mod renew;
 mod restart;
 mod run;
 mod setup;
+mod sitting;
 mod status;
 mod upgrade;
 
@@ -81,6 +82,9 @@ enum Command {
     /// Roster, sittings and papers that are carried here in a file, where there is no line to the centre.
     #[command(subcommand)]
     Feed(feed::FeedCommand),
+    /// Changes to an exam that the board reads out by telephone, where there is no line to the centre.
+    #[command(subcommand)]
+    Sitting(sitting::SittingCommand),
     /// Papers: open one with officers' shares.
     #[command(subcommand)]
     Paper(paper::PaperCommand),
@@ -206,6 +210,7 @@ fn dispatch(command: Command) -> Result<(), Failure> {
         Command::Renew(command) => renew::run(&command),
         Command::Log(command) => log::run(&command),
         Command::Feed(command) => feed::run(&command),
+        Command::Sitting(command) => sitting::run(&command),
         Command::Paper(command) => paper::run(&command),
         Command::Photos(command) => photos::run(&command),
         Command::Answers(command) => answers::run(&command),

@@ -2,6 +2,7 @@
 //! restarted with the WAN cut serves as before. Read by everybody through [`Feed::catalogue`]; written by the follower,
 //! and by the import of a bundle. Reading never waits for the network.
 
+mod amendments;
 mod as_of;
 mod blobs;
 pub mod bundles;
@@ -14,6 +15,7 @@ mod follower;
 mod former_candidates;
 mod import;
 mod lapsed;
+mod logging;
 mod readiness;
 #[cfg(test)]
 mod tests;
@@ -40,11 +42,13 @@ pub use catalogue::Catalogue;
 pub use follower::{Settings, start};
 pub use import::{Age, Origin};
 
+use amendments::Amendments;
 use as_of::AsOfFile;
 use blobs::Blobs;
 use document_file::{DocumentFile, Documents, keep_newer};
 use former_candidates::{Cause, FormerCandidates};
 use lapsed::Lapsed;
+use logging::log_change;
 use readiness::Readiness;
 use unlocked::Unlocked;
 
@@ -74,6 +78,7 @@ struct Disk {
     documents: Documents,
     former: FormerCandidates,
     lapsed: Lapsed,
+    amendments: Amendments,
     unlocked: Unlocked,
     as_of: AsOfFile,
     /// Whether the centre has removed this node.
@@ -94,6 +99,7 @@ impl Disk {
         let mut catalogue = Catalogue::of(&self.documents, roster, revision);
         self.former.join(&mut catalogue);
         self.lapsed.join(&mut catalogue);
+        self.amendments.join(&mut catalogue);
         self.unlocked.join(&mut catalogue);
         if let Some(held) = &self.drill {
             drill::join(held, &mut catalogue);
@@ -164,6 +170,7 @@ impl Feed {
         let (file, documents) = DocumentFile::open(&feed).map_err(failed)?;
         let former = FormerCandidates::open(&feed).map_err(failed)?;
         let lapsed = Lapsed::open(&feed).map_err(failed)?;
+        let amendments = Amendments::open(&feed, &documents).map_err(failed)?;
         let unlocked = Unlocked::open(&feed).map_err(failed)?;
         let knows_gates = feed.join("gates");
         let left = feed.join("removed");
@@ -173,6 +180,7 @@ impl Feed {
             documents,
             former,
             lapsed,
+            amendments,
             unlocked,
             as_of: AsOfFile::open(&feed),
             has_left: left.exists(),
@@ -245,6 +253,9 @@ impl Feed {
         if fresh.is_empty() {
             return Ok(());
         }
+        disk.amendments
+            .keep(amendments::among(&fresh))
+            .map_err(failed("amendments"))?;
         let before = self.catalogue();
         let is_roster = |entry: &FeedEntry| matches!(entry.document, Document::Roster(_));
         let same = (!fresh.iter().any(is_roster)).then_some(&*before);
@@ -283,6 +294,9 @@ impl Feed {
 
     /// Puts documents in the place of the held ones and lets go of others, in one write.
     fn rewrite(&self, disk: &mut Disk, instead: &[FeedEntry], gone: &[DocumentKey]) -> Result<(), FeedError> {
+        disk.amendments
+            .keep(amendments::among(instead))
+            .map_err(failed("amendments"))?;
         let cause = erasure::cause_of(&disk.documents, instead, gone);
         let mut documents = disk.documents.clone();
         let has = instead.iter().map(|entry| entry.document.key());
@@ -335,6 +349,7 @@ impl Feed {
             documents,
             former,
             lapsed,
+            amendments,
             unlocked,
             as_of: _,
             has_left: _,
@@ -345,6 +360,7 @@ impl Feed {
             file.write_anew(documents)?;
             former.write()?;
             lapsed.write()?;
+            amendments.write()?;
             unlocked.write()?;
         }
         drop(disk);
@@ -447,40 +463,4 @@ impl Feed {
 fn failed(file: &str) -> impl FnOnce(io::Error) -> FeedError {
     let path = PathBuf::from("feed").join(file);
     move |source| FeedError::File { path, source }
-}
-
-fn log_change(entry: &FeedEntry) {
-    let revision = entry.revision.0;
-    match &entry.document {
-        Document::District(district) => tracing::info!(revision, district = %district.name, "district known"),
-        Document::Directory(directory) => {
-            tracing::info!(revision, nodes = directory.nodes.len(), "directory changed");
-        }
-        Document::Roster(page) => {
-            tracing::info!(
-                revision,
-                page = page.page,
-                candidates = page.candidates.len(),
-                "roster page changed"
-            );
-        }
-        Document::Sitting(sitting) => tracing::info!(revision, sitting = %sitting.id, "sitting known"),
-        Document::Paper(notice) => tracing::info!(revision, paper = %notice.paper, "paper announced"),
-        Document::Release(release) => tracing::info!(revision, paper = %release.paper, "paper released"),
-        Document::Gate(gate) => tracing::info!(revision, sitting = %gate.sitting, "gate known"),
-        Document::Check(check) => tracing::info!(revision, paper = %check.paper, "check value known"),
-        Document::Authorities(_) => tracing::info!(revision, "the cluster's CA has changed"),
-        Document::WebCertificates(_) => tracing::info!(revision, "certificates for browsers changed"),
-        Document::Needs(page) => tracing::info!(revision, page = page.page, "needs changed"),
-        Document::Reopenings(_) => tracing::info!(revision, "the centre wants an exam opened again"),
-        Document::FormerKeys(_) => {
-            tracing::info!(
-                revision,
-                "the key of candidates' tokens was replaced; who sits goes on with theirs"
-            );
-        }
-        Document::Withdrawal(withdrawal) => {
-            tracing::warn!(revision, paper = %withdrawal.paper, "paper withdrawn");
-        }
-    }
 }

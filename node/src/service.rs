@@ -1,4 +1,4 @@
-//! The invigilator's operations: unlock, extend, reopen, open a paper, import an answers file, confirm the clock, list needs.
+//! The invigilator's operations: unlock, extend, reopen, open a paper, enter a telephone code, import an answers file, confirm the clock, list needs.
 //!
 //! Each is a method of [`Service`] from a [`Caller`] and a request to a typed result or an [`Error`]. An adapter, such as the
 //! operator port in [`crate::admin`], authenticates the caller and turns the outcome into its own kind of reply. Nothing here
@@ -11,16 +11,16 @@ mod extend;
 mod lookup;
 mod needs;
 mod open_paper;
-mod rate_limiter;
 mod readiness;
 mod reopen;
 mod status;
+mod telephone;
 mod unlock;
 
 use std::sync::Arc;
 
 use bytes::Bytes;
-use daemon::Tasks;
+use daemon::{Tasks, rate_limiter::RateLimiter};
 use protocol::ids::NodeId;
 use tokio::sync::oneshot;
 
@@ -31,10 +31,10 @@ pub use needs::{Presence, WithNeeds};
 pub use open_paper::{OpenPaperForm, OpenPaperReply};
 pub use reopen::{ReopenForm, ReopenedAttempt};
 pub use status::{Certificates, Report};
+pub use telephone::{CodeEntered, CodeForm};
 pub use unlock::{UnlockForm, UnlockReply, UnlockedAttempt};
 
 use answers_file::{Imported, Importer};
-use rate_limiter::RateLimiter;
 
 use crate::{
     attempts::Attempts,
@@ -58,6 +58,7 @@ pub enum Caller {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub(crate) enum Operation {
     OpenPaper,
+    EnterCode,
     ImportAnswers,
     Unlock,
     Extend,
@@ -68,7 +69,7 @@ impl Operation {
     /// How many calls a minute are allowed, and what the next caller is told. 120 is enough for a large room.
     pub(crate) fn limit(self) -> (usize, &'static str) {
         match self {
-            Self::OpenPaper => (10, "too many tries; wait a minute and try again"),
+            Self::OpenPaper | Self::EnterCode => (10, "too many tries; wait a minute and try again"),
             Self::ImportAnswers => (120, "too many files; wait a minute and import the rest"),
             Self::Unlock => (120, "too many were unlocked; wait a minute and unlock the rest"),
             Self::Extend => (
@@ -120,7 +121,7 @@ impl Service {
         Self {
             deps: Arc::new(deps),
             tasks,
-            limiter: Arc::new(RateLimiter::new()),
+            limiter: Arc::new(RateLimiter::new(60_000)),
         }
     }
 

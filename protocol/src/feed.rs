@@ -5,6 +5,7 @@ use numbered::numbered;
 use serde::{Deserialize, Serialize};
 
 use crate::{
+    amendment::{Replacement, SittingAmendment},
     checkpoint::PublicKey,
     codec,
     gate::SittingGate,
@@ -38,6 +39,10 @@ pub const WEB_SINCE: u16 = 7;
 /// The version of the protocol between members since which a node reads [`crate::wire::centre::FeedMessage::AsOf`] and answers
 /// [`crate::wire::peer::Open::Bundle`].
 pub const BUNDLES_SINCE: u16 = 8;
+
+/// The version of the protocol between members since which a node reads [`Document::Amendment`] and what follows it, and a coordinator
+/// takes [`crate::wire::centre::Open::LostChange`].
+pub const AMENDMENTS_SINCE: u16 = 11;
 
 /// A document with its place in the feed.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -106,6 +111,12 @@ pub enum Document {
     Needs(NeedsPage) = 12,
     /// For the district's nodes, chains of certificates that browsers trust, PEM. Only on links since [`WEB_SINCE`].
     WebCertificates(Vec<(NodeId, String)>) = 13,
+    /// What the board has changed of a sitting in this district. This and what follows only on links since [`AMENDMENTS_SINCE`].
+    Amendment(SittingAmendment) = 14,
+    /// A reserve or a resit. It is no [`Document::Sitting`], because an older node would offer that to everybody.
+    Replacement(Sitting, Replacement) = 15,
+    /// The secret by which this district checks [telephone codes](crate::telephone).
+    TelephoneKey(Hash) = 16,
 }
 
 /// What tells documents apart: a newer one with the same key replaces the older.
@@ -140,6 +151,10 @@ pub enum DocumentKey {
     Needs(u32) = 12,
     /// The certificates that browsers trust.
     WebCertificates = 13,
+    /// The changes to one sitting.
+    Amendment(SittingId) = 14,
+    /// The key of telephone codes.
+    TelephoneKey = 15,
 }
 
 impl Document {
@@ -149,7 +164,9 @@ impl Document {
             Self::District(_) => DocumentKey::District,
             Self::Directory(_) => DocumentKey::Directory,
             Self::Roster(page) => DocumentKey::Roster(page.page),
-            Self::Sitting(sitting) => DocumentKey::Sitting(sitting.id),
+            Self::Amendment(amended) => DocumentKey::Amendment(amended.sitting),
+            Self::TelephoneKey(_) => DocumentKey::TelephoneKey,
+            Self::Sitting(sitting) | Self::Replacement(sitting, _) => DocumentKey::Sitting(sitting.id),
             Self::Paper(notice) => DocumentKey::Paper(notice.paper),
             Self::Release(release) => DocumentKey::Release(release.paper),
             Self::Gate(gate) => DocumentKey::Gate(gate.sitting),
@@ -181,6 +198,7 @@ impl Document {
             Self::FormerKeys(_) => FORMER_KEYS_SINCE,
             Self::Authorities(_) | Self::Reopenings(_) | Self::Needs(_) => AUTHORITIES_SINCE,
             Self::WebCertificates(_) => WEB_SINCE,
+            Self::Amendment(_) | Self::Replacement(..) | Self::TelephoneKey(_) => AMENDMENTS_SINCE,
         }
     }
 }
@@ -221,7 +239,7 @@ impl std::fmt::Debug for FormerTokenKey {
 }
 
 /// Nodes and coordinators.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Directory {
     /// All nodes of the state.
     pub nodes: Vec<NodeEntry>,

@@ -105,6 +105,13 @@ impl GrantId {
     /// The time that the candidate is entitled to beyond what the exam began with, in all: a disability that was entered, or
     /// said, after the start. Kept apart from [`GrantId::EXTRA_TIME`], so that the two add up; the greatest counts here too.
     pub const ENTITLED_TIME: Self = Self(1);
+
+    /// The time that the board added to the sitting, in all. It adds to what a hall gave.
+    pub const BOARD_TIME: Self = Self(2);
+
+    /// What the planned close would have cut off an attempt in a sitting that starts late. It is no extra time: with it, the attempt has
+    /// the plain duration at most.
+    pub const LATE_START: Self = Self(3);
 }
 
 impl Sequence {

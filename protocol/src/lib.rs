@@ -9,7 +9,9 @@
 //! Variants of what is stored or sent are numbered (`protocol/numbered`), fields are added at the end. [`codec::golden`] holds
 //! what was once written against what is read and written today.
 
+pub mod amendment;
 pub mod answers_file;
+pub mod audit;
 pub mod bundle;
 pub mod checkpoint;
 pub mod cluster;
@@ -35,10 +37,12 @@ pub mod receipt;
 pub mod receipt_text;
 pub mod record;
 pub mod response;
+pub mod role;
 pub mod roster;
 pub mod sealed;
 pub mod shares;
 pub mod sitting;
+pub mod telephone;
 pub mod time;
 pub mod token;
 pub mod watermark;

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     epoch::{Epoch, Stays},
-    ids::{CandidateId, DeviceTag, DistrictId, SittingId},
+    ids::{CandidateId, DeviceTag, DistrictId, GrantId, SittingId},
     time::Instant,
 };
 
@@ -46,6 +46,24 @@ pub struct AttemptClaim {
     /// [`crate::ids::GrantId::ENTITLED_TIME`]); an older node's token names none.
     #[serde(default)]
     pub entitled_ms: u32,
+    /// How much of it is [`GrantId::BOARD_TIME`], in milliseconds. An older node's token names none.
+    #[serde(default)]
+    pub board_ms: u32,
+    /// How much of it is [`GrantId::LATE_START`], in milliseconds. An older node's token names none.
+    #[serde(default)]
+    pub late_start_ms: u32,
+}
+
+impl AttemptClaim {
+    /// The grants that are part of the deadline. A node that takes the attempt over records each by itself, or it would count twice.
+    pub fn grants(&self) -> [(GrantId, u32); 4] {
+        [
+            (GrantId::EXTRA_TIME, self.extra_time_ms),
+            (GrantId::ENTITLED_TIME, self.entitled_ms),
+            (GrantId::BOARD_TIME, self.board_ms),
+            (GrantId::LATE_START, self.late_start_ms),
+        ]
+    }
 }
 
 impl Claims {

@@ -1,8 +1,10 @@
 //! A system that the released version set up is upgraded machine by machine while people sit, goes back, and forward again.
 
+mod old_clients;
+
 use std::{
     collections::BTreeMap,
-    path::Path,
+    path::{Path, PathBuf},
     process::Stdio,
     sync::{Arc, atomic::Ordering},
     time::Duration,
@@ -20,8 +22,6 @@ use tests::{
 use tokio::process::{Child, Command};
 
 use crate::campaign::{BRISK, Campaign, seed};
-
-const RELEASED: &str = "../shared/released/13700c9/pariksha.zst";
 
 /// Who is restarted together: a majority of the centre and one of Mumbai's two nodes always run.
 const TURNS: [&[&str]; 5] = [
@@ -167,14 +167,14 @@ async fn needs_wait_for_an_old_node(mut machines: Machines<'_>, released: &Path)
     says("needs", "scribe").await
 }
 
-#[tokio::test(flavor = "multi_thread")]
-async fn rolling_upgrade() -> anyhow::Result<()> {
-    let (packed, folder) = (workspace().join(RELEASED), tempfile::tempdir()?);
+/// A released program, where it is at hand.
+async fn unpack(version: &str, folder: &Path) -> anyhow::Result<Option<PathBuf>> {
+    let packed = workspace().join(format!("../shared/released/{version}/pariksha.zst"));
     if !packed.exists() || !cfg!(target_arch = "x86_64") {
-        println!("NOTICE: rolling_upgrade is skipped: {RELEASED} is not here, or not for this machine");
-        return Ok(());
+        println!("NOTICE: skipped: the program of {version} is not here, or not for this machine");
+        return Ok(None);
     }
-    let released = folder.path().join("pariksha");
+    let released = folder.join("pariksha");
     let unpacked = Command::new("zstd")
         .arg("-dq")
         .arg(packed)
@@ -183,6 +183,15 @@ async fn rolling_upgrade() -> anyhow::Result<()> {
         .status();
     ensure!(unpacked.await.context("zstd")?.success());
     std::fs::set_permissions(&released, std::os::unix::fs::PermissionsExt::from_mode(0o700))?;
+    Ok(Some(released))
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn rolling_upgrade() -> anyhow::Result<()> {
+    let folder = tempfile::tempdir()?;
+    let Some(released) = unpack("13700c9", folder.path()).await? else {
+        return Ok(());
+    };
     let (mut campaign, later) = begin(&released).await?;
     let mut machines = Machines {
         cluster: &campaign.cluster,

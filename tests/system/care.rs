@@ -117,13 +117,21 @@ async fn a_node_serves_a_certificate_of_the_boards_ca(cluster: &Cluster) -> anyh
 }
 
 /// Gives the backup's file.
-async fn only_a_whole_backup_opens_and_only_with_its_key(cluster: &Cluster) -> anyhow::Result<String> {
-    let (file, key) = (cluster.path("centre.backup"), cluster.plan.cluster_key());
+pub(crate) async fn backup(cluster: &Cluster) -> anyhow::Result<String> {
+    let file = cluster.path("centre.backup");
     let backup = format!("backup {} --data", file.display());
     let made = said(&given("as-coordinator", &backup, &cluster.plan.coordinator(1).data).await?);
     ensure!(
         made.contains("restored as a check") && made.ends_with("exit 0"),
         "{made}"
+    );
+    Ok(file.display().to_string())
+}
+
+async fn only_a_whole_backup_opens_and_only_with_its_key(cluster: &Cluster) -> anyhow::Result<String> {
+    let (file, key) = (
+        std::path::PathBuf::from(backup(cluster).await?),
+        cluster.plan.cluster_key(),
     );
     let whole = fs::read(&file)?;
     ensure!(!whole.windows(6).any(|part| part == b"nashik"));
@@ -177,13 +185,18 @@ async fn a_system_is_checked_drilled_backed_up_and_restored() -> anyhow::Result<
     oracle::judge(&cluster, &exam, &memories, sitting).await?;
     let refused = restored(&cluster, &backup, cluster.path("second-centre")).await?;
     ensure!(refused.contains("never be two centres"), "{refused}");
+    restore(&mut cluster, &backup).await?;
+    println!("{}", oracle::judge(&cluster, &exam, &memories, sitting).await?);
+    Ok(())
+}
+
+/// Destroys the centre, and starts everything again from a backup.
+pub(crate) async fn restore(cluster: &mut Cluster, backup: &str) -> anyhow::Result<()> {
     for place in cluster.plan.coordinators() {
         cluster.kill(&place.name).await?;
         fs::remove_dir_all(&place.data)?;
     }
-    let text = restored(&cluster, &backup, cluster.plan.coordinator(1).data).await?;
+    let text = restored(cluster, backup, cluster.plan.coordinator(1).data).await?;
     ensure!(text.ends_with("exit 0"), "{text}");
-    cluster.restart().await?;
-    println!("{}", oracle::judge(&cluster, &exam, &memories, sitting).await?);
-    Ok(())
+    cluster.restart().await
 }

@@ -1,5 +1,6 @@
 //! Whole-system tests: real processes, real sockets, real disks. Each starts a cluster of its own.
 
+mod accounts;
 mod alarms;
 mod answers_file;
 mod bad_input;
@@ -8,6 +9,7 @@ mod candidates;
 mod cards;
 mod care;
 mod careless;
+mod changes;
 mod coordinators;
 mod disks;
 mod evidence;
@@ -29,6 +31,7 @@ mod roster;
 mod sealed;
 mod season;
 mod second_day;
+mod staff;
 mod status;
 mod stops;
 mod swarm;

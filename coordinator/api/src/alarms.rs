@@ -101,7 +101,7 @@ pub enum AlarmKind {
         /// How many the centre accepts.
         max: u64,
     },
-    /// The centre was restored from a backup that lacks sittings which nodes have.
+    /// The centre was restored from a backup that lacks sittings which nodes have, or changes to them.
     SittingsLost {
         /// The numbers of those sittings.
         sittings: Vec<u32>,

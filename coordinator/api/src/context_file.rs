@@ -20,7 +20,8 @@ pub struct ContextFile {
     pub urls: Vec<String>,
     /// The cluster CA's certificate, PEM.
     pub ca: String,
-    /// The operators' token, sent as a bearer token.
+    /// The operators' token, sent as a bearer token. Empty in the file of somebody who signs in.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
     pub token: String,
 }
 

@@ -4,7 +4,7 @@ use protocol::ids::{CandidateId, SittingId};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::InputError;
+use crate::{Decided, InputError};
 
 /// Candidates that are named with their marks; the others are counted.
 pub const CHANGES_NAMED_MAX: usize = 1_000;
@@ -28,6 +28,9 @@ pub struct KeyCorrected {
     /// The paper's sittings whose scores were computed under an earlier key.
     #[serde(default)]
     pub score_again: Vec<ScoreAgain>,
+    /// Present while it waits for a second officer. The other fields then say what would be.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub waits: Option<Decided>,
 }
 
 /// A sitting that must be scored again for a corrected key to count.

@@ -19,6 +19,7 @@ pub mod officer_secret;
 mod operation;
 pub mod operations;
 mod parameter;
+mod permission;
 mod problem;
 mod release;
 mod reopen;
@@ -42,7 +43,7 @@ pub use keys::{CHANGES_NAMED_MAX, KeyChange, KeyCorrected, KeyEffect, KeyPreview
 pub use marks::{
     ChangedMark, MarkedQuestion, MarkingRow, MarksTaken, MarksWithdrawn, SetTolerance, SittingItem,
 };
-pub use operation::{Body, BodyKind, Method, Operation, Output, Permission, Reply, Spec, Upload, Visit};
+pub use operation::{Body, BodyKind, Method, Operation, Output, Reply, Spec, Upload, Visit};
 pub use operations::{
     districts::{
         Concerned, DistrictName, DistrictRow, OnExam, REGISTERED_PAGE, Registered, RosterChecked,
@@ -55,6 +56,7 @@ pub use operations::{
     sittings::{CreateSitting, PlanWarning, PlannedSitting, SittingRow},
 };
 pub use parameter::{BadRequest, Parameter, Parameters};
+pub use permission::Permission;
 pub use problem::ProblemBody;
 pub use release::{
     AddOfficer, Decided, MakeShares, OfficerRow, ScheduleRequest, ShareRow, SharesMade, WithdrawRequest,
@@ -69,7 +71,10 @@ pub use review::{
     ReviewRow, ShownName,
 };
 pub use scores::{AnalysisRow, ChangedItem, ChangedRow, ScoreSetRow};
-pub use status::{CandidateCounts, CoordinatorRow, DistrictStatus, NodeStatus, Status, Wan};
+pub use status::{
+    CandidateCounts, CoordinatorRow, DistrictStatus, NodeStatus, SittingAttendance, SittingCounts, Status,
+    Wan,
+};
 pub use upgrade::{COORDINATORS_HEADER, REMOVED, UpgradeNode, UpgradeRow, UpgradeState};
 pub use warnings::{ScoreWarning, WARNINGS_HEADER, WarningKind};
 pub use web::{WebChain, WebRow};

@@ -5,6 +5,7 @@ use std::{any::TypeId, path::Path};
 
 use daemon::generated_docs;
 use protocol::openapi::{self, Api, BearerScheme, Body, Header, Response, Type};
+use protocol::role::Role;
 use schemars::JsonSchema;
 
 use crate::{
@@ -93,7 +94,7 @@ fn describe((spec, docs): (Spec, Docs)) -> openapi::Operation {
     let (summary, description) = docs.summary_and_description();
     let officer = Header {
         name: OFFICER_HEADER,
-        description: "An officer's token. Once there are officers, one makes a request, and another approves it or sends the same.",
+        description: "An officer's secret, beside the operators' token; a session needs none. Once there are officers, one makes a request, and another approves it or sends the same.",
         value: Type::of::<String>(),
     };
     let error = Response {
@@ -110,8 +111,8 @@ fn describe((spec, docs): (Spec, Docs)) -> openapi::Operation {
         description: description.trim().into(),
         security: match spec.permission {
             Permission::Anyone => None,
-            Permission::Operator | Permission::Officers => Some("operator"),
             Permission::Host => Some("host"),
+            _ => Some("operator"),
         },
         parameters: docs.parameters.clone(),
         headers: Vec::from_iter((spec.permission == Permission::Officers).then_some(officer)),
@@ -131,7 +132,7 @@ fn the_openapi_document_is_up_to_date() {
         bearer_schemes: vec![
             BearerScheme {
                 name: "operator",
-                description: "The operators' token, from `ops.json`.",
+                description: "A session, a named token, or the operators' token from `ops.json`. `docs/reference/permissions.md` has the roles.",
             },
             BearerScheme {
                 name: "host",
@@ -152,17 +153,16 @@ fn the_openapi_document_is_up_to_date() {
 fn the_table_of_permissions_is_up_to_date() {
     let rows = declarations().into_iter().map(|(spec, docs)| {
         let who = match spec.permission {
-            Permission::Anyone => "anyone",
-            Permission::Operator => "operators",
-            Permission::Officers => "officers",
-            Permission::Host => "host",
+            Permission::Anyone => "anyone".into(),
+            Permission::SignedIn => "any role".into(),
+            Permission::Overview => "any role but metrics".into(),
+            Permission::Officers => "officers".into(),
+            Permission::Host => "host".into(),
+            other if other.shows_verdicts() => format!("{}; after the exam", Role::list(other.roles())),
+            other => Role::list(other.roles()),
         };
         let request = format!("{} {}", spec.method.as_str(), spec.path);
-        [
-            request,
-            who.to_owned(),
-            docs.summary_and_description().0.to_owned(),
-        ]
+        [request, who, docs.summary_and_description().0.to_owned()]
     });
     generated_docs::assert_permission_table(
         &Path::new(REFERENCE).join("permissions.md"),

@@ -4,22 +4,9 @@ use bytes::Bytes;
 use serde::{Serialize, de::DeserializeOwned};
 
 use crate::{
-    Document, Download,
+    Document, Download, Permission,
     parameter::{BadRequest, Parameters},
 };
-
-/// Who may call an operation.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Permission {
-    /// No token is needed.
-    Anyone,
-    /// Whoever has the operators' token.
-    Operator,
-    /// Operators until the cluster has officers. From then on two officers must each call it, with their own token besides.
-    Officers,
-    /// Whoever can read the private key of the coordinator that is asked. The operators' token is not enough.
-    Host,
-}
 
 /// The HTTP method of an operation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -64,7 +51,10 @@ pub trait Operation: Sized + Send + 'static {
     /// Its method, path and permission.
     const SPEC: Spec;
 
-    /// Splits the request into the parameters of its path and query, and its body.
+    /// The parameters of its path and query.
+    fn parameters(&self) -> Parameters;
+
+    /// Splits the request into those and its body.
     fn encode(self) -> Result<(Parameters, Bytes), serde_json::Error>;
 
     /// The inverse of [`Self::encode`]. Parameters that the operation does not have are ignored.
@@ -191,7 +181,7 @@ impl Output for Download {
 ///
 /// ```text
 /// /// The first sentence is the summary in the manual.
-/// Post "/api/v1/sittings/{sitting}/score", Operator,
+/// Post "/api/v1/sittings/{sitting}/score", Scoring,
 /// ScoreSitting { sitting: SittingId } with ScoreRequest => Scored;
 /// ```
 ///
@@ -225,9 +215,14 @@ macro_rules! operations {
                     body: operations!(@or None $(, Some(<$body as $crate::Body>::KIND))?),
                 };
 
-                fn encode(self) -> Result<($crate::Parameters, bytes::Bytes), serde_json::Error> {
+                fn parameters(&self) -> $crate::Parameters {
                     let mut parameters = $crate::Parameters::default();
-                    $(parameters.set(stringify!($field), self.$field);)*
+                    $(parameters.set(stringify!($field), Clone::clone(&self.$field));)*
+                    parameters
+                }
+
+                fn encode(self) -> Result<($crate::Parameters, bytes::Bytes), serde_json::Error> {
+                    let parameters = self.parameters();
                     let body = operations!(@or bytes::Bytes::new() $(, <$body as $crate::Body>::encode(self.body)?)?);
                     Ok((parameters, body))
                 }

@@ -3,8 +3,11 @@
 //!
 //! The coordinator does not compile until a new operation has a handler in its `service`.
 
+pub mod accounts;
 pub mod approvals;
+pub mod audit;
 pub mod candidates;
+pub mod changes;
 pub mod districts;
 pub mod logs;
 pub mod machines;
@@ -21,7 +24,8 @@ pub fn visit<V>(visitor: &mut V)
 where
     V: monitoring::Visitor + machines::Visitor + districts::Visitor + papers::Visitor,
     V: sittings::Visitor + results::Visitor + marks::Visitor + logs::Visitor,
-    V: approvals::Visitor + candidates::Visitor,
+    V: approvals::Visitor + candidates::Visitor + changes::Visitor,
+    V: accounts::Visitor + audit::Visitor,
 {
     monitoring::Visitor::visit_all(visitor);
     machines::Visitor::visit_all(visitor);
@@ -30,9 +34,12 @@ where
     papers::Visitor::visit_all(visitor);
     approvals::Visitor::visit_all(visitor);
     sittings::Visitor::visit_all(visitor);
+    changes::Visitor::visit_all(visitor);
     results::Visitor::visit_all(visitor);
     marks::Visitor::visit_all(visitor);
     logs::Visitor::visit_all(visitor);
+    accounts::Visitor::visit_all(visitor);
+    audit::Visitor::visit_all(visitor);
 }
 
 /// The method, path and permission of each operation.

@@ -37,6 +37,9 @@ pub struct Scored {
     /// What a reader of the new scores must know.
     #[serde(default)]
     pub warnings: Vec<ScoreWarning>,
+    /// The sitting's reserves that a district sat, each scored by its own key.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub reserves: Vec<Scored>,
 }
 
 /// One candidate's result in one set of scores.

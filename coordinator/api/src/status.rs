@@ -14,6 +14,9 @@ pub struct Status {
     pub coordinators: Vec<CoordinatorRow>,
     /// All districts, also those without a node.
     pub districts: Vec<DistrictStatus>,
+    /// By sitting and district, for those that take place and closed less than 12 hours ago or have not closed.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub sittings: Vec<SittingAttendance>,
     /// One English sentence for each of `alarm_details`, in the same order, with the commands that help.
     pub alarms: Vec<String>,
     /// What a person should look at. Absent if there is nothing, and from coordinators before 0.2.0.
@@ -39,6 +42,32 @@ pub struct CandidateCounts {
     pub open: u64,
     /// Those who handed in and have no other open attempt.
     pub submitted: u64,
+}
+
+/// How far the candidates of one sitting are. The last three add up to the first.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct SittingCounts {
+    /// Those whom the sitting is for.
+    pub expected: u64,
+    /// Those who have not begun, as far as the centre has heard.
+    pub not_begun: u64,
+    /// Those who have begun and not handed in.
+    pub open: u64,
+    /// By themselves, by an invigilator or by the deadline.
+    pub handed_in: u64,
+}
+
+/// One sitting in one district.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+pub struct SittingAttendance {
+    /// Those who sit a reserve paper count under its original.
+    pub sitting: u32,
+    /// The sitting's title.
+    pub title: String,
+    /// The district's `id`.
+    pub district: u16,
+    /// Counted from the records that have reached the centre.
+    pub counts: SittingCounts,
 }
 
 /// How a node or district is linked to the centre.

@@ -47,6 +47,12 @@ pub enum WarningKind {
     Policy,
     /// A node is not heard, and may hold more answers.
     Unheard,
+    /// The sitting was cancelled in some districts, or in all.
+    Cancelled,
+    /// Some candidates sat a reserve paper, whose results stand under another number.
+    Reserve,
+    /// The sitting is a resit, or has one.
+    Resit,
     /// A kind of a newer version.
     #[serde(other)]
     Other,

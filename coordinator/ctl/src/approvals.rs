@@ -8,17 +8,24 @@ use ops_api::operations::approvals::{
 };
 
 use super::{
+    accounts,
     client::Client,
     failure::Failure,
     output::{Output, table},
+    paper::key_change,
     release::{OfficerToken, summary},
-    share_files, times,
+    share_files, sittings, times,
 };
 
 #[derive(Debug, Subcommand)]
 pub(super) enum ApprovalCommand {
     /// Lists the requests that wait for a second officer
     List,
+    /// Shows one request, with what it would do now
+    Show {
+        /// The request's id, as `approval list` shows it
+        request: String,
+    },
     /// Approves exactly what another officer asked for, and carries it out
     Approve {
         /// The request's id, as `approval list` shows it
@@ -33,7 +40,7 @@ pub(super) enum ApprovalCommand {
     Reject {
         /// The request's id, as `approval list` shows it
         request: String,
-        /// Why; the coordinator's log has it, with your name
+        /// Why; the audit log has it, with your name
         #[arg(long)]
         reason: String,
         #[command(flatten)]
@@ -44,6 +51,14 @@ pub(super) enum ApprovalCommand {
 pub(super) async fn run(command: ApprovalCommand, client: &Client, output: &Output) -> Result<(), Failure> {
     match command {
         ApprovalCommand::List => output.show(&client.call(ListRequests {}).await?, |rows| list(rows)),
+        ApprovalCommand::Show { request } => {
+            let pending = client
+                .call(GetRequest {
+                    request: request.to_lowercase(),
+                })
+                .await?;
+            output.show(&pending, in_full)
+        }
         ApprovalCommand::Approve {
             request,
             out,
@@ -87,11 +102,31 @@ async fn approve(
         }
         (None, _) => None,
     };
+    if pending.preview.is_some() || !pending.key_changes.is_empty() {
+        output.note(&in_full(&pending));
+        if !output.agreed("Approve this?") {
+            return Err(Failure::Other("nothing was approved".into()));
+        }
+    }
     let made = client.call(ApproveRequest { request }).await?;
     if let Some((out, paper, need)) = shares {
         share_files::write(&out, paper, need, &made.shares, output)?;
     }
-    output.show(&made.decided, |_| format!("done: {}", details(&pending)))
+    output.show(&made.decided, |_| format!("done: {}", details(&pending)))?;
+    if let Some(preview) = &pending.preview {
+        sittings::next_steps(preview, client, output).await;
+    }
+    if let Some(account) = pending.invites {
+        accounts::show_invitation(account, client, output).await;
+    }
+    Ok(())
+}
+
+fn in_full(request: &PendingRequest) -> String {
+    let mut lines = vec![format!("{} asks for {}", request.by, details(request))];
+    lines.extend(request.preview.as_ref().map(sittings::view::preview));
+    lines.extend(request.key_changes.iter().map(key_change));
+    lines.join("\n")
 }
 
 fn list(requests: &[PendingRequest]) -> String {

@@ -6,10 +6,25 @@ use clap::{CommandFactory, Parser, Subcommand, error::ContextKind};
 use protocol::ids::Sequence;
 
 use super::{
-    approvals::ApprovalCommand, attempts::AttemptCommand, candidates::CandidateCommand, capacity,
-    certificates::CaCommand, districts::DistrictCommand, failure::EXIT_CODES, incidents::IncidentCommand,
-    invitations::InviteOptions, marks::MarksCommand, paper::PaperCommand, release::OfficerCommand,
-    results::ResultCommand, roster::RosterCommand, times, web::WebCommand,
+    accounts::{AccountCommand, TokenCommand},
+    approvals::ApprovalCommand,
+    attempts::AttemptCommand,
+    audit::AuditCommand,
+    candidates::CandidateCommand,
+    capacity,
+    certificates::CaCommand,
+    districts::DistrictCommand,
+    failure::EXIT_CODES,
+    incidents::IncidentCommand,
+    invitations::InviteOptions,
+    marks::MarksCommand,
+    paper::PaperCommand,
+    release::OfficerCommand,
+    release::OfficerToken,
+    results::ResultCommand,
+    roster::RosterCommand,
+    sittings::SittingCommand,
+    web::WebCommand,
 };
 
 /// Central operations of Pariksha: rosters, papers, sittings, releases, status, results.
@@ -25,6 +40,9 @@ pub(super) struct Arguments {
         value_name = "FILE"
     )]
     pub(super) context: Option<PathBuf>,
+    /// A named token to act with, or where `login` keeps the session [default: your session, else the context's token]
+    #[arg(long, global = true, env = "PARIKSHA_TOKEN_FILE", value_name = "FILE")]
+    pub(super) token_file: Option<PathBuf>,
     /// JSON on stdout instead of tables
     #[arg(long, global = true)]
     pub(super) json: bool,
@@ -34,6 +52,26 @@ pub(super) struct Arguments {
 
 #[derive(Debug, Subcommand)]
 pub(super) enum Command {
+    /// Signs you in for 12 hours; later commands act in your name
+    ///
+    /// Asks for your password, and an officer for the code of their authenticator app. A script gives them as lines on stdin.
+    Login {
+        /// The name of your account
+        name: String,
+    },
+    /// Ends your sessions, on every machine
+    Logout,
+    /// Says in whose name commands act, and with which roles
+    Whoami,
+    /// People's accounts and roles
+    #[command(subcommand)]
+    Account(AccountCommand),
+    /// Named tokens for programs
+    #[command(subcommand)]
+    Token(TokenCommand),
+    /// Who did what, and when
+    #[command(subcommand)]
+    Audit(AuditCommand),
     /// Districts of the state
     #[command(subcommand)]
     District(DistrictCommand),
@@ -186,49 +224,6 @@ pub(super) enum CoordinatorCommand {
 }
 
 #[derive(Debug, Subcommand)]
-pub(super) enum SittingCommand {
-    /// Plans a sitting
-    Create {
-        /// The paper's version, e.g. 1v1
-        #[arg(long)]
-        paper: String,
-        /// What people call it
-        #[arg(long)]
-        title: String,
-        /// From when attempts may start: now, +30m, or 2027-01-31T09:00:00+05:30
-        #[arg(long, value_parser = times::moment)]
-        opens: times::Moment,
-        /// Until when: +2h (after the opening), or 2027-01-31T11:00:00+05:30
-        #[arg(long, value_parser = times::moment)]
-        closes: times::Moment,
-        /// How long an attempt lasts, e.g. 60m
-        #[arg(long, value_parser = times::duration_ms)]
-        duration: u32,
-        /// all, or names or numbers of districts: mumbai,pune
-        #[arg(long, value_delimiter = ',', required = true)]
-        districts: Vec<String>,
-        /// Only candidates of this batch
-        #[arg(long, default_value = "")]
-        batch: String,
-        /// The oldest version of the node's program that may serve it, e.g. 1.4.0
-        #[arg(long, value_name = "VERSION", default_value = "")]
-        node_min: String,
-        /// The newest version of the node's program that may serve it
-        #[arg(long, value_name = "VERSION", default_value = "")]
-        node_max: String,
-    },
-    /// Lists the sittings
-    List,
-    /// Lists the sittings that nodes have and the centre has lost: it was restored from an older backup
-    Lost,
-    /// Plans a lost sitting again, as it was: the answers to it count
-    TakeBack {
-        /// Its number, as `sitting lost` shows it
-        sitting: u32,
-    },
-}
-
-#[derive(Debug, Subcommand)]
 pub(super) enum LogCommand {
     /// Lists the logs and how far the centre has them
     List {
@@ -275,6 +270,16 @@ pub(super) enum LogCommand {
 pub(super) enum ClusterCommand {
     /// Prints the cluster's name, identity and public key: what receipts are verified with offline
     Show,
+    /// Prints the context without its token: the ops.json for people who sign in
+    Context,
+    /// Strict mode: the token in ops.json is only an engineer's, and officers must sign in
+    Strict {
+        /// Whether it holds from now on
+        #[arg(value_parser = ["on", "off"])]
+        switch: String,
+        #[command(flatten)]
+        officer: OfficerToken,
+    },
 }
 
 #[derive(Debug, Subcommand)]

@@ -176,6 +176,7 @@ fn exam(exam: &CandidateExam, current_name: &str) -> String {
         ExamStatus::NotBegun => "not begun",
         ExamStatus::Absent => "absent",
         ExamStatus::Withdrawn => "the paper was withdrawn",
+        ExamStatus::Cancelled => "the sitting was cancelled",
         ExamStatus::Open => "begun, not handed in",
         ExamStatus::HandedIn => "handed in",
         ExamStatus::Archived => &format!("add --sitting {} to read it", exam.sitting),

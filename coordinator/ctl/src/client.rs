@@ -34,6 +34,8 @@ pub(super) struct Client {
     http: reqwest::Client,
     urls: Vec<Url>,
     token: String,
+    /// A session or a named token, which is sent instead.
+    own_token: Option<String>,
     officer: Option<String>,
     discovery: Arc<Mutex<Discovery>>,
     /// Where the addresses were read.
@@ -41,7 +43,7 @@ pub(super) struct Client {
 }
 
 impl Client {
-    pub(super) fn new(context: &Context) -> Result<Self, Failure> {
+    pub(super) fn new(context: &Context, own_token: Option<String>) -> Result<Self, Failure> {
         let ca = reqwest::Certificate::from_pem_bundle(context.ca.as_bytes()).map_err(|error| {
             Failure::Usage(format!("the context's CA certificate cannot be read: {error}"))
         })?;
@@ -58,6 +60,7 @@ impl Client {
             http,
             urls: context.urls.clone(),
             token: context.token.clone(),
+            own_token,
             officer: None,
             discovery: Arc::default(),
             file: context.path.clone(),
@@ -82,9 +85,10 @@ impl Client {
         }
     }
 
-    /// The same with an officer's token beside the operators' own.
+    /// The same with an officer's token beside the operators' own. A session would approve in another name, so it is dropped.
     pub(super) fn with_officer(self, token: &str) -> Self {
         Self {
+            own_token: None,
             officer: Some(token.to_owned()),
             ..self
         }
@@ -167,7 +171,10 @@ impl Client {
             Method::Post => reqwest::Method::POST,
             Method::Delete => reqwest::Method::DELETE,
         };
-        let request = self.http.request(method, url).bearer_auth(&self.token);
+        let request = match self.own_token.as_ref().unwrap_or(&self.token).as_str() {
+            "" => self.http.request(method, url),
+            token => self.http.request(method, url).bearer_auth(token),
+        };
         let request = match &self.officer {
             Some(officer) => request.header(OFFICER_HEADER, officer),
             None => request,

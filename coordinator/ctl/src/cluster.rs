@@ -1,14 +1,57 @@
-//! `parikshactl cluster`: who the cluster is.
+//! `parikshactl cluster`: who the cluster is, how people find it, and strict mode.
 
-use ops_api::operations::logs::GetCluster;
-
-use super::{
-    client::Client,
-    failure::Failure,
-    output::{Output, table},
+use ops_api::{
+    context_file::ContextFile,
+    operations::{
+        accounts::{ListAccounts, SetStrict, Strict},
+        logs::GetCluster,
+    },
 };
 
-pub(super) async fn show(client: &Client, output: &Output) -> Result<(), Failure> {
+use super::{
+    arguments::ClusterCommand,
+    client::Client,
+    context::Context,
+    failure::Failure,
+    output::{Output, table},
+    release::summary,
+};
+
+pub(super) async fn run(
+    command: ClusterCommand,
+    context: &Context,
+    client: &Client,
+    output: &Output,
+) -> Result<(), Failure> {
+    match command {
+        ClusterCommand::Show => show(client, output).await,
+        ClusterCommand::Context => {
+            let file = ContextFile {
+                urls: context.urls.iter().map(ToString::to_string).collect(),
+                ca: context.ca.clone(),
+                token: String::new(),
+            };
+            Output::new(true).show(&file, |_| String::new())
+        }
+        ClusterCommand::Strict { switch, officer } => {
+            let (client, on) = (officer.on(client)?, switch == "on");
+            let decided = client.call(SetStrict { body: Strict { on } }).await?;
+            let accounts = client.call(ListAccounts {}).await.unwrap_or_default();
+            if on
+                && accounts
+                    .iter()
+                    .filter(|row| row.active && row.profile.roles.contains(&protocol::role::Role::Officer))
+                    .count()
+                    == 2
+            {
+                output.warn("only two officers can sign in. If one loses their phone, nothing can be approved ever again; add a third");
+            }
+            output.show(&decided, summary)
+        }
+    }
+}
+
+async fn show(client: &Client, output: &Output) -> Result<(), Failure> {
     let row = client.call(GetCluster {}).await?;
     output.show(&row, |row| {
         let rows = [

@@ -3,9 +3,11 @@
 //!
 //! It speaks to the API only and never reads a coordinator's files, except for the context file that names the cluster.
 
+mod accounts;
 mod approvals;
 mod arguments;
 mod attempts;
+mod audit;
 mod bundle;
 mod candidates;
 mod capacity;
@@ -22,6 +24,7 @@ mod files;
 mod incidents;
 mod invitations;
 mod log_import;
+mod login;
 mod logs;
 mod marks;
 mod output;
@@ -33,6 +36,7 @@ mod release;
 mod results;
 mod roster;
 mod secret;
+mod session_file;
 mod share_files;
 mod sittings;
 mod status;
@@ -46,12 +50,16 @@ use std::{ffi::OsString, process::ExitCode};
 
 use clap::Parser;
 
-use arguments::{Arguments, ClusterCommand, Command, ReceiptCommand};
+use accounts::AccountCommand;
+use arguments::{Arguments, Command, ReceiptCommand};
+use audit::AuditCommand;
 use client::Client;
+use context::Context;
 use failure::Failure;
 use output::Output;
 use paper::PaperCommand;
 use release::OfficerCommand;
+use session_file::SessionFile;
 use web::WebCommand;
 
 /// Runs the program with these arguments (the first is its name) and says how it ended.
@@ -121,21 +129,39 @@ fn run(arguments: Arguments, output: &Output) -> Result<(), Failure> {
     if let Command::Receipt(ReceiptCommand::Verify { file, cluster_key }) = &arguments.command {
         return receipts::verify(file, cluster_key, output);
     }
-    let context = context::Context::read(arguments.context.as_deref())?;
-    let client = Client::new(&context)?;
+    if let Command::Audit(AuditCommand::Verify {
+        file: Some(file),
+        offline: true,
+    }) = &arguments.command
+    {
+        return audit::verify_offline(file, output);
+    }
+    let context = Context::read(arguments.context.as_deref())?;
+    let session = SessionFile::new(arguments.token_file, &context);
+    let signs_in = matches!(
+        arguments.command,
+        Command::Login { .. } | Command::Account(AccountCommand::Activate { .. })
+    );
+    let client = Client::new(&context, if signs_in { None } else { session.read()? })?;
     // Connections have a thread of their own: the centre may close one while this thread reads a large file or waits for a person.
     let runtime = tokio::runtime::Builder::new_multi_thread()
         .worker_threads(1)
         .enable_all()
         .build()
         .map_err(|error| Failure::Other(format!("cannot start: {error}")))?;
-    let done = runtime.block_on(dispatch(arguments.command, &client, output));
+    let done = runtime.block_on(dispatch(arguments.command, &context, &session, &client, output));
     let ca = runtime.block_on(certificates::to_trust(&client, &context.ca));
     context.follow(&client.discovery(), ca);
     done
 }
 
-async fn dispatch(command: Command, client: &Client, output: &Output) -> Result<(), Failure> {
+async fn dispatch(
+    command: Command,
+    context: &Context,
+    session: &SessionFile,
+    client: &Client,
+    output: &Output,
+) -> Result<(), Failure> {
     match command {
         Command::District(command) => districts::run(command, client, output).await,
         Command::Node(command) => registry::node(command, client, output).await,
@@ -154,7 +180,13 @@ async fn dispatch(command: Command, client: &Client, output: &Output) -> Result<
         Command::Result(command) => results::run(command, client, output).await,
         Command::Marks(command) => marks::run(command, client, output).await,
         Command::Log(command) => logs::run(command, client, output).await,
-        Command::Cluster(ClusterCommand::Show) => cluster::show(client, output).await,
+        Command::Cluster(command) => cluster::run(command, context, client, output).await,
+        Command::Login { name } => login::login(name, session, client, output).await,
+        Command::Logout => login::logout(session, client, output).await,
+        Command::Whoami => login::whoami(client, output).await,
+        Command::Account(command) => accounts::run(command, session, client, output).await,
+        Command::Token(command) => accounts::tokens(command, client, output).await,
+        Command::Audit(command) => audit::run(command, client, output).await,
         Command::Receipt(ReceiptCommand::Check { file }) => receipts::check(&file, client, output).await,
         Command::Attempt(command) => attempts::run(command, client, output).await,
         // Answered before a client is made.

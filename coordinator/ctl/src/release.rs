@@ -16,16 +16,13 @@ use super::{
     client::Client,
     failure::Failure,
     output::{Output, table},
-    share_files, times,
+    secret, share_files, times,
 };
-
-/// A token's file is not longer.
-const TOKEN_FILE_BYTES_MAX: u64 = 1024;
 
 /// An officer's token for one command.
 #[derive(Debug, Clone, clap::Args)]
 pub(super) struct OfficerToken {
-    /// The file with an officer's token; needed where the cluster has officers
+    /// The file with an officer's token; not needed after `login`
     #[arg(long, value_name = "FILE", env = "PARIKSHA_OFFICER_TOKEN")]
     officer_token: Option<PathBuf>,
 }
@@ -126,25 +123,19 @@ pub(super) enum OfficerCommand {
 impl OfficerToken {
     /// A client that shows the officer's token too.
     pub(super) fn on(&self, client: &Client) -> Result<Client, Failure> {
-        let Some(path) = &self.officer_token else {
-            return Ok(client.clone());
-        };
-        let failed = |error| Failure::file(path, &error);
-        let no_token = || {
-            Failure::Usage(format!(
-                "{} does not hold an officer's token: one line, as `parikshactl officer secret FILE` writes it",
-                path.display()
-            ))
-        };
-        if std::fs::metadata(path).map_err(failed)?.len() > TOKEN_FILE_BYTES_MAX {
-            return Err(no_token());
-        }
-        let text = std::fs::read(path).map_err(failed)?;
-        let token = str::from_utf8(&text).map(str::trim).unwrap_or_default();
-        if token.is_empty() || !token.bytes().all(|byte| byte.is_ascii_graphic()) {
-            return Err(no_token());
-        }
-        Ok(client.clone().with_officer(token))
+        Ok(match self.read()? {
+            Some(token) => client.clone().with_officer(&token),
+            None => client.clone(),
+        })
+    }
+
+    /// The secret in the file, if one was named.
+    pub(super) fn read(&self) -> Result<Option<String>, Failure> {
+        let what = "an officer's token: one line, as `parikshactl officer secret FILE` writes it";
+        self.officer_token
+            .as_deref()
+            .map(|path| secret::read(path, what))
+            .transpose()
     }
 }
 
@@ -283,7 +274,7 @@ pub(super) fn summary(decided: &Decided) -> String {
         decided.what
     );
     match &decided.request {
-        Some(id) => format!("{waits}:\n  parikshactl approval approve {id} --officer-token FILE"),
+        Some(id) => format!("{waits}:\n  parikshactl approval approve {id}"),
         None => waits,
     }
 }

@@ -115,7 +115,13 @@ async fn score(
             }),
         )
         .await?;
-    output.show(&scored, tallied)?;
+    output.show(&scored, |scored| {
+        std::iter::once(scored)
+            .chain(&scored.reserves)
+            .map(tallied)
+            .collect::<Vec<_>>()
+            .join("\n")
+    })?;
     let mut shown = scored.warnings;
     for dropped in shown
         .iter_mut()
@@ -130,6 +136,9 @@ async fn score(
         ""
     };
     warnings::show(sitting, policy, &shown, output);
+    for reserve in &scored.reserves {
+        warnings::show(reserve.sitting, policy, &reserve.warnings, output);
+    }
     Ok(())
 }
 

@@ -1,4 +1,4 @@
-//! `parikshactl officer secret`: an officer's secret is made on their own machine, and only its hash leaves it.
+//! Files that hold one secret. An officer's secret is made on their own machine, and only its hash leaves it.
 
 use std::{
     fs::OpenOptions,
@@ -11,6 +11,9 @@ use ops_api::officer_secret::{encode_hash, new as new_officer_secret, token_hash
 use serde::Serialize;
 
 use super::{failure::Failure, output::Output};
+
+/// A token's file is not longer.
+const FILE_BYTES_MAX: u64 = 1024;
 
 /// What is printed: nothing of it is secret.
 #[derive(Serialize)]
@@ -51,6 +54,22 @@ pub(super) fn make(path: &Path, output: &Output) -> Result<(), Failure> {
         made.fingerprint
     ));
     output.show(&made, |made| made.secret_hash.clone())
+}
+
+/// Reads a token or a session. `what` ends the sentence "FILE does not hold".
+pub(super) fn read(path: &Path, what: &str) -> Result<String, Failure> {
+    let failed = |error| Failure::file(path, &error);
+    let is_short = std::fs::metadata(path).map_err(failed)?.len() <= FILE_BYTES_MAX;
+    let bytes = if is_short {
+        std::fs::read(path).map_err(failed)?
+    } else {
+        Vec::new()
+    };
+    let token = str::from_utf8(&bytes).map(str::trim).unwrap_or_default();
+    if token.is_empty() || !token.bytes().all(|byte| byte.is_ascii_graphic()) {
+        return Err(Failure::Usage(format!("{} does not hold {what}", path.display())));
+    }
+    Ok(token.to_owned())
 }
 
 #[cfg(test)]

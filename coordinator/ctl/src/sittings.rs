@@ -1,81 +1,150 @@
-//! `parikshactl sitting`: create, list, and take back what a restored centre lacks.
+//! `parikshactl sitting`: plan, list, show, change, and take back what a restored centre lacks.
 
+mod change;
+mod resit;
+pub(super) mod view;
+
+use clap::Subcommand;
 use ops_api::{
     CreateSitting, PlanWarning, SittingRow,
-    operations::sittings::{ListLostSittings, ListSittings, PlanSitting, TakeBackSitting},
+    operations::{
+        changes::{GetSitting, ListCodes},
+        sittings::{ListLostSittings, ListSittings, PlanSitting, TakeBackSitting},
+    },
 };
 use protocol::ids::SittingId;
 
-use super::{
-    arguments::SittingCommand,
-    client::Client,
-    failure::Failure,
-    output::{Output, table},
-    times,
-};
+pub(super) use self::change::next_steps;
+use super::{client::Client, failure::Failure, output::Output, times};
 
-const MS_PER_MINUTE: u32 = 60_000;
+#[derive(Debug, Subcommand)]
+pub(super) enum SittingCommand {
+    /// Plans a sitting
+    Create(Plan),
+    /// Lists the sittings
+    List,
+    /// Shows a sitting by district, with its changes and whom its notices reached
+    Show {
+        /// Its number, as `sitting list` shows it
+        sitting: SittingId,
+    },
+    /// Moves a sitting, starts it late, gives more time, changes its paper or cancels it; a second officer approves
+    Change(change::ChangeOptions),
+    /// Shows a message to everybody who sits, until the end; a second officer approves
+    Notice(change::NoticeOptions),
+    /// Lists the codes to read out by telephone to districts without a line
+    Codes {
+        /// Its number, as `sitting list` shows it
+        sitting: SittingId,
+    },
+    /// Plans another exam for some candidates, which counts instead of their first; a second officer approves
+    Resit(resit::ResitOptions),
+    /// Lists the sittings and changes that nodes have and the centre has lost: it was restored from an older backup
+    Lost,
+    /// Plans a lost sitting again, as it was, and restores its lost changes
+    TakeBack {
+        /// Its number, as `sitting lost` shows it
+        sitting: SittingId,
+    },
+}
+
+#[derive(Debug, clap::Args)]
+pub(super) struct Plan {
+    /// The paper's version, e.g. 1v1
+    #[arg(long)]
+    paper: String,
+    /// What people call it
+    #[arg(long)]
+    title: String,
+    /// From when attempts may start: now, +30m, 09:00 (today, IST), or 2027-01-31T09:00:00+05:30
+    #[arg(long, value_parser = times::moment)]
+    opens: times::Moment,
+    /// Until when: +2h (after the opening), 11:00 (that day), or 2027-01-31T11:00:00+05:30
+    #[arg(long, value_parser = times::moment)]
+    closes: times::Moment,
+    /// How long an attempt lasts, e.g. 60m
+    #[arg(long, value_parser = times::duration_ms)]
+    duration: u32,
+    /// all, or names or numbers of districts: mumbai,pune
+    #[arg(long, value_delimiter = ',', required = true)]
+    districts: Vec<String>,
+    /// Only candidates of this batch
+    #[arg(long, default_value = "")]
+    batch: String,
+    /// The oldest version of the node's program that may serve it, e.g. 1.4.0
+    #[arg(long, value_name = "VERSION", default_value = "")]
+    node_min: String,
+    /// The newest version of the node's program that may serve it
+    #[arg(long, value_name = "VERSION", default_value = "")]
+    node_max: String,
+
+    /// A second paper, delivered sealed in case the first leaks; it takes the next sitting number
+    #[arg(long, value_name = "PAPER")]
+    reserve: Option<String>,
+}
 
 pub(super) async fn run(command: SittingCommand, client: &Client, output: &Output) -> Result<(), Failure> {
     match command {
-        SittingCommand::Create {
-            paper,
-            title,
-            opens,
-            closes,
-            duration,
-            districts,
-            batch,
-            node_min,
-            node_max,
-        } => {
-            let opens = opens.resolve_ms(times::now_ms());
-            let closes = closes.resolve_ms(opens);
-            if closes <= opens {
-                return Err(Failure::Usage("the sitting would close before it opens".into()));
-            }
-            let request = CreateSitting {
-                paper,
-                title,
-                opens,
-                closes,
-                duration_ms: duration,
-                districts,
-                batch,
-                node_min,
-                node_max,
-            };
-            let planned = client.call(PlanSitting { body: request }).await?;
-            let row = &planned.sitting;
-            output.show(&planned, |_| sittings(std::slice::from_ref(row)))?;
-            if row.candidates == 0 {
-                output.note(&nobody(row));
-            }
-            for warning in &planned.warnings {
-                output.warn(&describe(warning, row));
-            }
-            Ok(())
-        }
-        SittingCommand::List => {
-            let rows = client.call(ListSittings {}).await?;
-            output.show(&rows, |rows| sittings(rows))
-        }
+        SittingCommand::Create(plan) => create(plan, client, output).await,
+        SittingCommand::List => output.show(&client.call(ListSittings {}).await?, |rows| view::list(rows)),
+        SittingCommand::Show { sitting } => output.show(
+            &output
+                .spin("counting", client.call(GetSitting { sitting }))
+                .await?,
+            view::detail,
+        ),
+        SittingCommand::Change(options) => change::change(options, client, output).await,
+        SittingCommand::Notice(options) => change::notice(options, client, output).await,
+        SittingCommand::Codes { sitting } => output
+            .show(&client.call(ListCodes { sitting }).await?, |codes| {
+                view::codes(codes)
+            }),
+        SittingCommand::Resit(options) => resit::run(options, client, output).await,
         SittingCommand::Lost => {
             let rows = client.call(ListLostSittings {}).await?;
             if rows.is_empty() {
                 output.note("no sitting was lost, as far as the nodes that are connected know");
             }
-            output.show(&rows, |rows| sittings(rows))
+            output.show(&rows, |rows| view::list(rows))
         }
-        SittingCommand::TakeBack { sitting } => {
-            let row = client
-                .call(TakeBackSitting {
-                    sitting: SittingId(sitting),
-                })
-                .await?;
-            output.show(&row, |row| sittings(std::slice::from_ref(row)))
-        }
+        SittingCommand::TakeBack { sitting } => output
+            .show(&client.call(TakeBackSitting { sitting }).await?, |row| {
+                view::list(std::slice::from_ref(row))
+            }),
     }
+}
+
+async fn create(plan: Plan, client: &Client, output: &Output) -> Result<(), Failure> {
+    let opens = plan.opens.resolve_ms(times::now_ms());
+    let closes = plan.closes.resolve_ms(opens);
+    if closes <= opens {
+        return Err(Failure::Usage("the sitting would close before it opens".into()));
+    }
+    let body = CreateSitting {
+        paper: plan.paper,
+        title: plan.title,
+        opens,
+        closes,
+        duration_ms: plan.duration,
+        districts: plan.districts,
+        batch: plan.batch,
+        node_min: plan.node_min,
+        node_max: plan.node_max,
+        reserve: plan.reserve.clone(),
+    };
+    let planned = client.call(PlanSitting { body }).await?;
+    let row = &planned.sitting;
+    output.show(&planned, |_| view::list(std::slice::from_ref(row)))?;
+    if let Some(reserve) = plan.reserve {
+        output.note(&format!("the reserve is sitting {}. Nobody sees it until: parikshactl sitting change {} --paper {reserve}", row.id + 1, row.id));
+    }
+    if row.candidates == 0 {
+        output.note(&nobody(row));
+    }
+    for warning in &planned.warnings {
+        output.warn(&describe(warning, row));
+    }
+    Ok(())
 }
 
 fn describe(warning: &PlanWarning, row: &SittingRow) -> String {
@@ -107,38 +176,5 @@ fn nobody(row: &SittingRow) -> String {
     format!(
         "no candidate{of} is registered in {} yet: nobody can sit this",
         row.districts.join(", ")
-    )
-}
-
-fn sittings(rows: &[SittingRow]) -> String {
-    table(
-        &[
-            "id",
-            "title",
-            "paper",
-            "opens",
-            "closes",
-            "minutes",
-            "districts",
-            "batch",
-            "candidates",
-        ],
-        rows.iter().map(|row| {
-            vec![
-                row.id.to_string(),
-                row.title.clone(),
-                if row.withdrawn {
-                    format!("{} (withdrawn)", row.paper)
-                } else {
-                    row.paper.clone()
-                },
-                times::shown(row.opens),
-                times::shown(row.closes),
-                (row.duration_ms / MS_PER_MINUTE).to_string(),
-                row.districts.join(", "),
-                row.batch.clone(),
-                row.candidates.to_string(),
-            ]
-        }),
     )
 }

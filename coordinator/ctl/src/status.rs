@@ -1,6 +1,9 @@
 //! `parikshactl status`: coordinators and districts at a glance.
 
-use ops_api::{DistrictStatus, NodeStatus, Status, Wan, operations::monitoring::GetStatus};
+use ops_api::{
+    DistrictStatus, NodeStatus, SittingAttendance, SittingCounts, Status, Wan,
+    operations::monitoring::GetStatus,
+};
 
 use super::{
     certificates,
@@ -33,12 +36,32 @@ fn text(status: &Status) -> String {
         None => "there is no leader just now: changes wait\n",
     };
     format!(
-        "{}\n\n{}\n\n{}{}{leader}{alarms}",
+        "{}\n\n{}\n\n{}{}{}{leader}{alarms}",
         registry::coordinators(&status.coordinators),
         districts(&status.districts),
+        sittings(&status.sittings),
         slow_lines(&status.districts),
         not_ready(&status.districts)
     )
+}
+
+/// A line for each sitting, over all its districts.
+fn sittings(rows: &[SittingAttendance]) -> String {
+    let lines = rows
+        .chunk_by(|one, next| one.sitting == next.sitting)
+        .map(|rows| {
+            let sum = |of: fn(SittingCounts) -> u64| rows.iter().map(|row| of(row.counts)).sum::<u64>();
+            format!(
+                "sitting {}, {}: {} expected, {} not begun, {} sitting, {} handed in\n",
+                rows[0].sitting,
+                rows[0].title,
+                sum(|counts| counts.expected),
+                sum(|counts| counts.not_begun),
+                sum(|counts| counts.open),
+                sum(|counts| counts.handed_in)
+            )
+        });
+    lines.collect()
 }
 
 /// A line for each node whose line does not keep up.

@@ -1,12 +1,16 @@
-//! Times as people type and read them: `now`, `+30m`, RFC 3339 in; Indian Standard Time out.
+//! Times as people type and read them: `now`, `+30m`, `11:00`, RFC 3339 in; Indian Standard Time out.
 
-use jiff::{SignedDuration, Timestamp, tz::TimeZone};
+use jiff::{SignedDuration, Timestamp, Zoned, civil::Time, tz::TimeZone};
 
 /// A moment on the command line.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Moment {
     /// So long after another moment: after now for an opening, after the opening for a close.
     After(SignedDuration),
+    /// By this machine's clock.
+    Now,
+    /// A time in India, on the day of that other moment.
+    OfDay(Time),
     /// An instant that was given with its offset.
     At(Timestamp),
 }
@@ -16,21 +20,30 @@ impl Moment {
     pub(super) fn resolve_ms(self, from_ms: i64) -> i64 {
         match self {
             Self::After(wait) => from_ms.saturating_add(i64::try_from(wait.as_millis()).unwrap_or(i64::MAX)),
+            Self::Now => now_ms(),
+            Self::OfDay(time) => in_india(from_ms)
+                .and_then(|day| day.with().time(time).build().ok())
+                .map_or(from_ms, |at| at.timestamp().as_millisecond()),
             Self::At(instant) => instant.as_millisecond(),
         }
     }
 }
 
-/// Reads `now`, `+30m` or an RFC 3339 time.
+/// Reads `now`, `+30m`, `11:00` or an RFC 3339 time.
 pub(super) fn moment(text: &str) -> Result<Moment, String> {
     if text == "now" {
-        return Ok(Moment::After(SignedDuration::ZERO));
+        return Ok(Moment::Now);
     }
     if let Some(wait) = text.strip_prefix('+') {
         return duration(wait).map(Moment::After);
     }
+    if let Ok(time) = Time::strptime("%H:%M", text) {
+        return Ok(Moment::OfDay(time));
+    }
     text.parse().map(Moment::At).map_err(|_| {
-        format!("`{text}` is not a time; write now, +30m, or 2027-01-31T09:00:00+05:30 (with its offset)")
+        format!(
+            "`{text}` is not a time; write now, +30m, 14:00, or 2027-01-31T09:00:00+05:30 (with its offset)"
+        )
     })
 }
 
@@ -45,8 +58,18 @@ pub(super) fn duration_ms(text: &str) -> Result<u32, String> {
     }
 }
 
+/// Reads a duration as whole seconds.
+pub(super) fn seconds(text: &str) -> Result<u32, String> {
+    Ok(u32::try_from(duration(text)?.as_secs()).unwrap_or(u32::MAX))
+}
+
 fn duration(text: &str) -> Result<SignedDuration, String> {
+    let of_days = || {
+        text.parse::<jiff::Span>()?
+            .to_duration(jiff::SpanRelativeTo::days_are_24_hours())
+    };
     text.parse::<SignedDuration>()
+        .or_else(|_| of_days())
         .ok()
         .filter(|wait| !wait.is_negative())
         .ok_or_else(|| format!("`{text}` is not a duration; write for example 45s, 30m, 2h or 1h30m"))
@@ -59,15 +82,23 @@ pub(super) fn length(ms: i64) -> String {
 
 /// An instant for a person, in Indian Standard Time.
 pub(super) fn shown(ms: i64) -> String {
-    let zone = TimeZone::get("Asia/Kolkata").unwrap_or(TimeZone::UTC);
-    Timestamp::from_millisecond(ms).map_or_else(
-        |_| format!("{ms} ms"),
-        |instant| {
-            instant
-                .to_zoned(zone)
-                .strftime("%d %b %Y %H:%M:%S IST")
-                .to_string()
-        },
+    formatted(ms, "%d %b %Y %H:%M:%S IST")
+}
+
+/// The same without its day.
+pub(super) fn clock(ms: i64) -> String {
+    formatted(ms, "%H:%M:%S")
+}
+
+fn formatted(ms: i64, format: &str) -> String {
+    in_india(ms).map_or_else(|| format!("{ms} ms"), |at| at.strftime(format).to_string())
+}
+
+fn in_india(ms: i64) -> Option<Zoned> {
+    Some(
+        Timestamp::from_millisecond(ms)
+            .ok()?
+            .to_zoned(TimeZone::get("Asia/Kolkata").ok()?),
     )
 }
 
@@ -79,9 +110,7 @@ pub(super) fn now_ms() -> i64 {
 
 /// The day in India, as `2027-01-31`.
 pub(super) fn today() -> String {
-    let zone = TimeZone::get("Asia/Kolkata").unwrap_or(TimeZone::UTC);
-    let now = Timestamp::from_millisecond(now_ms()).unwrap_or_default();
-    now.to_zoned(zone).date().to_string()
+    formatted(now_ms(), "%Y-%m-%d")
 }
 
 #[cfg(test)]
@@ -90,7 +119,8 @@ mod tests {
 
     #[test]
     fn a_close_counts_from_the_opening_and_an_offset_is_heeded() {
-        assert_eq!(moment("now").unwrap().resolve_ms(7), 7);
+        assert_eq!(moment("now"), Ok(Moment::Now));
+        assert_eq!(moment("06:30").unwrap().resolve_ms(7), 3_600_000);
         assert_eq!(moment("+2h").unwrap().resolve_ms(1_000), 7_201_000);
         assert_eq!(moment("1970-01-01T05:30:01+05:30").unwrap().resolve_ms(0), 1_000);
         assert!(moment("tomorrow").unwrap_err().contains("now, +30m"));

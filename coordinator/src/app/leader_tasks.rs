@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use daemon::{CancellationToken, Clock};
 use protocol::{
-    ids::{DistrictId, Revision, SittingId},
+    ids::{DistrictId, SittingId},
     limits::ROSTER_PAGE_MAX,
     time::Instant,
 };
@@ -57,18 +57,18 @@ impl LeaderTasks {
     }
 
     async fn care(&self) {
-        let mut seen = Revision(0);
+        let mut seen = None;
         for turn in 0u64.. {
             tokio::time::sleep(EVERY).await;
             if !self.centre.is_leader() {
-                seen = Revision(0);
+                seen = None;
                 continue;
             }
             self.release_due().await;
             if turn.is_multiple_of(TURNS_A_MOVE) {
                 self.move_due().await;
             }
-            let revision = self.centre.read(State::revision);
+            let revision = Some(self.centre.read(|state| (state.revision(), state.level())));
             if revision != seen && self.make_checks().await && self.make_gates().await {
                 seen = revision;
             }
@@ -131,18 +131,35 @@ impl LeaderTasks {
         papers.len() <= CHECKS_AT_ONCE
     }
 
+    /// The key is derived, so a restored centre makes the one that a cut-off district still has. Says whether nothing is left to do.
+    async fn make_telephone_key(&self, district: DistrictId) -> bool {
+        if !self
+            .centre
+            .read(|state| state.has_accounts() && state.telephone_key(district).is_none())
+        {
+            return true;
+        }
+        let command = Command::SetTelephoneKey(district, self.cluster_key.telephone_key(district));
+        let made = self.centre.propose("coordinator", command).await;
+        made.inspect_err(|error| tracing::warn!(%district, %error, "a telephone key could not be set yet"))
+            .is_ok()
+    }
+
     /// One sitting under each lock of the state: its candidates are gone through.
     async fn make_gates(&self) -> bool {
         let now = self.now();
         let current: Vec<(SittingId, Vec<DistrictId>)> = self.centre.read(|state| {
             let sittings = state.sittings();
             sittings
-                .filter(|sitting| now < sitting.closes.plus_ms(GATES_AFTER_MS))
+                .filter(|sitting| now < state.last_close(sitting).plus_ms(GATES_AFTER_MS))
                 .map(|sitting| (sitting.id, sitting.districts.clone()))
                 .collect()
         });
         for (sitting, districts) in current {
             for district in districts {
+                if !self.make_telephone_key(district).await {
+                    return false;
+                }
                 let Some(gate) = self.centre.read(|state| state.due_gate(sitting, district)) else {
                     continue;
                 };

@@ -99,7 +99,7 @@ impl Gateway {
     }
 
     /// Whether a majority of the coordinators stood for what is read here a moment ago. Asked once for all feeds.
-    async fn is_current(&self) -> bool {
+    pub(crate) async fn is_current(&self) -> bool {
         let mut proved = self.inner.proved.lock().await;
         match *proved {
             Some((at, is_so)) if at.elapsed() < PROVED_FOR => is_so,

@@ -317,9 +317,10 @@ async fn the_feed_brings_the_sealed_paper_and_its_key_only_after_the_release() {
     // The leader adds these a moment after the sitting was planned.
     let later: Vec<_> = documents.iter().filter(|document| !document.is_old()).collect();
     assert!(
-        later
-            .iter()
-            .all(|document| matches!(document, Document::Check(_) | Document::Gate(_))),
+        later.iter().all(|document| matches!(
+            document,
+            Document::Check(_) | Document::Gate(_) | Document::TelephoneKey(_)
+        )),
         "{later:?}"
     );
     assert!(

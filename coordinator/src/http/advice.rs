@@ -19,7 +19,11 @@ pub(super) fn add_alarm_sentences(output: &mut dyn Any) {
 pub(super) fn advice(remedy: &Remedy) -> String {
     let list = |things: &str| format!("parikshactl {things} list shows them");
     match remedy {
-        Remedy::GiveToken => "give it as `Authorization: Bearer ...`; ops.json holds it".into(),
+        Remedy::GiveToken => "give it as `Authorization: Bearer ...`; ops.json holds it. With an account: parikshactl login NAME".into(),
+Remedy::SignIn => "the command is parikshactl login NAME".into(),
+Remedy::ListAccounts => list("account"),
+Remedy::ListTokens => list("token"),
+Remedy::ResetAccount => "the command is parikshactl account reset".into(),
         Remedy::InitCluster => "give pariksha-coordinator init, then run".into(),
         Remedy::CheckStatus => "see `parikshactl status` if it stays so".into(),
         Remedy::ListDistricts => list("district"),
@@ -42,7 +46,7 @@ pub(super) fn advice(remedy: &Remedy) -> String {
         Remedy::ComparePaper => "the command is parikshactl paper compare".into(),
         Remedy::ListOfficers => list("officer"),
         Remedy::ListRequests => "parikshactl approval list shows what waits".into(),
-        Remedy::GiveOfficerToken => "give an officer's token with --officer-token FILE".into(),
+        Remedy::GiveOfficerToken => "sign in with parikshactl login, or give an officer's token with --officer-token FILE".into(),
         Remedy::MakeOfficerSecret => "`parikshactl officer secret FILE` makes one and prints its hash".into(),
         Remedy::AppointByHash(name) => format!(
             "{name} runs `parikshactl officer secret FILE` and tells two officers the hash that it prints; each of them runs \

@@ -4,6 +4,7 @@ use std::{io, net::SocketAddr, sync::Arc, time::Duration};
 
 use axum::Router;
 use daemon::CancellationToken;
+use hyper::service::{Service, service_fn};
 use hyper_util::{
     rt::{TokioIo, TokioTimer},
     service::TowerToHyperService,
@@ -86,6 +87,7 @@ impl Listener {
                 continue;
             };
             let tls = TlsAcceptor::from(self.tls.now());
+            let Ok(peer) = socket.peer_addr() else { continue };
             let (router, stop) = (router.clone(), stop.clone());
             let header_within = self.header_within;
             connections.spawn(async move {
@@ -93,7 +95,7 @@ impl Listener {
                 let Ok(Ok(stream)) = timeout(HANDSHAKE_WITHIN, tls.accept(socket)).await else {
                     return;
                 };
-                serve_connection(stream, router, header_within, stop).await;
+                serve_connection(stream, peer, router, header_within, stop).await;
             });
         }
         // Those that do not end in time are aborted with the set.
@@ -123,16 +125,22 @@ impl Listener {
 
 async fn serve_connection(
     stream: tokio_rustls::server::TlsStream<tokio::net::TcpStream>,
+    peer: SocketAddr,
     router: Router,
     header_within: Duration,
     stop: CancellationToken,
 ) {
+    let routes = TowerToHyperService::new(router);
+    let service = service_fn(move |mut request| {
+        request.extensions_mut().insert(peer);
+        routes.call(request)
+    });
     let mut connection = std::pin::pin!(
         hyper::server::conn::http1::Builder::new()
             .timer(TokioTimer::new())
             .header_read_timeout(header_within)
             .max_buf_size(HEADER_BYTES_MAX)
-            .serve_connection(TokioIo::new(stream), TowerToHyperService::new(router))
+            .serve_connection(TokioIo::new(stream), service)
     );
     let ended = tokio::select! {
         ended = connection.as_mut() => ended,

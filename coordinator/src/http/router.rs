@@ -1,6 +1,9 @@
 //! Serves every declared operation the same way: authenticate, decode, call the service, encode.
 
-use std::time::Duration;
+use std::{
+    net::{Ipv4Addr, SocketAddr},
+    time::Duration,
+};
 
 use axum::{
     RequestPartsExt, Router,
@@ -84,7 +87,7 @@ impl Route {
         read_timeout: Duration,
     ) -> Result<Response, Problem> {
         let (mut head, body) = request.into_parts();
-        let caller = service.authenticate(credentials(&head), self.spec.permission)?;
+        let caller = service.admit(credentials(&head), self.spec).await?;
         let outcome = async {
             let parameters = self.parameters(&mut head).await?;
             let body = body::read(&service, body, self.spec.body, read_timeout).await?;
@@ -94,7 +97,7 @@ impl Route {
         };
         let mut response = outcome.await.into_response();
         // A client learns from each response where the other coordinators are, and whether the CA was replaced.
-        if matches!(self.spec.permission, Permission::Operator | Permission::Officers) {
+        if !matches!(self.spec.permission, Permission::Anyone | Permission::Host) {
             set_header(&mut response, COORDINATORS_HEADER, service.urls().join(" "));
             set_header(&mut response, CA_HEADER, service.ca_mark().unwrap_or_default());
         }
@@ -121,6 +124,10 @@ fn credentials(head: &Parts) -> Credentials<'_> {
     Credentials {
         token: text(header::AUTHORIZATION.as_str()).and_then(|value| value.strip_prefix("Bearer ")),
         officer_token: text(OFFICER_HEADER),
+        address: head
+            .extensions
+            .get()
+            .map_or(Ipv4Addr::UNSPECIFIED.into(), SocketAddr::ip),
     }
 }
 

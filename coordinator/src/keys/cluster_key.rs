@@ -7,7 +7,10 @@ use std::{
 };
 
 use papers::wrap::{self, WrapError};
-use protocol::{hash::Hash, ids::PaperRef};
+use protocol::{
+    hash::Hash,
+    ids::{DistrictId, PaperRef},
+};
 use store::whole_file;
 
 /// Why there is no cluster key.
@@ -52,6 +55,8 @@ pub(crate) enum Secret {
     Endorsing,
     /// The X25519 secret that exported logs are sealed to.
     Sealing,
+    /// The TOTP secret of the account with this number.
+    Totp(u64),
 }
 
 impl fmt::Display for Secret {
@@ -62,6 +67,7 @@ impl fmt::Display for Secret {
             Self::Answers(paper) => write!(f, "answer-key {paper}"),
             Self::Endorsing => f.write_str("endorsing-key"),
             Self::Sealing => f.write_str("sealing-key"),
+            Self::Totp(account) => write!(f, "totp-secret {account}"),
         }
     }
 }
@@ -103,6 +109,19 @@ impl ClusterKey {
     /// A key for one use alone; it says nothing of the cluster key.
     pub(crate) fn derived(&self, context: &str) -> [u8; 32] {
         blake3::derive_key(context, &self.0)
+    }
+
+    /// A MAC for one use alone. Its comparison is constant-time.
+    pub(crate) fn mac(&self, context: &str, message: &str) -> blake3::Hash {
+        blake3::keyed_hash(&self.derived(context), message.as_bytes())
+    }
+
+    /// The secret of one district's telephone codes.
+    pub(crate) fn telephone_key(&self, district: DistrictId) -> Hash {
+        Hash(
+            self.mac("pariksha telephone codes v1", &district.to_string())
+                .into(),
+        )
     }
 
     /// By what it is told from another key.

@@ -34,7 +34,9 @@ pub(super) fn restore(
     let count = rows.len();
     let mut state = State::restore(rows).map_err(|error| damaged(&error))?;
     state.note(state_disk.notes()?);
-    let over = state.sittings().filter(|sitting| sitting.closes < before);
+    let over = state
+        .sittings()
+        .filter(|sitting| state.last_close(sitting) < before);
     let mut restoring = Restoring {
         state_disk,
         over: over.map(|sitting| sitting.id).collect(),

@@ -19,7 +19,7 @@ use crate::{
     scoring::scripts::Scripts,
 };
 
-/// Who stands in the audit log for scores.
+/// Who proposes the parts of a set. Only the last part is audited, under the name of whoever asked.
 const BY: &str = "scorer";
 
 /// Pieces that are scored at once, or are scored and wait to be recorded.
@@ -76,6 +76,7 @@ pub(crate) async fn score_sitting(
     cluster_key: &ClusterKey,
     sitting: SittingId,
     policy: LatePolicy,
+    by: &str,
 ) -> Result<Tally, ScoreError> {
     // Read first: whatever changes from here on makes the record differ, and the set is then compared row by row.
     let inputs = centre.read(|state| state.score_inputs(sitting));
@@ -109,7 +110,7 @@ pub(crate) async fn score_sitting(
         };
         centre.propose(BY, command).await?;
     }
-    record(centre, set, &[], Part::Last).await?;
+    record(centre, set, &[], Part::Last, by).await?;
     let tally = Tally {
         key_version,
         ..sums.tally
@@ -267,7 +268,7 @@ async fn record_batch(centre: &Centre, set: ScoreSetKey, batch: Batch) -> Result
         .unwrap_or_default();
     let rows_per_command = (SCORES_BYTES_PER_COMMAND_MAX / row_bytes_max.max(1)).max(1);
     for rows in batch.rows.chunks(rows_per_command) {
-        record(centre, set, rows, Part::More).await?;
+        record(centre, set, rows, Part::More, BY).await?;
     }
     Ok(batch)
 }
@@ -277,6 +278,7 @@ async fn record(
     set: ScoreSetKey,
     rows: &[ScoreRow],
     part: Part,
+    by: &str,
 ) -> Result<(), ProposeError> {
     let command = Command::RecordScores {
         sitting: set.sitting,
@@ -285,7 +287,7 @@ async fn record(
         scores: rows.into(),
         last: part == Part::Last,
     };
-    centre.propose(BY, command).await.map(drop)
+    centre.propose(by, command).await.map(drop)
 }
 
 /// A version of a sitting's answer key; the latest where none is asked for.

@@ -17,7 +17,7 @@ use ops_api::{ScoreWarning, WarningKind};
 use protocol::{ids::SittingId, time::Instant};
 use state::{ScoreInputs, ScoreRecord, ScoreSetKey, State};
 
-pub(crate) use self::notices::withdrawal;
+pub(crate) use self::notices::of_board;
 use self::{compare::Findings, notices::Stored};
 use crate::{
     keys::cluster_key::ClusterKey,
@@ -56,8 +56,14 @@ impl Staleness {
         let (mut warnings, is_superseded) = self.centre.read(|state| {
             let key = newer_key(state, set);
             let is_superseded = key.is_some() && state.current_scores(set.sitting) != Some(set);
-            let all = [key, withdrawal(state, set.sitting), notices::policy(state, set)];
-            (all.into_iter().flatten().collect::<Vec<_>>(), is_superseded)
+            let all = [key, notices::policy(state, set)];
+            (
+                all.into_iter()
+                    .flatten()
+                    .chain(of_board(state, set.sitting))
+                    .collect::<Vec<_>>(),
+                is_superseded,
+            )
         });
         // Such a set is history: it is out of date whatever else changed.
         if !is_superseded {

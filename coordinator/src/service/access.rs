@@ -1,32 +1,25 @@
-//! Who is calling, and what they may do. Tokens are compared in constant time with the hashes in the state.
+//! Who is calling, and whether they may. Secrets are compared in constant time, or looked up by their hash.
+
+use std::net::IpAddr;
 
 use link::Identity;
-use ops_api::{Permission, officer_secret::token_hash};
-use protocol::hash::Hash;
+use ops_api::{Parameters, Permission, Spec, officer_secret::token_hash};
+use protocol::{hash::Hash, role::Role};
+use state::{Profile, State};
 
-use super::{ErrorKind, Remedy, Service, ServiceError};
+use super::{Caller, ErrorKind, Remedy, Service, ServiceError, caller::OPS, districts, verdicts};
+use crate::keys::account_secrets::{self, SESSION_PREFIX};
 
 /// A longer token is not one of ours and is not hashed.
 const TOKEN_BYTES_MAX: usize = 256;
 
-/// The secrets that came with a request.
+/// What came with a request.
 #[derive(Clone, Copy)]
 pub(crate) struct Credentials<'a> {
-    /// The operators' token, or [`host_token`].
+    /// A session, a named token, the operators' token, or [`host_token`].
     pub(crate) token: Option<&'a str>,
     pub(crate) officer_token: Option<&'a str>,
-}
-
-/// Somebody whose credentials were checked.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) enum Caller {
-    Anonymous,
-    /// Has the operators' token.
-    Operator,
-    /// Has the operators' token, and that of the officer with this name.
-    Officer(String),
-    /// Can read this coordinator's private key.
-    Host,
+    pub(crate) address: IpAddr,
 }
 
 /// The token of the commands on a coordinator's own machine. Who can read its private key can read all its data anyway, so no `ops.json`
@@ -36,77 +29,149 @@ pub(crate) fn host_token(identity: &Identity) -> String {
     hex::encode(blake3::derive_key("pariksha own token v1", key.as_bytes()))
 }
 
-impl Caller {
-    /// Refuses a caller who lacks the permission. The state counts the officers' approvals.
-    pub(super) fn require(&self, permission: Permission) -> Result<(), ServiceError> {
-        let is_permitted = match permission {
-            Permission::Anyone => true,
-            Permission::Operator | Permission::Officers => matches!(self, Self::Operator | Self::Officer(_)),
-            Permission::Host => *self == Self::Host,
-        };
-        if is_permitted {
-            Ok(())
-        } else {
-            Err(denied(permission))
-        }
-    }
-
-    pub(super) fn officer(&self) -> Option<&str> {
-        match self {
-            Self::Officer(name) => Some(name),
-            Self::Anonymous | Self::Operator | Self::Host => None,
-        }
-    }
-
-    /// Who stands in the audit log for a change.
-    pub(super) fn audit_name(&self) -> String {
-        match self {
-            Self::Anonymous => "anonymous".to_owned(),
-            Self::Operator => "ops".to_owned(),
-            Self::Officer(name) => format!("officer {name}"),
-            Self::Host => "host".to_owned(),
-        }
-    }
-}
-
 impl Service {
-    /// Checks those credentials that the permission asks for, and ignores others.
-    pub(crate) fn authenticate(
+    /// Finds out who calls, and refuses them before the request's body is read if they lack its permission.
+    pub(crate) async fn admit(
         &self,
-        credentials: Credentials,
+        credentials: Credentials<'_>,
+        spec: Spec,
+    ) -> Result<Caller, ServiceError> {
+        let (caller, error) = match self.authenticate_currently(credentials, spec.permission).await {
+            Ok(caller) if caller.has(spec.permission) => return Ok(caller),
+            Ok(caller) => (caller.clone(), denied(&caller, spec.permission)),
+            // Port scanners would fill the audit log.
+            Err(error) if credentials.token.is_none() => return Err(error),
+            Err(error) => (Caller::Anonymous(credentials.address), error),
+        };
+        Err(self
+            .audit_refusal(&caller, spec, &Parameters::default(), error)
+            .await)
+    }
+
+    /// Checks the permission, and the limits of roles on the districts, markers and sittings that the parameters name.
+    pub(super) async fn authorize(
+        &self,
+        caller: &Caller,
+        permission: Permission,
+        parameters: &Parameters,
+    ) -> Result<(), ServiceError> {
+        if !caller.has(permission) {
+            return Err(denied(caller, permission));
+        }
+        let Some(profile) = caller.profile() else {
+            return Ok(());
+        };
+        for (name, value) in &parameters.0 {
+            match name.as_str() {
+                "district" if !caller.scope(permission).sees(districts::find(self, value)?) => {
+                    return Err(ServiceError::forbidden(format!(
+                        "{value} is not one of your districts"
+                    )));
+                }
+                // An officer may bring in the file of a marker who has no account.
+                "marker" if !profile.is_officer() && !profile.is_named(value) => {
+                    return Err(ServiceError::forbidden(format!(
+                        "you can mark only under your own name, {}",
+                        profile.name
+                    )));
+                }
+                "sitting" | "sittings" if permission.shows_verdicts() => {
+                    let sittings = value.split(',').filter_map(|number| number.trim().parse().ok());
+                    verdicts::require_exam_over(self, sittings.collect()).await?;
+                }
+                _ => {}
+            }
+        }
+        Ok(())
+    }
+
+    /// A coordinator that is cut off or lags would not know that somebody was removed.
+    async fn authenticate_currently(
+        &self,
+        credentials: Credentials<'_>,
         permission: Permission,
     ) -> Result<Caller, ServiceError> {
-        let token = credentials.token.filter(|token| token.len() <= TOKEN_BYTES_MAX);
-        let require_token = |expected: &Hash| match token {
-            Some(token) if is_token(token, expected) => Ok(()),
-            _ => Err(denied(permission)),
-        };
-        match permission {
-            Permission::Anyone => Ok(Caller::Anonymous),
+        let caller = self.authenticate(credentials, permission)?;
+        if caller.profile().is_none() || permission.works_without_majority() {
+            return Ok(caller);
+        }
+        if !self.gateway.is_current().await {
+            return Err(ServiceError::unavailable(
+                "this coordinator does not reach a majority of the coordinators; try again",
+            )
+            .remedy(Remedy::CheckStatus));
+        }
+        self.authenticate(credentials, permission)
+    }
+
+    /// Checks those credentials that the permission asks for, and ignores others.
+    fn authenticate(&self, credentials: Credentials, permission: Permission) -> Result<Caller, ServiceError> {
+        let anonymous = Caller::Anonymous(credentials.address);
+        let token = credentials
+            .token
+            .filter(|token| (1..=TOKEN_BYTES_MAX).contains(&token.len()));
+        let caller = match permission {
+            Permission::Anyone => return Ok(anonymous),
             Permission::Host => {
-                require_token(&token_hash(&host_token(&self.certificates.endpoint.identity())))?;
-                Ok(Caller::Host)
+                let expected = token_hash(&host_token(&self.certificates.endpoint.identity()));
+                return token
+                    .filter(|token| is_token(token, &expected))
+                    .map(|_| Caller::Host)
+                    .ok_or_else(|| denied(&anonymous, permission));
             }
-            Permission::Operator | Permission::Officers => {
-                let expected = self.centre.read(|state| Some(state.cluster()?.ops_token_hash));
-                let expected = expected.ok_or_else(|| {
-                    ServiceError::unavailable("this coordinator does not know its cluster yet")
-                })?;
-                require_token(&expected)?;
-                if self.centre.was_removed(self.centre.id()) {
-                    let message =
-                        "this coordinator was removed from the cluster: ask another, and stop this one";
-                    return Err(ServiceError::new(ErrorKind::Removed, message));
-                }
-                match credentials.officer_token {
-                    Some(token) if permission == Permission::Officers => self.officer_with(token),
-                    _ => Ok(Caller::Operator),
-                }
+            _ => self
+                .centre
+                .read(|state| self.bearer(state, token))?
+                .ok_or_else(|| denied(&anonymous, permission))?,
+        };
+        self.require_membership()?;
+        match credentials.officer_token {
+            Some(token) if permission == Permission::Officers && caller == Caller::Operator => {
+                self.officer_with(token)
             }
+            _ => Ok(caller),
         }
     }
 
-    fn officer_with(&self, token: &str) -> Result<Caller, ServiceError> {
+    /// The accounts that a removed coordinator knows may be long out of date.
+    pub(super) fn require_membership(&self) -> Result<(), ServiceError> {
+        if self.centre.was_removed(self.centre.id()) {
+            let message = "this coordinator was removed from the cluster: ask another, and stop this one";
+            return Err(ServiceError::new(ErrorKind::Removed, message));
+        }
+        Ok(())
+    }
+
+    fn bearer(&self, state: &State, token: Option<&str>) -> Result<Option<Caller>, ServiceError> {
+        let cluster = state
+            .cluster()
+            .ok_or_else(|| ServiceError::unavailable("this coordinator does not know its cluster yet"))?;
+        let Some(token) = token else { return Ok(None) };
+        if token.starts_with(SESSION_PREFIX) {
+            let ended = || {
+                ServiceError::new(ErrorKind::TokenInvalid, "this session has ended; sign in again")
+                    .remedy(Remedy::SignIn)
+            };
+            let account =
+                account_secrets::account_of(&self.cluster_key, state, token, self.now()).ok_or_else(ended)?;
+            return Ok(Some(Caller::Person(account.profile.clone())));
+        }
+        Ok(if !is_token(token, &cluster.ops_token_hash) {
+            state
+                .token(&token_hash(token))
+                .map(|named| Caller::Program(named.profile.clone()))
+        } else if state.is_strict() {
+            Some(Caller::Program(Profile {
+                name: OPS.into(),
+                roles: [Role::Engineer].into(),
+                ..Profile::default()
+            }))
+        } else {
+            Some(Caller::Operator)
+        })
+    }
+
+    pub(super) fn officer_with(&self, token: &str) -> Result<Caller, ServiceError> {
         // Every officer's hash is compared, so that the time taken tells nothing.
         let name = self.centre.read(|state| {
             let active = state.officers().filter(|row| !row.is_removed);
@@ -126,53 +191,32 @@ impl Service {
     }
 }
 
-fn denied(permission: Permission) -> ServiceError {
-    if permission == Permission::Host {
-        ServiceError::new(
+fn denied(caller: &Caller, permission: Permission) -> ServiceError {
+    let needed = Role::list(permission.roles()).replace(", ", " or ");
+    match caller {
+        _ if permission == Permission::Host => ServiceError::new(
             ErrorKind::TokenInvalid,
             "this is for the coordinator's own commands on its machine alone",
-        )
-    } else {
-        ServiceError::new(
+        ),
+        Caller::Program(profile) if profile.name == OPS => ServiceError::forbidden(format!(
+            "in strict mode the operators' token is only an engineer's; sign in with the role {needed}"
+        ))
+        .remedy(Remedy::SignIn),
+        Caller::Person(Profile { name, roles, .. }) | Caller::Program(Profile { name, roles, .. }) => {
+            ServiceError::forbidden(format!(
+                "this needs the role {needed}, and {name} has {}; two officers can change that",
+                Role::list(roles)
+            ))
+        }
+        Caller::Anonymous(_) | Caller::Operator | Caller::Officer(_) | Caller::Host => ServiceError::new(
             ErrorKind::TokenInvalid,
-            "this needs the operators' token of this cluster",
+            "this needs a session, a named token or the operators' token of this cluster",
         )
-        .remedy(Remedy::GiveToken)
+        .remedy(Remedy::GiveToken),
     }
 }
 
 /// blake3's own comparison is constant-time.
 fn is_token(token: &str, expected: &Hash) -> bool {
     blake3::Hash::from(token_hash(token).0) == blake3::Hash::from(expected.0)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn only_the_token_itself_opens() {
-        let hash = token_hash("pko1-abc");
-        assert!(is_token("pko1-abc", &hash));
-        assert!(!is_token("pko1-abd", &hash));
-        assert!(!is_token("", &hash));
-    }
-
-    #[test]
-    fn neither_the_operators_token_nor_the_hosts_opens_what_the_other_does() {
-        let permissions = [
-            Permission::Anyone,
-            Permission::Operator,
-            Permission::Officers,
-            Permission::Host,
-        ];
-        let permitted = |caller: Caller| permissions.map(|permission| caller.require(permission).is_ok());
-        assert_eq!(permitted(Caller::Anonymous), [true, false, false, false]);
-        assert_eq!(permitted(Caller::Operator), [true, true, true, false]);
-        assert_eq!(
-            permitted(Caller::Officer("Asha".into())),
-            [true, true, true, false]
-        );
-        assert_eq!(permitted(Caller::Host), [true, false, false, true]);
-    }
 }

@@ -3,34 +3,13 @@
 
 use ops_api::{
     Decided, ShareRow, SharesMade,
-    operations::approvals::{ApproveRequest, GetRequest, ListRequests, PendingRequest, RejectRequest},
+    operations::approvals::{ApproveRequest, RejectRequest},
 };
 use protocol::{ids::PaperRef, shares};
-use state::{APPROVAL_LIFE_MS, Act, ApprovalRow, Command, Decision, Outcome, Rejection, State};
+use state::{Act, ApprovalRow, Command, Decision, Outcome, Rejection};
 
-use super::{Caller, Handler, Service, ServiceError};
+use super::{APPLIED_WITHIN, Caller, Handler, Service, ServiceError};
 use crate::keys::paper_key::{make_check, paper_key};
-
-impl Handler for ListRequests {
-    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
-        let now = service.now();
-        let mut requests: Vec<_> = service.centre.read(|state| {
-            state
-                .pending_requests(now)
-                .map(|row| describe(state, row))
-                .collect()
-        });
-        requests.sort_by_key(|request| request.at);
-        Ok(requests)
-    }
-}
-
-impl Handler for GetRequest {
-    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
-        let row = pending(&service, &self.request)?;
-        Ok(service.centre.read(|state| describe(state, &row)))
-    }
-}
 
 impl Handler for ApproveRequest {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
@@ -65,7 +44,7 @@ impl Handler for RejectRequest {
     }
 }
 
-fn pending(service: &Service, id: &str) -> Result<ApprovalRow, Rejection> {
+pub(super) fn pending(service: &Service, id: &str) -> Result<ApprovalRow, Rejection> {
     let now = service.now();
     service
         .centre
@@ -79,6 +58,11 @@ pub(super) async fn submit(service: &Service, caller: &Caller, act: Act) -> Resu
         officer: caller.officer().map(str::to_owned),
     };
     approve(service, caller, &act, command).await
+}
+
+/// The same for an act that deals no shares.
+pub(super) async fn decide(service: &Service, caller: &Caller, act: Act) -> Result<Decided, ServiceError> {
+    Ok(submit(service, caller, act).await?.decided)
 }
 
 /// Proposes a command that approves `act`, and carries the act out if that was enough.
@@ -133,6 +117,10 @@ async fn propose(
     };
     let (done, now) = (first.is_none(), service.now());
     tracing::info!(by = caller.audit_name(), what, done, "a decision was recorded");
+    if done && service.centre.read(state::State::has_accounts) {
+        // An act of one person was never pending, so the wait below would not wait for it.
+        service.centre.is_up_to_date(APPLIED_WITHIN).await;
+    }
     // So that the list of requests here is current. The decision stands even if this coordinator lags.
     let applied = service.wait_until_applied(|state| {
         let pending = state.pending_requests(now).find(|row| row.act == *act);
@@ -156,34 +144,4 @@ fn deal(key: &[u8; 32], paper: PaperRef, officers: u8, need: u8) -> Result<Vec<S
         words: share.to_string(),
     };
     Ok(dealt.iter().map(row).collect())
-}
-
-fn describe(state: &State, row: &ApprovalRow) -> PendingRequest {
-    let paper = row.act.paper();
-    let mut request = PendingRequest {
-        id: row.id(),
-        what: row.act.to_string(),
-        by: row.officer.clone(),
-        at: row.at.0,
-        lapses: row.at.plus_ms(APPROVAL_LIFE_MS).0,
-        paper: paper.map(|paper| paper.to_string()),
-        title: paper.and_then(|paper| Some(state.paper(paper)?.title.clone())),
-        ..PendingRequest::default()
-    };
-    match &row.act {
-        Act::Schedule { at, .. } => {
-            request.release_at = Some(at.0);
-            request.lapses = request.lapses.min(at.0);
-        }
-        Act::Withdraw { reason, .. } => request.reason = Some(reason.clone()),
-        Act::DealShares { need, .. } => request.shares_needed = Some(*need),
-        Act::AddOfficer { .. } | Act::AppointOfficer { .. } => request.what.insert_str(0, "adding "),
-        // `what` says all of these.
-        Act::Release(_)
-        | Act::Unschedule(_)
-        | Act::Deal(_)
-        | Act::RemoveOfficer { .. }
-        | Act::DismissOfficer { .. } => {}
-    }
-    request
 }

@@ -4,16 +4,20 @@
 
 use std::collections::BTreeMap;
 
-use ops_api::{Alarm, AlarmKind, CandidateCounts, DistrictStatus, Place, Wan};
+use ops_api::{Alarm, AlarmKind, CandidateCounts, DistrictStatus, Place, SittingAttendance, Wan};
 use protocol::{
     ids::{AttemptKey, CandidateId, DistrictId, NodeId, SittingId},
+    merge::MergedAttempt,
     sitting::Sitting,
     time::Instant,
 };
-use state::State;
+use state::{State, Terms};
 
 use super::{Service, alarms::seconds_before};
-use crate::{query::CANDIDATES_AT_ONCE, sessions::NodeSession};
+use crate::{
+    query::{self, CANDIDATES_AT_ONCE},
+    sessions::NodeSession,
+};
 
 /// Exams that closed before that are not counted any more: their attempts may be evicted.
 const COUNTED_FOR_MS: i64 = 12 * 3_600_000;
@@ -31,6 +35,7 @@ const MS_PER_MINUTE: i64 = 60_000;
 #[derive(Debug, Default)]
 pub(super) struct Attendance {
     districts: BTreeMap<DistrictId, CandidateCounts>,
+    sittings: BTreeMap<(SittingId, DistrictId), SittingAttendance>,
     /// For each sitting that has been open for a while.
     halls: BTreeMap<(SittingId, DistrictId), Hall>,
 }
@@ -52,7 +57,7 @@ impl Attendance {
         let now = service.now();
         let (candidates, sittings) = service.centre.read(|state| {
             let sittings = state.sittings();
-            let counted = sittings.filter(|sitting| now < sitting.closes.plus_ms(COUNTED_FOR_MS));
+            let counted = sittings.filter(|sitting| now < state.last_close(sitting).plus_ms(COUNTED_FOR_MS));
             let counted: Vec<Sitting> = counted.cloned().collect();
             (state.candidate_ids(), counted)
         });
@@ -84,20 +89,10 @@ impl Attendance {
             signed_in |= has_begun || attempt.is_some_and(|attempt| attempt.signed_in.is_some());
             open |= has_begun && !handed_in;
             submitted |= handed_in;
-            let is_meant = sitting.includes(candidate.district, &candidate.batch)
-                && (is_registered || has_begun)
-                && state.withdrawal(sitting.paper).is_none();
-            if is_meant && is_going_on(sitting, now) {
-                let hall = self.halls.entry((sitting.id, candidate.district));
-                let hall = hall.or_insert_with(|| Hall {
-                    sitting: sitting.id,
-                    title: sitting.title.clone(),
-                    opens: sitting.opens,
-                    ..Hall::default()
-                });
-                hall.expected += 1;
-                hall.begun += u64::from(has_begun);
-                hall.open += u64::from(has_begun && !handed_in);
+            let terms = state.terms(sitting, candidate.district);
+            if terms.takes_place() && terms.includes(id, &candidate.batch) && (is_registered || has_begun) {
+                let begun = state.begun_on_any_paper(terms.original, id);
+                self.expect(&terms, begun.map(|(_, attempt)| attempt), now);
             }
         }
         // Somebody who was removed counts only for an exam that they had begun.
@@ -109,6 +104,34 @@ impl Attendance {
         counts.signed_in += u64::from(signed_in);
         counts.open += u64::from(open);
         counts.submitted += u64::from(submitted && !open);
+    }
+
+    fn expect(&mut self, terms: &Terms<'_>, begun: Option<&MergedAttempt>, now: Instant) {
+        let (key, title) = ((terms.original, terms.district), &terms.planned.title);
+        let row = self.sittings.entry(key).or_insert_with(|| SittingAttendance {
+            sitting: terms.original.0,
+            title: title.clone(),
+            district: terms.district.0,
+            counts: ops_api::SittingCounts::default(),
+        });
+        query::count(&mut row.counts, begun);
+        if is_going_on(terms, now) {
+            let hall = self.halls.entry(key).or_insert_with(|| Hall {
+                sitting: terms.original,
+                title: title.clone(),
+                opens: terms.opens(),
+                ..Hall::default()
+            });
+            (hall.expected, hall.begun, hall.open) = (
+                row.counts.expected,
+                row.counts.open + row.counts.handed_in,
+                row.counts.open,
+            );
+        }
+    }
+
+    pub(super) fn by_sitting(&self) -> Vec<SittingAttendance> {
+        self.sittings.values().cloned().collect()
     }
 
     pub(super) fn in_district(&self, district: DistrictId) -> CandidateCounts {
@@ -202,8 +225,9 @@ impl Hall {
 }
 
 /// Whether it has been open for a while and who began last may still sit.
-fn is_going_on(sitting: &Sitting, now: Instant) -> bool {
-    sitting.opens.plus_ms(BEGUN_WITHIN_MS) <= now && now < sitting.closes.plus_ms(sitting.duration_ms.into())
+fn is_going_on(terms: &Terms<'_>, now: Instant) -> bool {
+    terms.opens().plus_ms(BEGUN_WITHIN_MS) <= now
+        && now < terms.ends().plus_ms(terms.planned.duration_ms.into())
 }
 
 #[cfg(test)]

@@ -72,10 +72,14 @@ async fn settled(service: &Service, district: DistrictId) -> Result<Snapshot, Se
 
 fn is_settled(state: &state::State, district: DistrictId, now: Instant) -> bool {
     let unchecked = state.unchecked_papers();
-    let sittings = state.sittings();
-    sittings
-        .filter(|sitting| now < sitting.closes && sitting.districts.contains(&district))
-        .all(|sitting| !unchecked.contains(&sitting.paper) && state.due_gate(sitting.id, district).is_none())
+    let has_key = !state.has_accounts() || state.telephone_key(district).is_some();
+    let mut coming = state
+        .terms_in(district)
+        .filter(|terms| now < terms.closes())
+        .map(|terms| terms.planned);
+    coming.all(|sitting| {
+        has_key && !unchecked.contains(&sitting.paper) && state.due_gate(sitting.id, district).is_none()
+    })
 }
 
 /// Read under one lock, so that it is the feed of one revision. The papers are shared with the state, not copied.

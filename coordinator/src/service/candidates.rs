@@ -3,6 +3,7 @@
 mod exams;
 mod search;
 
+use ops_api::Permission;
 use ops_api::operations::candidates::{
     CandidateRecord, CandidateRow, CandidatesFound, FindCandidates, GetCandidate, Removal, RemoveCandidate,
     RestoreCandidate,
@@ -14,7 +15,7 @@ use protocol::{
 use state::{Command, Rejection, State};
 
 use self::search::Search;
-use super::{Caller, Handler, Service, ServiceError, blocking, lookup::known_sitting};
+use super::{Caller, Handler, Service, ServiceError, blocking, caller::Scope, lookup::known_sitting};
 use crate::query::{CANDIDATES_AT_ONCE, district_name};
 
 const FOUND_MAX: usize = 50;
@@ -22,19 +23,34 @@ const FOUND_MAX: usize = 50;
 const SEARCH_CHARS_MAX: usize = 100;
 
 impl Handler for FindCandidates {
-    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         if !(1..=SEARCH_CHARS_MAX).contains(&self.text.trim().chars().count()) {
             return Err(ServiceError::bad_request(format!(
                 "give a number, a roll number or part of a name, in 1 to {SEARCH_CHARS_MAX} characters"
             )));
         }
-        blocking::run(move || find(&service, &Search::new(&self.text))).await
+        blocking::run(move || {
+            find(
+                &service,
+                &Search::new(&self.text),
+                &caller.scope(Permission::Candidates),
+            )
+        })
+        .await
     }
 }
 
 impl Handler for GetCandidate {
-    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let (id, now) = (self.candidate, service.now());
+        let district = service
+            .centre
+            .read(|state| Some(state.registration(id)?.district));
+        if district.is_some_and(|district| !caller.scope(Permission::Candidates).sees(district)) {
+            return Err(ServiceError::forbidden(format!(
+                "candidate {id} is not of your districts"
+            )));
+        }
         // Loading an evicted sitting takes seconds and much memory, so only one is loaded.
         let wanted = match self.sitting {
             Some(sitting) => Some(known_sitting(&service, sitting)?),
@@ -81,7 +97,7 @@ impl Handler for RestoreCandidate {
 }
 
 /// Reads the state in pieces, so that applying never waits long.
-fn find(service: &Service, search: &Search) -> CandidatesFound {
+fn find(service: &Service, search: &Search, scope: &Scope) -> CandidatesFound {
     let mut matches = Vec::new();
     for ids in service
         .centre
@@ -89,7 +105,18 @@ fn find(service: &Service, search: &Search) -> CandidatesFound {
         .chunks(CANDIDATES_AT_ONCE)
     {
         service.centre.read(|state| {
-            let ranked = |&id| Some((search.rank(id, state.registration(id)?.into())?, id));
+            let ranked = |&id| {
+                Some((
+                    search.rank(
+                        id,
+                        state
+                            .registration(id)
+                            .filter(|one| scope.sees(one.district))?
+                            .into(),
+                    )?,
+                    id,
+                ))
+            };
             matches.extend(ids.iter().filter_map(ranked));
         });
     }

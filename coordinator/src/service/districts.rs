@@ -1,7 +1,9 @@
 //! Districts: listing them, adding and renaming one, and finding the one that a request names.
 
+use std::collections::BTreeSet;
+
 use ops_api::{
-    DistrictRow,
+    DistrictRow, Permission,
     operations::districts::{AddDistrict, ListDistricts, RenameDistrict},
 };
 use protocol::ids::DistrictId;
@@ -13,8 +15,10 @@ use super::{Caller, Handler, Service, ServiceError};
 pub(super) const ALL: &str = "all";
 
 impl Handler for ListDistricts {
-    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
-        Ok(service.centre.read(rows))
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
+        let (mut rows, scope) = (service.centre.read(rows), caller.scope(Permission::Overview));
+        rows.retain(|row| scope.sees(DistrictId(row.id)));
+        Ok(rows)
     }
 }
 
@@ -54,16 +58,23 @@ impl Handler for RenameDistrict {
 pub(super) fn find(service: &Service, text: &str) -> Result<DistrictId, ServiceError> {
     let wanted = text.trim();
     let is_wanted = |name: &String| name.to_lowercase() == wanted.to_lowercase();
-    let districts = service.centre.read(rows);
-    let by_name = districts.iter().find(|row| row.names().any(is_wanted));
-    let found = by_name.or_else(|| districts.iter().find(|row| row.id.to_string() == wanted));
-    found.map(|row| DistrictId(row.id)).ok_or_else(|| {
-        let known: Vec<&str> = districts.iter().map(|row| row.name.as_str()).collect();
-        ServiceError::not_found(format!(
-            "there is no district `{wanted}`; known are: {}",
-            known.join(", ")
-        ))
+    service.centre.read(|state| {
+        let by_name = state
+            .districts()
+            .find(|(id, row)| is_wanted(&row.name) || state.former_district_names(*id).iter().any(is_wanted));
+        let found = by_name.or_else(|| state.districts().find(|(id, _)| id.to_string() == wanted));
+        found.map(|(id, _)| id).ok_or_else(|| {
+            let known: Vec<&str> = state.districts().map(|(_, row)| row.name.as_str()).collect();
+            ServiceError::not_found(format!(
+                "there is no district `{wanted}`; known are: {}",
+                known.join(", ")
+            ))
+        })
     })
+}
+
+pub(super) fn find_all(service: &Service, names: &[String]) -> Result<BTreeSet<DistrictId>, ServiceError> {
+    names.iter().map(|name| find(service, name)).collect()
 }
 
 fn rows(state: &State) -> Vec<DistrictRow> {

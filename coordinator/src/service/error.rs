@@ -34,6 +34,11 @@ pub(crate) enum ErrorKind {
     /// No token, or not the one that the operation needs.
     TokenInvalid,
     OfficerTokenInvalid,
+    /// A wrong name, password, code or invitation.
+    SignInRefused,
+    /// The caller is known, and may not do this.
+    Forbidden,
+    RateLimited,
     NotFound,
     /// The request contradicts what is stored.
     Conflict,
@@ -59,6 +64,10 @@ pub(crate) enum ErrorKind {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum Remedy {
     GiveToken,
+    SignIn,
+    ListAccounts,
+    ListTokens,
+    ResetAccount,
     InitCluster,
     CheckStatus,
     ListDistricts,
@@ -113,6 +122,10 @@ impl ServiceError {
 
     pub(crate) fn bad_request(message: impl Into<String>) -> Self {
         Self::new(ErrorKind::BadRequest, message)
+    }
+
+    pub(super) fn forbidden(message: impl Into<String>) -> Self {
+        Self::new(ErrorKind::Forbidden, message)
     }
 
     pub(super) fn conflict(message: impl Into<String>) -> Self {
@@ -239,6 +252,8 @@ impl From<Rejection> for ServiceError {
             Rejection::UnknownPaper(_) | Rejection::UnknownPaperVersion(_) => Remedy::ListPapers,
             Rejection::UnknownOfficer(_) => Remedy::ListOfficers,
             Rejection::UnknownRequest(_) => Remedy::ListRequests,
+            Rejection::UnknownAccount(_) => Remedy::ListAccounts,
+            Rejection::UnknownToken(_) => Remedy::ListTokens,
             Rejection::OfficerNeeded => Remedy::GiveOfficerToken,
             Rejection::OfficerSecretTaken(_) | Rejection::OperatorsToken => Remedy::MakeOfficerSecret,
             Rejection::UnknownSitting(_) => Remedy::ListSittings,

@@ -73,11 +73,10 @@ impl HealthReports {
 
 /// The district's sittings that can still be begun.
 fn coming(state: &State, district: DistrictId, now: Instant) -> impl Iterator<Item = &Sitting> {
-    state.sittings().filter(move |sitting| {
-        now < sitting.closes
-            && sitting.districts.contains(&district)
-            && state.withdrawal(sitting.paper).is_none()
-    })
+    state
+        .terms_in(district)
+        .filter(move |terms| terms.takes_place() && now < terms.closes())
+        .map(|terms| terms.planned)
 }
 
 /// A district that is heard gets what it lacks by itself.

@@ -5,6 +5,7 @@ use ops_api::{
     download::BINARY,
     operations::monitoring::{GetBackup, GetHostStatus},
 };
+use protocol::sitting::Sitting;
 use upkeep::RestartBlocker;
 
 use super::{Caller, Handler, Service, ServiceError, blocking, status};
@@ -30,10 +31,18 @@ impl Handler for GetHostStatus {
             .any(|node| node.counts.open > 0 && status::is_connected(node, now));
         let mut restart_blockers = Vec::from_iter(sits.then_some(RestartBlocker::Sitting));
         restart_blockers.extend(service.centre.read(|state| {
-            let planned = state
+            let held = state
                 .sittings()
-                .filter(|sitting| state.withdrawal(sitting.paper).is_none());
-            let found = planned.filter_map(|sitting| RestartBlocker::of_sitting(sitting, now, || true));
+                .flat_map(|sitting| state.all_terms(sitting))
+                .filter(state::Terms::takes_place);
+            let found = held.filter_map(|terms| {
+                let window = Sitting {
+                    opens: terms.opens(),
+                    closes: terms.ends(),
+                    ..terms.planned.clone()
+                };
+                RestartBlocker::of_sitting(&window, now, || true)
+            });
             found.min_by_key(|one| !matches!(one, RestartBlocker::Near(_)))
         }));
         let silent = centre.coordinators.iter().filter(|row| !row.up);

@@ -7,18 +7,19 @@ mod effect;
 pub(super) use effect::question;
 use import::key_correction::{Corrected, correct_paper};
 use ops_api::{
-    InputError, KeyCorrected, KeyPreview, ScoreAgain,
+    InputError, KeyChange, KeyCorrected, KeyPreview, ScoreAgain,
     operations::papers::{CorrectKey, PreviewKey},
 };
 use protocol::{
+    hash::Hash,
     ids::{KeyVersion, PaperRef},
     merge::LatePolicy,
     outline::Outline,
 };
-use state::{Command, Outcome};
+use state::{Act, Command, KeyCorrection, Outcome};
 
 use super::{
-    Caller, Handler, Service, ServiceError, answer_key, blocking,
+    Caller, Handler, Service, ServiceError, answer_key, approvals, blocking,
     lookup::{paper_ref, unknown_paper},
     publish, unsealed,
 };
@@ -71,6 +72,7 @@ impl Handler for CorrectKey {
         let paper = paper_ref(&self.paper)?;
         let held = held(&service, paper)?;
         let before = held.version;
+        let file = Hash::sha256(&self.body.0);
         let (worker, bytes) = (service.clone(), self.body.0);
         let (corrected, wrapped) = blocking::run(move || corrected(&worker, paper, &held, &bytes)).await??;
         if corrected.changed == 0 {
@@ -78,27 +80,22 @@ impl Handler for CorrectKey {
                 "the file changes nothing of the key that is held; nothing was done",
             ));
         }
-        // Two corrections at once would each be made from the same key, and the first would be lost.
-        let now = service
-            .centre
-            .read(|state| state.paper(paper).map(|row| row.key_version));
-        if now != Some(before) {
-            return Err(ServiceError::conflict(
-                "somebody else corrected the key at the same time; send this correction again",
-            ));
-        }
-        let version = propose(&service, &caller, paper, wrapped).await?;
-        if version.0 != before.0 + 1 {
-            tracing::error!(%paper, %before, %version, "two corrections of a key crossed; check the last one");
-            return Err(ServiceError::conflict(
-                "somebody else corrected the key at the same time: both versions are kept and the newest lacks the other's \
-                 changes; send the other correction again",
-            ));
-        }
-        tracing::info!(%paper, %version, changed = corrected.changed, "an answer key was corrected");
+        let waits = if caller == Caller::Operator {
+            correct_alone(&service, paper, before, wrapped).await?;
+            None
+        } else {
+            let act = Act::CorrectKey(KeyCorrection {
+                paper,
+                follows: before,
+                file,
+                wrapped,
+            });
+            Some(approvals::decide(&service, &caller, act).await?).filter(|decided| !decided.done)
+        };
         Ok(KeyCorrected {
             paper: paper.to_string(),
-            key_version: version.0,
+            waits,
+            key_version: before.0 + 1,
             changed: corrected.changed as u64,
             dropped: corrected.dropped as u64,
             bonus: corrected.bonus as u64,
@@ -121,20 +118,59 @@ fn score_again(service: &Service, paper: PaperRef) -> Vec<ScoreAgain> {
     })
 }
 
-async fn propose(
+/// As the operators' token does it, outside strict mode.
+async fn correct_alone(
     service: &Service,
-    caller: &Caller,
     paper: PaperRef,
+    before: KeyVersion,
     wrapped_answer_key: Vec<u8>,
-) -> Result<KeyVersion, ServiceError> {
+) -> Result<(), ServiceError> {
+    // Two corrections at once would each be made from the same key, and the first would be lost.
+    let now = service
+        .centre
+        .read(|state| state.paper(paper).map(|row| row.key_version));
+    if now != Some(before) {
+        return Err(ServiceError::conflict(
+            "somebody else corrected the key at the same time; send this correction again",
+        ));
+    }
     let command = Command::CorrectKey {
         paper,
         wrapped_answer_key,
     };
-    let Outcome::Key(version) = service.propose(caller, command).await? else {
+    let Outcome::Key(version) = service.propose(&Caller::Operator, command).await? else {
         return Err(ServiceError::fault("correcting a key gave an unexpected answer"));
     };
-    Ok(version)
+    if version.0 != before.0 + 1 {
+        tracing::error!(%paper, %before, %version, "two corrections of a key crossed; check the last one");
+        return Err(ServiceError::conflict(
+            "somebody else corrected the key at the same time: both versions are kept and the newest lacks the other's \
+                 changes; send the other correction again",
+        ));
+    }
+    tracing::info!(%paper, %version, "an answer key was corrected");
+    Ok(())
+}
+
+/// What a correction that waits would change.
+pub(super) async fn changes_of(
+    service: Service,
+    correction: KeyCorrection,
+) -> Result<Vec<KeyChange>, ServiceError> {
+    let paper = correction.paper;
+    blocking::run(move || {
+        if !unsealed::is_over(&service, paper) {
+            return Ok(vec![unsealed::not_yet()]);
+        }
+        let before = answer_key::of_version(&service, paper, correction.follows)?;
+        let after = answer_key::open(&service.cluster_key, paper, &correction.wrapped)?;
+        Ok(effect::changes(
+            &publish::opened(&service, paper)?,
+            &before,
+            &after,
+        ))
+    })
+    .await?
 }
 
 fn held(service: &Service, paper: PaperRef) -> Result<Held, ServiceError> {

@@ -8,11 +8,11 @@ use protocol::{
     receipt::{Receipt, SignedReceipt},
 };
 
-use super::{Caller, Handler, Service, ServiceError, blocking, results};
+use super::{Caller, Handler, Service, ServiceError, blocking, results, verdicts};
 use crate::query::policy_name;
 
 impl Handler for CheckReceipt {
-    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let signed = self.body.receipt.signed();
         let signed = signed
             .ok_or_else(|| ServiceError::bad_request("log or signature of the receipt cannot be read"))?;
@@ -30,6 +30,13 @@ impl Handler for CheckReceipt {
             .centre
             .read(|state| state.current_scores(attempts.sitting()))
         {
+            if caller.profile().is_some()
+                && verdicts::require_exam_over(&service, [set.sitting].into())
+                    .await
+                    .is_err()
+            {
+                answer.total = None;
+            }
             answer.warnings = results::warnings::of(&service, set).await?;
         }
         Ok(answer)

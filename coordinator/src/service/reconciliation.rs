@@ -39,7 +39,7 @@ impl Handler for Reconcile {
                 let staleness = service.staleness.clone();
                 blocking::run(move || staleness.warnings(set)).await??
             }
-            None => Vec::from_iter(service.centre.read(|state| staleness::withdrawal(state, sitting))),
+            None => service.centre.read(|state| staleness::of_board(state, sitting)),
         };
         let report = attempts.read(|state, _| {
             let mut report = state.reconcile_with(sitting, &heads)?;

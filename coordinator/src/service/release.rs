@@ -12,12 +12,11 @@ use papers::manual::is_same_person;
 use protocol::{hash::Hash, shares, time::Instant};
 use state::Act;
 
-use super::{Caller, Handler, Remedy, Service, ServiceError, approvals, lookup::paper_ref};
-
-/// For an act that deals no shares.
-async fn decide(service: &Service, caller: &Caller, act: Act) -> Result<Decided, ServiceError> {
-    Ok(approvals::submit(service, caller, act).await?.decided)
-}
+use super::{
+    Caller, Handler, Remedy, Service, ServiceError,
+    approvals::{self, decide},
+    lookup::paper_ref,
+};
 
 /// Gives a paper's key to the nodes: at once where there are no officers, else with the second approval.
 impl Handler for ReleasePaper {
@@ -82,7 +81,12 @@ impl Handler for ListOfficers {
                 since: row.since.0,
                 removed: row.is_removed,
                 token: None,
-                fingerprint: row.token_hash.fingerprint(),
+                // One who was added with an account has no secret.
+                fingerprint: if row.token_hash == Hash::ZERO {
+                    String::new()
+                } else {
+                    row.token_hash.fingerprint()
+                },
             };
             state.officers().map(row).collect()
         }))

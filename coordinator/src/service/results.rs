@@ -9,9 +9,12 @@ mod responses;
 mod review;
 mod rows;
 mod set;
+mod slots;
 mod tables;
 mod versions;
 pub(super) mod warnings;
+
+use std::collections::BTreeSet;
 
 use ops_api::{
     Download, Scored,
@@ -21,9 +24,15 @@ use ops_api::{
         sittings::ExportAttempts,
     },
 };
-use protocol::{ids::CandidateId, merge::MergedAttempt};
+use protocol::{
+    ids::{CandidateId, SittingId},
+    merge::{LatePolicy, MergedAttempt},
+    sitting::Sitting,
+};
 
-use super::{Caller, Handler, Service, ServiceError, blocking, lookup::known_sitting, reconciliation};
+use super::{
+    Caller, Handler, Service, ServiceError, blocking, lookup::known_sitting, reconciliation, verdicts,
+};
 use set::SetQuery;
 
 use crate::{
@@ -34,33 +43,71 @@ use crate::{
 };
 
 impl Handler for ScoreSitting {
-    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
-        let sitting = self.sitting;
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let policy = query::policy_of(self.body.count_late);
         reconciliation::arrived(&service).await;
-        let of = service.clone();
-        let before = blocking::run(move || changes::Before::of(&of, sitting)).await??;
-        let tally = scorer::score_sitting(&service.centre, &service.cluster_key, sitting, policy).await?;
-        let set = service
-            .wait_until_applied(|state| {
-                let standing = state.current_scores(sitting)?;
-                (standing.key_version == tally.key_version && standing.policy == policy).then_some(standing)
-            })
-            .await?;
-        let mut warnings = warnings::of(&service, set).await?;
-        warnings.extend(before.late_answers_dropped(policy));
-        warnings.extend(reconciliation::unheard(&service, sitting).await);
-        let (changed, changes) = blocking::run(move || before.compared(&service)).await??;
-        Ok(Scored {
-            sitting,
-            key_version: tally.key_version.0,
-            scored: tally.scored,
-            under_review: tally.under_review,
-            changed,
-            changes,
-            warnings,
-        })
+        let reserves: BTreeSet<SittingId> = service.centre.read(|state| {
+            // One that a later reserve replaced may have been sat too.
+            let was_chosen = |reserve: &&Sitting| {
+                state
+                    .all_terms(reserve)
+                    .any(|terms| terms.amendment.reserve >= Some(reserve.id))
+            };
+            state
+                .reserves_of(self.sitting)
+                .filter(was_chosen)
+                .map(|reserve| reserve.id)
+                .collect()
+        });
+        if caller.profile().is_some() {
+            verdicts::require_exam_over(&service, reserves.clone()).await?;
+        }
+        let mut scored = score(service.clone(), &caller, self.sitting, policy).await?;
+        for reserve in reserves {
+            scored
+                .reserves
+                .push(score(service.clone(), &caller, reserve, policy).await?);
+        }
+        Ok(scored)
     }
+}
+
+async fn score(
+    service: Service,
+    caller: &Caller,
+    sitting: SittingId,
+    policy: LatePolicy,
+) -> Result<Scored, ServiceError> {
+    let of = service.clone();
+    let before = blocking::run(move || changes::Before::of(&of, sitting)).await??;
+    let tally = scorer::score_sitting(
+        &service.centre,
+        &service.cluster_key,
+        sitting,
+        policy,
+        &caller.audit_name(),
+    )
+    .await?;
+    let set = service
+        .wait_until_applied(|state| {
+            let standing = state.current_scores(sitting)?;
+            (standing.key_version == tally.key_version && standing.policy == policy).then_some(standing)
+        })
+        .await?;
+    let mut warnings = warnings::of(&service, set).await?;
+    warnings.extend(before.late_answers_dropped(policy));
+    warnings.extend(reconciliation::unheard(&service, sitting).await);
+    let (changed, changes) = blocking::run(move || before.compared(&service)).await??;
+    Ok(Scored {
+        sitting,
+        key_version: tally.key_version.0,
+        scored: tally.scored,
+        under_review: tally.under_review,
+        changed,
+        changes,
+        warnings,
+        reserves: Vec::new(),
+    })
 }
 
 /// The results of a set, the standing one where none is named: candidates that were scored, by number.

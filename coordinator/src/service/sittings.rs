@@ -1,7 +1,7 @@
 //! Sittings: planned and listed.
 
 use ops_api::{
-    PlanWarning, PlannedSitting, SittingRow,
+    Permission, PlanWarning, PlannedSitting, SittingRow,
     operations::sittings::{ListLostSittings, ListSittings, PlanSitting, TakeBackSitting},
 };
 use protocol::{
@@ -18,8 +18,11 @@ use crate::query;
 const CLIENT_SKEW_MS: i64 = 5 * 60_000;
 
 impl Handler for ListSittings {
-    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
-        Ok(service.centre.read(query::sittings))
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
+        let scope = caller.scope(Permission::Overview);
+        Ok(service
+            .centre
+            .read(|state| query::sittings(state, |district| scope.sees(district))))
     }
 }
 
@@ -32,11 +35,7 @@ impl Handler for ListLostSittings {
 impl Handler for TakeBackSitting {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let sitting = self.sitting;
-        let is_known = |state: &State| {
-            let (lost, planned) = (query::lost_sittings(state), query::sittings(state));
-            lost.iter().chain(&planned).any(|row| row.id == sitting.0)
-        };
-        if !service.centre.read(is_known) {
+        if !service.centre.read(|state| state.has_number(sitting)) {
             return Err(ServiceError::not_found(format!(
                 "no node has shown a lost sitting {sitting}; a node shows its own once it is connected"
             ))
@@ -83,7 +82,13 @@ impl Handler for PlanSitting {
         let warnings = service
             .centre
             .read(|state| warnings(state, &sitting, service.now()));
-        let command = if service.centre.read(State::has_withdrawals) {
+        let command = if let Some(reserve) = &request.reserve {
+            Command::PlanWithReserve {
+                sitting,
+                versions,
+                reserve: paper_ref(reserve)?,
+            }
+        } else if service.centre.read(State::has_withdrawals) {
             Command::PlanPastWithdrawn { sitting, versions }
         } else {
             Command::PlanSitting { sitting, versions }
@@ -121,8 +126,12 @@ async fn planned(service: &Service, caller: &Caller, command: Command) -> Result
             "planning a sitting gave an unexpected answer",
         ));
     };
-    let row = service
-        .wait_until_applied(|state| query::sittings(state).into_iter().find(|row| row.id == id.0))
-        .await?;
-    Ok(row)
+    let is_whole = |state: &State| state.lost_sittings().all(|lost| lost.id != id);
+    service
+        .wait_until_applied(|state| {
+            query::sittings(state, |_| true)
+                .into_iter()
+                .find(|row| row.id == id.0 && is_whole(state))
+        })
+        .await
 }

@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ops_api::{
-    Alarm, AlarmKind, CandidateCounts, CoordinatorRow, DistrictStatus, NodeStatus, Status, Wan,
+    Alarm, AlarmKind, CandidateCounts, CoordinatorRow, DistrictStatus, NodeStatus, Permission, Status, Wan,
     operations::{machines::ListCoordinators, monitoring::GetStatus},
 };
 use protocol::{
@@ -31,9 +31,24 @@ use crate::{
 const CUT_AFTER_MS: i64 = 10_000;
 
 impl Handler for GetStatus {
-    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let attendance = Attendance::of(&service).await;
-        Ok(status_with(&service, &attendance).await)
+        let (mut status, scope) = (
+            status_with(&service, &attendance).await,
+            caller.scope(Permission::Status),
+        );
+        if !scope.is_whole_state() {
+            status.districts.retain(|row| scope.sees(DistrictId(row.id)));
+            status.sittings.retain(|row| scope.sees(DistrictId(row.district)));
+            status.alarm_details.retain(|alarm| {
+                alarm
+                    .place
+                    .district
+                    .as_ref()
+                    .is_some_and(|named| scope.sees(DistrictId(named.id as u16)))
+            });
+        }
+        Ok(status)
     }
 }
 
@@ -79,6 +94,7 @@ async fn status_with(service: &Service, attendance: &Attendance) -> Status {
         leader: service.centre.leader().map(|id| id.0),
         coordinators: coordinator_rows(service, &answered),
         districts,
+        sittings: attendance.by_sitting(),
         alarms: Vec::new(),
         alarm_details: alarms,
     }
@@ -151,9 +167,10 @@ fn not_ready(
         return reasons.clone();
     }
     // Its version does not report readiness, so the centre checks what it can.
-    let sittings = state
-        .sittings()
-        .filter(|sitting| sitting.districts.contains(&district) && now < sitting.closes);
+    let coming = state
+        .terms_in(district)
+        .filter(|terms| terms.takes_place() && now < terms.closes());
+    let sittings = coming.map(|terms| terms.planned);
     sittings
         .filter_map(|sitting| {
             let why = state.versions_of(sitting.id)?.refuses(&node.version)?;

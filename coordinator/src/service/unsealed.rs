@@ -11,6 +11,7 @@ use papers::difference::differences;
 use protocol::{
     ids::{KeyVersion, PaperRef},
     merge::MergedAttempt,
+    sitting::Sitting,
 };
 
 use super::{
@@ -34,9 +35,19 @@ pub(super) fn is_over(service: &Service, paper: PaperRef) -> bool {
             .collect()
     });
     // After the close those sit who have extra time, at most as much again; and those who were given more, or whose exam was opened again.
-    let has_ended = sittings
-        .iter()
-        .all(|one| one.closes.0 + i64::from(one.duration_ms) < now.0);
+    let has_ended = service.centre.read(|state| {
+        // An unused reserve, or the paper of a cancelled sitting, may be wanted for another day.
+        let was_sat = |one: &Sitting| {
+            state
+                .all_terms(one)
+                .any(|terms| terms.is_selected() && !terms.is_cancelled())
+                || (state.is_released(paper) && state.current_scores(one.id).is_some())
+        };
+        sittings.iter().any(was_sat)
+            && sittings
+                .iter()
+                .all(|one| state.last_close(one).plus_ms(one.duration_ms.into()) < now)
+    });
     let is_open = |attempt: &MergedAttempt| {
         attempt.submission().is_none() && attempt.deadline().is_some_and(|end| now < end)
     };
@@ -46,9 +57,7 @@ pub(super) fn is_over(service: &Service, paper: PaperRef) -> bool {
             .load_blocking(sitting)
             .is_ok_and(|_loaded| !progress::any(service, sitting, is_open))
     };
-    !sittings.is_empty()
-        && has_ended
-        && tokio::task::block_in_place(|| sittings.iter().all(|one| nobody_sits(one.id)))
+    has_ended && tokio::task::block_in_place(|| sittings.iter().all(|one| nobody_sits(one.id)))
 }
 
 /// What a preview says of a correction before that.

@@ -1,11 +1,16 @@
-//! What two people decide together: releases and what stands around them. A value; who may do it and what it does is in
+//! What two people decide together: releases, changes to sittings, accounts. A value; who may do it and what it does is in
 //! the registry. Made by the ops API. Stored under the number of the variant.
+
+mod content;
 
 use std::fmt;
 
 use numbered::numbered;
-use protocol::{hash::Hash, ids::PaperRef, time::Instant};
+use protocol::{codec, hash::Hash, ids::PaperRef, role::Role, time::Instant};
 use serde::{Deserialize, Serialize};
+
+pub use self::content::{AccessChange, Change, KeyCorrection, NewResit, Profile, SittingChange};
+use crate::wording;
 
 /// One such act.
 #[numbered]
@@ -67,6 +72,14 @@ pub enum Act {
         /// The name under which the officer was added.
         name: String,
     } = 9,
+    /// Changes a sitting, or sends a notice to it.
+    ChangeSitting(SittingChange) = 10,
+    /// Plans a sitting for named candidates.
+    Resit(NewResit) = 11,
+    /// Changes accounts, tokens or strict mode.
+    Access(AccessChange) = 12,
+    /// Corrects an answer key. The operators' token does that alone, by a command.
+    CorrectKey(KeyCorrection) = 13,
 }
 
 /// What came of an act.
@@ -88,7 +101,7 @@ pub enum Decision {
 }
 
 impl Act {
-    /// The paper it is about.
+    /// The paper whose key it is about.
     pub fn paper(&self) -> Option<PaperRef> {
         match self {
             Self::Release(paper)
@@ -100,7 +113,38 @@ impl Act {
             Self::AddOfficer { .. }
             | Self::RemoveOfficer { .. }
             | Self::AppointOfficer { .. }
-            | Self::DismissOfficer { .. } => None,
+            | Self::DismissOfficer { .. }
+            | Self::ChangeSitting(_)
+            | Self::Resit(_)
+            | Self::Access(_)
+            | Self::CorrectKey(_) => None,
+        }
+    }
+
+    /// Why the officer asks for it; empty if they gave no reason.
+    pub fn reason(&self) -> &str {
+        match self {
+            Self::Withdraw { reason, .. }
+            | Self::ChangeSitting(SittingChange { reason, .. })
+            | Self::Resit(NewResit { reason, .. }) => reason,
+            _ => "",
+        }
+    }
+
+    /// The cluster level from which on every coordinator knows it.
+    pub(crate) fn level(&self) -> u16 {
+        match self {
+            Self::Release(_)
+            | Self::Schedule { .. }
+            | Self::Unschedule(_)
+            | Self::Withdraw { .. }
+            | Self::Deal(_)
+            | Self::DealShares { .. }
+            | Self::AddOfficer { .. }
+            | Self::RemoveOfficer { .. }
+            | Self::AppointOfficer { .. }
+            | Self::DismissOfficer { .. } => 0,
+            Self::ChangeSitting(_) | Self::Resit(_) | Self::Access(_) | Self::CorrectKey(_) => 7,
         }
     }
 
@@ -110,6 +154,11 @@ impl Act {
             Self::Schedule { paper, at } => format!("schedule {paper} {}", at.0),
             // Two newlines, which no name has: nothing else comes to the same text.
             Self::AppointOfficer { name, secret_hash } => format!("appoint\n{name}\n{secret_hash}"),
+            Self::ChangeSitting(_) | Self::Resit(_) | Self::Access(_) => {
+                return Hash::blake3(
+                    &codec::encode_large(self).expect("a command is bounded far below the codec's limit"),
+                );
+            }
             other => other.to_string(),
         };
         Hash::blake3(text.as_bytes())
@@ -125,6 +174,14 @@ impl Act {
             Self::Deal(_) | Self::DealShares { .. } => "approve shares",
             Self::AddOfficer { .. } | Self::AppointOfficer { .. } => "approve new officer",
             Self::RemoveOfficer { .. } | Self::DismissOfficer { .. } => "approve removal of officer",
+            Self::ChangeSitting(SittingChange {
+                change: Change::Notice(_),
+                ..
+            }) => "send notice",
+            Self::ChangeSitting(_) => "change sitting",
+            Self::Resit(_) => "plan resit",
+            Self::Access(_) => "change access",
+            Self::CorrectKey(_) => "correct answer key",
         }
     }
 }
@@ -133,6 +190,23 @@ impl Act {
 impl fmt::Display for Act {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
+            Self::ChangeSitting(change) => change.fmt(f),
+            Self::Access(change) => change.fmt(f),
+            Self::Resit(resit) => write!(
+                f,
+                "a resit of sitting {} for {} candidates, on paper {}, from {} to {}",
+                resit.original,
+                resit.candidates.len(),
+                resit.paper,
+                wording::time(resit.opens),
+                wording::time(resit.closes)
+            ),
+            Self::CorrectKey(KeyCorrection {
+                paper, follows, file, ..
+            }) => write!(
+                f,
+                "correcting version {follows} of the answer key of paper {paper} by the file with SHA-256 {file}"
+            ),
             Self::Release(paper) => write!(f, "the release of paper {paper}"),
             Self::Schedule { paper, .. } => write!(f, "the time of release of paper {paper}"),
             Self::Unschedule(paper) => write!(f, "the end of the schedule of paper {paper}"),
@@ -164,5 +238,55 @@ impl fmt::Display for Act {
 impl fmt::Debug for Act {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "Act({self})")
+    }
+}
+
+impl fmt::Display for SittingChange {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let sitting = self.sitting;
+        match &self.change {
+            Change::Move(opens) => write!(f, "moving sitting {sitting} to {}", wording::time(*opens)),
+            Change::StartLate(seconds) => write!(
+                f,
+                "starting sitting {sitting} late by {}",
+                wording::length(*seconds)
+            ),
+            Change::MoreTime(seconds) => {
+                write!(f, "{} more time for sitting {sitting}", wording::length(*seconds))
+            }
+            Change::Paper(paper) => write!(f, "paper {paper} for sitting {sitting}"),
+            Change::Cancel => write!(f, "cancelling sitting {sitting}"),
+            Change::Notice(message) => {
+                write!(f, "the notice \"{}\"", message.text)?;
+                for (language, text) in &message.translations {
+                    write!(f, " ({language}: \"{text}\")")?;
+                }
+                if let Some((paper, item)) = message.question {
+                    write!(f, " at question {item} of paper {paper}")?;
+                }
+                write!(f, " for sitting {sitting}")
+            }
+        }
+    }
+}
+
+impl fmt::Display for AccessChange {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let described = |Profile {
+                             name, phone, roles, ..
+                         }: &Profile| match phone.as_str() {
+            "" => format!("{name} as {}", Role::list(roles)),
+            phone => format!("{name} (phone {phone}) as {}", Role::list(roles)),
+        };
+        match self {
+            Self::AddAccount(profile) => write!(f, "an account for {}", described(profile)),
+            Self::EditAccount(profile) => write!(f, "changing the account to {}", described(profile)),
+            Self::ResetAccount(name) => write!(f, "resetting the account of {name}"),
+            Self::RemoveAccount(name) => write!(f, "removing the account of {name}"),
+            Self::AddToken(profile, _) => write!(f, "a token for {}", described(profile)),
+            Self::RemoveToken(name) => write!(f, "removing the token {name}"),
+            Self::SetStrict(true) => f.write_str("switching strict mode on"),
+            Self::SetStrict(false) => f.write_str("switching strict mode off"),
+        }
     }
 }

@@ -2,21 +2,22 @@
 //! that table's module; what takes several stands in the modules below.
 
 mod alarms;
+mod audit;
 mod deliver;
 mod heads;
 mod marks;
 mod papers;
+mod people;
 mod roster;
 mod scores;
+mod sittings;
 mod world;
 
 use deliver::Courier;
 
 use crate::{
-    audit::enter,
     command::{Command, Stamped},
     effects::{Changes, Effects, Outcome},
-    registry::Clashes,
     rejection::Rejection,
     state::State,
 };
@@ -25,27 +26,18 @@ impl State {
     /// Applies a command. The same commands in the same order give the same rows and frames, on every coordinator.
     pub fn apply(&mut self, stamped: &Stamped) -> Effects {
         let mut changes = Changes::default();
+        let draft = self.draft_audit_entry(stamped);
         let outcome = match self.registry.initialised() {
             Err(rejection) if !matches!(stamped.command, Command::InitCluster { .. }) => Err(rejection),
             Ok(_) | Err(_) => self.decide(stamped, &mut changes),
         };
         self.ledger.prefetched.clear();
-        if let Ok(outcome) = &outcome
-            && stamped.command.spec().is_audited
-        {
-            let next = self.registry.count(&mut changes, |counters| {
-                counters.audit += 1;
-                counters.audit
-            });
-            enter(&mut self.audit, next, stamped, outcome, &mut changes);
+        if let (Some(draft), Ok(outcome)) = (draft, &outcome) {
+            self.write_audit_entry(draft, stamped, outcome, &mut changes);
         }
         changes.into_effects(outcome)
     }
 
-    #[expect(
-        clippy::too_many_lines,
-        reason = "one arm for each command, so that none is forgotten"
-    )]
     fn decide(&mut self, stamped: &Stamped, changes: &mut Changes) -> Result<Outcome, Rejection> {
         let (at, by) = (stamped.at, stamped.by.as_str());
         match &stamped.command {
@@ -84,7 +76,6 @@ impl State {
             | Command::PublishPaper { .. }
             | Command::CorrectKey { .. }
             | Command::Release { .. } => self.decide_paper(stamped, changes),
-            Command::CreateSitting(new) => self.registry.create_sitting(new, changes),
             Command::Frames { frames } => self.deliver(frames, Courier { at, by }, changes),
             Command::RecordScores { .. }
             | Command::RecordScoreInputs { .. }
@@ -95,29 +86,25 @@ impl State {
             Command::AssignMarks { .. } | Command::WithdrawMarks { .. } | Command::SetTolerance { .. } => {
                 self.decide_marks(stamped, changes)
             }
-            Command::Decide { act, officer } => self.registry.decide(act, officer.as_deref(), at, changes),
-            Command::ApproveRequest { request, officer } => {
-                self.registry.approve(request, officer, at, changes)
-            }
-            Command::RejectRequest {
-                request,
-                officer,
-                reason,
-            } => self.registry.reject(request, officer, reason, at, changes),
-            Command::SetCheck(check) => self.registry.set_check(*check, changes),
-            Command::SetGate { district, gate } => self.registry.set_gate(*district, gate, changes),
-            Command::PlanSitting { sitting, versions } => {
-                let rule = Clashes::Every;
-                self.registry.plan_sitting(sitting, versions, rule, changes)
-            }
-            Command::PlanPastWithdrawn { sitting, versions } => {
-                let rule = Clashes::NotWithdrawn;
-                self.registry.plan_sitting(sitting, versions, rule, changes)
-            }
-            Command::Reopen { district, order } => self.registry.reopen(*district, order, at, changes),
+            Command::Decide { .. }
+            | Command::ApproveRequest { .. }
+            | Command::RejectRequest { .. }
+            | Command::SetCredentials { .. }
+            | Command::SignIn { .. }
+            | Command::SignOut(_) => self.decide_people(stamped, changes),
+            Command::CreateSitting(_)
+            | Command::PlanSitting { .. }
+            | Command::PlanPastWithdrawn { .. }
+            | Command::PlanWithReserve { .. }
+            | Command::SetCheck(_)
+            | Command::SetGate { .. }
+            | Command::SetTelephoneKey(..)
+            | Command::Reopen { .. }
+            | Command::NoteLost { .. }
+            | Command::NoteLostChange(..)
+            | Command::TakeBackSitting { .. } => self.decide_sitting(stamped, changes),
             Command::SeeIncidents { ids } => self.see_incidents(ids, changes),
-            Command::NoteLost { sittings } => self.registry.note_lost(sittings, changes),
-            Command::TakeBackSitting { sitting } => self.registry.take_back_sitting(*sitting, at, changes),
+            Command::NoteRefusal { .. } => Ok(Outcome::Done),
         }
     }
 }

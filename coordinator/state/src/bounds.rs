@@ -83,7 +83,25 @@ pub const ALARMS_MAX: usize = 500;
 pub const SEEN_MAX: usize = 1_000_000;
 /// Those of one command.
 pub const SEEN_PER_COMMAND_MAX: usize = 5000;
-/// Audit entries kept; the oldest makes room.
+/// Accounts over the cluster's life, and named tokens at one time.
+pub const ACCOUNTS_MAX: usize = 20_000;
+
+/// Changes and notices of one sitting: ten for each district of the state.
+pub const REVISIONS_MAX: usize = 400;
+
+/// Notices of one sitting in one district. A page fetches all of them twice a minute.
+pub const NOTICES_MAX: usize = 20;
+
+/// Bytes of a notice in one language: 300 letters of Devanagari.
+pub const NOTICE_BYTES_MAX: usize = 900;
+
+/// Translations of one notice.
+pub const TRANSLATIONS_MAX: usize = 10;
+
+/// Candidates of one resit, so that their numbers fit into one Raft entry.
+pub const RESIT_CANDIDATES_MAX: usize = 40_000;
+
+/// Lines that the audit log keeps below level 7; the oldest makes room.
 pub const AUDIT_MAX: usize = 10_000;
 
 /// Checks that a text is neither empty nor too long.

@@ -158,7 +158,7 @@ impl State {
             self.papers().all(|(paper, _)| paper.paper <= counters.paper),
             self.sittings().all(|sitting| sitting.id <= counters.sitting),
             self.alarms.len() <= ALARMS_MAX,
-            self.audit.len() <= AUDIT_MAX,
+            self.audit.lines.len() <= AUDIT_MAX,
         ];
         if within.contains(&false) {
             broken.push("an id is greater than its counter, or a bounded table is too long".into());

@@ -10,6 +10,7 @@ use std::{fmt, sync::Arc};
 use bytes::Bytes;
 use numbered::numbered;
 use protocol::{
+    amendment::LostChange,
     checkpoint::{PublicKey, SignedCheckpoint},
     feed::{CoordinatorEntry, KeyCheck, NodeEntry, Reopening},
     gate::{SittingGate, VersionRange},
@@ -30,8 +31,8 @@ use serde::{Deserialize, Serialize};
 
 pub use self::{
     content::{
-        CorrectedName, EvidenceKeys, NewDecision, NewMark, NewNewcomer, NewSitting, Ruling, ScoreInputs,
-        ScoreRecord, ScoreRow,
+        CorrectedName, Credentials, EvidenceKeys, NewDecision, NewMark, NewNewcomer, NewSitting, Ruling,
+        ScoreInputs, ScoreRecord, ScoreRow,
     },
     spec::CommandSpec,
 };
@@ -475,6 +476,46 @@ pub enum Command {
         /// Nothing changes if the roster has this number.
         candidate: CandidateId,
     } = 52,
+    /// As [`Command::PlanPastWithdrawn`], with a reserve that takes the next number.
+    PlanWithReserve {
+        /// The plan; the state gives it its number.
+        sitting: NewSitting,
+        /// Which programs may serve it.
+        versions: VersionRange,
+        /// It goes to the districts sealed.
+        reserve: PaperRef,
+    } = 53,
+    /// The secret by which a district checks telephone codes; the first stands.
+    SetTelephoneKey(DistrictId, Hash) = 54,
+    /// A node of this district holds a change that the centre has lost.
+    NoteLostChange(DistrictId, LostChange) = 55,
+    /// Activates an account, or changes its password. Its sessions end.
+    SetCredentials {
+        /// The account's name.
+        name: String,
+        /// Rejected unless this is still the account's [`crate::Account::generation`].
+        generation: u32,
+        /// They replace any earlier ones.
+        credentials: Credentials,
+    } = 56,
+    /// A person has signed in; the proposer has checked their credentials.
+    SignIn {
+        /// The account's name.
+        name: String,
+        /// Rejected if a code of this time step was used before.
+        totp_step: Option<u64>,
+    } = 57,
+    /// Ends all sessions of the account with this name.
+    SignOut(String) = 58,
+    /// Enters a refused request in the audit log. The proposer limits their rate and length.
+    NoteRefusal {
+        /// What was asked for.
+        operation: String,
+        /// The request's parameters.
+        subject: String,
+        /// What the caller was told.
+        why: String,
+    } = 59,
 }
 
 /// Only the name: commands carry keys and answers, which never stand in a log file.

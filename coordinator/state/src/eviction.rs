@@ -66,7 +66,9 @@ impl State {
     /// Evicts the sittings that closed before `before` and that nobody is reading. An attempt's records may lie in several
     /// logs, and a log may hold several sittings: a sitting that shares a log with a loaded one stays loaded.
     pub fn evict(&mut self, before: Instant, is_wanted: impl Fn(SittingId) -> bool) -> Eviction {
-        let over = self.sittings().filter(|sitting| sitting.closes < before);
+        let over = self
+            .sittings()
+            .filter(|sitting| self.last_close(sitting) < before);
         let mut evicting: BTreeSet<SittingId> = over
             .map(|sitting| sitting.id)
             .filter(|sitting| self.attempts.of(*sitting).is_some() && !is_wanted(*sitting))

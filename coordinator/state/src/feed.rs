@@ -2,6 +2,7 @@
 //! that a node goes on exactly after the last one it stored.
 
 use protocol::{
+    amendment::SittingAmendment,
     feed::{
         Directory, District, Document, DocumentKey, FeedEntry, NodeEntry, PaperNotice, RosterPage, Withdrawal,
     },
@@ -73,6 +74,14 @@ impl State {
                 index.push((revision, DocumentKey::Withdrawal(paper)));
             }
         }
+        let amendments = registry
+            .amendments
+            .by_district
+            .iter()
+            .filter(|((_, of), _)| *of == district);
+        index.extend(amendments.map(|((sitting, _), row)| (row.revision, DocumentKey::Amendment(*sitting))));
+        let telephone = registry.amendments.telephone_keys.get(&district);
+        index.extend(telephone.map(|(revision, _)| (*revision, DocumentKey::TelephoneKey)));
         let gates = registry.gates.of_sittings.iter();
         let theirs = gates.filter(|((_, of), _)| *of == district);
         index.extend(theirs.map(|((sitting, _), row)| (row.revision, DocumentKey::Gate(*sitting))));
@@ -100,7 +109,21 @@ impl State {
             DocumentKey::Directory => Document::Directory(self.directory()),
             DocumentKey::Roster(page) => Document::Roster(self.roster_page(district, page)),
             DocumentKey::Needs(page) => Document::Needs(registry.needs_page(district, page)),
-            DocumentKey::Sitting(id) => Document::Sitting(registry.sittings.get(&id)?.sitting.clone()),
+            DocumentKey::Sitting(id) => match (self.sitting(id)?.clone(), self.replacement(id)) {
+                (sitting, Some(replacement)) => Document::Replacement(sitting, replacement.clone()),
+                (sitting, None) => Document::Sitting(sitting),
+            },
+            DocumentKey::Amendment(sitting) => Document::Amendment(SittingAmendment {
+                sitting,
+                order_secret: self.sitting(sitting)?.order_secret,
+                amendment: registry
+                    .amendments
+                    .by_district
+                    .get(&(sitting, district))?
+                    .amendment
+                    .clone(),
+            }),
+            DocumentKey::TelephoneKey => Document::TelephoneKey(self.telephone_key(district)?),
             DocumentKey::Paper(paper) => Document::Paper(self.paper_notice(paper)?),
             DocumentKey::Release(paper) => Document::Release(registry.release(paper)?),
             DocumentKey::Gate(sitting) => {

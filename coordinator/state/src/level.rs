@@ -5,7 +5,7 @@
 use crate::{command::Command, state::State};
 
 /// The level of this program. A cluster that never finished an upgrade may be at level 0.
-pub const LEVEL: u16 = 6;
+pub const LEVEL: u16 = 7;
 
 impl State {
     /// The level that all coordinators of this cluster have.
@@ -21,6 +21,11 @@ impl State {
     /// Whether all coordinators can approve a request by its id.
     pub fn approves_by_id(&self) -> bool {
         self.level() >= 6
+    }
+
+    /// Whether all coordinators know accounts, changes to sittings and the hash-chained audit log.
+    pub fn has_accounts(&self) -> bool {
+        self.registry.has_accounts()
     }
 }
 

@@ -48,13 +48,13 @@ mod scores;
 mod script;
 mod state;
 mod table;
+mod wording;
 
-pub use act::{Act, Decision};
+pub use act::{AccessChange, Act, Change, Decision, KeyCorrection, NewResit, Profile, SittingChange};
 pub use alarm::{Alarm, AlarmKind};
-pub use audit::AuditEntry;
 pub use command::{
-    Command, CommandSpec, CorrectedName, EvidenceKeys, NewDecision, NewMark, NewNewcomer, NewSitting, Ruling,
-    ScoreInputs, ScoreRecord, ScoreRow, Stamped,
+    Command, CommandSpec, CorrectedName, Credentials, EvidenceKeys, NewDecision, NewMark, NewNewcomer,
+    NewSitting, Ruling, ScoreInputs, ScoreRecord, ScoreRow, Stamped,
 };
 pub use decisions::{ReviewDecision, subject};
 pub use effects::{Delivery, Effects, Outcome, Row};
@@ -68,8 +68,9 @@ pub use pack::{pack_of, set_of};
 pub use query::{LogCounts, SittingAttempts};
 pub use reconcile::{Difference, DistrictReconciliation, Reconciliation};
 pub use registry::{
-    APPROVAL_LIFE_MS, AnswerKeyRow, ApprovalRow, AuthorisedRow, Cluster, CoordinatorRow, DistrictRow,
-    JoinRow, NodeContact, NodeRow, OfficerRow, PaperRow, ScheduleRow, WebRow, WithdrawalRow,
+    APPROVAL_LIFE_MS, Account, AnswerKeyRow, ApprovalRow, AuthorisedRow, ChangePlan, Cluster, CoordinatorRow,
+    DistrictRow, Invitation, JoinRow, NodeContact, NodeRow, OfficerRow, PaperRow, ScheduleRow,
+    SittingRevision, Terms, Token, WebRow, WithdrawalRow,
 };
 pub use rejection::{Rejection, RejectionKind};
 pub use removals::Removal;

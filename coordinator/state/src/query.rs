@@ -1,6 +1,7 @@
 //! What others read of the state: plain lookups, no side effects. The feed, the reconciliation and the invariants have
 //! their own files.
 
+mod access;
 mod attempts;
 mod exams;
 mod logs;
@@ -8,6 +9,7 @@ mod marks;
 mod papers;
 mod people;
 mod scores;
+mod sittings;
 
 use std::ops::Bound;
 
@@ -24,7 +26,6 @@ use protocol::{
 pub use self::{attempts::SittingAttempts, logs::LogCounts};
 use crate::{
     alarm::Alarm,
-    audit::AuditEntry,
     command::EvidenceKeys,
     registry::{Cluster, CoordinatorRow, DistrictRow, JoinRow, NodeRow, WebRow},
     state::State,
@@ -171,11 +172,6 @@ impl State {
         self.registry.has_number(id)
     }
 
-    /// Sittings that nodes hold and this cluster has lost.
-    pub fn lost_sittings(&self) -> impl Iterator<Item = &Sitting> {
-        self.registry.lost.values()
-    }
-
     /// All sittings, past ones too, in the order of their ids.
     pub fn sittings(&self) -> impl Iterator<Item = &Sitting> {
         self.registry.sittings.values().map(|row| &row.sitting)
@@ -194,10 +190,5 @@ impl State {
     /// All alarms, oldest first.
     pub fn alarms(&self) -> impl Iterator<Item = &Alarm> {
         self.alarms.values()
-    }
-
-    /// The audit, oldest first.
-    pub fn audit(&self) -> impl DoubleEndedIterator<Item = &AuditEntry> {
-        self.audit.values()
     }
 }

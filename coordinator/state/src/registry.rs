@@ -1,6 +1,8 @@
 //! What the centre plans and knows of the world: districts, machines, candidates, papers, sittings, releases. Each change
 //! that a district must learn takes a new feed revision.
 
+mod access;
+mod amendments;
 mod certificates;
 mod cluster;
 mod consent;
@@ -14,10 +16,12 @@ mod moves;
 mod needs;
 mod papers;
 mod reopenings;
+mod replacements;
 mod requests;
 mod roster;
 mod rows;
 mod sittings;
+mod terms;
 mod web;
 
 use protocol::{
@@ -29,6 +33,10 @@ use protocol::{
     wire::{join::Newcomer, renewal::CertificatesInUse},
 };
 
+use access::Access;
+pub use access::{Account, Invitation, Token};
+use amendments::Amendments;
+pub use amendments::{ChangePlan, SittingRevision};
 use certificates::AuthoritiesRow;
 pub(crate) use consent::Consent;
 pub use consent::{APPROVAL_LIFE_MS, ApprovalRow, AuthorisedRow, OfficerRow, ScheduleRow, WithdrawalRow};
@@ -42,6 +50,7 @@ use reopenings::ReopeningsRow;
 pub(crate) use roster::PageIndex;
 pub use rows::{AnswerKeyRow, Cluster, CoordinatorRow, DistrictRow, JoinRow, NodeContact, NodeRow, PaperRow};
 pub(crate) use rows::{CandidateRow, Counters, PageRow, ReleaseRow, SittingRow};
+pub use terms::Terms;
 pub use web::WebRow;
 
 use crate::{
@@ -98,6 +107,10 @@ pub(crate) struct Registry {
     pub(crate) web: Table<NodeId, WebRow>,
     /// Officers and what they decided.
     pub(crate) consent: Consent,
+    /// Accounts and named tokens.
+    pub(crate) access: Access,
+    /// What the board changed of sittings.
+    pub(crate) amendments: Amendments,
     /// What nodes must hold.
     pub(crate) gates: Gates,
     /// Derived from `candidates`: who stands on which page.
@@ -135,6 +148,8 @@ impl Registry {
             seen: Table::new(Tag::Seen),
             web: Table::new(Tag::Web),
             consent: Consent::new(),
+            access: Access::new(),
+            amendments: Amendments::new(),
             gates: Gates::new(),
             page_index: PageIndex::default(),
         }

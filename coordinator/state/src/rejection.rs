@@ -305,6 +305,18 @@ pub enum Rejection {
     /// No roster ever had this number.
     #[error("there is no candidate {0}; give the number on the admit card")]
     UnknownCandidate(CandidateId) = 59,
+    /// A value that is wrong whatever the state. The text says why, and what to do.
+    #[error("{0}")]
+    Invalid(String) = 60,
+    /// A change that is not possible as things stand. The text says why, and what to do.
+    #[error("{0}")]
+    NotPossible(String) = 61,
+    /// No such account, or one that was removed.
+    #[error("there is no account {0}")]
+    UnknownAccount(String) = 62,
+    /// No such named token.
+    #[error("there is no token {0}")]
+    UnknownToken(String) = 63,
 }
 
 /// What kind of refusal, for status codes.
@@ -338,6 +350,8 @@ impl Rejection {
             | Self::UnknownNode(_)
             | Self::UnknownCandidate(_)
             | Self::UnknownRequest(_)
+            | Self::UnknownAccount(_)
+            | Self::UnknownToken(_)
             | Self::NotScheduled(_) => RejectionKind::NotFound,
             Self::AlreadyInitialised { .. }
             | Self::DistrictNameTaken(_)
@@ -366,6 +380,7 @@ impl Rejection {
             | Self::OfficerSecretTaken(_)
             | Self::TwoOfficersStay(_)
             | Self::OperatorsToken
+            | Self::NotPossible(_)
             | Self::HostOfCoordinator { .. }
             | Self::HostOfNode { .. }
             | Self::TwoAtOnce { .. } => RejectionKind::Conflict,
@@ -375,6 +390,7 @@ impl Rejection {
             | Self::CandidateTwice(_)
             | Self::ScriptTwice(_)
             | Self::ScheduleTime
+            | Self::Invalid(_)
             | Self::Version(_)
             | Self::BlobLength { .. }
             | Self::BlobHash(_)

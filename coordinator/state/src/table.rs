@@ -71,6 +71,15 @@ pub(crate) enum Tag {
     WithdrawnMarks = 52,
     FormerDistrictNames = 53,
     Removals = 54,
+    Amendments = 55,
+    SittingRevisions = 56,
+    Replacements = 57,
+    LostAmendments = 58,
+    TelephoneKeys = 59,
+    Accounts = 60,
+    Tokens = 61,
+    Strict = 62,
+    AuditChain = 63,
 }
 
 /// Why stored rows are not a state.

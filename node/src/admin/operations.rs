@@ -14,8 +14,8 @@ use crate::{
     feed::UnlockError,
     log::AppendError,
     service::{
-        Caller, ConfirmClockForm, Error, ExtendForm, OpenPaperForm, ReopenForm, Service, UnlockForm,
-        answers_file::ImportError,
+        Caller, CodeForm, ConfirmClockForm, Error, ExtendForm, OpenPaperForm, ReopenForm, Service,
+        UnlockForm, answers_file::ImportError,
     },
 };
 
@@ -40,6 +40,14 @@ pub(super) async fn open_paper(
     form: Json<OpenPaperForm>,
 ) -> Response {
     reply(service.open_paper(*caller, &paper, &form).await)
+}
+
+pub(super) async fn enter_code(
+    service: State<Service>,
+    caller: Authorised,
+    form: Json<CodeForm>,
+) -> Response {
+    reply(service.enter_code(*caller, &form).await)
 }
 
 pub(super) async fn import_answers(service: State<Service>, caller: Authorised, file: Bytes) -> Response {
@@ -88,12 +96,13 @@ fn status_of(error: &Error) -> StatusCode {
         | Error::NotReopened(..)
         | Error::NobodyToExtend
         | Error::ClockWasSet
+        | Error::Code(_)
         | Error::ClockIsBehind(_)
         | Error::Paper(UnlockError::NoCheck(_) | UnlockError::Withdrawn(_)) => StatusCode::CONFLICT,
         Error::Paper(UnlockError::Shares(_)) | Error::AnswersFile(ImportError::File(_)) => {
             StatusCode::UNPROCESSABLE_ENTITY
         }
-        Error::Paper(UnlockError::Disk(_)) => StatusCode::INTERNAL_SERVER_ERROR,
+        Error::Paper(UnlockError::Disk(_)) | Error::Disk(_) => StatusCode::INTERNAL_SERVER_ERROR,
         Error::AnswersFile(ImportError::Log(AppendError::DiskFull { .. })) => {
             StatusCode::INSUFFICIENT_STORAGE
         }

@@ -80,6 +80,8 @@ pub(crate) fn routes() -> Vec<Route> {
             .body_bytes_max(FILE_BYTES_MAX).time_max(Some(WRITING_TIME_MAX)),
         post("/papers/{paper}/unlock", Operator, operations::open_paper, "Open a paper here with enough officers' shares, unless it is withdrawn")
             .body_bytes_max(LIST_BYTES_MAX),
+        post("/sittings/code", Operator, operations::enter_code, "Follow a telephone code that the centre made for this district")
+            .time_max(Some(WRITING_TIME_MAX)),
         post("/clock/confirm", Operator, operations::confirm_clock, "Confirm the machine's clock while the node does not know the time"),
         // It streams its body, and bounds its length and its silence itself.
         post("/feed", Operator, import_bundle::import, "Import a bundle that the centre signed and encrypted to this node; an older one undoes nothing")

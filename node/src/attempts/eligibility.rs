@@ -3,6 +3,7 @@
 //! was put back from a copy that lacks the sitting. A drill is its simulated candidates' alone, and nothing else is theirs.
 
 use protocol::{
+    amendment::Replacement,
     ids::{AttemptKey, CandidateId},
     roster::Candidate,
     sitting::Sitting,
@@ -44,9 +45,21 @@ pub fn is_theirs(
     if sitting.id.is_drill() {
         return catalogue.drilled.contains_key(&candidate.id);
     }
+    let original = catalogue.original_of(sitting.id);
+    let named = catalogue
+        .replacements
+        .get(&original)
+        .and_then(Replacement::candidates);
+    // Who began on one paper does not get the reserve as well.
+    let mut other_papers = catalogue.sittings.range(original..sitting.id).map(|(id, _)| *id);
     let may_begin = catalogue.candidates.contains_key(&candidate.id)
-        && !catalogue.lapsed.contains(&sitting.id)
-        && sitting.includes(candidate.district, &candidate.batch);
+        && !catalogue.lapsed.contains(&original)
+        && sitting.includes(candidate.district, &candidate.batch)
+        && named.is_none_or(|named| named.contains(&candidate.id))
+        && catalogue.is_selected(sitting.id)
+        && !other_papers.any(|other| {
+            catalogue.original_of(other) == original && table.has_begun(key(other, candidate.id))
+        });
     may_begin || table.has_begun(key(sitting.id, candidate.id))
 }
 

@@ -43,7 +43,8 @@ fn due(catalogue: &Catalogue, state: &AttemptState, now: protocol::time::Instant
         return None;
     }
     let sitting = catalogue.sittings.get(&state.key.sitting)?;
-    due_by_roster(state, sitting, candidate.extra_permille, now)
+    let sitting = catalogue.amendment(sitting.id).time.without_late_start(sitting);
+    due_by_roster(state, &sitting, candidate.extra_permille, now)
 }
 
 /// A failure is tried again at the next look.

@@ -324,6 +324,21 @@ impl Attempts {
         Err(AppendError::Busy)
     }
 
+    /// Logs the events that `decide` finds missing from an attempt, within its turn. Durable when it returns.
+    pub async fn complete(
+        &self,
+        key: AttemptKey,
+        decide: impl FnOnce(&AttemptState, Instant) -> Vec<Event>,
+    ) -> Result<(), AppendError> {
+        let (slot, turn) = self.turn_of(key).await;
+        let when = self.when();
+        let events = slot.read(|state| decide(state, when.at));
+        if events.is_empty() {
+            return Ok(());
+        }
+        self.append_all(key, when, events, turn).await
+    }
+
     async fn note_here(&self, key: AttemptKey, event: Event) -> Result<(), AppendError> {
         let (_, turn) = self.turn_of(key).await;
         self.append(key, self.when(), vec![event], turn).await.map(drop)

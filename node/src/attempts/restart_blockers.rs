@@ -19,8 +19,9 @@ pub fn of_exams(catalogue: &Catalogue, table: &AttemptTable, now: Instant) -> Ve
         .any(|key| table.completion(key, now) == Completion::Open);
     let planned = catalogue.sittings.values().filter(|sitting| {
         !sitting.id.is_drill()
-            && !catalogue.lapsed.contains(&sitting.id)
-            && !catalogue.withdrawn.contains_key(&sitting.paper)
+            && !catalogue.lapsed.contains(&catalogue.original_of(sitting.id))
+            && catalogue.stopped(sitting).is_none()
+            && catalogue.is_selected(sitting.id)
     });
     let mut found: Vec<RestartBlocker> = planned
         .filter_map(|sitting| {

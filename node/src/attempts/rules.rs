@@ -10,7 +10,7 @@ mod start;
 mod submit;
 
 pub use carried::compare_answers;
-pub use extend::{ExtendRefusal, MoreTime, decide_extension, due_by_roster};
+pub use extend::{ExtendRefusal, MoreTime, decide_board_time, decide_extension, due_by_roster};
 pub use reopen::{ReopenRefusal, decide_reopening, is_order_due, undo_what_is_ahead};
 pub use save::{AnswerRefusal, AnswerRequest, Decision, SaveRefusal, Sender, Verdict, decide_answers};
 pub use start::{Elsewhere, ReleaseState, StartRefusal, StartRequest, decide_start, sees_questions};

@@ -80,6 +80,8 @@ mod tests {
                 deadline: Instant(1_500),
                 extra_time_ms: 0,
                 entitled_ms: 0,
+                board_ms: 0,
+                late_start_ms: 0,
             }),
             stays: Stays::default(),
         }

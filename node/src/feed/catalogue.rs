@@ -7,6 +7,7 @@ use std::{
 };
 
 use protocol::{
+    amendment::{Amendment, Replacement},
     feed::{
         Directory, District, Document, DocumentKey, FeedEntry, FormerTokenKey, NodeEntry, PaperNotice,
         Reopening,
@@ -20,7 +21,7 @@ use protocol::{
 };
 
 /// All that this node knows from the centre, at one revision.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Default)]
 pub struct Catalogue {
     /// The district and its keys; `None` until the first feed came.
     pub district: Option<District>,
@@ -36,8 +37,14 @@ pub struct Catalogue {
     pub former_candidates: Arc<HashMap<CandidateId, Candidate>>,
     /// Needs beside extra time, of those who have any. Personal: never logged.
     pub needs: HashMap<CandidateId, Needs>,
-    /// The district's sittings.
+    /// The district's sittings, with the windows that they have after the board's changes.
     pub sittings: BTreeMap<SittingId, Sitting>,
+    /// Those changes, for the sittings that have any. A reserve has its original's.
+    pub amendments: BTreeMap<SittingId, Amendment>,
+    /// Which of the sittings are reserves or resits.
+    pub replacements: BTreeMap<SittingId, Replacement>,
+    /// Checks the board's telephone codes. A secret: never logged.
+    pub telephone_key: Option<Hash>,
     /// Sealed papers that will be needed.
     pub papers: HashMap<PaperRef, PaperNotice>,
     /// Keys of released papers. Secrets: never logged.
@@ -60,38 +67,8 @@ pub struct Catalogue {
     pub drilled: BTreeMap<CandidateId, Candidate>,
     /// How far in the feed this is.
     pub revision: Revision,
-    /// Another number since the centre was put back from a copy: the same revision says something else then.
+    /// Changes when the same revision says something else: after the centre was restored, or a telephone code was entered.
     pub world: u64,
-}
-
-impl Default for Catalogue {
-    fn default() -> Self {
-        Self {
-            district: None,
-            former_keys: Vec::new(),
-            has_left: false,
-            directory: Directory {
-                nodes: Vec::new(),
-                coordinators: Vec::new(),
-            },
-            candidates: Arc::default(),
-            former_candidates: Arc::default(),
-            needs: HashMap::new(),
-            sittings: BTreeMap::new(),
-            papers: HashMap::new(),
-            releases: HashMap::new(),
-            gates: BTreeMap::new(),
-            checks: HashMap::new(),
-            withdrawn: HashMap::new(),
-            lapsed: BTreeSet::new(),
-            authorities: None,
-            reopenings: Vec::new(),
-            web: BTreeMap::new(),
-            drilled: BTreeMap::new(),
-            revision: Revision(0),
-            world: 0,
-        }
-    }
 }
 
 impl Catalogue {
@@ -113,7 +90,12 @@ impl Catalogue {
                 Document::Authorities(pem) => catalogue.authorities = Some(pem.clone()),
                 Document::Reopenings(orders) => catalogue.reopenings.clone_from(orders),
                 Document::WebCertificates(chains) => catalogue.web = chains.iter().cloned().collect(),
-                Document::Roster(_) => {}
+                Document::Roster(_) | Document::Amendment(_) => {}
+                Document::TelephoneKey(key) => catalogue.telephone_key = Some(*key),
+                Document::Replacement(sitting, replacement) => {
+                    catalogue.sittings.insert(sitting.id, sitting.clone());
+                    catalogue.replacements.insert(sitting.id, replacement.clone());
+                }
                 Document::Needs(page) => catalogue.needs.extend(page.candidates.iter().cloned()),
                 Document::Sitting(sitting) => {
                     catalogue.sittings.insert(sitting.id, sitting.clone());
@@ -143,6 +125,33 @@ impl Catalogue {
             .retain(|paper, _| !withdrawn.contains_key(paper));
         catalogue.candidates = same_roster.unwrap_or_else(|| roster(documents));
         catalogue
+    }
+
+    /// What the board has changed of a sitting.
+    pub fn amendment(&self, sitting: SittingId) -> &Amendment {
+        self.amendments.get(&sitting).unwrap_or(Amendment::NONE)
+    }
+
+    /// The sitting that this is a reserve of, or else itself.
+    pub fn original_of(&self, sitting: SittingId) -> SittingId {
+        self.replacements
+            .get(&sitting)
+            .and_then(Replacement::reserve_of)
+            .unwrap_or(sitting)
+    }
+
+    /// Whether this is the sitting that candidates begin, among an original and its reserves.
+    pub fn is_selected(&self, sitting: SittingId) -> bool {
+        self.amendment(sitting)
+            .selects(self.original_of(sitting), sitting)
+    }
+
+    /// Why a sitting must not be sat: it was cancelled, or its paper was withdrawn. Never empty, because pages take that for no reason.
+    pub fn stopped(&self, sitting: &Sitting) -> Option<&str> {
+        match self.amendment(sitting.id).cancelled.as_deref() {
+            Some("") => Some("cancelled by the examination board"),
+            reason => reason.or_else(|| self.withdrawn.get(&sitting.paper).map(String::as_str)),
+        }
     }
 
     /// All needs of a candidate, extra time too.

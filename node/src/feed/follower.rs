@@ -6,9 +6,8 @@ use std::{mem::take, time::Duration};
 use daemon::Tasks;
 use link::{Connection, FramedStream, StreamError};
 use protocol::{
-    feed::{DocumentKey, FeedEntry, HeldDocument},
+    feed::{AMENDMENTS_SINCE, DocumentKey, FeedEntry, HeldDocument},
     ids::Revision,
-    sitting::Sitting,
     time::Instant,
     wire::centre::{FORMER_KEYS_SINCE, FeedMessage, GATES_SINCE, HELD_SINCE, LOST_MAX, Open},
 };
@@ -127,7 +126,7 @@ async fn receive(
     batch: &mut Batch,
     (sends_gates, had_left): (bool, bool),
 ) -> Result<std::convert::Infallible, FollowError> {
-    let mut as_of = None;
+    let (mut as_of, mut shown) = (None, None);
     loop {
         let message = connection
             .progress()
@@ -163,6 +162,10 @@ async fn receive(
             if is_caught_up && sends_gates {
                 mark(feed).await?;
             }
+            let world = Some(feed.catalogue().world);
+            if is_caught_up && shown != world && show_lost_changes(feed, connection).await? {
+                shown = world;
+            }
             if is_caught_up && had_left {
                 stay(feed).await?;
             }
@@ -175,18 +178,32 @@ async fn show_lost(feed: &Feed, connection: &Connection, gone: &[DocumentKey]) -
     if connection.protocol_version() < FORMER_KEYS_SINCE {
         return Ok(());
     }
-    let catalogue = feed.catalogue();
-    let sittings = gone.iter().filter_map(|key| match key {
-        DocumentKey::Sitting(id) => catalogue.sittings.get(id).cloned(),
-        _ => None,
-    });
-    let lost: Vec<Sitting> = sittings.collect();
+    let (feed, gone) = (feed.clone(), gone.to_vec());
+    let lost = disk_work(move || feed.plans(&gone)).await;
     for part in lost.chunks(LOST_MAX) {
         let mut stream = connection.open().await?;
         stream.send_message(&Open::Lost(part.to_vec())).await?;
         stream.finish()?;
     }
     Ok(())
+}
+
+/// Shows a restored centre the changes that it lacks. Says whether it has dealt with all of them.
+async fn show_lost_changes(feed: &Feed, connection: &Connection) -> Result<bool, FollowError> {
+    if connection.protocol_version() < AMENDMENTS_SINCE {
+        return Ok(true);
+    }
+    let (feed, mut are_all_noted) = (feed.clone(), true);
+    for change in disk_work(move || feed.lost_changes()).await {
+        let mut stream = connection.open().await.map_err(StreamError::from)?;
+        stream.send_message(&Open::LostChange(Box::new(change))).await?;
+        let answer = connection
+            .progress()
+            .timeout(SILENCE_MAX, stream.recv_message())
+            .await;
+        are_all_noted &= answer.map_err(|_| FollowError::Silent)?? == Some(true);
+    }
+    Ok(are_all_noted)
 }
 
 async fn stay(feed: &Feed) -> Result<(), FeedError> {

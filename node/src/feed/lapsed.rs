@@ -10,8 +10,8 @@ use std::{
 use protocol::{
     codec,
     feed::DocumentKey::{
-        self, Authorities, Check, Directory, District, FormerKeys, Gate, Needs, Paper, Release, Reopenings,
-        Roster, Sitting, WebCertificates, Withdrawal,
+        self, Amendment, Authorities, Check, Directory, District, FormerKeys, Gate, Needs, Paper, Release,
+        Reopenings, Roster, Sitting, TelephoneKey, WebCertificates, Withdrawal,
     },
 };
 use serde::{Deserialize, Serialize};
@@ -94,7 +94,11 @@ impl Lapsed {
 /// Whether somebody who sits may need it.
 fn is_needed(key: &DocumentKey) -> bool {
     match key {
-        District | FormerKeys | Directory | Sitting(_) | Paper(_) | Release(_) | Check(_) => true,
-        Roster(_) | Needs(_) | Gate(_) | Withdrawal(_) | Authorities | Reopenings | WebCertificates => false,
+        District | FormerKeys | Directory | Sitting(_) | Paper(_) | Release(_) | Check(_) | TelephoneKey => {
+            true
+        }
+        // Amendments have a file of their own.
+        Amendment(_) | Roster(_) | Needs(_) | Gate(_) | Withdrawal(_) | Authorities | Reopenings
+        | WebCertificates => false,
     }
 }

@@ -39,7 +39,7 @@ fn wrong(catalogue: &Catalogue, program: &str) -> Vec<(Instant, String)> {
         let Some(sitting) = catalogue.sittings.get(&gate.sitting) else {
             continue;
         };
-        if catalogue.withdrawn.contains_key(&sitting.paper) {
+        if catalogue.stopped(sitting).is_some() {
             continue;
         }
         let notice = catalogue.papers.get(&sitting.paper);

@@ -9,17 +9,18 @@ use protocol::{
 
 use super::{
     forms::{
-        AttemptReply, CheckForm, CheckReply, NodesReply, ResponsesForm, ResponsesReply, SignInForm,
-        SignInReply, SittingsReply, StartForm, StartReply, SubmitForm, SubmittedForm,
+        AttemptReply, CheckForm, CheckReply, NodesReply, ResponsesForm, ResponsesReply, ShownNotices,
+        SignInForm, SignInReply, SittingsReply, StartForm, StartReply, SubmitForm, SubmittedForm,
     },
-    handlers::{attempt, papers, photo, receipts, responses, sign_in, sittings, start, submit},
+    handlers::{attempt, notices, papers, photo, receipts, responses, sign_in, sittings, start, submit},
     route::Route,
 };
 
 /// What stands before each route's path.
 pub const BASE_PATH: &str = "/api/v1";
 
-const WITHDRAWN: &str = "`withdrawn`: the paper must not be sat any more; the detail says why.";
+const WITHDRAWN: &str =
+    "`withdrawn`: the paper was withdrawn, or the sitting cancelled; the detail says why.";
 const NOT_STARTED: &str = "`not-started`: start the attempt at this node to go on.";
 
 /// Every route under [`BASE_PATH`].
@@ -96,7 +97,7 @@ fn before_the_exam() -> [Route; 4] {
     ]
 }
 
-fn during_the_exam() -> [Route; 3] {
+fn during_the_exam() -> [Route; 4] {
     [
         Route::get("get_attempt", "/attempt", attempt::attempt)
             .summary("Read my attempt back")
@@ -116,6 +117,13 @@ fn during_the_exam() -> [Route; 3] {
             .problem(404, "`no-paper`: not at this node. `not-started`: this device only saw the receipt.")
             .problem(409, "`submitted`: handed in, nothing can be changed.")
             .problem(422, "`responses-refused`: none could be taken. It also has the members of a reply with status 200."),
+        Route::post("notices_shown", "/attempt/notices", notices::shown)
+            .summary("Say which of the board's notices my page has shown")
+            .takes::<ShownNotices>()
+            .returns::<ShownNotices>()
+            .writes()
+            .in_district()
+            .problem(404, NOT_STARTED),
         Route::post("submit", "/attempt/submit", submit::submit)
             .summary("Hand in my attempt, until a week after the token expired")
             .description("Idempotent: the same submission id gives the same receipt.")

@@ -1,10 +1,12 @@
 //! The JSON of the candidates' API, in and out. The doc comments here are the descriptions in its OpenAPI document.
 
 mod answer_text;
+mod board;
 mod receipt;
 mod request_text;
 mod sitting;
 
+pub use board::{BoardForm, ShownNotices};
 pub use receipt::{CheckForm, CheckReply, SignatureState, SubmittedForm};
 pub use sitting::{SealedForm, SittingForm, SittingState, SittingsReply};
 
@@ -146,6 +148,9 @@ pub struct StartReply {
     /// came, and where only the receipt is given.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub last_answer: Option<Instant>,
+    /// What the examination board has changed; absent if nothing.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub board: Option<BoardForm>,
 }
 
 /// A response that the node holds.
@@ -215,7 +220,7 @@ pub struct ResponsesReply<'a> {
     pub server_time: Instant,
     /// Whether this device still holds the attempt.
     pub epoch_current: bool,
-    /// Why the paper was withdrawn, if it was: what was saved stays, and the page tells the candidate.
+    /// Why the paper was withdrawn or the sitting cancelled, if it was: what was saved stays, and the page tells the candidate.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub withdrawn: Option<&'a str>,
 }
@@ -314,9 +319,12 @@ pub struct AttemptReply {
     pub submitted: Option<SubmittedForm>,
     /// Whether the centre has the submission.
     pub delivered: bool,
-    /// Why the paper was withdrawn, if it was.
+    /// Why the paper was withdrawn or the sitting cancelled, if it was.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub withdrawn: Option<String>,
+    /// What the examination board has changed; absent if nothing.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub board: Option<BoardForm>,
 }
 
 /// The body of `POST attempt/submit`.

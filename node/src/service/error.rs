@@ -6,7 +6,11 @@ use protocol::{
 };
 
 use super::answers_file::ImportError;
-use crate::{attempts::rules::ReopenRefusal, feed::UnlockError, log::AppendError};
+use crate::{
+    attempts::{amended::CodeRefusal, rules::ReopenRefusal},
+    feed::UnlockError,
+    log::AppendError,
+};
 
 /// An operation's failure, worded for the invigilator. A candidate's id is followed by their name.
 #[derive(Debug, thiserror::Error)]
@@ -37,6 +41,10 @@ pub enum Error {
     ClockIsBehind(Instant),
     #[error("the node is stopping")]
     Stopping,
+    #[error("the change cannot be stored: {0}; check the disk's space and permissions")]
+    Disk(std::io::Error),
+    #[error(transparent)]
+    Code(#[from] CodeRefusal),
     #[error(transparent)]
     Paper(#[from] UnlockError),
     #[error(transparent)]

@@ -191,7 +191,10 @@ where
         };
         let extra_ms = u32::from(form.minutes) * 60_000;
         let more = if form.entitled {
-            MoreTime::Entitled(extra_ms, Box::new(sitting.clone()))
+            MoreTime::Entitled(
+                extra_ms,
+                Box::new(catalogue.amendment(sitting.id).time.without_late_start(sitting)),
+            )
         } else {
             MoreTime::Lost(extra_ms)
         };

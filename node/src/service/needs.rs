@@ -95,8 +95,7 @@ fn presence(
         })
     };
     let theirs = catalogue.sittings.values().filter(|sitting| {
-        eligibility::is_theirs(catalogue, table, sitting, candidate)
-            && !catalogue.withdrawn.contains_key(&sitting.paper)
+        eligibility::is_theirs(catalogue, table, sitting, candidate) && catalogue.stopped(sitting).is_none()
     });
     theirs.filter_map(at).min()
 }

@@ -160,7 +160,8 @@ async fn serve_link(connection: Connection, held: Arc<Mutex<Contents>>) {
                         | Open::Move(_)
                         | Open::Lost(_)
                         | Open::Certificates(_)
-                        | Open::WebRequest(_),
+                        | Open::WebRequest(_)
+                        | Open::LostChange(_),
                     )
                     | None,
                 )

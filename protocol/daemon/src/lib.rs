@@ -20,6 +20,7 @@ pub mod generated_docs;
 pub mod local_user;
 pub mod machine;
 pub mod metrics;
+pub mod rate_limiter;
 mod reexec;
 pub mod settings;
 pub mod signals;

@@ -144,7 +144,7 @@ fn contents(snapshot: &Snapshot) -> Contents {
     for entry in &snapshot.entries {
         match &entry.document {
             Document::Roster(page) => contents.candidates += page.candidates.len() as u32,
-            Document::Sitting(_) => contents.sittings += 1,
+            Document::Sitting(_) | Document::Replacement(..) => contents.sittings += 1,
             Document::Release(release) => released.extend([release.paper]),
             Document::Withdrawal(withdrawal) => withdrawn.extend([withdrawal.paper]),
             _ => {}

@@ -2,6 +2,7 @@
 
 use super::{DISTRICT, PAPER, outline};
 use crate::{
+    amendment::{Amendment, BoardTime, LostChange, Message, Notice, Replacement, SittingAmendment},
     codec::golden::{check, check_variants},
     feed::{
         CoordinatorEntry, Directory, District, Document, DocumentKey, FeedEntry, FormerTokenKey,
@@ -10,7 +11,7 @@ use crate::{
     },
     gate::{SittingGate, VersionRange},
     hash::Hash,
-    ids::{AttemptKey, CandidateId, CoordinatorId, GrantId, NodeId, Revision, SittingId},
+    ids::{AttemptKey, CandidateId, CoordinatorId, GrantId, ItemNo, NodeId, Revision, SittingId},
     needs::Need,
     roster::Candidate,
     sitting::Sitting,
@@ -118,7 +119,7 @@ fn documents() {
             until: Instant(1_000),
         }],
     };
-    check_variants(&[
+    let first = vec![
         ("00060450756e65 01x32 02x32", Document::District(district)),
         (
             "0101050670756e652d31060e3132372e302e302e313a373431311668747470733a2f2f3132372e302e302e313a3834 \
@@ -162,7 +163,8 @@ fn documents() {
             "0d01050178",
             Document::WebCertificates(vec![(NodeId(5), "x".into())]),
         ),
-    ]);
+    ];
+    check_variants(&[first, of_the_board()].concat());
 }
 
 #[test]
@@ -183,6 +185,8 @@ fn keys_of_documents() {
         ("0b", DocumentKey::Reopenings),
         ("0c02", DocumentKey::Needs(2)),
         ("0d", DocumentKey::WebCertificates),
+        ("0e04", DocumentKey::Amendment(SittingId(4))),
+        ("0f", DocumentKey::TelephoneKey),
     ]);
 }
 
@@ -210,4 +214,64 @@ fn a_held_document() {
     };
     // Since then
     check(&[("01fb2c 01x9", held)]);
+}
+
+pub(super) fn amendment() -> SittingAmendment {
+    let message = Message {
+        question: Some((PAPER, ItemNo(14))),
+        text: "z".into(),
+        translations: [("mr".into(), "w".into())].into(),
+    };
+    let amendment = Amendment {
+        moved: Some((Instant(1), -2)),
+        opens_late_ms: 4,
+        time: BoardTime {
+            late_ms: 5,
+            more_ms: 6,
+        },
+        reserve: Some(SittingId(7)),
+        cancelled: Some("x".into()),
+        reason: Some((Instant(2), "y".into())),
+        notices: [Notice {
+            at: Instant(3),
+            message,
+        }]
+        .into(),
+    };
+    SittingAmendment {
+        sitting: SittingId(4),
+        order_secret: Hash([7; 32]),
+        amendment,
+    }
+}
+
+#[test]
+fn a_lost_resit() {
+    let resit = Replacement::Resit {
+        original: SittingId(3),
+        candidates: [CandidateId(9)].into(),
+    };
+    check(&[(
+        "0104074d6f726e696e670301fd00d0ca9f17030000fd40ddcd9f17030000fb60ea01060141 03x32 01030109",
+        LostChange::Replacement(sitting(), resit),
+    )]);
+}
+
+fn of_the_board() -> Vec<(&'static str, Document)> {
+    vec![
+        (
+            "0e04 07x32 010203 04 0506 0107 010178 01040179 01 06 0103010e 017a 01026d720177",
+            Document::Amendment(amendment()),
+        ),
+        (
+            "0f04074d6f726e696e670301fd00d0ca9f17030000fd40ddcd9f17030000fb60ea01060141 03x32 0003",
+            Document::Replacement(
+                sitting(),
+                Replacement::Reserve {
+                    original: SittingId(3),
+                },
+            ),
+        ),
+        ("10 07x32", Document::TelephoneKey(Hash([7; 32]))),
+    ]
 }

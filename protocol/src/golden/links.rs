@@ -254,6 +254,7 @@ fn streams_to_the_centre() {
         ),
         ("090204 03x32 00", centre::Open::Certificates(certificates())),
         ("0a03637372", centre::Open::WebRequest("csr".into())),
+        lost_change(),
     ]);
     let moved = centre::MoveAnswer::Moved {
         https_certificate: None,
@@ -405,4 +406,13 @@ fn the_feed_blobs_and_frames() {
         ),
         ("01fb2c01 09x32", centre::FramesAnswer::End(MARK)),
     ]);
+}
+
+fn lost_change() -> (&'static str, centre::Open) {
+    (
+        "0b0004 07x32 010203 04 0506 0107 010178 01040179 01 06 0103010e 017a 01026d720177",
+        centre::Open::LostChange(Box::new(crate::amendment::LostChange::Amendment(
+            super::feed::amendment(),
+        ))),
+    )
 }

@@ -6,6 +6,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::{
+    amendment::LostChange,
     checkpoint::SignedCheckpoint,
     cluster::SignedEndorsement,
     feed::{DocumentKey, FeedEntry, HeldDocument, NodeEntry},
@@ -62,6 +63,9 @@ pub enum Open {
     /// A signing request for the name by which candidates reach the node, PEM; answered by a `bool`, whether the centre has noted it.
     /// Since [`WEB_SINCE`].
     WebRequest(String) = 10,
+    /// A change that the node holds and the centre's feed lacks; answered by a `bool`, whether the centre has dealt with it. Since
+    /// [`crate::feed::AMENDMENTS_SINCE`].
+    LostChange(Box<LostChange>) = 11,
 }
 
 /// Sittings in one [`Open::Lost`].

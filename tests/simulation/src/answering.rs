@@ -61,7 +61,7 @@ impl Node {
             answer(number, &request, ReplyKind::Busy, step);
             return;
         }
-        match live.decide(id, key, &request, step.now_ms) {
+        match live.decide(id, key, &request, self.disk.board, step.now_ms) {
             Err(told) => answer(number, &request, told, step),
             Ok((events, decision)) if events.is_empty() => {
                 let told = live.told(&request, decision.as_ref(), None, Durability::Node);

@@ -64,7 +64,7 @@ pub struct Browser {
     is_started: bool,
     deadline: Instant,
     /// How much of it people granted, as the node in use said.
-    pub extra_time_ms: u32,
+    pub granted_ms: [u32; 3],
     /// The stays that nodes know of, as its token says.
     stays: Stays,
     seq: u32,
@@ -163,7 +163,7 @@ impl Candidate {
             ReplyKind::Started {
                 epoch,
                 deadline,
-                extra_time_ms,
+                granted_ms,
                 next_seq,
                 stays,
             } => {
@@ -172,7 +172,7 @@ impl Candidate {
                     browser.stays = std::mem::take(&mut browser.stays).with(&own).with(&stays);
                     browser.epoch = Some(epoch.max(browser.epoch.unwrap_or(epoch)));
                     browser.is_started = true;
-                    browser.has_until(deadline, extra_time_ms);
+                    browser.has_until(deadline, granted_ms);
                     browser.seq = browser.seq.max(next_seq.0);
                 } else {
                     // Another device holds it, or handed it in.
@@ -254,7 +254,7 @@ impl Browser {
             epoch: None,
             is_started: false,
             deadline: Instant(0),
-            extra_time_ms: 0,
+            granted_ms: [0; 3],
             stays: Stays::default(),
             seq: 1,
             outbox: BTreeMap::new(),
@@ -268,13 +268,13 @@ impl Browser {
     }
 
     /// Where that is more time than before, what came late is told again.
-    fn has_until(&mut self, deadline: Instant, extra_time_ms: u32) {
+    fn has_until(&mut self, deadline: Instant, granted_ms: [u32; 3]) {
         if deadline > self.deadline {
             for (item, answer) in std::mem::take(&mut self.late) {
                 self.outbox.entry(item).or_insert(answer);
             }
         }
-        (self.deadline, self.extra_time_ms) = (deadline, extra_time_ms);
+        (self.deadline, self.granted_ms) = (deadline, granted_ms);
     }
 
     fn acknowledged(&mut self, epoch: Epoch, answer: &AnswerRequest, verdict: &Verdict, step: &mut Step<'_>) {
@@ -344,8 +344,10 @@ impl Browser {
             sitting: exam::sitting().id,
             epoch,
             deadline: self.deadline,
-            extra_time_ms: self.extra_time_ms,
+            extra_time_ms: self.granted_ms[0],
             entitled_ms: 0,
+            board_ms: self.granted_ms[1],
+            late_start_ms: self.granted_ms[2],
         });
         RequestKind::Start {
             elsewhere: self.elsewhere,

@@ -133,6 +133,10 @@ impl World {
                 check_places(index, candidate, &records, step);
             }
             self.check_what_counts(index, &records, step);
+            // A wiped disk may have held the start that a grant was computed from.
+            if step.tally.wipes == 0 {
+                check_late_starts(&records, step);
+            }
         }
         for candidate in &self.candidates {
             let key = key_of(candidate.number);
@@ -142,16 +146,18 @@ impl World {
             };
             let merged = of_centre(0);
             check_told(candidate, &merged, step);
-            let granted = candidate
-                .browsers
-                .iter()
-                .map(|browser| browser.extra_time_ms)
-                .max();
-            if self.lost_disk.is_none() && granted > Some(merged.extra_time_ms()) {
-                step.wrong(format!(
-                    "LOST: {granted:?} ms that candidate {} was granted",
-                    candidate.number
-                ));
+            for (index, id) in exam::GRANTS.into_iter().enumerate() {
+                let granted = candidate
+                    .browsers
+                    .iter()
+                    .map(|browser| browser.granted_ms[index])
+                    .max();
+                if self.lost_disk.is_none() && granted > Some(merged.granted_ms(id)) {
+                    step.wrong(format!(
+                        "LOST: {granted:?} ms of grant {id} to candidate {}",
+                        candidate.number
+                    ));
+                }
             }
             if (1..3).any(|index| of_centre(index) != merged) {
                 step.wrong(format!(
@@ -363,6 +369,35 @@ fn check_register<'a>(
         {
             step.wrong(format!(
                 "candidate {number} item {item}: nobody ever sent {register:?}"
+            ));
+        }
+    }
+}
+
+/// A late start gives nobody more than the duration, and the board's minutes never hide in the deadline of a start.
+fn check_late_starts(records: &Records, step: &mut Step<'_>) {
+    let mut attempts: BTreeMap<_, (MergedAttempt, _)> = BTreeMap::new();
+    for record in records.values() {
+        let (attempt, last_start) = attempts.entry(record.attempt).or_default();
+        attempt.apply(record);
+        if matches!(record.event, Event::Started { .. }) {
+            *last_start = Some(record.when.at).max(*last_start);
+        }
+    }
+    for (key, (attempt, last_start)) in attempts {
+        let Some((start, last_start)) = attempt.started.zip(last_start) else {
+            continue;
+        };
+        let given_ms = start.deadline.since_ms(last_start)
+            + i64::from(attempt.granted_ms(protocol::ids::GrantId::LATE_START));
+        if given_ms > exam::sitting().duration_ms.into() {
+            let timing = records.values().filter(|record| {
+                record.attempt == key
+                    && matches!(record.event, Event::Started { .. } | Event::Extended { .. })
+            });
+            let timing: Vec<_> = timing.map(|record| (record.when.at, &record.event)).collect();
+            step.wrong(format!(
+                "TWICE: {key} has {given_ms} ms beside its extra time: {timing:?}"
             ));
         }
     }

@@ -11,6 +11,7 @@ use node::{
     log::Durability,
 };
 use protocol::{
+    amendment::BoardTime,
     epoch::Stays,
     ids::{AttemptKey, NodeId, Sequence},
     record::Event as RecordEvent,
@@ -19,7 +20,7 @@ use store::frames::FrameStore;
 
 use super::{
     event::{ReplyKind, Request, RequestKind, Saved},
-    exam::{self, key_of},
+    exam::{self, GRANTS, key_of},
     node::Live,
 };
 
@@ -28,14 +29,22 @@ type Decided = Result<(Vec<RecordEvent>, Option<Decision>), ReplyKind>;
 
 impl Live {
     /// Decides by the rules.
-    pub fn decide(&mut self, node: NodeId, key: AttemptKey, request: &Request, now_ms: u64) -> Decided {
+    pub fn decide(
+        &mut self,
+        node: NodeId,
+        key: AttemptKey,
+        request: &Request,
+        board: BoardTime,
+        now_ms: u64,
+    ) -> Decided {
         let now = self.now(now_ms);
         let slot = self.book.slot(key);
         slot.read(|held| match &request.kind {
             RequestKind::Start { elsewhere, stay } => {
-                let sitting = exam::sitting();
+                let sitting = exam::amended(board);
                 let start = StartRequest {
                     sitting: &sitting,
+                    board,
                     extra_permille: 0,
                     device: request.device,
                     node,
@@ -134,7 +143,7 @@ impl Live {
                     (Some(epoch), Some(deadline)) => ReplyKind::Started {
                         epoch,
                         deadline,
-                        extra_time_ms: held.merged.extra_time_ms(),
+                        granted_ms: GRANTS.map(|id| held.merged.granted_ms(id)),
                         next_seq: held.next_seq(),
                         stays: Stays::of(held.merged.epochs.iter().copied()),
                     },

@@ -142,7 +142,7 @@ pub enum ReplyKind {
     Started {
         epoch: Epoch,
         deadline: Instant,
-        extra_time_ms: u32,
+        granted_ms: [u32; 3],
         next_seq: ResponseSeq,
         stays: Stays,
     },

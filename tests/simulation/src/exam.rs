@@ -3,8 +3,9 @@
 use std::sync::LazyLock;
 
 use protocol::{
+    amendment::BoardTime,
     hash::Hash,
-    ids::{AttemptKey, CandidateId, DistrictId, ItemNo, PaperId, PaperRef, PaperVersion, SittingId},
+    ids::{AttemptKey, CandidateId, DistrictId, GrantId, ItemNo, PaperId, PaperRef, PaperVersion, SittingId},
     outline::{ItemOutline, Outline, ResponseKind},
     sitting::Sitting,
     time::Instant,
@@ -18,6 +19,9 @@ pub const ITEMS: u16 = 12;
 pub const EXTRA_MAX_MS: u32 = 30_000;
 /// Options of each.
 pub const OPTIONS: u8 = 4;
+
+/// The grants that a token carries here.
+pub const GRANTS: [GrantId; 3] = [GrantId::EXTRA_TIME, GrantId::BOARD_TIME, GrantId::LATE_START];
 
 const PAPER: PaperRef = PaperRef {
     paper: PaperId(1),
@@ -52,14 +56,33 @@ pub fn outline() -> &'static Outline {
     &OUTLINE
 }
 
-/// The sitting: open long before and after, an attempt lasts 40 s.
+/// What the board has decided until then: two late starts, and more time twice.
+pub fn board_at(now_ms: u64) -> BoardTime {
+    let (late_ms, more_ms) = match now_ms {
+        ..1_500 => (0, 0),
+        1_500..6_000 => (15_000, 0),
+        6_000..30_000 => (9_000_000, 2_000),
+        30_000.. => (9_000_000, 5_000),
+    };
+    BoardTime { late_ms, more_ms }
+}
+
+/// The sitting at a node that has heard of so much.
+pub fn amended(board: BoardTime) -> Sitting {
+    Sitting {
+        closes: sitting().closes.plus_ms(board.late_ms.into()),
+        ..sitting()
+    }
+}
+
+/// The sitting as planned. An attempt lasts 40 s, which it gets only by the late start.
 pub fn sitting() -> Sitting {
     Sitting {
         id: SittingId(1),
         title: String::new(),
         paper: PAPER,
         opens: Instant(ORIGIN_MS - 9_000_000),
-        closes: Instant(ORIGIN_MS + 9_000_000),
+        closes: Instant(ORIGIN_MS + 20_000),
         duration_ms: 40_000,
         districts: vec![DistrictId(1)],
         batch: String::new(),

@@ -53,6 +53,8 @@ pub struct Disk {
     pub lives: Vec<Life>,
     pub copies: BTreeMap<LogId, MemoryLog>,
     pub floor: Option<Floor>,
+    /// The board's changes, as far as they have come.
+    pub board: protocol::amendment::BoardTime,
 }
 
 /// One incarnation of the own log and the marks beside it.

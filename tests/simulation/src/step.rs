@@ -41,6 +41,8 @@ pub struct Tally {
     pub ahead: u64,
     /// More time was given.
     pub granted: u64,
+    /// Grants by which begun attempts got the board's time.
+    pub board_grants: u64,
     /// Attempts with answers that their hand-in does not let count.
     pub set_aside: u64,
 }
@@ -67,6 +69,7 @@ impl Tally {
             worlds,
             ahead,
             granted,
+            board_grants,
             set_aside,
         } = other;
         self.events += events;
@@ -87,6 +90,7 @@ impl Tally {
         self.worlds += worlds;
         self.ahead += ahead;
         self.granted += granted;
+        self.board_grants += board_grants;
         self.set_aside += set_aside;
     }
 }

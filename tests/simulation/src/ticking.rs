@@ -1,9 +1,16 @@
-//! What a node does every so often: keeps its time, hands in attempts whose time is over, looks after its links.
+//! What a node does every so often: keeps its time, follows the board, hands in attempts whose time is over, looks after its links.
 
-use node::{attempts::rules::decide_expiry, clock::Floor};
+use node::{
+    attempts::{
+        rules::{decide_board_time, decide_expiry},
+        state::AttemptState,
+    },
+    clock::Floor,
+};
 
 use super::{
     committer::{Asked, QUEUE_MAX},
+    exam,
     node::Node,
     step::Step,
 };
@@ -15,7 +22,11 @@ impl Node {
     /// What happens every so often: the floor, expired attempts, the links.
     pub fn tick(&mut self, step: &mut Step<'_>) {
         self.keep_floor(step.now_ms);
-        self.expire(step);
+        // Each node hears of a change in its own time.
+        if step.one_in(8) {
+            self.disk.board = exam::board_at(step.now_ms);
+        }
+        self.follow_and_expire(step);
         self.tick_streams(step);
         self.tick_uplink(step);
         let ms = TICK_MS + step.between(0, 50);
@@ -34,19 +45,30 @@ impl Node {
         }
     }
 
-    fn expire(&mut self, step: &mut Step<'_>) {
+    fn follow_and_expire(&mut self, step: &mut Step<'_>) {
         let Some(live) = self.live.as_mut() else { return };
         let now = live.now(step.now_ms);
-        let mut keys = live.book.select(|held| decide_expiry(held, now).is_some());
+        let (board, sitting) = (self.disk.board, exam::amended(self.disk.board));
+        let due = |held: &AttemptState| {
+            let grants = decide_board_time(held, &sitting, board, 0, now);
+            if grants.is_empty() {
+                Vec::from_iter(decide_expiry(held, now))
+            } else {
+                grants
+            }
+        };
+        let mut keys = live.book.select(|held| !due(held).is_empty());
         keys.sort_unstable();
         for key in keys {
             if live.committer.is_taken(&key) || live.committer.queue_length() >= QUEUE_MAX {
                 continue;
             }
-            if let Some(event) = live.book.slot(key).read(|held| decide_expiry(held, now)) {
-                let when = live.when(step.now_ms);
-                live.committer.enqueue(key, when, &[event], Asked::Nobody);
-            }
+            let (events, when) = (live.book.slot(key).read(due), live.when(step.now_ms));
+            step.tally.board_grants += events
+                .iter()
+                .filter(|event| matches!(event, protocol::record::Event::Extended { .. }))
+                .count() as u64;
+            live.committer.enqueue(key, when, &events, Asked::Nobody);
         }
         self.commit(step);
     }

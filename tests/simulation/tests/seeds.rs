@@ -20,15 +20,17 @@ fn assert_good(seed: u64, run: &Run) {
 
 #[test]
 fn short_seeds_lose_nothing_and_agree() {
-    let (mut events, mut acknowledged) = (0, 0);
+    let (mut events, mut acknowledged, mut board_grants) = (0, 0, 0);
     for seed in 0..seeds() {
         let run = simulate(seed, STEPS, None);
         assert_good(seed, &run);
         events += run.tally.events;
         acknowledged += run.tally.acknowledged;
+        board_grants += run.tally.board_grants;
     }
+    assert!(board_grants > 0, "the board's changes reach running attempts");
     println!(
-        "simulation: seeds {}, events {events}, acknowledged {acknowledged}, lost 0, twice 0",
+        "simulation: seeds {}, events {events}, acknowledged {acknowledged}, grants of the board {board_grants}, lost 0, twice 0",
         seeds()
     );
 }

@@ -3,15 +3,16 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::{Decided, SharesMade, operation::operations};
+use super::changes::Preview;
+use crate::{Decided, KeyChange, SharesMade, operation::operations};
 
 operations! {
     /// Lists the requests that wait for a second officer. The oldest comes first.
-    Get "/api/v1/approvals", Operator,
+    Get "/api/v1/approvals", Records,
     ListRequests {} => Vec<PendingRequest>;
 
-    /// Gives one request that waits.
-    Get "/api/v1/approvals/{request}", Operator,
+    /// Gives one request that waits. Only this has `preview` and `key_changes`.
+    Get "/api/v1/approvals/{request}", Records,
     GetRequest { request: String } => PendingRequest;
 
     /// Approves another officer's request, and carries it out. `shares` is empty unless the request deals a key.
@@ -50,8 +51,17 @@ pub struct PendingRequest {
     pub title: Option<String>,
     /// For a schedule, the time of the release.
     pub release_at: Option<i64>,
-    /// For a withdrawal, what candidates will be told.
+    /// Why it is asked for. Candidates read that of a withdrawal or a change.
     pub reason: Option<String>,
     /// For shares, how many of them open the paper.
     pub shares_needed: Option<u8>,
+    /// For a change or a resit, what it would do now.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub preview: Option<Preview>,
+    /// For a corrected key, what changes. It shows nothing of the key until the paper's last sitting is over.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub key_changes: Vec<KeyChange>,
+    /// The account that gets an invitation by it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub invites: Option<String>,
 }

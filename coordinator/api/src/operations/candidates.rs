@@ -13,14 +13,14 @@ use crate::operation::operations;
 
 operations! {
     /// Finds candidates by number, roll number or part of a name. Removed ones are found too.
-    Get "/api/v1/candidates/search", Operator,
+    Get "/api/v1/candidates/search", Candidates,
     FindCandidates {
         /// At most 100 characters. A name may be in another script than the roster's.
         text: String,
     } => CandidatesFound;
 
     /// Gives a candidate with their exams, as far as the nodes have delivered them. It shows no answers and no marks.
-    Get "/api/v1/candidates/{candidate}", Operator,
+    Get "/api/v1/candidates/{candidate}", Candidates,
     GetCandidate {
         candidate: CandidateId,
         /// Only this sitting, even if it is `archived`.
@@ -28,11 +28,11 @@ operations! {
     } => CandidateRecord;
 
     /// Takes a candidate off the roster. An exam that they have begun goes on and is scored, and their results stay.
-    Post "/api/v1/candidates/{candidate}/remove", Operator,
+    Post "/api/v1/candidates/{candidate}/remove", Manage,
     RemoveCandidate { candidate: CandidateId } with Reason => CandidateRecord;
 
     /// Undoes a removal. The candidate has their access code, extra time and needs again.
-    Post "/api/v1/candidates/{candidate}/restore", Operator,
+    Post "/api/v1/candidates/{candidate}/restore", Manage,
     RestoreCandidate { candidate: CandidateId } => CandidateRecord;
 }
 
@@ -106,7 +106,7 @@ pub struct CandidateExam {
     pub status: ExamStatus,
     /// The end of their time, with all that was added. Null unless they began.
     pub deadline: Option<i64>,
-    /// Time added after the start, in the hall or by the roster.
+    /// Time added by the board, in the hall, or by the roster after the start.
     pub more_time_ms: u64,
     /// Questions that have an answer given in time.
     pub answered: u32,
@@ -130,6 +130,8 @@ pub enum ExamStatus {
     Absent,
     /// They did not begin, and the paper was withdrawn.
     Withdrawn,
+    /// The sitting was cancelled in their district, whether they began it or not.
+    Cancelled,
     /// They began, and no hand-in has arrived.
     Open,
     /// By them, by an invigilator or by the deadline.

@@ -9,15 +9,15 @@ use crate::{Download, InputError, PastSitting, operation::operations};
 
 operations! {
     /// Lists the districts.
-    Get "/api/v1/districts", Operator,
+    Get "/api/v1/districts", Overview,
     ListDistricts {} => Vec<DistrictRow>;
 
     /// Adds a district.
-    Post "/api/v1/districts", Operator,
+    Post "/api/v1/districts", Recover,
     AddDistrict {} with DistrictName => DistrictRow;
 
     /// Renames a district. Rosters and requests may still use its former names, so no other district can take them.
-    Post "/api/v1/districts/{district}/rename", Operator,
+    Post "/api/v1/districts/{district}/rename", Manage,
     RenameDistrict {
         /// Its name or number.
         district: String,
@@ -25,14 +25,14 @@ operations! {
 
     /// Gives a district's feed as a file. Only its current nodes can decrypt it, and it holds a paper's key only after the release.
     /// Needs a node that has joined, and a majority of the coordinators.
-    Get "/api/v1/districts/{district}/bundle", Operator,
+    Get "/api/v1/districts/{district}/bundle", Bundles,
     GetBundle {
         /// Its name or number.
         district: String,
     } => Download as [BINARY];
 
     /// Lists the candidates, without access codes. A page has 5,000.
-    Get "/api/v1/candidates", Operator,
+    Get "/api/v1/candidates", Records,
     ListCandidates {
         /// The `next_after` of the page before.
         after: Option<u32>,
@@ -41,16 +41,16 @@ operations! {
     } => Registered;
 
     /// Registers or changes up to 500 candidates. It takes all or none. In `errors`, `line` is the place in the list, from 1.
-    Post "/api/v1/roster", Operator,
+    Post "/api/v1/roster", Manage,
     ImportRoster {} with RosterChunk => RosterTaken;
 
     /// Says whose open exam a roster would concern. Changes nothing.
-    Post "/api/v1/roster/preview", Operator,
+    Post "/api/v1/roster/preview", Manage,
     PreviewRoster {} with RosterChunk => RosterTaken;
 
     /// Lists the entries that an import would refuse. It changes nothing and needs no access codes. Check every chunk of a roster
     /// before you import the first.
-    Post "/api/v1/roster/check", Operator,
+    Post "/api/v1/roster/check", Manage,
     CheckRoster {} with RosterChunk => RosterChecked;
 }
 

@@ -10,19 +10,19 @@ use crate::{
 
 operations! {
     /// Gives the cluster's public key. Receipts are checked with it offline.
-    Get "/api/v1/cluster", Operator,
+    Get "/api/v1/cluster", Overview,
     GetCluster {} => ClusterRow;
 
     /// Checks a candidate's receipt against what is held and scored.
-    Post "/api/v1/receipts/check", Operator,
+    Post "/api/v1/receipts/check", Records,
     CheckReceipt {} with ReceiptQuestion => ReceiptAnswer;
 
     /// Lists the logs and how far the centre holds them.
-    Get "/api/v1/logs", Operator,
+    Get "/api/v1/logs", Monitor,
     ListLogs {} => Vec<LogRow>;
 
     /// Gives the list of logs with the cluster's signature.
-    Get "/api/v1/logs/signed", Operator,
+    Get "/api/v1/logs/signed", Monitor,
     GetSignedLogList {
         /// Only the logs of the district with this name or number.
         district: Option<String>,
@@ -30,7 +30,7 @@ operations! {
 
     /// Takes a part of an exported log. The body is the file's header and some of its pieces. Sending a part twice changes nothing.
     /// Altered parts, other clusters' files and gaps are refused.
-    Post "/api/v1/logs/import", Operator,
+    Post "/api/v1/logs/import", Recover,
     ImportLog {
         /// The index of the part's first piece.
         index: Option<u64>,
@@ -39,7 +39,7 @@ operations! {
     } with Upload => ImportedPart;
 
     /// Gives a log's frames. Each is its length (4 bytes, big-endian) and its bytes.
-    Get "/api/v1/logs/{log}/frames", Operator,
+    Get "/api/v1/logs/{log}/frames", Records,
     ExportFrames {
         log: String,
         /// The first sequence that is wanted.
@@ -49,7 +49,7 @@ operations! {
     } => Download as [BINARY];
 
     /// Lists frames of another history that came for a log. They are kept as evidence.
-    Get "/api/v1/logs/{log}/forks", Operator,
+    Get "/api/v1/logs/{log}/forks", Records,
     ListForks { log: String } => Vec<ForkRow>;
 }
 

@@ -10,15 +10,15 @@ use crate::{
 
 operations! {
     /// Lists the nodes.
-    Get "/api/v1/nodes", Operator,
+    Get "/api/v1/nodes", Monitor,
     ListNodes {} => Vec<NodeRow>;
 
     /// Makes a join token for a node. It works once, for seven days.
-    Post "/api/v1/nodes/token", Operator,
+    Post "/api/v1/nodes/token", Machines,
     InviteNode {} with MakeNodeToken => JoinTokenMade;
 
     /// Removes a node for good. Nobody listens to it any more.
-    Delete "/api/v1/nodes/{node}", Operator,
+    Delete "/api/v1/nodes/{node}", Machines,
     RemoveNode {
         /// Its name or number.
         node: String,
@@ -27,51 +27,51 @@ operations! {
     } => ();
 
     /// Lists the coordinators.
-    Get "/api/v1/coordinators", Operator,
+    Get "/api/v1/coordinators", Monitor,
     ListCoordinators {} => Vec<CoordinatorRow>;
 
     /// Makes a join token for a coordinator. It works once, for seven days.
-    Post "/api/v1/coordinators/token", Operator,
+    Post "/api/v1/coordinators/token", Machines,
     InviteCoordinator {} => JoinTokenMade;
 
     /// Removes a coordinator for good. Refused if the others would have no majority that answers.
-    Delete "/api/v1/coordinators/{id}", Operator,
+    Delete "/api/v1/coordinators/{id}", Machines,
     RemoveCoordinator { id: CoordinatorId } => ();
 
     /// Shows which machines run the new version.
-    Get "/api/v1/upgrade", Operator,
+    Get "/api/v1/upgrade", Monitor,
     GetUpgrade {} => UpgradeState;
 
     /// Finishes an upgrade. No machine can go back afterwards. Refused while a coordinator is not ready.
-    Post "/api/v1/upgrade/finish", Operator,
+    Post "/api/v1/upgrade/finish", Machines,
     FinishUpgrade {} => UpgradeState;
 
     /// Renews a node's certificates by file. Takes the file of `pariksha-node renew request`, and gives that for `renew take`.
-    Post "/api/v1/renewals", Operator,
+    Post "/api/v1/renewals", Machines,
     RenewNode {} with RenewalRequest => NodeRenewed;
 
     /// Shows the CA and how long all certificates last.
-    Get "/api/v1/ca", Operator,
+    Get "/api/v1/ca", Monitor,
     GetCa {} => CaState;
 
     /// Begins to replace the CA. Refused during a replacement or an upgrade, or while a machine could not follow.
-    Post "/api/v1/ca/replace", Operator,
+    Post "/api/v1/ca/replace", Machines,
     ReplaceCa {} => CaState;
 
     /// Ends the trust in the old CA. Refused while a machine needs it.
-    Post "/api/v1/ca/finish", Operator,
+    Post "/api/v1/ca/finish", Machines,
     FinishCaReplacement {} => CaState;
 
     /// Says which CA a client should trust now. Takes the `ca` of `ops.json`.
-    Post "/api/v1/ca/follow", Operator,
+    Post "/api/v1/ca/follow", SignedIn,
     FollowCa {} with Trusted => Trusted;
 
     /// Lists the nodes' certificates for browsers. Each comes with the node's signing request.
-    Get "/api/v1/web", Operator,
+    Get "/api/v1/web", Monitor,
     ListWebCertificates {} => Vec<WebRow>;
 
     /// Sends a node its certificate for browsers. Refused if the chain is for another key or name, or has ended.
-    Post "/api/v1/web/{node}", Operator,
+    Post "/api/v1/web/{node}", Machines,
     SetWebCertificate {
         /// The node's name, whatever the capitals.
         node: String,

@@ -9,15 +9,15 @@ use crate::{
 
 operations! {
     /// Shows how far the marking of each item is.
-    Get "/api/v1/sittings/{sitting}/marks", Operator,
+    Get "/api/v1/sittings/{sitting}/marks", Marking,
     GetMarkingStatus { sitting: SittingId, count_late: bool } => Vec<MarkingRow>;
 
     /// Sets how far two markers of an item may differ.
-    Post "/api/v1/sittings/{sitting}/tolerance", Operator,
+    Post "/api/v1/sittings/{sitting}/tolerance", Manage,
     ChangeTolerance { sitting: SittingId } with SetTolerance => SetTolerance;
 
     /// Gives the answers that a marker can mark, without names.
-    Get "/api/v1/sittings/{sitting}/scripts/{item}", Operator,
+    Get "/api/v1/sittings/{sitting}/scripts/{item}", Marking,
     ExportScripts {
         sitting: SittingId,
         item: ItemNo,
@@ -29,12 +29,12 @@ operations! {
     } => Download as [CSV];
 
     /// Gives a released question as plain text, without its key.
-    Get "/api/v1/sittings/{sitting}/scripts/{item}/question", Operator,
+    Get "/api/v1/sittings/{sitting}/scripts/{item}/question", Marking,
     GetMarkedQuestion { sitting: SittingId, item: ItemNo } => MarkedQuestion;
 
     /// Takes a marker's file, whole or not at all. It is CSV with `sitting, item, script, marks`. It may have `max, marker, revision`
     /// as exported and, if it was made from another file, `line`.
-    Post "/api/v1/marks", Operator,
+    Post "/api/v1/marks", Marking,
     ImportMarks {
         /// The name of the person who gave the marks.
         marker: String,
@@ -45,7 +45,7 @@ operations! {
     } with Upload => MarksTaken;
 
     /// Withdraws a marker's marks for one item. The body is the CSV that was imported. Refused if no such mark stands.
-    Post "/api/v1/sittings/{sitting}/scripts/{item}/withdraw", Operator,
+    Post "/api/v1/sittings/{sitting}/scripts/{item}/withdraw", Manage,
     WithdrawMarks {
         sitting: SittingId,
         item: ItemNo,

@@ -9,19 +9,19 @@ use crate::{Document, Download, IncidentRow, Output, Reply, SeeIncidents, Status
 
 operations! {
     /// Shows coordinators, districts, nodes and alarms.
-    Get "/api/v1/status", Operator,
+    Get "/api/v1/status", Status,
     GetStatus {} => Status;
 
     /// Lists incidents. Alarms about logs come first, then what nodes noted, the newest first.
-    Get "/api/v1/incidents", Operator,
+    Get "/api/v1/incidents", Monitor,
     ListIncidents {} => Vec<IncidentRow>;
 
     /// Marks incidents as seen. They stay in the list and are alarms no more. Returns those that nobody had seen before.
-    Post "/api/v1/incidents/seen", Operator,
+    Post "/api/v1/incidents/seen", Recover,
     AcknowledgeIncidents {} with SeeIncidents => Vec<IncidentRow>;
 
     /// Gives the metrics. The format is OpenMetrics.
-    Get "/metrics", Operator,
+    Get "/metrics", Metrics,
     GetMetrics {} => Document as [OPENMETRICS];
 
     /// Says that the program runs.

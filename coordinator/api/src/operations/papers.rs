@@ -10,11 +10,11 @@ use crate::{
 
 operations! {
     /// Lists the papers, without questions and keys.
-    Get "/api/v1/papers", Operator,
+    Get "/api/v1/papers", Overview,
     ListPapers {} => Vec<PaperRow>;
 
     /// Imports and seals a paper.
-    Post "/api/v1/papers", Operator,
+    Post "/api/v1/papers", Content,
     ImportPaper {
         /// What staff call the paper.
         title: Option<String>,
@@ -32,11 +32,11 @@ operations! {
 
     /// Gives a released paper as a file that can be imported again. It is `{pariksha_paper: 1, paper, key}`, and `key` is null until
     /// the paper's last sitting is over.
-    Get "/api/v1/papers/{paper}/content", Operator,
+    Get "/api/v1/papers/{paper}/content", Content,
     ExportPaper { paper: String } => Document as [JSON];
 
     /// Says which questions of a sealed paper differ from a file. It shows none of their text. The query is that of the import.
-    Post "/api/v1/papers/{paper}/compare", Operator,
+    Post "/api/v1/papers/{paper}/compare", Content,
     ComparePaper {
         paper: String,
         partial: bool,
@@ -46,12 +46,12 @@ operations! {
     } with Upload => PaperCompared;
 
     /// Corrects the answer key. Takes CSV with the rows that change; results change at the next scoring. Refused if nothing changes,
-    /// or if another correction came first.
-    Post "/api/v1/papers/{paper}/key", Operator,
+    /// or if another correction came first. Except with the operators' token, a second officer must approve it.
+    Post "/api/v1/papers/{paper}/key", Manage,
     CorrectKey { paper: String } with Upload => KeyCorrected;
 
     /// Says whose marks a correction would change. It shows nothing of the key until the paper's last sitting is over.
-    Post "/api/v1/papers/{paper}/key/preview", Operator,
+    Post "/api/v1/papers/{paper}/key/preview", Manage,
     PreviewKey { paper: String } with Upload => KeyPreview;
 
     /// Releases a paper to the districts that sit it.
@@ -75,7 +75,7 @@ operations! {
     DealShares { paper: String } with MakeShares => SharesMade;
 
     /// Lists the officers, without tokens.
-    Get "/api/v1/officers", Operator,
+    Get "/api/v1/officers", Monitor,
     ListOfficers {} => Vec<OfficerRow>;
 
     /// Adds an officer.

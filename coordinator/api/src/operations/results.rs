@@ -9,11 +9,11 @@ use crate::{
 
 operations! {
     /// Scores a sitting by its newest answer key.
-    Post "/api/v1/sittings/{sitting}/score", Operator,
+    Post "/api/v1/sittings/{sitting}/score", Scoring,
     ScoreSitting { sitting: SittingId } with ScoreRequest => Scored;
 
     /// Gives the results of a scored sitting. As JSON they are an array of `ResultRow`.
-    Get "/api/v1/sittings/{sitting}/results", Operator,
+    Get "/api/v1/sittings/{sitting}/results", Results,
     ExportResults {
         sitting: SittingId,
         /// `csv` or `json`. Without it, JSON.
@@ -23,7 +23,7 @@ operations! {
     } => Download as [JSON, CSV];
 
     /// Gives one table of a sitting's export.
-    Get "/api/v1/sittings/{sitting}/tables/{table}", Operator,
+    Get "/api/v1/sittings/{sitting}/tables/{table}", Results,
     ExportTable {
         sitting: SittingId,
         /// `results`, `responses`, `events` or `marks`.
@@ -36,11 +36,11 @@ operations! {
     } => Download as [CSV];
 
     /// Lists a sitting's sets of scores.
-    Get "/api/v1/sittings/{sitting}/versions", Operator,
+    Get "/api/v1/sittings/{sitting}/versions", Results,
     ListScoreSets { sitting: SittingId } => Vec<ScoreSetRow>;
 
     /// Lists the candidates whose marks differ between two versions of the key. Each line is a `ChangedRow`.
-    Get "/api/v1/sittings/{sitting}/compare", Operator,
+    Get "/api/v1/sittings/{sitting}/compare", Results,
     CompareScores {
         sitting: SittingId,
         /// The earlier version of the key.
@@ -51,11 +51,11 @@ operations! {
     } => Download as [NDJSON];
 
     /// Gives the item analysis of a scored sitting.
-    Get "/api/v1/sittings/{sitting}/analysis", Operator,
+    Get "/api/v1/sittings/{sitting}/analysis", Results,
     AnalyseItems { sitting: SittingId, key_version: Option<u16>, count_late: Option<bool> } => AnalysisRow;
 
     /// Gives the merit list across sittings. Refused if a candidate was scored in two of them.
-    Get "/api/v1/normalised", Operator,
+    Get "/api/v1/normalised", Results,
     ExportMeritList {
         /// At most 100 numbers, with commas between.
         sittings: String,
@@ -63,18 +63,18 @@ operations! {
     } => Download as [CSV];
 
     /// Checks that every candidate and answer is accounted for.
-    Get "/api/v1/sittings/{sitting}/reconciliation", Operator,
+    Get "/api/v1/sittings/{sitting}/reconciliation", Records,
     Reconcile { sitting: SittingId } => Reconciliation;
 
     /// Lists the answers under review. Their questions are shown once the paper is released.
-    Get "/api/v1/sittings/{sitting}/review", Operator,
+    Get "/api/v1/sittings/{sitting}/review", Results,
     ListReviews { sitting: SittingId } => Vec<ReviewRow>;
 
     /// Decides an answer under review.
-    Post "/api/v1/sittings/{sitting}/review", Operator,
+    Post "/api/v1/sittings/{sitting}/review", Scoring,
     DecideReview { sitting: SittingId } with Decide => ReviewRow;
 
     /// Corrects up to 500 names in a sitting's results.
-    Post "/api/v1/sittings/{sitting}/names", Operator,
+    Post "/api/v1/sittings/{sitting}/names", Manage,
     CorrectResultNames { sitting: SittingId } with CorrectNames => NamesCorrected;
 }

@@ -8,28 +8,28 @@ use crate::{Download, Reopen, ReopenOrdered, operation::operations};
 
 operations! {
     /// Lists the sittings.
-    Get "/api/v1/sittings", Operator,
+    Get "/api/v1/sittings", Overview,
     ListSittings {} => Vec<SittingRow>;
 
     /// Plans a sitting. It is planned even if the result has warnings.
-    Post "/api/v1/sittings", Operator,
+    Post "/api/v1/sittings", Manage,
     PlanSitting {} with CreateSitting => PlannedSitting;
 
-    /// Lists sittings that nodes have and the centre has lost.
-    Get "/api/v1/sittings/lost", Operator,
+    /// Lists sittings and changes that nodes have and the centre has lost.
+    Get "/api/v1/sittings/lost", Monitor,
     ListLostSittings {} => Vec<SittingRow>;
 
-    /// Plans a lost sitting again, as it was.
-    Post "/api/v1/sittings/{sitting}/take-back", Operator,
+    /// Plans a lost sitting again, and restores its lost changes.
+    Post "/api/v1/sittings/{sitting}/take-back", Manage,
     TakeBackSitting { sitting: SittingId } => SittingRow;
 
     /// Opens an exam again that was handed in. If the district does not confirm within 5 s, `deadline` is null and the order waits
     /// until `lapses`.
-    Post "/api/v1/sittings/{sitting}/reopen", Operator,
+    Post "/api/v1/sittings/{sitting}/reopen", Manage,
     ReopenAttempt { sitting: SittingId } with Reopen => ReopenOrdered;
 
     /// Gives every candidate's answers. Each line is an `AttemptRow`.
-    Get "/api/v1/sittings/{sitting}/attempts", Operator,
+    Get "/api/v1/sittings/{sitting}/attempts", Records,
     ExportAttempts { sitting: SittingId } => Download as [NDJSON];
 }
 
@@ -58,10 +58,13 @@ pub struct CreateSitting {
     /// The newest; empty for any.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub node_max: String,
+    /// A paper that goes to the districts sealed, in case the first one leaks. It takes the next sitting number.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reserve: Option<String>,
 }
 
 /// One paper, offered to some districts within a window of time.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize, JsonSchema)]
 pub struct SittingRow {
     /// Given by the centre, from 1.
     pub id: u32,
@@ -69,9 +72,9 @@ pub struct SittingRow {
     pub title: String,
     /// The paper's version, such as `1v1`.
     pub paper: String,
-    /// From when attempts may start.
+    /// From when attempts may start, in the district that opens first.
     pub opens: i64,
-    /// Until when attempts may start.
+    /// Until when attempts may start, in the district that closes last.
     pub closes: i64,
     /// How long an attempt lasts.
     pub duration_ms: u32,
@@ -85,6 +88,43 @@ pub struct SittingRow {
     /// Whether its paper was withdrawn, so that nobody can begin it.
     #[serde(default)]
     pub withdrawn: bool,
+    /// Whether it is cancelled in all its districts.
+    #[serde(default)]
+    pub cancelled: bool,
+    /// The sitting whose reserve paper this is. Nobody sits it until that one's paper is changed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reserve_of: Option<SittingId>,
+    /// The sitting that this replaces for some candidates.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub resit_of: Option<SittingId>,
+    /// The districts in which the board has changed it.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub changed: Vec<DistrictTerms>,
+}
+
+/// A sitting in one district, after the board's changes.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+pub struct DistrictTerms {
+    /// The district's name.
+    pub district: String,
+    /// From when attempts may start.
+    pub opens: i64,
+    /// Until when attempts may start.
+    pub closes: i64,
+    /// How far it was moved; negative if it is earlier than planned.
+    pub moved_ms: i64,
+    /// How much later it closes because it starts late.
+    pub late_ms: u32,
+    /// How much longer every attempt lasts, also beyond `closes`.
+    pub more_time_ms: u32,
+    /// The paper that candidates begin.
+    pub paper: String,
+    /// The sitting number of that paper, if it is a reserve.
+    pub reserve: Option<SittingId>,
+    /// Why it is cancelled; null if it is not.
+    pub cancelled: Option<String>,
+    /// How many notices were sent.
+    pub notices: usize,
 }
 
 /// A sitting that was just planned.

@@ -43,6 +43,9 @@ pub(super) async fn correct(
 }
 
 fn correction(corrected: &KeyCorrected) -> String {
+    if let Some(waits) = &corrected.waits {
+        return crate::release::summary(waits);
+    }
     let done = format!(
         "paper {}: version {} of the answer key, {} rows changed something; {} items are dropped, {} are a bonus.",
         corrected.paper, corrected.key_version, corrected.changed, corrected.dropped, corrected.bonus
@@ -64,7 +67,7 @@ fn score_command(again: &ScoreAgain) -> String {
 }
 
 fn described(preview: &KeyPreview) -> String {
-    let mut lines: Vec<String> = preview.changes.iter().map(change).collect();
+    let mut lines: Vec<String> = preview.changes.iter().map(key_change).collect();
     if lines.is_empty() {
         lines.push("the file changes nothing of the key that is held".to_owned());
     }
@@ -75,7 +78,7 @@ fn described(preview: &KeyPreview) -> String {
     lines.join("\n")
 }
 
-fn change(change: &KeyChange) -> String {
+pub(crate) fn key_change(change: &KeyChange) -> String {
     let question = match change.question.as_str() {
         "" => String::new(),
         question => format!(" ({question})"),

@@ -12,7 +12,11 @@ use std::{
 use export::cards::{Addresses, CardsError, Missing, of_sitting};
 use ops_api::{
     InputError, SittingRow,
-    operations::{machines::ListNodes, sittings::ListSittings},
+    operations::{
+        changes::{GetSitting, SittingDetail},
+        machines::ListNodes,
+        sittings::ListSittings,
+    },
     roster_file::RosterFile,
 };
 use papers::cards::{Job, Language, Sheet};
@@ -65,9 +69,9 @@ struct CardsMade {
 }
 
 pub(super) async fn run(options: CardsOptions, client: &Client, output: &Output) -> Result<(), Failure> {
-    let sitting = sitting(options.sitting, client).await?;
+    let mut sitting = sitting(options.sitting, client).await?;
     let RosterFile {
-        rows,
+        mut rows,
         errors,
         districts,
         known,
@@ -88,8 +92,25 @@ pub(super) async fn run(options: CardsOptions, client: &Client, output: &Output)
         ));
     }
     let addresses = addresses(options.address.clone(), client).await?;
+    let listed = rows.len();
+    if !sitting.changed.is_empty() || sitting.resit_of.is_some() {
+        let detail = client
+            .call(GetSitting {
+                sitting: options.sitting,
+            })
+            .await?;
+        rows.retain(|row| detail.named.is_empty() || detail.named.contains(&row.number));
+        let present = districts
+            .iter()
+            .filter(|district| rows.iter().any(|row| row.district.0 == district.id));
+        follow_changes(
+            &mut sitting,
+            &detail,
+            &present.map(|district| &district.name).collect::<Vec<_>>(),
+        )?;
+    }
     let cards = of_sitting(&rows, &districts, &sitting, &addresses).map_err(failure)?;
-    let not_of_this_sitting = (rows.len() - cards.len()) as u64;
+    let not_of_this_sitting = (listed - cards.len()) as u64;
     let sheet = sheet(&options, &sitting)?;
     let mut made = typeset(&options, &Job { sheet, cards })?;
     made.not_of_this_sitting = not_of_this_sitting;
@@ -113,6 +134,32 @@ async fn sitting(id: SittingId, client: &Client) -> Result<SittingRow, Failure> 
             "there is no sitting {id}; `parikshactl sitting list` shows them"
         ))
     })
+}
+
+/// Narrows a changed sitting to the file's districts in which it takes place. All cards of a run show one window.
+fn follow_changes(
+    sitting: &mut SittingRow,
+    detail: &SittingDetail,
+    districts: &[&String],
+) -> Result<(), Failure> {
+    let all = detail.districts.iter().map(|row| &row.terms);
+    let held: Vec<_> = all
+        .filter(|terms| terms.cancelled.is_none() && districts.contains(&&terms.district))
+        .collect();
+    if let Some([one, other]) = held
+        .windows(2)
+        .find(|pair| (pair[0].opens, pair[0].closes) != (pair[1].opens, pair[1].closes))
+    {
+        return Err(Failure::Usage(format!(
+            "sitting {} has other times in {} than in {}; split the file by district, and make the cards of each part",
+            sitting.id, one.district, other.district
+        )));
+    }
+    sitting.districts = held.iter().map(|terms| terms.district.clone()).collect();
+    if let Some(terms) = held.first() {
+        (sitting.opens, sitting.closes) = (terms.opens, terms.closes);
+    }
+    Ok(())
 }
 
 fn sheet(options: &CardsOptions, sitting: &SittingRow) -> Result<Sheet, Failure> {

@@ -4,7 +4,6 @@ use super::*;
 
 fn sitting(batch: &str) -> SittingRow {
     SittingRow {
-        withdrawn: false,
         id: 3,
         title: "Morning".into(),
         paper: "1v1".into(),
@@ -14,6 +13,7 @@ fn sitting(batch: &str) -> SittingRow {
         districts: vec!["Pune".into()],
         batch: batch.into(),
         candidates: 1,
+        ..SittingRow::default()
     }
 }
 

@@ -58,9 +58,9 @@ async fn every_operation_refuses_callers_without_its_permission() {
         ];
         let expected = match spec.permission {
             Permission::Anyone => [false; 6],
-            Permission::Operator => [true, true, true, true, false, false],
             Permission::Officers => [true, true, true, true, true, false],
             Permission::Host => [true, true, true, false, true, true],
+            _ => [true, true, true, true, false, false],
         };
         assert_eq!(refused, expected, "{spec:?}");
     }
@@ -69,7 +69,15 @@ async fn every_operation_refuses_callers_without_its_permission() {
         let specs = specs.filter(|spec| spec.permission == permission);
         specs.map(|spec| spec.path).collect::<Vec<_>>()
     };
-    assert_eq!(with(Permission::Anyone), ["/healthz", "/readyz"]);
+    assert_eq!(
+        with(Permission::Anyone),
+        [
+            "/healthz",
+            "/readyz",
+            "/api/v1/accounts/{account}/sign-in",
+            "/api/v1/accounts/{account}/activate"
+        ]
+    );
     assert_eq!(
         with(Permission::Host),
         ["/api/v1/own/standing", "/api/v1/own/backup"]

@@ -240,7 +240,9 @@ async fn a_third_person_decides(cluster: &Cluster) {
         "not by hand"
     );
     let audited = cluster.running.centre().read(|state| {
-        let marks = state.audit().filter(|entry| entry.what == "assign marks");
+        let marks = state
+            .audit_from(1)
+            .filter(|entry| entry.operation == "assign marks");
         marks.map(|entry| entry.by.clone()).collect::<Vec<_>>()
     });
     assert_eq!(

@@ -50,3 +50,49 @@ async fn a_doubtful_plan_gets_warnings_and_a_withdrawn_sitting_is_marked() {
     assert!(is_withdrawn().await);
     cluster.stop().await;
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_scheduled_release_keeps_its_distance_from_the_first_opening() {
+    let cluster = Cluster::start().await;
+    let ctl = async |line: &str| cluster.ctl(&line.split(' ').collect::<Vec<_>>()).await;
+    let import = format!(
+        "paper import {} --title Science",
+        cluster.file("paper.csv", "key,stem,a,b\nA,One?,yes,no\n")
+    );
+    let plan = "sitting create --paper 1v1 --title Science --opens 2099-01-31T09:00:00+05:30 --closes 11:00 --duration 1h --districts all";
+    for line in [
+        "district add Pune",
+        "district add Beed",
+        &import,
+        plan,
+        "paper schedule 1v1 --at 2099-01-31T08:45:00+05:30",
+    ] {
+        assert_eq!(ctl(line).await, 0, "{line}");
+    }
+    let release = || {
+        cluster
+            .running
+            .centre()
+            .read(|state| state.schedule(harness::PAPER).map(|row| row.at))
+    };
+    let planned = release().unwrap();
+    for (change, hours_later) in [
+        ("--move 12:00 --districts Beed", Some(0)),
+        ("--start-late 1h --districts Pune", Some(1)),
+        ("--move 08:00 --districts Pune", Some(-1)),
+        ("--cancel --districts Pune", Some(3)),
+        ("--cancel", None),
+    ] {
+        assert_eq!(
+            ctl(&format!("sitting change 1 {change} --reason Flood --yes")).await,
+            0,
+            "{change}"
+        );
+        assert_eq!(
+            release(),
+            hours_later.map(|hours| planned.plus_ms(hours * 3_600_000)),
+            "{change}"
+        );
+    }
+    cluster.stop().await;
+}

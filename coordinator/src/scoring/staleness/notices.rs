@@ -1,12 +1,12 @@
 //! Warnings about scores that scoring again would not remove.
 
 use ops_api::{ScoreWarning, WarningKind};
-use protocol::{ids::SittingId, merge::LatePolicy};
-use state::{ScoreSetKey, State};
+use protocol::{amendment::Replacement, ids::SittingId, merge::LatePolicy, sitting::Sitting};
+use state::{ScoreSetKey, State, Terms};
 
 use super::affected::Affected;
 use crate::{
-    query::CANDIDATES_AT_ONCE,
+    query::{CANDIDATES_AT_ONCE, district_name},
     raft::{Centre, StateDiskError},
     scoring::{score_pages, scorer::RowsChecksum},
 };
@@ -58,8 +58,64 @@ impl Stored {
     }
 }
 
-/// Whether the sitting's paper was withdrawn, and why.
-pub(crate) fn withdrawal(state: &State, sitting: SittingId) -> Option<ScoreWarning> {
+/// What the board did to a sitting that a reader of its results must know.
+pub(crate) fn of_board(state: &State, id: SittingId) -> Vec<ScoreWarning> {
+    let Some(sitting) = state.sitting(id) else {
+        return Vec::new();
+    };
+    let places = |of: &Sitting, is_so: fn(&Terms<'_>) -> bool| {
+        let names: Vec<String> = state
+            .all_terms(of)
+            .filter(is_so)
+            .map(|terms| district_name(state, terms.district))
+            .collect();
+        (!names.is_empty()).then(|| names.join(", "))
+    };
+    let mut warnings = Vec::from_iter(withdrawal(state, id));
+    let mut warn = |kind, text: String| warnings.push(ScoreWarning::new(kind, text));
+    if let Some(places) = places(sitting, |terms| terms.amendment.cancelled.is_some()) {
+        warn(
+            WarningKind::Cancelled,
+            format!("it was cancelled in {places}; merit lists leave these results out"),
+        );
+    }
+    for reserve in state.reserves_of(id) {
+        if let Some(places) = places(reserve, |terms| terms.amendment.reserve == Some(terms.planned.id)) {
+            warn(
+                WarningKind::Reserve,
+                format!(
+                    "{places} got the reserve paper {}; who began on it has their results under sitting {}",
+                    reserve.paper, reserve.id
+                ),
+            );
+        }
+    }
+    let own = state.original_of(id).map_or(id, |original| original.id);
+    for other in state.sittings() {
+        match state.replacement(other.id) {
+            Some(Replacement::Resit { original, .. }) if other.id == own => warn(
+                WarningKind::Resit,
+                format!("sitting {own} is a resit, and is ranked within sitting {original}"),
+            ),
+            Some(Replacement::Resit { original, candidates })
+                if *original == own && state.all_terms(other).any(|terms| !terms.is_cancelled()) =>
+            {
+                warn(
+                    WarningKind::Resit,
+                    format!(
+                        "sitting {} is a resit for {} of its candidates; in merit lists it counts for those who sat it",
+                        other.id,
+                        candidates.len()
+                    ),
+                );
+            }
+            Some(_) | None => {}
+        }
+    }
+    warnings
+}
+
+fn withdrawal(state: &State, sitting: SittingId) -> Option<ScoreWarning> {
     let paper = state.sitting(sitting)?.paper;
     let text = format!(
         "its paper {paper} was withdrawn: {}",

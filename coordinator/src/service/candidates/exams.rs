@@ -4,12 +4,12 @@ use std::collections::BTreeSet;
 
 use ops_api::operations::candidates::{CandidateExam, ExamEvent, ExamEventKind, ExamStatus};
 use protocol::{
-    ids::{CandidateId, SittingId},
+    ids::{CandidateId, GrantId, SittingId},
     merge::{LatePolicy, MergedAttempt},
     sitting::Sitting,
     time::Instant,
 };
-use state::State;
+use state::{State, Terms};
 
 pub(super) fn of(
     state: &State,
@@ -29,7 +29,7 @@ pub(super) fn latest_opened(state: &State, id: CandidateId, now: Instant) -> Opt
     Some(
         sittings(state, id)
             .into_iter()
-            .rfind(|sitting| sitting.opens <= now)?
+            .rfind(|sitting| terms(state, id, sitting).opens() <= now)?
             .id,
     )
 }
@@ -39,33 +39,57 @@ fn sittings(state: &State, id: CandidateId) -> Vec<&Sitting> {
     let begun: Vec<SittingId> = state.begun(id).map(|(sitting, _)| sitting.id).collect();
     let may_have_begun = |sitting: &Sitting| {
         let is_evicted = state.attempts_of(sitting.id).is_none();
+        let terms = terms(state, id, sitting);
         let removal = state
             .removal(id)
-            .filter(|removal| (sitting.opens..=sitting.closes).contains(&removal.at));
-        is_evicted
-            && removal
-                .is_some_and(|removal| sitting.includes(removal.candidate.district, &removal.candidate.batch))
+            .filter(|removal| (terms.opens()..=terms.closes()).contains(&removal.at));
+        is_evicted && removal.is_some_and(|removal| terms.includes(id, &removal.candidate.batch))
     };
-    let is_theirs = |sitting: &&Sitting| {
-        begun.contains(&sitting.id) || state.rostered_person(sitting, id).is_some() || may_have_begun(sitting)
+    let is_meant = |sitting: &Sitting| {
+        let terms = terms(state, id, sitting);
+        // A district without a line may have sat the paper that was replaced. Only the attempts tell, and they may be evicted.
+        let is_possible = terms.is_selected() || state.attempts_of(sitting.id).is_none();
+        let selected = state.selected(sitting, terms.district).planned;
+        is_possible
+            && state.begun_on_any_paper(terms.original, id).is_none()
+            && state.rostered_person(selected, id).is_some()
     };
+    let is_theirs =
+        |sitting: &&Sitting| begun.contains(&sitting.id) || is_meant(sitting) || may_have_begun(sitting);
     let mut sittings: Vec<&Sitting> = state.sittings().filter(is_theirs).collect();
-    sittings.sort_by_key(|sitting| sitting.opens);
+    sittings.sort_by_key(|sitting| terms(state, id, sitting).opens());
     sittings
+}
+
+fn terms<'a>(state: &'a State, id: CandidateId, sitting: &'a Sitting) -> Terms<'a> {
+    state.terms(
+        sitting,
+        state
+            .person(sitting.id, id)
+            .map(|person| person.district)
+            .unwrap_or_default(),
+    )
 }
 
 fn exam(state: &State, id: CandidateId, sitting: &Sitting, now: Instant) -> CandidateExam {
     let attempts = state.attempts_of(sitting.id);
     let attempt = attempts.and_then(|attempts| attempts.get(id)).unwrap_or_default();
+    let terms = terms(state, id, sitting);
+    let added = attempt
+        .extensions
+        .iter()
+        .filter(|(grant, _)| **grant != GrantId::LATE_START);
     let status = if attempts.is_none() {
         ExamStatus::Archived
+    } else if terms.is_cancelled() {
+        ExamStatus::Cancelled
     } else if attempt.submission().is_some() {
         ExamStatus::HandedIn
     } else if attempt.started.is_some() {
         ExamStatus::Open
     } else if state.withdrawal(sitting.paper).is_some() {
         ExamStatus::Withdrawn
-    } else if sitting.closes <= now {
+    } else if terms.closes() <= now {
         ExamStatus::Absent
     } else {
         ExamStatus::NotBegun
@@ -82,15 +106,15 @@ fn exam(state: &State, id: CandidateId, sitting: &Sitting, now: Instant) -> Cand
     CandidateExam {
         sitting: sitting.id,
         title: sitting.title.clone(),
-        opens: sitting.opens.0,
-        closes: sitting.closes.0,
+        opens: terms.opens().0,
+        closes: terms.closes().0,
         name: state
             .person(sitting.id, id)
             .map_or("", |person| person.name)
             .to_owned(),
         status,
         deadline: attempt.deadline().map(|deadline| deadline.0),
-        more_time_ms: attempt.extensions.values().copied().map(u64::from).sum(),
+        more_time_ms: added.map(|(_, ms)| u64::from(*ms)).sum(),
         late: late.count() as u32,
         answered: in_time.responses().count() as u32,
         devices: devices.len() as u32,

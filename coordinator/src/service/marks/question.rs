@@ -12,8 +12,12 @@ use crate::service::{
 };
 
 impl Handler for GetMarkedQuestion {
-    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let (sitting, no) = (known_sitting(&service, self.sitting)?, self.item);
+        // A marker needs no question before there are answers to mark.
+        if !caller.has(ops_api::Permission::Content) {
+            crate::service::verdicts::require_exam_over(&service, [sitting].into()).await?;
+        }
         let paper = service.centre.read(|state| Some(state.sitting(sitting)?.paper));
         let paper = paper.ok_or_else(|| unknown_sitting(sitting))?;
         if !service.centre.read(|state| state.is_released(paper)) {

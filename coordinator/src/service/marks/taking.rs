@@ -21,7 +21,7 @@ use crate::{
 };
 
 impl Handler for ImportMarks {
-    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let mut file = file::read(&self.body.0)?;
         let mut items = Vec::new();
         for (sitting, lines) in file.lines {
@@ -39,7 +39,7 @@ impl Handler for ImportMarks {
         };
         for (import, checked) in items {
             for some in checked.marks.chunks(MARKS_PER_COMMAND_MAX) {
-                let (new, same) = propose(&service, &import, some).await?;
+                let (new, same) = propose(&service, &caller, &import, some).await?;
                 taken.taken += new;
                 taken.unchanged += same;
             }
@@ -85,7 +85,12 @@ async fn check(
     blocking::run(move || lines.into_iter().map(of_item).collect()).await?
 }
 
-async fn propose(service: &Service, import: &Import, marks: &[NewMark]) -> Result<(u64, u64), ServiceError> {
+async fn propose(
+    service: &Service,
+    caller: &Caller,
+    import: &Import,
+    marks: &[NewMark],
+) -> Result<(u64, u64), ServiceError> {
     let Import {
         sitting, item, role, ..
     } = *import;
@@ -96,8 +101,12 @@ async fn propose(service: &Service, import: &Import, marks: &[NewMark]) -> Resul
         role,
         marks: marks.to_vec(),
     };
-    // The audit names who marked, not only that it came through this API.
-    let by = format!("marker {}", import.marker);
+    // The shared token names nobody, so the audit log then has the name that was typed.
+    let by = if *caller == Caller::Operator {
+        format!("marker {}", import.marker)
+    } else {
+        caller.audit_name()
+    };
     let Outcome::Marks { taken, unchanged } = service.centre.propose(&by, command).await? else {
         return Err(ServiceError::fault("taking marks gave an unexpected answer"));
     };

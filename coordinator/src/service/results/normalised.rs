@@ -1,6 +1,6 @@
 //! The merit list over several sittings, by percentile within each.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use ops_api::{ScoreWarning, WarningKind, operations::results::ExportMeritList, tables::NORMALISED};
 use papers::normalise::{self, Placed, Sat};
@@ -10,39 +10,47 @@ use state::ScoreSetKey;
 use super::{
     rows::Results,
     set::{SetQuery, chosen},
+    slots,
     warnings::{self, WarningCells},
 };
 use crate::{
     blocking_stream::ChunkError,
     query::CANDIDATES_AT_ONCE,
     raft::LoadedScores,
-    scoring::score_pages,
-    service::{Caller, Handler, Service, ServiceError, blocking, lookup::known_sitting},
+    service::{Caller, Handler, Service, ServiceError, blocking, lookup::known_sitting, verdicts},
 };
 
 /// Slots of one list.
 const SITTINGS_MAX: usize = 100;
 
 impl Handler for ExportMeritList {
-    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
-        let mut sets = BTreeMap::new();
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
+        let mut named = BTreeSet::new();
         for text in self.sittings.split(',').take(SITTINGS_MAX + 1) {
             let number = text.trim().parse();
             let number = number.map_err(|_| {
                 ServiceError::bad_request(format!("sittings: `{text}` is not a sitting's number"))
             })?;
-            let sitting = known_sitting(&service, number)?;
-            let named = SetQuery {
-                key_version: None,
-                count_late: self.count_late,
-            };
-            sets.insert(sitting, chosen(&service, sitting, named)?);
+            named.insert(known_sitting(&service, number)?);
         }
-        if sets.len() > SITTINGS_MAX {
+        if named.len() > SITTINGS_MAX {
             return Err(ServiceError::bad_request(format!(
                 "at most {SITTINGS_MAX} sittings make one list"
             )));
         }
+        let worker = service.clone();
+        let sittings = blocking::run(move || slots::sittings_of(&worker, &named)).await??;
+        if caller.profile().is_some() {
+            verdicts::require_exam_over(&service, sittings.clone()).await?;
+        }
+        let query = SetQuery {
+            key_version: None,
+            count_late: self.count_late,
+        };
+        let sets = sittings
+            .into_iter()
+            .map(|sitting| Ok((sitting, chosen(&service, sitting, query)?)));
+        let sets = sets.collect::<Result<Sets, ServiceError>>()?;
         let (mut results, mut all_warnings) = (BTreeMap::new(), Vec::new());
         for (sitting, set) in &sets {
             let mut warnings = warnings::of(&service, *set).await?;
@@ -71,37 +79,34 @@ impl Handler for ExportMeritList {
 
 type Sets = BTreeMap<SittingId, ScoreSetKey>;
 
-fn placed(service: &Service, sets: &Sets) -> Result<(Vec<Placed>, Vec<LoadedScores>), ServiceError> {
-    let (mut slots, mut loaded) = (BTreeMap::new(), Vec::new());
-    for (sitting, set) in sets {
-        loaded.push(service.centre.load_scores(*sitting)?);
-        slots.insert(*sitting, slot(service, *set)?);
+/// A place on the list, and the sitting that has its score.
+type Ranked = (Placed, SittingId);
+
+fn placed(service: &Service, sets: &Sets) -> Result<(Vec<Ranked>, Vec<LoadedScores>), ServiceError> {
+    let loaded = sets
+        .keys()
+        .map(|sitting| service.centre.load_scores(*sitting))
+        .collect::<Result<_, _>>()?;
+    let (mut slots, mut scored_in) = (BTreeMap::<SittingId, Vec<Sat>>::new(), BTreeMap::new());
+    for one in slots::counted(service, sets.values().copied())? {
+        slots.entry(one.slot).or_default().push(one.sat);
+        scored_in.insert(one.sat.candidate, one.scored_in);
     }
     let list = normalise::normalise(&slots).map_err(|error| ServiceError::conflict(error.to_string()))?;
-    Ok((list, loaded))
+    Ok((
+        list.into_iter()
+            .map(|placed| (placed, scored_in[&placed.sat.candidate]))
+            .collect(),
+        loaded,
+    ))
 }
 
-fn slot(service: &Service, set: ScoreSetKey) -> Result<Vec<Sat>, ServiceError> {
-    let mut slot = Vec::new();
-    for page in score_pages::pages(&service.centre, set, CANDIDATES_AT_ONCE)? {
-        for row in page {
-            slot.push(Sat {
-                candidate: row.candidate,
-                total: row.total.parse().map_err(ServiceError::fault)?,
-                wrong: row.wrong,
-            });
-        }
-        if slot.len() > normalise::CANDIDATES_MAX {
-            let error = normalise::NormaliseError::TooMany(slot.len());
-            return Err(ServiceError::conflict(error.to_string()));
-        }
-    }
-    Ok(slot)
-}
-
-fn row(results: &BTreeMap<SittingId, Results>, placed: &Placed) -> Result<Vec<String>, ChunkError> {
+fn row(
+    results: &BTreeMap<SittingId, Results>,
+    (placed, scored_in): &Ranked,
+) -> Result<Vec<String>, ChunkError> {
     let results = results
-        .get(&placed.sitting)
+        .get(scored_in)
         .ok_or("a sitting that was not asked for is on the list")?;
     let result = results
         .row_of(placed.sat.candidate)?

@@ -58,8 +58,10 @@ pub(super) fn of(state: &State, wanted: &Candidate, now: Instant) -> Vec<Concern
     }
     if held.extra_permille != wanted.extra_permille {
         for (sitting, attempt) in state.begun(wanted.id) {
+            let amendment = state.terms(sitting, held.district).amendment;
+            let window = amendment.time.without_late_start(&amendment.apply(sitting));
             // Thousandths of an hour are seldom whole minutes.
-            let minutes = more_time(sitting, attempt, wanted.extra_permille, now)
+            let minutes = more_time(&window, attempt, wanted.extra_permille, now)
                 .map(|more_ms| (more_ms + MS_PER_MINUTE / 2).div_euclid(MS_PER_MINUTE));
             match minutes {
                 Some(minutes) if minutes > 0 => {
@@ -85,11 +87,11 @@ fn not_begun<'a>(
     now: Instant,
 ) -> Option<(&'a Sitting, String)> {
     let mut open = state.sittings().filter(|sitting| {
-        (sitting.opens..sitting.closes).contains(&now) && sitting.includes(held.district, &held.batch)
+        state.terms(sitting, held.district).opens() <= now && state.may_begin(sitting, held, now)
     });
     let has_begun = |sitting: &Sitting| state.begun(held.id).any(|(begun, _)| begun.id == sitting.id);
     open.find_map(|sitting| {
-        let what = if !sitting.includes(wanted.district, &wanted.batch) {
+        let what = if !state.may_begin(sitting, wanted, now) {
             "had not begun this exam, which is open, and cannot begin it any more".to_owned()
         } else if held.district == wanted.district {
             return None;

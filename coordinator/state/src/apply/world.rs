@@ -51,6 +51,7 @@ impl State {
             Command::FinishUpgrade { level } => {
                 let level = registry.level.get(&()).copied().unwrap_or_default().max(*level);
                 registry.level.put(changes, (), level);
+                registry.add_officers_accounts(changes);
                 Ok(Outcome::Done)
             }
             Command::MoveNode { node, .. } | Command::MoveSharingPrivate { node, .. } => {

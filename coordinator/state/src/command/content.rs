@@ -184,3 +184,18 @@ impl std::fmt::Debug for EvidenceKeys {
         write!(f, "EvidenceKeys({}, secrets not shown)", self.public)
     }
 }
+
+/// What a person signs in with.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Credentials {
+    /// Argon2id, as a PHC string with its salt and parameters.
+    pub password_hash: String,
+    /// An officer's TOTP secret, wrapped under the cluster key.
+    pub wrapped_totp: Option<Vec<u8>>,
+}
+
+impl std::fmt::Debug for Credentials {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str("Credentials(not shown)")
+    }
+}

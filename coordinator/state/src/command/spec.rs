@@ -54,7 +54,7 @@ impl Command {
             Self::NoteHead(_) => ("note head", 0, Idempotent, Unaudited),
             Self::AssignMarks { .. } => ("assign marks", 0, Idempotent, Audited),
             Self::SetTolerance { .. } => ("set tolerance", 0, Idempotent, Audited),
-            Self::Decide { act, .. } => (act.name(), 0, AtMostOnce, Audited),
+            Self::Decide { act, .. } => (act.name(), act.level(), AtMostOnce, Audited),
             Self::SetCheck(_) => ("set check value", 0, Idempotent, Unaudited),
             Self::SetGate { .. } => ("set gate", 0, Idempotent, Unaudited),
             Self::PlanSitting { .. } => ("plan sitting", 0, AtMostOnce, Audited),
@@ -90,6 +90,13 @@ impl Command {
             Self::RejectRequest { .. } => ("reject request", 6, AtMostOnce, Audited),
             Self::RemoveCandidate { .. } => ("remove candidate", 6, Idempotent, Audited),
             Self::RestoreCandidate { .. } => ("restore candidate", 6, Idempotent, Audited),
+            Self::PlanWithReserve { .. } => ("plan sitting", 7, AtMostOnce, Audited),
+            Self::SetTelephoneKey(..) => ("set telephone key", 7, Idempotent, Unaudited),
+            Self::NoteLostChange(..) => ("note lost change", 7, Idempotent, Audited),
+            Self::SetCredentials { .. } => ("set password", 7, AtMostOnce, Audited),
+            Self::SignIn { .. } => ("sign in", 7, AtMostOnce, Audited),
+            Self::SignOut(_) => ("sign out", 7, AtMostOnce, Audited),
+            Self::NoteRefusal { .. } => ("note refusal", 7, AtMostOnce, Audited),
         };
         CommandSpec { name, level, is_idempotent: retry == Idempotent, is_audited: audit == Audited }
     }

@@ -23,7 +23,10 @@ impl State {
 
     /// Evicts the scores of sittings that closed before `before` and that nobody is reading.
     pub fn evict_scores(&mut self, before: Instant, is_wanted: impl Fn(SittingId) -> bool) {
-        let is_over = |id| self.sitting(id).is_some_and(|sitting| sitting.closes < before);
+        let is_over = |id| {
+            self.sitting(id)
+                .is_some_and(|sitting| self.last_close(sitting) < before)
+        };
         let scored = self.scores.counts.keys().map(|set| set.sitting);
         let due: BTreeSet<SittingId> = scored
             .filter(|id| !self.scores.evicted.contains(id) && is_over(*id) && !is_wanted(*id))

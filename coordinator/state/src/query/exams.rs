@@ -46,7 +46,9 @@ impl State {
     pub fn held_by(&self, then: &Candidate, now: Instant) -> Option<&Sitting> {
         let mut begun = self.begun(then.id);
         let held = begun.find(|(sitting, attempt)| {
-            let begins_anew = now < sitting.closes && sitting.includes(then.district, &then.batch);
+            let terms = self.terms(sitting, then.district);
+            let begins_anew =
+                now < terms.closes() && !terms.is_cancelled() && terms.includes(then.id, &then.batch);
             begins_anew || !is_over(attempt, now)
         });
         held.map(|(sitting, _)| sitting)

@@ -13,7 +13,7 @@ impl State {
     /// The sittings that have closed or were scored. A roster change no longer reaches them.
     pub fn past_sittings(&self, now: Instant) -> impl Iterator<Item = &Sitting> {
         self.sittings()
-            .filter(move |sitting| sitting.closes < now || self.scores.has_any(sitting.id))
+            .filter(move |sitting| self.last_close(sitting) < now || self.scores.has_any(sitting.id))
     }
 
     /// The removal of a candidate whom no later roster has registered again.
@@ -50,9 +50,11 @@ impl State {
     /// The same as [`Self::person`], if the sitting is or was for them.
     pub fn rostered_person(&self, sitting: &Sitting, candidate: CandidateId) -> Option<Person<'_>> {
         self.person(sitting.id, candidate).filter(|person| {
-            sitting.includes(person.district, person.batch)
+            let terms = self.terms(sitting, person.district);
+            terms.is_selected()
+                && terms.includes(candidate, person.batch)
                 && !self.roster_history.is_later(sitting.id, candidate)
-                && !self.removals.was_removed_at(candidate, sitting.closes)
+                && !self.removals.was_removed_at(candidate, terms.closes())
         })
     }
 

@@ -1,6 +1,5 @@
-//! The rule of two: where there are officers, a paper is released, scheduled, withdrawn or dealt in shares only when two of
-//! them said so, each by their own token. Without officers one operator does it alone, as before. The rows stand here; the
-//! caller has checked the tokens.
+//! The rule of two: where there are officers, an [`Act`] is carried out only when two of them have approved it. Without officers one
+//! operator does it alone. The caller has checked who the officers are.
 
 use protocol::{
     hash::Hash,
@@ -11,7 +10,7 @@ use serde::{Deserialize, Serialize};
 
 use super::Registry;
 use crate::{
-    act::{Act, Decision},
+    act::{AccessChange, Act, Decision, SittingChange},
     bounds::{APPROVALS_MAX, NAME_BYTES_MAX, OFFICERS_MAX, TITLE_BYTES_MAX, room, text},
     effects::{Changes, Outcome},
     rejection::Rejection,
@@ -108,7 +107,7 @@ impl Consent {
     }
 
     /// Whether a first approval is recent enough, and its officer still is one.
-    pub(super) fn counts(&self, approval: &ApprovalRow, at: Instant) -> bool {
+    pub(crate) fn counts(&self, approval: &ApprovalRow, at: Instant) -> bool {
         at.since_ms(approval.at) < APPROVAL_LIFE_MS && self.require_active(&approval.officer).is_ok()
     }
 
@@ -120,12 +119,45 @@ impl Consent {
             | Act::AppointOfficer { .. }
             | Act::RemoveOfficer { .. }
             | Act::DismissOfficer { .. } => officers >= 2,
-            Act::Release(_)
+            Act::Access(AccessChange::AddAccount(profile)) if profile.is_officer() => officers >= 2,
+            Act::ChangeSitting(_)
+            | Act::Resit(_)
+            | Act::Access(_)
+            | Act::CorrectKey(_)
+            | Act::Release(_)
             | Act::Schedule { .. }
             | Act::Unschedule(_)
             | Act::Withdraw { .. }
             | Act::Deal(_)
             | Act::DealShares { .. } => officers >= 1,
+        }
+    }
+
+    pub(super) fn appoint(&mut self, name: &str, token_hash: Hash, since: Instant, changes: &mut Changes) {
+        let row = OfficerRow {
+            name: name.into(),
+            token_hash,
+            since,
+            is_removed: false,
+        };
+        self.officers
+            .put(changes, Number(self.officers.len() as u64 + 1), row);
+    }
+
+    pub(super) fn dismiss(&mut self, name: &str, changes: &mut Changes) {
+        self.update(name, changes, |row| row.is_removed = true);
+    }
+
+    /// Does nothing if no active officer has this name.
+    pub(super) fn update(&mut self, name: &str, changes: &mut Changes, edit: impl FnOnce(&mut OfficerRow)) {
+        if let Some((number, row)) = self
+            .officers
+            .iter()
+            .find(|(_, row)| row.name == name && !row.is_removed)
+        {
+            let mut row = row.clone();
+            edit(&mut row);
+            self.officers.put(changes, *number, row);
         }
     }
 
@@ -147,20 +179,25 @@ impl Registry {
         changes: &mut Changes,
     ) -> Result<Outcome, Rejection> {
         self.check_act(act, at)?;
-        let what = act.to_string();
+        let what = self.describe(act);
         if !self.consent.needs_two(act) {
-            self.carry_out(act, officer.unwrap_or("ops"), at, changes)?;
+            self.carry_out(act, &[officer.unwrap_or("ops")], at, changes)?;
             return Ok(Outcome::Decided(Decision::Done { what }));
         }
         let name = officer.ok_or(Rejection::OfficerNeeded)?;
         self.consent.require_active(name)?;
+        // The other approver would get the whole invitation. That is accepted only where there is no third.
+        if *act == Act::Access(AccessChange::ResetAccount(name.into())) && self.other_officers(name) >= 2 {
+            return Err(Rejection::NotPossible(
+                "two other officers must reset your account".into(),
+            ));
+        }
         let subject = act.subject();
         let held = self.consent.approvals.get(&subject).cloned();
         match held.filter(|row| self.consent.counts(row, at)) {
             Some(first) if first.officer == name => Err(Rejection::SameOfficer(name.into())),
             Some(first) => {
-                let by = format!("{} and {name}", first.officer);
-                self.carry_out(&first.act, &by, at, changes)?;
+                self.carry_out(&first.act, &[&first.officer, name], at, changes)?;
                 self.consent.approvals.remove(changes, &subject);
                 Ok(Outcome::Decided(Decision::Done { what }))
             }
@@ -180,6 +217,23 @@ impl Registry {
                 let first = name.into();
                 Ok(Outcome::Decided(Decision::Waits { what, first }))
             }
+        }
+    }
+
+    /// The act in words, with its districts by name.
+    pub(crate) fn describe(&self, act: &Act) -> String {
+        match act {
+            Act::ChangeSitting(SittingChange { districts, .. }) => {
+                format!("{act} in {}", self.district_names(districts))
+            }
+            Act::Access(
+                AccessChange::AddAccount(profile)
+                | AccessChange::EditAccount(profile)
+                | AccessChange::AddToken(profile, _),
+            ) if !profile.districts.is_empty() => {
+                format!("{act} of {}", self.district_names(&profile.districts))
+            }
+            _ => act.to_string(),
         }
     }
 
@@ -220,10 +274,38 @@ impl Registry {
             {
                 return Err(Rejection::UnknownOfficer(name.clone()));
             }
-            Act::DismissOfficer { name } if self.consent.active().count() == 2 => {
+            Act::DismissOfficer { name }
+                if self.consent.active().count() == 2
+                    || (self.has_accounts()
+                        && self.consent.active().count() > 2
+                        && self.other_officers(name) < 2) =>
+            {
                 return Err(Rejection::TwoOfficersStay(name.clone()));
             }
-            Act::Release(_)
+            // Or the operators' token could remove the only officer, and then add two of its own.
+            Act::DismissOfficer { name }
+                if self.consent.active().count() == 1
+                    && self
+                        .access
+                        .account(name)
+                        .is_ok_and(|one| one.credentials.is_some()) =>
+            {
+                return Err(Rejection::NotPossible(format!(
+                    "{name} is the only officer; add two more, who can then remove {name}"
+                )));
+            }
+            Act::ChangeSitting(change) => drop(self.plan_change(change, at)?),
+            Act::Resit(resit) => drop(self.plan_resit(resit, at)?),
+            Act::Access(change) => self.check_access(change)?,
+            Act::CorrectKey(correction)
+                if self.known_paper(correction.paper)?.key_version != correction.follows =>
+            {
+                return Err(Rejection::NotPossible(
+                    "somebody else has corrected the key since; send this correction again".into(),
+                ));
+            }
+            Act::CorrectKey(_)
+            | Act::Release(_)
             | Act::Unschedule(_)
             | Act::Deal(_)
             | Act::DealShares { .. }
@@ -241,11 +323,17 @@ impl Registry {
         if names.any(|known| known == folded) {
             return Err(Rejection::OfficerNameTaken(name.into()));
         }
-        Ok(())
+        self.access.check_name_is_free(name)
     }
 
     /// One person is one officer: a secret is nobody else's, nor was, and not the operators' token either.
-    fn check_secret(&self, secret_hash: &Hash) -> Result<(), Rejection> {
+    pub(super) fn check_secret(&self, secret_hash: &Hash) -> Result<(), Rejection> {
+        if let Some(token) = self.access.tokens.get(secret_hash) {
+            return Err(Rejection::NotPossible(format!(
+                "this is the secret of the token {}; make a new one",
+                token.profile.name
+            )));
+        }
         if let Some(row) = self
             .consent
             .officers
@@ -265,21 +353,18 @@ impl Registry {
     fn carry_out(
         &mut self,
         act: &Act,
-        by: &str,
+        approvers: &[&str],
         at: Instant,
         changes: &mut Changes,
     ) -> Result<(), Rejection> {
-        let consent = &mut self.consent;
+        let (consent, by) = (&mut self.consent, approvers.join(" and "));
         match act {
             Act::Release(paper) => {
-                let row = AuthorisedRow { by: by.into(), at };
+                let row = AuthorisedRow { by, at };
                 consent.authorised.put(changes, *paper, row);
             }
             Act::Schedule { paper, at } => {
-                let row = ScheduleRow {
-                    at: *at,
-                    by: by.into(),
-                };
+                let row = ScheduleRow { at: *at, by };
                 consent.schedules.put(changes, *paper, row);
             }
             Act::Unschedule(paper) => consent.schedules.remove(changes, paper),
@@ -291,22 +376,20 @@ impl Registry {
                 name,
                 secret_hash: token_hash,
             } => {
-                let row = OfficerRow {
-                    name: name.clone(),
-                    token_hash: *token_hash,
-                    since: at,
-                    is_removed: false,
-                };
-                let number = Number(consent.officers.len() as u64 + 1);
-                consent.officers.put(changes, number, row);
+                consent.appoint(name, *token_hash, at, changes);
+                self.add_officers_accounts(changes);
             }
             Act::RemoveOfficer { name } | Act::DismissOfficer { name } => {
-                let mut rows = consent.officers.iter();
-                let held = rows.find(|(_, row)| row.name == *name && !row.is_removed);
-                let (number, row) = held.ok_or_else(|| Rejection::UnknownOfficer(name.clone()))?;
-                let (number, mut row) = (*number, row.clone());
-                row.is_removed = true;
-                consent.officers.put(changes, number, row);
+                consent.dismiss(name, changes);
+                self.access.dismiss(name, changes);
+            }
+            Act::ChangeSitting(change) => self.change_sitting(change, &by, at, changes)?,
+            Act::Resit(resit) => self.place_resit(resit, at, changes)?,
+            Act::Access(change) => {
+                self.change_access(change, approvers.get(..2).unwrap_or_default(), at, changes)?;
+            }
+            Act::CorrectKey(correction) => {
+                drop(self.correct_key(correction.paper, &correction.wrapped, at, changes)?);
             }
         }
         Ok(())

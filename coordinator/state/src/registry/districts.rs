@@ -55,6 +55,15 @@ impl Registry {
         Ok(Outcome::District(id))
     }
 
+    /// Their names with commas between.
+    pub(crate) fn district_names<'a>(&self, ids: impl IntoIterator<Item = &'a DistrictId>) -> String {
+        crate::wording::list(ids.into_iter().map(|id| {
+            self.districts
+                .get(id)
+                .map_or_else(|| id.to_string(), |row| row.name.clone())
+        }))
+    }
+
     pub(crate) fn former_names(&self, id: DistrictId) -> &[String] {
         self.former_district_names.get(&id).map_or(&[], Vec::as_slice)
     }

@@ -10,7 +10,7 @@ use protocol::{
 };
 use serde::{Deserialize, Serialize};
 
-use super::{Registry, SittingRow};
+use super::{Registry, SittingRow, Terms};
 use crate::{
     command::NewSitting,
     effects::{Changes, Outcome},
@@ -108,7 +108,8 @@ impl Registry {
             return Err(Rejection::Withdrawn(new.paper));
         }
         self.check_sitting(new)?;
-        self.check_overlap(&new.clone().numbered(SittingId(0)), rule)
+        let new = new.clone().numbered(SittingId(0));
+        self.check_overlap(&self.all_terms(&new).collect::<Vec<_>>(), rule)
     }
 
     /// Puts a sitting that may be planned into its place.
@@ -142,37 +143,66 @@ impl Registry {
         }
     }
 
-    /// Two sittings of a candidate that overlap in time.
+    /// Two sittings of a candidate that overlap in time. A late start or more time does not count here: the board may have to accept
+    /// such an overlap, and the roster could then never be imported again.
     fn clash(&self, candidate: &Candidate, rule: Clashes) -> Option<(&Sitting, &Sitting)> {
-        let mut theirs: Vec<&Sitting> = self
-            .sittings_in(candidate.district)
-            .map(|row| &row.sitting)
-            .filter(|sitting| sitting.includes(candidate.district, &candidate.batch))
-            .filter(|sitting| self.is_in_the_way(sitting, rule))
+        let all = self.terms_in(candidate.district);
+        let mut theirs: Vec<Terms<'_>> = all
+            .filter(|terms| terms.includes(candidate.id, &candidate.batch) && rule.counts(terms))
             .collect();
+        let closes = |terms: &Terms<'_>| terms.planned.closes.plus_ms(terms.amendment.moved_ms());
+        theirs.retain(|terms| terms.opens() < closes(terms));
         // By their opening: where any two overlap, two neighbours do.
-        theirs.sort_by_key(|sitting| (sitting.opens, sitting.id));
-        let mut pairs = theirs.windows(2).map(|pair| (pair[0], pair[1]));
-        pairs.find(|(first, second)| overlap(first, second))
+        theirs.sort_by_key(|terms| (terms.opens(), terms.planned.id));
+        let pair = theirs
+            .windows(2)
+            .find(|pair| pair[1].opens() < closes(&pair[0]))?;
+        Some((pair[0].planned, pair[1].planned))
     }
 
-    fn is_in_the_way(&self, sitting: &Sitting, rule: Clashes) -> bool {
-        rule == Clashes::Every || !self.consent.withdrawals.contains(&sitting.paper)
-    }
-
-    fn check_overlap(&self, new: &Sitting, rule: Clashes) -> Result<(), Rejection> {
-        let others = self.sittings.values().map(|row| &row.sitting);
-        for other in others.filter(|other| overlap(other, new) && self.is_in_the_way(other, rule)) {
-            let both = |one: &(CandidateId, &Candidate)| new.includes(one.1.district, &one.1.batch);
-            if let Some((candidate, _)) = self.rostered(other).find(both) {
-                return Err(Rejection::TwoAtOnce {
-                    candidate,
-                    first: named(other),
-                    second: format!("the new one, {}", new.title),
-                });
+    /// The other sittings at the time of one, each with the candidates who have both. `own` are that one's terms in some districts.
+    pub(crate) fn overlaps(&self, own: &[Terms<'_>], rule: Clashes) -> Vec<(&Sitting, Vec<CandidateId>)> {
+        let shared = |other: &Sitting| -> Vec<CandidateId> {
+            let there = own.iter().filter(|own| other.districts.contains(&own.district));
+            let mut pairs: Vec<_> = there.map(|own| (own, self.terms(other, own.district))).collect();
+            pairs.retain(|(own, other)| {
+                own.original != other.original
+                    && rule.counts(other)
+                    && own.opens() < other.ends()
+                    && other.opens() < own.ends()
+            });
+            if pairs.is_empty() {
+                return Vec::new();
             }
+            let has_both = |one: &&Candidate| {
+                let pair = pairs.iter().find(|(own, _)| own.district == one.district);
+                pair.is_some_and(|(own, other)| {
+                    own.includes(one.id, &one.batch) && other.includes(one.id, &one.batch)
+                })
+            };
+            self.candidates
+                .values()
+                .map(|row| &row.candidate)
+                .filter(has_both)
+                .map(|one| one.id)
+                .collect()
+        };
+        let all = self
+            .sittings
+            .values()
+            .map(|row| (&row.sitting, shared(&row.sitting)));
+        all.filter(|(_, candidates)| !candidates.is_empty()).collect()
+    }
+
+    pub(super) fn check_overlap(&self, own: &[Terms<'_>], rule: Clashes) -> Result<(), Rejection> {
+        match self.overlaps(own, rule).first() {
+            Some((other, candidates)) => Err(Rejection::TwoAtOnce {
+                candidate: candidates[0],
+                first: named(other),
+                second: named(own[0].planned),
+            }),
+            None => Ok(()),
         }
-        Ok(())
     }
 
     pub(crate) fn set_check(&mut self, check: KeyCheck, changes: &mut Changes) -> Result<Outcome, Rejection> {
@@ -215,10 +245,15 @@ impl Registry {
     }
 }
 
-fn overlap(one: &Sitting, other: &Sitting) -> bool {
-    one.opens < other.closes && other.opens < one.closes
+impl Clashes {
+    fn counts(self, terms: &Terms<'_>) -> bool {
+        terms.is_selected() && !terms.is_cancelled() && (self == Self::Every || !terms.is_withdrawn)
+    }
 }
 
 fn named(sitting: &Sitting) -> String {
-    format!("sitting {}, {}", sitting.id, sitting.title)
+    match sitting.id {
+        SittingId(0) => format!("the new one, {}", sitting.title),
+        id => format!("sitting {id}, {}", sitting.title),
+    }
 }

@@ -64,7 +64,7 @@ impl Registry {
         text("the reason", reason, REASON_BYTES_MAX)?;
         let act = self.pending_request(request, at)?.act.clone();
         self.consent.approvals.remove(changes, &act.subject());
-        let what = format!("the rejection of {act} ({reason})");
+        let what = format!("the rejection of {} ({reason})", self.describe(&act));
         Ok(Outcome::Decided(Decision::Done { what }))
     }
 }

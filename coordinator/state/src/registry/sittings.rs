@@ -28,6 +28,13 @@ impl Registry {
         Ok(Outcome::Sitting(id))
     }
 
+    pub(crate) fn known_sitting(&self, id: SittingId) -> Result<&Sitting, Rejection> {
+        self.sittings
+            .get(&id)
+            .map(|row| &row.sitting)
+            .ok_or(Rejection::UnknownSitting(id))
+    }
+
     pub(crate) fn next_sitting(&mut self, changes: &mut Changes) -> SittingId {
         self.count(changes, |counters| {
             counters.sitting = SittingId(counters.sitting.0 + 1);
@@ -87,7 +94,10 @@ impl Registry {
     pub(crate) fn rostered(&self, sitting: &Sitting) -> impl Iterator<Item = (CandidateId, &Candidate)> {
         self.candidates
             .iter()
-            .filter(|(_, row)| sitting.includes(row.candidate.district, &row.candidate.batch))
+            .filter(|(id, row)| {
+                self.terms(sitting, row.candidate.district)
+                    .includes(**id, &row.candidate.batch)
+            })
             .map(|(id, row)| (*id, &row.candidate))
     }
 }

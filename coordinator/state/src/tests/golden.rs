@@ -5,6 +5,7 @@ mod acts;
 mod answers;
 mod commands;
 mod level_five;
+mod level_seven;
 mod level_six;
 mod rows;
 mod samples;

@@ -92,7 +92,7 @@ fn a_change_of_mind_is_kept_beside_what_was_said_before_and_the_same_again_is_no
     assert_eq!(history, ["3", "5", "4"]);
     assert!(row.given[0].at < row.given[2].at, "each with its time");
     assert_eq!(said(&world.state).0[0], ("A".into(), "4".into()));
-    let audit = world.state.audit().last().unwrap();
+    let audit = world.state.audit.lines.values().last().unwrap();
     assert_eq!((audit.what.as_str(), audit.by.as_str()), ("assign marks", "test"));
 }
 
@@ -182,7 +182,10 @@ fn a_withdrawn_mark_frees_its_place_takes_the_moderation_with_it_and_stays_in_th
         moderations: count,
     };
     assert_eq!(world.apply(command.clone()), outcome(1));
-    assert_eq!(world.state.audit().last().unwrap().what, "withdraw marks");
+    assert_eq!(
+        world.state.audit.lines.values().last().unwrap().what,
+        "withdraw marks"
+    );
     assert!(
         world.state.score_inputs(SITTING).marks > before,
         "scores are out of date"

@@ -297,7 +297,7 @@ fn the_audit_says_who_did_what_and_no_secret() {
         paper: PAPER,
         key: [0xab; 32],
     });
-    let entry = world.state.audit().next_back().unwrap();
+    let entry = world.state.audit.lines.values().next_back().unwrap();
     assert_eq!(
         (entry.by.as_str(), entry.what.as_str()),
         ("test", "release paper")
@@ -305,7 +305,7 @@ fn the_audit_says_who_did_what_and_no_secret() {
     let shown = format!(
         "{:?} {:?}",
         world.history,
-        world.state.audit().collect::<Vec<_>>()
+        world.state.audit.lines.values().collect::<Vec<_>>()
     );
     assert!(!shown.contains("171, 171") && !shown.contains("abab"));
 }

@@ -19,11 +19,9 @@ impl Attempts {
         if needs.is_empty() {
             return;
         }
-        let (slot, turn) = self.turn_of(key).await;
-        let when = self.when();
-        let notes = slot.read(|state| missing_notes(state, needs, when.at));
-        if !notes.is_empty()
-            && let Err(error) = self.append(key, when, notes, turn).await
+        if let Err(error) = self
+            .complete(key, |state, now| missing_notes(state, needs, now))
+            .await
         {
             tracing::warn!(%error, sitting = %key.sitting, "a candidate's needs could not be noted yet");
         }

@@ -1,7 +1,10 @@
-//! More time for one attempt: granted by people at a node, due by the roster, or heard of from the token of a device that was
+//! More time for one attempt: granted at a node or by the board, due by the roster, or heard of from the token of a device that was
 //! granted it elsewhere. **What was lost and what somebody is entitled to are kept apart, and add up.**
 
-use protocol::{deadline, ids::GrantId, record::Event, sitting::Sitting, time::Instant, token::AttemptClaim};
+use protocol::{
+    amendment::BoardTime, deadline, ids::GrantId, merge::Start, record::Event, sitting::Sitting,
+    time::Instant, token::AttemptClaim,
+};
 
 use super::is_closed_by_person;
 use crate::attempts::state::AttemptState;
@@ -11,7 +14,8 @@ use crate::attempts::state::AttemptState;
 pub enum MoreTime {
     /// So many milliseconds were lost in the hall: a power cut, a broken device.
     Lost(u32),
-    /// The candidate is entitled to so many milliseconds beyond the sitting's duration.
+    /// The candidate is entitled to so many milliseconds beyond the sitting's duration. The sitting is
+    /// [without its late start](BoardTime::without_late_start).
     Entitled(u32, Box<Sitting>),
 }
 
@@ -75,10 +79,28 @@ pub fn due_by_roster(
 
 /// How much beyond the sitting's duration an attempt began with; `None` where only a later stay of it was heard of.
 fn entitled_at_start(state: &AttemptState, sitting: &Sitting) -> Option<u32> {
-    let start = state.merged.started?;
-    let is_own = state.merged.epochs.first()?.number == FIRST_STAY;
+    let start = first_start(state)?;
     let plain = deadline::at_start(sitting, start.at, 0);
-    is_own.then(|| u32::try_from(start.deadline.since_ms(plain)).unwrap_or_default())
+    Some(u32::try_from(start.deadline.since_ms(plain)).unwrap_or_default())
+}
+
+/// The events by which a begun attempt has the board's time. There are none if it is over even with that. `sitting` is amended.
+pub fn decide_board_time(
+    state: &AttemptState,
+    sitting: &Sitting,
+    board: BoardTime,
+    extra_permille: u16,
+    now: Instant,
+) -> Vec<Event> {
+    let due = board.due(sitting, &state.merged, first_start(state), extra_permille, now);
+    due.map(|(events, _)| events).unwrap_or_default()
+}
+
+/// The start that began the attempt; `None` where only a later stay of it was heard of. Answers of the first stay, which a device may
+/// bring along, do not tell it.
+fn first_start(state: &AttemptState) -> Option<Start> {
+    let (first, _) = state.served_by.first_key_value()?;
+    state.merged.started.filter(|_| first.number == FIRST_STAY)
 }
 
 /// The number of the stay in which an attempt begins.
@@ -86,11 +108,8 @@ const FIRST_STAY: u16 = 1;
 
 /// What was granted at a node that this one has not heard from, as a device proves it.
 pub(super) fn known_grants(state: &AttemptState, stay: Option<AttemptClaim>) -> Vec<(GrantId, u32)> {
-    let told = stay.map_or([0, 0], |stay| [stay.extra_time_ms, stay.entitled_ms]);
-    let grants = [GrantId::EXTRA_TIME, GrantId::ENTITLED_TIME]
-        .into_iter()
-        .zip(told);
-    grants
+    stay.iter()
+        .flat_map(AttemptClaim::grants)
         .filter(|(id, extra_ms)| *extra_ms > state.merged.granted_ms(*id))
         .collect()
 }

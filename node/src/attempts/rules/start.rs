@@ -1,9 +1,10 @@
 //! Starting, resuming and moving an attempt.
 
 use protocol::{
+    amendment::BoardTime,
     deadline,
     epoch::Epoch,
-    ids::{CandidateId, DeviceTag, NodeId},
+    ids::{CandidateId, DeviceTag, GrantId, NodeId},
     record::Event,
     sitting::Sitting,
     time::Instant,
@@ -16,8 +17,10 @@ use crate::attempts::state::AttemptState;
 /// What a candidate asks who wants to begin or go on.
 #[derive(Debug, Clone, Copy)]
 pub struct StartRequest<'a> {
-    /// In which sitting.
+    /// In which sitting, with the window that it has now.
     pub sitting: &'a Sitting,
+    /// What the board has added to it.
+    pub board: BoardTime,
     /// The candidate's extra time in thousandths.
     pub extra_permille: u16,
     /// At which device.
@@ -140,18 +143,34 @@ fn begin(
     request: StartRequest<'_>,
     now: Instant,
 ) -> Result<Vec<Event>, StartRefusal> {
-    not_yet_open(request.sitting, now)?;
-    let deadline = match request.stay {
-        // It was begun in time. Also when that is over, what was given must be handed in. What people granted is an event
-        // of its own.
-        Some(stay) => stay
-            .deadline
-            .plus_ms(-i64::from(stay.extra_time_ms) - i64::from(stay.entitled_ms)),
-        None => deadline::at_start(request.sitting, now, request.extra_permille),
+    let StartRequest { sitting, board, .. } = request;
+    let (deadline, grants) = if let Some(stay) = request.stay {
+        // It was begun in time. Also when that is over, what was given must be handed in. What was granted is an event of its own.
+        let granted_ms: i64 = stay
+            .grants()
+            .iter()
+            .map(|(_, extra_ms)| i64::from(*extra_ms))
+            .sum();
+        (stay.deadline.plus_ms(-granted_ms), None)
+    } else {
+        not_yet_open(sitting, now)?;
+        if now >= sitting.closes {
+            return Err(StartRefusal::Closed);
+        }
+        // Where it was begun at another node, that start and its grant will count once their records come.
+        let (window, restored_ms) = match known {
+            None => (board.without_late_start(sitting), board.restored_ms(sitting, now)),
+            Some(_) => (sitting.clone(), 0),
+        };
+        let grants = [
+            (GrantId::BOARD_TIME, board.more_ms),
+            (GrantId::LATE_START, restored_ms),
+        ];
+        (
+            deadline::at_start(&window, now, request.extra_permille),
+            Some(grants),
+        )
     };
-    if request.stay.is_none() && (now >= request.sitting.closes || now >= deadline) {
-        return Err(StartRefusal::Closed);
-    }
     // What was begun elsewhere goes on: its time runs in any case.
     if known.is_none() && request.release == ReleaseState::NoPaper {
         return Err(StartRefusal::NoPaper);
@@ -160,11 +179,16 @@ fn begin(
         None => Epoch::first(request.device),
         Some(epoch) => next(state, epoch, request)?,
     };
-    Ok(vec![Event::Started {
-        epoch,
-        paper: request.sitting.paper,
-        deadline,
-    }])
+    // The grants come first: without them, the deadline of a late start has passed.
+    let grants = grants.into_iter().flatten().filter(|(_, extra_ms)| *extra_ms > 0);
+    let granted = grants.map(|(id, extra_ms)| Event::Extended { id, extra_ms });
+    Ok(granted
+        .chain([Event::Started {
+            epoch,
+            paper: sitting.paper,
+            deadline,
+        }])
+        .collect())
 }
 
 fn go_on(state: &AttemptState, epoch: Epoch, request: StartRequest<'_>) -> Result<Vec<Event>, StartRefusal> {

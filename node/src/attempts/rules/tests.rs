@@ -1,6 +1,7 @@
 //! The rules, by what they decide about.
 
 mod bench;
+mod board;
 mod extend;
 mod reopen;
 mod save;

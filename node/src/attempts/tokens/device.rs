@@ -118,6 +118,8 @@ mod tests {
                 deadline: Instant(0),
                 extra_time_ms: 0,
                 entitled_ms: 0,
+                board_ms: 0,
+                late_start_ms: 0,
             }),
             ..signed_in(device)
         }

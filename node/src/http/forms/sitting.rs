@@ -8,7 +8,7 @@ use protocol::{
 use schemars::JsonSchema;
 use serde::Serialize;
 
-use super::CandidateForm;
+use super::{BoardForm, CandidateForm};
 
 /// The reply to `GET sittings`.
 #[derive(Debug, Serialize, JsonSchema)]
@@ -41,7 +41,7 @@ pub struct SittingForm {
     pub closes: Instant,
     /// Before extra time.
     pub duration_ms: u32,
-    /// The candidate's extra time by the roster. A start at `now` ends at the earlier of `now + duration_ms` and `closes`,
+    /// The candidate's extra time by the roster and the board. A start at `now` ends at the earlier of `now + duration_ms` and `closes`,
     /// plus this.
     pub extra_ms: i64,
     /// What the candidate can do.
@@ -52,6 +52,12 @@ pub struct SittingForm {
     pub released: bool,
     /// Where the sealed paper is, once it is here.
     pub sealed: Option<SealedForm>,
+    /// What the examination board has changed; absent if nothing.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub board: Option<BoardForm>,
+    /// The sitting whose place this takes, after the board has changed the paper.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub reserve_of: Option<SittingId>,
 }
 
 /// What a candidate can do in a sitting.
@@ -68,7 +74,7 @@ pub enum SittingState {
     Submitted,
     /// The window has closed and the candidate cannot start any more.
     Closed,
-    /// Nothing: the paper must not be sat any more.
+    /// Nothing: the paper was withdrawn, or the sitting cancelled.
     Withdrawn,
 }
 

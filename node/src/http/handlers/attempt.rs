@@ -9,7 +9,7 @@ use crate::{
     http::{
         backend::Backend,
         extract::OnAttempt,
-        forms::{AttemptReply, held_responses},
+        forms::{AttemptReply, BoardForm, held_responses},
         problem::Problem,
     },
 };
@@ -27,7 +27,8 @@ pub async fn attempt(
     let submitted = backend.attempts().receipt(token.key()).await?;
     let submitted = submitted.map(|receipt| existing_submission_form(&backend, receipt));
     let catalogue = backend.feed().catalogue();
-    let withdrawn = catalogue.withdrawn.get(&started.paper);
+    let sitting = catalogue.sittings.get(&token.attempt.sitting);
+    let sits = token.stay().is_ok() && !is_closed_by_person(&state.merged);
     Ok(Json(AttemptReply {
         sitting: token.attempt.sitting,
         epoch,
@@ -35,15 +36,20 @@ pub async fn attempt(
         deadline: state.merged.deadline().unwrap_or(started.deadline),
         server_time: backend.when().at,
         // Who only sees the receipt has nothing to compare, also once the exam was opened again elsewhere.
-        responses: match token.stay() {
-            Ok(_) if !is_closed_by_person(&state.merged) => {
-                held_responses(&state, |at| backend.is_delivered(&at.log, at.sequence))
-            }
-            Ok(_) | Err(_) => Vec::new(),
+        responses: if sits {
+            held_responses(&state, |at| backend.is_delivered(&at.log, at.sequence))
+        } else {
+            Vec::new()
         },
         next_seq: state.next_seq(),
         delivered: submitted.as_ref().is_some_and(|submitted| submitted.delivered),
         submitted,
-        withdrawn: withdrawn.cloned(),
+        withdrawn: sitting
+            .and_then(|sitting| catalogue.stopped(sitting))
+            .map(str::to_owned),
+        board: BoardForm::of(
+            catalogue.amendment(token.attempt.sitting),
+            sits.then_some(started.paper),
+        ),
     }))
 }

@@ -82,8 +82,7 @@ where
     let sender = Sender::of(token.claims, stay, token.attempt.deadline);
     let saved = backend.attempts().save(key, outline, &sender, &requests).await?;
     note_late(backend, key, &given, &saved, &requests).await;
-    let withdrawn = catalogue.withdrawn.get(&sitting.paper);
-    respond(backend, &requests, saved, withdrawn.map(String::as_str))
+    respond(backend, &requests, saved, catalogue.stopped(sitting))
 }
 
 /// What is late is safe already: where this note fails, the answers still count as late.

@@ -10,9 +10,10 @@ use axum::{
     response::{IntoResponse, Response},
 };
 use protocol::{
+    amendment::Amendment,
     deadline,
     feed::PaperNotice,
-    ids::{AttemptKey, CandidateId},
+    ids::{AttemptKey, CandidateId, SittingId},
     roster::Candidate,
     sitting::Sitting,
     time::Instant,
@@ -25,7 +26,7 @@ use crate::{
     http::{
         backend::{Backend, candidate},
         extract::SignedIn,
-        forms::{CandidateForm, SealedForm, SittingForm, SittingState, SittingsReply},
+        forms::{BoardForm, CandidateForm, SealedForm, SittingForm, SittingState, SittingsReply},
         look_again::look_again_ms,
         page::{is_unchanged, quoted},
         problem::Problem,
@@ -47,6 +48,8 @@ pub(super) struct Lobby<'a> {
 /// One sitting as this candidate sees it.
 struct LobbyEntry<'a> {
     sitting: &'a Sitting,
+    amendment: &'a Amendment,
+    original: SittingId,
     state: SittingState,
     deadline: Option<Instant>,
     extra_ms: i64,
@@ -184,9 +187,14 @@ impl<'a> LobbyEntry<'a> {
             slot.read(|attempt| (sitting_state(attempt, sitting, now), attempt.merged.deadline()))
         });
         let notice = catalogue.papers.get(&sitting.paper);
-        let is_withdrawn = catalogue.withdrawn.contains_key(&sitting.paper);
+        let (is_withdrawn, amendment) = (
+            catalogue.stopped(sitting).is_some(),
+            catalogue.amendment(sitting.id),
+        );
         Self {
             sitting,
+            amendment,
+            original: catalogue.original_of(sitting.id),
             state: match state {
                 SittingState::Submitted => SittingState::Submitted,
                 _ if is_withdrawn => SittingState::Withdrawn,
@@ -195,7 +203,8 @@ impl<'a> LobbyEntry<'a> {
             deadline,
             // What a start at the last moment would still give.
             extra_ms: deadline::at_start(sitting, sitting.closes, candidate.extra_permille).0
-                - sitting.closes.0,
+                - sitting.closes.0
+                + i64::from(amendment.time.more_ms),
             is_released: catalogue.releases.contains_key(&sitting.paper),
             sealed: notice.filter(|notice| backend.feed().blob(notice.blob).is_some()),
         }
@@ -213,6 +222,8 @@ impl<'a> LobbyEntry<'a> {
             extra_ms: self.extra_ms,
             state: self.state,
             deadline: self.deadline,
+            board: BoardForm::of(self.amendment, None),
+            reserve_of: Some(self.original).filter(|original| *original != sitting.id),
             released: self.is_released,
             sealed: self.sealed.map(|notice| SealedForm {
                 url: format!("/api/v1/papers/{}/{}", sitting.paper.paper, sitting.paper.version),

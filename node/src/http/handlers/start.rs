@@ -9,7 +9,7 @@ use base64::{Engine, engine::general_purpose::STANDARD};
 use protocol::{
     answers_file, deadline,
     epoch::Epoch,
-    ids::{AttemptKey, DeviceTag, ResponseSeq, SittingId},
+    ids::{AttemptKey, DeviceTag, GrantId, ResponseSeq, SittingId},
     order,
     roster::Candidate,
     sitting::Sitting,
@@ -29,7 +29,7 @@ use crate::{
     http::{
         backend::{Backend, candidate, district, not_withdrawn, notice, sitting_of, token_keys},
         extract::{JsonBody, SignedIn},
-        forms::{StartForm, StartReply, held_responses},
+        forms::{BoardForm, StartForm, StartReply, held_responses},
         problem::{Extensions, Problem},
     },
 };
@@ -46,12 +46,12 @@ pub async fn start(
     let candidate = candidate(&backend, &catalogue, &claims)?;
     let sitting = sitting_of(&backend, &catalogue, SittingId(id), candidate, &claims)?;
     let notice = notice(&catalogue, sitting)?;
-    not_withdrawn(&catalogue, sitting.paper)?;
     let district = district(&catalogue)?;
     let key = AttemptKey {
         sitting: sitting.id,
         candidate: candidate.id,
     };
+    not_stopped(&backend, &catalogue, sitting, key)?;
     let Device { claims, stay } = device(token_keys(&catalogue)?, key, &claims, &form);
     if stay.is_none() {
         time_is_known(&backend, key)?;
@@ -64,6 +64,7 @@ pub async fn start(
     let release = catalogue.releases.get(&sitting.paper);
     let request = StartRequest {
         sitting,
+        board: catalogue.amendment(sitting.id).time,
         extra_permille: candidate.extra_permille,
         device: claims.device,
         node: backend.attempts().table().own(),
@@ -101,12 +102,27 @@ pub async fn start(
         submitted: submitted.map(|receipt| existing_submission_form(&backend, receipt)),
         reopened_at: state.merged.reopened_until(),
         last_answer: state.last_answer(),
+        board: BoardForm::of(catalogue.amendment(sitting.id), Some(started.paper)),
     };
     Ok(Json(if sees_questions(&state, token.device, stay) {
         answer
     } else {
         receipt_only(answer)
     }))
+}
+
+/// Nobody begins a cancelled exam. Who has begun it can still send their answers and fetch their receipt.
+fn not_stopped(
+    backend: &Backend,
+    catalogue: &Catalogue,
+    sitting: &Sitting,
+    key: AttemptKey,
+) -> Result<(), Problem> {
+    not_withdrawn(catalogue, sitting.paper)?;
+    match catalogue.stopped(sitting) {
+        Some(reason) if !backend.attempts().table().has_begun(key) => Err(Problem::cancelled(reason)),
+        Some(_) | None => Ok(()),
+    }
 }
 
 /// Without the time nobody can say when an exam ends that begins now. What was begun goes on.
@@ -126,6 +142,8 @@ fn claim(state: &AttemptState, epoch: Epoch, deadline: Instant) -> AttemptClaim 
         deadline,
         extra_time_ms: state.merged.extra_time_ms(),
         entitled_ms: state.merged.entitled_ms(),
+        board_ms: state.merged.granted_ms(GrantId::BOARD_TIME),
+        late_start_ms: state.merged.granted_ms(GrantId::LATE_START),
     }
 }
 
@@ -175,6 +193,7 @@ fn receipt_only(answer: StartReply) -> StartReply {
         responses: Vec::new(),
         next_seq: ResponseSeq(1),
         last_answer: None,
+        board: None,
         ..answer
     }
 }
@@ -205,5 +224,5 @@ fn other_open<'a>(
         })
     };
     let mut others = catalogue.sittings.values().filter(|sitting| sitting.id != asked);
-    others.find(|sitting| !is_begun && !catalogue.withdrawn.contains_key(&sitting.paper) && is_open(sitting))
+    others.find(|sitting| !is_begun && catalogue.stopped(sitting).is_none() && is_open(sitting))
 }

@@ -14,6 +14,14 @@ impl Problem {
         Self::new("withdrawn", "The paper was withdrawn", StatusCode::GONE, detail)
     }
 
+    /// The board has cancelled the sitting. Clients treat it as they do a withdrawn paper.
+    pub fn cancelled(reason: &str) -> Self {
+        let detail = format!(
+            "this exam does not take place: {reason}; answers that were given are kept, ask the invigilator"
+        );
+        Self::new("withdrawn", "The exam was cancelled", StatusCode::GONE, detail)
+    }
+
     /// Another attempt of the candidate runs.
     pub fn other_exam_open(other: &Sitting) -> Self {
         let detail = format!(

@@ -5,6 +5,7 @@
 // "signed-out" (the token has expired). Rows lie in storage that all tabs share: what a tab that lost the right to write did
 // not send, the tab that writes now sends.
 import { reaction } from "../district/problems.js";
+import { joinBoard } from "./board.js";
 import { randomHex } from "./digest.js";
 import { Ledger } from "./ledger.js";
 import { reconcile, whereLeft } from "./merge.js";
@@ -168,7 +169,7 @@ export class Attempt extends EventTarget {
     Object.assign(record, {
       epoch, started: told.started, paper: told.paper, order: isShown ? told.order : record.order, key: told.key || record.key,
       fileKey: told.file_key ?? record.fileKey, nodeNext: told.next_seq, withdrawn: null, provedDeadline: told.deadline,
-      tokens: { ...record.tokens, [told.epoch.number]: told.token }, begin: null,
+      tokens: { ...record.tokens, [told.epoch.number]: told.token }, begin: null, board: joinBoard(record.board, told.board),
     });
     // An attempt that was reopened, or taken over from a device that handed it in, is handed in under a new identity.
     if (isReopened) record.submitted = null;
@@ -368,13 +369,15 @@ export class Attempt extends EventTarget {
 
   /**
    * Takes in what every answer of a node tells of the attempt.
-   * @param {{deadline?: number, withdrawn?: string}} told
+   * @param {{deadline?: number, withdrawn?: string, board?: import("../lobby/rules.js").Board}} told
    */
-  async heed({ deadline = this.record.deadline ?? 0, withdrawn }) {
+  async heed({ deadline = this.record.deadline ?? 0, withdrawn, board: told }) {
     const { record } = this;
-    if (deadline === record.deadline && (withdrawn ?? null) === this.withdrawn) return;
+    const board = joinBoard(record.board, told);
+    const isSameBoard = JSON.stringify(board) === JSON.stringify(record.board);
+    if (deadline === record.deadline && (withdrawn ?? null) === this.withdrawn && isSameBoard) return;
     this.#setDeadline(deadline);
-    record.withdrawn = withdrawn ?? null;
+    Object.assign(record, { withdrawn: withdrawn ?? null, board });
     await this.keep();
     this.changed();
   }

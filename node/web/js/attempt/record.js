@@ -23,6 +23,8 @@
  * @property {number} [nodeNext] the seq that the node expects next
  * @property {number} [unheardSince] where another device had the attempt before: what it was given since this district time may be on it alone
  * @property {string | null} [withdrawn] why the paper was withdrawn
+ * @property {import("../lobby/rules.js").Board} [board] what the board has changed, and its notices
+ * @property {number[]} [noticesRead] the ids of those that the candidate has confirmed
  * @property {string | null} [submission] the submission's identity, 32 hexadecimal digits
  * @property {number | null} [sealedAt] when the candidate confirmed the submission, in district time; 0 where that was unknown
  * @property {any} [submitted] the node's receipt

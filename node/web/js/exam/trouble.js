@@ -1,11 +1,13 @@
-// What stands against writing or sending, in the candidate's words, with the way on where there is one.
-import { announce, button, h, refill } from "../dom.js";
+// What stands against writing or sending, in the candidate's words, with the way on where there is one. The board's notices stand with it.
+import { announce, button, focusHeading, h, refill } from "../dom.js";
+import { NoticeReceipts, noticesFor } from "./notices.js";
 import { takeBack } from "./take_back.js";
 
 /**
  * @typedef {object} Troubled
  * @property {import("../question/ask.js").Say} say
  * @property {import("../attempt/attempt.js").Attempt} attempt
+ * @property {string} language
  * @property {(problem: any) => string} explain
  */
 
@@ -21,6 +23,7 @@ export class Trouble {
   #awaitedAs = null;
   /** What stands and was spoken. @type {string[]} */
   #spoken = [];
+  #receipts = new NoticeReceipts();
 
   /**
    * Speaks what is new of these, once, on however many screens it is shown. So no box for it is a live region.
@@ -39,14 +42,29 @@ export class Trouble {
    * @param {() => void} moveHere
    */
   show(app, box, moveHere) {
-    const texts = this.#texts(app);
-    this.speak(texts);
-    const text = texts.join("\n");
+    const [texts, notices] = [this.#texts(app), noticesFor(app)];
+    this.speak([...texts, ...notices.map((notice) => notice.text)]);
+    this.#receipts.send(app.attempt, notices);
+    const text = [...texts, ...notices.map((notice) => `${notice.isUnread} ${notice.text}`)].join("\n");
     if (box.dataset.text === text) return;
     box.dataset.text = text;
     const isWaiting = this.#awaitedAs !== null && "true";
     const move = app.attempt.isElsewhere ? [button("move", app.say("continueHere"), moveHere, { "aria-disabled": isWaiting })] : [];
-    refill(box, ...texts.map((each) => h("p", { class: "notice" }, each)), ...move);
+    refill(box, ...texts.map((each) => h("p", { class: "notice" }, each)), ...move, ...notices.map((notice) => this.#notice(app, notice)));
+  }
+
+  /**
+   * @param {Troubled} app
+   * @param {import("./notices.js").ShownNotice} notice
+   */
+  #notice({ attempt, say }, { id, text, isUnread }) {
+    const read = () => {
+      attempt.record.noticesRead = [...(attempt.record.noticesRead ?? []), id];
+      attempt.keep();
+      attempt.changed();
+      focusHeading(document);
+    };
+    return h("div", { class: "notice board" }, h("p", {}, text), isUnread ? button("notice-read", say("boardRead"), read) : null);
   }
 
   /**
@@ -76,7 +94,9 @@ export class Trouble {
   #texts({ attempt, say, explain }) {
     const texts = [];
     if (this.isStorageBroken) texts.push(say("notKept"));
-    if (attempt.withdrawn) texts.push(say("paperWithdrawn", { reason: attempt.withdrawn }));
+    const { board } = attempt.record;
+    if (board?.cancelled) texts.push([say("boardCancelled"), board.reason && say("boardReason", board)].filter(Boolean).join(" "));
+    else if (attempt.withdrawn) texts.push(say("paperWithdrawn", { reason: attempt.withdrawn }));
     if (attempt.isElsewhere) texts.push(say("movedAway"), ...(this.#awaitedAs === null ? [] : [say("unlockNeeded", { device: this.#awaitedAs })]));
     else if (attempt.isOver && !attempt.isSubmitted) texts.push(say("timeOver"));
     // That nobody answers is the banner's to say.

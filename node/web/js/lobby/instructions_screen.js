@@ -30,6 +30,8 @@ class InstructionsScreen {
   isGone = false;
   /** Whether a start is tried just now. */
   isTrying = false;
+  /** Whether the candidate has asked to begin. A node that has a new paper refuses that before the lobby hears of it. */
+  hasAsked = false;
   /** Whether what is said is of the network, not of the start. */
   isTrouble = false;
 
@@ -74,8 +76,18 @@ class InstructionsScreen {
 
   tick() {
     const { visit } = this;
+    const { sittings } = visit.session;
+    const listed = sittings.find(({ id }) => id === this.sitting.id);
+    const reserve = listed ? null : sittings.find((one) => one.reserve_of === (this.sitting.reserve_of ?? this.sitting.id));
+    if (reserve && !this.isGone) {
+      // The board has changed the paper. To the candidate it is the same exam, and what they agreed to holds.
+      visit.agreed.set(reserve.id, { ...this.state, isStarting: this.hasAsked && this.state.hasRead });
+      this.leave();
+      Promise.resolve().then(() => visit.openInstructions(reserve));
+      return;
+    }
     // One that the node no longer lists is not this candidate's any more.
-    const sitting = visit.session.sittings.find(({ id }) => id === this.sitting.id) ?? { ...this.sitting, state: "withdrawn" };
+    const sitting = listed ?? { ...this.sitting, state: "withdrawn" };
     const { mood } = this.line.show(sitting);
     const isOver = mood === "over";
     if (isOver && [this.button, this.box].some((each) => each === document.activeElement)) this.backButton.focus();
@@ -117,6 +129,7 @@ class InstructionsScreen {
   /** @param {{isMove?: boolean}} [how] */
   async begin(how) {
     if (this.isTrying) return;
+    this.hasAsked = true;
     this.state.isMove = how?.isMove === true;
     const busy = (/** @type {boolean} */ isStarting) => {
       this.isTrying = isStarting;

@@ -16,10 +16,17 @@ const ZONE_MINUTES = 330;
  * @property {number} opens District time, as are all instants.
  * @property {number} closes
  * @property {number} duration_ms Without extra time.
- * @property {number} [extra_ms] What the roster gives this candidate; nodes of the first release do not say.
+ * @property {number} [extra_ms] What the roster and the board give this candidate; nodes of the first release do not say.
  * @property {number | null} [deadline] Once started.
  * @property {boolean} released
  * @property {Sealed | null} [sealed]
+ * @property {Board} [board]
+ * @property {number} [reserve_of] The sitting whose place it takes, with another paper.
+ */
+/**
+ * @typedef {{id: number, item: number | null, text: string, translations: Record<string, string>}} Notice
+ * @typedef {{cancelled: boolean, moved: boolean, late_ms: number, more_ms: number, reason: string, notices: Notice[]}} Board
+ *   What the examination board has changed. All times include it.
  */
 /** @typedef {{url: string, bytes: number, hash: string}} Sealed Where a sealed paper is, and what it must be. */
 /**

@@ -20,7 +20,7 @@ const minutesOf = (/** @type {number} */ ms) => Math.floor(ms / 60_000);
 export function standingOf(sitting, { now, isTimeUnsure }) {
   const { state, deadline } = sitting;
   if (state === "submitted") return { mood: "done", line: "handedIn" };
-  if (state === "withdrawn") return { mood: "over", line: "withdrawn" };
+  if (state === "withdrawn") return { mood: "over", line: sitting.board?.cancelled ? "boardCancelled" : "withdrawn" };
   if (state === "started") {
     const isRunning = deadline && now !== null && !isTimeUnsure && now < deadline;
     return isRunning ? { mood: "running", line: "lineRunning", at: deadline } : { mood: "running", line: "begun" };

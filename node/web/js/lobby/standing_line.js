@@ -36,7 +36,7 @@ export class StandingLine {
     const isToday = line !== "lineOpens" || isSameDay(at, now ?? at);
     const isReady = agreed.get(sitting.id)?.isStarting;
     const extra = Math.floor((sitting.extra_ms ?? 0) / 60_000);
-    const drawn = [line, Math.floor(at / 60_000), count, isToday, isReady, extra].join();
+    const drawn = [line, Math.floor(at / 60_000), count, isToday, isReady, extra, JSON.stringify(sitting.board)].join();
     if (this.#drawn === drawn) return standing;
     this.#drawn = drawn;
     const words = isToday ? say(line, { count, time: hourOf(at) }) : say("lineOpensOn", { time: dayAndHour(at, language) });
@@ -45,6 +45,7 @@ export class StandingLine {
       mood === "wait" && !isReady && say("startsWhenReady"),
       line === "lineOpens" && count && say("willHave", { count }),
       count && extra && at && say("withExtra", { count: extra }),
+      ...boardWords(say, sitting),
     ].filter(Boolean).join(" "));
     // A screen reader is told of news, not of each minute.
     const { dataset } = this.#line;
@@ -52,4 +53,15 @@ export class StandingLine {
     Object.assign(dataset, { mood, line });
     return standing;
   }
+}
+
+/**
+ * What the board has changed, and why. The line itself has the times.
+ * @param {import("../question/ask.js").Say} say
+ * @param {Sitting} sitting
+ */
+function boardWords(say, { board, state }) {
+  if (!board || (state === "submitted" && !board.cancelled)) return [];
+  const names = board.cancelled ? [state === "submitted" && "boardCancelled"] : [board.moved && "boardMoved", board.late_ms && "boardLate"];
+  return [...names, board.reason && "boardReason"].map((name) => name && say(name, board));
 }

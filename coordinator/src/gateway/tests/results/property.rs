@@ -74,7 +74,9 @@ struct Model {
     is_past: bool,
     /// Names in results, where they are not those of the first roster.
     names: BTreeMap<u32, String>,
-    /// The same in the roster.
+    /// Whose result was corrected by name. The roster alone no longer reaches it.
+    corrected: Vec<u32>,
+    /// Names in the roster, likewise.
     roster: BTreeMap<u32, String>,
     /// The exports' inputs changed since the last scoring, or there was none.
     is_touched: bool,
@@ -216,7 +218,10 @@ impl Model {
         let before = self.roster.insert(who, name.clone());
         let reaches_results =
             reaches_results && self.attempts.contains_key(&who) && self.names.get(&who) == before.as_ref();
-        if !self.is_past || reaches_results {
+        if reaches_results && before.as_ref() != Some(&name) {
+            self.corrected.push(who);
+        }
+        if reaches_results || !(self.is_past || self.corrected.contains(&who)) {
             self.names.insert(who, name);
         }
     }

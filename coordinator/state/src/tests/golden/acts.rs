@@ -22,7 +22,7 @@ fn a_command_with_its_time() {
 
 #[test]
 fn acts_of_officers() {
-    check_variants(&[
+    let first = vec![
         ("000101", Act::Release(paper(1))),
         ("010201fd00d0ca9f17030000", schedule()),
         ("020101", Act::Unschedule(paper(1))),
@@ -47,7 +47,8 @@ fn acts_of_officers() {
             },
         ),
         ("090441736861", Act::DismissOfficer { name: "Asha".into() }),
-    ]);
+    ];
+    check_variants(&[first, super::level_seven::acts()].concat());
 }
 
 #[test]

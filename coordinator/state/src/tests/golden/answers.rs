@@ -299,5 +299,9 @@ fn since() -> Vec<Golden> {
         ("39", Rejection::AuthoritiesChanged),
         ("3a0178", Rejection::UnknownRequest("x".into())),
         ("3b09", Rejection::UnknownCandidate(CandidateId(9))),
+        ("3c0178", Rejection::Invalid("x".into())),
+        ("3d0178", Rejection::NotPossible("x".into())),
+        ("3e0178", Rejection::UnknownAccount("x".into())),
+        ("3f0178", Rejection::UnknownToken("x".into())),
     ]
 }

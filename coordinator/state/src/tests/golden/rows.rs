@@ -6,6 +6,7 @@ use protocol::{codec::golden::bytes, hash::Hash, roster::Candidate, time::Instan
 
 use super::{
     commands::{SINCE, commands},
+    level_seven,
     samples::candidate,
 };
 use crate::{Command, Stamped, State, table::Tag};
@@ -62,10 +63,13 @@ fn the_commands_of_then_leave_the_rows_of_then() {
     let rows: BTreeSet<Row> = state.rows().collect();
     assert_eq!(Hash::blake3(&all).to_string(), ALL_ROWS, "{rows:x?}");
     // These two need a pending request, and have no table of their own.
-    apply(&mut state, |number| number >= SINCE && !matches!(number, 49 | 50));
+    apply(&mut state, |number| {
+        (SINCE..level_seven::SINCE).contains(&number) && !matches!(number, 49 | 50)
+    });
     let rows: BTreeSet<Row> = rows.into_iter().chain(state.rows()).collect();
     rename_at_level_five(&mut state);
-    let rows: BTreeSet<Row> = rows.into_iter().chain(state.rows()).collect();
+    let mut rows: BTreeSet<Row> = rows.into_iter().chain(state.rows()).collect();
+    level_seven::apply_all(|state| rows.extend(state.rows()));
     for (key, value) in golden() {
         let of_table: Vec<&Row> = rows.iter().filter(|(other, _)| other[0] == key[0]).collect();
         assert!(rows.contains(&(key, value)), "{of_table:x?}");
@@ -151,4 +155,17 @@ const ROWS: &[&str] = &[
     "34000000010001 00x7 ab, 010101410003322e352c7a0178",
     "350001, 01010450756e65",
     "3600000002, 010102010b43616e6469646174652032000141fb4e01 02x32 000082036f707301780184",
+    "37000000020001, 0101c8fbe803fb8813fb8813fca0860100014001017801d2017801d001010101017901026d72017a44",
+    "38000000020000000000000005, 01d00d4173686120616e642042616c750201010501010101017901026d72017a0178",
+    "3900000041, 0101010101",
+    "3a000000010001, 01000000000001000000",
+    "3b0001, 0139 07x32",
+    "3c0000000000000003, 0103014301310800010203040506070101c80000010204417368610442616c75c80100",
+    "3d 07x32, 010143013101010101c8",
+    "3e, 0101",
+    "3f000000000000004e, 014ec8036f70730e6368616e67652073697474696e672070617065722032763120666f72207369747469 \
+     6e67203220696e20506f6f6e61000178030c506f6f6e613a207061706572033176310332763112706170 \
+     6572203276313a2072656c6561736517323032332d31312d31352030333a34333a323020495354173139 \
+     37302d30312d30312030353a33303a3030204953540861736b65642062790004417368617d3fe6367a51 \
+     6f8f96ead4c6cfeac7ce5bd0182bd4d726311e2c1e891f07cb29",
 ];

@@ -133,6 +133,8 @@ fn a_device_brings_its_time_to_a_node_that_has_not_heard_of_it() {
         deadline: ends().plus_ms(TEN_MIN_MS.into()),
         extra_time_ms: TEN_MIN_MS,
         entitled_ms: 0,
+        board_ms: 0,
+        late_start_ms: 0,
     };
     let mut bench = Bench::started();
     let stay = stay(&bench);
@@ -187,6 +189,8 @@ fn what_was_lost_and_what_somebody_is_entitled_to_add_up() {
         deadline: all,
         extra_time_ms: TEN_MIN_MS,
         entitled_ms: 2 * TEN_MIN_MS,
+        board_ms: 0,
+        late_start_ms: 0,
     };
     let mut other = Bench::new();
     let events = other.start_after(Some(stay), THERE, OPENS).unwrap();

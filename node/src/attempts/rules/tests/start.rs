@@ -16,6 +16,7 @@ fn an_attempt_starts_only_while_its_sitting_is_open_and_released() {
     assert_eq!(late, Err(StartRefusal::Closed));
     let sealed = StartRequest {
         sitting: &sitting(),
+        board: protocol::amendment::BoardTime::default(),
         extra_permille: 0,
         device: PHONE,
         node: HERE,
@@ -43,6 +44,8 @@ fn an_attempt_starts_only_while_its_sitting_is_open_and_released() {
             deadline: OPENS.plus_ms(HOUR_MS),
             extra_time_ms: 0,
             entitled_ms: 0,
+            board_ms: 0,
+            late_start_ms: 0,
         }),
         ..without_paper
     };
@@ -131,6 +134,8 @@ fn a_device_that_proves_its_stay_goes_on_after_it_at_a_node_that_has_not_heard_o
         deadline: OPENS.plus_ms(HOUR_MS),
         extra_time_ms: 0,
         entitled_ms: 0,
+        board_ms: 0,
+        late_start_ms: 0,
     };
     let back = bench.start_after(Some(stay), HERE, OPENS).unwrap();
     let epoch = stay.epoch.moved_to(PHONE);
@@ -169,6 +174,8 @@ fn a_stay_at_another_node_does_not_take_the_attempt_back_from_a_device_that_was_
         deadline: OPENS.plus_ms(HOUR_MS),
         extra_time_ms: 0,
         entitled_ms: 0,
+        board_ms: 0,
+        late_start_ms: 0,
     };
     let back = bench.start_after(Some(stay), HERE, OPENS);
     assert_eq!(back, Err(StartRefusal::OpenElsewhere));
@@ -189,6 +196,8 @@ fn a_device_sees_the_questions_once_a_stay_was_its_own_and_until_a_person_handed
         deadline: OPENS,
         extra_time_ms: 0,
         entitled_ms: 0,
+        board_ms: 0,
+        late_start_ms: 0,
     };
     assert!(sees_questions(&Bench::new().state, PHONE, Some(stay)));
     let request = SubmitRequest {

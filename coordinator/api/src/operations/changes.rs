@@ -1,0 +1,229 @@
+//! Changes to sittings, notices and resits. Each has a preview that takes the same body.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use protocol::ids::{CandidateId, ItemNo, SittingId};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use super::sittings::{DistrictTerms, SittingRow};
+use crate::{Decided, SittingCounts, operation::operations};
+
+operations! {
+    /// Shows a sitting by district, with its changes and notices.
+    Get "/api/v1/sittings/{sitting}", Status,
+    GetSitting { sitting: SittingId } => SittingDetail;
+
+    /// Says what a change or notice would do. Changes nothing.
+    Post "/api/v1/sittings/{sitting}/changes/preview", Manage,
+    PreviewChange { sitting: SittingId } with ChangeRequest => Preview;
+
+    /// Changes a sitting, or sends a notice. Repeating a request changes nothing.
+    Post "/api/v1/sittings/{sitting}/changes", Officers,
+    ChangeSitting { sitting: SittingId } with ChangeRequest => Decided;
+
+    /// Lists the telephone codes of a sitting's approved changes.
+    Get "/api/v1/sittings/{sitting}/codes", Manage,
+    ListCodes { sitting: SittingId } => Vec<TelephoneCode>;
+
+    /// Says whom a resit would be for. Changes nothing.
+    Post "/api/v1/sittings/{sitting}/resits/preview", Manage,
+    PreviewResit { sitting: SittingId } with ResitRequest => Preview;
+
+    /// Plans a resit. It is a sitting of its own, whose results replace these candidates' first ones in a merit list.
+    Post "/api/v1/sittings/{sitting}/resits", Officers,
+    PlanResit { sitting: SittingId } with ResitRequest => Decided;
+}
+
+/// A change to a sitting.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct ChangeRequest {
+    /// What happens to the sitting.
+    pub change: Change,
+    /// Names or numbers. Without any, all in which it is not cancelled.
+    #[serde(default)]
+    pub districts: Vec<String>,
+    /// Candidates read it. A cancellation needs one.
+    #[serde(default)]
+    pub reason: String,
+}
+
+/// What the board can do to a sitting.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[serde(tag = "kind", rename_all = "kebab-case", deny_unknown_fields)]
+pub enum Change {
+    /// Moves the whole window, before it opens. A scheduled release moves with the paper's first opening.
+    Move {
+        /// From when attempts may start.
+        opens: i64,
+    },
+    /// Closes the window later, so that those who begin late get the full time. Before the opening, it also opens later.
+    StartLate {
+        /// In all, and at most 12 hours.
+        seconds: u32,
+    },
+    /// Makes every attempt longer, beside what a hall or the roster gives.
+    MoreTime {
+        /// In all, and at most 12 hours.
+        seconds: u32,
+    },
+    /// Whoever has not begun sits another paper, under a sitting number of its own. Possible before the opening, and after a late start.
+    Paper {
+        /// The paper's version, such as `2v1`.
+        paper: String,
+    },
+    /// Nobody begins any more, and merit lists leave these candidates out. All answers are kept.
+    Cancel,
+    /// Shows a message to those who sit, until the end.
+    Notice {
+        /// The question's number in the paper's own order. Each page shows its candidate's number for it.
+        question: Option<ItemNo>,
+        /// One line of at most 900 bytes.
+        text: String,
+        /// The same for pages in `en`, `hi` or `mr`.
+        #[serde(default)]
+        translations: BTreeMap<String, String>,
+    },
+}
+
+/// A resit to be planned. It has the original's duration.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct ResitRequest {
+    /// Each must be a candidate of the original.
+    #[serde(default)]
+    pub candidates: BTreeSet<CandidateId>,
+    /// Also all its candidates in these districts, by name or number, or `all`.
+    #[serde(default)]
+    pub districts: Vec<String>,
+    /// The paper's version, such as `2v1`.
+    pub paper: String,
+    /// Without it, the original's title with `(resit)`.
+    pub title: Option<String>,
+    /// From when attempts may start.
+    pub opens: i64,
+    /// Until when attempts may start.
+    pub closes: i64,
+    /// It stays in the audit log.
+    pub reason: String,
+}
+
+/// What a change or a resit would do now. Counts are of what the nodes have delivered.
+#[derive(Debug, Clone, Default, Serialize, Deserialize, JsonSchema)]
+pub struct Preview {
+    /// The request in words.
+    pub what: String,
+    /// The sitting that is changed, or that the resit replaces.
+    pub sitting: SittingId,
+    /// The districts in which something changes, as they would be. Empty if it is all so already.
+    pub districts: Vec<DistrictState>,
+    /// The new times of release, by paper. Null ends the schedule of a paper that nobody will sit.
+    pub releases: BTreeMap<String, Option<i64>>,
+    /// Those whom a resit is for.
+    pub named: BTreeSet<CandidateId>,
+    /// What the officers should know before they approve.
+    pub warnings: Vec<PreviewWarning>,
+}
+
+/// A sitting and its candidates in one district.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+pub struct DistrictState {
+    /// Its times and paper there.
+    #[serde(flatten)]
+    pub terms: DistrictTerms,
+    /// On the original's paper and on reserves together.
+    pub counts: SittingCounts,
+    /// The earliest deadline of those who can go on; null if there are none.
+    pub first_deadline: Option<i64>,
+    /// The latest of them.
+    pub last_deadline: Option<i64>,
+}
+
+/// Something that does not forbid a change.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+pub struct PreviewWarning {
+    /// What it is about, for programs.
+    pub kind: PreviewWarningKind,
+    /// The same for a person.
+    pub text: String,
+}
+
+/// What a preview warns of.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum PreviewWarningKind {
+    /// Another sitting needs the same candidates or halls then.
+    Clash,
+    /// Nodes run a version that cannot follow.
+    NodesTooOld,
+    /// Nodes follow only when their line is back.
+    NodesNotHeard,
+    /// Some candidates gain nothing from it.
+    NotReached,
+    /// The questions or their answers may be known.
+    PaperKnown,
+    /// The paper has no time of release.
+    NotReleased,
+    /// Whoever begins gets less than the full time.
+    ShortWindow,
+    /// A warning of a newer version.
+    #[serde(other)]
+    Unknown,
+}
+
+/// A sitting with all that happened to it.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+pub struct SittingDetail {
+    /// For a reserve, this is its original.
+    pub sitting: SittingRow,
+    /// In the order of their numbers.
+    pub districts: Vec<DistrictState>,
+    /// Those whom a resit is for.
+    pub named: BTreeSet<CandidateId>,
+    /// The oldest comes first.
+    pub revisions: Vec<RevisionRow>,
+    /// The oldest comes first.
+    pub notices: Vec<NoticeRow>,
+}
+
+/// One approved change.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+pub struct RevisionRow {
+    /// When it took effect.
+    pub at: i64,
+    /// Who asked for it and who approved it.
+    pub by: String,
+    /// The change and its districts, in words.
+    pub what: String,
+    /// What candidates were told.
+    pub reason: String,
+}
+
+/// A notice, and whom it reached.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+pub struct NoticeRow {
+    /// When it was sent.
+    pub at: i64,
+    /// In the paper's own order.
+    pub question: Option<ItemNo>,
+    /// Without its translations.
+    pub text: String,
+    /// How many candidates' pages have shown it.
+    pub reached: u64,
+    /// Those who began the exam and whose page has not said so.
+    pub not_reached: Vec<CandidateId>,
+}
+
+/// What to read out to one district.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+pub struct TelephoneCode {
+    /// No other district's nodes accept it.
+    pub district: String,
+    /// Whether all its nodes are heard, so that nobody needs the code.
+    pub connected: bool,
+    /// What the code says of the sitting.
+    pub change: String,
+    /// Sixteen digits in four groups.
+    pub code: String,
+}

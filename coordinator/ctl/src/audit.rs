@@ -1,0 +1,233 @@
+//! `parikshactl audit`: read the audit log, keep a copy, and check the hash chain. The check runs here, so it does not trust the centre.
+
+use std::{
+    fs::File,
+    io::{BufRead, BufReader},
+    path::{Path, PathBuf},
+};
+
+use clap::Subcommand;
+use ops_api::operations::audit::{ExportAudit, ListAudit};
+use protocol::audit::{AuditEntry, AuditHead, AuditOutcome, ValueChange};
+
+use super::{
+    client::{Client, piece},
+    failure::Failure,
+    files::NewFile,
+    output::Output,
+    times,
+};
+
+/// Changed values of one entry that a person is shown; `--json` has all.
+const CHANGES_SHOWN_MAX: usize = 20;
+
+/// Far above the longest entry, a changed roster page.
+const LINE_BYTES_MAX: usize = 8 * 1024 * 1024;
+
+#[derive(Debug, Subcommand)]
+pub(super) enum AuditCommand {
+    /// Lists the latest entries, the oldest of them first
+    List {
+        /// Only what this person or token did
+        #[arg(long, value_name = "NAME")]
+        by: Option<String>,
+        /// Only entries with these words, e.g. "sitting 1" or refused
+        #[arg(long, value_name = "WORDS")]
+        find: Option<String>,
+        /// Only entries from this time on: 09:00 (today, IST), or 2027-01-31T09:00:00+05:30
+        #[arg(long, value_name = "TIME", value_parser = times::moment)]
+        since: Option<times::Moment>,
+        /// Only entries before the one with this number
+        #[arg(long, value_name = "NUMBER")]
+        before: Option<u64>,
+        /// How many, up to 1000
+        #[arg(long, default_value = "50")]
+        limit: u16,
+    },
+    /// Writes the whole log, one JSON object a line; keep it away from the centre
+    Export {
+        /// The file to write [default: stdout]
+        #[arg(long, value_name = "FILE")]
+        out: Option<PathBuf>,
+    },
+    /// Checks that no entry was altered or removed; with an earlier export, also that the centre still has all of it
+    Verify {
+        /// What `audit export` wrote
+        file: Option<PathBuf>,
+        /// Check only the file, and do not ask the centre
+        #[arg(long, requires = "file")]
+        offline: bool,
+    },
+}
+
+/// Checks an export while its bytes arrive.
+struct Verifier {
+    source: String,
+    head: AuditHead,
+    /// The end of an earlier export, which the chain must pass through.
+    earlier: AuditHead,
+    line: Vec<u8>,
+}
+
+pub(super) async fn run(command: AuditCommand, client: &Client, output: &Output) -> Result<(), Failure> {
+    match command {
+        AuditCommand::List {
+            by,
+            find,
+            since,
+            before,
+            limit,
+        } => {
+            let since =
+                since.map(|since| u64::try_from(since.resolve_ms(times::now_ms())).unwrap_or_default());
+            let entries = client
+                .call(ListAudit {
+                    by,
+                    find,
+                    since,
+                    before,
+                    limit: Some(limit),
+                })
+                .await?;
+            match entries.first() {
+                None => output.note("no entry fits"),
+                Some(first) if entries.len() == usize::from(limit) => {
+                    output.note(&format!("for earlier entries, add --before {}", first.number));
+                }
+                Some(_) => {}
+            }
+            output.show(&entries, |entries| {
+                entries.iter().map(text).collect::<Vec<_>>().join("\n")
+            })
+        }
+        AuditCommand::Export { out: None } => download(client, |bytes| output.data(bytes)).await,
+        AuditCommand::Export { out: Some(path) } => {
+            let mut file = NewFile::create(&path)?;
+            download(client, |bytes| file.write(bytes)).await?;
+            // A broken chain is evidence, so the file is kept in any case.
+            file.finish()?;
+            verify_offline(&path, output)
+        }
+        AuditCommand::Verify { file, .. } => {
+            let earlier = file.as_deref().map(head_of).transpose()?;
+            let mut verifier = Verifier::new("the centre's audit log".into(), earlier.unwrap_or_default());
+            download(client, |bytes| verifier.feed(bytes)).await?;
+            let compared = earlier
+                .map(|earlier| format!("\nIts first {} entries are those of the file.", earlier.entries));
+            output.show(&verifier.finish()?, |head| {
+                whole("The centre's audit log", head) + &compared.unwrap_or_default()
+            })
+        }
+    }
+}
+
+pub(super) fn verify_offline(path: &Path, output: &Output) -> Result<(), Failure> {
+    output.show(&head_of(path)?, |head| whole(&path.display().to_string(), head))
+}
+
+async fn download(
+    client: &Client,
+    mut take: impl FnMut(&[u8]) -> Result<(), Failure>,
+) -> Result<(), Failure> {
+    let mut response = client.download(ExportAudit {}).await?;
+    while let Some(bytes) = piece(&mut response).await? {
+        take(&bytes)?;
+    }
+    Ok(())
+}
+
+fn head_of(path: &Path) -> Result<AuditHead, Failure> {
+    let failed = |error| Failure::file(path, &error);
+    let mut reader = BufReader::new(File::open(path).map_err(failed)?);
+    let mut verifier = Verifier::new(path.display().to_string(), AuditHead::default());
+    while let bytes @ [_, ..] = reader.fill_buf().map_err(failed)? {
+        verifier.feed(bytes)?;
+        let count = bytes.len();
+        reader.consume(count);
+    }
+    verifier.finish()
+}
+
+impl Verifier {
+    fn new(source: String, earlier: AuditHead) -> Self {
+        Self {
+            source,
+            head: AuditHead::default(),
+            earlier,
+            line: Vec::new(),
+        }
+    }
+
+    fn feed(&mut self, bytes: &[u8]) -> Result<(), Failure> {
+        for part in bytes.split_inclusive(|byte| *byte == b'\n') {
+            self.line.extend_from_slice(part);
+            if part.ends_with(b"\n") || self.line.len() > LINE_BYTES_MAX {
+                self.end_line()?;
+            }
+        }
+        Ok(())
+    }
+
+    fn end_line(&mut self) -> Result<(), Failure> {
+        let line = std::mem::take(&mut self.line);
+        if line.trim_ascii().is_empty() {
+            return Ok(());
+        }
+        let entry = serde_json::from_slice(&line)
+            .map_err(|_| self.broken(format!("entry {} cannot be read", self.head.entries + 1)))?;
+        self.head = self.head.verify(&entry).map_err(|error| self.broken(error))?;
+        if self.head.entries == self.earlier.entries && self.head != self.earlier {
+            return Err(self.broken("it does not begin with the file's entries. One of them was rewritten, or the centre was restored from an older backup"));
+        }
+        Ok(())
+    }
+
+    fn finish(mut self) -> Result<AuditHead, Failure> {
+        self.end_line()?;
+        match (self.head.entries, self.earlier.entries) {
+            (0, _) => Err(self.broken("it has no entries")),
+            (now, then) if now < then => Err(self.broken(format!("it has {now} entries, and the file {then}. Its end was removed, or the centre was restored from an older backup"))),
+            _ => Ok(self.head),
+        }
+    }
+
+    fn broken(&self, why: impl std::fmt::Display) -> Failure {
+        Failure::NotProved(format!("{}: {why}", self.source))
+    }
+}
+
+fn whole(source: &str, head: &AuditHead) -> String {
+    format!(
+        "{source} has {} entries in an unbroken chain. The last hash is {}",
+        head.entries, head.hash
+    )
+}
+
+fn text(entry: &AuditEntry) -> String {
+    let outcome = match entry.outcome {
+        AuditOutcome::Done => String::new(),
+        other => format!(" ({})", other.name()),
+    };
+    let change = |ValueChange { field, old, new }: &ValueChange| match (old.as_str(), new.as_str()) {
+        ("", new) => format!("{field}: {new}"),
+        (old, "") => format!("{field}: {old} -> none"),
+        (old, new) => format!("{field}: {old} -> {new}"),
+    };
+    let mut lines = vec![
+        format!(
+            "{:<6} {}  {}: {}{outcome}",
+            entry.number,
+            times::shown(entry.at.0),
+            entry.by,
+            entry.operation
+        ),
+        entry.subject.clone(),
+    ];
+    lines.extend((!entry.reason.is_empty()).then(|| format!("reason: {}", entry.reason)));
+    lines.extend(entry.changes.iter().take(CHANGES_SHOWN_MAX).map(change));
+    if let more @ 1.. = entry.changes.len().saturating_sub(CHANGES_SHOWN_MAX) {
+        lines.push(format!("and {more} more (--json lists all)"));
+    }
+    lines.retain(|line| !line.is_empty());
+    lines.join("\n       ")
+}

@@ -1,0 +1,137 @@
+//! Sittings in the shapes of the ops API.
+
+use std::collections::BTreeMap;
+
+use ops_api::{SittingCounts, SittingRow, operations::sittings::DistrictTerms};
+use protocol::{
+    amendment::{Amendment, Replacement},
+    ids::DistrictId,
+    merge::MergedAttempt,
+    sitting::Sitting,
+};
+use state::{State, Terms};
+
+use super::district_name;
+
+/// How many candidates each batch of each district has.
+type Batches<'a> = BTreeMap<DistrictId, BTreeMap<&'a str, usize>>;
+
+/// The sittings of the districts that `sees` accepts, as if they had no others.
+pub(crate) fn sittings(state: &State, sees: impl Fn(DistrictId) -> bool) -> Vec<SittingRow> {
+    let batches = batches(state);
+    let rows = state.sittings().filter_map(|sitting| {
+        let terms: Vec<_> = state
+            .all_terms(sitting)
+            .filter(|terms| sees(terms.district))
+            .collect();
+        row(state, sitting, &terms, &batches)
+    });
+    rows.collect()
+}
+
+/// Those that the centre has lost, or lost a change of, as their nodes hold them.
+pub(crate) fn lost_sittings(state: &State) -> Vec<SittingRow> {
+    let batches = batches(state);
+    let rows = state.lost_sittings().filter_map(|sitting| {
+        let held: Vec<_> = sitting
+            .districts
+            .iter()
+            .map(|district| state.with_lost(sitting, *district))
+            .collect();
+        let terms: Vec<_> = state
+            .all_terms(sitting)
+            .zip(&held)
+            .map(|(terms, amendment)| Terms { amendment, ..terms })
+            .collect();
+        row(state, sitting, &terms, &batches)
+    });
+    rows.collect()
+}
+
+pub(crate) fn district_terms(state: &State, terms: &Terms<'_>) -> DistrictTerms {
+    let amendment = terms.amendment;
+    let id = amendment.reserve.unwrap_or(terms.original);
+    let selected = state
+        .sitting(id)
+        .or_else(|| state.lost_sittings().find(|lost| lost.id == id));
+    DistrictTerms {
+        district: district_name(state, terms.district),
+        opens: terms.opens().0,
+        closes: terms.closes().0,
+        moved_ms: amendment.moved_ms(),
+        late_ms: amendment.time.late_ms,
+        more_time_ms: amendment.time.more_ms,
+        paper: selected.unwrap_or(terms.planned).paper.to_string(),
+        reserve: amendment.reserve,
+        cancelled: amendment.cancelled.clone(),
+        notices: amendment.notices.len(),
+    }
+}
+
+/// Counts one more candidate, by the attempt that they have begun.
+pub(crate) fn count(counts: &mut SittingCounts, begun: Option<&MergedAttempt>) {
+    counts.expected += 1;
+    match begun.map(MergedAttempt::submission) {
+        None => counts.not_begun += 1,
+        Some(None) => counts.open += 1,
+        Some(Some(_)) => counts.handed_in += 1,
+    }
+}
+
+fn batches(state: &State) -> Batches<'_> {
+    let mut batches = Batches::new();
+    for candidate in state.candidates() {
+        *batches
+            .entry(candidate.district)
+            .or_default()
+            .entry(&candidate.batch)
+            .or_default() += 1;
+    }
+    batches
+}
+
+fn row(state: &State, sitting: &Sitting, terms: &[Terms<'_>], batches: &Batches<'_>) -> Option<SittingRow> {
+    let selected: Vec<DistrictId> = terms
+        .iter()
+        .filter(|terms| terms.is_selected())
+        .map(|terms| terms.district)
+        .collect();
+    let candidates = if let Some(named) = terms.first()?.named {
+        named
+            .iter()
+            .filter_map(|id| state.candidate(*id))
+            .filter(|one| selected.contains(&one.district))
+            .count()
+    } else {
+        let all = selected
+            .iter()
+            .filter_map(|district| batches.get(district))
+            .flatten();
+        all.filter(|(batch, _)| sitting.batch.is_empty() || sitting.batch == **batch)
+            .map(|(_, count)| count)
+            .sum()
+    };
+    let replacement = state.replacement(sitting.id);
+    let changed = terms.iter().filter(|terms| terms.amendment != Amendment::NONE);
+    Some(SittingRow {
+        id: sitting.id.0,
+        title: sitting.title.clone(),
+        paper: sitting.paper.to_string(),
+        opens: terms.iter().map(Terms::opens).min()?.0,
+        closes: terms.iter().map(Terms::closes).max()?.0,
+        duration_ms: sitting.duration_ms,
+        districts: terms
+            .iter()
+            .map(|terms| district_name(state, terms.district))
+            .collect(),
+        batch: sitting.batch.clone(),
+        candidates,
+        withdrawn: state.withdrawal(sitting.paper).is_some(),
+        cancelled: terms.iter().all(Terms::is_cancelled),
+        reserve_of: replacement.and_then(Replacement::reserve_of),
+        resit_of: replacement
+            .filter(|one| one.reserve_of().is_none())
+            .map(Replacement::original),
+        changed: changed.map(|terms| district_terms(state, terms)).collect(),
+    })
+}

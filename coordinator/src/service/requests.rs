@@ -1,0 +1,83 @@
+//! What waits for a second officer, with everything that they agree to.
+
+use ops_api::operations::approvals::{GetRequest, ListRequests, PendingRequest};
+use state::{APPROVAL_LIFE_MS, AccessChange, Act, ApprovalRow, Profile, State};
+
+use super::{Caller, Handler, Service, ServiceError, approvals, keys, preview};
+
+impl Handler for ListRequests {
+    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+        let now = service.now();
+        let mut requests: Vec<_> = service.centre.read(|state| {
+            state
+                .pending_requests(now)
+                .map(|row| describe(state, row))
+                .collect()
+        });
+        requests.sort_by_key(|request| request.at);
+        Ok(requests)
+    }
+}
+
+impl Handler for GetRequest {
+    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+        let row = approvals::pending(&service, &self.request)?;
+        let mut request = service.centre.read(|state| describe(state, &row));
+        match row.act {
+            Act::ChangeSitting(change) => {
+                request.preview = Some(preview::of_change(&service, &change).await?);
+            }
+            Act::Resit(resit) => request.preview = Some(preview::of_resit(&service, &resit).await?),
+            Act::CorrectKey(correction) => {
+                request.key_changes = keys::changes_of(service, correction).await?;
+            }
+            _ => {}
+        }
+        Ok(request)
+    }
+}
+
+fn describe(state: &State, row: &ApprovalRow) -> PendingRequest {
+    let paper = row.act.paper();
+    let mut request = PendingRequest {
+        id: row.id(),
+        what: state.describe(&row.act),
+        reason: Some(row.act.reason().to_owned()).filter(|reason| !reason.is_empty()),
+        by: row.officer.clone(),
+        at: row.at.0,
+        lapses: row.at.plus_ms(APPROVAL_LIFE_MS).0,
+        paper: paper.map(|paper| paper.to_string()),
+        title: paper.and_then(|paper| Some(state.paper(paper)?.title.clone())),
+        ..PendingRequest::default()
+    };
+    match &row.act {
+        Act::Schedule { at, .. } => {
+            request.release_at = Some(at.0);
+            request.lapses = request.lapses.min(at.0);
+        }
+        Act::Access(AccessChange::AddAccount(Profile { name, .. }) | AccessChange::ResetAccount(name)) => {
+            request.invites = Some(name.clone());
+        }
+        Act::Access(AccessChange::EditAccount(profile)) if profile.is_officer() => {
+            request.invites = state
+                .account(&profile.name)
+                .ok()
+                .filter(|held| !held.profile.is_officer())
+                .map(|held| held.profile.name.clone());
+        }
+        Act::DealShares { need, .. } => request.shares_needed = Some(*need),
+        Act::AddOfficer { .. } | Act::AppointOfficer { .. } => request.what.insert_str(0, "adding "),
+        // These have no fields of their own.
+        Act::Withdraw { .. }
+        | Act::Access(_)
+        | Act::ChangeSitting(_)
+        | Act::Resit(_)
+        | Act::CorrectKey(_)
+        | Act::Release(_)
+        | Act::Unschedule(_)
+        | Act::Deal(_)
+        | Act::RemoveOfficer { .. }
+        | Act::DismissOfficer { .. } => {}
+    }
+    request
+}

@@ -1,0 +1,165 @@
+//! One sitting by district, with its history and whom its notices reached.
+
+use std::collections::BTreeMap;
+
+use ops_api::{
+    Permission, SittingCounts,
+    operations::changes::{DistrictState, GetSitting, NoticeRow, RevisionRow, SittingDetail},
+};
+use protocol::{amendment::Amendment, ids::DistrictId, sitting::Sitting};
+use state::{Act, State, Terms};
+
+use super::{Caller, Handler, Service, ServiceError, caller::Scope, lookup::unknown_sitting, progress};
+use crate::query;
+
+type Amendments = BTreeMap<DistrictId, Amendment>;
+
+impl Handler for GetSitting {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
+        let scope = caller.scope(Permission::Status);
+        let original = service
+            .centre
+            .read(|state| state.original_of(self.sitting).cloned())?;
+        let amendments: Amendments = service.centre.read(|state| {
+            let seen = state
+                .all_terms(&original)
+                .filter(|terms| scope.sees(terms.district));
+            seen.map(|terms| (terms.district, terms.amendment.clone()))
+                .collect()
+        });
+        let (districts, _) = districts(&service, &original, &amendments).await?;
+        let notices = notices(&service, &original, &amendments).await?;
+        service.centre.read(|state| {
+            let row = query::sittings(state, |id| scope.sees(id))
+                .into_iter()
+                .find(|row| row.id == original.id.0);
+            let named = state
+                .all_terms(&original)
+                .find_map(|terms| terms.named)
+                .into_iter()
+                .flatten();
+            Ok(SittingDetail {
+                sitting: row.ok_or_else(|| unknown_sitting(self.sitting))?,
+                districts,
+                named: named
+                    .filter(|id| {
+                        state
+                            .registration(**id)
+                            .is_some_and(|one| scope.sees(one.district))
+                    })
+                    .copied()
+                    .collect(),
+                revisions: revisions(state, &original, &scope),
+                notices,
+            })
+        })
+    }
+}
+
+/// The districts as they are under these amendments, and how many of their candidates have begun and cannot go on.
+pub(super) async fn districts(
+    service: &Service,
+    original: &Sitting,
+    amendments: &Amendments,
+) -> Result<(Vec<DistrictState>, u64), ServiceError> {
+    let mut rows: BTreeMap<DistrictId, _> = service.centre.read(|state| {
+        let row = |(district, amendment): (&DistrictId, &Amendment)| {
+            let row = nobody_yet(
+                state,
+                &Terms {
+                    amendment,
+                    ..state.terms(original, *district)
+                },
+            );
+            (*district, (row, amendment.time, amendment.apply(original)))
+        };
+        amendments.iter().map(row).collect()
+    });
+    let (now, mut finished) = (service.now(), 0);
+    progress::visit(service, original, |state, sitter| {
+        let Some((row, time, amended)) = rows.get_mut(&sitter.district) else {
+            return;
+        };
+        query::count(&mut row.counts, sitter.begun.map(|(_, attempt)| attempt));
+        let Some((_, attempt)) = sitter.begun else { return };
+        let extra_permille = state.registration(sitter.id).map_or(0, |one| one.extra_permille);
+        if let Some((_, ends)) = time.due(amended, attempt, attempt.started, extra_permille, now) {
+            row.first_deadline = Some(row.first_deadline.map_or(ends.0, |first| first.min(ends.0)));
+            row.last_deadline = row.last_deadline.max(Some(ends.0));
+        } else {
+            finished += 1;
+        }
+    })
+    .await?;
+    Ok((rows.into_values().map(|(row, ..)| row).collect(), finished))
+}
+
+/// A district before its candidates are counted.
+pub(super) fn nobody_yet(state: &State, terms: &Terms<'_>) -> DistrictState {
+    DistrictState {
+        terms: query::district_terms(state, terms),
+        counts: SittingCounts::default(),
+        first_deadline: None,
+        last_deadline: None,
+    }
+}
+
+async fn notices(
+    service: &Service,
+    original: &Sitting,
+    amendments: &Amendments,
+) -> Result<Vec<NoticeRow>, ServiceError> {
+    let sent = amendments.values().flat_map(|amendment| &amendment.notices);
+    let rows = sent.map(|notice| {
+        let question = notice.message.question.map(|(_, item)| item);
+        (
+            notice.at,
+            NoticeRow {
+                at: notice.at.0,
+                question,
+                text: notice.message.text.clone(),
+                reached: 0,
+                not_reached: Vec::new(),
+            },
+        )
+    });
+    let mut rows: BTreeMap<_, _> = rows.collect();
+    if rows.is_empty() {
+        return Ok(Vec::new());
+    }
+    progress::visit(service, original, |_, sitter| {
+        let Some(((_, attempt), amendment)) = sitter.begun.zip(amendments.get(&sitter.district)) else {
+            return;
+        };
+        for notice in amendment
+            .notices
+            .iter()
+            .filter(|notice| attempt.started.is_some_and(|start| notice.is_for(start.paper)))
+        {
+            match rows.get_mut(&notice.at) {
+                Some(row) if attempt.incidents.contains_key(&notice.receipt_id()) => row.reached += 1,
+                Some(row) => row.not_reached.push(sitter.id),
+                None => {}
+            }
+        }
+    })
+    .await?;
+    Ok(rows.into_values().collect())
+}
+
+fn revisions(state: &State, original: &Sitting, scope: &Scope) -> Vec<RevisionRow> {
+    let rows = state
+        .revisions_of(original.id)
+        .cloned()
+        .filter_map(|mut revision| {
+            revision.change.districts.retain(|district| scope.sees(*district));
+            revision.change.districts.first()?;
+            Some(RevisionRow {
+                at: revision.at.0,
+                by: revision.by,
+                reason: revision.change.reason.clone(),
+                what: state.describe(&Act::ChangeSitting(revision.change)),
+            })
+        });
+    rows.collect()
+}

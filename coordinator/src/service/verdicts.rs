@@ -1,0 +1,79 @@
+//! Keeps right and wrong from every role while somebody can still answer: one candidate's verdicts would give the key away.
+
+use std::collections::BTreeSet;
+
+use protocol::{
+    ids::{AttemptKey, CandidateId, PaperRef, SittingId},
+    sitting::Sitting,
+    time::Instant,
+};
+use state::State;
+
+use super::{Service, ServiceError, blocking};
+use crate::query::CANDIDATES_AT_ONCE;
+
+/// No attempt runs for longer after its sitting has closed.
+const OVERRUN_MS: i64 = 24 * 3_600_000;
+
+/// Refuses while anybody can answer the paper of one of these sittings, in whichever sitting.
+pub(super) async fn require_exam_over(
+    service: &Service,
+    sittings: BTreeSet<SittingId>,
+) -> Result<(), ServiceError> {
+    let service = service.clone();
+    match blocking::run(move || still_sat(&service, &sittings)).await? {
+        None => Ok(()),
+        Some(Sitting { id, paper, .. }) => Err(ServiceError::forbidden(format!(
+            "candidates can still answer paper {paper} in sitting {id}; results are shown when all have handed in, or their time is over"
+        ))),
+    }
+}
+
+fn still_sat(service: &Service, sittings: &BTreeSet<SittingId>) -> Option<Sitting> {
+    let now = service.now();
+    let (recent, candidates): (Vec<Sitting>, _) = service.centre.read(|state| {
+        let papers: BTreeSet<PaperRef> = sittings
+            .iter()
+            .filter_map(|id| Some(state.sitting(*id)?.paper))
+            .collect();
+        let recent = state
+            .sittings()
+            .filter(|one| papers.contains(&one.paper) && now < state.last_close(one).plus_ms(OVERRUN_MS));
+        (recent.cloned().collect(), state.candidate_ids())
+    });
+    recent.into_iter().find(|sitting| {
+        let mut pieces = candidates.chunks(CANDIDATES_AT_ONCE);
+        pieces.any(|piece| {
+            service
+                .centre
+                .read(|state| piece.iter().any(|id| can_answer(state, sitting, *id, now)))
+        })
+    })
+}
+
+/// Somebody who has not begun as far as the centre knows may sit in a district without a line, and there on a paper that was replaced.
+fn can_answer(state: &State, sitting: &Sitting, candidate: CandidateId, now: Instant) -> bool {
+    let Some(person) = state.registration(candidate) else {
+        return false;
+    };
+    let terms = state.terms(sitting, person.district);
+    let own = state.progress(AttemptKey {
+        sitting: sitting.id,
+        candidate,
+    });
+    match own.and_then(|attempt| Some((attempt.submission(), attempt.deadline()?))) {
+        _ if terms.is_cancelled() => false,
+        // The node may have given the board's time by a telephone code.
+        Some((submission, deadline)) => submission.is_none() && now < deadline.max(terms.ends()),
+        None => {
+            terms.includes(candidate, &person.batch)
+                && !terms.is_withdrawn
+                && state.removal(candidate).is_none()
+                && state.begun_on_any_paper(terms.original, candidate).is_none()
+                && now
+                    < terms
+                        .amendment
+                        .deadline(sitting, terms.closes(), person.extra_permille)
+        }
+    }
+}

@@ -1,0 +1,38 @@
+//! Officers' approvals, and signing in and out.
+
+use crate::{
+    command::{Command, Stamped},
+    effects::{Changes, Outcome},
+    rejection::Rejection,
+    state::State,
+};
+
+impl State {
+    pub(super) fn decide_people(
+        &mut self,
+        stamped: &Stamped,
+        changes: &mut Changes,
+    ) -> Result<Outcome, Rejection> {
+        let (registry, at) = (&mut self.registry, stamped.at);
+        match &stamped.command {
+            Command::Decide { act, officer } => registry.decide(act, officer.as_deref(), at, changes),
+            Command::ApproveRequest { request, officer } => registry.approve(request, officer, at, changes),
+            Command::RejectRequest {
+                request,
+                officer,
+                reason,
+            } => registry.reject(request, officer, reason, at, changes),
+            Command::SetCredentials {
+                name,
+                generation,
+                credentials,
+            } => registry
+                .access
+                .set_credentials(name, *generation, credentials, changes),
+            Command::SignIn { name, totp_step } => registry.access.sign_in(name, *totp_step, changes),
+            Command::SignOut(name) => registry.access.sign_out(name, changes),
+            // `decide` lists every command.
+            _ => Err(Rejection::Misrouted),
+        }
+    }
+}

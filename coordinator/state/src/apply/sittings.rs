@@ -1,0 +1,44 @@
+//! Sittings, and what their districts need for them.
+
+use crate::{
+    command::{Command, Stamped},
+    effects::{Changes, Outcome},
+    registry::Clashes,
+    rejection::Rejection,
+    state::State,
+};
+
+impl State {
+    pub(super) fn decide_sitting(
+        &mut self,
+        stamped: &Stamped,
+        changes: &mut Changes,
+    ) -> Result<Outcome, Rejection> {
+        let (registry, at) = (&mut self.registry, stamped.at);
+        match &stamped.command {
+            Command::CreateSitting(new) => registry.create_sitting(new, changes),
+            Command::PlanSitting { sitting, versions } => {
+                registry.plan_sitting(sitting, versions, Clashes::Every, changes)
+            }
+            Command::PlanPastWithdrawn { sitting, versions } => {
+                registry.plan_sitting(sitting, versions, Clashes::NotWithdrawn, changes)
+            }
+            Command::PlanWithReserve {
+                sitting,
+                versions,
+                reserve,
+            } => registry.plan_with_reserve(sitting, versions, *reserve, changes),
+            Command::SetCheck(check) => registry.set_check(*check, changes),
+            Command::SetGate { district, gate } => registry.set_gate(*district, gate, changes),
+            Command::SetTelephoneKey(district, key) => registry.set_telephone_key(*district, *key, changes),
+            Command::Reopen { district, order } => registry.reopen(*district, order, at, changes),
+            Command::NoteLost { sittings } => registry.note_lost(sittings, changes),
+            Command::NoteLostChange(district, change) => {
+                registry.note_lost_change(*district, change, changes)
+            }
+            Command::TakeBackSitting { sitting } => registry.take_back_sitting(*sitting, at, changes),
+            // `decide` lists every command.
+            _ => Err(Rejection::Misrouted),
+        }
+    }
+}

@@ -1,0 +1,43 @@
+//! Values as the audit log writes them. Every coordinator must write the same entry, so a change of wording takes a new level.
+
+use jiff::{Timestamp, tz::Offset};
+use protocol::time::Instant;
+
+/// India has no daylight saving time, and a time zone database could differ between coordinators.
+const INDIA_SECONDS: i64 = 19_800;
+
+/// Like `2027-01-31 09:00:00 IST`.
+pub(crate) fn time(at: Instant) -> String {
+    Timestamp::from_millisecond(at.plus_ms(INDIA_SECONDS * 1000).0).map_or_else(
+        |_| at.to_string(),
+        |shifted| {
+            Offset::UTC
+                .to_datetime(shifted)
+                .strftime("%Y-%m-%d %H:%M:%S IST")
+                .to_string()
+        },
+    )
+}
+
+/// Like `1h 30m`; empty for none.
+pub(crate) fn length(seconds: u32) -> String {
+    let parts = [
+        (seconds / 3600, 'h'),
+        (seconds / 60 % 60, 'm'),
+        (seconds % 60, 's'),
+    ];
+    let parts = parts
+        .iter()
+        .filter(|(count, _)| *count > 0)
+        .map(|(count, unit)| format!("{count}{unit}"));
+    parts.collect::<Vec<_>>().join(" ")
+}
+
+/// With commas between.
+pub(crate) fn list(values: impl IntoIterator<Item: ToString>) -> String {
+    values
+        .into_iter()
+        .map(|value| value.to_string())
+        .collect::<Vec<_>>()
+        .join(", ")
+}

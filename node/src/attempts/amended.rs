@@ -1,0 +1,152 @@
+//! Follows the board's changes: gives open attempts their time, and takes over the telephone codes that were entered at another node.
+//! It looks again every half second, because a change and an attempt may reach this node in either order. Both nodes do it, and it counts once.
+
+use std::{collections::BTreeSet, time::Duration};
+
+use daemon::Tasks;
+use futures::StreamExt;
+use protocol::{
+    amendment::{BoardTime, SittingAmendment},
+    ids::{AttemptKey, GrantId},
+    record::Event,
+    telephone::{Code, Order},
+    time::Instant,
+};
+
+use super::{Attempts, rules::decide_board_time, state::AttemptState};
+use crate::{
+    disk_work::disk_work,
+    feed::{Catalogue, Feed},
+};
+
+const EVERY: Duration = Duration::from_millis(500);
+
+/// Grants that wait for the log at once, so that many share one sync.
+const AT_ONCE: usize = 256;
+
+/// No attempt runs for longer after its sitting has closed.
+const OVERRUN_MS: i64 = 48 * 3_600_000;
+
+/// Why a telephone code is not followed.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
+pub enum CodeRefusal {
+    /// Its feed is from a centre that made no codes.
+    #[error("this node cannot check telephone codes yet; it needs the line once, or a new bundle")]
+    NoKey,
+    /// A wrong digit, another district, or a sitting that this node lacks.
+    #[error(
+        "this code fits no exam of this district; read it back to the board, and say which district you are"
+    )]
+    Wrong,
+    /// The reserve was not named before the line failed.
+    #[error("this node does not have the reserve paper; ask the board for a bundle")]
+    NoReserve,
+}
+
+/// Starts the task. It ends when the daemon stops.
+pub fn start(attempts: Attempts, feed: Feed, tasks: &Tasks) {
+    let shutdown = tasks.shutdown_token();
+    tasks.spawn("board-changes", async move {
+        let mut followed = BTreeSet::new();
+        while tokio::time::timeout(EVERY, shutdown.cancelled()).await.is_err() {
+            follow_logged_codes(&attempts, &feed, &mut followed).await;
+            give_time(&attempts, &feed.catalogue()).await;
+        }
+    });
+}
+
+/// What a code says, and the change that it makes.
+pub fn read_code(catalogue: &Catalogue, code: Code) -> Result<(Order, SittingAmendment), CodeRefusal> {
+    let key = catalogue.telephone_key.ok_or(CodeRefusal::NoKey)?;
+    let found = catalogue
+        .sittings
+        .values()
+        .find_map(|sitting| Some((sitting, code.verify(&key, sitting)?)));
+    let (sitting, order) = found.ok_or(CodeRefusal::Wrong)?;
+    if matches!(order, Order::Reserve(reserve) if catalogue.original_of(reserve) != sitting.id) {
+        return Err(CodeRefusal::NoReserve);
+    }
+    Ok((
+        order,
+        SittingAmendment {
+            sitting: sitting.id,
+            order_secret: sitting.order_secret,
+            amendment: order.amendment(),
+        },
+    ))
+}
+
+/// Each node checks a code itself. One that fails is tried again, since its sitting may still be on the way.
+async fn follow_logged_codes(attempts: &Attempts, feed: &Feed, followed: &mut BTreeSet<GrantId>) {
+    let Some(slot) = attempts.table().get(AttemptKey::OF_NO_CANDIDATE) else {
+        return;
+    };
+    let codes: Vec<Code> = slot.read(|state| {
+        let new = state.merged.incidents.keys().filter(|id| !followed.contains(id));
+        new.filter_map(|id| Code::of_record(*id)).collect()
+    });
+    for code in codes {
+        let Ok((_, change)) = read_code(&feed.catalogue(), code) else {
+            continue;
+        };
+        let feed = feed.clone();
+        match disk_work(move || feed.amend(&change)).await {
+            Ok(()) => followed.extend([code.record_id()]),
+            Err(error) => tracing::warn!(%error, "a telephone code cannot be followed yet"),
+        }
+    }
+}
+
+/// A failure is tried again at the next look.
+async fn give_time(attempts: &Attempts, catalogue: &Catalogue) {
+    let now = attempts.when().at;
+    let mut running = catalogue
+        .sittings
+        .values()
+        .filter(|sitting| now < sitting.closes.plus_ms(OVERRUN_MS));
+    if running.all(|sitting| catalogue.amendment(sitting.id).time == BoardTime::default()) {
+        return;
+    }
+    let lacking = attempts
+        .table()
+        .select(|state| !due(catalogue, state, now).is_empty());
+    if !lacking.is_empty() {
+        tracing::info!(
+            attempts = lacking.len(),
+            "giving the time that the board has decided"
+        );
+    }
+    let give = |key: AttemptKey| async move {
+        if let Err(error) = attempts
+            .complete(key, |state, now| due(catalogue, state, now))
+            .await
+        {
+            tracing::warn!(%error, candidate = %key.candidate, "the board's time could not be given yet");
+        }
+    };
+    futures::stream::iter(lacking)
+        .for_each_concurrent(AT_ONCE, give)
+        .await;
+}
+
+fn due(catalogue: &Catalogue, state: &AttemptState, now: Instant) -> Vec<Event> {
+    let AttemptKey { sitting, candidate } = state.key;
+    let Some((amendment, sitting)) = catalogue
+        .amendments
+        .get(&sitting)
+        .zip(catalogue.sittings.get(&sitting))
+    else {
+        return Vec::new();
+    };
+    let candidate = catalogue
+        .candidates
+        .get(&candidate)
+        .or_else(|| catalogue.former_candidates.get(&candidate));
+    decide_board_time(
+        state,
+        sitting,
+        amendment.time,
+        candidate.map_or(0, |one| one.extra_permille),
+        now,
+    )
+}

@@ -1,0 +1,43 @@
+//! One line in the node's log file for each document that changed. It names no candidate and no key.
+
+use protocol::feed::{Document, FeedEntry};
+
+pub(super) fn log_change(entry: &FeedEntry) {
+    let revision = entry.revision.0;
+    match &entry.document {
+        Document::District(district) => tracing::info!(revision, district = %district.name, "district known"),
+        Document::Directory(directory) => {
+            tracing::info!(revision, nodes = directory.nodes.len(), "directory changed");
+        }
+        Document::Roster(page) => {
+            tracing::info!(
+                revision,
+                page = page.page,
+                candidates = page.candidates.len(),
+                "roster page changed"
+            );
+        }
+        Document::Sitting(sitting) | Document::Replacement(sitting, _) => {
+            tracing::info!(revision, sitting = %sitting.id, "sitting known");
+        }
+        Document::Amendment(change) => tracing::info!(revision, sitting = %change.sitting, "sitting changed"),
+        Document::TelephoneKey(_) => tracing::info!(revision, "key of telephone codes known"),
+        Document::Paper(notice) => tracing::info!(revision, paper = %notice.paper, "paper announced"),
+        Document::Release(release) => tracing::info!(revision, paper = %release.paper, "paper released"),
+        Document::Gate(gate) => tracing::info!(revision, sitting = %gate.sitting, "gate known"),
+        Document::Check(check) => tracing::info!(revision, paper = %check.paper, "check value known"),
+        Document::Authorities(_) => tracing::info!(revision, "the cluster's CA has changed"),
+        Document::WebCertificates(_) => tracing::info!(revision, "certificates for browsers changed"),
+        Document::Needs(page) => tracing::info!(revision, page = page.page, "needs changed"),
+        Document::Reopenings(_) => tracing::info!(revision, "the centre wants an exam opened again"),
+        Document::FormerKeys(_) => {
+            tracing::info!(
+                revision,
+                "the key of candidates' tokens was replaced; who sits goes on with theirs"
+            );
+        }
+        Document::Withdrawal(withdrawal) => {
+            tracing::warn!(revision, paper = %withdrawal.paper, "paper withdrawn");
+        }
+    }
+}

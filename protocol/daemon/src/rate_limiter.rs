@@ -1,0 +1,75 @@
+//! A sliding-window rate limiter for what staff do. It keeps each call's time, so it suits small limits only.
+
+use std::{
+    collections::HashMap,
+    hash::Hash,
+    sync::{Mutex, MutexGuard, PoisonError},
+};
+
+/// With more keys than this, all are forgotten. Refusing new ones instead would let anybody with many addresses lock all others out.
+const KEYS_MAX: usize = 50_000;
+
+/// The times of each key's calls within the window.
+#[derive(Debug)]
+pub struct RateLimiter<K> {
+    window_ms: u64,
+    calls: Mutex<HashMap<K, Vec<u64>>>,
+}
+
+impl<K: Eq + Hash> RateLimiter<K> {
+    /// A call counts for `window_ms`.
+    pub fn new(window_ms: u64) -> Self {
+        Self {
+            window_ms,
+            calls: Mutex::default(),
+        }
+    }
+
+    /// Counts a call, or returns `false` if `key` has made `calls_max` within the window.
+    pub fn try_acquire(&self, key: K, calls_max: usize, now_ms: u64) -> bool {
+        let mut all = self.lock();
+        if all.len() > KEYS_MAX {
+            all.clear();
+        }
+        let calls = all.entry(key).or_default();
+        calls.retain(|at| now_ms.saturating_sub(*at) < self.window_ms);
+        let has_room = calls.len() < calls_max;
+        if has_room {
+            calls.push(now_ms);
+        }
+        has_room
+    }
+
+    /// Takes the key's latest call back, where only failures are to count.
+    pub fn release(&self, key: &K) {
+        self.lock().get_mut(key).and_then(Vec::pop);
+    }
+
+    fn lock(&self) -> MutexGuard<'_, HashMap<K, Vec<u64>>> {
+        self.calls.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn each_key_has_its_calls_until_they_leave_the_window_or_are_released() {
+        let limiter = RateLimiter::new(100);
+        assert_eq!(
+            [0, 50, 99, 100, 101].map(|now| limiter.try_acquire('a', 2, now)),
+            [true, true, false, true, false]
+        );
+        assert!(limiter.try_acquire('b', 2, 101));
+        limiter.release(&'a');
+        assert!(limiter.try_acquire('a', 2, 101));
+    }
+
+    #[test]
+    fn many_keys_take_bounded_memory() {
+        let limiter = RateLimiter::new(100);
+        assert!((0..3 * KEYS_MAX).all(|key| limiter.try_acquire(key, 1, 0)));
+        assert!(limiter.lock().len() <= KEYS_MAX + 1);
+    }
+}

@@ -1,0 +1,366 @@
+//! Accounts at three coordinators: what each role may do, and how people get in and out.
+
+use std::{collections::BTreeMap, sync::Arc, time::Duration};
+
+use anyhow::{Context, Result, ensure};
+use local::teacher::Client;
+use ops_api::{Method, Permission, context_file::ContextFile};
+use protocol::role::Role;
+use reqwest::StatusCode;
+use tests::{
+    cluster::{Cluster, eventually},
+    crowd::{self, Pace, Plan},
+    exam::Exam,
+    oracle,
+};
+
+use crate::staff::{PASSWORD, Person, both, ops, refused, rows, stderr};
+
+type Officers<'a> = [Person<'a>; 2];
+type Staff<'a> = BTreeMap<Role, Person<'a>>;
+
+#[tokio::test(flavor = "multi_thread")]
+async fn people_do_what_their_roles_allow_and_nothing_else() -> Result<()> {
+    let cluster = Cluster::start().await?;
+    let officers = Person::officers(&cluster).await?;
+    refused(
+        ops(&cluster, "account add Third --roles officer").await,
+        "officer's approval",
+    )?;
+    refused(ops(&cluster, "account reset Asha").await, "officer's approval")?;
+    let mut staff = Staff::new();
+    for role in Role::ALL {
+        let districts = if role == Role::District {
+            " --districts pune"
+        } else {
+            ""
+        };
+        both(
+            &officers,
+            &format!("account add {role} --roles {role}{districts}"),
+        )
+        .await?;
+        staff.insert(role, invited(&cluster, &officers, role.name()).await?);
+    }
+    officers_need_a_fresh_code(&officers[0]).await?;
+    verdicts_wait_for_the_end_of_the_exam(&cluster, &officers, &staff).await?;
+    a_district_sees_only_itself(&staff[&Role::District]).await?;
+    two_officers_bring_somebody_back_or_put_them_out(&cluster, &officers).await?;
+    strict_mode_takes_the_exam_from_the_shared_token(&cluster, &officers).await?;
+    without_a_majority_people_see_only_the_status(&cluster, &staff[&Role::Auditor]).await?;
+    each_role_tries_each_operation(&cluster, &staff).await
+}
+
+async fn invited<'a>(cluster: &'a Cluster, officers: &Officers<'_>, name: &'a str) -> Result<Person<'a>> {
+    let (mut person, command, mut parts) = (
+        Person::new(cluster, name),
+        format!("account invitation {name}"),
+        Vec::new(),
+    );
+    for officer in officers {
+        parts.push(
+            officer.ctl(&command).await?["code"]
+                .as_str()
+                .context("a code")?
+                .to_lowercase(),
+        );
+    }
+    parts.dedup();
+    if let [one, _] = parts.as_slice() {
+        refused(ops(cluster, &command).await, "only Asha and Balu")?;
+        refused(person.activate(one).await, "both of its parts")?;
+    }
+    person.activate(&parts.join(" ")).await?;
+    ensure!(
+        person.app.is_some() == (parts.len() == 2),
+        "an officer has two parts and a second factor"
+    );
+    refused(person.activate(&parts.join(" ")).await, "it was used")?;
+    Ok(person)
+}
+
+async fn login(person: &Person<'_>, typed: &str) -> Result<()> {
+    let output = person
+        .typing(&format!("login {}", person.name.to_uppercase()), typed)
+        .await?;
+    ensure!(output.status.success(), "{}", stderr(&output));
+    Ok(())
+}
+
+async fn officers_need_a_fresh_code(officer: &Person<'_>) -> Result<()> {
+    let app = officer.app.as_ref().context("an app")?;
+    refused(login(officer, PASSWORD).await, "six digits")?;
+    refused(
+        login(officer, &format!("{PASSWORD}\n12345")).await,
+        "the code is wrong",
+    )?;
+    let typed = format!("{PASSWORD}\n{}", app.generate(app.next_step_current()));
+    login(officer, &typed).await?;
+    refused(login(officer, &typed).await, "used already")
+}
+
+async fn verdicts_wait_for_the_end_of_the_exam(
+    cluster: &Cluster,
+    officers: &Officers<'_>,
+    staff: &Staff<'_>,
+) -> Result<()> {
+    let (exam, sign_ins) = (Arc::new(Exam::made(3)), crowd::enrol(cluster, 1).await?);
+    let sitting = Plan::default()
+        .make(
+            cluster,
+            &crowd::import_paper(cluster, "paper.csv", &exam.csv).await?,
+        )
+        .await?;
+    both(officers, "paper release 1v1").await?;
+    crowd::wait_until_startable(cluster, &sign_ins, sitting).await?;
+    let pace = Pace {
+        arrive_within: Duration::ZERO,
+        think_at_most: Duration::ZERO,
+        change_percent: 0,
+    };
+    crowd::sit_all(cluster, &sign_ins[1..], sitting, &exam, &pace).await?;
+    ops(cluster, "result score 1").await?;
+    for command in [
+        "result score 1",
+        "result export 1",
+        "result analyse 1",
+        "result normalise --sittings 1",
+    ] {
+        refused(officers[0].ctl(command).await, "can still answer")?;
+    }
+    crowd::sit_all(cluster, &sign_ins[..1], sitting, &exam, &pace).await?;
+    oracle::all_is_delivered(cluster).await?;
+    both(
+        officers,
+        &format!(
+            "paper key correct 1v1 {}",
+            cluster.file("key.csv", "item,key\n1,A\n")?
+        ),
+    )
+    .await?;
+    let scored = officers[0].ctl("result score 1").await?;
+    ensure!(scored["scored"] == 5 && scored["key_version"] == 2, "{scored}");
+    let marks = cluster.file("marks.csv", "sitting,item,script,marks\n")?;
+    refused(
+        staff[&Role::Marker]
+            .ctl(&format!("marks import {marks} --marker Other"))
+            .await,
+        "your own name",
+    )
+}
+
+async fn a_district_sees_only_itself(person: &Person<'_>) -> Result<()> {
+    for command in [
+        "status",
+        "district list",
+        "sitting list",
+        "sitting show 1",
+        "candidate find a",
+    ] {
+        let shown = person.ctl(command).await?.to_string();
+        ensure!(
+            shown.contains("pune") && !shown.contains("mumbai"),
+            "{command}: {shown}"
+        );
+    }
+    refused(person.ctl("candidate show 100001").await, "not of your districts")?;
+    let file = tempfile::tempdir()?;
+    refused(
+        person
+            .ctl(&format!(
+                "district bundle mumbai --out {}/bundle",
+                file.path().display()
+            ))
+            .await,
+        "not one of your districts",
+    )
+}
+
+async fn two_officers_bring_somebody_back_or_put_them_out(
+    cluster: &Cluster,
+    officers: &Officers<'_>,
+) -> Result<()> {
+    both(officers, "account add Chitra --roles viewer").await?;
+    for ending in [
+        "account change Chitra --roles officer",
+        "account reset Chitra",
+        "account remove Chitra",
+    ] {
+        let session = invited(cluster, officers, "Chitra").await?.token()?;
+        everywhere(cluster, &session, "api/v1/status", StatusCode::OK).await?;
+        both(officers, ending).await?;
+        let took = everywhere(cluster, &session, "api/v1/status", StatusCode::UNAUTHORIZED).await?;
+        println!("{ending}: out at all three coordinators after {took:.1?}");
+    }
+    let stranger = Person::new(cluster, "Nobody");
+    for _ in 0..5 {
+        refused(login(&stranger, "guess").await, "name or the password is wrong")?;
+    }
+    refused(login(&stranger, "guess").await, "too many wrong tries")
+}
+
+async fn strict_mode_takes_the_exam_from_the_shared_token(
+    cluster: &Cluster,
+    officers: &Officers<'_>,
+) -> Result<()> {
+    both(
+        officers,
+        &format!(
+            "token add prometheus --role metrics --out {}",
+            cluster.path("prometheus").display()
+        ),
+    )
+    .await?;
+    let token = Person::new(cluster, "prometheus").token()?;
+    everywhere(cluster, &token, "metrics", StatusCode::OK).await?;
+    everywhere(cluster, &token, "api/v1/status", StatusCode::FORBIDDEN).await?;
+    both(officers, "token remove prometheus").await?;
+    everywhere(cluster, &token, "metrics", StatusCode::UNAUTHORIZED).await?;
+
+    both(officers, "cluster strict on").await?;
+    ops(cluster, "node list").await?;
+    refused(ops(cluster, "result score 1").await, "strict mode")?;
+    refused(
+        ops(
+            cluster,
+            &format!(
+                "cluster strict off --officer-token {}",
+                cluster.path("Asha.secret").display()
+            ),
+        )
+        .await,
+        "strict mode",
+    )?;
+    let refusals = officers[0].ctl("audit list --find refused --by ops").await?;
+    ensure!(
+        rows(&refusals).any(|entry| entry["operation"] == "score sitting"),
+        "{refusals}"
+    );
+    both(officers, "cluster strict off").await
+}
+
+async fn without_a_majority_people_see_only_the_status(
+    cluster: &Cluster,
+    auditor: &Person<'_>,
+) -> Result<()> {
+    for name in ["coordinator-2", "coordinator-3"] {
+        cluster.kill(name).await?;
+    }
+    eventually("personal data is refused", Duration::from_secs(60), || async {
+        refused(auditor.ctl("candidate show 100001").await, "majority").map_err(|error| error.to_string())
+    })
+    .await?;
+    login(auditor, PASSWORD).await?;
+    auditor.ctl("status").await?;
+    for name in ["coordinator-2", "coordinator-3"] {
+        cluster.start_again(name).await?;
+    }
+    everywhere(cluster, &auditor.token()?, "api/v1/audit", StatusCode::OK)
+        .await
+        .map(drop)
+}
+
+async fn each_role_tries_each_operation(cluster: &Cluster, staff: &Staff<'_>) -> Result<()> {
+    let (http, address, mut specs) = (
+        http(cluster)?,
+        cluster.plan.coordinator(1).ops,
+        ops_api::operations::specs(),
+    );
+    // These two need no body, and change how the next request fares.
+    specs.sort_by_key(|spec| (spec.name == "SignOut", spec.name == "ReplaceCa"));
+    let mut posts: BTreeMap<Role, Vec<&str>> = BTreeMap::new();
+    for spec in &specs {
+        let path: Vec<&str> = spec
+            .path
+            .split('/')
+            .map(|part| if part.starts_with('{') { "77" } else { part })
+            .collect();
+        for (role, person) in staff {
+            let request = http
+                .request(
+                    spec.method.as_str().parse()?,
+                    format!("https://{address}{}", path.join("/")),
+                )
+                .bearer_auth(person.token()?);
+            let status = status_once_available(&request).await?;
+            let is_admitted = ![StatusCode::UNAUTHORIZED, StatusCode::FORBIDDEN].contains(&status);
+            ensure!(
+                is_admitted == spec.permission.roles().contains(role),
+                "{role}, {}: {status}",
+                spec.name
+            );
+            let is_personal = matches!(spec.permission, Permission::Anyone | Permission::SignedIn);
+            posts
+                .entry(*role)
+                .or_default()
+                .extend((is_admitted && !is_personal && spec.method != Method::Get).then_some(spec.name));
+        }
+    }
+    // Written out, so that a slip in the table of permissions shows.
+    ensure!(
+        [Role::Viewer, Role::District, Role::Metrics]
+            .iter()
+            .all(|role| posts[role].is_empty()),
+        "{posts:?}"
+    );
+    assert_eq!(posts[&Role::Content], ["ImportPaper", "ComparePaper"]);
+    assert_eq!(posts[&Role::Marker], ["ImportMarks"]);
+    assert_eq!(posts[&Role::Auditor], ["CheckReceipt"]);
+    let shared: Vec<_> = posts[&Role::Engineer]
+        .iter()
+        .filter(|name| posts[&Role::Officer].contains(name))
+        .copied()
+        .collect();
+    assert_eq!(shared, ["AcknowledgeIncidents", "AddDistrict", "ImportLog"]);
+    println!("{} roles tried {} operations each", staff.len(), specs.len());
+    Ok(())
+}
+
+/// During an election a coordinator says neither yes nor no.
+async fn status_once_available(request: &reqwest::RequestBuilder) -> Result<StatusCode> {
+    for _ in 0..300 {
+        let response = request
+            .try_clone()
+            .context("no body")?
+            .timeout(Duration::from_secs(60))
+            .send()
+            .await?;
+        let status = response.status();
+        response.bytes().await?;
+        if status != StatusCode::SERVICE_UNAVAILABLE {
+            return Ok(status);
+        }
+        tokio::time::sleep(Duration::from_millis(200)).await;
+    }
+    anyhow::bail!("{request:?} stays unavailable")
+}
+
+/// Waits until every coordinator answers so; gives how long that took.
+async fn everywhere(cluster: &Cluster, token: &str, path: &str, expected: StatusCode) -> Result<Duration> {
+    let (http, begun) = (http(cluster)?, tokio::time::Instant::now());
+    for place in cluster.plan.coordinators() {
+        eventually(
+            &format!("{path} is {expected} at {}", place.name),
+            Duration::from_secs(60),
+            || async {
+                let answer = http
+                    .get(format!("https://{}/{path}", place.ops))
+                    .bearer_auth(token)
+                    .send()
+                    .await;
+                answer
+                    .as_ref()
+                    .is_ok_and(|answer| answer.status() == expected)
+                    .then_some(())
+                    .ok_or(format!("{answer:?}"))
+            },
+        )
+        .await?;
+    }
+    Ok(begun.elapsed())
+}
+
+fn http(cluster: &Cluster) -> Result<reqwest::Client> {
+    let context = ContextFile::read(&cluster.plan.coordinator(1).data)?.context("ops.json")?;
+    Ok(Client::http(Some(context.ca.as_bytes()))?)
+}

@@ -1,0 +1,124 @@
+//! People at the board who use `parikshactl` under their own accounts.
+
+use std::process::{Output, Stdio};
+
+use anyhow::{Context, ensure};
+use serde_json::Value;
+use tests::cluster::Cluster;
+use tokio::io::AsyncWriteExt;
+use totp_rs::Totp;
+
+pub(crate) const PASSWORD: &str = "four unrelated words here";
+
+pub(crate) struct Person<'a> {
+    cluster: &'a Cluster,
+    pub(crate) name: &'a str,
+    pub(crate) app: Option<Totp>,
+}
+
+impl<'a> Person<'a> {
+    pub(crate) fn new(cluster: &'a Cluster, name: &'a str) -> Self {
+        Self {
+            cluster,
+            name,
+            app: None,
+        }
+    }
+
+    /// Two officers from before accounts, who have activated theirs by their own secrets.
+    pub(crate) async fn officers(cluster: &'a Cluster) -> anyhow::Result<[Self; 2]> {
+        let mut officers = ["Asha", "Balu"].map(|name| Self::new(cluster, name));
+        for officer in &mut officers {
+            let added = cluster.ctl(&["officer", "add", officer.name]).await?;
+            let secret = added[1]["token"].as_str().context("a secret")?;
+            cluster.file(&format!("{}.secret", officer.name), secret)?;
+            officer.activate(secret).await?;
+        }
+        Ok(officers)
+    }
+
+    pub(crate) async fn activate(&mut self, invitation: &str) -> anyhow::Result<()> {
+        let (command, typed) = (
+            format!("account activate {}", self.name),
+            format!("{invitation}\n{PASSWORD}\n"),
+        );
+        let mut output = self.typing(&command, &typed).await?;
+        if let Some(uri) = stderr(&output).lines().find(|line| line.starts_with("otpauth:")) {
+            let app = self.app.insert(Totp::from_url(uri)?);
+            let typed = format!("{typed}{}\n", app.generate_current());
+            output = self.typing(&command, &typed).await?;
+        }
+        ensure!(output.status.success(), "{}", stderr(&output));
+        Ok(())
+    }
+
+    /// Runs a command of words without blanks, with lines on its stdin.
+    pub(crate) async fn typing(&self, command: &str, typed: &str) -> anyhow::Result<Output> {
+        let mut child = tokio::process::Command::new(&self.cluster.program)
+            .arg("--data")
+            .arg(&self.cluster.plan.data)
+            .args(["ctl", "--json", "--token-file"])
+            .arg(self.cluster.path(self.name))
+            .args(command.split(' '))
+            .stdin(Stdio::piped())
+            .stdout(Stdio::piped())
+            .stderr(Stdio::piped())
+            .spawn()?;
+        child
+            .stdin
+            .take()
+            .context("a pipe")?
+            .write_all(typed.as_bytes())
+            .await?;
+        Ok(child.wait_with_output().await?)
+    }
+
+    pub(crate) async fn ctl(&self, command: &str) -> anyhow::Result<Value> {
+        let output = self.typing(command, "").await?;
+        ensure!(
+            output.status.success(),
+            "{}: {command}: {}",
+            self.name,
+            stderr(&output)
+        );
+        Ok(serde_json::from_slice(&output.stdout)?)
+    }
+
+    pub(crate) fn token(&self) -> anyhow::Result<String> {
+        Ok(std::fs::read_to_string(self.cluster.path(self.name))?
+            .trim()
+            .to_owned())
+    }
+}
+
+/// The first officer asks, and the second approves.
+pub(crate) async fn both([first, second]: &[Person<'_>; 2], command: &str) -> anyhow::Result<()> {
+    let asked = first.ctl(command).await?;
+    let request = asked["request"].as_str().or(asked["waits"]["request"].as_str());
+    let request = request.with_context(|| format!("one officer did `{command}` alone: {asked}"))?;
+    ensure!(second.ctl(&format!("approval approve {request}")).await?["done"] == true);
+    Ok(())
+}
+
+/// Runs a command of words without blanks with the operators' token.
+pub(crate) async fn ops(cluster: &Cluster, command: &str) -> anyhow::Result<Value> {
+    cluster.ctl(&command.split(' ').collect::<Vec<_>>()).await
+}
+
+/// Fails unless it failed with these words.
+pub(crate) fn refused<T: std::fmt::Debug>(outcome: anyhow::Result<T>, words: &str) -> anyhow::Result<()> {
+    let outcome = outcome.map_err(|error| format!("{error:#}"));
+    ensure!(
+        outcome.as_ref().is_err_and(|why| why.contains(words)),
+        "not refused with `{words}`: {outcome:?}"
+    );
+    Ok(())
+}
+
+pub(crate) fn stderr(output: &Output) -> String {
+    String::from_utf8_lossy(&output.stderr).into_owned()
+}
+
+pub(crate) fn rows(list: &Value) -> impl Iterator<Item = &Value> {
+    list.as_array().into_iter().flatten()
+}

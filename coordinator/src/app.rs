@@ -4,6 +4,7 @@
 //! Down: the shutdown token ends all tasks; the endpoint is closed last, so that others hear of it.
 
 pub(crate) mod accept;
+mod backup_watch;
 mod clock_watch;
 mod leader_tasks;
 mod maintenance;
@@ -29,6 +30,7 @@ use self::{leader_tasks::LeaderTasks, maintenance::Maintenance};
 use crate::{
     clock::CentreClock,
     config::{self, CoordinatorSettings},
+    console,
     data_dir::{founding_file, members_file::MembersFile},
     gateway::Gateway,
     http::{self, Listener},
@@ -210,11 +212,17 @@ fn serve(
         metrics,
         uploads: Arc::new(tokio::sync::Semaphore::new(settings.ops.uploads_max)),
         uploads_max: settings.ops.uploads_max,
+        caches: Arc::default(),
         limits: Arc::default(),
         own_url: own_url.as_str().into(),
     };
     let router = http::router(&service, Duration::from_millis(settings.ops.read_timeout_ms));
     tasks.spawn("ops", listener.serve(router, tasks.child_token()));
+    console::start(&service, &settings.console, &settings.ops, tasks);
+    tasks.spawn(
+        "backup-watch",
+        backup_watch::run(centre.clone(), data.to_owned(), tasks.child_token()),
+    );
     let leader_tasks = LeaderTasks {
         centre: centre.clone(),
         cluster_key: cluster_key.clone(),

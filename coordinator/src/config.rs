@@ -7,7 +7,7 @@ use daemon::{LogSettings, Settings, SettingsError};
 use serde::{Deserialize, Serialize};
 use store::disk::Reserve;
 
-use crate::{gateway::GatewaySettings, http::OpsSettings, raft::RaftSettings};
+use crate::{console::ConsoleSettings, gateway::GatewaySettings, http::OpsSettings, raft::RaftSettings};
 
 /// The file in the data directory.
 pub const CONFIG_FILE: &str = "coordinator.toml";
@@ -28,6 +28,8 @@ pub struct CoordinatorSettings {
     pub link: LinkSettings,
     /// The ops API.
     pub ops: OpsSettings,
+    /// The board's pages.
+    pub console: ConsoleSettings,
     /// What nodes may do.
     pub gateway: GatewaySettings,
     /// Raft's times and bounds.
@@ -45,6 +47,7 @@ impl Default for CoordinatorSettings {
             cluster_key_file: PathBuf::new(),
             link: LinkSettings::default(),
             ops: OpsSettings::default(),
+            console: ConsoleSettings::default(),
             gateway: GatewaySettings::default(),
             raft: RaftSettings::default(),
             disk: DiskSettings::default(),

@@ -12,7 +12,7 @@ mod tests;
 use serde::{Deserialize, Serialize};
 
 pub use listener::{Listener, ListenerError};
-pub(crate) use router::router;
+pub(crate) use {body::read as read_body, listener::TlsSource, problem::status_of, router::router};
 
 /// The ops API's settings.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

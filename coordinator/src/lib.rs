@@ -2,7 +2,8 @@
 //! the program `pariksha-coordinator`.
 //!
 //! One direction: [`cli`] builds [`app`], which builds [`raft`] (the `Centre`), the [`gateway`] for nodes and the `service` for people
-//! around it; [`http`] serves the service as the ops API. The gateway and the service read the state and propose commands; only `raft` names openraft.
+//! around it; [`http`] serves the service as the ops API, and [`console`] as pages.
+//! The gateway and the service read the state and propose commands; only `raft` names openraft.
 //! They share `keys` (the cluster's secrets), `scoring`, and [`sessions`] (what nodes last reported).
 
 pub mod app;
@@ -10,6 +11,7 @@ mod blocking_stream;
 pub mod cli;
 pub mod clock;
 pub mod config;
+pub mod console;
 mod data_dir;
 pub mod gateway;
 #[cfg(test)]

@@ -13,7 +13,9 @@ use protocol::{
 };
 use state::State;
 
-pub(crate) use self::sittings::{count, district_terms, lost_sittings, sittings};
+pub(crate) use self::sittings::{
+    count, district_terms, lost_sittings, sittings, sittings_and_batches, uncounted_sittings,
+};
 
 /// Candidates that are looked at under one lock of the state, so that applying never waits long.
 pub(crate) const CANDIDATES_AT_ONCE: usize = 500;
@@ -55,6 +57,10 @@ pub(crate) fn papers(state: &State) -> Vec<PaperRow> {
         blob: row.blob.to_string(),
         released: state.is_released(paper),
         key_version: row.key_version.0,
+        release_at: state
+            .schedule(paper)
+            .filter(|_| !state.is_released(paper))
+            .map(|row| row.at.0),
         withdrawn: state.withdrawal(paper).is_some(),
     };
     state.papers().map(row).collect()

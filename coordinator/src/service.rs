@@ -10,9 +10,10 @@ mod answer_key;
 mod approvals;
 mod attendance;
 mod audit;
-mod blocking;
+pub(crate) mod blocking;
 mod bundle;
 mod ca;
+mod cache;
 mod caller;
 mod candidates;
 mod certificates;
@@ -31,9 +32,11 @@ mod lookup;
 mod machines;
 mod marks;
 mod metrics;
+mod overview;
 mod place;
 mod preview;
 mod probes;
+mod problems;
 mod progress;
 mod publish;
 mod receipts;
@@ -48,6 +51,7 @@ mod sign_in;
 mod sitting_detail;
 mod sittings;
 mod status;
+mod troubled;
 mod unsealed;
 mod upgrade;
 mod verdicts;
@@ -91,6 +95,7 @@ pub(crate) struct Service {
     pub(crate) staleness: Staleness,
     pub(crate) uploads: Arc<Semaphore>,
     pub(crate) uploads_max: usize,
+    pub(crate) caches: Arc<cache::Caches>,
     pub(crate) limits: Arc<limits::Limits>,
     /// This coordinator's own address for operators.
     pub(crate) own_url: Arc<str>,
@@ -137,7 +142,12 @@ impl Service {
         })
     }
 
-    fn now(&self) -> Instant {
+    /// Without a leader, nothing can be changed.
+    pub(crate) fn has_leader(&self) -> bool {
+        self.centre.leader().is_some() && self.centre.hears_majority()
+    }
+
+    pub(crate) fn now(&self) -> Instant {
         Instant(self.clock.wall_ms())
     }
 

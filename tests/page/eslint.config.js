@@ -54,4 +54,6 @@ export default [
     rules: { "no-var": "off", "prefer-template": "off", "require-unicode-regexp": "off", "no-unused-vars": ["error", { caughtErrors: "none" }] },
   },
   { files: ["**/*.mjs"], languageOptions: { ecmaVersion, sourceType: "module", globals: globals.node }, linterOptions, rules },
+  // Parts of them run in the page.
+  { files: ["tests/browser/**/*.mjs"], languageOptions: { globals: globals.browser } },
 ];

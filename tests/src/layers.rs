@@ -34,3 +34,14 @@ fn neither_service_uses_http_types_and_the_centres_names_no_command() {
     assert!(!in_module("coordinator/src/http", &http).is_empty());
     assert!(!in_module("coordinator/src/http", &["parikshactl"]).is_empty());
 }
+
+#[test]
+fn the_console_reaches_the_state_only_through_operations() {
+    assert_eq!(
+        in_module(
+            "coordinator/src/console",
+            &["state::", "service.centre", "raft::"]
+        ),
+        [""; 0]
+    );
+}

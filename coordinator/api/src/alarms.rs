@@ -241,6 +241,18 @@ pub enum AlarmKind {
     },
     /// Somebody started a copy of a node's machine.
     NodeRunsTwice,
+    /// Only in the overview: a district is cut off or lags, and a sitting there is open or opens within 30 minutes.
+    DistrictNotKnown,
+    /// Only in the overview: a node cannot serve candidates at such a time.
+    NodeNotReady {
+        /// In the node's own words.
+        reasons: Vec<String>,
+    },
+    /// Only in the overview: the paper of such a sitting will not be released in time.
+    PaperNotReleased {
+        /// The paper's version, such as `1v1`.
+        paper: String,
+    },
     /// A kind of a later version, with its fields as they came.
     #[serde(untagged)]
     #[schemars(skip)]
@@ -321,6 +333,7 @@ impl AlarmKind {
             | Self::CutBeforeStart { .. }
             | Self::CutWhileSitting { .. }
             | Self::NoAnswers { .. }
+            | Self::PaperNotReleased { .. }
             | Self::SittingNotDelivered { .. } => Severity::Critical,
             Self::LogIncident { .. }
             | Self::NearLimit { .. }
@@ -338,6 +351,8 @@ impl AlarmKind {
             | Self::NodeSilent { .. }
             | Self::Unreplicated { .. }
             | Self::NodeRunsTwice
+            | Self::DistrictNotKnown
+            | Self::NodeNotReady { .. }
             | Self::Unknown(_) => Severity::Warning,
         }
     }

@@ -41,7 +41,8 @@ pub use incidents::{IncidentRow, SeeIncidents};
 pub use input::{InputError, input_errors};
 pub use keys::{CHANGES_NAMED_MAX, KeyChange, KeyCorrected, KeyEffect, KeyPreview, MarksChange, ScoreAgain};
 pub use marks::{
-    ChangedMark, MarkedQuestion, MarkingRow, MarksTaken, MarksWithdrawn, SetTolerance, SittingItem,
+    ChangedMark, MarkedQuestion, MarkingRow, MarksTaken, MarksWithdrawn, NewMark, ScriptToMark, SetTolerance,
+    SittingItem,
 };
 pub use operation::{Body, BodyKind, Method, Operation, Output, Reply, Spec, Upload, Visit};
 pub use operations::{

@@ -104,3 +104,36 @@ pub struct SetTolerance {
     /// By how many marks two markers may differ, as decimal text.
     pub tolerance: String,
 }
+
+/// One answer for a marker, without its candidate.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+pub struct ScriptToMark {
+    /// Names it when its mark is given.
+    pub ticket: String,
+    /// What the candidate wrote.
+    pub response: String,
+    /// What the item is worth, as decimal text.
+    pub max: String,
+    /// What this person gave it before.
+    pub marks: Option<String>,
+    /// For a moderator, what the two markers gave.
+    pub differing: Vec<String>,
+    /// How often its mark was given or changed.
+    pub revision: u32,
+    /// How many answers to the item this person has marked.
+    pub marked: usize,
+}
+
+/// The mark for one answer.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct NewMark {
+    /// As it came with the answer.
+    pub ticket: String,
+    /// From 0 to `max`, as decimal text.
+    pub marks: String,
+    /// As it came with the answer. The item's worth may have changed since.
+    pub max: String,
+    /// As it came with the answer, so that an old page undoes no correction.
+    pub revision: u32,
+}

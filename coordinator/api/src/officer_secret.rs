@@ -10,6 +10,11 @@ pub fn new() -> String {
     format!("pkof1-{}", hex::encode(rand::random::<[u8; 32]>()))
 }
 
+/// The secret of a new named token.
+pub fn new_token() -> String {
+    format!("pkt1-{}", hex::encode(rand::random::<[u8; 32]>()))
+}
+
 /// The hash of a secret as its officer tells it to others. The last four digits show when one was mistyped: nobody could ever
 /// act as an officer whose hash is wrong.
 pub fn encode_hash(secret_hash: &Hash) -> String {

@@ -13,6 +13,7 @@ pub mod logs;
 pub mod machines;
 pub mod marks;
 pub mod monitoring;
+pub mod overview;
 pub mod papers;
 pub mod results;
 pub mod sittings;
@@ -25,9 +26,10 @@ where
     V: monitoring::Visitor + machines::Visitor + districts::Visitor + papers::Visitor,
     V: sittings::Visitor + results::Visitor + marks::Visitor + logs::Visitor,
     V: approvals::Visitor + candidates::Visitor + changes::Visitor,
-    V: accounts::Visitor + audit::Visitor,
+    V: accounts::Visitor + audit::Visitor + overview::Visitor,
 {
     monitoring::Visitor::visit_all(visitor);
+    overview::Visitor::visit_all(visitor);
     machines::Visitor::visit_all(visitor);
     districts::Visitor::visit_all(visitor);
     candidates::Visitor::visit_all(visitor);

@@ -21,6 +21,8 @@ pub enum Permission {
     Candidates,
     /// A district's feed as a file.
     Bundles,
+    /// Taking a problem on. The role `district` does so only in its own districts.
+    Respond,
     /// Uploading and checking papers.
     Content,
     /// Reading scripts and giving marks. A marker does so only under their own name.
@@ -54,7 +56,7 @@ impl Permission {
             Self::Status => &[Viewer, District, Officer, Engineer, Auditor],
             Self::Monitor => &[Viewer, Officer, Engineer, Auditor],
             Self::Candidates => &[District, Officer, Auditor],
-            Self::Bundles => &[District, Officer, Engineer],
+            Self::Bundles | Self::Respond => &[District, Officer, Engineer],
             Self::Content => &[Content, Officer],
             Self::Marking => &[Marker, Officer],
             Self::Records | Self::Results => &[Officer, Auditor],

@@ -210,4 +210,7 @@ pub struct Difference {
     pub candidate: u32,
     /// What does not balance, in a sentence.
     pub what: String,
+    /// Whether it only says that the sitting as a whole must be scored.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub needs_scoring: bool,
 }

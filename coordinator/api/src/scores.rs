@@ -73,6 +73,12 @@ pub struct AnalysisRow {
     pub districts: BTreeMap<u16, String>,
     /// One report for each item of the paper.
     pub items: Vec<ItemReport>,
+    /// How many candidates have each total, rounded down to whole marks.
+    #[serde(default)]
+    pub totals: BTreeMap<i64, u32>,
+    /// By item, how its question begins and, after the close, what its key accepts. Only accounts and named tokens get these.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub questions: BTreeMap<u16, (String, Option<String>)>,
     /// What a reader of the analysed scores must know.
     #[serde(default)]
     pub warnings: Vec<ScoreWarning>,

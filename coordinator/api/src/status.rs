@@ -44,13 +44,15 @@ pub struct CandidateCounts {
     pub submitted: u64,
 }
 
-/// How far the candidates of one sitting are. The last three add up to the first.
+/// How far the candidates of one sitting are. `not_begun`, `open` and `handed_in` add up to `expected`.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct SittingCounts {
     /// Those whom the sitting is for.
     pub expected: u64,
     /// Those who have not begun, as far as the centre has heard.
     pub not_begun: u64,
+    /// Those of `not_begun` who have signed in.
+    pub waiting: u64,
     /// Those who have begun and not handed in.
     pub open: u64,
     /// By themselves, by an invigilator or by the deadline.
@@ -148,6 +150,9 @@ pub struct CoordinatorRow {
     pub up: bool,
     /// The last change that it has applied, as far as it could be asked.
     pub applied: Option<u64>,
+    /// How long it has lacked a change that another has applied.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub lag_seconds: Option<u64>,
     /// Whether it is the Raft leader.
     pub leader: bool,
     /// False while a new coordinator catches up.

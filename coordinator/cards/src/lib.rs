@@ -10,7 +10,4 @@
 pub mod fonts;
 pub mod output;
 pub mod press;
-mod qr;
 mod soft_break;
-mod when;
-mod words;

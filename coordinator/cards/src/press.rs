@@ -4,7 +4,7 @@
 mod data;
 mod world;
 
-use papers::cards::{Card, Sheet};
+use papers::cards::{words, Card, Sheet};
 use typst::{
     Library, LibraryExt, diag::SourceDiagnostic, ecow::EcoVec, foundations::Bytes, layout::PagedDocument,
     syntax::Source, utils::LazyHash,
@@ -14,7 +14,6 @@ use typst_pdf::PdfOptions;
 use self::world::Desk;
 use crate::{
     fonts::{FontError, Fonts, Place},
-    words,
 };
 
 /// Cards of one document.

@@ -216,10 +216,7 @@ pub(super) async fn tokens(command: TokenCommand, client: &Client, output: &Outp
             out,
             officer,
         } => {
-            let (client, secret) = (
-                officer.on(client)?,
-                format!("pkt1-{}", hex::encode(rand::random::<[u8; 32]>())),
-            );
+            let (client, secret) = (officer.on(client)?, ops_api::officer_secret::new_token());
             files::create_new(
                 &out,
                 format!("{secret}\n").as_bytes(),

@@ -102,7 +102,7 @@ async fn approve(
         }
         (None, _) => None,
     };
-    if pending.preview.is_some() || !pending.key_changes.is_empty() {
+    if pending.preview.is_some() || pending.warning.is_some() || !pending.key_changes.is_empty() {
         output.note(&in_full(&pending));
         if !output.agreed("Approve this?") {
             return Err(Failure::Other("nothing was approved".into()));
@@ -126,6 +126,12 @@ fn in_full(request: &PendingRequest) -> String {
     let mut lines = vec![format!("{} asks for {}", request.by, details(request))];
     lines.extend(request.preview.as_ref().map(sittings::view::preview));
     lines.extend(request.key_changes.iter().map(key_change));
+    lines.extend(
+        request
+            .warning
+            .iter()
+            .map(|warning| format!("WARNING: {warning}")),
+    );
     lines.join("\n")
 }
 

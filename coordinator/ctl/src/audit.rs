@@ -101,6 +101,10 @@ pub(super) async fn run(command: AuditCommand, client: &Client, output: &Output)
             })
         }
         AuditCommand::Export { out: None } => download(client, |bytes| output.data(bytes)).await,
+        AuditCommand::Export { out: Some(path) } if path.is_file() => Err(Failure::Usage(format!(
+            "{} exists. An earlier export is evidence, so give another name",
+            path.display()
+        ))),
         AuditCommand::Export { out: Some(path) } => {
             let mut file = NewFile::create(&path)?;
             download(client, |bytes| file.write(bytes)).await?;

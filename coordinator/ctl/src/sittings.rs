@@ -163,6 +163,10 @@ fn describe(warning: &PlanWarning, row: &SittingRow) -> String {
             "no node has joined in {}, so nobody can sit there yet; invite one with parikshactl node invite",
             districts.join(", ")
         ),
+        PlanWarning::PaperKnown => format!(
+            "paper {} was used before: its questions may be known, and accounts see no results of it until this sitting is over",
+            row.paper
+        ),
         PlanWarning::Unknown => "the centre has a warning that needs a newer parikshactl".to_owned(),
     }
 }

@@ -136,7 +136,7 @@ fn minutes(duration_ms: u32, extra_permille: u16) -> u32 {
 }
 
 /// The code as it is typed most easily: `ABCD-EFGH-JKLM-NPQR`.
-fn in_groups(code: &str) -> String {
+pub fn in_groups(code: &str) -> String {
     let letters: Vec<char> = code.chars().collect();
     let groups = letters.chunks(CODE_GROUP).map(|group| group.iter().collect());
     groups.collect::<Vec<String>>().join("-")

@@ -10,7 +10,7 @@ const FRAME: [(&str, &str); 2] = [
     ("preview.js", include_str!("preview/preview.js")),
 ];
 /// The `Content-Security-Policy` to serve the files with: as a node has it, without the district's other nodes.
-pub const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; \
+pub const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self' blob:; \
                       img-src 'self' data: blob:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
 /// The files of one paper's preview.
@@ -26,13 +26,21 @@ impl Preview {
 
     /// The content type and bytes of the file at a relative path; the empty path is the page itself.
     pub fn file(&self, name: &str) -> Option<(&'static str, &[u8])> {
-        let bytes = match FRAME.iter().find(|(own, _)| *own == name) {
-            Some((_, text)) => text.as_bytes(),
-            None if name == PAPER => &self.paper_json,
-            None => page::file(name)?.plain,
-        };
-        Some((content_type(name), bytes))
+        if name == PAPER {
+            Some((content_type(name), &self.paper_json))
+        } else {
+            page_file(name)
+        }
     }
+}
+
+/// The files that are the same for every paper. Without a [`Preview`], the page takes its paper from a `blob:` address after its `#`.
+pub fn page_file(name: &str) -> Option<(&'static str, &'static [u8])> {
+    let bytes = match FRAME.iter().find(|(own, _)| *own == name) {
+        Some((_, text)) => text.as_bytes(),
+        None => page::file(name)?.plain,
+    };
+    Some((content_type(name), bytes))
 }
 
 fn content_type(name: &str) -> &'static str {

@@ -140,6 +140,15 @@ pub struct DistrictReport {
     pub not_reached: u32,
 }
 
+impl ItemReport {
+    /// Whether weak candidates did better on it than strong ones, as they do when its key is wrong.
+    pub fn is_doubtful(&self) -> bool {
+        self.item_rest
+            .as_ref()
+            .is_some_and(|correlation| correlation.starts_with('-'))
+    }
+}
+
 impl Groups {
     /// From every candidate's total. With fewer than two candidates there are no groups.
     pub fn of(mut totals: Vec<Rank>) -> Self {
@@ -212,6 +221,20 @@ impl Analysis {
 
     /// The same with [`GivenReport::words`] for pairs, and for options that the paper has in another order than its file.
     pub fn report_in_words(&self, paper: &Paper, key: &AnswerKey) -> Vec<ItemReport> {
+        self.worded(paper, key, is_reordered)
+    }
+
+    /// The same with words for every item, for a reader who does not have the paper's file at hand.
+    pub fn report_all_in_words(&self, paper: &Paper, key: &AnswerKey) -> Vec<ItemReport> {
+        self.worded(paper, key, |_, _| true)
+    }
+
+    fn worded(
+        &self,
+        paper: &Paper,
+        key: &AnswerKey,
+        needs_words: fn(&Item, &ItemKey) -> bool,
+    ) -> Vec<ItemReport> {
         let wording = Wording {
             languages: &paper.languages,
         };
@@ -221,7 +244,7 @@ impl Analysis {
             let Some((item, key)) = item.zip(key.items.get(&report.item)) else {
                 continue;
             };
-            if is_reordered(item, key) {
+            if needs_words(item, key) {
                 for given in &mut report.given {
                     given.words = sums
                         .given

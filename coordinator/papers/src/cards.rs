@@ -4,6 +4,9 @@
 
 mod job;
 mod language;
+pub mod qr;
+pub mod when;
+pub mod words;
 
 use std::fmt;
 

@@ -16,12 +16,13 @@ use store::whole_file;
 use upkeep::{Package, block_on, centre::Reachability};
 
 use super::{
-    Run, doctor, init, local_client,
+    Run, init, local_client,
     place::Place,
     recover,
     setup::{self, Reached},
 };
 use crate::{
+    data_dir::BACKUP_MARK,
     keys::{authority, backup_file, cluster_key::ClusterKey, own_certificates::IDENTITY_DIRECTORY},
     raft::{self, RaftSettings, Restored},
 };
@@ -99,7 +100,7 @@ pub(super) fn backup(Backup { run, out }: &Backup) -> Result<()> {
         .context("no backup was made")?;
     fs::rename(&part, &out)?;
     whole_file::sync_parent(&out)?;
-    whole_file::replace(&run.data.join(doctor::BACKUP_MARK), b"")?;
+    whole_file::replace(&run.data.join(BACKUP_MARK), b"")?;
     let size = fs::metadata(&out)?.len().div_ceil(1024);
     Ok(stdout::line(format_args!(
         "{} is written ({size} KiB), and was restored as a check: {}.\n{NOT_IN_IT}",

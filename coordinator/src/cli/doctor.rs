@@ -18,6 +18,7 @@ use upkeep::{
 use super::{Run, local_client};
 use crate::{
     config::CoordinatorSettings,
+    data_dir::BACKUP_MARK,
     keys::{cluster_key::ClusterKey, own_certificates::IDENTITY_DIRECTORY},
     service::RECOMMENDED_COORDINATORS,
 };
@@ -26,9 +27,6 @@ const PACKAGE: Package = Package::COORDINATOR;
 
 /// Alarms that are shown at most.
 const ALARMS_MAX: usize = 10;
-
-/// In the data directory: says by its time when the last backup was made here.
-pub(super) const BACKUP_MARK: &str = "last-backup";
 
 /// An older backup is worth a look.
 const BACKUP_DAYS_MAX: i64 = 7;

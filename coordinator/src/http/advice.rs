@@ -19,7 +19,7 @@ pub(super) fn add_alarm_sentences(output: &mut dyn Any) {
 pub(super) fn advice(remedy: &Remedy) -> String {
     let list = |things: &str| format!("parikshactl {things} list shows them");
     match remedy {
-        Remedy::GiveToken => "give it as `Authorization: Bearer ...`; ops.json holds it. With an account: parikshactl login NAME".into(),
+        Remedy::GiveToken => "sign in with parikshactl login NAME. A program gives an approved token, or that of ops.json, as `Authorization: Bearer ...`".into(),
 Remedy::SignIn => "the command is parikshactl login NAME".into(),
 Remedy::ListAccounts => list("account"),
 Remedy::ListTokens => list("token"),

@@ -2,16 +2,15 @@
 
 use std::time::Duration;
 
-use axum::{
-    body::{Body, Bytes},
-    http::StatusCode,
-};
+use axum::body::{Body, Bytes};
 use http_body_util::{BodyExt, LengthLimitError, Limited};
-use ops_api::{BodyKind, JSON_BYTES_MAX, UPLOAD_BYTES_MAX};
+use ops_api::{BodyKind, JSON_BYTES_MAX, Permission, Spec, UPLOAD_BYTES_MAX};
 use tokio::sync::OwnedSemaphorePermit;
 
-use super::problem::Problem;
 use crate::service::{ErrorKind, Service, ServiceError};
+
+/// Enough for a sign-in.
+const ANONYMOUS_BYTES_MAX: usize = 16 * 1024;
 
 /// An uploaded file, which holds its permit for as long as it is in memory.
 struct Upload {
@@ -25,15 +24,19 @@ impl AsRef<[u8]> for Upload {
     }
 }
 
-/// The body of an operation that declares this kind.
-pub(super) async fn read(
+/// The body of an operation, of the kind that it declares. Unknown callers get little room and time.
+pub(crate) async fn read(
     service: &Service,
     body: Body,
-    kind: Option<BodyKind>,
+    spec: Spec,
     silence: Duration,
-) -> Result<Bytes, Problem> {
-    Ok(match kind {
+) -> Result<Bytes, ServiceError> {
+    Ok(match spec.body {
         None => Bytes::new(),
+        Some(_) if spec.permission == Permission::Anyone => {
+            let read = tokio::time::timeout(silence, read_bounded(body, ANONYMOUS_BYTES_MAX, silence));
+            read.await.map_err(|_| too_slow())??.into()
+        }
         Some(BodyKind::Json) => read_bounded(body, JSON_BYTES_MAX, silence).await?.into(),
         Some(BodyKind::Upload) => Bytes::from_owner(Upload {
             _permit: service.upload_permit()?,
@@ -42,8 +45,15 @@ pub(super) async fn read(
     })
 }
 
-/// A body may take any time while it keeps coming: only a caller that has shown the token gets here.
-async fn read_bounded(body: Body, max: usize, silence: Duration) -> Result<Vec<u8>, Problem> {
+fn too_slow() -> ServiceError {
+    ServiceError::new(
+        ErrorKind::TooSlow,
+        "the body stopped coming; send it again over a better connection",
+    )
+}
+
+/// A body may take any time while it keeps coming.
+async fn read_bounded(body: Body, max: usize, silence: Duration) -> Result<Vec<u8>, ServiceError> {
     let mut bytes = Vec::new();
     let mut body = Limited::new(body, max);
     loop {
@@ -52,15 +62,12 @@ async fn read_bounded(body: Body, max: usize, silence: Duration) -> Result<Vec<u
             Ok(Some(Ok(frame))) => bytes.extend_from_slice(&frame.into_data().unwrap_or_default()),
             Ok(Some(Err(error))) if error.is::<LengthLimitError>() => {
                 let message = format!("the body is longer than {max} bytes; split it");
-                return Err(ServiceError::new(ErrorKind::TooLarge, message).into());
+                return Err(ServiceError::new(ErrorKind::TooLarge, message));
             }
             Ok(Some(Err(error))) => {
-                return Err(ServiceError::bad_request(format!("the body broke off: {error}")).into());
+                return Err(ServiceError::bad_request(format!("the body broke off: {error}")));
             }
-            Err(_) => {
-                let detail = "the body stopped coming; send it again over a better connection";
-                return Err(Problem::new(StatusCode::REQUEST_TIMEOUT, "too-slow", detail));
-            }
+            Err(_) => return Err(too_slow()),
         }
     }
 }
@@ -69,7 +76,6 @@ async fn read_bounded(body: Body, max: usize, silence: Duration) -> Result<Vec<u
 mod tests {
     use std::convert::Infallible;
 
-    use axum::response::IntoResponse;
     use futures::{StreamExt, stream};
 
     use super::*;
@@ -78,13 +84,12 @@ mod tests {
     async fn a_body_that_stops_coming_is_too_slow_and_a_long_one_too_large() {
         let pieces = || stream::iter(["ab", "cd"]).map(Ok::<_, Infallible>);
         let silence = Duration::from_millis(50);
-        let status =
-            |read: Result<Vec<u8>, Problem>| read.map_err(|problem| problem.into_response().status());
+        let status = |read: Result<Vec<u8>, ServiceError>| read.map_err(|problem| problem.kind);
         let whole = read_bounded(Body::from_stream(pieces()), 4, silence).await;
         assert_eq!(status(whole), Ok("abcd".into()));
         let long = read_bounded(Body::from_stream(pieces()), 3, silence).await;
-        assert_eq!(status(long), Err(StatusCode::PAYLOAD_TOO_LARGE));
+        assert_eq!(status(long), Err(ErrorKind::TooLarge));
         let stalled = read_bounded(Body::from_stream(pieces().chain(stream::pending())), 4, silence).await;
-        assert_eq!(status(stalled), Err(StatusCode::REQUEST_TIMEOUT));
+        assert_eq!(status(stalled), Err(ErrorKind::TooSlow));
     }
 }

@@ -1,4 +1,4 @@
-//! The API's socket: TLS, HTTP/1.1, a bounded number of connections, bounded headers, and an end in order.
+//! A socket of the API or the console: TLS, HTTP/1.1, a bounded number of connections, bounded headers, and an end in order.
 
 use std::{io, net::SocketAddr, sync::Arc, time::Duration};
 
@@ -10,8 +10,14 @@ use hyper_util::{
     service::TowerToHyperService,
 };
 use link::https::InUse;
-use tokio::{net::TcpListener, sync::Semaphore, task::JoinSet, time::timeout};
-use tokio_rustls::TlsAcceptor;
+use tokio::{
+    io::{AsyncRead, AsyncWrite},
+    net::TcpListener,
+    sync::Semaphore,
+    task::JoinSet,
+    time::timeout,
+};
+use tokio_rustls::{TlsAcceptor, rustls::ServerConfig};
 
 /// How long a TLS handshake may take.
 const HANDSHAKE_WITHIN: Duration = Duration::from_secs(10);
@@ -37,10 +43,13 @@ pub enum ListenerError {
     },
 }
 
+/// Gives the TLS settings for the next connection, which change when a certificate is renewed.
+pub(crate) type TlsSource = Box<dyn Fn() -> Arc<ServerConfig> + Send + Sync>;
+
 /// A bound socket with its TLS settings.
 pub struct Listener {
     socket: TcpListener,
-    tls: InUse,
+    tls: Option<TlsSource>,
     connections: Arc<Semaphore>,
     header_within: Duration,
 }
@@ -61,12 +70,27 @@ impl Listener {
             address: address.to_owned(),
             source,
         })?;
-        Ok(Self {
+        Ok(Self::new(
+            socket,
+            Some(Box::new(move || tls.now())),
+            connections_max,
+            header_within,
+        ))
+    }
+
+    /// Without `tls` it serves plain HTTP.
+    pub(crate) fn new(
+        socket: TcpListener,
+        tls: Option<TlsSource>,
+        connections_max: usize,
+        header_within: Duration,
+    ) -> Self {
+        Self {
             socket,
             tls,
             connections: Arc::new(Semaphore::new(connections_max)),
             header_within,
-        })
+        }
     }
 
     /// The address that was bound, with the real port.
@@ -86,12 +110,15 @@ impl Listener {
             let Some((socket, place)) = accepted else {
                 continue;
             };
-            let tls = TlsAcceptor::from(self.tls.now());
+            let tls = self.tls.as_ref().map(|settings| TlsAcceptor::from(settings()));
             let Ok(peer) = socket.peer_addr() else { continue };
             let (router, stop) = (router.clone(), stop.clone());
             let header_within = self.header_within;
             connections.spawn(async move {
                 let _place = place;
+                let Some(tls) = tls else {
+                    return serve_connection(socket, peer, router, header_within, stop).await;
+                };
                 let Ok(Ok(stream)) = timeout(HANDSHAKE_WITHIN, tls.accept(socket)).await else {
                     return;
                 };
@@ -124,7 +151,7 @@ impl Listener {
 }
 
 async fn serve_connection(
-    stream: tokio_rustls::server::TlsStream<tokio::net::TcpStream>,
+    stream: impl AsyncRead + AsyncWrite + Unpin,
     peer: SocketAddr,
     router: Router,
     header_within: Duration,

@@ -36,27 +36,33 @@ impl Problem {
     }
 }
 
+/// The status of an error, and the last part of its problem's type.
+pub(crate) fn status_of(kind: ErrorKind) -> (StatusCode, &'static str) {
+    match kind {
+        ErrorKind::TooSlow => (StatusCode::REQUEST_TIMEOUT, "too-slow"),
+        ErrorKind::BadRequest => (StatusCode::BAD_REQUEST, "bad-request"),
+        ErrorKind::TokenInvalid => (StatusCode::UNAUTHORIZED, "token-invalid"),
+        ErrorKind::OfficerTokenInvalid => (StatusCode::UNAUTHORIZED, "officer-token-invalid"),
+        ErrorKind::SignInRefused => (StatusCode::UNAUTHORIZED, "sign-in-refused"),
+        ErrorKind::Forbidden => (StatusCode::FORBIDDEN, "forbidden"),
+        ErrorKind::RateLimited => (StatusCode::TOO_MANY_REQUESTS, "too-many-requests"),
+        ErrorKind::NotFound => (StatusCode::NOT_FOUND, "not-found"),
+        ErrorKind::Conflict => (StatusCode::CONFLICT, "conflict"),
+        ErrorKind::Full => (StatusCode::CONFLICT, "full"),
+        ErrorKind::TooLarge => (StatusCode::PAYLOAD_TOO_LARGE, "too-large"),
+        ErrorKind::Invalid => (StatusCode::UNPROCESSABLE_ENTITY, "invalid"),
+        ErrorKind::InputHasErrors => (StatusCode::UNPROCESSABLE_ENTITY, "input-has-errors"),
+        ErrorKind::Fault => (StatusCode::INTERNAL_SERVER_ERROR, "fault"),
+        ErrorKind::OutcomeUnknown => (StatusCode::INTERNAL_SERVER_ERROR, "outcome-unknown"),
+        ErrorKind::Unavailable => (StatusCode::SERVICE_UNAVAILABLE, "unavailable"),
+        ErrorKind::Removed => (StatusCode::SERVICE_UNAVAILABLE, REMOVED),
+        ErrorKind::DiskFull => (StatusCode::INSUFFICIENT_STORAGE, "disk-full"),
+    }
+}
+
 impl From<ServiceError> for Problem {
     fn from(error: ServiceError) -> Self {
-        let (status, slug) = match error.kind {
-            ErrorKind::BadRequest => (StatusCode::BAD_REQUEST, "bad-request"),
-            ErrorKind::TokenInvalid => (StatusCode::UNAUTHORIZED, "token-invalid"),
-            ErrorKind::OfficerTokenInvalid => (StatusCode::UNAUTHORIZED, "officer-token-invalid"),
-            ErrorKind::SignInRefused => (StatusCode::UNAUTHORIZED, "sign-in-refused"),
-            ErrorKind::Forbidden => (StatusCode::FORBIDDEN, "forbidden"),
-            ErrorKind::RateLimited => (StatusCode::TOO_MANY_REQUESTS, "too-many-requests"),
-            ErrorKind::NotFound => (StatusCode::NOT_FOUND, "not-found"),
-            ErrorKind::Conflict => (StatusCode::CONFLICT, "conflict"),
-            ErrorKind::Full => (StatusCode::CONFLICT, "full"),
-            ErrorKind::TooLarge => (StatusCode::PAYLOAD_TOO_LARGE, "too-large"),
-            ErrorKind::Invalid => (StatusCode::UNPROCESSABLE_ENTITY, "invalid"),
-            ErrorKind::InputHasErrors => (StatusCode::UNPROCESSABLE_ENTITY, "input-has-errors"),
-            ErrorKind::Fault => (StatusCode::INTERNAL_SERVER_ERROR, "fault"),
-            ErrorKind::OutcomeUnknown => (StatusCode::INTERNAL_SERVER_ERROR, "outcome-unknown"),
-            ErrorKind::Unavailable => (StatusCode::SERVICE_UNAVAILABLE, "unavailable"),
-            ErrorKind::Removed => (StatusCode::SERVICE_UNAVAILABLE, REMOVED),
-            ErrorKind::DiskFull => (StatusCode::INSUFFICIENT_STORAGE, "disk-full"),
-        };
+        let (status, slug) = status_of(error.kind);
         let detail = match &error.remedy {
             Some(remedy) => format!("{}; {}", error.message, advice(remedy)),
             None => error.message,

@@ -90,7 +90,7 @@ impl Route {
         let caller = service.admit(credentials(&head), self.spec).await?;
         let outcome = async {
             let parameters = self.parameters(&mut head).await?;
-            let body = body::read(&service, body, self.spec.body, read_timeout).await?;
+            let body = body::read(&service, body, self.spec, read_timeout).await?;
             Ok::<_, Problem>(respond(
                 (self.call)(service.clone(), caller, parameters, body).await?,
             ))

@@ -18,13 +18,30 @@ type Batches<'a> = BTreeMap<DistrictId, BTreeMap<&'a str, usize>>;
 
 /// The sittings of the districts that `sees` accepts, as if they had no others.
 pub(crate) fn sittings(state: &State, sees: impl Fn(DistrictId) -> bool) -> Vec<SittingRow> {
-    let batches = batches(state);
+    rows(state, sees, &batches(state))
+}
+
+/// The same without the walk over the roster, so `candidates` says nothing.
+pub(crate) fn uncounted_sittings(state: &State, sees: impl Fn(DistrictId) -> bool) -> Vec<SittingRow> {
+    rows(state, sees, &Batches::new())
+}
+
+/// All sittings, and how many candidates each batch has.
+pub(crate) fn sittings_and_batches(state: &State) -> (Vec<SittingRow>, BTreeMap<String, usize>) {
+    let (batches, mut sizes) = (batches(state), BTreeMap::new());
+    for (batch, count) in batches.values().flatten() {
+        *sizes.entry((*batch).to_owned()).or_default() += count;
+    }
+    (rows(state, |_| true, &batches), sizes)
+}
+
+fn rows(state: &State, sees: impl Fn(DistrictId) -> bool, batches: &Batches<'_>) -> Vec<SittingRow> {
     let rows = state.sittings().filter_map(|sitting| {
         let terms: Vec<_> = state
             .all_terms(sitting)
             .filter(|terms| sees(terms.district))
             .collect();
-        row(state, sitting, &terms, &batches)
+        row(state, sitting, &terms, batches)
     });
     rows.collect()
 }

@@ -19,6 +19,7 @@ use tokio::time::{Instant, sleep, timeout};
 
 use super::{
     centre::Centre,
+    centre::MemberRole,
     message::{Heartbeat, HeartbeatReply, LEVELS_SINCE, PEER_HEARTBEAT_SINCE, PeerRequest, PeerResponse},
     rollback_guard::{HeartbeatOutcome, RollbackGuard, judge},
     types::EntryId,
@@ -253,6 +254,22 @@ impl Centre {
                 .map(|(id, space)| disk_nearly_full(*id, space)),
         );
         alarms
+    }
+
+    /// Whether these are more than half of the voters. A leader that has lost its majority still takes itself for the leader.
+    pub fn is_majority(&self, ids: &[CoordinatorId]) -> bool {
+        let voters = self
+            .members()
+            .into_iter()
+            .filter(|member| member.role == MemberRole::Voter);
+        let (among, others): (Vec<_>, Vec<_>) = voters.partition(|member| ids.contains(&member.id));
+        among.len() > others.len()
+    }
+
+    /// Whether a majority has sent a heartbeat within the last seconds.
+    pub fn hears_majority(&self) -> bool {
+        let live = self.inner.others.live_peers().into_iter().map(|(id, _)| id);
+        self.is_majority(&live.chain([self.id()]).collect::<Vec<_>>())
     }
 
     /// The coordinators whose disks are nearly full.

@@ -48,6 +48,12 @@ impl Service {
             .await)
     }
 
+    /// Who somebody is, for a page that tells them of an error. It admits them to nothing, and audits nothing.
+    pub(crate) fn identify(&self, credentials: Credentials<'_>) -> Caller {
+        self.authenticate(credentials, Permission::SignedIn)
+            .unwrap_or(Caller::Anonymous(credentials.address))
+    }
+
     /// Checks the permission, and the limits of roles on the districts, markers and sittings that the parameters name.
     pub(super) async fn authorize(
         &self,

@@ -36,7 +36,7 @@ pub(super) fn of_centre(service: &Service, answered: &[CoordinatorId]) -> Vec<Al
         alarms.push(Alarm::new(AlarmKind::UpgradeUnfinished, Place::CENTRE));
     }
     let members = service.centre.members();
-    if service.centre.leader().is_none() {
+    if service.centre.leader().is_none() || !service.centre.is_majority(answered) {
         let kind = AlarmKind::NoLeader {
             answering: answered.len() as u64,
             members: members.len() as u64,

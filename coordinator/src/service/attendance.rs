@@ -91,8 +91,15 @@ impl Attendance {
             submitted |= handed_in;
             let terms = state.terms(sitting, candidate.district);
             if terms.takes_place() && terms.includes(id, &candidate.batch) && (is_registered || has_begun) {
-                let begun = state.begun_on_any_paper(terms.original, id);
-                self.expect(&terms, begun.map(|(_, attempt)| attempt), now);
+                let begun = attempt
+                    .filter(|_| has_begun)
+                    .or_else(|| Some(state.begun_on_any_paper(terms.original, id)?.1));
+                self.expect(
+                    &terms,
+                    begun,
+                    attempt.is_some_and(|attempt| attempt.signed_in.is_some()),
+                    now,
+                );
             }
         }
         // Somebody who was removed counts only for an exam that they had begun.
@@ -106,7 +113,7 @@ impl Attendance {
         counts.submitted += u64::from(submitted && !open);
     }
 
-    fn expect(&mut self, terms: &Terms<'_>, begun: Option<&MergedAttempt>, now: Instant) {
+    fn expect(&mut self, terms: &Terms<'_>, begun: Option<&MergedAttempt>, is_signed_in: bool, now: Instant) {
         let (key, title) = ((terms.original, terms.district), &terms.planned.title);
         let row = self.sittings.entry(key).or_insert_with(|| SittingAttendance {
             sitting: terms.original.0,
@@ -115,6 +122,7 @@ impl Attendance {
             counts: ops_api::SittingCounts::default(),
         });
         query::count(&mut row.counts, begun);
+        row.counts.waiting += u64::from(is_signed_in && begun.is_none());
         if is_going_on(terms, now) {
             let hall = self.halls.entry(key).or_insert_with(|| Hall {
                 sitting: terms.original,

@@ -14,7 +14,7 @@ use super::ServiceError;
 pub(super) type Rows = Result<Vec<Vec<String>>, ChunkError>;
 
 /// Does what may take a while.
-pub(super) async fn run<T: Send + 'static>(
+pub(crate) async fn run<T: Send + 'static>(
     work: impl FnOnce() -> T + Send + 'static,
 ) -> Result<T, ServiceError> {
     tokio::task::spawn_blocking(work)

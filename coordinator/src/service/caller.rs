@@ -2,7 +2,7 @@
 
 use std::{collections::BTreeSet, net::IpAddr};
 
-use ops_api::Permission;
+use ops_api::{Permission, Place};
 use protocol::{ids::DistrictId, role::Role};
 use state::Profile;
 
@@ -31,7 +31,7 @@ pub(super) struct Scope(Option<BTreeSet<DistrictId>>);
 
 impl Caller {
     /// The state counts the officers' approvals.
-    pub(super) fn has(&self, permission: Permission) -> bool {
+    pub(crate) fn has(&self, permission: Permission) -> bool {
         match self {
             _ if permission == Permission::Anyone => true,
             Self::Anonymous(_) => false,
@@ -44,7 +44,7 @@ impl Caller {
     }
 
     /// `None` for those whom no roles limit.
-    pub(super) fn profile(&self) -> Option<&Profile> {
+    pub(crate) fn profile(&self) -> Option<&Profile> {
         match self {
             Self::Person(profile) | Self::Program(profile) => Some(profile),
             Self::Anonymous(_) | Self::Operator | Self::Officer(_) | Self::Host => None,
@@ -92,6 +92,13 @@ impl Caller {
 impl Scope {
     pub(super) fn sees(&self, district: DistrictId) -> bool {
         self.0.as_ref().is_none_or(|own| own.contains(&district))
+    }
+
+    /// The centre's own places are for those who see the whole state.
+    pub(super) fn sees_place(&self, place: &Place) -> bool {
+        place.district.as_ref().map_or(self.is_whole_state(), |named| {
+            self.sees(DistrictId(named.id as u16))
+        })
     }
 
     pub(super) fn is_whole_state(&self) -> bool {

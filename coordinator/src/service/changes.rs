@@ -40,9 +40,12 @@ impl Handler for ChangeSitting {
         let plan = service.centre.read(|state| state.plan_change(&change, now))?;
         let act = Act::ChangeSitting(change);
         if plan.amendments.is_empty() {
-            let what = service
-                .centre
-                .read(|state| format!("{} (nothing changes)", state.describe(&act)));
+            let what = service.centre.read(|state| {
+                format!(
+                    "no change, because the districts have {} already, or more",
+                    state.describe(&act)
+                )
+            });
             return Ok(Decided {
                 paper: None,
                 what,
@@ -180,7 +183,7 @@ async fn resit(service: &Service, id: SittingId, request: ResitRequest) -> Resul
     .await?;
     if let Some(first) = strangers.first() {
         let message = format!(
-            "sitting {id} was not for candidate {first}; such numbers in the list: {}",
+            "sitting {id} was not for candidate {first}; numbers like that in your list: {}",
             strangers.len()
         );
         return Err(ServiceError::not_found(message).remedy(Remedy::FindCandidate));

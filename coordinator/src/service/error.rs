@@ -45,6 +45,8 @@ pub(crate) enum ErrorKind {
     /// A bound of the state is reached.
     Full,
     TooLarge,
+    /// The request stopped arriving.
+    TooSlow,
     /// The state refuses a value.
     Invalid,
     /// Lines of a file are wrong, and nothing of it was taken.
@@ -136,7 +138,7 @@ impl ServiceError {
         Self::new(ErrorKind::Unavailable, message)
     }
 
-    pub(super) fn input(errors: Vec<InputError>) -> Self {
+    pub(crate) fn input(errors: Vec<InputError>) -> Self {
         let message = format!("the input has {} errors; nothing was imported", errors.len());
         Self {
             errors,
@@ -151,6 +153,13 @@ impl ServiceError {
             ErrorKind::Fault,
             format!("{error}; the coordinator's log says more"),
         )
+    }
+
+    /// For a caller who typed a value and sent no file, so that lines mean nothing to them.
+    pub(crate) fn without_lines(mut self) -> Self {
+        self.errors
+            .pop()
+            .map_or(self, |line| Self::bad_request(line.problem))
     }
 
     pub(super) fn remedy(self, remedy: Remedy) -> Self {

@@ -21,13 +21,13 @@ use state::{Act, Command, KeyCorrection, Outcome};
 use super::{
     Caller, Handler, Service, ServiceError, answer_key, approvals, blocking,
     lookup::{paper_ref, unknown_paper},
-    publish, unsealed,
+    publish, unsealed, verdicts,
 };
 use crate::keys::cluster_key::Secret;
 
 /// What a correction would do. Changes nothing, and shows nothing of the key while somebody may sit.
 impl Handler for PreviewKey {
-    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let paper = paper_ref(&self.paper)?;
         let held = held(&service, paper)?;
         let work = move || {
@@ -36,7 +36,7 @@ impl Handler for PreviewKey {
             let corrected = correct_paper(&before, &texts, &self.body.0)?;
             let after = corrected.key;
             let mut warnings: Vec<_> = corrected.warnings.into_iter().map(InputError::from).collect();
-            let is_hidden = !unsealed::is_over(&service, paper);
+            let is_hidden = !verdicts::may_see_key(&service, &caller, paper);
             let (changes, sittings) = if is_hidden {
                 // Whether a file changes anything would tell what is right.
                 (vec![unsealed::not_yet()], Vec::new())
@@ -155,19 +155,19 @@ async fn correct_alone(
 /// What a correction that waits would change.
 pub(super) async fn changes_of(
     service: Service,
+    caller: Caller,
     correction: KeyCorrection,
-) -> Result<Vec<KeyChange>, ServiceError> {
+) -> Result<(Vec<KeyChange>, Vec<ops_api::KeyEffect>), ServiceError> {
     let paper = correction.paper;
     blocking::run(move || {
-        if !unsealed::is_over(&service, paper) {
-            return Ok(vec![unsealed::not_yet()]);
+        if !verdicts::may_see_key(&service, &caller, paper) {
+            return Ok((vec![unsealed::not_yet()], Vec::new()));
         }
         let before = answer_key::of_version(&service, paper, correction.follows)?;
         let after = answer_key::open(&service.cluster_key, paper, &correction.wrapped)?;
-        Ok(effect::changes(
-            &publish::opened(&service, paper)?,
-            &before,
-            &after,
+        Ok((
+            effect::changes(&publish::opened(&service, paper)?, &before, &after),
+            effect::effects(&service, paper, &before, &after)?,
         ))
     })
     .await?

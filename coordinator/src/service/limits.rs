@@ -3,13 +3,11 @@
 use std::{
     collections::HashMap,
     net::{IpAddr, Ipv6Addr},
-    sync::{
-        Arc, Mutex, PoisonError,
-        atomic::{AtomicU64, Ordering},
-    },
+    sync::{Arc, Mutex, PoisonError},
 };
 
 use daemon::rate_limiter::RateLimiter;
+use ops_api::{Operation, operations::accounts::SignIn};
 use tokio::sync::Semaphore;
 
 use super::{Caller, ErrorKind, ServiceError};
@@ -21,7 +19,7 @@ const BY_ACCOUNT_AND_ADDRESS: usize = 5;
 const BY_ACCOUNT: usize = 30;
 const BY_ADDRESS: usize = 50;
 
-/// Audited refusals within the window. All unknown callers count as one.
+/// Audited refusals of one operation within the window, so that typing errors crowd out nothing else. All unknown callers count as one.
 const REFUSALS_BY_CALLER: usize = 10;
 
 /// Each takes a core and 19 MiB, and answers must keep arriving meanwhile.
@@ -31,8 +29,8 @@ pub(crate) struct Limits {
     /// Apart from the addresses, so that a flood of those cannot make it forget.
     accounts: RateLimiter<u64>,
     addresses: RateLimiter<(Option<IpAddr>, Option<blake3::Hash>)>,
-    refusals: RateLimiter<String>,
-    refusals_left_out: AtomicU64,
+    refusals: RateLimiter<(String, &'static str)>,
+    refusals_left_out: Mutex<HashMap<(String, &'static str), u64>>,
     /// The last TOTP step of each account. The state has it too, except of sign-ins without a leader.
     totp_steps: Mutex<HashMap<u64, u64>>,
     pub(super) hashing: Arc<Semaphore>,
@@ -52,7 +50,7 @@ impl Default for Limits {
             accounts: RateLimiter::new(window_ms),
             addresses: RateLimiter::new(window_ms),
             refusals: RateLimiter::new(window_ms),
-            refusals_left_out: AtomicU64::new(0),
+            refusals_left_out: Mutex::default(),
             totp_steps: Mutex::default(),
             hashing: Arc::new(Semaphore::new(HASHES_AT_ONCE)),
         }
@@ -115,17 +113,21 @@ impl Limits {
         std::mem::replace(used, step.max(*used)) < step
     }
 
-    /// `None` if this refusal is not audited. Otherwise, how many were not since the last one that was.
-    pub(super) fn refusal(&self, caller: &Caller, now_ms: u64) -> Option<u64> {
-        let key = if matches!(caller, Caller::Anonymous(_)) {
-            String::new()
-        } else {
-            caller.audit_name()
+    /// `None` if this refusal is not audited. Otherwise, how many like it were not since the last one that was.
+    pub(super) fn refusal(&self, caller: &Caller, operation: &'static str, now_ms: u64) -> Option<u64> {
+        let key = match caller {
+            Caller::Anonymous(_) if operation == SignIn::SPEC.name => (String::new(), operation),
+            Caller::Anonymous(_) => (String::new(), ""),
+            known => (known.audit_name(), operation),
         };
-        if self.refusals.try_acquire(key, REFUSALS_BY_CALLER, now_ms) {
-            return Some(self.refusals_left_out.swap(0, Ordering::Relaxed));
+        let mut left_out = self
+            .refusals_left_out
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner);
+        if self.refusals.try_acquire(key.clone(), REFUSALS_BY_CALLER, now_ms) {
+            return Some(left_out.remove(&key).unwrap_or(0));
         }
-        self.refusals_left_out.fetch_add(1, Ordering::Relaxed);
+        *left_out.entry(key).or_default() += 1;
         None
     }
 }
@@ -141,6 +143,15 @@ fn network(address: IpAddr) -> IpAddr {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn refusals_of_one_operation_crowd_out_no_others() {
+        let limits = Limits::default();
+        let refuse = |operation, minutes: u64| limits.refusal(&Caller::Operator, operation, minutes * 60_000);
+        assert_eq!((0..13).filter_map(|_| refuse("PreviewChange", 0)).count(), 10);
+        assert_eq!(refuse("ScoreSitting", 0), Some(0));
+        assert_eq!(refuse("PreviewChange", 31), Some(3));
+    }
 
     #[test]
     fn guessing_is_limited_by_account_and_by_address() {

@@ -6,6 +6,7 @@ mod file;
 mod history;
 mod question;
 mod scripts;
+mod single;
 mod taking;
 mod withdrawing;
 

@@ -109,6 +109,17 @@ pub(super) async fn of_resit(service: &Service, resit: &NewResit) -> Result<Prev
         }
         preview.districts = rows.into_values().collect();
         warn_of_new_paper(&mut preview, state, resit.paper);
+        if state
+            .sitting(resit.original)
+            .is_some_and(|original| original.paper == resit.paper)
+        {
+            warn(
+                &mut preview,
+                Kind::ResultsHidden,
+                "with the same paper, accounts see no results of either sitting until the resit is over"
+                    .into(),
+            );
+        }
     });
     if sitting.closes.since_ms(sitting.opens) < sitting.duration_ms.into() {
         warn(
@@ -147,17 +158,28 @@ fn warn_of_candidates(preview: &mut Preview, change: &Change, finished: u64) {
     let (count, text) = match change {
         Change::StartLate(_) => (
             begun,
-            "candidates who have begun, and need more time for what they lost since",
+            "a late start gives no lost time back; more time does. Candidates who have begun",
         ),
         Change::Paper(_) => (begun, "candidates who have begun, and keep their paper"),
         Change::MoreTime(_) | Change::Notice(_) => (
             finished,
-            "candidates whom it does not reach, because they handed in or their time stays over",
+            "candidates whom it does not reach, because they handed in or are out of time",
         ),
-        Change::Move(_) | Change::Cancel => return,
+        Change::Cancel => {
+            let text = format!(
+                "a cancellation is final. Candidates who have begun, and whose results leave the merit list: {begun}"
+            );
+            return warn(preview, Kind::Final, text);
+        }
+        Change::Move(_) => return,
     };
     if count > 0 {
         warn(preview, Kind::NotReached, format!("{text}: {count}"));
+    }
+    if matches!(change, Change::Notice(message) if message.translations.values().chain([&message.text]).any(|text| numbers_a_question(text)))
+    {
+        let text = "the text has a question's number, but candidates have the questions in different orders; give the question apart from the text";
+        warn(preview, Kind::NumberInText, text.into());
     }
     if let Change::Notice(message) = change
         && let Some((paper, _)) = message.question
@@ -311,4 +333,33 @@ async fn warn_of_nodes(preview: &mut Preview, service: &Service, districts: &[Di
 
 fn warn(preview: &mut Preview, kind: Kind, text: String) {
     preview.warnings.push(PreviewWarning { kind, text });
+}
+
+fn numbers_a_question(text: &str) -> bool {
+    let text = text.to_lowercase();
+    let words: Vec<_> = text
+        .split([' ', '.'])
+        .filter(|word| !["", "no", "number"].contains(word))
+        .collect();
+    words.windows(2).any(|pair| {
+        ["question", "questions", "q", "प्रश्न"].contains(&pair[0]) && pair[1].starts_with(char::is_numeric)
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn a_questions_number_is_found_anywhere_in_a_notice() {
+        let texts = [
+            "In question 2 read 50",
+            "Questions 2 and 3: read 50",
+            "Q. No. 4",
+            "प्रश्न १४ मध्ये",
+            "This question has 4 options",
+        ];
+        assert_eq!(
+            texts.map(super::numbers_a_question),
+            [true, true, true, true, false]
+        );
+    }
 }

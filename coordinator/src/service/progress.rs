@@ -16,6 +16,8 @@ pub(super) struct Sitter<'a> {
     pub(super) district: DistrictId,
     /// The original or reserve that they began, and that attempt without its answers.
     pub(super) begun: Option<(SittingId, &'a MergedAttempt)>,
+    /// They have signed in, and not begun.
+    pub(super) is_waiting: bool,
 }
 
 /// Goes through the candidates of a sitting and its reserves, in pieces so that applying never waits long.
@@ -32,7 +34,7 @@ pub(super) async fn visit(
             .collect()
     });
     let mut loaded = Vec::new();
-    for sitting in sittings {
+    for &sitting in &sittings {
         loaded.push(service.centre.load(sitting).await?);
     }
     for piece in service
@@ -51,7 +53,24 @@ pub(super) async fn visit(
                         .rostered_person(state.selected(original, district).planned, id)
                         .is_some()
                 {
-                    visit(state, Sitter { id, district, begun });
+                    let is_signed_in = |sitting: &SittingId| {
+                        state
+                            .progress(AttemptKey {
+                                sitting: *sitting,
+                                candidate: id,
+                            })
+                            .is_some_and(|attempt| attempt.signed_in.is_some())
+                    };
+                    let is_waiting = begun.is_none() && sittings.iter().any(is_signed_in);
+                    visit(
+                        state,
+                        Sitter {
+                            id,
+                            district,
+                            begun,
+                            is_waiting,
+                        },
+                    );
                 }
             }
         });

@@ -98,6 +98,7 @@ fn reconciled(
     let difference = |difference: &state::Difference| Difference {
         candidate: difference.candidate.map_or(0, |candidate| candidate.0),
         what: difference.what.clone(),
+        needs_scoring: difference.needs_scoring(),
     };
     ReconciledDistrict {
         id: district.district.0,

@@ -35,6 +35,7 @@ impl Service {
             | ErrorKind::NotFound => spec.method != Method::Get,
             ErrorKind::BadRequest
             | ErrorKind::TooLarge
+            | ErrorKind::TooSlow
             | ErrorKind::Fault
             | ErrorKind::OutcomeUnknown
             | ErrorKind::Unavailable
@@ -44,7 +45,7 @@ impl Service {
         if !is_refusal || !self.centre.read(State::has_accounts) {
             return error;
         }
-        let Some(left_out) = self.limits.refusal(caller, self.clock.monotonic_ms()) else {
+        let Some(left_out) = self.limits.refusal(caller, spec.name, self.clock.monotonic_ms()) else {
             return error;
         };
         // What is typed in place of a name may be a password.
@@ -60,7 +61,7 @@ impl Service {
         let why = match left_out {
             0 => printable(&error.message),
             count => format!(
-                "{} ({count} earlier refusals were over the rate limit)",
+                "{} ({count} earlier refusals like it were over the rate limit)",
                 printable(&error.message)
             ),
         };

@@ -1,7 +1,7 @@
 //! What waits for a second officer, with everything that they agree to.
 
 use ops_api::operations::approvals::{GetRequest, ListRequests, PendingRequest};
-use state::{APPROVAL_LIFE_MS, AccessChange, Act, ApprovalRow, Profile, State};
+use state::{APPROVAL_LIFE_MS, AccessChange, Act, ApprovalRow, NewResit, Profile, SittingChange, State};
 
 use super::{Caller, Handler, Service, ServiceError, approvals, keys, preview};
 
@@ -20,7 +20,7 @@ impl Handler for ListRequests {
 }
 
 impl Handler for GetRequest {
-    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let row = approvals::pending(&service, &self.request)?;
         let mut request = service.centre.read(|state| describe(state, &row));
         match row.act {
@@ -29,7 +29,8 @@ impl Handler for GetRequest {
             }
             Act::Resit(resit) => request.preview = Some(preview::of_resit(&service, &resit).await?),
             Act::CorrectKey(correction) => {
-                request.key_changes = keys::changes_of(service, correction).await?;
+                (request.key_changes, request.key_effects) =
+                    keys::changes_of(service, caller, correction).await?;
             }
             _ => {}
         }
@@ -48,6 +49,7 @@ fn describe(state: &State, row: &ApprovalRow) -> PendingRequest {
         lapses: row.at.plus_ms(APPROVAL_LIFE_MS).0,
         paper: paper.map(|paper| paper.to_string()),
         title: paper.and_then(|paper| Some(state.paper(paper)?.title.clone())),
+        warning: warning(state, row),
         ..PendingRequest::default()
     };
     match &row.act {
@@ -67,12 +69,16 @@ fn describe(state: &State, row: &ApprovalRow) -> PendingRequest {
         }
         Act::DealShares { need, .. } => request.shares_needed = Some(*need),
         Act::AddOfficer { .. } | Act::AppointOfficer { .. } => request.what.insert_str(0, "adding "),
+        Act::ChangeSitting(SittingChange { sitting, .. })
+        | Act::Resit(NewResit {
+            original: sitting, ..
+        }) => request.title = state.sitting(*sitting).map(|one| one.title.clone()),
+        Act::CorrectKey(correction) => {
+            request.what = format!("correcting the answer key of paper {}", correction.paper);
+        }
         // These have no fields of their own.
         Act::Withdraw { .. }
         | Act::Access(_)
-        | Act::ChangeSitting(_)
-        | Act::Resit(_)
-        | Act::CorrectKey(_)
         | Act::Release(_)
         | Act::Unschedule(_)
         | Act::Deal(_)
@@ -80,4 +86,20 @@ fn describe(state: &State, row: &ApprovalRow) -> PendingRequest {
         | Act::DismissOfficer { .. } => {}
     }
     request
+}
+
+/// What is risky only while fewer than three officers can sign in.
+fn warning(state: &State, row: &ApprovalRow) -> Option<String> {
+    let officers: Vec<_> = state
+        .accounts()
+        .filter(|one| one.profile.is_officer() && one.credentials.is_some())
+        .collect();
+    match &row.act {
+        _ if officers.len() > 2 => None,
+        Act::Access(AccessChange::SetStrict(true)) => Some("only two officers can sign in. If one loses their phone, nothing can be approved ever again; add a third".into()),
+        Act::Access(AccessChange::ResetAccount(name)) if officers.iter().any(|one| one.profile.name == *name) => Some(format!(
+            "no third officer can sign in, so one officer gets the whole invitation and could act as {name}; activate the account together, at once"
+        )),
+        _ => None,
+    }
 }

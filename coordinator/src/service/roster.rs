@@ -134,6 +134,12 @@ impl Handler for CheckRoster {
     async fn run(mut self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
         needs::wanted(&service, &self.body)?;
         // Codes are made after the check, and no rule depends on which they are.
+        let has_code: Vec<bool> = self
+            .body
+            .candidates
+            .iter()
+            .map(|entry| entry.access_code.is_some())
+            .collect();
         let any_code = access_code([0; 10]);
         for entry in &mut self.body.candidates {
             entry.access_code.get_or_insert_with(|| any_code.clone());
@@ -144,8 +150,15 @@ impl Handler for CheckRoster {
         } = parse(&service, self.body)?;
         let now = service.now();
         Ok(service.centre.read(|state| {
-            let mut removed = Vec::new();
+            let (mut removed, mut other_codes) = (Vec::new(), Vec::new());
             for (line, wanted) in candidates {
+                if has_code[line as usize - 1]
+                    && state
+                        .candidate(wanted.id)
+                        .is_some_and(|held| held.code_hash != wanted.code_hash)
+                {
+                    other_codes.push(wanted.id.0);
+                }
                 // Somebody who sits stays in their district for now, so they must fit into both.
                 let both = [&placed(state, &wanted, now, &mut Vec::new()), &wanted];
                 if let Err(rejection) = both.into_iter().try_for_each(|one| state.check_enrolment(one)) {
@@ -165,6 +178,7 @@ impl Handler for CheckRoster {
                 errors,
                 removed,
                 room,
+                other_codes,
             }
         }))
     }

@@ -1,10 +1,11 @@
 //! One sitting by district, with its history and whom its notices reached.
 
-use std::collections::BTreeMap;
+use std::{collections::BTreeMap, sync::Arc};
 
 use ops_api::{
     Permission, SittingCounts,
     operations::changes::{DistrictState, GetSitting, NoticeRow, RevisionRow, SittingDetail},
+    operations::overview::{GetProgress, Progress},
 };
 use protocol::{amendment::Amendment, ids::DistrictId, sitting::Sitting};
 use state::{Act, State, Terms};
@@ -56,6 +57,82 @@ impl Handler for GetSitting {
     }
 }
 
+impl Handler for GetProgress {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
+        let original = service
+            .centre
+            .read(|state| state.original_of(self.sitting).cloned())?;
+        let whole = service
+            .caches
+            .progress
+            .get(original.id, service.cache_version(), course(&service, &original))
+            .await?;
+        let scope = caller.scope(Permission::Status);
+        if scope.is_whole_state() {
+            return Ok(whole);
+        }
+        service.centre.read(|state| {
+            let row = query::uncounted_sittings(state, |id| scope.sees(id))
+                .into_iter()
+                .find(|row| row.id == original.id.0);
+            let mut sitting = row.ok_or_else(|| {
+                ServiceError::forbidden(format!("sitting {} is not in your districts", self.sitting))
+            })?;
+            let districts: Vec<_> = whole
+                .detail
+                .districts
+                .iter()
+                .filter(|row| sitting.districts.contains(&row.terms.district))
+                .cloned()
+                .collect();
+            let minutes = sitting
+                .districts
+                .iter()
+                .filter_map(|name| Some((name.clone(), whole.minutes.get(name)?.clone())))
+                .collect();
+            sitting.candidates = districts.iter().map(|row| row.counts.expected as usize).sum();
+            let detail = SittingDetail {
+                sitting,
+                districts,
+                named: [].into(),
+                revisions: revisions(state, &original, &scope),
+                notices: Vec::new(),
+            };
+            Ok(Arc::new(Progress { detail, minutes }))
+        })
+    }
+}
+
+/// The sitting in all its districts.
+async fn course(service: &Service, original: &Sitting) -> Result<Progress, ServiceError> {
+    let detail = GetSitting { sitting: original.id }
+        .run(service.clone(), Caller::Operator)
+        .await?;
+    let mut minutes: BTreeMap<DistrictId, BTreeMap<i64, [u32; 2]>> = BTreeMap::new();
+    progress::visit(service, original, |_, sitter| {
+        let Some((_, attempt)) = sitter.begun else { return };
+        let times = [
+            attempt.started.map(|start| start.at),
+            attempt.submission().map(|submitted| submitted.at),
+        ];
+        for (column, at) in times.into_iter().flatten().enumerate() {
+            minutes
+                .entry(sitter.district)
+                .or_default()
+                .entry(at.0 - at.0 % 60_000)
+                .or_default()[column] += 1;
+        }
+    })
+    .await?;
+    let minutes = service.centre.read(|state| {
+        minutes
+            .into_iter()
+            .map(|(id, counts)| (query::district_name(state, id), counts))
+            .collect()
+    });
+    Ok(Progress { detail, minutes })
+}
+
 /// The districts as they are under these amendments, and how many of their candidates have begun and cannot go on.
 pub(super) async fn districts(
     service: &Service,
@@ -81,6 +158,7 @@ pub(super) async fn districts(
             return;
         };
         query::count(&mut row.counts, sitter.begun.map(|(_, attempt)| attempt));
+        row.counts.waiting += u64::from(sitter.is_waiting);
         let Some((_, attempt)) = sitter.begun else { return };
         let extra_permille = state.registration(sitter.id).map_or(0, |one| one.extra_permille);
         if let Some((_, ends)) = time.due(amended, attempt, attempt.started, extra_permille, now) {

@@ -1,8 +1,8 @@
 //! Sittings: planned and listed.
 
 use ops_api::{
-    Permission, PlanWarning, PlannedSitting, SittingRow,
-    operations::sittings::{ListLostSittings, ListSittings, PlanSitting, TakeBackSitting},
+    CreateSitting, Permission, PlanWarning, PlannedSitting, SittingRow,
+    operations::sittings::{ListLostSittings, ListSittings, PlanSitting, PreviewSitting, TakeBackSitting},
 };
 use protocol::{
     gate::{Version, VersionRange},
@@ -48,15 +48,7 @@ impl Handler for TakeBackSitting {
 impl Handler for PlanSitting {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let request = self.body;
-        let districts = match request.districts.as_slice() {
-            [word] if word == districts::ALL => service
-                .centre
-                .read(|state| state.districts().map(|(id, _)| id).collect()),
-            named => named
-                .iter()
-                .map(|name| districts::find(&service, name))
-                .collect::<Result<_, _>>()?,
-        };
+        let sitting = new_sitting(&service, &request)?;
         let versions = VersionRange {
             min: request.node_min,
             max: request.node_max,
@@ -69,16 +61,6 @@ impl Handler for PlanSitting {
                 versions.min, versions.max
             )));
         }
-        let sitting = NewSitting {
-            title: request.title,
-            paper: paper_ref(&request.paper)?,
-            opens: Instant(request.opens),
-            closes: Instant(request.closes),
-            duration_ms: request.duration_ms,
-            districts,
-            batch: request.batch,
-            order_secret: Hash(rand::random()),
-        };
         let warnings = service
             .centre
             .read(|state| warnings(state, &sitting, service.now()));
@@ -98,6 +80,35 @@ impl Handler for PlanSitting {
     }
 }
 
+impl Handler for PreviewSitting {
+    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+        let plan = new_sitting(&service, &self.body)?;
+        Ok(service.centre.read(|state| warnings(state, &plan, service.now())))
+    }
+}
+
+fn new_sitting(service: &Service, request: &CreateSitting) -> Result<NewSitting, ServiceError> {
+    let districts = match request.districts.as_slice() {
+        [word] if word == districts::ALL => service
+            .centre
+            .read(|state| state.districts().map(|(id, _)| id).collect()),
+        named => named
+            .iter()
+            .map(|name| districts::find(service, name))
+            .collect::<Result<_, _>>()?,
+    };
+    Ok(NewSitting {
+        title: request.title.clone(),
+        paper: paper_ref(&request.paper)?,
+        opens: Instant(request.opens),
+        closes: Instant(request.closes),
+        duration_ms: request.duration_ms,
+        districts,
+        batch: request.batch.clone(),
+        order_secret: Hash(rand::random()),
+    })
+}
+
 fn warnings(state: &State, plan: &NewSitting, now: Instant) -> Vec<PlanWarning> {
     let mut warnings = Vec::new();
     if plan.closes.since_ms(plan.opens) < plan.duration_ms.into() {
@@ -107,6 +118,13 @@ fn warnings(state: &State, plan: &NewSitting, now: Instant) -> Vec<PlanWarning> 
         warnings.push(PlanWarning::ClosesInPast);
     } else if now.since_ms(plan.opens) > CLIENT_SKEW_MS {
         warnings.push(PlanWarning::OpensInPast);
+    }
+    if state.is_released(plan.paper)
+        && state
+            .sittings()
+            .any(|other| other.paper == plan.paper && other.opens < now.min(plan.opens))
+    {
+        warnings.push(PlanWarning::PaperKnown);
     }
     let nodes = state.directory().nodes;
     let unserved = plan

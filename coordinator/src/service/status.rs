@@ -18,6 +18,7 @@ use super::{
     Caller, Handler, Service, ServiceError,
     alarms::{self, silent_nodes},
     attendance::{self, Attendance},
+    caller::Scope,
     certificates, copies,
     health::HealthReports,
     place::node_place,
@@ -32,24 +33,18 @@ const CUT_AFTER_MS: i64 = 10_000;
 
 impl Handler for GetStatus {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
-        let attendance = Attendance::of(&service).await;
-        let (mut status, scope) = (
-            status_with(&service, &attendance).await,
-            caller.scope(Permission::Status),
-        );
-        if !scope.is_whole_state() {
-            status.districts.retain(|row| scope.sees(DistrictId(row.id)));
-            status.sittings.retain(|row| scope.sees(DistrictId(row.district)));
-            status.alarm_details.retain(|alarm| {
-                alarm
-                    .place
-                    .district
-                    .as_ref()
-                    .is_some_and(|named| scope.sees(DistrictId(named.id as u16)))
-            });
-        }
+        let mut status = status_with(&service, &Attendance::of(&service).await).await;
+        narrow(&mut status, &caller.scope(Permission::Status));
         Ok(status)
     }
+}
+
+pub(super) fn narrow(status: &mut Status, scope: &Scope) {
+    status.districts.retain(|row| scope.sees(DistrictId(row.id)));
+    status.sittings.retain(|row| scope.sees(DistrictId(row.district)));
+    status
+        .alarm_details
+        .retain(|alarm| scope.sees_place(&alarm.place));
 }
 
 /// The status without the walk over all candidates: their counts are zero, and alarms about halls are missing.
@@ -57,7 +52,7 @@ pub(super) async fn without_candidates(service: &Service) -> Status {
     status_with(service, &Attendance::default()).await
 }
 
-async fn status_with(service: &Service, attendance: &Attendance) -> Status {
+pub(super) async fn status_with(service: &Service, attendance: &Attendance) -> Status {
     let ((reported, answered), readiness, health) = tokio::join!(
         sessions_and_answers(service),
         reasons(service),
@@ -184,6 +179,7 @@ fn coordinator_rows(service: &Service, answered: &[CoordinatorId]) -> Vec<Coordi
     let members = service.centre.members();
     let own = service.centre.id();
     let applied = *service.centre.applied().borrow();
+    let lags = service.centre.lags();
     let spaces = service.centre.spaces();
     let machines = certificates::machines(service);
     service.centre.read(|state| {
@@ -199,6 +195,7 @@ fn coordinator_rows(service: &Service, answered: &[CoordinatorId]) -> Vec<Coordi
                     member.and_then(|member| member.matched)
                 },
                 certificate_days: certificates::days_of(&machines, Newcomer::Coordinator(id), service.now()),
+                lag_seconds: lags.get(&id).map(std::time::Duration::as_secs),
                 leader: leader == Some(id),
                 voter: member.is_some_and(|member| member.role == MemberRole::Voter),
                 free_bytes: spaces

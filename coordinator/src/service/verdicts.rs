@@ -7,9 +7,9 @@ use protocol::{
     sitting::Sitting,
     time::Instant,
 };
-use state::State;
+use state::{State, Terms};
 
-use super::{Service, ServiceError, blocking};
+use super::{Caller, Service, ServiceError, blocking, unsealed};
 use crate::query::CANDIDATES_AT_ONCE;
 
 /// No attempt runs for longer after its sitting has closed.
@@ -24,9 +24,32 @@ pub(super) async fn require_exam_over(
     match blocking::run(move || still_sat(&service, &sittings)).await? {
         None => Ok(()),
         Some(Sitting { id, paper, .. }) => Err(ServiceError::forbidden(format!(
-            "candidates can still answer paper {paper} in sitting {id}; results are shown when all have handed in, or their time is over"
+            "candidates can still answer paper {paper} in sitting {id}; results and marking begin when all have handed in, or when it has closed and all extra time is over"
         ))),
     }
+}
+
+/// Whether the caller may read a paper's key. Somebody who may read its results need not wait for extra time, or for the rest of a late
+/// start, that nobody is left to use. They do wait for the close: until then, one officer could empty the roster and fill it again.
+pub(super) fn may_see_key(service: &Service, caller: &Caller, paper: PaperRef) -> bool {
+    let now = service.now();
+    let closed = service.centre.read(|state| {
+        let sittings = || state.sittings().filter(|one| one.paper == paper);
+        let has_closed = |terms: Terms<'_>| {
+            !terms.is_cancelled()
+                && terms
+                    .closes()
+                    .plus_ms(-i64::from(terms.amendment.time.late_ms))
+                    .max(terms.opens())
+                    <= now
+        };
+        let is_done = state.is_released(paper)
+            && sittings()
+                .all(|one| state.current_scores(one.id).is_some() && state.all_terms(one).all(has_closed));
+        sittings().next().filter(|_| is_done).map(|one| one.id)
+    });
+    unsealed::is_over(service, paper)
+        || closed.is_some_and(|id| caller.profile().is_some() && still_sat(service, &[id].into()).is_none())
 }
 
 fn still_sat(service: &Service, sittings: &BTreeSet<SittingId>) -> Option<Sitting> {

@@ -280,7 +280,7 @@ impl fmt::Display for AccessChange {
         };
         match self {
             Self::AddAccount(profile) => write!(f, "an account for {}", described(profile)),
-            Self::EditAccount(profile) => write!(f, "changing the account to {}", described(profile)),
+            Self::EditAccount(profile) => write!(f, "changed account details: {}", described(profile)),
             Self::ResetAccount(name) => write!(f, "resetting the account of {name}"),
             Self::RemoveAccount(name) => write!(f, "removing the account of {name}"),
             Self::AddToken(profile, _) => write!(f, "a token for {}", described(profile)),

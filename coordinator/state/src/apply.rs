@@ -91,6 +91,9 @@ impl State {
             | Command::RejectRequest { .. }
             | Command::SetCredentials { .. }
             | Command::SignIn { .. }
+            | Command::ClaimProblem { .. }
+            | Command::NoteBackup(..)
+            | Command::NoteRefusal { .. }
             | Command::SignOut(_) => self.decide_people(stamped, changes),
             Command::CreateSitting(_)
             | Command::PlanSitting { .. }
@@ -104,7 +107,6 @@ impl State {
             | Command::NoteLostChange(..)
             | Command::TakeBackSitting { .. } => self.decide_sitting(stamped, changes),
             Command::SeeIncidents { ids } => self.see_incidents(ids, changes),
-            Command::NoteRefusal { .. } => Ok(Outcome::Done),
         }
     }
 }

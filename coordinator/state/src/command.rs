@@ -516,6 +516,15 @@ pub enum Command {
         /// What the caller was told.
         why: String,
     } = 59,
+    /// Says who deals with a problem.
+    ClaimProblem {
+        /// Its kind and place, in words.
+        problem: String,
+        /// The name that colleagues are shown.
+        by: String,
+    } = 60,
+    /// Records when a coordinator made its last backup.
+    NoteBackup(CoordinatorId, Instant) = 61,
 }
 
 /// Only the name: commands carry keys and answers, which never stand in a log file.

@@ -26,6 +26,7 @@ pub mod bounds;
 mod check;
 mod command;
 mod decisions;
+mod duty;
 mod effects;
 mod eviction;
 mod evidence;
@@ -57,6 +58,7 @@ pub use command::{
     NewSitting, Ruling, ScoreInputs, ScoreRecord, ScoreRow, Stamped,
 };
 pub use decisions::{ReviewDecision, subject};
+pub use duty::Claim;
 pub use effects::{Delivery, Effects, Outcome, Row};
 pub use eviction::{Eviction, ReloadedAttempts};
 pub use fill::Fill;

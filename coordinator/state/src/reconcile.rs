@@ -16,6 +16,9 @@ use serde::{Deserialize, Serialize};
 
 use crate::{attempt::PackedAttempt, scores::ScoreSetKey, state::State};
 
+const NOT_SCORED: &str = "the sitting is not scored yet";
+const OUTDATED: &str = "the scores of the sitting are out of date";
+
 /// A sitting's reconciliation.
 #[derive(Debug, Clone, Serialize, Deserialize, PartialEq, Eq)]
 pub struct Reconciliation {
@@ -59,6 +62,13 @@ pub struct Difference {
     pub what: String,
 }
 
+impl Difference {
+    /// Whether it only says that the sitting as a whole must be scored.
+    pub fn needs_scoring(&self) -> bool {
+        [NOT_SCORED, OUTDATED].contains(&self.what.as_str())
+    }
+}
+
 impl DistrictReconciliation {
     /// Whether everything fits.
     pub fn balances(&self) -> bool {
@@ -86,7 +96,7 @@ impl Reconciliation {
     /// Adds the difference that the scores are out of date to each district in which somebody sat: one changed mark moves ranks in all.
     pub fn mark_outdated(&mut self) {
         for district in self.districts.iter_mut().filter(|district| district.started > 0) {
-            district.differs(None, "the scores of the sitting are out of date");
+            district.differs(None, OUTDATED);
         }
     }
 }
@@ -193,6 +203,14 @@ impl Draft<'_> {
                 candidate: id,
             });
             let started = attempt.is_some_and(|attempt| attempt.remainder().started.is_some());
+            // They count under the paper that they began on.
+            if !started
+                && state
+                    .begun_on_any_paper(state.terms(self.sitting, candidate.district).original, id)
+                    .is_some()
+            {
+                continue;
+            }
             let district = self.district(candidate.district);
             district.registered += 1;
             if started {
@@ -294,7 +312,7 @@ impl Draft<'_> {
         let is_scored = self.scores.is_some();
         for district in self.districts.values_mut() {
             if !is_scored && district.started > 0 {
-                district.differs(None, "the sitting is not scored yet");
+                district.differs(None, NOT_SCORED);
             }
             if district.acknowledged != district.committed {
                 let what = format!(

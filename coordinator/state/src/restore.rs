@@ -128,4 +128,6 @@ tables! {
     Tokens => registry.access.tokens,
     Strict => registry.access.strict,
     AuditChain => audit.chain,
+    Claims => duty.claims,
+    Backups => duty.backups,
 }

@@ -80,6 +80,8 @@ pub(crate) enum Tag {
     Tokens = 61,
     Strict = 62,
     AuditChain = 63,
+    Claims = 64,
+    Backups = 65,
 }
 
 /// Why stored rows are not a state.

@@ -15,6 +15,7 @@ use crate::{
     conditions::{DELAY_MS_MAX, parse_rate},
     control::{self, Answer, Command as Control},
     invocation::DATA_DEFAULT,
+    officers,
     plan::{PORT_BASE, PORT_BASE_MAX, Plan},
     ports,
     relay::Line,
@@ -58,7 +59,7 @@ struct Up {
     /// Let this many simulated teachers sit the sample exam, so that something can be watched.
     #[arg(long, default_value_t = 0, value_parser = clap::value_parser!(u32).range(0..=5000))]
     candidates: u32,
-    /// Start without the sample roster, paper and sitting.
+    /// Start without the sample roster, papers, sittings and officers.
     #[arg(long)]
     empty: bool,
 }
@@ -86,6 +87,8 @@ enum Verb {
         /// E.g. `coordinator-2`.
         name: String,
     },
+    /// Print new links that sign the sample's officers in to the console.
+    Console,
     /// Show districts, nodes, coordinators and lines.
     Status {
         /// Print JSON instead of tables.
@@ -210,6 +213,10 @@ async fn command(plan: &Plan, verb: Verb) -> anyhow::Result<()> {
         Verb::Kill { name } => Control::Kill(name),
         Verb::Start { name } => Control::Start(name),
         Verb::Wipe { name } => Control::Wipe(name),
+        Verb::Console => {
+            let plan = Plan::of_directory(&plan.data, ports::first(&plan.data, None)?);
+            return Ok(stdout::line(officers::links(&plan).await?)?);
+        }
         Verb::Up | Verb::Status { .. } | Verb::Ctl { .. } => {
             bail!("this is not a command to a running system")
         }
@@ -259,8 +266,8 @@ async fn start(system: &mut System, options: &Up) -> anyhow::Result<()> {
         }
     };
     setup::cluster(system, &say).await?;
-    if !options.empty {
-        seed::with_sample(system, &say).await?;
+    if !options.empty && seed::with_sample(system, &say).await? && options.candidates == 0 {
+        simulation::start_background(&system.plan, &system.tasks)?;
     }
     if options.candidates > 0 {
         seed::with_candidates(system, options.candidates as usize, &say).await?;
@@ -268,7 +275,13 @@ async fn start(system: &mut System, options: &Up) -> anyhow::Result<()> {
     say("waiting for every node to be ready");
     system.wait_until_ready().await?;
     let sittings = system.ask(&["sitting", "list"]).await?;
+    let console = officers::links(&system.plan).await?;
     progress.finish_and_clear();
-    stdout::line(welcome::words(&system.plan, &sittings, SystemClock.wall_ms())?)?;
+    stdout::line(welcome::words(
+        &system.plan,
+        &console,
+        &sittings,
+        SystemClock.wall_ms(),
+    )?)?;
     Ok(())
 }

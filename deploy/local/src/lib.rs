@@ -15,6 +15,7 @@ pub mod control;
 mod ctl;
 mod invocation;
 pub mod line;
+mod officers;
 pub mod plan;
 mod ports;
 mod preflight;

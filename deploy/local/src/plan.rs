@@ -48,6 +48,8 @@ pub struct CoordinatorPlan {
     pub link: SocketAddr,
     /// The ops API.
     pub ops: SocketAddr,
+    /// The console, by plain HTTP.
+    pub console: SocketAddr,
 }
 
 /// The name, district, directory and ports of one local node.
@@ -105,6 +107,7 @@ impl Plan {
             data: self.data.join(&name),
             link: self.at(index),
             ops: self.at(10 + index),
+            console: self.at(13 + index),
             name,
             index,
         }
@@ -191,6 +194,11 @@ impl Plan {
     pub fn addresses(&self) -> Vec<(SocketAddr, Transport, String)> {
         let mut all = Vec::new();
         for coordinator in self.coordinators() {
+            all.push((
+                coordinator.console,
+                Transport::Tcp,
+                format!("{} (console)", coordinator.name),
+            ));
             all.push((
                 coordinator.link,
                 Transport::Udp,

@@ -26,6 +26,8 @@ pub struct Job {
     pub role: Role,
     /// With which arguments.
     pub arguments: Vec<OsString>,
+    /// Settings, as environment variables.
+    pub settings: Vec<(&'static str, String)>,
     /// Where its output goes.
     pub log: PathBuf,
 }
@@ -63,7 +65,8 @@ impl Processes {
             .env(PIPE_VARIABLE, "1")
             // Nodes reach the centre by the relays alone, unless told otherwise: else no line could be cut.
             .env(FOLLOWS, std::env::var_os(FOLLOWS).unwrap_or_else(|| "false".into()))
-            .envs(own_clock(&job.log))
+.envs(job.settings.clone())
+.envs(own_clock(&job.log))
             .stdin(Stdio::piped())
             .stdout(log.try_clone().context("the log file cannot be shared")?)
             .stderr(log)

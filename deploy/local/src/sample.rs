@@ -1,6 +1,8 @@
 //! What an empty system is filled with so that it can be tried: a roster of candidates named after places of their
 //! district, and a paper of thirty items written for this purpose.
 
+pub(crate) mod essays;
+
 use std::{fmt::Write, ops::RangeInclusive};
 
 use protocol::ids::{CandidateId, ItemNo};
@@ -14,7 +16,14 @@ pub const PAPER: &str = include_str!("../sample/paper.csv");
 pub(crate) const PAPER_TITLE: &str = "Sample paper";
 
 /// Candidates in each district when nobody asks for more.
-pub(crate) const CANDIDATES_PER_DISTRICT: usize = 20;
+pub(crate) const CANDIDATES_PER_DISTRICT: usize = 40;
+
+/// The batch of the sitting that is under way, and how many of each district are in other batches.
+pub(crate) const TODAY: &str = "today";
+pub(crate) const IN_OTHER_BATCHES: usize = 20;
+
+/// The batch of the finished sitting.
+pub(crate) const ESSAY: &str = "essay";
 
 /// Candidate numbers of a district begin at its place in the list times this, plus one.
 const NUMBERS_PER_DISTRICT: usize = 100_000;
@@ -69,11 +78,21 @@ const PLACES: [&[&str]; 5] = [
 /// A roster of `per_district` candidates in each district, as the CSV that `parikshactl roster import` takes.
 /// Every tenth candidate has 20 minutes an hour of extra time.
 pub fn roster(per_district: usize) -> String {
-    roster_of(1..=per_district)
+    roster_of(1..=per_district, |_| "")
+}
+
+/// The batch of a district's candidate. No sitting of the sample is for `free`, so a newcomer can plan one for any time.
+pub(crate) fn batch(index: usize) -> &'static str {
+    match index {
+        21..=30 => ESSAY,
+        31..=35 => "tomorrow",
+        36..=40 => "free",
+        _ => TODAY,
+    }
 }
 
 /// The same for some of the candidates of each district, by their places in its list.
-pub(crate) fn roster_of(places: RangeInclusive<usize>) -> String {
+pub(crate) fn roster_of(places: RangeInclusive<usize>, batch: fn(usize) -> &'static str) -> String {
     let mut csv = String::from("number,name,roll,district,batch,extra_minutes_per_hour\n");
     for (place, (district, _)) in DISTRICTS.iter().enumerate() {
         for index in places.clone() {
@@ -81,7 +100,11 @@ pub(crate) fn roster_of(places: RangeInclusive<usize>) -> String {
             let extra = if index % 10 == 0 { 20 } else { 0 };
             let (name, code) = (name(place, index), district[..3].to_uppercase());
             // Writing to a string cannot fail.
-            let _ = writeln!(csv, "{number},{name},{code}-{index:04},{district},,{extra}");
+            let _ = writeln!(
+                csv,
+                "{number},{name},{code}-{index:04},{district},{},{extra}",
+                batch(index)
+            );
         }
     }
     csv

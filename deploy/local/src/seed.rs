@@ -1,17 +1,44 @@
-//! Brings the sample into an empty system, by the same commands that a person would use: a roster, a paper, a sitting. A
-//! system that holds anything else is left as it is.
+//! Brings the sample into an empty system, by the same commands that a person would use: a roster, three sittings, two
+//! officers. A system that holds anything else is left as it is.
 
-use std::{fs, path::PathBuf};
+use std::{fs, path::PathBuf, time::Duration};
 
 use anyhow::Context;
+use daemon::{Clock, SystemClock};
 use serde_json::Value;
 
 use crate::{
+    officers,
     plan::DISTRICTS,
     sample::{self, CANDIDATES_PER_DISTRICT, PAPER_TITLE},
-    sign_ins,
+    sign_ins, simulation,
     system::System,
 };
+
+const HAND_IN_POLLS_MAX: usize = 80;
+
+const PAPERS: [(&str, &str); 4] = [
+    (PAPER_TITLE, sample::PAPER),
+    ("Essay paper", sample::essays::PAPER),
+    ("Second paper", sample::PAPER),
+    ("Reserve paper", sample::PAPER),
+];
+
+/// Each is for a batch of its own, and none lasts long, so that they stand in nobody's way.
+const SITTINGS: [(&str, &str); 3] = [
+    (
+        "Sample sitting",
+        "--paper 1v1 --batch today --opens now --closes +2h --duration 60m",
+    ),
+    (
+        "Essay sitting",
+        "--paper 2v1 --batch essay --opens now --closes +1m --duration 1m",
+    ),
+    (
+        "Second sitting",
+        "--paper 3v1 --reserve 4v1 --batch tomorrow --opens +24h --closes +2h --duration 60m",
+    ),
+];
 
 /// What a centre has that decides whether the sample belongs there.
 struct Found {
@@ -52,51 +79,147 @@ async fn most_in_a_district(system: &mut System, counts: &[&str]) -> anyhow::Res
     Ok(rows(&status["districts"]).iter().map(of).max().unwrap_or(0))
 }
 
-/// Fills an empty system and opens a sitting for a week. Goes on where an earlier start was interrupted.
-pub async fn with_sample(system: &mut System, say: &dyn Fn(&str)) -> anyhow::Result<()> {
+/// Fills an empty system, and says whether it opened a sitting. Goes on where an earlier start was interrupted.
+pub async fn with_sample(system: &mut System, say: &dyn Fn(&str)) -> anyhow::Result<bool> {
+    let (unfinished, sittings) = (
+        system.plan.data.join("sample.unfinished"),
+        system.ask(&["sitting", "list"]).await?,
+    );
     let found = Found {
         papers: system.ask(&["paper", "list"]).await?,
-        sittings: system.ask(&["sitting", "list"]).await?,
+        sittings,
         officers: system.ask(&["officer", "list"]).await?,
         candidates: most_in_a_district(system, &["registered"]).await?,
     };
     let has_sign_ins = system.plan.codes().exists();
-    if !found.lacks_the_sample(has_sign_ins || new_codes(system).exists()) {
-        return Ok(());
+    if !unfinished.exists() && !found.lacks_the_sample(has_sign_ins || new_codes(system).exists()) {
+        return Ok(reopen(system, &found).await);
     }
+    fs::write(&unfinished, "")?;
+    // An empty system of an earlier version has no accounts until then.
+    system.ask(&["upgrade", "finish"]).await?;
     if !has_sign_ins {
         say("importing the sample roster");
         register(system, 1, CANDIDATES_PER_DISTRICT).await?;
     }
-    if rows(&found.papers).is_empty() {
-        say("importing and sealing the sample paper");
-        let paper = system.plan.data.join("sample-paper.csv");
-        fs::write(&paper, sample::PAPER).context("the sample paper cannot be written")?;
-        let import = [
-            "paper",
-            "import",
-            &paper.to_string_lossy(),
-            "--title",
-            PAPER_TITLE,
-        ];
-        system.ask(&import).await?;
+    if rows(&found.officers)
+        .iter()
+        .all(|officer| officer["removed"] == true)
+    {
+        say("sealing the sample's papers, and planning its sittings");
+        plan_sittings(system, &found).await?;
+        say("letting simulated teachers write essays");
+        system.wait_until_ready().await?;
+        // After an interrupted start the sitting may have closed. The rest of the sample is still worth having.
+        if !matches!(
+            tokio::time::timeout(Duration::from_secs(60), simulation::write_essays(&system.plan)).await,
+            Ok(Ok(()))
+        ) {
+            say("not all simulated teachers could hand in an essay");
+        }
     }
-    system.ask(&["paper", "release", "1v1"]).await?;
-    say("opening a sitting");
-    // Last: a system with a sitting is never filled again.
-    let what = ["sitting", "create", "--paper", "1v1", "--title", "Sample sitting"];
-    let window = [
-        "--opens",
-        "now",
-        "--closes",
-        "+168h",
-        "--duration",
-        "60m",
-        "--districts",
-        "all",
-    ];
-    system.ask(&[&what[..], &window].concat()).await?;
+    say("making the sample's accounts");
+    add_people(system).await?;
+    score_essay_sitting(system).await?;
+    fs::remove_file(unfinished)?;
+    Ok(true)
+}
+
+async fn plan_sittings(system: &mut System, found: &Found) -> anyhow::Result<()> {
+    for (title, csv) in PAPERS.into_iter().skip(rows(&found.papers).len()) {
+        let file = system
+            .plan
+            .data
+            .join(title.to_lowercase().replace(' ', "-"))
+            .with_extension("csv");
+        fs::write(&file, csv).context("a sample paper cannot be written")?;
+        system
+            .ask(&["paper", "import", &file.to_string_lossy(), "--title", title])
+            .await?;
+    }
+    for paper in ["1v1", "2v1"] {
+        system.ask(&["paper", "release", paper]).await?;
+    }
+    for (title, flags) in SITTINGS.into_iter().skip(rows(&found.sittings).len()) {
+        plan_sitting(system, (title, flags)).await?;
+    }
     Ok(())
+}
+
+async fn plan_sitting(system: &mut System, (title, flags): (&str, &str)) -> anyhow::Result<()> {
+    let command = ["sitting", "create", "--districts", "all", "--title", title]
+        .into_iter()
+        .chain(flags.split(' '));
+    system.ask(&command.collect::<Vec<_>>()).await?;
+    Ok(())
+}
+
+/// Opens the sample's first sitting once more when it has closed. The centre refuses that while its candidates have any other.
+async fn reopen(system: &mut System, found: &Found) -> bool {
+    let last = rows(&found.sittings)
+        .iter()
+        .rfind(|row| row["title"] == SITTINGS[0].0 && row["batch"] == sample::TODAY);
+    last.is_some_and(|row| row["closes"].as_i64() < Some(SystemClock.wall_ms()))
+        && plan_sitting(system, SITTINGS[0]).await.is_ok()
+}
+
+/// The officers come last: from then on, everything takes two of them.
+async fn add_people(system: &mut System) -> anyhow::Result<()> {
+    let mut people = vec![("Duty engineer".to_owned(), vec!["engineer"])];
+    for (district, _) in DISTRICTS {
+        let name = district[..1].to_uppercase() + &district[1..];
+        system.ask(&["district", "rename", district, &name]).await?;
+        people.push((
+            format!("{name} office"),
+            vec!["district", "--districts", district],
+        ));
+    }
+    people.extend(officers::NAMES.map(|name| (name.to_owned(), vec!["officer"])));
+    let accounts = system.ask(&["account", "list"]).await?;
+    for (name, roles) in people
+        .iter()
+        .filter(|(name, _)| rows(&accounts).iter().all(|row| row["name"] != **name))
+    {
+        system
+            .ask(
+                &[
+                    &["account", "add", name, "--phone", "00000 00000", "--roles"],
+                    &roles[..],
+                ]
+                .concat(),
+            )
+            .await?;
+    }
+    for name in officers::NAMES {
+        if !rows(&accounts)
+            .iter()
+            .any(|row| row["name"] == name && row["active"] == true)
+        {
+            let invitation = system.ask(&["account", "invitation", name]).await?;
+            officers::activate(
+                &system.plan,
+                name,
+                invitation["code"].as_str().unwrap_or_default(),
+            )
+            .await?;
+        }
+    }
+    Ok(())
+}
+
+/// Waits a little for the hand-ins. After an interrupted start some never come.
+async fn score_essay_sitting(system: &mut System) -> anyhow::Result<()> {
+    for _ in 0..HAND_IN_POLLS_MAX {
+        let sitting = system.ask(&["sitting", "show", "2"]).await?;
+        if rows(&sitting["districts"])
+            .iter()
+            .all(|row| row["counts"]["handed_in"] == row["counts"]["expected"])
+        {
+            break;
+        }
+        tokio::time::sleep(Duration::from_millis(250)).await;
+    }
+    system.ask(&["result", "score", "2"]).await.map(drop)
 }
 
 /// Registers more sample candidates where fewer than `teachers` are left who have not sat yet. Where others were registered
@@ -107,7 +230,7 @@ pub async fn with_candidates(system: &mut System, teachers: usize, say: &dyn Fn(
     let there = in_each.into_iter().min().unwrap_or(0);
     let sat = most_in_a_district(system, &["open", "submitted"]).await?;
     // The first of each district is left to people.
-    let needed = 1 + sat as usize + teachers.div_ceil(DISTRICTS.len());
+    let needed = 1 + sample::IN_OTHER_BATCHES + sat as usize + teachers.div_ceil(DISTRICTS.len());
     let are_alone = most_in_a_district(system, &["registered"]).await? as usize == there;
     if there > 0 && needed > there && (are_alone || new_codes(system).exists()) {
         say("registering more candidates for the simulated teachers");
@@ -125,7 +248,8 @@ fn new_codes(system: &System) -> PathBuf {
 async fn register(system: &mut System, from: usize, to: usize) -> anyhow::Result<()> {
     let (roster, codes) = (system.plan.data.join("sample-roster.csv"), system.plan.codes());
     let new_codes = new_codes(system);
-    fs::write(&roster, sample::roster_of(from..=to)).context("the sample roster cannot be written")?;
+    fs::write(&roster, sample::roster_of(from..=to, sample::batch))
+        .context("the sample roster cannot be written")?;
     // Left by a start that was interrupted: nobody has seen these codes.
     let _ = fs::remove_file(&new_codes);
     let (roster, to) = (roster.to_string_lossy(), new_codes.to_string_lossy());

@@ -15,6 +15,8 @@ pub(crate) struct SignIn {
     pub(crate) candidate: CandidateId,
     pub(crate) name: String,
     pub(crate) district: String,
+    #[serde(default)]
+    pub(crate) batch: String,
     pub(crate) access_code: String,
 }
 

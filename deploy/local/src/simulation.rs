@@ -22,8 +22,12 @@ use rand::{Rng, SeedableRng, rngs::StdRng};
 use self::hall::Hall;
 use crate::{
     plan::Plan,
+    sample::{self, essays},
     teacher::{Client, Given, SittingView, Started, any_response, submission_id},
 };
+
+/// Twelve of the twenty in each district. The others are left to people.
+const BACKGROUND_TEACHERS: u32 = 60;
 
 /// The first teachers arrive within this time.
 const ARRIVAL: Duration = Duration::from_secs(20);
@@ -56,8 +60,41 @@ pub fn start(plan: &Plan, count: usize, tasks: &Tasks) {
     tasks.spawn_brief("simulation", run(plan.clone(), count, tasks.clone()));
 }
 
+/// Lets teachers sit a new sample's sitting in the background. They hand in after 3 to 47 minutes.
+pub(crate) fn start_background(plan: &Plan, tasks: &Tasks) -> anyhow::Result<()> {
+    let hall = Hall::open(plan, sample::TODAY)?;
+    for index in 0..BACKGROUND_TEACHERS {
+        let (hall, stop) = (hall.clone(), tasks.child_token());
+        tasks.spawn_brief("simulated-teacher", async move {
+            // One gives up when a newcomer cancels the sitting, or keeps its node off.
+            stop.run_until_cancelled(sit(hall, &Counts::default(), 2.0 + f64::from(index) / 2.0))
+                .await;
+        });
+    }
+    Ok(())
+}
+
+/// Lets all candidates of the sample's essay paper sit it at once.
+pub(crate) async fn write_essays(plan: &Plan) -> anyhow::Result<()> {
+    let mut hall = Hall::open(plan, sample::ESSAY)?;
+    let teachers = (0..)
+        .zip(std::iter::from_fn(|| hall.next_client()))
+        .map(async |(seed, mut client)| {
+            if let Some(started) = start_when_possible(&mut client).await? {
+                client
+                    .save_with_retry(&essays::answers(seed, started.next_seq), RETRY_LIMIT)
+                    .await?;
+                client
+                    .submit_with_retry(&submission_id(&mut StdRng::from_os_rng()), RETRY_LIMIT)
+                    .await?;
+            }
+            anyhow::Ok(())
+        });
+    futures::future::try_join_all(teachers).await.map(drop)
+}
+
 async fn run(plan: Plan, count: usize, tasks: Tasks) -> anyhow::Result<()> {
-    let hall = Hall::open(&plan)?;
+    let hall = Hall::open(&plan, sample::TODAY)?;
     stdout::line(format_args!(
         "{count} simulated teachers now sit the exam, for about two minutes. If you stop before, their exams stay open until their time is over."
     ))?;
@@ -67,7 +104,7 @@ async fn run(plan: Plan, count: usize, tasks: Tasks) -> anyhow::Result<()> {
         tasks.spawn_brief("simulated-teacher", async move {
             tokio::select! {
                 () = stop.cancelled() => {}
-                done = sit(hall, &counts) => if let Err(error) = done {
+                done = sit(hall, &counts, 1.0) => if let Err(error) = done {
                     counts.failed.fetch_add(1, Ordering::Relaxed);
                     tracing::warn!(error = format!("{error:#}"), "a simulated teacher gave up");
                 }
@@ -113,14 +150,14 @@ async fn show_progress(total: u64, counts: &Counts, stop: &CancellationToken) {
 }
 
 /// Signs in one candidate after the other until one has something to sit, and sits it.
-async fn sit(mut hall: Hall, counts: &Counts) -> anyhow::Result<()> {
+async fn sit(mut hall: Hall, counts: &Counts, slowness: f64) -> anyhow::Result<()> {
     let mut random = StdRng::from_os_rng();
     tokio::time::sleep(ARRIVAL.mul_f64(random.random())).await;
     while let Some(mut client) = hall.next_client() {
         let Some(started) = start_when_possible(&mut client).await? else {
             continue;
         };
-        answer_all(&mut client, &started, &mut random, counts).await?;
+        answer_all(&mut client, &started, &mut random, counts, slowness).await?;
         let submission = submission_id(&mut random);
         client
             .submit_with_retry(&submission, RETRY_LIMIT)
@@ -179,9 +216,13 @@ async fn answer_all(
     started: &Started,
     random: &mut StdRng,
     counts: &Counts,
+    slowness: f64,
 ) -> anyhow::Result<()> {
     for (seq, place) in (started.next_seq..).zip(&started.order) {
-        tokio::time::sleep(Duration::from_secs_f64(random.random_range(THINK_SECONDS))).await;
+        tokio::time::sleep(Duration::from_secs_f64(
+            random.random_range(THINK_SECONDS) * slowness,
+        ))
+        .await;
         let response = any_response(&kind_of_sample(place.item, place.options.len()), random);
         let given = Given {
             item: place.item,
@@ -209,7 +250,7 @@ async fn answer_all(
 /// the kinds from the sample itself.
 fn kind_of_sample(item: ItemNo, options: usize) -> ResponseKind {
     let options = u8::try_from(options).unwrap_or(u8::MAX);
-    match crate::sample::kind_of(item).as_deref() {
+    match sample::kind_of(item).as_deref() {
         Some("choices") => ResponseKind::Choices { options },
         Some("number") => ResponseKind::Number,
         _ => ResponseKind::Choice { options },

@@ -83,7 +83,20 @@ impl System {
         let data = self.plan.data.join(name);
         let run = ["run".into(), "--data".into(), data.into()];
         let arguments = run.into_iter().chain(flags).collect();
+        let coordinator = self
+            .plan
+            .coordinators()
+            .into_iter()
+            .filter(|one| one.name == name);
         self.processes.start(Job {
+            settings: coordinator
+                .map(|one| {
+                    (
+                        "PARIKSHA_COORDINATOR_CONSOLE__PLAIN_ADDRESS",
+                        one.console.to_string(),
+                    )
+                })
+                .collect(),
             name: name.to_owned(),
             role,
             arguments,

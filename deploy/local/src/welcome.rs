@@ -11,7 +11,8 @@ use crate::{
 };
 
 /// Commands to try, and what they show.
-const TO_TRY: [(&str, &str); 9] = [
+const TO_TRY: [(&str, &str); 10] = [
+    ("console", "new links that sign the sample's officers in"),
     ("status", "districts, nodes, coordinators, lines"),
     ("wan cut mumbai", "candidates of Mumbai must notice nothing"),
     (
@@ -30,18 +31,18 @@ const TO_TRY: [(&str, &str); 9] = [
 ];
 
 /// The words after a start, with the sittings as the centre lists them.
-pub(crate) fn words(plan: &Plan, sittings: &Value, now_ms: i64) -> anyhow::Result<String> {
-    let mut text = String::from("\nPariksha is running. Candidates sit the exam at\n\n");
+pub(crate) fn words(plan: &Plan, console: &str, sittings: &Value, now_ms: i64) -> anyhow::Result<String> {
+    let mut text = format!("\nPariksha is running. {console}\n\nCandidates sit the exam at\n\n");
     for node in plan.nodes() {
         writeln!(text, "  {:<13} http://localhost:{}", node.name, node.plain.port())?;
     }
     if let Some(paper) = paper_of_the_past(sittings, now_ms) {
         let again = format!(
-            "ctl sitting create --paper {paper} --title Again --opens now --closes +168h --duration 60m --districts all"
+            "ctl sitting create --paper {paper} --title Again --opens now --closes +2h --duration 60m --districts all"
         );
         writeln!(
             text,
-            "\nEvery sitting is over. Open another one:\n\n  {}",
+            "\nNo sitting is open. Open another one:\n\n  {}",
             to_type(&plan.data, &again)
         )?;
     }
@@ -84,12 +85,15 @@ pub(crate) fn words(plan: &Plan, sittings: &Value, now_ms: i64) -> anyhow::Resul
     Ok(text)
 }
 
-/// The paper of the last sitting, where all are over.
+/// The paper of the first sitting, where that is over and no other is open.
 fn paper_of_the_past(sittings: &Value, now_ms: i64) -> Option<&str> {
     let sittings = sittings.as_array()?;
-    let is_over = |sitting: &Value| sitting["closes"].as_i64().is_some_and(|closes| closes <= now_ms);
-    let last = sittings.last().filter(|_| sittings.iter().all(is_over))?;
-    last["paper"].as_str()
+    let is_past = |time: &Value| time.as_i64().is_some_and(|time| time <= now_ms);
+    let is_open = |sitting: &Value| is_past(&sitting["opens"]) && !is_past(&sitting["closes"]);
+    sittings
+        .first()
+        .filter(|first| is_past(&first["closes"]) && !sittings.iter().any(is_open))?["paper"]
+        .as_str()
 }
 
 #[cfg(test)]
@@ -101,13 +105,14 @@ mod tests {
     #[test]
     fn after_the_last_sitting_people_read_how_to_open_another() {
         let plan = Plan::of_directory("nowhere".as_ref(), 20_000);
-        let sittings = json!([{ "paper": "1v1", "closes": 1_000 }, { "paper": "2v1", "closes": 2_000 }]);
-        let before = words(&plan, &sittings, 1_500).unwrap();
+        let sittings =
+            json!([{ "paper": "1v1", "closes": 1_000 }, { "paper": "2v1", "opens": 1_000, "closes": 2_000 }]);
+        let before = words(&plan, "", &sittings, 1_500).unwrap();
         assert!(!before.contains("sitting create"), "{before}");
-        let after = words(&plan, &sittings, 2_000).unwrap();
-        assert!(after.contains("sitting create --paper 2v1"), "{after}");
+        let after = words(&plan, "", &sittings, 2_000).unwrap();
+        assert!(after.contains("sitting create --paper 1v1"), "{after}");
         assert!(
-            !words(&plan, &json!([]), 2_000)
+            !words(&plan, "", &json!([]), 2_000)
                 .unwrap()
                 .contains("sitting create")
         );

@@ -138,8 +138,12 @@ async fn the_audit_log_tells_it(cluster: &Cluster) -> Result<()> {
         "{entries:#}"
     );
 
-    let file = cluster.file("audit.jsonl", "")?;
+    let file = cluster.path("audit.jsonl").display().to_string();
     ops(cluster, &format!("audit export --out {file}")).await?;
+    refused(
+        ops(cluster, &format!("audit export --out {file}")).await,
+        "is evidence",
+    )?;
     ops(cluster, &format!("audit verify {file}")).await?;
     let whole = std::fs::read_to_string(&file)?;
     let shortened: String = whole

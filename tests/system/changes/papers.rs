@@ -25,11 +25,7 @@ use crate::staff::{ops, refused, rows};
 async fn each_attempt_is_scored_by_the_paper_that_it_began_on() -> Result<()> {
     let cluster = Cluster::start().await?;
     let all = crowd::enrol(&cluster, 2).await?;
-    let of = |district: &str| {
-        all.iter()
-            .filter(|one| one.district == district)
-            .collect::<Vec<_>>()
-    };
+    let of = |district: &str| -> Vec<_> { all.iter().filter(|one| one.district == district).collect() };
     plan(&cluster).await?;
     crowd::wait_until_startable(&cluster, &all, SittingId(1)).await?;
     for district in ["pune", "nagpur"] {
@@ -179,7 +175,12 @@ async fn merit_list(cluster: &Cluster) -> Result<BTreeMap<String, String>> {
     )?;
     ops(cluster, "result score 3").await?;
     for sitting in 1..=3 {
-        ops(cluster, &format!("result reconcile {sitting}")).await?;
+        let report = ops(cluster, &format!("result reconcile {sitting}")).await?;
+        let mut pune = rows(&report["districts"]).filter(|row| row["name"] == "pune");
+        ensure!(
+            pune.all(|row| row["absent"] == 0),
+            "who sat the first paper is not absent from the reserve: {report}"
+        );
     }
     let output = cluster
         .ctl_output(&["result", "normalise", "--sittings", "1"])

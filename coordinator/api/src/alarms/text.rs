@@ -74,6 +74,9 @@ impl Alarm {
             Kind::SittingNotDelivered { more: 0 } => format!("{place} is cut off, and has not confirmed that it has sitting {sitting} `{title}` with its paper"),
             Kind::SittingNotDelivered { more } => format!("{place} is cut off, and has not confirmed that it has sitting {sitting} `{title}` with its paper, nor {more} more"),
             Kind::NodeRunsTwice => format!("{place} runs twice: somebody started a copy of its machine. The answers of both count"),
+            Kind::DistrictNotKnown => format!("{place} is cut off or lags, and sits `{title}`"),
+            Kind::NodeNotReady { reasons } => format!("{place} is not ready: {}", reasons.join("; ")),
+            Kind::PaperNotReleased { paper } => format!("paper {paper} will not be released when `{title}` opens"),
             Kind::Unknown(_) => format!("{place} has an alarm that only a later version can describe"),
         }
     }
@@ -106,6 +109,8 @@ impl Alarm {
             Kind::UpgradeUnfinished => ": finish it when all machines run well with it. Until then each can go back to the version before",
             Kind::TooFewCoordinators { .. } => ". Add the next",
             Kind::NobodyBegan { .. } | Kind::CutBeforeStart { .. } | Kind::CutWhileSitting { .. } | Kind::NoAnswers { .. } | Kind::NodeSilent { .. } => ". Telephone the hall",
+            Kind::DistrictNotKnown | Kind::NodeNotReady { .. } => ". Telephone the district",
+            Kind::PaperNotReleased { .. } => ". Have two officers release it",
             Kind::Unreplicated { .. } => ". Have the district check both",
             Kind::SittingNotDelivered { .. } => ". Mend the line, or send the district a bundle. The centre cannot see an import: this alarm stays until the district is heard or the sitting closes",
             Kind::NodeRunsTwice => ". Stop the copy when nobody sits there, and join that machine under a name of its own",

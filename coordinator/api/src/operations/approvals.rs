@@ -4,7 +4,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::changes::Preview;
-use crate::{Decided, KeyChange, SharesMade, operation::operations};
+use crate::{Decided, KeyChange, KeyEffect, SharesMade, operation::operations};
 
 operations! {
     /// Lists the requests that wait for a second officer. The oldest comes first.
@@ -47,7 +47,7 @@ pub struct PendingRequest {
     pub lapses: i64,
     /// The paper's version, where it is about one.
     pub paper: Option<String>,
-    /// That paper's title.
+    /// The title of the sitting that it is about, or else of that paper.
     pub title: Option<String>,
     /// For a schedule, the time of the release.
     pub release_at: Option<i64>,
@@ -61,7 +61,13 @@ pub struct PendingRequest {
     /// For a corrected key, what changes. It shows nothing of the key until the paper's last sitting is over.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub key_changes: Vec<KeyChange>,
+    /// Who gains and loses by those changes.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub key_effects: Vec<KeyEffect>,
     /// The account that gets an invitation by it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub invites: Option<String>,
+    /// A risk that the second officer should weigh.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub warning: Option<String>,
 }

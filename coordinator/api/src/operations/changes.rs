@@ -167,6 +167,12 @@ pub enum PreviewWarningKind {
     NotReleased,
     /// Whoever begins gets less than the full time.
     ShortWindow,
+    /// It cannot be undone.
+    Final,
+    /// A notice's text has a question's number, which differs for each candidate.
+    NumberInText,
+    /// Results are hidden until a resit is over.
+    ResultsHidden,
     /// A warning of a newer version.
     #[serde(other)]
     Unknown,

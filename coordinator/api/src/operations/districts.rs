@@ -86,7 +86,7 @@ impl DistrictRow {
 }
 
 /// One candidate of a roster upload.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct RosterEntry {
     /// The number on the admit card.
@@ -132,6 +132,9 @@ pub struct RosterChecked {
     pub removed: Vec<CandidateRow>,
     /// How many new candidates the cluster can still take.
     pub room: usize,
+    /// Registered candidates for whom it has another access code than the one that works now.
+    #[serde(default)]
+    pub other_codes: Vec<u32>,
 }
 
 /// What became of a chunk.

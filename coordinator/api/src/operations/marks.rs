@@ -3,8 +3,8 @@
 use protocol::ids::{ItemNo, SittingId};
 
 use crate::{
-    Download, MarkedQuestion, MarkingRow, MarksTaken, MarksWithdrawn, SetTolerance, Upload,
-    operation::operations,
+    Download, MarkedQuestion, MarkingRow, MarksTaken, MarksWithdrawn, NewMark, ScriptToMark, SetTolerance,
+    Upload, operation::operations,
 };
 
 operations! {
@@ -31,6 +31,33 @@ operations! {
     /// Gives a released question as plain text, without its key.
     Get "/api/v1/sittings/{sitting}/scripts/{item}/question", Marking,
     GetMarkedQuestion { sitting: SittingId, item: ItemNo } => MarkedQuestion;
+
+    /// Gives one answer to mark, chosen at random. The list is empty if none is left for this person.
+    Get "/api/v1/sittings/{sitting}/scripts/{item}/next", Marking,
+    GetScript {
+        sitting: SittingId,
+        item: ItemNo,
+        /// The name of the person who will mark it.
+        marker: String,
+        /// Give one on which two markers differ.
+        moderate: bool,
+        count_late: bool,
+        /// Give this one again, so that its mark can be changed.
+        ticket: Option<String>,
+        /// Give the last 200 that this person has marked, the newest first.
+        marked: bool,
+    } => Vec<ScriptToMark>;
+
+    /// Takes the mark for one answer.
+    Post "/api/v1/sittings/{sitting}/scripts/{item}/mark", Marking,
+    GiveMark {
+        sitting: SittingId,
+        item: ItemNo,
+        /// The name of the person who gives it.
+        marker: String,
+        /// It is a moderator's.
+        moderate: bool,
+    } with NewMark => MarksTaken;
 
     /// Takes a marker's file, whole or not at all. It is CSV with `sitting, item, script, marks`. It may have `max, marker, revision`
     /// as exported and, if it was made from another file, `line`.

@@ -110,6 +110,9 @@ pub struct PaperRow {
     /// Whether it was withdrawn: nobody may sit it any more.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub withdrawn: bool,
+    /// When it will be released by itself.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub release_at: Option<i64>,
 }
 
 /// How a sealed paper differs from a file of questions.

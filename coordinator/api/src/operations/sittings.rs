@@ -15,6 +15,10 @@ operations! {
     Post "/api/v1/sittings", Manage,
     PlanSitting {} with CreateSitting => PlannedSitting;
 
+    /// Gives the warnings that a plan would get. Changes nothing.
+    Post "/api/v1/sittings/preview", Manage,
+    PreviewSitting {} with CreateSitting => Vec<PlanWarning>;
+
     /// Lists sittings and changes that nodes have and the centre has lost.
     Get "/api/v1/sittings/lost", Monitor,
     ListLostSittings {} => Vec<SittingRow>;
@@ -153,6 +157,8 @@ pub enum PlanWarning {
         /// By name, in the order of the plan.
         districts: Vec<String>,
     },
+    /// Its paper is released, and another sitting has opened on it.
+    PaperKnown,
     /// A warning of a newer version.
     #[serde(other)]
     Unknown,

@@ -1,15 +1,12 @@
 //! A batch as the form reads it.
 
-use papers::cards::{Card, Sheet};
+use papers::cards::{qr, when, words::{self, Words}, Card, Sheet};
 use serde::Serialize;
 
 use super::PressError;
 use crate::{
     fonts::{self, Fonts},
-    qr,
     soft_break::broken,
-    when, words,
-    words::Words,
 };
 
 /// Letters of a word on a line of the page's width, and on one beside the QR code.

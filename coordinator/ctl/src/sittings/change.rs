@@ -199,7 +199,7 @@ pub(crate) async fn next_steps(preview: &Preview, client: &Client, output: &Outp
                     .any(|row| row.terms.district == code.district)
         });
         if !codes.is_empty() {
-            output.note(&format!("Telephone these districts:\n{}", view::codes(&codes)));
+            output.note(&format!("Read these districts the codes that they have not had. No code carries a notice or a move:\n{}", view::codes(&codes)));
         }
     } else if let Some(resit) = client
         .call(ListSittings {})

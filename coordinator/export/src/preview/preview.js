@@ -2,7 +2,7 @@
 // would be saved. Nothing that is given here leaves the page.
 import { NAMES, h, paperText, question, sectionTitle, setText, speakerOf } from "./js/question/preview.js";
 
-const paper = await (await fetch("./paper.json")).json();
+const paper = await (await fetch(location.hash.startsWith("#blob:") ? location.hash.slice(1) : "./paper.json")).json();
 const given = new Map();
 /** The fields that are shown. */
 const fields = [];

@@ -73,7 +73,9 @@ pub(crate) fn of_board(state: &State, id: SittingId) -> Vec<ScoreWarning> {
     };
     let mut warnings = Vec::from_iter(withdrawal(state, id));
     let mut warn = |kind, text: String| warnings.push(ScoreWarning::new(kind, text));
-    if let Some(places) = places(sitting, |terms| terms.amendment.cancelled.is_some()) {
+    if let Some(places) = places(sitting, |terms| {
+        terms.is_cancelled() && (terms.is_selected() || terms.original == terms.planned.id)
+    }) {
         warn(
             WarningKind::Cancelled,
             format!("it was cancelled in {places}; merit lists leave these results out"),

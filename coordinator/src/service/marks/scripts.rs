@@ -9,7 +9,7 @@ use super::{by_hand, is_open_to, known_as, not_by_hand, revision};
 use crate::{
     query::policy_of,
     scoring::scripts::{self, ByHand, Script, Scripts},
-    service::{Caller, Handler, Service, ServiceError, blocking, lookup::known_sitting},
+    service::{Caller, Handler, Service, ServiceError, blocking, lookup::known_sitting, verdicts},
 };
 
 /// Scripts of one page: each text may have tens of kilobytes.
@@ -31,8 +31,11 @@ struct ScriptPages {
 
 /// The scripts that wait for this marker, with the marks that they gave themselves.
 impl Handler for ExportScripts {
-    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let sitting = known_sitting(&service, self.sitting)?;
+        if caller.profile().is_some() {
+            verdicts::require_exam_over(&service, [sitting].into()).await?;
+        }
         let item = self.item;
         let scripts = by_hand(&service, sitting).await?;
         let rules = scripts
@@ -128,7 +131,7 @@ impl ScriptPages {
 }
 
 /// A response as a marker reads it.
-fn shown(response: &Response) -> String {
+pub(super) fn shown(response: &Response) -> String {
     match response {
         Response::Text(text) => text.clone(),
         other => other.canonical(),

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use ops_api::{MarksTaken, SittingItem, operations::marks::ImportMarks};
 use protocol::{
-    ids::{ItemNo, SittingId},
+    ids::{CandidateId, ItemNo, SittingId},
     merge::LatePolicy,
 };
 use state::{Command, NewMark, Outcome, bounds::MARKS_PER_COMMAND_MAX};
@@ -22,36 +22,46 @@ use crate::{
 
 impl Handler for ImportMarks {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
-        let mut file = file::read(&self.body.0)?;
-        let mut items = Vec::new();
-        for (sitting, lines) in file.lines {
-            items.extend(check(&service, sitting, lines, self.clone()).await?);
-        }
-        let mut remedy = None;
-        for (_, checked) in &mut items {
-            file.errors.append(&mut checked.errors);
-            remedy = remedy.or(checked.remedy.take());
-        }
-        file::refuse(file.errors).map_err(|error| ServiceError { remedy, ..error })?;
-        let mut taken = MarksTaken {
-            empty: file.empty,
-            ..MarksTaken::default()
-        };
-        for (import, checked) in items {
-            for some in checked.marks.chunks(MARKS_PER_COMMAND_MAX) {
-                let (new, same) = propose(&service, &caller, &import, some).await?;
-                taken.taken += new;
-                taken.unchanged += same;
-            }
-            taken.changed.extend(checked.changed);
-            taken.warnings.extend(checked.warnings);
-            let (sitting, item) = (import.sitting, import.item);
-            taken
-                .suspected_copies
-                .extend(checked.is_suspected_copy.then_some(SittingItem { sitting, item }));
-        }
-        Ok(taken)
+        take(&service, &caller, self, None).await
     }
+}
+
+/// `only` says whose script the file marks, which spares reading all others.
+pub(super) async fn take(
+    service: &Service,
+    caller: &Caller,
+    request: ImportMarks,
+    only: Option<CandidateId>,
+) -> Result<MarksTaken, ServiceError> {
+    let mut file = file::read(&request.body.0)?;
+    let mut items = Vec::new();
+    for (sitting, lines) in file.lines {
+        items.extend(check(service, sitting, lines, request.clone(), only).await?);
+    }
+    let mut remedy = None;
+    for (_, checked) in &mut items {
+        file.errors.append(&mut checked.errors);
+        remedy = remedy.or(checked.remedy.take());
+    }
+    file::refuse(file.errors).map_err(|error| ServiceError { remedy, ..error })?;
+    let mut taken = MarksTaken {
+        empty: file.empty,
+        ..MarksTaken::default()
+    };
+    for (import, checked) in items {
+        for some in checked.marks.chunks(MARKS_PER_COMMAND_MAX) {
+            let (new, same) = propose(service, caller, &import, some).await?;
+            taken.taken += new;
+            taken.unchanged += same;
+        }
+        taken.changed.extend(checked.changed);
+        taken.warnings.extend(checked.warnings);
+        let (sitting, item) = (import.sitting, import.item);
+        taken
+            .suspected_copies
+            .extend(checked.is_suspected_copy.then_some(SittingItem { sitting, item }));
+    }
+    Ok(taken)
 }
 
 /// Checks the lines of one sitting, item by item.
@@ -60,6 +70,7 @@ async fn check(
     sitting: SittingId,
     lines: BTreeMap<ItemNo, Vec<Line>>,
     request: ImportMarks,
+    only: Option<CandidateId>,
 ) -> Result<Vec<(Import, Checked)>, ServiceError> {
     if service.centre.read(|state| state.sitting(sitting).is_none()) {
         return Err(unknown_sitting(sitting));
@@ -69,7 +80,14 @@ async fn check(
     let of_item = move |(item, lines): (ItemNo, Vec<Line>)| {
         let rules = scripts.item(item).ok_or_else(|| not_by_hand(sitting, item))?;
         let policies = [LatePolicy::InTimeOnly, LatePolicy::CountLate].into_iter();
-        let known = policies.flat_map(|policy| scripts.of(item, policy));
+        let known = policies.flat_map(|policy| match only {
+            Some(candidate) => scripts
+                .read(&[candidate], item, policy)
+                .into_iter()
+                .map(|(script, _)| script)
+                .collect(),
+            None => scripts.of(item, policy),
+        });
         let import = Import {
             sitting,
             item,

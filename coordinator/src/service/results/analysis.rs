@@ -27,9 +27,9 @@ use crate::{
     raft::LoadedSitting,
     scoring::{score_pages, scorer},
     service::{
-        Caller, Handler, Service, ServiceError, blocking,
+        Caller, Handler, Service, ServiceError, blocking, keys,
         lookup::{known_sitting, unknown_sitting},
-        publish,
+        publish, verdicts,
     },
 };
 
@@ -37,7 +37,7 @@ use crate::{
 const CANDIDATES: usize = 100;
 
 impl Handler for AnalyseItems {
-    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let sitting = known_sitting(&service, self.sitting)?;
         let query = SetQuery {
             key_version: self.key_version,
@@ -52,12 +52,17 @@ impl Handler for AnalyseItems {
         )?;
         let _attempts = service.centre.load(sitting).await?;
         let warnings = warnings::of(&service, set).await?;
-        let row = blocking::run(move || analysed(&service, set, &key)).await??;
+        let row = blocking::run(move || analysed(&service, &caller, set, &key)).await??;
         Ok(AnalysisRow { warnings, ..row })
     }
 }
 
-fn analysed(service: &Service, set: ScoreSetKey, key: &AnswerKey) -> Result<AnalysisRow, ServiceError> {
+fn analysed(
+    service: &Service,
+    caller: &Caller,
+    set: ScoreSetKey,
+    key: &AnswerKey,
+) -> Result<AnalysisRow, ServiceError> {
     let (paper, order) = paper_and_order(service, set.sitting)?;
     let maxima = key
         .items
@@ -69,6 +74,21 @@ fn analysed(service: &Service, set: ScoreSetKey, key: &AnswerKey) -> Result<Anal
     for row in score_pages::pages(&service.centre, set, CANDIDATES)?.flatten() {
         totals.push((total(&row)?, row.candidate));
     }
+    let mut distribution = BTreeMap::new();
+    for (total, _) in &totals {
+        *distribution
+            .entry(total.floor().try_into().map_err(ServiceError::fault)?)
+            .or_default() += 1;
+    }
+    let shows_text = caller.profile().is_some() && service.centre.read(|state| state.is_released(key.paper));
+    let shows_key = shows_text && verdicts::may_see_key(service, caller, key.paper);
+    let questions = paper.items.iter().filter(|_| shows_text).filter_map(|item| {
+        let right = papers::answer_key::words(item, key.items.get(&item.no)?, &paper.languages);
+        Some((
+            item.no.0,
+            (keys::question(item, &paper.languages), shows_key.then_some(right)),
+        ))
+    });
     let mut analysis = Analysis::new(maxima, Groups::of(totals));
     for rows in score_pages::pages(&service.centre, set, CANDIDATES)? {
         add(&attempts, set.policy, &order, &rows, &mut analysis)?;
@@ -83,7 +103,13 @@ fn analysed(service: &Service, set: ScoreSetKey, key: &AnswerKey) -> Result<Anal
         policy: policy_name(set.policy).to_owned(),
         candidates: analysis.candidates(),
         districts,
-        items: analysis.report_in_words(&paper, key),
+        items: if shows_text {
+            analysis.report_all_in_words(&paper, key)
+        } else {
+            analysis.report_in_words(&paper, key)
+        },
+        totals: distribution,
+        questions: questions.collect(),
         warnings: Vec::new(),
     })
 }

@@ -58,9 +58,17 @@ impl Handler for ExportMeritList {
                 let text = "other sittings of the list treat late answers differently";
                 warnings.push(ScoreWarning::new(WarningKind::Policy, text));
             }
+            // The list has taken these into account, so they make none of its rows doubtful.
+            let mut of_rows = warnings.clone();
+            of_rows.retain(|one| {
+                !matches!(
+                    one.kind,
+                    WarningKind::Cancelled | WarningKind::Reserve | WarningKind::Resit
+                )
+            });
             results.insert(
                 *sitting,
-                Results::new(service.clone(), *set, WarningCells::of(&warnings))?,
+                Results::new(service.clone(), *set, WarningCells::of(&of_rows))?,
             );
             all_warnings.push((*sitting, warnings));
         }

@@ -1,4 +1,4 @@
-//! Officers' approvals, and signing in and out.
+//! Officers' approvals, signing in and out, and what staff on duty record.
 
 use crate::{
     command::{Command, Stamped},
@@ -31,6 +31,12 @@ impl State {
                 .set_credentials(name, *generation, credentials, changes),
             Command::SignIn { name, totp_step } => registry.access.sign_in(name, *totp_step, changes),
             Command::SignOut(name) => registry.access.sign_out(name, changes),
+            Command::NoteRefusal { .. } => Ok(Outcome::Done),
+            Command::ClaimProblem { problem, by } => self.duty.add_claim(problem, by, at, changes),
+            Command::NoteBackup(id, made) => {
+                self.duty.backups.put(changes, *id, *made);
+                Ok(Outcome::Done)
+            }
             // `decide` lists every command.
             _ => Err(Rejection::Misrouted),
         }

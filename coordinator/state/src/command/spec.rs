@@ -97,6 +97,8 @@ impl Command {
             Self::SignIn { .. } => ("sign in", 7, AtMostOnce, Audited),
             Self::SignOut(_) => ("sign out", 7, AtMostOnce, Audited),
             Self::NoteRefusal { .. } => ("note refusal", 7, AtMostOnce, Audited),
+            Self::ClaimProblem { .. } => ("take on problem", 7, AtMostOnce, Audited),
+            Self::NoteBackup(..) => ("note backup", 7, Idempotent, Unaudited),
         };
         CommandSpec { name, level, is_idempotent: retry == Idempotent, is_audited: audit == Audited }
     }

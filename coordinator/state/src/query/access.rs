@@ -1,9 +1,10 @@
 //! Accounts, named tokens and the audit log.
 
-use protocol::{audit::AuditEntry, hash::Hash};
+use protocol::{audit::AuditEntry, hash::Hash, ids::CoordinatorId, time::Instant};
 
 use crate::{
     act::Act,
+    duty::Claim,
     registry::{Account, Token},
     rejection::Rejection,
     row::Number,
@@ -43,6 +44,16 @@ impl State {
     /// Whether the operators' token is only an engineer's, and officers must sign in.
     pub fn is_strict(&self) -> bool {
         self.registry.access.is_strict()
+    }
+
+    /// Who has taken this problem on within the last 12 hours.
+    pub fn claim(&self, problem: &str, now: Instant) -> Option<&Claim> {
+        self.duty.claim(problem, now)
+    }
+
+    /// When a coordinator last made a backup and checked it.
+    pub fn last_backup(&self, id: CoordinatorId) -> Option<Instant> {
+        self.duty.backups.get(&id).copied()
     }
 
     /// An act in words, with its districts by name.

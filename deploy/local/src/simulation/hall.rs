@@ -17,12 +17,16 @@ pub(super) struct Hall {
 }
 
 impl Hall {
-    pub(super) fn open(plan: &Plan) -> anyhow::Result<Self> {
-        let all = sign_ins::read(&plan.codes())?;
+    pub(super) fn open(plan: &Plan, batch: &str) -> anyhow::Result<Self> {
+        let mut all = in_turn(&sign_ins::read(&plan.codes())?);
+        // An older sample has no batches, and its sitting is for all.
+        if all.iter().all(|one| !one.batch.is_empty()) {
+            all.retain(|one| one.batch == batch);
+        }
         Ok(Self {
             plan: plan.clone(),
             http: Client::http(None)?,
-            candidates: Arc::new(Mutex::new(in_turn(&all).into_iter())),
+            candidates: Arc::new(Mutex::new(all.into_iter())),
         })
     }
 
@@ -85,6 +89,7 @@ mod tests {
             candidate: CandidateId(number),
             name: String::new(),
             district: district.to_owned(),
+            batch: String::new(),
             access_code: String::new(),
         });
         let taken: Vec<u32> = in_turn(&all).iter().map(|one| one.candidate.0).collect();

@@ -69,7 +69,7 @@ pub(super) fn of(state: &State, command: &Command, outcome: &Outcome) -> String 
         (Command::NoteLostChange(district, LostChange::Amendment(lost)), _) => format!("sitting {} in {}", lost.sitting, districts(district)),
         (Command::NoteLostChange(_, LostChange::Replacement(lost, _)), _) => format!("sitting {}", lost.id),
         (Command::SeeIncidents { ids }, _) => format!("{} incidents", ids.len()),
-        (Command::NoteRefusal { subject, .. }, _) => subject.clone(),
+        (Command::NoteRefusal { subject, .. } | Command::ClaimProblem { problem: subject, .. }, _) => subject.clone(),
         // The operation and who did it say all.
         _ => String::new(),
     }

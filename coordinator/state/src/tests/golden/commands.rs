@@ -460,7 +460,7 @@ fn each_command_has_the_level_of_the_version_that_brought_it() {
             42..=43 => 4,
             44..=47 => 5,
             48..=52 => 6,
-            53..=59 => 7,
+            53..=61 => 7,
             _ => panic!("say here which level {command:?} has; a released level takes no more commands"),
         };
         assert_eq!(command.spec().level, level, "{command:?}");

@@ -65,6 +65,17 @@ pub(super) fn commands() -> Vec<(&'static str, Command)> {
                 why: "z".into(),
             },
         ),
+        (
+            "3c01780179",
+            Command::ClaimProblem {
+                problem: "x".into(),
+                by: "y".into(),
+            },
+        ),
+        (
+            "3d0104",
+            Command::NoteBackup(protocol::ids::CoordinatorId(1), Instant(2)),
+        ),
     ]
 }
 
@@ -205,7 +216,7 @@ fn all_commands_write_the_audit_log_that_they_always_did() {
     );
     assert_eq!(
         head.hash.to_string(),
-        "c4eaaf145df4e6d63012895dc1a10a13e839f0b9478824157770a1a6fb585f4b"
+        "3bbe1a7b51feba7dde5cc838833a40c519afbfd18a8616dd55d202da6e0c428b"
     );
 }
 

@@ -1,6 +1,6 @@
 //! What a card says in each language, in the words of the page on which candidates sign in.
 
-use papers::cards::Language;
+use crate::cards::Language;
 use serde::Serialize;
 
 /// Instructions that every card has unless the job brings its own.
@@ -8,33 +8,34 @@ const INSTRUCTIONS: usize = 6;
 
 /// A card's own words.
 #[derive(Debug, Serialize)]
-pub(crate) struct Words {
-    pub(crate) admit_card: &'static str,
-    pub(crate) name: &'static str,
-    pub(crate) number: &'static str,
-    pub(crate) roll: &'static str,
-    pub(crate) access_code: &'static str,
-    pub(crate) district: &'static str,
-    pub(crate) centre: &'static str,
-    pub(crate) seat: &'static str,
-    pub(crate) batch: &'static str,
-    pub(crate) slot: &'static str,
-    pub(crate) opens: &'static str,
-    pub(crate) closes: &'static str,
-    pub(crate) duration: &'static str,
-    pub(crate) minutes: &'static str,
-    pub(crate) address: &'static str,
-    pub(crate) instructions_title: &'static str,
-    pub(crate) candidate_signs: &'static str,
-    pub(crate) invigilator_signs: &'static str,
-    pub(crate) instructions: [&'static str; INSTRUCTIONS],
+#[allow(missing_docs, reason = "each label is named after what it says")]
+pub struct Words {
+    pub admit_card: &'static str,
+    pub name: &'static str,
+    pub number: &'static str,
+    pub roll: &'static str,
+    pub access_code: &'static str,
+    pub district: &'static str,
+    pub centre: &'static str,
+    pub seat: &'static str,
+    pub batch: &'static str,
+    pub slot: &'static str,
+    pub opens: &'static str,
+    pub closes: &'static str,
+    pub duration: &'static str,
+    pub minutes: &'static str,
+    pub address: &'static str,
+    pub instructions_title: &'static str,
+    pub candidate_signs: &'static str,
+    pub invigilator_signs: &'static str,
+    pub instructions: [&'static str; INSTRUCTIONS],
     /// The names of the months, January first.
-    pub(crate) months: [&'static str; 12],
+    pub months: [&'static str; 12],
 }
 
 impl Words {
     /// All of them, to be looked up in the fonts.
-    pub(crate) fn texts(&self) -> impl Iterator<Item = &'static str> {
+    pub fn texts(&self) -> impl Iterator<Item = &'static str> {
         let labels = [
             self.admit_card,
             self.name,
@@ -60,7 +61,7 @@ impl Words {
 }
 
 /// The words of a language.
-pub(crate) fn of(language: Language) -> &'static Words {
+pub fn of(language: Language) -> &'static Words {
     match language {
         Language::English => &ENGLISH,
         Language::Marathi => &MARATHI,

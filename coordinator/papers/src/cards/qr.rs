@@ -5,14 +5,14 @@ use std::fmt::Write;
 use qrcode::{Color, EcLevel, QrCode};
 
 /// Bytes of an address: what a code of 46 mm still prints with modules that a cheap camera reads.
-pub(crate) const ADDRESS_BYTES_MAX: usize = 250;
+pub const ADDRESS_BYTES_MAX: usize = 250;
 
 /// White modules around the code, as its standard asks for.
 const QUIET_ZONE: usize = 4;
 
 /// The code as SVG; `None` when the address is too long. Each run of dark modules is one bar: drawn module by module, the
 /// codes were about a tenth of the work of a card.
-pub(crate) fn svg(address: &str) -> Option<String> {
+pub fn svg(address: &str) -> Option<String> {
     if address.is_empty() || address.len() > ADDRESS_BYTES_MAX {
         return None;
     }

@@ -2,12 +2,12 @@
 
 use jiff::{Timestamp, tz::TimeZone};
 
-use crate::words::Words;
+use crate::cards::words::Words;
 
 const ZONE: &str = "Asia/Kolkata";
 
 /// Day, month by its name, year and time; `None` for a moment that no calendar has.
-pub(crate) fn shown(ms: i64, words: &Words) -> Option<String> {
+pub fn shown(ms: i64, words: &Words) -> Option<String> {
     let zone = TimeZone::get(ZONE).ok()?;
     let there = Timestamp::from_millisecond(ms).ok()?.to_zoned(zone);
     let month = words
@@ -24,10 +24,10 @@ pub(crate) fn shown(ms: i64, words: &Words) -> Option<String> {
 
 #[cfg(test)]
 mod tests {
-    use papers::cards::Language;
+    use crate::cards::Language;
 
     use super::*;
-    use crate::words;
+    use crate::cards::words;
 
     #[test]
     fn a_moment_is_told_in_indias_time_and_the_cards_words() {

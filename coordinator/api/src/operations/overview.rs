@@ -1,0 +1,92 @@
+//! The exam day for many watchers. All who ask within one and a half seconds share one computation.
+
+use std::{collections::BTreeMap, sync::Arc};
+
+use protocol::ids::SittingId;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use super::{
+    accounts::Profile, candidates::CandidateRow, changes::SittingDetail, papers::PaperRow,
+    sittings::SittingRow,
+};
+use crate::{Alarm, Status, operation::operations};
+
+operations! {
+    /// Shows the exam day with its problems in order. It may be 1.5 seconds old, and is cheap to poll.
+    Get "/api/v1/overview", Status,
+    GetOverview {} => Arc<Overview>;
+
+    /// Says that the caller deals with a problem.
+    Post "/api/v1/overview/claims", Respond,
+    ClaimProblem {
+        /// Its `id` in the overview.
+        problem: String,
+    } => ();
+
+    /// Shows a sitting with its course over time. It may be 1.5 seconds old, and is cheap to poll.
+    Get "/api/v1/sittings/{sitting}/progress", Status,
+    GetProgress { sitting: SittingId } => Arc<Progress>;
+
+    /// Lists the candidates whose exam was disturbed. Those who lost the most time come first.
+    Get "/api/v1/sittings/{sitting}/troubled", Candidates,
+    ListTroubled { sitting: SittingId } => Vec<Troubled>;
+}
+
+/// The exam day at one moment.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+pub struct Overview {
+    /// When it was computed.
+    pub at: i64,
+    /// Its alarms are only those of the severity `info`. The others are `problems`.
+    pub status: Status,
+    /// The most urgent comes first.
+    pub problems: Vec<Problem>,
+    /// The districts whose counts are old, by name, with the time from which they are. That is null if nobody remembers it.
+    pub not_known: BTreeMap<String, Option<i64>>,
+    /// As the list of sittings has them.
+    pub sittings: Vec<SittingRow>,
+    /// As the list of papers has them.
+    pub papers: Vec<PaperRow>,
+    /// How many candidates each batch has. Empty for the role `district`.
+    pub batches: BTreeMap<String, usize>,
+    /// The accounts of districts and engineers that have a phone number.
+    pub contacts: Vec<Profile>,
+    /// When each coordinator last made a backup and checked it, by its id.
+    pub backups: BTreeMap<u64, i64>,
+}
+
+/// An alarm that somebody must deal with.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+pub struct Problem {
+    /// Made of its kind and place, so it is the same at every coordinator.
+    pub id: String,
+    /// What is wrong, where, and since when.
+    pub alarm: Alarm,
+    /// Who has taken it on, and when.
+    pub claim: Option<(String, i64)>,
+}
+
+/// A sitting and its course.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+pub struct Progress {
+    /// For the role `district`, it has no `notices` and no `named`.
+    pub detail: SittingDetail,
+    /// By district's name and by the start of a minute: how many began, and how many handed in.
+    pub minutes: BTreeMap<String, BTreeMap<i64, [u32; 2]>>,
+}
+
+/// A candidate whose exam was disturbed, as far as the nodes' records tell.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+pub struct Troubled {
+    /// As a search gives them.
+    pub candidate: CandidateRow,
+    /// False for somebody who signed in and did not begin before the close.
+    pub began: bool,
+    /// How much less than their full time the close left them.
+    pub short_ms: i64,
+    /// What their hall gave back for lost time.
+    pub given_back_ms: i64,
+    /// On how many devices they sat.
+    pub devices: usize,
+}

@@ -1,0 +1,166 @@
+// Sends forms without leaving the page, so that what was typed and chosen survives an error.
+//
+// In templates:
+//   .result, data-result="ID"   where a form's preview goes. Any edit empties it, so people confirm only what they have seen.
+//   data-when="NAME A B"        a fieldset that counts only while the field NAME has the value A or B.
+//   name="step"                 several such fields are sent one after another, with a progress bar.
+//   data-file="BASE64"          a link to these bytes, which stay in the browser.
+//   data-keep                   a secret that is shown only once. Nothing takes it off the page.
+//   data-load="ADDRESS"         a part of the page that loads later.
+
+const HEADERS = { "Pariksha-Console": "form" };
+const MESSAGE = "message";
+
+/**
+ * @param {string} address
+ * @param {FormData} body
+ */
+export const post = (address, body) => fetch(address, { method: "POST", headers: HEADERS, body });
+
+/** Shows what came of the form that led to this page. */
+export function showMessage() {
+  document.getElementById(MESSAGE)?.append(sessionStorage.getItem(MESSAGE) ?? "");
+  sessionStorage.removeItem(MESSAGE);
+}
+
+export function enhanceForms() {
+  Array.from(document.forms).forEach(showWhatApplies);
+  document.addEventListener("input", ({ target }) => {
+    const form = target instanceof Element && !target.closest(".result") ? target.closest("form") : null;
+    if (!form) return;
+    showWhatApplies(form);
+    if (!resultOf(form).querySelector("[data-keep]")) resultOf(form).replaceChildren();
+    form.toggleAttribute("data-edited", true);
+  });
+  document.addEventListener("click", ({ target }) => {
+    if (target instanceof Element && target.matches("[data-print]")) print();
+    // Otherwise choosing the mended file under the same name would count as no change.
+    if (target instanceof HTMLInputElement && target.type === "file") target.value = "";
+  });
+  document.addEventListener("submit", async (event) => {
+    const form = event.target;
+    if (!(form instanceof HTMLFormElement) || form.method !== "post") return;
+    event.preventDefault();
+    if (form.hasAttribute("aria-busy")) return;
+    form.setAttribute("aria-busy", "true");
+    const isLeaving = await submit(form, event.submitter).catch(async () => showError(form, [await failure(form)]));
+    if (!isLeaving) form.removeAttribute("aria-busy");
+  });
+}
+
+/** @param {Element} place */
+export async function loadPart(place) {
+  try {
+    const response = await fetch(place.getAttribute("data-load") ?? "", { headers: HEADERS });
+    place.replaceChildren(...parse(await response.text()));
+  } catch {
+    place.replaceChildren(await failure(place));
+  }
+  place.removeAttribute("data-load");
+}
+
+/**
+ * @param {HTMLFormElement} form
+ * @param {HTMLElement | null} button
+ * @returns {Promise<boolean>} Whether another page is being opened.
+ */
+async function submit(form, button) {
+  form.removeAttribute("data-edited");
+  const response = await send(form, new FormData(form, button));
+  const [to, text] = [response.headers.get("Pariksha-Location"), await response.text()];
+  if (to !== null) {
+    sessionStorage.setItem(MESSAGE, to === "/sign-in" ? "" : button?.dataset.done ?? text);
+    location.assign(to || location.pathname + location.search);
+    return true;
+  }
+  if (!response.ok) return showError(form, parse(text));
+  const result = resultOf(form);
+  result.replaceChildren(...parse(text));
+  // The preview is of what the form said a moment ago.
+  if (form.hasAttribute("data-edited") && result.querySelector("[name=confirmed], [name=step]")) result.replaceChildren();
+  result.tabIndex = -1;
+  (/** @type {HTMLElement | null} */ (result.querySelector("[autofocus]")) ?? result).focus();
+  return false;
+}
+
+/**
+ * Gives the response to the last step, or to the first that failed. Steps are idempotent, so a retry begins with the first again.
+ * @param {HTMLFormElement} form
+ * @param {FormData} fields
+ */
+async function send(form, fields) {
+  const steps = fields.getAll("step");
+  const warn = (/** @type {Event} */ event) => event.preventDefault();
+  form.querySelector(".progress")?.removeAttribute("hidden");
+  // An edit there would take this form away while it is being sent.
+  const source = steps.length > 0 ? document.querySelector("form[data-result]") : null;
+  source?.setAttribute("inert", "");
+  if (source) addEventListener("beforeunload", warn);
+  try {
+    for (let sent = 1; ; sent += 1) {
+      if (steps.length > 0) fields.set("step", steps[sent - 1]);
+      const response = await post(form.getAttribute("action") ?? location.pathname, fields);
+      if (!response.ok || sent >= steps.length || response.headers.get("Pariksha-Location") === "/sign-in") return response;
+      await response.text();
+      form.querySelector("progress")?.setAttribute("value", String(sent / steps.length));
+    }
+  } finally {
+    source?.removeAttribute("inert");
+    removeEventListener("beforeunload", warn);
+  }
+}
+
+/**
+ * The server has escaped all that people wrote, and a parsed document runs no script.
+ * @param {string} html
+ */
+function parse(html) {
+  const { body } = new DOMParser().parseFromString(html, "text/html");
+  for (const link of body.querySelectorAll("[data-file]")) {
+    const bytes = Uint8Array.from(atob(link.getAttribute("data-file") ?? ""), (sign) => sign.charCodeAt(0));
+    const address = URL.createObjectURL(new Blob([bytes], { type: "application/octet-stream" }));
+    link.setAttribute("href", link.hasAttribute("download") ? address : link.getAttribute("href") + address);
+    link.removeAttribute("data-file");
+  }
+  return [...body.childNodes];
+}
+
+/**
+ * Keeps the rest of the result, which may hold the field that was wrong.
+ * @param {HTMLFormElement} form
+ * @param {Node[]} nodes
+ */
+function showError(form, nodes) {
+  const result = resultOf(form);
+  result.querySelector(":scope > [role=alert]")?.remove();
+  result.prepend(...nodes);
+  result.firstElementChild?.scrollIntoView({ block: "nearest" });
+  return false;
+}
+
+/**
+ * Says why a request got no answer. A browser refuses to send a file that was saved again after it was chosen.
+ * @param {Element} place
+ */
+async function failure(place) {
+  const file = [...place.querySelectorAll("input")].find((input) => input.files?.length)?.files?.[0];
+  const isChanged = await file?.slice(0, 1).arrayBuffer().then(() => false, () => true);
+  const note = Object.assign(document.createElement("p"), { className: "note bad" });
+  note.setAttribute("role", "alert");
+  note.append(document.body.dataset[isChanged ? "fileChanged" : "noAnswer"] ?? "");
+  return note;
+}
+
+/** @param {HTMLFormElement} form */
+function resultOf(form) {
+  const found = document.getElementById(form.dataset.result ?? "") ?? form.querySelector(".result");
+  return found instanceof HTMLElement ? found : form.appendChild(Object.assign(document.createElement("div"), { className: "result" }));
+}
+
+/** @param {HTMLFormElement} form */
+function showWhatApplies(form) {
+  for (const fieldset of form.querySelectorAll("fieldset")) {
+    const [name, ...values] = fieldset.dataset.when?.split(" ") ?? [];
+    if (name) fieldset.hidden = fieldset.disabled = !new FormData(form).getAll(name).some((value) => values.includes(String(value)));
+  }
+}

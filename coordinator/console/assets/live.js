@@ -1,0 +1,73 @@
+// Keeps the elements with `data-live` current. The server holds each request until it has new numbers, about 1.5 seconds.
+import { loadPart } from "./forms.js";
+
+/** After this long without an answer, the page says that its numbers are old. */
+const STALE_AFTER_MS = 10_000;
+const RETRY_MS = 1_000;
+
+export async function stayLive() {
+  const hasLiveContent = document.querySelector("#page [data-live]") !== null;
+  const address = hasLiveContent ? location.pathname + location.search : "/live";
+  let [tag, heard] = ["", Date.now()];
+  const showAge = () => document.body.classList.toggle("stale", Date.now() - heard > STALE_AFTER_MS);
+  setInterval(showAge, RETRY_MS);
+  for (;;) {
+    // Hidden tabs would use up the browser's six connections.
+    const wasHidden = document.hidden;
+    if (wasHidden) await new Promise((resolve) => document.addEventListener("visibilitychange", resolve, { once: true }));
+    try {
+      const headers = { "Pariksha-Console": wasHidden ? "form" : "live", "If-None-Match": tag };
+      const response = await fetch(address, { headers, signal: AbortSignal.timeout(STALE_AFTER_MS) });
+      // The session has ended, or the person's roles have changed. A form that is under way decides by itself where to go.
+      if (response.headers.has("Pariksha-Location") || response.status === 403) {
+        if (!document.querySelector("form[aria-busy], [data-keep]")) return location.reload();
+        throw new Error("refused");
+      }
+      if (response.ok) update(await response.text(), hasLiveContent);
+      else if (response.status !== 304) throw new Error(`status ${response.status}`);
+      [tag, heard] = [response.headers.get("ETag") ?? tag, Date.now()];
+      showAge();
+    } catch {
+      await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
+    }
+  }
+}
+
+/**
+ * @param {string} html
+ * @param {boolean} isSamePage
+ */
+function update(html, isSamePage) {
+  const fresh = new DOMParser().parseFromString(html, "text/html");
+  const outcome = document.getElementById("outcome");
+  if (outcome && [...document.querySelectorAll("[data-own]")].some(({ id }) => !fresh.getElementById(id))) {
+    outcome.dataset.load = "/requests/outcome";
+    loadPart(outcome);
+  }
+  if (isSamePage) document.title = fresh.title;
+  for (const part of fresh.querySelectorAll("[data-live]")) {
+    const shown = document.getElementById(part.id);
+    if (shown) patch(shown, part);
+  }
+}
+
+/**
+ * Changes only what differs, so that focus and selection stay. An element with another id is another thing, and is replaced: a button
+ * must not change its meaning while it has the focus.
+ * @param {ChildNode} shown
+ * @param {ChildNode} fresh
+ */
+function patch(shown, fresh) {
+  if (shown.isEqualNode(fresh)) return;
+  if (!(shown instanceof Element && fresh instanceof Element) || shown.tagName !== fresh.tagName || shown.id !== fresh.id) {
+    shown.replaceWith(fresh);
+    return;
+  }
+  if (shown.hasAttribute("aria-busy")) return;
+  shown.getAttributeNames().filter((name) => !fresh.hasAttribute(name)).forEach((name) => shown.removeAttribute(name));
+  for (const { name, value } of fresh.attributes) shown.setAttribute(name, value);
+  const before = [...shown.childNodes].filter((child) => !(child instanceof Element && child.matches(".result")));
+  const after = [...fresh.childNodes];
+  after.forEach((child, index) => (index < before.length ? patch(before[index], child) : shown.append(child)));
+  before.slice(after.length).forEach((child) => child.remove());
+}

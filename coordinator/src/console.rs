@@ -1,0 +1,39 @@
+//! The board's console: the [`crate::service`] as pages. Like the ops API it is an adapter. It calls operations, decides nothing, and
+//! keeps nothing between two requests, so any coordinator serves any page.
+//!
+//! `routes` lists the addresses, `dispatch` serves them, and `pages` has a module for each part of the console. Templates, texts, styles
+//! and scripts are in `coordinator/console`.
+
+mod assets;
+mod chart;
+mod context;
+mod counts;
+mod dispatch;
+mod form;
+mod format;
+mod layout;
+mod listeners;
+mod pages;
+mod reply;
+mod routes;
+#[cfg(test)]
+mod tests;
+mod texts;
+
+pub use listeners::ConsoleSettings;
+pub(crate) use listeners::start;
+
+/// What every page and its templates use.
+mod prelude {
+    pub(super) use askama::Template;
+    pub(super) use ops_api::Permission;
+
+    pub(super) use super::{
+        context::Context,
+        form::Form,
+        format::{Grouped, Millis, Words},
+        reply::{Outcome, Reply},
+        texts::{Text, t},
+    };
+    pub(super) use crate::service::{ServiceError, blocking};
+}

@@ -1,0 +1,61 @@
+//! The candidates of a sitting in numbers that add up. An old number is never counted as a current one.
+
+use ops_api::{SittingCounts, SittingRow, operations::overview::Overview};
+
+use super::chart::{self, Segment};
+
+#[derive(Default)]
+pub(super) struct Counts {
+    pub(super) expected: u64,
+    pub(super) sitting: u64,
+    pub(super) handed_in: u64,
+    pub(super) waiting: u64,
+    pub(super) absent: u64,
+    pub(super) not_known: u64,
+}
+
+impl Counts {
+    /// Adds a district. A hand-in that has arrived stays true when the district is no longer heard.
+    pub(super) fn add(
+        &mut self,
+        overview: &Overview,
+        sitting: &SittingRow,
+        district: &str,
+        counts: SittingCounts,
+    ) {
+        let terms = sitting.changed.iter().find(|terms| terms.district == district);
+        if terms.is_some_and(|terms| terms.cancelled.is_some()) {
+            return;
+        }
+        // The row's own close is that of the last district, so the planned one is worked back from any change.
+        let planned = sitting.changed.first().map_or(sitting.closes, |other| {
+            other.closes - other.moved_ms - i64::from(other.late_ms)
+        });
+        let closes = terms.map_or(planned, |terms| terms.closes);
+        let is_closed = overview.at >= closes;
+        let is_old = overview
+            .not_known
+            .get(district)
+            .is_some_and(|since| counts.open > 0 || since.is_none_or(|since| since < closes));
+        self.expected += counts.expected;
+        self.handed_in += counts.handed_in;
+        if is_old {
+            self.not_known += counts.expected - counts.handed_in;
+        } else {
+            let waiting = if is_closed { 0 } else { counts.waiting };
+            self.sitting += counts.open;
+            self.waiting += waiting;
+            self.absent += counts.not_begun - waiting;
+        }
+    }
+
+    pub(super) fn segments(&self) -> Vec<Segment> {
+        chart::split(&[
+            ("sitting", self.sitting),
+            ("done", self.handed_in),
+            ("waiting", self.waiting),
+            ("absent", self.absent),
+            ("unknown", self.not_known),
+        ])
+    }
+}

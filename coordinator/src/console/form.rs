@@ -1,0 +1,129 @@
+//! What a request says in its path, its query and its multipart body.
+
+use std::convert::Infallible;
+
+use axum::{
+    RequestPartsExt,
+    extract::{Query, RawPathParams},
+    http::{header, request::Parts},
+};
+use bytes::Bytes;
+use ops_api::{Parameter, operations::accounts::Secret};
+
+use super::{format, texts::t};
+use crate::service::ServiceError;
+
+/// A resit's list of candidates has the most.
+const FIELDS_MAX: usize = 5_000;
+
+#[derive(Default)]
+pub(super) struct Form {
+    /// Those of the path come first, and the first of a name counts.
+    fields: Vec<(String, String)>,
+    file: Option<(String, Bytes)>,
+    /// An upload holds its permit for as long as this lives.
+    _body: Bytes,
+}
+
+impl Form {
+    pub(super) async fn read(head: &mut Parts, body: Bytes) -> Result<Self, ServiceError> {
+        let path = head.extract::<RawPathParams>().await.map_err(unreadable)?;
+        let Query(query) = Query::<Vec<(String, String)>>::try_from_uri(&head.uri).map_err(unreadable)?;
+        let mut fields: Vec<_> = path
+            .iter()
+            .map(|(name, value)| (name.to_owned(), value.to_owned()))
+            .chain(query)
+            .collect();
+        let mut file = None;
+        if !body.is_empty() {
+            let media_type = head
+                .headers
+                .get(header::CONTENT_TYPE)
+                .and_then(|value| value.to_str().ok());
+            let boundary = multer::parse_boundary(media_type.unwrap_or_default()).map_err(unreadable)?;
+            let mut parts = multer::Multipart::new(
+                futures::stream::iter([Ok::<_, Infallible>(body.clone())]),
+                boundary,
+            );
+            while let Some(part) = parts.next_field().await.map_err(unreadable)? {
+                match part.file_name().map(str::to_owned) {
+                    _ if fields.len() == FIELDS_MAX => return Err(unreadable("it has too many fields")),
+                    Some(name) if name.is_empty() => {}
+                    Some(name) => file = Some((name, part.bytes().await.map_err(unreadable)?)),
+                    None => fields.push((
+                        part.name().unwrap_or_default().to_owned(),
+                        part.text().await.map_err(unreadable)?,
+                    )),
+                }
+            }
+        }
+        Ok(Self {
+            fields,
+            file,
+            _body: body,
+        })
+    }
+
+    fn raw(&self, name: &str) -> &str {
+        self.fields
+            .iter()
+            .find(|(key, _)| key == name)
+            .map_or("", |(_, value)| value)
+    }
+
+    /// Trimmed, and empty if it is missing.
+    pub(super) fn text(&self, name: &str) -> String {
+        self.raw(name).trim().to_owned()
+    }
+
+    /// Not trimmed: a blank may be part of a password.
+    pub(super) fn secret(&self, name: &str) -> Secret {
+        Secret(self.raw(name).to_owned())
+    }
+
+    pub(super) fn has(&self, name: &str) -> bool {
+        !self.raw(name).trim().is_empty()
+    }
+
+    /// An empty field counts as missing, which only an `Option` allows.
+    pub(super) fn get<T: Parameter>(&self, name: &str) -> Result<T, ServiceError> {
+        let parsed = if self.has(name) {
+            T::parse(&self.text(name))
+        } else {
+            T::absent()
+        };
+        parsed.ok_or_else(|| {
+            ServiceError::bad_request(
+                t("form.field_name_needs_expected")
+                    .with("name", name)
+                    .with("expected", T::EXPECTED),
+            )
+        })
+    }
+
+    /// The values of a group of checkboxes.
+    pub(super) fn all(&self, name: &str) -> Vec<String> {
+        self.fields
+            .iter()
+            .filter(|(key, _)| key == name)
+            .map(|(_, value)| value.clone())
+            .collect()
+    }
+
+    /// A date and time in India, as milliseconds since 1970.
+    pub(super) fn time(&self, name: &str) -> Result<i64, ServiceError> {
+        format::parse_time(&self.text(name))
+            .ok_or_else(|| ServiceError::bad_request(t("form.field_name_needs_date").with("name", name)))
+    }
+
+    /// The name and content of the uploaded file.
+    pub(super) fn file(&self) -> Result<(String, Bytes), ServiceError> {
+        self.file
+            .clone()
+            .ok_or_else(|| ServiceError::bad_request(t("form.choose_file_first")))
+    }
+}
+
+pub(super) fn unreadable(why: impl std::fmt::Display) -> ServiceError {
+    ServiceError::bad_request(t("form.form_cannot_be_read").with("why", why))
+}

@@ -1,0 +1,94 @@
+//! What stands around every page: the menu, the clock, and the requests that wait. Also how an error looks.
+
+use ops_api::operations::approvals::{ListRequests, PendingRequest};
+
+use super::{
+    prelude::*,
+    reply::{Page, render},
+};
+use crate::service::{ErrorKind, Remedy};
+
+#[derive(Template)]
+#[template(path = "layout.html")]
+struct Layout<'a> {
+    cx: &'a Context,
+    page: &'a Page,
+    /// The first segment of the path.
+    section: String,
+    requests: Vec<PendingRequest>,
+}
+
+#[derive(Template)]
+#[template(path = "error.html")]
+struct Error<'a> {
+    title: Option<Text>,
+    error: &'a ServiceError,
+}
+
+/// The parts of the console that the caller has.
+pub(super) fn menu(cx: &Context) -> Vec<(&'static str, Text)> {
+    let all = [
+        (Permission::Status, "/today", t("layout.today")),
+        (Permission::Status, "/sittings", t("common.sittings")),
+        (Permission::Candidates, "/candidates", t("common.candidates")),
+        (Permission::Content, "/papers", t("common.papers")),
+        (Permission::Marking, "/marking", t("common.marking")),
+        (Permission::Results, "/results", t("common.results")),
+        (Permission::Status, "/machines", t("common.machines")),
+        (Permission::Records, "/people", t("common.people")),
+    ];
+    all.into_iter()
+        .filter(|(permission, ..)| cx.may(*permission))
+        .map(|(_, path, name)| (path, name))
+        .collect()
+}
+
+pub(super) async fn wrap(cx: &Context, path: &str, page: &Page) -> Result<String, ServiceError> {
+    let mut requests = cx
+        .call_if_allowed(ListRequests {})
+        .await
+        .filter(|_| cx.may(Permission::Officers))
+        .unwrap_or_default();
+    requests.sort_by_key(|request| request.by == cx.name());
+    let section = format!("/{}", path.split('/').nth(1).unwrap_or_default());
+    render(&Layout {
+        cx,
+        page,
+        section,
+        requests,
+    })
+}
+
+pub(super) fn error_box(error: &ServiceError) -> Result<String, ServiceError> {
+    render(&Error { title: None, error })
+}
+
+pub(super) fn error_page(error: &ServiceError) -> Outcome {
+    let title = match error.kind {
+        ErrorKind::Forbidden => t("layout.this_is_not_open"),
+        ErrorKind::NotFound => t("layout.there_is_nothing_here"),
+        _ => t("layout.this_page_cannot_be"),
+    };
+    Reply::page(
+        title.clone(),
+        &Error {
+            title: Some(title),
+            error,
+        },
+    )
+}
+
+/// The page on which somebody can do what would help. The other remedies are for a terminal, or the form is the place for them.
+fn remedy(error: &ServiceError) -> Option<(String, Text)> {
+    Some(match error.remedy.as_ref()? {
+        Remedy::CheckStatus => ("/today".into(), t("layout.see_what_is_wrong")),
+        Remedy::FindCandidate => ("/candidates".into(), t("layout.find_candidate")),
+        Remedy::ListPapers => ("/papers".into(), t("layout.see_all_papers")),
+        Remedy::ListSittings => ("/sittings".into(), t("layout.see_all_sittings")),
+        Remedy::Score(sitting) => (
+            format!("/results/{sitting}/score"),
+            t("layout.score_sitting_sitting").with("sitting", sitting),
+        ),
+        _ => return None,
+    })
+}

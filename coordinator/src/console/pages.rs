@@ -1,0 +1,19 @@
+//! The pages, by the part of the console that they belong to. Each handler is a function from a `Context` to a `Reply`.
+
+#![allow(clippy::unused_async, reason = "all handlers have one signature")]
+
+pub(super) mod candidates;
+pub(super) mod cards;
+pub(super) mod changes;
+pub(super) mod machines;
+pub(super) mod marking;
+pub(super) mod papers;
+pub(super) mod people;
+mod problems;
+pub(super) mod requests;
+pub(super) mod results;
+pub(super) mod roster;
+pub(super) mod sign_in;
+pub(super) mod sittings;
+mod summary;
+pub(super) mod today;

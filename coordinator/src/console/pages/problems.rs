@@ -1,0 +1,162 @@
+//! A problem in the board's words: what candidates suffer, whom to call, and the next step.
+
+use ops_api::{
+    AlarmKind as Kind, Severity,
+    operations::{
+        accounts::Profile,
+        overview::{Overview, Problem},
+    },
+};
+use protocol::role::Role;
+
+use crate::console::prelude::*;
+
+pub(super) struct ProblemView<'a> {
+    pub(super) problem: &'a Problem,
+    /// `act`, `look` or `unknown`.
+    pub(super) mark: &'static str,
+    pub(super) district: Option<&'a str>,
+    /// Without the place.
+    pub(super) title: String,
+    pub(super) advice: String,
+    pub(super) contact: Option<&'a Profile>,
+    pub(super) step: Option<(String, Text)>,
+}
+
+pub(super) fn all<'a>(cx: &Context, overview: &'a Overview) -> Vec<ProblemView<'a>> {
+    let view = |problem: &'a Problem| {
+        let alarm = &problem.alarm;
+        let district = alarm.place.district.as_ref().map(|named| named.name.as_str());
+        let (title, advice) = words(problem, overview.at);
+        let mark = match alarm.kind {
+            Kind::CutWhileSitting { .. } | Kind::CutBeforeStart { .. } | Kind::DistrictNotKnown => "unknown",
+            _ if alarm.severity == Severity::Critical => "act",
+            _ => "look",
+        };
+        let step =
+            step(problem, overview, district.unwrap_or_default()).filter(|_| cx.may(Permission::Officers));
+        ProblemView {
+            problem,
+            mark,
+            district,
+            title,
+            advice,
+            contact: contact(overview, district),
+            step,
+        }
+    };
+    overview.problems.iter().map(view).collect()
+}
+
+/// Whom to call about a district, or about the centre.
+pub(super) fn contact<'a>(overview: &'a Overview, district: Option<&str>) -> Option<&'a Profile> {
+    overview.contacts.iter().find(|one| {
+        district.map_or(one.roles.contains(&Role::Engineer), |name| {
+            one.districts.iter().any(|own| own == name)
+        })
+    })
+}
+
+pub(super) fn not_known(since: Option<i64>, now: i64) -> Text {
+    since.map_or(t("common.not_known"), |since| {
+        t("problems.not_known_since_time").with("time", since.near(now))
+    })
+}
+
+fn words(problem: &Problem, now: i64) -> (String, String) {
+    let alarm = &problem.alarm;
+    let sitting = alarm.place.sitting.as_ref().map_or("", |named| &named.name);
+    let (title, advice) = match &alarm.kind {
+        Kind::NobodyBegan { expected, .. } => (
+            t("problems.nobody_has_begun_count").count(expected.grouped()),
+            t("problems.ask_hall_why_if"),
+        ),
+        Kind::NoAnswers { open, quiet_minutes } => (
+            t("problems.count_candidates_have_not")
+                .count(open.grouped())
+                .with("minutes", quiet_minutes),
+            t("problems.hall_may_have_no"),
+        ),
+        Kind::CutBeforeStart { expected, .. } => (
+            not_known(alarm.since, now),
+            t("problems.count_should_sit_there").count(expected.grouped()),
+        ),
+        Kind::CutWhileSitting { open, .. } => (
+            not_known(alarm.since, now),
+            t("problems.count_were_sitting_if").count(open.grouped()),
+        ),
+        Kind::DistrictNotKnown => (not_known(alarm.since, now), t("problems.if_only_line_is")),
+        Kind::SittingNotDelivered { .. } => (
+            t("problems.sitting_has_not_arrived").with("sitting", sitting),
+            t("problems.district_is_cut_off"),
+        ),
+        Kind::PaperNotReleased { .. } => (
+            t("problems.paper_of_sitting_does").with("sitting", sitting),
+            t("problems.nobody_can_begin_until"),
+        ),
+        Kind::NodeSilent { connected_node, .. } => (
+            t("problems.node_is_not_heard").with("node", &alarm.place),
+            t("problems.candidates_go_on_at").with("node", connected_node),
+        ),
+        Kind::Unreplicated { .. } => (t("problems.new_answers_are_on"), t("problems.exam_goes_on_have")),
+        Kind::NoLeader { answering, members } => (
+            t("problems.centre_takes_no_changes")
+                .with("answering", answering)
+                .with("members", members),
+            t("problems.exams_go_on_in"),
+        ),
+        Kind::CoordinatorSilent { .. } => (
+            t("problems.coordinator_does_not_answer").with("coordinator", &alarm.place),
+            t("problems.centre_works_while_most"),
+        ),
+        Kind::NodeNotReady { reasons } => {
+            return (
+                t("problems.node_is_not_ready").with("node", &alarm.place).into(),
+                reasons.join("; ").sentence(),
+            );
+        }
+        // The engineer needs the alarm's own words.
+        _ => {
+            return (
+                t("problems.place_needs_engineer")
+                    .with("place", &alarm.place)
+                    .into(),
+                alarm.to_string().sentence(),
+            );
+        }
+    };
+    (title.into(), advice.into())
+}
+
+fn step(problem: &Problem, overview: &Overview, district: &str) -> Option<(String, Text)> {
+    let sitting = problem.alarm.place.sitting.as_ref()?.id;
+    let mut changed = overview
+        .sittings
+        .iter()
+        .filter(|row| row.id == sitting)
+        .flat_map(|row| &row.changed);
+    let needs_code = overview.not_known.contains_key(district)
+        && changed.any(|terms| {
+            terms.district == district
+                && (terms.late_ms > 0 || terms.more_time_ms > 0 || terms.reserve.is_some())
+        });
+    let district = district.in_address();
+    let change = |kind| format!("/sittings/{sitting}?change={kind}&district={district}#change");
+    Some(match &problem.alarm.kind {
+        Kind::CutBeforeStart { .. } | Kind::CutWhileSitting { .. } | Kind::DistrictNotKnown if needs_code => {
+            (format!("/sittings/{sitting}/codes"), t("problems.read_code"))
+        }
+        Kind::NobodyBegan { .. } | Kind::CutBeforeStart { .. } | Kind::DistrictNotKnown => {
+            (change("start-late"), t("problems.start_late"))
+        }
+        Kind::NoAnswers { .. } | Kind::CutWhileSitting { .. } => {
+            (change("more-time"), t("problems.more_time"))
+        }
+        Kind::SittingNotDelivered { .. } => (
+            format!("/machines/bundle?district={district}"),
+            t("problems.get_bundle"),
+        ),
+        Kind::PaperNotReleased { paper } => (format!("/papers/{paper}"), t("problems.open_it")),
+        _ => return None,
+    })
+}

@@ -1,0 +1,115 @@
+//! The second officer reads a request, and approves or rejects it.
+
+use ops_api::{
+    SharesMade,
+    operations::approvals::{
+        ApproveRequest, GetRequest, ListRequests, PendingRequest, Reason, RejectRequest,
+    },
+    operations::audit::ListAudit,
+};
+use protocol::audit::{AuditEntry, AuditOutcome};
+
+use crate::console::prelude::*;
+
+#[derive(Template)]
+#[template(path = "requests/page.html")]
+struct Decision<'a> {
+    cx: &'a Context,
+    request: PendingRequest,
+    /// Why it cannot be carried out any more.
+    obstacle: Option<String>,
+}
+
+#[derive(Template)]
+#[template(path = "requests/shares.html")]
+pub(super) struct Shares {
+    pub(super) made: SharesMade,
+}
+
+#[derive(Template)]
+#[template(path = "requests/outcome.html")]
+struct Answered {
+    entry: Option<AuditEntry>,
+}
+
+pub(crate) async fn page(cx: Context) -> Outcome {
+    let id = cx.form.text("request");
+    let (request, obstacle) = match cx.call(GetRequest { request: id.clone() }).await {
+        Ok(request) => (request, None),
+        // It must still be possible to reject it.
+        Err(error) => {
+            let (why, all) = (error.message.sentence(), cx.call(ListRequests {}).await?);
+            (all.into_iter().find(|one| one.id == id).ok_or(error)?, Some(why))
+        }
+    };
+    Reply::page(
+        request.what.capitalised(),
+        &Decision {
+            cx: &cx,
+            request,
+            obstacle,
+        },
+    )
+}
+
+pub(crate) async fn approve(cx: Context) -> Outcome {
+    let asked = cx
+        .call(GetRequest {
+            request: cx.form.text("request"),
+        })
+        .await?;
+    let made = cx.call(ApproveRequest { request: asked.id }).await?;
+    let to = match (asked.preview, asked.invites, asked.paper) {
+        _ if !made.shares.is_empty() => return Reply::fragment(&Shares { made }),
+        _ if !asked.key_changes.is_empty() => {
+            return Ok(Reply::done("/results", t("common.key_is_corrected_score")));
+        }
+        (Some(preview), ..) if preview.named.is_empty() => format!("/sittings/{}", preview.sitting),
+        (Some(_), ..) => "/sittings".into(),
+        (_, Some(account), _) => format!("/people/accounts/{}", account.in_address()),
+        (.., Some(paper)) => format!("/papers/{paper}"),
+        _ => "/people".into(),
+    };
+    Ok(Reply::decided(to, &made.decided))
+}
+
+pub(crate) async fn reject(cx: Context) -> Outcome {
+    cx.call(RejectRequest {
+        request: cx.form.text("request"),
+        body: Reason {
+            reason: cx.form.text("reason"),
+        },
+    })
+    .await?;
+    Ok(Reply::done("/today", t("requests.request_is_rejected_nothing")))
+}
+
+/// What became of the caller's request, which has just left the top of their page.
+pub(crate) async fn outcome(cx: Context) -> Outcome {
+    let entries = cx
+        .call(ListAudit {
+            by: None,
+            find: None,
+            since: None,
+            before: None,
+            limit: Some(1_000),
+        })
+        .await?;
+    let is_answer = |entry: &AuditEntry| {
+        entry
+            .changes
+            .iter()
+            .any(|change| change.field == "asked by" && change.new == cx.name())
+    };
+    let is_request = |entry: &AuditEntry| {
+        entry.outcome == AuditOutcome::Requested && entry.by.strip_prefix("officer ") == Some(cx.name())
+    };
+    // One that has lapsed has no answer, and must not get that of an earlier one.
+    Reply::fragment(&Answered {
+        entry: entries
+            .into_iter()
+            .rev()
+            .take_while(|entry| !is_request(entry))
+            .find(is_answer),
+    })
+}

@@ -1,0 +1,171 @@
+//! Importing a roster. The check hands the browser the file of access codes and the roster in chunks. The browser then sends one chunk
+//! after another, so nobody gets a code before the officer has it, and an import that broke off can be repeated.
+
+use std::collections::BTreeSet;
+
+use base64::{Engine, engine::general_purpose::STANDARD};
+use export::access_codes;
+use import::roster::{
+    RosterRow,
+    difference::{Candidates, Difference},
+};
+use ops_api::{
+    InputError, RosterChunk, RosterEntry, RosterTaken,
+    operations::{
+        candidates::CandidateRow,
+        districts::{CheckRoster, ImportRoster, ListCandidates, ListDistricts, PreviewRoster},
+    },
+    roster_file::RosterFile,
+};
+use protocol::limits::ROSTER_PAGE_MAX;
+
+use crate::console::{form::unreadable, prelude::*};
+
+#[derive(Template)]
+#[template(path = "roster/page.html")]
+struct Upload;
+
+#[derive(Template, Default)]
+#[template(path = "roster/checked.html")]
+struct Checked {
+    errors: Vec<InputError>,
+    difference: Difference,
+    ignored_columns: Vec<String>,
+    removed: Vec<CandidateRow>,
+    effects: RosterTaken,
+    rows: usize,
+    /// Registered candidates whose code would stop working.
+    replaced_codes: usize,
+    /// How many of the rows the workbook has.
+    codes_made: usize,
+    now: i64,
+    /// The workbook of access codes in Base64, if any were made.
+    codes: Option<String>,
+    /// Each is a `RosterChunk` as JSON. There are none while the file has errors.
+    chunks: Vec<String>,
+}
+
+impl Checked {
+    /// Makes the access codes, their workbook, and the chunks.
+    fn prepare_import(&mut self, mut file: RosterFile, replaces_codes: bool) -> Result<(), ServiceError> {
+        let made = access_codes::assign(&mut file.rows, |number| {
+            replaces_codes || !file.known.contains_key(&number.0)
+        });
+        self.replaced_codes += made
+            .iter()
+            .filter(|number| file.known.contains_key(number))
+            .count();
+        self.codes_made = file.rows.iter().filter(|row| row.access_code.is_some()).count();
+        if !made.is_empty() {
+            self.codes =
+                Some(STANDARD.encode(
+                    access_codes::workbook(&file.rows, &file.districts).map_err(ServiceError::fault)?,
+                ));
+        }
+        let chunks = file
+            .rows
+            .chunks(ROSTER_PAGE_MAX)
+            .map(|rows| serde_json::to_string(&chunk(rows, &file.known)));
+        self.chunks = chunks.collect::<Result<_, _>>().map_err(ServiceError::fault)?;
+        Ok(())
+    }
+}
+
+pub(crate) async fn page(_: Context) -> Outcome {
+    Reply::page(t("roster.import_roster"), &Upload)
+}
+
+pub(crate) async fn template(_: Context) -> Outcome {
+    Reply::workbook("roster", export::workbook::template(import::template::ROSTER))
+}
+
+/// Reads the uploaded file against those who are registered.
+pub(super) async fn read(cx: &Context) -> Result<RosterFile, ServiceError> {
+    let ((_, bytes), districts) = (cx.form.file()?, cx.call(ListDistricts {}).await?);
+    let (mut known, mut after) = (Candidates::new(), Some(0));
+    while after.is_some() {
+        let page = cx.call(ListCandidates { after, needs: true }).await?;
+        known.extend(page.candidates.into_iter().map(|one| (one.number, one.into())));
+        after = page.next_after;
+        tokio::task::yield_now().await;
+    }
+    let today = cx.now().formatted("%Y-%m-%d");
+    blocking::run(move || RosterFile::read(&bytes, districts, known, &today)).await
+}
+
+pub(crate) async fn check(cx: Context) -> Outcome {
+    let mut file = read(&cx).await?;
+    let mut checked = Checked {
+        errors: std::mem::take(&mut file.errors),
+        ignored_columns: file.ignored_columns.clone(),
+        now: cx.now(),
+        ..Checked::default()
+    };
+    let (mut refused, mut room) = (BTreeSet::new(), usize::MAX);
+    for rows in file.rows.chunks(ROSTER_PAGE_MAX) {
+        let found = cx
+            .call(CheckRoster {
+                body: chunk(rows, &file.known),
+            })
+            .await?;
+        for error in found.errors {
+            let row = rows.get(error.line.saturating_sub(1) as usize);
+            refused.extend(row.map(|row| row.number));
+            checked.errors.push(InputError {
+                line: row.map_or(0, |row| row.line),
+                ..error
+            });
+        }
+        let registered = rows
+            .iter()
+            .filter(|row| file.known.contains_key(&row.number.0) && !refused.contains(&row.number));
+        checked.effects.add(
+            cx.call(PreviewRoster {
+                body: chunk(registered, &file.known),
+            })
+            .await?,
+        );
+        checked.removed.extend(found.removed);
+        checked.replaced_codes += found.other_codes.len();
+        room = found.room;
+        tokio::task::yield_now().await;
+    }
+    checked.errors.sort_by_key(|error| error.line);
+    let replaces_codes = cx.form.has("replace");
+    blocking::run(move || {
+        file.rows.retain(|row| !refused.contains(&row.number));
+        (checked.difference, checked.rows) = (file.difference(), file.rows.len());
+        if checked.difference.new.len() > room {
+            return Err(ServiceError::bad_request(
+                t("roster.centre_has_room_for").count(room.grouped()),
+            ));
+        }
+        if checked.errors.is_empty() {
+            checked.prepare_import(file, replaces_codes)?;
+        }
+        Reply::fragment(&checked)
+    })
+    .await?
+}
+
+pub(super) fn chunk<'a>(rows: impl IntoIterator<Item = &'a RosterRow>, known: &Candidates) -> RosterChunk {
+    RosterChunk {
+        candidates: rows
+            .into_iter()
+            .map(|row| RosterEntry::of_row(row, known))
+            .collect(),
+    }
+}
+
+/// Takes one chunk. The browser shows the message after the last.
+pub(crate) async fn import(cx: Context) -> Outcome {
+    let rows: u64 = cx.form.get("rows")?;
+    cx.call(ImportRoster {
+        body: serde_json::from_str(&cx.form.text("step")).map_err(unreadable)?,
+    })
+    .await?;
+    Ok(Reply::done(
+        "/candidates",
+        t("roster.count_candidates_are_imported").count(rows.grouped()),
+    ))
+}

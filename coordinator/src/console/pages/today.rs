@@ -1,0 +1,179 @@
+//! The exam day on one screen.
+
+use ops_api::{
+    AlarmKind, DistrictStatus, SeeIncidents,
+    operations::{
+        accounts::Profile,
+        approvals::ListRequests,
+        monitoring::AcknowledgeIncidents,
+        overview::{ClaimProblem, GetOverview, Overview},
+    },
+};
+
+use super::{
+    problems::{self, ProblemView},
+    summary::Summary,
+};
+use crate::console::prelude::*;
+
+/// Sittings of later days fill the list up to this length.
+const SITTINGS_MIN: usize = 3;
+
+#[derive(Template)]
+#[template(path = "today.html")]
+struct Today<'a> {
+    cx: &'a Context,
+    overview: &'a Overview,
+    headline: &'a Text,
+    engineer: Option<&'a Profile>,
+    problems: &'a [ProblemView<'a>],
+    sittings: Vec<Summary<'a>>,
+    districts: Vec<District<'a>>,
+    /// Their ids and texts.
+    incidents: Vec<(&'a str, &'a str)>,
+}
+
+struct District<'a> {
+    status: &'a DistrictStatus,
+    /// Its mark and words, unless it is all right.
+    trouble: Option<(&'static str, String)>,
+}
+
+impl Today<'_> {
+    fn districts_all_right(&self) -> usize {
+        self.districts
+            .iter()
+            .filter(|district| district.trouble.is_none())
+            .count()
+    }
+
+    fn coordinators_up(&self) -> usize {
+        self.overview
+            .status
+            .coordinators
+            .iter()
+            .filter(|row| row.up)
+            .count()
+    }
+}
+
+pub(crate) async fn page(cx: Context) -> Outcome {
+    let overview = &*cx.call(GetOverview {}).await?;
+    let requests = cx.call_if_allowed(ListRequests {}).await.unwrap_or_default();
+    let (problems, now, today) = (&problems::all(&cx, overview), overview.at, overview.at.day());
+    let mut rows: Vec<_> = overview
+        .sittings
+        .iter()
+        .filter(|row| {
+            row.reserve_of.is_none()
+                && (now < row.closes + i64::from(row.duration_ms) || row.closes.day() == today)
+        })
+        .collect();
+    rows.sort_by_key(|row| row.opens);
+    rows.truncate(
+        rows.iter()
+            .filter(|row| row.opens <= now || row.opens.day() == today)
+            .count()
+            .max(SITTINGS_MIN),
+    );
+    let districts = districts(overview, problems);
+    let alarms = overview
+        .status
+        .alarm_details
+        .iter()
+        .chain(overview.problems.iter().map(|problem| &problem.alarm));
+    let incidents = alarms.filter_map(|alarm| match &alarm.kind {
+        AlarmKind::NodeIncident { incident, text }
+        | AlarmKind::LogIncident {
+            incident,
+            detail: text,
+            ..
+        } => Some((incident.as_str(), text.as_str())),
+        _ => None,
+    });
+    let headline = &headline(overview, problems);
+    let sittings = rows
+        .into_iter()
+        .map(|row| Summary::of(row, overview, &requests))
+        .collect();
+    Reply::page(
+        headline.clone(),
+        &Today {
+            cx: &cx,
+            overview,
+            headline,
+            engineer: problems::contact(overview, None),
+            problems,
+            sittings,
+            districts,
+            incidents: incidents.collect(),
+        },
+    )
+}
+
+/// By name, so that each keeps its place.
+fn districts<'a>(overview: &'a Overview, problems: &[ProblemView<'_>]) -> Vec<District<'a>> {
+    let mut districts: Vec<_> = overview
+        .status
+        .districts
+        .iter()
+        .map(|status| {
+            let problem = problems
+                .iter()
+                .find(|one| one.district == Some(&status.name))
+                .map(|one| (one.mark, one.title.clone()));
+            let silence = overview
+                .not_known
+                .get(&status.name)
+                .map(|since| ("unknown", problems::not_known(*since, overview.at).into()));
+            District {
+                status,
+                trouble: problem.or(silence),
+            }
+        })
+        .collect();
+    districts.sort_by_cached_key(|district| district.status.name.to_lowercase());
+    districts
+}
+
+/// Names the worst problem that nobody is on.
+fn headline(overview: &Overview, problems: &[ProblemView<'_>]) -> Text {
+    let count = problems.len();
+    match problems.iter().find(|one| one.problem.claim.is_none()) {
+        None if count == 0 && overview.not_known.is_empty() => t("today.everything_is_all_right"),
+        None if count == 0 => t("today.nothing_needs_you_now"),
+        None => t("today.count_problems_somebody_is").count(count.grouped()),
+        Some(ProblemView {
+            district: Some(district),
+            ..
+        }) => t("today.count_problems_call_district")
+            .count(count.grouped())
+            .with("district", district),
+        Some(first) if first.problem.alarm.place.sitting.is_some() => {
+            t("today.count_problems_approve_paper").count(count.grouped())
+        }
+        Some(_) => t("today.count_problems_call_engineer").count(count.grouped()),
+    }
+}
+
+pub(crate) async fn claim(cx: Context) -> Outcome {
+    cx.call(ClaimProblem {
+        problem: cx.form.text("problem"),
+    })
+    .await?;
+    Ok(Reply::done("/today", ""))
+}
+
+pub(crate) async fn acknowledge(cx: Context) -> Outcome {
+    let seen = cx
+        .call(AcknowledgeIncidents {
+            body: SeeIncidents {
+                ids: cx.form.all("incident"),
+            },
+        })
+        .await?;
+    Ok(Reply::done(
+        "/today",
+        t("today.count_reports_are_marked").count(seen.len().grouped()),
+    ))
+}

@@ -1,0 +1,111 @@
+//! Every address of the console. Each names the operation whose permission it takes, and under whose name a refusal is audited.
+
+use std::sync::Arc;
+
+use ops_api::{BodyKind, Method, Operation, Spec, operations as op};
+
+use super::{
+    dispatch::{Route, Site},
+    pages::{
+        candidates, cards, changes, machines, marking, papers, people, requests, results, roster, sign_in,
+        sittings, today,
+    },
+};
+
+macro_rules! routes {
+    (@Get) => { (Method::Get, None) };
+    (@Post) => { (Method::Post, Some(BodyKind::Json)) };
+    (@Upload) => { (Method::Post, Some(BodyKind::Upload)) };
+    ($($kind:ident $path:literal, $group:ident::$operation:ident => $handler:path;)+) => {
+        vec![$({
+            let (method, body) = routes!(@$kind);
+            let spec = Spec { method, body, path: $path, ..op::$group::$operation::SPEC };
+            Route { spec, handler: Arc::new(|cx| Box::pin($handler(cx))) }
+        }),+]
+    };
+}
+
+pub(super) fn all(site: &Site) -> Vec<Route> {
+    let mut all = [people_and_machines(), exams()].concat();
+    // A link must never sign anybody in over a network.
+    if site.plain_port.is_some() {
+        all.extend(routes! { Post "/sign-in/link", accounts::SignIn => sign_in::by_link; });
+    }
+    all
+}
+
+fn people_and_machines() -> Vec<Route> {
+    routes! {
+        Get "/", accounts::GetCaller => sign_in::home;
+        Get "/{*unknown}", accounts::GetCaller => sign_in::unknown;
+        Get "/live", accounts::GetCaller => sign_in::layout_only;
+        Get "/sign-in", accounts::SignIn => sign_in::page;
+        Post "/sign-in", accounts::SignIn => sign_in::sign_in;
+        Get "/activate", accounts::ActivateAccount => sign_in::activation;
+        Post "/activate", accounts::ActivateAccount => sign_in::activate;
+        Get "/me", accounts::GetCaller => sign_in::own_account;
+        Post "/me", accounts::ChangePassword => sign_in::change_password;
+        Post "/sign-out", accounts::SignOut => sign_in::sign_out;
+        Get "/requests/outcome", audit::ListAudit => requests::outcome;
+        Get "/requests/{request}", approvals::GetRequest => requests::page;
+        Post "/requests/{request}/approve", approvals::ApproveRequest => requests::approve;
+        Post "/requests/{request}/reject", approvals::RejectRequest => requests::reject;
+        Get "/people", accounts::ListAccounts => people::list;
+        Post "/people", accounts::AddAccount => people::add;
+        Get "/people/accounts/{account}", accounts::ListAccounts => people::account;
+        Post "/people/accounts/{account}", accounts::EditAccount => people::change;
+        Post "/people/tokens", accounts::AddToken => people::add_token;
+        Post "/people/tokens/{token}", accounts::RemoveToken => people::remove_token;
+        Get "/people/audit", audit::ListAudit => people::audit;
+        Get "/people/audit/file", audit::ExportAudit => people::export_audit;
+        Get "/machines", overview::GetOverview => machines::page;
+        Post "/machines/districts", districts::AddDistrict => machines::add_district;
+        Post "/machines/invite", machines::InviteNode => machines::invite;
+        Post "/machines/remove", machines::RemoveNode => machines::remove;
+        Get "/machines/bundle", districts::GetBundle => machines::bundle;
+        Upload "/machines/answers", logs::ImportLog => machines::import_answers;
+    }
+}
+
+fn exams() -> Vec<Route> {
+    routes! {
+        Get "/today", overview::GetOverview => today::page;
+        Post "/today/claim", overview::ClaimProblem => today::claim;
+        Post "/today/seen", monitoring::AcknowledgeIncidents => today::acknowledge;
+        Get "/sittings", overview::GetOverview => sittings::list;
+        Get "/sittings/new", sittings::PlanSitting => sittings::new;
+        Post "/sittings/new", sittings::PlanSitting => sittings::plan;
+        Get "/sittings/{sitting}", overview::GetProgress => sittings::page;
+        Get "/sittings/{sitting}/codes", changes::ListCodes => changes::codes;
+        Post "/sittings/{sitting}/change", changes::ChangeSitting => changes::change;
+        Get "/sittings/{sitting}/trouble", overview::ListTroubled => changes::trouble;
+        Post "/sittings/{sitting}/resit", changes::PlanResit => changes::resit;
+        Get "/candidates", candidates::FindCandidates => candidates::find;
+        Get "/candidates/{candidate}", candidates::GetCandidate => candidates::page;
+        Post "/candidates/{candidate}", districts::ImportRoster => candidates::change;
+        Get "/candidates/roster", districts::CheckRoster => roster::page;
+        Get "/candidates/roster/template", districts::CheckRoster => roster::template;
+        Upload "/candidates/roster", districts::CheckRoster => roster::check;
+        Post "/candidates/roster/import", districts::ImportRoster => roster::import;
+        Get "/candidates/cards", districts::CheckRoster => cards::page;
+        Upload "/candidates/cards", districts::CheckRoster => cards::make;
+        Get "/papers", papers::ImportPaper => papers::list;
+        Get "/papers/template", papers::ImportPaper => papers::template;
+        Upload "/papers", papers::ImportPaper => papers::upload;
+        Get "/papers/{paper}", papers::ImportPaper => papers::page;
+        Post "/papers/{paper}", papers::ReleasePaper => papers::decide;
+        Get "/marking", marks::GetMarkingStatus => marking::list;
+        Get "/marking/{sitting}", marks::GetMarkingStatus => marking::page;
+        Get "/marking/{sitting}/progress", marks::GetMarkingStatus => marking::progress;
+        Post "/marking/{sitting}/tolerance", marks::ChangeTolerance => marking::set_tolerance;
+        Get "/marking/{sitting}/{item}", marks::GetScript => marking::script;
+        Post "/marking/{sitting}/{item}", marks::GiveMark => marking::mark;
+        Get "/results", results::ListScoreSets => results::list;
+        Get "/results/{sitting}/{step}", results::ListScoreSets => results::page;
+        Get "/results/{sitting}/{step}/content", results::ListScoreSets => results::content;
+        Get "/results/{sitting}/files/{table}", results::ExportTable => results::file;
+        Post "/results/{sitting}/scores", results::ScoreSitting => results::score;
+        Post "/results/{sitting}/decisions", results::DecideReview => results::decide;
+        Upload "/results/{sitting}/corrections", papers::CorrectKey => results::correct_key;
+    }
+}

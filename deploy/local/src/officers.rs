@@ -1,0 +1,122 @@
+//! The sample's two officers. They are ordinary accounts whose password and authenticator lie in the data directory, so that this program
+//! can sign them in and print a link for each.
+
+use std::{
+    fmt::Write,
+    fs,
+    path::PathBuf,
+    process::{Output, Stdio},
+};
+
+use anyhow::{Context, Result, ensure};
+use serde::{Deserialize, Serialize};
+use tokio::{io::AsyncWriteExt, process::Command};
+use totp_rs::Totp;
+
+use crate::{plan::Plan, role::Role};
+
+pub(crate) const NAMES: [&str; 2] = ["Controller", "Secretary"];
+
+#[derive(Serialize, Deserialize)]
+struct Secrets {
+    password: String,
+    totp_uri: String,
+}
+
+/// Sets the password and the authenticator of an invited officer.
+pub(crate) async fn activate(plan: &Plan, name: &str, invitation: &str) -> Result<()> {
+    let password = format!("{:032x}", rand::random::<u128>());
+    let (command, typed) = (
+        ["account", "activate", name],
+        format!("{invitation}\n{password}\n"),
+    );
+    let asked = String::from_utf8(ctl(plan, name, &command, &typed).await?.stderr)?;
+    let totp_uri = asked
+        .lines()
+        .find(|line| line.starts_with("otpauth:"))
+        .with_context(|| asked.clone())?
+        .to_owned();
+    let code = Totp::from_url(&totp_uri)?.generate_current();
+    fs::write(
+        file(plan, name, "json"),
+        serde_json::to_vec(&Secrets { password, totp_uri })?,
+    )?;
+    succeeded(&ctl(plan, name, &command, &format!("{typed}{code}\n")).await?)
+}
+
+/// Where the console is, and a link for each sample officer. Each has a coordinator of their own, so one browser can be both.
+pub(crate) async fn links(plan: &Plan) -> Result<String> {
+    let mut text = format!(
+        "The board's console is at http://localhost:{}\n",
+        plan.coordinator(1).console.port()
+    );
+    let officers = NAMES
+        .into_iter()
+        .zip(plan.coordinators())
+        .filter(|(name, _)| file(plan, name, "json").exists());
+    for (name, coordinator) in officers {
+        match session(plan, name).await {
+            Ok(token) => write!(
+                text,
+                "\n  sign in as {name:<10}  http://localhost:{}/sign-in#session={token}",
+                coordinator.console.port()
+            )?,
+            // Somebody may have tried out a reset.
+            Err(error) => write!(text, "\n  {name} cannot be signed in: {error}")?,
+        }
+    }
+    Ok(text.trim_end().to_owned())
+}
+
+async fn session(plan: &Plan, name: &str) -> Result<String> {
+    if !ctl(plan, name, &["whoami"], "").await?.status.success() {
+        let Secrets { password, totp_uri } = serde_json::from_slice(&fs::read(file(plan, name, "json"))?)?;
+        let app = Totp::from_url(&totp_uri)?;
+        // The current code may be the one of the activation.
+        succeeded(
+            &ctl(
+                plan,
+                name,
+                &["login", name],
+                &format!("{password}\n{}\n", app.generate(app.next_step_current())),
+            )
+            .await?,
+        )?;
+    }
+    Ok(fs::read_to_string(file(plan, name, "token"))?.trim().to_owned())
+}
+
+fn file(plan: &Plan, name: &str, extension: &str) -> PathBuf {
+    plan.data.join(name.to_lowercase()).with_extension(extension)
+}
+
+fn succeeded(output: &Output) -> Result<()> {
+    ensure!(
+        output.status.success(),
+        "{}",
+        String::from_utf8_lossy(&output.stderr).trim()
+    );
+    Ok(())
+}
+
+/// Runs `parikshactl` as this officer, with lines on its stdin.
+async fn ctl(plan: &Plan, name: &str, command: &[&str], typed: &str) -> Result<Output> {
+    let mut child = Command::new(std::env::current_exe()?)
+        .args([Role::Ctl.argument(), "--json", "--context"])
+        .arg(plan.ops_context())
+        .arg("--token-file")
+        .arg(file(plan, name, "token"))
+        .args(command)
+        .stdin(Stdio::piped())
+        .stdout(Stdio::piped())
+        .stderr(Stdio::piped())
+        .kill_on_drop(true)
+        .spawn()?;
+    child
+        .stdin
+        .take()
+        .context("stdin is a pipe")?
+        .write_all(typed.as_bytes())
+        .await?;
+    Ok(child.wait_with_output().await?)
+}

@@ -1,0 +1,57 @@
+//! The sample's finished sitting. Simulated teachers of unequal skill sit it, so that there are essays to mark and results to read.
+
+use protocol::{
+    ids::{ItemNo, OptionId},
+    response::Response,
+};
+use rand::{Rng, SeedableRng, rngs::StdRng};
+
+use crate::teacher::Given;
+
+pub(crate) const PAPER: &str = include_str!("../../sample/essay-paper.csv");
+
+/// The right option of each question. The paper's key for question 5 is wrong on purpose, for the item analysis to find.
+const RIGHT: [u8; 10] = [2, 1, 4, 3, 2, 2, 3, 1, 4, 2];
+
+/// A better teacher writes more of them.
+const SENTENCES: [&str; 9] = [
+    "I would give the pupil more attention.",
+    "First I would sit with the child alone, to find out which letters and sounds she already knows.",
+    "I would also have her eyes and ears checked, and ask which language is spoken at home.",
+    "Every day we would practise for ten minutes with letter cards while the others write.",
+    "In the second week we would join the letters into words from her own life: her village, her family, her games.",
+    "A patient classmate would read picture books with her.",
+    "I would not make her read aloud before the class until she wants to.",
+    "I would meet her parents and lend them a book each week.",
+    "Each Friday I would note how many words she reads in a minute, and change the plan if that does not grow.",
+];
+
+/// All answers of one teacher, the same at every start.
+pub(crate) fn answers(seed: u32, first_seq: u32) -> Vec<Given> {
+    let mut random = StdRng::seed_from_u64(seed.into());
+    let skill: f64 = random.random_range(0.1..1.0);
+    let essay: Vec<_> = SENTENCES[..1]
+        .iter()
+        .chain(SENTENCES[1..].iter().filter(|_| random.random_bool(skill)))
+        .copied()
+        .collect();
+    // Who does not know takes the option before the right one.
+    let choices = RIGHT.map(|right| {
+        Response::Choice(OptionId(if random.random_bool(skill) {
+            right
+        } else {
+            (right + 2) % 4 + 1
+        }))
+    });
+    let responses = choices.into_iter().chain([Response::Text(essay.join(" "))]);
+    (1..)
+        .zip(first_seq..)
+        .zip(responses)
+        .map(|((item, seq), response)| Given {
+            item: ItemNo(item),
+            seq,
+            response: Some(response),
+            marked: false,
+        })
+        .collect()
+}

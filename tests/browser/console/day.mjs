@@ -1,0 +1,308 @@
+// A whole exam from the console, beside the sample. Commands only play the districts, and check what the console said.
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { test } from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
+import { withBrowser } from "../page.mjs";
+import { Desk, MARKUP, findings } from "./desk.mjs";
+import { PASSWORD, eachRoleTriesWhatItMayNot, invite } from "./people.mjs";
+import { Candidate, DISTRICTS, LINKS, atNode, ctl, eventually, file, inIndia, local, nodeOf, path } from "./system.mjs";
+
+const TITLE = `TET ${MARKUP}`;
+/** The sample has four papers and four sittings. */
+const [PAPER, SITTING] = ["5v1", 5];
+const DARK = ["Pune", "Nagpur"];
+const FAULTS = [
+  "choice,1,Z,?,yes,no", "choice,1,,?,yes,no", "choice,many,A,?,yes,no", "riddle,1,A,?,yes,no", "choice,1,A,,yes,no",
+  "choice,1,A,?,yes,", "number,1,seven,?,,", "choice,-1,A,?,yes,no", "choice,1,C,?,yes,no", "order,1,A;A,?,yes,no",
+];
+
+/** The rows of a workbook's first sheet, by the names of its columns. */
+function workbook(name) {
+  const xml = execFileSync("unzip", ["-p", name, "xl/worksheets/sheet1.xml"], { encoding: "utf8" });
+  const cells = (row) => Object.fromEntries(row.split('<c r="').slice(1).map((cell) => [cell[0], `<${cell}`.replaceAll(/<[^>]*>/gu, "")]));
+  const [header, ...rows] = xml.split("<row ").slice(1).map(cells);
+  return rows.map((row) => Object.fromEntries(Object.entries(row).map(([column, value]) => [header[column], value])));
+}
+
+async function theSample(officer) {
+  for (const text of ["Sample sitting", "All have handed in", "Not approved yet"]) await officer.sees(text);
+  await officer.look("today");
+  await officer.go("Results");
+  await officer.look("results");
+  await officer.follow("Essay sitting");
+  await officer.follow("Marks and questions");
+  await officer.sees("capital of Maharashtra", "tr[data-state=look]");
+  await officer.look("analysis");
+}
+
+/** Gives the file of access codes. Ten candidates sit, and 600 others make the import take two steps. */
+async function theRoster(officer) {
+  const rows = Array.from({ length: 610 }, (_, n) => `${900_000 + n},Asha ${n} ${MARKUP},${DISTRICTS[n % 5]},${n < 10 ? "tet" : "other"}`);
+  await officer.go("Candidates", "Import a roster…");
+  await officer.fill({ Roster: file("bad-roster.csv", ["number,name,district,batch", rows[0], `900001,Om,${MARKUP},tet`]) });
+  await officer.press("Check the file");
+  await officer.sees("1 thing to mend");
+  assert.deepEqual(await officer.page.locator("tbody th").allInnerTexts(), ["3"]);
+  await officer.look("roster-errors");
+  await officer.fill({ Roster: file("roster.csv", ["number,name,district,batch", ...rows]) });
+  await officer.press("Check the file");
+  const codes = await officer.download("Download the access codes");
+  await officer.look("roster");
+  await officer.fill({ "I have saved": true });
+  await officer.follow("Import 610 candidates");
+  await officer.sees("810 on the roster");
+  return codes;
+}
+
+async function thePaper([first, second]) {
+  const paper = (name, rows) => file(name, ["kind,marks,key,stem,a,b", ...rows.map((row, n) => row.replace("?", `Is ${n} < ${n + 1}?`)), "long,10,,Write about reading.,,"]);
+  await first.go("Papers");
+  await first.fill({ "File of questions": paper("faulty.csv", FAULTS), Title: TITLE });
+  await first.press("Check the file");
+  await first.sees("things to mend");
+  const named = await first.page.locator(".result table").first().locator("tbody th").allInnerTexts();
+  assert.deepEqual([...new Set(named)].map(Number), [2, 3, 4, 5, 6, 7, 8, 9, 10, 11]);
+  await first.look("paper-errors");
+  // The key of the first question stays wrong.
+  await first.fill({ "File of questions": paper("mended.csv", FAULTS.map((_, n) => `choice,1,${n === 0 ? "B" : "A"},?,yes,no`)) });
+  await first.press("Check the file");
+  await first.sees("The file is all right");
+  const [preview] = await Promise.all([first.page.waitForEvent("popup"), first.press("See it as candidates will")]);
+  await preview.getByText("Is 9 < 10?").waitFor();
+  await preview.close();
+  assert.equal((await ctl("paper", "list")).length, 4, "the preview comes before the seal");
+  await first.look("paper-checked");
+  await first.follow("Seal the paper");
+  await first.press("Open it now…");
+  await first.look("paper");
+  await first.follow("Ask to open it now");
+  assert.equal((await ctl("paper", "list"))[4].released, false);
+  await second.approve(PAPER);
+  await first.sees("The paper is open");
+}
+
+/** Gives the close. It opened a quarter of an hour ago, so a district where nobody begins is a problem at once. */
+async function theSitting(officer) {
+  await officer.go("Sittings");
+  await officer.look("sittings");
+  await officer.follow("Plan a sitting…");
+  await officer.look("plan");
+  await officer.fill({ Title: TITLE, Paper: PAPER, Minutes: 30, Who: "tet" });
+  const closes = Math.ceil(Date.now() / 60_000 + 1.5) * 60_000;
+  await officer.fill({ Opens: inIndia(Date.now() - 900_000), Closes: inIndia(closes) });
+  await officer.press("Plan the sitting");
+  await officer.sees("Its opening is in the past");
+  await officer.follow("Plan it all the same");
+  await officer.sees("planned for 10 candidates");
+  return closes;
+}
+
+/** Candidate n gives the right answer to n questions, from the last. The better half also has the first one right. */
+async function sit(rows) {
+  const one = async ({ number, district, access_code: code }) => {
+    const [candidate, n] = [new Candidate(nodeOf(district), Number(number), code), number % 10];
+    const choices = FAULTS.map((_, item) => ({ choice: (item === 0 ? n >= 5 : item >= 10 - n) ? 1 : 2 }));
+    const ms = await candidate.begin(SITTING, [...choices, { text: `Essay ${n}. ${MARKUP}\nवाचन महत्त्वाचे आहे.` }]);
+    await candidate.handIn();
+    return ms;
+  };
+  return Promise.all(rows.map(one));
+}
+
+async function twoDistrictsLosePower([first, second]) {
+  await eventually(async () => assert.ok((await ctl("status")).districts.every(({ nodes }) => !nodes[0].missing_sittings)));
+  await local("wan", "cut", "pune");
+  for (const node of ["pune-1", "nagpur-1"]) await local("kill", node);
+  for (const officer of [first, second]) await officer.go("Today");
+  for (const district of DARK) await first.sees(`${district}: not known since`);
+  await first.sees("Call Pune first");
+  assert.equal(await first.page.locator(`#sitting-${SITTING} dd`).last().innerText(), "4");
+  await first.follow("I am on it");
+  await second.sees("Call Nagpur first");
+  await second.look("today-problems");
+}
+
+async function theyStartLate([first, second], rows) {
+  for (const node of ["pune-1", "nagpur-1"]) {
+    await local("start", node);
+    await eventually(() => atNode(node, "clock", "confirm", "--yes"));
+  }
+  await first.go("Today");
+  await first.follow("Start late…", ".problems li:has(h3:has-text('Pune'))");
+  await first.fill({ Nagpur: true, "Minutes late": 29, Reason: `No power ${MARKUP}` });
+  await first.press("Show what would change");
+  await first.sees("of the full time");
+  await first.fill({ "Minutes late": 120 });
+  assert.equal(await first.page.locator("[name=confirmed]").count(), 0, "an edit takes the old preview away");
+  await first.press("Show what would change");
+  await first.sees("2 h late");
+  await first.look("change");
+  await first.follow("Ask a second officer");
+  await second.approve("Pune", "request");
+  await first.sees("Approved by officer Secretary");
+  await second.sees("Pune is cut off");
+  await second.go("Today", "Read code…");
+  await second.look("codes");
+  await atNode("pune-1", "sitting", "code", await second.page.locator("tr:has-text('Pune') code").innerText());
+  assert.deepEqual(await sit(rows), rows.map(() => 1_800_000));
+  await atNode("pune-1", "log", "export", "--out", path("pune.export"));
+  await second.go("Machines");
+  await second.fill({ "Bundle for": "Pune" });
+  await atNode("pune-1", "feed", "import", await second.download("Download the bundle"));
+  await second.fill({ "File of answers": path("pune.export") });
+  await second.follow("Upload the answers");
+  await first.sees("all have handed in");
+  await first.look("sitting");
+  await local("wan", "heal", "pune");
+}
+
+async function theMarking(markers) {
+  const marks = [() => 4, (n) => (n === 9 ? 10 : 4), () => 7];
+  for (const [index, marker] of markers.entries()) {
+    await marker.go("Marking", TITLE);
+    if (index === 2) await marker.look("marking");
+    await marker.follow(index < 2 ? "Mark answers" : "Moderate 1");
+    if (index === 2) await marker.sees("The markers gave 4 and 10");
+    if (index !== 1) await marker.look(`mark-${index}`);
+    const give = async (mark) => {
+      await marker.page.locator("[name=marks]:focus").fill(String(mark));
+      await Promise.all([marker.page.waitForEvent("load"), marker.page.keyboard.press("Enter")]);
+    };
+    await give("०");
+    await marker.follow(index === 0 ? "Your marks" : "Change the last mark");
+    if (index === 0) await marker.look("marked").then(() => marker.follow("Essay"));
+    await marker.sees("You gave this one 0 before");
+    for (let left = index < 2 ? 10 : 1; left > 0; left -= 1) {
+      const text = await marker.page.locator("#page").innerText();
+      assert.ok(text.includes(MARKUP) && !/Asha|90000/u.test(text), text);
+      await give(marks[index](Number(/Essay (\d)/u.exec(text)[1])));
+    }
+    await marker.sees("No answer is left for you");
+  }
+}
+
+async function theResults([first, second]) {
+  await first.go("Results", TITLE);
+  await first.sees("To look into");
+  await first.look("arrived");
+  await first.follow("Next: score");
+  await first.look("score");
+  await first.follow("Score the sitting");
+  await first.follow("Correct…");
+  await first.fill({ "Right answer": "A" });
+  await first.press("Show who gains and loses");
+  await first.sees("5 gain, 5 lose");
+  await first.press("Who they are");
+  await first.look("key");
+  await first.follow("Ask a second officer");
+  await second.approve("key", "request-key");
+  await second.go("Results", TITLE, "Merit list and files", "Score again", "Score the sitting");
+  await second.sees("Totals that changed: 10");
+  await second.follow("Merit list and files");
+  await second.sees(`Asha 9 ${MARKUP}`);
+  await second.look("merit");
+  const totals = (rows) => Object.fromEntries(rows.map(({ candidate, total }) => [candidate, Number(total)]));
+  const byCommand = totals(await ctl("result", "export", SITTING, "--format", "json"));
+  assert.deepEqual(Object.values(byCommand), [4, 5, 6, 7, 8, 10, 11, 12, 13, 17]);
+  for (const table of ["Results", "Merit list"]) assert.deepEqual(totals(workbook(await second.download("Excel", `[aria-label='${table}']`))), byCommand);
+}
+
+async function oneCandidate([first, second], codes) {
+  await first.go("Candidates", "Print admit cards…");
+  await first.fill({ Sitting: String(SITTING), "File of access codes": codes, Language: "mr" });
+  await first.press("Show the cards");
+  await first.sees("Cards 1 to 10 of 10");
+  await first.look("cards");
+  assert.equal((await first.page.pdf({ format: "A4" })).toString("latin1").match(/\/Type \/Page\b/gu).length, 10);
+  await first.go("Candidates");
+  await first.fill({ Number: "900003" });
+  await first.follow("Find");
+  await first.look("candidates");
+  await first.follow("Asha 3");
+  await first.sees("has answers to 11 questions");
+  await first.press("Give a new code…");
+  await first.press("Make a new code");
+  const code = await first.page.locator(".secret").innerText();
+  await first.press("Correct…");
+  await first.fill({ Name: `Usha ${MARKUP}`, "Also in the results": true });
+  await first.look("candidate");
+  await first.follow("Save the correction");
+  await eventually(() => new Candidate(nodeOf("Nashik"), 900_003, code).signIn());
+  await first.press("Remove…");
+  await first.fill({ Reason: MARKUP });
+  await first.follow("Take off the roster");
+  await first.follow("Put back on the roster");
+  await first.follow("Plan a resit…");
+  await first.sees("6 candidates were hit by trouble");
+  await first.fill({ 900004: true, Paper: "3v1", Opens: inIndia(Date.now() + 4e8), Closes: inIndia(Date.now() + 4.1e8), Reason: MARKUP });
+  await first.press("Show what would change");
+  await first.sees("900003, 900004");
+  await first.look("resit");
+  await first.follow("Ask a second officer");
+  await second.approve("resit");
+  await second.sees("(resit)");
+  await first.go("Candidates", "Print admit cards…");
+  await first.fill({ Sitting: String(SITTING + 1), "File of access codes": codes });
+  await first.press("Show the cards");
+  for (const text of ["Cards 1 to 1 of 1", "newer code than this file: 900003"]) await first.sees(text);
+  await second.go("People", "Who did what");
+  await second.sees(`Usha ${MARKUP}`);
+  await second.look("audit");
+}
+
+/** The other changes, to the sample's second sitting. */
+async function theOtherChanges([first, second]) {
+  const changes = [
+    [{ Move: true, "New opening": inIndia(Date.now() + 2e8), Reason: "Rain" }, "Rain"],
+    [{ "More time": true, "Minutes more": 15, Reason: "Heat" }, "15 min more"],
+    [{ "Send a notice": true, Question: 2, Text: MARKUP }, "Shown to 0"],
+    [{ "Another paper": true, "New paper": "4v1", Reason: "Leak" }, "Paper 4v1"],
+    [{ "Cancel the sitting": true, Reason: MARKUP }, `Cancelled: ${MARKUP}`],
+  ];
+  await first.go("Sittings", "Second sitting");
+  for (const [fields, shown] of changes) {
+    await first.fill(fields);
+    await first.press("Show what would change");
+    await first.follow("Ask a second officer");
+    await second.approve("asks you");
+    await first.sees(shown, "#details");
+  }
+  await first.look("cancelled");
+}
+
+async function withoutALeader(device, second) {
+  for (const name of ["coordinator-2", "coordinator-3"]) await local("kill", name);
+  await second.sees("This page is not being updated");
+  await second.look("not-live");
+  const viewer = await Desk.open(device);
+  await viewer.fill({ Name: "viewer", Password: PASSWORD });
+  await viewer.follow("Sign in");
+  for (const text of ["nobody can approve", "1 of 3 coordinators answer", "Call the engineer first"]) await viewer.sees(text);
+  await viewer.look("no-leader");
+}
+
+test("the board runs an exam from the roster to the results", () => withBrowser([], async ({ device }) => {
+  const officers = [await Desk.open(device, LINKS[0]), await Desk.open(device, LINKS[1])];
+  await theSample(officers[0]);
+  const codes = await theRoster(officers[0]);
+  const rows = workbook(codes).slice(0, 10);
+  await thePaper(officers);
+  const closes = await theSitting(officers[0]);
+  await sit(rows.filter(({ district }) => !DARK.includes(district)));
+  await twoDistrictsLosePower(officers);
+  const markers = [await invite(device, officers, "marker", 1), await invite(device, officers, "marker", 2), await invite(device, officers, "officer", 3)];
+  const refusals = await eachRoleTriesWhatItMayNot(device, { marker: markers[0], officer: markers[2] });
+  await theOtherChanges(officers);
+  await sleep(Math.max(0, closes - Date.now()));
+  await theyStartLate(officers, rows.filter(({ district }) => DARK.includes(district)));
+  await theMarking(markers);
+  await theResults(officers);
+  await oneCandidate(officers, codes);
+  await withoutALeader(device, officers[1]);
+  console.log(`${refusals} requests were refused and audited; axe looked at ${findings.size} pages in light and dark`);
+}));
+
+test("every page passes axe, shows markup as text, and fits a phone", () => {
+  assert.deepEqual([...findings].filter(([, found]) => found.length > 0), []);
+});

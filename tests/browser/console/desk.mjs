@@ -1,0 +1,119 @@
+// A person at the console. They have no mouse: each control is reached with Tab, and a radio button takes the focus directly.
+//
+// PARIKSHA_CONSOLE_SCREENS   a folder for a picture of every page that is looked at
+import assert from "node:assert/strict";
+import { writeFileSync } from "node:fs";
+import { createRequire } from "node:module";
+import { CONSOLE, path } from "./system.mjs";
+
+const AXE = createRequire(import.meta.url).resolve("axe-core/axe.min.js");
+const SCREEN = { width: 1366, height: 768 };
+const RULES = {
+  light: { runOnly: ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa", "best-practice"], rules: { "target-size": { enabled: true } } },
+  dark: { runOnly: ["color-contrast", "link-in-text-block"] },
+};
+
+/** Stands in names, titles, reasons and essays. It must be read, and never become an element. */
+export const MARKUP = "'><u id=x>{count}&amp;";
+
+/** What was wrong with the pages that were looked at, by their names. */
+export const findings = new Map();
+
+export class Desk {
+  static async open(device, address = CONSOLE) {
+    const context = await device({ viewport: SCREEN, baseURL: new URL(address).origin });
+    context.setDefaultTimeout(Number(process.env.PARIKSHA_PATIENCE_MS ?? 90_000));
+    const desk = Object.assign(new Desk(), { page: await context.newPage() });
+    await desk.page.goto(address);
+    if (address.includes("#")) await desk.page.waitForURL("**/today");
+    return desk;
+  }
+
+  async sees(text, within = "main") {
+    await this.page.locator(within).getByText(text).filter({ visible: true }).first().waitFor().catch((error) => this.fail(error));
+  }
+
+  async fail(error) {
+    throw new Error(`${error.message}\n${this.page.url()} shows:\n${await this.page.locator("main").innerText()}`);
+  }
+
+  async reach(controls) {
+    const control = controls.filter({ visible: true }).first();
+    await control.waitFor().catch((error) => this.fail(error));
+    const side = (element) => element.compareDocumentPosition(document.activeElement);
+    for (let presses = 0, position; (position = await control.evaluate(side)) !== 0; presses += 1) {
+      assert.ok(presses < 400, `Tab does not reach ${control}`);
+      await this.page.keyboard.press(position & 4 ? "Shift+Tab" : "Tab");
+    }
+    return control;
+  }
+
+  async press(name, within = "main") {
+    await this.reach(this.page.locator(within).locator("a, button, summary").filter({ hasText: name }));
+    await this.page.keyboard.press("Enter");
+  }
+
+  /** Presses something that opens a page. */
+  async follow(name, within) {
+    await Promise.all([this.page.waitForEvent("load").catch((error) => this.fail(error)), this.press(name, within)]);
+  }
+
+  async go(section, ...links) {
+    await this.follow(section, "#bar nav");
+    for (const link of links) await this.follow(link, "#page");
+  }
+
+  /** By the beginning of each label. */
+  async fill(values) {
+    for (const [label, value] of Object.entries(values)) {
+      const fields = this.page.locator("main").getByLabel(new RegExp(`^\\s*${label}`, "u")).and(this.page.locator("input, select, textarea")).filter({ visible: true });
+      const type = await fields.first().evaluate((field) => field.type).catch((error) => this.fail(error));
+      const field = type === "radio" ? fields.first() : await this.reach(fields);
+      if (value === true) await field.press("Space");
+      else if (type === "file") await field.setInputFiles(value);
+      else if (type === "select-one") await field.selectOption(value);
+      else await field.fill(String(value));
+    }
+  }
+
+  async download(name, within) {
+    const [download] = await Promise.all([this.page.waitForEvent("download"), this.press(name, within)]);
+    await download.saveAs(path(download.suggestedFilename()));
+    return path(download.suggestedFilename());
+  }
+
+  /** The request comes to the page that is open, without a reload. */
+  async approve(words, name) {
+    await this.sees(words, "#notes");
+    await this.follow("Decide…");
+    if (name) await this.look(name);
+    await this.follow("Approve");
+  }
+
+  /** axe in light and dark, people's markup, and the width of a phone. */
+  async look(name) {
+    const { page } = this;
+    const found = [];
+    await page.locator("[data-load]").waitFor({ state: "detached" });
+    await page.evaluate(`${(await import(AXE)).default.source}; scrollTo(0, 0)`);
+    for (const colorScheme of ["dark", "light"]) {
+      await page.emulateMedia({ colorScheme });
+      const run = async (rules) => (await globalThis.axe.run({ ...rules, resultTypes: ["violations"] })).violations;
+      for (const { id, nodes } of await page.evaluate(run, RULES[colorScheme])) found.push(`${colorScheme}: ${id}: ${nodes[0].html.slice(0, 200)}`);
+      await this.picture(`${name}-${colorScheme}`);
+    }
+    if (await page.locator("u#x").count()) found.push("text became markup");
+    await page.setViewportSize({ width: 320, height: 640 });
+    if (await page.evaluate(() => document.documentElement.scrollWidth > innerWidth)) found.push("it scrolls sideways at 320 px");
+    await page.setViewportSize(SCREEN);
+    findings.set(name, found);
+  }
+
+  async picture(name) {
+    const folder = process.env.PARIKSHA_CONSOLE_SCREENS;
+    if (!folder) return;
+    const session = await this.page.context().newCDPSession(this.page);
+    const { data } = await session.send("Page.captureScreenshot", { format: "webp", quality: 85, captureBeyondViewport: true });
+    writeFileSync(`${folder}/${name}.webp`, Buffer.from(data, "base64"));
+  }
+}

@@ -1,0 +1,131 @@
+// Accounts that are made in the console, and what each role may not do.
+import assert from "node:assert/strict";
+import { createHmac } from "node:crypto";
+import { readFileSync } from "node:fs";
+import { Desk, MARKUP } from "./desk.mjs";
+import { both, ctl, path } from "./system.mjs";
+
+export const PASSWORD = "four unrelated words here";
+const ALL = "viewer district content marker officer engineer auditor metrics";
+const WATCHERS = "viewer district officer engineer auditor";
+
+/** Who may use an address. The first pattern that fits counts. */
+const ALLOWED = [
+  [/ \/(live|me|sign-in.*|sign-out|activate|\{\*unknown\})?$/u, ALL],
+  [/claim|bundle/u, "district officer engineer"],
+  [/seen|districts|answers/u, "officer engineer"],
+  [/machines\//u, "engineer"],
+  [/new|codes|roster|cards|tolerance|Post \/papers/u, "officer"],
+  [/papers/u, "content officer"],
+  [/marking/u, "marker officer"],
+  [/^Post|^Upload/u, "officer"],
+  [/candidates|trouble/u, "district officer auditor"],
+  [/requests|people|results/u, "officer auditor"],
+  [/today|sittings|machines/u, WATCHERS],
+];
+const ROUTES = [...readFileSync("../../../coordinator/src/console/routes.rs", "utf8").matchAll(/(Get|Post|Upload) "(.+)", \w+::(\w+)/gu)];
+const may = (role, request) => ALLOWED.find(([pattern]) => pattern.test(request))[1].includes(role);
+
+/** RFC 6238, as an authenticator app computes it. */
+function totp(key, stepsAhead) {
+  const bits = [...key].map((sign) => "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567".indexOf(sign).toString(2).padStart(5, "0")).join("");
+  const step = Buffer.from((Math.floor(Date.now() / 30_000) + stepsAhead).toString(16).padStart(16, "0"), "hex");
+  const mac = createHmac("sha1", Buffer.from(bits.match(/.{8}/gu).map((byte) => parseInt(byte, 2)))).update(step).digest();
+  return String((mac.readUInt32BE(mac[19] & 15) & 0x7fffffff) % 1e6).padStart(6, "0");
+}
+
+async function atActivation(device, name, invitation) {
+  const desk = await Desk.open(device);
+  await desk.follow("I have an invitation");
+  await desk.fill({ Name: name, Invitation: invitation, "New password": PASSWORD, "The same again": PASSWORD });
+  return Object.assign(desk, { name });
+}
+
+/** Two officers add a person, who activates the account. */
+export async function invite(device, [first, second], role, number) {
+  const name = `${role} ${number} ${MARKUP}`;
+  await first.go("People");
+  await first.press("Add a person…");
+  await first.fill({ Name: name, Phone: "00000 11111", [role]: true });
+  if (role === "officer") await first.look("people");
+  await first.follow("Ask a second officer");
+  await second.approve(name);
+  const parts = [];
+  for (const officer of role === "officer" ? [second, first] : [second]) {
+    if (officer === first) await first.follow(name, "#page");
+    await officer.press("Show the invitation");
+    parts.push(await officer.page.locator(".secret").innerText());
+  }
+  const desk = await atActivation(device, name, parts.join(" "));
+  if (role !== "officer") return desk.follow("Activate").then(() => desk);
+  await second.look("account");
+  await desk.press("Activate");
+  const key = await desk.page.locator("code").innerText();
+  await desk.look("activate");
+  await desk.fill({ "The six digits": totp(key, 0) });
+  await desk.follow("Activate");
+  await desk.press(name, "#bar");
+  await desk.follow("Sign out", "#bar");
+  await desk.fill({ Name: name, Password: PASSWORD });
+  await desk.press("Sign in");
+  await desk.fill({ "The six digits": "12345" });
+  await desk.press("Sign in");
+  await desk.sees("The code is wrong");
+  await desk.look("sign-in");
+  await desk.fill({ "The six digits": totp(key, 1) });
+  await desk.follow("Sign in");
+  return desk;
+}
+
+/** Gives how many requests were refused. */
+export async function eachRoleTriesWhatItMayNot(device, desks) {
+  let refusals = 0;
+  for (const role of ALL.split(" ")) {
+    let desk = desks[role];
+    if (!desk) {
+      await both("account", "add", role, "--roles", role, ...(role === "district" ? ["--districts", "Pune"] : []));
+      desk = await atActivation(device, role, (await ctl("--token-file", path("controller.token"), "account", "invitation", role)).code);
+      await desk.follow("Activate");
+    }
+    const sections = ["today", "sittings", "candidates", "papers", "marking", "results", "machines", "people"];
+    const menu = await desk.page.locator("#bar nav a").allInnerTexts();
+    assert.deepEqual(menu.map((name) => name.toLowerCase()), sections.filter((section) => may(role, `Get /${section}`)));
+    for (const section of sections) assert.equal((await desk.page.request.get(`/${section}`)).status(), may(role, `Get /${section}`) ? 200 : 403, `${role}: ${section}`);
+    const forbidden = ROUTES.filter(([, method, address]) => !may(role, `${method} ${address}`));
+    for (const [, method, address] of forbidden) {
+      const how = { method: method === "Get" ? "GET" : "POST", headers: { "Pariksha-Console": "form" } };
+      assert.equal((await desk.page.request.fetch(address.replaceAll(/\{\w+\}/gu, "2"), how)).status(), 403, `${role}: ${method} ${address}`);
+    }
+    const audited = (await ctl("audit", "list", "--by", desk.name, "--find", "refused", "--limit", 1000)).map(({ operation }) => operation.replaceAll(" ", ""));
+    assert.deepEqual(forbidden.map(([, , , operation]) => operation.toLowerCase()).filter((operation) => !audited.includes(operation)), [], role);
+    refusals += forbidden.length;
+    if (role === "district") await seesOnlyPune(desk);
+    if (role === "engineer") await invitesAndRemovesANode(desk);
+    if (role === "metrics") await desk.look("me");
+    if (!desks[role]) await desk.page.context().close();
+  }
+  return refusals;
+}
+
+async function seesOnlyPune(desk) {
+  for (const address of ["/today", "/sittings/1", "/machines", "/candidates?q=kar"]) {
+    const html = await (await desk.page.request.get(address)).text();
+    assert.ok(html.includes("Pune") && !/Mumbai|Nagpur/iu.test(html), address);
+  }
+  for (const address of ["/machines/bundle?district=Nagpur", "/candidates/100001"]) assert.equal((await desk.page.goto(address)).status(), 403);
+  await desk.look("refused");
+  assert.equal((await desk.page.request.post("/sign-out")).status(), 403, "another site's form has the cookie at most, and not the header");
+}
+
+async function invitesAndRemovesANode(desk) {
+  await desk.go("Machines");
+  await desk.press("Invite a node…");
+  await desk.fill({ District: "Pune", "Name of the node": "pune-9" });
+  await desk.press("Make the invitation");
+  await desk.sees("It works once");
+  await desk.press("Remove a node…");
+  await desk.fill({ "Node to remove": "pune-9" });
+  await desk.look("machines");
+  await desk.follow("Remove the node");
+  await desk.sees("pune-9 is removed");
+}

@@ -1,0 +1,84 @@
+// The local system around the console: its commands, its sample officers, and candidates who sit by the nodes' API.
+//
+// PARIKSHA_PROGRAM, PARIKSHA_LOCAL_DATA   the program and the data of a running system that has the sample
+import assert from "node:assert/strict";
+import { execFile } from "node:child_process";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { promisify } from "node:util";
+import { digest, randomHex } from "../../../node/web/js/attempt/digest.js";
+import { setting } from "../page.mjs";
+
+export const PROGRAM = setting("PARIKSHA_PROGRAM");
+export const DISTRICTS = ["Mumbai", "Pune", "Nagpur", "Nashik", "Aurangabad"];
+export const path = (name) => join(setting("PARIKSHA_LOCAL_DATA"), name);
+export const local = async (...words) => (await promisify(execFile)(PROGRAM, words.map(String), { maxBuffer: 1 << 28 })).stdout;
+export const ctl = async (...words) => JSON.parse(await local("ctl", "--json", ...words));
+export const atNode = (node, ...words) => local("as-node", ...words, "--data", path(node));
+export const LINKS = (await local("console")).match(/http:\S+#session=\S+/gu);
+export const CONSOLE = new URL(LINKS[0]).origin;
+
+/** The address of a sample district's node, by the ports of `deploy/local/src/plan.rs`. */
+export const nodeOf = (district) => `http://127.0.0.1:${Number(new URL(CONSOLE).port) + 28 + DISTRICTS.indexOf(district)}`;
+
+/** A time as a `datetime-local` field takes it in India. */
+export const inIndia = (ms) => new Date(ms + 19_800_000).toISOString().slice(0, 16);
+
+export function file(name, lines) {
+  writeFileSync(path(name), `${lines.join("\n")}\n`);
+  return path(name);
+}
+
+/** Retries until it no longer throws. */
+export async function eventually(attempt) {
+  for (const end = Date.now() + 120_000; ; await sleep(1_000)) {
+    try {
+      return await attempt();
+    } catch (error) {
+      if (Date.now() > end) throw error;
+    }
+  }
+}
+
+/** One officer asks on the command line, and the other approves. */
+export async function both(...words) {
+  const { request } = await ctl("--token-file", path("controller.token"), ...words);
+  await ctl("--token-file", path("secretary.token"), "approval", "approve", request);
+}
+
+export class Candidate {
+  constructor(node, candidate, code) {
+    Object.assign(this, { node, candidate, code, responses: [] });
+  }
+
+  async call(address, body) {
+    const headers = { "Content-Type": "application/json", ...(this.token && { Authorization: `Bearer ${this.token}` }) };
+    const response = await fetch(`${this.node}/api/v1/${address}`, { method: "POST", headers, body: JSON.stringify(body) });
+    const answer = await response.json();
+    assert.ok(response.ok, JSON.stringify(answer));
+    this.token = answer.token ?? this.token;
+    return answer;
+  }
+
+  signIn() {
+    return this.call("sign-in", { candidate: this.candidate, access_code: this.code });
+  }
+
+  /** Gives the milliseconds that they got. */
+  async begin(sitting, responses) {
+    if (!this.token) await eventually(() => this.signIn());
+    const started = await eventually(() => this.call(`sittings/${sitting}/start`, {}));
+    this.responses = responses.map((response, index) => ({ item: index + 1, seq: started.next_seq + index, response, marked: false }));
+    for (let from = 0; from < responses.length; from += 50) {
+      const saved = await eventually(() => this.call("attempt/responses", { responses: this.responses.slice(from, from + 50) }));
+      assert.deepEqual(saved.refused, []);
+    }
+    return started.deadline - started.started;
+  }
+
+  async handIn() {
+    const body = { submission: randomHex(), digest: await digest(this.responses) };
+    await eventually(() => this.call("attempt/submit", body));
+  }
+}

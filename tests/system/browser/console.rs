@@ -1,0 +1,35 @@
+//! The board's console in a real browser. The scripts are in `tests/browser/console`.
+
+use std::process::Stdio;
+
+use anyhow::{Result, ensure};
+use tests::{binary::workspace, cluster::Cluster};
+
+/// It begins with what a newcomer has: the sample, and the links that the start prints.
+async fn run(script: &str) -> Result<()> {
+    if !super::is_ready() {
+        return Ok(());
+    }
+    let cluster = Cluster::start_with(&[], &[]).await?;
+    let ran = tokio::process::Command::new("node")
+        .args(["--test-reporter=spec", script])
+        .current_dir(workspace().join("tests/browser/console"))
+        .env("PARIKSHA_PROGRAM", &cluster.program)
+        .env("PARIKSHA_LOCAL_DATA", &cluster.plan.data)
+        .stdin(Stdio::null())
+        .kill_on_drop(true)
+        .status();
+    ensure!(ran.await?.success(), "{script} failed");
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn browser_runs_a_whole_exam_from_the_console() -> Result<()> {
+    run("day.mjs").await
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "measures speed, and needs an optimised program: tests/run console"]
+async fn browser_watches_forty_thousand_from_the_console() -> Result<()> {
+    run("scale.mjs").await
+}

@@ -4,7 +4,7 @@
 mod data;
 mod world;
 
-use papers::cards::{words, Card, Sheet};
+use papers::cards::{Card, Sheet, words};
 use typst::{
     Library, LibraryExt, diag::SourceDiagnostic, ecow::EcoVec, foundations::Bytes, layout::PagedDocument,
     syntax::Source, utils::LazyHash,
@@ -12,9 +12,7 @@ use typst::{
 use typst_pdf::PdfOptions;
 
 use self::world::Desk;
-use crate::{
-    fonts::{FontError, Fonts, Place},
-};
+use crate::fonts::{FontError, Fonts, Place};
 
 /// Cards of one document.
 pub const CARDS_PER_DOCUMENT_MAX: usize = 1_000;

@@ -4,10 +4,11 @@
 
 use std::collections::BTreeMap;
 
-use ops_api::{Alarm, AlarmKind, CandidateCounts, DistrictStatus, Place, SittingAttendance, Wan};
+use ops_api::{
+    Alarm, AlarmKind, CandidateCounts, DistrictStatus, Place, SittingAttendance, SittingCounts, Wan,
+};
 use protocol::{
-    ids::{AttemptKey, CandidateId, DistrictId, NodeId, SittingId},
-    merge::MergedAttempt,
+    ids::{CandidateId, DistrictId, NodeId, SittingId},
     sitting::Sitting,
     time::Instant,
 };
@@ -63,66 +64,84 @@ impl Attendance {
         });
         let mut attendance = Self::default();
         for piece in candidates.chunks(CANDIDATES_AT_ONCE) {
-            service.centre.read(|state| {
-                for candidate in piece {
-                    attendance.count(state, *candidate, &sittings, now);
-                }
-            });
+            service
+                .centre
+                .read(|state| attendance.count(state, piece, &sittings, now));
             tokio::task::yield_now().await;
         }
         attendance
     }
 
-    fn count(&mut self, state: &State, id: CandidateId, sittings: &[Sitting], now: Instant) {
-        let Some(candidate) = state.registration(id) else {
-            return;
-        };
-        let is_registered = state.removal(id).is_none();
-        let (mut signed_in, mut open, mut submitted) = (false, false, false);
-        for sitting in sittings {
-            let attempt = state.progress(AttemptKey {
-                sitting: sitting.id,
-                candidate: id,
-            });
-            let has_begun = attempt.is_some_and(|attempt| attempt.started.is_some());
-            let handed_in = attempt.is_some_and(|attempt| attempt.submission().is_some());
-            signed_in |= has_begun || attempt.is_some_and(|attempt| attempt.signed_in.is_some());
-            open |= has_begun && !handed_in;
-            submitted |= handed_in;
-            let terms = state.terms(sitting, candidate.district);
-            if terms.takes_place() && terms.includes(id, &candidate.batch) && (is_registered || has_begun) {
-                let begun = attempt
-                    .filter(|_| has_begun)
-                    .or_else(|| Some(state.begun_on_any_paper(terms.original, id)?.1));
-                self.expect(
-                    &terms,
-                    begun,
-                    attempt.is_some_and(|attempt| attempt.signed_in.is_some()),
-                    now,
-                );
+    /// `piece` is in ascending order. Every open console waits for this, so what is the same within a district is looked up once.
+    fn count(&mut self, state: &State, piece: &[CandidateId], sittings: &[Sitting], now: Instant) {
+        let mut attempts: Vec<_> = sittings
+            .iter()
+            .map(|sitting| state.progress_from(sitting.id, piece[0]).peekable())
+            .collect();
+        let mut parts: BTreeMap<DistrictId, Vec<(Option<Terms<'_>>, SittingCounts)>> = BTreeMap::new();
+        for candidate in piece.iter().filter_map(|id| state.registration(*id)) {
+            let (id, district) = (candidate.id, candidate.district);
+            let is_registered = state.removal(id).is_none();
+            let (mut signed_in, mut open, mut submitted) = (false, false, false);
+            let part = |sitting| {
+                (
+                    Some(state.terms(sitting, district)).filter(Terms::takes_place),
+                    SittingCounts::default(),
+                )
+            };
+            let parts = parts
+                .entry(district)
+                .or_insert_with(|| sittings.iter().map(part).collect());
+            for ((terms, counts), attempts) in parts.iter_mut().zip(&mut attempts) {
+                // Attempts of numbers that the roster lacks are skipped.
+                while attempts.next_if(|(other, _)| *other < id).is_some() {}
+                let attempt = attempts
+                    .next_if(|(other, _)| *other == id)
+                    .map(|(_, attempt)| attempt);
+                let begun = attempt.filter(|attempt| attempt.started.is_some());
+                let handed_in = attempt.is_some_and(|attempt| attempt.submission().is_some());
+                let has_signed_in = attempt.is_some_and(|attempt| attempt.signed_in.is_some());
+                signed_in |= begun.is_some() || has_signed_in;
+                open |= begun.is_some() && !handed_in;
+                submitted |= handed_in;
+                if let Some(terms) = terms
+                    && terms.includes(id, &candidate.batch)
+                    && (is_registered || begun.is_some())
+                {
+                    let begun = begun.or_else(|| Some(state.begun_on_any_paper(terms.original, id)?.1));
+                    query::count(counts, begun);
+                    counts.waiting += u64::from(has_signed_in && begun.is_none());
+                }
+            }
+            // Somebody who was removed counts only for an exam that they had begun.
+            if is_registered || open || submitted {
+                let counts = self.districts.entry(district).or_default();
+                counts.registered += 1;
+                counts.signed_in += u64::from(signed_in);
+                counts.open += u64::from(open);
+                counts.submitted += u64::from(submitted && !open);
             }
         }
-        // Somebody who was removed counts only for an exam that they had begun.
-        if !(is_registered || open || submitted) {
-            return;
+        for (terms, counts) in parts.into_values().flatten() {
+            if let Some(terms) = terms.filter(|_| counts.expected > 0) {
+                self.add(&terms, counts, now);
+            }
         }
-        let counts = self.districts.entry(candidate.district).or_default();
-        counts.registered += 1;
-        counts.signed_in += u64::from(signed_in);
-        counts.open += u64::from(open);
-        counts.submitted += u64::from(submitted && !open);
     }
 
-    fn expect(&mut self, terms: &Terms<'_>, begun: Option<&MergedAttempt>, is_signed_in: bool, now: Instant) {
+    fn add(&mut self, terms: &Terms<'_>, counts: SittingCounts, now: Instant) {
         let (key, title) = ((terms.original, terms.district), &terms.planned.title);
         let row = self.sittings.entry(key).or_insert_with(|| SittingAttendance {
             sitting: terms.original.0,
             title: title.clone(),
             district: terms.district.0,
-            counts: ops_api::SittingCounts::default(),
+            counts: SittingCounts::default(),
         });
-        query::count(&mut row.counts, begun);
-        row.counts.waiting += u64::from(is_signed_in && begun.is_none());
+        row.counts.expected += counts.expected;
+        row.counts.not_begun += counts.not_begun;
+        row.counts.waiting += counts.waiting;
+        row.counts.open += counts.open;
+        row.counts.handed_in += counts.handed_in;
         if is_going_on(terms, now) {
             let hall = self.halls.entry(key).or_insert_with(|| Hall {
                 sitting: terms.original,

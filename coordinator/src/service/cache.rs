@@ -21,6 +21,7 @@ const ENTRIES_MAX: usize = 32;
 #[derive(Default)]
 pub(crate) struct Caches {
     pub(super) overview: Cache<(), Overview>,
+    pub(super) versions: Cache<(), ops_api::UpgradeState>,
     pub(super) progress: Cache<SittingId, Progress>,
 }
 

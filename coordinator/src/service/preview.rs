@@ -23,7 +23,8 @@ pub(super) async fn of_change(service: &Service, asked: &SittingChange) -> Resul
     let original = service
         .centre
         .read(|state| state.original_of(plan.original).cloned())?;
-    let (districts, finished) = sitting_detail::districts(service, &original, &plan.amendments).await?;
+    let (districts, finished) =
+        sitting_detail::districts(service, &original, &plan.amendments, |_| ()).await?;
     let mut preview = Preview {
         what: service
             .centre
@@ -79,13 +80,8 @@ pub(super) async fn of_change(service: &Service, asked: &SittingChange) -> Resul
     } else {
         "a bundle"
     };
-    warn_of_nodes(
-        &mut preview,
-        service,
-        &plan.amendments.into_keys().collect::<Vec<_>>(),
-        ways,
-    )
-    .await;
+    let changed: Vec<_> = plan.amendments.into_keys().collect();
+    warn_of_nodes(&mut preview, service, &changed, ways).await;
     Ok(preview)
 }
 

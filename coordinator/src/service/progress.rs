@@ -27,9 +27,8 @@ pub(super) async fn visit(
     mut visit: impl FnMut(&State, Sitter<'_>),
 ) -> Result<(), ServiceError> {
     let sittings: Vec<SittingId> = service.centre.read(|state| {
-        state
-            .reserves_of(original.id)
-            .chain([original])
+        std::iter::once(original)
+            .chain(state.reserves_of(original.id))
             .map(|one| one.id)
             .collect()
     });
@@ -43,25 +42,28 @@ pub(super) async fn visit(
         .chunks(CANDIDATES_AT_ONCE)
     {
         service.centre.read(|state| {
+            let mut attempts: Vec<_> = sittings
+                .iter()
+                .map(|sitting| (*sitting, state.progress_from(*sitting, piece[0]).peekable()))
+                .collect();
             for (id, district) in piece
                 .iter()
                 .filter_map(|id| Some((*id, state.person(original.id, *id)?.district)))
             {
-                let begun = state.begun_on_any_paper(original.id, id);
+                let (mut begun, mut is_signed_in) = (None, false);
+                for (sitting, attempts) in &mut attempts {
+                    while attempts.next_if(|(other, _)| *other < id).is_some() {}
+                    if let Some((_, attempt)) = attempts.next_if(|(other, _)| *other == id) {
+                        is_signed_in |= attempt.signed_in.is_some();
+                        begun = attempt.started.map(|_| (*sitting, attempt)).or(begun);
+                    }
+                }
                 if begun.is_some()
                     || state
                         .rostered_person(state.selected(original, district).planned, id)
                         .is_some()
                 {
-                    let is_signed_in = |sitting: &SittingId| {
-                        state
-                            .progress(AttemptKey {
-                                sitting: *sitting,
-                                candidate: id,
-                            })
-                            .is_some_and(|attempt| attempt.signed_in.is_some())
-                    };
-                    let is_waiting = begun.is_none() && sittings.iter().any(is_signed_in);
+                    let is_waiting = begun.is_none() && is_signed_in;
                     visit(
                         state,
                         Sitter {

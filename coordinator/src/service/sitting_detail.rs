@@ -10,7 +10,12 @@ use ops_api::{
 use protocol::{amendment::Amendment, ids::DistrictId, sitting::Sitting};
 use state::{Act, State, Terms};
 
-use super::{Caller, Handler, Service, ServiceError, caller::Scope, lookup::unknown_sitting, progress};
+use super::{
+    Caller, Handler, Service, ServiceError,
+    caller::Scope,
+    lookup::unknown_sitting,
+    progress::{self, Sitter},
+};
 use crate::query;
 
 type Amendments = BTreeMap<DistrictId, Amendment>;
@@ -21,40 +26,50 @@ impl Handler for GetSitting {
         let original = service
             .centre
             .read(|state| state.original_of(self.sitting).cloned())?;
-        let amendments: Amendments = service.centre.read(|state| {
-            let seen = state
-                .all_terms(&original)
-                .filter(|terms| scope.sees(terms.district));
-            seen.map(|terms| (terms.district, terms.amendment.clone()))
-                .collect()
-        });
-        let (districts, _) = districts(&service, &original, &amendments).await?;
-        let notices = notices(&service, &original, &amendments).await?;
-        service.centre.read(|state| {
-            let row = query::sittings(state, |id| scope.sees(id))
-                .into_iter()
-                .find(|row| row.id == original.id.0);
-            let named = state
-                .all_terms(&original)
-                .find_map(|terms| terms.named)
-                .into_iter()
-                .flatten();
-            Ok(SittingDetail {
-                sitting: row.ok_or_else(|| unknown_sitting(self.sitting))?,
-                districts,
-                named: named
-                    .filter(|id| {
-                        state
-                            .registration(**id)
-                            .is_some_and(|one| scope.sees(one.district))
-                    })
-                    .copied()
-                    .collect(),
-                revisions: revisions(state, &original, &scope),
-                notices,
-            })
-        })
+        detail(&service, &original, &scope, |_| ()).await
     }
+}
+
+/// `observe` sees each candidate, which spares a caller a second walk.
+async fn detail(
+    service: &Service,
+    original: &Sitting,
+    scope: &Scope,
+    observe: impl FnMut(&Sitter<'_>),
+) -> Result<SittingDetail, ServiceError> {
+    let amendments: Amendments = service.centre.read(|state| {
+        let seen = state
+            .all_terms(original)
+            .filter(|terms| scope.sees(terms.district));
+        seen.map(|terms| (terms.district, terms.amendment.clone()))
+            .collect()
+    });
+    let (districts, _) = districts(service, original, &amendments, observe).await?;
+    let notices = notices(service, original, &amendments).await?;
+    service.centre.read(|state| {
+        let row = query::sittings(state, |id| scope.sees(id))
+            .into_iter()
+            .find(|row| row.id == original.id.0);
+        let named = state
+            .all_terms(original)
+            .find_map(|terms| terms.named)
+            .into_iter()
+            .flatten();
+        Ok(SittingDetail {
+            sitting: row.ok_or_else(|| unknown_sitting(original.id))?,
+            districts,
+            named: named
+                .filter(|id| {
+                    state
+                        .registration(**id)
+                        .is_some_and(|one| scope.sees(one.district))
+                })
+                .copied()
+                .collect(),
+            revisions: revisions(state, original, scope),
+            notices,
+        })
+    })
 }
 
 impl Handler for GetProgress {
@@ -105,11 +120,8 @@ impl Handler for GetProgress {
 
 /// The sitting in all its districts.
 async fn course(service: &Service, original: &Sitting) -> Result<Progress, ServiceError> {
-    let detail = GetSitting { sitting: original.id }
-        .run(service.clone(), Caller::Operator)
-        .await?;
     let mut minutes: BTreeMap<DistrictId, BTreeMap<i64, [u32; 2]>> = BTreeMap::new();
-    progress::visit(service, original, |_, sitter| {
+    let detail = detail(service, original, &Scope::default(), |sitter| {
         let Some((_, attempt)) = sitter.begun else { return };
         let times = [
             attempt.started.map(|start| start.at),
@@ -138,6 +150,7 @@ pub(super) async fn districts(
     service: &Service,
     original: &Sitting,
     amendments: &Amendments,
+    mut observe: impl FnMut(&Sitter<'_>),
 ) -> Result<(Vec<DistrictState>, u64), ServiceError> {
     let mut rows: BTreeMap<DistrictId, _> = service.centre.read(|state| {
         let row = |(district, amendment): (&DistrictId, &Amendment)| {
@@ -157,6 +170,7 @@ pub(super) async fn districts(
         let Some((row, time, amended)) = rows.get_mut(&sitter.district) else {
             return;
         };
+        observe(&sitter);
         query::count(&mut row.counts, sitter.begun.map(|(_, attempt)| attempt));
         row.counts.waiting += u64::from(sitter.is_waiting);
         let Some((_, attempt)) = sitter.begun else { return };

@@ -1,11 +1,13 @@
 //! The end of an upgrade: a person says that all machines run the new version and that none will go back. From then on the centre gives
 //! commands that earlier coordinators do not know.
 
+use daemon::Clock;
 use futures::future::join_all;
 use link::TrustAnchor;
 use ops_api::{
     UpgradeNode, UpgradeRow, UpgradeState,
     operations::machines::{FinishUpgrade, GetUpgrade},
+    operations::overview::GetVersions,
 };
 use state::{Command, LEVEL};
 
@@ -14,6 +16,18 @@ use super::{Caller, Handler, Service, ServiceError, alarms, status};
 impl Handler for GetUpgrade {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
         Ok(upgrade(&service).await)
+    }
+}
+
+impl Handler for GetVersions {
+    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+        // Asking for a version takes a new connection to each coordinator.
+        let half_minute = service.clock.monotonic_ms() / 30_000;
+        service
+            .caches
+            .versions
+            .get((), (half_minute, 0), async { Ok(upgrade(&service).await) })
+            .await
     }
 }
 

@@ -10,12 +10,16 @@ use super::{
     accounts::Profile, candidates::CandidateRow, changes::SittingDetail, papers::PaperRow,
     sittings::SittingRow,
 };
-use crate::{Alarm, Status, operation::operations};
+use crate::{Alarm, Status, UpgradeState, operation::operations};
 
 operations! {
     /// Shows the exam day with its problems in order. It may be 1.5 seconds old, and is cheap to poll.
     Get "/api/v1/overview", Status,
     GetOverview {} => Arc<Overview>;
+
+    /// Shows the same as the state of the upgrade. It may be 30 seconds old, and is cheap to poll.
+    Get "/api/v1/overview/versions", Monitor,
+    GetVersions {} => Arc<UpgradeState>;
 
     /// Says that the caller deals with a problem.
     Post "/api/v1/overview/claims", Respond,

@@ -1,6 +1,9 @@
 //! A batch as the form reads it.
 
-use papers::cards::{qr, when, words::{self, Words}, Card, Sheet};
+use papers::cards::{
+    Card, Sheet, qr, when,
+    words::{self, Words},
+};
 use serde::Serialize;
 
 use super::PressError;

@@ -5,8 +5,8 @@ use ops_api::{
     operations::{
         districts::{AddDistrict, GetBundle},
         logs::ImportLog,
-        machines::{GetUpgrade, InviteNode, ListCoordinators, RemoveNode},
-        overview::{GetOverview, Overview},
+        machines::{InviteNode, ListCoordinators, RemoveNode},
+        overview::{GetOverview, GetVersions, Overview},
     },
 };
 use store::exported::{Exported, ExportedError, Step};
@@ -20,7 +20,7 @@ struct Machines<'a> {
     cx: &'a Context,
     overview: &'a Overview,
     /// `None` for those who see only their own districts.
-    upgrade: Option<UpgradeState>,
+    upgrade: Option<std::sync::Arc<UpgradeState>>,
     heard: usize,
     nodes: usize,
 }
@@ -75,7 +75,7 @@ pub(crate) async fn page(cx: Context) -> Outcome {
         &Machines {
             cx: &cx,
             overview,
-            upgrade: cx.call_if_allowed(GetUpgrade {}).await,
+            upgrade: cx.call_if_allowed(GetVersions {}).await,
             heard,
             nodes,
         },

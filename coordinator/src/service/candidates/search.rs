@@ -1,6 +1,8 @@
 //! Whether what somebody typed means a candidate. A roster may have `पाटील` where a clerk types `Patil`, so names are also compared by
 //! a phonetic key. That errs towards too many matches, and ranks them last.
 
+use std::{cell::RefCell, collections::HashMap};
+
 use any_ascii::any_ascii;
 use protocol::ids::CandidateId;
 use state::Person;
@@ -30,6 +32,8 @@ pub(super) struct Search {
     roll: String,
     /// Each word in lower case, and its phonetic key.
     words: Vec<(String, String)>,
+    /// The phonetic keys of the roster's words so far. Most words stand in many names.
+    keys: RefCell<HashMap<String, String>>,
 }
 
 /// How a candidate matches, the best first.
@@ -45,6 +49,7 @@ impl Search {
     pub(super) fn new(text: &str) -> Self {
         Self {
             number: any_ascii(text.trim()).parse().ok(),
+            keys: RefCell::default(),
             roll: plain(text),
             words: words(text)
                 .map(|word| (word.to_lowercase(), phonetic_key(word)))
@@ -65,7 +70,7 @@ impl Search {
         for (word, key) in &self.words {
             let rank = if name.contains(word) {
                 Rank::Name
-            } else if sounds_like(&name, key) {
+            } else if self.sounds_like(&name, key) {
                 Rank::Sound
             } else {
                 return None;
@@ -74,12 +79,15 @@ impl Search {
         }
         worst
     }
-}
 
-fn sounds_like(name: &str, key: &str) -> bool {
-    let matches =
-        |theirs: String| theirs == key || (key.len() >= PREFIX_LETTERS_MIN && theirs.starts_with(key));
-    !key.is_empty() && words(name).map(phonetic_key).any(matches)
+    fn sounds_like(&self, name: &str, key: &str) -> bool {
+        let mut keys = self.keys.borrow_mut();
+        !key.is_empty()
+            && words(name).any(|word| {
+                let theirs = keys.entry(word.to_owned()).or_insert_with(|| phonetic_key(word));
+                theirs == key || (key.len() >= PREFIX_LETTERS_MIN && theirs.starts_with(key))
+            })
+    }
 }
 
 fn words(text: &str) -> impl Iterator<Item = &str> {

@@ -51,6 +51,20 @@ impl State {
     pub fn progress(&self, key: AttemptKey) -> Option<&MergedAttempt> {
         self.attempts.get(key).map(PackedAttempt::remainder)
     }
+
+    /// The same for all attempts of a sitting from this number on, in order. A walk over the roster then needs no lookups.
+    pub fn progress_from(
+        &self,
+        sitting: SittingId,
+        first: CandidateId,
+    ) -> impl Iterator<Item = (CandidateId, &MergedAttempt)> {
+        let attempts = self
+            .attempts
+            .of(sitting)
+            .into_iter()
+            .flat_map(move |all| all.range(first..));
+        attempts.map(|(id, packed)| (*id, packed.remainder()))
+    }
 }
 
 impl<'a> SittingAttempts<'a> {

@@ -298,20 +298,24 @@ async fn each_role_tries_each_operation(cluster: &Cluster, staff: &Staff<'_>) ->
     }
     // Written out, so that a slip in the table of permissions shows.
     ensure!(
-        [Role::Viewer, Role::District, Role::Metrics]
+        [Role::Viewer, Role::Metrics]
             .iter()
             .all(|role| posts[role].is_empty()),
         "{posts:?}"
     );
     assert_eq!(posts[&Role::Content], ["ImportPaper", "ComparePaper"]);
-    assert_eq!(posts[&Role::Marker], ["ImportMarks"]);
+    assert_eq!(posts[&Role::District], ["ClaimProblem"]);
+    assert_eq!(posts[&Role::Marker], ["GiveMark", "ImportMarks"]);
     assert_eq!(posts[&Role::Auditor], ["CheckReceipt"]);
     let shared: Vec<_> = posts[&Role::Engineer]
         .iter()
         .filter(|name| posts[&Role::Officer].contains(name))
         .copied()
         .collect();
-    assert_eq!(shared, ["AcknowledgeIncidents", "AddDistrict", "ImportLog"]);
+    assert_eq!(
+        shared,
+        ["AcknowledgeIncidents", "ClaimProblem", "AddDistrict", "ImportLog"]
+    );
     println!("{} roles tried {} operations each", staff.len(), specs.len());
     Ok(())
 }

@@ -72,6 +72,15 @@ impl Node {
                     events.retain(|event| !matches!(event, RecordEvent::HandedIn(_)));
                 }
                 let when = live.when(step.now_ms);
+                for event in &mut events {
+                    if let RecordEvent::Started { deadline, .. } = event {
+                        let last = self.last_starts.entry(key).or_insert(when.at);
+                        *last = when.at.max(*last);
+                        if step.broken == Some(BrokenRule::BoardTimeInDeadline) {
+                            *deadline = deadline.plus_ms(self.disk.board.more_ms.into());
+                        }
+                    }
+                }
                 live.committer
                     .enqueue(key, when, &events, Asked::Request(request, decision));
             }

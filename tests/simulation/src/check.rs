@@ -17,6 +17,7 @@ use super::{
     candidate::{Acknowledged, Candidate},
     counting::wrongly_counted,
     exam::{self, key_of},
+    node::Node,
     step::Step,
     world::World,
 };
@@ -133,10 +134,7 @@ impl World {
                 check_places(index, candidate, &records, step);
             }
             self.check_what_counts(index, &records, step);
-            // A wiped disk may have held the start that a grant was computed from.
-            if step.tally.wipes == 0 {
-                check_late_starts(&records, step);
-            }
+            check_late_starts(&records, self.lost_disk.map(|node| &self.nodes[node]), step);
         }
         for candidate in &self.candidates {
             let key = key_of(candidate.number);
@@ -375,7 +373,8 @@ fn check_register<'a>(
 }
 
 /// A late start gives nobody more than the duration, and the board's minutes never hide in the deadline of a start.
-fn check_late_starts(records: &Records, step: &mut Step<'_>) {
+/// The start that a grant was computed from may have been lost with the disk of `wiped`.
+fn check_late_starts(records: &Records, wiped: Option<&Node>, step: &mut Step<'_>) {
     let mut attempts: BTreeMap<_, (MergedAttempt, _)> = BTreeMap::new();
     for record in records.values() {
         let (attempt, last_start) = attempts.entry(record.attempt).or_default();
@@ -385,6 +384,7 @@ fn check_late_starts(records: &Records, step: &mut Step<'_>) {
         }
     }
     for (key, (attempt, last_start)) in attempts {
+        let last_start = last_start.max(wiped.and_then(|node| node.last_starts.get(&key).copied()));
         let Some((start, last_start)) = attempt.started.zip(last_start) else {
             continue;
         };

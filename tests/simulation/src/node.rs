@@ -10,7 +10,7 @@ use node::{
 };
 use protocol::{
     frame::Frame,
-    ids::{CoordinatorId, Incarnation, LogId, NodeId, Sequence},
+    ids::{AttemptKey, CoordinatorId, Incarnation, LogId, NodeId, Sequence},
     time::{ClockSample, Instant, When},
     watermark::Watermark,
 };
@@ -34,6 +34,8 @@ const TIME_OFF_MAX_MS: i64 = 3_000;
 
 /// A node: its disk, which survives, and its process, which does not.
 pub struct Node {
+    /// When it last started each attempt. Only the checks read it, so it outlives the disk.
+    pub last_starts: BTreeMap<AttemptKey, Instant>,
     pub number: usize,
     pub disk: Disk,
     pub live: Option<Box<Live>>,
@@ -98,6 +100,7 @@ impl Node {
     /// A node that never ran.
     pub fn new(number: usize) -> Self {
         Self {
+            last_starts: BTreeMap::new(),
             number,
             disk: Disk::default(),
             live: None,

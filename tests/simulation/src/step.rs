@@ -16,6 +16,8 @@ pub enum BrokenRule {
     AppliedApart,
     /// A node does not note what a candidate hands in.
     HandInUnnoted,
+    /// A start has the board's minutes in its deadline, beside their grant.
+    BoardTimeInDeadline,
 }
 
 /// What happened how often.

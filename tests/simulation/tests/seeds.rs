@@ -83,3 +83,11 @@ fn an_answer_that_counts_though_it_came_after_the_hand_in_is_noticed() {
     println!("seed {seed}: {what}");
     assert!(what.starts_with("CHANGED"), "{what}");
 }
+
+#[test]
+fn the_boards_minutes_in_a_deadline_are_noticed_as_given_twice() {
+    let (seed, what) =
+        noticed(BrokenRule::BoardTimeInDeadline).expect("the simulation cannot see time that is given twice");
+    println!("seed {seed}: {what}");
+    assert!(what.contains("beside its extra time"), "{what}");
+}

@@ -158,18 +158,23 @@ fn begin(
             return Err(StartRefusal::Closed);
         }
         // Where it was begun at another node, that start and its grant will count once their records come.
-        let (window, restored_ms) = match known {
-            None => (board.without_late_start(sitting), board.restored_ms(sitting, now)),
-            Some(_) => (sitting.clone(), 0),
+        let deadline = |window: &Sitting| deadline::at_start(window, now, request.extra_permille);
+        let (deadline, restored_ms) = match known {
+            None => (
+                deadline(&board.without_late_start(sitting)),
+                board.restored_ms(sitting, now),
+            ),
+            // This window includes the late start, and a device may have brought its grant already.
+            Some(_) => (
+                deadline(sitting).plus_ms(-i64::from(state.merged.granted_ms(GrantId::LATE_START))),
+                0,
+            ),
         };
         let grants = [
             (GrantId::BOARD_TIME, board.more_ms),
             (GrantId::LATE_START, restored_ms),
         ];
-        (
-            deadline::at_start(&window, now, request.extra_permille),
-            Some(grants),
-        )
+        (deadline, Some(grants))
     };
     // What was begun elsewhere goes on: its time runs in any case.
     if known.is_none() && request.release == ReleaseState::NoPaper {

@@ -14,7 +14,7 @@ pub(crate) fn digit(letter: char) -> Option<char> {
 }
 
 /// A number in ASCII digits; everything else stays.
-pub(crate) fn plain(text: &str) -> String {
+pub fn plain(text: &str) -> String {
     text.chars()
         .map(|letter| digit(letter).unwrap_or(letter))
         .collect()

@@ -34,7 +34,7 @@ pub mod tagged;
 pub mod template;
 
 mod columns;
-mod digits;
+pub mod digits;
 mod fault;
 mod item;
 mod keep_order;

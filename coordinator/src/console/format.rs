@@ -1,8 +1,7 @@
 //! Numbers, times and sentences as the board reads them: Indian groups of digits, and India's time without seconds.
 
-use std::fmt::Write;
-
 use jiff::{Timestamp, civil::DateTime, tz::Offset};
+use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 
 use super::texts::t;
 
@@ -124,15 +123,8 @@ pub(super) trait Words: AsRef<str> {
     }
 
     /// As one segment of a path, or one value of a query.
-    fn in_address(&self) -> String {
-        self.as_ref().bytes().fold(String::new(), |mut text, byte| {
-            let _ = if byte.is_ascii_alphanumeric() {
-                write!(text, "{}", char::from(byte))
-            } else {
-                write!(text, "%{byte:02X}")
-            };
-            text
-        })
+    fn percent_encoded(&self) -> String {
+        utf8_percent_encode(self.as_ref(), NON_ALPHANUMERIC).to_string()
     }
 }
 

@@ -102,18 +102,7 @@ pub(super) async fn change(options: ChangeOptions, client: &Client, output: &Out
         districts: options.districts,
         reason: options.reason.unwrap_or_default(),
     };
-    options
-        .confirmation
-        .run(
-            PreviewChange {
-                sitting,
-                body: body.clone(),
-            },
-            ChangeSitting { sitting, body },
-            client,
-            output,
-        )
-        .await
+    options.confirmation.change(sitting, body, client, output).await
 }
 
 pub(super) async fn notice(options: NoticeOptions, client: &Client, output: &Output) -> Result<(), Failure> {
@@ -142,21 +131,25 @@ pub(super) async fn notice(options: NoticeOptions, client: &Client, output: &Out
         districts: options.districts,
         reason: String::new(),
     };
-    options
-        .confirmation
-        .run(
-            PreviewChange {
-                sitting,
-                body: body.clone(),
-            },
-            ChangeSitting { sitting, body },
-            client,
-            output,
-        )
-        .await
+    options.confirmation.change(sitting, body, client, output).await
 }
 
 impl Confirmation {
+    async fn change(
+        &self,
+        sitting: SittingId,
+        body: ChangeRequest,
+        client: &Client,
+        output: &Output,
+    ) -> Result<(), Failure> {
+        let preview = PreviewChange {
+            sitting,
+            body: body.clone(),
+        };
+        self.run(preview, ChangeSitting { sitting, body }, client, output)
+            .await
+    }
+
     /// Shows the preview, asks, and makes the request.
     pub(super) async fn run(
         &self,
@@ -254,22 +247,7 @@ fn split_question(text: &str) -> Option<(ItemNo, &str)> {
     let number = ["question", "q.", "q", "प्रश्न"]
         .iter()
         .find_map(|word| head.strip_prefix(word))?;
-    let latin = |digit| {
-        ('०'..='९')
-            .zip('0'..='9')
-            .find(|(devanagari, _)| *devanagari == digit)
-            .map_or(digit, |(_, latin)| latin)
-    };
-    Some((
-        number
-            .trim()
-            .chars()
-            .map(latin)
-            .collect::<String>()
-            .parse()
-            .ok()?,
-        rest.trim(),
-    ))
+    Some((import::digits::plain(number.trim()).parse().ok()?, rest.trim()))
 }
 
 #[cfg(test)]

@@ -179,7 +179,7 @@ pub(crate) async fn mark(cx: Context) -> Outcome {
         revision: form.get("revision")?,
     };
     let saved = Reply::done(
-        format!("{}&previous={}", pile.address(), body.ticket.in_address()),
+        format!("{}&previous={}", pile.address(), body.ticket.percent_encoded()),
         t("marking.saved_marks_of_max")
             .with("marks", &body.marks)
             .with("max", &body.max),

@@ -140,7 +140,7 @@ fn step(problem: &Problem, overview: &Overview, district: &str) -> Option<(Strin
             terms.district == district
                 && (terms.late_ms > 0 || terms.more_time_ms > 0 || terms.reserve.is_some())
         });
-    let district = district.in_address();
+    let district = district.percent_encoded();
     let change = |kind| format!("/sittings/{sitting}?change={kind}&district={district}#change");
     Some(match &problem.alarm.kind {
         Kind::CutBeforeStart { .. } | Kind::CutWhileSitting { .. } | Kind::DistrictNotKnown if needs_code => {

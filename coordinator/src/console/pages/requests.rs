@@ -66,7 +66,7 @@ pub(crate) async fn approve(cx: Context) -> Outcome {
         }
         (Some(preview), ..) if preview.named.is_empty() => format!("/sittings/{}", preview.sitting),
         (Some(_), ..) => "/sittings".into(),
-        (_, Some(account), _) => format!("/people/accounts/{}", account.in_address()),
+        (_, Some(account), _) => format!("/people/accounts/{}", account.percent_encoded()),
         (.., Some(paper)) => format!("/papers/{paper}"),
         _ => "/people".into(),
     };

@@ -148,7 +148,7 @@ pub(crate) async fn page(cx: Context) -> Outcome {
         .form
         .all("with")
         .iter()
-        .map(|id| format!("with={}", id.in_address()))
+        .map(|id| format!("with={}", id.percent_encoded()))
         .collect();
     Reply::page(
         sitting.title.clone(),

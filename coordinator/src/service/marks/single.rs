@@ -3,7 +3,7 @@
 //! A ticket is a script's id and its candidate's number, masked by a MAC of that id. So the centre finds the script at once, and the
 //! marker learns nothing of whose it is.
 
-use import::spreadsheet;
+use import::{digits, spreadsheet};
 use ops_api::{
     ScriptToMark,
     operations::marks::{GetScript, GiveMark, ImportMarks},
@@ -123,17 +123,7 @@ impl Handler for GiveMark {
         let (mark, (marker, moderate)) = (self.body, (self.marker, self.moderate));
         let (script, candidate) = parse_ticket(&service, &mark.ticket)?;
         // A Marathi keyboard types Devanagari digits.
-        let marks: String = mark
-            .marks
-            .chars()
-            .map(|sign| {
-                if ('०'..='९').contains(&sign) {
-                    any_ascii::any_ascii_char(sign).into()
-                } else {
-                    sign.to_string()
-                }
-            })
-            .collect();
+        let marks = digits::plain(&mark.marks);
         if !matches!((marks.parse::<Marks>(), mark.max.parse::<Marks>()), (Ok(marks), Ok(max)) if marks <= max)
         {
             return Err(ServiceError::bad_request(format!(

@@ -1,10 +1,14 @@
 //! Texts in files that people open with a spreadsheet. One that begins like a formula (`=HYPERLINK(…)`) would be computed
 //! there, and could send what stands beside it away; so it gets an apostrophe before it, by which spreadsheets know text.
 //!
-//! Every CSV file for people is written by [`rows`]; whoever reads such a file takes the apostrophe off with [`read`]. Other
-//! texts and numbers are written as they are.
+//! Every CSV file for people is written by a [`Writer`]; whoever reads such a file takes the apostrophe off with [`read`].
+//! Other texts and numbers are written as they are.
 
-use std::borrow::Cow;
+use std::{
+    borrow::Cow,
+    fmt::{Display, Write},
+    io,
+};
 
 /// What spreadsheets take for the beginning of a formula, in its full-width form too: East Asian versions do.
 const SIGNS: [char; 8] = ['=', '+', '-', '@', '＝', '＋', '－', '＠'];
@@ -45,15 +49,53 @@ pub fn rows<Row>(rows: impl IntoIterator<Item = Row>) -> Result<Vec<u8>, csv::Er
 where
     Row: IntoIterator<Item: AsRef<str>>,
 {
-    let mut csv = csv::Writer::from_writer(Vec::new());
+    let mut csv = Writer::default();
     for row in rows {
         for cell in row {
-            csv.write_field(written(cell.as_ref()).as_bytes())?;
+            csv.cell(&cell.as_ref())?;
         }
-        csv.write_record(None::<&[u8]>)?;
+        csv.end_row()?;
     }
-    csv.into_inner()
-        .map_err(|error| csv::Error::from(error.into_error()))
+    csv.finish()
+}
+
+/// Writes CSV without an allocation for each cell: a state's export has a billion of them.
+pub struct Writer {
+    csv: csv::Writer<Vec<u8>>,
+    cell: String,
+}
+
+impl Default for Writer {
+    fn default() -> Self {
+        Self {
+            csv: csv::Writer::from_writer(Vec::new()),
+            cell: String::new(),
+        }
+    }
+}
+
+impl Writer {
+    /// Appends a cell to the current row.
+    pub fn cell(&mut self, cell: &dyn Display) -> csv::Result<()> {
+        self.cell.clear();
+        write!(self.cell, "{cell}").map_err(io::Error::other)?;
+        self.csv.write_field(written(&self.cell).as_bytes())
+    }
+
+    /// Appends several cells to the current row.
+    pub fn cells(&mut self, cells: &[&dyn Display]) -> csv::Result<()> {
+        cells.iter().try_for_each(|cell| self.cell(cell))
+    }
+
+    /// Fails if the row is not as long as the first one.
+    pub fn end_row(&mut self) -> csv::Result<()> {
+        self.csv.write_record(None::<&[u8]>)
+    }
+
+    /// All rows.
+    pub fn finish(self) -> csv::Result<Vec<u8>> {
+        self.csv.into_inner().map_err(|error| error.into_error().into())
+    }
 }
 
 /// What does not show at the beginning of a cell, and may be left out when it is read.

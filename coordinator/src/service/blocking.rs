@@ -33,6 +33,13 @@ pub(super) fn split<T>(list: Vec<T>, at_once: usize) -> impl Iterator<Item = Vec
 
 /// A table as CSV, under its header line.
 pub(super) fn table(header: Vec<u8>, rows: impl Iterator<Item = Rows> + Send + 'static) -> Download {
-    let rows = rows.map(|rows| Ok(spreadsheet::rows(rows?)?));
-    Download::new(CSV, iter::once(Ok(header)).chain(rows))
+    csv(header, rows.map(|rows| Ok(spreadsheet::rows(rows?)?)))
+}
+
+/// Chunks of CSV under their header line.
+pub(super) fn csv(
+    header: Vec<u8>,
+    chunks: impl Iterator<Item = Result<Vec<u8>, ChunkError>> + Send + 'static,
+) -> Download {
+    Download::new(CSV, iter::once(Ok(header)).chain(chunks))
 }

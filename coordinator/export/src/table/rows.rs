@@ -32,8 +32,8 @@ impl<'t> Rows<'t> {
         let mut csv = csv::ReaderBuilder::new()
             .has_headers(false)
             .from_reader(whole.as_slice());
-        for row in csv.records() {
-            let mut row = row?;
+        let mut row = csv::StringRecord::new();
+        while csv.read_record(&mut row)? {
             if self.has_header {
                 self.count += 1;
                 while row.len() < self.table.columns.len() {

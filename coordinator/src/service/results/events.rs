@@ -2,21 +2,19 @@
 
 use std::collections::BTreeMap;
 
-use ops_api::{Download, tables::EVENTS};
+use import::spreadsheet::Writer;
+use ops_api::{Download, download::ChunkError, tables::EVENTS};
 use protocol::{
-    frame::Frame,
+    epoch::Epoch,
+    frame,
     hall::{Act, Entry, HallId},
-    ids::{GrantId, LogId, Sequence, SittingId},
+    ids::{DeviceTag, GrantId, LogId, Sequence, SittingId},
     record::{Event, Record, SubmittedBy},
 };
 
 use crate::{
     query::halls::describe,
-    service::{
-        Service,
-        blocking::{self, Rows},
-        hall_sheets,
-    },
+    service::{Service, blocking, hall_sheets},
 };
 
 /// Bytes of frames that are read at once; as CSV they are some ten times as long.
@@ -40,88 +38,75 @@ pub(super) fn csv(service: &Service, sitting: SittingId) -> Download {
     let frames = logs
         .into_iter()
         .flat_map(move |log| centre.all_frames(log, Sequence(1), FRAMES_BYTES));
-    let rows = frames.map(move |frames| -> Rows {
-        Ok(frames?
-            .iter()
-            .flat_map(|frame| rows(sitting, frame, &halls))
-            .collect())
+    let chunks = frames.map(move |frames| {
+        let mut csv = Writer::default();
+        for frame in frames? {
+            let log = frame.log().to_string();
+            for (sequence, entry) in frame.records() {
+                match entry {
+                    frame::Entry::Known(record) if record.attempt.sitting != sitting => continue,
+                    frame::Entry::Known(Record {
+                        when, attempt, event, ..
+                    }) => {
+                        csv.cells(&[&log, &sequence, &when.at.0, &when.elapsed_ms, &when.error_ms])?;
+                        csv.cell(&attempt.candidate)?;
+                        write_event(&mut csv, &event, &halls)?;
+                    }
+                    frame::Entry::Unreadable(_) => {
+                        csv.cells(&[&log, &sequence, &"", &"", &"", &""])?;
+                        Summary::new("unreadable", String::new()).write(&mut csv)?;
+                    }
+                }
+                csv.end_row()?;
+            }
+        }
+        Ok(csv.finish()?)
     });
-    blocking::table(EVENTS.header(), rows)
+    blocking::csv(EVENTS.header(), chunks)
 }
 
-fn rows(sitting: SittingId, frame: &Frame, halls: &HallNames) -> Vec<Vec<String>> {
-    let (log, mut rows) = (frame.log(), Vec::new());
-    frame.visit(|sequence, record| match record {
-        Some(record) if record.attempt.sitting == sitting => rows.push(row(log, sequence, &record, halls)),
-        Some(_) => {}
-        None => rows.push(unreadable(log, sequence)),
-    });
-    rows
-}
-
-/// The cells of a record after its time and candidate.
-#[derive(Default)]
-struct Cells {
+/// The cells of any event but an answer.
+struct Summary {
     event: &'static str,
-    item: String,
     epoch: String,
     device: String,
-    seq: String,
-    response: String,
-    marked: String,
-    late: String,
     detail: String,
 }
 
-fn row(log: LogId, sequence: Sequence, record: &Record, halls: &HallNames) -> Vec<String> {
-    let cells = cells(&record.event, halls);
-    vec![
-        log.to_string(),
-        sequence.to_string(),
-        record.when.at.0.to_string(),
-        record.when.elapsed_ms.to_string(),
-        record.when.error_ms.to_string(),
-        record.attempt.candidate.to_string(),
-        cells.event.to_owned(),
-        cells.item,
-        cells.epoch,
-        cells.device,
-        cells.seq,
-        cells.response,
-        cells.marked,
-        cells.late,
-        cells.detail,
-    ]
-}
+impl Summary {
+    fn new(event: &'static str, detail: String) -> Self {
+        Self {
+            event,
+            epoch: String::new(),
+            device: String::new(),
+            detail,
+        }
+    }
 
-fn unreadable(log: LogId, sequence: Sequence) -> Vec<String> {
-    let mut row = vec![String::new(); EVENTS.columns.len()];
-    row[0] = log.to_string();
-    row[1] = sequence.to_string();
-    "unreadable".clone_into(&mut row[6]);
-    row
-}
-
-fn cells(event: &Event, halls: &HallNames) -> Cells {
-    let named = |event, detail: String| Cells {
-        event,
-        detail,
-        ..Cells::default()
-    };
-    match event {
-        Event::SignedIn { device } => Cells {
+    fn on_device(self, device: DeviceTag) -> Self {
+        Self {
             device: device.to_string(),
-            ..named("signed_in", String::new())
-        },
-        Event::Started {
-            epoch,
-            paper,
-            deadline,
-        } => Cells {
+            ..self
+        }
+    }
+
+    fn in_epoch(self, epoch: Epoch) -> Self {
+        Self {
             epoch: epoch.number.to_string(),
-            device: epoch.device.to_string(),
-            ..named("started", format!("paper {paper}, deadline {}", deadline.0))
-        },
+            ..self.on_device(epoch.device)
+        }
+    }
+
+    fn write(&self, csv: &mut Writer) -> Result<(), ChunkError> {
+        csv.cells(&[&self.event, &"", &self.epoch, &self.device, &""])?;
+        Ok(csv.cells(&[&"", &"", &"", &self.detail])?)
+    }
+}
+
+/// The cells of a record after its time and candidate, in the order of [`EVENTS`].
+fn write_event(csv: &mut Writer, event: &Event, halls: &HallNames) -> Result<(), ChunkError> {
+    let named = Summary::new;
+    let summary = match event {
         Event::Answered {
             item,
             epoch,
@@ -129,19 +114,21 @@ fn cells(event: &Event, halls: &HallNames) -> Cells {
             response,
             marked,
             late,
-        } => Cells {
-            item: item.to_string(),
-            epoch: epoch.number.to_string(),
-            device: epoch.device.to_string(),
-            seq: seq.to_string(),
-            response: response
+        } => {
+            let response = response
                 .as_ref()
-                .and_then(|response| serde_json::to_string(response).ok())
-                .unwrap_or_default(),
-            marked: u8::from(*marked).to_string(),
-            late: u8::from(*late).to_string(),
-            ..named("answered", String::new())
-        },
+                .map(serde_json::to_string)
+                .transpose()?
+                .unwrap_or_default();
+            csv.cells(&[&"answered", item, &epoch.number, &epoch.device, seq])?;
+            return Ok(csv.cells(&[&response, &u8::from(*marked), &u8::from(*late), &""])?);
+        }
+        Event::SignedIn { device } => named("signed_in", String::new()).on_device(*device),
+        Event::Started {
+            epoch,
+            paper,
+            deadline,
+        } => named("started", format!("paper {paper}, deadline {}", deadline.0)).in_epoch(*epoch),
         Event::Submitted(submission) => {
             let by = match submission.by {
                 SubmittedBy::Candidate => "candidate",
@@ -158,11 +145,7 @@ fn cells(event: &Event, halls: &HallNames) -> Cells {
         Event::Paused { id } => named("paused", format!("grant {id}")),
         Event::Resumed { id } => named("resumed", format!("grant {id}")),
         Event::Reopened { id } => named("reopened", format!("grant {id}")),
-        Event::Moved { epoch } => Cells {
-            epoch: epoch.number.to_string(),
-            device: epoch.device.to_string(),
-            ..named("moved", String::new())
-        },
+        Event::Moved { epoch } => named("moved", String::new()).in_epoch(*epoch),
         Event::Incident { id, note } => {
             named("incident", format!("grant {id}: {}", worded(*id, note, halls)))
         }
@@ -170,7 +153,8 @@ fn cells(event: &Event, halls: &HallNames) -> Cells {
             let detail = format!("{} answers, digest {}", part.answers.len(), part.digest);
             named("handed_in", detail)
         }
-    }
+    };
+    summary.write(csv)
 }
 
 /// A hall's entry in words, and any other note as it is.

@@ -1,14 +1,15 @@
 //! What every scored candidate gave for every item, and what it brought.
 
-use std::{collections::BTreeMap, sync::Arc};
+use std::sync::Arc;
 
+use import::spreadsheet::Writer;
 use ops_api::{Download, tables::RESPONSES};
 use papers::scoring::{ItemScore, Verdict, decode_items};
 use protocol::{
     ids::{CandidateId, ItemNo},
-    merge::{MergedAttempt, Register},
+    merge::Register,
 };
-use state::{ScoreRow, ScoreSetKey};
+use state::ScoreSetKey;
 
 use crate::{
     blocking_stream::ChunkError,
@@ -31,45 +32,43 @@ pub(super) async fn csv(service: &Service, set: ScoreSetKey) -> Result<Download,
     let warnings = service.score_warnings(set).await?;
     let scripts = Scripts::new(&attempts, &service.cluster_key, &key);
     let pages = score_pages::pages(&service.centre, set, CANDIDATES)?;
-    let rows = pages.map(move |scores| {
+    let chunks = pages.map(move |scores| {
         let numbers: Vec<CandidateId> = scores.iter().map(|row| row.candidate).collect();
         let counting = attempts.read(|_, attempts| attempts.counting_of(&numbers, set.policy));
-        let mut rows = Vec::new();
+        let mut csv = Writer::default();
         for (candidate, attempt) in &counting {
             let Some(score) = scores.iter().find(|row| row.candidate == *candidate) else {
                 continue;
             };
             let reasons = attempts.read(|_, attempts| attempts.reasons(*candidate, set.policy));
-            rows.extend(of_candidate(&scripts, set, score, attempt, &reasons)?);
+            let counting = attempt.counting(set.policy);
+            for (item, score) in decode_items(&score.items)? {
+                write_item(
+                    &mut csv,
+                    &scripts,
+                    *candidate,
+                    item,
+                    &score,
+                    counting.register(item),
+                )?;
+                csv.cell(&reasons.get(&item).map_or("", String::as_str))?;
+                csv.end_row()?;
+            }
         }
-        Ok(rows)
+        Ok(csv.finish()?)
     });
-    Ok(blocking::table(RESPONSES.header(), rows).with_warnings(set.sitting, &warnings))
+    Ok(blocking::csv(RESPONSES.header(), chunks).with_warnings(set.sitting, &warnings))
 }
 
-fn of_candidate(
-    scripts: &Scripts,
-    set: ScoreSetKey,
-    score: &ScoreRow,
-    attempt: &MergedAttempt,
-    reasons: &BTreeMap<ItemNo, String>,
-) -> Result<Vec<Vec<String>>, ChunkError> {
-    let counting = attempt.counting(set.policy);
-    let rows = decode_items(&score.items)?.into_iter().map(|(item, brought)| {
-        let mut cells = row(scripts, score.candidate, item, &brought, counting.register(item));
-        cells.push(reasons.get(&item).cloned().unwrap_or_default());
-        cells
-    });
-    Ok(rows.collect())
-}
-
-fn row(
+/// All cells of [`RESPONSES`] but the last.
+fn write_item(
+    csv: &mut Writer,
     scripts: &Scripts,
     candidate: CandidateId,
     item: ItemNo,
     score: &ItemScore,
     register: Option<&Register>,
-) -> Vec<String> {
+) -> Result<(), ChunkError> {
     let version = register.and_then(|register| match register.versions.as_slice() {
         [only] => Some(only),
         _ => None,
@@ -78,22 +77,14 @@ fn row(
     let script = response
         .filter(|_| scripts.item(item).is_some())
         .map(|response| scripts.name(candidate, item, response).to_string());
-    vec![
-        candidate.to_string(),
-        item.to_string(),
-        verdict(score.verdict).to_owned(),
-        score.marks_text(),
-        response
-            .and_then(|response| serde_json::to_string(response).ok())
-            .unwrap_or_default(),
-        version
-            .map(|version| version.at.0.to_string())
-            .unwrap_or_default(),
-        version
-            .map(|version| u8::from(version.content.marked).to_string())
-            .unwrap_or_default(),
-        script.unwrap_or_default(),
-    ]
+    let response = response.map(serde_json::to_string).transpose()?;
+    csv.cells(&[&candidate, &item, &verdict(score.verdict), &score.marks_text()])?;
+    csv.cell(&response.unwrap_or_default())?;
+    match version {
+        Some(version) => csv.cells(&[&version.at.0, &u8::from(version.content.marked)])?,
+        None => csv.cells(&[&"", &""])?,
+    }
+    Ok(csv.cell(&script.unwrap_or_default())?)
 }
 
 fn verdict(verdict: Verdict) -> &'static str {

@@ -147,6 +147,10 @@ export async function unitsAreHardened() {
   }
 }
 
+export async function capacity() {
+  assert.match(await desk().do(fromGuide("parikshactl capacity")), /candidates\D+7361\D+25000/u);
+}
+
 export async function monitoring() {
   // What Debian's package of Prometheus would bring.
   await desk().do("sudo useradd prometheus && sudo mkdir /etc/prometheus");

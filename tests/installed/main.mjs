@@ -19,7 +19,7 @@ const installation = [
   begin, install.theCentre, install.aDistrict, install.anOfficeWithoutUdp, install.anOfficeWhereAllIsWrong, install.monitoring, install.enrol,
 ];
 const life = [
-  install.unitsAreHardened, install.drills,
+  install.unitsAreHardened, install.capacity, install.drills,
   https.byAcme, https.inTheBrowser, https.byOtherWays,
   recover.nodesAndLines, recover.disksAndTheWatchdog, recover.bundlesAndTheDashboard, recover.anExamWithoutALine,
   recover.aClockAtTheCentre, recover.aSlowLineAtTheCentre,

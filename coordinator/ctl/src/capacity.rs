@@ -18,6 +18,7 @@ use super::{
 pub(super) use plan::Need;
 
 pub(super) fn run(need: Need, output: &Output) -> Result<(), Failure> {
+    need.validate().map_err(Failure::Usage)?;
     output.show(&plan(need), text)
 }
 
@@ -128,10 +129,11 @@ fn assumptions(plan: &Plan) -> String {
     table(&["what it stands on", "", "unit", "source", "why"], rows)
 }
 
+/// Rounds up, like [`tenth`]: a need of 0.4 Mbit/s must not read as none.
 fn whole(value: f64) -> String {
-    format!("{value:.0}")
+    format!("{:.0}", value.ceil())
 }
 
 fn tenth(value: f64) -> String {
-    format!("{value:.1}")
+    format!("{:.1}", (value * 10.0).ceil() / 10.0)
 }

@@ -43,7 +43,7 @@ parameters! {
     PEAK_SHARE = 1.0, "of all", Assumed, "candidates at one time",
         "everybody in one slot; the reference day has 60 % in its largest";
     LARGEST_DISTRICT = 1.5, "times the mean", Assumed, "the largest district",
-        "the reference load: 12,000 of 40,000 in one of five districts";
+        "without --largest; the reference load has 12,000 of 40,000 in one of five districts";
     SAVE_EVERY = 30.0, "s", Assumed, "time between two saves of a candidate",
         "the think time of the load tests";
     SAVES_PER_ITEM = 1.3, "saves", Assumed, "saves for each item",
@@ -61,7 +61,7 @@ parameters! {
         "docs/developing/measurements.md: a sign-in rush and a start rush of 12,000 within 60 s at one node; more was not tried";
     SPARE_NODES = 1.0, "nodes", Assumed, "nodes that may fail in a district",
         "no acknowledged answer is lost with any one node";
-    HTTPS_ANSWERS = 46_500.0, "1/s a core", Measured, "durable answers over HTTPS",
+    HTTPS_ANSWERS = 52_700.0, "1/s a core", Measured, "durable answers over HTTPS",
         "docs/developing/measurements.md: 64 connections, one answer a request";
     HANDSHAKES = 5_900.0, "1/s a core", Assumed, "full TLS handshakes",
         "the TLS library alone";
@@ -101,8 +101,8 @@ parameters! {
         "docs/developing/measurements.md: a backlog of 2 million, all of the system on two cores";
     CENTRE_ANSWER_BYTES = 35.0, "B", Assumed, "memory of one merged answer",
         "at a coordinator: 26 B for a choice, and the allocator's slack";
-    CENTRE_ATTEMPT_BYTES = 4_000.0, "B", Assumed, "memory of an attempt at a coordinator",
-        "a node's, without the places in the logs and the hall's presence";
+    CENTRE_ATTEMPT_BYTES = 10_100.0, "B", Measured, "memory of an attempt at a coordinator",
+        "docs/developing/measurements.md: the peak in the state's test less its answers, so with roster, scores and caches";
     COORDINATOR_MEMORY_MB = 16_384.0, "MB", Assumed, "memory of a coordinator",
         "a common size";
     MEMORY_SHARE = 0.6, "of it", Assumed, "memory that merged attempts may take",

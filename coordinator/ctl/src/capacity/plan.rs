@@ -11,7 +11,7 @@ const GIGA: f64 = 1e9;
 /// The size of the exam that is planned for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, clap::Args)]
 pub(crate) struct Need {
-    /// Candidates of the whole state
+    /// Candidates who sit at one time, in the whole state
     #[arg(long, value_parser = clap::value_parser!(u64).range(1..=1_000_000_000))]
     pub(super) candidates: u64,
     /// Districts that they are spread over
@@ -20,6 +20,31 @@ pub(crate) struct Need {
     /// Items of the paper
     #[arg(long, value_parser = clap::value_parser!(u64).range(1..=1_000))]
     pub(super) items: u64,
+    /// Candidates who sit at one time in the largest district [default: 1.5 times the mean]
+    #[arg(long, value_name = "CANDIDATES")]
+    pub(super) largest: Option<u64>,
+    /// Candidates of all sittings of one test, whose answers the centre keeps [default: --candidates]
+    #[arg(long, value_name = "CANDIDATES", value_parser = clap::value_parser!(u64).range(1..=1_000_000_000))]
+    pub(super) registered: Option<u64>,
+}
+
+impl Need {
+    /// Fails with a message if the numbers contradict each other.
+    pub(super) fn validate(self) -> Result<(), String> {
+        let (mean, all) = (self.candidates.div_ceil(self.districts), self.candidates);
+        if self
+            .largest
+            .is_some_and(|largest| !(mean..=all).contains(&largest))
+        {
+            return Err(format!(
+                "--largest must be from {mean} (the mean district) to {all} (--candidates)"
+            ));
+        }
+        if self.registered.is_some_and(|registered| registered < all) {
+            return Err(format!("--registered must be at least {all} (--candidates)"));
+        }
+        Ok(())
+    }
 }
 
 /// What it takes.
@@ -81,7 +106,8 @@ pub(crate) struct Monthly {
 pub(crate) fn plan(need: Need) -> Plan {
     let mean = need.candidates as f64 / need.districts as f64;
     // One district has them all where there is one.
-    let largest = (mean * p::LARGEST_DISTRICT.value).min(need.candidates as f64);
+    let assumed = (mean * p::LARGEST_DISTRICT.value).min(need.candidates as f64);
+    let largest = need.largest.map_or(assumed, |largest| largest as f64);
     let mean_district = district(mean, need.items);
     let largest_district = district(largest, need.items);
     let others = need.districts - 1;
@@ -168,7 +194,8 @@ fn centre(need: Need, nodes: u64, feed_mb_per_node: f64) -> Centre {
     let for_speed = answers_per_second / p::CENTRE_ANSWERS.value;
     let clusters = for_memory.max(for_speed).ceil().max(1.0);
     let coordinators = clusters * p::COORDINATORS.value;
-    let retained = answers(candidates, need.items) * p::SITTINGS_RETAINED.value;
+    let registered = need.registered.unwrap_or(need.candidates) as f64;
+    let retained = answers(registered, need.items) * p::SITTINGS_RETAINED.value;
     let disk_gb = retained * p::CENTRE_DISK_BYTES.value / GIGA;
     let traffic_out_gb = nodes as f64 * feed_mb_per_node * MEGA / GIGA;
     Centre {

@@ -6,12 +6,57 @@ const REFERENCE: Need = Need {
     candidates: 40_000,
     districts: 5,
     items: 100,
+    largest: None,
+    registered: None,
 };
 const STATE: Need = Need {
     candidates: 4_000_000,
     districts: 36,
-    items: 100,
+    ..REFERENCE
 };
+const TEACHER_TEST: Need = Need {
+    candidates: 272_335,
+    districts: 37,
+    items: 150,
+    largest: Some(25_000),
+    registered: Some(475_669),
+};
+
+#[test]
+fn the_largest_district_and_the_other_sittings_are_planned_as_given() {
+    let given = plan(TEACHER_TEST);
+    let assumed = plan(Need {
+        largest: None,
+        registered: None,
+        ..TEACHER_TEST
+    });
+    assert_eq!(
+        (given.largest_district.nodes, assumed.largest_district.nodes),
+        (4, 2)
+    );
+    let disk = [given, assumed].map(|plan| whole(plan.centre.disk_gb_per_coordinator));
+    assert_eq!(disk, ["383", "219"]);
+}
+
+#[test]
+fn numbers_that_contradict_each_other_are_refused() {
+    let is_valid = |largest, registered| {
+        Need {
+            largest: Some(largest),
+            registered: Some(registered),
+            ..REFERENCE
+        }
+        .validate()
+        .is_ok()
+    };
+    assert!(is_valid(8_000, 40_000) && is_valid(40_000, 40_000));
+    assert!(!is_valid(7_999, 40_000) && !is_valid(40_001, 40_000) && !is_valid(8_000, 39_999));
+}
+
+#[test]
+fn needs_are_rounded_up() {
+    assert_eq!([whole(0.35), whole(12.0), tenth(0.001)], ["1", "12", "0.1"]);
+}
 
 #[test]
 fn the_reference_load_takes_two_nodes_a_district_and_three_coordinators() {
@@ -95,19 +140,19 @@ fn every_parameter_is_named_once_and_says_why() {
 fn the_page_has_the_figures_of_the_plan() {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/operating/capacity.md");
     let page = std::fs::read_to_string(&path).unwrap();
-    let of = |candidates, districts| {
+    let of = |candidates| {
         plan(Need {
             candidates,
-            districts,
+            districts: 1,
             items: 150,
+            ..REFERENCE
         })
     };
     let row = |name: &str, value: fn(District) -> f64| {
-        let cells = [60, 2_000, 25_000]
-            .map(|candidates| value(of(candidates, 1).largest_district).ceil().to_string());
+        let cells = [60, 2_000, 25_000].map(|candidates| whole(value(of(candidates).largest_district)));
         format!("| {name} | {} |", cells.join(" | "))
     };
-    let centre = of(272_335, 37).centre;
+    let centre = plan(TEACHER_TEST).centre;
     let mut expected = vec![
         row("nodes", |district| district.nodes as f64),
         row("memory that a node needs, MB", |district| {
@@ -118,7 +163,8 @@ fn the_page_has_the_figures_of_the_plan() {
             district.lan_rush_mbit
         }),
         format!("{:.1} GB of memory", centre.memory_mb_per_coordinator / 1e3),
-        format!("{:.0} GB of disk", centre.disk_gb_per_coordinator),
+        format!("{} GB of disk", whole(centre.disk_gb_per_coordinator)),
+        format!("arrive at {} Mbit/s", whole(centre.wan_in_mbit)),
         format!("{} clusters", plan(STATE).centre.clusters),
     ];
     expected.retain(|text| !page.contains(text));

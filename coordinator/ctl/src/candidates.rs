@@ -30,7 +30,7 @@ const WITHOUT_A_LINE: &str =
 pub(super) enum CandidateCommand {
     /// Finds candidates by number, roll number or part of a name, in Latin letters or Devanagari
     Find {
-        /// For example 27001, PUN-0042, sunita patil or पाटील
+        /// For example 27001, PUN-0042, sunita patil, sunita patil pune or पाटील
         #[arg(required = true)]
         text: Vec<String>,
     },
@@ -129,7 +129,7 @@ fn list(found: &CandidatesFound) -> String {
     );
     match found.total.saturating_sub(found.candidates.len() as u64) {
         0 => table,
-        more => format!("{table}\nand {more} more; give more of the name"),
+        more => format!("{table}\nand {more} more; add the district, or more of the name"),
     }
 }
 

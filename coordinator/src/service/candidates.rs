@@ -119,16 +119,9 @@ fn find_among(service: &Service, search: &Search, scope: &Scope, ids: &[Candidat
     for ids in ids.chunks(CANDIDATES_AT_ONCE) {
         service.centre.read(|state| {
             let ranked = |&id| {
-                Some((
-                    search.rank(
-                        id,
-                        state
-                            .registration(id)
-                            .filter(|one| scope.sees(one.district))?
-                            .into(),
-                    )?,
-                    id,
-                ))
+                let person = state.registration(id).filter(|one| scope.sees(one.district))?;
+                let district = state.district(person.district).map_or("", |row| &row.name);
+                Some((search.rank(id, person.into(), district)?, id))
             };
             matches.extend(ids.iter().filter_map(ranked));
         });

@@ -1,5 +1,5 @@
 //! What `/metrics` shows beside what parts count themselves: read off when somebody scrapes, so that nothing runs in
-//! between. Labels are coordinators, districts and nodes: bounded sets.
+//! between. Labels are coordinators, districts, nodes and resources: bounded sets.
 
 use daemon::{
     Metrics,
@@ -12,6 +12,7 @@ use super::{Service, certificates, status, web};
 
 type Coordinator = [(&'static str, u64); 1];
 type Node = [(&'static str, String); 1];
+type Resource = [(&'static str, String); 1];
 type District = [(&'static str, String); 1];
 
 /// The metrics that are computed at each scrape.
@@ -22,6 +23,8 @@ pub(crate) struct Gauges {
     alarms: Gauge,
     coordinators_silent: Gauge,
     disk_free_bytes: Family<Coordinator, Gauge>,
+    capacity_used: Family<Resource, Gauge>,
+    capacity_limit: Family<Resource, Gauge>,
     uploads: Gauge,
     clock_ahead_ms: Gauge,
     clocks_doubted: Gauge,
@@ -70,6 +73,14 @@ impl Gauges {
                 "disk_free_bytes",
                 "Free bytes on the disk of a coordinator, as it said last",
             ),
+            capacity_used: metrics.gauges(
+                "capacity_used",
+                "How much the cluster holds of a resource that only grows",
+            ),
+            capacity_limit: metrics.gauges(
+                "capacity_limit",
+                "How much of a resource the cluster takes in its whole life",
+            ),
             uploads: metrics.gauge("uploads", "Uploads that are being handled"),
             clock_ahead_ms: metrics.gauge(
                 "clock_ahead_milliseconds",
@@ -110,6 +121,11 @@ impl Gauges {
                 .disk_free_bytes
                 .get_or_create(&[("coordinator", coordinator.0)]);
             free.set(whole(space.free_bytes));
+        }
+        for fill in service.centre.read(|state| state.fills().collect::<Vec<_>>()) {
+            let resource = [("resource", fill.what.to_owned())];
+            self.capacity_used.get_or_create(&resource).set(whole(fill.count));
+            self.capacity_limit.get_or_create(&resource).set(whole(fill.max));
         }
         self.uploads.set(count(
             service

@@ -28,21 +28,26 @@ pub struct Fill {
     pub max: u64,
 }
 
-impl State {
-    /// What is near its bound.
-    pub fn nearly_full(&self) -> Vec<Fill> {
-        let fill = |what, node, count: usize, max: usize| Fill {
+impl Fill {
+    fn new(what: &'static str, node: Option<NodeId>, count: usize, max: usize) -> Self {
+        Self {
             what,
             node,
             count: count as u64,
             max: max as u64,
-        };
+        }
+    }
+}
+
+impl State {
+    /// The bounds of the whole cluster, and how much of each is used.
+    pub fn fills(&self) -> impl Iterator<Item = Fill> {
         let (registry, capacity) = (&self.registry, self.registry.capacity());
         let sealed: u64 = self.blobs.heads.values().map(|head| u64::from(head.total)).sum();
         let officers = registry.consent.officers.len();
         let corrected = self.roster_history.corrections.len();
         let [sealed, sealed_max] = [sealed, capacity.blobs_bytes].map(|bytes| (bytes / MEBIBYTE) as usize);
-        let own = [
+        [
             ("candidates", registry.candidates.len(), capacity.candidates),
             ("removed candidates", self.removals.numbers.len(), REMOVED_MAX),
             ("versions of papers", registry.papers.len(), PAPERS_MAX),
@@ -67,14 +72,20 @@ impl State {
             ("officers, former ones included", officers, capacity.officers),
             ("MiB of sealed papers", sealed, sealed_max),
         ]
-        .map(|(what, count, max)| fill(what, None, count, max));
+        .into_iter()
+        .map(|(what, count, max)| Fill::new(what, None, count, max))
+    }
+
+    /// What is near its bound, in the cluster or at one node.
+    pub fn nearly_full(&self) -> Vec<Fill> {
+        let registry = &self.registry;
         let serving = registry
             .nodes
             .iter()
             .filter(|(id, _)| !registry.left.contains(id));
         let logs =
-            serving.map(|(id, _)| fill("logs", Some(*id), self.logs_of(*id).count(), LOGS_PER_NODE_MAX));
-        let all = own.into_iter().chain(logs);
+            serving.map(|(id, _)| Fill::new("logs", Some(*id), self.logs_of(*id).count(), LOGS_PER_NODE_MAX));
+        let all = self.fills().chain(logs);
         all.filter(|fill| fill.count * 100 >= fill.max * NEAR_PERCENT)
             .collect()
     }

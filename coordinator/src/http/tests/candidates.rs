@@ -58,6 +58,26 @@ async fn a_roster_that_is_refused_in_a_later_chunk_imports_nobody() {
     assert!(registered().await.iter().map(|one| one.number).eq(expected));
     let found: CandidatesFound = cluster.get("candidates/search?text=काळे").await;
     assert_eq!((found.candidates.len(), found.total), (50, 1198));
+    for (district, total) in [("pune", 1198), ("beed", 0)] {
+        let found: CandidatesFound = cluster
+            .get(&format!("candidates/search?text=kale%20{district}"))
+            .await;
+        assert_eq!(found.total, total, "{district}");
+    }
+    let scrape = cluster.http().get(format!("{}/metrics", cluster.context.urls[0]));
+    let metrics = scrape
+        .bearer_auth(&cluster.context.token)
+        .send()
+        .await
+        .unwrap()
+        .text()
+        .await
+        .unwrap();
+    assert!(
+        metrics.contains("capacity_used{resource=\"candidates\"} 1198\n"),
+        "{metrics}"
+    );
+    assert!(metrics.contains("capacity_limit{resource=\"candidates\"} 15000000\n"));
 
     assert_eq!(run(&cluster, "candidate remove 5 --reason twice").await, 0);
     let entries = json!([{ "number": 5, "name": "A", "district": 1 }, { "number": 6, "district": 2 }]);

@@ -57,8 +57,8 @@ impl Search {
         }
     }
 
-    /// Every word must match the name, in any order.
-    pub(super) fn rank(&self, number: CandidateId, person: Person) -> Option<Rank> {
+    /// Every word must match the name or the district, in any order, and at least one the name.
+    pub(super) fn rank(&self, number: CandidateId, person: Person, district: &str) -> Option<Rank> {
         if self.number == Some(number) {
             return Some(Rank::Number);
         }
@@ -72,6 +72,8 @@ impl Search {
                 Rank::Name
             } else if self.sounds_like(&name, key) {
                 Rank::Sound
+            } else if self.sounds_like(district, key) {
+                continue;
             } else {
                 return None;
             };
@@ -82,10 +84,12 @@ impl Search {
 
     fn sounds_like(&self, name: &str, key: &str) -> bool {
         let mut keys = self.keys.borrow_mut();
+        let is_alike =
+            |theirs: &str| theirs == key || (key.len() >= PREFIX_LETTERS_MIN && theirs.starts_with(key));
         !key.is_empty()
-            && words(name).any(|word| {
-                let theirs = keys.entry(word.to_owned()).or_insert_with(|| phonetic_key(word));
-                theirs == key || (key.len() >= PREFIX_LETTERS_MIN && theirs.starts_with(key))
+            && words(name).any(|word| match keys.get(word) {
+                Some(theirs) => is_alike(theirs),
+                None => is_alike(keys.entry(word.to_owned()).or_insert(phonetic_key(word))),
             })
     }
 }
@@ -141,7 +145,7 @@ mod tests {
             district: DistrictId(1),
             batch: "",
         };
-        Search::new(text).rank(CandidateId(27_001), person)
+        Search::new(text).rank(CandidateId(27_001), person, "Pune")
     }
 
     #[test]
@@ -152,6 +156,10 @@ mod tests {
             ("pun 0042", Some(Rank::Roll)),
             ("KULK, sun", Some(Rank::Name)),
             ("Suneeta Kulkarni", Some(Rank::Sound)),
+            ("sunita pune", Some(Rank::Name)),
+            ("पुणे Sunita", Some(Rank::Name)),
+            ("Sunita Nagpur", None),
+            ("Pune", None),
             ("Sunita Patil", None),
             ("2700", None),
             ("...", None),

@@ -57,7 +57,7 @@ pub(crate) async fn until(what: &str, mut is_true: impl FnMut() -> bool) {
 }
 
 /// A cluster is some years old.
-const OLD: Duration = Duration::from_secs(1_000 * 24 * 3_600);
+const OLD: Duration = Duration::from_hours(1_000 * 24);
 
 /// One cluster's CA.
 pub(crate) struct Cluster {

@@ -30,7 +30,7 @@ const HELD: Duration = Duration::from_secs(5);
 const WAIT_MAX: Duration = Duration::from_secs(5);
 
 /// A node that was removed asks again so seldom: the centre may be put back from a copy in which it is a member.
-const AFTER_DISMISSAL: Duration = Duration::from_secs(60);
+const AFTER_DISMISSAL: Duration = Duration::from_mins(1);
 
 /// How long TCP has for itself where it is preferred. TCP, TLS and the link's own handshake take five round trips.
 const HEAD_START: Duration = Duration::from_secs(6);

@@ -16,7 +16,7 @@ const AIM_KB: f64 = 24.0;
 const AT_ONCE: usize = 64;
 
 /// How long the connections may take until they rest; the node lets them rest after twice its `rest_seconds` of 5.
-const PATIENCE: Duration = Duration::from_secs(120);
+const PATIENCE: Duration = Duration::from_mins(2);
 
 /// How long the node's memory must stand still before it is read.
 const STILL: Duration = Duration::from_millis(500);

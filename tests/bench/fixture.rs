@@ -46,7 +46,7 @@ const ITEMS: usize = 100;
 const SIGN_IN_LANES: usize = 32;
 
 /// How long a cluster may take to follow or to stop on a noisy machine.
-const PATIENCE: Duration = Duration::from_secs(120);
+const PATIENCE: Duration = Duration::from_mins(2);
 
 /// A stopped cluster with everything in place at one of its nodes.
 pub(crate) struct Fixture {

@@ -128,7 +128,7 @@ impl Campaign {
     /// Waits until so many percent of the sitting's answers are acknowledged.
     pub(crate) async fn reached(&self, sitting: &Sitting, percent: u64) -> anyhow::Result<()> {
         let what = format!("{percent} % of the answers");
-        eventually(&what, Duration::from_secs(120), || async {
+        eventually(&what, Duration::from_mins(2), || async {
             let now = self.progress.acknowledged.load(Ordering::Relaxed);
             if now * 100 >= sitting.answers * percent {
                 Ok(())

@@ -12,7 +12,7 @@ use tests::{
 
 use crate::campaign::Campaign;
 
-const LIMIT: Duration = Duration::from_secs(60);
+const LIMIT: Duration = Duration::from_mins(1);
 
 /// Where Debian puts libfaketime.
 pub(crate) const FAKETIME: [&str; 2] = [

@@ -33,7 +33,7 @@ use crate::campaign::{Campaign, runs};
 const DAMAGES_AT_ONCE: usize = 5;
 
 /// How long a node may take to be back with everything.
-const BACK_MAX: Duration = Duration::from_secs(60);
+const BACK_MAX: Duration = Duration::from_mins(1);
 
 /// Nobody stands at the clone to unlock exams that move to it.
 const FREE_MOVES: (&str, &str) = ("PARIKSHA_NODE_ATTEMPTS__MOVE_NEEDS_UNLOCK", "false");

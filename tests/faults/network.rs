@@ -46,7 +46,7 @@ async fn one_way_loss() -> anyhow::Result<()> {
 async fn every_node_sees_its_wan(campaign: &Campaign, state: &str) -> anyhow::Result<()> {
     for node in campaign.cluster.plan.nodes() {
         let what = format!("{} sees its WAN {state}", node.name);
-        eventually(&what, Duration::from_secs(60), || async {
+        eventually(&what, Duration::from_mins(1), || async {
             let status = campaign.cluster.node_status(&node).await;
             let wan = status.map_err(|error| error.to_string())?["wan"].clone();
             if wan["state"] == state {
@@ -234,7 +234,7 @@ async fn same_everywhere(
 ) -> anyhow::Result<()> {
     eventually(
         "the merged attempt is the same everywhere",
-        Duration::from_secs(60),
+        Duration::from_mins(1),
         || async {
             let mut seen = Vec::new();
             for (client, _) in clients {

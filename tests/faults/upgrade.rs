@@ -32,7 +32,7 @@ const TURNS: [&[&str]; 5] = [
     &["mumbai-2", "nagpur-1", "aurangabad-1"],
 ];
 
-const LIMIT: Duration = Duration::from_secs(120);
+const LIMIT: Duration = Duration::from_mins(2);
 
 /// Of one of Mumbai's candidates.
 const NEEDS: &str = "number,needs\n100001,scribe\n";
@@ -198,7 +198,7 @@ async fn rolling_upgrade() -> anyhow::Result<()> {
         running: BTreeMap::new(),
     };
     let (cluster, second) = (machines.cluster, Arc::new(Exam::made(9)));
-    let sitting = campaign.sit_for(Duration::from_secs(60));
+    let sitting = campaign.sit_for(Duration::from_mins(1));
     let (mut in_the_middle, mut of_nashik) = (None, crowd::Memories::new());
     for (round, program) in (0..).zip([pariksha(), &released, pariksha()]) {
         for (turn, names) in (0..).zip(TURNS) {

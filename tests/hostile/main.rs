@@ -23,7 +23,7 @@ const MEMORY_KB_MAX: u64 = 200_000;
 /// How long one may take where nothing else is said: programs are built with less care here, on machines with other work.
 const SECONDS_MAX: u64 = 20;
 /// Whatever happens, no longer than this.
-const TIMEOUT: Duration = Duration::from_secs(120);
+const TIMEOUT: Duration = Duration::from_mins(2);
 
 /// The commands that take files, and whether it is a roster that they read.
 const COMMANDS: [(&[&str], bool); 4] = [

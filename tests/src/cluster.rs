@@ -459,7 +459,7 @@ where
 
 /// [`eventually`] with any error, for as long as a busy machine may need.
 pub async fn until<T>(what: &str, condition: impl AsyncFn() -> anyhow::Result<T>) -> anyhow::Result<T> {
-    eventually(what, Duration::from_secs(120), || async {
+    eventually(what, Duration::from_mins(2), || async {
         condition().await.map_err(|error| format!("{error:#}"))
     })
     .await

@@ -25,7 +25,7 @@ use crate::{
 pub const RETRY_LIMIT: usize = 600;
 
 /// How long a document may take from the centre to a node.
-const ARRIVES_WITHIN: Duration = Duration::from_secs(60);
+const ARRIVES_WITHIN: Duration = Duration::from_mins(1);
 
 /// A candidate's way to sign in.
 #[derive(Debug, Clone)]

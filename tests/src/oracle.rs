@@ -21,7 +21,7 @@ use crate::{
 };
 
 /// How long delivery may take once every line is whole.
-const DELIVERED_WITHIN: Duration = Duration::from_secs(120);
+const DELIVERED_WITHIN: Duration = Duration::from_mins(2);
 
 /// Losses that an error shows; all are counted.
 const SHOWN_MAX: usize = 10;

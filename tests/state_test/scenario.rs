@@ -33,7 +33,7 @@ use crate::{
 /// The coordinator that is restarted, and then replaced.
 const REPLACED: u16 = 3;
 
-const PROGRESS_EVERY: Duration = Duration::from_secs(60);
+const PROGRESS_EVERY: Duration = Duration::from_mins(1);
 
 struct Run<'a> {
     centre: &'a Centre,

@@ -17,7 +17,7 @@ use crate::{
     scenario::MachineLimits,
 };
 
-const UP_WITHIN: Duration = Duration::from_secs(180);
+const UP_WITHIN: Duration = Duration::from_mins(3);
 
 /// Must outlive the cluster: neither the group nor the disk can be removed while the node runs.
 pub(crate) struct LimitedNode {

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 const SILENCE: Duration = Duration::from_secs(5);
 
 /// The same for the sealed paper.
-const PAPER_SILENCE: Duration = Duration::from_secs(60);
+const PAPER_SILENCE: Duration = Duration::from_mins(1);
 
 /// A kind of request, or the making of a connection.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]

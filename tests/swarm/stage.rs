@@ -18,7 +18,7 @@ use tokio::time::Instant;
 use crate::scenario::Scenario;
 
 /// How long the feed may take to bring 40,000 candidates to every node.
-const FEED_WITHIN: Duration = Duration::from_secs(180);
+const FEED_WITHIN: Duration = Duration::from_mins(3);
 
 /// Longer than any scenario: nobody's exam ends by the clock.
 const ATTEMPT: &str = "3h";

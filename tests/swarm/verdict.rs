@@ -18,7 +18,7 @@ use tokio::time::Instant;
 use crate::{message::Outcome, metrics::Metrics, operation::Operation, scenario::Limits, stage::Stages};
 
 /// How long the centre may take to have everything after the last teacher is through.
-const DELIVERED_WITHIN: Duration = Duration::from_secs(600);
+const DELIVERED_WITHIN: Duration = Duration::from_mins(10);
 
 /// Receipts that are shown to the centre.
 const RECEIPTS_CHECKED: usize = 5;

@@ -252,7 +252,7 @@ async fn without_a_majority_people_see_only_the_status(
     for name in ["coordinator-2", "coordinator-3"] {
         cluster.kill(name).await?;
     }
-    eventually("personal data is refused", Duration::from_secs(60), || async {
+    eventually("personal data is refused", Duration::from_mins(1), || async {
         refused(auditor.ctl("candidate show 100001").await, "majority").map_err(|error| error.to_string())
     })
     .await?;
@@ -332,7 +332,7 @@ async fn status_once_available(request: &reqwest::RequestBuilder) -> Result<Stat
         let response = request
             .try_clone()
             .context("no body")?
-            .timeout(Duration::from_secs(60))
+            .timeout(Duration::from_mins(1))
             .send()
             .await?;
         let status = response.status();
@@ -351,7 +351,7 @@ async fn everywhere(cluster: &Cluster, token: &str, path: &str, expected: Status
     for place in cluster.plan.coordinators() {
         eventually(
             &format!("{path} is {expected} at {}", place.name),
-            Duration::from_secs(60),
+            Duration::from_mins(1),
             || async {
                 let answer = http
                     .get(format!("https://{}/{path}", place.ops))

@@ -66,7 +66,7 @@ async fn answers_that_a_device_could_not_send_are_imported_from_its_file_and_cou
     cluster.wan("pune", Line::Whole).await?;
     eventually(
         "the device is told of the centre",
-        Duration::from_secs(60),
+        Duration::from_mins(1),
         || async {
             let is_there = device
                 .is_delivered()
@@ -214,7 +214,7 @@ async fn importing_again_changes_nothing(
 async fn centre_learns_of_the_import(cluster: &Cluster) -> anyhow::Result<()> {
     eventually(
         "the centre learns of both imports",
-        Duration::from_secs(60),
+        Duration::from_mins(1),
         || async {
             let status = cluster
                 .ctl(&["status"])

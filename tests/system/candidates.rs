@@ -18,7 +18,7 @@ use tests::{
     oracle,
 };
 
-const LIMIT: Duration = Duration::from_secs(60);
+const LIMIT: Duration = Duration::from_mins(1);
 const NAMES: [&str; 5] = [
     "Removed Early",
     "Moved Early",

@@ -72,7 +72,7 @@ async fn log_to(cluster: &Cluster, name: &str, lines: Lines) -> anyhow::Result<O
 /// Somebody empties a node's folder of answers while its only copy is there and a candidate sits.
 async fn deletes_the_answers(cluster: &Cluster, progress: &Progress) -> anyhow::Result<()> {
     let node = cluster.nodes_of("nashik").remove(0);
-    eventually("some answers are there", Duration::from_secs(60), || async {
+    eventually("some answers are there", Duration::from_mins(1), || async {
         let acknowledged = progress.acknowledged.load(Ordering::Relaxed);
         if acknowledged >= 4 {
             Ok(())
@@ -102,7 +102,7 @@ async fn sits_while_answers_are_deleted(
 
 /// The nodes of these districts know that they are alone.
 async fn have_noticed(cluster: &Cluster, districts: &[&str]) -> anyhow::Result<()> {
-    eventually("the line is seen to be cut", Duration::from_secs(60), || async {
+    eventually("the line is seen to be cut", Duration::from_mins(1), || async {
         for node in districts.iter().flat_map(|district| cluster.nodes_of(district)) {
             let status = cluster.node_status(&node).await;
             let status = status.map_err(|error| format!("{}: {error:#}", node.name))?;
@@ -131,7 +131,7 @@ async fn exams_go_on_where_log_lines_go_nowhere_and_answers_are_deleted() -> any
     for (name, lines) in ways {
         stand_still.extend(log_to(&cluster, name, lines).await?);
     }
-    eventually("the coordinators are up", Duration::from_secs(60), || async {
+    eventually("the coordinators are up", Duration::from_mins(1), || async {
         let status = cluster.ctl(&["status"]).await;
         status.map(drop).map_err(|error| error.to_string())
     })

@@ -43,7 +43,7 @@ async fn a_wiped_coordinator_rejoins_by_snapshot_and_a_restart_of_all_loses_noth
     println!("{}", String::from_utf8_lossy(&wiped.stdout).trim());
     eventually(
         "three coordinators are up, one under a new id",
-        Duration::from_secs(60),
+        Duration::from_mins(1),
         || async {
             let status = cluster
                 .ctl(&["status"])

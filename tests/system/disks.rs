@@ -64,7 +64,7 @@ fn names(folder: &Path) -> io::Result<BTreeSet<OsString>> {
 }
 
 async fn are_ready(cluster: &Cluster, what: &str) -> anyhow::Result<()> {
-    eventually(what, Duration::from_secs(60), || async {
+    eventually(what, Duration::from_mins(1), || async {
         for node in cluster.plan.nodes() {
             let status = cluster.node_status(&node).await;
             let status = status.map_err(|error| format!("{}: {error:#}", node.name))?;
@@ -112,7 +112,7 @@ async fn empties_folders(cluster: &Cluster) -> anyhow::Result<()> {
             cluster.empty(name, folder)?;
         }
         let what = format!("{name} has put back what was deleted");
-        eventually(&what, Duration::from_secs(60), || async {
+        eventually(&what, Duration::from_mins(1), || async {
             for (before, path) in &emptied {
                 is_put_back(path, before)?;
             }
@@ -308,7 +308,7 @@ async fn emptied_folders_and_a_centre_of_yesterday_lose_nothing() -> anyhow::Res
     let lost = plans_another(&cluster).await?;
     nodes_follow(&cluster, Duration::from_secs(20)).await?;
     put_the_centre_back(&cluster).await?;
-    eventually("the centre leads again", Duration::from_secs(60), || async {
+    eventually("the centre leads again", Duration::from_mins(1), || async {
         let listed = cluster.ctl(&["sitting", "list"]).await;
         let listed = listed.map_err(|error| error.to_string())?.to_string();
         enters_later(&cluster, 9_500)

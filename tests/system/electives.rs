@@ -19,7 +19,7 @@ use tests::{
     oracle,
 };
 
-const LIMIT: Duration = Duration::from_secs(60);
+const LIMIT: Duration = Duration::from_mins(1);
 const ROSTER: &str = "number,name,district,medium,electives\n2,Asha,mumbai,Urdu,Science\n4,Ravi,mumbai,mr,social\n6,Ila,mumbai,,sceince\n";
 
 /// Items 1 to 200 are for everybody, 201 to 600 science, and the rest social studies.

@@ -168,7 +168,7 @@ async fn load_paper(address: std::net::SocketAddr, sign_in: &SignIn, number: u32
     let token = signed_in["token"].as_str().context("a token")?;
     let headers = format!("{BROWSER}authorization: Bearer {token}\r\n");
     let path = format!("/api/v1/papers/{number}/1");
-    let patience = std::time::Duration::from_secs(60);
+    let patience = std::time::Duration::from_mins(1);
     eventually("the sealed paper is at the node", patience, || async {
         let paper = get(address, &path, &headers).await;
         paper.map(drop).map_err(|error| error.to_string())

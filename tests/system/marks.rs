@@ -174,7 +174,7 @@ async fn somebody_takes_time_to_agree(cluster: &mut Cluster, paper: &str) -> any
         .kill_on_drop(true)
         .spawn()?;
     let shown = || fs::read_to_string(&screen).unwrap_or_default();
-    eventually("it asks", Duration::from_secs(60), || async {
+    eventually("it asks", Duration::from_mins(1), || async {
         shown().contains("[y/N]").then_some(()).ok_or_else(shown)
     })
     .await?;

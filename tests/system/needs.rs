@@ -13,7 +13,7 @@ use tests::{
     oracle,
 };
 
-const LIMIT: Duration = Duration::from_secs(60);
+const LIMIT: Duration = Duration::from_mins(1);
 
 const ROSTER: &str = "Candidate No.,नाव,जिल्हा,दिव्यांग,सवलती\n\
     1,Asha,mumbai,होय,लेखनिक व मोठी अक्षरे\n2,Ravi,mumbai,नाही,-\n3,Ila,pune,,Screen reader\n4,Om,mumbai,,\n";

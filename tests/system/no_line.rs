@@ -19,7 +19,7 @@ use crate::{release::Officers, unlock};
 const DISTRICT: &str = "mumbai";
 const CANDIDATES: usize = 20;
 const ITEMS: usize = 20;
-const WITHIN: Duration = Duration::from_secs(60);
+const WITHIN: Duration = Duration::from_mins(1);
 
 /// The centre, and the district's two nodes.
 struct Scene {

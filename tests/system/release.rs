@@ -100,7 +100,7 @@ async fn all_nodes(cluster: &Cluster, what: &str, count: usize) -> anyhow::Resul
         .collect();
     while !missing.is_empty() {
         anyhow::ensure!(
-            begun.elapsed() < Duration::from_secs(60),
+            begun.elapsed() < Duration::from_mins(1),
             "{missing:?} have no {count} {what}"
         );
         let mut still = BTreeMap::new();
@@ -160,7 +160,7 @@ async fn remembered(cluster: &Cluster) -> anyhow::Result<()> {
     let node = cluster.nodes_of("nashik").swap_remove(0);
     cluster.kill(&node.name).await?;
     cluster.start_again(&node.name).await?;
-    eventually("the node remembers", Duration::from_secs(60), || async {
+    eventually("the node remembers", Duration::from_mins(1), || async {
         let status = cluster
             .node_status(&node)
             .await

@@ -14,7 +14,7 @@ const CANDIDATES: u32 = 40_000;
 const BAD_EVERY: u32 = 100;
 const FIRST_NUMBER: u32 = 270_000;
 /// Far above what it takes anywhere: what it should take is measured, not asserted here.
-const IMPORT_TIMEOUT: Duration = Duration::from_secs(300);
+const IMPORT_TIMEOUT: Duration = Duration::from_mins(5);
 /// Exit code of parikshactl.
 const INPUT_HAS_ERRORS: i32 = 5;
 

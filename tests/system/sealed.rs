@@ -360,7 +360,7 @@ async fn fetched_everywhere(cluster: &Cluster) -> anyhow::Result<()> {
     for node in cluster.plan.nodes() {
         tests::cluster::eventually(
             "the sealed paper is there",
-            std::time::Duration::from_secs(60),
+            std::time::Duration::from_mins(1),
             || async {
                 let status = cluster
                     .node_status(&node)

@@ -26,7 +26,7 @@ const MINUTE_MS: i64 = 60_000;
 /// Rosters that are imported at random.
 const ROUNDS: usize = 20;
 /// Within this time a node has heard of a roster and acted on it.
-const HEARD_WITHIN: Duration = Duration::from_secs(60);
+const HEARD_WITHIN: Duration = Duration::from_mins(1);
 
 /// A line of the office's roster.
 #[derive(Debug, Clone, PartialEq)]

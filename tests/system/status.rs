@@ -74,7 +74,7 @@ async fn centre_shows(
     what: &str,
     is_shown: impl Fn(&Value) -> bool,
 ) -> anyhow::Result<()> {
-    eventually(&format!("{name}: {what}"), Duration::from_secs(60), || async {
+    eventually(&format!("{name}: {what}"), Duration::from_mins(1), || async {
         let status = cluster
             .ctl(&["status"])
             .await

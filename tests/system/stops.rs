@@ -59,7 +59,7 @@ pub(super) async fn ends_a_node(
         cluster.kill(NODE).await?;
         let begun = Instant::now();
         cluster.start_again(NODE).await?;
-        eventually("the node is up", Duration::from_secs(60), || async {
+        eventually("the node is up", Duration::from_mins(1), || async {
             cluster
                 .node_status(&node)
                 .await

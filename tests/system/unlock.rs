@@ -148,7 +148,7 @@ async fn right_shares_open(node: &NodePlan, shares: &[String]) -> anyhow::Result
 async fn remembered(cluster: &Cluster, node: &NodePlan) -> anyhow::Result<()> {
     cluster.kill(&node.name).await?;
     cluster.start_again(&node.name).await?;
-    eventually("the node remembers", Duration::from_secs(60), || async {
+    eventually("the node remembers", Duration::from_mins(1), || async {
         let status = cluster
             .node_status(node)
             .await
@@ -185,7 +185,7 @@ async fn candidate_reads_the_paper(node: &NodePlan, sign_ins: &[SignIn]) -> anyh
 async fn centre_learns_who_opened_it(cluster: &Cluster) -> anyhow::Result<()> {
     eventually(
         "the centre learns who opened it",
-        Duration::from_secs(60),
+        Duration::from_mins(1),
         || async {
             let status = cluster
                 .ctl(&["status"])

@@ -94,7 +94,7 @@ async fn disturb(cluster: &Cluster, progress: &Progress, expected: u64) -> anyho
 async fn reached(progress: &Progress, expected: u64, percent: u64) -> anyhow::Result<()> {
     eventually(
         &format!("{percent} % of the answers"),
-        Duration::from_secs(240),
+        Duration::from_mins(4),
         || async {
             let now = progress.acknowledged.load(Ordering::Relaxed);
             if now * 100 >= expected * percent {

@@ -22,7 +22,7 @@ const UNKNOWN_PATH: &str = "there is nothing here";
 /// How long a coordinator may take to accept the connection. The TLS handshake alone takes 2 s at 16 kbit/s.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 /// How long a request may move no byte either way: scoring 40,000 attempts is the longest. TCP's keep-alive finds a dead line sooner.
-const SILENCE_MAX: Duration = Duration::from_secs(600);
+const SILENCE_MAX: Duration = Duration::from_mins(10);
 /// An idle connection is not used again after so long. The centre closes it after a minute, and a change that meets that has no outcome.
 const IDLE_MAX: Duration = Duration::from_secs(5);
 /// The longest JSON answer that is read.

@@ -29,7 +29,7 @@ const CA_CERTIFICATE: &str = "web-ca.crt";
 const CA_KEY: &str = "web-ca.key";
 
 /// With the 30 days before its making, a certificate stays under the 398 days that some browsers take at most.
-const LASTS: Duration = Duration::from_secs(365 * 86_400);
+const LASTS: Duration = Duration::from_hours(365 * 24);
 
 /// Certificates for browsers.
 #[derive(Debug, Subcommand)]

@@ -13,7 +13,7 @@ use super::Run;
 use crate::{keys::own_certificates::IDENTITY_DIRECTORY, service::host_token};
 
 /// How long it may be silent: the rows of years are read before a backup begins.
-const SILENCE_MAX: Duration = Duration::from_secs(120);
+const SILENCE_MAX: Duration = Duration::from_mins(2);
 
 /// How long it may take to give its status.
 const STATUS_WITHIN: Duration = Duration::from_secs(20);

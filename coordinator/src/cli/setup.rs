@@ -43,7 +43,7 @@ pub(super) const KEY_FILE: &str = "/etc/pariksha/cluster.key";
 const OPS_ADDRESS: &str = "0.0.0.0:7500";
 
 /// How long `setup` waits for a newcomer to have everything from the others. The service goes on after that.
-const VOTES_WITHIN: Duration = Duration::from_secs(180);
+const VOTES_WITHIN: Duration = Duration::from_mins(3);
 
 #[derive(Debug, clap::Args)]
 pub(super) struct Setup {

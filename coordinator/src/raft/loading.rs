@@ -14,7 +14,7 @@ use super::{
 };
 
 /// The longest pause between two eviction runs. It is long because what was just read is often read again.
-const EVICTION_INTERVAL_MAX: Duration = Duration::from_secs(600);
+const EVICTION_INTERVAL_MAX: Duration = Duration::from_mins(10);
 
 /// A walk over the rosters of all years exceeds the bound of a table only by what it loads in this time.
 const PAGE_TICK: Duration = Duration::from_secs(1);

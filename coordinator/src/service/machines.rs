@@ -17,7 +17,7 @@ use super::{Caller, Handler, Remedy, Service, ServiceError, ca, districts, recon
 use crate::{query, raft::MemberRole};
 
 /// How long a join token may be used: long enough to drive to the district.
-const TOKEN_LASTS: Duration = Duration::from_secs(7 * 24 * 3600);
+const TOKEN_LASTS: Duration = Duration::from_hours(7 * 24);
 
 impl Handler for ListNodes {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {

@@ -114,7 +114,7 @@ pub async fn with_sample(system: &mut System, say: &dyn Fn(&str)) -> anyhow::Res
         system.wait_until_ready().await?;
         // After an interrupted start the sitting may have closed. The rest of the sample is still worth having.
         if !matches!(
-            tokio::time::timeout(Duration::from_secs(60), simulation::write_essays(&system.plan)).await,
+            tokio::time::timeout(Duration::from_mins(1), simulation::write_essays(&system.plan)).await,
             Ok(Ok(()))
         ) {
             say("not all simulated teachers could hand in an essay");

@@ -16,7 +16,7 @@ use super::{Port, plain_text};
 use crate::feed::bundles::{ImportError, Imported, PeerDelivery};
 
 /// A stick may be slow. One that gives nothing for so long must not keep other imports waiting.
-const SILENCE_MAX: Duration = Duration::from_secs(60);
+const SILENCE_MAX: Duration = Duration::from_mins(1);
 
 /// How long the person waits to hear whether the other nodes have the bundle.
 const DELIVERY_WITHIN: Duration = Duration::from_secs(15);

@@ -31,7 +31,7 @@ const REASON_BYTES_MAX: usize = 8 * 1024;
 const LIST_BYTES_MAX: usize = 32 * 1024;
 
 /// Many records are made durable, on a slow disk too.
-const WRITING_TIME_MAX: Duration = Duration::from_secs(60);
+const WRITING_TIME_MAX: Duration = Duration::from_mins(1);
 
 /// The centre is asked, perhaps over a satellite, or the other nodes.
 const REMOTE_TIME_MAX: Duration = Duration::from_secs(30);

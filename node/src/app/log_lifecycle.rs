@@ -26,7 +26,7 @@ use crate::{
 };
 
 /// How often it is asked whether the night has come.
-const POLL_EVERY: Duration = Duration::from_secs(60);
+const POLL_EVERY: Duration = Duration::from_mins(1);
 
 /// What the keeping of logs stands on.
 pub(super) struct LogLifecycle<'a> {

@@ -23,7 +23,7 @@ use super::{
 use crate::{admin::Diagnostics, service::Report};
 
 /// How long a link may take to end or to come back.
-const CHANGES_WITHIN: Duration = Duration::from_secs(60);
+const CHANGES_WITHIN: Duration = Duration::from_mins(1);
 
 /// After so long systemd starts the stopped node, should this command have been ended.
 const STOPPED_SECONDS_MAX: u32 = 20;

@@ -20,7 +20,7 @@ use super::{Failure, operator_port::NodeArgs};
 use crate::{admin::ImportedBundle, feed::bundles::Delivery};
 
 /// Enough for the largest bundle from a stick that reads 1 MB a second.
-const ANSWER_MAX: Duration = Duration::from_secs(30 * 60);
+const ANSWER_MAX: Duration = Duration::from_mins(30);
 
 const CHUNK_BYTES: u64 = 256 * 1024;
 

@@ -25,7 +25,7 @@ use super::{
 use crate::app::config::NodeSettings;
 
 /// How long the district's data may take to come.
-const READY_WITHIN: Duration = Duration::from_secs(60);
+const READY_WITHIN: Duration = Duration::from_mins(1);
 
 /// The flags of `setup`.
 #[derive(Debug, clap::Args)]

@@ -7,7 +7,7 @@ use daemon::stdout;
 use super::{Failure, attempt::clock, operator_port::NodeArgs};
 use crate::service::{CodeEntered, CodeForm};
 
-const ANSWER_MAX: Duration = Duration::from_secs(60);
+const ANSWER_MAX: Duration = Duration::from_mins(1);
 
 #[derive(Debug, clap::Subcommand)]
 pub(super) enum SittingCommand {

@@ -31,7 +31,7 @@ const NODE: Ipv4Addr = Ipv4Addr::new(10, 0, 0, 7);
 const BANK: Ipv4Addr = Ipv4Addr::new(203, 0, 113, 9);
 const IN_HALL: Ipv4Addr = Ipv4Addr::new(127, 0, 0, 9);
 const OUTSIDE: Ipv4Addr = Ipv4Addr::new(127, 0, 1, 9);
-const LONG: Duration = Duration::from_secs(60);
+const LONG: Duration = Duration::from_mins(1);
 
 /// An OPT record that offers 1232 bytes.
 const EDNS: [u8; 11] = [0, 0, 41, 4, 208, 0, 0, 0, 0, 0, 0];

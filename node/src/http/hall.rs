@@ -43,7 +43,7 @@ use crate::service::{
 /// Of a body that is no file: 2,000 candidates' numbers fit.
 const BODY_BYTES_MAX: usize = 32 * 1024;
 /// A stick may be slow. One that gives nothing for so long must not keep other imports waiting.
-const SILENCE_MAX: Duration = Duration::from_secs(60);
+const SILENCE_MAX: Duration = Duration::from_mins(1);
 
 /// The query of any request.
 #[derive(Default, Deserialize)]

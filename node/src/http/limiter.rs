@@ -21,7 +21,7 @@ use protocol::{
 use serde::{Deserialize, Serialize};
 
 /// How often buckets that are full again are forgotten.
-const TIDY_EVERY: Duration = Duration::from_secs(60);
+const TIDY_EVERY: Duration = Duration::from_mins(1);
 
 /// Buckets of one kind at most. At this many, a newcomer must wait until some are forgotten.
 const BUCKETS_MAX: usize = 200_000;

@@ -34,7 +34,7 @@ const RELEASE_RETRY: Duration = Duration::from_secs(3);
 const UNLOCK_RETRY: Duration = Duration::from_secs(6);
 
 /// A page never waits longer than this before it asks again.
-const RETRY_MAX: Duration = Duration::from_secs(60);
+const RETRY_MAX: Duration = Duration::from_mins(1);
 
 /// What a start and a submission are both told.
 const OPEN_ELSEWHERE: (&str, &str) = ("open-elsewhere", "The exam is open on another device");

@@ -33,7 +33,7 @@ use crate::{
 const POLL_EVERY: Duration = Duration::from_secs(3);
 
 /// When a renewal that failed is tried again.
-const RETRY: Backoff = Backoff::new(POLL_EVERY, POLL_EVERY, Duration::from_secs(60));
+const RETRY: Backoff = Backoff::new(POLL_EVERY, POLL_EVERY, Duration::from_mins(1));
 
 const DAY_MS: i64 = 24 * 3_600_000;
 

@@ -30,7 +30,7 @@ use crate::{
 const POLL_EVERY: Duration = Duration::from_secs(1);
 
 /// How often all coordinators are asked while no clock is doubted: a majority sets the bound anew that drift widens.
-const ASK_EVERY: Duration = Duration::from_secs(600);
+const ASK_EVERY: Duration = Duration::from_mins(10);
 
 /// How often while one is.
 const ASK_IN_DOUBT_EVERY: Duration = Duration::from_secs(5);

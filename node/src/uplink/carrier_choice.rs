@@ -12,13 +12,13 @@ use tokio::time::Instant;
 const STALLS_MAX: u32 = 2;
 
 /// A link that lasted so long was no repeat of the stall before it.
-const LASTED: Duration = Duration::from_secs(120);
+const LASTED: Duration = Duration::from_mins(2);
 
 /// Below this rate it is worth a handshake to see whether the other carrier is faster: 256 kbit/s.
 const SLOW_BYTES_PER_SECOND: u64 = 32_000;
 
 /// What was learnt holds so long; then the network may have changed.
-const REMEMBERED: Duration = Duration::from_secs(30 * 60);
+const REMEMBERED: Duration = Duration::from_mins(30);
 
 /// What links have shown lately.
 #[derive(Debug, Default)]

@@ -4,7 +4,7 @@
 
 use std::time::{Duration, SystemTime};
 
-const DAY: Duration = Duration::from_secs(24 * 60 * 60);
+const DAY: Duration = Duration::from_hours(24);
 
 /// A member's certificate is good for 400 days: a district that loses its WAN for a whole season of exams, and
 /// renews at a third otherwise, never runs out.

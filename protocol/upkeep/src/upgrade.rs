@@ -19,7 +19,7 @@ use crate::{
 };
 
 /// How long a version that has started may take to answer.
-const ANSWERS_WITHIN: Duration = Duration::from_secs(60);
+const ANSWERS_WITHIN: Duration = Duration::from_mins(1);
 
 /// The flags of `upgrade`.
 #[derive(Debug, clap::Args)]

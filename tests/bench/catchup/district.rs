@@ -26,10 +26,10 @@ use super::{
 const NAME: &str = "pune";
 
 /// How long a node may take to verify its log and to answer.
-const NODE_UP: Duration = Duration::from_secs(300);
+const NODE_UP: Duration = Duration::from_mins(5);
 
 /// A catch-up without an end is a failure.
-const CATCH_UP_WITHIN: Duration = Duration::from_secs(900);
+const CATCH_UP_WITHIN: Duration = Duration::from_mins(15);
 
 /// How often the centre is asked how far it is.
 const LOOK_EVERY: Duration = Duration::from_millis(50);

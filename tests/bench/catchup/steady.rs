@@ -27,7 +27,7 @@ pub(crate) async fn run(district: &District, pace: u32, seconds: u64, seed: u64)
     let address = vec![format!("http://localhost:{}", district.node.plain.port())];
     eventually(
         "the node can start the sitting",
-        Duration::from_secs(60),
+        Duration::from_mins(1),
         || async {
             let mut client = crowd::client(address.clone(), &few[0]).map_err(|error| error.to_string())?;
             let sittings = client.sign_in().await.map_err(|error| error.to_string())?;

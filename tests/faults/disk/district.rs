@@ -32,7 +32,7 @@ const CANDIDATES: usize = 16;
 const ITEMS: usize = 60;
 
 /// How long the node may take to serve again.
-const UP_WITHIN: Duration = Duration::from_secs(60);
+const UP_WITHIN: Duration = Duration::from_mins(1);
 
 /// Everything that a campaign works with. Fields are dropped in this order: processes end before their disk goes.
 pub(super) struct District {

@@ -17,7 +17,7 @@ use tokio::time::Instant;
 use crate::binary::workspace;
 
 /// How long a cluster may take to come up on a noisy machine.
-pub(super) const START_TIMEOUT: Duration = Duration::from_secs(180);
+pub(super) const START_TIMEOUT: Duration = Duration::from_mins(3);
 
 /// Copies the logs to `target/test-logs/TEST`, over those of its last run. A test that fails by returning an error has dropped its
 /// cluster before anybody knows of it, so this is done for every test.

@@ -203,4 +203,4 @@ impl Drop for Client {
 }
 
 /// The longest that a teacher goes on trying after their slot has ended.
-pub(crate) const GRACE: Duration = Duration::from_secs(120);
+pub(crate) const GRACE: Duration = Duration::from_mins(2);

@@ -7,7 +7,7 @@ use rand::Rng;
 use serde::Deserialize;
 
 /// The longest wait that a node can ask for.
-const RETRY_MAX: Duration = Duration::from_secs(60);
+const RETRY_MAX: Duration = Duration::from_mins(1);
 
 /// The page's own bounds of the pause before another try.
 const BACK_OFF_MIN: Duration = Duration::from_millis(300);

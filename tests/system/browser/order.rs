@@ -15,7 +15,7 @@ use super::run;
 
 const DISTRICT: &str = "pune";
 const QUESTIONS: usize = 8;
-const WITHIN: Duration = Duration::from_secs(60);
+const WITHIN: Duration = Duration::from_mins(1);
 
 /// Candidates at both nodes of a district see questions and options as the file has them. Before that, the sealed paper is the file,
 /// and nobody reads it.

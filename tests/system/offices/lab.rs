@@ -17,7 +17,7 @@ use tokio::{
 };
 
 /// As long as a busy machine may need.
-const LONG: Duration = Duration::from_secs(120);
+const LONG: Duration = Duration::from_mins(2);
 
 /// The switches, and the folder of all machines.
 pub(super) struct Lab {

@@ -20,7 +20,7 @@ use crate::{
     },
 };
 
-const DAY: Duration = Duration::from_secs(24 * 3_600);
+const DAY: Duration = Duration::from_hours(24);
 
 async fn ask(cluster: &Cluster, identity: &Identity, shown: &str) -> RenewalAnswer {
     let endpoint = Endpoint::bind(

@@ -35,7 +35,7 @@ use crate::{
     sessions::{NodeSession, visitors::Visitors},
 };
 
-pub(super) const PATIENCE: Duration = Duration::from_secs(60);
+pub(super) const PATIENCE: Duration = Duration::from_mins(1);
 
 struct Nobody;
 

@@ -34,7 +34,7 @@ use crate::{admin::ExportableLog, app::config::NodeSettings, storage::export::Ex
 const CONNECT_MAX: Duration = Duration::from_secs(2);
 
 /// How long the node may send nothing; the export as a whole may take any time.
-const SILENCE_MAX: Duration = Duration::from_secs(120);
+const SILENCE_MAX: Duration = Duration::from_mins(2);
 
 /// What is in the file.
 #[derive(Debug, Serialize)]

@@ -34,7 +34,7 @@ const SILENCE_MAX: Duration = Duration::from_secs(30);
 const RETRY_UNREACHED: Duration = Duration::from_secs(2);
 
 /// When one that refused is: somebody must upgrade it, or make room, first.
-const RETRY_REFUSED: Duration = Duration::from_secs(60);
+const RETRY_REFUSED: Duration = Duration::from_mins(1);
 
 /// Bytes of the file in one message.
 const CHUNK_BYTES: usize = 64 * 1024;

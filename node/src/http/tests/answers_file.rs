@@ -21,7 +21,7 @@ use crate::{
     service::answers_file::{HandedIn, ImportError, Imported, Importer},
 };
 
-const DAY: Duration = Duration::from_secs(24 * 3_600);
+const DAY: Duration = Duration::from_hours(24);
 
 fn kept(epoch: u16, item: u16, seq: u32, response: Response) -> LocalResponse {
     LocalResponse {

@@ -162,7 +162,7 @@ async fn the_attempts_token_takes_stay_and_deadline_to_a_node_that_has_not_heard
     let first = node.start_at(77).await;
     node.stop().await;
     let node = Node::open(&other).await;
-    node.clock.advance(Duration::from_secs(30 * 60));
+    node.clock.advance(Duration::from_mins(30));
     let token = first["token"].as_str().unwrap();
     let second = node.post("sittings/1/start", token, &json!({})).await.ok();
     assert_eq!(second["deadline"], first["deadline"]);
@@ -176,7 +176,7 @@ async fn who_only_sees_a_receipt_gives_nothing_in_the_name_of_another_device() {
     let directory = tempfile::tempdir().unwrap();
     let node = Node::open(&directory).await;
     let first = node.start_at(77).await;
-    node.clock.advance(Duration::from_secs(2 * 3_600));
+    node.clock.advance(Duration::from_hours(2));
     while node.attempts.receipt(KEY).await.unwrap().is_none() {
         tokio::time::sleep(Duration::from_millis(10)).await;
     }

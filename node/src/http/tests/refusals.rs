@@ -125,7 +125,7 @@ async fn what_is_unlocked_serves_one_move_for_ten_minutes_and_is_not_needed_wher
     // A device that is left asks no more.
     node.clock.advance(std::time::Duration::from_secs(20));
     node.attempts.unlock(KEY).await.unwrap();
-    node.clock.advance(std::time::Duration::from_secs(600));
+    node.clock.advance(std::time::Duration::from_mins(10));
     assert_eq!(start(&third).await.problem(409), "unlock-needed", "ten minutes");
     node.attempts.unlock(KEY).await.unwrap();
     let (one, other) = tokio::join!(start(&third), start(&first));

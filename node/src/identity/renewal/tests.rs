@@ -17,7 +17,7 @@ use crate::{
     testbed::{Cluster, local, now, tasks, until},
 };
 
-const DAY: Duration = Duration::from_secs(24 * 3_600);
+const DAY: Duration = Duration::from_hours(24);
 
 impl Renewal {
     /// One with new certificates in this directory, which nobody renews.

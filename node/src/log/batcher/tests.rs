@@ -33,7 +33,7 @@ fn append(pacing: Pacing) -> Request {
 /// Whether a batch of one paced append still waits after these requests.
 fn is_held(more: impl IntoIterator<Item = Request>) -> bool {
     let (requests, waiting) = mpsc::channel(APPENDS_ENOUGH);
-    let (mut batcher, _batches) = Batcher::new(waiting, Duration::from_secs(3_600));
+    let (mut batcher, _batches) = Batcher::new(waiting, Duration::from_hours(1));
     batcher.pacer.record(2, None, Instant::now());
     let mut batch = Batch::default();
     requests.try_send(append(Pacing::Paced)).unwrap();

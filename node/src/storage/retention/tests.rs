@@ -38,7 +38,7 @@ use crate::{
 const OWN: NodeId = NodeId(7);
 const PEER: NodeId = NodeId(4);
 const GRACE: Duration = Duration::from_secs(20);
-const DAY: Duration = Duration::from_secs(24 * 60 * 60);
+const DAY: Duration = Duration::from_hours(24);
 
 /// What outlives a restart: the disk, the clock, and what the centre holds.
 struct Place {

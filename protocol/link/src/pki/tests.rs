@@ -105,7 +105,7 @@ fn an_https_certificate_is_for_servers_only_and_names_no_member() {
 
 #[test]
 fn a_certificate_is_renewed_for_its_own_key_and_names_however_long_ago_it_ended() {
-    const DAY: Duration = Duration::from_secs(24 * 3_600);
+    const DAY: Duration = Duration::from_hours(24);
     let (now, key) = (now(), PrivateKey::generate().unwrap());
     let ca = CertificateAuthority::generate("test", now - 1_000 * DAY).unwrap();
     let request = key.signing_request().unwrap();

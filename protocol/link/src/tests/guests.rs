@@ -47,7 +47,7 @@ async fn a_machine_with_the_right_fingerprint_joins_and_links_as_a_member() {
 
 #[tokio::test]
 async fn a_member_whose_certificate_has_expired_gets_a_new_one_and_nothing_else() {
-    const DAY: Duration = Duration::from_secs(24 * 3_600);
+    const DAY: Duration = Duration::from_hours(24);
     let authority = CertificateAuthority::generate("test", now() - 1_000 * DAY).unwrap();
     let coordinator = bind(&identity(&authority, COORDINATOR), Guests::Welcome);
     let expired = identity_for(&authority, NODE, Validity::lasting(now() - 500 * DAY, 400 * DAY));
@@ -80,7 +80,7 @@ async fn a_member_whose_certificate_has_expired_gets_a_new_one_and_nothing_else(
 
 #[tokio::test]
 async fn who_does_not_know_the_time_judges_by_all_that_it_may_be() {
-    const DAY: Duration = Duration::from_secs(24 * 3_600);
+    const DAY: Duration = Duration::from_hours(24);
     let authority = authority();
     let coordinator = bind(&identity(&authority, COORDINATOR), Guests::Welcome);
     let years_ahead = now() + 3 * 365 * DAY;

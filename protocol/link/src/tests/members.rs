@@ -72,10 +72,10 @@ async fn another_clusters_certificate_is_refused_by_the_answering_side() {
 #[tokio::test]
 async fn an_expired_certificate_is_refused() {
     let authority = authority();
-    let long_ago = now() - Duration::from_secs(500 * 24 * 3600);
+    let long_ago = now() - Duration::from_hours(500 * 24);
     let old = Validity {
         not_before: long_ago,
-        not_after: now() - Duration::from_secs(60),
+        not_after: now() - Duration::from_mins(1),
     };
     let expired = identity_for(&authority, NODE, old);
     let coordinator = bind(&identity(&authority, COORDINATOR), Guests::Refused);

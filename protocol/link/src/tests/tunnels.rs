@@ -115,7 +115,7 @@ async fn tcp_admits_nobody_whom_udp_would_not() {
 
 #[tokio::test]
 async fn a_probe_gets_through_with_a_wrong_clock_but_not_to_another_cluster() {
-    let next_year = now() + Duration::from_secs(365 * 86_400);
+    let next_year = now() + Duration::from_hours(365 * 24);
     let office = Office::with_certificate(Validity::leaf(next_year)).await;
     let address = office.coordinator.local_addr().unwrap();
     for carrier in [Carrier::Udp, Carrier::Tcp] {

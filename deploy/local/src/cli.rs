@@ -16,7 +16,7 @@ use crate::{
     control::{self, Answer, Command as Control},
     invocation::DATA_DEFAULT,
     officers,
-    plan::{PORT_BASE, PORT_BASE_MAX, Plan},
+    plan::{COORDINATORS, DISTRICTS, PORT_BASE, PORT_BASE_MAX, Plan, Topology},
     ports,
     relay::Line,
     role::{Role, take_data},
@@ -62,6 +62,12 @@ struct Up {
     /// Start without the sample roster, papers, sittings and officers.
     #[arg(long)]
     empty: bool,
+    /// For tests: only so many coordinators. Must be given again at each start.
+    #[arg(long, hide = true, requires = "empty", value_parser = clap::value_parser!(u16).range(1..=i64::from(COORDINATORS)))]
+    coordinators: Option<u16>,
+    /// For tests: only these districts. Must be given again at each start.
+    #[arg(long, hide = true, requires = "empty", conflicts_with = "candidates", value_delimiter = ',', value_parser = DISTRICTS.map(|(name, _)| name))]
+    districts: Option<Vec<String>>,
 }
 
 #[derive(Debug, Subcommand)]
@@ -127,6 +133,16 @@ enum Action {
     Rate,
 }
 
+impl Up {
+    fn topology(&self) -> Topology {
+        let whole = Topology::default();
+        Topology {
+            coordinators: self.coordinators.unwrap_or(whole.coordinators),
+            districts: self.districts.clone().unwrap_or(whole.districts),
+        }
+    }
+}
+
 impl LineArguments {
     fn line(&self) -> anyhow::Result<Line> {
         let amount = self.amount.as_deref().unwrap_or_default();
@@ -177,7 +193,7 @@ pub fn main_from(arguments: Vec<OsString>) -> ExitCode {
     };
     let result = runtime.block_on(async {
         match parsed.command {
-            None | Some(Verb::Up) => up(plan, &parsed.up).await,
+            None | Some(Verb::Up) => up(plan.with(parsed.up.topology()), &parsed.up).await,
             Some(Verb::Status { json }) => status::show(&plan, json).await,
             Some(verb) => command(&plan, verb).await,
         }
@@ -279,14 +295,7 @@ async fn start(system: &mut System, options: &Up) -> anyhow::Result<()> {
     let sittings = system.ask(&["sitting", "list"]).await?;
     // Strict mode refuses this, and the welcome then names no hall.
     let sheets = system
-        .ask(&[
-            "hall",
-            "sheet",
-            "--district",
-            crate::plan::DISTRICTS[0].0,
-            "--day",
-            "today",
-        ])
+        .ask(&["hall", "sheet", "--district", DISTRICTS[0].0, "--day", "today"])
         .await
         .unwrap_or_default();
     let staff =

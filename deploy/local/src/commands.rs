@@ -8,7 +8,7 @@ use daemon::CancellationToken;
 
 use crate::{
     control::{Answer, Command},
-    plan::{DISTRICTS, LineName},
+    plan::LineName,
     process::ProcessState,
     relay::Line,
     setup,
@@ -62,21 +62,26 @@ async fn carry_out(system: &mut System, command: Command) -> anyhow::Result<Answ
         Command::Wipe(name) => wipe(system, &name).await,
         Command::Status => Ok(Answer::Status {
             processes: system.processes.lives(),
-            wan: DISTRICTS
-                .iter()
-                .map(|(name, _)| ((*name).to_owned(), system.lines.get(LineName::Wan(name))))
+            wan: system
+                .plan
+                .districts()
+                .into_iter()
+                .map(|name| (name.to_owned(), system.lines.get(LineName::Wan(name))))
                 .collect(),
-            carried: DISTRICTS
-                .iter()
-                .map(|(name, _)| ((*name).to_owned(), system.lines.traffic(LineName::Wan(name))))
+            carried: system
+                .plan
+                .districts()
+                .into_iter()
+                .map(|name| (name.to_owned(), system.lines.traffic(LineName::Wan(name))))
                 .collect(),
             port_base: system.plan.port_base,
+            topology: system.plan.topology.clone(),
         }),
     }
 }
 
 fn set_wan(system: &System, district: &str, line: Line) -> anyhow::Result<Answer> {
-    let names: Vec<&str> = DISTRICTS.iter().map(|(name, _)| *name).collect();
+    let names = system.plan.districts();
     let meant = if district == "all" {
         names.clone()
     } else {

@@ -20,7 +20,7 @@ use tokio::{
 use crate::{
     invocation::to_type,
     line::{Conditions, Traffic},
-    plan::Plan,
+    plan::{Plan, Topology},
     ports::another_system,
     process::ProcessState,
     relay::Line,
@@ -82,6 +82,9 @@ pub enum Answer {
         carried: BTreeMap<String, Traffic>,
         /// The first of the system's ports.
         port_base: u16,
+        /// Which machines it has.
+        #[serde(default)]
+        topology: Topology,
     },
 }
 

@@ -10,7 +10,7 @@ use std::{
 use tokio::time::Instant;
 
 pub use crate::conditions::{Conditions, Line, Way};
-use crate::plan::{DISTRICTS, LineName};
+use crate::plan::{LineName, Plan};
 
 /// What IPv4 and UDP add to each datagram; it takes its time on the line too.
 pub const HEADER_BYTES: u64 = 28;
@@ -63,20 +63,15 @@ pub struct Traffic {
 
 // === impl Lines ===
 
-impl Default for Lines {
-    fn default() -> Self {
-        let wans = DISTRICTS.iter().map(|(district, _)| LineName::Wan(district));
-        let peers = DISTRICTS
-            .iter()
-            .filter(|(_, nodes)| nodes.len() > 1)
-            .map(|(district, _)| LineName::Peers(district));
+impl Lines {
+    /// The lines of a plan's districts, all whole.
+    pub fn of(plan: &Plan) -> Self {
+        let relays = plan.all_relays().into_iter();
         Self {
-            lines: Arc::new(wans.chain(peers).map(|name| (name, Mutex::default())).collect()),
+            lines: Arc::new(relays.map(|relay| (relay.line, Mutex::default())).collect()),
         }
     }
-}
 
-impl Lines {
     /// Changes a district's WAN and says how it is then. `None` when there is no such district.
     pub fn set_wan(&self, district: &str, change: Line) -> Option<Conditions> {
         self.set(
@@ -171,7 +166,11 @@ mod tests {
 
     #[test]
     fn a_slow_line_carries_its_rate_each_way_and_drops_what_its_queue_cannot_hold() {
-        let (lines, pune, now) = (Lines::default(), LineName::Wan("pune"), Instant::now());
+        let (lines, pune, now) = (
+            Lines::of(&Plan::of_directory("x".as_ref(), 0)),
+            LineName::Wan("pune"),
+            Instant::now(),
+        );
         lines.set_wan("pune", Line::Rate(80)).unwrap();
         lines.set_wan("pune", Line::Delay(300)).unwrap();
         // 1,000 bytes on the line: a tenth of a second each.
@@ -186,7 +185,7 @@ mod tests {
 
     #[test]
     fn only_districts_of_several_nodes_have_a_link_to_cut() {
-        let lines = Lines::default();
+        let lines = Lines::of(&Plan::of_directory("x".as_ref(), 0));
         assert!(lines.set_peers("mumbai", Line::Cut).is_some());
         assert!(lines.set_peers("pune", Line::Cut).is_none());
         assert!(lines.set_wan("atlantis", Line::Cut).is_none());

@@ -33,6 +33,17 @@ pub struct Plan {
     pub data: PathBuf,
     /// The first of its ports.
     pub port_base: u16,
+    /// Which of the machines it has.
+    pub topology: Topology,
+}
+
+/// Which machines a system has: by default all. Tests leave out what they do not need, and the others keep their names and ports.
+#[derive(Debug, Clone, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+pub struct Topology {
+    /// How many coordinators, from 1 to [`COORDINATORS`].
+    pub coordinators: u16,
+    /// Names from [`DISTRICTS`].
+    pub districts: Vec<String>,
 }
 
 /// The name, directory and ports of one local coordinator.
@@ -95,6 +106,15 @@ pub struct RelayPlan {
     pub to: SocketAddr,
 }
 
+impl Default for Topology {
+    fn default() -> Self {
+        Self {
+            coordinators: COORDINATORS,
+            districts: DISTRICTS.iter().map(|(name, _)| (*name).to_owned()).collect(),
+        }
+    }
+}
+
 impl Plan {
     fn at(&self, offset: u16) -> SocketAddr {
         SocketAddr::from(([127, 0, 0, 1], self.port_base + offset))
@@ -115,7 +135,19 @@ impl Plan {
 
     /// The plans of all coordinators, by index.
     pub fn coordinators(&self) -> Vec<CoordinatorPlan> {
-        (1..=COORDINATORS).map(|index| self.coordinator(index)).collect()
+        (1..=self.topology.coordinators)
+            .map(|index| self.coordinator(index))
+            .collect()
+    }
+
+    /// The names of its districts, in the order of [`DISTRICTS`].
+    pub fn districts(&self) -> Vec<&'static str> {
+        let all = DISTRICTS.iter().map(|(name, _)| *name);
+        all.filter(|name| self.has_district(name)).collect()
+    }
+
+    fn has_district(&self, name: &str) -> bool {
+        self.topology.districts.iter().any(|own| own == name)
     }
 
     /// The plans of the nodes of all districts, by index.
@@ -125,6 +157,7 @@ impl Plan {
             .flat_map(|(district, nodes)| nodes.iter().map(move |node| (*district, *node)));
         (1..)
             .zip(names)
+            .filter(|(_, (district, _))| self.has_district(district))
             .map(|(index, (district, name))| NodePlan {
                 name: name.to_owned(),
                 district,
@@ -163,6 +196,12 @@ impl Plan {
             listen: self.at(80 + node.index),
             to: node.link,
         })
+    }
+
+    /// The relays of all nodes.
+    pub fn all_relays(&self) -> Vec<RelayPlan> {
+        let of_node = |node: &NodePlan| self.relays(node).into_iter().chain(self.peer_relay(node));
+        self.nodes().iter().flat_map(of_node).collect()
     }
 
     /// The file by which `parikshactl` finds the cluster.
@@ -244,7 +283,14 @@ impl Plan {
         Self {
             data: data.to_owned(),
             port_base,
+            topology: Topology::default(),
         }
+    }
+
+    /// The same plan with only these machines.
+    #[must_use]
+    pub fn with(self, topology: Topology) -> Self {
+        Self { topology, ..self }
     }
 }
 
@@ -270,5 +316,23 @@ mod tests {
         let ports: BTreeSet<u16> = addresses.iter().map(|(address, ..)| address.port()).collect();
         assert_eq!(ports.len(), addresses.len());
         assert!(ports.iter().all(|port| (20_000..20_000 + PORTS).contains(port)));
+    }
+
+    #[test]
+    fn a_smaller_system_keeps_the_ports_of_the_whole_one() {
+        let whole = Plan::of_directory(Path::new("x"), 20_000);
+        let small = whole.clone().with(Topology {
+            coordinators: 1,
+            districts: vec!["nashik".to_owned()],
+        });
+        let names: Vec<String> = small.nodes().into_iter().map(|node| node.name).collect();
+        assert_eq!(names, ["nashik-1"]);
+        assert_eq!(small.coordinators().len(), 1);
+        assert!(
+            small
+                .addresses()
+                .iter()
+                .all(|one| whole.addresses().contains(one))
+        );
     }
 }

@@ -139,7 +139,7 @@ mod tests {
     use std::time::Duration;
 
     use super::*;
-    use crate::plan::LineName;
+    use crate::plan::{LineName, Plan};
 
     async fn hears(socket: &UdpSocket) -> bool {
         let mut buffer = [0; 64];
@@ -166,7 +166,10 @@ mod tests {
             listen: relay,
             to: centre.local_addr().unwrap(),
         };
-        let (lines, tasks) = (Lines::default(), Tasks::new(daemon::CancellationToken::new()));
+        let (lines, tasks) = (
+            Lines::of(&Plan::of_directory("x".as_ref(), 0)),
+            Tasks::new(daemon::CancellationToken::new()),
+        );
         start(plan, &lines, &tasks).await.unwrap();
         Bench {
             node: bind().await.unwrap(),

@@ -8,7 +8,7 @@ use serde_json::Value;
 
 use crate::{
     ctl::run_role,
-    plan::{CoordinatorPlan, DISTRICTS, NodePlan},
+    plan::{CoordinatorPlan, NodePlan},
     preflight::make_private_directory,
     role::Role,
     system::System,
@@ -238,7 +238,12 @@ async fn nodes(system: &mut System, say: &dyn Fn(&str)) -> anyhow::Result<()> {
     });
     let names: Vec<&str> = names.collect();
     let known = |planned: &str| names.iter().any(|name| name.eq_ignore_ascii_case(planned));
-    for (district, _) in DISTRICTS.iter().filter(|(district, _)| !known(district)) {
+    for district in system
+        .plan
+        .districts()
+        .into_iter()
+        .filter(|district| !known(district))
+    {
         system.ask(&["district", "add", district]).await?;
     }
     for node in system.plan.nodes() {

@@ -21,16 +21,20 @@ const ASK_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Shows how the running system is.
 pub async fn show(plan: &Plan, as_json: bool) -> anyhow::Result<()> {
-    let (processes, wan, port_base) = match control::send(plan.control_socket(), &Command::Status).await? {
+    let (processes, wan, plan) = match control::send(plan.control_socket(), &Command::Status).await? {
         Answer::Status {
             processes,
             wan,
             port_base,
+            topology,
             ..
-        } => (processes, wan, port_base),
+        } => (
+            processes,
+            wan,
+            Plan::of_directory(&plan.data, port_base).with(topology),
+        ),
         Answer::Failed(why) | Answer::Done(why) => bail!(why),
     };
-    let plan = Plan::of_directory(&plan.data, port_base);
     let nodes = ask_nodes(&plan).await?;
     let centre = Ctl::new(plan.ops_context()).ask_now(&["status"]).await;
     let mut text = String::new();

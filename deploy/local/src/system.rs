@@ -49,11 +49,9 @@ impl System {
         let (listener, sender, asked) = control::listen(&plan).await?;
         ports::await_free(&plan).await?;
         let tasks = Tasks::new(stop);
-        let lines = Lines::default();
-        for node in plan.nodes() {
-            for way in plan.relays(&node).into_iter().chain(plan.peer_relay(&node)) {
-                relay::start(way, &lines, &tasks).await?;
-            }
+        let lines = Lines::of(&plan);
+        for way in plan.all_relays() {
+            relay::start(way, &lines, &tasks).await?;
         }
         tasks.spawn("control", control::serve(listener, sender, tasks.child_token()));
         let ctl = Ctl::new(plan.ops_context());

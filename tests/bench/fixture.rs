@@ -71,7 +71,7 @@ pub(crate) struct Node {
 impl Fixture {
     /// Makes one with so many candidates.
     pub(crate) async fn with_candidates(count: u32) -> Result<Self> {
-        let cluster = Cluster::start().await?;
+        let cluster = Cluster::whole().start().await?;
         let sign_ins = crowd::enrol_roster(&cluster, roster(count)).await?;
         let exam = Exam::made(ITEMS);
         let sitting = crowd::open_sitting(&cluster, &exam, "170m").await?;

@@ -72,7 +72,7 @@ impl Campaign {
         settings: &[(&str, &str)],
     ) -> anyhow::Result<Self> {
         let seed = seed(name);
-        let cluster = Cluster::start_with(&["--empty"], settings).await?;
+        let cluster = Cluster::whole().settings(settings).start().await?;
         let exam = Arc::new(Exam::made(items));
         let sign_ins = crowd::enrol(&cluster, per_district).await?;
         let sitting = crowd::open_sitting(&cluster, &exam, "60m").await?;

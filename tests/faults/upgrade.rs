@@ -110,7 +110,7 @@ async fn all_is_well(cluster: &Cluster) -> anyhow::Result<()> {
 
 /// Four districts sit on the released version. Nashik's candidates are given apart: their paper comes later.
 async fn begin(released: &Path) -> anyhow::Result<(Campaign, Vec<crowd::SignIn>)> {
-    let cluster = Cluster::start_of(released, &["--empty"], &[], |_| Ok(())).await?;
+    let cluster = Cluster::whole().program(released).start().await?;
     let exam = Arc::new(Exam::made(120));
     let all = crowd::enrol(&cluster, 8).await?;
     let (later, sign_ins): (Vec<_>, Vec<_>) = all.into_iter().partition(|one| one.district == "nashik");

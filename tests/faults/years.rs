@@ -69,7 +69,7 @@ pub(crate) async fn start(name: &str) -> anyhow::Result<Option<(Cluster, tempfil
         // Days pass at a stroke here. Between 02:00 and 05:00 in India, nodes would restart in the middle of a test.
         ("PARIKSHA_NODE_RETENTION__NEW_LOG_AT_NIGHT", "false"),
     ];
-    let cluster = Cluster::start_with(&["--empty"], &settings).await?;
+    let cluster = Cluster::whole().settings(&settings).start().await?;
     Ok(Some((cluster, clock)))
 }
 

@@ -1,6 +1,6 @@
 //! Files that were made to do harm, given to the real programs: each gets an error that says what to do, soon, with little
 //! memory here and at the centre, and leaves nothing on the disk. Memory, words and the disk are asserted; the time is printed,
-//! and asserted as it is promised where `PARIKSHA_HOSTILE_SECONDS` says so (docs/developing/measurements.md has the command).
+//! and held to its promise by `tests/run bench`.
 
 mod files;
 
@@ -14,14 +14,14 @@ use std::{
 
 use anyhow::Context;
 use serde_json::Value;
-use tests::{binary, cluster::Cluster, process};
+use tests::{binary, cluster::Cluster, process, speed};
 
 use self::files::Hostile;
 
 /// What a program, and a coordinator above what it had before, may take.
 const MEMORY_KB_MAX: u64 = 200_000;
-/// How long one may take where nothing else is said: programs are built with less care here, on machines with other work.
-const SECONDS_MAX: u64 = 20;
+/// How long an optimised program may take to refuse a file.
+const PROMISED: Duration = Duration::from_secs(2);
 /// Whatever happens, no longer than this.
 const TIMEOUT: Duration = Duration::from_mins(2);
 
@@ -56,8 +56,12 @@ async fn files_made_to_do_harm_are_refused_soon_in_words_and_leave_nothing() -> 
     };
     let (files, work, temporary) = (folder("files")?, folder("work")?, folder("temporary")?);
     let settings = [("TMPDIR", temporary.to_str().context("a plain path")?)];
-    let cluster = Cluster::start_with(&["--empty"], &settings).await?;
-    let mut faults = Vec::new();
+    let cluster = Cluster::builder()
+        .districts(&["pune"])
+        .settings(&settings)
+        .start()
+        .await?;
+    let (mut faults, mut slowest_ms) = (Vec::new(), 0);
     for hostile in files::all()? {
         let path = files.join(hostile.name);
         hostile.content.write(&path)?;
@@ -70,6 +74,7 @@ async fn files_made_to_do_harm_are_refused_soon_in_words_and_leave_nothing() -> 
                 "{what}: {} ms, {} kB here, {grown} kB more at the centre",
                 ran.milliseconds, ran.kilobytes
             );
+            slowest_ms = slowest_ms.max(ran.milliseconds);
             let found = faults_of(&ran, &hostile, is_roster, grown);
             faults.extend(found.into_iter().map(|fault| format!("{what}: {fault}")));
         }
@@ -89,7 +94,7 @@ async fn files_made_to_do_harm_are_refused_soon_in_words_and_leave_nothing() -> 
             .as_array()
             .is_some_and(Vec::is_empty)
     );
-    Ok(())
+    speed::promised("the slowest refusal", Duration::from_millis(slowest_ms), PROMISED)
 }
 
 fn faults_of(ran: &Ran, hostile: &Hostile, is_roster: bool, grown: u64) -> Vec<String> {
@@ -125,20 +130,11 @@ fn faults_of(ran: &Ran, hostile: &Hostile, is_roster: bool, grown: u64) -> Vec<S
         format!("took {} kB", ran.kilobytes),
     );
     fault(grown > MEMORY_KB_MAX, format!("took {grown} kB at the centre"));
-    fault(
-        ran.milliseconds > seconds_max() * 1000,
-        format!("took {} ms", ran.milliseconds),
-    );
     faults
 }
 
 fn beginning(words: &str) -> String {
     words.chars().take(400).collect()
-}
-
-fn seconds_max() -> u64 {
-    let asked = std::env::var("PARIKSHA_HOSTILE_SECONDS").ok();
-    asked.and_then(|text| text.parse().ok()).unwrap_or(SECONDS_MAX)
 }
 
 async fn run(

@@ -1,6 +1,7 @@
 //! A real cluster on this machine: the program that a newcomer starts, in a directory and on ports of the test's own,
 //! commanded through its control socket and `parikshactl`. It ends with the test.
 
+mod builder;
 mod ports;
 mod process;
 
@@ -25,6 +26,7 @@ use protocol::ids::CandidateId;
 use serde_json::Value;
 use tokio::time::Instant;
 
+pub use self::builder::Builder;
 use self::{
     ports::PortLease,
     process::{START_TIMEOUT, keep_logs, spawn, terminate, wait_until_up},
@@ -45,6 +47,9 @@ pub struct Cluster {
     _ports: Option<PortLease>,
 }
 
+/// How long a test waits for a condition. It only ends a hang: no machine is too slow for it.
+pub const PATIENCE: Duration = Duration::from_mins(2);
+
 /// The centre evicts exams from four hours before their end on: nothing that it says may depend on it.
 pub const EVICT_EARLY: [(&str, &str); 1] = [("PARIKSHA_COORDINATOR_RAFT__REST_AFTER_MS", "-14400000")];
 
@@ -56,79 +61,34 @@ pub const PATIENT_PEERS: [(&str, &str); 3] = [
 ];
 
 impl Cluster {
-    /// Starts an empty cluster.
+    /// Starts the smallest cluster that is worth a test: one coordinator, and Mumbai's two nodes.
     pub async fn start() -> anyhow::Result<Self> {
-        Self::start_with(&["--empty"], &[]).await
+        Self::builder().start().await
     }
 
-    /// Starts a cluster with arguments and settings (environment variables) of its own.
-    pub async fn start_with(arguments: &[&str], settings: &[(&str, &str)]) -> anyhow::Result<Self> {
-        Self::start_prepared(arguments, settings, |_| Ok(())).await
+    /// Describes that cluster, for a test that needs more or something else.
+    pub fn builder() -> Builder<'static> {
+        Self::whole().coordinators(1).districts(&["mumbai"])
     }
 
-    /// The same, with something done first in the directory that the cluster will use.
-    pub async fn start_prepared(
-        arguments: &[&str],
-        settings: &[(&str, &str)],
-        prepare: impl FnOnce(&Path) -> anyhow::Result<()>,
-    ) -> anyhow::Result<Self> {
-        Self::start_of(pariksha(), arguments, settings, prepare).await
-    }
-
-    /// The same with another version's program.
-    pub async fn start_of(
-        program: &Path,
-        arguments: &[&str],
-        settings: &[(&str, &str)],
-        prepare: impl FnOnce(&Path) -> anyhow::Result<()>,
-    ) -> anyhow::Result<Self> {
-        let directory = tempfile::Builder::new().prefix("pariksha-test-").tempdir()?;
-        prepare(directory.path())?;
-        let settings: Vec<(String, String)> = settings
-            .iter()
-            .map(|(key, value)| ((*key).into(), (*value).into()))
-            .collect();
-        for lease in ports::leases().take(8) {
-            let plan = Plan::of_directory(directory.path(), lease.first);
-            let ports = ["--port-base", &plan.port_base.to_string()];
-            let mut child = spawn(program, &plan, &[&ports, arguments].concat(), &settings)?;
-            match wait_until_up(&mut child, &plan).await {
-                Ok(()) => {
-                    return Ok(Self {
-                        child: Some(child),
-                        program: program.to_owned(),
-                        plan,
-                        settings,
-                        directory: Some(directory),
-                        _ports: Some(lease),
-                    });
-                }
-                // Found out before it starts, or a moment too late.
-                Err(error) if format!("{error:#}").contains("in use") => {}
-                Err(error) => {
-                    let _ = child.kill();
-                    let _ = child.wait();
-                    let kept = directory.keep();
-                    return Err(error.context(format!(
-                        "the cluster did not come up; its logs are in {}",
-                        kept.display()
-                    )));
-                }
-            }
-        }
-        bail!("no free range of ports was found")
+    /// Describes all nine processes: three coordinators, and six nodes in five districts.
+    pub fn whole() -> Builder<'static> {
+        Builder::default()
     }
 
     /// The cluster that somebody else started in `data`; it goes on when this value is dropped.
     pub async fn running_in(data: &Path) -> anyhow::Result<Self> {
         let socket = Plan::of_directory(data, 0).control_socket();
-        let Answer::Status { port_base, .. } = control::send(socket, &Control::Status).await? else {
+        let Answer::Status {
+            port_base, topology, ..
+        } = control::send(socket, &Control::Status).await?
+        else {
             bail!("the system in {} did not say where its ports are", data.display())
         };
         Ok(Self {
             child: None,
             program: pariksha().clone(),
-            plan: Plan::of_directory(data, port_base),
+            plan: Plan::of_directory(data, port_base).with(topology),
             settings: Vec::new(),
             directory: None,
             _ports: None,
@@ -338,7 +298,7 @@ impl Cluster {
     /// Waits until every node of a district says that it confirms answers so: `district` or `node`.
     pub async fn has_durability(&self, district: &str, durability: &str) -> anyhow::Result<()> {
         let what = format!("the nodes of {district} say `durability {durability}`");
-        eventually(&what, Duration::from_secs(20), || async {
+        eventually(&what, PATIENCE, || async {
             for node in self.nodes_of(district) {
                 let status = self.node_status(&node).await;
                 let status = status.map_err(|error| error.to_string())?;
@@ -356,7 +316,7 @@ impl Cluster {
         let url = format!("http://{}/status", node.operator);
         Ok(Client::http(None)?
             .get(url)
-            .timeout(Duration::from_secs(5))
+            .timeout(PATIENCE)
             .send()
             .await?
             .json()
@@ -457,9 +417,9 @@ where
     }
 }
 
-/// [`eventually`] with any error, for as long as a busy machine may need.
+/// [`eventually`] with any error, for [`PATIENCE`].
 pub async fn until<T>(what: &str, condition: impl AsyncFn() -> anyhow::Result<T>) -> anyhow::Result<T> {
-    eventually(what, Duration::from_mins(2), || async {
+    eventually(what, PATIENCE, || async {
         condition().await.map_err(|error| format!("{error:#}"))
     })
     .await

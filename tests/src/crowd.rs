@@ -17,15 +17,12 @@ use reqwest::Method;
 use serde_json::Value;
 
 use crate::{
-    cluster::{Cluster, eventually},
+    cluster::{Cluster, PATIENCE, eventually},
     exam::Exam,
 };
 
 /// How often a call is tried while nodes are busy or gone: some minutes in all.
 pub const RETRY_LIMIT: usize = 600;
-
-/// How long a document may take from the centre to a node.
-const ARRIVES_WITHIN: Duration = Duration::from_mins(1);
 
 /// A candidate's way to sign in.
 #[derive(Debug, Clone)]
@@ -47,9 +44,13 @@ pub struct Progress {
     pub submitted: AtomicU64,
 }
 
-/// Imports a roster of `per_district` candidates in each district and gives their sign-ins.
+/// Imports a roster of `per_district` candidates in each of the cluster's districts and gives their sign-ins.
 pub async fn enrol(cluster: &Cluster, per_district: usize) -> anyhow::Result<Vec<SignIn>> {
-    enrol_roster(cluster, local::sample::roster(per_district)).await
+    let (whole, districts) = (local::sample::roster(per_district), cluster.plan.districts());
+    let mut lines = whole.split_inclusive('\n');
+    let header = lines.next().unwrap_or_default().to_owned();
+    let own = lines.filter(|line| line.split(',').any(|cell| districts.contains(&cell)));
+    enrol_roster(cluster, own.fold(header, |roster, line| roster + line)).await
 }
 
 /// Imports a roster and gives its sign-ins.
@@ -176,7 +177,7 @@ pub async fn wait_until_startable(
 /// Waits until a node has the candidate, the sitting, its key and its sealed paper. Each arrives by itself.
 pub async fn until_startable_at(url: &str, sign_in: &SignIn, sitting: SittingId) -> anyhow::Result<()> {
     let client = signed_in_at(url, sign_in).await?;
-    eventually("the sitting can be started", ARRIVES_WITHIN, || async {
+    eventually("the sitting can be started", PATIENCE, || async {
         let lobby: Value = client
             .call(Method::GET, "sittings", None)
             .await
@@ -204,7 +205,7 @@ pub async fn signed_in_at(url: &str, sign_in: &SignIn) -> anyhow::Result<Client>
     let mut pause = Duration::from_millis(500);
     while let Err(error) = client.sign_in_with_retry(RETRY_LIMIT).await {
         anyhow::ensure!(
-            !error.is_passing() && pause < ARRIVES_WITHIN,
+            !error.is_passing() && pause < PATIENCE,
             "candidate {} at {url}: {error}",
             sign_in.candidate
         );

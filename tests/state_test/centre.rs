@@ -54,8 +54,10 @@ impl Centre {
             ),
             ("PARIKSHA_COORDINATOR_RAFT__ENTRIES_KEPT", kept.as_str()),
         ];
-        let cluster =
-            Cluster::start_with(&["--empty"], if model.scale < 1.0 { &settings } else { &[] }).await?;
+        let cluster = Cluster::whole()
+            .settings(if model.scale < 1.0 { &settings } else { &[] })
+            .start()
+            .await?;
         let context: OpsContext = serde_json::from_slice(&std::fs::read(cluster.plan.ops_context())?)?;
         let http = reqwest::Client::builder()
             .tls_certs_only(reqwest::Certificate::from_pem_bundle(context.ca.as_bytes())?)

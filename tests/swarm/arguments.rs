@@ -48,6 +48,9 @@ pub(crate) struct Arguments {
     /// Fail when a 99th percentile passes the scenario's bound, too
     #[arg(long)]
     pub strict: bool,
+    /// Do not fail for requests that timed out or met a busy node: for a machine with other work
+    #[arg(long, conflicts_with = "strict")]
+    pub lenient: bool,
     /// Keep the system's data and logs, and say where they are
     #[arg(long)]
     pub keep: bool,

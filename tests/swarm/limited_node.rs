@@ -65,13 +65,15 @@ impl LimitedNode {
     /// Starts the whole system, and then this node again within its limits.
     pub(crate) async fn start_cluster(&self) -> Result<Cluster> {
         let name = &self.limits.node;
-        let cluster = Cluster::start_prepared(&["--empty"], &[], |data| {
-            Ok(std::os::unix::fs::symlink(
-                self.mount_point.path(),
-                data.join(name),
-            )?)
-        })
-        .await?;
+        let cluster = Cluster::whole()
+            .prepare(|data| {
+                Ok(std::os::unix::fs::symlink(
+                    self.mount_point.path(),
+                    data.join(name),
+                )?)
+            })
+            .start()
+            .await?;
         // A node writes it once in its life, long before an exam.
         eventually("the node has written its ballast", UP_WITHIN, || async {
             let log = std::fs::read_to_string(cluster.path(format!("{name}.log"))).unwrap_or_default();

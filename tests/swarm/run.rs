@@ -115,7 +115,7 @@ async fn run(arguments: &Arguments) -> anyhow::Result<Report> {
         (Some(_), Some(_)) => bail!("a scenario with [machine] starts its own system; leave out --against"),
         (Some(data), None) => Cluster::running_in(data).await?,
         (None, Some(limited)) => limited.start_cluster().await?,
-        (None, None) => Cluster::start().await?,
+        (None, None) => Cluster::whole().start().await?,
     };
     stages.done("system up", begun);
     let sat = sit(
@@ -136,7 +136,7 @@ async fn run(arguments: &Arguments) -> anyhow::Result<Report> {
         keep(&mut cluster);
     }
     let (metrics, mut verdict, usage) = sat?;
-    verdict.hold_to(&scenario.limits, &metrics, arguments.strict);
+    verdict.hold_to(&scenario.limits, &metrics, arguments);
     let report = Report::of(
         arguments.scenario.clone(),
         scenario,
@@ -219,10 +219,11 @@ impl Run<'_> {
         let before = self.limited_usage().await?;
         let mut shares = self.start_shares()?;
         let mut watch = Watch::begin(self.watched(&shares.pids()).await?);
-        ensure!(
-            Instant::now() < self.begins,
-            "the load processes did not come up in time; the machine is too busy for a measurement"
-        );
+        if Instant::now() >= self.begins {
+            eprintln!(
+                "the load processes came up late, which counts as latency: the machine is too busy for a measurement"
+            );
+        }
         let mut metrics = Metrics::default();
         // Both are polled at any time: either may be in the middle of a command to the system.
         let happening = async {

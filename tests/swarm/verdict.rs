@@ -15,7 +15,10 @@ use tests::{
 };
 use tokio::time::Instant;
 
-use crate::{message::Outcome, metrics::Metrics, operation::Operation, scenario::Limits, stage::Stages};
+use crate::{
+    arguments::Arguments, message::Outcome, metrics::Metrics, operation::Operation, scenario::Limits,
+    stage::Stages,
+};
 
 /// How long the centre may take to have everything after the last teacher is through.
 const DELIVERED_WITHIN: Duration = Duration::from_mins(10);
@@ -198,18 +201,29 @@ async fn receipts(cluster: &Cluster, outcomes: &[Outcome]) -> anyhow::Result<usi
     Ok(genuine)
 }
 
+/// Whether a slow machine alone explains a failed request with this label.
+fn is_stall(label: &str) -> bool {
+    let stalls = ["silence", "closed without an answer", "no TLS", "503 "];
+    stalls.iter().any(|stall| label.starts_with(stall))
+}
+
 impl Verdict {
     /// Adds what the scenario's bounds say.
-    pub(crate) fn hold_to(&mut self, limits: &Limits, metrics: &Metrics, strict: bool) {
-        let errors = metrics.error_count();
+    pub(crate) fn hold_to(&mut self, limits: &Limits, metrics: &Metrics, arguments: &Arguments) {
+        let judged = || {
+            let all = metrics.errors.iter();
+            all.filter(|((_, label), _)| !(arguments.lenient && is_stall(label)))
+        };
+        let errors: u64 = judged().map(|(_, count)| count).sum();
         if limits.errors.is_some_and(|bound| errors > bound) {
             self.failures.push(format!(
                 "{errors} requests failed, the scenario allows {}",
                 limits.errors.unwrap_or_default()
             ));
         }
-        let mut failed = metrics.errors.keys();
-        if failed.any(|(operation, _)| matches!(operation, Operation::HallSignIn | Operation::HallView)) {
+        if judged()
+            .any(|((operation, _), _)| matches!(operation, Operation::HallSignIn | Operation::HallView))
+        {
             self.failures.push("requests of hall pages failed".into());
         }
         if self.lost + self.twice > 0 {
@@ -222,7 +236,7 @@ impl Verdict {
             let p99 = metrics.p99_ms(*operation);
             if p99 > *bound as f64 {
                 let words = format!("{operation}: p99 is {p99:.0} ms, the bound is {bound} ms");
-                if strict {
+                if arguments.strict {
                     &mut self.failures
                 } else {
                     &mut self.notices

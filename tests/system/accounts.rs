@@ -8,7 +8,7 @@ use ops_api::{Method, Permission, context_file::ContextFile};
 use protocol::role::Role;
 use reqwest::StatusCode;
 use tests::{
-    cluster::{Cluster, eventually},
+    cluster::{Cluster, PATIENCE, eventually},
     crowd::{self, Pace, Plan},
     exam::Exam,
     oracle,
@@ -21,7 +21,11 @@ type Staff<'a> = BTreeMap<Role, Person<'a>>;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn people_do_what_their_roles_allow_and_nothing_else() -> Result<()> {
-    let cluster = Cluster::start().await?;
+    let cluster = Cluster::builder()
+        .coordinators(3)
+        .districts(&["mumbai", "pune"])
+        .start()
+        .await?;
     let officers = Person::officers(&cluster).await?;
     refused(
         ops(&cluster, "account add Third --roles officer").await,
@@ -140,7 +144,10 @@ async fn verdicts_wait_for_the_end_of_the_exam(
     )
     .await?;
     let scored = officers[0].ctl("result score 1").await?;
-    ensure!(scored["scored"] == 5 && scored["key_version"] == 2, "{scored}");
+    ensure!(
+        scored["scored"] == sign_ins.len() && scored["key_version"] == 2,
+        "{scored}"
+    );
     let marks = cluster.file("marks.csv", "sitting,item,script,marks\n")?;
     refused(
         staff[&Role::Marker]
@@ -252,7 +259,7 @@ async fn without_a_majority_people_see_only_the_status(
     for name in ["coordinator-2", "coordinator-3"] {
         cluster.kill(name).await?;
     }
-    eventually("personal data is refused", Duration::from_mins(1), || async {
+    eventually("personal data is refused", PATIENCE, || async {
         refused(auditor.ctl("candidate show 100001").await, "majority").map_err(|error| error.to_string())
     })
     .await?;
@@ -351,7 +358,7 @@ async fn everywhere(cluster: &Cluster, token: &str, path: &str, expected: Status
     for place in cluster.plan.coordinators() {
         eventually(
             &format!("{path} is {expected} at {}", place.name),
-            Duration::from_mins(1),
+            PATIENCE,
             || async {
                 let answer = http
                     .get(format!("https://{}/{path}", place.ops))

@@ -13,13 +13,10 @@ use link::{Validity, web::WebAuthority};
 use local::{plan::NodePlan, relay::Line};
 use serde_json::Value;
 use tests::{
-    cluster::{Cluster, eventually},
+    cluster::{Cluster, PATIENCE, eventually},
     crowd::{self, Pace, Progress},
     exam::Exam,
 };
-
-/// As long as a busy machine may need.
-const LONG: Duration = Duration::from_secs(90);
 
 const ONE_DISK: &str = "mumbai: no other node confirms the answers of mumbai-1 and mumbai-2";
 const NO_SITTING: &str = "pune is cut off, and has not confirmed that it has sitting 2 ";
@@ -27,7 +24,11 @@ const EXPIRED: &str = "nashik-1: its certificate for browsers HAS ENDED";
 
 #[tokio::test(flavor = "multi_thread")]
 async fn each_trouble_is_an_alarm_while_it_lasts() -> anyhow::Result<()> {
-    let cluster = Cluster::start().await?;
+    let cluster = Cluster::builder()
+        .coordinators(3)
+        .districts(&["mumbai", "pune", "nashik"])
+        .start()
+        .await?;
     let (exam, sign_ins) = (Arc::new(Exam::made(3)), crowd::enrol(&cluster, 1).await?);
     let sitting = crowd::open_sitting(&cluster, &exam, "60m").await?;
     crowd::wait_until_startable(&cluster, &sign_ins, sitting).await?;
@@ -98,7 +99,14 @@ async fn a_node_with_an_expired_certificate_is_not_ready(
     let moved = Cluster::at_node(node, ["move", &url]).output().await?;
     ensure!(moved.status.success(), "{moved:?}");
     node_is_ready(cluster, node, true).await?;
-    send_certificate(cluster, node, Duration::from_secs(10)).await?;
+    // A node refuses a certificate that ends before it arrives, so a slow machine gets a longer one.
+    for lasts in [5, 20, 80].map(Duration::from_secs) {
+        send_certificate(cluster, node, lasts).await?;
+        tokio::time::sleep(lasts).await;
+        if cluster.node_status(node).await?["ready"] == false {
+            break;
+        }
+    }
     node_is_ready(cluster, node, false).await?;
     cluster.kill(&node.name).await?;
     cluster.start_again(&node.name).await?;
@@ -114,24 +122,28 @@ async fn send_certificate(cluster: &Cluster, node: &NodePlan, lasts: Duration) -
         let chain = cluster.file("chain.pem", ca.issue(&request, Validity::lasting(now, lasts))?)?;
         cluster.ctl(&["web", "put", &node.name, &chain]).await.map(drop)
     };
-    eventually("the centre takes the certificate", LONG, || async {
+    eventually("the centre takes the certificate", PATIENCE, || async {
         send().await.map_err(|error| format!("{error:#}"))
     })
     .await
 }
 
 async fn node_is_ready(cluster: &Cluster, node: &NodePlan, is_ready: bool) -> anyhow::Result<()> {
-    eventually(&format!("{} is ready: {is_ready}", node.name), LONG, || async {
-        let status = cluster
-            .node_status(node)
-            .await
-            .map_err(|error| error.to_string())?;
-        let reasons = status["reasons"].to_string();
-        let has_expired = reasons.contains("certificate for browsers has ended");
-        (status["ready"] == is_ready && has_expired != is_ready)
-            .then_some(())
-            .ok_or(reasons)
-    })
+    eventually(
+        &format!("{} is ready: {is_ready}", node.name),
+        PATIENCE,
+        || async {
+            let status = cluster
+                .node_status(node)
+                .await
+                .map_err(|error| error.to_string())?;
+            let reasons = status["reasons"].to_string();
+            let has_expired = reasons.contains("certificate for browsers has ended");
+            (status["ready"] == is_ready && has_expired != is_ready)
+                .then_some(())
+                .ok_or(reasons)
+        },
+    )
     .await
 }
 
@@ -140,7 +152,7 @@ async fn the_centre_remembers_over_a_crash(cluster: &Cluster) -> anyhow::Result<
     let pune = node(&cluster.ctl(&["status"]).await?, "pune-1")["id"].clone();
     let coordinators = cluster.plan.coordinators();
     for coordinator in &coordinators {
-        eventually("it has written down that Pune has an exam", LONG, || async {
+        eventually("it has written down that Pune has an exam", PATIENCE, || async {
             let text = fs::read_to_string(coordinator.data.join("nodes.json")).unwrap_or_default();
             let written: Value = serde_json::from_str(&text).unwrap_or_default();
             let mut all = written["health"].as_array().into_iter().flatten();
@@ -169,7 +181,7 @@ async fn centre_shows(
     what: &str,
     is_shown: impl Fn(&Value) -> bool,
 ) -> anyhow::Result<()> {
-    eventually(what, LONG, || async {
+    eventually(what, PATIENCE, || async {
         let status = cluster
             .ctl(&["status"])
             .await

@@ -1,6 +1,6 @@
 //! Answers that a candidate's device could not send are carried to the node in a file, and count once at the centre.
 
-use std::{collections::BTreeMap, process::Output, time::Duration};
+use std::{collections::BTreeMap, process::Output};
 
 use anyhow::{Context, ensure};
 use base64::{Engine, engine::general_purpose::STANDARD};
@@ -18,7 +18,7 @@ use reqwest::Method;
 use serde_json::{Value, json};
 use tests::{
     binary::pariksha,
-    cluster::{Cluster, eventually},
+    cluster::{Cluster, PATIENCE, eventually},
     crowd::{self, Memories},
     exam::Exam,
     oracle,
@@ -39,7 +39,7 @@ struct Device {
 #[tokio::test(flavor = "multi_thread")]
 async fn answers_that_a_device_could_not_send_are_imported_from_its_file_and_count_once() -> anyhow::Result<()>
 {
-    let cluster = Cluster::start().await?;
+    let cluster = Cluster::builder().districts(&["mumbai", "pune"]).start().await?;
     let exam = Exam::made(6);
     let sign_ins = crowd::enrol(&cluster, 1).await?;
     let sitting = crowd::open_sitting(&cluster, &exam, "60m").await?;
@@ -64,17 +64,13 @@ async fn answers_that_a_device_could_not_send_are_imported_from_its_file_and_cou
     importing_again_changes_nothing(&cluster, &node, &good).await?;
 
     cluster.wan("pune", Line::Whole).await?;
-    eventually(
-        "the device is told of the centre",
-        Duration::from_mins(1),
-        || async {
-            let is_there = device
-                .is_delivered()
-                .await
-                .map_err(|error| format!("{error:#}"))?;
-            is_there.then_some(()).ok_or_else(|| "not yet".to_owned())
-        },
-    )
+    eventually("the device is told of the centre", PATIENCE, || async {
+        let is_there = device
+            .is_delivered()
+            .await
+            .map_err(|error| format!("{error:#}"))?;
+        is_there.then_some(()).ok_or_else(|| "not yet".to_owned())
+    })
     .await?;
     centre_learns_of_the_import(&cluster).await?;
     let memory = device.what_must_count();
@@ -212,19 +208,15 @@ async fn importing_again_changes_nothing(
 }
 
 async fn centre_learns_of_the_import(cluster: &Cluster) -> anyhow::Result<()> {
-    eventually(
-        "the centre learns of both imports",
-        Duration::from_mins(1),
-        || async {
-            let status = cluster
-                .ctl(&["status"])
-                .await
-                .map_err(|error| error.to_string())?;
-            let alarms = status["alarms"].to_string();
-            let is_told = alarms.matches("answers file imported at this node").count() == 2;
-            is_told.then_some(()).ok_or(alarms)
-        },
-    )
+    eventually("the centre learns of both imports", PATIENCE, || async {
+        let status = cluster
+            .ctl(&["status"])
+            .await
+            .map_err(|error| error.to_string())?;
+        let alarms = status["alarms"].to_string();
+        let is_told = alarms.matches("answers file imported at this node").count() == 2;
+        is_told.then_some(()).ok_or(alarms)
+    })
     .await
 }
 

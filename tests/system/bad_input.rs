@@ -11,7 +11,7 @@ const REFUSED: i32 = 4;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn bad_input_is_refused_in_words_and_loses_nothing() -> anyhow::Result<()> {
-    let cluster = Cluster::start().await?;
+    let cluster = Cluster::builder().districts(&["pune"]).start().await?;
     malformed_rows_are_listed_by_line(&cluster).await?;
     unknown_things_at_the_centre(&cluster).await
 }

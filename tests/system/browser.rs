@@ -27,7 +27,7 @@ async fn browser_sits_the_exam_and_the_score_is_right() -> anyhow::Result<()> {
     if !is_ready() {
         return Ok(());
     }
-    let cluster = Cluster::start().await?;
+    let cluster = Cluster::builder().districts(&["pune", "nagpur"]).start().await?;
     let exam = Exam::made(9);
     let sign_ins = crowd::enrol(&cluster, 2).await?;
     order::nothing_is_shuffled(&cluster, &sign_ins).await?;

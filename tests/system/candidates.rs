@@ -1,7 +1,7 @@
 //! The board removes and moves candidates before and during an exam, with and without the line. Nodes forget whom they do not need, and
 //! every acknowledged answer is scored.
 
-use std::{fs, time::Duration};
+use std::fs;
 
 use anyhow::ensure;
 use local::{
@@ -12,13 +12,12 @@ use local::{
 use protocol::ids::{ItemNo, SittingId};
 use serde_json::{Value, json};
 use tests::{
-    cluster::{Cluster, eventually},
+    cluster::{Cluster, PATIENCE, eventually},
     crowd::{self, RETRY_LIMIT, SignIn},
     exam::Exam,
     oracle,
 };
 
-const LIMIT: Duration = Duration::from_mins(1);
 const NAMES: [&str; 5] = [
     "Removed Early",
     "Moved Early",
@@ -30,7 +29,11 @@ const NAMES: [&str; 5] = [
 #[tokio::test(flavor = "multi_thread")]
 async fn removed_candidates_leave_the_nodes_and_lose_no_answer() -> anyhow::Result<()> {
     let settings = [("PARIKSHA_NODE_RETENTION__LOOK_EVERY_MS", "100")];
-    let cluster = Cluster::start_with(&["--empty"], &settings).await?;
+    let cluster = Cluster::builder()
+        .districts(&["mumbai", "pune"])
+        .settings(&settings)
+        .start()
+        .await?;
     let rows: Vec<String> = (1..)
         .zip(NAMES)
         .map(|(number, name)| format!("{number},{name},mumbai"))
@@ -70,7 +73,7 @@ async fn removed_candidates_leave_the_nodes_and_lose_no_answer() -> anyhow::Resu
                 .map(drop)
                 .ok_or("not yet".to_owned())
         };
-        eventually("who has not begun is signed out", LIMIT, is_out).await?;
+        eventually("who has not begun is signed out", PATIENCE, is_out).await?;
         ensure!(waiting.start(sitting).await.is_err());
         waiting.fail_over();
     }
@@ -152,7 +155,7 @@ async fn import_photos(cluster: &Cluster) -> anyhow::Result<()> {
     let photos = photos.collect::<anyhow::Result<Vec<_>>>()?;
     let stranger = cluster.file("99.jpg", b"\xff\xd8\xff a face")?;
     for node in cluster.nodes_of("mumbai") {
-        eventually("the node has the roster", LIMIT, || async {
+        eventually("the node has the roster", PATIENCE, || async {
             let [names, _] = names_and_photos(&node).map_err(|error| error.to_string())?;
             (names.len() == NAMES.len())
                 .then_some(())
@@ -177,7 +180,7 @@ async fn import_photos(cluster: &Cluster) -> anyhow::Result<()> {
 /// Waits until the disks of Mumbai's nodes have the names and photos of exactly these candidates.
 async fn nodes_hold(cluster: &Cluster, expected: &[usize]) -> anyhow::Result<()> {
     for node in cluster.nodes_of("mumbai") {
-        eventually(&format!("{} holds {expected:?}", node.name), LIMIT, || async {
+        eventually(&format!("{} holds {expected:?}", node.name), PATIENCE, || async {
             let held = names_and_photos(&node).map_err(|error| error.to_string())?;
             (held == [expected; 2])
                 .then_some(())

@@ -13,7 +13,10 @@ const ROSTER: &str = "number,name,roll,district,batch,disability,slot,centre,sea
 #[tokio::test(flavor = "multi_thread")]
 async fn cards_are_made_from_the_codes_of_an_import() -> anyhow::Result<()> {
     binary::pariksha_cards();
-    let cluster = Cluster::start().await?;
+    let cluster = Cluster::builder()
+        .districts(&["mumbai", "pune", "nashik"])
+        .start()
+        .await?;
     let sign_ins = crowd::enrol_roster(&cluster, ROSTER.to_owned()).await?;
     let sitting = crowd::open_sitting(&cluster, &Exam::made(3), "60m")
         .await?

@@ -8,7 +8,7 @@ use local::plan::NodePlan;
 use serde_json::Value;
 use tests::{
     binary::pariksha,
-    cluster::{Cluster, PATIENT_PEERS, eventually, until},
+    cluster::{Cluster, PATIENCE, PATIENT_PEERS, eventually, until},
     crowd::{self, Pace},
     exam::Exam,
     oracle,
@@ -19,9 +19,6 @@ const PACE: Pace = Pace {
     think_at_most: Duration::from_millis(20),
     change_percent: 10,
 };
-
-/// As long as a busy machine may need.
-const LONG: Duration = Duration::from_secs(90);
 
 async fn given(role: &str, words: &str, data: impl AsRef<OsStr>) -> anyhow::Result<Output> {
     let mut command = tokio::process::Command::new(pariksha());
@@ -50,7 +47,7 @@ fn said(output: &Output) -> String {
 
 /// Gives a command until it says all of these.
 async fn says(command: impl AsyncFn() -> anyhow::Result<Output>, words: &[&str]) -> anyhow::Result<()> {
-    eventually(&words.join(" … "), LONG, || async {
+    eventually(&words.join(" … "), PATIENCE, || async {
         let text = said(&command().await.map_err(|error| error.to_string())?);
         words
             .iter()
@@ -111,7 +108,7 @@ async fn a_node_serves_a_certificate_of_the_boards_ca(cluster: &Cluster) -> anyh
     let root = reqwest::Certificate::from_pem(&fs::read(format!("{folder}/web-ca.crt"))?)?;
     let browser = reqwest::Client::builder().tls_certs_only([root]).no_proxy();
     let browser = browser.resolve(host, node.https).build()?;
-    eventually("who trusts that CA alone gets the page", LONG, || async {
+    eventually("who trusts that CA alone gets the page", PATIENCE, || async {
         let page = browser.get(&url).send().await;
         page.and_then(reqwest::Response::error_for_status)
             .map(drop)
@@ -174,7 +171,12 @@ async fn restored(cluster: &Cluster, backup: &str, data: impl AsRef<OsStr>) -> a
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_system_is_checked_drilled_backed_up_and_restored() -> anyhow::Result<()> {
-    let mut cluster = Cluster::start_with(&["--empty"], &PATIENT_PEERS).await?;
+    let mut cluster = Cluster::builder()
+        .coordinators(3)
+        .districts(&["mumbai", "nashik"])
+        .settings(&PATIENT_PEERS)
+        .start()
+        .await?;
     the_doctors_see_what_is_so(&cluster).await?;
     a_drill_passes_and_leaves_no_sitting(&cluster).await?;
     a_node_serves_a_certificate_of_the_boards_ca(&cluster).await?;

@@ -13,7 +13,7 @@ use std::{
 use anyhow::{Context, ensure};
 use local::relay::Line;
 use tests::{
-    cluster::{Cluster, eventually},
+    cluster::{Cluster, PATIENCE, eventually},
     crowd::{self, Memories, Pace, Progress, SignIn},
     exam::Exam,
     oracle,
@@ -72,7 +72,7 @@ async fn log_to(cluster: &Cluster, name: &str, lines: Lines) -> anyhow::Result<O
 /// Somebody empties a node's folder of answers while its only copy is there and a candidate sits.
 async fn deletes_the_answers(cluster: &Cluster, progress: &Progress) -> anyhow::Result<()> {
     let node = cluster.nodes_of("nashik").remove(0);
-    eventually("some answers are there", Duration::from_mins(1), || async {
+    eventually("some answers are there", PATIENCE, || async {
         let acknowledged = progress.acknowledged.load(Ordering::Relaxed);
         if acknowledged >= 4 {
             Ok(())
@@ -102,7 +102,7 @@ async fn sits_while_answers_are_deleted(
 
 /// The nodes of these districts know that they are alone.
 async fn have_noticed(cluster: &Cluster, districts: &[&str]) -> anyhow::Result<()> {
-    eventually("the line is seen to be cut", Duration::from_mins(1), || async {
+    eventually("the line is seen to be cut", PATIENCE, || async {
         for node in districts.iter().flat_map(|district| cluster.nodes_of(district)) {
             let status = cluster.node_status(&node).await;
             let status = status.map_err(|error| format!("{}: {error:#}", node.name))?;
@@ -117,7 +117,11 @@ async fn have_noticed(cluster: &Cluster, districts: &[&str]) -> anyhow::Result<(
 
 #[tokio::test(flavor = "multi_thread")]
 async fn exams_go_on_where_log_lines_go_nowhere_and_answers_are_deleted() -> anyhow::Result<()> {
-    let cluster = Cluster::start().await?;
+    let cluster = Cluster::builder()
+        .coordinators(3)
+        .districts(&["mumbai", "pune", "nashik"])
+        .start()
+        .await?;
     let coordinators = cluster.plan.coordinators();
     let ways = [
         ("mumbai-1", Lines::Refused),
@@ -131,7 +135,7 @@ async fn exams_go_on_where_log_lines_go_nowhere_and_answers_are_deleted() -> any
     for (name, lines) in ways {
         stand_still.extend(log_to(&cluster, name, lines).await?);
     }
-    eventually("the coordinators are up", Duration::from_mins(1), || async {
+    eventually("the coordinators are up", PATIENCE, || async {
         let status = cluster.ctl(&["status"]).await;
         status.map(drop).map_err(|error| error.to_string())
     })

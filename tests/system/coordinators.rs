@@ -4,7 +4,7 @@ use std::{sync::Arc, time::Duration};
 
 use anyhow::Context;
 use tests::{
-    cluster::{Cluster, EVICT_EARLY, eventually, until},
+    cluster::{Cluster, EVICT_EARLY, PATIENCE, eventually, until},
     crowd::{self, Memories, Pace},
     exam::Exam,
     oracle,
@@ -25,7 +25,7 @@ const PACE: Pace = Pace {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_wiped_coordinator_rejoins_by_snapshot_and_a_restart_of_all_loses_nothing() -> anyhow::Result<()> {
-    let mut cluster = Cluster::start_with(&["--empty"], &SNAPSHOT_SETTINGS).await?;
+    let mut cluster = Cluster::whole().settings(&SNAPSHOT_SETTINGS).start().await?;
     let exam = Arc::new(Exam::made(30));
     let sign_ins = crowd::enrol(&cluster, 8).await?;
     let sitting = crowd::open_sitting(&cluster, &exam, "60m").await?;
@@ -43,7 +43,7 @@ async fn a_wiped_coordinator_rejoins_by_snapshot_and_a_restart_of_all_loses_noth
     println!("{}", String::from_utf8_lossy(&wiped.stdout).trim());
     eventually(
         "three coordinators are up, one under a new id",
-        Duration::from_mins(1),
+        PATIENCE,
         || async {
             let status = cluster
                 .ctl(&["status"])

@@ -18,7 +18,7 @@ use rustix::process::Signal;
 use serde_json::Value;
 use tests::{
     binary::pariksha,
-    cluster::{Cluster, eventually},
+    cluster::{Cluster, PATIENCE, eventually},
     crowd::{self, Pace, SignIn},
     exam::Exam,
     folder::copy_folder,
@@ -64,7 +64,7 @@ fn names(folder: &Path) -> io::Result<BTreeSet<OsString>> {
 }
 
 async fn are_ready(cluster: &Cluster, what: &str) -> anyhow::Result<()> {
-    eventually(what, Duration::from_mins(1), || async {
+    eventually(what, PATIENCE, || async {
         for node in cluster.plan.nodes() {
             let status = cluster.node_status(&node).await;
             let status = status.map_err(|error| format!("{}: {error:#}", node.name))?;
@@ -112,7 +112,7 @@ async fn empties_folders(cluster: &Cluster) -> anyhow::Result<()> {
             cluster.empty(name, folder)?;
         }
         let what = format!("{name} has put back what was deleted");
-        eventually(&what, Duration::from_mins(1), || async {
+        eventually(&what, PATIENCE, || async {
             for (before, path) in &emptied {
                 is_put_back(path, before)?;
             }
@@ -198,7 +198,7 @@ async fn joins_late(cluster: &Cluster) -> anyhow::Result<Child> {
 
 /// The centre knows the machine that joined late, and hears it.
 async fn is_known(cluster: &Cluster, what: &str) -> anyhow::Result<()> {
-    eventually(what, Duration::from_secs(30), || async {
+    eventually(what, PATIENCE, || async {
         let status = cluster
             .ctl(&["status"])
             .await
@@ -239,7 +239,7 @@ async fn put_the_centre_back(cluster: &Cluster) -> anyhow::Result<()> {
 }
 
 /// What each node offers is what the centre says.
-async fn nodes_follow(cluster: &Cluster, limit: Duration) -> anyhow::Result<()> {
+async fn nodes_follow(cluster: &Cluster) -> anyhow::Result<()> {
     let status = cluster.ctl(&["status"]).await?;
     let sittings = cluster.ctl(&["sitting", "list"]).await?;
     let sittings = sittings.as_array().context("a list")?.len();
@@ -252,7 +252,7 @@ async fn nodes_follow(cluster: &Cluster, limit: Duration) -> anyhow::Result<()> 
         });
         theirs.next().map(|one| one["candidates"]["registered"].clone())
     };
-    eventually("every node offers what the centre says", limit, || async {
+    eventually("every node offers what the centre says", PATIENCE, || async {
         for node in cluster.plan.nodes() {
             let said: Value = cluster
                 .node_status(&node)
@@ -277,7 +277,7 @@ async fn nodes_follow(cluster: &Cluster, limit: Duration) -> anyhow::Result<()> 
 
 #[tokio::test(flavor = "multi_thread")]
 async fn emptied_folders_and_a_centre_of_yesterday_lose_nothing() -> anyhow::Result<()> {
-    let cluster = Cluster::start().await?;
+    let cluster = Cluster::whole().start().await?;
     let exam = Arc::new(Exam::made(12));
     let sign_ins = crowd::enrol(&cluster, 2).await?;
     let sitting = crowd::open_sitting(&cluster, &exam, "60m").await?;
@@ -306,9 +306,9 @@ async fn emptied_folders_and_a_centre_of_yesterday_lose_nothing() -> anyhow::Res
     enters_later(&cluster, 9_000).await?;
     let late = joins_late(&cluster).await?;
     let lost = plans_another(&cluster).await?;
-    nodes_follow(&cluster, Duration::from_secs(20)).await?;
+    nodes_follow(&cluster).await?;
     put_the_centre_back(&cluster).await?;
-    eventually("the centre leads again", Duration::from_mins(1), || async {
+    eventually("the centre leads again", PATIENCE, || async {
         let listed = cluster.ctl(&["sitting", "list"]).await;
         let listed = listed.map_err(|error| error.to_string())?.to_string();
         enters_later(&cluster, 9_500)
@@ -323,7 +323,7 @@ async fn emptied_folders_and_a_centre_of_yesterday_lose_nothing() -> anyhow::Res
     for (district, _) in local::plan::DISTRICTS {
         cluster.wan(district, Line::Whole).await?;
     }
-    nodes_follow(&cluster, Duration::from_secs(10)).await?;
+    nodes_follow(&cluster).await?;
     is_known(&cluster, "who joined after the copy is known again").await?;
     drop(late);
     let counts = oracle::judge(&cluster, &exam, &memories, sitting).await?;

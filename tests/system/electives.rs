@@ -1,6 +1,6 @@
 //! Chosen subjects from the roster to the merit list, on a paper of the greatest length.
 
-use std::{fmt::Write, time::Duration};
+use std::fmt::Write;
 
 use anyhow::{Context, ensure};
 use local::{
@@ -14,12 +14,11 @@ use protocol::{
 use reqwest::Method;
 use serde_json::{Value, json};
 use tests::{
-    cluster::{Cluster, eventually},
+    cluster::{Cluster, PATIENCE, eventually},
     crowd::{self, RETRY_LIMIT},
     oracle,
 };
 
-const LIMIT: Duration = Duration::from_mins(1);
 const ROSTER: &str = "number,name,district,medium,electives\n2,Asha,mumbai,Urdu,Science\n4,Ravi,mumbai,mr,social\n6,Ila,mumbai,,sceince\n";
 
 /// Items 1 to 200 are for everybody, 201 to 600 science, and the rest social studies.
@@ -55,7 +54,7 @@ async fn choose(cluster: &Cluster, client: &Client, elective: &str) -> anyhow::R
             elective,
         ])
         .await?;
-    eventually("the node has the elective", LIMIT, || async {
+    eventually("the node has the elective", PATIENCE, || async {
         let lobby: Value = client
             .call(Method::GET, "sittings", None)
             .await
@@ -159,7 +158,7 @@ async fn during_the_exam(cluster: &Cluster, clients: &[Client], sitting: &str) -
         .await?;
     let sent = String::from_utf8(sent.stderr)?;
     ensure!(sent.contains("is number 2 in `Subject (social)`"), "{sent}");
-    eventually("Ravi has the notice", LIMIT, || async {
+    eventually("Ravi has the notice", PATIENCE, || async {
         let attempt = clients[1].attempt().await.map_err(|error| error.to_string())?;
         (attempt["board"]["notices"][0]["translations"]["ur"] == "6 پڑھیں")
             .then_some(())

@@ -14,7 +14,7 @@ use anyhow::Context;
 use ed25519_dalek::SigningKey;
 use local::{plan::NodePlan, relay::Line};
 use protocol::{
-    cluster::{ClusterKeys, Credentials, Endorsement},
+    cluster::{ClusterKeys, Credentials, Endorsement, PATIENCE},
     export::{ExportWriter, sealing_public_key},
     frame::Frame,
     ids::{DistrictId, Incarnation, LogId, NodeId, Sequence, SittingId},
@@ -36,7 +36,11 @@ const NOT_PROVED: i32 = 7;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn what_was_accepted_can_be_proved_and_carried_on_a_stick() -> anyhow::Result<()> {
-    let cluster = Cluster::start_with(&["--empty"], &EVICT_EARLY).await?;
+    let cluster = Cluster::builder()
+        .districts(&["pune", "nagpur"])
+        .settings(&EVICT_EARLY)
+        .start()
+        .await?;
     let exam = Arc::new(Exam::made(10));
     let sign_ins = crowd::enrol(&cluster, 2).await?;
     let sitting = crowd::open_sitting(&cluster, &exam, "60m").await?;
@@ -204,16 +208,12 @@ async fn receipts_prove_what_was_handed_in(
 
 async fn a_stopped_node_is_exported_and_verified(cluster: &Cluster, pune: &NodePlan) -> anyhow::Result<()> {
     let data = text(&pune.data);
-    eventually(
-        "the killed node's log is free",
-        Duration::from_secs(20),
-        || async {
-            let verified = node(&["log", "verify", &data])
-                .await
-                .map_err(|error| error.to_string())?;
-            ok(&verified).map(drop).map_err(|error| error.to_string())
-        },
-    )
+    eventually("the killed node's log is free", PATIENCE, || async {
+        let verified = node(&["log", "verify", &data])
+            .await
+            .map_err(|error| error.to_string())?;
+        ok(&verified).map(drop).map_err(|error| error.to_string())
+    })
     .await?;
     let file = cluster.path("stopped.pkx");
     let exported = node(&["log", "export", "--json", "--data", &data, "--out", &text(&file)]).await?;

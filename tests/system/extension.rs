@@ -1,6 +1,6 @@
 //! Candidates get more time after a power cut: one before the planned end, one whom the deadline had handed in by then.
 
-use std::{process::Output, sync::Arc, time::Duration};
+use std::{process::Output, sync::Arc};
 
 use anyhow::{Context, ensure};
 use local::{
@@ -11,7 +11,7 @@ use local::{
 use protocol::ids::SittingId;
 use rand::{SeedableRng, rngs::StdRng};
 use tests::{
-    cluster::{Cluster, PATIENT_PEERS, eventually},
+    cluster::{Cluster, PATIENCE, PATIENT_PEERS, eventually},
     crowd::{self, Memories, RETRY_LIMIT, SignIn},
     exam::Exam,
     oracle,
@@ -21,7 +21,7 @@ use tests::{
 const NOT_SOUND: i32 = 4;
 
 /// How long the exam takes by its plan: less than the test.
-const PLANNED: &str = "15s";
+const PLANNED: &str = "5s";
 
 /// A candidate who answers one item after the other.
 struct Sitter {
@@ -133,34 +133,31 @@ async fn nobody_stands_in_the_way_of_others(
 
 #[tokio::test(flavor = "multi_thread")]
 async fn more_time_reaches_candidates_before_and_after_the_deadline_handed_them_in() -> anyhow::Result<()> {
-    let cluster = Cluster::start_with(&["--empty"], &PATIENT_PEERS).await?;
+    let cluster = Cluster::builder().settings(&PATIENT_PEERS).start().await?;
     let exam = Arc::new(Exam::made(6));
     let sign_ins = crowd::enrol(&cluster, 3).await?;
     let sitting = crowd::open_sitting(&cluster, &exam, PLANNED).await?;
     crowd::wait_until_startable(&cluster, &sign_ins, sitting).await?;
     cluster.has_durability("mumbai", "district").await?;
-    let mut mumbai = sign_ins.iter().filter(|one| one.district == "mumbai");
+    let mut mumbai = sign_ins.iter();
     let mut sitter = async || {
         let sign_in = mumbai.next().context("mumbai has candidates")?;
         Sitter::starts(&cluster, sign_in, sitting, &exam).await
     };
-    let (mut one, mut other) = (sitter().await?, sitter().await?);
     let nodes = cluster.nodes_of("mumbai");
     cluster.wan("mumbai", Line::Cut).await?;
-    one.answers().await?;
-    other.answers().await?;
+    let mut one = sitter().await?;
     granted_everywhere_it_counts_once(&cluster, &nodes, &one).await?;
+    one.answers().await?;
+    let mut other = sitter().await?;
+    other.answers().await?;
 
-    eventually(
-        "the deadline hands the other one in",
-        Duration::from_secs(90),
-        || async {
-            let (_, by) = other.standing().await.map_err(|error| format!("{error:#}"))?;
-            (by.as_deref() == Some("deadline"))
-                .then_some(())
-                .ok_or_else(|| format!("{by:?}"))
-        },
-    )
+    eventually("the deadline hands the other one in", PATIENCE, || async {
+        let (_, by) = other.standing().await.map_err(|error| format!("{error:#}"))?;
+        (by.as_deref() == Some("deadline"))
+            .then_some(())
+            .ok_or_else(|| format!("{by:?}"))
+    })
     .await?;
     one.answers().await?;
     nobody_stands_in_the_way_of_others(&cluster, &nodes[0], &other).await?;

@@ -17,16 +17,15 @@ use tests::{
     cluster::Cluster,
     crowd::{self, RETRY_LIMIT},
     exam::Exam,
-    oracle,
+    oracle, speed,
 };
 use tokio::{
     sync::{mpsc, watch},
     time::Instant,
 };
 
-/// What the promise says; the assertion leaves room for a noisy machine.
+/// Until the last candidate has an answer confirmed by the other node.
 const PROMISED: Duration = Duration::from_secs(5);
-const ALLOWED: Duration = Duration::from_secs(15);
 
 const CANDIDATES: usize = 40;
 const ITEMS: usize = 30;
@@ -54,7 +53,7 @@ async fn the_candidates_of_a_killed_node_go_on_at_the_other_without_signing_in()
     let (ready, mut is_ready) = mpsc::channel(CANDIDATES);
     let (killed, was_killed) = watch::channel(None);
     let mut candidates = tokio::task::JoinSet::new();
-    for sign_in in sign_ins.iter().filter(|one| one.district == "mumbai") {
+    for sign_in in &sign_ins {
         let mut client = crowd::client(urls.clone(), sign_in)?;
         let (ready, was_killed, exam) = (ready.clone(), was_killed.clone(), Arc::clone(&exam));
         candidates.spawn(async move {
@@ -81,17 +80,8 @@ async fn the_candidates_of_a_killed_node_go_on_at_the_other_without_signing_in()
         longest = longest.max(took);
         acknowledged += count;
     }
-    println!(
-        "failover: {CANDIDATES} candidates, {acknowledged} acknowledged answers all there, the last went on after {} ms \
-         (promised: {} ms)",
-        longest.as_millis(),
-        PROMISED.as_millis()
-    );
-    ensure!(
-        longest < ALLOWED,
-        "the last candidate went on only after {longest:?}"
-    );
-    Ok(())
+    println!("failover: {CANDIDATES} candidates, {acknowledged} acknowledged answers all there");
+    speed::promised("the last candidate went on", longest, PROMISED)
 }
 
 fn is_choice(exam: &Exam, item: ItemNo) -> bool {

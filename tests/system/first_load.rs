@@ -229,7 +229,7 @@ fn weighed(what: &str, bytes: usize, bytes_max: usize) -> anyhow::Result<()> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_page_and_a_paper_of_100_items_come_in_50_kb() -> anyhow::Result<()> {
-    let cluster = Cluster::start().await?;
+    let cluster = Cluster::builder().districts(&["pune"]).start().await?;
     let exam = Exam::of_real_items(ITEMS)?;
     let sign_ins = crowd::enrol(&cluster, 1).await?;
     let sitting = crowd::open_sitting(&cluster, &exam, "60m").await?;

@@ -4,7 +4,7 @@ use std::{io::Write, sync::Arc, time::Duration};
 
 use reqwest::StatusCode;
 use tests::{
-    cluster::{Cluster, eventually},
+    cluster::{Cluster, PATIENCE, eventually},
     crowd::{self, Pace, Progress},
     exam::Exam,
 };
@@ -24,20 +24,16 @@ async fn a_full_disk_sends_candidates_to_the_other_node() -> anyhow::Result<()> 
         .open(nodes[0].data.join("node.toml"));
     writeln!(settings?, "\n[answer_log]\nfree_bytes_min = {}", i64::MAX)?;
     cluster.start_again("mumbai-1").await?;
-    eventually(
-        "mumbai-1 says that it is full",
-        Duration::from_secs(20),
-        || async {
-            let status = cluster
-                .node_status(&nodes[0])
-                .await
-                .map_err(|error| error.to_string())?;
-            let said = status["space"]["state"] == "critical"
-                && status["ready"] == false
-                && status["reasons"].to_string().contains("disk");
-            if said { Ok(()) } else { Err(status.to_string()) }
-        },
-    )
+    eventually("mumbai-1 says that it is full", PATIENCE, || async {
+        let status = cluster
+            .node_status(&nodes[0])
+            .await
+            .map_err(|error| error.to_string())?;
+        let said = status["space"]["state"] == "critical"
+            && status["ready"] == false
+            && status["reasons"].to_string().contains("disk");
+        if said { Ok(()) } else { Err(status.to_string()) }
+    })
     .await?;
 
     let urls: Vec<String> = nodes

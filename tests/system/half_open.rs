@@ -1,10 +1,8 @@
 //! Clients that connect and say nothing, or begin a handshake and stop, take little memory and keep nobody out.
 
-use std::time::Duration;
-
 use anyhow::ensure;
 use tests::{
-    cluster::{Cluster, eventually},
+    cluster::{Cluster, PATIENCE, eventually},
     process,
 };
 use tokio::{io::AsyncWriteExt, net::TcpSocket, net::TcpStream};
@@ -14,9 +12,6 @@ const HALF_OPEN: usize = 10_000;
 
 /// What the node's process may grow by for all of them: some 2 KB for each, and the handshakes that are under way.
 const GROWTH_KB_MAX: u64 = 40 * 1024;
-
-/// How long anything may take.
-const PATIENCE: Duration = Duration::from_secs(90);
 
 /// A TLS record that says it is 512 bytes long, and its first byte.
 const BEGINNING: [u8; 6] = [0x16, 0x03, 0x01, 0x02, 0x00, 0x01];
@@ -37,7 +32,11 @@ async fn connect(address: std::net::SocketAddr, index: usize) -> anyhow::Result<
 async fn ten_thousand_half_open_connections_cost_little_and_keep_nobody_out() -> anyhow::Result<()> {
     // Enough to connect them all on a slow machine while the first are still there.
     let settings = [("PARIKSHA_NODE_HTTP__HANDSHAKE_SECONDS", "30")];
-    let cluster = Cluster::start_with(&["--empty"], &settings).await?;
+    let cluster = Cluster::builder()
+        .districts(&["pune"])
+        .settings(&settings)
+        .start()
+        .await?;
     let node = cluster.nodes_of("pune").remove(0);
     let pid = cluster.process_ids().await?[&node.name];
     let before = process::resident_kb(pid)?;

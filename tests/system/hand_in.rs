@@ -34,7 +34,11 @@ struct Hall {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn what_was_handed_in_is_scored_whatever_is_saved_afterwards() -> anyhow::Result<()> {
-    let cluster = Cluster::start_with(&["--empty"], &PATIENT_PEERS).await?;
+    let cluster = Cluster::builder()
+        .districts(&["mumbai", "pune"])
+        .settings(&PATIENT_PEERS)
+        .start()
+        .await?;
     let exam = Exam::made(7);
     let sign_ins = crowd::enrol(&cluster, 2).await?;
     let sitting = crowd::open_sitting(&cluster, &exam, "60m").await?;

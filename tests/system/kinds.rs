@@ -33,7 +33,10 @@ async fn browser_answers_every_kind_with_the_keyboard_alone() -> anyhow::Result<
     if !browser::is_ready() {
         return Ok(());
     }
-    let cluster = Cluster::start().await?;
+    let cluster = Cluster::builder()
+        .districts(&["pune", "nagpur", "nashik"])
+        .start()
+        .await?;
     let sign_ins = crowd::enrol(&cluster, 2).await?;
     let file = cluster.file("kinds.json", in_two_languages()?)?;
     let imported = cluster

@@ -8,7 +8,7 @@ use local::plan::CoordinatorPlan;
 use protocol::ids::SittingId;
 use tests::{
     binary::pariksha,
-    cluster::{Cluster, eventually},
+    cluster::{Cluster, PATIENCE, eventually},
     crowd::{self, Memories, Pace, SignIn},
     exam::Exam,
     folder::copy_folder,
@@ -20,9 +20,6 @@ const PACE: Pace = Pace {
     think_at_most: Duration::from_millis(20),
     change_percent: 10,
 };
-
-/// As long as a busy machine may need.
-const LONG: Duration = Duration::from_secs(90);
 
 /// People who each sit one exam, with what it is.
 struct Season {
@@ -83,7 +80,7 @@ impl Season {
         };
         // Coordinators that have just started name their last leader before it leads again.
         let planned = std::sync::OnceLock::new();
-        eventually(&name, LONG, || async {
+        eventually(&name, PATIENCE, || async {
             let opened = plan.open(cluster, &self.paper).await;
             let sitting = opened.map_err(|error| format!("{error:#}"))?;
             planned.get_or_init(|| sitting);
@@ -124,7 +121,7 @@ async fn run(role: &str, arguments: &[&str]) -> anyhow::Result<()> {
 }
 
 async fn centre_is_whole(cluster: &Cluster) -> anyhow::Result<()> {
-    eventually("three coordinators are up and one leads", LONG, || async {
+    eventually("three coordinators are up and one leads", PATIENCE, || async {
         let status = cluster
             .ctl(&["status"])
             .await
@@ -162,7 +159,7 @@ async fn nodes_come_and_go(cluster: &mut Cluster, season: &mut Season) -> anyhow
 
     let retired = cluster.nodes_of("mumbai")[1].clone();
     cluster.ctl(&["node", "remove", &retired.name]).await?;
-    eventually("the retired node serves nobody", LONG, || async {
+    eventually("the retired node serves nobody", PATIENCE, || async {
         let status = cluster
             .node_status(&retired)
             .await
@@ -197,7 +194,7 @@ async fn nodes_come_and_go(cluster: &mut Cluster, season: &mut Season) -> anyhow
         "--public-url",
         &url,
     ];
-    eventually("the node can tell where it is", LONG, || async {
+    eventually("the node can tell where it is", PATIENCE, || async {
         run("as-node", &said).await.map_err(|error| format!("{error:#}"))
     })
     .await?;
@@ -234,7 +231,7 @@ async fn coordinators_move_one_by_one(cluster: &Cluster) -> anyhow::Result<()> {
         }
         cluster.start_again(&place.name).await?;
         centre_is_whole(cluster).await?;
-        eventually("ops.json has the new address", LONG, || async {
+        eventually("ops.json has the new address", PATIENCE, || async {
             cluster
                 .ctl(&["status"])
                 .await
@@ -248,7 +245,7 @@ async fn coordinators_move_one_by_one(cluster: &Cluster) -> anyhow::Result<()> {
         })
         .await?;
         for node in cluster.plan.nodes() {
-            eventually("each node has the new address", LONG, || async {
+            eventually("each node has the new address", PATIENCE, || async {
                 let is_there = has_text(&node.data.join("feed"), &moves[0].1).unwrap_or(false);
                 is_there.then_some(()).ok_or_else(|| node.name.clone())
             })
@@ -327,7 +324,7 @@ async fn one_makes_the_centre_again(cluster: &mut Cluster) -> anyhow::Result<()>
 async fn exams_go_on_whatever_becomes_of_the_machines() -> anyhow::Result<()> {
     // As on real machines. The local system's nodes keep to their relays otherwise.
     let follows = [("PARIKSHA_NODE_LINK__FOLLOW_DIRECTORY", "true")];
-    let mut cluster = Cluster::start_with(&["--empty"], &follows).await?;
+    let mut cluster = Cluster::whole().settings(&follows).start().await?;
     let mut season = Season::prepare(&cluster, 8).await?;
     nodes_come_and_go(&mut cluster, &mut season).await?;
 
@@ -389,7 +386,7 @@ async fn exams_go_on_whatever_becomes_of_the_machines() -> anyhow::Result<()> {
 /// The nodes have the sitting still.
 async fn comes_back(cluster: &Cluster, lost: SittingId) -> anyhow::Result<()> {
     let number = lost.to_string();
-    eventually("the nodes show the lost sitting", LONG, || async {
+    eventually("the nodes show the lost sitting", PATIENCE, || async {
         let listed = cluster.ctl(&["sitting", "lost"]).await;
         let listed = listed.map_err(|error| format!("{error:#}"))?;
         (listed[0]["id"] == lost.0)

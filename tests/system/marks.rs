@@ -1,7 +1,7 @@
 //! What is right gets its marks, however it was typed and however shares are written; and a corrected key means the choice that the
 //! board's own file has, shows whose marks it changes, and changes none before somebody scores anew.
 
-use std::{collections::BTreeMap, fs, process::Stdio, time::Duration};
+use std::{collections::BTreeMap, fs, process::Stdio};
 
 use anyhow::{Context, ensure};
 use base64::{Engine as _, prelude::BASE64_STANDARD};
@@ -13,7 +13,7 @@ use protocol::{
 use rand::{SeedableRng, rngs::StdRng};
 use serde_json::{Value, json};
 use tests::{
-    cluster::{Cluster, EVICT_EARLY, eventually},
+    cluster::{Cluster, EVICT_EARLY, PATIENCE, eventually},
     crowd::{self, RETRY_LIMIT, SignIn},
     oracle,
 };
@@ -115,7 +115,7 @@ async fn totals(cluster: &Cluster, sitting: SittingId) -> anyhow::Result<BTreeMa
 
 #[tokio::test(flavor = "multi_thread")]
 async fn what_is_right_gets_its_marks_and_a_corrected_key_means_the_boards_own_file() -> anyhow::Result<()> {
-    let mut cluster = Cluster::start_with(&["--empty"], &EVICT_EARLY).await?;
+    let mut cluster = Cluster::builder().settings(&EVICT_EARLY).start().await?;
     let sign_ins = crowd::enrol_roster(&cluster, ROSTER.to_owned()).await?;
     let (paper, written) = opened(&cluster, "written.csv", WRITTEN, "written").await?;
     let (river, qti) = opened(&cluster, "river.xml", QTI, "qti").await?;
@@ -174,7 +174,7 @@ async fn somebody_takes_time_to_agree(cluster: &mut Cluster, paper: &str) -> any
         .kill_on_drop(true)
         .spawn()?;
     let shown = || fs::read_to_string(&screen).unwrap_or_default();
-    eventually("it asks", Duration::from_mins(1), || async {
+    eventually("it asks", PATIENCE, || async {
         shown().contains("[y/N]").then_some(()).ok_or_else(shown)
     })
     .await?;

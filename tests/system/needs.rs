@@ -1,19 +1,15 @@
 //! Needs go from an office's roster to the invigilator and into the record of the exam, and not to monitoring.
 
-use std::time::Duration;
-
 use anyhow::ensure;
 use local::plan::NodePlan;
 use reqwest::StatusCode;
 use serde_json::{Value, json};
 use tests::{
-    cluster::{Cluster, eventually},
+    cluster::{Cluster, PATIENCE, eventually},
     crowd::{self, RETRY_LIMIT},
     exam::Exam,
     oracle,
 };
-
-const LIMIT: Duration = Duration::from_mins(1);
 
 const ROSTER: &str = "Candidate No.,नाव,जिल्हा,दिव्यांग,सवलती\n\
     1,Asha,mumbai,होय,लेखनिक व मोठी अक्षरे\n2,Ravi,mumbai,नाही,-\n3,Ila,pune,,Screen reader\n4,Om,mumbai,,\n";
@@ -33,7 +29,7 @@ async fn says(cluster: &Cluster, node: &NodePlan, words: &str) -> anyhow::Result
         ]);
         anyhow::Ok(String::from_utf8(command.output().await?.stdout)?)
     };
-    eventually(words, LIMIT, || async {
+    eventually(words, PATIENCE, || async {
         let said = status().await.map_err(|error| error.to_string())?;
         said.contains(words).then_some(()).ok_or(said)
     })
@@ -43,7 +39,7 @@ async fn says(cluster: &Cluster, node: &NodePlan, words: &str) -> anyhow::Result
 
 /// Waits until the centre has these needs with the exams that were begun.
 async fn are_recorded(cluster: &Cluster, sitting: &str, wanted: &Value) -> anyhow::Result<()> {
-    eventually("the record has the needs", LIMIT, || async {
+    eventually("the record has the needs", PATIENCE, || async {
         let listed = cluster.ctl_output(&["attempt", "list", sitting]).await;
         let listed = listed.map_err(|error| error.to_string())?.stdout;
         let rows = serde_json::Deserializer::from_slice(&listed).into_iter::<Value>();
@@ -61,7 +57,7 @@ async fn import(cluster: &Cluster, roster: &str) -> anyhow::Result<Value> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn needs_reach_the_invigilator_alone_and_stay_in_the_record() -> anyhow::Result<()> {
-    let cluster = Cluster::start().await?;
+    let cluster = Cluster::builder().districts(&["mumbai", "pune"]).start().await?;
     let sign_ins = crowd::enrol_roster(&cluster, ROSTER.into()).await?;
     let sitting = crowd::open_sitting(&cluster, &Exam::made(3), "60m").await?;
     crowd::wait_until_startable(&cluster, &sign_ins, sitting).await?;

@@ -8,7 +8,7 @@ use local::{plan::NodePlan, relay::Line};
 use serde_json::{Value, json};
 use tests::{
     binary::pariksha,
-    cluster::{Cluster, eventually},
+    cluster::{Cluster, PATIENCE, eventually},
     crowd::{self, Pace, Plan, SignIn},
     exam::Exam,
     oracle,
@@ -19,7 +19,6 @@ use crate::{release::Officers, unlock};
 const DISTRICT: &str = "mumbai";
 const CANDIDATES: usize = 20;
 const ITEMS: usize = 20;
-const WITHIN: Duration = Duration::from_mins(1);
 
 /// The centre, and the district's two nodes.
 struct Scene {
@@ -96,7 +95,7 @@ impl Scene {
     async fn shows(&self, node: &NodePlan, pointer: &str, value: Value) -> anyhow::Result<()> {
         eventually(
             &format!("{}: {pointer} is {value}", node.name),
-            WITHIN,
+            PATIENCE,
             || async {
                 let status = self.cluster.node_status(node).await;
                 let status = status.map_err(|error| error.to_string())?;
@@ -195,7 +194,7 @@ impl Scene {
         imports(here, &released, &["Imported.", "(released 1, withdrawn 0)"]).await?;
         self.both_show("/feed/released", json!(2)).await?;
         let url = format!("http://localhost:{}", there.plain.port());
-        crowd::until_shown("the other node has the key", WITHIN, &url, one, |views| {
+        crowd::until_shown("the other node has the key", PATIENCE, &url, one, |views| {
             views.iter().any(|view| view.id == sitting && view.released)
         })
         .await?;
@@ -225,7 +224,7 @@ impl Scene {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_district_without_a_line_holds_a_whole_exam() -> anyhow::Result<()> {
-    let cluster = Cluster::start().await?;
+    let cluster = Cluster::builder().districts(&["mumbai", "pune"]).start().await?;
     let nodes = <[NodePlan; 2]>::try_from(cluster.nodes_of(DISTRICT))
         .ok()
         .context("two nodes")?;

@@ -26,7 +26,7 @@ use tests::{
 
 use package::QUESTIONS;
 
-const PER_DISTRICT: usize = 10;
+const CANDIDATES: usize = 50;
 
 /// One in so many items is left without a response.
 const LEFT_OUT: u32 = 12;
@@ -34,7 +34,7 @@ const LEFT_OUT: u32 = 12;
 #[tokio::test(flavor = "multi_thread")]
 async fn a_qti_package_is_sat_by_fifty_candidates_and_scored_as_its_rules_say() -> anyhow::Result<()> {
     let cluster = Cluster::start().await?;
-    let sign_ins = crowd::enrol(&cluster, PER_DISTRICT).await?;
+    let sign_ins = crowd::enrol(&cluster, CANDIDATES).await?;
     let file = cluster.path("package.zip");
     std::fs::write(&file, package::zip()?)?;
     let imported = cluster
@@ -47,7 +47,7 @@ async fn a_qti_package_is_sat_by_fifty_candidates_and_scored_as_its_rules_say() 
 
     let sat = sign_ins.iter().map(|sign_in| sit(&cluster, sign_in, sitting));
     let expected: BTreeMap<u64, Decimal> = futures::future::try_join_all(sat).await?.into_iter().collect();
-    ensure!(expected.len() == 5 * PER_DISTRICT, "{} sat", expected.len());
+    ensure!(expected.len() == CANDIDATES, "{} sat", expected.len());
     let different: BTreeSet<Decimal> = expected.values().copied().collect();
     ensure!(different.len() > 10, "only {} different totals", different.len());
 

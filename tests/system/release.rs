@@ -4,21 +4,22 @@
 use std::{collections::BTreeMap, time::Duration};
 
 use anyhow::Context;
-use daemon::{Clock, SystemClock};
+use jiff::Timestamp;
 use local::relay::Line;
 use protocol::ids::SittingId;
 use serde_json::Value;
 use tests::{
-    cluster::{Cluster, eventually},
+    cluster::{Cluster, PATIENCE, eventually},
     crowd::{self, SignIn},
     exam::Exam,
+    speed,
 };
 use tokio::time::Instant;
 
 /// Releases that are timed.
 const RUNS: usize = 8;
-/// What docs/guides/release.md promises. The fastest run is held to it: other work on the machine only ever adds time.
-const WITHIN: Duration = Duration::from_secs(2);
+/// What docs/guides/release.md promises. The median is held to it.
+const PROMISED: Duration = Duration::from_secs(2);
 
 /// Two officers, each with a file that holds their token.
 pub(crate) struct Officers {
@@ -99,10 +100,7 @@ async fn all_nodes(cluster: &Cluster, what: &str, count: usize) -> anyhow::Resul
         .map(|node| (node.name, format!("http://{}/status", node.operator)))
         .collect();
     while !missing.is_empty() {
-        anyhow::ensure!(
-            begun.elapsed() < Duration::from_mins(1),
-            "{missing:?} have no {count} {what}"
-        );
+        anyhow::ensure!(begun.elapsed() < PATIENCE, "{missing:?} have no {count} {what}");
         let mut still = BTreeMap::new();
         for (name, url) in missing {
             let status: Value = client.get(&url).send().await?.json().await?;
@@ -118,19 +116,17 @@ async fn all_nodes(cluster: &Cluster, what: &str, count: usize) -> anyhow::Resul
 
 fn figures(what: &str, mut times: Vec<Duration>) -> anyhow::Result<()> {
     times.sort_unstable();
-    let middle = times[times.len() / 2];
-    let worst = times[times.len() - 1];
-    println!(
-        "{what}: every node of 5 districts after {middle:?} (median), {worst:?} (worst of {}), the command's own start included",
-        times.len()
+    let (median, worst) = (times[times.len() / 2], times[times.len() - 1]);
+    println!("{what}: the worst of {} took {worst:?}", times.len());
+    let what = format!(
+        "{what}, the median until every node of 5 districts has it, the command's own start included"
     );
-    anyhow::ensure!(times[0] < WITHIN, "{what} took {times:?}");
-    Ok(())
+    speed::promised(&what, median, PROMISED)
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn two_officers_release_and_withdraw_within_two_seconds_everywhere() -> anyhow::Result<()> {
-    let cluster = Cluster::start().await?;
+    let cluster = Cluster::whole().start().await?;
     let sign_ins = crowd::enrol(&cluster, 1).await?;
     let officers = Officers::add(&cluster).await?;
     let mut papers = Vec::new();
@@ -160,7 +156,7 @@ async fn remembered(cluster: &Cluster) -> anyhow::Result<()> {
     let node = cluster.nodes_of("nashik").swap_remove(0);
     cluster.kill(&node.name).await?;
     cluster.start_again(&node.name).await?;
-    eventually("the node remembers", Duration::from_mins(1), || async {
+    eventually("the node remembers", PATIENCE, || async {
         let status = cluster
             .node_status(&node)
             .await
@@ -252,7 +248,7 @@ async fn version_gate(cluster: &Cluster) -> anyhow::Result<()> {
     let (_, sitting) = planned(cluster, RUNS, &["--node-min", "99.0.0"]).await?;
     let why = format!("sitting {sitting}: this program is");
     let begun = Instant::now();
-    eventually("node and centre say why", Duration::from_secs(20), || async {
+    eventually("node and centre say why", PATIENCE, || async {
         let node = cluster
             .node_status(&node)
             .await
@@ -316,52 +312,38 @@ async fn version_gate(cluster: &Cluster) -> anyhow::Result<()> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_scheduled_release_happens_once_at_its_time_though_the_leader_is_killed() -> anyhow::Result<()> {
-    let cluster = Cluster::start().await?;
+    let cluster = Cluster::builder()
+        .coordinators(3)
+        .districts(&["pune"])
+        .start()
+        .await?;
     crowd::enrol(&cluster, 1).await?;
     let officers = Officers::add(&cluster).await?;
     let (paper, _) = planned(&cluster, 0, &[]).await?;
     all_nodes(&cluster, "papers", 1).await?;
-    let at = since_1970()? + Duration::from_secs(25);
-    let at = jiff_text(at);
-    officers
-        .both(&cluster, &["paper", "schedule", &paper, "--at", &at.1])
-        .await?;
+    let due = schedule(&cluster, &officers, &paper).await?;
     let leader = cluster.leader().await?;
     cluster.kill(&leader).await?;
-    println!("{leader}, who led, is killed; the release is due at {}", at.1);
+    println!("{leader}, who led, is killed; the release is due at {due}");
     all_nodes(&cluster, "released", 1).await?;
-    let now = since_1970()?;
-    let late = now
-        .checked_sub(at.0)
-        .context("nothing was given out before its time")?;
-    println!("scheduled release: every node {late:?} after its time");
+    let late = Timestamp::now().duration_since(due);
+    assert!(
+        !late.is_negative(),
+        "the key was given out {late:#} before its time"
+    );
+    println!("scheduled release: every node {late:#} after its time");
     Ok(())
 }
 
-/// What the wall clock says, in whole milliseconds.
-fn since_1970() -> anyhow::Result<Duration> {
-    Ok(Duration::from_millis(u64::try_from(SystemClock.wall_ms())?))
-}
-
-/// A time since 1970 in whole seconds, and as people type it.
-fn jiff_text(since: Duration) -> (Duration, String) {
-    let seconds = since.as_secs();
-    let (days, rest) = (seconds / 86_400, seconds % 86_400);
-    // Civil date from days: the months counted from March, years of 146,097 days in 400.
-    let z = days + 719_468;
-    let era = z / 146_097;
-    let of_era = z % 146_097;
-    let year_of_era = (of_era - of_era / 1460 + of_era / 36_524 - of_era / 146_096) / 365;
-    let of_year = of_era - (365 * year_of_era + year_of_era / 4 - year_of_era / 100);
-    let month_from_march = (5 * of_year + 2) / 153;
-    let day = of_year - (153 * month_from_march + 2) / 5 + 1;
-    let month = if month_from_march < 10 {
-        month_from_march + 3
-    } else {
-        month_from_march - 9
-    };
-    let year = year_of_era + era * 400 + u64::from(month <= 2);
-    let (hour, minute, second) = (rest / 3600, rest / 60 % 60, rest % 60);
-    let text = format!("{year:04}-{month:02}-{day:02}T{hour:02}:{minute:02}:{second:02}Z");
-    (Duration::from_secs(seconds), text)
+/// Schedules the release as soon as this machine gets both approvals in before it is due.
+async fn schedule(cluster: &Cluster, officers: &Officers, paper: &str) -> anyhow::Result<Timestamp> {
+    for lead_seconds in [8, 30, 120] {
+        let due = Timestamp::from_second(Timestamp::now().as_second() + lead_seconds)?;
+        let words = ["paper", "schedule", paper, "--at", &due.to_string()];
+        match officers.both(cluster, &words).await {
+            Err(error) if error.to_string().contains("has passed") => {}
+            approved => return approved.map(|_| due),
+        }
+    }
+    anyhow::bail!("every time of release had passed")
 }

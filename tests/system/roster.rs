@@ -9,6 +9,7 @@ use serde_json::{Value, json};
 use tests::cluster::Cluster;
 use tokio::time::Instant;
 
+const DISTRICTS: [&str; 2] = ["pune", "nagpur"];
 const CANDIDATES: u32 = 40_000;
 /// Every so manieth row is bad.
 const BAD_EVERY: u32 = 100;
@@ -53,7 +54,7 @@ fn spreadsheet() -> anyhow::Result<(Vec<u8>, Vec<Bad>)> {
 }
 
 fn good(sheet: &mut Worksheet, row: u32) -> anyhow::Result<()> {
-    let (district, _) = local::plan::DISTRICTS[row as usize % local::plan::DISTRICTS.len()];
+    let district = DISTRICTS[row as usize % DISTRICTS.len()];
     sheet.write_number(row, 0, FIRST_NUMBER + row)?;
     sheet.write_string(row, 1, format!("सुनीता Patil {row}"))?;
     sheet.write_string(row, 2, format!("R-{row}"))?;
@@ -96,7 +97,7 @@ fn spoil(sheet: &mut Worksheet, row: u32) -> anyhow::Result<Bad> {
 #[tokio::test(flavor = "multi_thread")]
 async fn forty_thousand_candidates_are_imported_and_exactly_the_bad_rows_are_listed() -> anyhow::Result<()> {
     let (bytes, bad) = spreadsheet()?;
-    let cluster = Cluster::start().await?;
+    let cluster = Cluster::builder().districts(&DISTRICTS).start().await?;
     let file = cluster.file("state.xlsx", &bytes)?;
     let codes = cluster.path("codes.csv").to_string_lossy().into_owned();
 
@@ -132,7 +133,7 @@ async fn forty_thousand_candidates_are_imported_and_exactly_the_bad_rows_are_lis
     assert_eq!(registered(&cluster).await?, good);
 
     // One who has a code keeps it, and the message does not promise it in the new file.
-    let (old, new, district) = (FIRST_NUMBER + 1, FIRST_NUMBER - 1, local::plan::DISTRICTS[0].0);
+    let (old, new, district) = (FIRST_NUMBER + 1, FIRST_NUMBER - 1, DISTRICTS[0]);
     let later =
         format!("number,name,district\n{old},सुनीता Patil 1,{district}\n{new},Late Comer,{district}\n");
     let later = cluster.file("later.csv", later.as_bytes())?;

@@ -358,22 +358,18 @@ fn self_test(secrets: &Needles, key: &[u8; 32]) -> anyhow::Result<()> {
 
 async fn fetched_everywhere(cluster: &Cluster) -> anyhow::Result<()> {
     for node in cluster.plan.nodes() {
-        tests::cluster::eventually(
-            "the sealed paper is there",
-            std::time::Duration::from_mins(1),
-            || async {
-                let status = cluster
-                    .node_status(&node)
-                    .await
-                    .map_err(|error| error.to_string())?;
-                let is_there = status["feed"]["papers"] == 1 && status["feed"]["blobs_missing"] == 0;
-                if is_there {
-                    Ok(())
-                } else {
-                    Err(status["feed"].to_string())
-                }
-            },
-        )
+        tests::cluster::eventually("the sealed paper is there", tests::cluster::PATIENCE, || async {
+            let status = cluster
+                .node_status(&node)
+                .await
+                .map_err(|error| error.to_string())?;
+            let is_there = status["feed"]["papers"] == 1 && status["feed"]["blobs_missing"] == 0;
+            if is_there {
+                Ok(())
+            } else {
+                Err(status["feed"].to_string())
+            }
+        })
         .await?;
     }
     Ok(())

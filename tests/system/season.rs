@@ -12,7 +12,7 @@ use protocol::ids::SittingId;
 use rand::{Rng, SeedableRng, rngs::StdRng, seq::IndexedRandom};
 use serde_json::Value;
 use tests::{
-    cluster::{Cluster, PATIENT_PEERS, eventually, until},
+    cluster::{Cluster, PATIENCE, PATIENT_PEERS, eventually, until},
     crowd::{self, RETRY_LIMIT, SignIn},
     exam::Exam,
     oracle,
@@ -25,8 +25,6 @@ use rosters::{is_registered_as, whatever_is_imported};
 const MINUTE_MS: i64 = 60_000;
 /// Rosters that are imported at random.
 const ROUNDS: usize = 20;
-/// Within this time a node has heard of a roster and acted on it.
-const HEARD_WITHIN: Duration = Duration::from_mins(1);
 
 /// A line of the office's roster.
 #[derive(Debug, Clone, PartialEq)]
@@ -205,7 +203,7 @@ impl Sitter {
                 })
         };
         let what = format!("candidate {} gets {minutes} minutes", self.number());
-        eventually(&what, HEARD_WITHIN, || async { ends().await.map(drop) }).await?;
+        eventually(&what, PATIENCE, || async { ends().await.map(drop) }).await?;
         self.deadline = ends().await.map_err(anyhow::Error::msg)?;
         Ok(())
     }
@@ -328,7 +326,7 @@ async fn who_has_handed_in_moves(
             Err(format!("{views:?}"))
         }
     };
-    eventually("Nagpur knows who moved there", HEARD_WITHIN, known).await?;
+    eventually("Nagpur knows who moved there", PATIENCE, known).await?;
     let views = until("Mumbai knows it too", async || {
         let views = sitter.client.sittings().await?;
         ensure!(
@@ -349,12 +347,16 @@ async fn who_has_handed_in_moves(
 
 #[tokio::test(flavor = "multi_thread")]
 async fn no_roster_takes_an_exam_a_minute_or_an_answer_from_who_sits() -> anyhow::Result<()> {
-    let cluster = Cluster::start_with(&["--empty"], &PATIENT_PEERS).await?;
+    let cluster = Cluster::builder()
+        .districts(&["mumbai", "pune", "nagpur"])
+        .settings(&PATIENT_PEERS)
+        .start()
+        .await?;
     let exam = Exam::made(3);
     let mut entries: Vec<Entry> = (100_001..=100_008).map(entry).collect();
     entries[0].extra_minutes = 30;
     // Somebody in each district, so that its nodes can be waited for.
-    let others = ["pune", "nagpur", "nashik", "aurangabad"];
+    let others = ["pune", "nagpur"];
     entries.extend((200_001..).zip(others).map(|(number, district)| Entry {
         district,
         ..entry(number)

@@ -10,7 +10,7 @@ async fn a_system_goes_on_with_what_is_there_wherever_it_lies() -> anyhow::Resul
     let proxy = std::net::TcpListener::bind("127.0.0.1:0")?;
     let address = format!("http://{}", proxy.local_addr()?);
     let settings = [("HTTP_PROXY", &*address), ("NO_PROXY", "")];
-    let mut cluster = Cluster::start_with(&["--empty"], &settings).await?;
+    let mut cluster = Cluster::whole().settings(&settings).start().await?;
     for officer in ["asha", "vikram"] {
         let added = cluster.local(&["ctl", "officer", "add", officer]).await?;
         cluster.file(officer, added.stdout)?;

@@ -5,23 +5,20 @@ use std::{sync::Arc, time::Duration};
 use local::relay::Line;
 use serde_json::Value;
 use tests::{
-    cluster::{Cluster, eventually},
+    cluster::{Cluster, PATIENCE, eventually},
     crowd::{self, Pace, Progress, SignIn},
     exam::Exam,
 };
 
 #[tokio::test(flavor = "multi_thread")]
 async fn both_status_commands_show_each_district_and_a_cut_line() -> anyhow::Result<()> {
-    let cluster = Cluster::start().await?;
+    let cluster = Cluster::builder().districts(&["mumbai", "pune"]).start().await?;
     let exam = Arc::new(Exam::made(6));
     let sign_ins = crowd::enrol(&cluster, 2).await?;
     let sitting = crowd::open_sitting(&cluster, &exam, "60m").await?;
     crowd::wait_until_startable(&cluster, &sign_ins, sitting).await?;
     cluster.wan("pune", Line::Cut).await?;
-    for sign_in in sign_ins
-        .iter()
-        .filter(|one| ["pune", "mumbai"].contains(&one.district.as_str()))
-    {
+    for sign_in in &sign_ins {
         sit(&cluster, sign_in, sitting, &exam).await?;
     }
     centre_shows(
@@ -74,7 +71,7 @@ async fn centre_shows(
     what: &str,
     is_shown: impl Fn(&Value) -> bool,
 ) -> anyhow::Result<()> {
-    eventually(&format!("{name}: {what}"), Duration::from_mins(1), || async {
+    eventually(&format!("{name}: {what}"), PATIENCE, || async {
         let status = cluster
             .ctl(&["status"])
             .await
@@ -94,7 +91,7 @@ async fn centre_shows(
 }
 
 async fn node_says_what_waits(cluster: &Cluster) -> anyhow::Result<()> {
-    eventually("Pune's node says what waits", Duration::from_secs(30), || async {
+    eventually("Pune's node says what waits", PATIENCE, || async {
         let node = cluster.nodes_of("pune").remove(0);
         let status = cluster
             .node_status(&node)
@@ -110,7 +107,7 @@ async fn node_says_what_waits(cluster: &Cluster) -> anyhow::Result<()> {
 
 async fn table_names_everything(cluster: &Cluster) -> anyhow::Result<()> {
     let table = String::from_utf8(cluster.local(&["status"]).await?.stdout)?;
-    for word in ["pune-1", "mumbai-2", "aurangabad", "cut", "coordinator-3"] {
+    for word in ["pune-1", "mumbai-2", "cut", "coordinator-1"] {
         assert!(table.contains(word), "no {word} in:\n{table}");
     }
     Ok(())

@@ -1,14 +1,14 @@
 //! A node that is ended again and again, by a bad power line or by a person: each time a new life of its log begins. It starts as on the
 //! first day, and takes no more memory. `PARIKSHA_STOPS=1000` for a long run.
 
-use std::{path::Path, time::Duration};
+use std::path::Path;
 
 use anyhow::{Context, ensure};
 use local::teacher::{Given, any_response, submission_id};
 use protocol::ids::SittingId;
 use rand::{SeedableRng, rngs::StdRng};
 use tests::{
-    cluster::{Cluster, eventually},
+    cluster::{Cluster, PATIENCE, eventually},
     crowd::{self, Memories, RETRY_LIMIT, SignIn},
     exam::Exam,
     process,
@@ -59,7 +59,7 @@ pub(super) async fn ends_a_node(
         cluster.kill(NODE).await?;
         let begun = Instant::now();
         cluster.start_again(NODE).await?;
-        eventually("the node is up", Duration::from_mins(1), || async {
+        eventually("the node is up", PATIENCE, || async {
             cluster
                 .node_status(&node)
                 .await

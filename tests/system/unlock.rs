@@ -1,12 +1,12 @@
 //! A paper opened by officers' shares in a district that the centre cannot reach.
 
-use std::{process::Output, time::Duration};
+use std::process::Output;
 
 use anyhow::Context;
 use local::{plan::NodePlan, relay::Line};
 use tests::{
     binary::pariksha,
-    cluster::{Cluster, eventually},
+    cluster::{Cluster, PATIENCE, eventually},
     crowd::{self, SignIn},
     exam::Exam,
 };
@@ -82,24 +82,20 @@ pub(crate) async fn deal(
 
 /// Everything that an unlocking needs is at the node.
 async fn sealed_paper_is_at(cluster: &Cluster, node: &NodePlan) -> anyhow::Result<()> {
-    eventually(
-        "paper and check value are there",
-        Duration::from_secs(30),
-        || async {
-            let status = cluster
-                .node_status(node)
-                .await
-                .map_err(|error| error.to_string())?;
-            let is_there = status["feed"]["papers"] == 1
-                && status["feed"]["blobs_missing"] == 0
-                && status["candidates"]["known"] == 1;
-            if is_there {
-                Ok(())
-            } else {
-                Err(status["feed"].to_string())
-            }
-        },
-    )
+    eventually("paper and check value are there", PATIENCE, || async {
+        let status = cluster
+            .node_status(node)
+            .await
+            .map_err(|error| error.to_string())?;
+        let is_there = status["feed"]["papers"] == 1
+            && status["feed"]["blobs_missing"] == 0
+            && status["candidates"]["known"] == 1;
+        if is_there {
+            Ok(())
+        } else {
+            Err(status["feed"].to_string())
+        }
+    })
     .await
 }
 
@@ -148,7 +144,7 @@ async fn right_shares_open(node: &NodePlan, shares: &[String]) -> anyhow::Result
 async fn remembered(cluster: &Cluster, node: &NodePlan) -> anyhow::Result<()> {
     cluster.kill(&node.name).await?;
     cluster.start_again(&node.name).await?;
-    eventually("the node remembers", Duration::from_mins(1), || async {
+    eventually("the node remembers", PATIENCE, || async {
         let status = cluster
             .node_status(node)
             .await
@@ -183,28 +179,24 @@ async fn candidate_reads_the_paper(node: &NodePlan, sign_ins: &[SignIn]) -> anyh
 
 /// The centre has an alarm that names the officers.
 async fn centre_learns_who_opened_it(cluster: &Cluster) -> anyhow::Result<()> {
-    eventually(
-        "the centre learns who opened it",
-        Duration::from_mins(1),
-        || async {
-            let status = cluster
-                .ctl(&["status"])
-                .await
-                .map_err(|error| error.to_string())?;
-            let alarms = status["alarms"].to_string();
-            if alarms.contains("paper 1v1 was opened at this node by the shares of officers 1, 3") {
-                Ok(())
-            } else {
-                Err(alarms)
-            }
-        },
-    )
+    eventually("the centre learns who opened it", PATIENCE, || async {
+        let status = cluster
+            .ctl(&["status"])
+            .await
+            .map_err(|error| error.to_string())?;
+        let alarms = status["alarms"].to_string();
+        if alarms.contains("paper 1v1 was opened at this node by the shares of officers 1, 3") {
+            Ok(())
+        } else {
+            Err(alarms)
+        }
+    })
     .await
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn enough_officers_open_a_paper_at_a_node_without_the_centre() -> anyhow::Result<()> {
-    let cluster = Cluster::start().await?;
+    let cluster = Cluster::builder().districts(&["nashik"]).start().await?;
     let officers = Officers::add(&cluster).await?;
     planned(&cluster).await?;
     let shares = deal(&cluster, &officers, "shares").await?;

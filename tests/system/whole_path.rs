@@ -28,7 +28,7 @@ async fn whole_path() -> anyhow::Result<()> {
         .and_then(|text| text.parse().ok())
         .unwrap_or_else(rand::random);
     println!("seed {seed} (PARIKSHA_SEED={seed} repeats the candidates' choices)");
-    let cluster = Cluster::start().await?;
+    let cluster = Cluster::whole().start().await?;
     let exam = Arc::new(Exam::of_real_items(ITEMS)?);
     let sign_ins = crowd::enrol(&cluster, PER_DISTRICT).await?;
     let sitting = crowd::open_sitting(&cluster, &exam, "90m").await?;

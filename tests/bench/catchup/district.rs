@@ -47,7 +47,7 @@ pub(crate) struct District {
 
 impl District {
     pub(crate) async fn start(candidates: u32, items: usize) -> Result<Self> {
-        let cluster = Cluster::start().await?;
+        let cluster = Cluster::whole().start().await?;
         let whole = local::sample::roster(candidates as usize);
         let wanted = |(number, line): &(usize, &str)| *number == 0 || line.contains(&format!(",{NAME},"));
         let lines: Vec<&str> = whole

@@ -96,15 +96,18 @@ async fn full_disks_of_the_centre() -> anyhow::Result<()> {
     let mounted_on = tempfile::Builder::new().prefix("pariksha-disk-").tempdir()?;
     let disk = Disk::mount(mounted_on.path())
         .context("the disk cannot be mounted (root and /dev/fuse are needed)")?;
-    let cluster = Cluster::start_prepared(&["--empty"], &SETTINGS, |data| {
-        for index in 1..=3 {
-            let name = format!("coordinator-{index}");
-            fs::create_dir(mounted_on.path().join(&name))?;
-            std::os::unix::fs::symlink(mounted_on.path().join(&name), data.join(&name))?;
-        }
-        Ok(())
-    })
-    .await?;
+    let cluster = Cluster::whole()
+        .settings(&SETTINGS)
+        .prepare(|data| {
+            for index in 1..=3 {
+                let name = format!("coordinator-{index}");
+                fs::create_dir(mounted_on.path().join(&name))?;
+                std::os::unix::fs::symlink(mounted_on.path().join(&name), data.join(&name))?;
+            }
+            Ok(())
+        })
+        .start()
+        .await?;
     let exam = Arc::new(Exam::made(12));
     let sign_ins = crowd::enrol(&cluster, 2).await?;
     let sitting = crowd::open_sitting(&cluster, &exam, "60m").await?;

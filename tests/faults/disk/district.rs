@@ -64,10 +64,11 @@ impl District {
         let mounted_on = tempfile::Builder::new().prefix("pariksha-disk-").tempdir()?;
         let disk = Disk::mount(mounted_on.path())
             .context("the disk cannot be mounted (root and /dev/fuse are needed)")?;
-        let cluster = Cluster::start_prepared(&["--empty"], settings, |data| {
-            Ok(std::os::unix::fs::symlink(mounted_on.path(), data.join(NODE))?)
-        })
-        .await?;
+        let cluster = Cluster::whole()
+            .settings(settings)
+            .prepare(|data| Ok(std::os::unix::fs::symlink(mounted_on.path(), data.join(NODE))?))
+            .start()
+            .await?;
         let exam = Arc::new(Exam::of_real_items(ITEMS)?);
         let sign_ins = crowd::enrol(&cluster, CANDIDATES).await?;
         let sitting = crowd::open_sitting(&cluster, &exam, "90m").await?;

@@ -57,7 +57,7 @@ struct Drained {
 async fn a_backlog_goes_through_every_slow_line_once() -> anyhow::Result<()> {
     let seed = seed("slow_lines");
     let rates = [("PARIKSHA_NODE_HTTP__RATES__SIGN_IN_PER_ADDRESS", "100000")];
-    let cluster = Cluster::start_with(&["--empty"], &rates).await?;
+    let cluster = Cluster::whole().settings(&rates).start().await?;
     let sign_ins = crowd::enrol_roster(&cluster, roster()).await?;
     let paper = crowd::import_paper(&cluster, "paper.csv", &paper()).await?;
     let sitting = crowd::open_paper(&cluster, &paper, "120m").await?;

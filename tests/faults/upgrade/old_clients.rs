@@ -28,7 +28,7 @@ async fn old_nodes_and_the_old_token_work_beside_the_new_centre() -> Result<()> 
     let Some(released) = unpack("cc40ab1", folder.path()).await? else {
         return Ok(());
     };
-    let cluster = &Cluster::start_of(&released, &["--empty"], &[], |_| Ok(())).await?;
+    let cluster = &Cluster::whole().program(&released).start().await?;
     let (new, mut machines) = (
         Cluster::running_in(&cluster.plan.data).await?,
         Machines {

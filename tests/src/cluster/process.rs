@@ -10,7 +10,7 @@ use std::{
 use anyhow::{Context, bail};
 use local::{
     control::{self, Answer, Command as Control},
-    plan::Plan,
+    plan::{Plan, Topology},
 };
 use tokio::time::Instant;
 
@@ -52,12 +52,24 @@ pub(super) fn spawn(
         .arg("--data")
         .arg(&plan.data)
         .args(arguments)
+        .args(topology_flags(&plan.topology))
         .envs(settings.iter().map(|(key, value)| (key, value)))
         .stdin(Stdio::null())
         .stdout(words.try_clone()?)
         .stderr(words)
         .spawn()
         .context("the program under test cannot be started")
+}
+
+/// None for the whole cluster, so that older programs start too.
+fn topology_flags(topology: &Topology) -> Vec<String> {
+    if *topology == Topology::default() {
+        return Vec::new();
+    }
+    vec![
+        format!("--coordinators={}", topology.coordinators),
+        format!("--districts={}", topology.districts.join(",")),
+    ]
 }
 
 pub(super) async fn wait_until_up(child: &mut Child, plan: &Plan) -> anyhow::Result<()> {

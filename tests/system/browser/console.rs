@@ -10,7 +10,7 @@ async fn run(script: &str) -> Result<()> {
     if !super::is_ready() {
         return Ok(());
     }
-    let cluster = Cluster::start_with(&[], &[]).await?;
+    let cluster = Cluster::whole().sample().start().await?;
     let ran = tokio::process::Command::new("node")
         .args(["--test-reporter=spec", script])
         .current_dir(workspace().join("tests/browser/console"))

@@ -81,7 +81,7 @@ impl Hall {
 
     /// The same, in one district or in "all". A script may plan exams of its own in the others.
     pub(super) async fn open_in(district: &str, per_district: usize, duration: &str) -> anyhow::Result<Self> {
-        let cluster = Cluster::start().await?;
+        let cluster = Cluster::whole().start().await?;
         let mut sign_ins = crowd::enrol(&cluster, per_district + 1).await?;
         sign_ins.retain(|one| district == "all" || one.district == district);
         let paper = cluster.file("paper.csv", paper()?)?;

@@ -1,13 +1,13 @@
 //! A paper whose order is part of its meaning, from its file to the candidates; and the sealed paper read again.
 
-use std::{fmt::Write as _, time::Duration};
+use std::fmt::Write as _;
 
 use anyhow::{Context, ensure};
 use local::teacher::SittingView;
 use protocol::ids::SittingId;
 use serde_json::{Value, json};
 use tests::{
-    cluster::Cluster,
+    cluster::{Cluster, PATIENCE},
     crowd::{self, Plan, SignIn},
 };
 
@@ -15,7 +15,6 @@ use super::run;
 
 const DISTRICT: &str = "pune";
 const QUESTIONS: usize = 8;
-const WITHIN: Duration = Duration::from_mins(1);
 
 /// Candidates at both nodes of a district see questions and options as the file has them. Before that, the sealed paper is the file,
 /// and nobody reads it.
@@ -89,5 +88,5 @@ pub(super) async fn until_startable(
 ) -> anyhow::Result<()> {
     let url = &crowd::addresses(cluster, sign_in)[0];
     let is_there = |views: &[SittingView]| views.iter().any(|view| view.id == sitting && view.released);
-    crowd::until_shown("the sitting can be started", WITHIN, url, sign_in, is_there).await
+    crowd::until_shown("the sitting can be started", PATIENCE, url, sign_in, is_there).await
 }

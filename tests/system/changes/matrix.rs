@@ -45,7 +45,7 @@ struct Case {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn every_node_has_the_deadline_that_the_preview_said() -> Result<()> {
-    let mut cluster = Cluster::start().await?;
+    let mut cluster = Cluster::builder().districts(&DISTRICTS).start().await?;
     let mut cases = plan(&cluster).await?;
     oracle::all_is_delivered(&cluster).await?;
     let backup = care::backup(&cluster).await?;

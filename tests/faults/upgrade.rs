@@ -4,7 +4,7 @@ mod old_clients;
 
 use std::{
     collections::BTreeMap,
-    path::{Path, PathBuf},
+    path::Path,
     process::Stdio,
     sync::{Arc, atomic::Ordering},
     time::Duration,
@@ -13,7 +13,7 @@ use std::{
 use anyhow::{Context, ensure};
 use rustix::process::{Pid, Signal, kill_process};
 use tests::{
-    binary::{pariksha, workspace},
+    binary::{Release, pariksha},
     cluster::{Cluster, eventually},
     crowd::{self, Plan},
     exam::Exam,
@@ -167,29 +167,10 @@ async fn needs_wait_for_an_old_node(mut machines: Machines<'_>, released: &Path)
     says("needs", "scribe").await
 }
 
-/// A released program, where it is at hand.
-async fn unpack(version: &str, folder: &Path) -> anyhow::Result<Option<PathBuf>> {
-    let packed = workspace().join(format!("../shared/released/{version}/pariksha.zst"));
-    if !packed.exists() || !cfg!(target_arch = "x86_64") {
-        println!("NOTICE: skipped: the program of {version} is not here, or not for this machine");
-        return Ok(None);
-    }
-    let released = folder.join("pariksha");
-    let unpacked = Command::new("zstd")
-        .arg("-dq")
-        .arg(packed)
-        .arg("-o")
-        .arg(&released)
-        .status();
-    ensure!(unpacked.await.context("zstd")?.success());
-    std::fs::set_permissions(&released, std::os::unix::fs::PermissionsExt::from_mode(0o700))?;
-    Ok(Some(released))
-}
-
 #[tokio::test(flavor = "multi_thread")]
 async fn rolling_upgrade() -> anyhow::Result<()> {
     let folder = tempfile::tempdir()?;
-    let Some(released) = unpack("13700c9", folder.path()).await? else {
+    let Some(released) = Release::Format1.unpack(folder.path())? else {
         return Ok(());
     };
     let (mut campaign, later) = begin(&released).await?;

@@ -1,6 +1,6 @@
 // docs/operating/upgrade.md: from the programs of released versions to today's packages, on machines of their own.
 import assert from "node:assert/strict";
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 
 import { Board } from "./exams.mjs";
 import { fromGuide, skipPage } from "./guide.mjs";
@@ -8,8 +8,10 @@ import { Machine } from "./machine.mjs";
 import { enter } from "./outside.mjs";
 import { WORK, eventually, sh } from "./shell.mjs";
 
-/** The last released program, and one from before there were packages. */
-const [PACKAGED, BY_HAND] = ["cc40ab1", "13700c9"].map((release) => `../shared/released/${release}/pariksha.zst`);
+const RELEASES = JSON.parse(readFileSync("tests/fixtures/releases.json", "utf8"));
+
+/** A packaged program whose upgrade must be finished, and one from before there were packages. */
+const [PACKAGED, BY_HAND] = [RELEASES.format_2, RELEASES.format_1].map((release) => `../shared/released/${release}/pariksha.zst`);
 
 const OLD = "0.1.0";
 const NEW = await sh(`dpkg-deb --field ${WORK}/this/parikshactl_*.deb Version`);
@@ -31,6 +33,7 @@ const runs = async (machine) => (await machine.do(`sudo /proc/${await machine.se
 const unpack = (program, machine) => sh(`zstd -qdc ${program} | install /dev/stdin ${machine.root}/opt/released`);
 
 function skip(program) {
+  assert.equal(process.env.CI, undefined, `CI is set, so ${program} must be there`);
   skipPage("upgrade.md");
   return { skipped: `${program} is not there` };
 }

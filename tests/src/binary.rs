@@ -1,10 +1,15 @@
 //! The programs under test: built by cargo in the profile of the running test, so that `cargo test -p pariksha-tests` alone is enough.
 
 use std::{
-    path::PathBuf,
+    collections::BTreeMap,
+    fs,
+    os::unix::fs::PermissionsExt,
+    path::{Path, PathBuf},
     process::{Command, Stdio},
     sync::OnceLock,
 };
+
+use anyhow::{Context, ensure};
 
 static BINARY: OnceLock<PathBuf> = OnceLock::new();
 static CARDS: OnceLock<PathBuf> = OnceLock::new();
@@ -66,8 +71,43 @@ pub fn workspace() -> PathBuf {
         .to_owned()
 }
 
-/// The shared data beside the checkout, when it is there.
-pub fn shared_data(folder: &str) -> Option<PathBuf> {
-    let path = workspace().parent()?.join("shared/data").join(folder);
-    path.is_dir().then_some(path)
+/// A released version. `tests/fixtures/releases.json` names its folder in `../shared/released`.
+#[derive(Clone, Copy, Debug)]
+pub enum Release {
+    /// Stores format 1, and is older than the packages.
+    Format1,
+    /// Stores format 2, and knows no accounts.
+    Format2,
+    /// The version that users upgrade from.
+    Newest,
+}
+
+impl Release {
+    /// Unpacks its `pariksha` into `folder`. `None`, with a notice, where [`fixtures::shared`] skips or the processor is no x86-64.
+    pub fn unpack(self, folder: &Path) -> anyhow::Result<Option<PathBuf>> {
+        if !cfg!(target_arch = "x86_64") {
+            eprintln!("NOTICE: skipped, because the released programs are for x86-64");
+            return Ok(None);
+        }
+        let names: BTreeMap<&str, &str> = serde_json::from_str(include_str!("../fixtures/releases.json"))?;
+        let name = names[match self {
+            Self::Format1 => "format_1",
+            Self::Format2 => "format_2",
+            Self::Newest => "newest",
+        }];
+        let Some(packed) = fixtures::shared(&format!("released/{name}/pariksha.zst")) else {
+            return Ok(None);
+        };
+        let program = folder.join("pariksha");
+        let unpacked = Command::new("zstd")
+            .arg("-dq")
+            .arg(packed)
+            .arg("-o")
+            .arg(&program)
+            .status();
+        ensure!(unpacked.context("zstd")?.success(), "{name} cannot be unpacked");
+        // zstd copies the mode of the packed file, which need not be executable.
+        fs::set_permissions(&program, fs::Permissions::from_mode(0o700))?;
+        Ok(Some(program))
+    }
 }

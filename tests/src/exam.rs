@@ -11,8 +11,6 @@ use protocol::{
 };
 use rust_decimal::Decimal;
 
-use crate::binary::shared_data;
-
 /// A paper as CSV, with what the test knows of it.
 pub struct Exam {
     /// What `parikshactl paper import` takes.
@@ -38,10 +36,9 @@ pub struct Known {
 impl Exam {
     /// A paper of `count` multiple-choice items: real ones, or made ones with a notice.
     pub fn of_real_items(count: usize) -> anyhow::Result<Self> {
-        if let Some(folder) = shared_data("mcq-mmlu") {
+        if let Some(folder) = fixtures::shared("data/mcq-mmlu") {
             return Self::from_mmlu(&folder, count);
         }
-        eprintln!("NOTICE: shared/data/mcq-mmlu is absent: the paper is made of the test's own items");
         Ok(Self::made(count))
     }
 

@@ -2,14 +2,12 @@
 
 mod lab;
 
-use std::{fs, os::unix::fs::PermissionsExt, path::PathBuf};
+use std::path::PathBuf;
 
 use anyhow::{Context, ensure};
-use tests::binary::{pariksha, workspace};
+use tests::binary::{Release, pariksha};
 
 use self::lab::{Lab, Machine};
-
-const RELEASED: &str = "../shared/released/cc40ab1/pariksha.zst";
 
 const DOCTOR: &str = "as-node doctor";
 const STATUS: &str = "as-node status --json";
@@ -312,23 +310,13 @@ async fn nodes_work_in_real_offices() -> anyhow::Result<()> {
 /// Two coordinators, so that nothing is decided unless the released one has it too.
 #[tokio::test(flavor = "multi_thread")]
 async fn private_addresses_are_shared_once_the_upgrade_is_finished() -> anyhow::Result<()> {
-    let packed = workspace().join(RELEASED);
-    if !packed.exists() || !cfg!(target_arch = "x86_64") {
-        println!("NOTICE: skipped: {RELEASED} is not here, or not for this machine");
-        return Ok(());
-    }
     let Some(lab) = Lab::open().await? else {
         return Ok(());
     };
-    let (released, mut second) = (lab.folder.path().join("released"), lab.machine("second").await?);
-    second
-        .sh(&format!(
-            "zstd -dq '{}' -o '{}'",
-            packed.display(),
-            released.display()
-        ))
-        .await?;
-    fs::set_permissions(&released, fs::Permissions::from_mode(0o700))?;
+    let Some(released) = Release::Format2.unpack(lab.folder.path())? else {
+        return Ok(());
+    };
+    let mut second = lab.machine("second").await?;
     let mut centre = Centre::found(&lab, released).await?;
     lab.plug(&second, "wan", "203.0.113.9/24").await?;
     let join = format!(

@@ -63,8 +63,6 @@ mod questions;
 mod raw_text;
 mod section_names;
 mod section_numbers;
-#[cfg(test)]
-mod shared_data;
 pub mod spreadsheet;
 mod table;
 mod tex;

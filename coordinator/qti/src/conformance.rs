@@ -260,5 +260,3 @@ fn is_scalar(scalar: &Scalar, expected: &Json) -> bool {
 
 #[cfg(test)]
 mod tests;
-#[cfg(test)]
-pub(crate) use tests::shared;

@@ -5,14 +5,14 @@ use std::{collections::BTreeMap, sync::Arc};
 use anyhow::{Context, Result, ensure};
 use serde_json::Value;
 use tests::{
-    binary::pariksha,
+    binary::{Release, pariksha},
     cluster::Cluster,
     crowd::{self, Plan},
     exam::Exam,
     oracle,
 };
 
-use super::{LIMIT, Machines, TURNS, unpack};
+use super::{LIMIT, Machines, TURNS};
 use crate::campaign::BRISK;
 
 /// What the old program is given after the exam, beside all that the exam and its oracle needed. `@` is the cluster's directory.
@@ -25,7 +25,7 @@ const OLD_COMMANDS: &str = "status; district add Latur; district list; node list
 #[tokio::test(flavor = "multi_thread")]
 async fn old_nodes_and_the_old_token_work_beside_the_new_centre() -> Result<()> {
     let folder = tempfile::tempdir()?;
-    let Some(released) = unpack("cc40ab1", folder.path()).await? else {
+    let Some(released) = Release::Format2.unpack(folder.path())? else {
         return Ok(());
     };
     let cluster = &Cluster::whole().program(&released).start().await?;

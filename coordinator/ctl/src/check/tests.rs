@@ -1,6 +1,6 @@
 //! On real files: good ones, hostile ones, and folders of other people's questions.
 
-use std::{collections::BTreeMap, fs, io::Write, path::PathBuf};
+use std::{collections::BTreeMap, fs, io::Write};
 
 use super::*;
 use crate::exit_code;
@@ -216,7 +216,9 @@ fn a_bank_passes_when_each_of_its_files_can_be_imported() {
 
 #[test]
 fn no_sample_file_passes_the_check_and_is_refused_by_the_import() {
-    let Some(shared) = shared_data() else { return };
+    let Some(shared) = fixtures::shared("data") else {
+        return;
+    };
     let mut passed = 0;
     for entry in entries(&shared).unwrap() {
         let checked = check_path(&entry.path);
@@ -226,17 +228,6 @@ fn no_sample_file_passes_the_check_and_is_refused_by_the_import() {
         }
     }
     assert!(passed > 100, "{passed}");
-}
-
-fn shared_data() -> Option<PathBuf> {
-    let above = Path::new(env!("CARGO_MANIFEST_DIR")).ancestors();
-    let shared = above
-        .map(|above| above.join("shared/data"))
-        .find(|path| path.is_dir());
-    if shared.is_none() {
-        println!("skipped: the folder shared/data is not there");
-    }
-    shared
 }
 
 #[test]
@@ -336,7 +327,9 @@ fn hostile_files_are_refused_by_name() {
 
 #[test]
 fn every_file_of_other_peoples_questions_is_imported_or_refused_by_name() {
-    let Some(shared) = shared_data() else { return };
+    let Some(shared) = fixtures::shared("data") else {
+        return;
+    };
     let mut counts: BTreeMap<String, [usize; 4]> = BTreeMap::new();
     for file in check_path(&shared).files {
         let below = file.path.strip_prefix(&shared).unwrap();

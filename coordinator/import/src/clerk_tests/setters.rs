@@ -10,7 +10,6 @@ use crate::{
     paper::{Source, read},
     report::files::{Siblings, check},
     roster::candidates,
-    shared_data::upward,
 };
 
 const RIVERS: &str = "Which river passes Nashik? [Tapi / Godavari / Mula / Bhima] = Godavari\n";
@@ -104,8 +103,7 @@ fn passes_check(name: &str, bytes: &[u8]) -> bool {
 
 #[test]
 fn every_file_of_paper_setters_is_read_as_meant_or_refused_by_name() {
-    let Some(folder) = upward("shared/data/setter-files") else {
-        println!("skipped: the folder shared/data/setter-files is not there");
+    let Some(folder) = fixtures::shared("data/setter-files") else {
         return;
     };
     let mut wrong = Vec::new();

@@ -3,12 +3,10 @@
 use protocol::paper::{Choice, ItemKind};
 
 use super::*;
-use crate::shared_data::upward;
 
 #[test]
 fn real_files_without_a_header_are_imported() {
-    let Some(folder) = upward("shared/data/mcq-mmlu") else {
-        println!("skipped: the folder shared/data/mcq-mmlu is not there");
+    let Some(folder) = fixtures::shared("data/mcq-mmlu") else {
         return;
     };
     let (mut files, mut items, mut warnings) = (0, 0, 0);
@@ -38,7 +36,7 @@ fn real_files_without_a_header_are_imported() {
 
 #[test]
 fn the_local_systems_sample_paper_is_whole_in_three_languages() {
-    let path = upward("deploy/local/sample").unwrap().join("paper.csv");
+    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../deploy/local/sample/paper.csv");
     let imported = paper(&std::fs::read(path).unwrap(), "Sample").unwrap_or_else(|errors| panic!("{errors}"));
     let Imported { paper, key, warnings } = imported;
     assert_eq!(warnings, []);

@@ -3,15 +3,11 @@
 use serde_json::{Value, json};
 
 use super::*;
-use crate::{
-    draft::{DraftOption, Fraction, NumberRange},
-    shared_data::upward,
-};
+use crate::draft::{DraftOption, Fraction, NumberRange};
 
 #[test]
 fn every_file_means_what_its_expected_parse_says() {
-    let Some(folder) = upward("shared/data/gift-pegjs") else {
-        println!("skipped: the folder shared/data/gift-pegjs is not there");
+    let Some(folder) = fixtures::shared("data/gift-pegjs") else {
         return;
     };
     let mut equal = 0;

@@ -7,7 +7,6 @@ use protocol::paper::{ItemKind, PaperOrder};
 use zip::{ZipWriter, write::SimpleFileOptions};
 
 use super::*;
-use crate::shared_data::upward;
 
 const PNG: &[u8] = b"\x89PNG\r\n\x1a\nrest";
 
@@ -294,8 +293,7 @@ fn the_shared_packages_become_papers_or_say_by_name_why_not() {
         ("qti2-packages-pie-qti/math-assessment", 4),
         ("qti3-items-pie-qti", 4),
     ] {
-        let Some(folder) = upward(&format!("shared/data/{place}")) else {
-            println!("NOTICE: the folder shared/data/{place} is not there: it was not imported");
+        let Some(folder) = fixtures::shared(&format!("data/{place}")) else {
             continue;
         };
         let entries = std::fs::read_dir(folder)
@@ -320,7 +318,7 @@ fn the_shared_packages_become_papers_or_say_by_name_why_not() {
         let bytes = imported.key.to_bytes().unwrap();
         assert!(AnswerKey::from_bytes(&bytes).unwrap() == imported.key, "{place}");
     }
-    let Some(zip) = upward("shared/data/qti21-qtiworks/packages") else {
+    let Some(zip) = fixtures::shared("data/qti21-qtiworks/packages") else {
         return;
     };
     let bytes = std::fs::read(zip.join("WebDeveloperTest1.zip")).unwrap();

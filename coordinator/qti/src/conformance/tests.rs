@@ -1,6 +1,6 @@
 //! The shared cases of other makers, and the shared files; and how a case that differs is told.
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use super::*;
 
@@ -57,21 +57,9 @@ fn a_case_that_its_authors_expect_to_fail_is_skipped() {
     assert_eq!(refused[0].verdict, Verdict::Failed);
 }
 
-/// The shared data of this project: named by the environment, or beside the checkout.
-pub(crate) fn shared(folder: &str) -> Option<PathBuf> {
-    if let Some(data) = std::env::var_os("PARIKSHA_SHARED_DATA") {
-        return Some(Path::new(&data).join(folder)).filter(|path| path.is_dir());
-    }
-    let here = Path::new(env!("CARGO_MANIFEST_DIR"));
-    here.ancestors()
-        .map(|above| above.join("shared/data").join(folder))
-        .find(|path| path.is_dir())
-}
-
 #[test]
 fn the_shared_cases_give_their_expected_outcomes() {
-    let Some(folder) = shared("qti2-scoring-pie-qti") else {
-        println!("NOTICE: the folder shared/data/qti2-scoring-pie-qti is not there: its cases did not run");
+    let Some(folder) = fixtures::shared("data/qti2-scoring-pie-qti") else {
         return;
     };
     let mut counts = [0usize; 3];
@@ -113,8 +101,7 @@ fn the_shared_items_tests_and_manifests_are_taken_or_refused_by_name() {
         "qti2-packages-pie-qti",
         "qti3-items-pie-qti",
     ] {
-        let Some(folder) = shared(name) else {
-            println!("NOTICE: the folder shared/data/{name} is not there: its files were not examined");
+        let Some(folder) = fixtures::shared(&format!("data/{name}")) else {
             continue;
         };
         let mut taken = 0;
@@ -142,8 +129,7 @@ fn the_shared_items_are_deliverable_or_say_why_not() {
         ("qti3-items-pie-qti", 4),
         ("qti2-scoring-pie-qti", 1),
     ] {
-        let Some(folder) = shared(name) else {
-            println!("NOTICE: the folder shared/data/{name} is not there: its items were not tried");
+        let Some(folder) = fixtures::shared(&format!("data/{name}")) else {
             continue;
         };
         let (mut items, mut good) = (0, 0);
@@ -173,8 +159,7 @@ fn the_shared_items_answered_by_their_own_key_are_right() {
         "qti3-items-pie-qti",
         "qti2-scoring-pie-qti",
     ] {
-        let Some(folder) = shared(name) else {
-            println!("NOTICE: the folder shared/data/{name} is not there: its keys were not tried");
+        let Some(folder) = fixtures::shared(&format!("data/{name}")) else {
             continue;
         };
         let mut right = 0;

@@ -19,7 +19,7 @@ use super::{
     shared::{deliverable, files, kinds, rules},
     *,
 };
-use crate::{conformance::shared as folder_of_data, deliver::worth::SCORE};
+use crate::deliver::worth::SCORE;
 
 const FOLDERS: [&str; 5] = [
     "qti21-qtiworks",
@@ -289,7 +289,7 @@ fn random_responses_are_worth_what_an_evaluation_by_the_files_own_texts_says() {
     let mut counts = Counts::default();
     for place in FOLDERS
         .into_iter()
-        .filter_map(folder_of_data)
+        .filter_map(|name| fixtures::shared(&format!("data/{name}")))
         .flat_map(|folder| files(folder, ".xml"))
     {
         let Some((made, root)) = deliverable(&std::fs::read(&place).unwrap()) else {

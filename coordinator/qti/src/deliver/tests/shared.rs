@@ -14,10 +14,7 @@ use protocol::{
 use serde_json::{Map, Value as Json};
 
 use super::*;
-use crate::{
-    conformance::shared,
-    deliver::answered::{Form, Name},
-};
+use crate::deliver::answered::{Form, Name};
 
 pub(super) fn files(folder: PathBuf, name: &str) -> Vec<PathBuf> {
     let mut found = Vec::new();
@@ -153,10 +150,7 @@ fn whole(made: &Delivered, given: &Map<String, Json>) -> Option<Given> {
 
 #[test]
 fn the_shared_cases_give_their_scores_through_the_delivery_path() {
-    let Some(folder) = shared("qti2-scoring-pie-qti") else {
-        println!(
-            "NOTICE: the folder shared/data/qti2-scoring-pie-qti is not there: its cases were not delivered"
-        );
+    let Some(folder) = fixtures::shared("data/qti2-scoring-pie-qti") else {
         return;
     };
     let (mut equal, mut cannot_be_sent) = (0, 0);

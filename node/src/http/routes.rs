@@ -2,7 +2,7 @@
 //! connection for each request. Nothing here waits but the handlers.
 //!
 //! Saves are nine of ten requests, so [`Routes::answer`] gives them to their handler directly; everything else is found in the
-//! [`table`], whose boxed layers cost more than a save's own work (docs/developing/measurements.md has the figures).
+//! [`table`], whose boxed layers cost more than a save's own work.
 
 use std::sync::{Arc, LazyLock};
 

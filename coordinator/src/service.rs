@@ -1,64 +1,29 @@
 //! What people and programs can do at the centre. Each operation of [`ops_api::operations`] has a [`Handler`] here: a function from a
 //! caller and a request to a result or a [`ServiceError`]. Handlers read the state and propose commands.
 //!
+//! Each module is a subject, but for five that all subjects use: `blocking`, `cache`, `caller`, `error` and `lookup`.
+//!
 //! Nothing here knows of HTTP or terminals. An error names its [`Remedy`] as a value, and each adapter puts that in its own words.
 
 mod access;
-mod accounts;
-mod alarms;
-mod answer_key;
 mod approvals;
-mod attendance;
-mod audit;
 pub(crate) mod blocking;
-mod bundle;
-mod ca;
 mod cache;
 mod caller;
 mod candidates;
 mod certificates;
 mod changes;
-mod copies;
+mod cluster;
 mod districts;
-mod electives;
 mod error;
-mod hall_reports;
-mod hall_sheets;
-mod health;
-mod host;
-mod incidents;
-mod keys;
-mod limits;
-mod log_import;
 mod logs;
 mod lookup;
-mod machines;
 mod marks;
-mod metrics;
-mod overview;
-mod place;
-mod preview;
-mod probes;
-mod problems;
-mod progress;
-mod publish;
-mod receipts;
-mod reconciliation;
-mod refusals;
-mod release;
-mod reopen;
+mod papers;
 mod requests;
 mod results;
-mod roster;
-mod sign_in;
-mod sitting_detail;
 mod sittings;
 mod status;
-mod troubled;
-mod unsealed;
-mod upgrade;
-mod verdicts;
-mod web;
 
 use std::{sync::Arc, time::Duration};
 
@@ -76,10 +41,9 @@ use crate::{
     scoring::staleness::Staleness,
 };
 pub(crate) use access::{Credentials, host_token};
-pub(crate) use alarms::RECOMMENDED_COORDINATORS;
 pub(crate) use caller::Caller;
 pub(crate) use error::{ErrorKind, Remedy, ServiceError};
-pub(crate) use metrics::Gauges;
+pub(crate) use status::{alarms::RECOMMENDED_COORDINATORS, metrics::Gauges};
 
 /// How long a coordinator that forwarded a change waits until it has applied it itself, so that the caller's next
 /// request here sees it. One that is catching up waits for as long as entries come.
@@ -99,7 +63,7 @@ pub(crate) struct Service {
     pub(crate) uploads: Arc<Semaphore>,
     pub(crate) uploads_max: usize,
     pub(crate) caches: Arc<cache::Caches>,
-    pub(crate) limits: Arc<limits::Limits>,
+    pub(crate) limits: Arc<access::limits::Limits>,
     /// This coordinator's own address for operators.
     pub(crate) own_url: Arc<str>,
 }

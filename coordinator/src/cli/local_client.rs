@@ -1,4 +1,4 @@
-//! The client with which commands ask the coordinator that runs on this machine; `service::host` answers.
+//! The client with which commands ask the coordinator that runs on this machine; `service::cluster::host` answers.
 
 use std::{
     net::{Ipv4Addr, SocketAddr},

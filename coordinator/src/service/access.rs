@@ -1,4 +1,12 @@
 //! Who is calling, and whether they may. Secrets are compared in constant time, or looked up by their hash.
+//!
+//! Submodules: accounts, signing in, rate limits and the audit log.
+
+pub(super) mod accounts;
+mod audit;
+pub(super) mod limits;
+mod refusals;
+mod sign_in;
 
 use std::{net::IpAddr, time::Duration};
 
@@ -7,7 +15,7 @@ use ops_api::{Parameters, Permission, Spec, officer_secret::token_hash};
 use protocol::{hash::Hash, role::Role};
 use state::{Profile, State};
 
-use super::{Caller, ErrorKind, Remedy, Service, ServiceError, caller::OPS, districts, verdicts};
+use super::{Caller, ErrorKind, Remedy, Service, ServiceError, caller::OPS, districts, papers::verdicts};
 use crate::keys::account_secrets::{self, SESSION_PREFIX};
 
 /// A longer token is not one of ours and is not hashed.

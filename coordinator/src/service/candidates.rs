@@ -1,6 +1,10 @@
 //! One candidate: finding them, reading their exams, removing them.
+//!
+//! Submodules: the roster, and how far the candidates of a sitting are.
 
 mod exams;
+pub(super) mod progress;
+mod roster;
 mod search;
 
 use ops_api::Permission;

@@ -1,4 +1,8 @@
 //! The certificates of all machines as the centre knows them: how long they last, when that is an alarm, and renewal by a file.
+//!
+//! Submodules: the certificates that browsers trust.
+
+pub(super) mod web;
 
 use link::PeerName;
 use ops_api::{Alarm, AlarmKind, CertificateCause, NodeRenewed, Place, operations::machines::RenewNode};
@@ -11,7 +15,7 @@ use protocol::{
     },
 };
 
-use super::{Caller, Handler, Remedy, Service, ServiceError, place::node_place};
+use super::{Caller, Handler, Remedy, Service, ServiceError, districts::place::node_place};
 
 /// Every hall's computers must be given the next CA: that takes months.
 const CA_ALARM_DAYS: i64 = 365;

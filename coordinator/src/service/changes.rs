@@ -1,4 +1,10 @@
 //! Changes to sittings, notices, resits and telephone codes. Here a request becomes an act; the state has the rules.
+//!
+//! Submodules: previews, reopened exams, and who may deserve a resit.
+
+pub(super) mod preview;
+mod reopen;
+mod troubled;
 
 use std::collections::BTreeSet;
 
@@ -19,9 +25,11 @@ use protocol::{
 use state::{Act, Change, NewResit, SittingChange};
 
 use super::{
-    Caller, Handler, Remedy, Service, ServiceError, approvals, districts,
+    Caller, Handler, Remedy, Service, ServiceError, approvals,
+    candidates::progress,
+    districts,
     lookup::{paper_ref, unknown_sitting},
-    preview, progress, status,
+    status,
 };
 use crate::query::district_name;
 

@@ -1,4 +1,9 @@
 //! Districts: listing them, adding and renaming one, and finding the one that a request names.
+//!
+//! Submodules: a district's feed as a file, and the places that alarms name.
+
+mod bundle;
+pub(super) mod place;
 
 use std::collections::BTreeSet;
 

@@ -1,4 +1,9 @@
 //! Logs as the centre holds them: how far, signed for auditors, and the frames themselves, unchanged bytes.
+//!
+//! Submodules: the import of exported logs, and reconciliation.
+
+mod log_import;
+pub(super) mod reconciliation;
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -3,7 +3,7 @@
 use ops_api::operations::approvals::{GetRequest, ListRequests, PendingRequest};
 use state::{APPROVAL_LIFE_MS, AccessChange, Act, ApprovalRow, NewResit, Profile, SittingChange, State};
 
-use super::{Caller, Handler, Service, ServiceError, approvals, keys, preview};
+use super::{Caller, Handler, Service, ServiceError, approvals, changes::preview, results::keys};
 
 impl Handler for ListRequests {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {

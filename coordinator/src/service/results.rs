@@ -1,10 +1,14 @@
 //! Scores, their export, and the merged attempts.
+//!
+//! Submodules: merit lists, analyses, corrected answer keys and receipts.
 
 mod analysis;
 mod changes;
 mod events;
+pub(super) mod keys;
 mod names;
 mod normalised;
+mod receipts;
 mod responses;
 mod review;
 mod rows;
@@ -31,16 +35,16 @@ use protocol::{
 };
 
 use super::{
-    Caller, Handler, Service, ServiceError, blocking, lookup::known_sitting, reconciliation, verdicts,
+    Caller, Handler, Service, ServiceError, blocking, logs::reconciliation, lookup::known_sitting,
+    papers::verdicts,
 };
-use set::SetQuery;
-
 use crate::{
     blocking_stream::ChunkError,
     query::{self, CANDIDATES_AT_ONCE},
     raft::LoadedSitting,
     scoring::scorer,
 };
+use set::SetQuery;
 
 impl Handler for ScoreSitting {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {

@@ -1,4 +1,10 @@
 //! Sittings: planned and listed.
+//!
+//! Submodules: one sitting in detail, and its halls.
+
+mod hall_reports;
+pub(super) mod hall_sheets;
+pub(super) mod sitting_detail;
 
 use ops_api::{
     CreateSitting, Permission, PlanWarning, PlannedSitting, SittingRow,
@@ -11,7 +17,9 @@ use protocol::{
 };
 use state::{Command, NewSitting, Outcome, State};
 
-use super::{Caller, Handler, Remedy, Service, ServiceError, districts, electives, lookup::paper_ref};
+use super::{
+    Caller, Handler, Remedy, Service, ServiceError, districts, lookup::paper_ref, papers::electives,
+};
 use crate::query;
 
 /// A client turns "now" into a time by its own clock, which may be this far behind.

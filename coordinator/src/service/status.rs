@@ -1,5 +1,17 @@
 //! The centre at a glance: coordinators, districts, nodes, alarms. What the state holds comes from here; what nodes say of
 //! themselves comes from whichever coordinator they are linked to.
+//!
+//! Submodules: the rules of alarms, the exam day's overview, metrics and probes.
+
+pub(super) mod alarms;
+mod attendance;
+mod copies;
+mod health;
+mod incidents;
+pub(super) mod metrics;
+mod overview;
+mod probes;
+mod problems;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -15,18 +27,16 @@ use protocol::{
 use state::State;
 
 use super::{
-    Caller, Handler, Service, ServiceError,
-    alarms::{self, silent_nodes},
-    attendance::{self, Attendance},
-    caller::Scope,
-    certificates, copies, electives,
-    health::HealthReports,
-    place::node_place,
+    Caller, Handler, Service, ServiceError, caller::Scope, certificates, districts::place::node_place,
+    papers::electives,
 };
 use crate::{
     raft::MemberRole,
     sessions::{NodeReasons, NodeSession, freshest, visitors::Visitors},
 };
+use alarms::silent_nodes;
+use attendance::Attendance;
+use health::HealthReports;
 
 /// A node reports every second; silence for this long is a cut. A busy machine may leave out several.
 const CUT_AFTER_MS: i64 = 10_000;
@@ -52,7 +62,7 @@ pub(super) async fn without_candidates(service: &Service) -> Status {
     status_with(service, &Attendance::default()).await
 }
 
-pub(super) async fn status_with(service: &Service, attendance: &Attendance) -> Status {
+async fn status_with(service: &Service, attendance: &Attendance) -> Status {
     let ((reported, answered), readiness, health) = tokio::join!(
         sessions_and_answers(service),
         reasons(service),

@@ -8,7 +8,7 @@ use super::not_by_hand;
 use crate::service::{
     Caller, Handler, Service, ServiceError, blocking,
     lookup::{known_sitting, unknown_sitting},
-    publish,
+    papers::publish,
 };
 
 impl Handler for GetMarkedQuestion {
@@ -16,7 +16,7 @@ impl Handler for GetMarkedQuestion {
         let (sitting, no) = (known_sitting(&service, self.sitting)?, self.item);
         // A marker needs no question before there are answers to mark.
         if !caller.has(ops_api::Permission::Content) {
-            crate::service::verdicts::require_exam_over(&service, [sitting].into()).await?;
+            crate::service::papers::verdicts::require_exam_over(&service, [sitting].into()).await?;
         }
         let paper = service.centre.read(|state| Some(state.sitting(sitting)?.paper));
         let paper = paper.ok_or_else(|| unknown_sitting(sitting))?;

@@ -9,7 +9,7 @@ use super::{by_hand, is_open_to, known_as, not_by_hand, revision};
 use crate::{
     query::policy_of,
     scoring::scripts::{self, ByHand, Script, Scripts},
-    service::{Caller, Handler, Service, ServiceError, blocking, lookup::known_sitting, verdicts},
+    service::{Caller, Handler, Service, ServiceError, blocking, lookup::known_sitting, papers::verdicts},
 };
 
 /// Scripts of one page: each text may have tens of kilobytes.

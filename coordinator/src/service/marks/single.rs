@@ -17,7 +17,7 @@ use super::{by_hand, is_open_to, known_as, not_by_hand, revision, scripts::shown
 use crate::{
     query::policy_of,
     scoring::scripts::{ByHand, Scripts, role},
-    service::{Caller, Handler, Service, ServiceError, blocking, lookup::known_sitting, verdicts},
+    service::{Caller, Handler, Service, ServiceError, blocking, lookup::known_sitting, papers::verdicts},
 };
 
 const MARKED_LISTED_MAX: usize = 200;

@@ -24,9 +24,10 @@ use crate::{
     raft::LoadedSitting,
     scoring::{score_pages, scorer},
     service::{
-        Caller, Handler, Service, ServiceError, blocking, keys,
+        Caller, Handler, Service, ServiceError, blocking,
         lookup::{known_sitting, unknown_sitting},
-        publish, verdicts,
+        papers::{publish, verdicts},
+        results::keys,
     },
 };
 

@@ -14,7 +14,7 @@ use protocol::{
 
 use crate::{
     query::halls::describe,
-    service::{Service, blocking, hall_sheets},
+    service::{Service, blocking, sittings::hall_sheets},
 };
 
 /// Bytes of frames that are read at once; as CSV they are some ten times as long.

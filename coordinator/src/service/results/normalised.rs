@@ -17,7 +17,7 @@ use crate::{
     blocking_stream::ChunkError,
     query::CANDIDATES_AT_ONCE,
     raft::LoadedScores,
-    service::{Caller, Handler, Service, ServiceError, blocking, lookup::known_sitting, verdicts},
+    service::{Caller, Handler, Service, ServiceError, blocking, lookup::known_sitting, papers::verdicts},
 };
 
 /// Slots of one list.

@@ -19,9 +19,9 @@ use crate::{
     scoring::scorer,
     service::{
         Caller, Handler, Service, ServiceError, blocking,
-        keys::question,
         lookup::{known_sitting, unknown_sitting},
-        publish,
+        papers::publish,
+        results::keys::question,
     },
 };
 

@@ -1,0 +1,6 @@
+//! The cluster as its engineer runs it: nodes and coordinators, the CA, upgrades, and the commands on a coordinator's own machine.
+
+mod ca;
+mod host;
+mod machines;
+mod upgrade;

@@ -1,0 +1,198 @@
+//! The reconciliation of a sitting, and what it cannot know: a node that nobody hears may have acknowledged more.
+
+use std::{collections::BTreeMap, time::Duration};
+
+use ops_api::{
+    Difference, ReconciledDistrict, Reconciliation, ScoreWarning, WarningKind, operations::results::Reconcile,
+};
+use protocol::{
+    ids::{DistrictId, LogId, NodeId, Sequence, SittingId},
+    time::Instant,
+};
+use state::State;
+
+use crate::{
+    query::{self, CANDIDATES_AT_ONCE},
+    raft::LoadedSitting,
+    scoring::staleness,
+    service::{
+        Caller, Handler, Service, ServiceError, blocking,
+        lookup::{known_sitting, unknown_sitting},
+        status,
+    },
+    sessions::NodeSession,
+};
+
+/// How long scoring and reconciling wait for what nodes say they have handed over and this coordinator has not applied
+/// yet. When a district is cut off it will not come; the reconciliation then says so.
+const ARRIVAL_WITHIN: Duration = Duration::from_secs(3);
+
+type Sessions = BTreeMap<NodeId, NodeSession>;
+
+impl Handler for Reconcile {
+    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+        let sitting = known_sitting(&service, self.sitting)?;
+        let sessions = status::all_sessions(&service).await;
+        let heads = heads(&service, &sessions);
+        arrival(&service, &heads).await;
+        let now = service.now();
+        let attempts = service.centre.load(sitting).await?;
+        let standing = service.centre.read(|state| state.current_scores(sitting));
+        let warnings = match standing {
+            Some(set) => service.score_warnings(set).await?,
+            None => service.centre.read(|state| staleness::of_board(state, sitting)),
+        };
+
+        let counted = async {
+            blocking::run(move || reconcile(&attempts))
+                .await?
+                .ok_or_else(|| unknown_sitting(sitting))
+        };
+        let report = service
+            .caches
+            .reconciliation
+            .get(sitting, service.report_version([sitting]), counted)
+            .await?;
+        service.centre.read(|state| {
+            let mut report = state::Reconciliation::clone(&report).with_heads(state, &heads);
+            let is_outdated = warnings.iter().any(|warning| warning.outdated);
+            if is_outdated {
+                report.mark_outdated();
+            }
+            let districts = report.districts.iter();
+            let districts = districts.map(|district| reconciled(state, district, &sessions, now));
+            Ok(Reconciliation {
+                sitting,
+                balances: report.balances() && !is_outdated,
+                districts: districts.collect(),
+                policy: standing.map(|set| query::policy_name(set.policy).to_owned()),
+                warnings,
+            })
+        })
+    }
+}
+
+/// Holds the state's lock only briefly: behind a writer that waits for it, every reader waits too, and so do Raft's heartbeats.
+fn reconcile(attempts: &LoadedSitting) -> Option<state::Reconciliation> {
+    let mut draft = attempts.read(|state, _| state.begin_reconciliation(attempts.sitting()))?;
+    while attempts.read(|state, _| draft.check_attempts(state, CANDIDATES_AT_ONCE)) {}
+    Some(attempts.read(|state, _| draft.finish(state)))
+}
+
+/// A warning if nodes of the sitting's districts are not heard: their candidates may be missing from its scores altogether.
+pub(in crate::service) async fn unheard(service: &Service, sitting: SittingId) -> Option<ScoreWarning> {
+    let (sessions, now) = (status::all_sessions(service).await, service.now());
+    let names: Vec<String> = service.centre.read(|state| {
+        let districts = state
+            .sitting(sitting)
+            .into_iter()
+            .flat_map(|sitting| &sitting.districts);
+        let unheard = districts.filter(|district| !not_known(state, **district, &sessions, now).is_empty());
+        unheard
+            .map(|district| query::district_name(state, *district))
+            .collect()
+    });
+    (!names.is_empty()).then(|| {
+        let text = format!(
+            "nodes in {} are not heard, and may hold more answers",
+            names.join(", ")
+        );
+        ScoreWarning::new(WarningKind::Unheard, text)
+    })
+}
+
+/// Waits a little until all that the nodes say they have is here.
+pub(in crate::service) async fn arrived(service: &Service) {
+    let sessions = status::all_sessions(service).await;
+    arrival(service, &heads(service, &sessions)).await;
+}
+
+fn reconciled(
+    state: &State,
+    district: &state::DistrictReconciliation,
+    sessions: &Sessions,
+    now: Instant,
+) -> ReconciledDistrict {
+    let difference = |difference: &state::Difference| Difference {
+        candidate: difference.candidate.map_or(0, |candidate| candidate.0),
+        what: difference.what.clone(),
+        needs_scoring: difference.needs_scoring(),
+    };
+    ReconciledDistrict {
+        id: district.district.0,
+        name: query::district_name(state, district.district),
+        registered: district.registered,
+        absent: district.absent,
+        started: district.started,
+        submitted: district.submitted,
+        scored: district.scored,
+        acknowledged: district.acknowledged,
+        committed: district.committed,
+        differences: district.differences.iter().map(difference).collect(),
+        not_known: not_known(state, district.district, sessions, now),
+    }
+}
+
+/// What nodes that are not heard may hold and the centre cannot know.
+fn not_known(state: &State, district: DistrictId, sessions: &Sessions, now: Instant) -> Vec<String> {
+    let joined = state
+        .nodes()
+        .filter(|(_, row)| row.district == district && row.contact.is_some());
+    let silent = joined.filter_map(|(id, row)| {
+        let session = sessions.get(&id);
+        if session.is_some_and(|session| status::is_connected(session, now)) {
+            return None;
+        }
+        let since = session.map_or_else(
+            || "since the coordinators were started".to_owned(),
+            |session| format!("for {} s", now.since_ms(session.last_heard).max(0) / 1_000),
+        );
+        Some(format!(
+            "node {} was not heard {since}: answers that it acknowledged and nobody delivered are not counted, and candidates who count as absent or not handed in may have done both there",
+            row.name
+        ))
+    });
+    silent.collect()
+}
+
+/// How many records a node has, by its signed word, that the centre lacks.
+pub(in crate::service) async fn undelivered(service: &Service, node: NodeId) -> u64 {
+    let heads = heads(service, &status::all_sessions(service).await);
+    let lacking = |(log, head): (&LogId, &Sequence)| {
+        let held = service.centre.read(|state| state.watermark(log).sequence);
+        head.0.saturating_sub(held.0)
+    };
+    heads
+        .iter()
+        .filter(|(log, _)| log.node == node)
+        .map(lacking)
+        .sum()
+}
+
+/// How far logs go by their nodes' signed words: the last that any coordinator heard, and the last that the state keeps,
+/// which outlives the coordinators' processes.
+fn heads(service: &Service, sessions: &Sessions) -> BTreeMap<LogId, Sequence> {
+    let mut heads: BTreeMap<LogId, Sequence> = service.centre.read(|state| {
+        let signed = state.signed_heads();
+        signed
+            .map(|(log, signed)| (log, signed.checkpoint.head.sequence))
+            .collect()
+    });
+    for checkpoint in sessions.values().filter_map(|session| session.checkpoint) {
+        let head = heads.entry(checkpoint.log).or_default();
+        *head = checkpoint.head.sequence.max(*head);
+    }
+    heads
+}
+
+/// Waits a little until this coordinator has applied what the nodes say they have.
+async fn arrival(service: &Service, heads: &BTreeMap<LogId, Sequence>) {
+    let all_here = |state: &State| {
+        heads
+            .iter()
+            .all(|(log, head)| state.watermark(log).sequence >= *head)
+            .then_some(())
+    };
+    // Not in time: the caller goes on with what is there, and the reconciliation names what is missing.
+    let _ = tokio::time::timeout(ARRIVAL_WITHIN, service.wait_until_applied(all_here)).await;
+}

@@ -1,0 +1,153 @@
+//! A sealed paper read again by the people who made it: to keep it, to print it, to prove that it is the file that a second setter
+//! read. **Nobody reads a paper here before it is released, nor its answer key before its last sitting is over.**
+
+use import::exported_paper::ExportedPaper;
+use ops_api::{
+    Document, KeyChange, PaperCompared,
+    download::JSON,
+    operations::papers::{ComparePaper, ExportPaper, ImportPaper},
+};
+use papers::difference::differences;
+use protocol::{
+    ids::{KeyVersion, PaperRef},
+    merge::MergedAttempt,
+    sitting::Sitting,
+};
+
+use super::{
+    answer_key,
+    publish::{self, read_file},
+};
+use crate::service::{
+    Caller, Handler, Remedy, Service, ServiceError, blocking,
+    candidates::progress,
+    lookup::{paper_ref, unknown_paper},
+};
+
+/// The version of a key that came with its paper.
+const FIRST_KEY: KeyVersion = KeyVersion(1);
+
+/// Whether nobody can sit a paper any more: from then on its answer key may be read. A paper that nobody ever sat is not over.
+pub(in crate::service) fn is_over(service: &Service, paper: PaperRef) -> bool {
+    let now = service.now();
+    let sittings: Vec<_> = service.centre.read(|state| {
+        state
+            .sittings()
+            .filter(|sitting| sitting.paper == paper)
+            .cloned()
+            .collect()
+    });
+    // After the close those sit who have extra time, at most as much again; and those who were given more, or whose exam was opened again.
+    let has_ended = service.centre.read(|state| {
+        // An unused reserve, or the paper of a cancelled sitting, may be wanted for another day.
+        let was_sat = |one: &Sitting| {
+            state
+                .all_terms(one)
+                .any(|terms| terms.is_selected() && !terms.is_cancelled())
+                || (state.is_released(paper) && state.current_scores(one.id).is_some())
+        };
+        sittings.iter().any(was_sat)
+            && sittings
+                .iter()
+                .all(|one| state.last_close(one).plus_ms(one.duration_ms.into()) < now)
+    });
+    let is_open = |attempt: &MergedAttempt| {
+        attempt.submission().is_none() && attempt.deadline().is_some_and(|end| now < end)
+    };
+    let nobody_sits = |sitting| {
+        service
+            .centre
+            .load_blocking(sitting)
+            .is_ok_and(|_loaded| !progress::any(service, sitting, is_open))
+    };
+    has_ended && tokio::task::block_in_place(|| sittings.iter().all(|one| nobody_sits(one.id)))
+}
+
+/// What a preview says of a correction before that.
+pub(in crate::service) fn not_yet() -> KeyChange {
+    KeyChange {
+        what: "the answer key".to_owned(),
+        question: String::new(),
+        before: "not shown before the paper's last sitting is over".to_owned(),
+        after: "as the file says".to_owned(),
+    }
+}
+
+/// The paper with its corrected key, as a file that can be imported again.
+impl Handler for ExportPaper {
+    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+        let paper = paper_ref(&self.paper)?;
+        let version = service.centre.read(|state| Some(state.paper(paper)?.key_version));
+        let version = version.ok_or_else(|| unknown_paper(paper))?;
+        let (is_released, is_withdrawn) = service
+            .centre
+            .read(|state| (state.is_released(paper), state.withdrawal(paper).is_some()));
+        if !is_released {
+            let why = if is_withdrawn {
+                "was withdrawn before its release"
+            } else {
+                "is not released"
+            };
+            return Err(ServiceError::conflict(format!(
+                "paper {paper} {why}, and nobody reads it before that; compare it with the file instead"
+            ))
+            .remedy(Remedy::ComparePaper));
+        }
+        let work = move || {
+            let key = is_over(&service, paper)
+                .then(|| answer_key::of_version(&service, paper, version))
+                .transpose()?;
+            let exported = ExportedPaper::new(publish::opened(&service, paper)?, key);
+            serde_json::to_vec(&exported).map_err(ServiceError::fault)
+        };
+        let json = blocking::run(work).await??;
+        Ok(Document::new(JSON, json))
+    }
+}
+
+/// Compares the sealed paper, as it was published, with a file. Says which questions differ, and nothing of what they say.
+impl Handler for ComparePaper {
+    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+        let paper = paper_ref(&self.paper)?;
+        let import = ImportPaper {
+            // The file is not published, so any title will do.
+            title: Some("compared".to_owned()),
+            partial: self.partial,
+            version_of: None,
+            format: self.format,
+            language: self.language,
+            keep_order: self.keep_order,
+            columns: self.columns,
+            key_from_emphasis: self.key_from_emphasis,
+            body: self.body,
+        };
+        let work = move || {
+            let sealed = publish::opened(&service, paper)?;
+            let (file, _) = read_file(&import)?;
+            let version = service.centre.read(|state| Some(state.paper(paper)?.key_version));
+            let with = |version| {
+                let key = answer_key::of_version(&service, paper, version)?;
+                Ok::<_, ServiceError>(differences((&sealed, &key), (&file.paper, &file.key)))
+            };
+            let mut differences = with(FIRST_KEY)?;
+            let mut remark = String::new();
+            if let Some(version) = version.filter(|version| *version != FIRST_KEY) {
+                let with_corrected = with(version)?;
+                remark = if with_corrected.len() < differences.len() {
+                    differences = with_corrected;
+                    format!("the answer key is the corrected one, version {version}")
+                } else {
+                    format!(
+                        "the answer key was corrected since; it was compared as it was published, and version {version} counts"
+                    )
+                };
+            }
+            Ok::<_, ServiceError>(PaperCompared {
+                paper: paper.to_string(),
+                differences,
+                remark,
+            })
+        };
+        blocking::run(work).await?
+    }
+}

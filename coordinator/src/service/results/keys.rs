@@ -1,0 +1,209 @@
+//! Corrected answer keys: the key that is held is opened here, corrected by a file, wrapped again and put as its next
+//! version. Earlier versions stay, and so do results under them. A preview says in words what would be right for the items that
+//! the file names, and whose marks that changes; of the rest of the key nothing leaves.
+
+mod effect;
+
+pub(super) use effect::question;
+use import::key_correction::{Corrected, correct_paper};
+use ops_api::{
+    InputError, KeyChange, KeyCorrected, KeyPreview, ScoreAgain,
+    operations::papers::{CorrectKey, PreviewKey},
+};
+use protocol::{
+    hash::Hash,
+    ids::{KeyVersion, PaperRef},
+    merge::LatePolicy,
+    outline::Outline,
+};
+use state::{Act, Command, KeyCorrection, Outcome};
+
+use crate::{
+    keys::cluster_key::Secret,
+    service::{
+        Caller, Handler, Service, ServiceError, approvals, blocking,
+        lookup::{paper_ref, unknown_paper},
+        papers::{answer_key, publish, unsealed, verdicts},
+    },
+};
+
+/// What a correction would do. Changes nothing, and shows nothing of the key while somebody may sit.
+impl Handler for PreviewKey {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
+        let paper = paper_ref(&self.paper)?;
+        let held = held(&service, paper)?;
+        let work = move || {
+            let before = answer_key::open(&service.cluster_key, paper, &held.wrapped)?;
+            let texts = publish::opened(&service, paper)?;
+            let corrected = correct_paper(&before, &texts, &self.body.0)?;
+            let after = corrected.key;
+            let mut warnings: Vec<_> = corrected.warnings.into_iter().map(InputError::from).collect();
+            let is_hidden = !verdicts::may_see_key(&service, &caller, paper);
+            let (changes, sittings) = if is_hidden {
+                // Whether a file changes anything would tell what is right.
+                (vec![unsealed::not_yet()], Vec::new())
+            } else {
+                warnings.extend(effect::replaced_whole(&before, &after));
+                (
+                    effect::changes(&texts, &before, &after),
+                    effect::effects(&service, paper, &before, &after)?,
+                )
+            };
+            Ok::<_, ServiceError>(KeyPreview {
+                paper: paper.to_string(),
+                key_version: held.version.0,
+                changes: [changes, crate::service::marks::scalings(&before, &after)].concat(),
+                sittings,
+                is_hidden,
+                warnings,
+            })
+        };
+        blocking::run(work).await?
+    }
+}
+
+/// A key as it is held, with what it must belong to.
+struct Held {
+    version: KeyVersion,
+    wrapped: Vec<u8>,
+    outline: Outline,
+}
+
+impl Handler for CorrectKey {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
+        let paper = paper_ref(&self.paper)?;
+        let held = held(&service, paper)?;
+        let before = held.version;
+        let file = Hash::sha256(&self.body.0);
+        let (worker, bytes) = (service.clone(), self.body.0);
+        let (corrected, wrapped) = blocking::run(move || corrected(&worker, paper, &held, &bytes)).await??;
+        if corrected.changed == 0 {
+            return Err(ServiceError::conflict(
+                "the file changes nothing of the key that is held; nothing was done",
+            ));
+        }
+        let waits = if caller == Caller::Operator {
+            correct_alone(&service, paper, before, wrapped).await?;
+            None
+        } else {
+            let act = Act::CorrectKey(KeyCorrection {
+                paper,
+                follows: before,
+                file,
+                wrapped,
+            });
+            Some(approvals::decide(&service, &caller, act).await?).filter(|decided| !decided.done)
+        };
+        Ok(KeyCorrected {
+            paper: paper.to_string(),
+            waits,
+            key_version: before.0 + 1,
+            changed: corrected.changed as u64,
+            dropped: corrected.dropped as u64,
+            bonus: corrected.bonus as u64,
+            warnings: corrected.warnings.into_iter().map(InputError::from).collect(),
+            score_again: score_again(&service, paper),
+        })
+    }
+}
+
+/// The paper's sittings that have scores, each with the board's decision on late answers.
+fn score_again(service: &Service, paper: PaperRef) -> Vec<ScoreAgain> {
+    service.centre.read(|state| {
+        let sittings = state.sittings().filter(|sitting| sitting.paper == paper);
+        let sets = sittings.filter_map(|sitting| state.current_scores(sitting.id));
+        sets.map(|set| ScoreAgain {
+            sitting: set.sitting,
+            count_late: set.policy == LatePolicy::CountLate,
+        })
+        .collect()
+    })
+}
+
+/// As the operators' token does it, outside strict mode.
+async fn correct_alone(
+    service: &Service,
+    paper: PaperRef,
+    before: KeyVersion,
+    wrapped_answer_key: Vec<u8>,
+) -> Result<(), ServiceError> {
+    // Two corrections at once would each be made from the same key, and the first would be lost.
+    let now = service
+        .centre
+        .read(|state| state.paper(paper).map(|row| row.key_version));
+    if now != Some(before) {
+        return Err(ServiceError::conflict(
+            "somebody else corrected the key at the same time; send this correction again",
+        ));
+    }
+    let command = Command::CorrectKey {
+        paper,
+        wrapped_answer_key,
+    };
+    let Outcome::Key(version) = service.propose(&Caller::Operator, command).await? else {
+        return Err(ServiceError::fault("correcting a key gave an unexpected answer"));
+    };
+    if version.0 != before.0 + 1 {
+        tracing::error!(%paper, %before, %version, "two corrections of a key crossed; check the last one");
+        return Err(ServiceError::conflict(
+            "somebody else corrected the key at the same time: both versions are kept and the newest lacks the other's \
+                 changes; send the other correction again",
+        ));
+    }
+    tracing::info!(%paper, %version, "an answer key was corrected");
+    Ok(())
+}
+
+/// What a correction that waits would change.
+pub(in crate::service) async fn changes_of(
+    service: Service,
+    caller: Caller,
+    correction: KeyCorrection,
+) -> Result<(Vec<KeyChange>, Vec<ops_api::KeyEffect>), ServiceError> {
+    let paper = correction.paper;
+    blocking::run(move || {
+        if !verdicts::may_see_key(&service, &caller, paper) {
+            return Ok((vec![unsealed::not_yet()], Vec::new()));
+        }
+        let before = answer_key::of_version(&service, paper, correction.follows)?;
+        let after = answer_key::open(&service.cluster_key, paper, &correction.wrapped)?;
+        Ok((
+            effect::changes(&publish::opened(&service, paper)?, &before, &after),
+            effect::effects(&service, paper, &before, &after)?,
+        ))
+    })
+    .await?
+}
+
+fn held(service: &Service, paper: PaperRef) -> Result<Held, ServiceError> {
+    let found = service.centre.read(|state| {
+        let row = state.paper(paper)?;
+        let key = state.answer_key(paper, row.key_version)?;
+        Some(Held {
+            version: row.key_version,
+            wrapped: key.wrapped.clone(),
+            outline: row.outline.clone(),
+        })
+    });
+    found.ok_or_else(|| unknown_paper(paper))
+}
+
+fn corrected(
+    service: &Service,
+    paper: PaperRef,
+    held: &Held,
+    file: &[u8],
+) -> Result<(Corrected, Vec<u8>), ServiceError> {
+    let key = answer_key::open(&service.cluster_key, paper, &held.wrapped)?;
+    let corrected = correct_paper(&key, &publish::opened(service, paper)?, file)?;
+    corrected
+        .key
+        .check(&held.outline)
+        .map_err(|error| ServiceError::conflict(error.to_string()))?;
+    let bytes = corrected.key.to_bytes().map_err(ServiceError::fault)?;
+    let wrapped = service
+        .cluster_key
+        .wrap(Secret::Answers(paper), &bytes)
+        .map_err(ServiceError::fault)?;
+    Ok((corrected, wrapped))
+}

@@ -45,8 +45,8 @@ use super::{
     item::{self, Diagnostics, ItemRow, KeyEvidence},
     mapping::ColumnMapping,
     questions::Questions,
-    section_names::{self, SectionNames},
-    section_numbers,
+    questions::SectionNames,
+    section_names, section_numbers,
     table::{self, Row, Table},
 };
 

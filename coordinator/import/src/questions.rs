@@ -20,8 +20,10 @@ use super::{
     fault::{ImportErrors, Problem, RowError},
     limits::PICTURES_BYTES_MAX,
     order::is_about_questions,
-    section_names::SectionNames,
 };
+
+/// Translations by the section's own name.
+pub(crate) type SectionNames = BTreeMap<String, Text>;
 
 /// An imported paper and, apart from it, its answer key. Both have the number 0v0 until [`Imported::numbered`].
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -8,10 +8,8 @@ use super::{
     columns::Columns,
     fault::Problem,
     item::{Diagnostics, ItemRow},
+    questions::SectionNames,
 };
-
-/// Translations by the section's own name.
-pub(crate) type SectionNames = BTreeMap<String, Text>;
 
 /// What the rows say together. Two names in one language are an error; none is worth a look.
 pub(crate) fn of_rows<'a>(

@@ -12,67 +12,37 @@
 //! | a roster | [`roster`] |
 //! | corrections of an answer key | [`key_correction`] |
 //! | marks from a marker | [`marks`] |
+//!
+//! The sources are grouped by subject in private modules. Public modules are re-exported here, and that is their only public path.
 
-pub mod aiken;
-pub mod beside;
-pub mod check;
 #[cfg(test)]
 mod clerk_tests;
-pub mod csv;
-pub mod draft;
-pub mod drafts;
-pub mod exported_paper;
-pub mod folder;
-pub mod format;
-pub mod formula;
-pub mod gift;
-pub mod mapping;
-pub mod moodle;
-pub mod package;
-pub mod paper;
-pub mod qti12;
-pub mod report;
-pub mod roster;
-pub mod sanitise;
-pub mod summary;
-pub mod survey;
-pub mod tagged;
-pub mod template;
-
-mod blocks;
-mod columns;
-pub mod digits;
-mod document;
-mod document_set;
-mod entities;
+mod documents;
+mod exchange;
 mod fault;
-mod header;
-mod item;
-mod keep_order;
-pub mod key_correction;
-mod key_names;
-mod key_text;
-mod limits;
+mod files;
+mod intake;
 pub mod marks;
-mod names;
-mod number_range;
-mod numbering;
+mod markup;
 mod options;
-mod order;
-mod questions;
-mod raw_text;
-mod section_names;
-mod section_numbers;
-pub mod spreadsheet;
-mod table;
-mod tex;
-mod text_file;
-mod vocabulary;
-mod word;
+mod question;
+mod question_table;
+pub mod roster;
+mod tables;
+mod text;
 
-pub use drafts::{Drafts, Refusal};
+pub use documents::template;
+pub use exchange::{aiken, exported_paper, gift, moodle, package, qti12};
 pub use fault::{ERRORS_MAX, ImportErrors, RowError};
-pub use keep_order::{KeepOrder, Kept, NotKept, UnknownKeepOrder};
+pub use files::{beside, folder, text_file::TEXT_BYTES_MAX};
+pub use intake::{format, paper, report, summary, survey, tagged};
+pub use markup::{formula, sanitise};
 pub use options::Options;
-pub use table::IMPORT_BYTES_MAX;
-pub use text_file::TEXT_BYTES_MAX;
+pub use question::{
+    check, draft, drafts,
+    drafts::{Drafts, Refusal},
+    keep_order::{KeepOrder, Kept, NotKept, UnknownKeepOrder},
+};
+pub use question_table::{csv, key_correction};
+pub use tables::{mapping, spreadsheet, table::IMPORT_BYTES_MAX};
+pub use text::digits;

@@ -5,8 +5,10 @@ use std::collections::BTreeSet;
 
 use super::{
     fault::{ImportErrors, Problem},
-    names::{self, Usual},
-    table::{self, Row, is_shortened_number},
+    tables::{
+        names::{self, Usual},
+        table::{self, Row, is_shortened_number},
+    },
 };
 
 /// Lines of one file.

@@ -1,6 +1,6 @@
 //! What a person says about a file that the file does not say itself.
 
-use super::mapping::ColumnMapping;
+use crate::mapping::ColumnMapping;
 
 /// How a file is read. The default assumes nothing.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]

@@ -33,9 +33,9 @@ use self::{
 };
 use super::{
     fault::{ImportErrors, Problem, RowError, excerpt},
-    mapping::ColumnMapping,
-    table::{self, Table},
+    tables::table::{self, Table},
 };
+use crate::mapping::ColumnMapping;
 
 /// Different words in the column `medium` that are reported.
 const UNKNOWN_MEDIUMS_MAX: usize = 10;

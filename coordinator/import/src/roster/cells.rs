@@ -12,7 +12,7 @@ use rust_decimal::{Decimal, prelude::ToPrimitive};
 use crate::{
     fault::{Problem, excerpt},
     spreadsheet,
-    table::{date_instead, has_lost_letters, is_shortened_number},
+    tables::table::{date_instead, has_lost_letters, is_shortened_number},
 };
 
 /// Characters of a name.

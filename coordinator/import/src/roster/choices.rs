@@ -8,8 +8,8 @@ use protocol::{
 use super::{cells::Faults, needs::NOTHING};
 use crate::{
     fault::{Problem, excerpt},
-    names::compared,
     spreadsheet,
+    tables::names::compared,
 };
 
 /// The code of the language that a cell names, or an empty text for an empty cell. `None` for other words, such as

@@ -17,9 +17,11 @@ use super::{
 use crate::{
     digits::digit,
     fault::{ImportErrors, Problem},
-    header::{self, Header},
-    names,
-    table::Row,
+    tables::{
+        header::{self, Header},
+        names,
+        table::Row,
+    },
 };
 
 const NAMES: &str = "number, name, roll, district, batch, disability, extra_minutes_per_hour, access_code, slot, centre, hall, seat, needs, medium, electives";

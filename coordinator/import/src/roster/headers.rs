@@ -4,11 +4,13 @@ use std::sync::LazyLock;
 
 use super::needs;
 use crate::{
-    header::{self, Header},
     mapping::{ColumnMapping, SKIP},
-    names::{Usual, usual_name},
-    table::Row,
-    vocabulary::{Rule, Synonyms, Vocabulary, readings, words},
+    tables::{
+        header::{self, Header},
+        names::{Usual, usual_name},
+        table::Row,
+        vocabulary::{Rule, Synonyms, Vocabulary, readings, words},
+    },
 };
 
 /// Headers that count only as they are. `No.` is not `number`, for it mostly counts the rows.

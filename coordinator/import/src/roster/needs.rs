@@ -3,7 +3,7 @@
 use protocol::needs::{Need, Needs};
 
 use super::cells::{self, Faults};
-use crate::{fault::Problem, names::compared};
+use crate::{fault::Problem, tables::names::compared};
 
 // What people call each need, in a cell or above a column.
 pub(super) const SCRIBE: &[&str] = &[

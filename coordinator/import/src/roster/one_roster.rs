@@ -18,7 +18,7 @@ use super::{
 };
 use crate::{
     fault::{ImportErrors, Problem, excerpt},
-    table::{self, Row, Table},
+    tables::table::{self, Row, Table},
 };
 
 const USERS: &str = "users.csv";

@@ -7,9 +7,11 @@ use qti::archive::Archive;
 use super::headers;
 use crate::{
     fault::{ImportErrors, Problem},
-    header,
     mapping::ColumnMapping,
-    table::{self, Batches, COMPOUND, IsHeader, Table},
+    tables::{
+        header,
+        table::{self, Batches, COMPOUND, IsHeader, Table},
+    },
 };
 
 /// Rows of one file: the state's whole roster, with room.

@@ -1,0 +1,230 @@
+//! What a line looks like by itself. What it is depends on its neighbours, which `outline` decides.
+
+use super::{
+    labels::{Label, Name, Punctuation, name_at},
+    words::{self, after_word, has_caption, is_colon, is_separator},
+};
+use crate::{
+    documents::blocks::{Block, Line, OBJECT, Role, Style, is_blank},
+    question::limits::SECTION_CHARS_MAX,
+};
+
+/// The level of headings that have no Heading style: below all that have one.
+pub(super) const UNSTYLED: u8 = 9;
+/// Words of a line that may be a heading because it is bold or stands apart.
+const HEADING_WORDS_MAX: usize = 10;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Kind {
+    Labelled(Label),
+    Key,
+    KeyHeading,
+    Marks,
+    Remark,
+    Passage,
+    Instructions,
+    Title,
+    Heading(u8),
+    /// A short line that is bold or stands apart.
+    Prominent,
+    /// `-----` or `* * *`, or a line such as `P.T.O.`
+    Rule,
+    Text,
+    Table,
+}
+
+/// A heading without its markers, and what they say.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub(super) struct Heading {
+    pub(super) name: String,
+    pub(super) elective: Option<String>,
+    pub(super) is_only: bool,
+}
+
+impl Kind {
+    pub(super) fn of(block: &Block) -> Self {
+        let Block::Line(line) = block else {
+            return Self::Table;
+        };
+        let text = line.text.as_str();
+        let label = Label::of_line(text);
+        let has_word = label.is_some_and(|label| label.punctuation == Punctuation::QuestionWord);
+        let level = match line.role {
+            Role::Heading(level) => Some(level),
+            Role::Body | Role::AfterBlank | Role::Title => None,
+        };
+        match label {
+            _ if has_marker(text) && (label.is_none() || level.is_some() || line.is_all(Style::BOLD)) => {
+                Self::Heading(level.unwrap_or(UNSTYLED))
+            }
+            Some(label) if begins_with_range(text, label) => Self::Passage,
+            _ if line.loss.is_none() && is_print_only(text) => Self::Rule,
+            Some(label) if level.is_none() || has_word => Self::Labelled(label),
+            _ if key_in(text).is_some_and(|key| lone_name(key).is_some()) => Self::Key,
+            _ if is_key_heading(line) => Self::KeyHeading,
+            _ if key_in(text).is_some() => Self::Key,
+            _ if line.role == Role::Title => Self::Title,
+            _ if words::marks(text).is_some() => Self::Marks,
+            _ if level.is_none() && has_caption(text, words::REMARK) => Self::Remark,
+            _ if is_section(text) => Self::Heading(level.unwrap_or(UNSTYLED)),
+            // `Comprehension` and `कविता` are names of sections too.
+            _ if level == Some(0)
+                && words::question_range(text).is_none()
+                && after_word(text, "passage|directions|उतारा|गद्यांश|اقتباس").is_none()
+                && is_passage(text)
+                && is_caption_like(text) =>
+            {
+                Self::Heading(0)
+            }
+            _ if is_passage(text) => Self::Passage,
+            _ if level.is_none() && words::question_range(text).is_some() => Self::Passage,
+            _ if has_caption(text, words::INSTRUCTIONS) => Self::Instructions,
+            _ => level.map_or_else(|| Self::of_text(line), Self::Heading),
+        }
+    }
+
+    fn of_text(line: &Line) -> Self {
+        let text = line.text.as_str();
+        let is_short = text.split_whitespace().nth(HEADING_WORDS_MAX).is_none()
+            && is_caption_like(text)
+            && !text.ends_with(is_colon);
+        if line.loss.is_none()
+            && text
+                .chars()
+                .all(|character| is_blank(character) || "-–—_*=~".contains(character))
+        {
+            Self::Rule
+        } else if is_short && (line.role == Role::AfterBlank || line.is_all(Style::BOLD)) {
+            Self::Prominent
+        } else {
+            Self::Text
+        }
+    }
+}
+
+fn is_caption_like(text: &str) -> bool {
+    text.chars().nth(SECTION_CHARS_MAX).is_none()
+        && !text.ends_with(['.', '?', '!', ',', '।', '۔', '؟'])
+        && !text.contains(OBJECT)
+}
+
+/// `Q. 5-8: Read`, but not `Q.1 - 5 men dig`, nor `Q. 10-20` in a list P, Q, R.
+fn begins_with_range(text: &str, label: Label) -> bool {
+    words::question_range(text).is_some_and(|(_, bytes)| {
+        let is_spaced_dash = text[bytes.clone()].contains("- ") || text[bytes.clone()].contains("– ");
+        let is_clear = label.punctuation == Punctuation::QuestionWord && !is_spaced_dash;
+        bytes.start == 0 && (is_clear || text[bytes.end..].starts_with([':', ')']))
+    })
+}
+
+fn is_print_only(text: &str) -> bool {
+    text.split('/').all(|part| {
+        let part = part.trim_matches(|character| is_separator(character) || "()[]*_".contains(character));
+        after_word(part, words::PRINT_ONLY) == Some("")
+    })
+}
+
+fn is_section(text: &str) -> bool {
+    after_word(text, words::SECTION).is_some_and(|rest| {
+        let named = name_at(
+            rest.trim_start_matches(|character| is_separator(character) || "('‘\"“".contains(character)),
+        );
+        let is_named = named.is_some_and(|(_, rest)| !rest.trim_start().starts_with(char::is_lowercase));
+        is_caption_like(text) && (is_named || rest.starts_with(is_colon))
+    })
+}
+
+fn is_passage(text: &str) -> bool {
+    let is_numbered = |rest: &str| {
+        let rest = name_at(rest).map_or(rest, |(_, rest)| rest.trim_start());
+        rest.chars()
+            .next()
+            .is_none_or(|next| is_separator(next) || "([".contains(next))
+    };
+    after_word(text, words::PASSAGE).is_some_and(is_numbered) || after_word(text, words::READ).is_some()
+}
+
+fn is_key_heading(line: &Line) -> bool {
+    let is_heading = matches!(line.role, Role::Heading(_) | Role::Title);
+    has_caption(&line.text, words::KEY_HEADING)
+        || after_word(&line.text, words::KEY_HEADING).is_some_and(|rest| rest.starts_with('('))
+        || is_heading && after_word(&line.text, words::ANSWER) == Some("")
+        || line
+            .text
+            .get(..10)
+            .is_some_and(|start| start.eq_ignore_ascii_case("answer key"))
+}
+
+/// What a line such as `Ans: b` says. Without a colon it must be a label, because `उत्तर` is also the north.
+pub(super) fn key_in(text: &str) -> Option<&str> {
+    let inner = text
+        .strip_prefix(['(', '['])
+        .and_then(|text| text.strip_suffix([')', ']']));
+    let rest = after_word(inner.unwrap_or(text), words::ANSWER)?;
+    let key = rest.trim_start_matches(is_separator);
+    let between = &rest[..rest.len() - key.len()];
+    // In `Ans: -2` the sign belongs to the answer.
+    if between.ends_with(" -") || between.ends_with(" .") {
+        return Some(&rest[between.len() - 1..]);
+    }
+    let is_key = between.contains(is_colon)
+        || between.starts_with('.')
+        || lone_name(key).is_some()
+        || Label::at(key).is_some();
+    (is_key && !key.is_empty()).then_some(key)
+}
+
+/// The name in `b`, `(b)` or `Option B.`, if that is all of the text.
+pub(super) fn lone_name(text: &str) -> Option<Name> {
+    let text = after_word(text, words::OPTION)
+        .unwrap_or(text)
+        .trim_end_matches(['.', '۔', '।']);
+    Name::of(text.trim_matches(|character| is_blank(character) || "()[]'‘’".contains(character)))
+}
+
+/// Whether a text has `[elective…]` or `[only…]`, well written or not.
+pub(super) fn has_marker(text: &str) -> bool {
+    text.split('[').skip(1).any(|rest| {
+        let rest = rest.trim_start_matches(is_blank);
+        after_word(rest, "elective|electives").is_some()
+            || after_word(rest, "only").is_some_and(|rest| rest.starts_with([']', ',', ';', ':']))
+    })
+}
+
+impl Heading {
+    pub(super) fn read(text: &str) -> Result<Self, String> {
+        let mut heading = Self::default();
+        let mut name = String::new();
+        let wrong =
+            || "its marker is not understood; write `[elective: science]`, `[only]`, or both".to_owned();
+        for piece in text.split_inclusive(']') {
+            let Some((before, markers)) = piece.rsplit_once('[').filter(|_| has_marker(piece)) else {
+                name.push_str(piece);
+                continue;
+            };
+            name.push_str(before);
+            for marker in markers.strip_suffix(']').ok_or_else(wrong)?.split([',', ';']) {
+                let marker = marker.trim_matches(is_blank);
+                match after_word(marker, "elective") {
+                    Some(elective) if heading.elective.is_none() => {
+                        let elective = elective.trim_start_matches(is_separator).to_owned();
+                        let elective =
+                            protocol::choices::Elective::try_from(elective).map_err(|why| why.to_string())?;
+                        heading.elective = Some(elective.as_str().to_owned());
+                    }
+                    None if marker.eq_ignore_ascii_case("only") => heading.is_only = true,
+                    _ => return Err(wrong()),
+                }
+            }
+        }
+        if ["elective:", "(only)"]
+            .iter()
+            .any(|slip| name.to_lowercase().contains(slip))
+        {
+            return Err(wrong());
+        }
+        let words: Vec<&str> = name.split(is_blank).filter(|word| !word.is_empty()).collect();
+        heading.name = words.join(" ");
+        Ok(heading)
+    }
+}

@@ -1,0 +1,235 @@
+//! The labels before questions, statements and options: `Q.1`, `(a)`, `२)`, `الف)`.
+
+use super::words::{self, after_word};
+use crate::{
+    digits::{self, digit},
+    documents::blocks::is_blank,
+};
+
+/// The sequences that lists are lettered in. Some share letters: `क` is the third in Marathi and the first in Hindi.
+const ALPHABETS: [&str; 22] = [
+    "a b c d e f g h i j k l m n o p q r s t u v w x y z",
+    "i ii iii iv v vi vii viii ix x",
+    "अ ब क ड इ फ",
+    "अ ब क ड ई",
+    "अ ब स द य",
+    "अ आ इ ई उ ऊ",
+    "क ख ग घ ङ च",
+    "ए बी सी डी ई",
+    "ا ب ج د ه و",
+    "ا ب پ ت ٹ",
+    "ا ب ت ث",
+    "ا ب ٻ ڀ",
+    "ক খ গ ঘ ঙ",
+    "অ আ ই ঈ",
+    "અ બ ક ડ ઇ",
+    "ક ખ ગ ઘ",
+    "ಅ ಆ ಇ ಈ ಉ",
+    "ಅ ಬ ಕ ಡ",
+    "ಎ ಬಿ ಸಿ ಡಿ",
+    "అ ఆ ఇ ఈ ఉ",
+    "ఎ బి సి డి",
+    "அ ஆ இ ஈ உ",
+];
+/// Characters of the longest name: `viii`, `1000`.
+const NAME_CHARS_MAX: usize = 4;
+/// Labels that are looked at in one line: ten for each of the most options.
+const LINE_LABELS_MAX: usize = 260;
+
+/// What a label says, without its punctuation.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Name {
+    Number(u16),
+    Letter(&'static str),
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Sequence {
+    Numbers,
+    Letters(&'static str),
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Punctuation {
+    /// `1.`
+    Stop,
+    /// `1)`
+    Closing,
+    /// `(1)`
+    Brackets,
+    /// `Q.1`, however it goes on.
+    QuestionWord,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) struct Label {
+    pub(super) name: Name,
+    pub(super) punctuation: Punctuation,
+    pub(super) is_capital: bool,
+    /// Its length in bytes.
+    pub(super) length: usize,
+}
+
+impl Name {
+    pub(super) fn of(word: &str) -> Option<Self> {
+        if word.chars().nth(NAME_CHARS_MAX).is_some() {
+            return None;
+        }
+        if word.chars().all(|character| digit(character).is_some()) {
+            return digits::plain(word).parse().ok().map(Self::Number);
+        }
+        let word = match word {
+            "الف" | "أ" => "ا",
+            "ہ" | "ھ" => "ه",
+            other => other,
+        };
+        let alphabets = ALPHABETS
+            .iter()
+            .filter(|alphabet| alphabet.is_ascii() == word.is_ascii());
+        alphabets
+            .flat_map(|alphabet| alphabet.split(' '))
+            .find(|letter| letter.eq_ignore_ascii_case(word))
+            .map(Self::Letter)
+    }
+
+    pub(super) fn number(self) -> Option<u16> {
+        match self {
+            Self::Number(number) => Some(number),
+            Self::Letter(_) => None,
+        }
+    }
+
+    /// The sequences that begin with this name.
+    pub(super) fn begins(self) -> impl Iterator<Item = Sequence> {
+        Sequence::all().filter(move |sequence| match (sequence, self) {
+            (Sequence::Letters(alphabet), Self::Letter(letter)) => alphabet.split(' ').next() == Some(letter),
+            _ => sequence.place(self) == Some(0),
+        })
+    }
+}
+
+impl Sequence {
+    pub(super) fn all() -> impl Iterator<Item = Self> {
+        [Self::Numbers].into_iter().chain(ALPHABETS.map(Self::Letters))
+    }
+
+    /// The place of a name, from 0.
+    pub(super) fn place(self, name: Name) -> Option<usize> {
+        match (self, name) {
+            (Self::Numbers, Name::Number(number @ 1..=26)) => Some(usize::from(number) - 1),
+            (Self::Letters(alphabet), Name::Letter(letter)) => {
+                alphabet.split(' ').position(|own| own == letter)
+            }
+            _ => None,
+        }
+    }
+}
+
+/// The name at the beginning of a text, and what follows it.
+pub(super) fn name_at(text: &str) -> Option<(Name, &str)> {
+    let is_number = digit(text.chars().next()?).is_some();
+    let belongs = |character: &char| {
+        if is_number {
+            digit(*character).is_some()
+        } else {
+            words::is_letter(*character)
+        }
+    };
+    let length = text
+        .chars()
+        .take(NAME_CHARS_MAX + 1)
+        .take_while(belongs)
+        .map(char::len_utf8)
+        .sum();
+    Some((Name::of(&text[..length])?, &text[length..]))
+}
+
+impl Label {
+    /// The label that a line begins with.
+    pub(super) fn of_line(text: &str) -> Option<Self> {
+        Self::with_question_word(text).or_else(|| Self::at(text))
+    }
+
+    /// The label of an option or a statement at the beginning of a text.
+    pub(super) fn at(text: &str) -> Option<Self> {
+        let opened = text
+            .strip_prefix(['(', '['])
+            .map(|rest| rest.trim_start_matches(is_blank));
+        let written = opened.unwrap_or(text);
+        let (name, after) = name_at(written)?;
+        let spaced = after.trim_start_matches(is_blank);
+        let closed = spaced
+            .strip_prefix([')', ']'])
+            .or_else(|| after.strip_prefix(".)"));
+        let (punctuation, rest) = match (opened, closed) {
+            (Some(_), closed) => (Punctuation::Brackets, closed?),
+            (None, Some(rest)) => (Punctuation::Closing, rest),
+            (None, None) => {
+                let rest = after.strip_prefix(['.', '۔', '।'])?;
+                // Neither `1.5 kg` nor `i.e.` begins with a label.
+                let is_word = rest.starts_with(words::is_letter) && rest.chars().nth(1) != Some('.');
+                let is_apart = rest
+                    .chars()
+                    .next()
+                    .is_none_or(|next| is_blank(next) || next == crate::documents::blocks::OBJECT);
+                (Punctuation::Stop, (is_apart || is_word).then_some(rest)?)
+            }
+        };
+        let rest = rest
+            .strip_prefix(". ")
+            .filter(|_| closed.is_some())
+            .unwrap_or(rest);
+        Some(Self {
+            name,
+            punctuation,
+            is_capital: written.starts_with(char::is_uppercase),
+            length: text.len() - rest.len(),
+        })
+    }
+
+    fn with_question_word(text: &str) -> Option<Self> {
+        let (number, after) = words::question_number(after_word(text, words::QUESTION)?)?;
+        let spaced = after.trim_start_matches(is_blank);
+        let marks = [".)", ":-", ".", ")", ":", "۔", "।", "- ", "– "];
+        let rest = match marks.iter().find_map(|mark| spaced.strip_prefix(mark)) {
+            Some(rest) => rest,
+            // `Q1 = 5` and `Q1 is` speak of a quartile.
+            None if spaced.starts_with(|next: char| next.is_lowercase() || "=,-–".contains(next)) => {
+                return None;
+            }
+            None => spaced,
+        };
+        Some(Self {
+            name: Name::Number(number),
+            punctuation: Punctuation::QuestionWord,
+            is_capital: false,
+            length: text.len() - rest.len(),
+        })
+    }
+
+    /// Whether a list of options or statements can begin with it.
+    pub(super) fn is_first(self) -> bool {
+        self.punctuation != Punctuation::QuestionWord && self.name.begins().next().is_some()
+    }
+
+    /// Whether both are written alike, whatever their names.
+    pub(super) fn is_like(self, other: Self) -> bool {
+        let shape = |label: Self| (label.punctuation, label.is_capital, label.name.number().is_some());
+        shape(self) == shape(other)
+    }
+}
+
+/// The labels within a line, each after a blank, with their offsets.
+pub(super) fn within(text: &str) -> impl Iterator<Item = (usize, Label)> {
+    let (mut is_in_brackets, mut is_after_blank) = (false, false);
+    text.char_indices()
+        .filter_map(move |(at, character)| {
+            let label = is_after_blank.then(|| Label::at(&text[at..])).flatten();
+            // `3)` in `(2 + 3)` closes a bracket.
+            let label = label.filter(|label| !is_in_brackets || label.punctuation != Punctuation::Closing);
+            is_after_blank = is_blank(character);
+            is_in_brackets = "([".contains(character) || is_in_brackets && !")]\t".contains(character);
+            Some((at, label?))
+        })
+        .take(LINE_LABELS_MAX)
+}

@@ -1,0 +1,95 @@
+//! Where a passage begins, and which questions show it.
+
+use std::rc::Rc;
+
+use super::{Reader, State, quoted};
+use crate::{
+    documents::{
+        blocks::{Block, Line},
+        document::{
+            question::{Question, Stimulus},
+            words::{self, after_word},
+        },
+    },
+    fault::excerpt,
+};
+
+impl Reader<'_> {
+    /// An explanation may speak of earlier questions, and a paper's instructions begin with `Read the following` too.
+    pub(super) fn is_passage(&mut self, text: &str) -> bool {
+        let next = self.last().map_or(1, |last| last.number.saturating_add(1));
+        match (self.state, words::question_range(text)) {
+            _ if after_word(text, words::PASSAGE).is_some() => true,
+            (State::Remark, Some((range, _))) => *range.start() == next,
+            (State::Preamble | State::BelowHeading, None) => !text.contains("instructions"),
+            _ => true,
+        }
+    }
+
+    pub(super) fn begin_passage(&mut self, line: &Line) {
+        if self.state != State::Passage {
+            if self.state != State::BelowHeading || self.count == 0 {
+                self.enter(State::Passage);
+            }
+            (self.state, self.range) = (State::Passage, None);
+        }
+        let mut shown = line.clone();
+        if let Some((range, bytes)) = words::question_range(&line.text) {
+            self.range = Some(range);
+            // Candidates get the questions under other numbers.
+            if line.text[..bytes.start].ends_with(['(', '['])
+                && line.text[bytes.end..].starts_with([')', ']'])
+            {
+                shown = line.slice(0..bytes.start - 1);
+                if line.text[bytes.end + 1..].starts_with(' ') {
+                    shown.append(&Line::plain(" "));
+                }
+                shown.append(&line.after(bytes.end + 1));
+            } else if bytes.start == 0 && line.text[bytes.end..].starts_with([':', ')']) {
+                shown = line.after(bytes.end + 1);
+            } else {
+                self.document.warnings.push(format!(
+                    "a passage says `{}`, but candidates may see other numbers; write the numbers in brackets, which are not shown: `Passage (Q. 5-8):`",
+                    excerpt(&line.text[bytes])
+                ));
+            }
+        }
+        if let Some(rest) = after_word(&shown.text, words::PASSAGE)
+            .filter(|rest| rest.chars().next().is_none_or(words::is_colon))
+        {
+            shown = shown.after(shown.text.len() - rest.trim_start_matches(words::is_colon).len());
+        }
+        self.pending
+            .extend((!shown.is_empty()).then_some(Block::Line(shown)));
+    }
+
+    pub(super) fn attach_passage(&mut self, question: &mut Question) {
+        if matches!(self.state, State::Passage | State::BelowHeading) && !self.pending.is_empty() {
+            let blocks = std::mem::take(&mut self.pending);
+            match &self.range {
+                Some(range) if *range.start() != question.number => {
+                    question.refuse(format!("the passage above it is for questions {} to {}; correct these numbers, or move the passage", range.start(), range.end()));
+                }
+                Some(_) => {}
+                None => question.warnings.push(format!(
+                    "{} is shown with each question from here to the next heading or passage; to limit it, begin it with `Passage (Q. 5-8):`", quoted(&blocks)
+                )),
+            }
+            self.passage = Some(Rc::new(Stimulus::of(&blocks)));
+        }
+        if self
+            .range
+            .as_ref()
+            .is_none_or(|range| range.contains(&question.number))
+        {
+            question.passage.clone_from(&self.passage);
+        }
+        if self
+            .range
+            .take_if(|range| *range.end() <= question.number)
+            .is_some()
+        {
+            self.passage = None;
+        }
+    }
+}

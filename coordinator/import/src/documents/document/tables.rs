@@ -1,0 +1,259 @@
+//! Tables that only lay questions or options out become lines. Tables that are part of a question stay.
+
+use super::{
+    kinds::{Kind, key_in, lone_name},
+    labels::{self, Label, Name, Punctuation},
+    words::{self, after_word},
+};
+use crate::documents::blocks::{Block, Cell, Line, Row, Style, is_blank, text_of};
+
+/// How far from a line's end a key is looked for, in characters.
+const KEY_REACH: usize = 30;
+
+/// Opens the tables that hold whole questions, and puts a key at the end of a line on a line of its own.
+pub(super) fn flatten(blocks: Vec<Block>) -> Vec<Block> {
+    let mut flat = Vec::new();
+    for block in blocks {
+        match block {
+            Block::Line(line) => flat.extend(split_key(line).into_iter().map(Block::Line)),
+            Block::Table(rows) => {
+                if let Some(captions) = rows.first().and_then(|header| captions(header)) {
+                    flat.extend(by_columns(rows, &captions));
+                } else if rows.iter().flatten().count() == 1 || holds_questions(&rows) {
+                    let body = rows.into_iter().skip_while(|row| is_header(row));
+                    flat.extend(flatten(body.flat_map(cells_as_lines).collect()));
+                } else {
+                    flat.push(Block::Table(rows));
+                }
+            }
+        }
+    }
+    flat
+}
+
+fn split_key(mut line: Line) -> Vec<Line> {
+    // A bullet before a typed label or a key says nothing.
+    if let Some(rest) = line
+        .text
+        .strip_prefix("• ")
+        .filter(|rest| Label::at(rest).is_some() || key_in(rest).is_some())
+    {
+        line = line.after(line.text.len() - rest.len());
+    }
+    let text = line.text.as_str();
+    let is_key = |at: &usize| {
+        let (before, rest) = text.split_at(*at);
+        let is_marked = rest.contains(words::is_colon)
+            || after_word(rest.trim_start_matches(['(', '[']), "ans").is_some();
+        before.ends_with(is_blank) && is_marked && key_in(rest).and_then(lone_name).is_some()
+    };
+    let start = text
+        .char_indices()
+        .rev()
+        .take(KEY_REACH)
+        .map(|(at, _)| at)
+        .filter(is_key)
+        .min();
+    // `1. Ans: b` is an entry of a list of keys.
+    let own = Label::of_line(text).map_or(text, |label| text[label.length..].trim_start());
+    match start {
+        Some(at) if key_in(own).is_none() => vec![line.slice(0..at), line.after(at)],
+        _ => vec![line],
+    }
+}
+
+fn is_word(text: &str, list: &str) -> bool {
+    after_word(text, list).is_some_and(|rest| rest.chars().all(words::is_separator))
+}
+
+/// Whether a text heads a column of numbers: `Q. No.`, `Sr. No`, `#`.
+pub(super) fn is_number_header(text: &str) -> bool {
+    let rest = after_word(text, words::QUESTION).or_else(|| after_word(text, words::SERIAL));
+    let rest = rest.map(|rest| rest.trim_start_matches(words::is_separator));
+    rest == Some("") || is_word(rest.unwrap_or(text), words::NUMBER)
+}
+
+fn is_header(row: &[Cell]) -> bool {
+    row.len() > 1
+        && row[..2]
+            .iter()
+            .all(|cell| is_number_header(&text_of(&cell.blocks)))
+}
+
+/// For a header such as `No. | Question | A | B | Answer`, what to write before the cells of each column.
+fn captions(header: &[Cell]) -> Option<Vec<String>> {
+    let leading = if is_header(header) {
+        vec!["Q. ", ""]
+    } else if header.len() > 3
+        && is_word(&text_of(&header[0].blocks), words::QUESTION)
+        && header
+            .iter()
+            .filter(|cell| is_word(&text_of(&cell.blocks), words::ANSWER))
+            .count()
+            == 1
+    {
+        vec![""]
+    } else {
+        return None;
+    };
+    let caption = |cell: &Cell| {
+        let text = text_of(&cell.blocks);
+        let known = [
+            (words::ANSWER, "Ans: "),
+            (words::MARKS, "Marks: "),
+            (words::REMARK, "Explanation: "),
+            ("options|पर्याय|विकल्प", ""),
+        ];
+        match lone_name(&text) {
+            Some(Name::Letter(letter)) => Some(format!("({letter}) ")),
+            Some(Name::Number(number)) => Some(format!("({number}) ")),
+            None => known
+                .iter()
+                .find(|(list, _)| is_word(&text, list))
+                .map(|(_, caption)| (*caption).to_owned()),
+        }
+    };
+    leading
+        .iter()
+        .map(|caption| Some((*caption).to_owned()))
+        .chain(header[leading.len()..].iter().map(caption))
+        .collect()
+}
+
+fn by_columns(rows: Vec<Row>, captions: &[String]) -> Vec<Block> {
+    let mut flat = Vec::new();
+    for row in rows.into_iter().skip(1).filter(|row| !is_header(row)) {
+        if row.len() != captions.len() {
+            flat.extend(cells_as_lines(row));
+            continue;
+        }
+        for (mut cell, caption) in row.into_iter().zip(captions) {
+            if let Some(Block::Line(line)) = cell.blocks.first_mut() {
+                let is_captioned = key_in(&line.text).is_some()
+                    || Label::of_line(&line.text).is_some_and(|own| {
+                        own.punctuation == Punctuation::QuestionWord
+                            || own.punctuation != Punctuation::Stop
+                                && Label::at(caption).is_some_and(|label| label.name == own.name)
+                    });
+                if !is_captioned {
+                    prepend(Line::plain(caption), line);
+                }
+            }
+            flat.extend(cell.blocks);
+        }
+    }
+    flatten(flat)
+}
+
+fn prepend(mut start: Line, line: &mut Line) {
+    start.append(line);
+    *line = start;
+}
+
+/// A row's cells one below the other. A cell that holds only a label or the word for answer joins the next.
+pub(super) fn cells_as_lines(row: Row) -> Vec<Block> {
+    let mut flat = Vec::new();
+    let mut cells = row.into_iter().filter(|cell| !cell.blocks.is_empty()).peekable();
+    while let Some(cell) = cells.next() {
+        let mark = match cell.blocks.as_slice() {
+            [Block::Line(line)] if Name::of(&line.text).is_some() => Some((line, ". ")),
+            [Block::Line(line)]
+                if is_word(&line.text, words::ANSWER) || is_word(&line.text, words::MARKS) =>
+            {
+                Some((line, ": "))
+            }
+            [Block::Line(line)] => Label::of_line(&line.text)
+                .filter(|label| label.length == line.text.len())
+                .map(|_| (line, " ")),
+            _ => None,
+        };
+        if let (Some((label, mark)), Some(Block::Line(next))) =
+            (mark, cells.peek_mut().and_then(|next| next.blocks.first_mut()))
+        {
+            let mut start = label.clone();
+            start.push(mark, Style::default());
+            prepend(start, next);
+            flat.extend(cells.next().into_iter().flat_map(|next| next.blocks));
+        } else {
+            flat.extend(cell.blocks);
+        }
+    }
+    flat
+}
+
+/// Whether most numbers in the table are followed by options. In a table of two lists to be matched, at most the last is.
+fn holds_questions(rows: &[Row]) -> bool {
+    let mut found: Vec<Label> = Vec::new();
+    let mut has_key = false;
+    for row in rows {
+        for line in crate::documents::blocks::lines(&cells_as_lines(row.clone())) {
+            match Kind::of(&Block::Line(line.clone())) {
+                // A number or letter with a short text is more likely a cell of data.
+                Kind::Labelled(label)
+                    if label.name.number().is_none()
+                        || label.punctuation != Punctuation::Stop
+                        || line.text[label.length..].trim().chars().nth(3).is_some() =>
+                {
+                    let more = labels::within(&line.text)
+                        .map(|(_, label)| label)
+                        .filter(|more| more.is_like(label));
+                    found.extend([label].into_iter().chain(more.take(1)));
+                }
+                Kind::Key => has_key |= row.len() <= 2,
+                _ => {}
+            }
+        }
+    }
+    let Some(first) = found.iter().find(|label| label.name.number().is_some()) else {
+        return has_key && !found.is_empty();
+    };
+    let numbers = found.iter().filter(|label| label.is_like(*first)).count();
+    let is_question = |three: &&[Label]| {
+        three[0].is_like(*first)
+            && three[1].is_first()
+            && !three[1].is_like(*first)
+            && three[2].is_like(three[1])
+            && three[2].name != three[1].name
+    };
+    let questions = found.windows(3).filter(is_question).count();
+    has_key || questions > 1 || questions * 2 > numbers
+}
+
+/// A table of options as lines; `None` for any other table.
+pub(super) fn options(rows: &[Row]) -> Option<Vec<Block>> {
+    let label = |block: &Block| Label::at(&block.as_line()?.text);
+    let lines: Vec<Block> = rows.iter().cloned().flat_map(cells_as_lines).collect();
+    let cells = rows
+        .iter()
+        .flatten()
+        .filter(|cell| !cell.blocks.is_empty())
+        .count();
+    if let Some(first) = lines.first().and_then(label) {
+        let alike = lines
+            .iter()
+            .filter_map(label)
+            .filter(|own| own.is_like(first))
+            .count();
+        if alike == lines.len() || alike >= cells {
+            return Some(lines);
+        }
+    }
+    // Codes: each row is an option, perhaps below a header.
+    let joined = |row: &Row| {
+        let mut joined = Line::default();
+        for line in row
+            .iter()
+            .flat_map(|cell| crate::documents::blocks::lines(&cell.blocks))
+        {
+            joined.append(line);
+            joined.push("\u{2003}", Style::default());
+        }
+        Block::Line(joined.after(0))
+    };
+    let has_label = |row: &&Row| {
+        let text = row.first().map(|cell| text_of(&cell.blocks)).unwrap_or_default();
+        Label::at(&text).is_some_and(|label| label.length == text.len())
+    };
+    (rows.len() > 1 && rows.iter().skip(1).all(|row| has_label(&row)))
+        .then(|| rows.iter().map(joined).collect())
+}

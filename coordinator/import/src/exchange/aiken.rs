@@ -1,0 +1,299 @@
+//! Questions in the Aiken format: a text, options `A.` or `A)` each on its own line, and `ANSWER: ` with the letter of the
+//! one that is right. `parikshactl paper check` calls it. A text may have several lines; nothing is escaped. Options may have
+//! small letters where none has a capital one.
+
+use super::gift;
+use crate::{
+    draft::{Draft, DraftOption, Fraction, Interaction, Markup, Passage, Passages},
+    drafts::{DRAFTS_MAX, Drafts, Reason, Refusal, refused_file, refused_question},
+    fault::excerpt,
+    files::text_file,
+    markup::raw_text::Topic,
+    text::numbering,
+};
+
+/// What stands before the answer: first the format's own word, then what people write instead.
+const ANSWERS: [&str; 5] = ["ANSWER:", "ANS:", "ANS.", "CORRECT ANSWER:", "उत्तर:"];
+/// What people write below an answer, before a colon. It belongs to no question that candidates see.
+const REMARKS: [&str; 9] = [
+    "explanation",
+    "solution",
+    "reason",
+    "hint",
+    "marks",
+    "difficulty",
+    "topic",
+    "स्पष्टीकरण",
+    "व्याख्या",
+];
+/// Lines of one question's text.
+const STEM_LINES_MAX: usize = 500;
+/// Words of a line that is suspected of being a heading.
+const HEADING_WORDS_MAX: usize = 5;
+
+/// Whether a line ends a question; by it the format is recognised.
+pub(crate) fn is_answer_line(line: &str) -> bool {
+    answer_in(line.trim_start()).is_some()
+}
+
+/// What the line that ends a question says. In other words than the format's own it is one only before a letter alone.
+fn answer_in(line: &str) -> Option<&str> {
+    let starts = |word: &&&str| {
+        let start = line.get(..word.len());
+        start.is_some_and(|start| start.eq_ignore_ascii_case(word))
+    };
+    let word = ANSWERS.iter().find(starts)?;
+    let answer = line[word.len()..].trim().trim_matches(['(', ')', '.']);
+    let is_letter = matches!(answer.as_bytes(), [letter] if letter.is_ascii_alphabetic());
+    (line.starts_with(ANSWERS[0]) || is_letter).then_some(answer)
+}
+
+/// A question being read.
+#[derive(Default)]
+struct Reading<'a> {
+    line: u64,
+    stem: Vec<&'a str>,
+    options: Vec<&'a str>,
+    fault: Option<(u64, Reason)>,
+    /// Whether options have small letters.
+    is_small: bool,
+    /// Whether blank lines stand within the question's text.
+    has_gap: bool,
+    last_line: u64,
+}
+
+/// Reads a file; its texts are in this language.
+pub fn read(bytes: &[u8], language: &str) -> Result<Drafts, Refusal> {
+    let text = text_file::text(bytes)?;
+    let blocks = blocks(&text)?;
+    let stems: Vec<String> = blocks
+        .iter()
+        .map(|block| Reading::of(&block.lines).stem.join("\n"))
+        .collect();
+    let are_numbered = numbering::are_numbered(stems.iter().map(String::as_str));
+    let mut drafts = Drafts::default();
+    for ((place, block), stem) in (1..).zip(&blocks).zip(&stems) {
+        let stem = if are_numbered || numbering::number_of(stem) == Some(place) {
+            numbering::without_number(stem)
+        } else {
+            numbering::without_certain_number(stem)
+        };
+        let questions = questions_in(&block.lines);
+        for (index, lines) in questions.iter().enumerate() {
+            drafts.check_room()?;
+            let mut reading = Reading::of(lines);
+            let is_last = index + 1 == questions.len();
+            if is_last && index > 0 {
+                reading.fault = Some((reading.line, Reason::AfterUnanswered(questions[index - 1][0].0)));
+            }
+            drafts.add(reading.finish(stem, block.answer.filter(|_| is_last), language));
+        }
+    }
+    drafts.not_empty()
+}
+
+/// A line's number and its text.
+type Line<'a> = (u64, &'a str);
+
+/// The lines that are not blank up to an answer, and that answer; the last lines of a file may have none.
+#[derive(Default)]
+struct Block<'a> {
+    lines: Vec<Line<'a>>,
+    answer: Option<Line<'a>>,
+}
+
+fn blocks(text: &str) -> Result<Vec<Block<'_>>, Refusal> {
+    let mut blocks = Vec::new();
+    let mut block = Block::default();
+    for (number, line) in (1..).zip(text.lines().map(str::trim)) {
+        if let Some(answer) = answer_in(line) {
+            if blocks.len() == DRAFTS_MAX {
+                return Err(refused_file(&Reason::TooManyQuestions));
+            }
+            block.answer = Some((number, answer));
+            blocks.push(std::mem::take(&mut block));
+        } else if !line.is_empty() {
+            block.lines.push((number, line));
+        }
+    }
+    blocks.extend((!block.lines.is_empty()).then_some(block));
+    Ok(blocks)
+}
+
+/// The lines of each question in a block. There are several where an answer is missing: options, a text, and options from A again.
+fn questions_in<'a, 'b>(lines: &'b [Line<'a>]) -> Vec<&'b [Line<'a>]> {
+    let is_small = has_small_letters(lines);
+    let mut questions = Vec::new();
+    let (mut start, mut last_option) = (0, None);
+    for (place, (_, line)) in lines.iter().enumerate() {
+        match (option_in(line, is_small), last_option) {
+            (Some(('A', _)), Some((last, 'B'..))) if last + 1 < place => {
+                let follows_gap = |line: &usize| lines[*line].0 > lines[*line - 1].0 + 1;
+                let next = (last + 1..place).find(follows_gap).unwrap_or(place - 1);
+                questions.push(&lines[start..next]);
+                (start, last_option) = (next, Some((place, 'A')));
+            }
+            // A question's first line is its text, whatever it begins with.
+            (Some((letter @ 'A', _)), _) | (Some((letter, _)), Some(_)) if place > 0 => {
+                last_option = Some((place, letter));
+            }
+            _ => {}
+        }
+    }
+    questions.push(&lines[start..]);
+    questions
+}
+
+fn has_small_letters(lines: &[Line<'_>]) -> bool {
+    !lines.iter().any(|(_, line)| option_in(line, false).is_some())
+}
+
+/// Whether a line is a note of the author, such as `Explanation: …`, or a category of GIFT.
+fn is_remark(line: &str) -> bool {
+    let label = line.split_once(':').map(|(label, _)| label.trim().to_lowercase());
+    label.is_some_and(|label| REMARKS.contains(&label.as_str())) || gift::category_in(line).is_some()
+}
+
+/// The first of a question's lines, if it looks like a heading: it says so, stands above the question's number, or is a few words
+/// above a new sentence.
+fn heading_in(stem: &str) -> Option<&str> {
+    let (first, rest) = stem.split_once('\n')?;
+    let word = first.split([' ', '-', ':']).next()?.to_lowercase();
+    let is_named = ["#", "##", "section", "part", "विभाग", "भाग", "حصہ"].contains(&word.as_str());
+    let is_above_number = rest.lines().filter_map(numbering::number_of).count() == 1;
+    let is_title = first.split_whitespace().nth(HEADING_WORDS_MAX).is_none()
+        && rest.starts_with(|next: char| next.is_alphabetic() && !next.is_lowercase());
+    let is_sentence = first.ends_with(['.', '?', '!', ',', ';', ':', '।', '۔', '؟']);
+    (is_named || is_above_number || is_title && !is_sentence).then_some(first)
+}
+
+/// `A.` or `A)` and what follows; behind a bracket also without a blank.
+fn option_in(line: &str, is_small: bool) -> Option<(char, &str)> {
+    let letter = line.chars().next().filter(char::is_ascii_alphabetic)?;
+    let rest = &line[1..];
+    let is_apart = |rest: &&str| rest.is_empty() || rest.starts_with(char::is_whitespace);
+    let text = rest
+        .strip_prefix(')')
+        .or_else(|| rest.strip_prefix('.').filter(is_apart))?;
+    (letter.is_ascii_lowercase() == is_small).then(|| (letter.to_ascii_uppercase(), text.trim()))
+}
+
+impl<'a> Reading<'a> {
+    fn of(lines: &[Line<'a>]) -> Self {
+        let mut reading = Self {
+            is_small: has_small_letters(lines),
+            ..Self::default()
+        };
+        for (number, line) in lines {
+            reading.take(line, *number);
+        }
+        reading
+    }
+
+    fn take(&mut self, line: &'a str, number: u64) {
+        if self.stem.is_empty() && gift::begins_with_name(line) {
+            self.fail(number, Reason::NameInAiken);
+        }
+        if (self.stem.is_empty() && is_remark(line)) || gift::category_in(line).is_some() {
+            self.fail(number, Reason::Remark(excerpt(line)));
+        }
+        if self.line == 0 {
+            self.line = number;
+        }
+        let is_within_stem = !self.stem.is_empty() && self.options.is_empty();
+        self.has_gap |=
+            is_within_stem && number > self.last_line + 1 && option_in(line, self.is_small).is_none();
+        self.last_line = number;
+        // Beyond Z there is no letter to expect.
+        let expected =
+            u8::try_from(self.options.len()).map_or('?', |place| char::from(b'A'.saturating_add(place)));
+        match option_in(line, self.is_small) {
+            // A text may begin with a letter and a point; an option then follows.
+            Some((letter, text)) if letter == expected && !self.stem.is_empty() => self.options.push(text),
+            Some((found, _)) if !self.options.is_empty() => {
+                self.fail(number, Reason::OptionOrder { found, expected });
+            }
+            Some(_) | None if self.options.is_empty() && self.stem.len() < STEM_LINES_MAX => {
+                self.stem.push(line);
+            }
+            Some(_) | None if self.options.is_empty() => {
+                self.fail(number, Reason::TooManyLines(STEM_LINES_MAX));
+            }
+            Some(_) | None => self.fail(number, Reason::NotAnAnswerLine(excerpt(line))),
+        }
+    }
+
+    fn fail(&mut self, line: u64, reason: Reason) {
+        self.fault.get_or_insert((line, reason));
+    }
+
+    /// The draft with this text, which is the question without its number.
+    fn finish(mut self, stem: &str, answer: Option<Line<'_>>, language: &str) -> Result<Draft, Refusal> {
+        let name = self
+            .stem
+            .iter()
+            .find(|line| !is_remark(line))
+            .or(self.stem.first());
+        let name = name.copied().unwrap_or_default();
+        let refused = |(line, reason)| refused_question(line, name, &reason);
+        if let Some(fault) = self.fault.take() {
+            return Err(refused(fault));
+        }
+        let begin = answer
+            .filter(|_| self.line == 0)
+            .map_or(self.line, |(line, _)| line);
+        if self.stem.is_empty() {
+            return Err(refused((begin, Reason::NoStem)));
+        }
+        let (answer_line, answer) = answer.ok_or_else(|| refused((begin, Reason::NoAnswerLine)))?;
+        let right = self
+            .place_of(answer)
+            .ok_or_else(|| refused((answer_line, Reason::NoSuchOption(excerpt(answer)))))?;
+        self.draft(begin, stem, right, language)
+            .map_err(|reason| refused((begin, reason)))
+    }
+
+    fn place_of(&self, answer: &str) -> Option<usize> {
+        let mut letters = answer.chars();
+        let (Some(letter @ ('A'..='Z' | 'a'..='z')), None) = (letters.next(), letters.next()) else {
+            return None;
+        };
+        let place = letter.to_ascii_uppercase() as usize - 'A' as usize;
+        (place < self.options.len()).then_some(place)
+    }
+
+    fn draft(&self, line: u64, stem: &str, right: usize, language: &str) -> Result<Draft, Reason> {
+        let topic = Topic::of([stem]);
+        let texts = |part: &'static str, text: &str| {
+            topic.check_html(text).map_err(|raw| Reason::Raw(part, raw))?;
+            let passage =
+                Passage::new(Markup::Plain, text).map_err(|fault| Reason::Passage { part, fault })?;
+            Ok::<_, Reason>(Passages::from([(language.to_owned(), passage)]))
+        };
+        let options = self.options.iter().enumerate().map(|(place, text)| {
+            Ok(DraftOption {
+                text: texts("an option", text)?,
+                fraction: if place == right {
+                    Fraction::ALL
+                } else {
+                    Fraction::NONE
+                },
+                feedback: None,
+            })
+        });
+        let options = options.collect::<Result<Vec<DraftOption>, Reason>>()?;
+        let heading = heading_in(stem);
+        let stem = texts("the question", stem)?;
+        let mut draft = Draft::new(line, stem, Interaction::Choice(options));
+        if self.has_gap {
+            let remark = "goes over a blank line, so that a heading or a remark above it is shown too; delete what is no part of the question, or import a paper with headings and passages with --format text";
+            draft.remarks.push(remark.to_owned());
+        } else if let Some(heading) = heading {
+            draft.remarks.push(format!("begins with `{}`, which candidates see as part of it; if that is a heading, delete it, or number the questions and import with --format text", excerpt(heading)));
+        }
+        Ok(draft)
+    }
+}
+
+#[cfg(test)]
+mod tests;

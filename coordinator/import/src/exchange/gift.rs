@@ -1,0 +1,152 @@
+//! Questions in GIFT, the text format of Moodle and others. `parikshactl paper check` calls it.
+//!
+//! Read are: names, the markups `[html]`, `[moodle]`, `[plain]`, `[markdown]`, escapes (`\~ \= \# \{ \} \: \\ \n`),
+//! categories, comments with ids, tags and marks, one and several choices with weights, true and false, short texts, numbers with
+//! tolerance and ranges, pairs, essays, texts without a question, answers within the stem, feedback (kept aside).
+//! A question ends at a blank line, as in Moodle; the answers' braces must be closed before it. Where a blank line is
+//! missing, the questions are read if their names tell them apart, and else each is refused by name.
+
+mod answer;
+mod answers;
+mod blocks;
+mod formulas;
+mod numbers;
+mod rich;
+mod starts;
+
+use crate::{
+    draft::{Draft, Interaction, Markup, Passage, PassageFault, Passages},
+    drafts::{Drafts, Reason, Refusal, refused_question},
+    files::text_file,
+    markup::raw_text::Topic,
+    text::numbering,
+};
+use blocks::{Block, Entry};
+use rich::Misplaced;
+pub(crate) use starts::{begins_with_name, category_in};
+
+/// Stands in a stem where its answer belongs.
+const GAP: &str = "_____";
+
+/// Reads a file; its texts are in this language.
+pub fn read(bytes: &[u8], language: &str) -> Result<Drafts, Refusal> {
+    let text = text_file::text(bytes)?;
+    text_file::check_markup(bytes)?;
+    let mut drafts = Drafts::default();
+    let mut category = None;
+    for entry in blocks::entries(&text) {
+        match entry {
+            Entry::Category(name) => category = Some(name),
+            Entry::Question(block) => add(&mut drafts, &block, category.as_deref(), language)?,
+        }
+    }
+    take_numbers_off(&mut drafts.drafts);
+    // A file of categories alone is a file of GIFT too.
+    if category.is_some() {
+        return Ok(drafts);
+    }
+    drafts.not_empty()
+}
+
+/// Adds the question of a block, or refuses each of the questions that it has.
+fn add(drafts: &mut Drafts, block: &Block, category: Option<&str>, language: &str) -> Result<(), Refusal> {
+    let later = starts::later_starts(&block.text);
+    if later.is_empty() {
+        drafts.check_room()?;
+        let draft = question(block, language).map(|draft| Draft {
+            category: category.map(str::to_owned),
+            ..draft
+        });
+        let refused = |(place, reason)| refused_question(block.line_at(place), &block.name_at(0), &reason);
+        drafts.add(draft.map_err(refused));
+        return Ok(());
+    }
+    let reason = Reason::NoBlankLine(block.line_at(0), block.line_at(block.text.len()));
+    for start in std::iter::once(0).chain(later) {
+        drafts.check_room()?;
+        drafts.add(Err(refused_question(
+            block.line_at(start),
+            &block.name_at(start),
+            &reason,
+        )));
+    }
+    Ok(())
+}
+
+fn take_numbers_off(drafts: &mut [Draft]) {
+    let stems = drafts.iter().flat_map(|draft| draft.stem.values());
+    let without_number = if numbering::are_numbered(stems.map(Passage::written)) {
+        numbering::without_number
+    } else {
+        numbering::without_certain_number
+    };
+    for stem in drafts.iter_mut().flat_map(|draft| draft.stem.values_mut()) {
+        let bare = without_number(stem.written());
+        if bare.len() < stem.written().len()
+            && let Ok(bare) = Passage::new(stem.markup(), bare)
+        {
+            *stem = bare;
+        }
+    }
+}
+
+fn question(block: &Block, language: &str) -> Result<Draft, Misplaced> {
+    let text = block.text.as_str();
+    let whole = |reason| (0, reason);
+    if let Some(place) = category_in(text) {
+        return Err((place, Reason::CategoryInText));
+    }
+    let (title, body_from) = rich::title(text).ok_or_else(|| whole(Reason::OpenTitle))?;
+    let cut = rich::cut(text, body_from)?;
+    let (markup, mut stem) = rich::rich(cut.before, Markup::Moodle);
+    let interaction;
+    let mut feedback = None;
+    let mut is_embedded = false;
+    if let Some((from, answers)) = cut.answers {
+        let in_answers = |(place, reason)| (from + place, reason);
+        let read = answers::read(answers, markup, language).map_err(in_answers)?;
+        (interaction, feedback) = (read.interaction, read.feedback);
+        if !cut.after.trim().is_empty() {
+            is_embedded = true;
+            stem = format!("{stem} {GAP} {}", rich::written(cut.after, markup));
+        }
+    } else {
+        interaction = Interaction::Description;
+    }
+    if stem.is_empty() {
+        return Err(whole(Reason::NoStem));
+    }
+    let stem = passage("the question", markup, &stem).map_err(whole)?;
+    if let Interaction::Matching(pairs) = &interaction {
+        // GIFT has no markup for the answers of pairs.
+        let topic = Topic::of([stem.text()]);
+        let checked = pairs
+            .iter()
+            .try_for_each(|pair| topic.check_html(pair.answer.written()));
+        checked.map_err(|raw| whole(Reason::Raw("a pair", raw)))?;
+    }
+    let mut draft = Draft::new(block.line_at(0), texts(language, stem), interaction);
+    (draft.title, draft.feedback, draft.is_embedded) = (title, feedback, is_embedded);
+    (draft.id, draft.tags) = (block.id.clone(), block.tags.clone());
+    if let Some(marks) = &block.marks {
+        draft.marks = crate::digits::plain(marks)
+            .parse()
+            .map_err(|error| whole(Reason::Marks(error)))?;
+    }
+    Ok(draft)
+}
+
+fn passage(part: &'static str, markup: Markup, written: &str) -> Result<Passage, Reason> {
+    Passage::new(markup, written).map_err(|fault: PassageFault| Reason::Passage { part, fault })
+}
+
+fn texts(language: &str, passage: Passage) -> Passages {
+    Passages::from([(language.to_owned(), passage)])
+}
+
+#[cfg(test)]
+mod block_tests;
+#[cfg(test)]
+mod file_tests;
+#[cfg(test)]
+mod tests;

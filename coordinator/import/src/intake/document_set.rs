@@ -1,0 +1,224 @@
+//! The documents that make one paper, and that paper. `paper` and `report` both come here, so that a check joins and compares
+//! exactly as an import does.
+
+use std::collections::BTreeMap;
+
+use protocol::{ids::ItemNo, limits::ITEMS_MAX};
+use qti::archive::{Archive, ArchiveLimits};
+
+use crate::{
+    ImportErrors, Options, RowError,
+    check::{self, Finding, Severity},
+    documents::document::{self, Container, FILES_MAX, File, Joined, Note, Place, language_of},
+    format::{Format, Recognised, recognise},
+    question::questions::{PartlyImported, Questions},
+};
+
+pub(crate) struct DocumentSet<'a> {
+    pub(crate) files: Vec<(File<'a>, Format)>,
+    /// What the documents may unpack to.
+    unpacked_bytes: usize,
+    /// Documents beside them in formats that are not read.
+    unread: Vec<&'a str>,
+}
+
+fn file<'a>(name: &'a str, bytes: &'a [u8], format: Format) -> Option<(File<'a>, Format)> {
+    let container = match format {
+        Format::Docx | Format::Doc | Format::Odt => Container::Word,
+        Format::Text | Format::Aiken => Container::Text,
+        Format::Csv | Format::Xlsx => Container::Table,
+        _ => return None,
+    };
+    Some((
+        File {
+            name,
+            bytes,
+            container,
+        },
+        format,
+    ))
+}
+
+impl<'a> DocumentSet<'a> {
+    pub(crate) fn single(name: &'a str, bytes: &'a [u8], format: Format) -> Self {
+        Self {
+            files: Vec::from_iter(file(name, bytes, format)),
+            unread: Vec::new(),
+            unpacked_bytes: ArchiveLimits::default().bytes,
+        }
+    }
+
+    /// The documents of an archive with their files of keys; `None` if it has none, or has questions in another format.
+    pub(crate) fn of_archive(archive: &'a Archive) -> Option<Self> {
+        let (mut files, mut unread) = (Vec::new(), Vec::new());
+        for (path, bytes) in archive.files() {
+            let Recognised::Questions(format) = recognise(path, bytes) else {
+                let is_document = [".pdf", ".rtf", ".doc", ".txt"]
+                    .iter()
+                    .any(|ending| path.to_ascii_lowercase().ends_with(ending));
+                unread.extend(is_document.then_some(path));
+                continue;
+            };
+            let saved_again = || archive.get(&format!("{}.docx", path.rsplit_once('.')?.0));
+            if !matches!(format, Format::Doc | Format::Odt) || saved_again().is_none() {
+                files.push(file(path, bytes, format)?);
+            }
+        }
+        for (file, format) in files.iter_mut().take(FILES_MAX) {
+            *format = format.refined(file.bytes);
+        }
+        let are_translations = files.len() > 1
+            && files
+                .iter()
+                .all(|(file, format)| *format == Format::Aiken && language_of(file.name).is_some());
+        let has_documents = are_translations || files.iter().any(|(_, format)| format.is_document());
+        // Each workbook unpacks within a bound of its own, so there is only one.
+        let mut tables = files
+            .iter()
+            .filter(|(file, _)| file.container == Container::Table);
+        let is_set =
+            has_documents && tables.next().is_none_or(|(file, _)| file.is_key()) && tables.next().is_none();
+        let texts = files.iter().filter(|(file, _)| file.container != Container::Word);
+        let unpacked_bytes = ArchiveLimits::default()
+            .bytes
+            .saturating_sub(texts.map(|(file, _)| file.bytes.len()).sum());
+        is_set.then_some(Self {
+            files,
+            unpacked_bytes,
+            unread,
+        })
+    }
+
+    /// Whether the files are rather several papers: more than one holds questions, and their names say no different languages.
+    pub(crate) fn is_bank(&self) -> bool {
+        if self.files.len() > FILES_MAX {
+            return true;
+        }
+        let papers = self.files.iter().filter(|(file, _)| !file.is_key());
+        let languages: Vec<_> = papers.map(|(file, _)| language_of(file.name)).collect();
+        languages.len() > 1 && languages.iter().all(|language| *language == languages[0])
+    }
+
+    pub(crate) fn read(&self, language: &str, options: &Options) -> Result<Joined, Note> {
+        let files: Vec<File<'_>> = self.files.iter().map(|(file, _)| *file).collect();
+        let mut joined = document::read(&files, self.unpacked_bytes, language, options)?;
+        for path in &self.unread {
+            if let Some(code) =
+                language_of(path).filter(|code| joined.languages.iter().all(|own| own != code))
+            {
+                joined.warnings.push(Note { place: Place::default(), text: format!("`{path}` was not read, so the paper is not given in `{code}`; save that file as .docx if it is a translation") });
+            }
+        }
+        Ok(joined)
+    }
+
+    fn error(&self, Note { place, text }: Note) -> RowError {
+        let name = self.files.get(place.file).map_or("", |(file, _)| file.name);
+        let line = if place.line == 0 {
+            String::new()
+        } else {
+            format!("line {}", place.line)
+        };
+        let parts: Vec<&str> = [name, &line, &place.within]
+            .into_iter()
+            .filter(|part| !part.is_empty())
+            .collect();
+        RowError {
+            place: parts.join(", "),
+            ..RowError::whole(place.line, text)
+        }
+    }
+
+    pub(crate) fn paper(
+        &self,
+        title: &str,
+        language: &str,
+        options: &Options,
+    ) -> Result<PartlyImported, ImportErrors> {
+        let joined = self.read(language, options).map_err(|note| ImportErrors {
+            errors: vec![self.error(note)],
+            more: 0,
+        })?;
+        let mut questions = Questions::default();
+        let mut findings = check::of_documents(&joined.drafts);
+        findings.retain(applies);
+        for finding in findings {
+            if finding.severity == Severity::Blocks {
+                questions.left_out.insert(finding.line);
+                questions.errors.errors.push(finding.into());
+            } else {
+                questions.warnings.errors.push(finding.into());
+            }
+        }
+        // Corrections of the key name a question by the document's number.
+        let numbers = || joined.origins.iter().map(|origin| usize::from(origin.number));
+        let keeps_numbers = numbers().is_sorted_by(|one, next| one < next)
+            && numbers().all(|number| (1..=ITEMS_MAX).contains(&number));
+        for draft in &joined.drafts {
+            let Some(origin) = joined.origin(draft.line) else {
+                continue;
+            };
+            let no = ItemNo(if keeps_numbers {
+                origin.number
+            } else {
+                u16::try_from(draft.line).unwrap_or(u16::MAX)
+            });
+            let Some(section) = questions.take(draft, no).map(|item| item.section.clone()) else {
+                continue;
+            };
+            if !keeps_numbers {
+                questions.layout.numbers.insert(no, origin.number.to_string());
+            }
+            if !section.is_empty() {
+                questions
+                    .section_names
+                    .entry(section)
+                    .or_default()
+                    .extend(origin.section_names.clone());
+            }
+        }
+        for (list, own) in [
+            (&mut questions.errors, &joined.errors),
+            (&mut questions.warnings, &joined.warnings),
+        ] {
+            let later = list
+                .errors
+                .iter()
+                .map(|error| located(&joined, error.line, &error.problem));
+            list.errors = own
+                .iter()
+                .cloned()
+                .chain(later)
+                .take(crate::ERRORS_MAX)
+                .map(|note| self.error(note))
+                .collect();
+        }
+        questions.into_paper(title, joined.languages, &BTreeMap::new())
+    }
+}
+
+/// Whether a finding makes sense for a document, which says itself how far a passage reaches.
+pub(crate) fn applies(finding: &Finding) -> bool {
+    !finding.problem.ends_with(check::LONE_PASSAGE_ADVICE)
+}
+
+/// A message about a draft, with places in the documents instead of the drafts' lines.
+pub(crate) fn located(joined: &Joined, line: u64, message: &str) -> Note {
+    let place = joined
+        .origin(line)
+        .map_or_else(Place::default, |origin| origin.place.clone());
+    let reworded = || {
+        let (before, rest) = message
+            .rsplit_once(" in line ")
+            .filter(|(_, rest)| !rest.contains('`'))?;
+        let (number, after) = rest.split_at(rest.find([' ', ','])?);
+        Some(format!(
+            "{before} in {}{after}",
+            joined.origin(number.parse().ok()?)?.place.within
+        ))
+    };
+    Note {
+        place,
+        text: reworded().unwrap_or_else(|| message.to_owned()),
+    }
+}

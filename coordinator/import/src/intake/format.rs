@@ -1,0 +1,371 @@
+//! Which format a file has, from its name and its first bytes; or what it is instead, or what could not be told. Importers
+//! are chosen by it; it never says that a file is good.
+
+use std::str::FromStr;
+
+use serde::Serialize;
+
+use crate::{
+    aiken::is_answer_line,
+    csv,
+    documents::{document, word::save_as_docx},
+    exported_paper::BEGINNING,
+    tables::table::COMPOUND,
+};
+use qti::xml::{qti_name, root_name};
+
+/// How many bytes from a file's beginning are looked at.
+pub const HEAD_BYTES: usize = 64 * 1024;
+
+/// A format of questions.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Format {
+    /// Rows and columns as text.
+    Csv,
+    /// Moodle's text format with answers in braces, read by [`crate::gift`].
+    Gift,
+    /// Lettered options and an `ANSWER:` line, read by [`crate::aiken`].
+    Aiken,
+    /// Moodle's XML export of a question bank, read by [`crate::moodle`].
+    MoodleXml,
+    /// A quiz in QTI 1.2, read by [`crate::qti12`].
+    Qti12,
+    /// One QTI item.
+    QtiItem,
+    /// A QTI test: which items, in which order.
+    QtiTest,
+    /// The list of a QTI package's files.
+    QtiManifest,
+    /// Another QTI file: a section, a stimulus, a fragment.
+    QtiPart,
+    /// A zip archive: a QTI package, or something else.
+    Package,
+    /// An Excel workbook.
+    Xlsx,
+    /// A paper that a centre gave back.
+    Exported,
+    /// A paper typed in Word.
+    Docx,
+    /// A paper typed as plain text, in the same layouts.
+    Text,
+    /// A document of Word 97 to 2003; it is refused with advice.
+    Doc,
+    /// A document of LibreOffice; it is refused with advice.
+    Odt,
+}
+
+/// What a file is.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Recognised {
+    /// Questions in this format.
+    Questions(Format),
+    /// Something else, in words.
+    Other(String),
+    /// What could not be told, and what to do.
+    Unknown(String),
+}
+
+impl Format {
+    /// Whether it is a typed paper, which may be one of several files.
+    pub fn is_document(self) -> bool {
+        matches!(self, Self::Docx | Self::Text | Self::Doc | Self::Odt)
+    }
+
+    /// The format once the whole file is known. Aiken and a typed paper cannot be told apart by their beginnings.
+    #[must_use]
+    pub fn refined(self, bytes: &[u8]) -> Self {
+        if self == Self::Aiken && document::is_beyond_aiken(bytes) {
+            Self::Text
+        } else {
+            self
+        }
+    }
+
+    /// The language that the name of a document says, as in `paper-mr.docx`. Callers that send a file without its name need it.
+    pub fn language_of(self, name: &str) -> Option<&'static str> {
+        document::language_of(name).filter(|_| self.is_document())
+    }
+
+    /// The format's name as people know it.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Csv => "CSV",
+            Self::Gift => "GIFT",
+            Self::Aiken => "Aiken",
+            Self::MoodleXml => "Moodle XML",
+            Self::Qti12 => "QTI 1.2",
+            Self::QtiItem => "QTI item",
+            Self::QtiTest => "QTI test",
+            Self::QtiManifest => "QTI manifest",
+            Self::QtiPart => "part of a QTI test",
+            Self::Package => "zip archive",
+            Self::Xlsx => "Excel workbook",
+            Self::Exported => "exported paper",
+            Self::Docx => "Word document",
+            Self::Text => "plain text",
+            Self::Doc => "old Word document",
+            Self::Odt => "OpenDocument text",
+        }
+    }
+}
+
+/// A text that names no format.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[error(
+    "`{0}` is not a format; write docx, text, csv, xlsx, gift, aiken, moodle-xml, qti12, qti-item, exported or package (a zip)"
+)]
+pub struct UnknownFormat(String);
+
+impl FromStr for Format {
+    type Err = UnknownFormat;
+
+    /// As people write it, and as reports do.
+    fn from_str(text: &str) -> Result<Self, UnknownFormat> {
+        Ok(match text.to_ascii_lowercase().as_str() {
+            "csv" => Self::Csv,
+            "xlsx" => Self::Xlsx,
+            "gift" => Self::Gift,
+            "aiken" => Self::Aiken,
+            "moodle-xml" | "moodle" => Self::MoodleXml,
+            "qti12" => Self::Qti12,
+            "qti-item" => Self::QtiItem,
+            "package" | "zip" => Self::Package,
+            "exported" => Self::Exported,
+            "docx" | "word" => Self::Docx,
+            "text" | "txt" => Self::Text,
+            "doc" => Self::Doc,
+            "odt" => Self::Odt,
+            _ => return Err(UnknownFormat(text.chars().take(20).collect())),
+        })
+    }
+}
+
+impl Format {
+    /// The name that [`Format::from_str`] reads, where a paper can be made of the format.
+    pub fn id(self) -> Option<&'static str> {
+        Some(match self {
+            Self::Csv => "csv",
+            Self::Xlsx => "xlsx",
+            Self::Gift => "gift",
+            Self::Aiken => "aiken",
+            Self::MoodleXml => "moodle-xml",
+            Self::Qti12 => "qti12",
+            Self::QtiItem => "qti-item",
+            Self::Package => "package",
+            Self::Exported => "exported",
+            Self::Docx => "docx",
+            Self::Text => "text",
+            Self::Doc => "doc",
+            Self::Odt => "odt",
+            Self::QtiTest | Self::QtiManifest | Self::QtiPart => return None,
+        })
+    }
+}
+
+/// Recognises a file by its name and its first bytes (at most [`HEAD_BYTES`] are looked at).
+pub fn recognise(name: &str, head: &[u8]) -> Recognised {
+    let head = &head[..head.len().min(HEAD_BYTES)];
+    let ending = match name.rsplit_once('.') {
+        Some((_, ending)) => ending.to_ascii_lowercase(),
+        None => String::new(),
+    };
+    let file_name = name.rsplit('/').next().unwrap_or(name);
+    if file_name.starts_with("~$") || file_name.starts_with("._") {
+        return Recognised::Other(
+            "a program keeps this file beside an open or copied one; give the document itself".to_owned(),
+        );
+    }
+    if head.starts_with(b"%PDF-") {
+        return Recognised::Other(
+            "this is a PDF, which is not read; import the Word document (.docx) that it was made from"
+                .to_owned(),
+        );
+    }
+    if head.starts_with(b"{\\rtf") {
+        return Recognised::Other(save_as_docx("a Rich Text document (.rtf)"));
+    }
+    if head.starts_with(b"PK\x03\x04") {
+        // Whoever reads a table says what a document of another program is.
+        return Recognised::Questions(match ending.as_str() {
+            "xlsx" | "xlsm" | "ods" => Format::Xlsx,
+            "docx" | "docm" | "doc" => Format::Docx,
+            "odt" => Format::Odt,
+            _ => Format::Package,
+        });
+    }
+    if head.starts_with(BEGINNING.as_bytes()) {
+        return Recognised::Questions(Format::Exported);
+    }
+    if head.starts_with(&COMPOUND) {
+        return Recognised::Questions(match ending.as_str() {
+            "doc" => Format::Doc,
+            "docx" => Format::Docx,
+            _ => Format::Xlsx,
+        });
+    }
+    match ending.as_str() {
+        "csv" => Recognised::Questions(Format::Csv),
+        // Even if it is damaged: a paper must not lose a language unnoticed.
+        "docx" => Recognised::Questions(Format::Docx),
+        "doc" => Recognised::Other(save_as_docx("an old Word document (.doc)")),
+        "gift" => Recognised::Questions(Format::Gift),
+        "aiken" => Recognised::Questions(Format::Aiken),
+        "xml" | "qti" => xml(head),
+        "txt" | "" => by_content(head, &ending),
+        "zip" | "xlsx" => Recognised::Unknown(format!(
+            "the name ends in .{ending} but the file is none; it was cut off or renamed"
+        )),
+        other => Recognised::Other(format!("files whose names end in .{other} hold no questions")),
+    }
+}
+
+fn xml(head: &[u8]) -> Recognised {
+    let Some(root) = root_name(head) else {
+        return Recognised::Unknown(
+            "no root element was found at its beginning; it is no XML, or damaged".to_owned(),
+        );
+    };
+    Recognised::Questions(match qti_name(&root).as_str() {
+        "quiz" if crate::qti12::is_settings(head) => {
+            return Recognised::Other("it holds the settings of a Canvas quiz, and no questions".to_owned());
+        }
+        "quiz" => Format::MoodleXml,
+        "questestinterop" => Format::Qti12,
+        "assessmentitem" => Format::QtiItem,
+        "assessmenttest" => Format::QtiTest,
+        "manifest" => Format::QtiManifest,
+        "assessmentsection" | "testpart" | "assessmentstimulus" | "responseprocessing"
+        | "outcomeprocessing" => Format::QtiPart,
+        _ => return Recognised::Unknown(format!("its root element `{root}` is neither QTI's nor Moodle's")),
+    })
+}
+
+fn by_content(head: &[u8], ending: &str) -> Recognised {
+    if root_name(head).is_some() {
+        return xml(head);
+    }
+    if ending == "txt" && csv::is_one(head) {
+        return Recognised::Questions(Format::Csv);
+    }
+    let Ok(text) = text_of(head) else {
+        return Recognised::Unknown(
+            "its name says nothing of its format, and it is not UTF-8 text".to_owned(),
+        );
+    };
+    let has_answers = |line: &str| {
+        let line = line.trim();
+        // Braces alone say little of a file whose name says nothing.
+        let has_braces = ending == "txt" && line.contains('{') && !line.starts_with("//");
+        line.starts_with("::") || line.starts_with("$CATEGORY:") || has_braces
+    };
+    if text.lines().any(is_answer_line) {
+        Recognised::Questions(Format::Aiken)
+    } else if ending == "txt" && document::is_paper(text) {
+        Recognised::Questions(Format::Text)
+    } else if text.lines().any(has_answers) {
+        Recognised::Questions(Format::Gift)
+    } else {
+        Recognised::Unknown(
+            "neither its name nor its text says which format it has; end the name in .csv, .gift or .xml, or write questions like `1. Which river?`, `(a) Tapi`, `(b) Godavari`, `Ans: b`, each on a line"
+                .to_owned(),
+        )
+    }
+}
+
+/// The text at a file's beginning, whose last character may be cut.
+fn text_of(head: &[u8]) -> Result<&str, std::str::Utf8Error> {
+    match std::str::from_utf8(head) {
+        Err(error) if error.error_len().is_none() => std::str::from_utf8(&head[..error.valid_up_to()]),
+        read => read,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn recognised(name: &str, head: &[u8]) -> Recognised {
+        recognise(name, head)
+    }
+
+    #[test]
+    fn a_format_is_read_back_from_its_name() {
+        for format in [
+            Format::Csv,
+            Format::Xlsx,
+            Format::Gift,
+            Format::Aiken,
+            Format::MoodleXml,
+            Format::Qti12,
+            Format::QtiItem,
+            Format::Package,
+            Format::Exported,
+            Format::Docx,
+            Format::Text,
+        ] {
+            assert_eq!(format.id().unwrap().parse(), Ok(format));
+        }
+        assert!(
+            "pdf"
+                .parse::<Format>()
+                .unwrap_err()
+                .to_string()
+                .contains("moodle-xml")
+        );
+    }
+
+    #[test]
+    fn formats_are_told_by_name_and_first_bytes() {
+        let utf16: Vec<u8> = "\u{feff}<quiz/>"
+            .encode_utf16()
+            .flat_map(u16::to_le_bytes)
+            .collect();
+        let cases: [(&str, &[u8], Format); 12] = [
+            ("a.csv", b"", Format::Csv),
+            ("a.GIFT", b"", Format::Gift),
+            ("a.txt", b"Q\nA. x\nB. y\nANSWER: A\n", Format::Aiken),
+            ("a.txt", b"// c\n::n::Q {T}", Format::Gift),
+            (
+                "a.xml",
+                b"<?xml version=\"1.0\"?>\n<!-- <x> -->\n<quiz>",
+                Format::MoodleXml,
+            ),
+            ("a.xml", &utf16, Format::MoodleXml),
+            ("a.xml", b"<q:assessmentItem xmlns:q=\"x\">", Format::QtiItem),
+            ("a.xml", b"\xef\xbb\xbf<qti-assessment-item>", Format::QtiItem),
+            (
+                "a.xml",
+                b"<!DOCTYPE a [ <!ENTITY b \"<c>\"> ]><qti-assessment-test",
+                Format::QtiTest,
+            ),
+            (
+                "imsmanifest.xml",
+                b"<manifest identifier=\"x\">",
+                Format::QtiManifest,
+            ),
+            ("a.zip", b"PK\x03\x04", Format::Package),
+            ("a.xlsx", b"PK\x03\x04", Format::Xlsx),
+        ];
+        for (name, head, format) in cases {
+            assert_eq!(recognised(name, head), Recognised::Questions(format), "{name}");
+        }
+    }
+
+    #[test]
+    fn what_is_something_else_or_cannot_be_told_says_so() {
+        assert!(matches!(recognised("a.png", b""), Recognised::Other(_)));
+        for (name, head, why) in [
+            ("a.xml", &b"hello"[..], "no root element"),
+            ("a.xml", b"<html>", "`html`"),
+            ("a.zip", b"nothing", ".zip"),
+            ("LICENSE", b"You may {", "neither its name"),
+            ("a.txt", b"\xff\xfe\x00", "not UTF-8"),
+        ] {
+            let Recognised::Unknown(reason) = recognised(name, head) else {
+                panic!("{name}")
+            };
+            assert!(reason.contains(why), "{name}: {reason}");
+        }
+    }
+}

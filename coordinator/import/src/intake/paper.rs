@@ -1,0 +1,238 @@
+//! A paper from a file of any format: the one entry for whoever publishes, previews or tries out. What cannot be delivered
+//! as the file means it is an error; with a part of the errors, the rest is a paper all the same, if the caller wants it.
+
+use std::collections::BTreeMap;
+
+use protocol::ids::ItemNo;
+use qti::{
+    Package, Refusals,
+    archive::{Archive, ArchiveLimits},
+};
+
+use super::{
+    document_set::DocumentSet,
+    format::{Format, HEAD_BYTES, Recognised, recognise},
+    report::drafts_of,
+};
+use crate::{
+    beside::{self, Beside, held_beside},
+    check::{self, Severity},
+    csv::{self, Imported, PartlyImported},
+    drafts::{Drafts, Refusal},
+    exported_paper,
+    fault::{ImportErrors, Problem, RowError},
+    options::Options,
+    package::paper_partly,
+    question::questions::Questions,
+};
+
+/// A file of questions.
+#[derive(Clone, Copy)]
+pub struct Source<'a> {
+    /// Its name, which may say its format; empty where nobody knows it.
+    pub name: &'a str,
+    /// The whole file, not yet decoded.
+    pub bytes: &'a [u8],
+    /// Its format, where somebody said it.
+    pub format: Option<Format>,
+    /// The language of formats that name none.
+    pub language: &'a str,
+    /// The paper's title.
+    pub title: &'a str,
+}
+
+/// Imports a paper whole, or not at all.
+pub fn read(source: Source<'_>) -> Result<Imported, ImportErrors> {
+    read_partly(source)?.whole()
+}
+
+/// Imports the questions without a fault and lists the others. Fails when there is none, or the file is wrong as a whole.
+pub fn read_partly(source: Source<'_>) -> Result<PartlyImported, ImportErrors> {
+    read_with_options(source, &beside::nothing, &Options::default())
+}
+
+/// Imports a file whole with the pictures that lie beside it, as its folder would be imported if it held no other questions.
+pub fn read_with(source: Source<'_>, beside: Beside<'_>) -> Result<Imported, ImportErrors> {
+    read_with_options(source, beside, &Options::default())?.whole()
+}
+
+/// As [`read_partly`], with the pictures beside the file and with what the person says about it.
+pub fn read_with_options(
+    source: Source<'_>,
+    beside: Beside<'_>,
+    options: &Options,
+) -> Result<PartlyImported, ImportErrors> {
+    let format = format_of(&source)?;
+    if source.bytes.len() > format.bytes_max() {
+        return Err(whole(&format!(
+            "the file has {} bytes, at most {} are read; split it",
+            source.bytes.len(),
+            format.bytes_max()
+        )));
+    }
+    csv::check_title(source.title)?;
+    check_language(source.language)?;
+    let format = format.refined(source.bytes);
+    match format {
+        Format::Docx | Format::Text | Format::Doc | Format::Odt => DocumentSet::single(
+            source.name,
+            source.bytes,
+            format,
+        )
+        .paper(source.title, source.language, options),
+        Format::Csv | Format::Xlsx => csv::paper_beside(
+            source.bytes,
+            source.title,
+            source.language,
+            beside,
+            &options.columns,
+        ),
+        Format::Gift | Format::Aiken | Format::MoodleXml | Format::Qti12 => {
+            let mut read = drafts_of(format, source.bytes, source.language, options);
+            if let Ok(drafts) = &mut read {
+                format.attach(&mut drafts.drafts, beside);
+            }
+            of_drafts(read, &source)
+        }
+        Format::QtiItem => of_qti(&Package::single(source.name, source.bytes), &source),
+        Format::Package => of_package(&source, options),
+        Format::Exported => Ok(PartlyImported {
+            imported: exported_paper::paper(source.bytes, source.title)?,
+            errors: ImportErrors::default(),
+        }),
+        Format::QtiTest | Format::QtiManifest | Format::QtiPart => Err(whole(
+            "this file only names others; give the folder or the zip archive that they stand in",
+        )),
+    }
+}
+
+fn format_of(source: &Source<'_>) -> Result<Format, ImportErrors> {
+    if let Some(format) = source.format {
+        return Ok(format);
+    }
+    let head = &source.bytes[..source.bytes.len().min(HEAD_BYTES)];
+    match recognise(source.name, head) {
+        Recognised::Questions(format) => Ok(format),
+        Recognised::Other(why) | Recognised::Unknown(why) => Err(whole(&format!(
+            "{why}; or say its format: docx, text, csv, xlsx, gift, aiken, moodle-xml, qti12, qti-item or package"
+        ))),
+    }
+}
+
+/// A code such as `mr`: it becomes a name in the paper.
+fn check_language(language: &str) -> Result<(), ImportErrors> {
+    let is_code = (2..=3).contains(&language.len()) && language.bytes().all(|byte| byte.is_ascii_lowercase());
+    if is_code {
+        Ok(())
+    } else {
+        Err(whole(
+            "the language is not a code of two or three small letters, such as en, hi or mr",
+        ))
+    }
+}
+
+fn whole(why: &str) -> ImportErrors {
+    ImportErrors::only(0, &Problem::Message(why.to_owned()))
+}
+
+fn of_drafts(read: Result<Drafts, Refusal>, source: &Source<'_>) -> Result<PartlyImported, ImportErrors> {
+    let drafts = read.map_err(|refusal| ImportErrors::from(Refusals::from(refusal)))?;
+    let mut questions = Questions::default();
+    for finding in check::findings(&drafts.drafts) {
+        let errors = match finding.severity {
+            Severity::Blocks => &mut questions.errors,
+            Severity::Warns => &mut questions.warnings,
+        };
+        errors.errors.push(RowError::from(finding));
+    }
+    questions.left_out = questions.errors.errors.iter().map(|error| error.line).collect();
+    let neighbours = drafts
+        .drafts
+        .windows(2)
+        .filter(|pair| pair[0].line == pair[1].line);
+    questions.shared_lines = neighbours.map(|pair| pair[0].line).collect();
+    for (no, draft) in (1..=u16::MAX).map(ItemNo).zip(&drafts.drafts) {
+        questions.take(draft, no);
+    }
+    let refused = drafts.refused.into_iter().map(RowError::from);
+    questions.errors.errors.extend(refused);
+    questions.errors.more += drafts.more_refused;
+    questions.into_paper(source.title, vec![source.language.to_owned()], &BTreeMap::new())
+}
+
+/// A QTI package; or one file of another format with the pictures that it shows.
+fn of_package(source: &Source<'_>, options: &Options) -> Result<PartlyImported, ImportErrors> {
+    let archive = Archive::open(source.bytes, ArchiveLimits::default())
+        .map_err(|error| ImportErrors::only(0, &Problem::Archive(error)))?;
+    if let Some(set) = DocumentSet::of_archive(&archive) {
+        return set.paper(source.title, source.language, options);
+    }
+    let mut found: Vec<(&str, Format)> = archive
+        .files()
+        .filter_map(|(path, content)| match recognise(path, content) {
+            Recognised::Questions(format) => Some((path, format)),
+            Recognised::Other(_) | Recognised::Unknown(_) => None,
+        })
+        .collect();
+    if found.iter().any(|(_, format)| *format == Format::Qti12) {
+        // Its manifest only lists the quiz.
+        found.retain(|(_, format)| *format != Format::QtiManifest);
+    }
+    if found.iter().any(|(_, format)| *format != Format::Text) {
+        // Beside questions in another format, plain text is a note or a copy to print.
+        found.retain(|(_, format)| *format != Format::Text);
+    }
+    let is_qti = |format: Format| {
+        matches!(
+            format,
+            Format::QtiItem | Format::QtiTest | Format::QtiManifest | Format::QtiPart
+        )
+    };
+    if found.iter().any(|(_, format)| is_qti(*format)) {
+        let package =
+            Package::open(source.bytes).map_err(|error| ImportErrors::only(0, &Problem::Archive(error)))?;
+        let mut read = of_qti(&package, source)?;
+        let others = found.iter().filter(|(_, format)| !is_qti(*format));
+        read.imported.warnings.extend(others.take(check::FINDINGS_MAX).map(|(path, _)| {
+            let problem = format!("the paper is made of the archive's QTI items, and the questions in `{path}` are not in it; import that file by itself");
+            RowError::whole(0, problem)
+        }));
+        return Ok(read);
+    }
+    let [(path, format)] = found.as_slice() else {
+        let names: Vec<&str> = found.iter().take(3).map(|(path, _)| *path).collect();
+        return Err(whole(&format!(
+            "a paper is made of one file of questions, and the archive has {} ({}); pack one, with its pictures",
+            found.len(),
+            names.join(", ")
+        )));
+    };
+    let inner = Source {
+        name: path,
+        bytes: archive.get(path).unwrap_or_default(),
+        format: Some(*format),
+        ..*source
+    };
+    if *format == Format::Package {
+        return Err(whole("archives within archives are not opened; pack one folder"));
+    }
+    let folder = path
+        .rsplit_once('/')
+        .map(|(folder, _)| format!("{folder}/"))
+        .unwrap_or_default();
+    let beside = |name: &str| held_beside(&archive, &folder, name).map(<[u8]>::to_vec);
+    read_with_options(inner, &beside, options)
+}
+
+fn of_qti(package: &Package, source: &Source<'_>) -> Result<PartlyImported, ImportErrors> {
+    let read = paper_partly(package, source.language, source.title)?;
+    Ok(PartlyImported {
+        imported: read.imported,
+        errors: read.refused.into(),
+    })
+}
+
+#[cfg(test)]
+mod partial_tests;
+#[cfg(test)]
+mod tests;

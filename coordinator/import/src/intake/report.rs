@@ -1,0 +1,392 @@
+//! What one file is worth, in the shape that `parikshactl paper check --json` prints: imported or refused and why, how
+//! many questions of which kind, what can be delivered today, and what a person should look at.
+
+pub mod files;
+mod of_documents;
+mod of_qti;
+
+use std::collections::BTreeMap;
+
+use protocol::ids::ItemNo;
+use qti::{
+    archive::{Archive, ArchiveError, ArchiveLimits},
+    xml::Limits,
+};
+use serde::Serialize;
+
+use super::{
+    document_set::DocumentSet,
+    format::{Format, Recognised, recognise},
+};
+use crate::{
+    IMPORT_BYTES_MAX, TEXT_BYTES_MAX, aiken,
+    beside::{self, Beside, held_beside},
+    check::{self, Finding, Severity},
+    csv,
+    draft::{Draft, Passage, Seen, delivered},
+    drafts::{Drafts, REFUSALS_MAX, Reason, Refusal, refused_file, refused_question},
+    exported_paper,
+    fault::{ImportErrors, RowError},
+    gift, moodle,
+    options::Options,
+    qti12,
+    tables::table::legacy_font,
+};
+
+/// The greatest archive that is opened, in bytes as it is stored.
+const PACKAGE_BYTES_MAX: usize = 64 * 1024 * 1024;
+
+/// What became of a file. The names are part of the JSON that `parikshactl paper check` prints.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Outcome {
+    /// Every question was read.
+    Imported,
+    /// Some questions were refused by name.
+    PartlyImported,
+    /// Nothing was read.
+    Refused,
+    /// It is no file of questions.
+    Skipped,
+}
+
+/// What is said of one file.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct FileReport {
+    /// Its format, where one was recognised.
+    pub format: Option<Format>,
+    /// What became of it.
+    pub outcome: Outcome,
+    /// How many questions were read.
+    pub items: usize,
+    /// How many of each kind.
+    pub interactions: BTreeMap<String, usize>,
+    /// How many of them nodes can deliver today.
+    pub deliverable: usize,
+    /// What was not read; at most 200 are listed.
+    pub refused: Vec<Refusal>,
+    /// How many more were not read.
+    pub more_refused: usize,
+    /// What was read and cannot be delivered today, by line; at most 200.
+    pub undeliverable: Vec<Refusal>,
+    /// What a person should look at, by line.
+    pub findings: Vec<Finding>,
+    /// Files that it names and cannot do without, as it names them: relative to its own folder, and never outside of it.
+    pub references: Vec<String>,
+}
+
+impl Format {
+    /// Gives the drafts of a file what belongs to them of the files around it.
+    pub(crate) fn attach(self, drafts: &mut [Draft], beside: Beside<'_>) {
+        if self == Self::Qti12 {
+            qti12::attach(drafts, beside);
+        } else {
+            beside::attach(drafts, beside);
+        }
+    }
+
+    /// The greatest file of this format that is read, in bytes; nothing of a larger one needs to be read to refuse it.
+    pub fn bytes_max(self) -> usize {
+        match self {
+            Self::Csv | Self::Xlsx | Self::Docx | Self::Doc | Self::Odt => IMPORT_BYTES_MAX,
+            Self::Gift | Self::Aiken | Self::Text => TEXT_BYTES_MAX,
+            Self::MoodleXml
+            | Self::Qti12
+            | Self::QtiItem
+            | Self::QtiTest
+            | Self::QtiManifest
+            | Self::QtiPart => Limits::default().bytes_max,
+            Self::Package | Self::Exported => PACKAGE_BYTES_MAX,
+        }
+    }
+}
+
+/// Reads a file of this format and says what it is worth. Its texts are in this language, where the format names none.
+pub fn report(format: Format, bytes: &[u8], language: &str) -> FileReport {
+    report_beside(format, bytes, language, &beside::nothing)
+}
+
+/// The same for a file beside which others lie, such as its pictures.
+pub fn report_beside(format: Format, bytes: &[u8], language: &str, beside: Beside<'_>) -> FileReport {
+    report_with_options(format, bytes, language, beside, &Options::default())
+}
+
+fn report_with_options(
+    format: Format,
+    bytes: &[u8],
+    language: &str,
+    beside: Beside<'_>,
+    options: &Options,
+) -> FileReport {
+    let format = format.refined(bytes);
+    let drafts = match format {
+        _ if format.is_document() => {
+            let mut reports =
+                of_documents::reports(&DocumentSet::single("", bytes, format), language, options);
+            return reports.swap_remove(0);
+        }
+
+        Format::Exported => return exported(bytes),
+        Format::QtiItem | Format::QtiTest | Format::QtiManifest | Format::QtiPart => {
+            return of_qti::report(format, bytes, language);
+        }
+        _ => drafts_of(format, bytes, language, options),
+    };
+    match drafts {
+        Ok(mut drafts) => {
+            format.attach(&mut drafts.drafts, beside);
+            FileReport::of(format, drafts)
+        }
+        Err(refusal) => FileReport::refused(Some(format), refusal),
+    }
+}
+
+/// Whether questions of this format can have tags.
+pub(crate) fn has_tags(format: Format) -> bool {
+    matches!(
+        format,
+        Format::Csv | Format::Xlsx | Format::Gift | Format::Aiken | Format::MoodleXml
+    )
+}
+
+/// The questions of a file whose format makes drafts of them; the others are refused.
+pub(crate) fn drafts_of(
+    format: Format,
+    bytes: &[u8],
+    language: &str,
+    options: &Options,
+) -> Result<Drafts, Refusal> {
+    match format {
+        Format::Csv | Format::Xlsx => Ok(csv::drafts_in(bytes, language, &options.columns)),
+        Format::Gift => gift::read(bytes, language).map(remark_on_fonts),
+        Format::Aiken => aiken::read(bytes, language).map(remark_on_fonts),
+        Format::MoodleXml => moodle::read(bytes, language).map(remark_on_fonts),
+        Format::Qti12 => qti12::read(bytes, language).map(remark_on_fonts),
+        Format::Package => Err(refused_file(&Reason::ArchiveWithin)),
+        Format::Docx
+        | Format::Text
+        | Format::Doc
+        | Format::Odt
+        | Format::Exported
+        | Format::QtiItem
+        | Format::QtiTest
+        | Format::QtiManifest
+        | Format::QtiPart => Err(refused_file(&Reason::NoTags)),
+    }
+}
+
+/// Warns of questions that were typed for a legacy font whose name an editor has removed. Tables refuse them column by column.
+fn remark_on_fonts(mut read: Drafts) -> Drafts {
+    let stem = |draft: &Draft| draft.stem.values().map(Passage::text).collect();
+    let stems: Vec<String> = read.drafts.iter().map(stem).collect();
+    for place in legacy_font(stems.iter().map(String::as_str)) {
+        let remark = "seems to be typed for a font such as Kruti Dev, and candidates would see Latin letters; convert the text to Unicode";
+        read.drafts[place].remarks.push(remark.to_owned());
+    }
+    read
+}
+
+/// A paper that a centre gave back.
+fn exported(bytes: &[u8]) -> FileReport {
+    let format = Some(Format::Exported);
+    let imported = match exported_paper::paper(bytes, "checked") {
+        Ok(imported) => imported,
+        Err(errors) => {
+            let mut report = FileReport::empty(format, Outcome::Refused);
+            report.refused = errors.errors.into_iter().map(Refusal::from).collect();
+            return report;
+        }
+    };
+    let mut report = FileReport::empty(format, Outcome::Imported);
+    report.items = imported.paper.items.len();
+    report.deliverable = report.items;
+    report.findings = exported_paper::findings(&imported.paper, &imported.key);
+    for item in imported.paper.outline().items.values() {
+        *report
+            .interactions
+            .entry(item.kind.name().to_owned())
+            .or_default() += 1;
+    }
+    report
+}
+
+/// Whether a [packed](crate::folder::packed) folder holds the documents of one paper, which must be checked together.
+pub fn is_one_paper(folder: &[u8]) -> bool {
+    let archive = Archive::open(folder, ArchiveLimits::default());
+    archive.is_ok_and(|archive| DocumentSet::of_archive(&archive).is_some_and(|set| !set.is_bank()))
+}
+
+/// Opens an archive and reads what is in it: a report for each file, by its path in the archive.
+pub fn package(bytes: &[u8], language: &str) -> Result<Vec<(String, FileReport)>, Refusal> {
+    package_with_options(bytes, language, &Options::default())
+}
+
+fn package_with_options(
+    bytes: &[u8],
+    language: &str,
+    options: &Options,
+) -> Result<Vec<(String, FileReport)>, Refusal> {
+    let refused = |error: ArchiveError| refused_file(&Reason::Message(error.to_string()));
+    let archive = Archive::open(bytes, ArchiveLimits::default()).map_err(refused)?;
+    let mut documents = BTreeMap::new();
+    if let Some(set) = DocumentSet::of_archive(&archive) {
+        let names = set.files.iter().map(|(file, _)| file.name);
+        documents.extend(names.zip(of_documents::reports(&set, language, options)));
+    }
+    let read = |(path, content): (&str, &[u8])| {
+        if let Some(report) = documents.get(path) {
+            return (path.to_owned(), report.clone());
+        }
+
+        let folder = path
+            .rsplit_once('/')
+            .map(|(folder, _)| format!("{folder}/"))
+            .unwrap_or_default();
+        let beside = |name: &str| held_beside(&archive, &folder, name);
+        let mut report = match recognise(path, content) {
+            // Beside other formats a document is no part of the paper, and is not unpacked.
+            Recognised::Questions(format) if format.is_document() => {
+                FileReport::empty(Some(format), Outcome::Skipped)
+            }
+            Recognised::Questions(format) if content.len() > format.bytes_max() => {
+                FileReport::too_large(format, content.len() as u64)
+            }
+            Recognised::Questions(format) => {
+                let read = |name: &str| beside(name).map(<[u8]>::to_vec);
+                report_with_options(format, content, language, &read, options)
+            }
+            other => FileReport::skipped(other),
+        };
+        report.check_references(|name| beside(name).is_some());
+        (path.to_owned(), report)
+    };
+    Ok(archive.files().map(read).collect())
+}
+
+impl FileReport {
+    /// A report without questions or findings.
+    pub fn empty(format: Option<Format>, outcome: Outcome) -> Self {
+        Self {
+            format,
+            outcome,
+            items: 0,
+            interactions: BTreeMap::new(),
+            deliverable: 0,
+            refused: Vec::new(),
+            more_refused: 0,
+            undeliverable: Vec::new(),
+            findings: Vec::new(),
+            references: Vec::new(),
+        }
+    }
+
+    /// A file that is refused whole.
+    pub fn refused(format: Option<Format>, refusal: Refusal) -> Self {
+        let mut report = Self::empty(format, Outcome::Refused);
+        report.refused.push(refusal);
+        report
+    }
+
+    /// A file that was not read because it is larger than its format's bound.
+    pub fn too_large(format: Format, bytes: u64) -> Self {
+        let reason = Reason::TooLarge {
+            bytes: usize::try_from(bytes).unwrap_or(usize::MAX),
+            max: format.bytes_max(),
+        };
+        Self::refused(Some(format), refused_file(&reason))
+    }
+
+    /// A file of no known format: passed over where a folder is walked through.
+    pub fn skipped(recognised: Recognised) -> Self {
+        let mut report = Self::empty(None, Outcome::Skipped);
+        if let Recognised::Other(why) | Recognised::Unknown(why) = recognised {
+            report.refused.push(refused_file(&Reason::Message(why)));
+        }
+        report
+    }
+
+    fn of(format: Format, read: Drafts) -> Self {
+        let outcome = match (read.drafts.len(), read.refused.len()) {
+            (0, 1..) => Outcome::Refused,
+            (_, 0) => Outcome::Imported,
+            (_, _) => Outcome::PartlyImported,
+        };
+        let mut report = Self::empty(Some(format), outcome);
+        let mut seen = Seen::default();
+        for (no, draft) in (1..).map(ItemNo).zip(&read.drafts) {
+            report.add(draft, no, &mut seen);
+        }
+        report.findings.extend(check::findings(&read.drafts));
+        check::limit(&mut report.findings);
+        report.more_refused = read.more_refused + read.refused.len().saturating_sub(REFUSALS_MAX);
+        report.refused = read.refused;
+        report.refused.truncate(REFUSALS_MAX);
+        report
+    }
+
+    fn add(&mut self, draft: &Draft, no: ItemNo, seen: &mut Seen) {
+        self.items += 1;
+        *self
+            .interactions
+            .entry(draft.interaction.name().to_owned())
+            .or_default() += 1;
+        match delivered(draft, no, seen) {
+            Ok(made) => {
+                self.deliverable += 1;
+                self.findings.extend(check::sound::alike(&made.item, draft.line));
+            }
+            Err(why) if self.undeliverable.len() < REFUSALS_MAX => {
+                let why = Reason::Message(why.to_string());
+                self.undeliverable
+                    .push(refused_question(draft.line, &draft.name(), &why));
+            }
+            Err(_) => {}
+        }
+    }
+
+    /// Adds a finding for each named file that is not there. `is_there` is asked by the name without percent signs.
+    pub fn check_references(&mut self, is_there: impl Fn(&str) -> bool) {
+        let missing = self.references.iter().filter(|name| {
+            !is_there(name) && !qti::resolve_path("", name).is_some_and(|path| is_there(&path))
+        });
+        let finding = |name: &String| Finding {
+            severity: Severity::Blocks,
+            line: 0,
+            problem: format!("it names the file `{name}`, which is not there; add it"),
+        };
+        let found: Vec<Finding> = missing.take(check::FINDINGS_MAX).map(finding).collect();
+        self.findings.extend(found);
+    }
+
+    /// Adds why an import refuses the file. Where its questions were read, they stay read and cannot be delivered.
+    pub fn refuse(&mut self, errors: ImportErrors) {
+        self.more_refused += errors.more + errors.errors.len().saturating_sub(REFUSALS_MAX);
+        let refusal = |error: RowError| Refusal {
+            what: "the import".to_owned(),
+            ..error.into()
+        };
+        let listed = if self.outcome == Outcome::Imported {
+            &mut self.undeliverable
+        } else {
+            &mut self.refused
+        };
+        listed.extend(errors.errors.into_iter().take(REFUSALS_MAX).map(refusal));
+        if self.outcome == Outcome::Skipped {
+            self.outcome = Outcome::Refused;
+        }
+    }
+
+    /// Whether all of it can be delivered, and no finding blocks.
+    pub fn is_good(&self) -> bool {
+        let is_read = matches!(self.outcome, Outcome::Imported | Outcome::Skipped);
+        is_read
+            && self.undeliverable.is_empty()
+            && self
+                .findings
+                .iter()
+                .all(|finding| finding.severity == Severity::Warns)
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,97 @@
+//! The columns of a table as the importer understands them, with samples, so that the console can ask about the others.
+
+use qti::archive::{Archive, ArchiveLimits};
+
+use super::format::{Format, Recognised, recognise};
+use crate::{
+    csv,
+    fault::excerpt,
+    mapping::ColumnMapping,
+    question_table::columns::Columns,
+    roster,
+    tables::{
+        header::{self, Header},
+        table::Row,
+    },
+};
+
+/// Values that are shown of a column.
+const SAMPLES_MAX: usize = 3;
+
+/// One column of a table.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Column {
+    /// Its place from 1, as in `#3=stem`.
+    pub position: usize,
+    /// What the file calls it.
+    pub header: String,
+    /// What it is read as; `None` where it is unknown, or another column has the same meaning.
+    pub name: Option<String>,
+    /// The beginnings of its first values.
+    pub samples: Vec<String>,
+}
+
+/// The columns of a table of questions, which may be packed with its pictures. `None` for other files.
+pub fn paper(format: Format, bytes: &[u8], mapping: &ColumnMapping) -> Option<Vec<Column>> {
+    if format != Format::Package {
+        return paper_table(format, bytes, mapping);
+    }
+    let archive = Archive::open(bytes, ArchiveLimits::default()).ok()?;
+    let mut found = archive
+        .files()
+        .filter_map(|(path, content)| match recognise(path, content) {
+            Recognised::Questions(format) => Some((format, content)),
+            Recognised::Other(_) | Recognised::Unknown(_) => None,
+        });
+    let (format, content) = found.next().filter(|_| found.next().is_none())?;
+    paper_table(format, content, mapping)
+}
+
+fn paper_table(format: Format, bytes: &[u8], mapping: &ColumnMapping) -> Option<Vec<Column>> {
+    if !matches!(format, Format::Csv | Format::Xlsx) {
+        return None;
+    }
+    let table = csv::table_of(bytes, mapping).ok()?;
+    let (first, rows) = table.first().ok()?;
+    let is_header =
+        Columns::are_meant_by(first, mapping) || (header::may_be_one(first) && !Columns::are_six_in(first));
+    is_header.then(|| columns(&Columns::header(first, mapping), rows))
+}
+
+/// The columns of a roster. `None` for a file that is no table, or has no header.
+pub fn roster(bytes: &[u8], mapping: &ColumnMapping) -> Option<Vec<Column>> {
+    let source = roster::Source::new(bytes).ok()?;
+    let (table, _) = source.head(None, mapping).ok()?;
+    let (first, rows) = table.first().ok()?;
+    let header = roster::headers::of_row(first, mapping);
+    (header.read().count() > 0 || header::may_be_one(first)).then(|| columns(&header, rows))
+}
+
+fn columns(header: &Header<'_>, rows: &[Row]) -> Vec<Column> {
+    let is_unique = |name: &String| {
+        name == roster::headers::ELECTIVES || header.read().filter(|(_, other)| other == name).count() < 2
+    };
+    let column = |(place, cell): (usize, &String)| {
+        let values = rows
+            .iter()
+            .map(|row| row.cell(place))
+            .filter(|value| !value.is_empty());
+        Column {
+            position: place + 1,
+            header: cell.clone(),
+            name: header.names[place].clone().filter(is_unique),
+            samples: values.take(SAMPLES_MAX).map(excerpt).collect(),
+        }
+    };
+    header
+        .row
+        .cells
+        .iter()
+        .enumerate()
+        .filter(|(_, cell)| !cell.is_empty())
+        .map(column)
+        .collect()
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,155 @@
+//! What a text holds that candidates would see raw: TeX, HTML in a format that has none, and characters that only one font shows.
+//! A question about TeX or HTML may show them.
+
+use std::collections::BTreeMap;
+
+use crate::{fault::excerpt, markup::tex};
+
+/// Words by which a question says that it is about markup, in small letters. `tag` alone is also a term of English grammar.
+const MARKUP_WORDS: [&str; 11] = [
+    "html",
+    "xml",
+    "markup",
+    "browser",
+    "web page",
+    "webpage",
+    "hyperlink",
+    "javascript",
+    "which tag",
+    "what tag",
+    "एचटीएमएल",
+];
+
+/// Character references that editors write.
+const ENTITIES: &str = "nbsp amp lt gt quot apos deg times divide plusmn minus radic le ge ne sup2 sup3 frac12 frac14 frac34 pi \
+     alpha beta gamma delta theta mu omega rarr larr ndash mdash lsquo rsquo ldquo rdquo hellip middot";
+
+/// Words after which a tag is spoken of, not used: `What does <br> do?`
+const SPOKEN_OF: [&str; 6] = ["tag", "element", "do", "does", "is", "mean"];
+
+/// Something that would be shown raw, and what to do.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub(crate) enum RawText {
+    #[error("{}", tex::INSTEAD)]
+    Tex,
+    #[error(
+        "`{0}` is HTML, which candidates would see as it is typed; write signs such as 10² and H₂O themselves, or format the text in \
+         a cell of an Excel workbook. If the question is about such code, write the word HTML in it"
+    )]
+    Html(String),
+    #[error(
+        "the character U+{:04X} in `{context}` has a meaning only in the font that it was typed in, such as Symbol, or stands for \
+         something that was lost; type the sign itself there, e.g. π, √ or ≤", u32::from(*.character)
+    )]
+    Character { character: char, context: String },
+}
+
+/// Which kinds of code a question is about, so that its texts may show them.
+#[derive(Debug, Clone, Copy, Default)]
+pub(crate) struct Topic {
+    is_tex: bool,
+    is_markup: bool,
+}
+
+impl Topic {
+    /// The topic of a question, from its text in each language.
+    pub(crate) fn of(stems: impl IntoIterator<Item: AsRef<str>>) -> Self {
+        let mut topic = Self::default();
+        for stem in stems {
+            // With these capitals only: latex is also rubber.
+            topic.is_tex |= stem.as_ref().contains("TeX");
+            let lower = stem.as_ref().to_lowercase();
+            topic.is_markup |= MARKUP_WORDS.iter().any(|word| lower.contains(word));
+        }
+        topic
+    }
+
+    /// Whether TeX is shown as it is typed.
+    pub(crate) fn is_tex(self) -> bool {
+        self.is_tex
+    }
+
+    /// Checks a text of any format, as it is shown.
+    pub(crate) fn check(self, text: &str) -> Result<(), RawText> {
+        check_characters(text)?;
+        if !self.is_tex && tex::is_in(text) {
+            return Err(RawText::Tex);
+        }
+        Ok(())
+    }
+
+    /// Checks a text of a format that has no HTML.
+    pub(crate) fn check_html(self, text: &str) -> Result<(), RawText> {
+        match html_in(text) {
+            Some(html) if !self.is_markup => Err(RawText::Html(excerpt(html))),
+            Some(_) | None => Ok(()),
+        }
+    }
+}
+
+/// Refuses private-use characters, and those that programs put where they lost a letter or an object. The same code is π in the
+/// font Symbol and a box in Wingdings, so none is converted.
+pub(crate) fn check_characters(text: &str) -> Result<(), RawText> {
+    let is_raw =
+        |letter: char| matches!(letter, '\u{e000}'..='\u{f8ff}' | '\u{fffc}' | '\u{fffd}' | '\u{f0000}'..);
+    let Some((place, character)) = text.char_indices().find(|(_, letter)| is_raw(*letter)) else {
+        return Ok(());
+    };
+    let start = text[..place].char_indices().rev().take(15).last();
+    let context = excerpt(&text[start.map_or(place, |(start, _)| start)..]).replace(is_raw, "□");
+    Err(RawText::Character { character, context })
+}
+
+/// The first piece of HTML that formats a text. A tag that is only named, as in the option `<b>`, formats nothing.
+fn html_in(text: &str) -> Option<&str> {
+    let lower = text.to_ascii_lowercase();
+    let tags: Vec<(usize, &str)> = lower
+        .match_indices('<')
+        .filter_map(|(place, _)| {
+            let (inside, rest) = lower[place + 1..].split_at(lower[place + 1..].find(['<', '>'])?);
+            rest.starts_with('>').then_some((place, inside))
+        })
+        .collect();
+    let last_ends: BTreeMap<&str, usize> = tags
+        .iter()
+        .filter_map(|(place, inside)| Some((inside.strip_prefix('/')?, *place)))
+        .collect();
+    let tag = tags.iter().find_map(|(place, inside)| {
+        let end = place + inside.len() + 2;
+        let name = inside.split([' ', '/']).next().filter(|name| !name.is_empty())?;
+        let is_closed = last_ends.get(name).is_some_and(|last| last > place);
+        let formats = match name {
+            _ if is_closed => !lower[end..]
+                .trim_start_matches(['.', '…', ' '])
+                .starts_with(&format!("</{name}>")),
+            "br" | "hr" | "sup" | "sub" => *place > 0 && is_followed_by_text(&lower[end..]),
+            "img" => inside.contains("src="),
+            _ => false,
+        };
+        formats.then(|| &text[*place..end])
+    });
+    let mut entities = text
+        .match_indices('&')
+        .filter_map(|(place, _)| entity_at(&text[place..]));
+    tag.or_else(|| entities.find(|entity| *entity != text))
+}
+
+/// Whether what follows a tag is text that it formats, and not the rest of a sentence about it.
+fn is_followed_by_text(after: &str) -> bool {
+    let word = after.trim_start().split([' ', '.', ',', '?']).next();
+    word.is_some_and(|word| !word.is_empty() && !SPOKEN_OF.contains(&word))
+}
+
+fn entity_at(text: &str) -> Option<&str> {
+    let (end, _) = text.char_indices().take(12).find(|(_, letter)| *letter == ';')?;
+    let name = &text[1..end];
+    let number = name
+        .strip_prefix('#')
+        .map(|number| number.trim_start_matches(['x', 'X']));
+    let is_number = number.is_some_and(|number| u32::from_str_radix(number, 16).is_ok());
+    let is_known = ENTITIES.split(' ').any(|known| known.eq_ignore_ascii_case(name));
+    (is_number || is_known).then(|| &text[..=end])
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,113 @@
+//! What keeps the file's order for everybody, where somebody who publishes a paper says so. Without that, candidates get questions
+//! and options in orders of their own.
+
+use std::str::FromStr;
+
+use papers::answer_key::Key;
+use protocol::paper::{Item, ItemKind, PaperOrder};
+
+use super::questions::Imported;
+use crate::fault::RowError;
+
+/// The part of a paper that is not shuffled: the value of `--keep-order`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum KeepOrder {
+    /// Sections follow each other as in the file; the questions within each are shuffled.
+    Sections,
+    /// All questions; their options are shuffled.
+    Questions,
+    /// Questions and options.
+    All,
+}
+
+/// A word that says none of these.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[error("`{0}` is nothing that can keep its order; write sections, questions or all")]
+pub struct UnknownKeepOrder(String);
+
+/// The former name of [`KeepOrder`]. A type alias would not let programs import its variants.
+pub use KeepOrder as Kept;
+
+/// The former name of [`UnknownKeepOrder`].
+pub use UnknownKeepOrder as NotKept;
+
+impl FromStr for KeepOrder {
+    type Err = UnknownKeepOrder;
+
+    fn from_str(text: &str) -> Result<Self, UnknownKeepOrder> {
+        match text {
+            "sections" => Ok(Self::Sections),
+            "questions" => Ok(Self::Questions),
+            "all" => Ok(Self::All),
+            other => Err(UnknownKeepOrder(other.chars().take(20).collect())),
+        }
+    }
+}
+
+impl KeepOrder {
+    /// The word that [`KeepOrder::from_str`] reads.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Sections => "sections",
+            Self::Questions => "questions",
+            Self::All => "all",
+        }
+    }
+
+    /// Says it in a paper. What the file itself keeps stays so.
+    pub fn keep(self, imported: &mut Imported) {
+        let order = &mut imported.paper.order;
+        match self {
+            Self::Sections if *order == PaperOrder::Shuffled => *order = PaperOrder::Sections,
+            Self::Sections => {}
+            Self::Questions | Self::All => *order = PaperOrder::Fixed,
+        }
+        if self != Self::All {
+            return;
+        }
+        for item in &mut imported.paper.items {
+            let key = imported.key.items.get(&item.no).map(|item| item.key.itself());
+            if key.is_some_and(|key| is_given_away(item, key)) {
+                let problem = format!(
+                    "question {}: its options stand in the right order in the file, and are shuffled all the same; write them in another one",
+                    item.no
+                );
+                imported.warnings.push(RowError::whole(0, problem));
+                continue;
+            }
+            item.is_fixed = true;
+            if let ItemKind::Parts(parts) = &mut item.kind {
+                for part in parts {
+                    part.is_fixed = true;
+                }
+            }
+        }
+    }
+}
+
+/// Whether the file's order is what the question asks for.
+fn is_given_away(item: &Item, key: &Key) -> bool {
+    let options = item.kind.options().iter().map(|option| option.id);
+    matches!(key, Key::Order(right) if options.eq(right.iter().copied()))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::csv::paper;
+
+    #[test]
+    fn each_word_keeps_what_it_says_but_no_solution() {
+        let table = "section,kind,key,stem,a,b,c\nS,choice,A,One?,x,y,z\nT,order,A;B;C,Two?,x,y,z\nT,order,C;A;B,Three?,x,y,z\n";
+        let kept = |word: &str| {
+            let mut imported = paper(table.as_bytes(), "T").unwrap();
+            word.parse::<KeepOrder>().unwrap().keep(&mut imported);
+            let fixed: Vec<bool> = imported.paper.items.iter().map(|item| item.is_fixed).collect();
+            (imported.paper.order, fixed, imported.warnings.len())
+        };
+        assert_eq!(kept("sections"), (PaperOrder::Sections, vec![false; 3], 0));
+        assert_eq!(kept("questions"), (PaperOrder::Fixed, vec![false; 3], 0));
+        assert_eq!(kept("all"), (PaperOrder::Fixed, vec![true, false, true], 1));
+        assert!("none".parse::<KeepOrder>().is_err());
+    }
+}

@@ -1,0 +1,258 @@
+//! The questions of a file on their way into a paper: each draft becomes an item and its key, or an error. Whatever the
+//! format, this is the way.
+
+pub(crate) mod electives;
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use papers::answer_key::{AnswerKey, FileLayout, Section};
+use protocol::{
+    choices::{Elective, ElectiveItems, PAPER_ELECTIVES_MAX},
+    ids::{ItemNo, PaperId, PaperRef, PaperVersion},
+    limits::ITEMS_MAX,
+    paper::{Flow, Item, Paper, PaperOrder, Picture, Text},
+};
+use qti::marks::Marks;
+
+use super::{
+    check::{rules, sound},
+    draft::{Delivered, Draft, Seen, delivered},
+    limits::PICTURES_BYTES_MAX,
+};
+use crate::{
+    fault::{ImportErrors, Problem, RowError},
+    text::order::is_about_questions,
+};
+
+/// Translations by the section's own name.
+pub(crate) type SectionNames = BTreeMap<String, Text>;
+
+/// An imported paper and, apart from it, its answer key. Both have the number 0v0 until [`Imported::numbered`].
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Imported {
+    /// What candidates see.
+    pub paper: Paper,
+    /// What stays at the centre.
+    pub key: AnswerKey,
+    /// What is allowed but looks like a slip, e.g. two options that say the same.
+    pub warnings: Vec<RowError>,
+}
+
+impl Imported {
+    /// The same paper and key under the number that the centre gave.
+    #[must_use]
+    pub fn numbered(mut self, paper: PaperRef) -> Self {
+        self.paper.paper = paper;
+        self.key.paper = paper;
+        self
+    }
+}
+
+/// What could be imported of a file with faults, and the faults.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct PartlyImported {
+    /// The items without a fault.
+    pub imported: Imported,
+    /// The others; none for a faultless file.
+    pub errors: ImportErrors,
+}
+
+impl PartlyImported {
+    /// The paper, if it is whole.
+    pub fn whole(self) -> Result<Imported, ImportErrors> {
+        if self.errors.is_empty() {
+            Ok(self.imported)
+        } else {
+            Err(self.errors)
+        }
+    }
+}
+
+/// What became of a file's questions.
+#[derive(Default)]
+pub(crate) struct Questions {
+    pub(crate) errors: ImportErrors,
+    pub(crate) warnings: ImportErrors,
+    /// Lines whose questions are left out, because an error says why already.
+    pub(crate) left_out: BTreeSet<u64>,
+    /// Lines in which several questions begin, as in XML without line ends: such a line names none of them.
+    pub(crate) shared_lines: BTreeSet<u64>,
+    pub(crate) section_names: SectionNames,
+    pub(crate) layout: FileLayout,
+    delivered: Vec<Delivered>,
+    /// The pictures of all of them, each once.
+    pictures: BTreeMap<String, Picture>,
+    seen: Seen,
+    electives: ElectiveItems,
+}
+
+impl Questions {
+    /// None yet, of a file in which this is wrong.
+    pub(crate) fn after(errors: ImportErrors) -> Self {
+        Self {
+            errors,
+            ..Self::default()
+        }
+    }
+
+    /// Makes an item of a draft, or an error. Returns the item.
+    pub(crate) fn take(&mut self, draft: &Draft, no: ItemNo) -> Option<&Item> {
+        let elective = draft.elective.as_deref().map(str::parse::<Elective>).transpose();
+        let elective = elective
+            .map_err(|why| self.refuse(draft, &why.to_string()))
+            .ok()?;
+        match delivered(draft, no, &mut self.seen) {
+            Ok(_) if self.left_out.contains(&draft.line) => {
+                if self.shared_lines.contains(&draft.line) {
+                    self.refuse(
+                        draft,
+                        "a question in its line has a mistake, and all in that line are left out",
+                    );
+                }
+                None
+            }
+            Ok(mut made) => {
+                for finding in sound::alike(&made.item, draft.line) {
+                    self.warnings
+                        .add(draft.line, "", &Problem::Message(finding.problem));
+                }
+                if !made.pair_lines.is_empty() {
+                    self.layout.pairs.insert(no, std::mem::take(&mut made.pair_lines));
+                }
+                if let Some(elective) = elective {
+                    self.electives.0.entry(elective).or_default().insert(no);
+                }
+                self.pictures.append(&mut made.pictures);
+                self.delivered.push(made);
+                self.delivered.last().map(|made| &made.item)
+            }
+            Err(why) => {
+                self.refuse(draft, &why.to_string());
+                None
+            }
+        }
+    }
+
+    fn refuse(&mut self, draft: &Draft, why: &str) {
+        let name = draft.name();
+        let name: Vec<&str> = name.split_whitespace().take(8).collect();
+        let problem = Problem::Message(format!("question `{}`: {why}", name.join(" ")));
+        self.errors.add(draft.line, "", &problem);
+    }
+
+    /// The paper of what was taken; its first language is that of the title. Sections have these minimums.
+    pub(crate) fn into_paper(
+        mut self,
+        title: &str,
+        languages: Vec<String>,
+        minimums: &BTreeMap<String, Marks>,
+    ) -> Result<PartlyImported, ImportErrors> {
+        self.errors.sort();
+        self.check()?;
+        let paper = PaperRef {
+            paper: PaperId(0),
+            version: PaperVersion(0),
+        };
+        let mut items: Vec<Item> = Vec::with_capacity(self.delivered.len());
+        let mut keys = BTreeMap::new();
+        let mut stimuli: Vec<Flow> = Vec::new();
+        for mut made in self.delivered {
+            keys.insert(made.item.no, made.key);
+            if !made.about.is_empty() {
+                let held = stimuli.iter().position(|held| *held == made.about);
+                let place = held.unwrap_or(stimuli.len());
+                if held.is_none() {
+                    stimuli.push(made.about);
+                }
+                // There are no more of them than items.
+                made.item.stimulus = u16::try_from(place).ok();
+            }
+            items.push(made.item);
+        }
+        for (name, former) in electives::separate_sections(&mut items, &self.electives) {
+            // Candidates read the file's name.
+            let mut names: Text = languages
+                .iter()
+                .map(|code| (code.clone(), former.clone()))
+                .collect();
+            names.extend(self.section_names.get(&former).cloned().unwrap_or_default());
+            self.section_names.insert(name, names);
+        }
+        let title = languages
+            .first()
+            .map(|language| (language.clone(), title.trim().to_owned()));
+        let mut stems = items.iter().flat_map(|item| item.stem.values());
+        let order = if stems.any(|stem| is_about_questions(stem)) {
+            PaperOrder::Fixed
+        } else {
+            PaperOrder::Shuffled
+        };
+        let key = AnswerKey {
+            paper,
+            items: keys,
+            sections: sections_of(&items, minimums),
+            electives: self.electives,
+            layout: Some(self.layout),
+        };
+        let mut paper = Paper {
+            paper,
+            title: title.into_iter().collect::<Text>(),
+            languages,
+            items,
+            order,
+            stimuli,
+            pictures: self.pictures,
+        };
+        for (section, names) in self.section_names {
+            paper.name_section(&section, names);
+        }
+        let mut warnings = self.warnings.errors;
+        warnings.extend(rules::minimums(&key).into_iter().map(RowError::from));
+        Ok(PartlyImported {
+            imported: Imported { paper, key, warnings },
+            errors: self.errors,
+        })
+    }
+
+    /// Whether a paper can be made of them.
+    fn check(&mut self) -> Result<(), ImportErrors> {
+        let pictures = self.pictures.values();
+        let pictures_bytes: usize = pictures.map(|picture| picture.data.len() / 4 * 3).sum();
+        let why = if self.delivered.len() > ITEMS_MAX {
+            format!("at most {ITEMS_MAX} questions make a paper; split the file")
+        } else if self.electives.0.len() > PAPER_ELECTIVES_MAX {
+            format!(
+                "a paper has at most {PAPER_ELECTIVES_MAX} electives; leave `elective` empty for questions that everybody gets"
+            )
+        } else if pictures_bytes > PICTURES_BYTES_MAX {
+            format!(
+                "the pictures have {pictures_bytes} bytes together, at most {PICTURES_BYTES_MAX} are taken; make them smaller"
+            )
+        } else if !self.delivered.is_empty() {
+            return Ok(());
+        } else if !self.errors.is_empty() {
+            return Err(std::mem::take(&mut self.errors));
+        } else {
+            "there is no question in it".to_owned()
+        };
+        Err(ImportErrors::only(0, &Problem::Message(why)))
+    }
+}
+
+/// The sections of a paper by their names, with what they ask for at least.
+pub(crate) fn sections_of(items: &[Item], minimums: &BTreeMap<String, Marks>) -> Vec<Section> {
+    let mut sections: Vec<Section> = Vec::new();
+    for item in items.iter().filter(|item| !item.section.is_empty()) {
+        match sections.iter_mut().find(|section| section.name == item.section) {
+            Some(section) => {
+                section.items.insert(item.no);
+            }
+            None => sections.push(Section {
+                name: item.section.clone(),
+                items: [item.no].into(),
+                minimum: minimums.get(&item.section).copied(),
+            }),
+        }
+    }
+    sections
+}

@@ -1,0 +1,10 @@
+//! Tables with a row for each question: papers, and corrections of their answer keys. Both write a key in the same way.
+
+pub(crate) mod columns;
+pub mod csv;
+mod item;
+pub mod key_correction;
+mod key_names;
+mod key_text;
+mod section_names;
+mod section_numbers;

@@ -1,0 +1,88 @@
+//! The words that question banks put above their columns, other than those of options.
+
+use std::sync::LazyLock;
+
+use crate::{
+    mapping::SKIP,
+    tables::vocabulary::{Rule, Synonyms, Vocabulary},
+};
+
+/// The key's column where it says that it names options by letter or number.
+pub(super) const KEY_POSITION: &str = "key_position";
+/// The key's column where it says that it names options by what they say.
+pub(super) const KEY_TEXT: &str = "key_text";
+
+/// The key's column where it says that 0 is the first option.
+pub(super) const KEY_FROM_ZERO: &str = "key_from_zero";
+
+const SYNONYMS: &[Synonyms] = &[
+    ("question", "q que ques qn stem prompt प्रश्न प्र सवाल سوال"),
+    ("item", ""),
+    ("id", "index idx uid uuid code"),
+    ("text", "statement body"),
+    ("section", "विभाग खंड"),
+    ("elective", ""),
+    ("minimum", ""),
+    ("kind", ""),
+    ("type", "प्रकार"),
+    ("mark", "point score गुण अंक"),
+    ("max", "maximum positive"),
+    ("negative", "neg ऋण नकारात्मक"),
+    ("penalty", "negativemarking"),
+    ("answer", "ans key उत्तर जवाब جواب"),
+    ("correct", "बरोबर योग्य अचूक सही صحیح درست"),
+    ("right", ""),
+    ("option", "opt choice पर्याय विकल्प"),
+    ("position", "letter label"),
+    ("from0", "0based zerobased"),
+    ("also", "alsoaccepted otheranswer"),
+    ("case", "casesensitive"),
+    ("fixed", "keeporder"),
+    ("only", ""),
+    ("tag", "keyword"),
+    ("passage", "paragraph comprehension उतारा गद्यांश"),
+    ("level", "पातळी स्तर"),
+    // What people write for themselves beside the questions.
+    (
+        "note",
+        "remark comment chapter topic subtopic unit lesson subject class standard std difficulty bloom taxonomy source reference \
+         page explanation rationale feedback solution hint setter setby author createdby teacher time date year checkedby \
+         learningoutcome timelimit timeinseconds शेरा टीप प्रकरण धडा घटक उपघटक विषय इयत्ता काठिण्य स्पष्टीकरण अध्याय कक्षा व्याख्या",
+    ),
+];
+
+/// `Answer index` is not among them: programs count from 0, and people from 1.
+const RULES: &[Rule] = &[
+    ("item", "no", "question item serial"),
+    ("item", "serial", ""),
+    ("item", "item", ""),
+    ("stem", "question", "text"),
+    ("section", "section", "name"),
+    ("elective", "elective", "name"),
+    ("minimum", "minimum", ""),
+    ("kind", "kind", "question"),
+    ("kind", "question type", ""),
+    ("marks", "mark", "max question"),
+    ("penalty", "negative", "mark"),
+    ("penalty", "penalty", "mark"),
+    ("key", "answer", "correct right option"),
+    ("key", "correct", "option"),
+    ("key", "right option", ""),
+    (KEY_TEXT, "answer text", "correct right"),
+    (KEY_TEXT, "correct text", "option"),
+    (KEY_POSITION, "answer position", "correct right option"),
+    (KEY_POSITION, "correct position", "option"),
+    (KEY_POSITION, "correct option no", "answer"),
+    (KEY_FROM_ZERO, "answer from0", "correct right option position id"),
+    ("also", "also", ""),
+    ("case", "case", ""),
+    ("fixed", "fixed", ""),
+    ("only", "only", ""),
+    ("tags", "tag", ""),
+    ("passage", "passage", "text"),
+    // A bank's own identifiers may begin at 0, or be no numbers.
+    (SKIP, "id", "question item no"),
+    (SKIP, "note", "name no id level answer"),
+];
+
+pub(super) static VOCABULARY: LazyLock<Vocabulary> = LazyLock::new(|| Vocabulary::new(SYNONYMS, RULES));

@@ -1,0 +1,375 @@
+//! A paper from a table: a text file or an Excel workbook. `parikshactl paper import` and the ops API call it.
+//!
+//! One row names the columns, in any order; usual names for them are understood too ([`super::columns`]):
+//!
+//! | column | what | when left out |
+//! |---|---|---|
+//! | `item` | the item's number, from 1 | the rows are counted |
+//! | `section` | the section it stands in | no section |
+//! | `section_hi` … | the section's name in another language | everybody reads `section` |
+//! | `elective` | who gets the section: those who chose this | everybody |
+//! | `kind` | `choice`, `choices`, `number`, `text`, `order`, `match` or `long` | `choice` |
+//! | `marks` | marks for a right response, e.g. `1` or `0.5` | 1 |
+//! | `penalty` | marks taken for a wrong response, without a sign | 0 |
+//! | `key` | `B`, or the option's text; `A;C`; `3.5` or `3.4..3.6`, both ends included; more in [`super::key_text`] | required, but for `match` and `long` |
+//! | `also` | what is accepted besides the key | nothing |
+//! | `case` | `yes` where capitals of a text must be as in the key | `no` |
+//! | `fixed` | `yes` where all options keep their place, or the letters of those that do | the candidate's own order |
+//! | `only` | the language that everybody reads the item in | each reads their own |
+//! | `minimum` | the least that the item's section asks for | none |
+//! | `passage` | what the item is about, with others | nothing |
+//! | `stem` | the question | required |
+//! | `a` to `z` | the options, from `a` without a gap; of a match its pairs, `Pune -> Mula` | |
+//! | `stem_hi`, `a_hi` … | the same in another language (`hi`, `mr`, …) | the paper has not that language |
+//!
+//! A language that has columns must be complete. Columns without a language's code are in the language that the caller names.
+//! Texts may show pictures and tables ([`super::item`]). A file without such a line whose rows are
+//! `question,A,B,C,D,letter` is recognised too: one choice, one mark, no penalty.
+
+mod minimums;
+mod script;
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use protocol::{ids::ItemNo, limits::ITEMS_MAX, paper::Item};
+use qti::marks::Marks;
+
+use super::{
+    columns::{Columns, Plain, alphabet, bare_option, letter},
+    item::{self, Diagnostics, ItemRow, KeyEvidence},
+    section_names, section_numbers,
+};
+pub use crate::question::questions::{Imported, PartlyImported};
+use crate::{
+    beside::{self, Beside},
+    check,
+    drafts::Drafts,
+    fault::{ImportErrors, Problem, RowError},
+    mapping::ColumnMapping,
+    question::questions::{Questions, SectionNames},
+    tables::{
+        header,
+        table::{self, Row, Table},
+    },
+};
+
+/// Characters of a paper's title.
+const TITLE_CHARS_MAX: usize = 200;
+
+const WHAT_IT_NEEDS: &str = "at least `stem` and `key`; the options are `a`, `b` and so on";
+
+/// Imports a paper whole, or not at all.
+pub fn paper(bytes: &[u8], title: &str) -> Result<Imported, ImportErrors> {
+    paper_partly(bytes, title)?.whole()
+}
+
+/// Imports the rows without a fault and lists the others. Fails when there is none, or the file is wrong as a whole.
+pub fn paper_partly(bytes: &[u8], title: &str) -> Result<PartlyImported, ImportErrors> {
+    paper_beside(bytes, title, "en", &beside::nothing, &ColumnMapping::default())
+}
+
+/// The same with the pictures that lie beside the file. Columns that name no language are in this one.
+pub(crate) fn paper_beside(
+    bytes: &[u8],
+    title: &str,
+    language: &str,
+    beside: Beside<'_>,
+    mapping: &ColumnMapping,
+) -> Result<PartlyImported, ImportErrors> {
+    check_title(title)?;
+    let mut read = read(bytes, language, mapping)?;
+    let mut questions = Questions::after(read.errors);
+    questions.warnings = read.warnings;
+    questions.section_names = read.section_names;
+    questions.layout.numbers = read.section_numbers;
+    beside::attach(read.rows.values_mut().map(|row| &mut row.draft), beside);
+    let found = check::of_table(read.rows.values().map(|row| &row.draft));
+    questions
+        .warnings
+        .errors
+        .extend(found.into_iter().map(RowError::from));
+    for (no, row) in read.rows {
+        if let Some(item) = questions.take(&row.draft, no) {
+            for (earlier, later) in same_options(item, &read.main) {
+                let problem = Problem::SameOptions(letter(earlier), letter(later));
+                questions.warnings.add(row.draft.line, "", &problem);
+            }
+        }
+    }
+    questions.warnings.sort();
+    questions.into_paper(title, read.languages, &read.minimums)
+}
+
+/// Reads a file as drafts; rows with faults are refused one by one.
+pub fn drafts(bytes: &[u8]) -> Drafts {
+    drafts_in(bytes, "en", &ColumnMapping::default())
+}
+
+/// The same for a file whose columns that name no language are in this one.
+pub(crate) fn drafts_in(bytes: &[u8], language: &str, mapping: &ColumnMapping) -> Drafts {
+    let (rows, errors, warnings) = match read(bytes, language, mapping) {
+        Ok(read) => (read.rows, read.errors, read.warnings),
+        Err(errors) => (BTreeMap::new(), errors, ImportErrors::default()),
+    };
+    let mut drafts = Drafts {
+        drafts: rows.into_values().map(|row| row.draft).collect(),
+        more_refused: errors.more,
+        ..Drafts::default()
+    };
+    for draft in &mut drafts.drafts {
+        let own = warnings
+            .errors
+            .iter()
+            .filter(|warning| warning.line == draft.line);
+        draft
+            .remarks
+            .extend(own.map(|warning| format!("{}{}", column_prefix(warning), warning.problem)));
+    }
+    for error in errors.errors {
+        drafts.add(Err(error.into()));
+    }
+    drafts
+}
+
+/// The translations of a file's section names, which drafts do not carry.
+pub(crate) fn section_names_in(bytes: &[u8], language: &str, mapping: &ColumnMapping) -> SectionNames {
+    read(bytes, language, mapping)
+        .map(|read| read.section_names)
+        .unwrap_or_default()
+}
+
+fn column_prefix(warning: &RowError) -> String {
+    match warning.column.as_str() {
+        "" => String::new(),
+        column => format!("column {column}: "),
+    }
+}
+
+/// Whether a text of which nothing else is known is a table of questions.
+pub(crate) fn is_one(head: &[u8]) -> bool {
+    table::has_columns(head, &|row| Columns::are_named_by(row, &ColumnMapping::default()))
+}
+
+/// A file that has been read: its rows without a fault, the faults of the others, and what a person should look at.
+struct Read {
+    main: String,
+    languages: Vec<String>,
+    rows: BTreeMap<ItemNo, ItemRow>,
+    minimums: BTreeMap<String, Marks>,
+    section_names: SectionNames,
+    section_numbers: BTreeMap<ItemNo, String>,
+    errors: ImportErrors,
+    warnings: ImportErrors,
+}
+
+/// The rows of a file from its header on.
+pub(crate) fn table_of(bytes: &[u8], mapping: &ColumnMapping) -> Result<Table, ImportErrors> {
+    // One more for the columns' names.
+    let (rows_max, mapping) = (ITEMS_MAX + 1, mapping.without_positions());
+    let table = table::read(bytes, rows_max, &|row| Columns::are_named_by(row, &mapping))?;
+    if Columns::are_meant_by(table.first()?.0, &mapping) {
+        return Ok(table);
+    }
+    let line = table.first()?.0.line;
+    let table = header::from_first_wide_row(table, bytes, rows_max)?;
+    let (first, _) = table.first()?;
+    // Without a header, what stands above may be a damaged question rather than a title.
+    if first.line != line && Columns::are_six_in(first) && !Columns::are_meant_by(first, &mapping) {
+        return Err(ImportErrors::only(line, &Problem::NoHeader(WHAT_IT_NEEDS)));
+    }
+    Ok(table)
+}
+
+fn read(bytes: &[u8], language: &str, mapping: &ColumnMapping) -> Result<Read, ImportErrors> {
+    let mut table = table_of(bytes, mapping)?;
+    let (mut columns, first) = columns_of(&table, language, mapping)?;
+    table.check_unplaced()?;
+    let mut warnings = ImportErrors::default();
+    Columns::header(table.first()?.0, mapping).check_mapping(&mut warnings);
+    let section_numbers = prepare(&mut table, &mut columns, first, &mut warnings);
+    let mut errors = table.errors.clone();
+    let keys = KeyEvidence::of(&table.rows[first..], &columns);
+    let mut rows = BTreeMap::new();
+    let mut taken = Vec::new();
+    for (place, row) in (1..).zip(&table.rows[first..]) {
+        let diagnostics = Diagnostics {
+            errors: &mut errors,
+            warnings: &mut warnings,
+        };
+        if let Some(read) = item::read(row, place, &columns, &keys, diagnostics) {
+            taken.push(row);
+            keep(read, &mut rows, &mut errors);
+        }
+    }
+    let minimums = minimums::of_drafts(rows.values().map(|row| &row.draft), &mut errors);
+    let mut diagnostics = Diagnostics {
+        errors: &mut errors,
+        warnings: &mut warnings,
+    };
+    let section_names = section_names::of_rows(rows.values(), &columns, &mut diagnostics);
+    script::check_english(&rows, &columns, language, &mut warnings);
+    script::check_scripts(&taken, &columns, &mut warnings);
+    let in_section = |row: &&ItemRow| row.draft.category.is_some();
+    if rows.values().any(|row| in_section(&row))
+        && let Some(without) = rows.values().find(|row| !in_section(row))
+    {
+        warnings.add(without.draft.line, "section", &Problem::NoSection);
+    }
+    if rows.is_empty() && errors.is_empty() {
+        errors.add(1, "", &Problem::Empty);
+    }
+    table.place(&mut errors, |name| columns.place_of(name));
+    table.place(&mut warnings, |name| columns.place_of(name));
+    Ok(Read {
+        languages: columns.languages(),
+        main: columns.main,
+        rows,
+        minimums,
+        section_names,
+        section_numbers,
+        errors,
+        warnings,
+    })
+}
+
+/// What the rows say together: which letters stand before options, what is repeated from above, whose numbers begin again. Returns
+/// those numbers.
+fn prepare(
+    table: &mut Table,
+    columns: &mut Columns,
+    first: usize,
+    warnings: &mut ImportErrors,
+) -> BTreeMap<ItemNo, String> {
+    let repeated = [
+        Plain::Section,
+        Plain::Elective,
+        Plain::Kind,
+        Plain::Marks,
+        Plain::Penalty,
+    ];
+    let mut repeated: Vec<usize> = repeated.iter().filter_map(|one| columns.place(*one)).collect();
+    repeated.extend(columns.texts.values().filter_map(|texts| texts.passage));
+    repeated.extend(columns.sections.values());
+    table.repeat(&repeated);
+    columns.are_options_lettered = item::are_options_lettered(&table.rows[first..], columns);
+    columns.are_stems_numbered = item::are_stems_numbered(&table.rows[first..], columns);
+    if let Some(key) = columns.place(Plain::Key) {
+        let keys = table.rows[first..]
+            .iter()
+            .flat_map(|row| row.cell(key).split(';'));
+        columns.letters = alphabet(keys.map(|key| bare_option(key).trim_matches(['(', ')', '.', ' '])));
+    }
+    for (language, texts) in &columns.texts {
+        let texts: Vec<usize> = texts
+            .all()
+            .chain(columns.sections.get(language).copied())
+            .collect();
+        table.check_fonts(&texts);
+    }
+    let header = table.rows.first().map_or(0, |row| row.line);
+    for name in &columns.needless {
+        warnings.add(header, "", &Problem::Needless(name.clone()));
+    }
+    for place in &table.hidden_columns {
+        if let Some(name) = columns.name_at(*place) {
+            warnings.add(header, name, &Problem::HiddenColumn);
+        }
+    }
+    let rows = &table.rows[first..];
+    let Some(item) = columns
+        .place(Plain::Item)
+        .filter(|_| do_numbers_begin_again(rows, columns))
+    else {
+        return BTreeMap::new();
+    };
+    columns.forget(Plain::Item);
+    warnings.add(header, "item", &Problem::NumbersAgain);
+    section_numbers::of_rows(rows, item)
+}
+
+/// Whether each section counts its own questions, as printed papers do: then the same number stands in several sections, and never
+/// twice in one. Electives count apart, also under one section's name.
+fn do_numbers_begin_again(rows: &[Row], columns: &Columns) -> bool {
+    let Some(item) = columns.place(Plain::Item) else {
+        return false;
+    };
+    let group = [Plain::Section, Plain::Elective].map(|plain| columns.place(plain));
+    let in_sections: BTreeSet<_> = rows
+        .iter()
+        .map(|row| (group.map(|place| Some(row.cell(place?))), row.number(item)))
+        .collect();
+    let numbers: BTreeSet<&String> = in_sections.iter().map(|(_, number)| number).collect();
+    in_sections.len() == rows.len() && numbers.len() < rows.len()
+}
+
+pub(crate) fn check_title(title: &str) -> Result<(), ImportErrors> {
+    let held = title.chars().count();
+    let problem = if title.trim().is_empty() {
+        Problem::EmptyCell("give the paper a title")
+    } else if held > TITLE_CHARS_MAX {
+        Problem::TooLong {
+            held,
+            max: TITLE_CHARS_MAX,
+        }
+    } else {
+        return Ok(());
+    };
+    let mut errors = ImportErrors::default();
+    errors.add(0, "title", &problem);
+    Err(errors)
+}
+
+/// The columns, and the place of the first row that holds an item.
+fn columns_of(
+    table: &Table,
+    language: &str,
+    mapping: &ColumnMapping,
+) -> Result<(Columns, usize), ImportErrors> {
+    let (first, _) = table.first()?;
+    if Columns::are_meant_by(first, mapping) {
+        return Ok((Columns::of_header(first, language, mapping)?, 1));
+    }
+    if Columns::are_six_in(first) {
+        return Ok((Columns::six(language), 0));
+    }
+    let mut errors = Columns::header(first, mapping).unrecognised(WHAT_IT_NEEDS);
+    table.place(&mut errors, |_| None);
+    Err(errors)
+}
+
+fn keep(read: ItemRow, rows: &mut BTreeMap<ItemNo, ItemRow>, errors: &mut ImportErrors) {
+    let no = read.no;
+    match rows.get(&no) {
+        Some(earlier) => errors.add(
+            read.draft.line,
+            "item",
+            &Problem::Twice {
+                what: "item",
+                number: u32::from(no.0),
+                first: earlier.draft.line,
+            },
+        ),
+        None => {
+            rows.insert(no, read);
+        }
+    }
+}
+
+/// Options that say what an earlier one says, with the earlier one's place before theirs.
+fn same_options(item: &Item, main: &str) -> Vec<(usize, usize)> {
+    let options = item.kind.options();
+    let text = |place: usize| (options[place].text.get(main), options[place].body.get(main));
+    let earlier = |place: usize| (0..place).find(|other| text(*other) == text(place));
+    (1..options.len())
+        .filter_map(|place| Some((earlier(place)?, place)))
+        .collect()
+}
+
+#[cfg(test)]
+pub(crate) mod documented_tests;
+#[cfg(test)]
+mod file_tests;
+#[cfg(test)]
+mod row_tests;
+#[cfg(test)]
+mod tests;

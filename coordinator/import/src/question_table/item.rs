@@ -1,0 +1,399 @@
+//! One row of a paper's file as a draft. All faults of the row are collected before it is given up.
+
+mod answer;
+mod elective;
+pub(crate) mod keys;
+mod option;
+mod pairs;
+mod rich;
+mod texts;
+
+use std::sync::Arc;
+
+use protocol::{ids::ItemNo, paper::Text};
+use qti::marks::Marks;
+
+pub(crate) use self::keys::KeyEvidence;
+use super::columns::{Columns, Plain};
+use crate::{
+    draft::{AttachedFile, Draft, Interaction, Passages},
+    fault::{ImportErrors, Problem, excerpt},
+    markup::raw_text::Topic,
+    question::limits::SECTION_CHARS_MAX,
+    tables::{names::compared, table::Row},
+    text::numbering,
+};
+
+/// Places of a number that candidates can be asked to type.
+const PLACES_MAX: usize = 6;
+
+/// How the row's item is answered.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Kind {
+    Choice,
+    Choices,
+    Number,
+    Text,
+    Order,
+    Match,
+    Long,
+}
+
+/// What people call them; a question whose kind is left out is the first. Where several options are right, the key says so.
+const KINDS: [(Kind, &[&str]); 7] = [
+    (
+        Kind::Choice,
+        &[
+            "",
+            "choice",
+            "mcq",
+            "single choice",
+            "multiple choice",
+            "true false",
+            "true or false",
+            "truefalse",
+        ],
+    ),
+    (
+        Kind::Choices,
+        &["choices", "msq", "multiple answers", "multiple select"],
+    ),
+    (Kind::Number, &["number", "numeric", "numerical"]),
+    (
+        Kind::Text,
+        &["text", "short answer", "fill in the blank", "fill in the blanks"],
+    ),
+    (Kind::Order, &["order", "ordering"]),
+    (Kind::Match, &["match", "matching", "match the following"]),
+    (Kind::Long, &["long", "long answer", "essay", "descriptive"]),
+];
+
+impl Kind {
+    /// The kind that a cell names.
+    fn named(cell: &str) -> Option<Self> {
+        let name = compared(cell);
+        let known = KINDS.iter().find(|(_, names)| names.contains(&name.as_str()));
+        known.map(|(kind, _)| *kind)
+    }
+
+    /// Whether the key names options.
+    fn has_options_in_key(self) -> bool {
+        matches!(self, Self::Choice | Self::Choices | Self::Order)
+    }
+
+    /// Whether the columns from `a` on hold what is chosen, ordered or matched.
+    fn has_options(self) -> bool {
+        !matches!(self, Self::Number | Self::Text | Self::Long)
+    }
+}
+
+/// What is wrong with rows, and what a person should look at.
+pub(crate) struct Diagnostics<'a> {
+    pub(crate) errors: &'a mut ImportErrors,
+    pub(crate) warnings: &'a mut ImportErrors,
+}
+
+/// A row being read: where it stands and what is wrong with it so far.
+struct Reading<'a> {
+    row: &'a Row,
+    columns: &'a Columns,
+    keys: &'a KeyEvidence,
+    topic: Topic,
+    diagnostics: Diagnostics<'a>,
+}
+
+/// What a row says.
+pub(crate) struct ItemRow {
+    pub(crate) no: ItemNo,
+    pub(crate) draft: Draft,
+    /// The translations of its section's name that stand in this row.
+    pub(crate) section_names: Text,
+}
+
+/// Reads one row; `place` is its place in the file, from 1. `None` when something was wrong, which is then told.
+pub(crate) fn read(
+    row: &Row,
+    place: usize,
+    columns: &Columns,
+    keys: &KeyEvidence,
+    diagnostics: Diagnostics<'_>,
+) -> Option<ItemRow> {
+    let before = diagnostics.errors.count();
+    let stems = columns.texts.values().filter_map(|texts| texts.stem);
+    let topic = Topic::of(stems.map(|stem| row.cell(stem)));
+    let mut reading = Reading {
+        row,
+        columns,
+        keys,
+        topic,
+        diagnostics,
+    };
+    if !reading.check() {
+        return None;
+    }
+    if reading.is_heading() {
+        reading.fault("", &Problem::Heading);
+        return None;
+    }
+    let no = reading.number(place);
+    let kind = reading.kind();
+    let marks = reading.marks("marks", Plain::Marks, Marks::ONE);
+    let penalty = reading.marks("penalty", Plain::Penalty, Marks::ZERO);
+    let section = reading.bounded("section", columns.place(Plain::Section), SECTION_CHARS_MAX);
+    let section_names = reading.section_names();
+    let elective = reading.elective();
+    let only = reading.only().ok()?;
+    let only = only.as_deref();
+    let about = reading.about(only);
+    let stem = reading.stem(only);
+    let minimum = reading.minimum(&section);
+    if kind == Some(Kind::Long) && penalty != Marks::ZERO {
+        reading.fault("penalty", &Problem::KeyNotEmpty("a person marks the item"));
+    }
+    let options = kind.map_or_else(Vec::new, |kind| reading.options(kind, only));
+    let fixed = reading.fixed(options.len());
+    let interaction = kind.and_then(|kind| reading.interaction(kind, options));
+    if reading.diagnostics.errors.count() > before {
+        return None;
+    }
+    let draft = Draft {
+        category: Some(section).filter(|section| !section.is_empty()),
+        elective,
+        about,
+        minimum,
+        marks,
+        penalty,
+        is_fixed: fixed.is_none(),
+        fixed_options: fixed.unwrap_or_default(),
+        files: reading.files(),
+        tags: reading.tags(),
+        ..Draft::new(row.line, stem, interaction?)
+    };
+    Some(ItemRow {
+        no: no?,
+        draft,
+        section_names,
+    })
+}
+
+/// Whether most rows have letters before their options, as papers print them: then these are no part of a text. One row alone may
+/// have people's initials there.
+pub(crate) fn are_options_lettered(rows: &[Row], columns: &Columns) -> bool {
+    let Some(main) = columns.texts.get(&columns.main) else {
+        return false;
+    };
+    let options = |row: &Row| -> Vec<String> {
+        let cells = main.options.values().map(|column| row.cell(*column).to_owned());
+        cells.filter(|cell| !cell.is_empty()).collect()
+    };
+    let options: Vec<Vec<String>> = rows.iter().map(options).filter(|row| !row.is_empty()).collect();
+    let lettered = options
+        .iter()
+        .filter(|row| option::without_letters(row).is_some());
+    lettered.count() * 2 > options.len()
+}
+
+/// Whether every question begins with a number, and the numbers rise: `1. Which river …`, `2. Which town …`.
+pub(crate) fn are_stems_numbered(rows: &[Row], columns: &Columns) -> bool {
+    let stem = columns.texts.get(&columns.main).and_then(|main| main.stem);
+    stem.is_some_and(|stem| numbering::are_numbered(rows.iter().map(|row| row.cell(stem))))
+}
+
+impl Reading<'_> {
+    fn fault(&mut self, column: &str, problem: &Problem) {
+        self.diagnostics.errors.add(self.row.line, column, problem);
+    }
+
+    /// Something that may be meant so.
+    fn doubt(&mut self, column: &str, problem: &Problem) {
+        self.diagnostics.warnings.add(self.row.line, column, problem);
+    }
+
+    fn cell(&self, column: Option<usize>) -> &str {
+        column.map_or("", |column| self.row.cell(column))
+    }
+
+    /// A cell of a column that holds numbers.
+    fn number_cell(&self, column: Option<usize>) -> String {
+        column.map_or_else(String::new, |column| self.row.number(column))
+    }
+
+    /// Whether the row as a whole can be read. A cell that could not counts where its column is read.
+    fn check(&mut self) -> bool {
+        let (row, columns) = (self.row, self.columns);
+        if !row.check(self.diagnostics.errors, |place| columns.name_at(place)) {
+            return false;
+        }
+        let before = self.diagnostics.errors.count();
+        for problem in &row.drawn {
+            self.fault("", problem);
+        }
+        let held = row.cells.len();
+        let named = columns.count;
+        if row.cells.iter().skip(named).any(|cell| !cell.is_empty()) {
+            self.fault("", &Problem::TooManyCells { held, named });
+        }
+        self.diagnostics.errors.count() == before
+    }
+
+    /// The pictures that lie on the row.
+    fn files(&self) -> Vec<AttachedFile> {
+        let file = |laid: &crate::tables::table::AnchoredPicture| AttachedFile {
+            name: laid.name.clone(),
+            bytes: laid.content.len(),
+            content: Arc::clone(&laid.content),
+        };
+        self.row.laid.iter().map(file).collect()
+    }
+
+    fn tags(&self) -> Vec<String> {
+        let cell = self.cell(self.columns.place(Plain::Tags));
+        let tags = cell.split([';', ',', '\n']).map(str::trim);
+        tags.filter(|tag| !tag.is_empty()).map(str::to_owned).collect()
+    }
+
+    fn number(&mut self, place: usize) -> Option<ItemNo> {
+        let Some(column) = self.columns.place(Plain::Item) else {
+            return u16::try_from(place).ok().map(ItemNo);
+        };
+        let text = self.row.number(column);
+        // As papers number: `1.`, `Q1`, `(1)`.
+        let bare = text.trim_matches(|letter: char| !letter.is_ascii_digit() && letter != '-');
+        match bare.parse::<u16>() {
+            Ok(number) if number > 0 => Some(ItemNo(number)),
+            Ok(_) | Err(_) => {
+                let problem = Problem::not_a(&text, "an item number; write a whole number from 1 to 65535");
+                self.fault("item", &problem);
+                None
+            }
+        }
+    }
+
+    fn kind(&mut self) -> Option<Kind> {
+        let text = self.cell(self.columns.place(Plain::Kind)).to_owned();
+        let known = Kind::named(&text);
+        if known.is_none() {
+            let expected = "a kind of item; write choice, choices, number, text, order, match or long";
+            self.fault("kind", &Problem::not_a(&text, expected));
+        }
+        known
+    }
+
+    fn marks(&mut self, name: &str, column: Plain, default: Marks) -> Marks {
+        let text = self.number_cell(self.columns.place(column));
+        // What is taken away is often written so: -0.5.
+        let text = match column {
+            Plain::Penalty => text.trim_start_matches(['-', '−', '–', ' ']),
+            _ => &text,
+        };
+        if text.is_empty() {
+            return default;
+        }
+        text.parse().unwrap_or_else(|error| {
+            self.fault(name, &Problem::Marks(error));
+            default
+        })
+    }
+
+    fn section_names(&mut self) -> Text {
+        let columns = self.columns;
+        let names = columns.sections.iter().map(|(language, column)| {
+            let name = self.bounded(&format!("section_{language}"), Some(*column), SECTION_CHARS_MAX);
+            (language.clone(), name)
+        });
+        names.filter(|(_, name)| !name.is_empty()).collect()
+    }
+
+    fn elective(&mut self) -> Option<String> {
+        let name = self.cell(self.columns.place(Plain::Elective)).to_owned();
+        elective::of_cell(&name).unwrap_or_else(|problem| {
+            self.fault("elective", &problem);
+            None
+        })
+    }
+
+    fn minimum(&mut self, section: &str) -> Option<Marks> {
+        let text = self.number_cell(self.columns.place(Plain::Minimum));
+        if text.is_empty() {
+            return None;
+        }
+        let read = match text.parse() {
+            Ok(_) if section.is_empty() => Err(Problem::MinimumWithoutSection),
+            Ok(marks) => Ok(marks),
+            Err(error) => Err(Problem::Marks(error)),
+        };
+        read.map_err(|problem| self.fault("minimum", &problem)).ok()
+    }
+
+    /// Whether a cell says yes; `None` for an empty one and for one that says something else, which is a fault.
+    fn says(&mut self, name: &str, column: Plain, expected: &'static str) -> Option<bool> {
+        let text = self.cell(self.columns.place(column)).to_ascii_lowercase();
+        match text.as_str() {
+            "" => None,
+            "no" => Some(false),
+            "yes" => Some(true),
+            other => {
+                self.fault(name, &Problem::not_a(other, expected));
+                None
+            }
+        }
+    }
+
+    /// The options that keep their place when the others are shuffled; `None` where all do.
+    fn fixed(&mut self, options: usize) -> Option<Vec<usize>> {
+        let cell = self.cell(self.columns.place(Plain::Fixed)).to_uppercase();
+        let letters = cell.split([';', ',', ' ']).filter(|letter| !letter.is_empty());
+        let places: Option<Vec<usize>> = letters
+            .map(|letter| match letter.as_bytes() {
+                [letter @ b'A'..=b'Z'] => Some(usize::from(letter - b'A')).filter(|place| *place < options),
+                _ => None,
+            })
+            .collect();
+        if let Some(places) = places {
+            return Some(places);
+        }
+        let expected = "yes, no or options of this question; write e.g. D where the last one keeps its place";
+        match self.says("fixed", Plain::Fixed, expected) {
+            Some(true) => None,
+            Some(false) | None => Some(Vec::new()),
+        }
+    }
+
+    /// A cell that says what is right, as [`crate::question_table::key_text`] reads it.
+    fn key_cell(&mut self, name: &str, column: Plain, kind: Kind) -> Option<String> {
+        let place = self.columns.place(column);
+        if kind == Kind::Number {
+            return Some(self.number_cell(place));
+        }
+        if kind.has_options_in_key() {
+            let letters = self.keys.letters(self.row, self.columns, kind, column);
+            return letters
+                .map_err(|fault| self.fault(name, &Problem::Message(fault.to_string())))
+                .ok();
+        }
+        let text = self.cell(place).to_owned();
+        self.check_raw(name, &text);
+        Some(text)
+    }
+
+    /// How the item is answered, and what is right.
+    fn interaction(&mut self, kind: Kind, options: Vec<Passages>) -> Option<Interaction> {
+        let expected = "yes or no; write yes where capitals must be as in the key";
+        let is_case_sensitive = self.says("case", Plain::Case, expected).unwrap_or(false);
+        let key = self.key_cell("key", Plain::Key, kind);
+        let (key, also) = key.zip(self.key_cell("also", Plain::Also, kind))?;
+        let has_separator = [";", ",", "/", "\n", " or ", " किंवा ", " या "]
+            .iter()
+            .any(|separator| key.contains(separator));
+        if kind == Kind::Text && has_separator && !key.contains('|') {
+            self.doubt("key", &Problem::OneText(excerpt(&key)));
+        }
+        let places = key.split_once('.').map_or(0, |(_, places)| places.len());
+        if kind == Kind::Number && places > PLACES_MAX && !key.contains("..") {
+            self.doubt("key", &Problem::ManyPlaces(excerpt(&key)));
+        }
+        answer::read(kind, &key, &also, options, is_case_sensitive)
+            .map_err(|(column, problem)| self.fault(column, &problem))
+            .ok()
+    }
+}

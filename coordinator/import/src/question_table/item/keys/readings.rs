@@ -1,0 +1,284 @@
+//! The two ways to read one key: as positions of options, and as their texts.
+
+use qti::typed::comparable;
+use rust_decimal::Decimal;
+
+use crate::{
+    digits,
+    question_table::{
+        columns::{Columns, DEVANAGARI, KeyStyle, Plain, bare_option, letter},
+        item::{Kind, option},
+    },
+    tables::table::Row,
+};
+
+const ROMAN: [&str; 12] = [
+    "i", "ii", "iii", "iv", "v", "vi", "vii", "viii", "ix", "x", "xi", "xii",
+];
+
+/// What a key names in each reading; `None` where that reading does not fit the row.
+pub(super) struct Readings {
+    pub(super) position: Option<(Selection, Notation)>,
+    pub(super) text: Option<Selection>,
+    /// What a key such as `B. Godavari` names, where position and text agree. It needs no other reading.
+    pub(super) both: Option<Selection>,
+    /// Whether every option has a digit. A number that is the text of none of them may then be a typing mistake.
+    pub(super) are_options_numeric: bool,
+    /// Whether the position is the last option's, which no number that counts from 0 reaches.
+    pub(super) is_last: bool,
+}
+
+/// Options by their place from 0, each with its share as written (`=50%`) or an empty one. Sorted, unless the order is the answer.
+#[derive(PartialEq, Eq)]
+pub(super) struct Selection(Vec<(usize, String)>);
+
+/// How a position is written.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Notation {
+    /// `Option 2` says by itself that it is a position.
+    Labelled,
+    /// A letter or number alone, such as `B` or `2`.
+    Bare(Numerals),
+    /// With brackets or a full stop, as in `(b)` or `2.`.
+    Punctuated(Numerals),
+}
+
+/// What positions are counted in.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Numerals {
+    Latin,
+    Digits,
+    Roman,
+    Devanagari,
+}
+
+/// The name of one option in a key, and its share.
+type Piece<'a> = (&'a str, &'a str);
+
+impl Selection {
+    /// As the column `key` writes it: `A;C=50%`.
+    pub(super) fn letters(&self) -> String {
+        self.joined("")
+    }
+
+    /// In the form that is a position in every file: `Option A;Option C=50%`.
+    pub(super) fn labelled(&self) -> String {
+        self.joined("Option ")
+    }
+
+    fn joined(&self, label: &str) -> String {
+        let piece = |(place, share): &(usize, String)| format!("{label}{}{share}", letter(*place));
+        self.0.iter().map(piece).collect::<Vec<_>>().join(";")
+    }
+
+    /// The options that all pieces name, each once; an order names all `count` of them.
+    fn of(
+        pieces: &[Piece<'_>],
+        kind: Kind,
+        count: usize,
+        place_of: impl Fn(&str) -> Option<usize>,
+    ) -> Option<Self> {
+        if pieces.is_empty() || pieces.len() > count || (kind == Kind::Order && pieces.len() < count) {
+            return None;
+        }
+        let mut named: Vec<(usize, String)> = Vec::with_capacity(pieces.len());
+        for (name, share) in pieces {
+            let place = place_of(name).filter(|place| named.iter().all(|(earlier, _)| earlier != place))?;
+            named.push((place, (*share).to_owned()));
+        }
+        if kind != Kind::Order {
+            named.sort();
+        }
+        Some(Self(named))
+    }
+}
+
+impl Readings {
+    pub(super) fn of(row: &Row, columns: &Columns, kind: Kind, column: Plain) -> Self {
+        let cell = columns.place(column).map_or("", |column| row.cell(column));
+        let splits = splits(cell, kind != Kind::Choice || column == Plain::Also);
+        let options = option_texts(row, columns);
+        let count = options.len();
+        let position = splits.iter().find_map(|pieces| {
+            let place_of = |name: &str| position_of(name, columns, count).map(|(place, _)| place);
+            let selection = Selection::of(pieces, kind, count, place_of)?;
+            Some((selection, position_of(pieces.first()?.0, columns, count)?.1))
+        });
+        let text_by = |is_same: fn(&str, &str) -> bool| {
+            let place_of = |name: &str| place_of_text(name, &options, is_same);
+            splits
+                .iter()
+                .find_map(|pieces| Selection::of(pieces, kind, count, place_of))
+        };
+        // The letter `A` is no other spelling of the option `a`, unless the file says that it has no letters.
+        let ignores_capitals = position.is_none() || columns.key_style == Some(KeyStyle::Texts);
+        let text = text_by(|key, text| key == text)
+            .or_else(|| text_by(is_same_number))
+            .or_else(|| text_by(is_same_but_for_capitals).filter(|_| ignores_capitals))
+            .or_else(|| text_by(is_same_but_for_unit))
+            .or_else(|| text_by(looks_the_same).filter(|_| position.is_none()));
+        let place_of = |name: &str| place_of_both(name, columns, &options);
+        let both = splits
+            .iter()
+            .find_map(|pieces| Selection::of(pieces, kind, count, place_of));
+        // `A. Kalam` may be the whole text of another option.
+        let both = both.filter(|both| position.is_none() && text.as_ref().is_none_or(|text| text == both));
+        let has_digit = |text: &String| text.contains(|sign: char| sign.is_ascii_digit());
+        Self {
+            is_last: position
+                .as_ref()
+                .is_some_and(|(named, _)| named.0.iter().any(|(place, _)| place + 1 == count)),
+            position,
+            text: text.filter(|_| both.is_none()),
+            both,
+            are_options_numeric: options.iter().all(|texts| texts.last().is_some_and(has_digit)),
+        }
+    }
+}
+
+/// The ways to cut a key into names, the likeliest first: an option's own text may have commas and spaces.
+fn splits(cell: &str, is_list: bool) -> Vec<Vec<Piece<'_>>> {
+    let mut splits = vec![vec![(cell, "")]];
+    if is_list || cell.contains('%') {
+        splits.push(cell.split(';').map(with_share).collect());
+    }
+    if is_list {
+        let is_gap = |letter: char| matches!(letter, ',' | '&' | '/') || letter.is_whitespace();
+        let words = cell
+            .split(is_gap)
+            .filter(|word| !word.eq_ignore_ascii_case("and"));
+        splits.extend([without_shares(cell.split([',', '\n'])), without_shares(words)]);
+        if cell
+            .bytes()
+            .all(|byte| byte.is_ascii_uppercase() || byte.is_ascii_digit())
+        {
+            splits.push(without_shares(cell.split("")));
+        }
+    }
+    splits
+}
+
+fn with_share(piece: &str) -> Piece<'_> {
+    let piece = piece.trim();
+    let share = piece.rfind('=').filter(|_| piece.ends_with('%'));
+    piece.split_at(share.unwrap_or(piece.len()))
+}
+
+fn without_shares<'a>(names: impl Iterator<Item = &'a str>) -> Vec<Piece<'a>> {
+    names
+        .filter(|name| !name.is_empty())
+        .map(|name| (name, ""))
+        .collect()
+}
+
+/// For each option of a row, its texts in all languages, with and without the letter of a printed paper.
+fn option_texts(row: &Row, columns: &Columns) -> Vec<Vec<String>> {
+    let mut options: Vec<Vec<String>> = Vec::new();
+    for texts in columns.texts.values() {
+        let is_filled = |column: usize| !row.cell(column).is_empty() || row.laid_on(column).next().is_some();
+        let filled = texts.options.iter().filter(|(_, column)| is_filled(**column));
+        let (places, cells): (Vec<usize>, Vec<&str>) =
+            filled.map(|(place, column)| (*place, row.cell(*column))).unzip();
+        let bare = option::without_letters(&cells).filter(|_| columns.are_options_lettered);
+        for (index, place) in places.into_iter().enumerate() {
+            options.resize(options.len().max(place + 1), Vec::new());
+            options[place].push(normalised(cells[index]));
+            options[place].extend(bare.as_ref().map(|bare| normalised(&bare[index])));
+        }
+    }
+    options
+}
+
+/// The place that a name stands for as a position. It is wider than what a file may use without saying so, because a key that
+/// may be a position must not be taken for a text.
+fn position_of(name: &str, columns: &Columns, count: usize) -> Option<(usize, Notation)> {
+    let name = name.trim();
+    let bare = bare_option(name).trim_matches(['(', ')', '.', ' ']);
+    if columns.key_style == Some(KeyStyle::FromZero)
+        && let Ok(place) = digits::plain(bare).parse::<usize>()
+    {
+        // `Option 2` names a column, which may be counted either way.
+        return (place < count && bare_option(name) == name)
+            .then_some((place, Notation::Bare(Numerals::Digits)));
+    }
+    let possible = || DEVANAGARI.into_iter().find(|letters| letters.contains(bare));
+    let letters = columns
+        .letters
+        .or_else(|| possible().filter(|_| columns.key_style.is_none()));
+    let lettered = option::lettered(name, true, letters).to_ascii_uppercase();
+    let place = match lettered.trim_matches(['(', ')', '.', ' ']).as_bytes() {
+        [letter @ b'A'..=b'Z'] => Some(usize::from(letter - b'A')),
+        _ => None,
+    };
+    let (place, numerals) = match place.filter(|place| *place < count) {
+        Some(place) if bare.contains(|letter| digits::digit(letter).is_some()) => (place, Numerals::Digits),
+        Some(place) if letters.is_some_and(|letters| letters.contains(bare)) => (place, Numerals::Devanagari),
+        Some(place) => (place, Numerals::Latin),
+        None => {
+            let mut numerals = ROMAN.iter().take(count);
+            (
+                numerals.position(|roman| roman.eq_ignore_ascii_case(bare))?,
+                Numerals::Roman,
+            )
+        }
+    };
+    let notation = if bare_option(name) != name {
+        Notation::Labelled
+    } else if bare == name {
+        Notation::Bare(numerals)
+    } else {
+        Notation::Punctuated(numerals)
+    };
+    Some((place, notation))
+}
+
+/// The option that a name gives by its position and then by its text: `B. Godavari`, `(2) Godavari`, `Option B: Godavari`.
+fn place_of_both(name: &str, columns: &Columns, options: &[Vec<String>]) -> Option<usize> {
+    let (label, text) = name.split_once([')', '.', ':'])?;
+    let (place, notation) = position_of(label, columns, options.len())?;
+    // `2.5` and `2:5` are a number and a ratio.
+    let is_number = notation == Notation::Bare(Numerals::Digits)
+        && !name[label.len()..].starts_with(')')
+        && !name[label.len()..].starts_with(". ");
+    let named = place_of_text(text, options, looks_the_same)
+        .or_else(|| place_of_text(text, options, is_same_but_for_capitals));
+    named.filter(|named| *named == place && !is_number)
+}
+
+fn looks_the_same(key: &str, text: &str) -> bool {
+    comparable(key) == comparable(text)
+}
+
+/// The one option that has this text.
+pub(crate) fn place_of_text(
+    name: &str,
+    options: &[Vec<String>],
+    is_same: fn(&str, &str) -> bool,
+) -> Option<usize> {
+    let name = Some(normalised(name)).filter(|name| !name.is_empty())?;
+    let mut places =
+        (0..options.len()).filter(|place| options[*place].iter().any(|text| is_same(&name, text)));
+    places.next().filter(|_| places.next().is_none())
+}
+
+pub(crate) fn normalised(text: &str) -> String {
+    digits::plain(&text.split_whitespace().collect::<Vec<_>>().join(" "))
+}
+
+/// A workbook may show the option as `2.50` and the key as `2.5`. The key `2.` is a position as papers print it.
+fn is_same_number(key: &str, text: &str) -> bool {
+    let number = |text: &str| text.parse::<Decimal>().ok().filter(|_| !text.ends_with('.'));
+    key == text || number(key).is_some_and(|key| Some(key) == number(text))
+}
+
+/// `4` for the option `4 cm` or `₹4`. An option such as `(4) Mula` has its label there, and no quantity.
+pub(crate) fn is_same_but_for_unit(key: &str, text: &str) -> bool {
+    let quantity = text.trim_matches(|sign: char| !sign.is_ascii_digit());
+    let (before, after) = text.split_once(quantity).unwrap_or_default();
+    let is_bare = !before.contains(['-', '−', '√', '.', '(']) && !after.starts_with([')', '.']);
+    is_bare && key.contains(|sign: char| sign.is_ascii_digit()) && is_same_number(key, quantity)
+}
+
+pub(crate) fn is_same_but_for_capitals(key: &str, text: &str) -> bool {
+    key.to_lowercase() == text.to_lowercase()
+}

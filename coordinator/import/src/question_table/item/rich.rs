@@ -1,0 +1,166 @@
+//! What a cell shows beside its text: pictures, which it names as `[map.png: the rivers of Pune]` or which lie on it, and tables,
+//! whose lines begin and end with `|`.
+
+use crate::{beside::is_picture, tables::table::AnchoredPicture};
+
+/// The cell as HTML; `None` where it is plain text.
+pub(super) fn html(text: &str, formatted: Option<&str>, laid: &[&AnchoredPicture]) -> Option<String> {
+    if formatted.is_none() && laid.is_empty() && !text.contains(['|', '[']) {
+        return None;
+    }
+    let lines: Vec<String> = match formatted {
+        Some(html) => html.split("<br>").map(with_pictures).collect(),
+        None => text.lines().map(|line| with_pictures(&escaped(line))).collect(),
+    };
+    let mut html = with_tables(&lines);
+    for picture in laid {
+        let (name, words) = (escaped(&picture.name), escaped(&picture.words));
+        html.extend(["<br>", &image(&name, &words)]);
+    }
+    let is_plain = formatted.is_none() && !html.contains("<img ") && !html.contains("<table>");
+    (!is_plain).then_some(html)
+}
+
+/// Whether a text names a picture in another way than the one that shows it.
+pub(super) fn only_names_a_picture(text: &str) -> bool {
+    let signs = |letter: char| letter.is_whitespace() || matches!(letter, '(' | ')' | ',' | ';' | '"' | ':');
+    !text.contains('[') && text.split(signs).any(is_picture)
+}
+
+/// Whether lines were meant as a table, of which some do not end as its lines do.
+pub(super) fn has_open_table(text: &str) -> bool {
+    let lines: Vec<&str> = text.lines().map(str::trim).collect();
+    let is_row = |line: &str| line.starts_with('|') && line.matches('|').count() > 1;
+    let mut pairs = lines.windows(2);
+    pairs.any(|pair| pair.iter().all(|line| is_row(line)) && !pair.iter().all(|line| line.ends_with('|')))
+}
+
+fn escaped(text: &str) -> String {
+    let text = text.replace('&', "&amp;").replace('<', "&lt;");
+    text.replace('>', "&gt;").replace('"', "&quot;")
+}
+
+fn image(name: &str, words: &str) -> String {
+    format!("<img src=\"{name}\" alt=\"{words}\">")
+}
+
+/// A line with its pictures in place of their names.
+fn with_pictures(line: &str) -> String {
+    let mut shown = String::with_capacity(line.len());
+    let mut rest = line;
+    while let Some((before, after)) = rest.split_once('[') {
+        let named = after.split_once(']').and_then(|(inside, after)| {
+            let (name, words) = inside.split_once(':').unwrap_or((inside, ""));
+            is_picture(name.trim()).then_some((name.trim(), words.trim(), after))
+        });
+        shown.push_str(before);
+        rest = if let Some((name, words, after)) = named {
+            let words = words.replace('"', "&quot;");
+            shown.push_str(&image(name, &words));
+            after
+        } else {
+            shown.push('[');
+            after
+        };
+    }
+    shown + rest
+}
+
+/// Lines as HTML, those of tables in rows. One line alone is none: `|x|` is a number without its sign.
+fn with_tables(lines: &[String]) -> String {
+    let is_row = |line: &String| {
+        let line = line.trim();
+        line.len() > 2 && line.starts_with('|') && line.ends_with('|')
+    };
+    let mut html = String::new();
+    let mut place = 0;
+    while place < lines.len() {
+        let rows = lines[place..].iter().take_while(|line| is_row(line)).count();
+        if rows > 1 {
+            html.push_str(&table(&lines[place..place + rows]));
+            place += rows;
+            continue;
+        }
+        html.push_str(&lines[place]);
+        place += 1;
+        if place < lines.len() {
+            html.push_str("<br>");
+        }
+    }
+    html
+}
+
+/// A line of dashes below the first makes that the names of the columns.
+fn table(rows: &[String]) -> String {
+    let cells = |row: &String| -> Vec<String> {
+        let inner = row.trim().trim_start_matches('|');
+        let inner = inner.strip_suffix('|').unwrap_or(inner);
+        // `\|` is the sign itself.
+        let inner = inner.replace("\\|", "&#124;");
+        inner.split('|').map(|cell| cell.trim().to_owned()).collect()
+    };
+    let is_line = |row: &String| row.chars().all(|letter| matches!(letter, '|' | '-' | ':' | ' '));
+    let has_names = is_line(&rows[1]);
+    let mut html = "<table>".to_owned();
+    for (place, row) in rows.iter().enumerate().filter(|(_, row)| !is_line(row)) {
+        let tag = if has_names && place == 0 { "th" } else { "td" };
+        html.push_str("<tr>");
+        for cell in cells(row) {
+            html.extend(["<", tag, ">", &cell, "</", tag, ">"]);
+        }
+        html.push_str("</tr>");
+    }
+    html + "</table>"
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn pictures_and_tables_are_told_from_text() {
+        let of = |text: &str| html(text, None, &[]);
+        for plain in [
+            "a < b",
+            "|x| = 3",
+            "[1, 2]",
+            "[see below]",
+            "|x|\nand more",
+            "a|b",
+        ] {
+            assert_eq!(of(plain), None, "{plain}");
+        }
+        assert_eq!(
+            of("Look: [my map.png: rivers \"A\" & B]\nWhich?").unwrap(),
+            "Look: <img src=\"my map.png\" alt=\"rivers &quot;A&quot; &amp; B\"><br>Which?"
+        );
+        assert_eq!(
+            of("Read:\n| Town | People |\n|---|---|\n| Pune | 31 |\nWhich?").unwrap(),
+            "Read:<br><table><tr><th>Town</th><th>People</th></tr><tr><td>Pune</td><td>31</td></tr></table>Which?"
+        );
+        assert_eq!(
+            of("|a|b|\n|c|d|").unwrap(),
+            "<table><tr><td>a</td><td>b</td></tr><tr><td>c</td><td>d</td></tr></table>"
+        );
+    }
+
+    #[test]
+    fn a_picture_that_lies_on_a_cell_stands_below_its_text() {
+        let laid = AnchoredPicture {
+            name: "laid-2.png".to_owned(),
+            words: "a map".to_owned(),
+            ..AnchoredPicture::default()
+        };
+        assert_eq!(
+            html("Which river?", Some("Which <b>river</b>?"), &[&laid]).unwrap(),
+            "Which <b>river</b>?<br><img src=\"laid-2.png\" alt=\"a map\">"
+        );
+    }
+
+    #[test]
+    fn a_picture_named_in_another_way_is_noticed() {
+        assert!(only_names_a_picture("See the map (map.png)."));
+        assert!(!only_names_a_picture("See [map.png: rivers]."));
+        assert!(!only_names_a_picture("Save it as PNG."));
+    }
+}

@@ -1,0 +1,272 @@
+//! The texts of a row in every language: the question, what it is about, its options, with their formatting and pictures.
+
+use super::{Kind, Reading, option, rich};
+use crate::{
+    draft::{Markup, Passage, Passages},
+    fault::{Problem, excerpt},
+    question::limits::{OPTION_CHARS_MAX, STEM_CHARS_MAX},
+    question_table::columns::{Plain, TextColumns, language_code, letter},
+    tables::table::AnchoredPicture,
+    text::numbering,
+};
+
+/// A text's column in one language.
+type ColumnOf = fn(&TextColumns) -> Option<usize>;
+
+impl<'a> Reading<'a> {
+    /// The language that everybody reads this question in, where the row names one; `Err` where it names none of the file.
+    pub(super) fn only(&mut self) -> Result<Option<String>, ()> {
+        let cell = self.cell(self.columns.place(Plain::Only)).to_lowercase();
+        let only = language_code(&cell).map_or(cell, str::to_owned);
+        if only.is_empty() || self.columns.texts.contains_key(&only) {
+            return Ok(Some(only).filter(|only| !only.is_empty()));
+        }
+        let problem = Problem::not_a(
+            &only,
+            "a language of this file; write the code that its columns have, e.g. mr",
+        );
+        self.fault("only", &problem);
+        Err(())
+    }
+
+    /// Reads the question's own text, without its options.
+    pub(super) fn stem(&mut self, only: Option<&str>) -> Passages {
+        let main = only.unwrap_or(&self.columns.main).to_owned();
+        let stem = self.in_each_language("stem", |texts| texts.stem, only);
+        if !stem.contains_key(&main) {
+            let name = self.columns.text_name("stem", &main);
+            self.fault(&name, &Problem::EmptyCell("write the question"));
+        }
+        stem
+    }
+
+    /// What the question is about; nothing where no language has it.
+    pub(super) fn about(&mut self, only: Option<&str>) -> Passages {
+        let is_empty = |texts: &TextColumns| self.cell(texts.passage).is_empty();
+        if self.columns.texts.values().all(is_empty) {
+            return Passages::new();
+        }
+        let main = only.unwrap_or(&self.columns.main).to_owned();
+        let about = self.in_each_language("passage", |texts| texts.passage, only);
+        if !about.contains_key(&main) {
+            let name = self.columns.text_name("passage", &main);
+            let advice = "write the passage in the main language too, or empty it in the others";
+            self.fault(&name, &Problem::EmptyCell(advice));
+        }
+        about
+    }
+
+    /// Whether only one cell of the row is filled.
+    pub(super) fn is_heading(&self) -> bool {
+        let filled = self.row.cells.iter().filter(|cell| !cell.is_empty());
+        filled.count() == 1 && self.columns.count > 2 && self.row.laid.is_empty()
+    }
+
+    /// A long text. One that a language lacks is a fault, but for the main one, of which the caller knows more.
+    fn in_each_language(&mut self, base: &str, column_of: ColumnOf, only: Option<&str>) -> Passages {
+        let columns = self.columns;
+        let main = only.unwrap_or(&columns.main);
+        let mut passages = Passages::new();
+        for (language, texts) in &columns.texts {
+            let name = columns.text_name(base, language);
+            let column = column_of(texts);
+            let text = self.with_formulas(&name, column, STEM_CHARS_MAX);
+            let text = match base {
+                "stem" if columns.are_stems_numbered => numbering::without_number(&text).to_owned(),
+                "stem" => numbering::without_certain_number(&text).to_owned(),
+                _ => text,
+            };
+            let is_foreign = only.is_some_and(|only| only != language);
+            if is_foreign && !text.is_empty() {
+                self.fault(&name, &Problem::OnlyIn(main.to_owned()));
+            } else if !text.is_empty() {
+                let laid = self.laid(language, base, column_of);
+                let passage = self.passage(&name, column, text, &laid);
+                passages.insert(language.clone(), passage);
+            } else if !is_foreign && language != main {
+                self.fault(&name, &Problem::NotTranslated(language.clone()));
+            }
+        }
+        self.copied(passages, only)
+    }
+
+    /// What everybody reads in one language stands in each.
+    fn copied(&self, passages: Passages, only: Option<&str>) -> Passages {
+        let Some(text) = only.and_then(|only| passages.get(only)) else {
+            return passages;
+        };
+        let languages = self.columns.texts.keys();
+        languages
+            .map(|language| (language.clone(), text.clone()))
+            .collect()
+    }
+
+    /// The options, in every language.
+    pub(super) fn options(&mut self, kind: Kind, only: Option<&str>) -> Vec<Passages> {
+        let columns = self.columns;
+        let main = only.unwrap_or(&columns.main);
+        let Some(texts) = columns.texts.get(main) else {
+            return Vec::new();
+        };
+        let count = self.option_count(texts, kind);
+        let mut options = vec![Passages::new(); count];
+        for (language, texts) in &columns.texts {
+            if only.is_none_or(|only| only == language) {
+                self.option_texts(language, (texts, main), &mut options);
+            }
+        }
+        let copied = options.into_iter().map(|option| self.copied(option, only));
+        copied.collect()
+    }
+
+    /// How many options the main language has, without gaps.
+    fn option_count(&mut self, main: &TextColumns, kind: Kind) -> usize {
+        let filled =
+            |column: &usize| !self.row.cell(*column).is_empty() || self.row.laid_on(*column).next().is_some();
+        let last = main
+            .options
+            .iter()
+            .filter(|(_, column)| filled(column))
+            .map(|(option, _)| *option)
+            .max();
+        let count = last.map_or(0, |last| last + 1);
+        let gap = (0..count).find(|option| !main.options.get(option).is_some_and(filled));
+        match (kind, last, gap) {
+            (kind, Some(last), _) if !kind.has_options() => {
+                let name = letter(last).to_ascii_lowercase().to_string();
+                self.fault(&name, &Problem::OptionOfNumber);
+                0
+            }
+            (kind, None, _) if !kind.has_options() => 0,
+            (_, Some(last), Some(gap)) => {
+                let name = letter(gap).to_ascii_lowercase().to_string();
+                self.fault(&name, &Problem::OptionGap(letter(gap), letter(last)));
+                count
+            }
+            (_, _, _) => {
+                if count < 2 {
+                    self.fault("a", &Problem::TooFewOptions);
+                }
+                count
+            }
+        }
+    }
+
+    fn option_texts(
+        &mut self,
+        language: &str,
+        (texts, main): (&TextColumns, &str),
+        options: &mut [Passages],
+    ) {
+        let columns = self.columns;
+        let name =
+            |option: usize| columns.text_name(&letter(option).to_ascii_lowercase().to_string(), language);
+        let places: Vec<Option<usize>> = (0..options.len())
+            .map(|one| texts.options.get(&one).copied())
+            .collect();
+        let own = &columns.texts[main].options;
+        let row = self.row;
+        let pictures: Vec<Vec<&AnchoredPicture>> = (0..options.len())
+            .map(|one| row.laid_first([places[one], own.get(&one).copied()]))
+            .collect();
+        let mut held: Vec<String> = Vec::with_capacity(options.len());
+        for (option, column) in places.iter().enumerate() {
+            let text = self.with_formulas(&name(option), *column, OPTION_CHARS_MAX);
+            if text.is_empty() && language != main && pictures[option].is_empty() {
+                self.fault(&name(option), &Problem::NotTranslated(language.to_owned()));
+            }
+            held.push(text);
+        }
+        for option in option::dates_instead(&held) {
+            self.fault(&name(option), &Problem::DateInstead(held[option].clone()));
+        }
+        if columns.are_options_lettered {
+            held = option::without_letters(&held).unwrap_or(held);
+        }
+        for (option, (passages, text)) in options.iter_mut().zip(held).enumerate() {
+            let passage = self.passage(&name(option), places[option], text, &pictures[option]);
+            passages.insert(language.to_owned(), passage);
+        }
+        let beyond = texts.options.range(options.len()..);
+        for (option, column) in beyond {
+            if language != main && !self.row.cell(*column).is_empty() {
+                self.fault(&name(*option), &Problem::TranslatedOnly);
+            }
+        }
+    }
+
+    /// The pictures that lie on a text. One that lies on the main language's shows in the others too, and one that lies on no
+    /// text at all belongs to the question.
+    fn laid(&self, language: &str, base: &str, column_of: ColumnOf) -> Vec<&'a AnchoredPicture> {
+        let (row, columns) = (self.row, self.columns);
+        let of = |language: &str| columns.texts.get(language).and_then(column_of);
+        let mut laid = row.laid_first([of(language), of(&columns.main)]);
+        if base == "stem" {
+            let texts: Vec<usize> = columns.texts.values().flat_map(TextColumns::all).collect();
+            laid.extend(row.laid.iter().filter(|one| !texts.contains(&one.column)));
+        }
+        laid
+    }
+
+    /// A cell's text with its formatting and its pictures.
+    fn passage(
+        &mut self,
+        name: &str,
+        column: Option<usize>,
+        text: String,
+        laid: &[&AnchoredPicture],
+    ) -> Passage {
+        let formatted = column.and_then(|column| self.row.formatted.get(&column));
+        // The letter of an option, which was taken off its text.
+        let letter = self.cell(column).strip_suffix(&text).unwrap_or_default();
+        let formatted = formatted.map(|html| html.strip_prefix(letter).unwrap_or(html));
+        if rich::only_names_a_picture(&text) {
+            self.doubt(name, &Problem::PictureOnlyNamed);
+        }
+        if rich::has_open_table(&text) {
+            self.doubt(name, &Problem::OpenTable);
+        }
+        if text.contains(['©', '®']) {
+            self.doubt(name, &Problem::SignInstead(excerpt(&text)));
+        }
+        let Some(html) = rich::html(&text, formatted, laid) else {
+            return Passage::of_cell(text);
+        };
+        Passage::new(Markup::Html, &html).unwrap_or_else(|fault| {
+            self.fault(name, &Problem::Message(fault.to_string()));
+            Passage::of_cell(text)
+        })
+    }
+
+    /// A cell of at most so many characters.
+    pub(super) fn bounded(&mut self, name: &str, column: Option<usize>, max: usize) -> String {
+        let text = self.limited(name, column, max);
+        self.check_raw(name, &text);
+        text
+    }
+
+    /// The same where formulas are shown; they are checked when they are typeset.
+    fn with_formulas(&mut self, name: &str, column: Option<usize>, max: usize) -> String {
+        let text = self.limited(name, column, max);
+        if text.chars().count() <= max {
+            self.check_raw(name, &crate::markup::tex::without_formulas(&text));
+        }
+        text
+    }
+
+    fn limited(&mut self, name: &str, column: Option<usize>, max: usize) -> String {
+        let text = self.cell(column).to_owned();
+        let held = text.chars().count();
+        if held > max {
+            self.fault(name, &Problem::TooLong { held, max });
+        }
+        text
+    }
+
+    /// Refuses a cell with something that candidates would see raw, or would have to type so.
+    pub(super) fn check_raw(&mut self, name: &str, text: &str) {
+        if let Err(raw) = self.topic.check(text).and_then(|()| self.topic.check_html(text)) {
+            self.fault(name, &Problem::Message(raw.to_string()));
+        }
+    }
+}

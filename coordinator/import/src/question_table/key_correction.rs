@@ -1,0 +1,266 @@
+//! A corrected answer key from a spreadsheet: the ops API calls it with the key that is held. It gives a whole new key and
+//! says how much was changed. Its errors and warnings never tell what was right before, nor quote a question.
+//!
+//! **An empty or absent cell changes nothing**, and neither does a dash.
+//!
+//! | column | what |
+//! |---|---|
+//! | `item` | the item's number; required, but for a row that only sets a section's minimum |
+//! | `section` | the section that the item stands in; where the paper's file numbered each section anew, `item` is that number |
+//! | `key` | what is right, as [`super::key_text`] has it, or options by their numbers or words; for an essay only `none`, which takes a key away |
+//! | `also` | another key that is accepted as well, or what brings a share of the marks, `Delhi=50%`; `none` removes those that were |
+//! | `dropped`, `bonus` | `yes` or `no` |
+//! | `marks`, `penalty` | marks for a right response; taken for a wrong one |
+//! | `case` | whether capitals matter in the row's texts; in a row without any, in all texts of the item |
+//! | `minimum` | the least that the row's section asks for; `none` for nothing |
+
+mod cells;
+mod item;
+mod numbering;
+mod options;
+mod pairs;
+mod question;
+
+use std::collections::BTreeMap;
+
+use papers::answer_key::{AnswerKey, ItemStatus};
+use protocol::{ids::ItemNo, limits::ITEMS_MAX, outline::Outline, paper::Paper};
+use qti::marks::Marks;
+
+use self::{
+    cells::{Cells, Fault},
+    numbering::Numbering,
+    question::Question,
+};
+use crate::{
+    check::rules,
+    fault::{ImportErrors, Problem, RowError},
+    tables::{
+        names::{self, Usual},
+        table::{self, Row},
+    },
+};
+
+const NAMES: &str = "item, key, also, dropped, bonus, marks, penalty, case, section, minimum";
+
+/// What people call the columns.
+const USUAL: [Usual; 10] = [
+    (
+        "item",
+        &["q no", "que no", "question no", "question number", "item no"],
+    ),
+    (
+        "key",
+        &[
+            "correct answer",
+            "corrected answer",
+            "corrected key",
+            "final answer",
+            "final key",
+            "right answer",
+            "answer",
+        ],
+    ),
+    ("also", &[]),
+    ("dropped", &[]),
+    ("bonus", &[]),
+    ("marks", &[]),
+    ("penalty", &[]),
+    ("case", &[]),
+    ("section", &[]),
+    ("minimum", &[]),
+];
+
+/// The columns that say something of one item.
+const ITEM_COLUMNS: [&str; 7] = ["key", "also", "dropped", "bonus", "marks", "penalty", "case"];
+
+/// A corrected key, and how much is new in it.
+#[derive(Debug, PartialEq, Eq)]
+pub struct Corrected {
+    /// The whole key.
+    pub key: AnswerKey,
+    /// Rows that changed something.
+    pub changed: usize,
+    /// Items that are dropped now, whenever that was said.
+    pub dropped: usize,
+    /// Items that are a bonus now.
+    pub bonus: usize,
+    /// What was taken but looks like a slip.
+    pub warnings: Vec<RowError>,
+}
+
+/// Applies a file to a paper's key. Taken whole or not at all.
+pub fn correct_paper(held: &AnswerKey, paper: &Paper, bytes: &[u8]) -> Result<Corrected, ImportErrors> {
+    apply(held, &paper.outline(), Some(paper), bytes)
+}
+
+/// The same for a caller who lacks the paper's texts. Pairs cannot be named by their words then, and an essay that has a key is
+/// not known as one.
+pub fn correct(held: &AnswerKey, outline: &Outline, bytes: &[u8]) -> Result<Corrected, ImportErrors> {
+    apply(held, outline, None, bytes)
+}
+
+fn apply(
+    held: &AnswerKey,
+    outline: &Outline,
+    paper: Option<&Paper>,
+    bytes: &[u8],
+) -> Result<Corrected, ImportErrors> {
+    // Each item and each section can have a row, and one row names the columns.
+    let mut table = table::read(bytes, 2 * ITEMS_MAX + 1, &|row| names::are_in(row, &USUAL))?;
+    let columns = columns(table.first()?.0)?;
+    table.repeat(columns.get("section").copied().as_slice());
+    let (first, rows) = table.first()?;
+    let mut errors = table.errors.clone();
+    let rows: Vec<Cells<'_>> = rows
+        .iter()
+        .filter(|row| row.check(&mut errors, |place| names::name_at(&columns, place)))
+        .map(|row| Cells::new(row, &columns))
+        .collect();
+    let mut warnings = ImportErrors::default();
+    let mut correction = Correction {
+        numbering: Numbering::of_file(held, paper, &rows, &mut warnings),
+        outline,
+        paper,
+        key: held.clone(),
+        item_lines: BTreeMap::new(),
+        minimum_lines: BTreeMap::new(),
+        warnings,
+    };
+    let mut changed = 0;
+    for row in &rows {
+        match correction.apply(row) {
+            Ok(is_changed) => changed += usize::from(is_changed),
+            Err((column, problem)) => errors.add(row.line(), column, &problem),
+        }
+    }
+    if rows.is_empty() && errors.is_empty() {
+        errors.add(first.line, "", &Problem::Empty);
+    }
+    for list in [&mut errors, &mut correction.warnings] {
+        list.sort();
+        table.place(list, |name| columns.get(name).copied());
+    }
+    if errors.is_empty() {
+        Ok(correction.finish(changed))
+    } else {
+        Err(errors)
+    }
+}
+
+/// Where each column stands, by its name.
+fn columns(header: &Row) -> Result<BTreeMap<&'static str, usize>, ImportErrors> {
+    let (columns, mut errors) = names::columns(header, &USUAL, NAMES);
+    if !columns.contains_key("item") && !columns.contains_key("section") {
+        errors.add(header.line, "item", &Problem::MissingColumn(NAMES));
+    }
+    if errors.is_empty() {
+        Ok(columns)
+    } else {
+        Err(errors)
+    }
+}
+
+/// A key while a file's rows are applied to it.
+struct Correction<'a> {
+    numbering: Numbering<'a>,
+    outline: &'a Outline,
+    paper: Option<&'a Paper>,
+    key: AnswerKey,
+    /// The line that named each item.
+    item_lines: BTreeMap<ItemNo, u64>,
+    /// The line that first set each section's minimum, by the section's place in the key.
+    minimum_lines: BTreeMap<usize, u64>,
+    warnings: ImportErrors,
+}
+
+impl Correction<'_> {
+    /// Whether the row changed anything.
+    fn apply(&mut self, row: &Cells<'_>) -> Result<bool, Fault> {
+        let section = self.numbering.section(row)?;
+        if row.text("item").is_empty() {
+            return self.apply_to_section(row, section);
+        }
+        let no = self.numbering.item(row, section)?;
+        let is_item_changed = self.apply_to_item(row, no)?;
+        let section = section.or_else(|| self.numbering.section_of(no));
+        Ok(self.set_minimum(row, section)? || is_item_changed)
+    }
+
+    fn apply_to_section(&mut self, row: &Cells<'_>, section: Option<usize>) -> Result<bool, Fault> {
+        let is_about_item = ITEM_COLUMNS.iter().any(|column| !row.text(column).is_empty());
+        if is_about_item {
+            return Err(("item", Problem::EmptyCell("write the item's number")));
+        }
+        if section.is_none() {
+            let remedy = "write the item's number, or a section's name";
+            return Err(("item", Problem::EmptyCell(remedy)));
+        }
+        if row.text("minimum").is_empty() {
+            let remedy = "write the section's minimum, or none";
+            return Err(("minimum", Problem::EmptyCell(remedy)));
+        }
+        self.set_minimum(row, section)
+    }
+
+    fn apply_to_item(&mut self, row: &Cells<'_>, no: ItemNo) -> Result<bool, Fault> {
+        if let Some(first) = self.item_lines.insert(no, row.line()) {
+            let (what, number) = ("item", u32::from(no.0));
+            return Err(("item", Problem::Twice { what, number, first }));
+        }
+        let found = self.outline.items.get(&no).zip(self.key.items.get(&no));
+        let (outline, held) = found.ok_or_else(|| numbering::no_such_item(row))?;
+        let pair_lines = self.key.layout.as_ref().and_then(|layout| layout.pairs.get(&no));
+        let question = Question {
+            outline,
+            held,
+            item: self
+                .paper
+                .and_then(|paper| paper.items.iter().find(|item| item.no == no)),
+            names: held.key.names(),
+            pair_lines: pair_lines.map(Vec::as_slice),
+        };
+        let corrected = question.corrected(row, &mut self.warnings)?;
+        let is_changed = corrected != *held;
+        self.key.items.insert(no, corrected);
+        Ok(is_changed)
+    }
+
+    fn set_minimum(&mut self, row: &Cells<'_>, section: Option<usize>) -> Result<bool, Fault> {
+        let minimum: Option<Marks> = match row.text("minimum") {
+            "" => return Ok(false),
+            _ if row.says_none("minimum") => None,
+            _ => row.marks("minimum")?,
+        };
+        let place = section.ok_or(("minimum", Problem::MinimumWithoutSection))?;
+        let section = &mut self.key.sections[place];
+        let first = *self.minimum_lines.entry(place).or_insert(row.line());
+        let is_changed = section.minimum != minimum;
+        if is_changed && first != row.line() {
+            return Err(("minimum", Problem::OtherMinimum(section.name.clone(), first)));
+        }
+        section.minimum = minimum;
+        Ok(is_changed)
+    }
+
+    fn finish(self, changed: usize) -> Corrected {
+        let key = self.key;
+        let essays = self.paper.map(|paper| rules::essays_with_keys(paper, &key));
+        let findings = essays.into_iter().flatten().chain(rules::minimums(&key));
+        let mut warnings = self.warnings.errors;
+        warnings.extend(findings.map(RowError::from));
+        let count = |status| key.items.values().filter(|item| item.standing == status).count();
+        Corrected {
+            changed,
+            dropped: count(ItemStatus::Dropped),
+            bonus: count(ItemStatus::Bonus),
+            warnings,
+            key,
+        }
+    }
+}
+
+#[cfg(test)]
+mod after_exam_tests;
+#[cfg(test)]
+mod tests;

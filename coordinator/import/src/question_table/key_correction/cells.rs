@@ -1,0 +1,77 @@
+//! The cells of one row of a correction, by their columns' names. Printed tables have a dash where there is nothing to say, so a
+//! dash reads as an empty cell.
+
+use std::collections::BTreeMap;
+
+use qti::marks::Marks;
+
+use crate::{fault::Problem, tables::table::Row};
+
+/// What is wrong, and the column that it stands in.
+pub(super) type Fault = (&'static str, Problem);
+
+pub(super) struct Cells<'a> {
+    row: &'a Row,
+    columns: &'a BTreeMap<&'static str, usize>,
+}
+
+fn is_dash(cell: &str) -> bool {
+    let is_stroke = |sign| matches!(sign, '-' | '\u{2010}'..='\u{2015}' | '−' | ' ');
+    !cell.is_empty() && cell.chars().all(is_stroke)
+}
+
+impl<'a> Cells<'a> {
+    pub(super) fn new(row: &'a Row, columns: &'a BTreeMap<&'static str, usize>) -> Self {
+        Self { row, columns }
+    }
+
+    pub(super) fn line(&self) -> u64 {
+        self.row.line
+    }
+
+    /// The cell's place, unless the file lacks the column or the cell is a dash.
+    fn place(&self, column: &str) -> Option<usize> {
+        self.columns
+            .get(column)
+            .copied()
+            .filter(|_| !self.has_dash(column))
+    }
+
+    pub(super) fn has_dash(&self, column: &str) -> bool {
+        let place = self.columns.get(column);
+        place.is_some_and(|place| is_dash(self.row.cell(*place)))
+    }
+
+    pub(super) fn text(&self, column: &str) -> &'a str {
+        self.place(column).map_or("", |place| self.row.cell(place))
+    }
+
+    /// A cell that holds a number, in ASCII digits and without a workbook's formatting.
+    pub(super) fn number(&self, column: &str) -> String {
+        self.place(column)
+            .map_or_else(String::new, |place| self.row.number(place))
+    }
+
+    pub(super) fn says_none(&self, column: &str) -> bool {
+        self.text(column).eq_ignore_ascii_case("none")
+    }
+
+    pub(super) fn yes_or_no(&self, column: &'static str) -> Result<Option<bool>, Fault> {
+        match self.text(column).to_ascii_lowercase().as_str() {
+            "" => Ok(None),
+            "yes" => Ok(Some(true)),
+            "no" => Ok(Some(false)),
+            other => Err((column, Problem::not_a(other, "yes or no"))),
+        }
+    }
+
+    pub(super) fn marks(&self, column: &'static str) -> Result<Option<Marks>, Fault> {
+        match self.number(column).as_str() {
+            "" => Ok(None),
+            text => text
+                .parse()
+                .map(Some)
+                .map_err(|error| (column, Problem::Marks(error))),
+        }
+    }
+}

@@ -1,0 +1,318 @@
+//! What one row of a correction does to one item's key. Every attribute that the row does not name stays as it is.
+
+use std::collections::BTreeSet;
+
+use papers::answer_key::{ALSO_MAX, ItemKey, ItemStatus, Key, NamedKey};
+use protocol::{
+    ids::OptionId,
+    outline::{ItemOutline, KindOf},
+    response::Response,
+};
+use qti::{
+    ProgramKey,
+    marks::{Marks, rounded},
+};
+use rust_decimal::Decimal;
+
+use super::{
+    cells::{Cells, Fault},
+    options, pairs,
+    question::Question,
+};
+use crate::{
+    fault::{ImportErrors, Problem, excerpt},
+    question_table::{
+        key_names::renamed,
+        key_text::{Capitals, key_of, with_shares},
+    },
+    tables::names::compared,
+};
+
+/// How final keys say that a question has none, as [`compared`] writes it.
+const NO_KEY: [&str; 10] = [
+    "none",
+    "nil",
+    "na",
+    "n a",
+    "no key",
+    "not applicable",
+    "लागू नाही",
+    "लागू नहीं",
+    "निरंक",
+    "marked by people",
+];
+
+/// How they say that a question is dropped or a bonus.
+const CANCELLED: [&str; 11] = [
+    "cancelled",
+    "canceled",
+    "cancel",
+    "dropped",
+    "drop",
+    "deleted",
+    "bonus",
+    "marks to all",
+    "grace",
+    "रद्द",
+    "निरस्त",
+];
+
+/// What they write beside an essay instead.
+const ESSAY: [&str; 7] = [
+    "essay",
+    "long",
+    "long answer",
+    "descriptive",
+    "subjective",
+    "manual",
+    "by hand",
+];
+
+impl Question<'_> {
+    /// The item's key after this row.
+    pub(super) fn corrected(&self, row: &Cells<'_>, warnings: &mut ImportErrors) -> Result<ItemKey, Fault> {
+        let mut item = self.held.clone();
+        item.marks = row.marks("marks")?.unwrap_or(item.marks);
+        item.penalty = row.marks("penalty")?.unwrap_or(item.penalty);
+        item.standing = status(row, item.standing)?;
+        if item.marks != self.held.marks {
+            for key in std::iter::once(&mut item.key).chain(&mut item.also) {
+                key.set_marks(item.marks);
+            }
+        }
+        let case = row.yes_or_no("case")?;
+        if self.held.key == Key::ByHand || self.item.is_some_and(|item| item.is_marked_by_hand) {
+            return essay(row, item);
+        }
+        self.set_key(row, case, &mut item)?;
+        self.set_also(row, case, &mut item)?;
+        if let Some(is_case_sensitive) = case {
+            set_case(row, is_case_sensitive, &mut item);
+            if matches!(self.outline.kind, KindOf::Parts(_)) {
+                let problem = "changes nothing: the item's own rules (QTI) say whether capitals matter";
+                warnings.add(row.line(), "case", &Problem::Message(problem.to_owned()));
+            }
+        }
+        if !item.fits(self.outline) {
+            return Err(("key", Problem::not_a(row.text("key"), "a key that fits the item")));
+        }
+        if let Some(doubt) = self.doubt(row, &item.key) {
+            warnings.add(row.line(), "key", &Problem::Message(doubt));
+        }
+        Ok(item)
+    }
+
+    /// The key that a cell writes.
+    fn read(
+        &self,
+        row: &Cells<'_>,
+        column: &'static str,
+        case: Option<bool>,
+        marks: Marks,
+    ) -> Result<Key, Fault> {
+        let cell = match (&self.outline.kind, &self.names) {
+            (KindOf::Pairs { .. }, _) => pairs::by_ids(self, row.text(column)),
+            (KindOf::Number, _) => Ok(row.number(column)),
+            (_, Some(names)) => renamed(names, row.text(column)),
+            (KindOf::Text { .. }, None) => Ok(row.text(column).to_owned()),
+            (_, None) => options::by_letters(
+                self.item.map_or(&[], |item| item.kind.options()),
+                row.text(column),
+            ),
+        };
+        let held_case = matches!(&self.held.key, Key::Texts(texts) if texts.is_case_sensitive);
+        let capitals = if case.unwrap_or(held_case) {
+            Capitals::Matter
+        } else {
+            Capitals::DoNotMatter
+        };
+        cell.and_then(|cell| key_of(self.outline, &cell, marks, capitals))
+            .map_err(|problem| match problem {
+                Problem::KeyNotOneOption(cell) => Problem::Message(format!(
+                    "`{cell}` is not one option; write its letter, e.g. B, a second right one into the column `also`, or yes into \
+                     `dropped` or `bonus`"
+                )),
+                other => other,
+            })
+            .map_err(|problem| (column, problem))
+    }
+
+    fn set_key(&self, row: &Cells<'_>, case: Option<bool>, item: &mut ItemKey) -> Result<(), Fault> {
+        let has_key = !row.text("key").is_empty();
+        if let Key::Program(rules) = &self.held.key {
+            if !has_key && (item.marks, item.penalty) != (self.held.marks, self.held.penalty) {
+                return Err(("marks", Problem::MarksOfRules));
+            }
+            if has_key && row.text("penalty").is_empty() {
+                item.penalty = penalty_of(rules, self.outline).unwrap_or(item.penalty);
+            }
+        }
+        if has_key {
+            let key = self.read(row, "key", case, item.marks)?;
+            item.key = match self.names.clone() {
+                Some(names) => Key::Named(Box::new(NamedKey { key, names })),
+                None => key,
+            };
+        }
+        Ok(())
+    }
+
+    fn set_also(&self, row: &Cells<'_>, case: Option<bool>, item: &mut ItemKey) -> Result<(), Fault> {
+        match row.text("also") {
+            "" => {}
+            "none" => item.also.clear(),
+            also => {
+                let shared =
+                    with_shares(&item.key, also, self.outline).map_err(|problem| ("also", problem))?;
+                if let Some(mut key) = shared {
+                    if let (Key::Texts(texts), Some(is_case_sensitive)) = (&mut key, case) {
+                        texts.is_case_sensitive = is_case_sensitive;
+                    }
+                    item.key = key;
+                } else {
+                    let other = self.read(row, "also", case, item.marks)?;
+                    if !item.also.contains(&other) {
+                        item.also.push(other);
+                    }
+                }
+            }
+        }
+        if item.also.len() > ALSO_MAX {
+            return Err(("also", Problem::TooManyAccepted(ALSO_MAX)));
+        }
+        Ok(())
+    }
+
+    /// Blood group `B` among the options `O`, `A`, `B`; or `3` among the options 3, 4, 5 of a QTI item.
+    fn is_text_of_another_option(&self, cell: &str, key: &Key) -> bool {
+        let (Some(item), Key::Choice(chosen)) = (self.item, key.itself()) else {
+            return false;
+        };
+        let is_position = cell.len() == 1 || self.names.is_some();
+        let mut others = item.kind.options().iter().filter(|option| option.id != *chosen);
+        is_position && others.any(|option| option.text.values().any(|text| text.trim() == cell))
+    }
+
+    /// What may be meant otherwise in the row's cell `key`, of which `key` was made.
+    fn doubt(&self, row: &Cells<'_>, key: &Key) -> Option<String> {
+        let cell = row.text("key");
+        let is_text = matches!(self.outline.kind, KindOf::Text { .. });
+        if row.has_dash("key") {
+            let literal = if is_text {
+                ", or -|- here if a dash is the answer"
+            } else {
+                ""
+            };
+            return Some(format!(
+                "a dash changes nothing, and the question keeps its key; write yes in the column `dropped` if it is \
+                 cancelled{literal}"
+            ));
+        }
+        if cell.is_empty() {
+            return None;
+        }
+        if is_text && NO_KEY.contains(&compared(cell).as_str()) {
+            return Some(format!(
+                "`{}` is taken as the text that candidates must type; leave the cell empty if the key stays as it is",
+                excerpt(cell)
+            ));
+        }
+        if is_text && CANCELLED.contains(&compared(cell).as_str()) {
+            return Some(format!(
+                "`{}` is taken as the text that candidates must type; if the question is cancelled, leave this cell empty and write yes \
+                 in the column `dropped` or `bonus`",
+                excerpt(cell)
+            ));
+        }
+        if is_text
+            && !cell.contains('|')
+            && cell
+                .split_whitespace()
+                .any(|word| ["or", "OR", "किंवा", "अथवा", "या"].contains(&word))
+        {
+            return Some(format!(
+                "`{}` is taken as one text that candidates must type whole; write | between texts that are each right",
+                excerpt(cell)
+            ));
+        }
+        if self.is_text_of_another_option(cell, key) {
+            return Some(format!(
+                "`{}` is taken as an option's place in the paper's file, and it is also the text of another option; check that \
+                 the place is meant",
+                excerpt(cell)
+            ));
+        }
+        // In a QTI item, whose key is a named one, a line may rightly have no pair or several.
+        let (Key::Pairs(right), &KindOf::Pairs { from, .. }) = (key, &self.outline.kind) else {
+            return None;
+        };
+        let rows: BTreeSet<_> = right.pairs.iter().map(|(row, _)| row).collect();
+        (rows.len() != usize::from(from) || right.pairs.len() != rows.len()).then(|| {
+            format!(
+                "the question has {from} lines to match, and this key does not pair each of them once; it replaces all \
+                 pairs, so name those that stay too"
+            )
+        })
+    }
+}
+
+/// In a row without texts of its own, `case` holds for all that the item accepts.
+fn set_case(row: &Cells<'_>, is_case_sensitive: bool, item: &mut ItemKey) {
+    if !row.text("key").is_empty() || !matches!(row.text("also"), "" | "none") {
+        return;
+    }
+    for key in std::iter::once(&mut item.key).chain(&mut item.also) {
+        if let Key::Texts(texts) = key {
+            texts.is_case_sensitive = is_case_sensitive;
+        }
+    }
+}
+
+/// What a QTI item's rules take for a wrong option, where one is chosen and all wrong ones cost the same. A corrected key replaces
+/// the rules, so it has to carry this as its penalty.
+fn penalty_of(rules: &ProgramKey, item: &ItemOutline) -> Option<Marks> {
+    let KindOf::Choice { options } = item.kind else {
+        return None;
+    };
+    let marks = (1..=options).filter_map(|id| rules.marks(&Response::Choice(OptionId(id))).ok());
+    let wrong: BTreeSet<Decimal> = marks.filter(|marks| *marks <= Decimal::ZERO).collect();
+    let only = wrong.first().filter(|_| wrong.len() == 1)?;
+    rounded(only.abs()).normalize().to_string().parse().ok()
+}
+
+/// An essay takes no key. Saying that it has none takes away one that an earlier version let it have.
+fn essay(row: &Cells<'_>, mut item: ItemKey) -> Result<ItemKey, Fault> {
+    for column in ["key", "also"] {
+        let cell = row.text(column);
+        let words = compared(cell);
+        if !cell.is_empty() && !NO_KEY.iter().chain(&ESSAY).any(|usual| *usual == words) {
+            let problem = format!(
+                "the question is an essay that people mark, so `{}` cannot be its key; leave the cell empty, or check the \
+                 question's number",
+                excerpt(cell)
+            );
+            return Err((column, Problem::Message(problem)));
+        }
+    }
+    if row.has_dash("key") || !row.text("key").is_empty() {
+        item.key = Key::ByHand;
+        item.also.clear();
+    } else if !row.text("also").is_empty() {
+        item.also.clear();
+    }
+    Ok(item)
+}
+
+fn status(row: &Cells<'_>, held: ItemStatus) -> Result<ItemStatus, Fault> {
+    match (row.yes_or_no("dropped")?, row.yes_or_no("bonus")?) {
+        (Some(true), Some(true)) => {
+            let why = "an item is either dropped or a bonus";
+            Err(("bonus", Problem::KeyNotEmpty(why)))
+        }
+        (Some(true), _) => Ok(ItemStatus::Dropped),
+        (_, Some(true)) => Ok(ItemStatus::Bonus),
+        (Some(false), _) if held == ItemStatus::Dropped => Ok(ItemStatus::Counts),
+        (_, Some(false)) if held == ItemStatus::Bonus => Ok(ItemStatus::Counts),
+        _ => Ok(held),
+    }
+}

@@ -1,0 +1,396 @@
+//! What is right as a spreadsheet's cell writes it. Papers from CSV files and corrections of keys read cells by it.
+//!
+//! | the item takes | the cell |
+//! |---|---|
+//! | one option | `B`; with shares `A=100%;B=50%;C=-25%` |
+//! | several options | `A;C` or `AC`; with shares (the chosen ones are added up) `A=50%;C=50%;D=-50%` |
+//! | a number | `3.5` or `3.4..3.6`; several `3.4..3.6;3..4=50%` |
+//! | a text | `New Delhi`; several `New Delhi\|Delhi*=50%`; `*` at the beginning or end stands for any text |
+//! | an order | `C;A;B` |
+//! | pairs | `1-2;2-1`: row and column by their ids in the paper |
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use papers::answer_key::{ACCEPTED_MAX, Key, NumberShare, PairsKey, Share, TextShare, TextsKey};
+use protocol::{
+    ids::OptionId,
+    outline::{ItemOutline, KindOf},
+    response::is_number,
+};
+use qti::{marks::Marks, number::Number};
+use rust_decimal::Decimal;
+
+use super::columns::letter;
+use crate::{
+    digits,
+    fault::{Problem, excerpt},
+    question::limits::SHORT_TEXT_CHARS_MAX,
+};
+
+/// Whether capitals of an accepted text must be as written.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Capitals {
+    Matter,
+    DoNotMatter,
+}
+
+/// The options that a cell names.
+pub(crate) struct Named {
+    /// What each brings.
+    pub(crate) shares: BTreeMap<OptionId, Share>,
+    /// Whether the cell says what they bring. If not, they are what is right, and all of it.
+    pub(crate) is_weighed: bool,
+}
+
+/// The key of an item of this kind that a cell writes.
+pub(crate) fn key_of(
+    item: &ItemOutline,
+    text: &str,
+    marks: Marks,
+    capitals: Capitals,
+) -> Result<Key, Problem> {
+    Ok(match &item.kind {
+        KindOf::Choice { options } => {
+            let named = choice(text, usize::from(*options))?;
+            match named.shares.first_key_value() {
+                Some((right, _)) if !named.is_weighed => Key::Choice(*right),
+                _ => Key::Shares(named.shares),
+            }
+        }
+        KindOf::Choices { options } | KindOf::Select { options, .. } => {
+            let named = choices(text, usize::from(*options))?;
+            if named.is_weighed {
+                Key::Sum(named.shares)
+            } else {
+                Key::Choices(named.shares.into_keys().collect())
+            }
+        }
+        KindOf::Number => match numbers(text)?.as_slice() {
+            [NumberShare { from, to, .. }] => Key::Number {
+                from: from.clone(),
+                to: to.clone(),
+            },
+            several => Key::Numbers(several.to_vec()),
+        },
+        KindOf::Text { .. } => Key::Texts(TextsKey {
+            accepted: texts(text)?,
+            is_case_sensitive: capitals == Capitals::Matter,
+        }),
+        KindOf::Order { options, .. } => Key::Order(order(text, usize::from(*options))?),
+        KindOf::Pairs { from, to, .. } => pairs(text, *from, *to, marks)?,
+        KindOf::Parts(_) => return Err(Problem::KeyOfParts),
+    })
+}
+
+/// The key with what a cell accepts besides, where that brings a share of the marks: `New Delhi=50%`. `None` where the cell names no
+/// shares, or the key can have none.
+pub(crate) fn with_shares(key: &Key, also: &str, item: &ItemOutline) -> Result<Option<Key>, Problem> {
+    if !also.contains('%') {
+        return Ok(None);
+    }
+    let mut key = match key {
+        Key::Number { from, to } => Key::Numbers(vec![NumberShare {
+            from: from.clone(),
+            to: to.clone(),
+            share: Share::ALL,
+        }]),
+        Key::Choice(right) => Key::Shares([(*right, Share::ALL)].into()),
+        key => key.clone(),
+    };
+    match (&mut key, &item.kind) {
+        (Key::Texts(texts), _) => add(&mut texts.accepted, other_texts(also)?)?,
+        (Key::Numbers(numbers), _) => add(numbers, other_numbers(also)?)?,
+        (Key::Shares(shares), KindOf::Choice { options }) => {
+            shares.extend(other_choices(also, usize::from(*options))?.shares);
+        }
+        _ => return Ok(None),
+    }
+    Ok(Some(key))
+}
+
+/// Adds what is not there yet.
+fn add<T: PartialEq>(accepted: &mut Vec<T>, others: Vec<T>) -> Result<(), Problem> {
+    for other in others {
+        if !accepted.contains(&other) {
+            accepted.push(other);
+        }
+    }
+    if accepted.len() > ACCEPTED_MAX {
+        return Err(Problem::TooManyAccepted(ACCEPTED_MAX));
+    }
+    Ok(())
+}
+
+/// A share at the end of a piece: `B=50%`.
+fn with_share(piece: &str) -> Result<(&str, Option<Share>), Problem> {
+    let Some((before, share)) = piece.strip_suffix('%').and_then(|rest| rest.rsplit_once('=')) else {
+        return Ok((piece.trim(), None));
+    };
+    let share = share
+        .trim()
+        .parse()
+        .map_err(|error: papers::answer_key::NotAShare| Problem::Share(error.to_string()))?;
+    Ok((before.trim(), Some(share)))
+}
+
+fn option_of(text: &str, options: usize) -> Option<Result<OptionId, Problem>> {
+    // As papers print it: `(b)`, `b)`, `B.`
+    let mut chars = text.trim_matches(['(', ')', '.', ' ']).chars();
+    let (Some(letter @ ('A'..='Z' | 'a'..='z')), None) = (chars.next(), chars.next()) else {
+        return None;
+    };
+    let given = letter.to_ascii_uppercase();
+    let place = given as usize - 'A' as usize;
+    if place < options {
+        Some(Ok(OptionId(place as u8 + 1)))
+    } else {
+        let last = super::columns::letter(options.saturating_sub(1));
+        Some(Err(Problem::NoSuchOption { given, last }))
+    }
+}
+
+/// The pieces of a list as people write it: `A;C`, `A, C`, `A and C`, `A & C`, `A/C`.
+fn pieces(text: &str) -> Vec<&str> {
+    if text.contains([';', '=']) {
+        return text.split(';').collect();
+    }
+    let signs = |letter: char| matches!(letter, ',' | '&' | '/') || letter.is_whitespace();
+    let words = text.split(signs).filter(|word| !word.is_empty());
+    let pieces: Vec<&str> = words.filter(|word| !word.eq_ignore_ascii_case("and")).collect();
+    if pieces.is_empty() { vec![text] } else { pieces }
+}
+
+/// The pieces of `ACD`, where all of these are options.
+fn letters_alone(text: &str, options: usize) -> Option<Vec<&str>> {
+    let is_option = |letter: u8| letter.is_ascii_uppercase() && usize::from(letter - b'A') < options;
+    let are_all = text.len() > 1 && text.bytes().all(is_option);
+    are_all.then(|| text.split("").filter(|letter| !letter.is_empty()).collect())
+}
+
+/// Options by their letters; none of them twice.
+fn listed(
+    text: &str,
+    options: usize,
+    refused: impl Fn() -> Problem,
+) -> Result<Vec<(OptionId, Option<Share>)>, Problem> {
+    let mut list: Vec<(OptionId, Option<Share>)> = Vec::new();
+    for piece in letters_alone(text, options).unwrap_or_else(|| pieces(text)) {
+        let (name, share) = with_share(piece.trim())?;
+        let option = option_of(name, options).ok_or_else(&refused)??;
+        if list.iter().any(|(earlier, _)| *earlier == option) {
+            return Err(Problem::OptionTwice(letter(usize::from(option.0 - 1))));
+        }
+        list.push((option, share));
+    }
+    Ok(list)
+}
+
+/// An option without a share brings everything.
+fn named(list: Vec<(OptionId, Option<Share>)>) -> Named {
+    let is_weighed = list.iter().any(|(_, share)| share.is_some());
+    let with_share = |(option, share): (OptionId, Option<Share>)| (option, share.unwrap_or(Share::ALL));
+    Named {
+        shares: list.into_iter().map(with_share).collect(),
+        is_weighed,
+    }
+}
+
+/// Whether so many per cent are all marks.
+fn brings_all(percent: Decimal) -> Result<(), Problem> {
+    if Share::is_nearly_all(percent) {
+        Ok(())
+    } else {
+        Err(Problem::KeyBringsTooLittle)
+    }
+}
+
+fn greatest(shares: impl Iterator<Item = Share>) -> Decimal {
+    shares.map(Share::percent).max().unwrap_or_default()
+}
+
+pub(crate) fn choice(text: &str, options: usize) -> Result<Named, Problem> {
+    let refused = || Problem::KeyNotOneOption(excerpt(text));
+    if !text.contains('%') {
+        let right = option_of(text, options).ok_or_else(refused)??;
+        return Ok(named(vec![(right, None)]));
+    }
+    let named = named(listed(text, options, refused)?);
+    if !named.is_weighed {
+        return Err(refused());
+    }
+    brings_all(greatest(named.shares.values().copied()))?;
+    Ok(named)
+}
+
+/// Options that are accepted besides others, each with its share.
+pub(crate) fn other_choices(text: &str, options: usize) -> Result<Named, Problem> {
+    let refused = || Problem::KeyNotOptions(excerpt(text));
+    Ok(named(listed(text, options, refused)?))
+}
+
+pub(crate) fn choices(text: &str, options: usize) -> Result<Named, Problem> {
+    let named = other_choices(text, options)?;
+    if named.is_weighed {
+        let percents = named.shares.values().map(|share| share.percent());
+        brings_all(percents.filter(Decimal::is_sign_positive).sum())?;
+    }
+    Ok(named)
+}
+
+pub(crate) fn numbers(text: &str) -> Result<Vec<NumberShare>, Problem> {
+    let numbers = other_numbers(text)?;
+    brings_all(greatest(numbers.iter().map(|one| one.share)))?;
+    Ok(numbers)
+}
+
+/// Numbers that are accepted besides others, each with its share.
+pub(crate) fn other_numbers(text: &str) -> Result<Vec<NumberShare>, Problem> {
+    let mut numbers = Vec::new();
+    for piece in text.split(';') {
+        let (written, share) = with_share(piece.trim())?;
+        let (from, to) = range(written, text)?;
+        let share = share.unwrap_or(Share::ALL);
+        numbers.push(NumberShare { from, to, share });
+    }
+    if numbers.len() > ACCEPTED_MAX {
+        return Err(Problem::TooManyAccepted(ACCEPTED_MAX));
+    }
+    Ok(numbers)
+}
+
+/// `1,250` and `1,00,000` without their commas; what is no grouped number stays.
+fn ungrouped(written: &str) -> String {
+    let groups: Vec<&str> = written.split(',').collect();
+    let is_one = groups.len() > 1
+        && groups.iter().all(|group| !group.is_empty())
+        && groups[1..groups.len() - 1]
+            .iter()
+            .all(|group| matches!(group.len(), 2 | 3))
+        && groups[groups.len() - 1]
+            .split('.')
+            .next()
+            .is_some_and(|last| last.len() == 3);
+    if is_one {
+        groups.concat()
+    } else {
+        written.to_owned()
+    }
+}
+
+/// A number whose last sign is a fraction, as a decimal: `2½` is 2.5.
+fn with_decimals(written: &str) -> String {
+    const FRACTIONS: [(&str, &str); 3] = [("¼", ".25"), ("½", ".5"), ("¾", ".75")];
+    let found = FRACTIONS
+        .iter()
+        .find_map(|(sign, decimals)| Some((written.trim().strip_suffix(sign)?, decimals)));
+    match found {
+        Some(("", decimals)) => format!("0{decimals}"),
+        Some((whole, decimals)) => format!("{}{decimals}", whole.trim_end()),
+        None => written.to_owned(),
+    }
+}
+
+fn range(written: &str, cell: &str) -> Result<(Number, Number), Problem> {
+    let refused = || Problem::KeyNotNumber(excerpt(cell));
+    let written = ungrouped(&digits::plain(&with_decimals(written)));
+    let (from, to) = written.split_once("..").unwrap_or((&written, &written));
+    let (from, to) = (from.trim(), to.trim());
+    // `3...5` splits into `3` and `.5`, which is hardly what was meant.
+    if to.starts_with('.') || !is_number(from) || !is_number(to) {
+        return Err(refused());
+    }
+    let from: Number = from.parse().map_err(|_| refused())?;
+    let to: Number = to.parse().map_err(|_| refused())?;
+    if from > to {
+        return Err(Problem::KeyRangeEmpty(excerpt(cell)));
+    }
+    Ok((from, to))
+}
+
+/// Accepted texts, one of which brings all marks. One alone is what somebody is to type: it needs no share, so that `CP=100%` is
+/// that text.
+pub(crate) fn texts(text: &str) -> Result<Vec<TextShare>, Problem> {
+    let accepted = if text.contains('|') {
+        other_texts(text)?
+    } else {
+        vec![text_share(text, None)?]
+    };
+    brings_all(greatest(accepted.iter().map(|one| one.share)))?;
+    Ok(accepted)
+}
+
+/// Texts that are accepted besides others, each with its share.
+pub(crate) fn other_texts(text: &str) -> Result<Vec<TextShare>, Problem> {
+    let mut accepted = Vec::new();
+    // Tables of the manual have to write the sign as `\|`, and people copy it from there.
+    for piece in text.replace("\\|", "|").split('|') {
+        let (written, share) = with_share(piece.trim())?;
+        accepted.push(text_share(written, share)?);
+    }
+    if accepted.len() > ACCEPTED_MAX {
+        return Err(Problem::TooManyAccepted(ACCEPTED_MAX));
+    }
+    Ok(accepted)
+}
+
+fn text_share(written: &str, share: Option<Share>) -> Result<TextShare, Problem> {
+    let held = written.chars().count();
+    if held == 0 {
+        return Err(Problem::EmptyCell("write a text between the signs |"));
+    }
+    if held > usize::from(SHORT_TEXT_CHARS_MAX) {
+        return Err(Problem::TooLong {
+            held,
+            max: SHORT_TEXT_CHARS_MAX.into(),
+        });
+    }
+    Ok(TextShare {
+        text: with_signs(written),
+        share: share.unwrap_or(Share::ALL),
+    })
+}
+
+/// A star within a text is the sign itself, as in `a*b`; only at its beginning or end it stands for any text.
+fn with_signs(written: &str) -> String {
+    let last = written.len() - 1;
+    let mut text = String::with_capacity(written.len());
+    for (place, letter) in written.char_indices() {
+        let is_sign = letter == '*' && place > 0 && place < last && !text.ends_with('\\');
+        text.extend(is_sign.then_some('\\'));
+        text.push(letter);
+    }
+    text
+}
+
+/// Every option stands in it.
+pub(crate) fn order(text: &str, options: usize) -> Result<Vec<OptionId>, Problem> {
+    let refused = || Problem::KeyNotAnOrder(excerpt(text));
+    let list = listed(text, options, refused)?;
+    if list.len() != options || list.iter().any(|(_, share)| share.is_some()) {
+        return Err(refused());
+    }
+    Ok(list.into_iter().map(|(option, _)| option).collect())
+}
+
+fn pairs(text: &str, rows: u8, columns: u8, marks: Marks) -> Result<Key, Problem> {
+    let refused = || Problem::KeyNotPairs(excerpt(text));
+    let mut pairs = BTreeSet::new();
+    for piece in text.split(';') {
+        let (row, column) = piece.trim().split_once('-').ok_or_else(refused)?;
+        let place = |text: &str, max: u8| {
+            let place: u8 = text.trim().parse().map_err(|_| refused())?;
+            if (1..=max).contains(&place) {
+                Ok(OptionId(place))
+            } else {
+                Err(refused())
+            }
+        };
+        if !pairs.insert((place(row, rows)?, place(column, columns)?)) {
+            return Err(refused());
+        }
+    }
+    Ok(Key::Pairs(PairsKey::even(pairs, marks)))
+}
+
+#[cfg(test)]
+mod tests;

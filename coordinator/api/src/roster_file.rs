@@ -1,4 +1,6 @@
-//! A roster file beside what the centre has registered, and the requests that import it.
+//! A roster file beside what the centre has registered, its check, and the requests that import it.
+
+mod check;
 
 use std::collections::BTreeSet;
 
@@ -16,6 +18,7 @@ use crate::{
     DistrictRow, InputError, NameCorrection, Registered, RosterChunk, RosterEntry, RosterTaken, ShownName,
     operations::districts::ListCandidates,
 };
+pub use check::{Findings, NoRoom};
 
 /// A roster that was read, with what it was read against.
 pub struct RosterFile {
@@ -196,6 +199,11 @@ impl Registrations {
             .extend(page.candidates.into_iter().map(|one| (one.number, one.into())));
         self.keeps_seats = page.keeps_seats;
         page.next_after
+    }
+
+    /// Whether a candidate of the file is registered. Who is not sits no exam, and has no access code yet.
+    pub fn has(&self, number: CandidateId) -> bool {
+        self.candidates.contains_key(&number.0)
     }
 
     /// Rows as they are sent to this centre.

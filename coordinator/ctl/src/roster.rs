@@ -151,13 +151,13 @@ async fn preview(
     let findings = check::run(&mut read, client, output).await?;
     let refusal = format!("{} has errors; an import would take nothing", file.display());
     if read.rows.is_empty() && !findings.errors.is_empty() {
-        return Err(findings.into_failure(refusal));
+        return Err(check::failure(findings, refusal));
     }
     let difference = read.difference();
-    // Who is new sits no exam, and has no access code yet.
-    let rows = read.rows.iter();
-    let rows: Vec<&RosterRow> = rows
-        .filter(|row| read.known.candidates.contains_key(&row.number.0))
+    let rows: Vec<&RosterRow> = read
+        .rows
+        .iter()
+        .filter(|row| read.known.has(row.number))
         .collect();
     let RosterTaken { concerned, past, .. } =
         send(|body| PreviewRoster { body }, &rows, &read.known, client, output).await?;
@@ -170,11 +170,11 @@ async fn preview(
         described(&previewed.difference, &previewed.concerned)
     })?;
     past::warn(&previewed.past, Stage::Preview, output);
-    findings.warn_of_removed(output);
+    check::warn_of_removed(&findings, output);
     if findings.errors.is_empty() {
         return Ok(());
     }
-    Err(findings.into_failure(refusal))
+    Err(check::failure(findings, refusal))
 }
 
 fn described(difference: &Difference, concerned: &[Concerned]) -> String {
@@ -265,9 +265,9 @@ async fn import(
         ..
     } = roster;
     if rows.is_empty() || (!findings.errors.is_empty() && !options.partial) {
-        return Err(findings.into_failure(options.refusal.clone()));
+        return Err(check::failure(findings, options.refusal.clone()));
     }
-    findings.warn_of_removed(output);
+    check::warn_of_removed(&findings, output);
     let made = make_codes(&mut rows, options, &known)?;
     let codes_file = options.codes.clone().filter(|_| !made.is_empty());
     if let Some(path) = &codes_file {
@@ -318,9 +318,7 @@ fn make_codes(
     options: &ImportOptions,
     known: &Registrations,
 ) -> Result<BTreeSet<u32>, Failure> {
-    let made = access_codes::assign(rows, |number| {
-        options.replace_codes || !known.candidates.contains_key(&number.0)
-    });
+    let made = access_codes::assign(rows, |number| options.replace_codes || !known.has(number));
     if !made.is_empty() && options.codes.is_none() {
         return Err(Failure::Usage(format!(
             "{} candidates need an access code: say with --codes OUT.csv where to write them",

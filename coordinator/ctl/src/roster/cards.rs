@@ -97,10 +97,7 @@ pub(super) async fn run(options: CardsOptions, client: &Client, output: &Output)
         let message = format!("{} has errors; no cards were made", options.codes.display());
         return Err(Failure::Input { message, errors });
     }
-    let unknown: Vec<_> = rows
-        .iter()
-        .filter(|row| !known.candidates.contains_key(&row.number.0))
-        .collect();
+    let unknown: Vec<_> = rows.iter().filter(|row| !known.has(row.number)).collect();
     if let Some(first) = unknown.first() {
         output.warn(&format!(
             "{} of the file's candidates cannot sign in, because they were removed or never imported; the first is {} in line {}",

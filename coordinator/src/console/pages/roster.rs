@@ -1,10 +1,7 @@
 //! Importing a roster. The check hands the browser the file of access codes and the roster in chunks. The browser then sends one chunk
 //! after another, so nobody gets a code before the officer has it, and an import that broke off can be repeated.
 
-use std::{
-    collections::BTreeSet,
-    io::{Read, Write},
-};
+use std::io::{Read, Write};
 
 use base64::{Engine, engine::general_purpose::STANDARD};
 use export::access_codes;
@@ -36,6 +33,7 @@ struct Checked {
     errors: Vec<InputError>,
     difference: Difference,
     ignored_columns: Vec<String>,
+    hidden_columns: Vec<String>,
     unknown_mediums: Vec<String>,
     removed: Vec<CandidateRow>,
     effects: RosterTaken,
@@ -57,9 +55,7 @@ struct Checked {
 impl Checked {
     /// Makes the access codes, their file, and the chunks.
     fn prepare_import(&mut self, mut file: RosterFile, replaces_codes: bool) -> Result<(), ServiceError> {
-        let made = access_codes::assign(&mut file.rows, |number| {
-            replaces_codes || !file.known.candidates.contains_key(&number.0)
-        });
+        let made = access_codes::assign(&mut file.rows, |number| replaces_codes || !file.known.has(number));
         self.replaced_codes += made
             .iter()
             .filter(|number| file.known.candidates.contains_key(number))
@@ -132,56 +128,45 @@ pub(crate) async fn check(cx: Context) -> Outcome {
             return Reply::fragment(&Step::of_roster(&cx.form, columns, file.errors));
         }
     }
+    let cx = &cx;
+    let ask = |request: CheckRoster| async move {
+        tokio::task::yield_now().await;
+        cx.call(request).await.map(Some)
+    };
+    let findings = file.check(ask).await?;
+    if let Some(no_room) = findings.no_room {
+        let text = if no_room.is_until_upgrade {
+            t("roster.centre_has_room_until")
+        } else {
+            t("roster.centre_has_room_for")
+        };
+        return Err(ServiceError {
+            errors: findings.errors,
+            ..ServiceError::bad_request(text.count(no_room.room.grouped()))
+        });
+    }
     let mut checked = Checked {
-        errors: std::mem::take(&mut file.errors),
+        errors: findings.errors,
         ignored_columns: file.ignored_columns.clone(),
+        hidden_columns: file.hidden_columns.clone(),
         unknown_mediums: file.unknown_mediums.clone(),
-        loses_seats: file.loses_seats(),
+        removed: findings.removed,
+        rows: file.rows.len(),
+        loses_seats: findings.loses_seats,
+        replaced_codes: findings.other_codes.len(),
         now: cx.now(),
         ..Checked::default()
     };
-    let (mut refused, mut room) = (BTreeSet::new(), usize::MAX);
     for rows in file.rows.chunks(ROSTER_PAGE_MAX) {
-        let found = cx
-            .call(CheckRoster {
-                body: file.known.chunk(rows),
-            })
-            .await?;
-        for error in found.errors {
-            let row = rows.get(error.line.saturating_sub(1) as usize);
-            refused.extend(row.map(|row| row.number));
-            checked.errors.push(InputError {
-                line: row.map_or(0, |row| row.line),
-                ..error
-            });
-        }
-        let registered = rows.iter().filter(|row| {
-            file.known.candidates.contains_key(&row.number.0) && !refused.contains(&row.number)
-        });
-        checked.effects.add(
-            cx.call(PreviewRoster {
-                body: file.known.chunk(registered),
-            })
-            .await?,
-        );
-        checked.removed.extend(found.removed);
-        checked.replaced_codes += found.other_codes.len();
-        room = found.room;
+        let body = file
+            .known
+            .chunk(rows.iter().filter(|row| file.known.has(row.number)));
+        checked.effects.add(cx.call(PreviewRoster { body }).await?);
         tokio::task::yield_now().await;
     }
-    checked.errors.sort_by_key(|error| error.line);
     let replaces_codes = cx.form.has("replace");
     blocking::run(move || {
-        file.rows.retain(|row| !refused.contains(&row.number));
-        (checked.difference, checked.rows) = (file.difference(), file.rows.len());
-        if checked.difference.new.len() > room {
-            let text = if file.known.keeps_seats {
-                t("roster.centre_has_room_for")
-            } else {
-                t("roster.centre_has_room_until")
-            };
-            return Err(ServiceError::bad_request(text.count(room.grouped())));
-        }
+        checked.difference = file.difference();
         if checked.errors.is_empty() {
             checked.prepare_import(file, replaces_codes)?;
         }

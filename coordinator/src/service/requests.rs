@@ -80,6 +80,7 @@ fn describe(state: &State, row: &ApprovalRow) -> PendingRequest {
         Act::Withdraw { .. }
         | Act::Access(_)
         | Act::Release(_)
+        | Act::Subject(_)
         | Act::Unschedule(_)
         | Act::Deal(_)
         | Act::RemoveOfficer { .. }

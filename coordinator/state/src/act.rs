@@ -10,7 +10,7 @@ use protocol::{codec, hash::Hash, ids::PaperRef, role::Role, time::Instant};
 use serde::{Deserialize, Serialize};
 
 pub use self::content::{AccessChange, Change, KeyCorrection, NewResit, Profile, SittingChange};
-use crate::wording;
+use crate::{SubjectCommand, wording};
 
 /// One such act.
 #[numbered]
@@ -80,6 +80,8 @@ pub enum Act {
     Access(AccessChange) = 12,
     /// Corrects an answer key. The operators' token does that alone, by a command.
     CorrectKey(KeyCorrection) = 13,
+    /// A subject's command, applied once two officers have approved it.
+    Subject(SubjectCommand) = 14,
 }
 
 /// What came of an act.
@@ -117,7 +119,8 @@ impl Act {
             | Self::ChangeSitting(_)
             | Self::Resit(_)
             | Self::Access(_)
-            | Self::CorrectKey(_) => None,
+            | Self::CorrectKey(_)
+            | Self::Subject(_) => None,
         }
     }
 
@@ -127,6 +130,7 @@ impl Act {
             Self::Withdraw { reason, .. }
             | Self::ChangeSitting(SittingChange { reason, .. })
             | Self::Resit(NewResit { reason, .. }) => reason,
+            Self::Subject(command) => command.rules().reason(),
             _ => "",
         }
     }
@@ -145,6 +149,7 @@ impl Act {
             | Self::AppointOfficer { .. }
             | Self::DismissOfficer { .. } => 0,
             Self::ChangeSitting(_) | Self::Resit(_) | Self::Access(_) | Self::CorrectKey(_) => 7,
+            Self::Subject(command) => command.spec().level,
         }
     }
 
@@ -154,7 +159,7 @@ impl Act {
             Self::Schedule { paper, at } => format!("schedule {paper} {}", at.0),
             // Two newlines, which no name has: nothing else comes to the same text.
             Self::AppointOfficer { name, secret_hash } => format!("appoint\n{name}\n{secret_hash}"),
-            Self::ChangeSitting(_) | Self::Resit(_) | Self::Access(_) => {
+            Self::ChangeSitting(_) | Self::Resit(_) | Self::Access(_) | Self::Subject(_) => {
                 return Hash::blake3(
                     &codec::encode_large(self).expect("a command is bounded far below the codec's limit"),
                 );
@@ -182,6 +187,7 @@ impl Act {
             Self::Resit(_) => "plan resit",
             Self::Access(_) => "change access",
             Self::CorrectKey(_) => "correct answer key",
+            Self::Subject(command) => command.spec().name,
         }
     }
 }
@@ -192,6 +198,7 @@ impl fmt::Display for Act {
         match self {
             Self::ChangeSitting(change) => change.fmt(f),
             Self::Access(change) => change.fmt(f),
+            Self::Subject(command) => f.write_str(command.spec().name),
             Self::Resit(resit) => write!(
                 f,
                 "a resit of sitting {} for {} candidates, on paper {}, from {} to {}",

@@ -16,9 +16,11 @@ mod world;
 use deliver::Courier;
 
 use crate::{
+    SubjectCommand,
     command::{Command, Stamped},
     effects::{Changes, Effects, Outcome},
     rejection::Rejection,
+    rules::apply_alone,
     state::State,
 };
 
@@ -106,7 +108,10 @@ impl State {
             | Command::NoteLost { .. }
             | Command::NoteLostChange(..)
             | Command::TakeBackSitting { .. } => self.decide_sitting(stamped, changes),
-            Command::SeeIncidents { ids } => self.see_incidents(ids, changes),
+            Command::SeeIncidents { ids } => {
+                apply_alone(SubjectCommand::see_incidents(ids).rules(), self, by, at, changes)
+            }
+            Command::Subject(command) => apply_alone(command.rules(), self, by, at, changes),
         }
     }
 }

@@ -82,10 +82,6 @@ pub const DECIMAL_BYTES_MAX: usize = 40;
 pub const APPROVALS_MAX: usize = 1000;
 /// Alarms kept; the one that was quiet longest makes room.
 pub const ALARMS_MAX: usize = 500;
-/// Incidents that a person has seen: 30 bytes each.
-pub const SEEN_MAX: usize = 1_000_000;
-/// Those of one command.
-pub const SEEN_PER_COMMAND_MAX: usize = 5000;
 /// Accounts over the cluster's life, and named tokens at one time.
 pub const ACCOUNTS_MAX: usize = 20_000;
 

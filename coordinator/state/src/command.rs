@@ -1,6 +1,6 @@
 //! Everything that may change the centre's state. A command goes through Raft and is applied by every coordinator, so it
 //! carries all that is needed to decide: time, secrets, hashes. The numbers of the variants and the
-//! order of their fields are the stored format: a new variant takes the next number, and a row in [`spec`].
+//! order of their fields are the stored format: new commands belong to a subject, inside [`Command::Subject`].
 
 mod content;
 mod spec;
@@ -31,6 +31,7 @@ use protocol::{
 };
 use serde::{Deserialize, Serialize};
 
+pub(crate) use self::spec::{Audit, Retry};
 pub use self::{
     content::{
         CorrectedName, Credentials, EvidenceKeys, NewDecision, NewMark, NewNewcomer, NewSitting, Ruling,
@@ -39,6 +40,7 @@ pub use self::{
     spec::CommandSpec,
 };
 use crate::{
+    SubjectCommand,
     act::Act,
     script::{MarkerRole, ScriptId},
 };
@@ -356,7 +358,7 @@ pub enum Command {
         /// Whose, and all that they have from now on.
         candidates: Vec<(CandidateId, Needs)>,
     } = 38,
-    /// A person has seen these incidents: they are alarms no more.
+    /// [`crate::incidents::IncidentCommand::See`] as it is stored and proposed since level 2.
     SeeIncidents {
         /// As [`crate::Incident`] names them.
         ids: Vec<u64>,
@@ -535,6 +537,8 @@ pub enum Command {
     SetChoices(Vec<(CandidateId, Choices)>) = 64,
     /// Names the electives of a sealed paper by its blob. It comes before [`Self::PublishPaper`], so that no paper is ever without them.
     SetElectives(Hash, ElectiveItems) = 65,
+    /// A subject's command that needs no approvals.
+    Subject(SubjectCommand) = 66,
 }
 
 /// Only the name: commands carry keys and answers, which never stand in a log file.

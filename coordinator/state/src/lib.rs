@@ -13,11 +13,15 @@
 //! a row of every change; the tables by subject (`registry`, `ledger`, `marks`, ...); [`State`], which holds them all; and
 //! beside each other `apply`, `restore`, `eviction`, and what others read (`query`, `feed`, `reconcile`, `check`).
 //!
+//! A new subject is one module like [`incidents`], with its commands, rules, tables, queries, audit wording and golden bytes. This file
+//! alone names it: see [`SubjectCommand`].
+//!
 //! Memory follows the sittings that are open: `docs/developing/measurements.md` has the figures. The bounds stand in [`bounds`].
 
 mod act;
 mod alarm;
 mod apply;
+mod approvals;
 mod attempt;
 mod audit;
 mod blobs;
@@ -32,7 +36,7 @@ mod eviction;
 mod evidence;
 mod feed;
 mod fill;
-mod incidents;
+pub mod incidents;
 mod ledger;
 mod level;
 mod marks;
@@ -46,10 +50,12 @@ mod removals;
 mod restore;
 mod roster_history;
 mod row;
+mod rules;
 mod scores;
 mod script;
 mod state;
 mod table;
+mod tables;
 mod wording;
 
 pub use act::{AccessChange, Act, Change, Decision, KeyCorrection, NewResit, Profile, SittingChange};
@@ -85,6 +91,32 @@ pub use scores::{ScoreSet, ScoreSetKey};
 pub use script::{MarkerRole, ScriptId};
 pub use state::State;
 pub use table::RestoreError;
+
+/// A command of one of the subjects. Each subject numbers its own commands from 0.
+#[numbered::numbered]
+#[derive(Clone, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+pub enum SubjectCommand {
+    /// Changes which incidents ask for attention.
+    Incidents(incidents::IncidentCommand) = 0,
+}
+
+impl SubjectCommand {
+    fn rules(&self) -> &dyn rules::Rules {
+        match self {
+            Self::Incidents(command) => command,
+        }
+    }
+}
+
+tables::tables! {
+    /// The tables of the subjects.
+    struct Subjects {
+        incidents: incidents::Incidents = incidents::Incidents::new(),
+    }
+}
+
+#[cfg(test)]
+const GOLDEN: &[fn() -> tests::Golden] = &[incidents::golden];
 
 #[cfg(test)]
 mod tests;

@@ -19,7 +19,7 @@ use serde::{Serialize, de::DeserializeOwned};
 use crate::{
     effects::Changes,
     row::{RowKey, key_bytes, value_bytes},
-    table::{RestoreError, Tag, decode_row},
+    table::{RestoreError, decode_row},
 };
 
 /// A row's key and value as they are stored.
@@ -56,7 +56,7 @@ impl Paging {
 
 #[derive(Debug)]
 pub(crate) struct PagedTable<K, V> {
-    tag: Tag,
+    pub(crate) tag: u8,
     paging: Paging,
     /// By their lowest key. Their ranges do not overlap.
     pages: BTreeMap<K, Page<K, V>>,
@@ -94,13 +94,13 @@ pub(crate) trait Evict {
 }
 
 impl<K: RowKey, V: Serialize + DeserializeOwned> PagedTable<K, V> {
-    pub(crate) fn new(tag: Tag) -> Self {
+    pub(crate) fn new(tag: impl Into<u8>) -> Self {
         Self::with_paging(tag, Paging::SMALL_ROWS)
     }
 
-    pub(crate) fn with_paging(tag: Tag, paging: Paging) -> Self {
+    pub(crate) fn with_paging(tag: impl Into<u8>, paging: Paging) -> Self {
         Self {
-            tag,
+            tag: tag.into(),
             paging,
             pages: BTreeMap::new(),
             len: 0,
@@ -110,7 +110,7 @@ impl<K: RowKey, V: Serialize + DeserializeOwned> PagedTable<K, V> {
     }
 
     pub(crate) fn put(&mut self, changes: &mut Changes, key: K, value: V) {
-        let (stored_key, stored) = (key_bytes(self.tag as u8, &key), value_bytes(&value));
+        let (stored_key, stored) = (key_bytes(self.tag, &key), value_bytes(&value));
         self.insert(key, value, checksum(&stored_key[1..], &stored));
         changes.rows.insert(stored_key, Some(stored));
     }
@@ -121,7 +121,7 @@ impl<K: RowKey, V: Serialize + DeserializeOwned> PagedTable<K, V> {
             rows.remove(key);
             self.add_page(rows);
             self.len -= 1;
-            changes.rows.insert(key_bytes(self.tag as u8, key), None);
+            changes.rows.insert(key_bytes(self.tag, key), None);
         }
     }
 
@@ -130,9 +130,7 @@ impl<K: RowKey, V: Serialize + DeserializeOwned> PagedTable<K, V> {
         let ((decoded_key, decoded), len) = (decode_row(self.tag, key, value)?, self.len);
         self.insert(decoded_key, decoded, checksum(key, value));
         if self.len == len {
-            return Err(RestoreError::Key {
-                table: self.tag as u8,
-            });
+            return Err(RestoreError::Key { table: self.tag });
         }
         if self.source.is_some()
             && let Some(full) = self.pages.values_mut().nth_back(1)
@@ -180,7 +178,7 @@ impl<K: RowKey, V: Serialize + DeserializeOwned> PagedTable<K, V> {
     /// All rows as they are stored. Loads the whole table.
     pub(crate) fn rows(&self) -> impl Iterator<Item = StoredRow> {
         self.range(..)
-            .map(|(key, value)| (key_bytes(self.tag as u8, key), value_bytes(value)))
+            .map(|(key, value)| (key_bytes(self.tag, key), value_bytes(value)))
     }
 
     fn insert(&mut self, key: K, value: V, checksum: u64) {
@@ -249,7 +247,7 @@ impl<K: RowKey, V: Serialize + DeserializeOwned> PagedTable<K, V> {
     }
 
     fn read(&self, source: &dyn RowSource, first: &K, page: &Page<K, V>) -> Result<Rows<K, V>, String> {
-        let tag = self.tag as u8;
+        let tag = self.tag;
         let decode = |(key, value): StoredRow| {
             let key = key.get(1..).unwrap_or_default();
             decode_row(self.tag, key, &value)

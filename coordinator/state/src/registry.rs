@@ -18,7 +18,6 @@ mod needs;
 mod papers;
 mod reopenings;
 mod replacements;
-mod requests;
 mod roster;
 mod rows;
 mod seats;
@@ -117,8 +116,6 @@ pub(crate) struct Registry {
     pub(crate) reopenings: Table<DistrictId, ReopeningsRow>,
     /// Where coordinators said last that their ops APIs are.
     pub(crate) ops_urls: Table<CoordinatorId, String>,
-    /// Incidents that a person has seen.
-    pub(crate) seen: Table<Number, ()>,
     /// Certificates that browsers trust, and the nodes' requests for them.
     pub(crate) web: Table<NodeId, WebRow>,
     /// Officers and what they decided.
@@ -168,7 +165,6 @@ impl Registry {
             authorities: Table::new(Tag::Authorities),
             reopenings: Table::new(Tag::Reopenings),
             ops_urls: Table::new(Tag::OpsUrls),
-            seen: Table::new(Tag::Seen),
             web: Table::new(Tag::Web),
             consent: Consent::new(),
             access: Access::new(),

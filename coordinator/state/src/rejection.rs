@@ -317,6 +317,9 @@ pub enum Rejection {
     /// No such named token.
     #[error("there is no token {0}")]
     UnknownToken(String) = 63,
+    /// Something that a subject's command names does not exist. The text says what, and what to do.
+    #[error("{0}")]
+    NotFound(String) = 64,
 }
 
 /// What kind of refusal, for status codes.
@@ -352,6 +355,7 @@ impl Rejection {
             | Self::UnknownRequest(_)
             | Self::UnknownAccount(_)
             | Self::UnknownToken(_)
+            | Self::NotFound(_)
             | Self::NotScheduled(_) => RejectionKind::NotFound,
             Self::AlreadyInitialised { .. }
             | Self::DistrictNameTaken(_)

@@ -15,9 +15,17 @@ use crate::{
     row::RowKey,
     state::State,
     table::{RestoreError, Tag},
+    tables::{AnyTable, Tables},
 };
 
 impl State {
+    /// All rows in the order of their keys, but for evicted scores.
+    pub fn rows(&self) -> impl Iterator<Item = StoredRow> {
+        let mut tables: Vec<_> = self.tables().map(|table| (table.tag(), table.rows())).collect();
+        tables.sort_by_key(|(tag, _)| *tag);
+        tables.into_iter().flat_map(|(_, rows)| rows)
+    }
+
     /// The state from its rows, in any order. It stays wholly in memory.
     pub fn restore(rows: impl IntoIterator<Item = StoredRow>) -> Result<Self, RestoreError> {
         Self::new().with_rows(rows)
@@ -38,7 +46,9 @@ impl State {
     fn with_rows(mut self, rows: impl IntoIterator<Item = StoredRow>) -> Result<Self, RestoreError> {
         for (key, value) in rows {
             let (&tag, key) = key.split_first().ok_or(RestoreError::Key { table: 0 })?;
-            self.load(tag, key, &value)?;
+            self.table_mut(tag)
+                .ok_or(RestoreError::Table(tag))?
+                .load(key, &value)?;
             // Now, while the row is in memory.
             match CandidateId::read(key) {
                 Some(id) if tag == Tag::Candidates as u8 => self.registry.index(id),
@@ -63,33 +73,31 @@ impl State {
     }
 }
 
-/// Lists the tables, so that each is both written to snapshots and read back. A [`Tag`] that is missing here does not compile.
-macro_rules! tables {
+/// Lists the tables outside the subjects. A [`Tag`] that is missing here does not compile.
+macro_rules! tagged_tables {
     ($($tag:ident => $($field:ident).+,)+) => {
-        impl Tag {
-            /// The table that a row's first byte names.
-            pub(crate) fn of(byte: u8) -> Option<Self> {
-                [$(Self::$tag),+].into_iter().find(|tag| *tag as u8 == byte)
+        impl Tables for State {
+            fn tables(&self) -> impl Iterator<Item = &dyn AnyTable> {
+                [$(&self.$($field).+ as &dyn AnyTable),+].into_iter().chain(self.subjects.tables())
+            }
+
+            fn tables_mut(&mut self) -> impl Iterator<Item = &mut dyn AnyTable> {
+                [$(&mut self.$($field).+ as &mut dyn AnyTable),+].into_iter().chain(self.subjects.tables_mut())
             }
         }
 
         impl State {
-            /// All rows, table by table, but for evicted scores.
-            pub fn rows(&self) -> impl Iterator<Item = (Vec<u8>, Vec<u8>)> {
-                let tables: Vec<Box<dyn Iterator<Item = _> + Send + '_>> = vec![$(Box::new(self.$($field).+.rows())),+];
-                tables.into_iter().flatten()
-            }
-
-            fn load(&mut self, tag: u8, key: &[u8], value: &[u8]) -> Result<(), RestoreError> {
-                match Tag::of(tag).ok_or(RestoreError::Table(tag))? {
-                    $(Tag::$tag => self.$($field).+.load(key, value),)+
+            fn table_mut(&mut self, tag: u8) -> Option<&mut dyn AnyTable> {
+                match [$(Tag::$tag),+].into_iter().find(|known| *known as u8 == tag) {
+                    $(Some(Tag::$tag) => Some(&mut self.$($field).+),)+
+                    None => self.subjects.tables_mut().find(|table| table.tag() == tag),
                 }
             }
         }
     };
 }
 
-tables! {
+tagged_tables! {
     Counters => registry.counters,
     Cluster => registry.cluster,
     Districts => registry.districts,
@@ -134,7 +142,6 @@ tables! {
     OpsUrls => registry.ops_urls,
     Needs => registry.needs,
     NeedsPages => registry.needs_pages,
-    Seen => registry.seen,
     Web => registry.web,
     ScoreRecords => scores.records,
     Decisions => decisions.items,

@@ -1,6 +1,7 @@
 //! All that the centre knows, in tables. Changed by [`State::apply`](crate::apply) alone; everybody else reads.
 
 use crate::{
+    Subjects,
     alarm::Alarm,
     attempt::Attempts,
     audit::Audit,
@@ -34,6 +35,7 @@ pub struct State {
     pub(crate) decisions: Decisions,
     pub(crate) roster_history: RosterHistory,
     pub(crate) removals: Removals,
+    pub(crate) subjects: Subjects,
 }
 
 impl Default for State {
@@ -59,6 +61,7 @@ impl State {
             decisions: Decisions::new(),
             roster_history: RosterHistory::new(),
             removals: Removals::new(),
+            subjects: Subjects::new(),
         }
     }
 }

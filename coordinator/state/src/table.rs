@@ -13,7 +13,8 @@ use crate::{
     row::{RowKey, key_bytes, read_value, value_bytes},
 };
 
-/// The tables' tags: the first byte of every row. Never reused. `restore.rs` says which field each stands for.
+/// The first byte of every row, for the tables outside the subjects. Never reused. `restore.rs` says which field each stands for.
+/// A subject gives its tables' tags itself; a test finds two that are alike.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[repr(u8)]
 pub(crate) enum Tag {
@@ -61,7 +62,6 @@ pub(crate) enum Tag {
     OpsUrls = 42,
     Needs = 43,
     NeedsPages = 44,
-    Seen = 45,
     Web = 46,
     ScoreRecords = 47,
     Decisions = 48,
@@ -87,6 +87,12 @@ pub(crate) enum Tag {
     Choices = 68,
     ChoicesPages = 69,
     Electives = 70,
+}
+
+impl From<Tag> for u8 {
+    fn from(tag: Tag) -> Self {
+        tag as Self
+    }
 }
 
 /// Why stored rows are not a state.
@@ -117,11 +123,10 @@ pub enum RestoreError {
 
 /// `key` is without the tag.
 pub(crate) fn decode_row<K: RowKey, V: DeserializeOwned>(
-    tag: Tag,
+    table: u8,
     key: &[u8],
     value: &[u8],
 ) -> Result<(K, V), RestoreError> {
-    let table = tag as u8;
     let key = K::read(key).ok_or(RestoreError::Key { table })?;
     Ok((
         key,
@@ -132,15 +137,15 @@ pub(crate) fn decode_row<K: RowKey, V: DeserializeOwned>(
 /// A map whose changes are rows.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Table<K, V> {
-    tag: Tag,
+    pub(crate) tag: u8,
     map: BTreeMap<K, V>,
 }
 
 impl<K: RowKey, V: Serialize + DeserializeOwned> Table<K, V> {
     /// An empty table.
-    pub(crate) fn new(tag: Tag) -> Self {
+    pub(crate) fn new(tag: impl Into<u8>) -> Self {
         Self {
-            tag,
+            tag: tag.into(),
             map: BTreeMap::new(),
         }
     }
@@ -149,7 +154,7 @@ impl<K: RowKey, V: Serialize + DeserializeOwned> Table<K, V> {
     pub(crate) fn put(&mut self, changes: &mut Changes, key: K, value: V) {
         changes
             .rows
-            .insert(key_bytes(self.tag as u8, &key), Some(value_bytes(&value)));
+            .insert(key_bytes(self.tag, &key), Some(value_bytes(&value)));
         self.map.insert(key, value);
     }
 
@@ -163,14 +168,14 @@ impl<K: RowKey, V: Serialize + DeserializeOwned> Table<K, V> {
         if let Some(value) = self.map.get(key) {
             changes
                 .rows
-                .insert(key_bytes(self.tag as u8, key), Some(value_bytes(value)));
+                .insert(key_bytes(self.tag, key), Some(value_bytes(value)));
         }
     }
 
     /// Removes a row.
     pub(crate) fn remove(&mut self, changes: &mut Changes, key: &K) {
         if self.map.remove(key).is_some() {
-            changes.rows.insert(key_bytes(self.tag as u8, key), None);
+            changes.rows.insert(key_bytes(self.tag, key), None);
         }
     }
 
@@ -183,9 +188,7 @@ impl<K: RowKey, V: Serialize + DeserializeOwned> Table<K, V> {
     pub(crate) fn load(&mut self, key: &[u8], value: &[u8]) -> Result<(), RestoreError> {
         let (key, value) = decode_row(self.tag, key, value)?;
         match self.map.insert(key, value) {
-            Some(_) => Err(RestoreError::Key {
-                table: self.tag as u8,
-            }),
+            Some(_) => Err(RestoreError::Key { table: self.tag }),
             None => Ok(()),
         }
     }
@@ -194,7 +197,7 @@ impl<K: RowKey, V: Serialize + DeserializeOwned> Table<K, V> {
     pub(crate) fn rows(&self) -> impl Iterator<Item = (Vec<u8>, Vec<u8>)> {
         self.map
             .iter()
-            .map(|(key, value)| (key_bytes(self.tag as u8, key), value_bytes(value)))
+            .map(|(key, value)| (key_bytes(self.tag, key), value_bytes(value)))
     }
 
     pub(crate) fn get(&self, key: &K) -> Option<&V> {

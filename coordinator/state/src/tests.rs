@@ -39,7 +39,10 @@ mod registry;
 mod replay;
 mod roster_history;
 mod scores;
+mod subjects;
 mod years;
+
+pub(crate) use golden::Golden;
 
 pub(crate) const PAPER: PaperRef = PaperRef {
     paper: PaperId(1),

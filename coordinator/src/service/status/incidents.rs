@@ -7,7 +7,7 @@ use ops_api::{
     operations::monitoring::{AcknowledgeIncidents, ListIncidents},
 };
 use protocol::time::Instant;
-use state::{Command, Incident, IncidentSource, State, bounds::SEEN_PER_COMMAND_MAX};
+use state::{Command, Incident, IncidentSource, State, incidents::SEEN_PER_COMMAND_MAX};
 
 use crate::service::{Caller, Handler, Service, ServiceError, districts::place::node_place};
 

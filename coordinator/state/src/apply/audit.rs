@@ -8,12 +8,12 @@ mod values;
 
 use protocol::audit::{AuditEntry, AuditOutcome, ValueChange};
 
-use self::values::Values;
 use crate::{
     act::{Act, Decision},
     command::{Command, Stamped},
     effects::{Changes, Outcome},
     registry::ApprovalRow,
+    rules::Values,
     state::State,
 };
 

@@ -15,13 +15,13 @@ impl State {
     ) -> Result<Outcome, Rejection> {
         let (registry, at) = (&mut self.registry, stamped.at);
         match &stamped.command {
-            Command::Decide { act, officer } => registry.decide(act, officer.as_deref(), at, changes),
-            Command::ApproveRequest { request, officer } => registry.approve(request, officer, at, changes),
+            Command::Decide { act, officer } => self.decide_act(act, officer.as_deref(), at, changes),
+            Command::ApproveRequest { request, officer } => self.approve(request, officer, at, changes),
             Command::RejectRequest {
                 request,
                 officer,
                 reason,
-            } => registry.reject(request, officer, reason, at, changes),
+            } => self.reject(request, officer, reason, at, changes),
             Command::SetCredentials {
                 name,
                 generation,

@@ -2,6 +2,7 @@
 //! wildcard, so a new command does not compile until all four are said.
 
 use super::Command;
+use crate::SubjectCommand;
 
 /// The properties of one command.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -16,16 +17,27 @@ pub struct CommandSpec {
     pub is_audited: bool,
 }
 
-#[derive(PartialEq, Eq)]
-enum Retry {
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Retry {
     Idempotent,
     AtMostOnce,
 }
 
-#[derive(PartialEq, Eq)]
-enum Audit {
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Audit {
     Audited,
     Unaudited,
+}
+
+impl CommandSpec {
+    pub(crate) fn new(name: &'static str, level: u16, retry: Retry, audit: Audit) -> Self {
+        Self {
+            name,
+            level,
+            is_idempotent: retry == Retry::Idempotent,
+            is_audited: audit == Audit::Audited,
+        }
+    }
 }
 
 impl Command {
@@ -77,7 +89,7 @@ impl Command {
             Self::Reopen { .. } => ("open exam again", 2, Idempotent, Audited),
             Self::NoteOpsUrl { .. } => ("note ops address", 2, Idempotent, Unaudited),
             Self::SetNeeds { .. } => ("set needs of candidates", 2, Idempotent, Audited),
-            Self::SeeIncidents { .. } => ("see incidents", 2, Idempotent, Audited),
+            Self::SeeIncidents { ids } => return SubjectCommand::see_incidents(ids).rules().spec(),
             Self::NoteWebRequest { .. } => ("note web request", 3, Idempotent, Unaudited),
             Self::SetWebCertificate { .. } => ("set web certificate", 3, Idempotent, Audited),
             Self::AdmitSharingPrivate { .. } => ("use join token", 4, Idempotent, Audited),
@@ -104,7 +116,8 @@ impl Command {
             Self::SetElectives(..) => ("set electives of paper", 8, Idempotent, Audited),
             Self::SetSeats(_) => ("set seats of candidates", 8, Idempotent, Audited),
             Self::NoteHallSheets(_) => ("make hall sheets", 8, AtMostOnce, Audited),
+            Self::Subject(command) => return command.spec(),
         };
-        CommandSpec { name, level, is_idempotent: retry == Idempotent, is_audited: audit == Audited }
+        CommandSpec::new(name, level, retry, audit)
     }
 }

@@ -3,7 +3,6 @@
 use protocol::{audit::AuditEntry, hash::Hash, ids::CoordinatorId, time::Instant};
 
 use crate::{
-    act::Act,
     duty::Claim,
     registry::{Account, Token},
     rejection::Rejection,
@@ -54,11 +53,6 @@ impl State {
     /// When a coordinator last made a backup and checked it.
     pub fn last_backup(&self, id: CoordinatorId) -> Option<Instant> {
         self.duty.backups.get(&id).copied()
-    }
-
-    /// An act in words, with its districts by name.
-    pub fn describe(&self, act: &Act) -> String {
-        self.registry.describe(act)
     }
 
     /// The audit log from the entry with this number on. It is empty below level 7.

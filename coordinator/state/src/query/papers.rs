@@ -47,16 +47,6 @@ impl State {
         self.registry.consent.approvals.values()
     }
 
-    /// Those of [`Self::approvals`] that have not lapsed, and whose act is still possible.
-    pub fn pending_requests(&self, now: Instant) -> impl Iterator<Item = &ApprovalRow> {
-        self.registry.pending_requests(now)
-    }
-
-    /// The one of them that has this id.
-    pub fn pending_request(&self, id: &str, now: Instant) -> Result<&ApprovalRow, Rejection> {
-        self.registry.pending_request(id, now)
-    }
-
     /// Who decided that a paper may be released; `None` where nobody did.
     pub fn authorised(&self, paper: PaperRef) -> Option<&AuthorisedRow> {
         self.registry.consent.authorised.get(&paper)

@@ -243,7 +243,7 @@ impl Registry {
     }
 
     /// How many officers beside this one can approve something now.
-    pub(super) fn other_officers(&self, name: &str) -> usize {
+    pub(crate) fn other_officers(&self, name: &str) -> usize {
         let others = self.consent.active().filter(|row| row.name != name);
         others
             .filter(|row| {

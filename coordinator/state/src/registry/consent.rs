@@ -1,5 +1,4 @@
-//! The rule of two: where there are officers, an [`Act`] is carried out only when two of them have approved it. Without officers one
-//! operator does it alone. The caller has checked who the officers are.
+//! Officers, their first approvals, and what their acts do to the registry. [`crate::approvals`] counts the approvals.
 
 use protocol::{
     hash::Hash,
@@ -10,9 +9,9 @@ use serde::{Deserialize, Serialize};
 
 use super::Registry;
 use crate::{
-    act::{AccessChange, Act, Decision, SittingChange},
-    bounds::{APPROVALS_MAX, NAME_BYTES_MAX, TITLE_BYTES_MAX, room, text},
-    effects::{Changes, Outcome},
+    act::{AccessChange, Act, SittingChange},
+    bounds::{NAME_BYTES_MAX, TITLE_BYTES_MAX, room, text},
+    effects::Changes,
     rejection::Rejection,
     row::Number,
     table::{Table, Tag},
@@ -43,6 +42,19 @@ pub struct ApprovalRow {
     pub officer: String,
     /// When the first approval was given.
     pub at: Instant,
+}
+
+/// Short enough to read out. Its officer does not choose a request's time, so cannot make a second one with the same id.
+const ID_DIGITS: usize = 10;
+
+impl ApprovalRow {
+    /// Names this request alone: asking for the same act again gives another id. Ids stand in Raft's log, so the formula is fixed.
+    pub fn id(&self) -> String {
+        let text = format!("{} {} {}", self.act.subject(), self.at.0, self.officer);
+        let mut id = Hash::blake3(text.as_bytes()).to_string();
+        id.truncate(ID_DIGITS);
+        id
+    }
 }
 
 /// A decision that stands for a paper: who made it, when.
@@ -99,7 +111,7 @@ impl Consent {
         self.officers.values().filter(|row| !row.is_removed)
     }
 
-    pub(super) fn require_active(&self, name: &str) -> Result<(), Rejection> {
+    pub(crate) fn require_active(&self, name: &str) -> Result<(), Rejection> {
         let found = self.active().find(|row| row.name == name);
         found
             .map(drop)
@@ -112,7 +124,7 @@ impl Consent {
     }
 
     /// The first officers are added, and the last but one may go, without two others who could say so.
-    fn needs_two(&self, act: &Act) -> bool {
+    pub(crate) fn needs_two(&self, act: &Act) -> bool {
         let officers = self.active().count();
         match act {
             Act::AddOfficer { .. }
@@ -124,6 +136,7 @@ impl Consent {
             | Act::Resit(_)
             | Act::Access(_)
             | Act::CorrectKey(_)
+            | Act::Subject(_)
             | Act::Release(_)
             | Act::Schedule { .. }
             | Act::Unschedule(_)
@@ -170,56 +183,6 @@ impl Consent {
 }
 
 impl Registry {
-    /// Takes an approval in; carries the act out when it is enough.
-    pub(crate) fn decide(
-        &mut self,
-        act: &Act,
-        officer: Option<&str>,
-        at: Instant,
-        changes: &mut Changes,
-    ) -> Result<Outcome, Rejection> {
-        self.check_act(act, at)?;
-        let what = self.describe(act);
-        if !self.consent.needs_two(act) {
-            self.carry_out(act, &[officer.unwrap_or("ops")], at, changes)?;
-            return Ok(Outcome::Decided(Decision::Done { what }));
-        }
-        let name = officer.ok_or(Rejection::OfficerNeeded)?;
-        self.consent.require_active(name)?;
-        // The other approver would get the whole invitation. That is accepted only where there is no third.
-        if *act == Act::Access(AccessChange::ResetAccount(name.into())) && self.other_officers(name) >= 2 {
-            return Err(Rejection::NotPossible(
-                "two other officers must reset your account".into(),
-            ));
-        }
-        let subject = act.subject();
-        let held = self.consent.approvals.get(&subject).cloned();
-        match held.filter(|row| self.consent.counts(row, at)) {
-            Some(first) if first.officer == name => Err(Rejection::SameOfficer(name.into())),
-            Some(first) => {
-                self.carry_out(&first.act, &[&first.officer, name], at, changes)?;
-                self.consent.approvals.remove(changes, &subject);
-                Ok(Outcome::Decided(Decision::Done { what }))
-            }
-            None => {
-                let old = self.old_approvals(at);
-                let waiting = self.consent.approvals.len() - old.len();
-                room("approvals that wait", waiting, APPROVALS_MAX)?;
-                for subject in old {
-                    self.consent.approvals.remove(changes, &subject);
-                }
-                let row = ApprovalRow {
-                    act: act.clone(),
-                    officer: name.into(),
-                    at,
-                };
-                self.consent.approvals.put(changes, subject, row);
-                let first = name.into();
-                Ok(Outcome::Decided(Decision::Waits { what, first }))
-            }
-        }
-    }
-
     /// The act in words, with its districts by name.
     pub(crate) fn describe(&self, act: &Act) -> String {
         match act {
@@ -237,14 +200,14 @@ impl Registry {
         }
     }
 
-    fn old_approvals(&self, at: Instant) -> Vec<Hash> {
+    pub(crate) fn old_approvals(&self, at: Instant) -> Vec<Hash> {
         let rows = self.consent.approvals.iter();
         rows.filter(|(_, row)| at.since_ms(row.at) >= APPROVAL_LIFE_MS)
             .map(|(subject, _)| *subject)
             .collect()
     }
 
-    pub(super) fn check_act(&self, act: &Act, at: Instant) -> Result<(), Rejection> {
+    pub(crate) fn check_act(&self, act: &Act, at: Instant) -> Result<(), Rejection> {
         if let Some(paper) = act.paper() {
             self.known_paper(paper)?;
             if self.consent.withdrawals.contains(&paper) {
@@ -297,6 +260,8 @@ impl Registry {
             Act::ChangeSitting(change) => drop(self.plan_change(change, at)?),
             Act::Resit(resit) => drop(self.plan_resit(resit, at)?),
             Act::Access(change) => self.check_access(change)?,
+            // Its rules need the whole state: see `approvals`.
+            Act::Subject(_) => return Err(Rejection::Misrouted),
             Act::CorrectKey(correction)
                 if self.known_paper(correction.paper)?.key_version != correction.follows =>
             {
@@ -350,7 +315,7 @@ impl Registry {
         }
     }
 
-    fn carry_out(
+    pub(crate) fn carry_out(
         &mut self,
         act: &Act,
         approvers: &[&str],
@@ -385,6 +350,8 @@ impl Registry {
             }
             Act::ChangeSitting(change) => self.change_sitting(change, &by, at, changes)?,
             Act::Resit(resit) => self.place_resit(resit, at, changes)?,
+            // Its rules need the whole state: see `approvals`.
+            Act::Subject(_) => return Err(Rejection::Misrouted),
             Act::Access(change) => {
                 self.change_access(change, approvers.get(..2).unwrap_or_default(), at, changes)?;
             }

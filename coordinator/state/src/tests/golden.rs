@@ -10,3 +10,6 @@ mod level_seven;
 mod level_six;
 mod rows;
 mod samples;
+mod subjects;
+
+pub(crate) use subjects::Golden;

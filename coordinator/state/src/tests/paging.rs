@@ -52,7 +52,7 @@ impl RowSource for Disk {
 fn table() -> (PagedTable<Number, u8>, Arc<Disk>) {
     let (mut table, disk) = (
         PagedTable::with_paging(
-            Tag::Seen,
+            Tag::Needs,
             Paging {
                 rows: 4,
                 loaded_max: 3,

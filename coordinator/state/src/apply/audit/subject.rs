@@ -8,6 +8,7 @@ use protocol::{
 };
 
 use crate::{
+    SubjectCommand,
     act::Act,
     command::{Command, Ruling},
     effects::Outcome,
@@ -19,6 +20,7 @@ pub(super) fn of_act(state: &State, act: &Act) -> String {
     match act {
         Act::Schedule { at, .. } => format!("{act}: {}", time(*at)),
         Act::Resit(resit) => format!("{act}: {}", list(&resit.candidates)),
+        Act::Subject(command) => command.rules().describe(state),
         _ => state.describe(act),
     }
 }
@@ -27,6 +29,7 @@ pub(super) fn of_act(state: &State, act: &Act) -> String {
 pub(super) fn of(state: &State, command: &Command, outcome: &Outcome) -> String {
     let districts = |id| state.registry.district_names([id]);
     match (command, outcome) {
+        (Command::Subject(command), _) => command.rules().describe(state),
         (_, Outcome::District(id)) => format!("district {id}, {}", districts(id)),
         (_, Outcome::Sitting(id)) => sitting(state, *id),
         (_, Outcome::Join(newcomer) | Outcome::Joined { newcomer, .. }) => match newcomer {
@@ -71,7 +74,7 @@ pub(super) fn of(state: &State, command: &Command, outcome: &Outcome) -> String 
         (Command::NoteLost { sittings }, _) => list(sittings.iter().map(|one| format!("sitting {}", one.id))),
         (Command::NoteLostChange(district, LostChange::Amendment(lost)), _) => format!("sitting {} in {}", lost.sitting, districts(district)),
         (Command::NoteLostChange(_, LostChange::Replacement(lost, _)), _) => format!("sitting {}", lost.id),
-        (Command::SeeIncidents { ids }, _) => format!("{} incidents", ids.len()),
+        (Command::SeeIncidents { ids }, _) => SubjectCommand::see_incidents(ids).rules().describe(state),
         (Command::NoteRefusal { subject, .. } | Command::ClaimProblem { problem: subject, .. } | Command::NoteHallSheets(subject), _) => subject.clone(),
         // The operation and who did it say all.
         _ => String::new(),
@@ -86,6 +89,7 @@ pub(super) fn reason(command: &Command) -> Option<&str> {
         | Command::NoteRefusal { why: reason, .. } => Some(reason),
         Command::DecideReview { decision, .. } => Some(&decision.reason),
         Command::Reopen { order, .. } => Some(&order.why),
+        Command::Subject(command) => Some(command.rules().reason()),
         _ => None,
     }
 }

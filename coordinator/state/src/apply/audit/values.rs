@@ -1,6 +1,6 @@
 //! The values that a command may overwrite, as text.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use protocol::{
     audit::ValueChange,
@@ -13,12 +13,10 @@ use protocol::{
 use crate::{
     act::{AccessChange, Act, KeyCorrection, Profile},
     command::Command,
+    rules::Values,
     state::State,
     wording::{length, time},
 };
-
-/// By what they belong to, then by field.
-pub(super) type Values = BTreeMap<String, BTreeMap<&'static str, String>>;
 
 struct Reader<'a> {
     state: &'a State,
@@ -136,6 +134,7 @@ impl Reader<'_> {
             }
             Command::CorrectKey { paper, .. } => self.paper(*paper)?,
             Command::TakeBackSitting { sitting } => self.sitting(*sitting)?,
+            Command::Subject(command) => self.values = command.rules().values(state),
             // The others overwrite nothing that people would read.
             _ => {}
         }
@@ -158,6 +157,7 @@ impl Reader<'_> {
                 AccessChange::EditAccount(Profile { name, .. }) | AccessChange::RemoveAccount(name),
             ) => self.profile(&access.account(name).ok()?.profile),
             Act::Access(AccessChange::RemoveToken(name)) => self.profile(&access.token(name).ok()?.1.profile),
+            Act::Subject(command) => self.values = command.rules().values(self.state),
             _ => {}
         }
         Some(())

@@ -8,7 +8,7 @@ use protocol::{
 };
 
 use super::samples::{PUNE, officer, paper, schedule, withdrawal};
-use crate::{Act, Command, MarkerRole, NewNewcomer, Ruling, Stamped};
+use crate::{Act, Command, MarkerRole, NewNewcomer, Ruling, Stamped, SubjectCommand};
 
 #[test]
 fn a_command_with_its_time() {
@@ -48,7 +48,8 @@ fn acts_of_officers() {
         ),
         ("090441736861", Act::DismissOfficer { name: "Asha".into() }),
     ];
-    check_variants(&[first, super::level_seven::acts()].concat());
+    let of_subject = ("0e 00 00 0107", Act::Subject(SubjectCommand::see_incidents(&[7])));
+    check_variants(&[first, super::level_seven::acts(), vec![of_subject]].concat());
 }
 
 #[test]

@@ -303,5 +303,6 @@ fn since() -> Vec<Golden> {
         ("3d0178", Rejection::NotPossible("x".into())),
         ("3e0178", Rejection::UnknownAccount("x".into())),
         ("3f0178", Rejection::UnknownToken("x".into())),
+        ("400178", Rejection::NotFound("x".into())),
     ]
 }

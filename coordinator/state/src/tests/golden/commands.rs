@@ -16,14 +16,18 @@ use super::samples::{
     ITEM, NASHIK, PUNE, SITTING, candidate, decide, frames, gate, head, keys, node, officer, paper,
     publication, schedule, scores, sitting, token_for, versions, withdrawal,
 };
-use crate::{Act, Command, MarkerRole, NewMark, NewNewcomer, ScriptId};
+use crate::{Act, Command, MarkerRole, NewMark, NewNewcomer, ScriptId, SubjectCommand};
 
 /// Its bytes, and a command.
 type Golden = (&'static str, Command);
 
 #[test]
 fn every_command() {
-    check_variants(&commands());
+    let of_subject = (
+        "42 00 00 0107",
+        Command::Subject(SubjectCommand::see_incidents(&[7])),
+    );
+    check_variants(&[commands(), vec![of_subject]].concat());
 }
 
 /// The first number that came after 13700c9.

@@ -9,7 +9,10 @@ use super::{
     level_seven,
     samples::candidate,
 };
-use crate::{Command, Stamped, State, table::Tag};
+use crate::{
+    Command, GOLDEN, Stamped, State,
+    tables::{AnyTable, Tables},
+};
 
 type Row = (Vec<u8>, Vec<u8>);
 
@@ -42,13 +45,13 @@ fn rename_at_level_five(state: &mut State) {
     }
 }
 
-/// A row of each table, its key before the comma.
-fn golden() -> Vec<Row> {
+/// Each text has the key before the comma.
+pub(super) fn parse(rows: &[&str]) -> Vec<Row> {
     let row = |text: &&str| {
         text.split_once(',')
             .map(|(key, value)| (bytes(key), bytes(value)))
     };
-    ROWS.iter().filter_map(row).collect()
+    rows.iter().filter_map(row).collect()
 }
 
 #[test]
@@ -71,7 +74,7 @@ fn the_commands_of_then_leave_the_rows_of_then() {
     let mut rows: BTreeSet<Row> = rows.into_iter().chain(state.rows()).collect();
     level_seven::apply_all(|state| rows.extend(state.rows()));
     rows.extend(super::level_eight::apply_all().rows());
-    for (key, value) in golden() {
+    for (key, value) in parse(ROWS) {
         let of_table: Vec<&Row> = rows.iter().filter(|(other, _)| other[0] == key[0]).collect();
         assert!(rows.contains(&(key, value)), "{of_table:x?}");
     }
@@ -79,9 +82,10 @@ fn the_commands_of_then_leave_the_rows_of_then() {
 
 #[test]
 fn a_row_of_each_table_is_read_back() {
-    let rows = golden();
+    let mut rows = parse(ROWS);
+    rows.extend(GOLDEN.iter().flat_map(|golden| parse(golden().rows)));
     let tables: BTreeSet<u8> = rows.iter().map(|(key, _)| key[0]).collect();
-    let known: BTreeSet<u8> = (0..=u8::MAX).filter(|tag| Tag::of(*tag).is_some()).collect();
+    let known: BTreeSet<u8> = State::new().tables().map(AnyTable::tag).collect();
     assert_eq!(tables, known, "each table has a kept row");
     let restored = State::restore(rows.clone()).unwrap();
     assert_eq!(
@@ -90,9 +94,18 @@ fn a_row_of_each_table_is_read_back() {
     );
 }
 
+#[test]
+fn no_two_tables_have_the_same_tag() {
+    let mut tags = BTreeSet::new();
+    for tag in State::new().tables().map(AnyTable::tag) {
+        assert!(tags.insert(tag), "two tables have the tag {tag}");
+    }
+}
+
 /// BLAKE3 of all keys and values that the program of 13700c9 had after the commands of then.
 const ALL_ROWS: &str = "dd76551c8ac33931f108d2dea21ed60b6a8eb961a85931c13ab499cfe19c9863";
 
+/// A row of each table outside the subjects.
 const ROWS: &[&str] = &[
     "01, 010202020302160d011f",
     "02, 0104546573740263610101 02x32 03x32 04x32",
@@ -146,7 +159,6 @@ const ROWS: &[&str] = &[
     "2a 00x7 01, 010178",
     "2b00000001, 01020103",
     "2c000100000000, 012a",
-    "2d 00x7 07, 01",
     "2e00000001, 01017801782b",
     "2f00000001000201, 01 01x32 02 03x32 04 05x32 06",
     "3000000001000000010001, 0101 07x32 00010178036f707376",

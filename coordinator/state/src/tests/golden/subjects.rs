@@ -1,0 +1,97 @@
+//! Checks the golden bytes, audit entries and rows that each subject keeps in its own module.
+
+use std::collections::BTreeSet;
+
+use protocol::{
+    codec::{
+        decode_large,
+        golden::{bytes, check_variants},
+    },
+    time::Instant,
+};
+
+use super::{level_eight, rows, samples::decide};
+use crate::{Act, Command, GOLDEN, LEVEL, Stamped, State, SubjectCommand};
+
+/// What a subject keeps.
+pub(crate) struct Golden {
+    /// Every command, in an order in which a centre takes them: its bytes, and its level and audit entry as
+    /// `level N|operation|subject|reason|changes`. An unaudited command has its level alone.
+    pub(crate) commands: Vec<(&'static str, SubjectCommand, &'static str)>,
+    /// Of each table, rows that are there after the commands: the key, a comma and the value.
+    pub(crate) rows: &'static [&'static str],
+}
+
+#[test]
+fn every_command_of_every_subject_has_golden_bytes() {
+    let commands = GOLDEN.iter().flat_map(|golden| golden().commands);
+    let all: Vec<_> = commands.map(|(text, command, _)| (text, command)).collect();
+    check_variants(&all);
+    for (subject, golden) in (0..).zip(GOLDEN) {
+        let numbers: BTreeSet<u8> = golden()
+            .commands
+            .iter()
+            .map(|(text, ..)| bytes(text)[1])
+            .collect();
+        // The decoder says how many variants there are.
+        let error = decode_large::<SubjectCommand>(&[subject, 250])
+            .unwrap_err()
+            .to_string();
+        let count = format!("0 <= i < {}\"", numbers.len());
+        assert!(
+            error.contains(&count),
+            "subject {subject} has golden bytes only for {numbers:?}: {error}"
+        );
+    }
+}
+
+/// Coordinators of two versions must write the same chain. If this fails for a released command, put the change behind a new level.
+#[test]
+fn subjects_write_their_golden_audit_entries_and_rows() {
+    let mut state = level_eight::apply_all();
+    for golden in GOLDEN.iter().map(|golden| golden()) {
+        for (_, command, expected) in golden.commands {
+            assert_eq!(apply(&mut state, command), expected);
+        }
+        let held: Vec<_> = state.rows().collect();
+        for row in rows::parse(golden.rows) {
+            let of_table: Vec<_> = held.iter().filter(|(key, _)| key[0] == row.0[0]).collect();
+            assert!(held.contains(&row), "{row:x?} is not among {of_table:x?}");
+        }
+    }
+}
+
+/// Returns the command's level and audit entry.
+fn apply(state: &mut State, command: SubjectCommand) -> String {
+    let (level, entries) = (command.rules().spec().level, state.audit_from(1).count());
+    assert!(level <= LEVEL, "{command:?} needs a higher LEVEL");
+    let steps = if command.rules().needs_two_officers(state) {
+        ["Asha", "Balu"]
+            .map(|officer| decide(Act::Subject(command.clone()), Some(officer)))
+            .into()
+    } else {
+        vec![Command::Subject(command)]
+    };
+    for command in steps {
+        state
+            .apply(&Stamped {
+                at: Instant(100),
+                by: "ops".into(),
+                command,
+            })
+            .outcome
+            .unwrap();
+    }
+    let Some(entry) = state.audit_from(1).skip(entries).last() else {
+        return format!("level {level}");
+    };
+    let changes = entry
+        .changes
+        .iter()
+        .map(|one| format!("{} {} {}", one.field, one.old, one.new));
+    let changes = changes.collect::<Vec<_>>().join("|");
+    format!(
+        "level {level}|{}|{}|{}|{changes}",
+        entry.operation, entry.subject, entry.reason
+    )
+}

@@ -5,8 +5,8 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
-import { addressOf, somebodyAt, tell, unlock } from "./hall.mjs";
-import { openProfile, telling, withBrowser } from "./page.mjs";
+import { NODE, addressOf, somebodyAt, tell, unlock } from "./hall.mjs";
+import { WHOLE, openProfile, telling, withDevices } from "./page.mjs";
 import { Person } from "./person.mjs";
 
 /** What the browser's settings write where cookies and site data are blocked. */
@@ -30,7 +30,7 @@ test("a browser that blocks site data says what to change, and the exam goes on 
 });
 
 async function atDevice(profile, complaints, sit) {
-  const browser = await openProfile(profile, complaints);
+  const browser = await openProfile(profile, complaints, [], WHOLE);
   try {
     await sit(browser);
   } finally {
@@ -44,13 +44,13 @@ function setBlocked(profile, preferences) {
 }
 
 async function sitsWithoutSiteData({ context, page }) {
-  await page.goto(addressOf("mumbai-1"));
+  await page.goto(addressOf(NODE));
   await isTold(page, BLOCKS);
   assert.equal(await page.evaluate(() => navigator.locks.request("any", () => "given").catch(({ name }) => name)), "SecurityError");
   await page.locator("[data-do=check]").click();
   await page.locator("[data-check=checkStorage][data-judged=problem]").getByText(BLOCKS).waitFor();
 
-  const person = await Person.at(context, somebodyAt("mumbai-1"));
+  const person = await Person.at(context, somebodyAt(NODE));
   await telling(person.page, async () => {
     await person.until("lobby");
     await isTold(person.page, BLOCKS);
@@ -91,12 +91,12 @@ async function reloads(person) {
   });
   await page.reload();
   assert.equal(await asked, "beforeunload");
-  await person.movesHere(() => unlock("mumbai-1", person.candidate));
+  await person.movesHere(() => unlock(NODE, person.candidate));
   await person.seesAllGiven();
 }
 
 async function sitsWithSiteData({ context }) {
-  const person = await Person.at(context, somebodyAt("mumbai-1"));
+  const person = await Person.at(context, somebodyAt(NODE));
   await telling(person.page, async () => {
     await person.until("instructions");
     assert.equal(await person.page.getByText(BLOCKS).count(), 0);
@@ -112,9 +112,9 @@ async function sitsWithSiteData({ context }) {
 }
 
 test("a full disk is told before the start, and the exam goes on", async () => {
-  await withBrowser([], async ({ device }) => {
+  await withDevices(async ({ device }) => {
     const context = await device();
-    const person = await Person.at(context, somebodyAt("pune-1"));
+    const person = await Person.at(context, somebodyAt(NODE));
     const session = await context.newCDPSession(person.page);
     await session.send("Storage.overrideQuotaForOrigin", { origin: new URL(person.url).origin, quotaSize: 1 });
     await telling(person.page, async () => {

@@ -1,29 +1,28 @@
-// What the page weighs and how soon it answers, in a real browser from the built program. Bytes are exact and held. Times
-// depend on the machine, which may be busy with other tests: they are printed, and a figure far beyond its budget fails.
-// Settings: see hall.mjs.
+// What the page weighs and how soon it answers, in a real browser from the built program. Bytes and order are judged. Times depend on the
+// machine, so they are only printed. The long form measures them more often. Settings: see hall.mjs.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { addressOf, somebodyAt, tell } from "./hall.mjs";
-import { PATIENCE_MS, withBrowser } from "./page.mjs";
+import { FULL } from "./full.mjs";
+import { NODE, addressOf, somebodyAt, tell } from "./hall.mjs";
+import { withDevices } from "./page.mjs";
 import { Person } from "./person.mjs";
 
 /** Bytes as they are sent, bodies only. */
 const ALL_BYTES_MAX = 50_000;
 const SCRIPT_BYTES_MAX = 35_000;
-/** A form that can be typed into, on a processor four times as slow. */
+/** The aim for a form that can be typed into, on a processor four times as slow. */
 const INTERACTIVE_MS = 1_000;
-const SLOWER = 4;
-/** From a selection to "saved on this device". */
+/** The aim from a selection to "saved on this device". */
 const SAVED_MS = 50;
-/** How far a busy machine may be beyond a budget of time. */
-const BUSY = 4;
-const TIMES = 5;
+const SLOWER = 4;
+const TIMES = FULL ? 5 : 1;
+const SAVES = "**/attempt/responses";
 
 const median = (values) => [...values].sort((one, other) => one - other)[Math.floor(values.length / 2)];
 const rounded = (values) => values.map((value) => Math.round(value)).join(", ");
 
-test("the page is small, and can be used soon on a slow processor", async () => {
-  await withBrowser([], async ({ device }) => {
+test("what the sign-in form needs is small", async () => {
+  await withDevices(async ({ device }) => {
     const times = [];
     const ready = [];
     let files = [];
@@ -34,7 +33,7 @@ test("the page is small, and can be used soon on a slow processor", async () => 
       const page = await context.newPage();
       const session = await context.newCDPSession(page);
       await session.send("Emulation.setCPUThrottlingRate", { rate: SLOWER });
-      await page.goto(addressOf("pune-1"));
+      await page.goto(addressOf(NODE));
       times.push(await (await page.waitForFunction(() => globalThis.usableMs)).jsonValue());
       ready.push(await (await page.waitForFunction(() => globalThis.readyMs)).jsonValue());
       files = await page.evaluate(loaded);
@@ -47,31 +46,30 @@ test("the page is small, and can be used soon on a slow processor", async () => 
     console.log(`sign-in can be typed into after ${Math.round(median(times))} ms of ${INTERACTIVE_MS}, ${SLOWER} times throttled (${rounded(times)})`);
     console.log(`and sent after ${Math.round(median(ready))} ms (${rounded(ready)})`);
     assert.ok(all <= ALL_BYTES_MAX && script <= SCRIPT_BYTES_MAX, "the page is too heavy");
-    assert.ok(median(times) < INTERACTIVE_MS * BUSY, "the page can be used too late");
   });
 });
 
-test("a selection is saved on the device at once", async () => {
-  await withBrowser([], async ({ device }) => {
+test("a selection is saved on the device before any node answers", async () => {
+  await withDevices(async ({ device }) => {
     const context = await device();
     await context.addInitScript(watchSaving);
-    const person = await Person.at(context, somebodyAt("pune-1"));
+    const person = await Person.at(context, somebodyAt(NODE));
     await person.until("item");
-    const plain = await savingTimes(person);
     const session = await context.newCDPSession(person.page);
-    await session.send("Emulation.setCPUThrottlingRate", { rate: SLOWER });
-    const slow = await savingTimes(person);
-    await session.send("Emulation.setCPUThrottlingRate", { rate: 1 });
-    await person.until("receipt");
+    await context.route(SAVES, (route) => route.abort());
+    for (const rate of FULL ? [SLOWER, 1] : [1]) {
+      await session.send("Emulation.setCPUThrottlingRate", { rate });
+      const times = await savingTimes(person);
+      const throttled = rate === 1 ? `of ${SAVED_MS}` : `${rate} times throttled`;
+      console.log(`from a selection to "saved on this device": ${median(times).toFixed(1)} ms ${throttled} (${rounded(times)})`);
+    }
+    await context.unroute(SAVES);
     await person.hasReceipt();
     tell(person);
-    console.log(`from a selection to "saved on this device": ${median(plain).toFixed(1)} ms of ${SAVED_MS} (${rounded(plain)})`);
-    console.log(`the same, ${SLOWER} times throttled: ${median(slow).toFixed(1)} ms (${rounded(slow)})`);
     const files = await person.page.evaluate(loaded);
     const all = files.reduce((sum, { bytes }) => sum + bytes, 0);
     const later = files.map(({ path, bytes }) => `${path} ${bytes}`).join(", ");
     console.log(`files of the whole exam, with what is fetched beforehand: ${all} bytes (${later})`);
-    assert.ok(median(plain) < SAVED_MS * BUSY, "an answer is saved too late");
   });
 });
 
@@ -87,7 +85,8 @@ async function savingTimes(person) {
       globalThis.savedMs = undefined;
     });
     await person.answers();
-    const saved = await person.page.waitForFunction(() => globalThis.savedMs, undefined, { timeout: PATIENCE_MS });
+    await person.isSafe("device");
+    const saved = await person.page.waitForFunction(() => globalThis.savedMs);
     times.push(await saved.jsonValue());
   }
   return times;
@@ -99,6 +98,7 @@ function watchForm() {
     const look = new MutationObserver(() => {
       if (!document.querySelector(selector)) return;
       look.disconnect();
+      globalThis.builtMs = performance.now();
       // Two frames on, it was painted, and nothing keeps the page from answering a key.
       requestAnimationFrame(() => setTimeout(() => {
         globalThis[name] = performance.now();
@@ -118,7 +118,7 @@ function watchSaving() {
   }, true);
   const look = () => {
     const safety = document.querySelector("article [data-safety]")?.dataset.safety;
-    if (selected === null || !["device", "node", "district"].includes(safety)) return;
+    if (selected === null || safety !== "device") return;
     globalThis.savedMs ??= performance.now() - selected;
     selected = null;
   };
@@ -126,11 +126,11 @@ function watchSaving() {
 }
 
 /**
- * Runs in the page: what of the page was sent, with its bytes. Where {@link watchForm} runs, up to when the form can be sent: the
- * rest is fetched after that, and how much of it is there depends on when one looks.
+ * Runs in the page: what of the page was sent, with its bytes. Where {@link watchForm} runs, what was asked for before the form was
+ * built: the rest is fetched after that, and how much of it is there depends on when one looks.
  */
 function loaded() {
-  const until = globalThis.readyMs ?? Infinity;
+  const until = globalThis.builtMs ?? Infinity;
   const all = [...performance.getEntriesByType("navigation"), ...performance.getEntriesByType("resource")];
   const entries = all.filter(({ startTime }) => startTime <= until);
   const own = entries.filter(({ name }) => new URL(name).origin === location.origin && !name.includes("/api/"));

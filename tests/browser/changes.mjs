@@ -1,13 +1,12 @@
-// What a candidate sees of the board's changes: a late start, the reserve paper, a notice, more time, a cancellation. Plans its own exam in Nashik.
+// What a candidate sees of the board's changes: a late start, the reserve paper, a notice, more time, a cancellation. Plans its own exam.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { setTimeout as pause } from "node:timers/promises";
-import { addressOf, board, fileWith } from "./hall.mjs";
-import { question, telling, withBrowser } from "./page.mjs";
+import { DISTRICT, NODE, addressOf, board, fileWith } from "./hall.mjs";
+import { question, telling, withDevices } from "./page.mjs";
 import { Person } from "./person.mjs";
+import { eventually, learns, looksOften } from "./waiting.mjs";
 
-const WHO = { candidate: 910_001, code: "7K2M-9QXD-4HTB-6WRC", url: addressOf("nashik-1") };
-const WATCHED = { timeout: 120_000 };
+const WHO = { candidate: 910_001, code: "7K2M-9QXD-4HTB-6WRC", url: addressOf(NODE) };
 const TEXT = "read <b>50</b>, not 500";
 
 async function paperOf(title) {
@@ -16,16 +15,18 @@ async function paperOf(title) {
 }
 
 test("the page follows the board's changes, and a notice stands at its question", async () => {
-  await board("roster", "import", fileWith("changed.csv", `number,name,district,batch,access_code\n${WHO.candidate},Om,nashik,changed,${WHO.code}\n`));
+  await board("roster", "import", fileWith("changed.csv", `number,name,district,batch,access_code\n${WHO.candidate},Om,${DISTRICT},changed,${WHO.code}\n`));
   const [first, reserve] = [await paperOf("Leaked"), await paperOf("Reserve")];
-  const plan = ["--opens", "now", "--closes", "+1h", "--duration", "60m", "--districts", "nashik", "--batch", "changed"];
+  const plan = ["--opens", "now", "--closes", "+1h", "--duration", "60m", "--districts", DISTRICT, "--batch", "changed"];
   const { id } = await board("sitting", "create", "--paper", first, "--reserve", reserve, "--title", "Science", ...plan);
   const change = (...words) => board("sitting", "change", String(id), ...words);
   await change("--start-late", "1h", "--reason", "No power");
-  await withBrowser([], async ({ device }) => {
-    const person = await Person.at(await device(), WHO);
+  await withDevices(async ({ device }) => {
+    const context = await device();
+    await looksOften(context);
+    const person = await Person.at(context, WHO);
     const { page } = person;
-    const shows = (text) => page.locator("main").getByText(text).waitFor(WATCHED);
+    const shows = (text) => learns(page.locator("main").getByText(text));
     await telling(page, async () => {
       await person.until("instructions");
       await shows("This exam starts late. Reason: No power");
@@ -33,7 +34,7 @@ test("the page follows the board's changes, and a notice stands at its question"
       await page.locator("[data-do=begin]").click();
       await change("--paper", reserve);
       await board("paper", "release", reserve);
-      await question(page).getByText(/Reserve \d/u).waitFor(WATCHED);
+      await question(page).getByText(/Reserve \d/u).waitFor();
 
       await person.opens(3);
       const item = await person.item();
@@ -50,10 +51,10 @@ test("the page follows the board's changes, and a notice stands at its question"
       await shows(/has cancelled this exam.*Reason: Flood/u);
     });
     // The record of it is on its way to the centre.
-    let notices;
-    for (const end = Date.now() + WATCHED.timeout; !notices?.[0].reached && Date.now() < end; await pause(200)) {
-      ({ notices } = await board("sitting", "show", String(id)));
-    }
+    const notices = await eventually("the centre knows that the notice was shown", async () => {
+      const shown = await board("sitting", "show", String(id));
+      return shown.notices[0].reached && shown.notices;
+    });
     assert.deepEqual(notices.map((notice) => [notice.reached, notice.not_reached]), [[1, []]]);
   });
 });

@@ -3,9 +3,9 @@
 import { grant, somebodyAt, unlock } from "./hall.mjs";
 import { question, telling } from "./page.mjs";
 import { Person } from "./person.mjs";
+import { SITTINGS, learns, skips } from "./waiting.mjs";
 
 const MINUTE = 60_000;
-const SITTINGS = /\/api\/v1\/(?:sittings|sign-in)\?/u;
 
 /** As `tour`. */
 export async function detour(device, { node, line }, visit) {
@@ -20,8 +20,7 @@ export async function detour(device, { node, line }, visit) {
   await telling(first.page, () => draft(first, stops(first)));
   await telling(second.page, () => movesWithoutPaper(second, node, stops(second)));
   await telling(first.page, async () => {
-    await first.page.evaluate(() => dispatchEvent(new Event("online")));
-    await first.page.locator("[data-do=move]").waitFor();
+    await learns(first.page.locator("[data-do=move]"));
     await stops(first)("moved-away");
     const fails = () => first.page.evaluate(() => dispatchEvent(Object.assign(new Event("unhandledrejection"), { reason: new Error("an example") })));
     await fails();
@@ -87,6 +86,7 @@ async function movesWithoutPaper(person, node, at) {
   await waits();
   await at("unlock", waits);
   await unlock(node, person.candidate);
+  await person.awaitsUnlock();
   await page.locator("[data-view=paper-coming]").waitFor();
   await at("paper-coming");
   await page.unrouteAll({ behavior: "wait" });
@@ -99,10 +99,7 @@ async function endsWithoutLine(person, line, at) {
   await line.cut();
   await person.answers();
   await person.isSafe("device");
-  await page.evaluate((ms) => {
-    const now = performance.now.bind(performance);
-    performance.now = () => now() + ms;
-  }, 61 * MINUTE);
+  await skips(page, 61 * MINUTE);
   await page.locator("main").getByText("Time is up").waitFor();
   await at("time-up");
   await person.press("[data-do=who]");

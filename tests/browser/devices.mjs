@@ -6,25 +6,26 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
-import { setTimeout as pause } from "node:timers/promises";
 import "./blocked.mjs";
 import "./habits.mjs";
 import { MOUSE } from "./hands.mjs";
-import { importAnswers, listedOf, portOf, reopen, somebodyAt, tell, unlock } from "./hall.mjs";
-import { DELIVERY_MS, allSaved, dies, openProfile, question, telling, withBrowser } from "./page.mjs";
+import { NODE, importAnswers, listedOf, portOf, reopen, somebodyAt, tell, unlock } from "./hall.mjs";
+import { allSaved, dies, openProfile, question, telling, withDevices } from "./page.mjs";
 import { Person } from "./person.mjs";
 import { focusedTag } from "./senses.mjs";
 import { Relay, mapped } from "./relay.mjs";
+import { eventually, learns } from "./waiting.mjs";
 
 const DAY_MS = 86_400_000;
-const TIMER_TOLERANCE_S = 120;
+/** Far less than the clocks are wrong by, and far more than a slow machine takes. */
+const TIMER_TOLERANCE_S = 600;
 const DURATION_S = 3600;
 /** District time is measured, so it is not quite this machine's. */
 const CLOCKS_APART_MS = 1_000;
 
 test("of two devices one writes; the other says why not, and takes over once the invigilator unlocked it", async () => {
-  await withBrowser([], async ({ device }) => {
-    const who = somebodyAt("nagpur-1");
+  await withDevices(async ({ device }) => {
+    const who = somebodyAt(NODE);
     const [one, other] = [await Person.at(await device(), who), await Person.at(await device(), who)];
     // Both stand before the start; the one that is slower by a moment is told.
     await Promise.all([one.until("instructions"), other.until("instructions")]);
@@ -44,11 +45,12 @@ test("of two devices one writes; the other says why not, and takes over once the
     assert.notEqual(await focusedTag(waiter.page), "body", "the focus is lost after Continue here");
     await writer.opens(2);
     assert.equal(await waiter.screen(), "instructions", "it goes on without the invigilator");
-    assert.match(await unlock("nagpur-1", who.candidate), /another device may go on, once, until \d\d:\d\d:\d\d/u);
+    assert.match(await unlock(NODE, who.candidate), /another device may go on, once, until \d\d:\d\d:\d\d/u);
+    await waiter.awaitsUnlock();
     await question(waiter.page).waitFor();
     waiter.given = new Map(writer.given);
     await waiter.seesAllGiven();
-    await writer.page.getByText("continued on another computer").first().waitFor();
+    await learns(writer.page.getByText("continued on another computer"));
     assert.ok(await question(writer.page).locator("fieldset input").first().isDisabled(), "the older device still writes");
     await waiter.opens(2);
     await waiter.answers();
@@ -58,7 +60,8 @@ test("of two devices one writes; the other says why not, and takes over once the
     await writer.press("[data-do=move]");
     await writer.page.getByText("Raise your hand").first().waitFor();
     assert.ok(await question(writer.page).locator("fieldset input").first().isDisabled(), "it goes on without the invigilator");
-    await unlock("nagpur-1", who.candidate);
+    await unlock(NODE, who.candidate);
+    await writer.awaitsUnlock();
     await writer.page.locator("fieldset input:enabled").first().waitFor();
     await writer.page.locator("h1:focus").waitFor();
     writer.given = new Map(waiter.given);
@@ -72,8 +75,8 @@ test("of two devices one writes; the other says why not, and takes over once the
 });
 
 test("a device that comes back after the exam was handed in elsewhere names what does not count", async () => {
-  await withBrowser([], async ({ device }) => {
-    const who = somebodyAt("nashik-1");
+  await withDevices(async ({ device }) => {
+    const who = somebodyAt(NODE);
     const old = await Person.at(await device(), who);
     await old.until("item");
     await old.hasThePage();
@@ -91,7 +94,7 @@ test("a device that comes back after the exam was handed in elsewhere names what
 
     const other = await Person.at(await device(), who);
     let unlocked = "";
-    await other.movesHere(async () => (unlocked = await unlock("nashik-1", who.candidate)));
+    await other.movesHere(async () => (unlocked = await unlock(NODE, who.candidate)));
     const [{ sitting, unheardSince }] = await other.page.evaluate(kept, "attempts");
     assert.ok(unheardSince > from - CLOCKS_APART_MS && unheardSince < until + CLOCKS_APART_MS, "it is not when the last answer came");
     const since = new Date(unheardSince).toLocaleTimeString("en-GB", { timeZone: "Asia/Kolkata" });
@@ -119,9 +122,9 @@ test("a device that comes back after the exam was handed in elsewhere names what
     await other.press("[data-do=to-list]");
     await other.press("[data-do=sign-out]");
     await other.until("receipt");
-    assert.match(await reopen("nashik-1", who.candidate), /open again, until \d\d:\d\d:\d\d/u);
+    assert.match(await reopen(NODE, who.candidate), /open again, until \d\d:\d\d:\d\d/u);
     await other.page.reload();
-    await other.movesHere(() => unlock("nashik-1", who.candidate));
+    await other.movesHere(() => unlock(NODE, who.candidate));
     // In an exam that is open again what came too late for the first receipt counts, unless the later device answered too.
     other.given.set(onOld, old.given.get(onOld));
     await telling(other.page, () => other.hasReceipt());
@@ -130,18 +133,16 @@ test("a device that comes back after the exam was handed in elsewhere names what
 });
 
 /** Waits until the centre lists each of `words` for a person. */
-async function isListed(sitting, candidate, words) {
-  for (const begun = performance.now(); ; await pause(200)) {
-    const listed = (await listedOf(sitting, candidate)).join("\n");
-    if (words.every((each) => listed.includes(each))) return;
-    assert.ok(performance.now() - begun < DELIVERY_MS, `the centre lists: ${listed}`);
-  }
-}
+const isListed = (sitting, candidate, words) => eventually(`the centre lists ${words}`, async () => {
+  const listed = (await listedOf(sitting, candidate)).join("\n");
+  assert.ok(words.every((each) => listed.includes(each)), listed);
+  return true;
+});
 
 /** The screen offers the answers file, and its import names the items that do not count. */
 async function fileHas(person, items) {
   const [file] = await Promise.all([person.page.waitForEvent("download"), person.press("[data-do=save-answers]")]);
-  const said = await importAnswers("nashik-1", await file.path());
+  const said = await importAnswers(NODE, await file.path());
   for (const item of items) assert.match(said, new RegExp(`refused: .*\\(items? ${item}\\)`, "u"));
 }
 
@@ -167,8 +168,8 @@ async function leavesOnceReported(person, items) {
 }
 
 test("after the exam was handed in another device shows the receipt, and keeps nothing by which questions could be read", async () => {
-  await withBrowser([], async ({ device }) => {
-    const person = await Person.at(await device(), somebodyAt("aurangabad-1"));
+  await withDevices(async ({ device }) => {
+    const person = await Person.at(await device(), somebodyAt(NODE));
     await person.until("item");
     await person.answers();
     await telling(person.page, () => person.hasReceipt());
@@ -195,9 +196,9 @@ async function kept(store) {
 }
 
 test("of two tabs one writes, and the exam can be taken to the other", async () => {
-  await withBrowser([], async ({ device }) => {
+  await withDevices(async ({ device }) => {
     const context = await device();
-    const person = await Person.at(context, somebodyAt("nagpur-1"));
+    const person = await Person.at(context, somebodyAt(NODE));
     await person.until("item");
     await person.answers();
     await person.isAtDistrict();
@@ -218,10 +219,10 @@ test("of two tabs one writes, and the exam can be taken to the other", async () 
 test("a battery dies with answers that are on the device only", async () => {
   const profile = mkdtempSync(join(tmpdir(), "pariksha-browser-"));
   const complaints = [];
-  const line = await Relay.before(portOf("pune-1"));
+  const line = await Relay.before(portOf(NODE));
   try {
-    const before = await openProfile(profile, complaints, mapped([[portOf("pune-1"), line]]));
-    const person = await Person.at(before.context, somebodyAt("pune-1"), MOUSE);
+    const before = await openProfile(profile, complaints, mapped([[portOf(NODE), line]]));
+    const person = await Person.at(before.context, somebodyAt(NODE), MOUSE);
     await person.until("item");
     await person.answers();
     await person.isAtDistrict();
@@ -231,7 +232,7 @@ test("a battery dies with answers that are on the device only", async () => {
     await person.isSafe("device");
     await dies(before.context);
     await line.heal();
-    const after = await openProfile(profile, complaints, mapped([[portOf("pune-1"), line]]));
+    const after = await openProfile(profile, complaints, mapped([[portOf(NODE), line]]));
     await person.watchedAt(after.context);
     await person.until("item");
     assert.equal(await person.place(), 2, "another question is shown");
@@ -248,14 +249,14 @@ test("a battery dies with answers that are on the device only", async () => {
 });
 
 test("a device that keeps nothing says so, and the exam goes on", async () => {
-  await withBrowser([], async ({ device }) => {
+  await withDevices(async ({ device }) => {
     const context = await device();
     await context.addInitScript(() => {
       IDBFactory.prototype.open = () => {
         throw new DOMException("the disk is damaged", "UnknownError");
       };
     });
-    const person = await Person.at(context, somebodyAt("aurangabad-1"));
+    const person = await Person.at(context, somebodyAt(NODE));
     await person.until("item");
     await person.answers();
     await person.page.getByText("could not save").first().waitFor();
@@ -269,12 +270,12 @@ test("a device that keeps nothing says so, and the exam goes on", async () => {
 });
 
 test("a device whose disk never answers holds no answer back", async () => {
-  await withBrowser([], async ({ device }) => {
+  await withDevices(async ({ device }) => {
     const context = await device();
     await context.addInitScript(() => {
       IDBFactory.prototype.open = () => new EventTarget();
     });
-    const person = await Person.at(context, somebodyAt("aurangabad-1"));
+    const person = await Person.at(context, somebodyAt(NODE));
     await person.until("item");
     await person.answers();
     await person.page.getByText("could not save").first().waitFor();
@@ -285,9 +286,9 @@ test("a device whose disk never answers holds no answer back", async () => {
 });
 
 test("a start that takes long does not open the exam to whoever sits there next", async () => {
-  await withBrowser([], async ({ device }) => {
+  await withDevices(async ({ device }) => {
     const context = await device();
-    const first = await Person.at(context, somebodyAt("mumbai-1"));
+    const first = await Person.at(context, somebodyAt(NODE));
     await first.until("instructions");
     await first.page.evaluate(holdStart);
     await first.begins();
@@ -295,7 +296,7 @@ test("a start that takes long does not open the exam to whoever sits there next"
     await first.press("[data-do=back]");
     await first.press("[data-do=sign-out]");
     await first.page.locator("#candidate").waitFor();
-    const next = first.followedBy(somebodyAt("mumbai-1"));
+    const next = first.followedBy(somebodyAt(NODE));
     await next.until("lobby");
     const answered = next.page.waitForResponse((response) => new URL(response.url()).pathname.endsWith("/start"));
     await next.page.evaluate(() => globalThis.letGo());
@@ -326,16 +327,16 @@ function holdStart() {
 
 for (const [name, offset] of [["a day ahead", DAY_MS], ["a day behind", -DAY_MS]]) {
   test(`a device whose clock is ${name} changes nothing`, async () => {
-    await withBrowser([], async ({ device }) => {
+    await withDevices(async ({ device }) => {
       const context = await device();
       await context.addInitScript(shiftClock, offset);
-      const person = await Person.at(context, somebodyAt("nashik-1"));
+      const person = await Person.at(context, somebodyAt(NODE));
       await person.until("item");
       const shown = await person.page.evaluate(() => Date.now());
       assert.ok(Math.abs(shown - Date.now() - offset) < DAY_MS / 24, "the clock is not wrong");
-      const left = await person.page.locator("#timer [role=timer]").innerText();
+      const left = await person.page.locator("#timer [role=timer]", { hasText: /\d/u }).innerText();
       const seconds = left.split(":").reduce((sum, part) => sum * 60 + Number(part), 0);
-      assert.ok(seconds > DURATION_S - TIMER_TOLERANCE_S && seconds <= DURATION_S, `${left} is left of an hour`);
+      assert.ok(Math.abs(seconds - DURATION_S) < TIMER_TOLERANCE_S, `${left} is left of an hour`);
       await person.answers();
       await person.isAtDistrict();
       await person.page.reload();

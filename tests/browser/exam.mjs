@@ -8,7 +8,7 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { test } from "node:test";
-import { DELIVERY_MS, WHOLE, allSaved, go, heading, inBrowser, isAtDistrict, question, setting, shown, somebody } from "./page.mjs";
+import { WHOLE, allSaved, go, heading, inBrowser, isAtDistrict, question, setting, shown, somebody } from "./page.mjs";
 import { Person } from "./person.mjs";
 
 /** Gives a response by clicking and typing. */
@@ -120,7 +120,7 @@ async function submits(page, given, count) {
   assert.match(await page.locator("[data-digest]").innerText(), /^[0-9a-f]{64}$/u);
   const reference = await page.locator("[data-reference]").innerText();
   assert.match(reference, /^[0-9A-F]{4}-[0-9A-F]{4}$/u);
-  await page.locator("[data-delivered=true]").waitFor({ timeout: DELIVERY_MS });
+  await page.locator("[data-delivered=true]").waitFor();
   return reference;
 }
 

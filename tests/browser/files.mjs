@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Filter, halved, ownPage } from "./filter.mjs";
-import { portOf, somebodyAt, tell } from "./hall.mjs";
+import { NODE, portOf, somebodyAt, tell } from "./hall.mjs";
 import { telling, withBrowser } from "./page.mjs";
 import { Person } from "./person.mjs";
 import { mapped } from "./relay.mjs";
@@ -25,8 +25,8 @@ const HARMS = {
 };
 
 /** Runs `sit(device, asked)` in a browser that reaches the node through a filter, which does to a path what `harmOf` says; `asked` has the paths. */
-async function filtered(node, harmOf, sit) {
-  const filter = await Filter.before(portOf(node));
+async function filtered(harmOf, sit) {
+  const filter = await Filter.before(portOf(NODE));
   const asked = [];
   filter.behind = ({ url }, ask) => {
     const [path] = url.split("?");
@@ -35,7 +35,7 @@ async function filtered(node, harmOf, sit) {
     return harm ? HARMS[harm](ask) : ask();
   };
   try {
-    await withBrowser(mapped([[portOf(node), filter]]), ({ device }) => sit(device, asked));
+    await withBrowser(mapped([[portOf(NODE), filter]]), ({ device }) => sit(device, asked));
   } finally {
     await filter.close();
   }
@@ -52,8 +52,8 @@ test("a filter damages three of ten files once: the page comes up, and the exam 
     // The second copy of the script that mends the rest is the one that comes.
     return isAgain || path.includes("~") ? undefined : Object.keys(HARMS)[seen.size % EVERY];
   };
-  await filtered("nagpur-1", harmOf, async (device, asked) => {
-    const person = await Person.at(await device(), somebodyAt("nagpur-1"));
+  await filtered(harmOf, async (device, asked) => {
+    const person = await Person.at(await device(), somebodyAt(NODE));
     const { page } = person;
     await telling(page, async () => {
       await person.until("lobby");
@@ -77,8 +77,8 @@ test("a filter damages three of ten files once: the page comes up, and the exam 
 
 test("a filter that keeps what it damaged is passed by", async () => {
   const harmOf = (path) => (/\/v\/\w+\/js\/parts\.js/u.test(path) ? "cut" : undefined);
-  await filtered("nashik-1", harmOf, async (device) => {
-    const person = await Person.at(await device(), somebodyAt("nashik-1"));
+  await filtered(harmOf, async (device) => {
+    const person = await Person.at(await device(), somebodyAt(NODE));
     await telling(person.page, async () => {
       await person.until("item");
       await person.answers();

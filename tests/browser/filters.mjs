@@ -3,13 +3,14 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { Filter, ownPage } from "./filter.mjs";
-import { portOf, somebodyAt, tell } from "./hall.mjs";
-import { PATIENCE_MS, question, telling, withBrowser } from "./page.mjs";
+import { NODE, portOf, somebodyAt, tell } from "./hall.mjs";
+import { question, telling, withBrowser } from "./page.mjs";
 import { Person } from "./person.mjs";
 import { mapped } from "./relay.mjs";
+import { asksUntil } from "./waiting.mjs";
 
 const pictures = process.env.PARIKSHA_PICTURES;
-const NODES = ["mumbai-1", "mumbai-2", "nagpur-1", "nashik-1"];
+const NODES = ["mumbai-1", "mumbai-2", NODE];
 const filters = {};
 /** Files that a script puts in place of the node's come from nowhere: browsers keep such a page from the nodes of a LAN. */
 const fromNowhere = process.env.PARIKSHA_PAGE_SOURCE ? ["--disable-features=LocalNetworkAccessChecks"] : [];
@@ -22,12 +23,7 @@ after(() => Promise.all(Object.values(filters).map((filter) => filter.close())))
 
 const node = (_, ask) => ask();
 
-async function waitFor(isSo, what) {
-  for (const begun = performance.now(); !isSo();) {
-    assert.ok(performance.now() - begun < PATIENCE_MS, `${what} did not come`);
-    await new Promise((resolve) => setTimeout(resolve, 50));
-  }
-}
+const isLook = (request) => new URL(request.url()).pathname === "/api/v1/attempt" && request.method() === "GET";
 
 /** Answers the questions from one place to another. */
 async function answersFrom(person, first, last) {
@@ -52,13 +48,13 @@ test("neighbours behind a filter that keeps, replaces and cuts answers keep what
 
     // It keeps the receipt of the first for everybody, whatever else is in the address.
     does({ keeps: "path" });
-    await telling(first.page, () => first.until("receipt"));
-    const [filter] = school;
-    const before = filter.did.kept;
+    await telling(first.page, () => Promise.all([first.page.waitForEvent("requestfinished", isLook), first.until("receipt")]));
+    const did = (what) => school.reduce((sum, filter) => sum + filter.did[what], 0);
+    const keptBefore = did("kept");
     await second.goes("next");
     await second.answers();
     await second.isAtDistrict();
-    await waitFor(() => filter.did.kept > before, "an answer to somebody else");
+    await asksUntil(second.page, "an answer to somebody else", () => did("kept") > keptBefore);
     await answersFrom(second, 3, 4);
     await second.page.reload();
     await telling(second.page, () => second.until("item"));
@@ -67,7 +63,7 @@ test("neighbours behind a filter that keeps, replaces and cuts answers keep what
     does({ keeps: "whole" });
     await Promise.all([first, second].map((person) => telling(person.page, () => person.hasReceipt())));
     [first, second].forEach(tell);
-    for (const what of ["ownPage", "cut"]) assert.ok(filter.did[what] > 0, `the filter never did ${what}`);
+    for (const what of ["ownPage", "cut"]) assert.ok(did(what) > 0, `the filter never did ${what}`);
   });
   does({ keeps: null, ownPageEvery: 0, cutsEvery: 0 });
 });
@@ -80,9 +76,9 @@ async function released(_, ask) {
 }
 
 test("a node of the released version serves the page, also behind a filter that keeps everything", async () => {
-  Object.assign(filters["nagpur-1"], { keeps: "whole", behind: released });
+  Object.assign(filters[NODE], { keeps: "whole", behind: released });
   await behindFilters(async ({ device }) => {
-    const person = await Person.at(await device(), somebodyAt("nagpur-1"));
+    const person = await Person.at(await device(), somebodyAt(NODE));
     await person.until("item");
     await person.answers();
     await person.isAtDistrict();
@@ -154,19 +150,19 @@ test("no exam begins before a node has its paper; then it goes on by itself", as
 });
 
 test("an exam that runs without its paper shows the time, over a reload too, and goes on by itself", async () => {
-  filters["nashik-1"].behind = paperless(true);
+  Object.assign(filters[NODE], { keeps: null, behind: paperless(true) });
   await behindFilters(async ({ device }) => {
-    const person = await Person.at(await device(), somebodyAt("nashik-1"));
+    const person = await Person.at(await device(), somebodyAt(NODE));
     await person.until("instructions");
     await person.begins();
     const { page } = person;
     const isAwaited = () => page.locator("[data-view=paper-coming]").waitFor();
     await isAwaited();
-    assert.match(await page.locator("#timer [role=timer]").innerText(), /59:\d\d|1:00:00/u);
+    await page.locator("#timer [role=timer]", { hasText: /^5\d:\d\d$/u }).waitFor();
     await pictured(page, "awaited");
     await page.reload();
     await isAwaited();
-    filters["nashik-1"].behind = node;
+    filters[NODE].behind = node;
     await question(page).waitFor();
     await person.answers();
     await person.isAtDistrict();

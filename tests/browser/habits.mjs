@@ -3,15 +3,15 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { MOUSE, standing } from "./hands.mjs";
-import { somebodyAt, tell } from "./hall.mjs";
-import { allSaved, question, telling, withBrowser } from "./page.mjs";
+import { NODE, somebodyAt, tell } from "./hall.mjs";
+import { allSaved, question, telling, withDevices } from "./page.mjs";
 import { Person } from "./person.mjs";
 
 const HOURS_MS = 3 * 3_600_000;
 
 test("habits of people at shared PCs neither answer nor end anything", async () => {
-  await withBrowser([], async ({ device }) => {
-    const person = await Person.at(await device(), somebodyAt("aurangabad-1"), MOUSE);
+  await withDevices(async ({ device }) => {
+    const person = await Person.at(await device(), somebodyAt(NODE), MOUSE);
     await telling(person.page, async () => {
       await typesTheCodeInMarathi(person);
       await person.until("item");

@@ -8,12 +8,19 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { setting } from "./page.mjs";
+import { eventually } from "./waiting.mjs";
 
 const run = promisify(execFile);
 const hall = JSON.parse(readFileSync(setting("PARIKSHA_HALL"), "utf8"));
 const POINT = "iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAYAAAAfFcSJAAAADUlEQVR42mNk+M9QDwADhgGAWjR9awAAAABJRU5ErkJggg==";
 const waiting = [...hall.people];
 const told = [];
+
+const isAlone = (node) => Object.values(hall.nodes).filter(({ district }) => district === hall.nodes[node].district).length === 1;
+
+/** Where scripts sit that need no second node. It is alone in its district, so a page has no other node to go to. */
+export const NODE = Object.keys(hall.nodes).find(isAlone);
+export const DISTRICT = hall.nodes[NODE]?.district;
 
 /** The port at which browsers reach a node. */
 export const portOf = (node) => hall.nodes[node].port;
@@ -23,6 +30,7 @@ export const addressOf = (node) => `http://localhost:${portOf(node)}/`;
 
 /** A candidate of the node's district of whom no script has heard yet. */
 export function somebodyAt(node) {
+  if (!hall.nodes[node]) throw new Error(`the hall lacks ${node ?? "a district with one node"}`);
   const index = waiting.findIndex(({ district }) => district === hall.nodes[node].district);
   if (index < 0) throw new Error(`no candidate is left at ${node}`);
   return { ...waiting.splice(index, 1)[0], url: addressOf(node) };
@@ -34,12 +42,7 @@ export const killNode = (node) => run(hall.program, ["--data", hall.data, "kill"
 /** Starts a node again; resolves once its page is served. */
 export async function startNode(node) {
   await run(hall.program, ["--data", hall.data, "start", node]);
-  for (let tries = 0; tries < 200; tries += 1) {
-    const answer = await fetch(addressOf(node)).catch(() => null);
-    if (answer?.ok) return;
-    await new Promise((resolve) => setTimeout(resolve, 100));
-  }
-  throw new Error(`${node} does not come up`);
+  await eventually(`${node} comes up`, async () => (await fetch(addressOf(node))).ok);
 }
 
 /** District IT brings the photo of a candidate to a node: a PNG of one point. */
@@ -55,12 +58,10 @@ export async function grant(node, candidate, needs) {
   const roster = join(hall.data, `needs-${candidate}.csv`);
   writeFileSync(roster, `number,needs\n${candidate},${needs.join(" and ")}\n`);
   await run(hall.program, ["--data", hall.data, "ctl", "roster", "import", roster]);
-  for (let tries = 0; tries < 600; tries += 1) {
+  await eventually(`${node} learns the needs of ${candidate}`, async () => {
     const known = await (await fetch(`http://${hall.nodes[node].operator}/needs`)).json();
-    if (known.some((one) => one.candidate === candidate && needs.every((need) => one.needs.includes(need)))) return;
-    await new Promise((resolve) => setTimeout(resolve, 100));
-  }
-  throw new Error(`${node} does not learn the needs of ${candidate}`);
+    return known.some((one) => one.candidate === candidate && needs.every((need) => one.needs.includes(need)));
+  });
 }
 
 /** What an invigilator at the node has it do with a candidate's exam; gives what the command says. */

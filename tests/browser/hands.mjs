@@ -42,10 +42,9 @@ function pointer(touch) {
       }
       return response;
     },
-    async write(page, locator, text) {
+    async write(_, locator, text) {
       await touch(locator);
-      await locator.fill("");
-      await page.keyboard.type(text);
+      await locator.fill(text);
     },
   };
 }

@@ -2,9 +2,10 @@
 // Part of rooms.mjs, whose hall it shares.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { FULL, inTurn } from "./full.mjs";
 import { KEYS, standing } from "./hands.mjs";
-import { somebodyAt, tell } from "./hall.mjs";
-import { allSaved, question, telling, withBrowser } from "./page.mjs";
+import { NODE, somebodyAt, tell } from "./hall.mjs";
+import { allSaved, question, telling, withDevices } from "./page.mjs";
 import { Person } from "./person.mjs";
 import { listenTo, outOfSight, settled } from "./senses.mjs";
 import { LANGUAGES, lastsLong, prefer } from "./tour.mjs";
@@ -13,8 +14,8 @@ import { LANGUAGES, lastsLong, prefer } from "./tour.mjs";
 const SIZES = [[1366, 625], [1024, 625], [683, 312], [414, 715], [320, 256]];
 
 test("the exam's screens keep in view what a candidate needs", async (t) => {
-  await withBrowser([], async ({ device }) => {
-    const person = await Person.at(await device(), somebodyAt("nashik-1"));
+  await withDevices(async ({ device }) => {
+    const person = await Person.at(await device(), somebodyAt(NODE));
     const step = (name, act) => t.test(name, () => telling(person.page, () => act(person)));
     await step("practice and check call back to the exam, and Back leads there", isCalledBack);
     await person.until("item");
@@ -161,11 +162,13 @@ async function losesTheConnection(person) {
   assert.match(await page.locator("#timer").innerText(), /^Time left \d+:\d\d/u);
 }
 
+/** Every size in one language after the other; in the long form, in each. */
 async function seesAll(person) {
   const { page } = person;
-  for (const language of LANGUAGES.toReversed()) {
-    await prefer(page, { language, theme: "light" });
-    for (const size of SIZES) {
+  const languages = inTurn(LANGUAGES.toReversed());
+  for (const size of SIZES) {
+    for (const language of languages()) {
+      await prefer(page, { language, theme: "light" });
       await resize(page, size);
       await person.goes("next");
       await settled(page);
@@ -184,11 +187,12 @@ async function seesAll(person) {
       await page.keyboard.press("Escape");
     }
   }
+  await prefer(page, { language: "en", theme: "light" });
 }
 
 async function tabsAround(person) {
   const { page } = person;
-  for (const size of SIZES) {
+  for (const size of FULL ? SIZES : [SIZES[0], SIZES.at(-1)]) {
     await resize(page, size);
     await page.locator("[data-do=who]").focus();
     const last = page.locator("main button >> visible=true").last();

@@ -9,11 +9,12 @@ import { test } from "node:test";
 import { KEYS } from "./hands.mjs";
 import { isHeardAsSeen } from "./heard.mjs";
 import { answerByKeyboard, press, tabToFirst } from "./keyboard.mjs";
-import { AXE, isUsableAtAnyWidth } from "./narrow.mjs";
-import { DELIVERY_MS, allSaved, inBrowser, isAtDistrict, question, setting, somebody } from "./page.mjs";
+import { isUsableAtAnyWidth } from "./narrow.mjs";
+import { allSaved, inBrowser, isAtDistrict, question, setting, somebody } from "./page.mjs";
 import { Person } from "./person.mjs";
 import { listenTo } from "./senses.mjs";
 import { standing } from "./standing.mjs";
+import { learns } from "./waiting.mjs";
 
 const LANGUAGE = setting("PARIKSHA_LANGUAGE");
 const { other, section, full } = {
@@ -27,7 +28,6 @@ const noteOf = (item) => (error) => void findings.push(`item ${item}: ${error.me
 
 test("every kind of question is answered with the keyboard alone, and heard as it is seen", async () => {
   await inBrowser(async (page) => {
-    await page.addInitScript({ path: AXE });
     await page.emulateMedia({ reducedMotion: "reduce" });
     const person = await Person.on(page, somebody(), KEYS);
     await person.until("lobby");
@@ -141,6 +141,6 @@ async function submits(page, given) {
   await page.locator("[data-reference]").waitFor();
   const answered = [...given.values()].filter(({ response }) => response !== null).length;
   assert.equal(await page.locator("[data-answered]").innerText(), String(answered));
-  await page.locator("[data-delivered=true]").waitFor({ timeout: DELIVERY_MS });
+  await learns(page.locator("[data-delivered=true]"));
   return { reference: await page.locator("[data-reference]").innerText(), digest: await page.locator("[data-digest]").innerText() };
 }

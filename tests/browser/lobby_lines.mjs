@@ -1,16 +1,15 @@
-// Every line of the lobby at its moment, and the time that the node gives against the time that was promised. Plans its own exams in Pune.
+// Every line of the lobby at its moment, and the time that the node gives against the time that was promised. Plans its own exams.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { setTimeout as pause } from "node:timers/promises";
-import { addressOf, board, fileWith } from "./hall.mjs";
-import { question, telling, withBrowser } from "./page.mjs";
+import { DISTRICT, NODE, addressOf, board, fileWith } from "./hall.mjs";
+import { question, telling, withDevices } from "./page.mjs";
 import { Person } from "./person.mjs";
+import { eventually, looksOften } from "./waiting.mjs";
 
 const MINUTE = 60_000;
 const CODE = "7K2M-9QXD-4HTB-6WRC";
-/** So long after it is planned an exam opens or closes before the candidate's eyes: time to load a page on a crowded machine. */
-const SOON = "+30s";
-const WATCHED = { timeout: 90_000 };
+/** So far ahead an exam is planned that is to open before the candidate's eyes. It is brought forward once they wait for it. */
+const AHEAD_MS = 30 * MINUTE;
 /** Each has a batch, and so an exam, of their own; with the extra minutes an hour. */
 const PEOPLE = { early: 0, punctual: 0, extra: 20, late: 0, lateExtra: 20, last: 0, forgotten: 0, tomorrow: 20 };
 
@@ -23,26 +22,31 @@ async function paperOf(title) {
   return (await board("paper", "import", file, "--title", title)).paper;
 }
 
-/** Loads the lobby anew until it shows something: by itself it looks only once a minute. */
-async function reloadsUntil({ page }, locator) {
-  for (let tries = 0; tries < 20; tries += 1) {
-    await page.reload();
-    if (await locator.waitFor({ timeout: 4_000 }).then(() => true, () => false)) return;
-  }
-  assert.fail(`${locator} is not shown`);
-}
-
 /** Plans an exam of an hour for somebody who waits in the lobby; gives it as their node tells it. */
 async function plan(person, paper, opens, closes) {
   const times = ["--opens", opens, "--closes", closes, "--duration", "60m"];
-  const sitting = await board("sitting", "create", "--paper", paper, "--title", "Science", ...times, "--districts", "pune", "--batch", person.name);
-  await reloadsUntil(person, line(person, /^(?!Wait: the exam server)/u));
+  const sitting = await board("sitting", "create", "--paper", paper, "--title", "Science", ...times, "--districts", DISTRICT, "--batch", person.name);
+  await line(person, /^(?!Wait: the exam server)/u).waitFor();
   return sitting;
+}
+
+/** Plans an exam that is open for so long, and has the person wait for its opening at the instructions. Then it opens. */
+async function awaitsOpening(person, paper, openMs, look = () => {}) {
+  const opens = Date.now() + AHEAD_MS;
+  const { id } = await plan(person, paper, ...[opens, opens + openMs].map((ms) => new Date(ms).toISOString()));
+  // An opening after midnight in India names its day.
+  await line(person, new RegExp(`^Wait: it opens (at|on .*) ${hour(opens)}\\.`, "u")).waitFor();
+  await look();
+  await person.until("instructions");
+  await person.begins();
+  // The centre refuses an opening that has passed on its way there.
+  const soon = () => new Date(Date.now() + 3_000).toISOString();
+  await eventually("the exam is brought forward", () => board("sitting", "change", String(id), "--move", soon(), "--reason", "All are here"));
 }
 
 /** What the node answers to the start that `act` brings about. The exam's clock shows just that. */
 async function started({ page }, act) {
-  const answer = page.waitForResponse((response) => response.url().includes("/start") && response.ok(), WATCHED);
+  const answer = page.waitForResponse((response) => response.url().includes("/start") && response.ok());
   await act();
   const start = await (await answer).json();
   await question(page).waitFor();
@@ -80,33 +84,30 @@ const begins = (closes, promise) => async (person, released) => {
 const DAYS = {
   async early(person) {
     const paper = await paperOf("Early");
-    // An opening after midnight in India is worded differently.
-    while (hour(Date.now()) === "23:59") await pause(1_000);
-    const { opens } = await plan(person, paper, SOON, "+3h");
-    await line(person, `Wait: it opens at ${hour(opens)}.`).waitFor();
-    await person.page.getByText("You will have 60 minutes.").waitFor();
-    await person.until("instructions");
-    await person.begins();
-    await line(person, "Wait: the paper has not been released. It starts by itself.").waitFor(WATCHED);
+    await awaitsOpening(person, paper, 180 * MINUTE, () => person.page.getByText("You will have 60 minutes.").waitFor());
+    await line(person, "Wait: the paper has not been released. It starts by itself.").waitFor();
     const { deadline, server_time: begun } = await started(person, () => board("paper", "release", paper));
     assert.equal(Math.round((deadline - begun) / MINUTE), 60);
   },
   async forgotten(person) {
-    await plan(person, await paperOf("Forgotten"), "now", "+45s");
-    await line(person, "Wait: the paper has not been released.").waitFor();
-    await person.until("instructions");
-    await person.begins();
-    await line(person, "It is over.").waitFor(WATCHED);
+    await awaitsOpening(person, await paperOf("Forgotten"), 5_000);
+    await line(person, "It is over.").waitFor();
     assert.deepEqual(await person.page.locator("main button:visible").allInnerTexts(), ["Back to your exams"]);
     assert.doesNotMatch(await person.page.locator("main").innerText(), /starts? by itself/u);
     await person.press("[data-do=back]");
     await person.page.locator(".card").getByText("It is over.").waitFor();
     assert.equal(await person.page.locator(".card button:visible").count(), 0);
   },
-  punctual: begins("+3h", /^Begin now\. You have 60 minutes/u),
+  async punctual(person) {
+    const paper = await paperOf("Punctual");
+    await plan(person, paper, "now", "+3h");
+    await line(person, "Wait: the paper has not been released.").waitFor();
+    await board("paper", "release", paper);
+    await getsWhatIsPromised(person, /^Begin now\. You have 60 minutes/u);
+  },
   extra: begins("+3h", /^Begin now\. You have 80 minutes/u),
-  late: begins("+13m", /^Begin now\. Only 1[12] minutes are left/u),
-  lateExtra: begins("+13m", /^Begin now\. Only 3[123] minutes are left/u),
+  late: begins("+13m", /^Begin now\. Only 1[0-2] minutes are left/u),
+  lateExtra: begins("+13m", /^Begin now\. Only 3[0-3] minutes are left/u),
   last: begins("+2m", /^Begin now\. Less than 2 minutes/u),
   async tomorrow(person, released) {
     const { page } = person;
@@ -115,20 +116,21 @@ const DAYS = {
     await page.getByText("You will have 80 minutes. This includes your extra time of 20 min.").waitFor();
     assert.doesNotMatch(await page.locator("body").innerText(), /Roll number/u);
     await board("roster", "import", fileWith("name.csv", `number,name\n${person.candidate},Corrected name\n`));
-    await reloadsUntil(person, page.getByRole("heading", { name: "Welcome, Corrected name" }));
+    await page.getByRole("heading", { name: "Welcome, Corrected name" }).waitFor();
     await page.locator("#bar").getByText("Corrected name").waitFor();
   },
 };
 
 test("the lobby says where things stand, and its minutes are those that are given", async () => {
-  const rows = Object.entries(PEOPLE).map(([name, extra]) => `${numberOf(name)},${name},pune,${name},${extra},${CODE.slice(0, -1)}${numberOf(name) % 10}`);
+  const rows = Object.entries(PEOPLE).map(([name, extra]) => `${numberOf(name)},${name},${DISTRICT},${name},${extra},${CODE.slice(0, -1)}${numberOf(name) % 10}`);
   await board("roster", "import", fileWith("roster.csv", ["number,name,district,batch,extra_minutes_per_hour,access_code", ...rows].join("\n")));
   const released = await paperOf("Released");
   await board("paper", "release", released);
-  await withBrowser([], async ({ device }) => {
+  await withDevices(async ({ device }) => {
     const sits = async (name) => {
       const context = await device({ timezoneId: name === "tomorrow" ? "America/Los_Angeles" : "Asia/Kolkata" });
-      const who = { candidate: numberOf(name), code: `${CODE.slice(0, -1)}${numberOf(name) % 10}`, url: addressOf("pune-1") };
+      await looksOften(context);
+      const who = { candidate: numberOf(name), code: `${CODE.slice(0, -1)}${numberOf(name) % 10}`, url: addressOf(NODE) };
       const person = Object.assign(await Person.at(context, who), { name });
       await telling(person.page, async () => {
         await person.until("confirm");

@@ -4,20 +4,18 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { test } from "node:test";
-import { isDeepStrictEqual } from "node:util";
 import { answerByKeyboard } from "./keyboard.mjs";
-import { PATIENCE_MS, WHOLE, inBrowser, question, setting, somebody } from "./page.mjs";
+import { WHOLE, inBrowser, question, setting, somebody } from "./page.mjs";
 import { Person } from "./person.mjs";
 import { standing } from "./standing.mjs";
+import { eventually } from "./waiting.mjs";
 
-const LOOK_MS = 50;
 /** Joined letters, with and without signs that join or part them and cannot be seen. */
 const WORDS = "माझे कॉलेज ज्ञानक्षेत्र दऱ्या न्\u200dय क्\u200cष";
 /** As a word processor gives it: its own ends of lines, spaces that do not break, tabs, signs. */
 const COPIED = "शिक्षणाचा\u00a0हक्क\r\n\r\nश्री.\u00a0र्\u200dहाटकर\tक्\u200cष — “ज्ञान”, ५०\u00a0%…\r\n";
 const NUMBERS = ["१.५", "२.५", "३.५"];
 
-const pause = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
 const field = (page) => question(page).locator("fieldset[data-item]");
 
 test("in every kind of question the node holds what the page shows, however it came there", async () => {
@@ -62,15 +60,11 @@ const shown = async (page) => standing(field(page), await field(page).getAttribu
 async function answers(person, node) {
   const { page } = person;
   const item = await person.item();
-  const isHeld = async () => {
-    const begun = performance.now();
-    for (;;) {
-      const [there, here] = [await node(item), await shown(page)];
-      if (here !== null && isDeepStrictEqual(there, here)) return here;
-      if (performance.now() - begun > PATIENCE_MS) assert.deepEqual(there, here, `item ${item}`);
-      await pause(LOOK_MS);
-    }
-  };
+  const isHeld = () => eventually(`the node holds item ${item} as it is shown`, async () => {
+    const [there, here] = [await node(item), await shown(page)];
+    assert.deepEqual(there, here);
+    return here;
+  });
   const texts = await field(page).locator("[data-text], [data-number]").all();
   if (texts.length === 0) return chooses(page, isHeld);
   await setsChoices(field(page));

@@ -1,23 +1,20 @@
 // At each step of an exam something happens: the network is cut, the tab dies, the node is killed, the page is loaded again.
 // Every time the candidate goes on, sees every answer that was given, and gets a receipt. Each case is a candidate of its
-// own; each sort of mishap has a node of its own, and several go on at the same time. Settings: see hall.mjs.
-import assert from "node:assert/strict";
+// own. Each mishap and each step occurs at least once; the long form has every mishap at every step. Settings: see hall.mjs.
 import { test } from "node:test";
-import { killNode, portOf, somebodyAt, startNode, tell } from "./hall.mjs";
+import { setTimeout as pause } from "node:timers/promises";
+import { FULL } from "./full.mjs";
+import { NODE, killNode, portOf, somebodyAt, startNode, tell } from "./hall.mjs";
 import { telling, withBrowser } from "./page.mjs";
 import { Person } from "./person.mjs";
 import { Relay, mapped } from "./relay.mjs";
 
 /** Answers before and after the mishap. */
 const BEFORE = 3;
-/** Candidates at a time: two cores are busy with so many browsers, nodes and coordinators. */
-const AT_ONCE = 3;
-/** A cut that nobody notices, and one that is told: the page stays quiet for 5 s. */
+/** A cut that is too short to be told. */
 const SHORT_CUT_MS = 1_500;
-const QUIET_MS = 4_000;
-const TOLD_MS = 5_500;
-
-const pause = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
+/** One of two in its district. */
+const PAIRED = "mumbai-1";
 
 /** Where a candidate is when it happens, and what they do at that very moment. */
 const STEPS = {
@@ -61,18 +58,11 @@ const cut = (relay) => async (person, act, step) => {
   await relay.cut();
   try {
     await act(person);
-    await (step === "mid-answer" ? isToldOf(person, relay) : pause(SHORT_CUT_MS));
+    await (step === "mid-answer" ? person.page.locator("#banner [data-connection=lost]").waitFor() : pause(SHORT_CUT_MS));
   } finally {
     await relay.heal();
   }
 };
-
-/** A cut is told once it lasts, not before. */
-async function isToldOf(person, relay) {
-  const isTold = () => document.getElementById("banner").innerText !== "";
-  await person.page.waitForFunction(isTold, undefined, { timeout: QUIET_MS + TOLD_MS });
-  assert.ok(relay.downForMs >= QUIET_MS, "the page is not quiet");
-}
 
 /** The tab: its process dies; the candidate opens the page again. */
 async function tab(person, act) {
@@ -134,26 +124,29 @@ async function answersMore(person) {
   await person.isKept();
 }
 
-const STEPS_OF_GONE = ["lobby", "mid-answer", "submit"];
-
-test("whatever happens at whatever step, the candidate goes on and nothing is lost", { concurrency: AT_ONCE }, async (t) => {
-  const line = await Relay.before(portOf("pune-1"));
-  await withBrowser(mapped([[portOf("pune-1"), line]]), async ({ device }) => {
-    const lanes = [
-      ["cut", "pune-1", cut(line)], ["tab", "nagpur-1", tab], ["reload", "aurangabad-1", reload], ["killed", "nashik-1", killed("nashik-1")],
-      ["gone", "mumbai-1", gone("mumbai-1"), STEPS_OF_GONE],
-    ];
-    const runs = lanes.map(async ([name, node, mishap, steps = Object.keys(STEPS)]) => {
-      for (const step of steps) {
-        await t.test(`${name} at ${step}`, async () => {
-          const context = await device();
-          await sits(context, node, step, mishap);
-          await context.close();
-        });
-        if (name === "gone") await startNode(node);
-      }
+test("whatever happens at whatever step, the candidate goes on and nothing is lost", { concurrency: true }, async (t) => {
+  const line = await Relay.before(portOf(NODE));
+  await withBrowser(mapped([[portOf(NODE), line]]), async ({ device }) => {
+    const tries = (name, node, mishap, step) => t.test(`${name} at ${step}`, async () => {
+      const context = await device();
+      await sits(context, node, step, mishap);
+      await context.close();
     });
-    await Promise.all(runs);
+    const alone = async () => {
+      const mishaps = [
+        ["cut", cut(line), ["sign-in", "mid-answer"]], ["tab", tab, ["start"]], ["reload", reload, ["review"]], ["killed", killed(NODE), ["submit"]],
+      ];
+      for (const [name, mishap, steps] of mishaps) {
+        for (const step of FULL ? Object.keys(STEPS) : steps) await tries(name, NODE, mishap, step);
+      }
+    };
+    const paired = async () => {
+      for (const step of FULL ? ["lobby", "mid-answer", "submit"] : ["lobby"]) {
+        await tries("gone", PAIRED, gone(PAIRED), step);
+        await startNode(PAIRED);
+      }
+    };
+    await Promise.all([alone(), paired()]);
   });
   await line.close();
 });

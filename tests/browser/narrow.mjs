@@ -1,13 +1,13 @@
 // A question at 320 px, which is a small phone or a monitor at 400 %: nothing is out of the keyboard's reach, and axe-core finds nothing.
+// In the long form axe-core looks at the wide question too.
 //
 // PARIKSHA_PICTURES   a folder for a picture of everything that axe-core looks at; none are made without it
 import assert from "node:assert/strict";
-import { createRequire } from "node:module";
 import { join } from "node:path";
+import { FULL } from "./full.mjs";
 import { press, tabToFirst } from "./keyboard.mjs";
-import { settled } from "./senses.mjs";
+import { bringAxe, settled } from "./senses.mjs";
 
-export const AXE = createRequire(import.meta.url).resolve("axe-core/axe.min.js");
 const SIZES = [{ width: 320, height: 640 }, { width: 1024, height: 768 }];
 const PRESSES_MAX = 50;
 const RULES = {
@@ -23,7 +23,7 @@ export async function isUsableAtAnyWidth(page, name) {
     await page.setViewportSize(size);
     await settled(page);
     assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth), "the page is wider than the screen");
-    await hasNoFindings(field, `${name}-${size.width}`);
+    if (FULL || size === SIZES[0]) await hasNoFindings(field, `${name}-${size.width}`);
     for (const frame of await field.locator(".scroll").all()) {
       if (await frame.evaluate((box) => box.scrollWidth <= box.clientWidth)) continue;
       await tabToFirst(page, frame);
@@ -40,6 +40,7 @@ export async function isUsableAtAnyWidth(page, name) {
 }
 
 async function hasNoFindings(part, name) {
+  await bringAxe(part.page());
   const found = await part.evaluate(async (element, rules) => {
     const { violations } = await globalThis.axe.run(element, rules);
     return violations.flatMap(({ id, nodes }) => nodes.map(({ html, failureSummary }) => `${id}: ${html} ${failureSummary}`));

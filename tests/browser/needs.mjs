@@ -1,11 +1,9 @@
 // Needs in the roster follow the candidate from computer to computer, and stay at none. Settings: see hall.mjs.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { grant, somebodyAt, tell } from "./hall.mjs";
-import { withBrowser } from "./page.mjs";
+import { NODE, grant, somebodyAt, tell } from "./hall.mjs";
+import { withDevices } from "./page.mjs";
 import { Person } from "./person.mjs";
-
-const NODE = "aurangabad-1";
 
 const isShown = ({ page }, size, theme) => page.locator(`html[data-size=${size}][data-theme=${theme}]`).waitFor();
 
@@ -25,7 +23,7 @@ async function signsOut(person) {
 }
 
 test("letters and contrast of the roster apply at every computer, and the candidate has the last word", async () => {
-  await withBrowser([], async ({ device }) => {
+  await withDevices(async ({ device }) => {
     const who = somebodyAt(NODE);
     const first = await Person.at(await device(), who);
     await first.until("lobby");

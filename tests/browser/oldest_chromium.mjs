@@ -2,13 +2,13 @@
 import { test } from "node:test";
 import { inChromium, oldestChromium, windowOf } from "./oldest/chromium.mjs";
 import { isTurnedAway, wholeDay } from "./oldest/day.mjs";
-import { withBrowser } from "./page.mjs";
+import { withDevices } from "./page.mjs";
 
 test("a whole exam is sat in the oldest Chromium", { skip: process.arch !== "x64" && "its package is for x86-64" }, async () => {
   await wholeDay(inChromium, await oldestChromium(), { name: "Chrome", language: "hi" });
 });
 
-test("a browser without AbortSignal.timeout, as Chrome 102 is, is told what to do", () => withBrowser([], async ({ device, browser }) => {
+test("a browser without AbortSignal.timeout, as Chrome 102 is, is told what to do", () => withDevices(async ({ device, browser }) => {
   const page = await (await device({ locale: "mr" })).newPage();
   await page.addInitScript(() => delete AbortSignal.timeout);
   await isTurnedAway(windowOf(page, browser));

@@ -3,9 +3,12 @@ import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { after } from "node:test";
 import { chromium } from "playwright-core";
+import { FULL } from "./full.mjs";
+import { PATIENCE_MS } from "./waiting.mjs";
 
-/** Chromium as people have it: for its own warnings, its clipboard, and what it keeps on a disk. */
+/** Chromium as people have it: for its own warnings, its settings, its clipboard and its camera. */
 export const WHOLE = process.env.PARIKSHA_CHROMIUM ?? "/usr/bin/chromium";
 /** The same engine without a window around it. Making that window takes three seconds of processor time for each device. */
 const SHELL = process.env.PARIKSHA_CHROMIUM ?? "/usr/bin/chromium-headless-shell";
@@ -14,10 +17,6 @@ export const ARGS = [
   "--disable-background-networking", "--disable-component-update", "--disable-sync",
 ];
 const DESKTOP = { width: 1024, height: 768 };
-/** How long anything may take to be seen. */
-export const PATIENCE_MS = 30_000;
-/** Delivery goes over the WAN and through the centre. */
-export const DELIVERY_MS = 60_000;
 
 /** A setting from the environment. */
 export function setting(name) {
@@ -44,12 +43,30 @@ export function listen(page, complaints) {
   });
 }
 
+/** The browser that a script's tests share, once one has asked for it. */
+let shared = null;
+after(async () => (await shared)?.close());
+
 /**
- * Runs `use({ device, browser })` in one browser; `device(options)` opens a context of its own, which keeps its
+ * Runs `use({ device, browser })` in the script's browser; `device(options)` opens a context of its own, which keeps its
  * storage while it is open. It must end without a complaint of any page.
  */
+export async function withDevices(use) {
+  shared ??= chromium.launch(launch(SHELL, []));
+  await withDevicesOf(await shared, use);
+}
+
+/** The same in a browser of its own. */
 export async function withBrowser(args, use, program = SHELL) {
   const browser = await chromium.launch(launch(program, args));
+  try {
+    await withDevicesOf(browser, use);
+  } finally {
+    await browser.close();
+  }
+}
+
+async function withDevicesOf(browser, use) {
   const complaints = [];
   const device = async (options = {}) => {
     const context = await prepared(await browser.newContext({ locale: "en-IN", viewport: DESKTOP, ...options }));
@@ -60,13 +77,13 @@ export async function withBrowser(args, use, program = SHELL) {
     await use({ device, browser });
     assert.deepEqual(complaints, []);
   } finally {
-    await browser.close();
+    await Promise.all(browser.contexts().map((context) => context.close()));
   }
 }
 
 /** A browser with what it keeps in `profile`, as a device that may be switched off; see `dies`. */
-export async function openProfile(profile, complaints, args = [], options = {}) {
-  const settings = { ...launch(WHOLE, args), locale: "en-IN", viewport: DESKTOP, ...options };
+export async function openProfile(profile, complaints, args = [], program = FULL ? WHOLE : SHELL) {
+  const settings = { ...launch(program, args), locale: "en-IN", viewport: DESKTOP };
   const context = await prepared(await chromium.launchPersistentContext(profile, settings));
   const page = context.pages()[0] ?? (await context.newPage());
   listen(page, complaints);
@@ -86,7 +103,7 @@ export async function dies(context) {
 export async function inBrowser(sit, program = SHELL) {
   const profile = mkdtempSync(join(tmpdir(), "pariksha-browser-"));
   const complaints = [];
-  const { context, page } = await openProfile(profile, complaints, [], { executablePath: program });
+  const { context, page } = await openProfile(profile, complaints, [], program);
   try {
     await telling(page, () => sit(page));
     assert.deepEqual(complaints, []);

@@ -2,10 +2,12 @@
 // anything at any moment and the same person goes on. Screens are told by hooks of the page, not by texts: a person may
 // read any language.
 import assert from "node:assert/strict";
+import { setTimeout as pause } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { MOUSE, standing } from "./hands.mjs";
-import { DELIVERY_MS, PATIENCE_MS, question } from "./page.mjs";
+import { question } from "./page.mjs";
 import { focusedTag } from "./senses.mjs";
+import { PATIENCE_MS, eventually, learns, skips } from "./waiting.mjs";
 import { witness } from "./witness.mjs";
 
 /** Screens with what tells them, the most telling first. */
@@ -16,11 +18,12 @@ const SCREENS = [
 const LOOK_MS = 50;
 /** A press that came to nothing (the page was drawn anew, the node was away) is done again by a person after a while. */
 const PRESS_AGAIN_MS = 3_000;
+/** What was to be pressed may be gone before it is. A person gives up after so long, and looks again. */
 const PRESS_MS = 5_000;
+/** The longest pause of a page that asks whether its exam was unlocked. */
+const UNLOCK_PAUSE_MS = 8_000;
 /** How the driver says that what it was to press is no longer there. */
 const GONE = /Timeout|Target|detached|not attached|closed|navigation/iu;
-
-const pause = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
 
 export class Person {
   /** What was given, by item; null where it was taken away again. */
@@ -89,17 +92,25 @@ export class Person {
       const screen = await this.screen();
       if (screens.includes(screen)) return screen;
       if (screen !== before) [before, begun] = [screen, performance.now()];
-      assert.ok(performance.now() - begun < DELIVERY_MS, `${screens} did not come; ${screen} is shown`);
+      assert.ok(performance.now() - begun < PATIENCE_MS, `${screens} did not come; ${screen} is shown`);
       const isAgain = this.#pressed.screen === screen && performance.now() - this.#pressed.at < PRESS_AGAIN_MS;
       if (screen !== null && !isAgain) {
-        // What was to be pressed may be gone before it is: then the next look tells more.
-        await this.act(screen, screens).catch(async (error) => {
-          if (!GONE.test(error.message) && (await this.screen()) === screen) throw error;
-        });
+        await this.#tries(screen, screens);
         // From the end of it: on a slow machine, typing alone takes longer than a person waits.
         this.#pressed = { screen, at: performance.now() };
       }
       await pause(LOOK_MS);
+    }
+  }
+
+  async #tries(screen, wanted) {
+    this.page.setDefaultTimeout(PRESS_MS);
+    try {
+      await this.act(screen, wanted);
+    } catch (error) {
+      if (!GONE.test(error.message) && (await this.screen()) === screen) throw error;
+    } finally {
+      this.page.setDefaultTimeout(PATIENCE_MS);
     }
   }
 
@@ -112,7 +123,7 @@ export class Person {
       const { missingCount } = pageModules?.["js/device/page_files.js"] ?? (await import(new URL("js/device/page_files.js", href)));
       return missingCount() === 0;
     };
-    while (!(await this.page.evaluate(isWhole))) await pause(LOOK_MS);
+    await eventually("every file of the page", () => this.page.evaluate(isWhole));
   }
 
   #locator(selector) {
@@ -122,7 +133,6 @@ export class Person {
   /** Presses what the selector finds, unless it rests. */
   async press(selector) {
     const locator = this.#locator(selector);
-    await locator.waitFor({ timeout: PRESS_MS });
     if (await locator.isDisabled()) return;
     await this.hands.press(this.page, locator);
   }
@@ -165,7 +175,13 @@ export class Person {
     await this.page.getByText("Raise your hand").first().waitFor();
     assert.notEqual(await focusedTag(this.page), "body", "the focus is lost after Continue here");
     await unlock();
+    await this.awaitsUnlock();
     await question(this.page).waitFor();
+  }
+
+  /** The time passes until the page asks again whether its exam was unlocked. */
+  awaitsUnlock() {
+    return skips(this.page, UNLOCK_PAUSE_MS);
   }
 
   async begins() {
@@ -258,7 +274,7 @@ export class Person {
     await this.until("receipt");
     const answered = [...this.given.values()].filter((response) => response !== null).length;
     assert.equal(await this.page.locator("[data-answered]").innerText(), String(answered));
-    await this.page.locator("[data-delivered=true]").waitFor({ timeout: DELIVERY_MS });
+    await learns(this.page.locator("[data-delivered=true]"));
     this.#end = {
       reference: await this.page.locator("[data-reference]").innerText(),
       digest: await this.page.locator("[data-digest]").innerText(),

@@ -8,8 +8,6 @@ export class Relay {
   #server;
   #ends = new Set();
   #mode = "pass";
-  /** When the line stopped passing, in milliseconds of performance.now(); null while it passes. */
-  downSince = null;
 
   constructor(to) {
     this.#to = to;
@@ -53,14 +51,8 @@ export class Relay {
     return socket;
   }
 
-  /** How long the line has been down, in milliseconds; 0 while it passes. */
-  get downForMs() {
-    return this.downSince === null ? 0 : performance.now() - this.downSince;
-  }
-
   async cut() {
     this.#mode = "cut";
-    this.downSince ??= performance.now();
     // A server that is closed refuses, as a machine does that is up and has nobody listening.
     const closed = new Promise((resolve) => this.#server.close(resolve));
     for (const end of this.#ends) end.resetAndDestroy();
@@ -69,7 +61,6 @@ export class Relay {
 
   swallow() {
     this.#mode = "swallow";
-    this.downSince ??= performance.now();
   }
 
   async heal() {
@@ -77,7 +68,6 @@ export class Relay {
     for (const end of this.#ends) end.resetAndDestroy();
     if (this.#mode === "cut") await this.#listen(this.port);
     this.#mode = "pass";
-    this.downSince = null;
   }
 
   async close() {

@@ -4,7 +4,7 @@
 import { copyFileSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { portOf } from "./hall.mjs";
+import { NODE, portOf } from "./hall.mjs";
 import { setting, withBrowser } from "./page.mjs";
 import { Relay, mapped } from "./relay.mjs";
 import { settled } from "./senses.mjs";
@@ -15,14 +15,13 @@ const THEMES = ["light", "dark"];
 const QUALITY = 45;
 
 test("every screen has its picture", async () => {
-  const node = "pune-1";
   const folder = setting("PARIKSHA_SCREENS");
-  const line = await Relay.before(portOf(node));
+  const line = await Relay.before(portOf(NODE));
   rmSync(folder, { recursive: true, force: true });
   mkdirSync(folder, { recursive: true });
   const names = [];
-  await withBrowser(mapped([[portOf(node), line]]), async ({ device }) => {
-    await tour(device, { node, line }, async (name, page, again) => {
+  await withBrowser(mapped([[portOf(NODE), line]]), async ({ device }) => {
+    await tour(device, { node: NODE, line }, async (name, page, again) => {
       names.push(name);
       for (const [language, theme] of LANGUAGES.flatMap((each) => THEMES.map((other) => [each, other]))) {
         if (again) await prefer(page, { language, theme }).then(again);

@@ -2,11 +2,12 @@
 // was opened under a name that the directory does not have. The browser's own warning is clicked away, as a person does.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { setTimeout as pause } from "node:timers/promises";
+import { FULL } from "./full.mjs";
 import { addressOf, killNode, servesHttps, somebodyAt, startNode, tell } from "./hall.mjs";
 import { MOUSE } from "./hands.mjs";
 import { WHOLE, telling, withBrowser } from "./page.mjs";
 import { Person } from "./person.mjs";
+import { eventually } from "./waiting.mjs";
 
 const NODES = ["mumbai-1", "mumbai-2"];
 
@@ -18,10 +19,7 @@ async function acceptsWarning(page) {
 /** Both nodes name both addresses. */
 async function areKnown(urls) {
   const knows = async (node) => (await (await fetch(`${addressOf(node)}api/v1/nodes`)).json()).nodes.every(({ url }) => urls.includes(url));
-  for (let tries = 0; !(await Promise.all(NODES.map(knows))).every(Boolean); tries += 1) {
-    assert.ok(tries < 300, "the nodes do not learn their addresses");
-    await pause(200);
-  }
+  await eventually("the nodes learn their addresses", async () => (await Promise.all(NODES.map(knows))).every(Boolean));
 }
 
 async function checks({ page }, judged) {
@@ -61,8 +59,9 @@ test("after a certificate warning, and under another name, the exam goes on at t
   const urls = await Promise.all(NODES.map(servesHttps));
   await areKnown(urls);
   await withBrowser([], async ({ device }) => {
-    // The last has the address of a node, with more behind it, in the place of its name.
-    const people = [urls[0], `${urls[0].replace("localhost", "127.0.0.1")}/exam`].map((url) => new Person({ ...somebodyAt(NODES[0]), url }, MOUSE));
+    // The address of a node, with more behind it, in the place of its name.
+    const unlisted = `${urls[0].replace("localhost", "127.0.0.1")}/exam`;
+    const people = (FULL ? [urls[0], unlisted] : [unlisted]).map((url) => new Person({ ...somebodyAt(NODES[0]), url }, MOUSE));
     for (const person of people) await assert.rejects(person.watchedAt(await device()), /ERR_CERT/u);
     const all = (act) => Promise.all(people.map((person) => telling(person.page, () => act(person))));
     await all(async (person) => {

@@ -1,4 +1,13 @@
 // What a candidate can see without scrolling, and what a screen reader is given to speak.
+import { readFileSync } from "node:fs";
+import { createRequire } from "node:module";
+
+const AXE = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8");
+
+/** Gives the document that is shown `globalThis.axe`, unless it has it. */
+export async function bringAxe(page) {
+  if (!(await page.evaluate(() => "axe" in globalThis))) await page.evaluate(AXE);
+}
 
 /** Waits until the page has measured its edges and is painted with that. */
 export const settled = (page) => page.evaluate(async () => {

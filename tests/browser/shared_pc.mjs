@@ -3,11 +3,14 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import { somebodyAt, tell, unlock } from "./hall.mjs";
-import { allSaved, question, telling, withBrowser } from "./page.mjs";
+import { NODE, somebodyAt, tell, unlock } from "./hall.mjs";
+import { allSaved, question, telling, withDevices } from "./page.mjs";
 import { Person } from "./person.mjs";
+import { eventually } from "./waiting.mjs";
 
 const PHONE = { width: 360, height: 740 };
+/** District time is measured, so it is not quite this machine's. */
+const CLOCKS_APART_MS = 10_000;
 
 /** Nothing reaches a node from this device, though its page is opened again. */
 const cut = (context) => context.route("**/api/**", (route) => route.abort());
@@ -25,14 +28,11 @@ async function keptHere() {
 }
 
 /** Waits until this device knows of so many attempts, with their answers and what waits. */
-async function keeps(page, isSo) {
-  for (let tries = 0; ; tries += 1) {
-    const kept = await page.evaluate(keptHere);
-    if (isSo(kept)) return;
-    assert.ok(tries < 300, `this device keeps ${JSON.stringify(kept)}`);
-    await new Promise((resolve) => setTimeout(resolve, 100));
-  }
-}
+const keeps = (page, isSo) => eventually(`the device keeps ${isSo}`, async () => {
+  const kept = await page.evaluate(keptHere);
+  assert.ok(isSo(kept), JSON.stringify(kept));
+  return true;
+});
 
 /** Answers some questions, of which the district gets the first only; then the page is closed, and nobody signs out. */
 async function leavesWithUnsent(person) {
@@ -49,18 +49,21 @@ async function leavesWithUnsent(person) {
 }
 
 test("who sits down at a PC that was left is asked, and the answers of who left go out without them", async () => {
-  await withBrowser([], async ({ device }) => {
+  await withDevices(async ({ device }) => {
     const context = await device();
-    const first = await Person.at(context, somebodyAt("pune-1"));
+    const begun = Date.now();
+    const first = await Person.at(context, somebodyAt(NODE));
     await telling(first.page, () => leavesWithUnsent(first));
-    const next = handsOver(first, somebodyAt("pune-1"));
+    const next = handsOver(first, somebodyAt(NODE));
     await next.sitDownAt(context);
     await telling(next.page, async () => {
       await isAskedFirst(next);
       await isToldWhoseAnswersAreHere(next);
       const sent = next.page.waitForRequest((request) => request.url().endsWith("/attempt/responses"));
       await heal(context);
-      for (const { given } of (await sent).postDataJSON().responses) assert.ok(Math.abs(Date.now() - given) < 120_000, `given at ${given}`);
+      for (const { given } of (await sent).postDataJSON().responses) {
+        assert.ok(given > begun - CLOCKS_APART_MS && given < Date.now() + CLOCKS_APART_MS, `given at ${given}`);
+      }
       await next.page.locator(".left .notice").waitFor({ state: "detached" });
       await keeps(next.page, ({ attempts, outbox }) => attempts === 1 && outbox === 0);
       await next.until("item");
@@ -121,9 +124,9 @@ async function signsOut(page) {
 }
 
 test("answers whose tokens no node takes any more wait for their candidate, who goes on", async () => {
-  await withBrowser([], async ({ device }) => {
+  await withDevices(async ({ device }) => {
     const context = await device();
-    const person = await Person.at(context, somebodyAt("nagpur-1"));
+    const person = await Person.at(context, somebodyAt(NODE));
     await telling(person.page, () => leavesWithUnsent(person));
     await heal(context);
     const expired = { type: "urn:pariksha:problem:token-expired", title: "expired", status: 401, detail: "sign in again" };
@@ -143,9 +146,9 @@ test("answers whose tokens no node takes any more wait for their candidate, who 
 });
 
 test("whose exam it is can always be seen; a reload does not ask, and who is not meant gets out", async () => {
-  await withBrowser([], async ({ device }) => {
+  await withDevices(async ({ device }) => {
     const context = await device({ viewport: PHONE });
-    const person = await Person.at(context, somebodyAt("nashik-1"));
+    const person = await Person.at(context, somebodyAt(NODE));
     const { page } = person;
     await telling(page, async () => {
       await person.until("confirm");
@@ -191,7 +194,8 @@ async function leavesNothingOfWhatMoved(person, elsewhere) {
     await other.page.locator("button[data-sitting]").click();
     await other.page.locator("[data-do=move]").click();
     await other.page.getByText("Raise your hand").first().waitFor();
-    await unlock("nashik-1", person.candidate);
+    await unlock(NODE, person.candidate);
+    await other.awaitsUnlock();
     await question(other.page).waitFor();
     other.given = new Map(person.given);
     await first.reload();

@@ -5,6 +5,7 @@ import { MOUSE } from "./hands.mjs";
 import { somebodyAt } from "./hall.mjs";
 import { telling } from "./page.mjs";
 import { Person } from "./person.mjs";
+import { skips } from "./waiting.mjs";
 
 export const LANGUAGES = ["en", "hi", "mr"];
 export const THEMES = ["light", "dark", "contrast"];
@@ -125,10 +126,7 @@ async function beside(person, at) {
 
 /** For a page without a connection, three minutes pass at once. */
 export async function lastsLong(page) {
-  await page.evaluate(() => {
-    const now = performance.now.bind(performance);
-    performance.now = () => now() + 180_000;
-  });
+  await skips(page, 180_000);
   await page.locator("#banner [data-connection=long]").waitFor();
 }
 

@@ -6,6 +6,7 @@ import { writeFileSync } from "node:fs";
 import { test } from "node:test";
 import { WHOLE, allSaved, inBrowser, isAtDistrict, question, setting, somebody } from "./page.mjs";
 import { Person } from "./person.mjs";
+import { eventually } from "./waiting.mjs";
 
 const CHARS_MAX = 4_500;
 /** Between two keys of somebody who types well. */
@@ -73,7 +74,7 @@ async function pastesTooMuch(person, { found: essay, place }) {
   await field(page).locator("textarea:focus").waitFor();
   assert.equal(await person.place(), place);
   // What was typed is there again after a reload.
-  while (!(await page.evaluate(hasKeptDraft))) await page.waitForTimeout(50);
+  await eventually("the draft is kept", () => page.evaluate(hasKeptDraft));
   await page.reload();
   await question(page).waitFor();
   assert.equal(await essay.inputValue(), pasted + text);

@@ -3,8 +3,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { FINGER, KEYS, MOUSE, standing } from "./hands.mjs";
-import { bringPhoto, somebodyAt, tell } from "./hall.mjs";
-import { allSaved, question, telling, withBrowser } from "./page.mjs";
+import { NODE, bringPhoto, somebodyAt, tell } from "./hall.mjs";
+import { allSaved, question, telling, withDevices } from "./page.mjs";
 import { Person } from "./person.mjs";
 
 const PHONE = { viewport: { width: 360, height: 740 }, deviceScaleFactor: 2, hasTouch: true, isMobile: true };
@@ -59,8 +59,8 @@ async function answersTheOpenOne(person, look) {
 }
 
 test("a whole exam is sat by the keyboard alone", async () => {
-  await withBrowser([], async ({ device }) => {
-    const person = await Person.at(await device(), somebodyAt("nagpur-1"), KEYS);
+  await withDevices(async ({ device }) => {
+    const person = await Person.at(await device(), somebodyAt(NODE), KEYS);
     // Nothing that a pointer does reaches the page, not even by a test's mistake.
     await person.page.evaluate(() => {
       for (const name of ["pointerdown", "mousedown", "touchstart"]) addEventListener(name, (event) => event.preventDefault(), true);
@@ -71,8 +71,8 @@ test("a whole exam is sat by the keyboard alone", async () => {
 });
 
 test("a whole exam is sat by a finger on a phone", async () => {
-  await withBrowser([], async ({ device }) => {
-    const person = await Person.at(await device(PHONE), somebodyAt("nashik-1"), FINGER);
+  await withDevices(async ({ device }) => {
+    const person = await Person.at(await device(PHONE), somebodyAt(NODE), FINGER);
     const fits = async ({ page }) => {
       const { width, screen } = await page.evaluate(() => ({ width: document.documentElement.scrollWidth, screen: innerWidth }));
       assert.ok(width <= screen, `the page is ${width} wide on a screen of ${screen}`);
@@ -83,9 +83,9 @@ test("a whole exam is sat by a finger on a phone", async () => {
 });
 
 test("a whole exam is sat with every text in Marathi", async () => {
-  await withBrowser([], async ({ device }) => {
-    const who = somebodyAt("aurangabad-1");
-    await bringPhoto("aurangabad-1", who.candidate);
+  await withDevices(async ({ device }) => {
+    const who = somebodyAt(NODE);
+    await bringPhoto(NODE, who.candidate);
     const person = await Person.at(await device({ locale: "mr-IN" }), who, MOUSE);
     const screens = [];
     const look = async ({ page }) => {

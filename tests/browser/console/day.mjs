@@ -4,7 +4,7 @@ import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
-import { withBrowser } from "../page.mjs";
+import { withDevices } from "../page.mjs";
 import { Desk, MARKUP, findings } from "./desk.mjs";
 import { PASSWORD, eachRoleTriesWhatItMayNot, invite } from "./people.mjs";
 import { Candidate, DISTRICTS, LINKS, atNode, ctl, eventually, file, inIndia, local, nodeOf, path } from "./system.mjs";
@@ -308,16 +308,17 @@ async function withoutALeader(device, second) {
   await viewer.look("no-leader");
 }
 
-test("the board runs an exam from the roster to the results", () => withBrowser([], async ({ device }) => {
+test("the board runs an exam from the roster to the results", () => withDevices(async ({ device }) => {
   const officers = [await Desk.open(device, LINKS[0]), await Desk.open(device, LINKS[1])];
   await theSample(officers[0]);
   const codes = await theRoster(officers[0]);
   const rows = workbook(codes).slice(0, 10);
-  await aPaperInWord(officers[0]);
   await thePaper(officers);
   const closes = await theSitting(officers[0]);
   await sit(rows.filter(({ district }) => !DARK.includes(district)));
   await twoDistrictsLosePower(officers);
+  // What needs no sitting fills the time until this one closes.
+  await aPaperInWord(officers[0]);
   const markers = [await invite(device, officers, "marker", 1), await invite(device, officers, "marker", 2), await invite(device, officers, "officer", 3)];
   const refusals = await eachRoleTriesWhatItMayNot(device, { marker: markers[0], officer: markers[2] });
   await theOtherChanges(officers);
@@ -327,7 +328,7 @@ test("the board runs an exam from the roster to the results", () => withBrowser(
   await theResults(officers);
   await oneCandidate(officers, codes);
   await withoutALeader(device, officers[1]);
-  console.log(`${refusals} requests were refused and audited; axe looked at ${findings.size} pages in light and dark`);
+  console.log(`${refusals} requests were refused and audited; axe looked at ${findings.size} pages`);
 }));
 
 test("every page passes axe, shows markup as text, and fits a phone", () => {

@@ -1,17 +1,17 @@
-// A person at the console. They have no mouse: each control is reached with Tab, and a radio button takes the focus directly.
+// A person at the console. They have no mouse: each control is reached with Tab, and a radio button takes the focus directly. Tab starts at
+// the control before; in the long form, wherever the focus is.
 //
-// PARIKSHA_CONSOLE_SCREENS   a folder for a picture of every page that is looked at
+// PARIKSHA_CONSOLE_SCREENS   a folder for a picture of every page that is looked at; the long form takes each in light and dark
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
-import { createRequire } from "node:module";
+import { FULL, inTurn } from "../full.mjs";
+import { bringAxe } from "../senses.mjs";
+import { PATIENCE_MS } from "../waiting.mjs";
 import { CONSOLE, path } from "./system.mjs";
 
-const AXE = createRequire(import.meta.url).resolve("axe-core/axe.min.js");
 const SCREEN = { width: 1366, height: 768 };
-const RULES = {
-  light: { runOnly: ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa", "best-practice"], rules: { "target-size": { enabled: true } } },
-  dark: { runOnly: ["color-contrast", "link-in-text-block"] },
-};
+const RULES = { runOnly: ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa", "best-practice"], rules: { "target-size": { enabled: true } } };
+const colorSchemes = inTurn(["dark", "light"]);
 
 /** Stands in names, titles, reasons and essays. It must be read, and never become an element. */
 export const MARKUP = "'><u id=x>{count}&amp;";
@@ -22,7 +22,7 @@ export const findings = new Map();
 export class Desk {
   static async open(device, address = CONSOLE) {
     const context = await device({ viewport: SCREEN, baseURL: new URL(address).origin });
-    context.setDefaultTimeout(Number(process.env.PARIKSHA_PATIENCE_MS ?? 90_000));
+    context.setDefaultTimeout(Number(process.env.PARIKSHA_PATIENCE_MS ?? PATIENCE_MS));
     const desk = Object.assign(new Desk(), { page: await context.newPage() });
     await desk.page.goto(address);
     if (address.includes("#")) await desk.page.waitForURL("**/today");
@@ -40,6 +40,7 @@ export class Desk {
   async reach(controls) {
     const control = controls.filter({ visible: true }).first();
     await control.waitFor().catch((error) => this.fail(error));
+    if (!FULL) await control.focus().then(() => this.page.keyboard.press("Shift+Tab"));
     const side = (element) => element.compareDocumentPosition(document.activeElement);
     for (let presses = 0, position; (position = await control.evaluate(side)) !== 0; presses += 1) {
       assert.ok(presses < 400, `Tab does not reach ${control}`);
@@ -90,16 +91,17 @@ export class Desk {
     await this.follow("Approve");
   }
 
-  /** axe in light and dark, people's markup, and the width of a phone. */
+  /** axe in light or dark (in the long form, in both), people's markup, and the width of a phone. */
   async look(name) {
     const { page } = this;
     const found = [];
     await page.locator("[data-load]").waitFor({ state: "detached" });
-    await page.evaluate(`${(await import(AXE)).default.source}; scrollTo(0, 0)`);
-    for (const colorScheme of ["dark", "light"]) {
+    await bringAxe(page);
+    await page.evaluate(() => scrollTo(0, 0));
+    for (const colorScheme of colorSchemes()) {
       await page.emulateMedia({ colorScheme });
       const run = async (rules) => (await globalThis.axe.run({ ...rules, resultTypes: ["violations"] })).violations;
-      for (const { id, nodes } of await page.evaluate(run, RULES[colorScheme])) found.push(`${colorScheme}: ${id}: ${nodes[0].html.slice(0, 200)}`);
+      for (const { id, nodes } of await page.evaluate(run, RULES)) found.push(`${colorScheme}: ${id}: ${nodes[0].html.slice(0, 200)}`);
       await this.picture(`${name}-${colorScheme}`);
     }
     if (await page.locator("u#x").count()) found.push("text became markup");

@@ -9,6 +9,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 import { digest, randomHex } from "../../../node/web/js/attempt/digest.js";
 import { setting } from "../page.mjs";
+import { PATIENCE_MS } from "../waiting.mjs";
 
 export const PROGRAM = setting("PARIKSHA_PROGRAM");
 export const DISTRICTS = ["Mumbai", "Pune", "Nagpur", "Nashik", "Aurangabad"];
@@ -30,14 +31,16 @@ export function file(name, lines) {
   return path(name);
 }
 
-/** Retries until it no longer throws. */
+/** Retries until it no longer throws, less and less often: most attempts start a process. */
 export async function eventually(attempt) {
-  for (const end = Date.now() + 120_000; ; await sleep(1_000)) {
+  const end = Date.now() + PATIENCE_MS;
+  for (let ms = 250; ; ms = Math.min(2 * ms, 1_000)) {
     try {
       return await attempt();
     } catch (error) {
       if (Date.now() > end) throw error;
     }
+    await sleep(ms);
   }
 }
 

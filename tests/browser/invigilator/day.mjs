@@ -1,13 +1,15 @@
-// A hall of 60 through a whole day on a tablet, with the line cut from before the sign-in until after the end. After each step, each of
-// the two nodes is killed in turn.
+// A hall of 60 through a whole day on a tablet, with the line cut from before the sign-in until after the end. After most steps, one of
+// the two nodes is killed; in the long form, one after the other.
 import assert from "node:assert/strict";
 import { readFileSync, rmSync } from "node:fs";
 import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Desk, MARKUP } from "../console/desk.mjs";
 import { Candidate, LINKS, atNode, both, ctl, eventually, local, path } from "../console/system.mjs";
-import { WHOLE, withBrowser } from "../page.mjs";
+import { FULL, inTurn } from "../full.mjs";
+import { WHOLE, withBrowser, withDevices } from "../page.mjs";
 import { Person } from "../person.mjs";
+import { learns } from "../waiting.mjs";
 import { CODE, NAMES, NODES, SHORT, SITTING, ask, beating, bothCopy, codeOf, filmCard, neighbour, prepare, seats } from "./district.mjs";
 import { Tablet, findings } from "./tablet.mjs";
 
@@ -18,9 +20,14 @@ const ANSWERS = [{ choice: 1 }, { choice: 2 }];
 const day = { kills: 0 };
 const entriesAt = async (node) => (await ask(node, day.token, `entries/${SITTING}`)).value;
 
-/** Neither node's death loses an entry or the sign-in. `meanwhile` is done with one node dead. */
-async function killEach(tablet, meanwhile = () => {}) {
-  for (const [index, name] of NAMES.entries()) {
+const nextToDie = inTurn([0, 1]);
+const killNext = (tablet) => kill(tablet, nextToDie(), () => {});
+const killEach = (tablet, meanwhile) => kill(tablet, [0, 1], meanwhile);
+
+/** No node's death loses an entry or the sign-in. `meanwhile` is done with one node dead. */
+async function kill(tablet, indices, meanwhile) {
+  for (const index of indices) {
+    const name = NAMES[index];
     await bothCopy();
     const before = await entriesAt(NODES[index]);
     const holdsAll = async (node) => {
@@ -121,10 +128,14 @@ async function takesAttendance(tablet) {
     await tablet.sees(`Is this ${[A1, A2][index].name}?`);
     await tablet.tap("Yes, present");
   });
-  for (const [index, { seat }] of Object.values(seats).filter((one) => ![A1, A2, B6, A6, F3].includes(one)).entries()) {
+  const others = Object.values(seats).filter((one) => ![A1, A2, B6, A6, F3].includes(one));
+  for (const [index, { seat }] of others.splice(0, FULL ? others.length : 3).entries()) {
     // The list has moved up by then.
     await tablet.sees(`${index + 3} of 60 are marked present.`);
     await tablet.tap(new RegExp(`^${seat} `, "u"), "Yes, present");
+  }
+  for (const { candidate } of others) {
+    assert.equal((await ask(NODES[0], day.token, "record", { sitting: SITTING, candidates: [candidate], act: "present" })).status, 200);
   }
   await tablet.sees("58 of 60 are marked present.");
   await tablet.tap("Mark the rest absent…");
@@ -144,7 +155,7 @@ async function helpsWithALostCard(tablet) {
   F3.code = await tablet.front.locator(".code").last().innerText();
   await tablet.look("code");
   await tablet.tap("Close");
-  await killEach(tablet);
+  await killNext(tablet);
   await assert.rejects(new Candidate(NODES[0], A1.candidate, F3.code).signIn(), /sign-in-refused/u);
   await F3.signIn();
   await bothCopy();
@@ -172,9 +183,10 @@ async function replacesABrokenComputer(tablet, device) {
   await day.D7.context.close();
   ROW_E.forEach((one) => beating.delete(one));
   await day.E9.context.setOffline(true);
-  day.cutAt = Date.now();
+  const cutAt = Date.now();
   await tablet.sees("Row E", "10 computers silent", "Go there.");
-  console.log(`eleven silent seats showed after ${Date.now() - day.cutAt} ms`);
+  day.silentAt = Date.now();
+  console.log(`eleven silent seats showed after ${day.silentAt - cutAt} ms`);
   await tablet.seat(D7);
   await tablet.tap("Hand in for them…");
   await tablet.sees("Their computer is silent");
@@ -198,7 +210,7 @@ async function replacesABrokenComputer(tablet, device) {
   await tablet.seat(C1);
   await tablet.tap("Another computer…", /^Yes, allow/u, "Close");
   await atNode(NAMES[0], "attempt", "unlock", C2.candidate);
-  await killEach(tablet);
+  await killNext(tablet);
   for (const one of [C1, C2]) {
     const [next, third] = [NODES[1], NODES[0]].map((node) => new Candidate(node, one.candidate, CODE));
     const move = (other) => other.signIn().then(() => other.call(`sittings/${SITTING}/start`, { move: true }));
@@ -209,7 +221,8 @@ async function replacesABrokenComputer(tablet, device) {
 }
 
 async function givesARowItsTime(tablet) {
-  await sleep(day.cutAt + 62_000 - Date.now());
+  // A node shows a silence from 25 s on, and records it from 60 s on.
+  await sleep(Math.max(0, day.silentAt + 36_000 - Date.now()));
   await day.E9.page.unrouteAll();
   await day.E9.context.setOffline(false);
   ROW_E.filter((one) => one.token).forEach((one) => beating.add(one));
@@ -224,11 +237,11 @@ async function givesARowItsTime(tablet) {
   await tablet.look("more-time");
   await tablet.tap(/^Give ([2-9]|\d\d) minutes/u);
   await tablet.sees("10 candidates have until");
+  await learns(day.E9.page.getByText(/time was extended/u));
   await tablet.tap("Close", "Incident…", "E", "Network");
   await tablet.look("incident");
   await tablet.tap("Write it down for 10", "Close");
-  await killEach(tablet);
-  await day.E9.page.getByText(/time was extended/u).first().waitFor({ timeout: 120_000 });
+  await killNext(tablet);
 }
 
 async function handsInForSomebody(tablet) {
@@ -257,7 +270,7 @@ async function handsInForSomebody(tablet) {
   await tablet.look("reopen");
   await tablet.tap("Open it again", "Close");
   await atNode(NAMES[1], "attempt", "extend", A1.candidate, "--minutes", 3, "--why", "had a fit");
-  await killEach(tablet);
+  await killNext(tablet);
   await tablet.sees("Opened again", "3 min more, in all");
   await tablet.tap("More time…", "Computer");
   await tablet.type("Minutes more than planned", "2");
@@ -314,7 +327,7 @@ async function endsTheDay(tablet) {
   await day.next.tap("End of the day");
   await day.next.sees("Attendance: 1 not marked yet");
   await tablet.sees("Safe here, but");
-  await killEach(tablet);
+  await killNext(tablet);
   await tablet.look("end-safe-here");
   const [download] = await Promise.all([tablet.page.waitForEvent("download"), tablet.tap("Take the file for the board")]);
   await tablet.tap("Close");
@@ -354,25 +367,31 @@ async function theCentreHasEachRecordOnce(tablet, device) {
   await tablet.tap(/Meera Kale/u, "Sign out");
   await bothCopy();
   for (const node of NODES) await eventually(async () => assert.equal((await ask(node, day.token, "view")).status, 401));
-  console.log(`${entries.length} entries, each once at the centre; ${day.kills} kills; ${findings.size} screens in three languages`);
+  console.log(`${entries.length} entries, each once at the centre; ${day.kills} kills; ${findings.size} screens`);
   assert.deepEqual([...findings].filter(([, found]) => found.length), []);
 }
 
 const STEPS = [confirmsTheClock, signsIn, preparesTheServers, takesAttendance, helpsWithALostCard, beginsTheExam, replacesABrokenComputer,
   givesARowItsTime, handsInForSomebody, keepsOthersOut, endsTheDay, theCentreHasEachRecordOnce];
 
+async function walks(tablet, device) {
+  for (const step of STEPS) {
+    console.time(step.name);
+    await step(tablet, device).catch(async (error) => {
+      console.log(`${step.name} failed; the tablet shows: ${(await tablet.page.innerText("body")).replace(/\s+/gu, " ")}`, [...findings.values()].flat());
+      throw error;
+    });
+    console.timeEnd(step.name);
+  }
+}
+
 test("an invigilator runs a hall through a day without a line", async () => {
   await prepare();
-  await withBrowser([], async ({ device }) => filmCard(await Desk.open(device, LINKS[0]), B6));
-  await withBrowser(["--use-fake-device-for-media-stream", `--use-file-for-fake-video-capture=${path("card.mjpeg")}`], async ({ device }) => {
-    const tablet = await Tablet.open(device, NODES[0]);
-    for (const step of STEPS) {
-      console.time(step.name);
-      await step(tablet, device).catch(async (error) => {
-        console.log(`${step.name} failed; the tablet shows: ${(await tablet.page.innerText("body")).replace(/\s+/gu, " ")}`, [...findings.values()].flat());
-        throw error;
-      });
-      console.timeEnd(step.name);
-    }
+  await withDevices(async ({ device }) => filmCard(await Desk.open(device, LINKS[0]), B6));
+  // Only the tablet needs the whole browser, for its camera.
+  const camera = ["--use-fake-device-for-media-stream", `--use-file-for-fake-video-capture=${path("card.mjpeg")}`];
+  await withBrowser(camera, async (whole) => {
+    const tablet = await Tablet.open(whole.device, NODES[0]);
+    await withDevices(({ device }) => walks(tablet, device));
   }, WHOLE);
 });

@@ -1,12 +1,15 @@
 // An invigilator with a tablet: everything is done by touch.
 //
-// PARIKSHA_HALL_SCREENS   a folder for a picture of every screen that is looked at, in each language
+// PARIKSHA_HALL_SCREENS   a folder for a picture of every screen that is looked at; the long form takes each in every language
 import { writeFileSync } from "node:fs";
-import axe from "axe-core";
+import { inTurn } from "../full.mjs";
+import { bringAxe } from "../senses.mjs";
+import { PATIENCE_MS } from "../waiting.mjs";
 
 const SCREEN = { width: 1180, height: 820 };
 const RULES = { runOnly: ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa", "best-practice"], rules: { "target-size": { enabled: true } } };
-const LOOKS = [["hi", "dark"], ["mr", "light"], ["en", "light"]];
+const PLAIN = ["en", "light"];
+const looks = inTurn([["hi", "dark"], ["mr", "light"], PLAIN]);
 
 /** What was wrong with the screens that were looked at, by their names. */
 export const findings = new Map();
@@ -14,7 +17,7 @@ export const findings = new Map();
 export class Tablet {
   static async open(device, node) {
     const page = await (await device({ viewport: SCREEN, hasTouch: true, permissions: ["camera"] })).newPage();
-    page.setDefaultTimeout(Number(process.env.PARIKSHA_PATIENCE_MS ?? 120_000));
+    page.setDefaultTimeout(Number(process.env.PARIKSHA_PATIENCE_MS ?? PATIENCE_MS));
     await page.goto(`${node}/hall`);
     await page.getByLabel("Your name").waitFor();
     return Object.assign(new Tablet(), { page });
@@ -60,18 +63,24 @@ export class Tablet {
     await this.sees("Write down an incident");
   }
 
-  /** Gives the screen to axe in each language; Hindi is the one in the dark. */
+  async shows([language, colorScheme]) {
+    await this.page.emulateMedia({ colorScheme });
+    // A dialog covers the menu.
+    await this.page.locator("select").evaluate((menu, value) => Object.assign(menu, { value }).dispatchEvent(new Event("change")), language);
+  }
+
+  /** Gives the screen to axe in the next language, or in the long form in each; Hindi is the one in the dark. */
   async look(name) {
     const [{ page }, found] = [this, []];
-    await page.evaluate(`globalThis.axe ?? (() => { ${axe.source} })(); scrollTo(0, 0)`);
-    for (const [language, colorScheme] of LOOKS) {
-      await page.emulateMedia({ colorScheme });
-      // A dialog covers the menu.
-      await page.locator("select").evaluate((menu, value) => Object.assign(menu, { value }).dispatchEvent(new Event("change")), language);
+    await bringAxe(page);
+    await page.evaluate(() => scrollTo(0, 0));
+    for (const [language, colorScheme] of looks()) {
+      await this.shows([language, colorScheme]);
       const run = async (rules) => (await globalThis.axe.run({ ...rules, resultTypes: ["violations"] })).violations;
       for (const { id, nodes } of await page.evaluate(run, RULES)) found.push(`${language}: ${id}: ${nodes[0].html.slice(0, 200)}`);
       await this.picture(`${name}-${language}`);
     }
+    await this.shows(PLAIN);
     if (await page.locator("u#x").count()) found.push("text became markup");
     found.push(...(await this.front.innerText()).match(/\b(?:state|advice|act|kind|need|paper|end|error)\.[a-z]\S+|undefined|NaN/gu) ?? []);
     await page.setViewportSize({ width: 320, height: 640 });

@@ -2,10 +2,11 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import { setTimeout as pause } from "node:timers/promises";
+import { FULL } from "../full.mjs";
 import { addressOf, board, fileWith, unlock } from "../hall.mjs";
-import { DELIVERY_MS, allSaved, question, telling, withBrowser } from "../page.mjs";
+import { allSaved, question, telling, withBrowser, withDevices } from "../page.mjs";
 import { Person } from "../person.mjs";
+import { eventually, learns } from "../waiting.mjs";
 import { isDrawn, isGoodInUrdu, isLeftOf, picture } from "./glyphs.mjs";
 import { ENGLISH_ONLY, MEDIUMS, OPTIONS, URDU_ONLY, digits, nineMediumsCsv, stemOf } from "./nine.mjs";
 import { LANGUAGES, sectionsIn, writePaperTwo } from "./paper_two.mjs";
@@ -31,11 +32,10 @@ async function untilReleased(node, { candidate }) {
   const ask = async (path, how) => (await fetch(`${addressOf(node)}api/v1/${path}`, how)).json();
   const body = JSON.stringify({ candidate, access_code: CODE });
   let token;
-  for (const begun = performance.now(); performance.now() - begun < DELIVERY_MS; await pause(token ? 200 : 3_000)) {
+  await eventually(`the paper reaches ${node}`, async () => {
     token ??= (await ask("sign-in", { method: "POST", headers: { "content-type": "application/json" }, body })).token;
-    if (token && (await ask("sittings", { headers: { authorization: `Bearer ${token}` } })).sittings[0]?.released) return;
-  }
-  assert.fail(`the paper does not reach ${node}`);
+    return token && (await ask("sittings", { headers: { authorization: `Bearer ${token}` } })).sittings[0]?.released;
+  }, 250);
 }
 
 /** Candidate, total and rank of each row of the merit list. */
@@ -54,7 +54,7 @@ const reads = ({ page }, language) => question(page).locator(`.stem[lang=${langu
 
 async function handsIn(person) {
   await person.until("receipt");
-  await person.page.locator("[data-delivered=true]").waitFor({ timeout: DELIVERY_MS });
+  await learns(person.page.locator("[data-delivered=true]"));
 }
 
 /** Answers the five questions, with the medium's own digits. */
@@ -126,10 +126,10 @@ async function endsInUrdu(person) {
   await isDrawn(page.locator("[data-reference]"), "ltr", [await page.locator("[data-reference]").textContent()]);
 }
 
-test("nine mediums follow each other at one computer", async () => {
-  const mediums = Object.keys(MEDIUMS).map((medium) => ({ medium }));
+test("mediums follow each other at one computer", async () => {
+  const mediums = (FULL ? Object.keys(MEDIUMS) : ["mr", "ur", "sd", "te"]).map((medium) => ({ medium }));
   const { sitting, people } = await open("nine", fileWith("nine.csv", nineMediumsCsv()), "all", mediums);
-  await withBrowser([], async ({ device }) => {
+  await withDevices(async ({ device }) => {
     const first = await sitsAt(device, people[0]);
     const { page } = first;
     await telling(page, async () => {
@@ -154,7 +154,7 @@ test("nine mediums follow each other at one computer", async () => {
 
 test("questions stay in the medium, or in the language that was chosen for all", async () => {
   const { people } = await open("stay", fileWith("nine.csv", nineMediumsCsv()), "all", [{ medium: "sd" }, { medium: "ta" }]);
-  await withBrowser([], async ({ device }) => {
+  await withDevices(async ({ device }) => {
     const looksIn = async (person, { opens, other, next }) => {
       await person.until("item");
       await reads(person, opens);
@@ -252,28 +252,29 @@ async function sitsPaperTwo(person, { medium, electives, wrongEvery }) {
   await handsIn(person);
 }
 
-test("three candidates sit Paper II from Word files, and get the key's scores on one merit list", async () => {
-  await withBrowser([], async ({ device }) => {
+test("candidates sit Paper II from Word files, and get the key's scores on one merit list", async () => {
+  await withDevices(async ({ device }) => {
     const folder = fileWith("paper-two");
     await writePaperTwo(folder, await (await device()).newPage());
-    const { sitting, people } = await open("two", folder, "questions", [
-      { medium: "ur", electives: ["lang1-urdu", "lang2-english", "science"], wrongEvery: 10 },
-      { medium: "mr", electives: ["lang1-marathi", "lang2-urdu", "social"], wrongEvery: 5 },
-      { medium: "en", electives: ["lang1-english", "lang2-marathi", "science"], wrongEvery: 3 },
-    ]);
+    const choices = [
+      { medium: "ur", electives: ["lang1-urdu", "lang2-english", "science"], wrongEvery: 10, total: 135 },
+      { medium: "mr", electives: ["lang1-marathi", "lang2-urdu", "social"], wrongEvery: 5, total: 120 },
+      { medium: "en", electives: ["lang1-english", "lang2-marathi", "science"], wrongEvery: 3, total: 100 },
+    ];
+    const { sitting, people } = await open("two", folder, "questions", FULL ? choices : choices.slice(0, 2));
     for (const who of people) {
       const person = await sitsAt(device, who);
       await telling(person.page, () => sitsPaperTwo(person, who));
       await person.context.close();
     }
-    assert.deepEqual(await meritList(sitting), [135, 120, 100].map((total, at) => [people[at].candidate, total, at + 1]));
+    assert.deepEqual(await meritList(sitting), people.map(({ candidate, total }, at) => [candidate, total, at + 1]));
   });
 });
 
 test("a paper of 1,000 questions is shown to its end, and scored", async () => {
   const rows = Array.from({ length: 1_000 }, (_, at) => `A,What is twice ${at + 1}?,${2 * at + 2},${2 * at + 3}`);
   const { sitting, people } = await open("long", fileWith("long.csv", ["key,stem,a,b", ...rows].join("\n")), "all", [{}]);
-  await withBrowser([], async ({ device }) => {
+  await withDevices(async ({ device }) => {
     const person = await sitsAt(device, people[0]);
     const { page } = person;
     await person.until("item");

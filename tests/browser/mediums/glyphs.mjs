@@ -1,10 +1,6 @@
 // Where the browser draws characters, and what axe-core says of a screen.
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
-import { createRequire } from "node:module";
-import { settled } from "../senses.mjs";
-
-const AXE = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8");
+import { bringAxe, settled } from "../senses.mjs";
 
 /** Every visible character of an element in the order of the text, with the middle of its box. Runs in the page. */
 function glyphsOf(element) {
@@ -54,7 +50,7 @@ export async function picture(page, name) {
 export async function isGoodInUrdu(page, name) {
   await page.locator("html[lang=ur][dir=rtl]").waitFor();
   await settled(page);
-  if (!(await page.evaluate(() => "axe" in globalThis))) await page.evaluate(AXE);
+  await bringAxe(page);
   const found = await page.evaluate(async () => {
     scrollTo(0, 0);
     const { violations } = await globalThis.axe.run({ resultTypes: ["violations"], rules: { "target-size": { enabled: true } } });

@@ -7,6 +7,7 @@ import { createBrotliDecompress } from "node:zlib";
 import { chromium } from "playwright-core";
 import { ARGS, listen } from "../page.mjs";
 import { mapped } from "../relay.mjs";
+import { PATIENCE_MS } from "../waiting.mjs";
 
 /** The path of the program, which its package has compressed. */
 export async function oldestChromium() {
@@ -34,6 +35,7 @@ export async function inChromium(program, { language, lines = [] }, use) {
   const browser = await chromium.launch({ executablePath: program, args: [...ARGS, ...mapped(lines)] });
   try {
     const page = await browser.newPage({ locale: language, viewport: { width: 1024, height: 768 } });
+    page.setDefaultTimeout(PATIENCE_MS);
     const complaints = [];
     listen(page, complaints);
     await use(windowOf(page, browser));

@@ -2,12 +2,11 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { SAMPLES } from "../../../node/web/js/device/typing_rules.js";
-import { addressOf, portOf, somebodyAt, tell } from "../hall.mjs";
+import { NODE, addressOf, portOf, somebodyAt, tell } from "../hall.mjs";
 import { Relay } from "../relay.mjs";
-import { Sitter, eventually } from "./sitter.mjs";
+import { eventually } from "../waiting.mjs";
+import { Sitter } from "./sitter.mjs";
 
-/** Alone in its district: the page has no other node to go to. */
-const NODE = "nashik-1";
 const AT_NODE = "article :is([data-safety=node], [data-safety=district], [data-safety=centre])";
 const read = (name) => readFileSync(new URL(`../../../node/web/${name}`, import.meta.url), "utf8");
 const LIST = read("browsers.txt").trim();

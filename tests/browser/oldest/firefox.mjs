@@ -6,8 +6,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import net from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { DELIVERY_MS } from "../page.mjs";
-import { eventually } from "./sitter.mjs";
+import { PATIENCE_MS, eventually } from "../waiting.mjs";
 
 const SWITCHED_OFF = [
   "app.update.enabled", "app.update.auto", "app.normandy.enabled", "toolkit.telemetry.enabled", "toolkit.telemetry.unified",
@@ -49,7 +48,7 @@ async function* messagesOf(socket) {
 async function marionette(port) {
   const socket = net.connect(port, "127.0.0.1");
   await once(socket, "connect");
-  socket.setTimeout(DELIVERY_MS, () => socket.destroy(new Error("Firefox does not answer")));
+  socket.setTimeout(PATIENCE_MS, () => socket.destroy(new Error("Firefox does not answer")));
   const messages = messagesOf(socket);
   await messages.next();
   let id = 0;

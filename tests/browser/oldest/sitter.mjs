@@ -4,21 +4,9 @@
 // PARIKSHA_PICTURES   a folder for pictures of what was seen; none are taken without it
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { setTimeout as pause } from "node:timers/promises";
-import { DELIVERY_MS } from "../page.mjs";
+import { eventually } from "../waiting.mjs";
 
-const LOOK_MS = 100;
 const FIELD = "article fieldset[data-item]";
-
-/** Looks until something true is found, and gives it. */
-export async function eventually(what, look) {
-  let cause;
-  for (const begun = performance.now(); performance.now() - begun < DELIVERY_MS; await pause(LOOK_MS)) {
-    const found = await look().catch((error) => void (cause = error));
-    if (found) return found;
-  }
-  throw new Error(`waited in vain: ${what}`, { cause });
-}
 
 export class Sitter {
   /** What was given, by item. */

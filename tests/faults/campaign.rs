@@ -3,7 +3,7 @@
 
 use std::{
     collections::BTreeMap,
-    sync::{Arc, atomic::Ordering},
+    sync::{Arc, atomic::{AtomicBool, Ordering}},
     time::Duration,
 };
 
@@ -11,12 +11,14 @@ use anyhow::Context;
 use protocol::ids::{CandidateId, SittingId};
 use rand::{SeedableRng, rngs::StdRng};
 use tests::{
-    cluster::{Cluster, eventually},
-    crowd::{self, Memories, Pace, Progress, SignIn},
+    cluster::{Builder, Cluster},
+    crowd::{self, Memories, Pace, SignIn},
     exam::Exam,
-    oracle,
+    is_full, oracle,
 };
 use tokio::task::JoinSet;
+
+use crate::candidate::{Candidate, Tally, grows};
 
 /// Candidates who hardly think.
 pub(crate) const BRISK: Pace = Pace {
@@ -32,14 +34,14 @@ pub(crate) struct Campaign {
     pub(crate) exam: Arc<Exam>,
     pub(crate) sitting: SittingId,
     pub(crate) sign_ins: Vec<SignIn>,
-    pub(crate) progress: Arc<Progress>,
+    pub(crate) tally: Arc<Tally>,
     pub(crate) seed: u64,
 }
 
-/// Candidates who are sitting.
+/// Candidates who sit until [`Campaign::finish`].
 pub(crate) struct Sitting {
     candidates: JoinSet<(CandidateId, anyhow::Result<local::teacher::Memory>)>,
-    answers: u64,
+    go_on: Arc<AtomicBool>,
 }
 
 /// The seed of this run, printed.
@@ -52,27 +54,28 @@ pub(crate) fn seed(name: &str) -> u64 {
     seed
 }
 
-/// How many runs are asked for.
-pub(crate) fn runs(ci: usize) -> usize {
+/// How often a campaign does its worst: `PARIKSHA_FAULT_RUNS`, or else the number for this kind of run.
+pub(crate) fn runs(ordinary: usize, full: usize) -> usize {
     let asked = std::env::var("PARIKSHA_FAULT_RUNS").ok();
-    asked.and_then(|text| text.parse().ok()).unwrap_or(ci)
+    let usual = if is_full() { full } else { ordinary };
+    asked.and_then(|text| text.parse().ok()).unwrap_or(usual)
+}
+
+/// One coordinator, and both kinds of district: Mumbai with two nodes, and Pune with one.
+pub(crate) fn two_districts() -> Builder<'static> {
+    Cluster::builder().districts(&["mumbai", "pune"])
 }
 
 impl Campaign {
-    /// Starts a cluster with an exam of `items` for `per_district` candidates everywhere.
-    pub(crate) async fn start(name: &'static str, per_district: usize, items: usize) -> anyhow::Result<Self> {
-        Self::start_with(name, per_district, items, &[]).await
-    }
-
-    /// The same with settings (environment variables).
-    pub(crate) async fn start_with(
+    /// Starts the cluster, and opens an exam of `items` for `per_district` candidates in each of its districts.
+    pub(crate) async fn start(
         name: &'static str,
+        cluster: Builder<'_>,
         per_district: usize,
         items: usize,
-        settings: &[(&str, &str)],
     ) -> anyhow::Result<Self> {
         let seed = seed(name);
-        let cluster = Cluster::whole().settings(settings).start().await?;
+        let cluster = cluster.start().await?;
         let exam = Arc::new(Exam::made(items));
         let sign_ins = crowd::enrol(&cluster, per_district).await?;
         let sitting = crowd::open_sitting(&cluster, &exam, "60m").await?;
@@ -83,7 +86,7 @@ impl Campaign {
             exam,
             sitting,
             sign_ins,
-            progress: Arc::new(Progress::default()),
+            tally: Arc::default(),
             seed,
         })
     }
@@ -93,54 +96,35 @@ impl Campaign {
         StdRng::seed_from_u64(self.seed)
     }
 
-    /// Lets all candidates sit for about this long.
-    pub(crate) fn sit_for(&self, about: Duration) -> Sitting {
-        let items = self.exam.items.len();
-        // A save carries two responses on average, and a candidate thinks half of the longest time.
-        let think_at_most = about * 4 / u32::try_from(items).unwrap_or(u32::MAX).max(1);
-        let pace = Pace {
-            arrive_within: Duration::from_secs(1),
-            think_at_most,
-            change_percent: 20,
-        };
+    /// Lets all candidates begin.
+    pub(crate) fn sit(&self) -> Sitting {
+        let go_on = Arc::new(AtomicBool::new(true));
         let mut candidates = JoinSet::new();
         for sign_in in self.sign_ins.clone() {
-            let (sitting, exam, pace) = (self.sitting, Arc::clone(&self.exam), pace.clone());
-            let (seed, progress) = (
-                self.seed ^ u64::from(sign_in.candidate.0),
-                Arc::clone(&self.progress),
-            );
+            let (sitting, exam, seed) = (self.sitting, Arc::clone(&self.exam), self.seed);
+            let (tally, go_on) = (Arc::clone(&self.tally), Arc::clone(&go_on));
             let addresses = crowd::addresses(&self.cluster, &sign_in);
             candidates.spawn(async move {
                 let sat = async {
                     let client = crowd::client(addresses, &sign_in)?;
-                    crowd::sit(client, sitting, exam, pace, seed, progress).await
+                    let candidate = Candidate::start(client, sitting, exam, seed, tally).await?;
+                    Ok(candidate.sit(go_on).await?.submit().await?.client.memory)
                 };
                 (sign_in.candidate, sat.await)
             });
         }
-        Sitting {
-            candidates,
-            answers: (self.sign_ins.len() * (items + items / 5)) as u64,
-        }
+        Sitting { candidates, go_on }
     }
 
-    /// Waits until so many percent of the sitting's answers are acknowledged.
-    pub(crate) async fn reached(&self, sitting: &Sitting, percent: u64) -> anyhow::Result<()> {
-        let what = format!("{percent} % of the answers");
-        eventually(&what, Duration::from_mins(2), || async {
-            let now = self.progress.acknowledged.load(Ordering::Relaxed);
-            if now * 100 >= sitting.answers * percent {
-                Ok(())
-            } else {
-                Err(format!("{now} of {}", sitting.answers))
-            }
-        })
-        .await
+    /// Waits until so many more answers are acknowledged for each candidate, on average.
+    pub(crate) async fn answers_more(&self, each: usize) -> anyhow::Result<()> {
+        let more = (self.sign_ins.len() * each) as u64;
+        grows("the crowd answers", &self.tally.acknowledged, more).await
     }
 
-    /// Waits until all have submitted.
+    /// Has all hand in, and waits until they have.
     pub(crate) async fn finish(&self, mut sitting: Sitting) -> anyhow::Result<Memories> {
+        sitting.go_on.store(false, Ordering::Relaxed);
         let mut memories = Memories::new();
         while let Some(ended) = sitting.candidates.join_next().await {
             let (candidate, sat) = ended?;

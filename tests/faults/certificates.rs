@@ -1,19 +1,18 @@
 //! A system that is never restarted: its CA is replaced while people sit, its certificates pass their ends, and a district without a line
 //! gets new ones by a file.
 
-use std::{fs, path::Path, sync::Arc, time::Duration};
+use std::{fs, path::Path, time::Duration};
 
 use anyhow::{Context, ensure};
 use local::{plan::NodePlan, relay::Line, teacher::Client};
 use tests::{
     cluster::{Cluster, eventually},
     crowd,
-    exam::Exam,
     oracle,
 };
 
 use crate::{
-    campaign::{BRISK, Campaign, seed},
+    campaign::{BRISK, Campaign},
     years::{self, are_renewed, set_clock},
 };
 
@@ -92,8 +91,8 @@ async fn replace_ca(campaign: &Campaign, clock: &Path) -> anyhow::Result<crowd::
     let old = trusted()?;
     let desk = cluster.file("desk.json", fs::read(cluster.path("coordinator-1/ops.json"))?)?;
     says(cluster, &["ca", "show"], r#""waits_for":null"#, 9).await?;
-    let sitting = campaign.sit_for(Duration::from_secs(10));
-    campaign.reached(&sitting, 10).await?;
+    let sitting = campaign.sit();
+    campaign.answers_more(4).await?;
     cluster.wan("nashik", Line::Cut).await?;
     let replaced = cluster.ctl(&["ca", "replace"]).await?;
     let new = replaced["certificate"].as_str().context("the new CA")?;
@@ -171,23 +170,10 @@ async fn reopen(
 
 #[tokio::test(flavor = "multi_thread")]
 async fn years_without_a_restart() -> anyhow::Result<()> {
-    let name = "years_without_a_restart";
-    let Some((cluster, clock)) = years::start(name).await? else {
+    let Some((machines, clock)) = years::with_one_clock()? else {
         return Ok(());
     };
-    let exam = Arc::new(Exam::made(30));
-    let sign_ins = crowd::enrol(&cluster, 4).await?;
-    let sitting = crowd::open_sitting(&cluster, &exam, "60m").await?;
-    crowd::wait_until_startable(&cluster, &sign_ins, sitting).await?;
-    let campaign = Campaign {
-        name,
-        cluster,
-        exam,
-        sitting,
-        sign_ins,
-        progress: Arc::default(),
-        seed: seed(name),
-    };
+    let campaign = Campaign::start("years_without_a_restart", machines, 4, 30).await?;
     let Campaign {
         cluster,
         exam,

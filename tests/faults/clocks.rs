@@ -1,40 +1,47 @@
 //! Clocks that jump, or are wrong after a power cut.
 
-use std::{path::Path, time::Duration};
+use std::path::Path;
 
 use anyhow::{Context, ensure};
 use local::{plan::NodePlan, relay::Line};
 use protocol::ids::CandidateId;
 use tests::{
-    cluster::{Cluster, eventually, until},
-    crowd,
+    cluster::{Cluster, PATIENCE, eventually, until},
+    crowd, is_full,
 };
 
 use crate::campaign::Campaign;
 
-const LIMIT: Duration = Duration::from_mins(1);
-
 /// Where Debian puts libfaketime.
-pub(crate) const FAKETIME: [&str; 2] = [
+const FAKETIME: [&str; 2] = [
     "/usr/lib/x86_64-linux-gnu/faketime/libfaketime.so.1",
     "/usr/lib/aarch64-linux-gnu/faketime/libfaketime.so.1",
 ];
 
+/// The library that fakes clocks; `None`, with a notice, where it is not installed.
+pub(crate) fn faketime() -> Option<&'static str> {
+    let library = FAKETIME.into_iter().find(|path| Path::new(path).exists());
+    if library.is_none() {
+        println!("NOTICE: skipped, because libfaketime is not here (apt-get install libfaketime)");
+    }
+    library
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn clock_jumps() -> anyhow::Result<()> {
-    let Some(library) = FAKETIME.into_iter().find(|path| Path::new(path).exists()) else {
-        println!("NOTICE: clock_jumps is skipped: libfaketime is not here (apt-get install libfaketime)");
+    let Some(library) = faketime() else {
         return Ok(());
     };
     let settings = [("PARIKSHA_LOCAL_FAKETIME", library)];
-    let campaign = Campaign::start_with("clock_jumps", 4, 30, &settings).await?;
-    let sitting = campaign.sit_for(Duration::from_secs(30));
-    campaign.reached(&sitting, 20).await?;
+    let machines = Cluster::builder().districts(&["mumbai", "pune", "nagpur"]).settings(&settings);
+    let campaign = Campaign::start("clock_jumps", machines, 4, 30).await?;
+    let sitting = campaign.sit();
+    campaign.answers_more(4).await?;
     let before = deadlines(&campaign).await?;
     set_clock(&campaign.cluster, "mumbai-1", "+3600")?;
     set_clock(&campaign.cluster, "pune-1", "-3600")?;
     // A machine whose clock went back while it was off, and which cannot ask the centre: it has what it kept.
-    eventually("nagpur-1 has kept its time", LIMIT, || async {
+    eventually("nagpur-1 has kept its time", PATIENCE, || async {
         let kept = campaign.cluster.path("nagpur-1/district-time").exists();
         kept.then_some(()).ok_or("no floor yet".to_owned())
     })
@@ -46,11 +53,15 @@ async fn clock_jumps() -> anyhow::Result<()> {
     for (name, sign) in [("mumbai-1", -1), ("pune-1", 1), ("nagpur-1", 1)] {
         clock_has_jumped(&campaign.cluster, name, sign).await?;
     }
-    campaign.reached(&sitting, 60).await?;
+    campaign.answers_more(4).await?;
     ensure!(deadlines(&campaign).await? == before, "a deadline has moved");
     campaign.cluster.wan("nagpur", Line::Whole).await?;
     set_clock(&campaign.cluster, "mumbai-1", "-3600")?;
     set_clock(&campaign.cluster, "pune-1", "+3600")?;
+    for (name, sign) in [("mumbai-1", 1), ("pune-1", -1)] {
+        clock_has_jumped(&campaign.cluster, name, sign).await?;
+    }
+    campaign.answers_more(4).await?;
     let memories = campaign.finish(sitting).await?;
     ensure!(deadlines(&campaign).await? == before, "a deadline has moved");
     campaign.judge(&memories, 5, "").await
@@ -60,22 +71,23 @@ async fn clock_jumps() -> anyhow::Result<()> {
 /// early, nothing counts as late. One node has the time from the other; where both were off, a person confirms it.
 #[tokio::test(flavor = "multi_thread")]
 async fn power_cut_and_wrong_clocks() -> anyhow::Result<()> {
-    let Some(library) = FAKETIME.into_iter().find(|path| Path::new(path).exists()) else {
-        println!("NOTICE: power_cut_and_wrong_clocks is skipped: libfaketime is not here");
+    let Some(library) = faketime() else {
         return Ok(());
     };
     let settings = [("PARIKSHA_LOCAL_FAKETIME", library)];
-    let mut campaign = Campaign::start_with("power_cut_and_wrong_clocks", 4, 90, &settings).await?;
-    let last = campaign.sign_ins.iter().position(|one| one.district == "mumbai");
-    let last = campaign.sign_ins.remove(last.context("somebody of Mumbai")?);
+    let machines = Cluster::builder().settings(&settings);
+    let mut campaign = Campaign::start("power_cut_and_wrong_clocks", machines, 4, 90).await?;
+    let last = campaign.sign_ins.remove(0);
     let cluster = &campaign.cluster;
-    let sitting = campaign.sit_for(Duration::from_secs(45));
-    campaign.reached(&sitting, 10).await?;
+    let sitting = campaign.sit();
+    campaign.answers_more(4).await?;
     let before = deadlines(&campaign).await?;
     let nodes = cluster.nodes_of("mumbai");
+    // Hours ahead comes once more at the end.
+    let clocks: &[&str] = if is_full() { &["+19800", "-86400", "+94608000"] } else { &["-86400", "+94608000"] };
     for line in [Line::Whole, Line::Cut] {
         cluster.wan("mumbai", line).await?;
-        for clock in ["+19800", "-86400", "+94608000"] {
+        for clock in clocks {
             off_and_on(cluster, &nodes[..1], clock).await?;
             know_the_time(cluster, &nodes, true).await?;
             off_and_on(cluster, &nodes, clock).await?;
@@ -85,16 +97,13 @@ async fn power_cut_and_wrong_clocks() -> anyhow::Result<()> {
                 confirm(&nodes[0]).await?;
             }
             know_the_time(cluster, &nodes, true).await?;
-            println!(
-                "{line:?}, {clock} s: after {:?} answers",
-                campaign.progress.acknowledged
-            );
+            campaign.answers_more(1).await?;
         }
     }
     ensure!(deadlines(&campaign).await? == before, "a deadline has moved");
     cluster.wan("mumbai", Line::Whole).await?;
     let memories = campaign.finish(sitting).await?;
-    campaign.judge(&memories, 12, "").await?;
+    campaign.judge(&memories, clocks.len() * 4, "").await?;
     begins_and_ends_as_planned(&campaign, &last).await
 }
 
@@ -117,7 +126,7 @@ async fn begins_and_ends_as_planned(campaign: &Campaign, who: &crowd::SignIn) ->
         .start_with_retry(campaign.sitting, crowd::RETRY_LIMIT)
         .await?;
     let shows = async |state: &str| {
-        crowd::until_shown(state, LIMIT, &url, who, |views| views[0].state == state).await
+        crowd::until_shown(state, PATIENCE, &url, who, |views| views[0].state == state).await
     };
     // Now the power is really gone: for 50 minutes, then for 20 more.
     for (clock, state) in [("+3000", "started"), ("+4200", "submitted")] {
@@ -134,7 +143,7 @@ async fn begins_and_ends_as_planned(campaign: &Campaign, who: &crowd::SignIn) ->
 /// Sets a machine's clock right, and waits until the node has read it.
 async fn set_right(cluster: &Cluster, node: &NodePlan) -> anyhow::Result<()> {
     set_clock(cluster, &node.name, "+0")?;
-    eventually("the clock is right", LIMIT, || async {
+    eventually("the clock is right", PATIENCE, || async {
         let status = cluster
             .node_status(node)
             .await
@@ -149,7 +158,7 @@ async fn set_right(cluster: &Cluster, node: &NodePlan) -> anyhow::Result<()> {
 
 /// The command sees the clock of the node's machine.
 async fn confirm(node: &NodePlan) -> anyhow::Result<String> {
-    let library = FAKETIME.into_iter().find(|path| Path::new(path).exists());
+    let library = faketime();
     let done = Cluster::at_node(node, ["clock", "confirm"])
         .arg("--yes")
         .envs(library.map(|path| ("LD_PRELOAD", path)))
@@ -186,7 +195,7 @@ async fn know_the_time(cluster: &Cluster, nodes: &[NodePlan], they_do: bool) -> 
 
 async fn knows_the_time(cluster: &Cluster, node: &NodePlan, does: bool) -> anyhow::Result<()> {
     let what = format!("{} knows the time: {does}", node.name);
-    eventually(&what, LIMIT, || async {
+    eventually(&what, PATIENCE, || async {
         let status = cluster
             .node_status(node)
             .await
@@ -209,7 +218,7 @@ async fn clock_has_jumped(cluster: &Cluster, name: &str, sign: i64) -> anyhow::R
     let nodes = cluster.plan.nodes();
     let node = nodes.iter().find(|node| node.name == name).context("a node")?;
     let what = format!("the clock of {name} is an hour off");
-    eventually(&what, LIMIT, || async {
+    eventually(&what, PATIENCE, || async {
         let status = cluster
             .node_status(node)
             .await
@@ -224,21 +233,16 @@ async fn clock_has_jumped(cluster: &Cluster, name: &str, sign: i64) -> anyhow::R
     .await
 }
 
-/// Jumps of coordinators' clocks in one run: the leader's and a follower's, ahead and back.
-const COORDINATOR_JUMPS: [&str; 2] = ["+3600", "-3600"];
-
 #[tokio::test(flavor = "multi_thread")]
 async fn coordinator_clock_jumps() -> anyhow::Result<()> {
-    let Some(library) = FAKETIME.into_iter().find(|path| Path::new(path).exists()) else {
-        println!(
-            "NOTICE: coordinator_clock_jumps is skipped: libfaketime is not here (apt-get install libfaketime)"
-        );
+    let Some(library) = faketime() else {
         return Ok(());
     };
     let settings = [("PARIKSHA_LOCAL_FAKETIME", library)];
-    let campaign = Campaign::start_with("coordinator_clock_jumps", 4, 30, &settings).await?;
-    let sitting = campaign.sit_for(Duration::from_secs(40));
-    campaign.reached(&sitting, 10).await?;
+    let machines = Cluster::whole().settings(&settings);
+    let campaign = Campaign::start("coordinator_clock_jumps", machines, 2, 30).await?;
+    let sitting = campaign.sit();
+    campaign.answers_more(4).await?;
     let before = deadlines(&campaign).await?;
     let leader = campaign.cluster.leader().await?;
     let follower = coordinators(&campaign.cluster)
@@ -246,13 +250,13 @@ async fn coordinator_clock_jumps() -> anyhow::Result<()> {
         .into_iter()
         .find(|name| *name != leader)
         .context("a follower")?;
-    let mut percent = 20;
-    for jump in COORDINATOR_JUMPS {
-        for name in [&leader, &follower] {
+    // The follower's clock jumps once more at the end.
+    let jumpers: &[&String] = if is_full() { &[&leader, &follower] } else { &[&leader] };
+    for jump in ["+3600", "-3600"] {
+        for name in jumpers {
             set_clock(&campaign.cluster, name, jump)?;
             jump_is_told(&campaign.cluster, name, jump).await?;
-            percent += 10;
-            campaign.reached(&sitting, percent).await?;
+            campaign.answers_more(4).await?;
             time_is_right_everywhere(&campaign.cluster).await?;
             ensure!(deadlines(&campaign).await? == before, "a deadline has moved");
             set_clock(&campaign.cluster, name, "+0")?;
@@ -266,10 +270,11 @@ async fn coordinator_clock_jumps() -> anyhow::Result<()> {
     jump_is_told(&campaign.cluster, &follower, "+3600").await?;
     campaign.cluster.kill("nashik-1").await?;
     campaign.cluster.start_again("nashik-1").await?;
+    campaign.answers_more(4).await?;
     let memories = campaign.finish(sitting).await?;
     time_is_right_everywhere(&campaign.cluster).await?;
     ensure!(deadlines(&campaign).await? == before, "a deadline has moved");
-    campaign.judge(&memories, 5, "").await
+    campaign.judge(&memories, jumpers.len() * 2 + 1, "").await
 }
 
 async fn coordinators(cluster: &Cluster) -> anyhow::Result<Vec<String>> {
@@ -304,7 +309,7 @@ async fn jump_is_told(cluster: &Cluster, name: &str, jump: &str) -> anyhow::Resu
     };
     eventually(
         &format!("{name}'s jump by {jump} s is in the status"),
-        LIMIT,
+        PATIENCE,
         || async {
             let alarms = clock_alarms(cluster).await?;
             let is_told = alarms
@@ -317,7 +322,7 @@ async fn jump_is_told(cluster: &Cluster, name: &str, jump: &str) -> anyhow::Resu
 }
 
 async fn no_clock_is_doubted(cluster: &Cluster) -> anyhow::Result<()> {
-    eventually("no clock is doubted", LIMIT, || async {
+    eventually("no clock is doubted", PATIENCE, || async {
         let alarms = clock_alarms(cluster).await?;
         alarms.is_empty().then_some(()).ok_or(format!("{alarms:?}"))
     })
@@ -328,7 +333,7 @@ async fn no_clock_is_doubted(cluster: &Cluster) -> anyhow::Result<()> {
 async fn time_is_right_everywhere(cluster: &Cluster) -> anyhow::Result<()> {
     for node in cluster.plan.nodes() {
         let what = format!("district time at {} is right", node.name);
-        eventually(&what, LIMIT, || async {
+        eventually(&what, PATIENCE, || async {
             let status = cluster
                 .node_status(&node)
                 .await

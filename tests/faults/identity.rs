@@ -17,7 +17,7 @@ use local::{plan::NodePlan, relay::Line, teacher::Client};
 use rand::{Rng, seq::IndexedRandom};
 use tests::{
     binary::pariksha,
-    cluster::eventually,
+    cluster::{Cluster, PATIENCE, eventually},
     crowd::{self, RETRY_LIMIT},
     folder::copy_folder,
 };
@@ -27,13 +27,10 @@ use self::{
     few::Few,
     verdict::{evidence, judge_by_content},
 };
-use crate::campaign::{Campaign, runs};
+use crate::campaign::{Campaign, runs, two_districts};
 
 /// Damages between two runs of a node.
 const DAMAGES_AT_ONCE: usize = 5;
-
-/// How long a node may take to be back with everything.
-const BACK_MAX: Duration = Duration::from_mins(1);
 
 /// Nobody stands at the clone to unlock exams that move to it.
 const FREE_MOVES: (&str, &str) = ("PARIKSHA_NODE_ATTEMPTS__MOVE_NEEDS_UNLOCK", "false");
@@ -42,9 +39,9 @@ const NO_PLACE_CHECK: (&str, &str) = ("PARIKSHA_NODE_ANSWER_LOG__PLACE_CHECKED",
 
 #[tokio::test(flavor = "multi_thread")]
 async fn damaged_files() -> anyhow::Result<()> {
-    let damages = runs(100);
-    let mut few = Few::start("damaged_files", 30, &[]).await?;
-    let names = ["pune-1", "mumbai-1", "nashik-1"];
+    let damages = runs(20, 100);
+    let mut few = Few::start("damaged_files", two_districts()).await?;
+    let names = ["pune-1", "mumbai-1"];
     let mut done = 0;
     while done < damages {
         let name = *names.choose(&mut few.random).context("names")?;
@@ -72,7 +69,7 @@ async fn damaged_files() -> anyhow::Result<()> {
 /// The disk is replaced, and the machine joins again with a new token, as a new node.
 #[tokio::test(flavor = "multi_thread")]
 async fn node_wiped() -> anyhow::Result<()> {
-    let mut few = Few::start("node_wiped", 30, &[]).await?;
+    let mut few = Few::start("node_wiped", two_districts()).await?;
     let names = ["pune-1", "mumbai-1"];
     for name in names {
         let node = few.node(name)?;
@@ -132,7 +129,7 @@ async fn join_again(campaign: &Campaign, node: &NodePlan) -> anyhow::Result<()> 
 /// Yesterday's copy of the data directory is restored: the copied files give it away.
 #[tokio::test(flavor = "multi_thread")]
 async fn node_rolled_back() -> anyhow::Result<()> {
-    let mut few = Few::start("node_rolled_back", 30, &[]).await?;
+    let mut few = Few::start("node_rolled_back", two_districts()).await?;
     let names = ["pune-1", "mumbai-1"];
     for name in names {
         let node = few.node(name)?;
@@ -153,7 +150,8 @@ async fn node_rolled_back() -> anyhow::Result<()> {
 /// incarnation until the centre says otherwise.
 #[tokio::test(flavor = "multi_thread")]
 async fn node_image_rolled_back() -> anyhow::Result<()> {
-    let mut few = Few::start("node_image_rolled_back", 30, &[NO_PLACE_CHECK]).await?;
+    let machines = Cluster::builder().districts(&["pune"]).settings(&[NO_PLACE_CHECK]);
+    let mut few = Few::start("node_image_rolled_back", machines).await?;
     let node = few.node("pune-1")?;
     let before = roll_back(&mut few, &node).await?;
     few.campaign.cluster.wan("pune", Line::Cut).await?;
@@ -166,7 +164,7 @@ async fn node_image_rolled_back() -> anyhow::Result<()> {
     few.campaign.cluster.wan("pune", Line::Whole).await?;
     eventually(
         "the node begins a new incarnation by itself",
-        BACK_MAX,
+        PATIENCE,
         || async {
             match few.log_of(&node).await {
                 Ok(log) if log != before => Ok(()),
@@ -203,7 +201,9 @@ async fn roll_back(few: &mut Few, node: &NodePlan) -> anyhow::Result<String> {
 /// A copy of the directory runs elsewhere under the same identity, as an image would.
 #[tokio::test(flavor = "multi_thread")]
 async fn node_cloned() -> anyhow::Result<()> {
-    let mut few = Few::start("node_cloned", 30, &[NO_PLACE_CHECK]).await?;
+    // A relay answers whoever spoke last, so the two need ways to several coordinators.
+    let machines = Cluster::whole().districts(&["pune"]).settings(&[NO_PLACE_CHECK]);
+    let mut few = Few::start("node_cloned", machines).await?;
     let node = few.node("pune-1")?;
     few.answer("pune", 4).await?;
     few.delivered(&node).await?;
@@ -233,7 +233,7 @@ async fn node_cloned() -> anyhow::Result<()> {
     few.answer("pune", 2).await?;
     settled(&few.campaign, &node.data).await?;
     settled(&few.campaign, &copy).await?;
-    eventually("the centre names the copy", BACK_MAX, || async {
+    eventually("the centre names the copy", PATIENCE, || async {
         let status = few.campaign.cluster.ctl(&["status"]).await;
         let alarms = status.map_err(|error| error.to_string())?["alarms"].to_string();
         alarms.contains("pune-1 runs twice").then_some(()).ok_or(alarms)
@@ -307,7 +307,7 @@ impl Drop for Clone {
 /// Waits until every quarantine in a node's log directory is salvaged.
 async fn settled(campaign: &Campaign, data: &Path) -> anyhow::Result<()> {
     let log = data.join("answers");
-    eventually("what is in quarantine is salvaged", BACK_MAX, || async {
+    eventually("what is in quarantine is salvaged", PATIENCE, || async {
         let open = fs::read_dir(&log)
             .map_err(|error| error.to_string())?
             .filter_map(|entry| {

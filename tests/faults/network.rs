@@ -1,6 +1,6 @@
 //! Partitions, loss and delay.
 
-use std::{collections::BTreeSet, time::Duration};
+use std::collections::BTreeSet;
 
 use anyhow::{Context, ensure};
 use local::{
@@ -14,21 +14,29 @@ use protocol::{
 };
 use serde_json::Value;
 use tests::{
-    cluster::{PATIENT_PEERS, eventually},
-    crowd::{self, SignIn},
-    oracle,
+    cluster::{Builder, Cluster, PATIENCE, PATIENT_PEERS, eventually},
+    crowd::{self, RETRY_LIMIT, SignIn},
+    is_full, oracle,
 };
 
-use crate::campaign::{Campaign, durabilities, runs};
+use crate::campaign::{Campaign, durabilities, runs, two_districts};
 
-/// How long a crowd sits while a line is spoiled.
-const SIT: Duration = Duration::from_secs(20);
+/// How many answers each candidate gives while a line is spoiled.
+fn answers() -> usize {
+    if is_full() { 80 } else { 16 }
+}
+
+/// A node whose line fails tries each coordinator in turn.
+fn machines() -> Builder<'static> {
+    two_districts().coordinators(3)
+}
 
 #[tokio::test(flavor = "multi_thread")]
 async fn one_way_loss() -> anyhow::Result<()> {
-    let rounds = runs(1);
-    let campaign = Campaign::start("one_way_loss", 6, 30).await?;
-    let sitting = campaign.sit_for(SIT * u32::try_from(rounds)?);
+    let rounds = runs(1, 3);
+    let campaign = Campaign::start("one_way_loss", machines(), 6, 30).await?;
+    let sitting = campaign.sit();
+    campaign.answers_more(1).await?;
     for _ in 0..rounds {
         for line in [Line::Deaf, Line::Mute] {
             campaign.cluster.wan("all", line).await?;
@@ -46,7 +54,7 @@ async fn one_way_loss() -> anyhow::Result<()> {
 async fn every_node_sees_its_wan(campaign: &Campaign, state: &str) -> anyhow::Result<()> {
     for node in campaign.cluster.plan.nodes() {
         let what = format!("{} sees its WAN {state}", node.name);
-        eventually(&what, Duration::from_mins(1), || async {
+        eventually(&what, PATIENCE, || async {
             let status = campaign.cluster.node_status(&node).await;
             let wan = status.map_err(|error| error.to_string())?["wan"].clone();
             if wan["state"] == state {
@@ -71,13 +79,14 @@ async fn delay_800_ms() -> anyhow::Result<()> {
 }
 
 async fn spoiled_for_the_whole_exam(name: &'static str, line: Line) -> anyhow::Result<()> {
-    let campaign = Campaign::start(name, 6, 30).await?;
+    let campaign = Campaign::start(name, machines(), 6, 30).await?;
     campaign.cluster.wan("all", line).await?;
     campaign.cluster.peers("mumbai", line).await?;
     // It must make its link anew on such a line.
     campaign.cluster.kill("pune-1").await?;
     campaign.cluster.start_again("pune-1").await?;
-    let sitting = campaign.sit_for(SIT);
+    let sitting = campaign.sit();
+    campaign.answers_more(answers()).await?;
     let memories = campaign.finish(sitting).await?;
     // Delivered while the line is as it is: it is slow, not gone.
     oracle::all_is_delivered(&campaign.cluster).await?;
@@ -91,9 +100,10 @@ async fn spoiled_for_the_whole_exam(name: &'static str, line: Line) -> anyhow::R
 
 #[tokio::test(flavor = "multi_thread")]
 async fn wan_cut_for_the_whole_exam() -> anyhow::Result<()> {
-    let campaign = Campaign::start("wan_cut_for_the_whole_exam", 8, 30).await?;
+    let campaign = Campaign::start("wan_cut_for_the_whole_exam", machines(), 8, 30).await?;
     campaign.cluster.wan("all", Line::Cut).await?;
-    let sitting = campaign.sit_for(SIT);
+    let sitting = campaign.sit();
+    campaign.answers_more(answers()).await?;
     let memories = campaign.finish(sitting).await?;
     campaign.cluster.wan("all", Line::Whole).await?;
     campaign.judge(&memories, 1, "").await
@@ -104,24 +114,20 @@ async fn wan_cut_for_the_whole_exam() -> anyhow::Result<()> {
 /// everybody says the same, and the item is listed for a person.
 #[tokio::test(flavor = "multi_thread")]
 async fn peer_partition() -> anyhow::Result<()> {
-    let campaign = Campaign::start_with("peer_partition", 8, 30, &PATIENT_PEERS).await?;
+    let machines = Cluster::builder().settings(&PATIENT_PEERS);
+    let campaign = Campaign::start("peer_partition", machines, 8, 30).await?;
     campaign.cluster.has_durability("mumbai", "district").await?;
     let sides = sides(&campaign)?;
-    let mumbai: Vec<&SignIn> = campaign
-        .sign_ins
-        .iter()
-        .filter(|one| one.district == "mumbai")
-        .collect();
     // The first sits at both sides of the split; the others are the crowd.
-    let split_one = mumbai.first().copied().context("mumbai has candidates")?.clone();
+    let split_one = campaign.sign_ins.first().context("mumbai has candidates")?.clone();
     let mut first = crowd::client(sides.to_vec(), &split_one)?;
-    first.sign_in().await?;
-    let started = first.start(campaign.sitting).await?;
+    first.sign_in_with_retry(RETRY_LIMIT).await?;
+    let started = first.start_with_retry(campaign.sitting, RETRY_LIMIT).await?;
     let is_choice = |item: &ItemNo| matches!(campaign.exam.items[item].kind, ResponseKind::Choice { options } if options >= 3);
     let order = started.order.iter().map(|place| place.item);
     let items: Vec<ItemNo> = order.filter(is_choice).collect();
     let before = choice(items[0], started.next_seq, 1);
-    let saved = first.save(std::slice::from_ref(&before)).await?;
+    let saved = first.save_with_retry(&[before], RETRY_LIMIT).await?;
     ensure!(saved.durability == "district", "{saved:?}");
 
     campaign.cluster.peers("mumbai", Line::Cut).await?;
@@ -135,11 +141,11 @@ async fn peer_partition() -> anyhow::Result<()> {
             .collect(),
         ..campaign
     };
-    let sitting = crowd.sit_for(SIT / 2);
+    let sitting = crowd.sit();
     let mut clients = Vec::new();
     for ((side, node), option) in sides.iter().zip(crowd.cluster.nodes_of("mumbai")).zip([2, 3]) {
         let mut client = crowd::client(vec![side.clone()], &split_one)?;
-        client.sign_in().await?;
+        client.sign_in_with_retry(RETRY_LIMIT).await?;
         crowd.cluster.unlock(&node, split_one.candidate).await?;
         let moved = client.take_over(crowd.sitting).await?;
         // The same place, another content; and an item that only this side answers.
@@ -148,13 +154,14 @@ async fn peer_partition() -> anyhow::Result<()> {
             choice(items[1], moved.next_seq, option),
             choice(only_here, moved.next_seq + u32::from(option), option),
         ];
-        let saved = client.save(&given).await?;
+        let saved = client.save_with_retry(&given, RETRY_LIMIT).await?;
         ensure!(
             saved.refused.is_empty() && saved.durability == "node",
             "{saved:?}"
         );
         clients.push((client, only_here));
     }
+    crowd.answers_more(answers() / 2).await?;
     let memories = crowd.finish(sitting).await?;
     crowd.cluster.peers("mumbai", Line::Whole).await?;
 
@@ -234,7 +241,7 @@ async fn same_everywhere(
 ) -> anyhow::Result<()> {
     eventually(
         "the merged attempt is the same everywhere",
-        Duration::from_mins(1),
+        PATIENCE,
         || async {
             let mut seen = Vec::new();
             for (client, _) in clients {

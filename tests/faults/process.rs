@@ -5,6 +5,7 @@ use std::time::Duration;
 use anyhow::{Context, ensure};
 use rand::{Rng, seq::IndexedRandom};
 use rustix::process::Signal;
+use tests::{cluster::Cluster, is_full};
 
 use crate::campaign::{Campaign, runs};
 
@@ -13,7 +14,7 @@ const KILLS_IN_ONE_CLUSTER: usize = 50;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn kill_nine() -> anyhow::Result<()> {
-    let mut left = runs(50);
+    let mut left = runs(12, 50);
     while left > 0 {
         let kills = left.min(KILLS_IN_ONE_CLUSTER);
         kill_in_one_cluster(kills).await?;
@@ -23,7 +24,7 @@ async fn kill_nine() -> anyhow::Result<()> {
 }
 
 async fn kill_in_one_cluster(kills: usize) -> anyhow::Result<()> {
-    let campaign = Campaign::start("kill_nine", 8, 40).await?;
+    let campaign = Campaign::start("kill_nine", Cluster::whole(), 6, 40).await?;
     let mut random = campaign.random();
     let names: Vec<String> = campaign
         .cluster
@@ -32,7 +33,8 @@ async fn kill_in_one_cluster(kills: usize) -> anyhow::Result<()> {
         .into_iter()
         .map(|n| n.name)
         .collect();
-    let sitting = campaign.sit_for(Duration::from_millis(900) * u32::try_from(kills)?);
+    let sitting = campaign.sit();
+    campaign.answers_more(1).await?;
     for _ in 0..kills {
         tokio::time::sleep(Duration::from_millis(random.random_range(50..700))).await;
         let name = names.choose(&mut random).context("there are nodes")?;
@@ -40,6 +42,7 @@ async fn kill_in_one_cluster(kills: usize) -> anyhow::Result<()> {
         tokio::time::sleep(Duration::from_millis(random.random_range(0..200))).await;
         campaign.cluster.start_again(name).await?;
     }
+    campaign.answers_more(4).await?;
     let memories = campaign.finish(sitting).await?;
     let lacking: Vec<_> = memories.values().flat_map(|memory| &memory.lacking).collect();
     let by_two = lacking.iter().find(|told| told.durability == "district");
@@ -53,15 +56,17 @@ async fn kill_in_one_cluster(kills: usize) -> anyhow::Result<()> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn stop_and_continue() -> anyhow::Result<()> {
-    let stop = Duration::from_secs(10);
-    let campaign = Campaign::start("stop_and_continue", 6, 30).await?;
-    let sitting = campaign.sit_for(Duration::from_secs(30));
-    campaign.reached(&sitting, 15).await?;
+    // Longer than a candidate waits for an answer, a node for the centre, and a coordinator for its leader.
+    let stop = Duration::from_secs(if is_full() { 10 } else { 6 });
+    let campaign = Campaign::start("stop_and_continue", Cluster::whole(), 4, 30).await?;
+    let sitting = campaign.sit();
+    campaign.answers_more(4).await?;
     let leader = campaign.cluster.leader().await?;
     for name in ["mumbai-1", leader.as_str()] {
         campaign.cluster.signal(name, Signal::STOP).await?;
         tokio::time::sleep(stop).await;
         campaign.cluster.signal(name, Signal::CONT).await?;
+        campaign.answers_more(4).await?;
     }
     let memories = campaign.finish(sitting).await?;
     campaign.judge(&memories, 2, "").await

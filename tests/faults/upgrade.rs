@@ -1,4 +1,4 @@
-//! A system that the released version set up is upgraded machine by machine while people sit, goes back, and forward again.
+//! A system that a released version set up is upgraded machine by machine while people sit, goes back, and forward again.
 
 mod old_clients;
 
@@ -6,15 +6,14 @@ use std::{
     collections::BTreeMap,
     path::Path,
     process::Stdio,
-    sync::{Arc, atomic::Ordering},
-    time::Duration,
+    sync::Arc,
 };
 
 use anyhow::{Context, ensure};
 use rustix::process::{Pid, Signal, kill_process};
 use tests::{
     binary::{Release, pariksha},
-    cluster::{Cluster, eventually},
+    cluster::{Cluster, PATIENCE, eventually},
     crowd::{self, Plan},
     exam::Exam,
     oracle,
@@ -31,8 +30,6 @@ const TURNS: [&[&str]; 5] = [
     &["mumbai-1", "pune-1", "nashik-1"],
     &["mumbai-2", "nagpur-1", "aurangabad-1"],
 ];
-
-const LIMIT: Duration = Duration::from_mins(2);
 
 /// Of one of Mumbai's candidates.
 const NEEDS: &str = "number,needs\n100001,scribe\n";
@@ -66,7 +63,7 @@ impl Machines<'_> {
                 .kill_on_drop(true);
             self.running.insert(name, command.spawn()?);
         }
-        eventually(&format!("all is well after {names:?}"), LIMIT, || async {
+        eventually(&format!("all is well after {names:?}"), PATIENCE, || async {
             all_is_well(self.cluster)
                 .await
                 .map_err(|error| format!("{error:#}"))
@@ -77,7 +74,7 @@ impl Machines<'_> {
     async fn stop(&mut self, name: &str) -> anyhow::Result<()> {
         let Some(mut child) = self.running.remove(name) else {
             self.cluster.signal(name, Signal::TERM).await?;
-            return eventually("it has stopped", LIMIT, || async {
+            return eventually("it has stopped", PATIENCE, || async {
                 let running = self.cluster.process_ids().await;
                 running
                     .is_ok_and(|all| !all.contains_key(name))
@@ -130,7 +127,7 @@ async fn begin(released: &Path) -> anyhow::Result<(Campaign, Vec<crowd::SignIn>)
             exam,
             sitting,
             sign_ins,
-            progress: Arc::default(),
+            tally: Arc::default(),
             seed: seed(name),
         },
         later,
@@ -142,7 +139,7 @@ async fn needs_wait_for_an_old_node(mut machines: Machines<'_>, released: &Path)
     let cluster = machines.cluster;
     let operator = cluster.nodes_of("mumbai")[1].operator;
     let says = async |path: &str, words: &str| {
-        eventually(words, LIMIT, || async {
+        eventually(words, PATIENCE, || async {
             let said = async {
                 local::teacher::Client::http(None)?
                     .get(format!("http://{operator}/{path}"))
@@ -167,23 +164,58 @@ async fn needs_wait_for_an_old_node(mut machines: Machines<'_>, released: &Path)
     says("needs", "scribe").await
 }
 
+/// A system after [`roll`].
+struct Rolled {
+    /// Its processes, all of today's program. They end before their folder is removed.
+    running: BTreeMap<&'static str, Child>,
+    campaign: Campaign,
+}
+
 #[tokio::test(flavor = "multi_thread")]
-async fn rolling_upgrade() -> anyhow::Result<()> {
+async fn rolling_upgrade_from_the_newest_release() -> anyhow::Result<()> {
+    let folder = tempfile::tempdir()?;
+    let Some(released) = Release::Newest.unpack(folder.path())? else {
+        return Ok(());
+    };
+    roll(&released, async |_| Ok(())).await.map(drop)
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow: tests/run full"]
+async fn rolling_upgrade_from_format_1_full() -> anyhow::Result<()> {
     let folder = tempfile::tempdir()?;
     let Some(released) = Release::Format1.unpack(folder.path())? else {
         return Ok(());
     };
-    let (mut campaign, later) = begin(&released).await?;
+    let needs_are_refused = async |cluster: &Cluster| {
+        ensure!(cluster.ctl(&["upgrade", "show"]).await?["finished"] == false);
+        let early = cluster
+            .ctl(&["roster", "import", &cluster.file("needs.csv", NEEDS)?])
+            .await;
+        ensure!(format!("{early:?}").contains("upgrade finish"), "{early:?}");
+        Ok(())
+    };
+    let Rolled { campaign, running } = roll(&released, needs_are_refused).await?;
+    let cluster = &campaign.cluster;
+    needs_wait_for_an_old_node(Machines { cluster, running }, &released).await
+}
+
+/// Forward, back and forward again during an exam. Then the upgrade is finished, and the oracle judges.
+async fn roll(
+    released: &Path,
+    before_finish: impl AsyncFnOnce(&Cluster) -> anyhow::Result<()>,
+) -> anyhow::Result<Rolled> {
+    let (mut campaign, later) = begin(released).await?;
     let mut machines = Machines {
         cluster: &campaign.cluster,
         running: BTreeMap::new(),
     };
     let (cluster, second) = (machines.cluster, Arc::new(Exam::made(9)));
-    let sitting = campaign.sit_for(Duration::from_mins(1));
+    let sitting = campaign.sit();
     let (mut in_the_middle, mut of_nashik) = (None, crowd::Memories::new());
-    for (round, program) in (0..).zip([pariksha(), &released, pariksha()]) {
+    for (round, program) in (0..).zip([pariksha(), released, pariksha()]) {
         for (turn, names) in (0..).zip(TURNS) {
-            campaign.reached(&sitting, 3 + (round * 5 + turn) * 4).await?;
+            campaign.answers_more(1).await?;
             machines.change(names, program).await?;
             // Two coordinators are new and one is old; afterwards all must read as old ones what is written now.
             if (round, turn) == (0, 1) {
@@ -200,7 +232,7 @@ async fn rolling_upgrade() -> anyhow::Result<()> {
         }
         println!(
             "round {round} is done after {} answers",
-            campaign.progress.acknowledged.load(Ordering::Relaxed)
+            campaign.tally.acknowledged()
         );
         // Exams that the new version has handed in are in the logs that the old one opens next.
         if round == 0 {
@@ -212,14 +244,10 @@ async fn rolling_upgrade() -> anyhow::Result<()> {
     let running = machines.running;
     campaign.cluster.program.clone_from(pariksha());
     let cluster = &campaign.cluster;
-    ensure!(cluster.ctl(&["upgrade", "show"]).await?["finished"] == false);
-    let early = cluster
-        .ctl(&["roster", "import", &cluster.file("needs.csv", NEEDS)?])
-        .await;
-    ensure!(format!("{early:?}").contains("upgrade finish"), "{early:?}");
+    before_finish(cluster).await?;
     cluster.ctl_with_retry(&["upgrade", "finish"]).await?;
     let counts = oracle::judge(cluster, &second, &of_nashik, in_the_middle.context("released")?).await?;
     println!("the paper that was released in the middle: {counts}");
     campaign.judge(&memories, 27, "").await?;
-    needs_wait_for_an_old_node(Machines { cluster, running }, &released).await
+    Ok(Rolled { running, campaign })
 }

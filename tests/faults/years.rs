@@ -4,16 +4,18 @@ use std::{fs, path::Path, sync::Arc, time::Duration};
 
 use anyhow::{Context, ensure};
 use tests::{
-    cluster::{Cluster, eventually},
+    cluster::{Builder, Cluster, eventually},
     crowd,
     exam::Exam,
-    oracle,
+    is_full, oracle,
 };
 
-use crate::{campaign::BRISK, clocks::FAKETIME};
+use crate::{campaign::BRISK, clocks::faketime};
 
 /// Certificates are good for 400 days, and renewed after 133. The last pause outlasts all of them.
-const OFF_UNTIL_DAY: [u32; 6] = [150, 300, 450, 600, 750, 1_250];
+fn off_until_days() -> &'static [u32] {
+    if is_full() { &[150, 300, 450, 600, 750, 1_250] } else { &[300, 1_250] }
+}
 
 /// What a clock does not say: how long the machine has run. One that was off knows nothing of that.
 const UPTIME_FILE: &str = "district-time.same-start";
@@ -54,9 +56,8 @@ pub(crate) async fn are_renewed(cluster: &Cluster, day: u32) -> anyhow::Result<(
 }
 
 /// A system whose machines share a clock, and the file that sets it; none without libfaketime.
-pub(crate) async fn start(name: &str) -> anyhow::Result<Option<(Cluster, tempfile::TempPath)>> {
-    let Some(library) = FAKETIME.into_iter().find(|path| Path::new(path).exists()) else {
-        println!("NOTICE: {name} is skipped: libfaketime is not here (apt-get install libfaketime)");
+pub(crate) fn with_one_clock() -> anyhow::Result<Option<(Builder<'static>, tempfile::TempPath)>> {
+    let Some(library) = faketime() else {
         return Ok(None);
     };
     let clock = tempfile::NamedTempFile::new()?.into_temp_path();
@@ -69,8 +70,7 @@ pub(crate) async fn start(name: &str) -> anyhow::Result<Option<(Cluster, tempfil
         // Days pass at a stroke here. Between 02:00 and 05:00 in India, nodes would restart in the middle of a test.
         ("PARIKSHA_NODE_RETENTION__NEW_LOG_AT_NIGHT", "false"),
     ];
-    let cluster = Cluster::whole().settings(&settings).start().await?;
-    Ok(Some((cluster, clock)))
+    Ok(Some((Cluster::whole().settings(&settings), clock)))
 }
 
 /// `pariksha-coordinator renew` on a coordinator that does not run.
@@ -80,12 +80,7 @@ fn renew_offline(data: &Path, clock: &Path) -> anyhow::Result<()> {
     let done = std::process::Command::new(tests::binary::pariksha())
         .args(["as-coordinator", "renew", "--data"])
         .arg(data)
-        .envs(
-            FAKETIME
-                .into_iter()
-                .filter(|path| Path::new(path).exists())
-                .map(|path| ("LD_PRELOAD", path)),
-        )
+        .envs(faketime().map(|path| ("LD_PRELOAD", path)))
         .env("FAKETIME_TIMESTAMP_FILE", clock)
         .env("FAKETIME_DONT_FAKE_MONOTONIC", "1")
         .output()?;
@@ -99,9 +94,10 @@ fn renew_offline(data: &Path, clock: &Path) -> anyhow::Result<()> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn two_years_of_service() -> anyhow::Result<()> {
-    let Some((mut cluster, clock)) = start("two_years_of_service").await? else {
+    let Some((machines, clock)) = with_one_clock()? else {
         return Ok(());
     };
+    let mut cluster = machines.start().await?;
     let exam = Arc::new(Exam::made(6));
     let sign_ins = crowd::enrol(&cluster, 1).await?;
     let first = crowd::open_sitting(&cluster, &exam, "60m").await?;
@@ -111,7 +107,7 @@ async fn two_years_of_service() -> anyhow::Result<()> {
         "day 0: {}",
         oracle::judge(&cluster, &exam, &memories, first).await?
     );
-    for day in OFF_UNTIL_DAY {
+    for &day in off_until_days() {
         let nodes = cluster.plan.nodes();
         let months_pass = |data: &Path| {
             set_clock(&clock, day)?;

@@ -5,7 +5,7 @@ use std::{fs, sync::Arc, time::Duration};
 
 use anyhow::{Context, ensure};
 use tests::{
-    cluster::{Cluster, eventually},
+    cluster::{Cluster, PATIENCE, eventually},
     crowd::{self, Pace},
     disk::Disk,
     exam::Exam,
@@ -13,8 +13,6 @@ use tests::{
 };
 
 const ROOM_BYTES: u64 = 4 << 30;
-
-const SOON: Duration = Duration::from_secs(30);
 
 const PACE: Pace = Pace {
     arrive_within: Duration::from_secs(1),
@@ -27,7 +25,7 @@ const SETTINGS: [(&str, &str); 1] = [("PARIKSHA_COORDINATOR_DISK__BALLAST_BYTES"
 
 /// A coordinator has something to write, and no room for it. While the leader waits, the others may have nothing to write.
 async fn one_waits(cluster: &Cluster) -> anyhow::Result<()> {
-    eventually("a coordinator waits for room", SOON, || async {
+    eventually("a coordinator waits for room", PATIENCE, || async {
         for place in cluster.plan.coordinators() {
             let words = fs::read_to_string(place.data.with_extension("log"));
             let words = words.map_err(|error| error.to_string())?;
@@ -55,7 +53,7 @@ async fn keep_writing(cluster: &Cluster, disk: &Disk) {
 
 /// A coordinator whose disk filled between its look and its write starts anew, and leaves the outcome of a command unknown meanwhile.
 async fn all_write_again(cluster: &Cluster) -> anyhow::Result<()> {
-    eventually("all coordinators write again", SOON, || async {
+    eventually("all coordinators write again", PATIENCE, || async {
         // Only an entry in Raft's log gets this refusal.
         let refused = cluster.ctl(&["district", "add", "pune"]).await;
         let refused = format!("{:#}", refused.err().ok_or("pune was added twice")?);
@@ -76,7 +74,7 @@ async fn all_write_again(cluster: &Cluster) -> anyhow::Result<()> {
 }
 
 async fn is_said(cluster: &Cluster, what: &str) -> anyhow::Result<()> {
-    eventually(&format!("it is said: {what}"), SOON, || async {
+    eventually(&format!("it is said: {what}"), PATIENCE, || async {
         let status = cluster
             .ctl(&["status"])
             .await
@@ -96,7 +94,7 @@ async fn full_disks_of_the_centre() -> anyhow::Result<()> {
     let mounted_on = tempfile::Builder::new().prefix("pariksha-disk-").tempdir()?;
     let disk = Disk::mount(mounted_on.path())
         .context("the disk cannot be mounted (root and /dev/fuse are needed)")?;
-    let cluster = Cluster::whole()
+    let cluster = Cluster::whole().districts(&["pune"])
         .settings(&SETTINGS)
         .prepare(|data| {
             for index in 1..=3 {
@@ -109,7 +107,7 @@ async fn full_disks_of_the_centre() -> anyhow::Result<()> {
         .start()
         .await?;
     let exam = Arc::new(Exam::made(12));
-    let sign_ins = crowd::enrol(&cluster, 2).await?;
+    let sign_ins = crowd::enrol(&cluster, 10).await?;
     let sitting = crowd::open_sitting(&cluster, &exam, "60m").await?;
     let waiting = cluster.file("waiting.csv", &Exam::made(3).csv)?;
     let waiting = cluster

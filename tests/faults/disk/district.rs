@@ -1,20 +1,14 @@
 //! The local cluster with one district's only node on the tests' disk, cut off from the centre so that the centre cannot
 //! mask a loss, and candidates who answer there.
 
-use std::{
-    sync::{
-        Arc,
-        atomic::{AtomicBool, Ordering},
-    },
-    time::Duration,
-};
+use std::sync::{Arc, atomic::{AtomicBool, Ordering}};
 
 use anyhow::Context;
-use local::relay::Line;
+use local::{relay::Line, teacher::Client};
 use protocol::ids::SittingId;
 use rand::{SeedableRng, rngs::StdRng};
 use tests::{
-    cluster::{Cluster, eventually},
+    cluster::{Cluster, PATIENCE, eventually},
     crowd::{self, Memories},
     disk::Disk,
     exam::Exam,
@@ -22,7 +16,7 @@ use tests::{
 };
 use tokio::task::JoinSet;
 
-use super::candidate::{Candidate, Tally};
+use crate::candidate::{Candidate, Tally, grows};
 
 /// The district with one node, and that node.
 pub(super) const DISTRICT: &str = "pune";
@@ -30,9 +24,6 @@ pub(super) const NODE: &str = "pune-1";
 
 const CANDIDATES: usize = 16;
 const ITEMS: usize = 60;
-
-/// How long the node may take to serve again.
-const UP_WITHIN: Duration = Duration::from_mins(1);
 
 /// Everything that a campaign works with. Fields are dropped in this order: processes end before their disk goes.
 pub(super) struct District {
@@ -48,7 +39,7 @@ pub(super) struct District {
 
 /// Waits until a machine has written its ballast: no fault is meant for that.
 pub(super) async fn has_ballast(cluster: &Cluster, name: &str) -> anyhow::Result<()> {
-    eventually("the ballast is in place", UP_WITHIN * 2, || async {
+    eventually("the ballast is in place", PATIENCE, || async {
         let words = std::fs::read_to_string(cluster.path(format!("{name}.log"))).unwrap_or_default();
         words
             .contains("the ballast is in place")
@@ -61,10 +52,15 @@ pub(super) async fn has_ballast(cluster: &Cluster, name: &str) -> anyhow::Result
 impl District {
     /// Mounts the disk, starts the cluster on it and the candidates, and cuts the WAN.
     pub(super) async fn start(seed: u64, settings: &[(&str, &str)]) -> anyhow::Result<Self> {
+        Self::start_with(seed, settings, Client::http(None)?).await
+    }
+
+    /// The same, with candidates who send by this client.
+    pub(super) async fn start_with(seed: u64, settings: &[(&str, &str)], http: reqwest::Client) -> anyhow::Result<Self> {
         let mounted_on = tempfile::Builder::new().prefix("pariksha-disk-").tempdir()?;
         let disk = Disk::mount(mounted_on.path())
             .context("the disk cannot be mounted (root and /dev/fuse are needed)")?;
-        let cluster = Cluster::whole()
+        let cluster = Cluster::builder().districts(&[DISTRICT])
             .settings(settings)
             .prepare(|data| Ok(std::os::unix::fs::symlink(mounted_on.path(), data.join(NODE))?))
             .start()
@@ -76,10 +72,11 @@ impl District {
         has_ballast(&cluster, NODE).await?;
         let tally = Arc::new(Tally::default());
         let mut candidates = Vec::new();
-        for sign_in in sign_ins.iter().filter(|one| one.district == DISTRICT) {
-            let node = crowd::addresses(&cluster, sign_in).remove(0);
+        for sign_in in &sign_ins {
+            let nodes = crowd::addresses(&cluster, sign_in);
+            let client = Client::new(http.clone(), nodes, sign_in.candidate, &sign_in.code);
             let (exam, tally) = (Arc::clone(&exam), Arc::clone(&tally));
-            candidates.push(Candidate::start(node, sign_in, sitting, exam, seed, tally).await?);
+            candidates.push(Candidate::start(client, sitting, exam, seed, tally).await?);
         }
         cluster.wan(DISTRICT, Line::Cut).await?;
         Ok(Self {
@@ -103,7 +100,7 @@ impl District {
         let mut answering: JoinSet<_> = self
             .candidates
             .drain(..)
-            .map(|candidate| candidate.answer(Arc::clone(&go_on)))
+            .map(|candidate| candidate.hammer(Arc::clone(&go_on)))
             .collect();
         let done = meanwhile(self).await;
         go_on.store(false, Ordering::Relaxed);
@@ -122,7 +119,7 @@ impl District {
     /// Waits until candidates are served.
     pub(super) async fn is_up(&self) -> anyhow::Result<()> {
         let one = self.candidates.first().context("there are candidates")?;
-        eventually("the node serves again", UP_WITHIN, || async {
+        eventually("the node serves again", PATIENCE, || async {
             one.missing()
                 .await
                 .map(drop)
@@ -132,8 +129,8 @@ impl District {
     }
 
     /// Waits until the node's process has ended by itself.
-    pub(super) async fn ends_by_itself(&self, within: Duration) -> anyhow::Result<()> {
-        eventually("the node's process ends", within, || async {
+    pub(super) async fn ends_by_itself(&self) -> anyhow::Result<()> {
+        eventually("the node's process ends", PATIENCE, || async {
             let running = self
                 .cluster
                 .process_ids()
@@ -152,7 +149,7 @@ impl District {
     pub(super) async fn is_up_or_ends(&self) -> anyhow::Result<()> {
         tokio::select! {
             up = self.is_up() => up,
-            ended = self.ends_by_itself(UP_WITHIN) => ended,
+            ended = self.ends_by_itself() => ended,
         }
     }
 
@@ -190,43 +187,24 @@ impl District {
     }
 
     /// Waits until so many more answers are acknowledged.
-    pub(super) async fn acknowledges(&self, more: u64, within: Duration) -> anyhow::Result<()> {
-        let goal = self.tally.acknowledged() + more;
-        eventually("answers are acknowledged", within, || async {
-            let now = self.tally.acknowledged();
-            if now >= goal {
-                Ok(())
-            } else {
-                Err(format!("{now} of {goal}"))
-            }
-        })
-        .await
+    pub(super) async fn acknowledges(&self, more: u64) -> anyhow::Result<()> {
+grows("answers are acknowledged", &self.tally.acknowledged, more).await
     }
 
     /// Waits until so many more saves were refused with 507.
-    pub(super) async fn refuses_as_full(&self, more: u64, within: Duration) -> anyhow::Result<()> {
-        let refused = || self.tally.full.load(Ordering::Relaxed);
-        let goal = refused() + more;
-        eventually("new answers are refused with 507", within, || async {
-            let now = refused();
-            if now >= goal {
-                Ok(())
-            } else {
-                Err(format!("{now} of {goal}"))
-            }
-        })
-        .await
+    pub(super) async fn refuses_as_full(&self, more: u64) -> anyhow::Result<()> {
+grows("new answers are refused with 507", &self.tally.full, more).await
     }
 
     /// Waits until the centre has something of the node's log, or the node's process has ended.
-    pub(super) async fn delivers_or_ends(&self, within: Duration) -> anyhow::Result<()> {
+    pub(super) async fn delivers_or_ends(&self) -> anyhow::Result<()> {
         let node = self.cluster.nodes_of(DISTRICT).remove(0);
-        eventually("the node delivers or ends", within, || async {
+        eventually("the node delivers or ends", PATIENCE, || async {
             match self.cluster.node_status(&node).await {
                 Ok(status) if status["log"]["delivered"].as_u64() > Some(0) => Ok(()),
                 Ok(status) => Err(status["log"].to_string()),
                 Err(_) => self
-                    .ends_by_itself(within)
+                    .ends_by_itself()
                     .await
                     .map_err(|error| error.to_string()),
             }

@@ -4,9 +4,10 @@
 use std::{sync::atomic::Ordering, time::Duration};
 
 use local::relay::Line;
-use tests::disk::Keep;
+use tests::{cluster::PATIENCE, disk::Keep};
 
 use super::district::{DISTRICT, District, NODE};
+use crate::campaign::{runs, seed};
 
 /// Less than the reserve below which a node refuses new answers.
 const NEARLY_FULL_BYTES: u64 = 32 << 20;
@@ -14,8 +15,6 @@ const ROOM_BYTES: u64 = 4 << 30;
 
 /// Refusals that show that the full disk was met by many saves.
 const REFUSALS: u64 = 50;
-
-const SOON: Duration = Duration::from_secs(15);
 
 /// One sync of a slow disk.
 const SLOW_SYNC: Duration = Duration::from_secs(1);
@@ -32,27 +31,27 @@ async fn outlives_a_power_cut(district: &mut District) -> anyhow::Result<()> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn full_disk() -> anyhow::Result<()> {
-    let mut district = District::start(super::seed("full_disk"), &[]).await?;
+    let mut district = District::start(seed("full_disk"), &[]).await?;
     district
         .under_load(async |district| {
-            district.acknowledges(100, SOON).await?;
+            district.acknowledges(100).await?;
             district.disk.leave_free(NEARLY_FULL_BYTES);
-            district.refuses_as_full(1, SOON).await
+            district.refuses_as_full(1).await
         })
         .await?;
     district.nothing_is_missing().await?;
     district.disk.leave_free(ROOM_BYTES);
     district
-        .under_load(async |district| district.acknowledges(100, SOON).await)
+        .under_load(async |district| district.acknowledges(100).await)
         .await?;
     // Now all at once, faster than anybody measures it: the next write finds no space.
     district
         .under_load(async |district| {
             district.disk.leave_free(0);
-            district.refuses_as_full(REFUSALS, SOON).await?;
+            district.refuses_as_full(REFUSALS).await?;
             // Once more: now the ballast is used up.
             district.disk.leave_free(0);
-            district.refuses_as_full(REFUSALS, SOON).await?;
+            district.refuses_as_full(REFUSALS).await?;
             district.disk.leave_free(ROOM_BYTES);
             Ok(())
         })
@@ -69,15 +68,15 @@ async fn full_disk() -> anyhow::Result<()> {
 /// there is room.
 #[tokio::test(flavor = "multi_thread")]
 async fn full_disk_without_warning() -> anyhow::Result<()> {
-    let mut district = District::start(super::seed("full_disk_without_warning"), &[]).await?;
+    let mut district = District::start(seed("full_disk_without_warning"), &[]).await?;
     let files = ["db", "head"];
     for file in files {
         let before = district.disk.counts().writes_refused;
         district
             .under_load(async |district| {
-                district.acknowledges(100, SOON).await?;
+                district.acknowledges(100).await?;
                 district.disk.refuse_writes(Some(file));
-                district.ends_by_itself(SOON).await
+                district.ends_by_itself().await
             })
             .await?;
         district.cluster.start_again(NODE).await?;
@@ -89,7 +88,7 @@ async fn full_disk_without_warning() -> anyhow::Result<()> {
         let aside = district.quarantines()?;
         anyhow::ensure!(aside.is_empty(), "a good log was put aside: {aside:?}");
         district
-            .under_load(async |district| district.acknowledges(100, SOON).await)
+            .under_load(async |district| district.acknowledges(100).await)
             .await?;
     }
     let words = format!("runs {}", files.len());
@@ -98,14 +97,14 @@ async fn full_disk_without_warning() -> anyhow::Result<()> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn failing_fsync() -> anyhow::Result<()> {
-    let runs = super::runs(3);
-    let mut district = District::start(super::seed("failing_fsync"), &[]).await?;
+    let runs = runs(1, 3);
+    let mut district = District::start(seed("failing_fsync"), &[]).await?;
     for _ in 0..runs {
         district
             .under_load(async |district| {
-                district.acknowledges(100, SOON).await?;
+                district.acknowledges(100).await?;
                 district.disk.fail_syncs(true);
-                district.ends_by_itself(SOON).await
+                district.ends_by_itself().await
             })
             .await?;
         district.disk.fail_syncs(false);
@@ -116,13 +115,15 @@ async fn failing_fsync() -> anyhow::Result<()> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn slow_disk() -> anyhow::Result<()> {
-    let mut district = District::start(super::seed("slow_disk"), &[]).await?;
+    // These candidates never give up, so a save without an answer is one that the node dropped.
+    let http = reqwest::Client::builder().tls_certs_only([]).no_proxy().timeout(PATIENCE).build()?;
+    let mut district = District::start_with(seed("slow_disk"), &[], http).await?;
     district
         .under_load(async |district| {
-            district.acknowledges(100, SOON).await?;
+            district.acknowledges(100).await?;
             district.disk.slow_syncs(SLOW_SYNC);
             // Many commits of a second and more: everybody is served several times.
-            district.acknowledges(100, SLOW_SYNC * 60).await?;
+            district.acknowledges(100).await?;
             let unanswered = district.tally.unanswered.load(Ordering::Relaxed);
             anyhow::ensure!(unanswered == 0, "{unanswered} saves were not answered");
             Ok(())
@@ -138,16 +139,16 @@ async fn slow_disk() -> anyhow::Result<()> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn read_errors() -> anyhow::Result<()> {
-    let mut district = District::start(super::seed("read_errors"), &[]).await?;
+    let mut district = District::start(seed("read_errors"), &[]).await?;
     district
-        .under_load(async |district| district.acknowledges(300, SOON).await)
+        .under_load(async |district| district.acknowledges(300).await)
         .await?;
     // A node whose log cannot be read does not start, and does not put the log aside.
     district.cluster.kill(NODE).await?;
     for file in ["db", "head"] {
         district.disk.fail_reads(Some(file));
         district.cluster.start_again(NODE).await?;
-        district.ends_by_itself(SOON).await?;
+        district.ends_by_itself().await?;
     }
     district.disk.fail_reads(None);
     district.start_again().await?;
@@ -157,7 +158,7 @@ async fn read_errors() -> anyhow::Result<()> {
         .under_load(async |district| {
             district.disk.fail_reads(Some("db"));
             district.cluster.wan(DISTRICT, Line::Whole).await?;
-            district.delivers_or_ends(SOON).await?;
+            district.delivers_or_ends().await?;
             district.cluster.wan(DISTRICT, Line::Cut).await?;
             district.disk.fail_reads(None);
             Ok(())

@@ -8,8 +8,7 @@ use rand::Rng;
 use tests::disk::{Keep, Taken};
 
 use super::district::{DISTRICT, District, NODE};
-
-const CUTS_IN_CI: usize = 40;
+use crate::campaign::{runs, seed};
 
 /// With nothing synced the first cut shows it; a few are allowed for.
 const CUTS_UNTIL_A_LOSS: usize = 8;
@@ -22,7 +21,7 @@ const WITHOUT_SYNC: [(&str, &str); 2] = [
 
 #[tokio::test(flavor = "multi_thread")]
 async fn power_cut() -> anyhow::Result<()> {
-    let (cuts, seed) = (super::runs(CUTS_IN_CI), super::seed("power_cut"));
+    let (cuts, seed) = (runs(8, 40), seed("power_cut"));
     let mut district = District::start(seed, &[]).await?;
     let mut taken = Taken::default();
     for cut in 0..cuts {
@@ -44,7 +43,7 @@ async fn power_cut() -> anyhow::Result<()> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn power_cut_sees_a_missing_fdatasync() -> anyhow::Result<()> {
-    let seed = super::seed("power_cut_sees_a_missing_fdatasync");
+    let seed = seed("power_cut_sees_a_missing_fdatasync");
     let mut district = District::start(seed, &WITHOUT_SYNC).await?;
     for cut in 1..=CUTS_UNTIL_A_LOSS {
         cut_under_load(&mut district).await?;
@@ -67,7 +66,7 @@ async fn power_cut_sees_a_missing_fdatasync() -> anyhow::Result<()> {
 async fn cut_under_load(district: &mut District) -> anyhow::Result<Taken> {
     district
         .under_load(async |district| {
-            district.acknowledges(1, Duration::from_secs(30)).await?;
+            district.acknowledges(1).await?;
             let moment = district.random.random_range(0..600);
             tokio::time::sleep(Duration::from_millis(moment)).await;
             cut(district).await

@@ -1,7 +1,7 @@
 //! A few candidates who answer when they are told to, so that it is known at each moment what was acknowledged and what the
 //! centre had of it.
 
-use std::{collections::BTreeMap, time::Duration};
+use std::collections::BTreeMap;
 
 use anyhow::{Context, ensure};
 use local::{
@@ -12,11 +12,10 @@ use protocol::ids::ItemNo;
 use rand::{rngs::StdRng, seq::IndexedRandom};
 use rustix::process::Signal;
 use tests::{
-    cluster::eventually,
+    cluster::{Builder, PATIENCE, eventually},
     crowd::{self, Memories, RETRY_LIMIT},
 };
 
-use super::BACK_MAX;
 use crate::campaign::Campaign;
 
 /// A few candidates who answer when they are told to.
@@ -29,10 +28,9 @@ pub(super) struct Few {
 impl Few {
     pub(super) async fn start(
         name: &'static str,
-        items: usize,
-        settings: &[(&str, &str)],
+        cluster: Builder<'_>,
     ) -> anyhow::Result<Self> {
-        let campaign = Campaign::start_with(name, 2, items, settings).await?;
+        let campaign = Campaign::start(name, cluster, 2, 30).await?;
         let random = campaign.random();
         let mut clients: BTreeMap<&'static str, Vec<(Client, u32)>> = BTreeMap::new();
         for sign_in in &campaign.sign_ins {
@@ -84,7 +82,7 @@ impl Few {
 
     /// Waits until the centre has all that the node acknowledged.
     pub(super) async fn delivered(&self, node: &NodePlan) -> anyhow::Result<()> {
-        eventually("everything is delivered", BACK_MAX, || async {
+        eventually("everything is delivered", PATIENCE, || async {
             let status = self.campaign.cluster.node_status(node).await;
             let status = status.map_err(|error| error.to_string())?;
             let (head, delivered) = (&status["log"]["head"], &status["log"]["delivered"]);
@@ -107,7 +105,7 @@ impl Few {
             }
             let right = client.memory.responses();
             let client = &*client;
-            eventually("the node serves everything", BACK_MAX, || async {
+            eventually("the node serves everything", PATIENCE, || async {
                 let attempt = client.attempt().await.map_err(|error| format!("{error:?}"))?;
                 let given: Vec<Given> = serde_json::from_value(attempt["responses"].clone())
                     .map_err(|error| error.to_string())?;
@@ -134,7 +132,7 @@ impl Few {
     /// SIGTERM, and waits until it has ended.
     pub(super) async fn stop(&self, name: &str) -> anyhow::Result<()> {
         self.campaign.cluster.signal(name, Signal::TERM).await?;
-        eventually("the node has stopped", Duration::from_secs(20), || async {
+        eventually("the node has stopped", PATIENCE, || async {
             let running = self.campaign.cluster.process_ids().await;
             let runs = running.map_err(|error| error.to_string())?.contains_key(name);
             if runs { Err("it runs".to_owned()) } else { Ok(()) }

@@ -4,17 +4,16 @@ use local::teacher::Given;
 use protocol::ids::Sequence;
 use serde_json::Value;
 use tests::{
-    cluster::eventually,
+    cluster::{PATIENCE, eventually},
     crowd::Memories,
     oracle::{self, CentralLogs},
 };
 
-use super::BACK_MAX;
 use crate::campaign::Campaign;
 
 /// The centre keeps the second history as evidence, readable, and alarms.
 pub(super) async fn evidence(campaign: &Campaign, log: &str) -> anyhow::Result<()> {
-    eventually("the centre has evidence and alarms", BACK_MAX, || async {
+    eventually("the centre has evidence and alarms", PATIENCE, || async {
         let forks = campaign
             .cluster
             .ctl(&["log", "forks", log])
@@ -43,7 +42,7 @@ pub(super) async fn judge_by_content(
     memories: &Memories,
     runs: usize,
 ) -> anyhow::Result<()> {
-    eventually("every acknowledged answer is at the centre", BACK_MAX, || async {
+    eventually("every acknowledged answer is at the centre", PATIENCE, || async {
         let read = oracle::central_logs(&campaign.cluster).await;
         let logs = read.map_err(|error| format!("{error:#}"))?;
         // Each is the last record of its attempt, and comes after the answers.

@@ -19,13 +19,13 @@ async fn a_new_node_gets_roster_and_paper_over_a_slow_line() -> anyhow::Result<(
     } else {
         (600, 120_000)
     };
-    // One coordinator gets the port; TCP passes by the local system's relays.
+    // TCP passes by the local system's relays.
     let tcp_port = std::net::TcpListener::bind("127.0.0.1:0")?
         .local_addr()?
         .port()
         .to_string();
     let settings = [("PARIKSHA_COORDINATOR_LINK__TCP_PORT", tcp_port.as_str())];
-    let cluster = Cluster::whole().settings(&settings).start().await?;
+    let cluster = Cluster::builder().districts(&["pune", "nashik"]).settings(&settings).start().await?;
     let (new, throttled) = (
         cluster.nodes_of("nashik").remove(0),
         cluster.nodes_of("pune").remove(0),

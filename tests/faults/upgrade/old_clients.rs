@@ -6,13 +6,13 @@ use anyhow::{Context, Result, ensure};
 use serde_json::Value;
 use tests::{
     binary::{Release, pariksha},
-    cluster::Cluster,
+    cluster::{Cluster, PATIENCE},
     crowd::{self, Plan},
     exam::Exam,
     oracle,
 };
 
-use super::{LIMIT, Machines, TURNS};
+use super::{Machines, TURNS};
 use crate::campaign::BRISK;
 
 /// What the old program is given after the exam, beside all that the exam and its oracle needed. `@` is the cluster's directory.
@@ -81,7 +81,7 @@ async fn old_nodes_and_the_old_token_work_beside_the_new_centre() -> Result<()> 
     let offers = async |ids: [u32; 2]| {
         crowd::until_shown(
             "its sittings",
-            LIMIT,
+            PATIENCE,
             &crowd::addresses(cluster, pune)[0],
             pune,
             |views| views.iter().map(|view| view.id.0).eq(ids),

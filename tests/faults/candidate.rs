@@ -1,4 +1,4 @@
-//! A candidate who answers without pause until told to stop, and then says what of the acknowledged is not there.
+//! A candidate who answers until told to stop, so that no fault comes after the exam, and then says what of the acknowledged is not there.
 
 use std::{
     sync::{
@@ -9,44 +9,55 @@ use std::{
 };
 
 use anyhow::{Context, bail};
-use local::teacher::{Client, Given, Refused, any_response, submission_id};
+use local::teacher::{Client, Given, Refused, Saved, any_response, submission_id};
 use protocol::ids::{ItemNo, SittingId};
 use rand::{Rng, SeedableRng, rngs::StdRng, seq::IndexedRandom};
 use serde_json::Value;
-use tests::{
-    crowd::{self, RETRY_LIMIT, SignIn},
-    exam::Exam,
-};
+use tests::{cluster::until, crowd::RETRY_LIMIT, exam::Exam};
 
-/// Between two saves of one candidate, at most.
-const THINK_AT_MOST: Duration = Duration::from_millis(40);
+/// Between two saves of a candidate who loads one node, at most.
+const HAMMER_PAUSE_MAX: Duration = Duration::from_millis(40);
+
+/// Between two saves of a candidate in a crowd, at most.
+const THINK_MAX: Duration = Duration::from_secs(1);
 
 /// Before a node that does not answer is asked again.
 const PAUSE: Duration = Duration::from_millis(50);
 
 /// What nodes said, of all candidates.
 #[derive(Debug, Default)]
-pub(super) struct Tally {
+pub(crate) struct Tally {
     /// How many answers the nodes acknowledged.
-    pub(super) acknowledged: AtomicU64,
+    pub(crate) acknowledged: AtomicU64,
     /// Saves refused because the disk is full.
-    pub(super) full: AtomicU64,
+    pub(crate) full: AtomicU64,
     /// Saves that nobody answered.
-    pub(super) unanswered: AtomicU64,
+    pub(crate) unanswered: AtomicU64,
     /// Saves put off (503, 429).
-    pub(super) put_off: AtomicU64,
+    pub(crate) put_off: AtomicU64,
     /// The longest that a save took, in milliseconds.
-    pub(super) slowest_ms: AtomicU64,
+    pub(crate) slowest_ms: AtomicU64,
 }
 
 impl Tally {
-    pub(super) fn acknowledged(&self) -> u64 {
+    pub(crate) fn acknowledged(&self) -> u64 {
         self.acknowledged.load(Ordering::Relaxed)
     }
 }
 
-pub(super) struct Candidate {
-    pub(super) client: Client,
+/// Waits until a counter has grown by so much.
+pub(crate) async fn grows(what: &str, counter: &AtomicU64, more: u64) -> anyhow::Result<()> {
+    let goal = counter.load(Ordering::Relaxed) + more;
+    until(what, async || {
+        let now = counter.load(Ordering::Relaxed);
+        anyhow::ensure!(now >= goal, "{now} of {goal}");
+        Ok(())
+    })
+    .await
+}
+
+pub(crate) struct Candidate {
+    pub(crate) client: Client,
     exam: Arc<Exam>,
     items: Vec<ItemNo>,
     seq: u32,
@@ -58,35 +69,47 @@ pub(super) struct Candidate {
 
 impl Candidate {
     /// Signs in and starts.
-    pub(super) async fn start(
-        node: String,
-        sign_in: &SignIn,
+    pub(crate) async fn start(
+        mut client: Client,
         sitting: SittingId,
         exam: Arc<Exam>,
         seed: u64,
         tally: Arc<Tally>,
     ) -> anyhow::Result<Self> {
-        let mut client = crowd::client(vec![node], sign_in)?;
         client.sign_in_with_retry(RETRY_LIMIT).await.context("sign-in")?;
         let started = client
             .start_with_retry(sitting, RETRY_LIMIT)
             .await
             .context("start")?;
         Ok(Self {
+            random: StdRng::seed_from_u64(seed ^ u64::from(client.memory.candidate.0)),
             client,
             exam,
             items: started.order.iter().map(|place| place.item).collect(),
             seq: started.next_seq,
             waiting: Vec::new(),
-            random: StdRng::seed_from_u64(seed ^ u64::from(sign_in.candidate.0)),
             tally,
         })
     }
 
-    /// Answers until `go_on` is false.
-    pub(super) async fn answer(mut self, go_on: Arc<AtomicBool>) -> anyhow::Result<Self> {
+    /// Answers as a person does until `go_on` is false, and changes to another node when one fails.
+    pub(crate) async fn sit(mut self, go_on: Arc<AtomicBool>) -> anyhow::Result<Self> {
         while go_on.load(Ordering::Relaxed) {
-            tokio::time::sleep(THINK_AT_MOST.mul_f64(self.random.random())).await;
+            self.think();
+            if self.random.random_bool(0.06) {
+                self.waiting[0].response = None;
+            }
+            let saved = self.client.save_with_retry(&self.waiting, RETRY_LIMIT).await.context("save")?;
+            self.note(&saved)?;
+            tokio::time::sleep(THINK_MAX.mul_f64(self.random.random())).await;
+        }
+        Ok(self)
+    }
+
+    /// Saves at one node almost without pause until `go_on` is false, and counts its refusals.
+    pub(crate) async fn hammer(mut self, go_on: Arc<AtomicBool>) -> anyhow::Result<Self> {
+        while go_on.load(Ordering::Relaxed) {
+            tokio::time::sleep(HAMMER_PAUSE_MAX.mul_f64(self.random.random())).await;
             if self.waiting.is_empty() {
                 self.think();
             }
@@ -114,20 +137,24 @@ impl Candidate {
         }
     }
 
+    fn note(&mut self, saved: &Saved) -> anyhow::Result<()> {
+        anyhow::ensure!(saved.refused.is_empty(), "refused: {:?}", saved.refused);
+        self.waiting.clear();
+        self.tally
+            .acknowledged
+            .fetch_add(saved.acknowledged.len() as u64, Ordering::Relaxed);
+        Ok(())
+    }
+
     /// Sends what waits; what is not acknowledged waits on.
     async fn save_once(&mut self) -> anyhow::Result<()> {
         let begun = tokio::time::Instant::now();
         match self.client.save(&self.waiting).await {
             Ok(saved) => {
-                anyhow::ensure!(saved.refused.is_empty(), "refused: {:?}", saved.refused);
-                self.waiting.clear();
                 self.tally
                     .slowest_ms
                     .fetch_max(begun.elapsed().as_millis() as u64, Ordering::Relaxed);
-                self.tally
-                    .acknowledged
-                    .fetch_add(saved.acknowledged.len() as u64, Ordering::Relaxed);
-                return Ok(());
+                return self.note(&saved);
             }
             Err(Refused::Unreachable(_)) => self.tally.unanswered.fetch_add(1, Ordering::Relaxed),
             Err(Refused::Problem { status, .. }) if status.as_u16() == 507 => {
@@ -141,7 +168,7 @@ impl Candidate {
     }
 
     /// What was acknowledged and is not in the attempt as the node holds it now. An error when the node does not answer.
-    pub(super) async fn missing(&self) -> anyhow::Result<Vec<String>> {
+    pub(crate) async fn missing(&self) -> anyhow::Result<Vec<String>> {
         let who = self.client.memory.candidate;
         let standing = &self.client.memory.standing;
         let held = match self.client.attempt().await {
@@ -174,7 +201,7 @@ impl Candidate {
     }
 
     /// Hands in, once everything that waits is acknowledged.
-    pub(super) async fn submit(mut self) -> anyhow::Result<Self> {
+    pub(crate) async fn submit(mut self) -> anyhow::Result<Self> {
         for _ in 0..RETRY_LIMIT {
             if self.waiting.is_empty() {
                 break;

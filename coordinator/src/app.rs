@@ -21,6 +21,7 @@ use std::{
 
 use anyhow::{Context, Result};
 use daemon::{CancellationToken, Clock, Metrics, Outcome, Tasks};
+use export::preview::PageFiles;
 use link::{Endpoint, Guests, Identity, PeerName, TimeSource, https::InUse};
 use protocol::{ids::CoordinatorId, time::Instant};
 use store::{
@@ -62,6 +63,7 @@ pub struct Running {
 pub async fn start(
     settings: &CoordinatorSettings,
     data: &Path,
+    page: PageFiles,
     clock: Arc<dyn Clock>,
     shutdown: CancellationToken,
 ) -> Result<Running> {
@@ -123,7 +125,7 @@ pub async fn start(
         },
     };
     start_maintenance(&core, data, &tasks).await;
-    serve(core, settings, data, endpoint.clone(), listener, &tasks);
+    serve(core, settings, data, page, endpoint.clone(), listener, &tasks);
     let protected = ProtectedFiles::of(&[identity_directory, data.join(config::CONFIG_FILE)])?;
     tend(disk, protected, &tasks);
     tracing::info!(coordinator = id, %link_address, %ops_address, "the coordinator runs");
@@ -193,6 +195,7 @@ fn serve(
     core: Core,
     settings: &CoordinatorSettings,
     data: &Path,
+    page: PageFiles,
     endpoint: Endpoint,
     listener: Listener,
     tasks: &Tasks,
@@ -236,7 +239,7 @@ fn serve(
     };
     let router = http::router(&service, Duration::from_millis(settings.ops.read_timeout_ms));
     tasks.spawn("ops", listener.serve(router, tasks.child_token()));
-    console::start(&service, &settings.console, &settings.ops, tasks);
+    console::start(&service, &settings.console, &settings.ops, page, tasks);
     tasks.spawn(
         "backup-watch",
         backup_watch::run(centre.clone(), data.to_owned(), tasks.child_token()),

@@ -21,6 +21,7 @@ use std::{ffi::OsString, path::PathBuf, process::ExitCode};
 
 use anyhow::Result;
 use clap::{CommandFactory, Parser, Subcommand};
+use export::preview::PageFiles;
 use upkeep::Package;
 
 use crate::config::{self, CoordinatorSettings, Overrides};
@@ -142,12 +143,12 @@ impl Run {
 }
 
 /// Runs the program with these arguments (the first is its name) and says how it ended.
-pub fn main_from(arguments: impl IntoIterator<Item = OsString>) -> ExitCode {
-    ExitCode::from(exit_code(arguments))
+pub fn main_from(arguments: impl IntoIterator<Item = OsString>, page: PageFiles) -> ExitCode {
+    ExitCode::from(exit_code(arguments, page))
 }
 
 /// The same, with the code as a number.
-pub(crate) fn exit_code(arguments: impl IntoIterator<Item = OsString>) -> u8 {
+pub(crate) fn exit_code(arguments: impl IntoIterator<Item = OsString>, page: PageFiles) -> u8 {
     let arguments = match Arguments::try_parse_from(arguments) {
         Ok(arguments) => arguments,
         Err(error) => {
@@ -156,7 +157,7 @@ pub(crate) fn exit_code(arguments: impl IntoIterator<Item = OsString>) -> u8 {
             return if error.use_stderr() { USAGE } else { 0 };
         }
     };
-    let done = dispatch(arguments.command);
+    let done = dispatch(arguments.command, page);
     let done = done.and(Package::COORDINATOR.hand_back().map_err(Into::into));
     daemon::telemetry::flush();
     match done {
@@ -168,11 +169,11 @@ pub(crate) fn exit_code(arguments: impl IntoIterator<Item = OsString>) -> u8 {
     }
 }
 
-fn dispatch(command: Command) -> Result<()> {
+fn dispatch(command: Command, page: PageFiles) -> Result<()> {
     match command {
         Command::Init(init) => init::run(&init),
         Command::Join(join) => runtime()?.block_on(join::run(&join)),
-        Command::Run(run) => runtime()?.block_on(run::run(&run)),
+        Command::Run(run) => runtime()?.block_on(run::run(&run, page)),
         Command::Moved(moved) => moved::run(&moved),
         Command::Renew(run) => renew::run(&run),
         Command::Recover(recover) => recover::run(&recover),

@@ -240,7 +240,7 @@ impl Cluster {
         .iter()
         .map(OsString::from)
         .collect();
-        let joined = tokio::task::spawn_blocking(move || cli::exit_code(line))
+        let joined = tokio::task::spawn_blocking(move || cli::exit_code(line, |_| None))
             .await
             .unwrap();
         assert_eq!(joined, 0);
@@ -331,7 +331,7 @@ async fn run_with(
     settings.raft.election_max_ms = 900;
     change(&mut settings);
     let shutdown = CancellationToken::new();
-    let running = app::start(&settings, data, Arc::new(SystemClock), shutdown.clone())
+    let running = app::start(&settings, data, |_| None, Arc::new(SystemClock), shutdown.clone())
         .await
         .unwrap();
     (running, shutdown)

@@ -57,6 +57,7 @@ use arguments::{Arguments, Command, ReceiptCommand};
 use audit::AuditCommand;
 use client::Client;
 use context::Context;
+use export::preview::PageFiles;
 use failure::Failure;
 use output::Output;
 use paper::PaperCommand;
@@ -65,17 +66,21 @@ use session_file::SessionFile;
 use web::WebCommand;
 
 /// Runs the program with these arguments (the first is its name) and says how it ended.
-pub fn main_from(arguments: impl IntoIterator<Item = OsString>) -> ExitCode {
-    ExitCode::from(exit_code(arguments))
+pub fn main_from(arguments: impl IntoIterator<Item = OsString>, page: PageFiles) -> ExitCode {
+    ExitCode::from(exit_code_with(arguments, page, || {}))
 }
 
-/// The same, with the code as a number.
+/// The same for tests: with the code as a number, and without the exam page.
 pub fn exit_code(arguments: impl IntoIterator<Item = OsString>) -> u8 {
-    exit_code_with(arguments, || {})
+    exit_code_with(arguments, |_| None, || {})
 }
 
-/// The same, and calls `advise` after the failure of a command that needs the centre.
-pub fn exit_code_with(arguments: impl IntoIterator<Item = OsString>, advise: impl FnOnce()) -> u8 {
+/// Runs the program, and calls `advise` after the failure of a command that needs the centre.
+pub fn exit_code_with(
+    arguments: impl IntoIterator<Item = OsString>,
+    page: PageFiles,
+    advise: impl FnOnce(),
+) -> u8 {
     let arguments = match Arguments::try_parse_from(arguments) {
         Ok(arguments) => arguments,
         Err(error) => {
@@ -88,7 +93,7 @@ pub fn exit_code_with(arguments: impl IntoIterator<Item = OsString>, advise: imp
         }
     };
     let output = Output::new(arguments.json);
-    let offline = run_offline(&arguments.command, &output);
+    let offline = run_offline(&arguments.command, page, &output);
     let needs_centre = offline.is_none();
     match offline.unwrap_or_else(|| run(arguments, &output)) {
         Ok(()) => 0,
@@ -103,7 +108,7 @@ pub fn exit_code_with(arguments: impl IntoIterator<Item = OsString>, advise: imp
 }
 
 /// Runs a command that asks no centre; `None` for the others.
-fn run_offline(command: &Command, output: &Output) -> Option<Result<(), Failure>> {
+fn run_offline(command: &Command, page: PageFiles, output: &Output) -> Option<Result<(), Failure>> {
     Some(match command {
         Command::Completion { shell } => {
             arguments::print_completion(*shell);
@@ -116,7 +121,7 @@ fn run_offline(command: &Command, output: &Output) -> Option<Result<(), Failure>
         Command::Capacity(need) => capacity::run(*need, output),
         Command::Paper(PaperCommand::Check { paths, flags }) => check::run(paths, flags, output),
         Command::Paper(PaperCommand::Preview { files, format, flags }) => {
-            preview::run(files, *format, flags, output)
+            preview::run(files, *format, flags, page, output)
         }
         Command::Paper(PaperCommand::Conformance { folder }) => conformance::run(folder, output),
         Command::Paper(command) => paper::run_offline(command, output)?,

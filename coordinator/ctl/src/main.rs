@@ -1,5 +1,5 @@
 //! `parikshactl`: what central ops type. Everything is in the library.
 
 fn main() -> std::process::ExitCode {
-    ctl::main_from(std::env::args_os())
+    ctl::main_from(std::env::args_os(), page::plain)
 }

@@ -8,6 +8,7 @@ mod tests;
 
 use std::path::PathBuf;
 
+use export::preview::PageFiles;
 use import::format::Format;
 use ops_api::InputError;
 use serde::Serialize;
@@ -32,6 +33,7 @@ pub(super) fn run(
     paths: &[PathBuf],
     format: Option<Format>,
     flags: &PaperFlags,
+    page: PageFiles,
     output: &Output,
 ) -> Result<(), Failure> {
     let questions = questions::of_files(paths, format, flags)?;
@@ -39,11 +41,11 @@ pub(super) fn run(
         .enable_all()
         .build()
         .map_err(|error| Failure::Other(format!("cannot start: {error}")))?;
-    runtime.block_on(preview(questions, output))
+    runtime.block_on(preview(questions, page, output))
 }
 
-async fn preview(questions: Questions, output: &Output) -> Result<(), Failure> {
-    let server = Server::bind(&questions.paper).await?;
+async fn preview(questions: Questions, page: PageFiles, output: &Output) -> Result<(), Failure> {
+    let server = Server::bind(&questions.paper, page).await?;
     let started = Started {
         address: server.url(),
         items: questions.paper.items.len(),

@@ -13,15 +13,20 @@ const FRAME: [(&str, &str); 2] = [
 pub const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self' blob:; \
                       img-src 'self' data: blob:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
+/// Finds a file of the exam page by its name. Each program's `main` passes `page::plain`, so that an edit of the page does not rebuild
+/// the centre's libraries.
+pub type PageFiles = fn(&str) -> Option<&'static [u8]>;
+
 /// The files of one paper's preview.
 pub struct Preview {
+    page: PageFiles,
     paper_json: Vec<u8>,
 }
 
 impl Preview {
     /// Encodes the paper for the page.
-    pub fn new(paper: &Paper) -> serde_json::Result<Self> {
-        serde_json::to_vec(paper).map(|paper_json| Self { paper_json })
+    pub fn new(paper: &Paper, page: PageFiles) -> serde_json::Result<Self> {
+        serde_json::to_vec(paper).map(|paper_json| Self { page, paper_json })
     }
 
     /// The content type and bytes of the file at a relative path; the empty path is the page itself.
@@ -29,16 +34,16 @@ impl Preview {
         if name == PAPER {
             Some((content_type(name), &self.paper_json))
         } else {
-            page_file(name)
+            page_file(self.page, name)
         }
     }
 }
 
 /// The files that are the same for every paper. Without a [`Preview`], the page takes its paper from a `blob:` address after its `#`.
-pub fn page_file(name: &str) -> Option<(&'static str, &'static [u8])> {
+pub fn page_file(page: PageFiles, name: &str) -> Option<(&'static str, &'static [u8])> {
     let bytes = match FRAME.iter().find(|(own, _)| *own == name) {
         Some((_, text)) => text.as_bytes(),
-        None => page::file(name)?.plain,
+        None => page(name)?,
     };
     Some((content_type(name), bytes))
 }

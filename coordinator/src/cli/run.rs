@@ -8,6 +8,7 @@ use daemon::{
     machine::{OwnData, raise_open_files},
     reexec, telemetry,
 };
+use export::preview::PageFiles;
 use protocol::time::Instant;
 use store::disk::Disk;
 
@@ -27,7 +28,7 @@ const ROOM_BYTES: u64 = 48 << 20;
 /// How often deleted files are written anew where the disk had no room.
 const PUT_BACK_AGAIN: Duration = Duration::from_secs(2);
 
-pub(super) async fn run(run: &Run) -> Result<()> {
+pub(super) async fn run(run: &Run, page: PageFiles) -> Result<()> {
     let layers = config::layers(&run.data, run.config.as_deref(), &run.overrides())?;
     let settings: CoordinatorSettings = layers.load()?;
     telemetry::init(&settings.log)?;
@@ -36,7 +37,7 @@ pub(super) async fn run(run: &Run) -> Result<()> {
     let shutdown = CancellationToken::new();
     let signals = Signals::install(shutdown.clone(), Hangup::IsIgnored)?;
     let service = Service::begin();
-    let ended = until_it_ends(&settings, &run.data, &service, shutdown).await;
+    let ended = until_it_ends(&settings, &run.data, page, &service, shutdown).await;
     let goes_on = match &ended {
         Ok(End::Deleted) => true,
         Err(error) if format!("{error:#}").contains(DISK_FULL) => {
@@ -62,10 +63,11 @@ enum End {
 async fn until_it_ends(
     settings: &CoordinatorSettings,
     data: &Path,
+    page: PageFiles,
     service: &Service,
     shutdown: CancellationToken,
 ) -> Result<End> {
-    let running = app::start(settings, data, Arc::new(SystemClock), shutdown).await?;
+    let running = app::start(settings, data, page, Arc::new(SystemClock), shutdown).await?;
     // A writer that fails ends the process by itself, and one that waits for room must go on waiting.
     service.ready(LivenessProbe::default());
     let files = running.files();

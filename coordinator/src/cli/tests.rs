@@ -55,7 +55,7 @@ fn a_nodes_token_is_not_taken_for_a_coordinators() {
         "none",
     ];
     let arguments = Arguments::try_parse_from(line).unwrap();
-    let refused = dispatch(arguments.command).unwrap_err().to_string();
+    let refused = dispatch(arguments.command, |_| None).unwrap_err().to_string();
     assert!(refused.contains("coordinator token"), "{refused}");
     assert!(!directory.path().join("data").exists());
 }

@@ -1,10 +1,11 @@
 //! The console's styles and scripts, and the candidates' page for previews. None holds a secret, so they need no session.
 
 use axum::{
-    extract::Path,
+    extract::{Path, State},
     http::{StatusCode, Uri, header},
     response::IntoResponse,
 };
+use export::preview::{POLICY, PageFiles, page_file};
 
 pub(super) async fn console(Path(name): Path<String>) -> Result<impl IntoResponse, StatusCode> {
     let (media_type, text) = match name.as_str() {
@@ -27,16 +28,19 @@ pub(super) async fn console(Path(name): Path<String>) -> Result<impl IntoRespons
     ))
 }
 
-pub(super) async fn preview(uri: Uri) -> Result<impl IntoResponse, StatusCode> {
+pub(super) async fn preview(
+    State(page): State<PageFiles>,
+    uri: Uri,
+) -> Result<impl IntoResponse, StatusCode> {
     let (media_type, bytes) = uri
         .path()
         .strip_prefix("/preview/")
-        .and_then(export::preview::page_file)
+        .and_then(|name| page_file(page, name))
         .ok_or(StatusCode::NOT_FOUND)?;
     Ok((
         [
             (header::CONTENT_TYPE, media_type),
-            (header::CONTENT_SECURITY_POLICY, export::preview::POLICY),
+            (header::CONTENT_SECURITY_POLICY, POLICY),
         ],
         bytes,
     ))

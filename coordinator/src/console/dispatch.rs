@@ -15,6 +15,7 @@ use axum::{
     response::{Html, IntoResponse, Redirect, Response},
     routing::{MethodFilter, get, on},
 };
+use export::preview::PageFiles;
 use futures::future::BoxFuture;
 use ops_api::{Method, Spec};
 
@@ -49,11 +50,12 @@ pub(super) struct Route {
     pub(super) handler: Arc<dyn Fn(Context) -> BoxFuture<'static, Outcome> + Send + Sync>,
 }
 
-pub(super) fn router(site: &Site, routes: Vec<Route>) -> Router {
+pub(super) fn router(site: &Site, routes: Vec<Route>, page: PageFiles) -> Router {
+    let preview = get(assets::preview).with_state(page);
     let mut router = Router::new()
         .route("/assets/{name}", get(assets::console))
-        .route("/preview/", get(assets::preview))
-        .route("/preview/{*name}", get(assets::preview));
+        .route("/preview/", preview.clone())
+        .route("/preview/{*name}", preview);
     for route in routes {
         let (site, spec) = (site.clone(), route.spec);
         let method = if spec.method == Method::Get {

@@ -4,6 +4,7 @@ use std::{fs, net::SocketAddr, path::PathBuf, sync::Arc, time::Duration};
 
 use anyhow::{Context, ensure};
 use daemon::Tasks;
+use export::preview::PageFiles;
 use link::https::InUse;
 use serde::{Deserialize, Serialize};
 use tokio::sync::watch;
@@ -50,7 +51,13 @@ impl Default for ConsoleSettings {
 }
 
 /// A console that cannot be served is logged. It keeps no coordinator from taking answers.
-pub(crate) fn start(service: &Service, settings: &ConsoleSettings, ops: &OpsSettings, tasks: &Tasks) {
+pub(crate) fn start(
+    service: &Service,
+    settings: &ConsoleSettings,
+    ops: &OpsSettings,
+    page: PageFiles,
+    tasks: &Tasks,
+) {
     let read_timeout = Duration::from_millis(ops.read_timeout_ms);
     let listen = |address: &str, tls: Option<TlsSource>| {
         let address: SocketAddr = address.parse().context("it is not an ip:port")?;
@@ -71,7 +78,10 @@ pub(crate) fn start(service: &Service, settings: &ConsoleSettings, ops: &OpsSett
         );
         tasks.spawn(
             "console",
-            listener.serve(dispatch::router(&site, routes::all(&site)), tasks.child_token()),
+            listener.serve(
+                dispatch::router(&site, routes::all(&site), page),
+                tasks.child_token(),
+            ),
         );
         tracing::info!(%address, "the console runs");
         Ok(())

@@ -206,7 +206,7 @@ pub fn main_from(arguments: Vec<OsString>) -> ExitCode {
 fn ctl(data: &Path, arguments: Vec<OsString>) -> ExitCode {
     let arguments =
         std::iter::once("parikshactl".into()).chain(Role::Ctl.with_data(Some(data.to_owned()), arguments));
-    ExitCode::from(ctl::exit_code_with(arguments, || {
+    ExitCode::from(ctl::exit_code_with(arguments, page::plain, || {
         if !Plan::of_directory(data, PORT_BASE).control_socket().exists() {
             daemon::telemetry::say(format_args!("pariksha: {}", control::none_runs(data)));
         }

@@ -86,8 +86,8 @@ impl Role {
         let arguments: Vec<OsString> = std::iter::once(name.into()).chain(arguments).collect();
         match self {
             Self::Node => node::cli::main_from(arguments),
-            Self::Coordinator => coordinator::cli::main_from(arguments),
-            Self::Ctl => ctl::main_from(arguments),
+            Self::Coordinator => coordinator::cli::main_from(arguments, page::plain),
+            Self::Ctl => ctl::main_from(arguments, page::plain),
         }
     }
 }

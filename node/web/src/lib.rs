@@ -37,6 +37,11 @@ pub fn file(name: &str) -> Option<&'static File> {
     FILES.iter().find(|file| file.name == name)
 }
 
+/// The uncompressed bytes of the file of this name.
+pub fn plain(name: &str) -> Option<&'static [u8]> {
+    file(name).map(|file| file.plain)
+}
+
 /// The texts of a language.
 pub fn words(language: &str) -> Option<&'static File> {
     file(&format!("locales/{language}.json"))

@@ -10,7 +10,7 @@ use axum::{
     http::{HeaderMap, HeaderValue, Method, StatusCode, Uri, header},
     response::{IntoResponse, Response},
 };
-use export::preview::{POLICY, Preview};
+use export::preview::{POLICY, PageFiles, Preview};
 use protocol::paper::Paper;
 use tokio::net::TcpListener;
 use tower::limit::GlobalConcurrencyLimitLayer;
@@ -38,11 +38,11 @@ struct Site {
 
 impl Server {
     /// Listens on a free port of this machine only.
-    pub(super) async fn bind(paper: &Paper) -> Result<Self, Failure> {
+    pub(super) async fn bind(paper: &Paper, page: PageFiles) -> Result<Self, Failure> {
         let failed = |error| Failure::Other(format!("cannot listen on this machine: {error}"));
         let listener = TcpListener::bind(("127.0.0.1", 0)).await.map_err(failed)?;
         let address = listener.local_addr().map_err(failed)?;
-        let preview = Preview::new(paper).map_err(|error| Failure::Other(error.to_string()))?;
+        let preview = Preview::new(paper, page).map_err(|error| Failure::Other(error.to_string()))?;
         let secret = hex::encode(rand::random::<[u8; SECRET_BYTES]>());
         let site = Arc::new(Site {
             folder: format!("/{secret}/"),

@@ -12,6 +12,10 @@ fn file(name: &str, text: &str) -> (tempfile::TempDir, PathBuf) {
     (folder, path)
 }
 
+fn page(name: &str) -> Option<&'static [u8]> {
+    (name == "js/question/preview.js").then_some(b"function question() {}")
+}
+
 fn get(address: &str, path: &str, host: &str) -> String {
     let mut stream = std::net::TcpStream::connect(address).unwrap();
     write!(
@@ -29,7 +33,7 @@ async fn the_page_shows_the_paper_without_its_key_and_to_nobody_else() {
     let (_folder, path) = file("paper.csv", CSV);
     let questions = questions::of_files(std::slice::from_ref(&path), None, &PaperFlags::default()).unwrap();
     assert_eq!(questions.paper.languages, ["en", "hi"]);
-    let server = Server::bind(&questions.paper).await.unwrap();
+    let server = Server::bind(&questions.paper, page).await.unwrap();
     let url = server.url();
     let (address, secret) = url.strip_prefix("http://").unwrap().split_once('/').unwrap();
     let (address, folder) = (address.to_owned(), format!("/{secret}"));
@@ -50,7 +54,7 @@ async fn the_page_shows_the_paper_without_its_key_and_to_nobody_else() {
         assert!(paper.contains("Which river?") && paper.contains("गंगा"), "{paper}");
         assert!(!paper.contains("41") && !answer.contains("key"), "{answer}");
         let module = get(&address, &format!("{folder}js/question/preview.js"), &address);
-        assert!(module.contains("text/javascript") && module.contains("\nfunction question("));
+        assert!(module.contains("text/javascript") && module.ends_with("function question() {}"));
         for (path, host) in [
             ("/paper.json".to_owned(), address.clone()),
             (folder.clone(), "example.org".to_owned()),

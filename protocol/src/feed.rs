@@ -85,6 +85,8 @@ impl HeldDocument {
 }
 
 /// One document. Stored and sent under the number of the variant.
+///
+/// Part of the wire protocol: any release may add variants.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Document {
@@ -131,6 +133,8 @@ pub enum Document {
 }
 
 /// What tells documents apart: a newer one with the same key replaces the older.
+///
+/// Part of the wire protocol: any release may add variants.
 #[numbered]
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum DocumentKey {

@@ -21,6 +21,8 @@ use crate::{
 pub use crate::feed::{AUTHORITIES_SINCE, FORMER_KEYS_SINCE, GATES_SINCE, WEB_SINCE};
 
 /// What a stream is for: the node's first message on it.
+///
+/// Part of the wire protocol: any release may add variants.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Open {
@@ -85,6 +87,8 @@ pub struct NewPlace {
 }
 
 /// What came of a node's move.
+///
+/// Part of the wire protocol: any release may add variants.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum MoveAnswer {
@@ -109,6 +113,8 @@ pub struct Introduction {
 }
 
 /// From the node, on a ship stream.
+///
+/// Part of the wire protocol: any release may add variants.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Up {
@@ -211,6 +217,8 @@ pub struct Counts {
 }
 
 /// From the coordinator, on a ship stream.
+///
+/// Part of the wire protocol: any release may add variants.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Down {
@@ -240,6 +248,8 @@ pub enum Down {
 }
 
 /// Why frames were not taken.
+///
+/// Part of the wire protocol: any release may add variants.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 pub enum Refusal {
@@ -263,6 +273,8 @@ pub enum Refusal {
 }
 
 /// From the coordinator, on a feed stream.
+///
+/// Part of the wire protocol: any release may add variants.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum FeedMessage {
@@ -280,6 +292,8 @@ pub enum FeedMessage {
 }
 
 /// From the coordinator, on a blob stream.
+///
+/// Part of the wire protocol: any release may add variants.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum BlobAnswer {
@@ -292,6 +306,8 @@ pub enum BlobAnswer {
 }
 
 /// From the holder, on a frames stream.
+///
+/// Part of the wire protocol: any release may add variants.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum FramesAnswer {

@@ -106,6 +106,8 @@ pub struct JoinRequest {
 }
 
 /// What it gets.
+///
+/// Part of the wire protocol: any release may add variants.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum JoinAnswer {

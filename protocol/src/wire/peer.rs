@@ -12,6 +12,8 @@ use crate::{
 };
 
 /// What a stream is for: its opener's first message.
+///
+/// Part of the wire protocol: any release may add variants.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Open {
@@ -69,6 +71,8 @@ pub struct Sighting {
 }
 
 /// What a node says to a bundle that it is offered.
+///
+/// Part of the wire protocol: any release may add variants.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum BundleAnswer {

@@ -83,6 +83,8 @@ pub struct RenewalRequest {
 }
 
 /// What it gets.
+///
+/// Part of the wire protocol: any release may add variants.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum RenewalAnswer {

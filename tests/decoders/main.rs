@@ -86,7 +86,7 @@ fn corpus(name: &str) -> PathBuf {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(2_000))]
+    #![proptest_config(ProptestConfig::with_cases(if tests::is_full() { 2_000 } else { 300 }))]
 
     #[test]
     fn arbitrary_bytes_panic_nowhere(bytes in prop::collection::vec(any::<u8>(), 0..600)) {

@@ -99,7 +99,11 @@ impl Candidate {
             if self.random.random_bool(0.06) {
                 self.waiting[0].response = None;
             }
-            let saved = self.client.save_with_retry(&self.waiting, RETRY_LIMIT).await.context("save")?;
+            let saved = self
+                .client
+                .save_with_retry(&self.waiting, RETRY_LIMIT)
+                .await
+                .context("save")?;
             self.note(&saved)?;
             tokio::time::sleep(THINK_MAX.mul_f64(self.random.random())).await;
         }

@@ -7,8 +7,7 @@ use anyhow::{Context, ensure};
 use local::{plan::NodePlan, relay::Line, teacher::Client};
 use tests::{
     cluster::{Cluster, eventually},
-    crowd,
-    oracle,
+    crowd, oracle,
 };
 
 use crate::{

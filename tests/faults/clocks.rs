@@ -33,7 +33,9 @@ async fn clock_jumps() -> anyhow::Result<()> {
         return Ok(());
     };
     let settings = [("PARIKSHA_LOCAL_FAKETIME", library)];
-    let machines = Cluster::builder().districts(&["mumbai", "pune", "nagpur"]).settings(&settings);
+    let machines = Cluster::builder()
+        .districts(&["mumbai", "pune", "nagpur"])
+        .settings(&settings);
     let campaign = Campaign::start("clock_jumps", machines, 4, 30).await?;
     let sitting = campaign.sit();
     campaign.answers_more(4).await?;
@@ -84,7 +86,11 @@ async fn power_cut_and_wrong_clocks() -> anyhow::Result<()> {
     let before = deadlines(&campaign).await?;
     let nodes = cluster.nodes_of("mumbai");
     // Hours ahead comes once more at the end.
-    let clocks: &[&str] = if is_full() { &["+19800", "-86400", "+94608000"] } else { &["-86400", "+94608000"] };
+    let clocks: &[&str] = if is_full() {
+        &["+19800", "-86400", "+94608000"]
+    } else {
+        &["-86400", "+94608000"]
+    };
     for line in [Line::Whole, Line::Cut] {
         cluster.wan("mumbai", line).await?;
         for clock in clocks {
@@ -251,7 +257,11 @@ async fn coordinator_clock_jumps() -> anyhow::Result<()> {
         .find(|name| *name != leader)
         .context("a follower")?;
     // The follower's clock jumps once more at the end.
-    let jumpers: &[&String] = if is_full() { &[&leader, &follower] } else { &[&leader] };
+    let jumpers: &[&String] = if is_full() {
+        &[&leader, &follower]
+    } else {
+        &[&leader]
+    };
     for jump in ["+3600", "-3600"] {
         for name in jumpers {
             set_clock(&campaign.cluster, name, jump)?;

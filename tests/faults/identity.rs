@@ -150,7 +150,9 @@ async fn node_rolled_back() -> anyhow::Result<()> {
 /// incarnation until the centre says otherwise.
 #[tokio::test(flavor = "multi_thread")]
 async fn node_image_rolled_back() -> anyhow::Result<()> {
-    let machines = Cluster::builder().districts(&["pune"]).settings(&[NO_PLACE_CHECK]);
+    let machines = Cluster::builder()
+        .districts(&["pune"])
+        .settings(&[NO_PLACE_CHECK]);
     let mut few = Few::start("node_image_rolled_back", machines).await?;
     let node = few.node("pune-1")?;
     let before = roll_back(&mut few, &node).await?;

@@ -119,7 +119,11 @@ async fn peer_partition() -> anyhow::Result<()> {
     campaign.cluster.has_durability("mumbai", "district").await?;
     let sides = sides(&campaign)?;
     // The first sits at both sides of the split; the others are the crowd.
-    let split_one = campaign.sign_ins.first().context("mumbai has candidates")?.clone();
+    let split_one = campaign
+        .sign_ins
+        .first()
+        .context("mumbai has candidates")?
+        .clone();
     let mut first = crowd::client(sides.to_vec(), &split_one)?;
     first.sign_in_with_retry(RETRY_LIMIT).await?;
     let started = first.start_with_retry(campaign.sitting, RETRY_LIMIT).await?;
@@ -239,41 +243,37 @@ async fn same_everywhere(
     who: &SignIn,
     ambiguous: &BTreeSet<ItemNo>,
 ) -> anyhow::Result<()> {
-    eventually(
-        "the merged attempt is the same everywhere",
-        PATIENCE,
-        || async {
-            let mut seen = Vec::new();
-            for (client, _) in clients {
-                let attempt = client.attempt().await.map_err(|error| error.to_string())?;
-                seen.push(without_deliveries(&attempt["responses"]));
-            }
-            let centre = central_attempt(campaign, who)
-                .await
-                .map_err(|error| format!("{error:#}"))?;
-            let review: BTreeSet<ItemNo> =
-                serde_json::from_value(centre["under_review"].clone()).map_err(|error| error.to_string())?;
-            let answered: Vec<&Value> = centre["responses"]
-                .as_array()
-                .into_iter()
-                .flatten()
-                .filter(|one| !one["response"].is_null())
-                .map(|one| &one["item"])
-                .collect();
-            let both_kept = clients
-                .iter()
-                .all(|(_, item)| answered.contains(&&Value::from(item.0)));
-            // Nobody has decided: not the centre either.
-            let undecided = ambiguous
-                .iter()
-                .all(|item| !answered.contains(&&Value::from(item.0)));
-            if seen.iter().all(|one| *one == seen[0]) && review == *ambiguous && both_kept && undecided {
-                Ok(())
-            } else {
-                Err(format!("nodes: {seen:?}\ncentre: {centre}"))
-            }
-        },
-    )
+    eventually("the merged attempt is the same everywhere", PATIENCE, || async {
+        let mut seen = Vec::new();
+        for (client, _) in clients {
+            let attempt = client.attempt().await.map_err(|error| error.to_string())?;
+            seen.push(without_deliveries(&attempt["responses"]));
+        }
+        let centre = central_attempt(campaign, who)
+            .await
+            .map_err(|error| format!("{error:#}"))?;
+        let review: BTreeSet<ItemNo> =
+            serde_json::from_value(centre["under_review"].clone()).map_err(|error| error.to_string())?;
+        let answered: Vec<&Value> = centre["responses"]
+            .as_array()
+            .into_iter()
+            .flatten()
+            .filter(|one| !one["response"].is_null())
+            .map(|one| &one["item"])
+            .collect();
+        let both_kept = clients
+            .iter()
+            .all(|(_, item)| answered.contains(&&Value::from(item.0)));
+        // Nobody has decided: not the centre either.
+        let undecided = ambiguous
+            .iter()
+            .all(|item| !answered.contains(&&Value::from(item.0)));
+        if seen.iter().all(|one| *one == seen[0]) && review == *ambiguous && both_kept && undecided {
+            Ok(())
+        } else {
+            Err(format!("nodes: {seen:?}\ncentre: {centre}"))
+        }
+    })
     .await
 }
 

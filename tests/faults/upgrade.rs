@@ -2,12 +2,7 @@
 
 mod old_clients;
 
-use std::{
-    collections::BTreeMap,
-    path::Path,
-    process::Stdio,
-    sync::Arc,
-};
+use std::{collections::BTreeMap, path::Path, process::Stdio, sync::Arc};
 
 use anyhow::{Context, ensure};
 use rustix::process::{Pid, Signal, kill_process};
@@ -182,7 +177,7 @@ async fn rolling_upgrade_from_the_newest_release() -> anyhow::Result<()> {
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slow: tests/run full"]
-async fn rolling_upgrade_from_format_1_full() -> anyhow::Result<()> {
+async fn rolling_upgrade_from_format_1() -> anyhow::Result<()> {
     let folder = tempfile::tempdir()?;
     let Some(released) = Release::Format1.unpack(folder.path())? else {
         return Ok(());

@@ -14,7 +14,11 @@ use crate::{campaign::BRISK, clocks::faketime};
 
 /// Certificates are good for 400 days, and renewed after 133. The last pause outlasts all of them.
 fn off_until_days() -> &'static [u32] {
-    if is_full() { &[150, 300, 450, 600, 750, 1_250] } else { &[300, 1_250] }
+    if is_full() {
+        &[150, 300, 450, 600, 750, 1_250]
+    } else {
+        &[300, 1_250]
+    }
 }
 
 /// What a clock does not say: how long the machine has run. One that was off knows nothing of that.

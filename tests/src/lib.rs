@@ -23,7 +23,4 @@ pub mod oracle;
 pub mod process;
 pub mod speed;
 
-/// Whether the long forms are asked for: `tests/run full` sets `PARIKSHA_FULL`.
-pub fn is_full() -> bool {
-    std::env::var_os("PARIKSHA_FULL").is_some()
-}
+pub use fixtures::is_full;

@@ -14,7 +14,7 @@ use anyhow::Context;
 use ed25519_dalek::SigningKey;
 use local::{plan::NodePlan, relay::Line};
 use protocol::{
-    cluster::{ClusterKeys, Credentials, Endorsement, PATIENCE},
+    cluster::{ClusterKeys, Credentials, Endorsement},
     export::{ExportWriter, sealing_public_key},
     frame::Frame,
     ids::{DistrictId, Incarnation, LogId, NodeId, Sequence, SittingId},
@@ -23,7 +23,7 @@ use protocol::{
 use serde_json::Value;
 use tests::{
     binary::pariksha,
-    cluster::{Cluster, EVICT_EARLY, eventually},
+    cluster::{Cluster, EVICT_EARLY, PATIENCE, eventually},
     crowd::{self, Memories, Pace, SignIn},
     exam::Exam,
     oracle,

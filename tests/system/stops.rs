@@ -1,7 +1,7 @@
 //! A node that is ended again and again, by a bad power line or by a person: each time a new life of its log begins. It starts as on the
 //! first day, and takes no more memory. `PARIKSHA_STOPS=1000` for a long run.
 
-use std::path::Path;
+use std::{path::Path, time::Duration};
 
 use anyhow::{Context, ensure};
 use local::teacher::{Given, any_response, submission_id};

@@ -94,7 +94,8 @@ async fn full_disks_of_the_centre() -> anyhow::Result<()> {
     let mounted_on = tempfile::Builder::new().prefix("pariksha-disk-").tempdir()?;
     let disk = Disk::mount(mounted_on.path())
         .context("the disk cannot be mounted (root and /dev/fuse are needed)")?;
-    let cluster = Cluster::whole().districts(&["pune"])
+    let cluster = Cluster::whole()
+        .districts(&["pune"])
         .settings(&SETTINGS)
         .prepare(|data| {
             for index in 1..=3 {

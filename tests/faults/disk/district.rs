@@ -1,7 +1,10 @@
 //! The local cluster with one district's only node on the tests' disk, cut off from the centre so that the centre cannot
 //! mask a loss, and candidates who answer there.
 
-use std::sync::{Arc, atomic::{AtomicBool, Ordering}};
+use std::sync::{
+    Arc,
+    atomic::{AtomicBool, Ordering},
+};
 
 use anyhow::Context;
 use local::{relay::Line, teacher::Client};
@@ -56,11 +59,16 @@ impl District {
     }
 
     /// The same, with candidates who send by this client.
-    pub(super) async fn start_with(seed: u64, settings: &[(&str, &str)], http: reqwest::Client) -> anyhow::Result<Self> {
+    pub(super) async fn start_with(
+        seed: u64,
+        settings: &[(&str, &str)],
+        http: reqwest::Client,
+    ) -> anyhow::Result<Self> {
         let mounted_on = tempfile::Builder::new().prefix("pariksha-disk-").tempdir()?;
         let disk = Disk::mount(mounted_on.path())
             .context("the disk cannot be mounted (root and /dev/fuse are needed)")?;
-        let cluster = Cluster::builder().districts(&[DISTRICT])
+        let cluster = Cluster::builder()
+            .districts(&[DISTRICT])
             .settings(settings)
             .prepare(|data| Ok(std::os::unix::fs::symlink(mounted_on.path(), data.join(NODE))?))
             .start()
@@ -188,12 +196,12 @@ impl District {
 
     /// Waits until so many more answers are acknowledged.
     pub(super) async fn acknowledges(&self, more: u64) -> anyhow::Result<()> {
-grows("answers are acknowledged", &self.tally.acknowledged, more).await
+        grows("answers are acknowledged", &self.tally.acknowledged, more).await
     }
 
     /// Waits until so many more saves were refused with 507.
     pub(super) async fn refuses_as_full(&self, more: u64) -> anyhow::Result<()> {
-grows("new answers are refused with 507", &self.tally.full, more).await
+        grows("new answers are refused with 507", &self.tally.full, more).await
     }
 
     /// Waits until the centre has something of the node's log, or the node's process has ended.
@@ -203,10 +211,7 @@ grows("new answers are refused with 507", &self.tally.full, more).await
             match self.cluster.node_status(&node).await {
                 Ok(status) if status["log"]["delivered"].as_u64() > Some(0) => Ok(()),
                 Ok(status) => Err(status["log"].to_string()),
-                Err(_) => self
-                    .ends_by_itself()
-                    .await
-                    .map_err(|error| error.to_string()),
+                Err(_) => self.ends_by_itself().await.map_err(|error| error.to_string()),
             }
         })
         .await

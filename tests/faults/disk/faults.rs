@@ -116,7 +116,11 @@ async fn failing_fsync() -> anyhow::Result<()> {
 #[tokio::test(flavor = "multi_thread")]
 async fn slow_disk() -> anyhow::Result<()> {
     // These candidates never give up, so a save without an answer is one that the node dropped.
-    let http = reqwest::Client::builder().tls_certs_only([]).no_proxy().timeout(PATIENCE).build()?;
+    let http = reqwest::Client::builder()
+        .tls_certs_only([])
+        .no_proxy()
+        .timeout(PATIENCE)
+        .build()?;
     let mut district = District::start_with(seed("slow_disk"), &[], http).await?;
     district
         .under_load(async |district| {

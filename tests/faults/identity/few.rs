@@ -26,10 +26,7 @@ pub(super) struct Few {
 }
 
 impl Few {
-    pub(super) async fn start(
-        name: &'static str,
-        cluster: Builder<'_>,
-    ) -> anyhow::Result<Self> {
+    pub(super) async fn start(name: &'static str, cluster: Builder<'_>) -> anyhow::Result<Self> {
         let campaign = Campaign::start(name, cluster, 2, 30).await?;
         let random = campaign.random();
         let mut clients: BTreeMap<&'static str, Vec<(Client, u32)>> = BTreeMap::new();

@@ -35,20 +35,24 @@ const LINES: [(&str, u32, usize); 5] = [
     ("mumbai", 64, 60),
 ];
 
-/// What a short form may send besides, for each node: handshakes count for much in a small backlog. So does what the queue drops while
-/// QUIC finds the rate, which only the full form counts.
-const START_BYTES: u64 = 40_000;
+/// How often the short form may send its backlog once a link stands. Headers and reports take about 1.2; sending it twice takes over 2.
+///
+/// What comes before the link is left out. At 16 kbit/s a handshake waits in the line's queue for longer than QUIC and the node wait for
+/// its answer, so it is repeated, also to the other coordinators. That can cost as much as the short backlog.
+const SHORT_TIMES_MAX: f64 = 1.6;
 
-/// The same at 16 kbit/s, where the extras vary from 29 to 60 kB. That is as much as the short backlog itself, so at this rate only the
-/// full form can tell whether answers are sent twice.
-const START_BYTES_SLOWEST: u64 = 100_000;
+/// The same for the full size, with handshakes and with what the queue dropped.
+const FULL_TIMES_MAX: f64 = 1.2;
 
 /// How a backlog went through.
 struct Drained {
     since_healed: Duration,
     since_linked: Duration,
     offered_bytes: u64,
-    dropped_bytes: u64,
+    /// Offered before any node had a link.
+    handshake_bytes: u64,
+    /// Carried from then on, without what the queue dropped.
+    linked_bytes: u64,
     /// The last `wan.backlog` of the first node that had a rate and a remaining time.
     forecast: Option<Value>,
 }
@@ -83,25 +87,23 @@ async fn a_backlog_goes_through_every_slow_line_once() -> anyhow::Result<()> {
     for ((district, kbit, _), drained) in LINES.into_iter().zip(drained) {
         let needed = needed_bytes(&cluster, district, &before, &after).await?;
         let sent = drained.offered_bytes as f64 / needed as f64;
+        let sent_linked = drained.linked_bytes as f64 / needed as f64;
         let share = needed as f64 * 8.0 / drained.since_linked.as_secs_f64() / f64::from(kbit * 1_000);
         println!(
-            "{district}, {kbit} kbit/s: {needed} bytes in {:.1?} ({:.1?} since the line came back), {:.0} % of the rate, sent {sent:.2} times; {}",
+            "{district}, {kbit} kbit/s: {needed} bytes in {:.1?} ({:.1?} since the line came back), {:.0} % of the rate, \
+             sent {sent:.2} times: {} bytes of handshakes, then {sent_linked:.2} times; {}",
             drained.since_linked,
             drained.since_healed,
             share * 100.0,
+            drained.handshake_bytes,
             drained.forecast.as_ref().unwrap_or(&Value::Null)
         );
-        let allowed = if is_full_size() {
-            0
+        let is_missed = if is_full_size() {
+            sent > FULL_TIMES_MAX || share < 0.7
         } else {
-            let start = if kbit == 16 {
-                START_BYTES_SLOWEST
-            } else {
-                START_BYTES
-            };
-            start * cluster.nodes_of(district).len() as u64 + drained.dropped_bytes
+            sent_linked > SHORT_TIMES_MAX
         };
-        if drained.offered_bytes > needed * 12 / 10 + allowed || (is_full_size() && share < 0.7) {
+        if is_missed {
             write!(misses, " {district}")?;
         }
         if kbit <= 64 {
@@ -183,11 +185,16 @@ async fn drain(cluster: &Cluster, district: &str, kbit: u32) -> anyhow::Result<D
     slow_down(cluster, district, kbit).await?;
     let healed = Instant::now();
     let (mut linked, mut forecast) = (None, None);
+    let mut unlinked = before;
     loop {
+        // Read before the nodes are asked, so that it cannot hold an answer if they have no link yet.
+        let so_far = traffic(cluster, district).await?.from_home;
         let nodes = cluster.nodes_of(district);
         let all = try_join_all(nodes.iter().map(|node| cluster.node_status(node))).await?;
         if all.iter().any(|status| status["wan"]["state"] == "connected") {
             linked.get_or_insert_with(Instant::now);
+        } else if linked.is_none() {
+            unlinked = so_far;
         }
         let backlog = &all[0]["wan"]["backlog"];
         if backlog["rate_kbit"].as_u64() > Some(0) && backlog["seconds_left"].is_u64() {
@@ -202,7 +209,10 @@ async fn drain(cluster: &Cluster, district: &str, kbit: u32) -> anyhow::Result<D
                 since_healed: healed.elapsed(),
                 since_linked: linked.unwrap_or(healed).elapsed(),
                 offered_bytes: offered_bytes(after) - offered_bytes(before),
-                dropped_bytes: after.dropped_bytes - before.dropped_bytes,
+                handshake_bytes: offered_bytes(unlinked) - offered_bytes(before),
+                linked_bytes: offered_bytes(after)
+                    - offered_bytes(unlinked)
+                    - (after.dropped_bytes - unlinked.dropped_bytes),
                 forecast,
             });
         }

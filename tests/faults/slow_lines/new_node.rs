@@ -25,7 +25,11 @@ async fn a_new_node_gets_roster_and_paper_over_a_slow_line() -> anyhow::Result<(
         .port()
         .to_string();
     let settings = [("PARIKSHA_COORDINATOR_LINK__TCP_PORT", tcp_port.as_str())];
-    let cluster = Cluster::builder().districts(&["pune", "nashik"]).settings(&settings).start().await?;
+    let cluster = Cluster::builder()
+        .districts(&["pune", "nashik"])
+        .settings(&settings)
+        .start()
+        .await?;
     let (new, throttled) = (
         cluster.nodes_of("nashik").remove(0),
         cluster.nodes_of("pune").remove(0),

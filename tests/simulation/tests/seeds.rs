@@ -2,14 +2,14 @@
 
 use simulation::{BrokenRule, Run, simulate};
 
-/// Seeds of one run in CI; `PARIKSHA_SIMULATION_SEEDS` asks for more.
-const SEEDS: u64 = 2_000;
-/// Events of each.
+/// Events of each seed.
 const STEPS: u64 = 3_000;
 
+/// `PARIKSHA_SIMULATION_SEEDS`, or else the number for this kind of run.
 fn seeds() -> u64 {
+    let usual = if fixtures::is_full() { 2_000 } else { 200 };
     let asked = std::env::var("PARIKSHA_SIMULATION_SEEDS").ok();
-    asked.and_then(|text| text.parse().ok()).unwrap_or(SEEDS)
+    asked.and_then(|text| text.parse().ok()).unwrap_or(usual)
 }
 
 fn assert_good(seed: u64, run: &Run) {

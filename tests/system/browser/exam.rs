@@ -1,20 +1,22 @@
 //! What candidates do at the page in a real browser, and what happens to them: whole exams in every way, mishaps at every step,
 //! a LAN that flaps, two devices, a wrong clock. See `tests/browser`.
 
-use super::{hall::Hall, is_ready};
+use tests::is_full;
 
-/// How long the LAN flaps in the short form, in minutes; `PARIKSHA_FLAP_MINUTES=30` is the long one.
-const FLAP_MINUTES: &str = "1.5";
+use super::{
+    hall::{Hall, ONE_NODE, THREE_NODES},
+    is_ready,
+};
 
 /// Time to begin and answer, and no more.
 const SHORT_EXAM: &str = "40s";
 
-/// Lets a script run in a hall of so many candidates for each district and judges what came of it.
-async fn sat(script: &str, per_district: usize, settings: &[(&str, &str)]) -> anyhow::Result<()> {
+/// Lets a script run in a hall with these districts, and judges what came of it.
+async fn sat(script: &str, districts: &[&str], settings: &[(&str, &str)]) -> anyhow::Result<()> {
     if !is_ready() {
         return Ok(());
     }
-    judged(&Hall::open(per_district).await?, script, settings).await
+    judged(&Hall::open(districts).await?, script, settings).await
 }
 
 async fn judged(hall: &Hall, script: &str, settings: &[(&str, &str)]) -> anyhow::Result<()> {
@@ -29,27 +31,27 @@ async fn judged(hall: &Hall, script: &str, settings: &[(&str, &str)]) -> anyhow:
 
 #[tokio::test(flavor = "multi_thread")]
 async fn browser_sits_by_keyboard_by_touch_and_in_marathi() -> anyhow::Result<()> {
-    sat("ways.mjs", 1, &[]).await
+    sat("ways.mjs", ONE_NODE, &[]).await
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn browser_goes_on_after_every_mishap_at_every_step() -> anyhow::Result<()> {
-    sat("matrix.mjs", 6, &[]).await
+    sat("matrix.mjs", THREE_NODES, &[]).await
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn browser_of_another_device_waits_and_a_wrong_clock_changes_nothing() -> anyhow::Result<()> {
-    sat("devices.mjs", 4, &[]).await
+    sat("devices.mjs", ONE_NODE, &[]).await
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn browser_sits_behind_schools_filters() -> anyhow::Result<()> {
-    sat("filters.mjs", 4, &[]).await
+    sat("filters.mjs", THREE_NODES, &[]).await
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn browser_sits_in_schools_computer_rooms() -> anyhow::Result<()> {
-    sat("rooms.mjs", 12, &[]).await
+    sat("rooms.mjs", THREE_NODES, &[]).await
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -57,7 +59,7 @@ async fn browser_goes_on_when_more_time_is_given() -> anyhow::Result<()> {
     if !is_ready() {
         return Ok(());
     }
-    let hall = Hall::open_for(4, SHORT_EXAM).await?;
+    let hall = Hall::open_with(ONE_NODE, "all", SHORT_EXAM).await?;
     judged(&hall, "extension.mjs", &[]).await
 }
 
@@ -66,7 +68,12 @@ async fn browser_is_told_the_truth_before_the_exam() -> anyhow::Result<()> {
     if !is_ready() {
         return Ok(());
     }
-    judged(&Hall::open_in("mumbai", 3, "60m").await?, "lobby.mjs", &[]).await
+    judged(
+        &Hall::open_with(THREE_NODES, "mumbai", "60m").await?,
+        "lobby.mjs",
+        &[],
+    )
+    .await
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -74,15 +81,16 @@ async fn browser_sits_nine_mediums_and_a_paper_from_word() -> anyhow::Result<()>
     if !is_ready() {
         return Ok(());
     }
-    let hall = Hall::open_in("pune", 0, "60m").await?;
+    let hall = Hall::open_with(THREE_NODES, "pune", "60m").await?;
     println!("{}", hall.run("mediums/day.mjs", &[]).await?);
     Ok(())
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn browser_loses_nothing_on_a_lan_that_flaps() -> anyhow::Result<()> {
-    let minutes = std::env::var("PARIKSHA_FLAP_MINUTES").unwrap_or_else(|_| FLAP_MINUTES.to_owned());
-    sat("flapping.mjs", 1, &[("PARIKSHA_FLAP_MINUTES", &minutes)]).await
+    let usual = if is_full() { "1.5" } else { "0.5" };
+    let minutes = std::env::var("PARIKSHA_FLAP_MINUTES").unwrap_or_else(|_| usual.to_owned());
+    sat("flapping.mjs", ONE_NODE, &[("PARIKSHA_FLAP_MINUTES", &minutes)]).await
 }
 
 /// For whoever writes a script: runs any one, from any checkout, in a hall of its own.
@@ -90,6 +98,5 @@ async fn browser_loses_nothing_on_a_lan_that_flaps() -> anyhow::Result<()> {
 #[ignore = "`tests/run script` says which"]
 async fn browser_runs_one_script() -> anyhow::Result<()> {
     let script = std::env::var("PARIKSHA_SCRIPT")?;
-    let people = std::env::var("PARIKSHA_PEOPLE")?.parse()?;
-    sat(&script, people, &[]).await
+    sat(&script, THREE_NODES, &[]).await
 }

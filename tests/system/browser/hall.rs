@@ -26,6 +26,15 @@ use tests::{
 /// Rows of the sample paper that the exam has: every kind and section, in three languages, and no more than can be sat soon.
 const ROWS: [&str; 7] = ["1", "3", "10", "11", "14", "21", "22"];
 
+/// A district with one node, where scripts sit unless they need two.
+pub(super) const ONE_NODE: &[&str] = &["pune"];
+
+/// That district, and one with two nodes.
+pub(super) const THREE_NODES: &[&str] = &["mumbai", "pune"];
+
+/// In each district: more than any script uses.
+const CANDIDATES: usize = 60;
+
 /// What paper and sitting are called; `ways.mjs` knows it.
 const TITLE: &str = "Sample exam";
 
@@ -69,20 +78,19 @@ pub(super) struct Counts {
 // === impl Hall ===
 
 impl Hall {
-    /// Opens a hall with so many candidates in each district.
-    pub(super) async fn open(per_district: usize) -> anyhow::Result<Self> {
-        Self::open_for(per_district, "60m").await
+    /// Opens a hall with these districts, and an exam of an hour in all of them.
+    pub(super) async fn open(districts: &[&str]) -> anyhow::Result<Self> {
+        Self::open_with(districts, "all", "60m").await
     }
 
-    /// The same, with an exam that takes so long.
-    pub(super) async fn open_for(per_district: usize, duration: &str) -> anyhow::Result<Self> {
-        Self::open_in("all", per_district, duration).await
-    }
-
-    /// The same, in one district or in "all". A script may plan exams of its own in the others.
-    pub(super) async fn open_in(district: &str, per_district: usize, duration: &str) -> anyhow::Result<Self> {
-        let cluster = Cluster::whole().start().await?;
-        let mut sign_ins = crowd::enrol(&cluster, per_district + 1).await?;
+    /// The same, with the exam in one district or in "all". A script may plan exams of its own in the others.
+    pub(super) async fn open_with(
+        districts: &[&str],
+        district: &str,
+        duration: &str,
+    ) -> anyhow::Result<Self> {
+        let cluster = Cluster::builder().districts(districts).start().await?;
+        let mut sign_ins = crowd::enrol(&cluster, CANDIDATES).await?;
         sign_ins.retain(|one| district == "all" || one.district == district);
         let paper = cluster.file("paper.csv", paper()?)?;
         let imported = cluster

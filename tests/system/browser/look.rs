@@ -2,14 +2,17 @@
 
 use tests::binary::workspace;
 
-use super::{hall::Hall, is_ready};
+use super::{
+    hall::{Hall, ONE_NODE},
+    is_ready,
+};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn browser_finds_every_screen_accessible_in_every_language_and_theme() -> anyhow::Result<()> {
     if !is_ready() {
         return Ok(());
     }
-    let hall = Hall::open(2).await?;
+    let hall = Hall::open(ONE_NODE).await?;
     println!("{}", hall.run("axe.mjs", &[]).await?);
     Ok(())
 }
@@ -19,7 +22,7 @@ async fn browser_keeps_the_budgets() -> anyhow::Result<()> {
     if !is_ready() {
         return Ok(());
     }
-    let hall = Hall::open(2).await?;
+    let hall = Hall::open(ONE_NODE).await?;
     println!("{}", hall.run("budgets.mjs", &[]).await?);
     Ok(())
 }
@@ -31,7 +34,7 @@ async fn browser_takes_pictures_of_every_screen() -> anyhow::Result<()> {
     if !is_ready() {
         return Ok(());
     }
-    let hall = Hall::open(2).await?;
+    let hall = Hall::open(ONE_NODE).await?;
     let (all, shown) = (
         workspace().join("target/screens"),
         workspace().join("docs/screens"),

@@ -72,20 +72,18 @@ pub(super) async fn an_auditor_misses_nothing(cluster: &Cluster, exported: &Path
     let others = others
         .filter(|row| row["log"] != log.as_str() && row["sequence"] != 0)
         .count();
-    println!("{others} logs of other districts");
-    if others > 0 {
-        let whole = [
-            "log",
-            "verify",
-            "--json",
-            "--cluster-key",
-            &key,
-            "--logs",
-            &every,
-            &frames,
-        ];
-        assert!(missed(&node(&whole).await?)? >= others, "left out");
-    }
+    assert!(others > 0, "another district has a log");
+    let whole = [
+        "log",
+        "verify",
+        "--json",
+        "--cluster-key",
+        &key,
+        "--logs",
+        &every,
+        &frames,
+    ];
+    assert!(missed(&node(&whole).await?)? >= others, "left out");
     Ok(())
 }
 

@@ -37,12 +37,12 @@ impl LogFiles {
         });
     }
 
-    /// The logs whose files somebody deleted. A log that retention removes is not among them before its files go.
+    /// The logs whose files somebody deleted. What the node itself removes or repacks meanwhile is not among them.
     fn deleted(&self) -> Vec<FrameReader> {
-        let mut logs = vec![self.on_disk.own.reader.clone()];
-        logs.extend(self.on_disk.earlier.readers());
-        logs.extend(self.on_disk.copies.readers());
-        logs.retain(FrameReader::is_deleted);
+        let own = Some(&self.on_disk.own.reader).filter(|own| own.is_deleted());
+        let mut logs = Vec::from_iter(own.cloned());
+        logs.extend(self.on_disk.earlier.deleted());
+        logs.extend(self.on_disk.copies.deleted());
         logs
     }
 

@@ -72,6 +72,12 @@ impl EarlierLogs {
             .clone()
     }
 
+    /// Those whose files somebody deleted. Checked under the lock, because retention deletes files after it took a log off the list.
+    pub(super) fn deleted(&self) -> Vec<FrameReader> {
+        let readers = self.readers.read().unwrap_or_else(PoisonError::into_inner);
+        readers.iter().filter(|log| log.is_deleted()).cloned().collect()
+    }
+
     fn remove(&self, log: &LogId) {
         self.readers
             .write()

@@ -285,6 +285,17 @@ impl Copies {
         self.read().values().map(|copy| copy.reader.clone()).collect()
     }
 
+    /// The copies whose files somebody deleted. The node deletes files too, when it packs, reopens or removes a copy. It holds the
+    /// writer's lock then, and leaves [`Writer::Gone`].
+    pub(in crate::log) fn deleted(&self) -> Vec<FrameReader> {
+        let copies: Vec<_> = self.read().values().cloned().collect();
+        copies
+            .iter()
+            .filter(|copy| copy.reader.is_deleted() && !matches!(*copy.writer(), Writer::Gone))
+            .map(|copy| copy.reader.clone())
+            .collect()
+    }
+
     fn read(&self) -> RwLockReadGuard<'_, BTreeMap<LogId, Arc<Copy>>> {
         self.shared.logs.read().unwrap_or_else(PoisonError::into_inner)
     }

@@ -88,3 +88,29 @@ fn a_copy_that_cannot_be_trusted_is_put_aside_and_begun_anew() {
     }
     assert_eq!(again.watermark(&log), Watermark::after(&frames[4]));
 }
+
+#[test]
+fn a_copy_that_is_packed_or_reopened_does_not_count_as_deleted() {
+    let directory = tempfile::tempdir().unwrap();
+    let (held, _) = copies_in(directory.path());
+    let (first, _) = fill(&held, 1);
+    std::thread::scope(|scope| {
+        let writer = scope.spawn(|| {
+            for incarnation in 1..=10 {
+                // A new log packs the first, and the first's next frame reopens it.
+                let new = LogId {
+                    incarnation: Incarnation(incarnation),
+                    ..first
+                };
+                held.receive(&frame(new, Watermark::default(), 1)).unwrap();
+                held.receive(&frame(first, held.watermark(&first), 1)).unwrap();
+            }
+        });
+        while !writer.is_finished() {
+            assert!(held.deleted().is_empty());
+        }
+    });
+    fs::remove_dir_all(directory.path().join("copies").join(first.to_string())).unwrap();
+    let deleted: Vec<_> = held.deleted().iter().map(FrameReader::id).collect();
+    assert_eq!(deleted, [first]);
+}

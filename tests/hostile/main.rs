@@ -47,6 +47,7 @@ struct Ran {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow: tests/run full"]
 async fn files_made_to_do_harm_are_refused_soon_in_words_and_leave_nothing() -> anyhow::Result<()> {
     let place = tempfile::tempdir()?;
     let folder = |name: &str| -> anyhow::Result<PathBuf> {

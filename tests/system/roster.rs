@@ -1,5 +1,5 @@
 //! The roster of the whole state through the centre: 40,000 candidates from a spreadsheet with one bad row in a hundred, and
-//! exactly the bad ones listed. The figure is printed; docs/developing/measurements.md says how to measure it.
+//! exactly the bad ones listed. The short form has 5,000. The figure is printed; docs/developing/measurements.md says how to measure it.
 
 use std::{process::Output, time::Duration};
 
@@ -10,7 +10,6 @@ use tests::cluster::Cluster;
 use tokio::time::Instant;
 
 const DISTRICTS: [&str; 2] = ["pune", "nagpur"];
-const CANDIDATES: u32 = 40_000;
 /// Every so manieth row is bad.
 const BAD_EVERY: u32 = 100;
 const FIRST_NUMBER: u32 = 270_000;
@@ -27,7 +26,7 @@ struct Bad {
 }
 
 /// The spreadsheet, and what is wrong with it.
-fn spreadsheet() -> anyhow::Result<(Vec<u8>, Vec<Bad>)> {
+fn spreadsheet(candidates: u32) -> anyhow::Result<(Vec<u8>, Vec<Bad>)> {
     let mut workbook = Workbook::new();
     let sheet = workbook.add_worksheet();
     let header = [
@@ -44,7 +43,7 @@ fn spreadsheet() -> anyhow::Result<(Vec<u8>, Vec<Bad>)> {
         sheet.write_string(0, column, name)?;
     }
     let mut bad = Vec::new();
-    for row in 1..=CANDIDATES {
+    for row in 1..=candidates {
         good(sheet, row)?;
         if row % BAD_EVERY == 0 {
             bad.push(spoil(sheet, row)?);
@@ -95,8 +94,9 @@ fn spoil(sheet: &mut Worksheet, row: u32) -> anyhow::Result<Bad> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn forty_thousand_candidates_are_imported_and_exactly_the_bad_rows_are_listed() -> anyhow::Result<()> {
-    let (bytes, bad) = spreadsheet()?;
+async fn a_large_roster_is_imported_and_exactly_the_bad_rows_are_listed() -> anyhow::Result<()> {
+    let candidates = if tests::is_full() { 40_000 } else { 5_000 };
+    let (bytes, bad) = spreadsheet(candidates)?;
     let cluster = Cluster::builder().districts(&DISTRICTS).start().await?;
     let file = cluster.file("state.xlsx", &bytes)?;
     let codes = cluster.path("codes.csv").to_string_lossy().into_owned();
@@ -126,7 +126,7 @@ async fn forty_thousand_candidates_are_imported_and_exactly_the_bad_rows_are_lis
         String::from_utf8_lossy(&taken.stderr)
     );
     let answer: Value = serde_json::from_slice(&taken.stdout)?;
-    let good = u64::from(CANDIDATES) - bad.len() as u64;
+    let good = u64::from(candidates) - bad.len() as u64;
     assert_eq!(answer["imported"], good);
     assert_eq!(answer["codes_made"], good);
     assert_listed(&answer["skipped"], &bad)?;
@@ -146,7 +146,7 @@ async fn forty_thousand_candidates_are_imported_and_exactly_the_bad_rows_are_lis
         (&json!(1), &json!(1))
     );
     println!(
-        "{CANDIDATES} candidates from {} bytes of XLSX, {} rows bad: refused after {:.2} s, imported in part after {:.2} s",
+        "{candidates} candidates from {} bytes of XLSX, {} rows bad: refused after {:.2} s, imported in part after {:.2} s",
         bytes.len(),
         bad.len(),
         refused_after.as_secs_f64(),

@@ -130,7 +130,7 @@ impl Act {
             Self::Withdraw { reason, .. }
             | Self::ChangeSitting(SittingChange { reason, .. })
             | Self::Resit(NewResit { reason, .. }) => reason,
-            Self::Subject(command) => command.rules().reason(),
+            Self::Subject(command) => command.rules().reason().unwrap_or_default(),
             _ => "",
         }
     }

@@ -108,10 +108,17 @@ impl State {
             | Command::NoteLost { .. }
             | Command::NoteLostChange(..)
             | Command::TakeBackSitting { .. } => self.decide_sitting(stamped, changes),
-            Command::SeeIncidents { ids } => {
-                apply_alone(SubjectCommand::see_incidents(ids).rules(), self, by, at, changes)
-            }
-            Command::Subject(command) => apply_alone(command.rules(), self, by, at, changes),
+            Command::SeeIncidents { ids } => self.run(&SubjectCommand::see_incidents(ids), stamped, changes),
+            Command::Subject(command) => self.run(command, stamped, changes),
         }
+    }
+
+    fn run(
+        &mut self,
+        command: &SubjectCommand,
+        stamped: &Stamped,
+        changes: &mut Changes,
+    ) -> Result<Outcome, Rejection> {
+        apply_alone(command.rules(), self, &stamped.by, stamped.at, changes)
     }
 }

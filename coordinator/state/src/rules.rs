@@ -45,8 +45,8 @@ pub(crate) trait Rules {
     fn describe(&self, state: &State) -> String;
 
     /// The reason that the person gave, for the audit log.
-    fn reason(&self) -> &str {
-        ""
+    fn reason(&self) -> Option<&str> {
+        None
     }
 
     /// The present values of what it may overwrite. The audit log gets those that differ after [`Self::apply`].

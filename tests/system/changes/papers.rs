@@ -23,10 +23,8 @@ use crate::staff::{ops, refused, rows};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn each_attempt_is_scored_by_the_paper_that_it_began_on() -> Result<()> {
-    let cluster = Cluster::builder()
-        .districts(&["mumbai", "pune", "nagpur", "nashik"])
-        .start()
-        .await?;
+    let districts = ["mumbai", "pune", "nagpur", "nashik"];
+    let cluster = Cluster::builder().districts(&districts).start().await?;
     let all = crowd::enrol(&cluster, 2).await?;
     let of = |district: &str| -> Vec<_> { all.iter().filter(|one| one.district == district).collect() };
     plan(&cluster).await?;

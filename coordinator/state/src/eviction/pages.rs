@@ -44,6 +44,6 @@ impl State {
 
     /// How many rows of paged tables are in memory.
     pub fn loaded_rows(&self) -> usize {
-        self.paged_tables().map(|table| table.loaded_rows()).sum()
+        self.paged_tables().map(Evict::loaded_rows).sum()
     }
 }

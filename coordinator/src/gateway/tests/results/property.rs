@@ -14,9 +14,6 @@ use super::board::{Board, CHOICE, ESSAY, choice};
 const PEOPLE: u32 = 3;
 const MARKERS: [&str; 3] = ["asha", "ravi", "head"];
 
-/// Unless `PROPTEST_CASES` asks for more.
-const CASES: u32 = 32;
-
 #[derive(Debug, Clone)]
 enum Step {
     /// Two options come from two devices that disagree.
@@ -295,7 +292,7 @@ fn every_export_equals_a_fresh_scoring_or_says_that_it_is_out_of_date() {
         ..ProptestConfig::default()
     };
     if std::env::var_os("PROPTEST_CASES").is_none() {
-        config.cases = CASES;
+        config.cases = if fixtures::is_full() { 32 } else { 10 };
     }
     let outcome = TestRunner::new(config).run(&prop::collection::vec(step(), 20..40), |steps| {
         let [current, outdated] = runtime.block_on(play(&mut board.borrow_mut(), steps));

@@ -89,7 +89,7 @@ pub(super) fn reason(command: &Command) -> Option<&str> {
         | Command::NoteRefusal { why: reason, .. } => Some(reason),
         Command::DecideReview { decision, .. } => Some(&decision.reason),
         Command::Reopen { order, .. } => Some(&order.why),
-        Command::Subject(command) => Some(command.rules().reason()),
+        Command::Subject(command) => command.rules().reason(),
         _ => None,
     }
 }

@@ -41,7 +41,7 @@ const PIECES: [&str; 24] = [
 ];
 
 proptest! {
-    #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(42), failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: if fixtures::is_full() { 256 } else { 64 }, rng_seed: RngSeed::Fixed(42), failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
     fn a_paper_is_read_back_from_any_layout(

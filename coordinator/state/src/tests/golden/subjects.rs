@@ -11,7 +11,7 @@ use protocol::{
 };
 
 use super::{level_eight, rows, samples::decide};
-use crate::{Act, Command, GOLDEN, LEVEL, Stamped, State, SubjectCommand};
+use crate::{Act, Command, GOLDEN, LEVEL, Stamped, State, SubjectCommand, incidents::IncidentCommand};
 
 /// What a subject keeps.
 pub(crate) struct Golden {
@@ -64,7 +64,12 @@ fn subjects_write_their_golden_audit_entries_and_rows() {
 /// Returns the command's level and audit entry.
 fn apply(state: &mut State, command: SubjectCommand) -> String {
     let (level, entries) = (command.rules().spec().level, state.audit_from(1).count());
-    assert!(level <= LEVEL, "{command:?} needs a higher LEVEL");
+    // This one is proposed as an older variant of `Command`.
+    let is_older = matches!(command, SubjectCommand::Incidents(IncidentCommand::See { .. }));
+    assert!(
+        is_older || command.spec().level <= LEVEL,
+        "{command:?} needs a higher LEVEL"
+    );
     let steps = if command.rules().needs_two_officers(state) {
         ["Asha", "Balu"]
             .map(|officer| decide(Act::Subject(command.clone()), Some(officer)))

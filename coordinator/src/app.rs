@@ -55,6 +55,7 @@ pub struct Running {
     tasks: Tasks,
     endpoint: Endpoint,
     centre: Centre,
+    protected: Arc<ProtectedFiles>,
     link_address: SocketAddr,
     ops_address: SocketAddr,
 }
@@ -75,6 +76,9 @@ pub async fn start(
             identity_directory.display()
         );
     };
+    // Now, because a start can take minutes.
+    let protected = ProtectedFiles::of(&[identity_directory.clone(), data.join(config::CONFIG_FILE)])?;
+    let protected = Arc::new(protected);
     let cluster_key = ClusterKey::read(&settings.cluster_key_file)?;
     // From here on nothing asks the machine's clock but this one.
     let clock = CentreClock::new(CoordinatorId(id), clock);
@@ -126,13 +130,13 @@ pub async fn start(
     };
     start_maintenance(&core, data, &tasks).await;
     serve(core, settings, data, page, endpoint.clone(), listener, &tasks);
-    let protected = ProtectedFiles::of(&[identity_directory, data.join(config::CONFIG_FILE)])?;
-    tend(disk, protected, &tasks);
+    tend(disk, protected.clone(), &tasks);
     tracing::info!(coordinator = id, %link_address, %ops_address, "the coordinator runs");
     Ok(Running {
         tasks,
         endpoint,
         centre,
+        protected,
         link_address,
         ops_address,
     })
@@ -153,7 +157,7 @@ fn answer_tcp(settings: &CoordinatorSettings, endpoint: &Endpoint, udp: SocketAd
 
 /// Keeps the disk's room measured, the ballast in place, and what the next start needs there, until shutdown. Nobody waits for
 /// room then.
-fn tend(disk: Disk, protected: ProtectedFiles, tasks: &Tasks) {
+fn tend(disk: Disk, protected: Arc<ProtectedFiles>, tasks: &Tasks) {
     tasks.spawn_periodic("disk-space", TEND_EVERY, move |is_last| {
         disk.tend();
         if let Err(error) = protected.put_back() {
@@ -271,6 +275,11 @@ impl Running {
     /// The files of Raft's log and of the state, which are to be put back after the end where somebody deleted them.
     pub fn files(&self) -> RaftFiles {
         self.centre.files()
+    }
+
+    /// Its identity and settings, which the next start needs.
+    pub fn protected_files(&self) -> Arc<ProtectedFiles> {
+        self.protected.clone()
     }
 
     /// Waits for shutdown (asked for, or caused by a task that failed), then stops in order.

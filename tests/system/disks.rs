@@ -106,11 +106,14 @@ async fn empties_folders(cluster: &Cluster) -> anyhow::Result<()> {
     cluster.wan("nashik", Line::Cut).await?;
     for (name, folders) in EMPTIED {
         let mut emptied = Vec::new();
+        // A server restarts when it finds its logs gone, and no process could put back what is deleted in that moment.
+        cluster.signal(name, Signal::STOP).await?;
         for folder in folders {
             let path = cluster.plan.data.join(name).join(folder);
             emptied.push((names(&path)?, path));
             cluster.empty(name, folder)?;
         }
+        cluster.signal(name, Signal::CONT).await?;
         let what = format!("{name} has put back what was deleted");
         eventually(&what, PATIENCE, || async {
             for (before, path) in &emptied {

@@ -70,9 +70,13 @@ async fn until_it_ends(
     let running = app::start(settings, data, page, Arc::new(SystemClock), shutdown).await?;
     // A writer that fails ends the process by itself, and one that waits for room must go on waiting.
     service.ready(LivenessProbe::default());
-    let files = running.files();
+    let (files, protected) = (running.files(), running.protected_files());
     let outcome = running.join().await;
     if put_back(files).await {
+        // Whoever deleted those may have gone on to these meanwhile.
+        if let Err(error) = protected.put_back() {
+            tracing::error!(%error, "the identity or the settings were deleted, and cannot be written anew");
+        }
         return Ok(End::Deleted);
     }
     outcome.into_result()?;

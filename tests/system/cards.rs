@@ -1,8 +1,9 @@
 //! Admit cards from a real centre: the codes that an import made, the sitting and the nodes' addresses, as PDF.
 
-use std::{os::unix::fs::PermissionsExt, process::Command};
+use std::{fs, os::unix::fs::PermissionsExt, path::Path, process::Command};
 
 use anyhow::Context;
+use serde_json::{Value, json};
 use tests::{binary, cluster::Cluster, crowd, exam::Exam};
 
 const ROSTER: &str = "number,name,roll,district,batch,disability,slot,centre,seat\n\
@@ -41,7 +42,7 @@ async fn cards_are_made_from_the_codes_of_an_import() -> anyhow::Result<()> {
     let made = cluster.ctl(&wanted.lines().collect::<Vec<_>>()).await?;
     assert_eq!(made["cards"], 3);
     assert_eq!(made["files"][0], out.as_str());
-    let mode = std::fs::metadata(&out)?.permissions().mode();
+    let mode = fs::metadata(&out)?.permissions().mode();
     assert_eq!(mode & 0o777, 0o600, "cards hold access codes");
 
     let Ok(read) = Command::new("pdftotext").args(["-layout", &out, "-"]).output() else {
@@ -72,4 +73,163 @@ async fn cards_are_made_from_the_codes_of_an_import() -> anyhow::Result<()> {
         }
     }
     Ok(())
+}
+
+/// Runs `parikshactl` with words that have no blanks. One that begins with `@` is a file in the cluster's folder.
+async fn ctl(cluster: &Cluster, line: &str) -> anyhow::Result<Value> {
+    let path = |name| cluster.path(name).to_string_lossy().into_owned();
+    let words: Vec<_> = line
+        .split(' ')
+        .map(|word| word.strip_prefix('@').map_or_else(|| word.to_owned(), path))
+        .collect();
+    cluster
+        .ctl(&words.iter().map(String::as_str).collect::<Vec<_>>())
+        .await
+}
+
+/// Fails unless the PDF says all of that. Without `pdftotext`, it need only exist.
+fn says(pdf: &Path, wanted: &[&str]) -> anyhow::Result<()> {
+    anyhow::ensure!(pdf.is_file(), "{} is missing", pdf.display());
+    let Ok(read) = Command::new("pdftotext").arg("-raw").arg(pdf).arg("-").output() else {
+        return Ok(());
+    };
+    let dense = |text: &str| text.split_whitespace().collect::<String>();
+    let text = dense(&String::from_utf8(read.stdout)?);
+    for wanted in wanted {
+        anyhow::ensure!(text.contains(&dense(wanted)), "{wanted} is not in {text}");
+    }
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_card_has_todays_name_and_only_a_code_that_works() -> anyhow::Result<()> {
+    binary::pariksha_cards();
+    let cluster = Cluster::builder().districts(&["pune"]).start().await?;
+    crowd::enrol_roster(
+        &cluster,
+        "number,name,district\n1,Asha,pune\n2,Ravi,pune\n".into(),
+    )
+    .await?;
+    let sitting = crowd::open_sitting(&cluster, &Exam::made(3), "60m").await?;
+    cluster.file("name.csv", "number,name\n1,Usha\n")?;
+    cluster.file("lost.csv", "number\n2\n")?;
+    ctl(&cluster, "roster import @name.csv").await?;
+    ctl(
+        &cluster,
+        "roster import @lost.csv --replace-codes --codes @new.csv",
+    )
+    .await?;
+
+    let made = ctl(
+        &cluster,
+        &format!("roster cards @codes.csv --sitting {sitting} --out @old.pdf"),
+    )
+    .await?;
+    assert_eq!((&made["cards"], &made["replaced_code"]), (&json!(1), &json!([2])));
+    says(&cluster.path("old.pdf"), &["Usha"])?;
+    let made = ctl(
+        &cluster,
+        &format!("roster cards @new.csv --sitting {sitting} --out @new.pdf"),
+    )
+    .await?;
+    assert_eq!(
+        (&made["without_code"], &made["without_seat"]),
+        (&json!([1]), &json!(1))
+    );
+    ctl(
+        &cluster,
+        &format!("roster cards @new.csv @codes.csv --sitting {sitting} --each --out @each"),
+    )
+    .await?;
+    let new = fs::read_to_string(cluster.path("new.csv"))?;
+    let code = new
+        .split([',', '\n', '\r'])
+        .find(|cell| cell.matches('-').count() == 3)
+        .context("the file has a code")?;
+    says(&cluster.path("each/2.pdf"), &["Ravi", code])
+}
+
+/// Two exams of one day with their seats. Asha is in both, Ravi in the first and Ila in the second.
+async fn two_exams() -> anyhow::Result<Cluster> {
+    let cluster = Cluster::builder().districts(&["pune"]).start().await?;
+    let paper = crowd::import_paper(&cluster, "paper.csv", &Exam::made(3).csv).await?;
+    cluster.file(
+        "venues.csv",
+        "district,venue,address,hall,seats,accessible\npune,Modern School,12 Station Road,Lab,20,yes\n",
+    )?;
+    cluster.file(
+        "tet-1.csv",
+        "Application No,name,district,medium\nA/1,Asha,pune,Urdu\nA/2,Ravi,pune,Marathi\n",
+    )?;
+    cluster.file(
+        "tet-2.csv",
+        "Application No,name,district,medium\nA/1,Asha,pune,Urdu\nA/3,Ila,pune,Marathi\n",
+    )?;
+    ctl(&cluster, "venue import @venues.csv").await?;
+    let day = jiff::Zoned::now().date() + jiff::Span::new().days(9);
+    for (exam, opens, closes) in [("tet-1", "10:30", "13:00"), ("tet-2", "14:30", "17:00")] {
+        ctl(&cluster, &format!("exam create {exam} --title Title-{exam}")).await?;
+        ctl(
+            &cluster,
+            &format!("roster import @{exam}.csv --exam {exam} --codes @codes-{exam}.csv"),
+        )
+        .await?;
+        let times =
+            format!("--opens {day}T{opens}:00+05:30 --closes {day}T{closes}:00+05:30 --duration 150m");
+        ctl(
+            &cluster,
+            &format!("sitting create --exam {exam} --paper {paper} --title Shift {times}"),
+        )
+        .await?;
+        ctl(&cluster, &format!("exam allot {exam} --seed 7")).await?;
+    }
+    Ok(cluster)
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn somebody_in_two_exams_has_one_card_and_a_change_outdates_it() -> anyhow::Result<()> {
+    binary::pariksha_cards();
+    let cluster = two_exams().await?;
+    let cards = async |more: &str| {
+        ctl(
+            &cluster,
+            &format!("roster cards @codes-tet-1.csv --exam tet-1 --exam tet-2 {more}"),
+        )
+        .await
+    };
+
+    let made = cards("--out @print").await?;
+    assert_eq!(
+        (&made["cards"], made["without_code"].as_array().map(Vec::len)),
+        (&json!(2), Some(1))
+    );
+    says(&cluster.path("print/pune/Modern-School.pdf"), &["Asha", "Ravi"])?;
+    assert_eq!(
+        cards("@codes-tet-2.csv --outdated --each --out @rest").await?["cards"],
+        1
+    );
+    says(&cluster.path("rest/A_3.pdf"), &["Ila"])?;
+    assert_eq!(
+        cards("@codes-tet-2.csv --outdated --each --out @none").await?["cards"],
+        0
+    );
+    assert!(!cluster.path("none").exists());
+
+    cluster.file("name.csv", "Application No,name\nA/1,Usha\n")?;
+    ctl(&cluster, "roster import @name.csv --exam tet-1").await?;
+    assert_eq!(
+        cards("@codes-tet-2.csv --outdated --each --out @again").await?["cards"],
+        1
+    );
+    let wanted = [
+        "Usha",
+        "A/1",
+        "Title-tet-1",
+        "Title-tet-2",
+        "09:30",
+        "still ends at 17:00",
+        "12 Station Road",
+        "Urdu",
+    ];
+    says(&cluster.path("again/A_1.pdf"), &wanted)
 }

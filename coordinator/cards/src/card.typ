@@ -1,93 +1,160 @@
-// A page for each candidate. All that stands on it comes as data: no name and no instruction is read as markup.
+// A page for each person. All that stands on it comes as data: no name and no instruction is read as markup.
 #let batch = json("batch.json")
 #let words = batch.words
-#let grey = luma(90)
+// Cards are printed and copied in black and white, so there is no colour.
+#let grey = luma(70)
+#let rule = 0.5pt + luma(150)
 
 #set document(title: batch.title)
-#set page(paper: "a4", margin: (x: 18mm, y: 16mm))
 #set text(
   font: batch.fonts.map(font => if font.covers == none { font.name } else {
     (name: font.name, covers: regex(font.covers))
   }),
   lang: batch.language,
-  size: 11pt,
+  size: 10pt,
   hyphenate: false,
+  // The same in every font, so that Latin and Devanagari values side by side share a baseline.
+  top-edge: 0.74em,
 )
-#set par(leading: 0.7em, spacing: 0.9em)
+#set par(leading: 0.7em, spacing: 0.7em)
+#set block(spacing: 0pt)
 
-#let label(text-of-it) = text(size: 9pt, fill: grey, text-of-it)
-// Long texts are set smaller, so that the longest that a roster may hold still has its place.
-#let sized(value, large, small, letters) = text(
-  size: if value.clusters().len() > letters { small } else { large },
-  weight: "bold",
-  value,
-)
-
-#let row(name, value) = if value == "" { () } else {
-  (label(name), text(size: if value.clusters().len() > 30 { 8.5pt } else { 11pt }, value))
-}
-
+// Devanagari looks smaller than Latin of the same size.
+#let small = if batch.language == "en" { 8.5pt } else { 9.5pt }
+#let label(value) = text(size: small, fill: grey, value)
+#let bold(size, value) = text(size: size, weight: "bold", value)
+// Long texts are set smaller.
+#let sized(value, large, small, letters) = bold(if value.clusters().len() > letters { small } else { large }, value)
 // The letter before a break within a word is not counted to its line's width: room for it.
-#let hanging = (right: 18pt)
+#let hanging(body) = pad(right: 14pt, body)
 
-#let card(it) = {
+#let (width, height) = (174mm, 251mm)
+#set page(
+  paper: "a4",
+  margin: (x: 18mm, top: 14mm, bottom: 32mm),
+  footer-descent: 11mm,
+  footer: grid(
+    columns: (1fr, 1fr),
+    column-gutter: 24mm,
+    inset: (top: 2mm),
+    stroke: (top: 0.5pt),
+    label(words.candidate_signs), label(words.invigilator_signs),
+  ),
+)
+
+// Facts side by side, each under its label.
+#let across(facts, columns, value) = grid(
+  columns: columns,
+  column-gutter: 4mm,
+  row-gutter: 3mm,
+  ..facts.map(fact => stack(spacing: 2.2mm, label(fact.label), value(fact.value))),
+)
+
+// A longer address has smaller modules, which a cheap camera must still read.
+#let qr(it, side) = image(bytes(it.qr), format: "svg", width: if it.url.len() > 80 { 46mm } else { side }, alt: it.url)
+#let address(fact) = stack(spacing: 2.2mm, label(fact.label), hanging(sized(fact.value, 10pt, 8.5pt, 44)))
+
+#let head(it) = block(
+  width: 100%,
+  inset: (bottom: 3mm),
+  stroke: (bottom: 1.2pt),
   grid(
     columns: (1fr, auto),
-    align: (left + bottom, right + bottom),
-    column-gutter: 6mm,
-    sized(batch.title, 17pt, 12pt, 40), text(size: 13pt, fill: grey, words.admit_card),
-  )
-  line(length: 100%, stroke: 0.8pt)
-  block(above: 1.2em, below: 0.6em, label(words.name))
-  block(above: 0.6em, below: 1.2em, inset: hanging, sized(it.name, 18pt, 13pt, 30))
-  grid(
-    columns: (1fr, 46mm),
-    column-gutter: 8mm,
-    grid(
-      columns: (36mm, 1fr),
-      column-gutter: 4mm,
-      row-gutter: 3.4mm,
-      ..row(words.number, it.number),
-      ..row(words.roll, it.roll),
-      ..row(words.district, it.district),
-      ..row(words.centre, it.centre),
-      ..row(words.seat, it.seat),
-      ..row(words.batch, it.batch),
-      ..row(words.slot, it.slot),
-      ..row(words.opens, batch.opens),
-      ..row(words.closes, batch.closes),
-      ..row(words.duration, it.duration),
-    ),
-    align(center, image(bytes(it.qr), format: "svg", width: 46mm, alt: it.address)),
-  )
-  block(
+    align: horizon,
+    hanging(sized(it.board, 15pt, 12pt, 48)),
+    block(fill: black, radius: 1mm, inset: (x: 4mm, y: 3mm), text(fill: white, bold(12pt, it.heading))),
+  ),
+)
+
+#let person(it, codes) = {
+  let name = stack(spacing: 3mm, label(it.name.label), hanging(sized(it.name.value, 17pt, 13pt, 32)))
+  let identity = if it.identity.len() > 0 { across(it.identity, (1fr, 1fr), value => bold(11pt, value)) }
+  let secret = block(
     width: 100%,
-    stroke: 0.8pt,
-    radius: 2mm,
-    inset: 4mm,
-    spacing: 1.4em,
+    stroke: 1pt,
+    radius: 1.5mm,
+    inset: 3mm,
+    across((it.number, it.access_code), (1fr, auto), value => text(tracking: 0.04em, bold(15pt, value))),
+  )
+  let own = (name, identity, secret).filter(part => part != none)
+  if codes.len() == 1 {
     grid(
-      columns: (1fr, 1fr),
-      column-gutter: 6mm,
-      row-gutter: 2mm,
-      label(words.number), label(words.access_code),
-      text(size: 16pt, weight: "bold", it.number),
-      text(size: 16pt, weight: "bold", tracking: 0.06em, it.code),
-    ) + v(1mm) + label(words.address) + linebreak() + sized(it.address, 11pt, 9pt, 60),
+      columns: (1fr, auto),
+      column-gutter: 5mm,
+      align: (top, horizon),
+      stack(spacing: 4mm, ..own, address(it.sign_ins.first())), qr(codes.first(), 40mm),
+    )
+  } else {
+    let each = it.sign_ins.zip(codes).map(((fact, code)) => grid(
+      columns: (auto, 1fr),
+      align: horizon,
+      qr(code, 26mm), address(fact),
+    ))
+    stack(spacing: 4mm, ..own)
+    block(above: 2mm, grid(columns: (1fr, 1fr), ..each))
+  }
+}
+
+#let exam(it) = {
+  let title = grid(
+    columns: (1fr, auto),
+    align: horizon,
+    hanging(sized(it.title, 12pt, 10pt, 50)), bold(11pt, it.date.value),
   )
-  block(spacing: 1.2em, text(weight: "bold", words.instructions_title))
-  block(inset: hanging, enum(spacing: 0.8em, ..batch.instructions.map(line => [#line])))
-  v(1fr)
-  grid(
-    columns: (1fr, 1fr),
-    column-gutter: 20mm,
-    row-gutter: 2mm,
-    line(length: 100%, stroke: 0.5pt), line(length: 100%, stroke: 0.5pt),
-    label(words.candidate_signs), label(words.invigilator_signs),
+  let rows = ()
+  if it.times.len() > 0 {
+    let times = across(it.times, (1fr,) * 4, value => sized(value, 13pt, 10pt, 14))
+    rows.push(stack(spacing: 2.8mm, times, text(size: small, it.note)))
+  }
+  if it.venue.len() > 0 {
+    let cells = it.venue.enumerate().map(((index, fact)) => (
+      label(fact.label),
+      hanging(if index == 0 { bold(10pt, fact.value) } else { text(size: 9.5pt, fact.value) }),
+    ))
+    rows.push(grid(columns: (auto, 1fr), column-gutter: 4mm, row-gutter: 2.8mm, ..cells.flatten()))
+  }
+  if it.details.len() > 0 {
+    rows.push(across(it.details, (1fr,) * 4, value => sized(value, 11pt, 9pt, 18)))
+  }
+  block(
+    above: 4.5mm,
+    grid(
+      columns: 1fr,
+      inset: (x: 3mm, y: 2.6mm),
+      fill: (_, row) => if row == 0 { luma(232) },
+      stroke: (_, row) => (x: 0.7pt, top: if row == 0 { 0.7pt } else { rule }, bottom: if row == rows.len() { 0.7pt } else { rule }),
+      title,
+      ..rows,
+    ),
   )
+}
+
+#let instructions = {
+  block(above: 5mm, below: 3mm, bold(10.5pt, words.instructions_title))
+  hanging(text(size: small + 0.3pt, enum(spacing: 0.8em, ..batch.instructions.map(line => [#line]))))
+}
+
+#let card((text: it, codes)) = {
+  head(it)
+  block(above: 4.5mm, person(it, codes))
+  it.exams.map(exam).join()
+  block(above: 2.5mm, label(it.zone))
+  instructions
+}
+
+// A card that is too long is set wider and then shrunk. One that would no longer be legible runs over, and is refused for that.
+#let fitted(body) = context {
+  let wide(factor) = block(width: width / factor, body)
+  let factor = (100%, 92%, 84%, 76%, 68%, 60%).map(ratio => ratio / 100%).find(factor => (
+    measure(wide(factor)).height * factor <= height
+  ))
+  if factor == none { body } else {
+    // The outer block gives the card room before it is shrunk, so that it is not broken over two pages.
+    place(top + left, scale(factor * 100%, origin: top + left, block(width: width / factor, height: height / factor + 1mm, body)))
+  }
 }
 
 #for (index, it) in batch.cards.enumerate() {
   if index > 0 { pagebreak() }
-  card(it)
+  if batch.is_fitted { fitted(card(it)) } else { card(it) }
 }

@@ -2,20 +2,23 @@
 //! that exists, which may be in use; and none of them stays when the job fails.
 
 use std::{
-    fs::{self, OpenOptions},
+    fs::{self, DirBuilder, OpenOptions},
     io::{self, Write},
-    os::unix::fs::OpenOptionsExt,
-    path::{Path, PathBuf},
-    sync::{Mutex, PoisonError},
+    os::unix::fs::{DirBuilderExt, OpenOptionsExt},
+    path::{Component, Path, PathBuf},
+    sync::{Mutex, MutexGuard, PoisonError},
 };
 
+use papers::cards::Filing;
+
 const OWNER_ALONE: u32 = 0o600;
+const FOLDER_OWNER_ALONE: u32 = 0o700;
 
 /// Why a file cannot be written.
 #[derive(Debug, thiserror::Error)]
 pub enum OutputError {
     /// It is there already.
-    #[error("{} exists and is not overwritten: name another file with --out, or remove it", .0.display())]
+    #[error("{} exists and is not overwritten: give another name with --out, or remove it", .0.display())]
     Exists(PathBuf),
     /// It cannot be written.
     #[error("{}: {error}", .path.display())]
@@ -33,71 +36,121 @@ pub enum OutputError {
 /// The files of one job. Those that were written are removed unless it is kept.
 #[derive(Debug)]
 pub struct Output {
-    names: Vec<PathBuf>,
-    /// Those that were begun.
+    out: PathBuf,
+    /// Whether `out` is a folder that this job has made, and so removes as a whole.
+    is_folder: bool,
+    /// The files of a series that were begun.
     written: Mutex<Vec<PathBuf>>,
 }
 
 impl Output {
-    /// Names the files: `cards.pdf` when there is one, else `cards-001.pdf` and so on. None of them may exist.
-    pub fn new(path: &Path, files: usize) -> Result<Self, OutputError> {
-        let names = names(path, files).ok_or_else(|| OutputError::Name(path.to_owned()))?;
-        if let Some(taken) = names.iter().find(|name| name.symlink_metadata().is_ok()) {
-            return Err(OutputError::Exists(taken.clone()));
+    /// `out` names the file of a series, or else a folder that must not exist yet.
+    pub fn new(out: &Path, filing: Filing) -> Result<Self, OutputError> {
+        let is_folder = filing != Filing::Series;
+        if is_folder {
+            DirBuilder::new()
+                .mode(FOLDER_OWNER_ALONE)
+                .create(out)
+                .map_err(|error| refused(out, error))?;
         }
         Ok(Self {
-            names,
+            out: out.to_owned(),
+            is_folder,
             written: Mutex::default(),
         })
     }
 
-    /// Writes a file, counted from 0, whole, to the disk.
-    pub fn write(&self, number: usize, bytes: &[u8]) -> Result<(), OutputError> {
-        let name = self.names.get(number).cloned().unwrap_or_default();
-        let mut options = OpenOptions::new();
-        let created = options.write(true).create_new(true).mode(OWNER_ALONE).open(&name);
-        let mut file = created.map_err(|error| match error.kind() {
-            io::ErrorKind::AlreadyExists => OutputError::Exists(name.clone()),
-            _ => OutputError::File {
-                path: name.clone(),
-                error,
-            },
-        })?;
-        // From here on it is ours, and removed when the job fails.
-        self.written().push(name.clone());
+    /// Names a file: `cards.pdf` or `cards-001.pdf` in a series, and `name.pdf` or `name_001.pdf` in a folder. It must not exist.
+    pub fn path(&self, name: &str, part: Option<usize>) -> Result<PathBuf, OutputError> {
+        let path = if self.is_folder {
+            self.in_folder(name, part)
+        } else {
+            self.in_series(part)
+        }?;
+        if path.symlink_metadata().is_ok() {
+            return Err(OutputError::Exists(path));
+        }
+        Ok(path)
+    }
+
+    fn in_folder(&self, name: &str, part: Option<usize>) -> Result<PathBuf, OutputError> {
+        let stays_inside = Path::new(name)
+            .components()
+            .all(|part| matches!(part, Component::Normal(_)));
+        if name.is_empty() || !stays_inside {
+            return Err(OutputError::Name(name.into()));
+        }
+        let part = part.map(|part| format!("_{part:03}")).unwrap_or_default();
+        Ok(self.out.join(format!("{name}{part}.pdf")))
+    }
+
+    fn in_series(&self, part: Option<usize>) -> Result<PathBuf, OutputError> {
+        let stem = self.out.file_stem().and_then(|stem| stem.to_str());
+        let ending = self.out.extension().map_or(Some("pdf"), |ending| ending.to_str());
+        let (stem, ending) = stem
+            .zip(ending)
+            .ok_or_else(|| OutputError::Name(self.out.clone()))?;
+        let part = part.map(|part| format!("-{part:03}")).unwrap_or_default();
+        Ok(self.out.with_file_name(format!("{stem}{part}.{ending}")))
+    }
+
+    /// Writes a file that [`Self::path`] has named, whole, to the disk.
+    pub fn write(&self, path: &Path, bytes: &[u8]) -> Result<(), OutputError> {
+        let failed = |error| refused(path, error);
+        if let Some(parent) = path
+            .parent()
+            .filter(|parent| self.is_folder && *parent != self.out)
+        {
+            DirBuilder::new()
+                .recursive(true)
+                .mode(FOLDER_OWNER_ALONE)
+                .create(parent)
+                .map_err(failed)?;
+        }
+        let mut file = OpenOptions::new()
+            .write(true)
+            .create_new(true)
+            .mode(OWNER_ALONE)
+            .open(path)
+            .map_err(failed)?;
+        if !self.is_folder {
+            // From here on it is ours, and removed when the job fails.
+            self.written().push(path.to_owned());
+        }
         file.write_all(bytes)
             .and_then(|()| file.sync_all())
-            .map_err(|error| OutputError::File { path: name, error })
+            .map_err(failed)
     }
 
     /// The job is done: the files stay.
-    pub fn keep(mut self) -> Vec<PathBuf> {
+    pub fn keep(mut self) {
         self.written().clear();
-        std::mem::take(&mut self.names)
+        self.is_folder = false;
     }
 
-    fn written(&self) -> std::sync::MutexGuard<'_, Vec<PathBuf>> {
+    fn written(&self) -> MutexGuard<'_, Vec<PathBuf>> {
         self.written.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
 impl Drop for Output {
     fn drop(&mut self) {
+        // What cannot be removed is told by the error that ended the job.
+        if self.is_folder {
+            let _ = fs::remove_dir_all(&self.out);
+        }
         for name in self.written().iter() {
-            // What cannot be removed is told by the error that ended the job.
             let _ = fs::remove_file(name);
         }
     }
 }
 
-fn names(path: &Path, files: usize) -> Option<Vec<PathBuf>> {
-    let stem = path.file_stem()?.to_str()?;
-    let ending = path.extension().map_or(Some("pdf"), |ending| ending.to_str())?;
-    if files == 1 {
-        return Some(vec![path.with_extension(ending)]);
+fn refused(path: &Path, error: io::Error) -> OutputError {
+    let path = path.to_owned();
+    match error.kind() {
+        io::ErrorKind::AlreadyExists => OutputError::Exists(path),
+        _ => OutputError::File { path, error },
     }
-    let numbered = (1..=files).map(|number| path.with_file_name(format!("{stem}-{number:03}.{ending}")));
-    Some(numbered.collect())
 }
 
 #[cfg(test)]
@@ -108,28 +161,49 @@ mod tests {
 
     #[test]
     fn one_file_has_the_name_that_was_given_and_many_are_numbered() {
-        let one = names(Path::new("a/cards"), 1).unwrap();
-        assert_eq!(one, [Path::new("a/cards.pdf")]);
-        let many = names(Path::new("a/cards.pdf"), 2).unwrap();
-        assert_eq!(many, [Path::new("a/cards-001.pdf"), Path::new("a/cards-002.pdf")]);
-        assert!(names(Path::new(".."), 1).is_none());
+        let path = |out: &str, part| {
+            Output::new(Path::new(out), Filing::Series)
+                .unwrap()
+                .path("", part)
+        };
+        assert_eq!(path("a/cards", None).unwrap(), Path::new("a/cards.pdf"));
+        assert_eq!(
+            path("a/cards.pdf", Some(2)).unwrap(),
+            Path::new("a/cards-002.pdf")
+        );
+        assert!(path("..", None).is_err());
     }
 
     #[test]
     fn a_job_that_fails_leaves_nothing_and_one_that_is_kept_is_its_owners_alone() {
+        for filing in [Filing::Series, Filing::Groups] {
+            let place = tempfile::tempdir().unwrap();
+            let out = place.path().join("cards");
+            let write = || {
+                let output = Output::new(&out, filing)?;
+                let path = output.path("Pune/School", None)?;
+                output.write(&path, b"whole")?;
+                Ok::<_, OutputError>((output, path))
+            };
+            drop(write().unwrap());
+            assert_eq!(fs::read_dir(place.path()).unwrap().count(), 0);
+            let (output, path) = write().unwrap();
+            output.keep();
+            assert_eq!(fs::metadata(&path).unwrap().permissions().mode() & 0o777, 0o600);
+            assert!(matches!(write(), Err(OutputError::Exists(_))));
+            assert_eq!(fs::read(&path).unwrap(), b"whole");
+        }
+    }
+
+    #[test]
+    fn no_name_leaves_the_folder() {
         let place = tempfile::tempdir().unwrap();
-        let path = place.path().join("cards.pdf");
-        let held = || fs::read_dir(place.path()).unwrap().count();
-        let output = Output::new(&path, 2).unwrap();
-        output.write(1, b"second").unwrap();
-        assert_eq!(held(), 1);
-        drop(output);
-        assert_eq!(held(), 0);
-        let output = Output::new(&path, 1).unwrap();
-        output.write(0, b"whole").unwrap();
-        assert_eq!(output.keep(), std::slice::from_ref(&path));
-        assert_eq!(fs::metadata(&path).unwrap().permissions().mode() & 0o777, 0o600);
-        assert!(matches!(Output::new(&path, 1), Err(OutputError::Exists(_))));
-        assert_eq!(fs::read(&path).unwrap(), b"whole");
+        let output = Output::new(&place.path().join("cards"), Filing::Each).unwrap();
+        for name in ["", "../x", "/x", "a/../../x"] {
+            assert!(
+                matches!(output.path(name, None), Err(OutputError::Name(_))),
+                "{name}"
+            );
+        }
     }
 }

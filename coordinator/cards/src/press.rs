@@ -4,7 +4,9 @@
 mod data;
 mod world;
 
-use papers::cards::{Card, Sheet, words};
+use std::sync::atomic::{AtomicUsize, Ordering};
+
+use papers::cards::{AdmitCard, CardText, Heading, qr, words};
 use typst::{
     Library, LibraryExt, diag::SourceDiagnostic, ecow::EcoVec, foundations::Bytes, layout::PagedDocument,
     syntax::Source, utils::LazyHash,
@@ -21,6 +23,9 @@ pub const CARDS_PER_DOCUMENT_MAX: usize = 1_000;
 pub const INSTRUCTIONS_MAX: usize = 10;
 /// Characters of one instruction.
 pub const INSTRUCTION_CHARS_MAX: usize = 250;
+
+/// Cards after which the typesetter forgets what it has not used since the time before. What all cards share then stays.
+const CARDS_REMEMBERED: usize = 16;
 
 /// Why cards cannot be made.
 #[derive(Debug, thiserror::Error)]
@@ -43,7 +48,7 @@ pub enum PressError {
     Instructions,
     /// A text that does not fit its page.
     #[error(
-        "the card of candidate {0} does not fit its page: shorten its longest texts, the sitting's title or the instructions"
+        "the card of candidate {0} does not fit its page: shorten its longest texts, the titles or the instructions"
     )]
     Overflow(u32),
     /// The typesetter refused.
@@ -56,6 +61,16 @@ pub struct Press {
     fonts: Fonts,
     library: LazyHash<Library>,
     form: Source,
+    /// The cards so far in documents of fewer than [`CARDS_REMEMBERED`].
+    small_cards: AtomicUsize,
+}
+
+/// What becomes of a card that is longer than its page.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Fit {
+    /// It runs over. Few do, and measuring every card would double the work.
+    Natural,
+    Shrunk,
 }
 
 impl Press {
@@ -65,49 +80,81 @@ impl Press {
             fonts,
             library: LazyHash::new(Library::default()),
             form: world::form(),
+            small_cards: AtomicUsize::new(0),
         }
     }
 
-    /// Whether all of the cards can be set, before the first is.
-    pub fn check(&self, sheet: &Sheet, cards: &[Card]) -> Result<(), PressError> {
+    /// Whether what stands on every card can be set.
+    pub fn check_heading(&self, heading: &Heading) -> Result<(), PressError> {
         let too_long = |line: &String| line.chars().count() > INSTRUCTION_CHARS_MAX;
-        if sheet.instructions.len() > INSTRUCTIONS_MAX || sheet.instructions.iter().any(too_long) {
+        if heading.instructions.len() > INSTRUCTIONS_MAX || heading.instructions.iter().any(too_long) {
             return Err(PressError::Instructions);
         }
-        let words = words::of(sheet.language);
-        let own = words.texts().map(|text| (text, Place::Everywhere));
-        let given = sheet.instructions.iter().chain([&sheet.title]);
-        let given = given.map(|text| (text.as_str(), Place::Everywhere));
-        let each = cards.iter().flat_map(|card| {
-            let texts = data::texts(card);
-            texts.map(|text| (text, Place::Candidate(card.number)))
-        });
-        Ok(self.fonts.check(own.chain(given).chain(each))?)
+        let own = words::of(heading.language)
+            .texts()
+            .map(|text| (text, Place::Everywhere));
+        let given = heading
+            .instructions
+            .iter()
+            .map(|text| (text.as_str(), Place::Everywhere));
+        Ok(self.fonts.check(own.chain(given))?)
+    }
+
+    /// Whether a card can be set, without setting it.
+    pub fn check(&self, heading: &Heading, card: &AdmitCard) -> Result<(), PressError> {
+        let mut text = CardText::of(card, heading.language).ok_or(PressError::When)?;
+        if text.sign_ins.is_empty()
+            || text
+                .sign_ins
+                .iter()
+                .any(|fact| fact.value.len() > qr::ADDRESS_BYTES_MAX)
+        {
+            return Err(PressError::Address(card.number));
+        }
+        let mut all = text.zone.to_owned();
+        text.edit(|text| all.push_str(text));
+        Ok(self
+            .fonts
+            .check([(all.as_str(), Place::Candidate(card.number))].into_iter())?)
     }
 
     /// The cards as one PDF, a page each.
-    pub fn pdf(&self, sheet: &Sheet, cards: &[Card]) -> Result<Vec<u8>, PressError> {
-        let document = self.set(sheet, cards)?;
+    pub fn pdf(&self, heading: &Heading, cards: &[AdmitCard]) -> Result<Vec<u8>, PressError> {
+        let mut document = self.set(heading, cards, Fit::Natural)?;
         if document.pages.len() != cards.len() {
-            return Err(self.overflow(sheet, cards)?);
+            drop(document);
+            document = self.set(heading, cards, Fit::Shrunk)?;
         }
-        let pdf = typst_pdf::pdf(&document, &PdfOptions::default()).map_err(|errors| refused(&errors));
-        // What was remembered of these cards is of no use for the next.
-        typst::comemo::evict(0);
+        if document.pages.len() != cards.len() {
+            return Err(self.overflow(heading, cards)?);
+        }
+        // A tree of tags would be most of a file's bytes. Its text can be read and searched without one.
+        let options = PdfOptions {
+            tagged: false,
+            ..PdfOptions::default()
+        };
+        let pdf = typst_pdf::pdf(&document, &options).map_err(|errors| refused(&errors));
+        if cards.len() >= CARDS_REMEMBERED {
+            typst::comemo::evict(0);
+        } else if self.small_cards.fetch_add(cards.len(), Ordering::Relaxed) % CARDS_REMEMBERED + cards.len()
+            >= CARDS_REMEMBERED
+        {
+            typst::comemo::evict(1);
+        }
         pdf
     }
 
-    fn set(&self, sheet: &Sheet, cards: &[Card]) -> Result<PagedDocument, PressError> {
-        let batch = data::batch(sheet, cards, &self.fonts)?;
+    fn set(&self, heading: &Heading, cards: &[AdmitCard], fit: Fit) -> Result<PagedDocument, PressError> {
+        let batch = data::batch(heading, cards, &self.fonts, fit)?;
         let desk = Desk::new(self, Bytes::new(batch));
         typst::compile(&desk).output.map_err(|errors| refused(&errors))
     }
 
     /// Whose card it is that takes more than a page: the half that takes too many is halved until one is left.
-    fn overflow(&self, sheet: &Sheet, mut cards: &[Card]) -> Result<PressError, PressError> {
+    fn overflow(&self, heading: &Heading, mut cards: &[AdmitCard]) -> Result<PressError, PressError> {
         while cards.len() > 1 {
             let (first, second) = cards.split_at(cards.len() / 2);
-            let is_first = self.set(sheet, first)?.pages.len() != first.len();
+            let is_first = self.set(heading, first, Fit::Shrunk)?.pages.len() != first.len();
             cards = if is_first { first } else { second };
         }
         Ok(PressError::Overflow(cards.first().map_or(0, |card| card.number)))

@@ -7,7 +7,7 @@ use std::{
     process::{Command, Output, Stdio},
 };
 
-use papers::cards::{Card, Job, Language, Sheet};
+use papers::cards::{AdmitCard, Card, CardWriter, Filing, Heading, Job, Language, Sheet};
 
 const NAMES: [&str; 5] = [
     "ज्ञानेश्वरी कुलकर्णी",
@@ -48,6 +48,28 @@ fn job(language: Language) -> Job {
 }
 
 fn make(job: &Job, out: &Path, arguments: &[&str]) -> Output {
+    let mut bytes = Vec::new();
+    job.write(&mut bytes).expect("a Vec takes every byte");
+    run(&bytes, out, arguments)
+}
+
+/// The job's cards in Marathi, under these file names and as `edit` leaves them.
+fn stream(filing: Filing, names: &[&str], edit: impl Fn(&mut AdmitCard)) -> Vec<u8> {
+    let (Job { sheet, cards }, mut bytes) = (job(Language::Marathi), Vec::new());
+    let write = || {
+        let mut writer = CardWriter::new(&mut bytes, &Heading::new(sheet.language, Vec::new(), filing))?;
+        for (name, card) in names.iter().zip(cards) {
+            let mut card = AdmitCard::of_sheet(&sheet, card);
+            edit(&mut card);
+            writer.card((*name).to_owned(), card)?;
+        }
+        writer.finish()
+    };
+    write().expect("a Vec takes every byte");
+    bytes
+}
+
+fn run(bytes: &[u8], out: &Path, arguments: &[&str]) -> Output {
     let mut child = Command::new(env!("CARGO_BIN_EXE_pariksha-cards"))
         .arg("--out")
         .arg(out)
@@ -58,10 +80,8 @@ fn make(job: &Job, out: &Path, arguments: &[&str]) -> Output {
         .spawn()
         .expect("the program was built beside this test");
     let mut pipe = child.stdin.take().expect("its input is piped");
-    let mut bytes = Vec::new();
-    job.write(&mut bytes).expect("a Vec takes every byte");
     // A program that ends early closes its input.
-    let _ = pipe.write_all(&bytes);
+    let _ = pipe.write_all(bytes);
     drop(pipe);
     child
         .wait_with_output()
@@ -207,4 +227,56 @@ fn many_cards_come_in_numbered_files_and_a_failure_leaves_none() {
             "a code is a secret"
         );
     }
+}
+
+#[test]
+fn a_folder_has_files_by_venue_or_by_person_and_lacks_only_what_cannot_be_set() {
+    let place = tempfile::tempdir().unwrap();
+    let (venues, people) = (place.path().join("venues"), place.path().join("people"));
+    let by_venue = stream(Filing::Groups, &["Pune/A", "Pune/A", "Pune/A", "Beed/B"], |_| ());
+    let made = run(&by_venue, &venues, &["--per-file", "2"]);
+    let made: serde_json::Value = serde_json::from_slice(&made.stdout).unwrap();
+    let files = ["Pune/A_001.pdf", "Pune/A_002.pdf", "Beed/B.pdf"].map(|name| venues.join(name));
+    assert_eq!(made["files"], serde_json::json!(files));
+    assert!(files.iter().all(|file| file.is_file()));
+
+    let each = stream(Filing::Each, &["A1", "A2", "A3"], |card| {
+        card.name.extend((card.number == 270_002).then_some('\u{10ffff}'))
+    });
+    let broken_off = run(each.strip_suffix(b"\"end\"\n").unwrap(), &people, &[]);
+    assert!(!broken_off.status.success() && !people.exists(), "{broken_off:?}");
+    let made: serde_json::Value = serde_json::from_slice(&run(&each, &people, &[]).stdout).unwrap();
+    assert_eq!(
+        (&made["cards"], &made["refused"][0][0]),
+        (&2.into(), &270_002.into())
+    );
+    assert!(!run(&each, &people, &[]).status.success());
+    assert_eq!(
+        ["A1.pdf", "A2.pdf", "A3.pdf"].map(|name| people.join(name).exists()),
+        [true, false, true]
+    );
+}
+
+#[test]
+fn three_exams_with_long_names_and_addresses_take_one_page() {
+    let place = tempfile::tempdir().unwrap();
+    let out = place.path().join("long.pdf");
+    let long = stream(Filing::Series, &["", ""], |card| {
+        card.board = "महाराष्ट्र राज्य परीक्षा परिषद ".repeat(4);
+        card.name = "लक्ष्मीकांत त्र्यंबक ब्राह्मणे ".repeat(3);
+        card.exams = vec![card.exams[0].clone(); 3];
+        for (exam, district) in card.exams.iter_mut().zip(["Pune", "Beed", "Latur"]) {
+            exam.venue = "जिल्हा परिषद शाळा ".repeat(11);
+            exam.venue_address = "छत्रपती शिवाजी महाराज चौक, ".repeat(10);
+            exam.district = district.into();
+            exam.sign_in_url = format!("https://{district}.example/#c=1");
+        }
+    });
+    let made = run(&long, &out, &[]);
+    assert!(made.status.success(), "{made:?}");
+    let Some(text) = read_by("pdftotext", &["-raw"], &out) else {
+        return;
+    };
+    assert_eq!(text.matches('\u{c}').count(), 2);
+    assert_eq!(text.matches("Latur").count(), 6, "{text}");
 }

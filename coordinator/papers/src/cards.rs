@@ -1,10 +1,16 @@
-//! Admit cards as values: what stands on a card, whatever typesets it. `parikshactl roster cards` writes a [`Job`] to the
-//! program `pariksha-cards`, which reads it back; both build on these shapes. Cards hold access codes in the clear, so
-//! nothing here is printed by `Debug`, and a job goes through a pipe, never over a disk or a command line.
+//! Admit cards as values: what stands on a card, whatever typesets it. An [`AdmitCard`] has the facts, and a [`CardText`] the words.
+//! `parikshactl roster cards` hands cards to the program `pariksha-cards` with a [`CardWriter`]. A [`Job`] is the form of version 0.4,
+//! with one sitting for all its cards; a [`CardReader`] reads both.
+//!
+//! Cards hold access codes in the clear, so `Debug` prints none, and they go through a pipe, never over a disk or a command line.
 
+mod admit_card;
 mod job;
 mod language;
+mod phrases;
 pub mod qr;
+mod stream;
+mod text;
 pub mod when;
 pub mod words;
 
@@ -13,8 +19,11 @@ use std::fmt;
 use serde::{Deserialize, Serialize};
 
 pub use self::{
+    admit_card::{AdmitCard, CardExam, CardTimes},
     job::{CARDS_MAX, Job, JobError, LINE_BYTES_MAX},
     language::{Language, UnknownLanguage},
+    stream::{CardReader, CardWriter, Filing, Heading},
+    text::{CardText, ExamText, Fact},
 };
 
 /// What is the same on every card of a sitting.

@@ -1,18 +1,18 @@
 //! A batch as the form reads it.
 
 use papers::cards::{
-    Card, Sheet, qr, when,
+    AdmitCard, CardText, Heading, qr,
     words::{self, Words},
 };
 use serde::Serialize;
 
-use super::PressError;
+use super::{Fit, PressError};
 use crate::{
     fonts::{self, Fonts},
     soft_break::broken,
 };
 
-/// Letters of a word on a line of the page's width, and on one beside the QR code.
+/// Letters of a word on a line of the page's width, and on one of a quarter of it.
 const WIDE_LETTERS_MAX: usize = 20;
 const NARROW_LETTERS_MAX: usize = 14;
 /// The same of an address, which should be copied whole where it can be.
@@ -20,13 +20,12 @@ const ADDRESS_LETTERS_MAX: usize = 44;
 
 #[derive(Serialize)]
 struct Batch<'a> {
-    title: String,
+    title: &'static str,
     language: &'static str,
     fonts: Vec<Family<'a>>,
     words: &'static Words,
-    opens: String,
-    closes: String,
     instructions: Vec<String>,
+    is_fitted: bool,
     cards: Vec<Face>,
 }
 
@@ -40,56 +39,39 @@ struct Family<'a> {
 /// A card as it is set.
 #[derive(Serialize)]
 struct Face {
-    name: String,
-    number: String,
-    roll: String,
-    district: String,
-    centre: String,
-    seat: String,
-    batch: String,
-    slot: String,
-    duration: String,
-    code: String,
-    address: String,
+    text: CardText,
+    /// One for each of the text's `sign_ins`.
+    codes: Vec<QrCode>,
+}
+
+#[derive(Serialize)]
+struct QrCode {
+    url: String,
     qr: String,
 }
 
-/// All that is set of a card and comes from outside.
-pub(super) fn texts(card: &Card) -> impl Iterator<Item = &str> {
-    [
-        &card.name,
-        &card.roll,
-        &card.batch,
-        &card.slot,
-        &card.district,
-        &card.centre,
-        &card.seat,
-        &card.access_code,
-        &card.address,
-    ]
-    .into_iter()
-    .map(String::as_str)
-}
-
 /// The batch as JSON.
-pub(super) fn batch(sheet: &Sheet, cards: &[Card], fonts: &Fonts) -> Result<Vec<u8>, PressError> {
-    let words = words::of(sheet.language);
-    let moment = |ms| when::shown(ms, words).ok_or(PressError::When);
-    let instructions = if sheet.instructions.is_empty() {
+pub(super) fn batch(
+    heading: &Heading,
+    cards: &[AdmitCard],
+    fonts: &Fonts,
+    fit: Fit,
+) -> Result<Vec<u8>, PressError> {
+    let words = words::of(heading.language);
+    let instructions = if heading.instructions.is_empty() {
         words.instructions.map(str::to_owned).to_vec()
     } else {
-        let lines = sheet.instructions.iter();
+        let lines = heading.instructions.iter();
         lines.map(|line| broken(line, WIDE_LETTERS_MAX)).collect()
     };
-    let faces = cards.iter().map(|card| face(card, words));
+    let faces = cards.iter().map(|card| face(card, heading));
     let batch = Batch {
-        title: broken(&sheet.title, WIDE_LETTERS_MAX),
-        language: sheet.language.tag(),
+        title: words.admit_card,
+        language: heading.language.tag(),
         fonts: families(fonts),
         words,
-        opens: moment(sheet.opens_ms)?,
-        closes: moment(sheet.closes_ms)?,
         instructions,
+        is_fitted: fit == Fit::Shrunk,
         cards: faces.collect::<Result<_, _>>()?,
     };
     serde_json::to_vec(&batch).map_err(|error| PressError::Typeset(error.to_string()))
@@ -112,20 +94,27 @@ fn families(fonts: &Fonts) -> Vec<Family<'_>> {
         .collect()
 }
 
-fn face(card: &Card, words: &Words) -> Result<Face, PressError> {
-    let narrow = |text: &str| broken(text, NARROW_LETTERS_MAX);
-    Ok(Face {
-        name: broken(&card.name, WIDE_LETTERS_MAX),
-        number: card.number.to_string(),
-        roll: narrow(&card.roll),
-        district: narrow(&card.district),
-        centre: narrow(&card.centre),
-        seat: narrow(&card.seat),
-        batch: narrow(&card.batch),
-        slot: narrow(&card.slot),
-        duration: format!("{} {}", card.minutes, words.minutes),
-        code: card.access_code.clone(),
-        address: broken(&card.address, ADDRESS_LETTERS_MAX),
-        qr: qr::svg(&card.address).ok_or(PressError::Address(card.number))?,
-    })
+fn face(card: &AdmitCard, heading: &Heading) -> Result<Face, PressError> {
+    let mut text = CardText::of(card, heading.language).ok_or(PressError::When)?;
+    let codes = text.sign_ins.iter().map(|fact| {
+        let qr = qr::svg(&fact.value).ok_or(PressError::Address(card.number))?;
+        Ok(QrCode {
+            url: fact.value.clone(),
+            qr,
+        })
+    });
+    let codes = codes.collect::<Result<Vec<_>, PressError>>()?;
+    for fact in text.exams.iter_mut().flat_map(|exam| &mut exam.details) {
+        fact.value = broken(&fact.value, NARROW_LETTERS_MAX);
+    }
+    text.edit(|text| *text = broken(text, WIDE_LETTERS_MAX));
+    let letters_max = if codes.len() == 1 {
+        ADDRESS_LETTERS_MAX
+    } else {
+        WIDE_LETTERS_MAX
+    };
+    for (fact, code) in text.sign_ins.iter_mut().zip(&codes) {
+        fact.value = broken(&code.url, letters_max);
+    }
+    Ok(Face { text, codes })
 }

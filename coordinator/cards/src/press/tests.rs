@@ -1,4 +1,4 @@
-use papers::cards::Language;
+use papers::cards::{CardExam, CardTimes, Filing, Language};
 
 use super::*;
 
@@ -7,80 +7,69 @@ fn press() -> Press {
     Press::new(fonts)
 }
 
-fn sheet(language: Language) -> Sheet {
-    Sheet {
-        title: "शिक्षक अभियोग्यता चाचणी".into(),
-        language,
-        opens_ms: 1_801_366_200_000,
-        closes_ms: 1_801_373_400_000,
-        instructions: Vec::new(),
-    }
+fn heading(language: Language) -> Heading {
+    Heading::new(language, Vec::new(), Filing::Series)
 }
 
-fn card(number: u32, name: &str) -> Card {
-    Card {
-        number,
-        name: name.into(),
-        roll: "R-1".into(),
-        batch: String::new(),
-        slot: String::new(),
-        district: "Pune".into(),
-        centre: String::new(),
-        seat: String::new(),
-        minutes: 60,
-        access_code: "ABCD-EFGH-JKLM-NPQR".into(),
-        address: "https://192.0.2.1:8443/#c=1".into(),
-    }
+fn card(number: u32, name: &str) -> AdmitCard {
+    let (mut card, mut exam, mut times) = (AdmitCard::default(), CardExam::default(), CardTimes::default());
+    (times.opens_ms, times.ends_ms, times.duration_ms) = (1_801_366_200_000, 1_801_373_400_000, 3_600_000);
+    (exam.title, exam.times) = ("शिक्षक अभियोग्यता चाचणी".into(), Some(times));
+    exam.sign_in_url = "https://192.0.2.1:8443/#c=1".into();
+    (card.number, card.name, card.exams) = (number, name.into(), vec![exam]);
+    card.access_code = "ABCD-EFGH-JKLM-NPQR".into();
+    card
 }
 
 #[test]
 fn each_candidate_has_a_page_whatever_their_name_holds() {
     // Markup of the typesetter is text on a card.
     let names = ["#pagebreak() $x$ *b* `c` @d", "ज्ञानेश्वर कुलकर्णी", "]#[\"\\"];
-    let cards: Vec<Card> = (1..)
+    let cards: Vec<_> = (1..)
         .zip(names)
         .map(|(number, name)| card(number, name))
         .collect();
-    for language in Language::ALL {
-        press().check(&sheet(language), &cards).unwrap();
-        let pdf = press().pdf(&sheet(language), &cards).unwrap();
-        assert!(pdf.starts_with(b"%PDF-"));
+    let press = press();
+    for heading in Language::ALL.map(heading) {
+        press.check_heading(&heading).unwrap();
+        cards
+            .iter()
+            .try_for_each(|card| press.check(&heading, card))
+            .unwrap();
+        assert!(press.pdf(&heading, &cards).unwrap().starts_with(b"%PDF-"));
     }
 }
 
 #[test]
 fn the_same_cards_make_the_same_file() {
     let cards = [card(1, "मीरा"), card(2, "Ravi")];
-    let make = || press().pdf(&sheet(Language::Hindi), &cards).unwrap();
+    let make = || press().pdf(&heading(Language::Hindi), &cards).unwrap();
     assert!(make() == make());
 }
 
 #[test]
 fn whose_card_takes_more_than_a_page_is_told() {
-    let mut cards: Vec<Card> = (1..=9).map(|number| card(number, "Asha")).collect();
-    cards[6].centre = "W ".repeat(4_000);
-    let error = press().pdf(&sheet(Language::English), &cards).unwrap_err();
-    assert!(matches!(error, PressError::Overflow(7)), "{error}");
+    let mut cards: Vec<_> = (1..=4).map(|number| card(number, "Asha")).collect();
+    cards[2].exams[0].venue = "W\n".repeat(150);
+    let error = press().pdf(&heading(Language::English), &cards).unwrap_err();
+    assert!(matches!(error, PressError::Overflow(3)), "{error}");
 }
 
 #[test]
-fn what_cannot_be_set_is_refused_before_the_first_card() {
-    let mut many = sheet(Language::English);
+fn what_cannot_be_set_is_refused_without_setting_it() {
+    let (press, english) = (press(), heading(Language::English));
+    let mut many = english.clone();
     many.instructions = vec!["Come.".into(); INSTRUCTIONS_MAX + 1];
-    assert!(matches!(press().check(&many, &[]), Err(PressError::Instructions)));
-    let odd = [card(5, "Asha \u{10ffff}")];
-    let error = press().check(&sheet(Language::English), &odd).unwrap_err();
+    assert!(matches!(
+        press.check_heading(&many),
+        Err(PressError::Instructions)
+    ));
+    let error = press.check(&english, &card(5, "Asha \u{10ffff}")).unwrap_err();
     assert!(error.to_string().contains("candidate 5"), "{error}");
     let mut far = card(6, "Asha");
-    far.address = "https://".repeat(99);
-    assert!(matches!(
-        press().pdf(&sheet(Language::English), &[far]),
-        Err(PressError::Address(6))
-    ));
-    let mut never = sheet(Language::English);
-    never.opens_ms = i64::MAX;
-    assert!(matches!(
-        press().pdf(&never, &[card(1, "Asha")]),
-        Err(PressError::When)
-    ));
+    far.exams[0].sign_in_url = "https://".repeat(99);
+    assert!(matches!(press.check(&english, &far), Err(PressError::Address(6))));
+    let mut never = card(1, "Asha");
+    never.exams[0].times.as_mut().unwrap().opens_ms = i64::MAX;
+    assert!(matches!(press.check(&english, &never), Err(PressError::When)));
 }

@@ -1,48 +1,62 @@
-//! `parikshactl roster cards`: admit cards of a sitting. What is printed on them comes from the file that has the access codes,
-//! the sitting and the nodes' addresses from the centre; the typesetting is done by the program `pariksha-cards`. The cards
-//! go to it through a pipe: access codes are on no command line and in no file but the cards.
+//! `parikshactl roster cards`: admit cards as PDF. The rules are those of [`export::cards`], and the program `pariksha-cards` typesets.
+//! The cards go to it through a pipe, some hundred at a time: access codes are on no command line and in no file but the cards.
 
-use std::{
-    env,
-    io::{self, BufWriter, Write},
-    path::{Path, PathBuf},
-    process::{Child, ChildStdin, Command, Stdio},
-};
+mod report;
+mod typesetter;
 
-use export::cards::{Addresses, CardsError, Missing, of_sitting};
-use import::roster::RosterRow;
-use ops_api::{
-    InputError, SittingRow,
-    operations::{
-        changes::{GetSitting, SittingDetail},
-        machines::ListNodes,
-        sittings::ListSittings,
-    },
-    roster_file::{Registrations, RosterFile},
+use std::path::PathBuf;
+
+use export::cards::{Addresses, CardRun, CardsError, Codes, venue_files};
+use ops_api::operations::{
+    cards::{CARDS_READ_MAX, CardSelection, VenueCards},
+    districts::ListDistricts,
+    machines::ListNodes,
+    sittings::ListSittings,
 };
-use papers::cards::{Job, Language, Sheet};
+use papers::cards::{Filing, Heading, Language};
 use protocol::ids::SittingId;
-use serde::{Deserialize, Serialize};
 
-use super::read;
+use self::typesetter::{Typeset, Typesetter};
+use super::input;
 use crate::{client::Client, failure::Failure, files, import_flags::ColumnFlags, output::Output};
-
-/// What makes the cards; it lies beside this program.
-const PROGRAM: &str = "pariksha-cards";
 
 /// What the command line asked for.
 #[derive(Debug, clap::Args)]
 pub(crate) struct CardsOptions {
-    /// The sitting's number
-    #[arg(long)]
-    sitting: SittingId,
-    /// The roster with the access codes: what `roster import --codes` wrote, with columns slot, centre, hall, seat if you like
+    /// The files that `roster import --codes` wrote. For a sitting by batch they may have the columns slot, centre, hall and seat
+    #[arg(value_name = "CODES.csv", required_unless_present = "codes")]
+    files: Vec<PathBuf>,
+    /// A codes file, too; may be given several times
     #[arg(long, value_name = "CODES.csv")]
-    codes: PathBuf,
+    codes: Vec<PathBuf>,
+    /// The exam whose candidates get cards; may be given several times, and somebody in several gets one card
+    #[arg(
+        long = "exam",
+        value_name = "EXAM",
+        required_unless_present = "sitting",
+        conflicts_with = "sitting"
+    )]
+    exams: Vec<String>,
+    /// Instead of exams: the number of one sitting
+    #[arg(long)]
+    sitting: Option<SittingId>,
+    /// Only those who sit in this district
+    #[arg(long)]
+    district: Option<String>,
+    /// Only those who sit in the venue of this name
+    #[arg(long)]
+    venue: Option<String>,
+    /// Only the cards that are wrong by now, and those that were never made
+    #[arg(long)]
+    outdated: bool,
+    /// One PDF for each person, named by their application number, or else by their candidate number
+    #[arg(long, conflicts_with = "per_file")]
+    each: bool,
     #[command(flatten)]
     columns: ColumnFlags,
-    /// The PDF to write (mode 0600; must not exist); of many cards, cards-001.pdf and so on
-    #[arg(long, value_name = "FILE")]
+    /// A new folder, for a PDF of each venue or person. With --sitting, or if it ends in .pdf: a new file, and of many cards
+    /// cards-001.pdf and so on. Only you can read them
+    #[arg(long, value_name = "PATH")]
     out: PathBuf,
     /// en, mr or hi
     #[arg(long, default_value = "en")]
@@ -61,239 +75,144 @@ pub(crate) struct CardsOptions {
     per_file: Option<u16>,
 }
 
-/// What was made.
-#[derive(Debug, Serialize, Deserialize)]
-struct CardsMade {
-    cards: u64,
-    files: Vec<PathBuf>,
-    /// Candidates of the file who do not sit this sitting.
-    #[serde(default)]
-    not_of_this_sitting: u64,
+impl CardsOptions {
+    fn filing(&self) -> Filing {
+        let names_a_file = self
+            .out
+            .extension()
+            .is_some_and(|ending| ending.eq_ignore_ascii_case("pdf"));
+        match (self.each, self.sitting.is_some() || names_a_file) {
+            (true, _) => Filing::Each,
+            (false, true) => Filing::Series,
+            (false, false) => Filing::Groups,
+        }
+    }
+
+    fn is_narrowed(&self) -> bool {
+        self.district.is_some() || self.venue.is_some() || self.outdated
+    }
 }
 
-/// Invigilators see the registered seats, and the cards show the file's.
-fn warn_of_other_seats(rows: &[RosterRow], known: &Registrations, output: &Output) {
-    let differs = |row: &&RosterRow| {
-        known
-            .candidates
-            .get(&row.number.0)
-            .is_some_and(|held| held.place.is_seated() && held.place.stored() != row.place.stored())
-    };
-    if let Some(first) = rows.iter().find(differs) {
-        output.warn(&format!("the file has other seats than the centre, first in line {}; without its columns centre, hall and seat, the cards show the centre's", first.line));
+impl From<CardsError> for Failure {
+    fn from(error: CardsError) -> Self {
+        match error {
+            CardsError::NoAddress(_) => Self::Input {
+                message: "not everybody can have a card; none were made".to_owned(),
+                errors: vec![ops_api::InputError {
+                    line: 0,
+                    column: "district".to_owned(),
+                    problem: format!("{error}; say it with --address"),
+                }],
+            },
+            CardsError::NotHttps => Self::Usage(error.to_string()),
+        }
     }
 }
 
 pub(super) async fn run(options: CardsOptions, client: &Client, output: &Output) -> Result<(), Failure> {
-    let mut sitting = sitting(options.sitting, client).await?;
-    let RosterFile {
-        mut rows,
-        errors,
-        districts,
-        known,
-        ..
-    } = read(&options.codes, &options.columns, client, output).await?;
-    if !errors.is_empty() {
-        let message = format!("{} has errors; no cards were made", options.codes.display());
-        return Err(Failure::Input { message, errors });
-    }
-    let unknown: Vec<_> = rows.iter().filter(|row| !known.has(row.number)).collect();
-    if let Some(first) = unknown.first() {
-        output.warn(&format!(
-            "{} of the file's candidates cannot sign in, because they were removed or never imported; the first is {} in line {}",
-            unknown.len(), first.number, first.line
-        ));
-    }
-    warn_of_other_seats(&rows, &known, output);
-    let addresses = addresses(options.address.clone(), client).await?;
-    let listed = rows.len();
-    if !sitting.changed.is_empty() || sitting.resit_of.is_some() {
-        let detail = client
-            .call(GetSitting {
-                sitting: options.sitting,
-            })
-            .await?;
-        rows.retain(|row| detail.named.is_empty() || detail.named.contains(&row.number));
-        let present = districts
+    if let Some(sitting) = options.sitting
+        && client
+            .call(ListSittings {})
+            .await?
             .iter()
-            .filter(|district| rows.iter().any(|row| row.district.0 == district.id));
-        follow_changes(
-            &mut sitting,
-            &detail,
-            &present.map(|district| &district.name).collect::<Vec<_>>(),
-        )?;
-    }
-    let cards = of_sitting(&rows, &districts, &sitting, &addresses).map_err(failure)?;
-    let not_of_this_sitting = (listed - cards.len()) as u64;
-    let sheet = sheet(&options, &sitting)?;
-    let mut made = typeset(&options, &Job { sheet, cards })?;
-    made.not_of_this_sitting = not_of_this_sitting;
-    output.show(&made, described)
-}
-
-fn described(made: &CardsMade) -> String {
-    let files: Vec<String> = made.files.iter().map(|path| path.display().to_string()).collect();
-    let others = match made.not_of_this_sitting {
-        0 => String::new(),
-        count => format!("; {count} candidates of the file do not sit this sitting"),
-    };
-    format!("{} cards made{others}\n{}", made.cards, files.join("\n"))
-}
-
-async fn sitting(id: SittingId, client: &Client) -> Result<SittingRow, Failure> {
-    let all = client.call(ListSittings {}).await?;
-    let found = all.into_iter().find(|sitting| sitting.id == id.0);
-    found.ok_or_else(|| {
-        Failure::Usage(format!(
-            "there is no sitting {id}; `parikshactl sitting list` shows them"
-        ))
-    })
-}
-
-/// Narrows a changed sitting to the file's districts in which it takes place. All cards of a run show one window.
-fn follow_changes(
-    sitting: &mut SittingRow,
-    detail: &SittingDetail,
-    districts: &[&String],
-) -> Result<(), Failure> {
-    let all = detail.districts.iter().map(|row| &row.terms);
-    let held: Vec<_> = all
-        .filter(|terms| terms.cancelled.is_none() && districts.contains(&&terms.district))
-        .collect();
-    if let Some([one, other]) = held
-        .windows(2)
-        .find(|pair| (pair[0].opens, pair[0].closes) != (pair[1].opens, pair[1].closes))
+            .all(|row| row.id != sitting.0)
     {
         return Err(Failure::Usage(format!(
-            "sitting {} has other times in {} than in {}; split the file by district, and make the cards of each part",
-            sitting.id, one.district, other.district
+            "there is no sitting {sitting}; `parikshactl sitting list` shows them"
         )));
     }
-    sitting.districts = held.iter().map(|terms| terms.district.clone()).collect();
-    if let Some(terms) = held.first() {
-        (sitting.opens, sitting.closes) = (terms.opens, terms.closes);
-    }
-    Ok(())
-}
-
-fn sheet(options: &CardsOptions, sitting: &SittingRow) -> Result<Sheet, Failure> {
-    let instructions = match &options.instructions {
-        None => Vec::new(),
-        Some(path) => {
-            let text = String::from_utf8(files::read_input(path)?);
-            let text = text.map_err(|_| Failure::Usage(format!("{} is not UTF-8 text", path.display())))?;
-            let lines = text.trim_start_matches('\u{feff}').lines().map(str::trim);
-            lines.filter(|line| !line.is_empty()).map(str::to_owned).collect()
-        }
+    let heading = Heading::new(options.language, instructions(&options)?, options.filing());
+    let codes = codes(&options, client).await?;
+    let people_in_files = codes.people();
+    let addresses = match options.address.clone() {
+        Some(address) => Addresses::everywhere(address)?,
+        None => Addresses::of_nodes(client.call(ListNodes {}).await?),
     };
-    Ok(Sheet {
-        title: sitting.title.clone(),
-        language: options.language,
-        opens_ms: sitting.opens,
-        closes_ms: sitting.closes,
-        instructions,
-    })
-}
-
-async fn addresses(everywhere: Option<String>, client: &Client) -> Result<Addresses, Failure> {
-    if let Some(address) = everywhere {
-        return Addresses::everywhere(address).map_err(failure);
-    }
-    let nodes = client.call(ListNodes {}).await?;
-    Ok(Addresses::of_nodes(nodes))
-}
-
-/// Adds what to do about it on the command line.
-fn failure(error: CardsError) -> Failure {
-    let advised = |(line, missing): (u64, Missing)| {
-        let (column, advice) = match missing {
-            Missing::AccessCode => ("access_code", "name the file that `roster import --codes` wrote"),
-            Missing::Address(_) => ("district", "say it with --address"),
-        };
-        InputError {
-            line,
-            column: column.to_owned(),
-            problem: format!("{missing}; {advice}"),
-        }
+    let selection = CardSelection {
+        exams: options.exams.clone(),
+        sitting: options.sitting,
+        district: options.district.clone(),
+        venue: options.venue.clone(),
+        outdated: options.outdated,
     };
-    let message = error.to_string();
-    match error {
-        CardsError::Incomplete(lines) => Failure::Input {
-            message,
-            errors: lines.into_iter().map(advised).collect(),
-        },
-        CardsError::Nobody(_) => Failure::Usage(format!(
-            "{message}: check its districts and its batch with `parikshactl sitting list`"
-        )),
-        CardsError::NotHttps => Failure::Usage(message),
+    let (mut run, venues) = CardRun::start::<_, Failure>(client, selection, codes, addresses).await?;
+    let typeset = typeset(&options, &heading, (&mut run, venues), client, output).await?;
+    if run.tally().cards == 0
+        && let Some(failure) = report::nobody(&options, run.tally(), people_in_files)
+    {
+        return Err(failure);
     }
-}
-
-/// Hands the job to the program that makes the cards. What it says of itself, and its progress, goes to stderr.
-fn typeset(options: &CardsOptions, job: &Job) -> Result<CardsMade, Failure> {
-    let mut command = Command::new(program());
-    command.arg("--out").arg(&options.out);
-    if let Some(per_file) = options.per_file {
-        command.arg("--per-file").arg(per_file.to_string());
+    run.forget(&typeset.refused.iter().map(|(number, _)| *number).collect());
+    if let Err(failure) = run.note::<Failure>(client).await {
+        output.warn(&format!("the cards are in {}, but the centre has not noted all of them, so --outdated would make them again", options.out.display()));
+        return Err(failure);
     }
-    for font in &options.fonts {
-        command.arg("--font").arg(font);
+    report::show(&options, run.tally(), &typeset, output)
+}
+
+async fn typeset(
+    options: &CardsOptions,
+    heading: &Heading,
+    (run, venues): (&mut CardRun, Vec<VenueCards>),
+    client: &Client,
+    output: &Output,
+) -> Result<Typeset, Failure> {
+    let names = venue_files(&venues);
+    let mut groups: Vec<_> = names
+        .into_iter()
+        .zip(venues.into_iter().map(|venue| venue.candidates))
+        .collect();
+    if heading.filing == Filing::Each {
+        // The centre stores people in pages by number.
+        let mut all: Vec<_> = groups.into_iter().flat_map(|(_, people)| people).collect();
+        all.sort_unstable();
+        groups = vec![(String::new(), all)];
     }
-    command.stdin(Stdio::piped()).stdout(Stdio::piped());
-    let mut child = command.spawn().map_err(|error| cannot_start(&error))?;
-    let handed = hand_over(job, child.stdin.take());
-    let answer = answer(child)?;
-    handed.map_err(|error| Failure::Other(format!("{PROGRAM} did not take the cards: {error}")))?;
-    Ok(answer)
-}
-
-fn hand_over(job: &Job, pipe: Option<ChildStdin>) -> io::Result<()> {
-    let pipe = pipe.ok_or_else(|| io::Error::other("it has no input"))?;
-    let mut pipe = BufWriter::new(pipe);
-    job.write(&mut pipe)?;
-    pipe.flush()
-}
-
-fn answer(child: Child) -> Result<CardsMade, Failure> {
-    let done = child.wait_with_output().map_err(|error| cannot_start(&error))?;
-    if !done.status.success() {
-        return Err(Failure::Other(format!(
-            "{PROGRAM} made no cards ({}); it says above why",
-            done.status
-        )));
+    let bar = output.bar(
+        Some(groups.iter().map(|(_, people)| people.len() as u64).sum()),
+        "making cards",
+    );
+    // Started with the first card, so that a run without any leaves no folder.
+    let mut started = None;
+    for (venue_file, people) in &groups {
+        for some in people.chunks(CARDS_READ_MAX) {
+            for ready in run.cards::<Failure>(client, some).await? {
+                let file = match heading.filing {
+                    Filing::Each => ready.file_name,
+                    Filing::Groups => venue_file.clone(),
+                    _ => String::new(),
+                };
+                let typesetter = started
+                    .take()
+                    .map_or_else(|| Typesetter::start(options, heading), Ok)?;
+                started.insert(typesetter).card(file, ready.card)?;
+                bar.inc(1);
+            }
+        }
     }
-    serde_json::from_slice(&done.stdout).map_err(|error| {
-        Failure::Other(format!(
-            "the answer of {PROGRAM} cannot be read: {error}; are both of one version?"
-        ))
-    })
+    let typeset = started.map(Typesetter::finish).transpose()?;
+    bar.finish_and_clear();
+    Ok(typeset.unwrap_or_default())
 }
 
-/// Beside this program where it is there, else wherever the system finds it.
-fn program() -> PathBuf {
-    let beside = env::current_exe().ok().map(|path| path.with_file_name(PROGRAM));
-    let beside = beside.filter(|path| path.is_file());
-    beside.unwrap_or_else(|| Path::new(PROGRAM).to_owned())
-}
-
-fn cannot_start(error: &io::Error) -> Failure {
-    Failure::Other(format!(
-        "{PROGRAM} cannot be run ({error}); it is part of this system: install it beside parikshactl"
-    ))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn what_a_card_lacks_is_listed_by_line_with_the_flag_that_gives_it() {
-        let lines = vec![(2, Missing::AccessCode), (3, Missing::Address("Nashik".into()))];
-        let Failure::Input { errors, .. } = failure(CardsError::Incomplete(lines)) else {
-            panic!("it should have errors")
-        };
-        assert_eq!((errors[0].line, errors[0].column.as_str()), (2, "access_code"));
-        assert!(errors[1].problem.contains("--address"), "{}", errors[1].problem);
-        assert!(matches!(failure(CardsError::Nobody(3)), Failure::Usage(_)));
+async fn codes(options: &CardsOptions, client: &Client) -> Result<Codes, Failure> {
+    let (districts, mut codes) = (client.call(ListDistricts {}).await?, Codes::default());
+    for path in options.files.iter().chain(&options.codes) {
+        let added = codes.add(&input::read(path)?, &districts, &options.columns.mapping());
+        added.map_err(|errors| Failure::Input {
+            message: format!("{} has errors; no cards were made", path.display()),
+            errors,
+        })?;
     }
+    Ok(codes)
+}
+
+fn instructions(options: &CardsOptions) -> Result<Vec<String>, Failure> {
+    let Some(path) = &options.instructions else {
+        return Ok(Vec::new());
+    };
+    let text = String::from_utf8(files::read_input(path)?);
+    let text = text.map_err(|_| Failure::Usage(format!("{} is not UTF-8 text", path.display())))?;
+    let lines = text.trim_start_matches('\u{feff}').lines().map(str::trim);
+    Ok(lines.filter(|line| !line.is_empty()).map(str::to_owned).collect())
 }

@@ -1,85 +1,137 @@
 use std::collections::BTreeMap;
 
+use import::mapping::ColumnMapping;
+use ops_api::operations::cards::{CardRow, VenueCards};
+use papers::cards::{AdmitCard, CardExam};
+use protocol::ids::CandidateId;
+
 use super::*;
+use crate::sheet::Sheet;
 
-fn sitting(batch: &str) -> SittingRow {
-    SittingRow {
-        id: 3,
-        title: "Morning".into(),
-        paper: "1v1".into(),
-        opens: 0,
-        closes: 1,
-        duration_ms: 3_600_000,
-        districts: vec!["Pune".into()],
-        batch: batch.into(),
-        candidates: 1,
-        ..SittingRow::default()
-    }
+const OLD: &str = "ABCDEFGHJKLMNPQR";
+const NEW: &str = "RQPNMLKJHGFEDCBA";
+
+fn add(codes: &mut Codes, bytes: impl AsRef<[u8]>) -> Result<(), Vec<ops_api::InputError>> {
+    codes.add(bytes.as_ref(), &[], &ColumnMapping::default())
 }
 
-/// Rows of a roster in two districts.
-fn rows(csv: &str) -> Vec<RosterRow> {
-    use protocol::ids::DistrictId;
-    let districts = BTreeMap::from([("Pune".into(), DistrictId(1)), ("Nashik".into(), DistrictId(2))]);
-    let (rows, errors) = import::roster::candidates(csv.as_bytes(), &districts);
-    assert!(errors.is_empty(), "{errors:?}");
-    rows
+#[test]
+fn codes_are_gathered_from_files_of_every_form() {
+    let mut codes = Codes::default();
+    add(
+        &mut codes,
+        format!("\u{feff}number,application,name,access_code\n7,A1,Asha,{OLD}\n9,A2,Ila,\n"),
+    )
+    .unwrap();
+    add(
+        &mut codes,
+        format!("Candidate No;Access Code;Slot\n7;{};9 to 11\n", in_groups(NEW)),
+    )
+    .unwrap();
+    let mut sheet = Sheet::new(
+        ["number", "application", "name", "access_code"]
+            .map(|name| (name, name == "number"))
+            .into_iter(),
+    )
+    .unwrap();
+    sheet.add(["8", "A3", "Ravi", OLD]).unwrap();
+    add(&mut codes, sheet.finish().unwrap()).unwrap();
+    let of = |number| {
+        codes
+            .of(CandidateId(number))
+            .iter()
+            .map(|line| line.code.as_deref())
+            .collect::<Vec<_>>()
+    };
+    assert_eq!(
+        [of(7), of(8), of(9), of(10)],
+        [vec![Some(NEW), Some(OLD)], vec![Some(OLD)], vec![None], vec![]]
+    );
+    assert_eq!(
+        codes.of(CandidateId(7))[0].place.as_ref().unwrap().slot,
+        "9 to 11"
+    );
+    assert_eq!(codes.people(), 3);
 }
 
-fn nodes() -> Addresses {
-    Addresses {
+#[test]
+fn a_file_with_an_error_names_its_line_and_adds_nothing() {
+    let mut codes = Codes::default();
+    let errors = add(
+        &mut codes,
+        format!("number,application,name,access_code\n7,A1,Asha,{OLD}\n8,A2,Ila,short\n"),
+    )
+    .unwrap_err();
+    assert_eq!((errors[0].line, errors[0].column.as_str()), (3, "access_code"));
+    assert_eq!(codes.people(), 0);
+}
+
+#[test]
+fn candidates_are_spread_over_their_districts_nodes() {
+    let nodes = Addresses {
         everywhere: None,
         of_nodes: BTreeMap::from([(
             "Pune".into(),
             vec!["https://a:8443".into(), "https://b:8443/".into()],
         )]),
-    }
-}
-
-#[test]
-fn a_card_has_what_the_codes_file_the_sitting_and_the_nodes_say() {
-    let rows = rows(
-        "number,name,district,extra_minutes_per_hour,access_code,slot,centre,seat\n\
-         27001,Asha,Pune,20,ABCD-EFGH-JKLM-NPQR,9 to 11,School 12,B-7\n",
-    );
-    let card = card(&rows[0], "Pune", &sitting(""), &nodes()).unwrap();
-    assert_eq!(
-        (card.minutes, card.access_code.as_str()),
-        (80, "ABCD-EFGH-JKLM-NPQR")
-    );
-    assert_eq!(card.address, "https://b:8443/#c=27001");
-    assert_eq!(
-        (card.slot.as_str(), card.centre.as_str(), card.seat.as_str()),
-        ("9 to 11", "School 12", "B-7")
-    );
-    let even = nodes().of_candidate("Pune", 27_002).unwrap();
-    assert_eq!(even, "https://a:8443/#c=27002");
-}
-
-#[test]
-fn only_who_sits_there_gets_a_card() {
-    let rows = rows("number,name,district,batch\n1,Asha,Pune,A\n2,Ravi,Pune,B\n3,Ila,Nashik,A\n");
-    let sits = |batch: &str| -> Vec<u32> {
-        let name = |row: &RosterRow| if row.district.0 == 1 { "Pune" } else { "Nashik" };
-        let theirs = rows.iter().filter(|row| sits(row, name(row), &sitting(batch)));
-        theirs.map(|row| row.number.0).collect()
     };
-    assert_eq!(sits(""), [1, 2]);
-    assert_eq!(sits("B"), [2]);
+    assert_eq!(
+        nodes.of_candidate("Pune", 27_001).unwrap(),
+        "https://b:8443/#c=27001"
+    );
+    assert_eq!(
+        nodes.of_candidate("Pune", 27_002).unwrap(),
+        "https://a:8443/#c=27002"
+    );
+    assert_eq!(
+        nodes.of_candidate("Beed", 1),
+        Err(CardsError::NoAddress("Beed".into()))
+    );
+    assert!(Addresses::everywhere("http://a".into()).is_err());
 }
 
 #[test]
-fn who_cannot_have_a_card_is_listed_by_line_and_nobody_gets_one() {
-    let rows = rows("number,name,district,access_code\n1,Asha,Pune,\n2,Ila,Nashik,ABCDEFGHJKLMNPQR\n");
-    let districts = [(1, "Pune"), (2, "Nashik")].map(|(id, name)| DistrictRow {
-        id,
-        name: name.into(),
-        ..DistrictRow::default()
+fn no_two_people_share_a_file_and_none_leaves_its_folder() {
+    let name = |application: &str, is_number_ambiguous| {
+        let (mut card, mut exam) = (AdmitCard::default(), CardExam::default());
+        exam.application = application.into();
+        (card.number, card.exams) = (7, vec![exam]);
+        file_names::of_person(&CardRow {
+            card,
+            working_code: None,
+            fingerprints: BTreeMap::new(),
+            is_number_ambiguous,
+        })
+    };
+    let names = ["TET-27/1", "TET-27_1", "../X", ""].map(|application| name(application, false));
+    assert_eq!(names, ["TET-27_1", "TET-27~5F1", "~2E~2E_X", "7"]);
+    assert_eq!(name("", true), "7.candidate");
+}
+
+#[test]
+fn no_two_venues_share_a_file() {
+    let long = "शाळा".repeat(50);
+    let venues = [
+        "Z.P. School",
+        "z p school",
+        "../..",
+        "जिल्हा परिषद शाळा, क्र. 2",
+        &long,
+    ]
+    .map(|venue| VenueCards {
+        district: "Pune".into(),
+        venue: venue.into(),
+        candidates: Vec::new(),
     });
-    let mut sitting = sitting("");
-    sitting.districts.push("Nashik".into());
-    let cards = |rows| of_sitting(rows, &districts, &sitting, &nodes()).err();
-    let missing = vec![(2, Missing::AccessCode), (3, Missing::Address("Nashik".into()))];
-    assert_eq!(cards(&rows), Some(CardsError::Incomplete(missing)));
-    assert_eq!(cards(&[]), Some(CardsError::Nobody(3)));
+    let files = venue_files(&venues);
+    assert_eq!(
+        files[..4],
+        [
+            "Pune/Z-P-School",
+            "Pune/z-p-school+2",
+            "Pune/no-venue",
+            "Pune/जिल्हा-परिषद-शाळा-क्र-2"
+        ]
+    );
+    assert!(files[4].len() < 200);
 }

@@ -78,13 +78,16 @@ impl Job {
     }
 }
 
-fn line_out(out: &mut impl Write, value: &impl Serialize) -> io::Result<()> {
+pub(super) fn line_out(out: &mut impl Write, value: &impl Serialize) -> io::Result<()> {
     let mut line = serde_json::to_vec(value)?;
     line.push(b'\n');
     out.write_all(&line)
 }
 
-fn line_in<T: DeserializeOwned>(from: &mut impl BufRead, line: usize) -> Result<Option<T>, JobError> {
+pub(super) fn line_in<T: DeserializeOwned>(
+    from: &mut impl BufRead,
+    line: usize,
+) -> Result<Option<T>, JobError> {
     let mut bytes = Vec::new();
     from.take(LINE_BYTES_MAX as u64 + 1)
         .read_until(b'\n', &mut bytes)?;

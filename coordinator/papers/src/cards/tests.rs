@@ -69,3 +69,28 @@ fn a_language_is_named_by_its_tag() {
     let error = "xx".parse::<Language>().unwrap_err().to_string();
     assert!(error.contains("mr (Marathi)"), "{error}");
 }
+
+#[test]
+fn a_stream_is_read_card_by_card_and_one_that_breaks_off_is_refused() {
+    let Job { sheet, mut cards } = job();
+    let card = AdmitCard::of_sheet(&sheet, cards.remove(0));
+    let (heading, mut bytes) = (
+        Heading::new(Language::Hindi, Vec::new(), Filing::Each),
+        Vec::new(),
+    );
+    let mut writer = CardWriter::new(&mut bytes, &heading).unwrap();
+    writer.card("A1".into(), card.clone()).unwrap();
+    writer.finish().unwrap();
+    let mut whole = CardReader::new(&bytes[..]).unwrap();
+    assert_eq!(*whole.heading(), heading);
+    assert_eq!(whole.card().unwrap(), Some(("A1".into(), card.clone())));
+    assert_eq!(whole.card().unwrap(), None);
+    let mut torn = CardReader::new(bytes.strip_suffix(b"\"end\"\n").unwrap()).unwrap();
+    assert!(torn.card().is_ok());
+    assert!(matches!(torn.card(), Err(JobError::Line { line: 3, .. })));
+
+    let old = written(&job());
+    let mut old = CardReader::new(&old[..]).unwrap();
+    assert_eq!(old.card().unwrap(), Some((String::new(), card)));
+    assert!(old.card().unwrap().is_some() && old.card().unwrap().is_none());
+}

@@ -1,6 +1,6 @@
 //! A moment as a card tells it: in India's time, wherever the cards are made.
 
-use jiff::{Timestamp, tz::TimeZone};
+use jiff::{Timestamp, Zoned, tz::TimeZone};
 
 use crate::cards::words::Words;
 
@@ -8,18 +8,29 @@ const ZONE: &str = "Asia/Kolkata";
 
 /// Day, month by its name, year and time; `None` for a moment that no calendar has.
 pub fn shown(ms: i64, words: &Words) -> Option<String> {
-    let zone = TimeZone::get(ZONE).ok()?;
-    let there = Timestamp::from_millisecond(ms).ok()?.to_zoned(zone);
-    let month = words
-        .months
-        .get(usize::try_from(there.month()).ok()?.checked_sub(1)?)?;
+    let there = in_india(ms)?;
     Some(format!(
-        "{} {month} {}, {:02}:{:02} IST",
-        there.day(),
-        there.year(),
+        "{}, {:02}:{:02} IST",
+        day(&there, words)?,
         there.hour(),
         there.minute()
     ))
+}
+
+pub(super) fn in_india(ms: i64) -> Option<Zoned> {
+    Some(
+        Timestamp::from_millisecond(ms)
+            .ok()?
+            .to_zoned(TimeZone::get(ZONE).ok()?),
+    )
+}
+
+/// Such as `31 January 2027`.
+pub(super) fn day(at: &Zoned, words: &Words) -> Option<String> {
+    let month = words
+        .months
+        .get(usize::try_from(at.month()).ok()?.checked_sub(1)?)?;
+    Some(format!("{} {month} {}", at.day(), at.year()))
 }
 
 #[cfg(test)]

@@ -1,0 +1,119 @@
+//! Admit cards. The centre says who gets one and what stands on it, but it has no access codes: the caller brings those, and the centre
+//! confirms them. `export::cards` does these steps for the console and for `parikshactl`.
+
+use std::{collections::BTreeMap, fmt};
+
+use papers::cards::AdmitCard;
+use protocol::ids::{CandidateId, SittingId};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::operation::operations;
+
+/// People in one [`ReadCards`].
+pub const CARDS_READ_MAX: usize = 500;
+
+/// Codes of one person in a [`ReadCards`].
+pub const CODES_TRIED_MAX: usize = 64;
+
+/// Cards in one [`NoteCards`].
+pub const CARDS_NOTED_MAX: usize = 2000;
+
+operations! {
+    /// Says who gets an admit card, by venue, hall and seat. Changes nothing.
+    Post "/api/v1/cards/plan", Records,
+    PlanCards {} with CardSelection => CardPlan;
+
+    /// Gives what stands on the admit cards of up to 500 people, and says which of their codes works. Changes nothing.
+    Post "/api/v1/cards/read", Records,
+    ReadCards {} with CardsWanted => Vec<CardRow>;
+
+    /// Notes that up to 2,000 admit cards were made, so that a later change shows which of them are wrong.
+    Post "/api/v1/exams/{exam}/cards", Manage,
+    NoteCards { exam: String } with Vec<CardMade> => ();
+}
+
+/// Whose cards are wanted: the people of some exams, or those of one sitting.
+#[derive(Debug, Clone, Default, Serialize, Deserialize, JsonSchema)]
+#[serde(default, deny_unknown_fields)]
+pub struct CardSelection {
+    /// The exams' names. Somebody who is in several gets one card.
+    pub exams: Vec<String>,
+    /// Instead of exams: a sitting by batch, or one of an exam.
+    pub sitting: Option<SittingId>,
+    /// Only those who sit in this district, by name or number.
+    pub district: Option<String>,
+    /// Only those who sit in venues of this name. The empty name means those without a venue.
+    pub venue: Option<String>,
+    /// Only those whose card is wrong by now, or was never made. Not for a sitting by batch.
+    pub outdated: bool,
+}
+
+/// Who gets a card.
+#[derive(Debug, Clone, Default, Serialize, Deserialize, JsonSchema)]
+pub struct CardPlan {
+    /// By district and venue. Everybody stands once, at the venue of their earliest selected exam.
+    pub venues: Vec<VenueCards>,
+    /// Those who get none, because no sitting of the selected exams lies ahead of them.
+    pub without_sitting: Vec<CandidateId>,
+}
+
+/// The people of one venue.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+pub struct VenueCards {
+    /// The district's name.
+    pub district: String,
+    /// The venue's name; empty for those without one.
+    pub venue: String,
+    /// By hall and seat.
+    pub candidates: Vec<CandidateId>,
+}
+
+/// Some people of a plan.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct CardsWanted {
+    /// As in the selection.
+    pub sitting: Option<SittingId>,
+    /// The answer has a row for each, in this order.
+    pub people: Vec<CardCodes>,
+}
+
+/// The access codes that the caller has of one person.
+#[derive(Clone, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct CardCodes {
+    /// The candidate's number.
+    pub number: CandidateId,
+    /// Up to 64; may be empty.
+    pub codes: Vec<String>,
+}
+
+/// One person's card as the centre knows it now.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+pub struct CardRow {
+    /// Without the access code and the addresses to sign in at. It has no exams if they have nothing to sit.
+    pub card: AdmitCard,
+    /// Which of the given codes works, from 0.
+    pub working_code: Option<usize>,
+    /// What to note once the card is made, by the exam's name.
+    pub fingerprints: BTreeMap<String, u64>,
+    /// Whether their candidate number is somebody else's application number, and so cannot name their file.
+    pub is_number_ambiguous: bool,
+}
+
+/// A card that was made.
+#[derive(Debug, Clone, Copy, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct CardMade {
+    /// The candidate's number.
+    pub number: CandidateId,
+    /// As it was given with the card.
+    pub fingerprint: u64,
+}
+
+impl fmt::Debug for CardCodes {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "CardCodes(candidate {}, not shown)", self.number)
+    }
+}

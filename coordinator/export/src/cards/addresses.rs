@@ -1,0 +1,47 @@
+//! Where candidates sign in.
+
+use std::collections::BTreeMap;
+
+use ops_api::NodeRow;
+
+use super::CardsError;
+
+/// The addresses of the exam page, by district.
+#[derive(Default)]
+pub struct Addresses {
+    pub(super) everywhere: Option<String>,
+    /// The nodes' addresses by their district's name.
+    pub(super) of_nodes: BTreeMap<String, Vec<String>>,
+}
+
+impl Addresses {
+    /// One address for all districts.
+    pub fn everywhere(address: String) -> Result<Self, CardsError> {
+        if !address.starts_with("https://") {
+            return Err(CardsError::NotHttps);
+        }
+        Ok(Self {
+            everywhere: Some(address),
+            ..Self::default()
+        })
+    }
+
+    /// A district's candidates are spread over those of its nodes that have joined.
+    pub fn of_nodes(nodes: Vec<NodeRow>) -> Self {
+        let mut all = Self::default();
+        for node in nodes.into_iter().filter(|node| !node.candidate_url.is_empty()) {
+            let of_district = all.of_nodes.entry(node.district).or_default();
+            of_district.push(node.candidate_url);
+        }
+        all
+    }
+
+    /// The page with the candidate's number in it.
+    pub(super) fn of_candidate(&self, district: &str, number: u32) -> Result<String, CardsError> {
+        let of_nodes = self.of_nodes.get(district).map_or(&[][..], Vec::as_slice);
+        let place = number as usize % of_nodes.len().max(1);
+        let base = self.everywhere.as_ref().or_else(|| of_nodes.get(place));
+        let base = base.ok_or_else(|| CardsError::NoAddress(district.to_owned()))?;
+        Ok(format!("{}/#c={number}", base.trim_end_matches('/')))
+    }
+}

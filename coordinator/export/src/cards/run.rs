@@ -1,0 +1,251 @@
+//! One making of cards, from the plan to the note at the centre.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use import::roster::Place;
+use ops_api::{
+    Call,
+    operations::cards::{
+        CARDS_NOTED_MAX, CARDS_READ_MAX, CODES_TRIED_MAX, CardCodes, CardMade, CardRow, CardSelection,
+        CardsWanted, NoteCards, PlanCards, ReadCards, VenueCards,
+    },
+};
+use papers::cards::AdmitCard;
+use protocol::ids::{CandidateId, SittingId};
+
+use super::{Addresses, CardsError, Codes, codes::CodeLine, file_names, in_groups};
+
+/// People of one [`LeftOut`] whose names are known.
+pub const NAMED_MAX: usize = CARDS_READ_MAX;
+
+/// Makes the cards of one selection.
+pub struct CardRun {
+    sitting: Option<SittingId>,
+    codes: Codes,
+    addresses: Addresses,
+    /// By the exam's name.
+    made: BTreeMap<String, Vec<CardMade>>,
+    tally: Tally,
+}
+
+/// A card that may be printed.
+#[derive(Debug)]
+pub struct ReadyCard {
+    /// With its access code and its addresses.
+    pub card: AdmitCard,
+    /// What a file with only this card is called, without an ending.
+    pub file_name: String,
+}
+
+/// What has come of a run so far.
+#[derive(Debug, Clone, Default)]
+pub struct Tally {
+    /// How many cards were given out.
+    pub cards: u64,
+    /// How many of them lack a seat.
+    pub unseated: u64,
+    /// They have no sitting ahead of them.
+    pub without_sitting: LeftOut,
+    /// No file has a code of theirs.
+    pub without_code: LeftOut,
+    /// The files have only codes of theirs that were replaced since.
+    pub replaced_code: LeftOut,
+    /// How many people of the files are not selected, or have no sitting.
+    pub not_selected: u64,
+}
+
+/// People who get no card, for one reason.
+#[derive(Debug, Clone, Default)]
+pub struct LeftOut {
+    /// All of them.
+    pub numbers: Vec<CandidateId>,
+    /// The first [`NAMED_MAX`], each as `100001 Asha Patil`.
+    pub named: Vec<String>,
+}
+
+impl LeftOut {
+    fn add(&mut self, card: &AdmitCard) {
+        self.numbers.push(CandidateId(card.number));
+        if self.named.len() < NAMED_MAX {
+            self.named.push(format!("{} {}", card.number, card.name));
+        }
+    }
+}
+
+impl CardRun {
+    /// Asks the centre who is selected. Gives those of whom the files have a code, by venue, hall and seat; the others are in the tally.
+    pub async fn start<C, E>(
+        centre: &C,
+        selection: CardSelection,
+        codes: Codes,
+        addresses: Addresses,
+    ) -> Result<(Self, Vec<VenueCards>), E>
+    where
+        C: Call<PlanCards, E> + Call<ReadCards, E>,
+        E: From<CardsError>,
+    {
+        let mut run = Self {
+            sitting: selection.sitting,
+            codes,
+            addresses,
+            made: BTreeMap::new(),
+            tally: Tally::default(),
+        };
+        let mut plan = centre.run(PlanCards { body: selection }).await?;
+        let (mut without_code, mut listed) = (Vec::new(), 0);
+        for venue in &mut plan.venues {
+            venue.candidates.retain(|number| {
+                let lines = run.codes.of(*number);
+                listed += usize::from(!lines.is_empty());
+                let has_code = lines.iter().any(|line| line.code.is_some());
+                without_code.extend((!has_code).then_some(*number));
+                has_code
+            });
+            if let Some(first) = venue.candidates.first() {
+                // Found now, and not after an hour of typesetting.
+                run.addresses.of_candidate(&venue.district, first.0)?;
+            }
+            if venue.venue.is_empty() {
+                let place = |number: &CandidateId| {
+                    run.codes
+                        .of(*number)
+                        .first()
+                        .and_then(|line| line.place.as_deref())
+                        .map(Place::venue)
+                };
+                venue.candidates.sort_by_cached_key(place);
+            }
+        }
+        plan.venues.retain(|venue| !venue.candidates.is_empty());
+        without_code.sort_unstable();
+        run.tally.not_selected = run.codes.people().saturating_sub(listed) as u64;
+        run.tally.without_code = run.left_out(centre, without_code).await?;
+        run.tally.without_sitting = run.left_out(centre, plan.without_sitting).await?;
+        Ok((run, plan.venues))
+    }
+
+    async fn left_out<E>(
+        &self,
+        centre: &impl Call<ReadCards, E>,
+        numbers: Vec<CandidateId>,
+    ) -> Result<LeftOut, E> {
+        let mut first = LeftOut::default();
+        if let Some(some) = numbers.chunks(NAMED_MAX).next() {
+            for row in centre.run(self.request(some)).await? {
+                first.add(&row.card);
+            }
+        }
+        Ok(LeftOut {
+            numbers,
+            named: first.named,
+        })
+    }
+
+    /// The cards of these people as they are now, in this order. Whoever has no working code gets none, and is added to the tally.
+    pub async fn cards<E: From<CardsError>>(
+        &mut self,
+        centre: &impl Call<ReadCards, E>,
+        people: &[CandidateId],
+    ) -> Result<Vec<ReadyCard>, E> {
+        let mut cards = Vec::new();
+        for some in people.chunks(CARDS_READ_MAX) {
+            let rows = centre.run(self.request(some)).await?;
+            for row in rows {
+                cards.extend(self.complete(row)?);
+            }
+        }
+        Ok(cards)
+    }
+
+    /// Keeps these people's cards from being noted, because they could not be made after all.
+    pub fn forget(&mut self, people: &BTreeSet<CandidateId>) {
+        for made in self.made.values_mut() {
+            made.retain(|card| !people.contains(&card.number));
+        }
+    }
+
+    /// Tells the centre that the cards given out so far exist. Call it only once they do.
+    pub async fn note<E>(&mut self, centre: &impl Call<NoteCards, E>) -> Result<(), E> {
+        for (exam, mut made) in std::mem::take(&mut self.made) {
+            // The centre stores them in pages by number.
+            made.sort_unstable_by_key(|card| card.number);
+            for some in made.chunks(CARDS_NOTED_MAX) {
+                centre
+                    .run(NoteCards {
+                        exam: exam.clone(),
+                        body: some.to_vec(),
+                    })
+                    .await?;
+            }
+        }
+        Ok(())
+    }
+
+    /// What has come of it so far.
+    pub fn tally(&self) -> &Tally {
+        &self.tally
+    }
+
+    fn request(&self, people: &[CandidateId]) -> ReadCards {
+        let person = |number: &CandidateId| CardCodes {
+            number: *number,
+            codes: tried(&self.codes, *number)
+                .map(|(code, _)| code.to_owned())
+                .collect(),
+        };
+        ReadCards {
+            body: CardsWanted {
+                sitting: self.sitting,
+                people: people.iter().map(person).collect(),
+            },
+        }
+    }
+
+    /// Adds what the centre does not know.
+    fn complete(&mut self, row: CardRow) -> Result<Option<ReadyCard>, CardsError> {
+        let (file_name, mut card) = (file_names::of_person(&row), row.card);
+        let number = CandidateId(card.number);
+        if card.exams.is_empty() {
+            self.tally.without_sitting.add(&card);
+            return Ok(None);
+        }
+        let Some((code, line)) = row
+            .working_code
+            .and_then(|place| tried(&self.codes, number).nth(place))
+        else {
+            self.tally.replaced_code.add(&card);
+            return Ok(None);
+        };
+        card.access_code = in_groups(code);
+        // Only an exam's card has fingerprints, and all of its places are the centre's.
+        let place = line.place.as_deref().filter(|_| row.fingerprints.is_empty());
+        for exam in card.exams.iter_mut().filter(|exam| exam.times.is_some()) {
+            exam.sign_in_url = self.addresses.of_candidate(&exam.district, number.0)?;
+            let Some(place) = place else { continue };
+            exam.slot.clone_from(&place.slot);
+            if [&exam.venue, &exam.hall, &exam.seat]
+                .iter()
+                .all(|text| text.is_empty())
+            {
+                [exam.venue, exam.hall, exam.seat] = place.stored().map(str::to_owned);
+            }
+        }
+        for (exam, fingerprint) in row.fingerprints {
+            self.made
+                .entry(exam)
+                .or_default()
+                .push(CardMade { number, fingerprint });
+        }
+        self.tally.cards += 1;
+        self.tally.unseated += u64::from(!card.is_seated());
+        Ok(Some(ReadyCard { card, file_name }))
+    }
+}
+
+/// The codes of a number that the centre is asked about, each with its line.
+fn tried(codes: &Codes, number: CandidateId) -> impl Iterator<Item = (&str, &CodeLine)> {
+    let lines = codes.of(number).iter();
+    lines
+        .filter_map(|line| Some((line.code.as_deref()?, line)))
+        .take(CODES_TRIED_MAX)
+}

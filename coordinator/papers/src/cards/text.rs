@@ -1,0 +1,324 @@
+//! An admit card in words. The console's page and the PDF both show exactly this, and only arrange it.
+
+use std::fmt;
+
+use jiff::Zoned;
+use serde::Serialize;
+
+use super::{
+    AdmitCard, CardExam, CardTimes, Language,
+    phrases::{self, Phrases},
+    when,
+    words::{self, Words},
+};
+
+/// A value under its label.
+#[derive(Clone, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct Fact {
+    /// In the card's language.
+    pub label: String,
+    /// As it is printed.
+    pub value: String,
+}
+
+/// All that one card says, but for the instructions and the lines to sign on, which are in [`words`]. No list has an empty value.
+#[derive(Clone, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct CardText {
+    /// The board's name; may be empty.
+    pub board: String,
+    /// "Admit card".
+    pub heading: &'static str,
+    /// The person's name.
+    pub name: Fact,
+    /// Their application and roll numbers.
+    pub identity: Vec<Fact>,
+    /// The number that they sign in with.
+    pub number: Fact,
+    /// The code that they sign in with.
+    pub access_code: Fact,
+    /// Where they sign in, each for a QR code. If there are several, each label names its district.
+    pub sign_ins: Vec<Fact>,
+    /// The earliest first.
+    pub exams: Vec<ExamText>,
+    /// Says which clock the times are by.
+    pub zone: &'static str,
+}
+
+/// What a card says of one exam.
+#[derive(Clone, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct ExamText {
+    /// What candidates see it called.
+    pub title: String,
+    /// The day with its weekday, or that it will be announced.
+    pub date: Fact,
+    /// Reporting time, beginning, end and duration.
+    pub times: Vec<Fact>,
+    /// The venue with its district, and its address.
+    pub venue: Vec<Fact>,
+    /// Hall, seat, batch, slot, medium and subjects.
+    pub details: Vec<Fact>,
+    /// What a late start costs, and their extra time; may be empty.
+    pub note: String,
+}
+
+fn fact(label: &str, value: impl Into<String>) -> Fact {
+    Fact {
+        label: label.to_owned(),
+        value: value.into(),
+    }
+}
+
+/// Without empty values and repetitions.
+fn distinct(facts: impl IntoIterator<Item = Fact>) -> Vec<Fact> {
+    let mut kept = Vec::new();
+    for fact in facts {
+        if !fact.value.is_empty() && !kept.contains(&fact) {
+            kept.push(fact);
+        }
+    }
+    kept
+}
+
+impl CardText {
+    /// `None` if the card has a time that no calendar has.
+    pub fn of(card: &AdmitCard, language: Language) -> Option<Self> {
+        let (words, phrases) = (words::of(language), phrases::of(language));
+        let applications = card
+            .exams
+            .iter()
+            .map(|exam| fact(phrases.application, &exam.application));
+        let rolls = card.exams.iter().map(|exam| fact(words.roll, &exam.roll));
+        let exams = card.exams.iter().map(|exam| ExamText::of(exam, language));
+        Some(Self {
+            board: card.board.clone(),
+            heading: words.admit_card,
+            name: fact(words.name, &card.name),
+            identity: distinct(applications.chain(rolls)),
+            number: fact(words.number, card.number.to_string()),
+            access_code: fact(words.access_code, &card.access_code),
+            sign_ins: sign_ins(card, words),
+            exams: exams.collect::<Option<_>>()?,
+            zone: phrases.zone,
+        })
+    }
+
+    /// Changes every text that may come from outside.
+    pub fn edit(&mut self, mut change: impl FnMut(&mut String)) {
+        change(&mut self.board);
+        let mut facts = vec![&mut self.name, &mut self.number, &mut self.access_code];
+        facts.extend(self.identity.iter_mut().chain(&mut self.sign_ins));
+        for exam in &mut self.exams {
+            change(&mut exam.title);
+            change(&mut exam.note);
+            facts.push(&mut exam.date);
+            facts.extend(
+                exam.times
+                    .iter_mut()
+                    .chain(&mut exam.venue)
+                    .chain(&mut exam.details),
+            );
+        }
+        for fact in facts {
+            change(&mut fact.label);
+            change(&mut fact.value);
+        }
+    }
+}
+
+fn sign_ins(card: &AdmitCard, words: &Words) -> Vec<Fact> {
+    let all = distinct(
+        card.exams
+            .iter()
+            .map(|exam| fact(words.address, &exam.sign_in_url)),
+    );
+    if all.len() == 1 {
+        return all;
+    }
+    let labelled = |exam: &CardExam| {
+        fact(
+            &format!("{} ({})", words.address, exam.district),
+            &exam.sign_in_url,
+        )
+    };
+    distinct(card.exams.iter().map(labelled))
+}
+
+impl ExamText {
+    fn of(exam: &CardExam, language: Language) -> Option<Self> {
+        let (words, phrases) = (words::of(language), phrases::of(language));
+        let place = if exam.venue.is_empty() || exam.district.is_empty() {
+            [
+                fact(phrases.venue, &exam.venue),
+                fact(words.district, &exam.district),
+            ]
+        } else {
+            let venue = format!("{} ({})", exam.venue, exam.district);
+            [
+                fact(phrases.venue, venue),
+                fact(phrases.venue_address, &exam.venue_address),
+            ]
+        };
+        let mut text = Self {
+            title: exam.title.clone(),
+            date: fact(phrases.date, phrases.not_announced),
+            times: Vec::new(),
+            venue: distinct(place),
+            details: distinct([
+                fact(phrases.hall, &exam.hall),
+                fact(words.seat, &exam.seat),
+                fact(words.batch, &exam.batch),
+                fact(words.slot, &exam.slot),
+                fact(phrases.medium, phrases::medium(&exam.medium, language)),
+                fact(phrases.subjects, exam.subjects.join(", ")),
+            ]),
+            note: String::new(),
+        };
+        if let Some(times) = &exam.times {
+            text.add_times(times, words, phrases)?;
+        }
+        Some(text)
+    }
+
+    fn add_times(&mut self, times: &CardTimes, words: &Words, phrases: &Phrases) -> Option<()> {
+        let opens = when::in_india(times.opens_ms)?;
+        let day = |at: &Zoned| when::day(at, words);
+        // A time on another day than the opening says so.
+        let clock = |ms: i64| {
+            let at = when::in_india(ms)?;
+            let time = format!("{:02}:{:02}", at.hour(), at.minute());
+            Some(if at.date() == opens.date() {
+                time
+            } else {
+                format!("{}, {time}", day(&at)?)
+            })
+        };
+        let weekday = phrases
+            .weekdays
+            .get(usize::try_from(opens.weekday().to_monday_zero_offset()).ok()?)?;
+        self.date.value = format!("{weekday}, {}", day(&opens)?);
+        let (begins, ends, note, note_ms) = match times.full_time_until_ms() {
+            Some(latest) => (phrases.begins_from, phrases.ends_by, phrases.window, latest),
+            None => (phrases.begins, phrases.ends, phrases.fixed, times.ends_ms),
+        };
+        let minutes = times.minutes().to_string();
+        if let Some(report_ms) = times.report_ms {
+            self.times.push(fact(phrases.report, clock(report_ms)?));
+        }
+        self.times.extend([
+            fact(begins, clock(times.opens_ms)?),
+            fact(ends, clock(times.ends_ms)?),
+            fact(words.duration, format!("{minutes} {}", words.minutes)),
+        ]);
+        self.note = note
+            .replace("{time}", &clock(note_ms)?)
+            .replace("{minutes}", &minutes);
+        if times.extra_minutes() > 0 {
+            self.note.push(' ');
+            self.note += &phrases
+                .extra
+                .replace("{minutes}", &times.extra_minutes().to_string());
+        }
+        Some(())
+    }
+}
+
+impl fmt::Debug for Fact {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "Fact({}, not shown)", self.label)
+    }
+}
+
+impl fmt::Debug for CardText {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "CardText(candidate {}, not shown)", self.number.value)
+    }
+}
+
+impl fmt::Debug for ExamText {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "ExamText({}, not shown)", self.title)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const MINUTE: i64 = 60_000;
+    /// Sunday, 31 January 2027, 10:30 in India.
+    const OPENS: i64 = 1_801_371_600_000;
+
+    /// The times of a sitting of 150 minutes, in one line.
+    fn said(window_minutes: i64, extra_minutes: i64) -> String {
+        let times = CardTimes {
+            report_ms: Some(OPENS - 60 * MINUTE),
+            opens_ms: OPENS,
+            ends_ms: OPENS + (window_minutes + extra_minutes) * MINUTE,
+            duration_ms: (150 + extra_minutes) * MINUTE,
+            extra_ms: extra_minutes * MINUTE,
+        };
+        let exam = CardExam {
+            times: Some(times),
+            ..CardExam::default()
+        };
+        let text = ExamText::of(&exam, Language::English).unwrap();
+        assert_eq!(text.date.value, "Sunday, 31 January 2027");
+        let facts = text
+            .times
+            .iter()
+            .map(|fact| format!("{} {}; ", fact.label, fact.value));
+        facts.collect::<Vec<_>>().concat() + &text.note
+    }
+
+    #[test]
+    fn a_fixed_sitting_says_when_it_begins_and_ends_with_the_extra_time() {
+        assert_eq!(
+            said(150, 50),
+            "Report by 09:30; Begins 10:30; Ends 13:50; Duration 200 minutes; \
+             If you begin late, the exam still ends at 13:50. Your 50 minutes of extra time are included."
+        );
+        assert!(said(120, 0).contains("Ends 12:30; Duration 120 minutes"));
+    }
+
+    #[test]
+    fn a_wide_window_says_until_when_a_start_gives_the_full_time() {
+        assert_eq!(
+            said(240, 0),
+            "Report by 09:30; Begin from 10:30; Ends at the latest 14:30; Duration 150 minutes; \
+             You get the full 150 minutes only if you begin by 12:00."
+        );
+        assert!(said(240, 50).contains("the full 200 minutes only if you begin by 12:00"));
+        assert!(said(24 * 60, 0).contains("begin by 1 February 2027, 08:00"));
+    }
+
+    #[test]
+    fn each_district_has_its_address_and_what_exams_share_stands_once() {
+        let exam = |district: &str| CardExam {
+            application: "A-1".into(),
+            district: district.into(),
+            sign_in_url: format!("https://{district}.example"),
+            ..CardExam::default()
+        };
+        let labels = |districts: [&str; 2]| {
+            let card = AdmitCard {
+                exams: districts.map(exam).to_vec(),
+                ..AdmitCard::default()
+            };
+            let text = CardText::of(&card, Language::English).unwrap();
+            assert_eq!(text.identity.len(), 1);
+            assert_eq!(text.exams[0].date.value, "To be announced");
+            text.sign_ins
+                .into_iter()
+                .map(|fact| fact.label)
+                .collect::<Vec<_>>()
+        };
+        assert_eq!(labels(["Pune", "Pune"]), ["Sign in at"]);
+        assert_eq!(
+            labels(["Pune", "Beed"]),
+            ["Sign in at (Pune)", "Sign in at (Beed)"]
+        );
+    }
+}

@@ -4,6 +4,7 @@
 //! The doc comments of operations and of the types that they send become `docs/reference/ops.openapi.json`.
 
 mod alarms;
+pub mod application_file;
 mod certificates;
 pub mod context_file;
 pub mod download;
@@ -31,6 +32,7 @@ mod scores;
 mod status;
 pub mod tables;
 mod upgrade;
+pub mod venue_file;
 mod warnings;
 mod web;
 
@@ -46,7 +48,7 @@ pub use marks::{
     ChangedMark, MarkedQuestion, MarkingRow, MarksTaken, MarksWithdrawn, NewMark, ScriptToMark, SetTolerance,
     SittingItem,
 };
-pub use operation::{Body, BodyKind, Method, Operation, Output, Reply, Spec, Upload, Visit};
+pub use operation::{Body, BodyKind, Call, Method, Operation, Output, Reply, Spec, Upload, Visit};
 pub use operations::{
     districts::{
         Concerned, DistrictName, DistrictRow, OnExam, REGISTERED_PAGE, Registered, RosterChecked,

@@ -8,10 +8,17 @@ use import::{
     roster::{RosterRow, WORKBOOK_ROWS_MAX},
     spreadsheet,
 };
-use ops_api::{DistrictRow, roster_file::district_name};
+use ops_api::{
+    DistrictRow,
+    application_file::{Code, Plan},
+    roster_file::district_name,
+};
 use protocol::{choices, ids::CandidateId, needs, roster::access_code};
 
 use crate::{Error, sheet::Sheet};
+
+/// The columns of the codes file of an import into exams.
+const APPLICANTS: [&str; 4] = ["number", "application", "name", "access_code"];
 
 /// Gives a code to everybody who needs one; returns the numbers of those who got one.
 pub fn assign(rows: &mut [RosterRow], needs: impl Fn(CandidateId) -> bool) -> BTreeSet<u32> {
@@ -40,6 +47,47 @@ pub fn workbook(rows: &[RosterRow], districts: &[DistrictRow]) -> Result<Vec<u8>
     let mut sheet = Sheet::new(columns.iter().map(|name| (name.as_str(), name == "number")))?;
     rows.try_for_each(|row| sheet.add(row.iter().map(String::as_str)))?;
     sheet.finish()
+}
+
+/// The codes file of an import into exams, as CSV. The plan must be prepared.
+pub fn applicants_csv(plan: &Plan) -> Result<Vec<u8>, Error> {
+    applicants_csv_of(plan.codes())
+}
+
+/// The same as a workbook.
+pub fn applicants_workbook(plan: &Plan) -> Result<Vec<u8>, Error> {
+    applicants_workbook_of(plan.codes())
+}
+
+/// Such a file of any codes, as after a correction.
+pub fn applicants_csv_of<'a>(codes: impl IntoIterator<Item = Code<'a>>) -> Result<Vec<u8>, Error> {
+    let header = APPLICANTS.map(str::to_owned);
+    Ok(spreadsheet::rows(
+        std::iter::once(header).chain(codes.into_iter().map(applicant)),
+    )?)
+}
+
+/// The same as a workbook, unless that would be too long to be read back.
+pub fn applicants_workbook_of<'a>(codes: impl IntoIterator<Item = Code<'a>>) -> Result<Vec<u8>, Error> {
+    let codes: Vec<Code<'a>> = codes.into_iter().collect();
+    if codes.len() > WORKBOOK_ROWS_MAX {
+        return Err(Error::TooManyCodes(WORKBOOK_ROWS_MAX));
+    }
+    let mut sheet = Sheet::new(APPLICANTS.into_iter().map(|name| (name, name == "number")))?;
+    for row in codes.into_iter().map(applicant) {
+        sheet.add(row.iter().map(String::as_str))?;
+    }
+    sheet.finish()
+}
+
+fn applicant(code: Code<'_>) -> [String; 4] {
+    [
+        &code.number.to_string(),
+        code.application,
+        code.name,
+        code.access_code,
+    ]
+    .map(str::to_owned)
 }
 
 /// The rows of a roster, with the columns' names. The columns `hall`, `needs`, `medium` and `electives` are there only if

@@ -10,6 +10,7 @@
 //! | a paper typed in Word or as plain text | the private modules `word` and `document` |
 //! | any of these, told by itself | [`paper`]; [`report`] only says what it is worth |
 //! | a roster | [`roster`] |
+//! | an exam's list of applicants; venues and their halls | [`roster::applications`], [`roster::venues`] |
 //! | corrections of an answer key | [`key_correction`] |
 //! | marks from a marker | [`marks`] |
 //!

@@ -2,6 +2,7 @@
 //! or the sheet of a workbook of which a row names the columns ([`columns`]), or a OneRoster zip ([`one_roster`]).
 //! **A column that is not there changes nothing** of who is registered.
 
+pub mod applications;
 mod cells;
 mod choices;
 mod columns;
@@ -9,7 +10,9 @@ pub mod difference;
 pub(crate) mod headers;
 mod needs;
 mod one_roster;
+mod sheets;
 mod source;
+pub mod venues;
 
 use std::{
     cell::RefCell,
@@ -25,12 +28,12 @@ use protocol::{
 };
 use qti::archive::Archive;
 
-pub(crate) use self::source::Source;
 pub use self::source::{ROSTER_BYTES_MAX, ROSTER_ROWS_MAX, WORKBOOK_ROWS_MAX, is_text};
 use self::{
     cells::{Districts, Faults},
     columns::Columns,
 };
+pub(crate) use self::{sheets::Kind, source::Source};
 use super::{
     fault::{ImportErrors, Problem, RowError, excerpt},
     tables::table::{self, Table},

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use papers::answer_key::{AnswerKey, words};
 use protocol::paper::{Item, ItemKind, KindOf, PaperOrder};
+use rust_decimal::Decimal;
 use serde::Serialize;
 
 use crate::{csv::Imported, format::Format};
@@ -29,8 +30,12 @@ pub struct Summary {
     /// How many questions each elective has, and their marks. The empty name stands for what everybody gets.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub electives: BTreeMap<String, (usize, String)>,
-    /// What all questions bring together, decimal.
+    /// The most that one candidate can get, decimal. Of electives that are alternatives, only the greatest counts: those that share what
+    /// stands before a hyphen (`lang1-urdu`, `lang1-hindi`) are alternatives, and so are all the rest.
     pub marks: String,
+    /// What all questions bring together, decimal; only for a paper with electives.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub marks_of_all: Option<String>,
     /// The number of questions that people mark.
     pub marked_by_hand: usize,
     /// The number of distinct pictures.
@@ -62,7 +67,9 @@ impl Summary {
             languages: imported.paper.languages.clone(),
             sections,
             electives: electives(&imported.key),
-            marks: imported.key.max().normalize().to_string(),
+            marks: marks_of_one(&imported.key),
+            marks_of_all: (!imported.key.electives.is_empty())
+                .then(|| imported.key.max().normalize().to_string()),
             marked_by_hand: imported
                 .paper
                 .items
@@ -90,6 +97,25 @@ fn electives(key: &AnswerKey) -> BTreeMap<String, (usize, String)> {
         .into_iter()
         .map(|(name, items)| (name, (items.len(), key.max_of(items).normalize().to_string())))
         .collect()
+}
+
+fn marks_of_one(key: &AnswerKey) -> String {
+    let all = electives(key);
+    if all.is_empty() {
+        return key.max().normalize().to_string();
+    }
+    let prefix = |name: &str| name.split_once('-').map(|(prefix, _)| prefix.to_owned());
+    let mut greatest: BTreeMap<(bool, Option<String>), Decimal> = BTreeMap::new();
+    for (name, (_, marks)) in &all {
+        let is_shared = all
+            .keys()
+            .any(|other| other != name && prefix(other) == prefix(name));
+        let most = greatest
+            .entry((name.is_empty(), prefix(name).filter(|_| is_shared)))
+            .or_default();
+        *most = marks.parse::<Decimal>().unwrap_or_default().max(*most);
+    }
+    greatest.values().sum::<Decimal>().normalize().to_string()
 }
 
 /// The first questions as somebody who wrote them knows them, each with what is right.

@@ -67,9 +67,35 @@ pub fn roster(bytes: &[u8], mapping: &ColumnMapping) -> Option<Vec<Column>> {
     (header.read().count() > 0 || header::may_be_one(first)).then(|| columns(&header, rows))
 }
 
+/// The columns of an exam's list of applicants; of a workbook, those of the first sheet that has one in doubt.
+pub fn applications(bytes: &[u8], mapping: &ColumnMapping) -> Option<Vec<Column>> {
+    of_sheets(bytes, mapping, &roster::applications::KIND)
+}
+
+/// The same of a table of venues and halls.
+pub fn venues(bytes: &[u8], mapping: &ColumnMapping) -> Option<Vec<Column>> {
+    of_sheets(bytes, mapping, &roster::venues::KIND)
+}
+
+fn of_sheets(bytes: &[u8], mapping: &ColumnMapping, kind: &roster::Kind) -> Option<Vec<Column>> {
+    let source = roster::Source::new(bytes).ok()?;
+    let sheets = kind.open(&source, mapping).ok()?;
+    let all = sheets.tables.iter().filter_map(|table| {
+        let (first, rows) = table.first().ok()?;
+        let header = kind.header(first, mapping);
+        let is_header = header.read().count() > 0 || header::may_be_one(first);
+        is_header.then(|| columns_with(&header, rows, kind.repeatable))
+    });
+    all.min_by_key(|columns| columns.iter().all(|column| column.name.is_some()))
+}
+
 fn columns(header: &Header<'_>, rows: &[Row]) -> Vec<Column> {
+    columns_with(header, rows, &[roster::headers::ELECTIVES])
+}
+
+fn columns_with(header: &Header<'_>, rows: &[Row], repeatable: &[&str]) -> Vec<Column> {
     let is_unique = |name: &String| {
-        name == roster::headers::ELECTIVES || header.read().filter(|(_, other)| other == name).count() < 2
+        repeatable.contains(&name.as_str()) || header.read().filter(|(_, other)| other == name).count() < 2
     };
     let column = |(place, cell): (usize, &String)| {
         let values = rows

@@ -16,7 +16,7 @@ use crate::{
 };
 
 /// Characters of a name.
-const NAME_CHARS_MAX: usize = 100;
+pub(super) const NAME_CHARS_MAX: usize = 100;
 /// Characters of a roll number, a batch, a slot, a hall and a seat.
 pub(super) const SHORT_CHARS_MAX: usize = 40;
 /// Characters of a centre's name.

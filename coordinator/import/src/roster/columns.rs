@@ -185,7 +185,7 @@ impl Columns {
 }
 
 /// Where the name stands. Beside `Surname`, a column `Name` may be the whole or the first name, so the person is asked.
-fn name_columns(
+pub(super) fn name_columns(
     header: &Header<'_>,
     places: &BTreeMap<&str, usize>,
     errors: &mut ImportErrors,

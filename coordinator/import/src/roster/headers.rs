@@ -14,7 +14,7 @@ use crate::{
 };
 
 /// Headers that count only as they are. `No.` is not `number`, for it mostly counts the rows.
-const EXACT: [Usual; 6] = [
+pub(super) const EXACT: [Usual; 6] = [
     ("number", &[]),
     ("extra_minutes_per_hour", &["extra minutes per hour"]),
     ("scribe", needs::SCRIBE),
@@ -23,7 +23,7 @@ const EXACT: [Usual; 6] = [
     ("reader", needs::READER),
 ];
 
-const SYNONYMS: &[Synonyms] = &[
+pub(super) const SYNONYMS: &[Synonyms] = &[
     (
         "person",
         "candidate applicant student teacher examinee employee participant उमेदवार अर्जदार शिक्षक शिक्षिका विद्यार्थी विद्यार्थ्या \
@@ -73,7 +73,7 @@ const SYNONYMS: &[Synonyms] = &[
 ];
 
 /// The name of a rule for columns that count the rows.
-const COUNTING: &str = "counting";
+pub(super) const COUNTING: &str = "counting";
 
 /// The only name that several columns may have: forms ask for each elective apart.
 pub(crate) const ELECTIVES: &str = "electives";

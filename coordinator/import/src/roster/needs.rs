@@ -67,7 +67,7 @@ pub(super) const NOTHING: [&str; 10] = [
 /// Words between two needs.
 const AND: [&str; 4] = [" and ", " और ", " आणि ", " व "];
 
-fn is_nothing(cell: &str) -> bool {
+pub(super) fn is_nothing(cell: &str) -> bool {
     NOTHING.contains(&compared(cell).as_str())
 }
 

@@ -78,7 +78,7 @@ impl<'a> Source<'a> {
 }
 
 /// Other tables must be split when they are too long, but a roster fits as CSV.
-fn advise_csv(errors: ImportErrors) -> ImportErrors {
+pub(super) fn advise_csv(errors: ImportErrors) -> ImportErrors {
     if errors.errors == ImportErrors::only(0, &Problem::TooManyRows(WORKBOOK_ROWS_MAX)).errors {
         return ImportErrors::only(0, &Problem::TooManyWorkbookRows(WORKBOOK_ROWS_MAX));
     }

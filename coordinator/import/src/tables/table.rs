@@ -29,7 +29,7 @@ use crate::{
 pub(crate) use batches::Batches;
 pub(crate) use lost::{date_instead, has_lost_letters, is_shortened_number, legacy_font, short_date_instead};
 pub(crate) use text::{decoded, has_columns, read as read_text};
-pub(crate) use workbook::read as read_workbook;
+pub(crate) use workbook::{read as read_workbook, read_sheets};
 
 /// The greatest file that is imported.
 pub const IMPORT_BYTES_MAX: usize = 32 * 1024 * 1024;
@@ -70,6 +70,8 @@ pub(crate) struct Row {
     pub(crate) formatted: BTreeMap<usize, String>,
     /// Numbers without what their format adds (`1,250` is 1250), by their place.
     pub(crate) numbers: BTreeMap<usize, String>,
+    /// Year, month and day of a workbook's dates, by their place, even where their format cannot be shown.
+    pub(crate) dates: Vec<(usize, (u16, u8, u8))>,
     /// What is wrong with single cells, by their place. They count where their column is read.
     pub(crate) faults: Vec<(usize, Problem)>,
     /// Whether a person does not see it.

@@ -31,6 +31,42 @@ pub(crate) fn read(
     rows_max: usize,
     is_header: IsHeader<'_>,
 ) -> Result<Table, ImportErrors> {
+    checked(the_one(all(archive, rows_max, is_header)?)?, rows_max)
+}
+
+/// Reads every sheet that a person sees and that has the columns, and names the other sheets that are not empty.
+pub(crate) fn read_sheets(
+    archive: Archive,
+    rows_max: usize,
+    is_header: IsHeader<'_>,
+) -> Result<(Vec<Table>, Vec<String>), ImportErrors> {
+    let (found, others): (Vec<Found>, Vec<Found>) = all(archive, rows_max, is_header)?
+        .into_iter()
+        .partition(|found| found.1);
+    if found.is_empty() {
+        return Ok((vec![checked(the_one(others)?, rows_max)?], Vec::new()));
+    }
+    if found.iter().map(|(table, _)| table.rows.len() - 1).sum::<usize>() >= rows_max {
+        return Err(ImportErrors::only(0, &Problem::TooManyRows(rows_max - 1)));
+    }
+    let tables = found.into_iter().map(|(table, _)| checked(table, rows_max));
+    let others = others.into_iter().filter(|(table, _)| table.rows.len() > 1);
+    Ok((
+        tables.collect::<Result<_, _>>()?,
+        others.filter_map(|(table, _)| table.sheet).collect(),
+    ))
+}
+
+fn checked(table: Table, rows_max: usize) -> Result<Table, ImportErrors> {
+    table.check_length(rows_max, rows_max)?;
+    if table.errors.is_empty() {
+        table.not_empty()
+    } else {
+        Err(table.errors)
+    }
+}
+
+fn all(archive: Archive, rows_max: usize, is_header: IsHeader<'_>) -> Result<Vec<Found>, ImportErrors> {
     let refused = |problem: &Problem| ImportErrors::only(0, problem);
     if archive.get(WORKBOOK).is_none() {
         return Err(refused(&other(&archive)));
@@ -46,15 +82,7 @@ pub(crate) fn read(
         tables(bytes, has_merged, drawn, rows_max, is_header)
     }));
     match read {
-        Ok(Ok(tables)) => {
-            let table = the_one(tables?)?;
-            table.check_length(rows_max, rows_max)?;
-            if table.errors.is_empty() {
-                table.not_empty()
-            } else {
-                Err(table.errors)
-            }
-        }
+        Ok(Ok(tables)) => tables,
         Ok(Err(error)) => Err(refused(&Problem::Sheet(error.to_string()))),
         Err(_) => Err(refused(&Problem::Sheet("its parts contradict each other".into()))),
     }
@@ -221,6 +249,10 @@ impl Table {
 
 impl Row {
     fn take(&mut self, column: usize, value: &DataRef<'_>, style: Option<&Style>) {
+        if let DataRef::DateTime(date) = value {
+            let (year, month, day, ..) = date.to_ymd_hms_milli();
+            self.dates.push((column, (year, month, day)));
+        }
         let read = match value {
             DataRef::SharedString(text) if signs::says_hidden(text) => {
                 self.is_hidden = true;

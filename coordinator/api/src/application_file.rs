@@ -1,0 +1,256 @@
+//! From an application site's export to registrations. The console and `parikshactl` both take these steps, and only word what they give:
+//!
+//! 1. [`Known::fetch`], then [`ApplicationFile::read`]. Reading computes for seconds on a long file.
+//! 2. While there are [`ApplicationFile::questions`], get [`Answer`]s: read again with them, or call [`ApplicationFile::answer`].
+//! 3. [`ApplicationFile::check`] gives a [`Plan`] with errors and a [`Summary`]. Nothing has changed so far.
+//! 4. [`Plan::prepare`] gives out numbers and makes access codes. **Hand out [`Plan::codes`] now.**
+//! 5. [`Plan::import`].
+//!
+//! An import that broke off is finished by importing the same file again. Both codes files then count.
+
+mod answers;
+mod check;
+mod clashes;
+mod interpret;
+mod patch;
+mod send;
+mod suggest;
+mod summary;
+#[cfg(test)]
+mod tests;
+
+use exams::{Meaning, Patch};
+use import::{
+    ERRORS_MAX,
+    mapping::ColumnMapping,
+    roster::applications::{self, Applications},
+    spreadsheet,
+};
+
+pub(crate) use self::answers::Glossary;
+use self::interpret::Interpretation;
+pub use self::{
+    answers::{Answer, InvalidAnswer, NONE, Question},
+    check::Plan,
+    send::Code,
+    summary::{ChangedEntry, ExamSummary, OtherName, Summary},
+};
+use crate::{
+    Call, DistrictRow, InputError,
+    operations::{
+        districts::ListDistricts,
+        exams::{ExamRow, ListExams},
+        registrations::{
+            CheckRegistrations, ImportRegistrations, ListMeanings, ReserveNumbers, SaveMeanings,
+        },
+    },
+};
+
+/// The operations that an import needs. Whatever can [`Call`] them all has this trait.
+pub trait Centre<E>:
+    Call<CheckRegistrations, E>
+    + Call<ReserveNumbers, E>
+    + Call<ImportRegistrations, E>
+    + Call<SaveMeanings, E>
+    + Sync
+{
+}
+
+impl<E, T> Centre<E> for T where
+    T: Call<CheckRegistrations, E>
+        + Call<ReserveNumbers, E>
+        + Call<ImportRegistrations, E>
+        + Call<SaveMeanings, E>
+        + Sync
+{
+}
+
+/// Is told how many entries are done, and of how many.
+pub type Progress<'a> = &'a (dyn Fn(usize, usize) + Sync);
+
+/// What the centre has that a file's words may stand for.
+#[derive(Debug, Clone, Default)]
+pub struct Known {
+    /// All exams, also those that the import is not about.
+    pub exams: Vec<ExamRow>,
+    /// All districts.
+    pub districts: Vec<DistrictRow>,
+    /// The answers to earlier imports' questions.
+    pub meanings: Vec<Meaning>,
+}
+
+/// What the person says about a file.
+#[derive(Debug, Clone, Default)]
+pub struct Options {
+    /// The names of the exams that it is imported into.
+    pub exams: Vec<String>,
+    /// What its columns are. The names are [`applications::COLUMNS`].
+    pub columns: ColumnMapping,
+    /// Columns that hold for some exams only, as lines such as `Subject=tet-2`.
+    pub only: ColumnMapping,
+    /// The district of rows that have none, by name.
+    pub district: Option<String>,
+    /// Of two answers about one value, the later counts.
+    pub answers: Vec<Answer>,
+    /// Whether people who have an access code get a new one too.
+    pub replace_codes: bool,
+}
+
+/// Options or answers that cannot be right, whatever the file's rows say.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[error("{0}")]
+pub struct InvalidOptions(pub String);
+
+/// A list of applicants that was read.
+pub struct ApplicationFile {
+    /// Values that nobody has explained, the exams' first. Their rows count as errors until they are answered.
+    pub questions: Vec<Question>,
+    /// What is wrong with the file itself, by line.
+    pub errors: Vec<InputError>,
+    /// What was passed over or inferred, as sentences in English.
+    pub notes: Vec<String>,
+    list: Applications,
+    known: Known,
+    options: Options,
+    meant: Interpretation,
+}
+
+impl Known {
+    /// Asks the centre.
+    pub async fn fetch<E, C>(centre: &C) -> Result<Self, E>
+    where
+        C: Call<ListExams, E> + Call<ListDistricts, E> + Call<ListMeanings, E>,
+    {
+        let exams = centre.run(ListExams {}).await?;
+        let districts = centre.run(ListDistricts {}).await?;
+        let meanings = centre.run(ListMeanings {}).await?;
+        Ok(Self {
+            exams,
+            districts,
+            meanings,
+        })
+    }
+
+    fn exam(&self, name: &str) -> Result<&ExamRow, InvalidOptions> {
+        let found = self
+            .exams
+            .iter()
+            .find(|exam| exam.name.eq_ignore_ascii_case(name.trim()));
+        found.ok_or_else(|| {
+            let names: Vec<&str> = self.exams.iter().map(|exam| exam.name.as_str()).collect();
+            InvalidOptions(match names[..] {
+                [] => format!("there is no exam `{name}`; create it first"),
+                _ => format!("there is no exam `{name}`; the exams are: {}", names.join(", ")),
+            })
+        })
+    }
+}
+
+impl ApplicationFile {
+    /// Reads CSV or a workbook.
+    pub fn read(bytes: &[u8], known: Known, options: Options) -> Result<Self, InvalidOptions> {
+        let list = applications::read(bytes, &options.columns, &options.only);
+        let errors = list.errors.iter().cloned().map(InputError::from).collect();
+        let (questions, notes, meant) = Default::default();
+        let mut file = Self {
+            questions,
+            errors,
+            notes,
+            list,
+            known,
+            options,
+            meant,
+        };
+        file.interpret()?;
+        Ok(file)
+    }
+
+    /// Takes further answers, and finds the questions that are left. If it fails, none of the answers is taken.
+    pub fn answer(&mut self, answers: impl IntoIterator<Item = Answer>) -> Result<(), InvalidOptions> {
+        let before = self.options.answers.len();
+        self.options.answers.extend(answers);
+        self.interpret()
+            .inspect_err(|_| self.options.answers.truncate(before))
+    }
+
+    /// How many rows were read without an error.
+    pub fn rows(&self) -> usize {
+        self.list.rows.len()
+    }
+
+    fn interpret(&mut self) -> Result<(), InvalidOptions> {
+        (self.meant, self.questions, self.notes) =
+            interpret::interpret(&self.list, &self.known, &self.options)?;
+        Ok(())
+    }
+
+    /// An error in a row, with its sheet.
+    fn error(&self, row: usize, column: &str, problem: String) -> InputError {
+        self.list.error(&self.list.rows[row], column, problem).into()
+    }
+}
+
+/// The patch that one person's fields make, each given as a column's name and a cell, by the rules for a file. The centre judges the
+/// electives. `exam` lets a sitting be named by its title.
+pub fn patch_of(
+    fields: &[(&str, &str)],
+    known: &Known,
+    exam: Option<&str>,
+) -> Result<Patch, Vec<InputError>> {
+    let whole = |problem: String| {
+        vec![InputError {
+            line: 0,
+            column: String::new(),
+            problem,
+        }]
+    };
+    let unlined = |error| InputError { line: 0, ..error };
+    if fields.is_empty() {
+        return Ok(Patch::default());
+    }
+    let sittings = exam
+        .map(|name| known.exam(name))
+        .transpose()
+        .map_err(|error| whole(error.0))?;
+    let sittings = sittings.map(|exam| exam.sittings.clone()).unwrap_or_default();
+    let exam = ExamRow {
+        name: exam.unwrap_or("exam").to_owned(),
+        sittings,
+        ..ExamRow::default()
+    };
+    let options = Options {
+        exams: vec![exam.name.clone()],
+        ..Options::default()
+    };
+    let known = Known {
+        exams: vec![exam],
+        ..known.clone()
+    };
+    let (header, row): (Vec<&str>, Vec<&str>) = [("number", "1")].iter().chain(fields).copied().unzip();
+    let table = spreadsheet::rows([header, row]).map_err(|error| whole(error.to_string()))?;
+    let file = ApplicationFile::read(&table, known, options).map_err(|error| whole(error.0))?;
+    let errors: Vec<_> = file
+        .errors
+        .iter()
+        .cloned()
+        .chain(file.questions.iter().map(Question::as_error))
+        .collect();
+    if !errors.is_empty() {
+        return Err(errors.into_iter().map(unlined).collect());
+    }
+    file.patch(0, 0)
+        .map_err(|(column, problem)| vec![unlined(file.error(0, column, problem))])
+}
+
+/// Keeps a list of errors within [`ERRORS_MAX`], and counts the rest in a last one.
+fn bounded(errors: &mut Vec<InputError>) {
+    if let Some(more) = errors.len().checked_sub(ERRORS_MAX).filter(|more| *more > 1) {
+        errors.truncate(ERRORS_MAX);
+        let problem = format!("and {more} more errors; mend these first");
+        errors.push(InputError {
+            line: 0,
+            column: String::new(),
+            problem,
+        });
+    }
+}

@@ -1,0 +1,408 @@
+//! Checks a whole file before any of it is imported: who its people are, and what the centre says about each entry.
+
+use std::collections::{BTreeMap, HashMap, HashSet};
+
+use exams::{Details, Registration, Stay};
+use import::roster::applications::Field;
+use protocol::ids::CandidateId;
+
+use super::{ApplicationFile, Centre, Progress, Summary, bounded, patch::Fault};
+use crate::{
+    InputError,
+    operations::registrations::{
+        CHUNK_MAX, CheckRegistrations, EntryChecked, FieldChange, RegistrationChunk, RegistrationEntry,
+    },
+};
+
+/// Changes and other spellings of one exam that are kept whole, as examples.
+pub(super) const EXAMPLES_MAX: usize = 50;
+
+/// The fields by which a registration can come to clash with another.
+const PLACE: [&str; 6] = [
+    "district",
+    "sitting",
+    "venue",
+    "hall",
+    "seat",
+    "extra minutes an hour",
+];
+
+/// A checked file: what its good rows would do, and what is wrong with the others.
+pub struct Plan {
+    /// By line. An import leaves these rows out in all exams, so go on only if the person wants a part.
+    pub errors: Vec<InputError>,
+    /// Whether the file itself has errors, whatever the centre says.
+    pub is_malformed: bool,
+    /// What an import of the good rows would do.
+    pub summary: Summary,
+    pub(super) file: ApplicationFile,
+    /// In the order of the file.
+    pub(super) people: Vec<Person>,
+    /// By exam, then in the order of the file.
+    pub(super) entries: Vec<Entry>,
+    /// The first problem of each row that is left out.
+    pub(super) refused: BTreeMap<usize, (String, String)>,
+    /// The names of the fields that change. An entry has a bit for each.
+    pub(super) fields: Vec<String>,
+}
+
+/// Somebody whom one or more rows name.
+#[derive(Default)]
+pub(super) struct Person {
+    pub(super) first_row: usize,
+    pub(super) number: Option<CandidateId>,
+    /// From the file, or made here.
+    pub(super) code: Option<String>,
+    pub(super) has_code: bool,
+    pub(super) replaces_code: bool,
+}
+
+/// One row in one exam.
+#[derive(Default)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
+pub(super) struct Entry {
+    pub(super) row: usize,
+    pub(super) exam: usize,
+    pub(super) person: usize,
+    pub(super) is_new: bool,
+    pub(super) is_removed: bool,
+    pub(super) outdates_card: bool,
+    pub(super) has_other_name: bool,
+    /// Whether it is new, or changes a field of [`PLACE`].
+    pub(super) moves: bool,
+    /// Whether the row's district only repeats where they sit.
+    pub(super) keeps_preferences: bool,
+    /// Whether another entry takes their present seat.
+    pub(super) gives_way: bool,
+    pub(super) changed_fields: u32,
+    pub(super) stay: Option<Stay>,
+    pub(super) seat: Option<Box<str>>,
+    pub(super) seat_holders: Vec<(String, CandidateId)>,
+    /// The changes and the other name, for the first few.
+    pub(super) example: Option<Box<(Vec<FieldChange>, Option<String>)>>,
+}
+
+/// People by the keys that rows have.
+#[derive(Default)]
+struct Keys<'a> {
+    applications: HashMap<&'a str, usize>,
+    numbers: HashMap<CandidateId, usize>,
+    /// The row that puts a person into an exam.
+    rows: HashMap<(usize, usize), usize>,
+}
+
+impl ApplicationFile {
+    /// Asks the centre about every row, and compares the rows with each other. Changes nothing.
+    pub async fn check<E>(mut self, centre: &impl Centre<E>, progress: Progress<'_>) -> Result<Plan, E> {
+        let errors = std::mem::take(&mut self.errors);
+        let (summary, people, entries, refused, fields) = Default::default();
+        let mut plan = Plan {
+            errors,
+            is_malformed: false,
+            summary,
+            file: self,
+            people,
+            entries,
+            refused,
+            fields,
+        };
+        plan.gather();
+        plan.is_malformed = !(plan.errors.is_empty() && plan.refused.is_empty());
+        let mut examples = vec![[0; 2]; plan.file.meant.exams.len()];
+        let all: Vec<usize> = (0..plan.entries.len()).collect();
+        for chunk in plan.chunks(&all) {
+            let (exam, body) = plan.request(chunk);
+            let answers = centre.run(CheckRegistrations { exam, body }).await?;
+            for (place, checked) in chunk.iter().zip(answers) {
+                let exam = plan.entries[*place].exam;
+                plan.take(*place, checked, &mut examples[exam]);
+            }
+            progress(chunk[0] + chunk.len(), all.len());
+        }
+        plan.spare_other_exams();
+        plan.find_clashes();
+        plan.sum_up();
+        let refused = std::mem::take(&mut plan.refused);
+        plan.errors.extend(
+            refused
+                .into_iter()
+                .map(|(row, (column, problem))| plan.file.error(row, &column, problem)),
+        );
+        if plan.file.list.sheets.len() == 1 {
+            plan.errors.sort_by_key(|error| error.line);
+        }
+        bounded(&mut plan.errors);
+        Ok(plan)
+    }
+
+    pub(super) fn cell(&self, row: usize, field: Field) -> &str {
+        self.list.cell(&self.list.rows[row], field).unwrap_or_default()
+    }
+
+    /// Such as `line 7`, for an error in another row.
+    pub(super) fn place(&self, row: usize) -> String {
+        let row = &self.list.rows[row];
+        match &self.list.sheets[..] {
+            [_] => format!("line {}", row.line),
+            sheets => format!("line {} of sheet \"{}\"", row.line, sheets[row.sheet].name),
+        }
+    }
+
+    /// The person whom a row names, who is added if no earlier row does.
+    fn identify<'a>(
+        &'a self,
+        row: usize,
+        people: &mut Vec<Person>,
+        keys: &mut Keys<'a>,
+    ) -> Result<usize, Fault> {
+        let application = Some(self.cell(row, Field::Application)).filter(|text| !text.is_empty());
+        let number = self.cell(row, Field::Number).parse().ok().map(CandidateId);
+        let code = Some(self.cell(row, Field::AccessCode)).filter(|text| !text.is_empty());
+        let by_application = application.and_then(|key| keys.applications.get(key).copied());
+        let by_number = number.and_then(|key| keys.numbers.get(&key).copied());
+        for earlier in by_application
+            .into_iter()
+            .chain(by_number)
+            .map(|place| &people[place])
+        {
+            let first = earlier.first_row;
+            let differs =
+                |own: Option<&str>, theirs: &str| own.is_some_and(|own| !theirs.is_empty() && own != theirs);
+            let details = Details {
+                date_of_birth: self.cell(first, Field::DateOfBirth).to_owned(),
+                ..Details::default()
+            };
+            let theirs = Registration {
+                name: self.cell(first, Field::Name).to_owned(),
+                details,
+                ..Registration::default()
+            };
+            let name = self.cell(row, Field::Name);
+            let column = if number
+                .zip(earlier.number)
+                .is_some_and(|(own, theirs)| own != theirs)
+            {
+                "number"
+            } else if differs(application, self.cell(first, Field::Application))
+                || by_application
+                    .zip(by_number)
+                    .is_some_and(|(one, other)| one != other)
+            {
+                "application"
+            } else if differs(code, earlier.code.as_deref().unwrap_or_default()) {
+                "access_code"
+            } else if !name.is_empty()
+                && !theirs.name.is_empty()
+                && theirs.contradicts(name, self.cell(row, Field::DateOfBirth))
+            {
+                "name"
+            } else {
+                continue;
+            };
+            return Err((
+                column,
+                format!(
+                    "differs from {}, which is about the same person by its number; correct one of them",
+                    self.place(first)
+                ),
+            ));
+        }
+        let place = by_application.or(by_number).unwrap_or_else(|| {
+            people.push(Person {
+                first_row: row,
+                ..Person::default()
+            });
+            people.len() - 1
+        });
+        let person = &mut people[place];
+        person.number = person.number.or(number);
+        person.code = person.code.take().or(code.map(str::to_owned));
+        keys.applications.extend(application.map(|key| (key, place)));
+        keys.numbers.extend(number.map(|key| (key, place)));
+        Ok(place)
+    }
+
+    /// A row's entries; none if it is for other exams.
+    fn entries<'a>(
+        &'a self,
+        row: usize,
+        people: &mut Vec<Person>,
+        keys: &mut Keys<'a>,
+    ) -> Result<Vec<Entry>, Fault> {
+        let read = &self.list.rows[row];
+        let mut exams = self.meant.exams_of(&self.list, read).ok_or_else(|| {
+            match self.meant.exam_value(&self.list, read) {
+                Some("") | None => ("exam", "is empty; write which exam they applied for".to_owned()),
+                Some(value) => ("exam", format!("`{value}` is not known; say what it means")),
+            }
+        })?;
+        exams.dedup();
+        if exams.is_empty() {
+            return Ok(Vec::new());
+        }
+        exams
+            .iter()
+            .try_for_each(|exam| self.patch(row, *exam).map(drop))?;
+        let person = self.identify(row, people, keys)?;
+        if let Some((exam, first)) = exams
+            .iter()
+            .find_map(|exam| Some((*exam, *keys.rows.get(&(person, *exam))?)))
+        {
+            return Err(("", self.twice(exam, first)));
+        }
+        keys.rows.extend(exams.iter().map(|exam| ((person, *exam), row)));
+        Ok(exams
+            .into_iter()
+            .map(|exam| Entry {
+                row,
+                exam,
+                person,
+                ..Entry::default()
+            })
+            .collect())
+    }
+
+    pub(super) fn twice(&self, exam: usize, first: usize) -> String {
+        format!(
+            "this person is in {} already by {}; remove one of the two rows",
+            self.meant.exams[exam].name,
+            self.place(first)
+        )
+    }
+}
+
+impl Plan {
+    /// Whether no row is left to import.
+    pub fn is_empty(&self) -> bool {
+        self.entries.is_empty()
+    }
+
+    /// What was passed over or inferred.
+    pub fn notes(&self) -> &[String] {
+        &self.file.notes
+    }
+
+    fn gather(&mut self) {
+        let mut keys = Keys::default();
+        for row in 0..self.file.rows() {
+            match self.file.entries(row, &mut self.people, &mut keys) {
+                Ok(entries) if entries.is_empty() => self.summary.for_other_exams += 1,
+                Ok(entries) => self.entries.extend(entries),
+                Err((column, problem)) => drop(self.refused.insert(row, (column.to_owned(), problem))),
+            }
+        }
+        self.entries.sort_by_key(|entry| entry.exam);
+    }
+
+    /// Splits places of entries into those of one request.
+    pub(super) fn chunks<'a>(&self, places: &'a [usize]) -> Vec<&'a [usize]> {
+        let exams = places.chunk_by(|one, other| self.entries[*one].exam == self.entries[*other].exam);
+        exams.flat_map(|places| places.chunks(CHUNK_MAX)).collect()
+    }
+
+    /// The exam's name, and these entries of it.
+    pub(super) fn request(&self, chunk: &[usize]) -> (String, RegistrationChunk) {
+        let sent = |place: &usize| {
+            let entry = &self.entries[*place];
+            let person = &self.people[entry.person];
+            // `gather` has made it once without a fault.
+            let mut patch = self.file.patch(entry.row, entry.exam).unwrap_or_default();
+            patch.preferences.take_if(|_| entry.keeps_preferences);
+            if entry.gives_way && patch.seat.is_none() {
+                // They move to another hall or sitting under the label that they had to give up for a moment.
+                patch.seat = entry
+                    .seat
+                    .as_deref()
+                    .and_then(|seat| seat.rsplit_once("seat "))
+                    .map(|(_, label)| label.to_owned());
+            }
+            RegistrationEntry {
+                number: person.number,
+                access_code: person.code.clone(),
+                patch,
+            }
+        };
+        let exam = &self.file.meant.exams[self.entries[chunk[0]].exam];
+        (
+            exam.name.clone(),
+            RegistrationChunk {
+                entries: chunk.iter().map(sent).collect(),
+            },
+        )
+    }
+
+    /// `examples` counts the changes and the other names that were kept whole.
+    fn take(&mut self, place: usize, mut checked: EntryChecked, examples: &mut [usize; 2]) {
+        let entry = &mut self.entries[place];
+        let person = &mut self.people[entry.person];
+        person.number = person.number.or(checked.number);
+        person.has_code |= checked.has_code;
+        person.replaces_code |= checked.replaces_code;
+        if let Some(error) = checked.error {
+            self.refused.entry(entry.row).or_insert(error);
+        }
+        if checked.is_new {
+            checked.changes.clear();
+        }
+        // A seating list has one district for each person, and is not about their further preferences.
+        let sheet = &self.file.list.sheets[self.file.list.rows[entry.row].sheet];
+        let is_seating =
+            sheet.place_of(Field::Venue).is_some() && sheet.place_of(Field::Preference).is_none();
+        let has = |field: &str| checked.changes.iter().find(|change| change.field == field);
+        entry.keeps_preferences = is_seating
+            && has("district").is_none()
+            && has("preferences").is_some_and(|change| !change.new.contains(", "));
+        checked
+            .changes
+            .retain(|change| !(entry.keeps_preferences && change.field == "preferences"));
+        for change in &checked.changes {
+            let bit = self
+                .fields
+                .iter()
+                .position(|field| *field == change.field)
+                .unwrap_or_else(|| {
+                    self.fields.push(change.field.clone());
+                    self.fields.len() - 1
+                });
+            entry.changed_fields |= 1 << bit.min(31);
+        }
+        entry.moves = checked.is_new
+            || checked
+                .changes
+                .iter()
+                .any(|change| PLACE.contains(&change.field.as_str()));
+        (entry.is_new, entry.is_removed, entry.outdates_card) =
+            (checked.is_new, checked.is_removed, checked.outdates_card);
+        (entry.stay, entry.seat, entry.seat_holders) =
+            (checked.stay, checked.seat.map(Into::into), checked.seat_holders);
+        entry.has_other_name = checked.other_name.is_some();
+        let mut is_example = false;
+        for (count, applies) in examples
+            .iter_mut()
+            .zip([!checked.changes.is_empty(), entry.has_other_name])
+        {
+            *count += usize::from(applies);
+            is_example |= applies && *count <= EXAMPLES_MAX;
+        }
+        entry.example = is_example.then(|| Box::new((checked.changes, checked.other_name)));
+    }
+
+    /// A codes file does not say who is in which exam. So it adds nobody to one, unless it has the only exam of a new person.
+    fn spare_other_exams(&mut self) {
+        let (file, has_several) = (&self.file, self.file.meant.exams.len() > 1);
+        let is_codes = |row: usize| {
+            file.list.sheets[file.list.rows[row].sheet].is_codes() && file.meant.default_district.is_none()
+        };
+        let mut spared = HashSet::new();
+        self.entries.retain(|entry| {
+            let is_spared =
+                entry.is_new && is_codes(entry.row) && (has_several || self.people[entry.person].has_code);
+            spared.extend(is_spared.then_some(entry.row));
+            !is_spared
+        });
+        for entry in &self.entries {
+            spared.remove(&entry.row);
+        }
+        self.summary.for_other_exams += spared.len();
+    }
+}

@@ -1,0 +1,501 @@
+//! Finds what each different value of a file means, once, and which columns hold for which exam.
+
+use std::collections::{BTreeMap, HashMap};
+
+use exams::{Meaning, Topic, fold};
+use import::roster::applications::{ApplicationRow, Applications, Column, Field, Sheet, is_nothing};
+use protocol::{
+    choices::{Elective, Electives},
+    ids::DistrictId,
+};
+
+use super::{Glossary, InvalidOptions, Known, Options, Question, suggest};
+use crate::operations::exams::ExamRow;
+
+/// More unknown values than these are a column that was taken for another.
+const QUESTIONS_MAX: usize = 500;
+
+const SEPARATORS: [char; 5] = [',', ';', '،', '|', '\n'];
+
+/// Cells as the file has them, with what they stand for. `None` while a question about one is open.
+pub(super) type Meant<T> = HashMap<String, Option<T>>;
+
+/// What a file's values and columns mean for one import.
+#[derive(Default)]
+pub(super) struct Interpretation {
+    /// The import's exams. Everything else names one by its place here.
+    pub(super) exams: Vec<ExamRow>,
+    pub(super) sheets: Vec<SheetMeaning>,
+    pub(super) default_district: Option<DistrictId>,
+    pub(super) papers: Meant<Vec<usize>>,
+    pub(super) districts: Meant<Vec<DistrictId>>,
+    pub(super) mediums: Meant<String>,
+    /// For each exam.
+    pub(super) electives: Vec<Meant<Electives>>,
+    /// What the centre does not remember yet.
+    pub(super) learnt: Vec<Meaning>,
+}
+
+pub(super) struct SheetMeaning {
+    pub(super) exams: ExamSource,
+    /// Whether the sheet's name stands for a district.
+    pub(super) names_district: bool,
+    /// For each column and exam, whether the one holds for the other.
+    pub(super) holds: Vec<Vec<bool>>,
+}
+
+/// What says which exams a row is for.
+#[derive(Clone, Copy)]
+pub(super) enum ExamSource {
+    All,
+    Column(usize),
+    SheetName,
+}
+
+struct Interpreter<'a> {
+    list: &'a Applications,
+    known: &'a Known,
+    exams: Vec<&'a ExamRow>,
+    glossary: Glossary<'a>,
+    meant: Interpretation,
+    /// By topic, exam and folded value.
+    questions: BTreeMap<(Topic, usize, String), Question>,
+    notes: Vec<String>,
+}
+
+pub(super) fn interpret(
+    list: &Applications,
+    known: &Known,
+    options: &Options,
+) -> Result<(Interpretation, Vec<Question>, Vec<String>), InvalidOptions> {
+    let mut exams: Vec<&ExamRow> = Vec::new();
+    for name in &options.exams {
+        let exam = known.exam(name)?;
+        if exams.iter().all(|other| other.name != exam.name) {
+            exams.push(exam);
+        }
+    }
+    if exams.is_empty() {
+        return Err(InvalidOptions("say which exams the list is for".to_owned()));
+    }
+    let mut glossary = Glossary::new(known, &options.answers);
+    let default = options.district.as_deref().map(|name| {
+        glossary
+            .district(name)
+            .ok_or_else(|| InvalidOptions(format!("there is no district `{name}`")))
+    });
+    let meant = Interpretation {
+        exams: exams.iter().copied().cloned().collect(),
+        default_district: default.transpose()?.and_then(|found| found.first().copied()),
+        electives: vec![Meant::new(); exams.len()],
+        ..Interpretation::default()
+    };
+    let (questions, notes) = (BTreeMap::new(), unread(list));
+    let mut interpreter = Interpreter {
+        list,
+        known,
+        exams,
+        glossary,
+        meant,
+        questions,
+        notes,
+    };
+    for sheet in &list.sheets {
+        interpreter.add_sheet(sheet)?;
+    }
+    list.rows.iter().try_for_each(|row| interpreter.read_exam(row))?;
+    interpreter.infer_electives();
+    list.rows
+        .iter()
+        .try_for_each(|row| interpreter.read_values(row))?;
+    interpreter.finish()
+}
+
+fn unread(list: &Applications) -> Vec<String> {
+    let lists = [
+        ("not read, because no exam needs it", &list.passed_over),
+        ("read, though these columns are hidden", &list.hidden),
+        (
+            "these sheets are not read, because they lack the columns",
+            &list.other_sheets,
+        ),
+    ];
+    let filled = lists.into_iter().filter(|(_, names)| !names.is_empty());
+    filled
+        .map(|(note, names)| format!("{note}: {}", names.join(", ")))
+        .collect()
+}
+
+impl Interpretation {
+    /// The text that says which exams a row is for; `None` if it is for all.
+    pub(super) fn exam_value<'a>(&self, list: &'a Applications, row: &'a ApplicationRow) -> Option<&'a str> {
+        match self.sheets[row.sheet].exams {
+            ExamSource::All => None,
+            ExamSource::Column(place) => row.cells().nth(place),
+            ExamSource::SheetName => Some(&list.sheets[row.sheet].name),
+        }
+    }
+
+    /// `None` if a row does not say, or a question about it is open.
+    pub(super) fn exams_of(&self, list: &Applications, row: &ApplicationRow) -> Option<Vec<usize>> {
+        match self.exam_value(list, row) {
+            None => Some((0..self.exams.len()).collect()),
+            Some(value) => self.papers.get(value)?.clone(),
+        }
+    }
+
+    /// The cells of a row that count for an exam.
+    pub(super) fn cells<'a>(
+        &self,
+        list: &'a Applications,
+        row: &'a ApplicationRow,
+        exam: usize,
+    ) -> Vec<(&'a Column, &'a str)> {
+        let all = list.sheets[row.sheet]
+            .columns
+            .iter()
+            .zip(row.cells())
+            .zip(&self.sheets[row.sheet].holds);
+        let mut cells: Vec<_> = all
+            .filter(|(_, holds)| holds[exam])
+            .map(|(cell, _)| cell)
+            .collect();
+        // Beside preferences, a plain district is that of the seat, or else where they live.
+        if cells.iter().any(|(column, _)| column.field == Field::Preference) {
+            let is_filled = |field| {
+                cells
+                    .iter()
+                    .any(|(column, cell)| column.field == field && !cell.is_empty())
+            };
+            let is_placed = is_filled(Field::Venue) && is_filled(Field::District);
+            let dropped = if is_placed {
+                Field::Preference
+            } else {
+                Field::District
+            };
+            cells.retain(|(column, _)| column.field != dropped);
+        }
+        cells
+    }
+}
+
+impl Interpreter<'_> {
+    fn add_sheet(&mut self, sheet: &Sheet) -> Result<(), InvalidOptions> {
+        let has_several = self.exams.len() > 1;
+        let batch = sheet.place_of(Field::Batch);
+        let column = sheet.place_of(Field::Exam).or(batch.filter(|_| has_several));
+        if let Some(batch) = batch.filter(|batch| Some(*batch) != column) {
+            self.note(format!(
+                "`{}` is not read, because an exam has no batches",
+                sheet.columns[batch].header
+            ));
+        }
+        let has_preferences = sheet.place_of(Field::Preference).is_some();
+        let district = sheet.place_of(Field::District);
+        if let Some(place) = district.filter(|_| has_preferences && sheet.place_of(Field::Venue).is_none()) {
+            self.note(format!(
+                "`{}` is not read, because the file has preferred districts",
+                sheet.columns[place].header
+            ));
+        }
+        let (mut exams, mut names_district) = (column.map_or(ExamSource::All, ExamSource::Column), false);
+        if self.list.sheets.len() > 1 {
+            let is_district = self
+                .glossary
+                .district(&sheet.name)
+                .is_some_and(|found| !found.is_empty());
+            let is_exam = self.glossary.exams(&sheet.name, &self.exams).is_some();
+            // With one exam, sheets such as `Page 2` are all for it.
+            let names = || self.list.sheets.iter().map(|sheet| &sheet.name);
+            let are_exams =
+                has_several || names().any(|name| self.glossary.exams(name, &self.exams).is_some());
+            if column.is_none() && (is_exam || (are_exams && !is_district)) {
+                exams = ExamSource::SheetName;
+            }
+            let is_open = !is_exam && self.meant.default_district.is_none();
+            names_district = district.is_none() && !has_preferences && (is_district || is_open);
+        }
+        if has_several && matches!(exams, ExamSource::All) && !sheet.is_codes() {
+            self.note("no column says which exam a row is for, so its people are in all of them".to_owned());
+        }
+        let holds = sheet
+            .columns
+            .iter()
+            .map(|column| self.holds(column))
+            .collect::<Result<_, _>>()?;
+        self.meant.sheets.push(SheetMeaning {
+            exams,
+            names_district,
+            holds,
+        });
+        Ok(())
+    }
+
+    fn holds(&self, column: &Column) -> Result<Vec<bool>, InvalidOptions> {
+        let only = column
+            .only
+            .iter()
+            .map(|name| self.known.exam(name))
+            .collect::<Result<Vec<_>, _>>()?;
+        if !only.is_empty()
+            && matches!(
+                column.field,
+                Field::Number | Field::Application | Field::AccessCode | Field::Exam
+            )
+        {
+            return Err(InvalidOptions(format!(
+                "`{}` is the same in all exams, so it cannot hold for one only",
+                column.header
+            )));
+        }
+        let is_named = |exam: &&ExamRow| only.is_empty() || only.iter().any(|one| one.name == exam.name);
+        Ok(self.exams.iter().map(is_named).collect())
+    }
+
+    fn read_exam(&mut self, row: &ApplicationRow) -> Result<(), InvalidOptions> {
+        let Some(value) = self
+            .meant
+            .exam_value(self.list, row)
+            .filter(|value| !value.is_empty())
+        else {
+            return Ok(());
+        };
+        if !self.meant.papers.contains_key(value) {
+            self.meant
+                .papers
+                .insert(value.to_owned(), self.glossary.exams(value, &self.exams));
+        }
+        if self.meant.papers[value].is_none() {
+            self.ask((Topic::Exam, 0), value, row)?;
+        }
+        Ok(())
+    }
+
+    /// While the question about a row's exams is open, its suggestion stands in, so that all questions come at once.
+    fn likely_exams(&self, row: &ApplicationRow) -> Vec<usize> {
+        self.meant.exams_of(self.list, row).unwrap_or_else(|| {
+            let value = self.meant.exam_value(self.list, row).unwrap_or_default();
+            let question = self.questions.get(&(Topic::Exam, 0, fold(value)));
+            let names = question
+                .and_then(|one| one.suggestion.as_deref())
+                .unwrap_or_default();
+            (0..self.exams.len())
+                .filter(|place| names.split(',').any(|name| name == self.exams[*place].name))
+                .collect()
+        })
+    }
+
+    /// A form asks only those for a subject who applied for the paper that has subjects. Somebody who applied for both has one too.
+    fn infer_electives(&mut self) {
+        let list = self.list;
+        let is_open = |column: &Column| column.field == Field::Electives && column.only.is_empty();
+        // By header and exam value: whether any row has the cell filled.
+        let mut filled: BTreeMap<&str, BTreeMap<Option<&str>, bool>> = BTreeMap::new();
+        for row in &list.rows {
+            let value = self.meant.exam_value(list, row);
+            for (column, cell) in list.sheets[row.sheet]
+                .columns
+                .iter()
+                .zip(row.cells())
+                .filter(|(column, _)| is_open(column))
+            {
+                let is_filled = filled
+                    .entry(&column.header)
+                    .or_default()
+                    .entry(value)
+                    .or_default();
+                *is_filled = *is_filled || !is_nothing(cell);
+            }
+        }
+        for (header, values) in filled {
+            for exam in 0..self.exams.len() {
+                let Some(why) = self.why_not_for(exam, &values) else {
+                    continue;
+                };
+                self.note(format!(
+                    "`{header}` is not read for {}, because {why}",
+                    self.exams[exam].name
+                ));
+                for (sheet, meaning) in list.sheets.iter().zip(&mut self.meant.sheets) {
+                    let columns = sheet.columns.iter().zip(&mut meaning.holds);
+                    columns
+                        .filter(|(column, _)| is_open(column) && column.header == header)
+                        .for_each(|(_, holds)| holds[exam] = false);
+                }
+            }
+        }
+    }
+
+    fn why_not_for(&self, exam: usize, filled: &BTreeMap<Option<&str>, bool>) -> Option<String> {
+        if !filled.values().any(|is_filled| *is_filled) {
+            return None;
+        }
+        let is_own = |value: &str| {
+            self.meant
+                .papers
+                .get(value)
+                .is_some_and(|exams| exams.as_deref() == Some(&[exam][..]))
+        };
+        let own = || {
+            filled
+                .iter()
+                .filter_map(|(value, is_filled)| Some((value.filter(|value| is_own(value))?, *is_filled)))
+        };
+        // In an import of one exam, `Both` stands for it alone too, and says nothing.
+        let is_telling =
+            |value: &str| self.exams.len() > 1 || suggest::spelt_exams(value, &self.exams, &[]).is_some();
+        if own().any(|(value, is_filled)| is_filled && is_telling(value)) {
+            return None;
+        }
+        if let Some((value, _)) = own().find(|(_, is_filled)| !is_filled) {
+            return Some(format!("it is empty in all rows of `{value}`"));
+        }
+        let own = self.exams[exam];
+        let others_offer = self.exams.iter().any(|other| !other.electives.is_empty());
+        (others_offer && own.electives.is_empty() && !own.sittings.is_empty())
+            .then(|| "its paper has no electives".to_owned())
+    }
+
+    fn read_values(&mut self, row: &ApplicationRow) -> Result<(), InvalidOptions> {
+        let list = self.list;
+        let mut unknown: Vec<((Topic, usize), &str)> = Vec::new();
+        for exam in self.likely_exams(row) {
+            if self.meant.sheets[row.sheet].names_district {
+                unknown.extend(
+                    self.districts(&list.sheets[row.sheet].name)
+                        .into_iter()
+                        .map(|value| ((Topic::District, 0), value)),
+                );
+            }
+            for (column, cell) in self.meant.cells(list, row, exam) {
+                let (about, values) = match column.field {
+                    Field::District | Field::Preference => ((Topic::District, 0), self.districts(cell)),
+                    Field::Medium => ((Topic::Medium, 0), self.medium(cell)),
+                    Field::Electives => ((Topic::Electives, exam), self.electives(cell, column, exam)),
+                    _ => continue,
+                };
+                unknown.extend(values.into_iter().map(|value| (about, value)));
+            }
+        }
+        unknown.sort_unstable();
+        unknown.dedup();
+        unknown
+            .into_iter()
+            .try_for_each(|(about, value)| self.ask(about, value, row))
+    }
+
+    /// This and the next two look a cell up, and give its unknown values.
+    fn districts<'c>(&mut self, cell: &'c str) -> Vec<&'c str> {
+        look_up(&mut self.meant.districts, cell, |value| {
+            self.glossary.district(value)
+        })
+    }
+
+    fn medium<'c>(&mut self, cell: &'c str) -> Vec<&'c str> {
+        if !self.meant.mediums.contains_key(cell) {
+            self.meant
+                .mediums
+                .insert(cell.to_owned(), self.glossary.medium(cell));
+        }
+        self.meant.mediums[cell]
+            .is_none()
+            .then_some(cell)
+            .into_iter()
+            .collect()
+    }
+
+    fn electives<'c>(&mut self, cell: &'c str, column: &Column, exam: usize) -> Vec<&'c str> {
+        // Under our own header stand our own names, and no paper is there to contradict them.
+        let is_literal = fold(&column.header) == "electives" && self.exams[exam].electives.is_empty();
+        look_up(&mut self.meant.electives[exam], cell, |value| {
+            let literal = || {
+                value
+                    .parse::<Elective>()
+                    .ok()
+                    .filter(|_| is_literal)
+                    .map(|name| [name].into())
+            };
+            self.glossary.electives(value, self.exams[exam]).or_else(literal)
+        })
+    }
+
+    fn ask(
+        &mut self,
+        (topic, exam): (Topic, usize),
+        value: &str,
+        row: &ApplicationRow,
+    ) -> Result<(), InvalidOptions> {
+        let exams = if topic == Topic::Electives {
+            &self.exams[exam..=exam]
+        } else {
+            &self.exams[..]
+        };
+        let new = || Question::new(topic, value, row.line, self.known, exams);
+        let question = self
+            .questions
+            .entry((topic, exam, fold(value)))
+            .or_insert_with(new);
+        question.rows += 1;
+        let column = question.column();
+        if self.questions.len() > QUESTIONS_MAX {
+            return Err(InvalidOptions(format!(
+                "more than {QUESTIONS_MAX} values are not known, such as `{value}` as {column}; say what that column is, or leave it out"
+            )));
+        }
+        Ok(())
+    }
+
+    fn note(&mut self, note: String) {
+        if !self.notes.contains(&note) {
+            self.notes.push(note);
+        }
+    }
+
+    fn finish(mut self) -> Result<(Interpretation, Vec<Question>, Vec<String>), InvalidOptions> {
+        let (learnt, unused) = self.glossary.finish()?;
+        self.meant.learnt = learnt;
+        self.notes.extend(unused);
+        let mut questions: Vec<Question> = self.questions.into_values().collect();
+        questions.sort_by_key(|question| (question.topic != Topic::Exam, question.topic, question.line));
+        Ok((self.meant, questions, self.notes))
+    }
+}
+
+/// Looks a cell up as a whole, and else as a list. Gives its unknown values.
+fn look_up<'c, T, Item>(
+    meant: &mut Meant<T>,
+    cell: &'c str,
+    mut find: impl FnMut(&str) -> Option<T>,
+) -> Vec<&'c str>
+where
+    T: IntoIterator<Item = Item> + FromIterator<Item>,
+{
+    if meant.get(cell).is_some_and(Option::is_some) {
+        return Vec::new();
+    }
+    let parts = || cell.split(SEPARATORS).map(str::trim);
+    if !meant.contains_key(cell) {
+        let found = find(cell).or_else(|| {
+            let all: Vec<Option<T>> = parts().map(&mut find).collect();
+            Some(
+                all.into_iter()
+                    .collect::<Option<Vec<T>>>()?
+                    .into_iter()
+                    .flatten()
+                    .collect(),
+            )
+        });
+        let is_known = found.is_some();
+        meant.insert(cell.to_owned(), found);
+        if is_known {
+            return Vec::new();
+        }
+    }
+    let mut is_unknown = |part: &str| {
+        meant
+            .entry(part.to_owned())
+            .or_insert_with(|| find(part))
+            .is_none()
+    };
+    parts().filter(|part| is_unknown(part)).collect()
+}

@@ -1,0 +1,250 @@
+//! From a table with a row for each hall to venues. The console and `parikshactl` both read it with [`VenueFile::read`], get answers to
+//! its questions, and call [`VenueFile::import`].
+
+use std::collections::BTreeMap;
+
+use exams::{Meaning, Topic, Venue, VenueHall, fold};
+use import::{
+    RowError,
+    mapping::ColumnMapping,
+    roster::venues::{self, HallRow},
+};
+use protocol::ids::DistrictId;
+
+use crate::{
+    Call, InputError,
+    application_file::{Answer, Glossary, InvalidOptions, Known, Question},
+    operations::{
+        registrations::{CHUNK_MAX, SaveMeanings},
+        venues::{ImportVenues, VenuesImported},
+    },
+};
+
+/// A table of halls that was read.
+#[derive(Debug, Default)]
+pub struct VenueFile {
+    /// In the order of the file, without the rows that have an error or a question.
+    pub venues: Vec<Venue>,
+    /// Districts that nobody has explained. Nothing is imported while there is one.
+    pub questions: Vec<Question>,
+    /// By line. Nothing is imported while there is one.
+    pub errors: Vec<InputError>,
+    /// What was passed over, as sentences in English.
+    pub notes: Vec<String>,
+    /// The first row of each venue.
+    rows: Vec<HallRow>,
+    /// Venues by district and folded name.
+    places: BTreeMap<(DistrictId, String), usize>,
+    learnt: Vec<Meaning>,
+}
+
+impl VenueFile {
+    /// Reads CSV or a workbook. The names for `columns` are [`venues::COLUMNS`].
+    pub fn read(
+        bytes: &[u8],
+        known: &Known,
+        columns: &ColumnMapping,
+        answers: &[Answer],
+    ) -> Result<Self, InvalidOptions> {
+        let table = venues::read(bytes, columns);
+        let mut file = Self {
+            errors: table.errors.into_iter().map(InputError::from).collect(),
+            ..Self::default()
+        };
+        if !table.passed_over.is_empty() {
+            file.notes.push(format!(
+                "not read, because no exam needs it: {}",
+                table.passed_over.join(", ")
+            ));
+        }
+        let (mut glossary, mut questions) = (Glossary::new(known, answers), BTreeMap::new());
+        for row in table.rows {
+            match glossary.district(&row.district).as_deref() {
+                Some([district, ..]) => file.add(*district, row),
+                Some([]) => file.errors.push(error(
+                    &row,
+                    "district",
+                    "names no district, and a venue needs one".to_owned(),
+                )),
+                None => {
+                    let new = || Question::new(Topic::District, &row.district, row.line, known, &[]);
+                    questions.entry(fold(&row.district)).or_insert_with(new).rows += 1;
+                }
+            }
+        }
+        let (learnt, unused) = glossary.finish()?;
+        file.learnt = learnt;
+        file.notes.extend(unused);
+        file.questions = questions.into_values().collect();
+        file.questions.sort_by_key(|question| question.line);
+        file.errors.sort_by_key(|error| error.line);
+        Ok(file)
+    }
+
+    /// Says what an import would do. The errors are the file's and the centre's, by the file's lines.
+    pub async fn preview<E>(&self, centre: &impl Call<ImportVenues, E>) -> Result<VenuesImported, E> {
+        self.send(
+            centre,
+            ImportVenues {
+                dry_run: true,
+                body: self.venues.clone(),
+            },
+        )
+        .await
+    }
+
+    /// Imports all venues and remembers the answers, or with an error does nothing.
+    pub async fn import<E, C>(&self, centre: &C) -> Result<VenuesImported, E>
+    where
+        C: Call<ImportVenues, E> + Call<SaveMeanings, E>,
+    {
+        let done = self
+            .send(
+                centre,
+                ImportVenues {
+                    dry_run: false,
+                    body: self.venues.clone(),
+                },
+            )
+            .await?;
+        if done.errors.is_empty() {
+            for meanings in self.learnt.chunks(CHUNK_MAX) {
+                centre
+                    .run(SaveMeanings {
+                        body: meanings.to_vec(),
+                    })
+                    .await?;
+            }
+        }
+        Ok(done)
+    }
+
+    async fn send<E>(
+        &self,
+        centre: &impl Call<ImportVenues, E>,
+        request: ImportVenues,
+    ) -> Result<VenuesImported, E> {
+        let errors: Vec<_> = self
+            .errors
+            .iter()
+            .cloned()
+            .chain(self.questions.iter().map(Question::as_error))
+            .collect();
+        if !errors.is_empty() {
+            return Ok(VenuesImported {
+                errors,
+                ..VenuesImported::default()
+            });
+        }
+        let mut done = centre.run(request).await?;
+        for one in &mut done.errors {
+            if let Some(row) = (one.line as usize)
+                .checked_sub(1)
+                .and_then(|place| self.rows.get(place))
+            {
+                *one = error(row, &one.column, one.problem.clone());
+            }
+        }
+        Ok(done)
+    }
+
+    fn add(&mut self, district: DistrictId, row: HallRow) {
+        let hall = VenueHall {
+            name: row.hall.clone(),
+            seats: row.seats,
+            accessible: row.is_accessible,
+        };
+        let place = *self
+            .places
+            .entry((district, fold(&row.venue)))
+            .or_insert(self.venues.len());
+        let Some(venue) = self.venues.get_mut(place) else {
+            self.venues.push(Venue {
+                district,
+                name: row.venue.clone(),
+                address: row.address.clone(),
+                halls: vec![hall],
+            });
+            self.rows.push(row);
+            return;
+        };
+        let first = self.rows[place].line;
+        if venue.address.is_empty() {
+            venue.address.clone_from(&row.address);
+        }
+        if !row.address.is_empty() && fold(&row.address) != fold(&venue.address) {
+            let problem = format!(
+                "the venue of line {first} has this name and another address; correct it, or give them different names"
+            );
+            self.errors.push(error(&row, "address", problem));
+        } else if venue.hall(&hall.name).is_some() || hall.name.is_empty() || venue.hall("").is_some() {
+            let problem = format!(
+                "the venue of line {first} has several rows; give each of its halls a name of its own"
+            );
+            self.errors.push(error(&row, "hall", problem));
+        } else {
+            venue.halls.push(hall);
+        }
+    }
+}
+
+fn error(row: &HallRow, column: &str, problem: String) -> InputError {
+    RowError {
+        line: row.line,
+        column: column.to_owned(),
+        problem,
+        place: row.place.clone(),
+    }
+    .into()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::DistrictRow;
+
+    fn read(text: &str, answers: &[&str]) -> VenueFile {
+        let districts = vec![DistrictRow {
+            id: 4,
+            name: "Pune".into(),
+            ..DistrictRow::default()
+        }];
+        let answers: Vec<Answer> = answers.iter().map(|text| text.parse().unwrap()).collect();
+        let known = Known {
+            districts,
+            ..Known::default()
+        };
+        VenueFile::read(text.as_bytes(), &known, &ColumnMapping::default(), &answers).unwrap()
+    }
+
+    #[test]
+    fn halls_are_gathered_under_their_venue_and_an_unknown_district_is_asked_about() {
+        let text = "District,Exam Centre,Address,Room No,No. of Computers,Wheelchair Access\n\
+                    पुणे,Modern College,\"1, FC Road\",Lab 1,40,yes\n,,,Lab 2,30,\npune,Grand School,,,25,no\n";
+        let asked = read(text, &[]).questions;
+        assert_eq!((asked[0].rows, asked[0].suggestion.as_deref()), (2, Some("Pune")));
+        let file = read(text, &["पुणे=Pune"]);
+        assert!(file.errors.is_empty() && file.questions.is_empty(), "{file:?}");
+        let seats: Vec<_> = file
+            .venues
+            .iter()
+            .map(|venue| (venue.seats(), venue.halls[0].accessible))
+            .collect();
+        assert_eq!(seats, [(70, true), (25, false)]);
+        assert_eq!(
+            (file.venues[0].address.as_str(), file.learnt.len()),
+            ("1, FC Road", 1)
+        );
+    }
+
+    #[test]
+    fn a_hall_twice_another_address_and_no_seats_are_errors_of_their_lines() {
+        let text = "district,venue,address,hall,seats,accessible\npune,A,x,1,5,\npune,a,x,1,5,\npune,A,y,2,5,\npune,B,,1,0,\n";
+        let errors = read(text, &[]).errors;
+        let places: Vec<_> = errors
+            .iter()
+            .map(|error| (error.line, error.column.as_str()))
+            .collect();
+        assert_eq!(places, [(3, "hall"), (4, "address"), (5, "seats")]);
+    }
+}

@@ -1,0 +1,279 @@
+//! An exam's list of applicants, as an application site exports it. This reads each cell as far as that needs no centre. What `Both`, a
+//! district or a subject stands for is the caller's to find out.
+
+mod columns;
+mod date;
+mod headers;
+#[cfg(test)]
+mod tests;
+
+use protocol::needs::Needs;
+
+use self::columns::Columns;
+pub use self::headers::COLUMNS;
+pub(crate) use self::headers::KIND;
+use super::{Source, cells::Faults, choices, needs, sheets};
+use crate::{
+    fault::{ImportErrors, Problem, RowError},
+    mapping::ColumnMapping,
+    tables::table::{Batches, Table},
+};
+
+/// Stands between a row's cells. No cell has a control character.
+const SEPARATOR: char = '\u{1f}';
+
+/// A list that was read.
+#[derive(Debug, Default)]
+#[non_exhaustive]
+pub struct Applications {
+    /// Each sheet that has the columns. A text file is one.
+    pub sheets: Vec<Sheet>,
+    /// The rows without a fault, in the order of the file.
+    pub rows: Vec<ApplicationRow>,
+    /// Every fault, by sheet and line.
+    pub errors: Vec<RowError>,
+    /// Columns that no exam needs, as the file names them.
+    pub passed_over: Vec<String>,
+    /// Columns that a person does not see, and that were read.
+    pub hidden: Vec<String>,
+    /// Sheets that have rows, but not the columns.
+    pub other_sheets: Vec<String>,
+}
+
+/// One table of a file.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Sheet {
+    /// Empty for a text file.
+    pub name: String,
+    /// Those that are read, in the order of the file. The parts of a name are one.
+    pub columns: Vec<Column>,
+}
+
+/// A column that is read.
+#[derive(Debug, Clone)]
+#[non_exhaustive]
+pub struct Column {
+    /// As the file has it.
+    pub header: String,
+    /// What its cells say.
+    pub field: Field,
+    /// The exams that the person has limited it to; empty for all.
+    pub only: Vec<String>,
+}
+
+/// What a column says, and the form that [`ApplicationRow::cells`] gives. Every cell may be empty, but for a name.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Field {
+    /// The application site's number, in capitals. A row has this or a candidate number.
+    Application,
+    /// The candidate number, in ASCII digits.
+    Number,
+    /// The whole name.
+    Name,
+    /// A roll number.
+    Roll,
+    /// One district or several, as written.
+    District,
+    /// The same in one of the columns of preferred districts.
+    Preference,
+    /// What they applied for, as written.
+    Exam,
+    /// A roster's batch, which may stand for an exam.
+    Batch,
+    /// As written; see [`medium`].
+    Medium,
+    /// As written, in one of any number of columns.
+    Electives,
+    /// In the board's words.
+    Category,
+    /// `yes`, or empty for no.
+    Disability,
+    /// Extra time in thousandths of the duration.
+    ExtraPermille,
+    /// Some of their needs; see [`needs()`].
+    Needs,
+    /// In the board's words.
+    Gender,
+    /// Such as `1980-01-31`.
+    DateOfBirth,
+    /// For certificates.
+    MothersName,
+    /// In its normal form.
+    AccessCode,
+    /// A sitting's number or title.
+    Sitting,
+    /// The exam centre's name.
+    Venue,
+    /// The room in it.
+    Hall,
+    /// The seat there.
+    Seat,
+}
+
+/// One row. Its cells are one allocation, so that a state's whole list fits into memory.
+#[non_exhaustive]
+pub struct ApplicationRow {
+    /// The line in the file, or the row in its sheet.
+    pub line: u64,
+    /// Its sheet's place in [`Applications::sheets`].
+    pub sheet: usize,
+    cells: Box<str>,
+}
+
+/// Reads CSV or a workbook. `only` has lines such as `Subject=tet-2`: two columns that it names may have one meaning.
+pub fn read(bytes: &[u8], mapping: &ColumnMapping, only: &ColumnMapping) -> Applications {
+    let mut list = Applications::default();
+    match list.read(bytes, mapping, only) {
+        Ok(errors) => list.errors = sheets::joined(errors),
+        Err(errors) => {
+            list = Applications {
+                errors: sheets::joined(vec![errors]),
+                ..Applications::default()
+            }
+        }
+    }
+    list
+}
+
+/// Whether a cell says "none" in one of the usual ways.
+pub fn is_nothing(cell: &str) -> bool {
+    needs::is_nothing(cell)
+}
+
+/// The code of the language that a cell names, or an empty text for none. `None` for other words.
+pub fn medium(cell: &str) -> Option<String> {
+    choices::medium(cell)
+}
+
+/// The needs in a cell of [`Field::Needs`].
+pub fn needs(cell: &str) -> Needs {
+    needs::listed(cell, 0, &mut Faults::new())
+}
+
+impl Applications {
+    /// A row's first cell of this kind, if its sheet has such a column.
+    pub fn cell<'a>(&self, row: &'a ApplicationRow, field: Field) -> Option<&'a str> {
+        row.cells().nth(self.sheets.get(row.sheet)?.place_of(field)?)
+    }
+
+    /// An error in a row, which names the sheet of a workbook.
+    pub fn error(&self, row: &ApplicationRow, column: &str, problem: String) -> RowError {
+        let sheet = self.sheets.get(row.sheet).filter(|sheet| !sheet.name.is_empty());
+        let place = sheet.map(|sheet| format!("Sheet \"{}\", row {}", sheet.name, row.line));
+        RowError {
+            line: row.line,
+            column: column.to_owned(),
+            problem,
+            place: place.unwrap_or_default(),
+        }
+    }
+
+    /// Gives the errors of each sheet's rows. A fault in any header refuses the whole file.
+    fn read(
+        &mut self,
+        bytes: &[u8],
+        mapping: &ColumnMapping,
+        only: &ColumnMapping,
+    ) -> Result<Vec<ImportErrors>, ImportErrors> {
+        let source = Source::new(bytes)?;
+        let mut sheets = KIND.open(&source, mapping)?;
+        sheets.check_mapping(mapping, "--column")?;
+        sheets.check_mapping(only, "--only")?;
+        self.other_sheets = sheets.others;
+        let tables = sheets.tables.into_iter();
+        let errors: Vec<_> = tables
+            .map(|table| self.read_sheet(table, sheets.rest.take(), mapping, only))
+            .collect::<Result<_, _>>()?;
+        if self.rows.is_empty() && errors.iter().all(ImportErrors::is_empty) {
+            return Err(ImportErrors::only(1, &Problem::Empty));
+        }
+        Ok(errors)
+    }
+
+    fn read_sheet(
+        &mut self,
+        mut table: Table,
+        mut rest: Option<Batches<'_>>,
+        mapping: &ColumnMapping,
+        only: &ColumnMapping,
+    ) -> Result<ImportErrors, ImportErrors> {
+        let header = KIND.header(table.first()?.0, mapping);
+        let columns = Columns::of_header(&header, only).map_err(|mut errors| {
+            table.place(&mut errors, |_| None);
+            errors
+        })?;
+        KIND.note_skipped(&header, &mut self.passed_over);
+        let hidden = table
+            .hidden_columns
+            .iter()
+            .filter(|place| columns.name_at(**place).is_some());
+        self.hidden
+            .extend(hidden.map(|place| header.row.cell(*place).to_owned()));
+        let mut errors = table.errors.clone();
+        loop {
+            self.take_rows(&mut table, &columns, &mut errors);
+            if !rest
+                .as_mut()
+                .map_or(Ok(false), |rest| rest.advance(&mut table, &mut errors))?
+            {
+                break;
+            }
+        }
+        table.place(&mut errors, |name| columns.place_of(name));
+        self.sheets.push(Sheet {
+            name: table.sheet.unwrap_or_default(),
+            columns: columns.into_read(),
+        });
+        Ok(errors)
+    }
+
+    /// Takes all rows but the first.
+    fn take_rows(&mut self, table: &mut Table, columns: &Columns, errors: &mut ImportErrors) {
+        columns.prepare(table);
+        for row in &table.rows[1..] {
+            if !row.check(errors, |place| columns.name_at(place)) {
+                continue;
+            }
+            let mut faults = Faults::new();
+            let cells = columns.cells(row, &mut faults);
+            for (column, problem) in &faults {
+                errors.add(row.line, column, problem);
+            }
+            if faults.is_empty() {
+                self.rows.push(ApplicationRow {
+                    line: row.line,
+                    sheet: self.sheets.len(),
+                    cells: cells.join(SEPARATOR.encode_utf8(&mut [0; 4])).into(),
+                });
+            }
+        }
+    }
+}
+
+impl Sheet {
+    /// The place of its first column of this kind in [`Self::columns`].
+    pub fn place_of(&self, field: Field) -> Option<usize> {
+        self.columns.iter().position(|column| column.field == field)
+    }
+
+    /// Whether it has just the columns of the codes file that an import writes.
+    pub fn is_codes(&self) -> bool {
+        let fields = self.columns.iter().map(|column| column.field);
+        fields.eq([Field::Number, Field::Application, Field::Name, Field::AccessCode])
+    }
+}
+
+impl ApplicationRow {
+    /// One for each of its sheet's [`Sheet::columns`].
+    pub fn cells(&self) -> impl Iterator<Item = &str> {
+        self.cells.split(SEPARATOR)
+    }
+}
+
+impl std::fmt::Debug for ApplicationRow {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(f, "ApplicationRow(line {}, not shown)", self.line)
+    }
+}

@@ -14,6 +14,7 @@ use super::{
     capacity,
     certificates::CaCommand,
     districts::DistrictCommand,
+    exams::ExamCommand,
     failure::EXIT_CODES,
     halls::HallCommand,
     incidents::IncidentCommand,
@@ -25,6 +26,7 @@ use super::{
     results::ResultCommand,
     roster::RosterCommand,
     sittings::SittingCommand,
+    venues::VenueCommand,
     web::WebCommand,
 };
 
@@ -82,7 +84,13 @@ pub(super) enum Command {
     /// Members of the centre
     #[command(subcommand)]
     Coordinator(CoordinatorCommand),
-    /// Rosters of candidates, and their admit cards
+    /// Exams: where each stands, its seats and its lists
+    #[command(subcommand)]
+    Exam(ExamCommand),
+    /// Exam centres and their halls
+    #[command(subcommand)]
+    Venue(VenueCommand),
+    /// Lists of applicants and rosters of candidates, and their admit cards
     #[command(subcommand)]
     Roster(RosterCommand),
     /// One candidate: find, show, correct, remove, restore
@@ -97,7 +105,7 @@ pub(super) enum Command {
     /// Requests that wait for a second officer
     #[command(subcommand)]
     Approval(ApprovalCommand),
-    /// Sittings: a paper in a time window for a batch in districts
+    /// Sittings: a paper in a time window for an exam or a batch
     #[command(subcommand)]
     Sitting(SittingCommand),
     /// The sheets from which invigilators sign in
@@ -339,6 +347,20 @@ pub(super) fn advice_on(error: &clap::Error) -> Option<&'static str> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn flags_about_exams_need_one_and_exclude_a_batch() {
+        Arguments::command().debug_assert();
+        let is_taken = |line: &str| Arguments::try_parse_from(line.split(' ')).is_ok();
+        let sitting = "p sitting create --paper 1v1 --title M --opens now --closes +3h --duration 150m";
+        assert!(is_taken(&format!("{sitting} --exam tet-1")));
+        assert!(!is_taken(sitting) && !is_taken(&format!("{sitting} --exam tet-1 --batch A")));
+        assert!(is_taken(
+            "p roster import a.csv --exam a --exam b --means Both=a,b --only Subject=b --district pune"
+        ));
+        assert!(is_taken("p roster import a.csv") && !is_taken("p roster import a.csv --means Both=a,b"));
+        assert!(is_taken("p exam allot a --seed 7 --spare 5%") && !is_taken("p exam allot a --spare 51"));
+    }
 
     #[test]
     fn a_name_in_the_place_of_a_number_gets_advice() {

@@ -5,8 +5,9 @@ use ops_api::operations::{
     approvals::Reason,
     candidates::{
         CandidateExam, CandidateRecord, CandidateRow, CandidatesFound, ExamEventKind, ExamStatus,
-        FindCandidates, GetCandidate, RemoveCandidate, RestoreCandidate,
+        FindCandidates, GetCandidate, Removal, RemoveCandidate, RestoreCandidate,
     },
+    registrations::RegistrationRow,
 };
 use protocol::{
     choices,
@@ -28,7 +29,7 @@ const WITHOUT_A_LINE: &str =
 
 #[derive(Debug, Subcommand)]
 pub(super) enum CandidateCommand {
-    /// Finds candidates by number, roll number or part of a name, in Latin letters or Devanagari
+    /// Finds candidates by number, application number, roll number or part of a name, in Latin letters or Devanagari
     Find {
         /// For example 27001, PUN-0042, sunita patil, sunita patil pune or पाटील
         #[arg(required = true)]
@@ -42,9 +43,9 @@ pub(super) enum CandidateCommand {
         #[arg(long)]
         sitting: Option<SittingId>,
     },
-    /// Changes what the roster says of a candidate, or gives them a new access code
+    /// Changes what the roster or an exam says of a candidate, or gives them a new access code
     Correct(Box<Correction>),
-    /// Takes a candidate off the roster, so that they can begin no exam
+    /// Takes a candidate off the roster and out of their exams, so that they can begin no exam
     ///
     /// An exam that they have begun goes on and is scored, and their results stay. `candidate restore` undoes it.
     Remove {
@@ -53,11 +54,17 @@ pub(super) enum CandidateCommand {
         /// Why; `candidate show` tells it
         #[arg(long)]
         reason: String,
+        /// Only out of this exam
+        #[arg(long)]
+        exam: Option<String>,
     },
     /// Undoes a removal: the candidate has their access code, extra time and needs again
     Restore {
         /// The number on the admit card
         candidate: CandidateId,
+        /// Only into this exam
+        #[arg(long)]
+        exam: Option<String>,
     },
 }
 
@@ -78,12 +85,24 @@ pub(super) async fn run(command: CandidateCommand, client: &Client, output: &Out
             output.note(WITHOUT_A_LINE);
             Ok(())
         }
-        CandidateCommand::Remove { candidate, reason } => {
+        CandidateCommand::Remove {
+            candidate,
+            reason,
+            exam,
+        } => {
             let body = Reason { reason };
-            let record = client.call(RemoveCandidate { candidate, body }).await?;
+            let record = client
+                .call(RemoveCandidate {
+                    candidate,
+                    exam: exam.clone(),
+                    body,
+                })
+                .await?;
             output.show(&record, registration)?;
-            let has_begun =
-                |exam: &&CandidateExam| matches!(exam.status, ExamStatus::Open | ExamStatus::HandedIn);
+            let has_begun = |one: &&CandidateExam| {
+                matches!(one.status, ExamStatus::Open | ExamStatus::HandedIn)
+                    && (exam.is_none() || one.exam == exam)
+            };
             for exam in record.exams.iter().filter(has_begun) {
                 output.warn(&format!(
                     "they began sitting {} before: that exam stays theirs, and is scored",
@@ -93,8 +112,11 @@ pub(super) async fn run(command: CandidateCommand, client: &Client, output: &Out
             output.note(WITHOUT_A_LINE);
             Ok(())
         }
-        CandidateCommand::Restore { candidate } => {
-            output.show(&client.call(RestoreCandidate { candidate }).await?, registration)?;
+        CandidateCommand::Restore { candidate, exam } => {
+            output.show(
+                &client.call(RestoreCandidate { candidate, exam }).await?,
+                registration,
+            )?;
             output.note("If they had a photo, have the district import it again.");
             output.note(WITHOUT_A_LINE);
             Ok(())
@@ -142,24 +164,88 @@ fn describe(record: &CandidateRecord) -> String {
     parts.join("\n\n")
 }
 
+/// The roster's entry, and each registration.
 fn registration(record: &CandidateRecord) -> String {
     let row = &record.candidate;
-    let extra = match (u32::from(record.extra_permille) * 60 + 500) / 1000 {
+    let mut parts = vec![if record.in_roster {
+        roster_entry(record)
+    } else {
+        format!("candidate {}, {}", row.number, row.name)
+    }];
+    parts.extend(record.registrations.iter().map(|one| in_exam(one, &row.name)));
+    parts.join("\n\n")
+}
+
+fn in_exam(row: &RegistrationRow, name: &str) -> String {
+    let details = row.details.clone().unwrap_or_default();
+    let card = row.card_is_right.map(|is_right| {
+        if is_right {
+            "made"
+        } else {
+            "NO LONGER RIGHT; make it again"
+        }
+    });
+    let fields = [
+        ("application", row.application.clone()),
+        (
+            "name",
+            if row.name == name {
+                String::new()
+            } else {
+                row.name.clone()
+            },
+        ),
+        ("roll", row.roll.clone()),
+        ("asked for", row.preferences.join(", ")),
+        ("district", row.district.clone()),
+        (
+            "sitting",
+            row.sitting.map(|id| id.to_string()).unwrap_or_default(),
+        ),
+        ("venue", row.venue.clone()),
+        ("hall", row.hall.clone()),
+        ("seat", row.seat.clone()),
+        ("extra time", extra_time(row.extra_permille)),
+        ("needs", needs::listed(&row.needs)),
+        ("medium", row.medium.clone()),
+        ("electives", choices::listed(&row.electives)),
+        ("category", details.category),
+        (
+            "disability",
+            if details.disability { "yes" } else { "" }.to_owned(),
+        ),
+        ("gender", details.gender),
+        ("born", details.date_of_birth),
+        ("mother", details.mothers_name),
+        ("admit card", card.unwrap_or_default().to_owned()),
+        ("removed", row.removed.as_ref().map(removal).unwrap_or_default()),
+    ];
+    section(format!("exam {}, {}", row.exam, row.title), fields)
+}
+
+fn extra_time(permille: u16) -> String {
+    match (u32::from(permille) * 60 + 500) / 1000 {
         0 => String::new(),
         minutes => format!("{minutes} minutes an hour"),
-    };
+    }
+}
+
+fn removal(removal: &Removal) -> String {
+    format!(
+        "{} by {}: {}",
+        times::shown(removal.at),
+        removal.by,
+        removal.reason
+    )
+}
+
+fn roster_entry(record: &CandidateRecord) -> String {
+    let row = &record.candidate;
     let moves = record
         .moves_to
         .as_ref()
         .map(|to| format!("to {to}, once their exam is over and cannot be begun again there"));
-    let removed = row.removed.as_ref().map(|removal| {
-        format!(
-            "{} by {}: {}",
-            times::shown(removal.at),
-            removal.by,
-            removal.reason
-        )
-    });
+    let removed = row.removed.as_ref().map(removal);
     let fields = [
         ("roll", row.roll.clone()),
         ("district", row.district.clone()),
@@ -168,7 +254,7 @@ fn registration(record: &CandidateRecord) -> String {
         ("centre", record.centre.clone()),
         ("hall", record.hall.clone()),
         ("seat", record.seat.clone()),
-        ("extra time", extra),
+        ("extra time", extra_time(record.extra_permille)),
         ("needs", needs::listed(&record.needs)),
         ("medium", record.medium.clone()),
         ("electives", choices::listed(&record.electives)),
@@ -224,8 +310,13 @@ fn exam(exam: &CandidateExam, current_name: &str) -> String {
             .map(|_| ("electives", choices::listed(&exam.electives))),
     );
     fields.extend(exam.notes.iter().map(|note| ("note", note.clone())));
+    let of = exam
+        .exam
+        .as_ref()
+        .map(|name| format!(" of {name}"))
+        .unwrap_or_default();
     section(
-        format!("sitting {}, {}: {status}", exam.sitting, exam.title),
+        format!("sitting {}{of}, {}: {status}", exam.sitting, exam.title),
         fields,
     )
 }

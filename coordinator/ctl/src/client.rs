@@ -8,8 +8,8 @@ use std::{
 
 use bytes::Bytes;
 use ops_api::{
-    BodyKind, CA_HEADER, COORDINATORS_HEADER, Method, OFFICER_HEADER, Operation, Parameters, ProblemBody,
-    REMOVED, Spec, download,
+    BodyKind, CA_HEADER, COORDINATORS_HEADER, Call, Method, OFFICER_HEADER, Operation, Parameters,
+    ProblemBody, REMOVED, Spec, download,
 };
 use reqwest::{Response, Url, header};
 use serde::de::DeserializeOwned;
@@ -187,6 +187,12 @@ impl Client {
         };
         let request = request.header(header::CONTENT_TYPE, media_type);
         (request.body(upload.body(body)), upload)
+    }
+}
+
+impl<O: Operation<Output: DeserializeOwned>> Call<O, Failure> for Client {
+    fn run(&self, request: O) -> impl Future<Output = Result<O::Output, Failure>> + Send {
+        self.call(request)
     }
 }
 

@@ -19,6 +19,7 @@ mod conformance;
 mod context;
 mod discovery;
 mod districts;
+mod exams;
 mod failure;
 mod files;
 mod halls;
@@ -32,6 +33,7 @@ mod marks;
 mod output;
 mod paper;
 mod preview;
+mod questions;
 mod receipts;
 mod registry;
 mod release;
@@ -45,6 +47,7 @@ mod status;
 mod table_file;
 mod times;
 mod upload;
+mod venues;
 mod walk;
 mod web;
 
@@ -168,6 +171,8 @@ async fn dispatch(
         Command::District(command) => districts::run(command, client, output).await,
         Command::Node(command) => registry::node(command, client, output).await,
         Command::Coordinator(command) => registry::coordinator(command, client, output).await,
+        Command::Exam(command) => exams::run(command, client, output).await,
+        Command::Venue(command) => venues::run(command, client, output).await,
         Command::Roster(command) => roster::run(command, client, output).await,
         Command::Candidate(command) => candidates::run(command, client, output).await,
         Command::Paper(command) => paper::run(command, client, output).await,

@@ -1,6 +1,7 @@
 //! `parikshactl roster`: reads and checks the file here, shows what an import would change, makes access codes here, sends
 //! chunks; and has admit cards made.
 
+mod applicants;
 mod arguments;
 mod cards;
 mod check;
@@ -22,20 +23,24 @@ use import::{
     template,
 };
 use ops_api::{
-    Concerned, DistrictRow, InputError, NamesCorrected, Operation, PastSitting, RosterChunk, RosterTaken,
+    Concerned, InputError, NamesCorrected, Operation, PastSitting, RosterChunk, RosterTaken,
     operations::districts::{ImportRoster, ListDistricts, PreviewRoster},
     roster_file::{self, Registrations, RosterFile},
 };
 use protocol::{ids::SittingId, limits::ROSTER_PAGE_MAX};
 
 pub(super) use self::arguments::RosterCommand;
-use self::past::Stage;
+use self::{applicants::List, arguments::Import, past::Stage};
 use super::{
-    client::Client, failure::Failure, files, import_flags::ColumnFlags, output::Output, table_file, times,
+    client::Client, failure::Failure, files, import_flags::ColumnFlags, output::Output, sittings, table_file,
+    times,
 };
 
 /// Changes that a person is shown; `--json` has all.
 const CHANGES_SHOWN_MAX: usize = 50;
+
+/// Follows "PATH exists".
+const CODES_KEPT: &str = "; it may hold codes that are in use, so it is not overwritten: name another file";
 
 /// What the command did.
 #[derive(serde::Serialize)]
@@ -52,6 +57,9 @@ struct ImportReport {
     /// Past sittings of renamed candidates, without those that were corrected.
     past: Vec<PastSitting>,
     corrected_results: BTreeMap<SittingId, NamesCorrected>,
+    /// That of the first row, which a correction gives to the candidate's exams too.
+    #[serde(skip)]
+    first_code: Option<String>,
 }
 
 /// What an import would do.
@@ -78,36 +86,71 @@ struct ImportOptions {
 pub(super) async fn run(command: RosterCommand, client: &Client, output: &Output) -> Result<(), Failure> {
     match command {
         RosterCommand::Template => output.data(format!("{}\n", template::ROSTER).as_bytes()),
-        RosterCommand::Preview { file, columns } => preview(&file, &columns, client, output).await,
-        RosterCommand::Cards(options) => cards::run(options, client, output).await,
-        RosterCommand::Import {
-            file,
-            columns,
-            partial,
-            codes,
-            replace_codes,
-            correct_results,
-        } => {
-            let options = ImportOptions {
-                refusal: format!("{} has errors; nothing was imported", file.display()),
-                repeat: file.display().to_string(),
-                partial,
-                codes,
-                replace_codes,
-                correct_results,
-            };
-            let roster = read(&file, &columns, client, output).await?;
-            let done = import(roster, &options, client, output).await?;
-            show(&done, output)?;
-            let stage = if replace_codes {
-                Stage::ImportedWithNewCodes
-            } else {
-                Stage::Imported
-            };
-            past::warn(&done.past, stage, output);
-            Ok(())
+        RosterCommand::Preview { file, columns, exams } if exams.exams.is_empty() => {
+            preview(&file, &columns, client, output).await
         }
+        RosterCommand::Preview { file, columns, exams } => List::new(file, &columns, exams)
+            .check(client, output)
+            .await?
+            .preview(output),
+        RosterCommand::Cards(options) => cards::run(options, client, output).await,
+        RosterCommand::Import(flags) if flags.exams.exams.is_empty() => {
+            import_roster(*flags, client, output).await
+        }
+        RosterCommand::Import(flags) => import_applicants(*flags, client, output).await,
     }
+}
+
+async fn import_applicants(flags: Import, client: &Client, output: &Output) -> Result<(), Failure> {
+    let list = List::new(flags.file, &flags.columns, flags.exams);
+    let list = if flags.replace_codes {
+        list.replacing_codes()
+    } else {
+        list
+    };
+    let checked = list.check(client, output).await?;
+    if flags.dry_run {
+        return checked.preview(output);
+    }
+    if checked.has_errors() && !flags.partial {
+        return Err(checked.refusal("nothing was imported"));
+    }
+    checked.import(flags.codes.as_deref(), client, output).await
+}
+
+async fn import_roster(flags: Import, client: &Client, output: &Output) -> Result<(), Failure> {
+    let Import {
+        file,
+        columns,
+        dry_run,
+        partial,
+        codes,
+        replace_codes,
+        correct_results,
+        ..
+    } = flags;
+    if dry_run {
+        return preview(&file, &columns, client, output).await;
+    }
+    let options = ImportOptions {
+        refusal: format!("{} has errors; nothing was imported", file.display()),
+        repeat: file.display().to_string(),
+        partial,
+        codes,
+        replace_codes,
+        correct_results,
+    };
+    let roster = read(&file, &columns, client, output).await?;
+    let done = import(roster, &options, client, output).await?;
+    show(&done, output)?;
+    let stage = if replace_codes {
+        Stage::ImportedWithNewCodes
+    } else {
+        Stage::Imported
+    };
+    past::warn(&done.past, stage, output);
+    sittings::warnings::of_shared_seats(client, output).await;
+    Ok(())
 }
 
 fn show(done: &ImportReport, output: &Output) -> Result<(), Failure> {
@@ -271,7 +314,11 @@ async fn import(
     let made = make_codes(&mut rows, options, &known)?;
     let codes_file = options.codes.clone().filter(|_| !made.is_empty());
     if let Some(path) = &codes_file {
-        write_codes(path, &rows, &districts)?;
+        write_codes_file(
+            path,
+            || access_codes::csv(&rows, &districts),
+            || access_codes::workbook(&rows, &districts),
+        )?;
     }
     let renamed = if options.correct_results.is_empty() {
         Vec::new()
@@ -309,6 +356,7 @@ async fn import(
         concerned: taken.concerned,
         past: taken.past,
         corrected_results,
+        first_code: rows.first().and_then(|row| row.access_code.clone()),
     })
 }
 
@@ -329,13 +377,16 @@ fn make_codes(
 }
 
 /// Writes the codes file, which must not exist yet.
-fn write_codes(path: &Path, rows: &[RosterRow], districts: &[DistrictRow]) -> Result<(), Failure> {
+fn write_codes_file(
+    path: &Path,
+    csv: impl FnOnce() -> Result<Vec<u8>, export::Error>,
+    workbook: impl FnOnce() -> Result<Vec<u8>, export::Error>,
+) -> Result<(), Failure> {
     if table_file::is_wanted(path) {
-        return table_file::create(path, &access_codes::workbook(rows, districts)?);
+        return table_file::create(path, &workbook()?);
     }
     files::check_name(path)?;
-    let why_not = "; it may hold codes that are in use, so it is not overwritten: name another file";
-    files::create_new(path, &access_codes::csv(rows, districts)?, why_not)
+    files::create_new(path, &csv()?, CODES_KEPT)
 }
 
 /// Sends rows in chunks; says how many were imported, and whose exams that concerns.

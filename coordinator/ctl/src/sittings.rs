@@ -3,13 +3,14 @@
 mod change;
 mod resit;
 pub(super) mod view;
+pub(super) mod warnings;
 
 use clap::Subcommand;
 use ops_api::{
-    CreateSitting, PlanWarning, SittingRow,
+    CreateSitting, PlannedSitting, SittingRow,
     operations::{
         changes::{GetSitting, ListCodes},
-        sittings::{ListLostSittings, ListSittings, PlanSitting, TakeBackSitting},
+        sittings::{ListLostSittings, ListSittings, PlanSitting, Replan, ReplanSitting, TakeBackSitting},
     },
 };
 use protocol::ids::SittingId;
@@ -21,6 +22,8 @@ use super::{client::Client, failure::Failure, output::Output, times};
 pub(super) enum SittingCommand {
     /// Plans a sitting
     Create(Plan),
+    /// Gives a sitting another title or other times, until its paper is released or scheduled; it keeps its candidates and seats
+    Replan(NewPlan),
     /// Lists the sittings
     List,
     /// Shows a sitting by district, with its changes and whom its notices reached
@@ -65,9 +68,12 @@ pub(super) struct Plan {
     /// How long an attempt lasts, e.g. 60m
     #[arg(long, value_parser = times::duration_ms)]
     duration: u32,
-    /// all, or names or numbers of districts: mumbai,pune
-    #[arg(long, value_delimiter = ',', required = true)]
+    /// all, or names or numbers of districts: mumbai,pune [default with --exam: all]
+    #[arg(long, value_delimiter = ',', required_unless_present = "exam")]
     districts: Vec<String>,
+    /// The exam whose candidates sit it
+    #[arg(long, conflicts_with = "batch")]
+    exam: Option<String>,
     /// Only candidates of this batch
     #[arg(long, default_value = "")]
     batch: String,
@@ -83,9 +89,32 @@ pub(super) struct Plan {
     reserve: Option<String>,
 }
 
+#[derive(Debug, clap::Args)]
+#[command(group(clap::ArgGroup::new("change").required(true).multiple(true)))]
+pub(super) struct NewPlan {
+    /// Its number, as `sitting list` shows it
+    sitting: SittingId,
+    /// What people call it
+    #[arg(long, group = "change")]
+    title: Option<String>,
+    /// From when attempts may start: 14:30 (on the day that is planned, IST), now, +30m (from now), or 2027-01-31T09:00:00+05:30
+    #[arg(long, group = "change", value_parser = times::moment)]
+    opens: Option<times::Moment>,
+    /// Until when: +2h (after the opening), 11:00 (that day), or a whole time [default: as long after the opening as before]
+    #[arg(long, group = "change", value_parser = times::moment)]
+    closes: Option<times::Moment>,
+    /// How long an attempt lasts, e.g. 60m
+    #[arg(long, group = "change", value_parser = times::duration_ms)]
+    duration: Option<u32>,
+    /// Only show the new plan and its warnings
+    #[arg(long)]
+    dry_run: bool,
+}
+
 pub(super) async fn run(command: SittingCommand, client: &Client, output: &Output) -> Result<(), Failure> {
     match command {
         SittingCommand::Create(plan) => create(plan, client, output).await,
+        SittingCommand::Replan(plan) => replan(plan, client, output).await,
         SittingCommand::List => output.show(&client.call(ListSittings {}).await?, |rows| view::list(rows)),
         SittingCommand::Show { sitting } => output.show(
             &output
@@ -126,7 +155,12 @@ async fn create(plan: Plan, client: &Client, output: &Output) -> Result<(), Fail
         opens,
         closes,
         duration_ms: plan.duration,
-        districts: plan.districts,
+        districts: if plan.districts.is_empty() {
+            vec!["all".to_owned()]
+        } else {
+            plan.districts
+        },
+        exam: plan.exam,
         batch: plan.batch,
         node_min: plan.node_min,
         node_max: plan.node_max,
@@ -138,47 +172,63 @@ async fn create(plan: Plan, client: &Client, output: &Output) -> Result<(), Fail
     if let Some(reserve) = plan.reserve {
         output.note(&format!("the reserve is sitting {}. Nobody sees it until: parikshactl sitting change {} --paper {reserve}", row.id + 1, row.id));
     }
-    if row.candidates == 0 {
-        output.note(&nobody(row));
-    }
-    for warning in &planned.warnings {
-        output.warn(&describe(warning, row));
+    warn(&planned, output);
+    Ok(())
+}
+
+async fn replan(plan: NewPlan, client: &Client, output: &Output) -> Result<(), Failure> {
+    let rows = client.call(ListSittings {}).await?;
+    // The centre refuses a number that it does not have.
+    let planned_opens = rows
+        .iter()
+        .find(|row| row.id == plan.sitting.0)
+        .map_or(0, |row| row.opens);
+    let opens = plan.opens.map(|moment| match moment {
+        times::Moment::OfDay(_) => moment.resolve_ms(planned_opens),
+        _ => moment.resolve_ms(times::now_ms()),
+    });
+    let closes = plan
+        .closes
+        .map(|moment| moment.resolve_ms(opens.unwrap_or(planned_opens)));
+    let body = Replan {
+        title: plan.title,
+        opens,
+        closes,
+        duration_ms: plan.duration,
+        dry_run: plan.dry_run,
+    };
+    let planned = client
+        .call(ReplanSitting {
+            sitting: plan.sitting,
+            body,
+        })
+        .await?;
+    output.show(&planned, |planned| {
+        view::list(std::slice::from_ref(&planned.sitting))
+    })?;
+    warn(&planned, output);
+    if plan.dry_run {
+        output.note("this was a dry run: the sitting stays as it was");
     }
     Ok(())
 }
 
-fn describe(warning: &PlanWarning, row: &SittingRow) -> String {
-    match warning {
-        PlanWarning::ShortWindow => format!(
-            "the exam lasts {}, but the sitting closes {} after it opens: nobody gets the full time",
-            times::length(row.duration_ms.into()),
-            times::length(row.closes - row.opens)
-        ),
-        PlanWarning::OpensInPast => format!("the sitting is open already, since {}", times::shown(row.opens)),
-        PlanWarning::ClosesInPast => format!(
-            "the sitting closed on {}, so nobody can sit it; plan another with the right date",
-            times::shown(row.closes)
-        ),
-        PlanWarning::NoNode { districts } => format!(
-            "no node has joined in {}, so nobody can sit there yet; invite one with parikshactl node invite",
-            districts.join(", ")
-        ),
-        PlanWarning::PaperKnown => format!(
-            "paper {} was used before: its questions may be known, and accounts see no results of it until this sitting is over",
-            row.paper
-        ),
-        PlanWarning::UnknownElective { elective, candidates } => format!(
-            "{candidates} chose `{elective}`, which the paper lacks; if they should get a section for it, spell it in the roster as the paper does"
-        ),
-        PlanWarning::OtherMaximum(other) => {
-            format!("{other}; correct their electives in the roster before they begin")
-        }
-        PlanWarning::Unknown => "the centre has a warning that needs a newer parikshactl".to_owned(),
+fn warn(PlannedSitting { sitting, warnings }: &PlannedSitting, output: &Output) {
+    if sitting.candidates == 0 {
+        output.note(&nobody(sitting));
+    }
+    for warning in warnings {
+        output.warn(&warnings::describe(warning, sitting));
     }
 }
 
 /// What to say of a sitting that no candidate may sit.
 fn nobody(row: &SittingRow) -> String {
+    if let Some(exam) = &row.exam {
+        return format!(
+            "no candidate of {exam} has this sitting yet; parikshactl exam show {exam} says what comes next"
+        );
+    }
     let of = match row.batch.as_str() {
         "" => String::new(),
         batch => format!(" of batch `{batch}` (capitals matter)"),

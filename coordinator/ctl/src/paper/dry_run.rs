@@ -58,10 +58,13 @@ fn text(summary: &Summary) -> String {
         .collect();
     let mut lines = vec![
         format!(
-            "{} items ({}), {} marks",
+            "{} items ({}), {} marks{}",
             summary.items,
             kinds.join(", "),
-            summary.marks
+            summary.marks,
+            summary.marks_of_all.as_ref().map_or(String::new(), |all| format!(
+                " for a candidate ({all} with all electives)"
+            ))
         ),
         format!("languages: {}", summary.languages.join(", ")),
     ];
@@ -90,4 +93,19 @@ fn text(summary: &Summary) -> String {
     lines.extend(summary.first.iter().map(|first| format!("  {first}")));
     lines.push("Nothing was sent.".to_owned());
     lines.join("\n")
+}
+
+#[cfg(test)]
+mod tests {
+    use import::{csv, format::Format};
+
+    use super::*;
+
+    #[test]
+    fn the_marks_are_those_of_one_candidate() {
+        let file = "stem,a,b,key,marks,elective\nA?,x,y,A,60,\nB?,x,y,A,30,lang1-urdu\nC?,x,y,A,30,lang1-hindi\n\
+                    D?,x,y,A,60,science\nE?,x,y,A,60,social\n";
+        let summary = Summary::of(&csv::paper(file.as_bytes(), "T").unwrap(), "T", Format::Csv);
+        assert!(text(&summary).contains("150 marks for a candidate (240 with all electives)"));
+    }
 }

@@ -22,7 +22,7 @@ pub(crate) fn list(rows: &[SittingRow]) -> String {
     let cells = |row: &SittingRow| {
         vec![
             row.id.to_string(),
-            row.title.clone(),
+            title(row).to_owned(),
             if row.withdrawn {
                 format!("{} (withdrawn)", row.paper)
             } else {
@@ -32,7 +32,9 @@ pub(crate) fn list(rows: &[SittingRow]) -> String {
             times::shown(row.closes),
             (row.duration_ms / MS_PER_MINUTE).to_string(),
             row.districts.join(", "),
-            row.batch.clone(),
+            row.exam
+                .as_ref()
+                .map_or_else(|| row.batch.clone(), |exam| format!("exam {exam}")),
             row.candidates.to_string(),
             remarks(row),
         ]
@@ -54,12 +56,21 @@ pub(crate) fn list(rows: &[SittingRow]) -> String {
     )
 }
 
+/// An older centre sends no label.
+fn title(row: &SittingRow) -> &str {
+    if row.label.is_empty() {
+        &row.title
+    } else {
+        &row.label
+    }
+}
+
 pub(super) fn detail(detail: &SittingDetail) -> String {
     let row = &detail.sitting;
     let mut lines = vec![format!(
         "sitting {}, {}: {}",
         row.id,
-        row.title,
+        title(row),
         times::length(row.duration_ms.into())
     )];
     lines.extend(

@@ -1,0 +1,200 @@
+//! `parikshactl exam`: create an exam, see where it stands, draw its seats and write its lists.
+
+mod arguments;
+mod view;
+
+use std::path::Path;
+
+use export::workbook::Layout;
+use ops_api::operations::exams::{
+    AllotSeats, Allotment, CreateExam, Draw, ExamChange, ExportExam, GetExam, ListExams, NewExam,
+    PreviewAllotment, Unseat, UnseatCandidates, UpdateExam,
+};
+
+pub(super) use self::arguments::ExamCommand;
+use self::arguments::{AllotOptions, Among, ExportOptions};
+use super::{
+    client::{self, Client},
+    failure::Failure,
+    files::NewFile,
+    output::Output,
+    table_file,
+};
+
+pub(super) async fn run(command: ExamCommand, client: &Client, output: &Output) -> Result<(), Failure> {
+    match command {
+        ExamCommand::Create {
+            name,
+            title,
+            board,
+            report_before,
+        } => {
+            let body = NewExam {
+                name,
+                title,
+                board,
+                report_before_minutes: report_before,
+            };
+            let exam = client.call(CreateExam { body }).await?;
+            output.show(&exam, |exam| view::list(std::slice::from_ref(exam)))?;
+            output.note(&format!("next: {}", view::next_step(&exam)));
+            Ok(())
+        }
+        ExamCommand::Set {
+            name,
+            title,
+            board,
+            report_before,
+        } => {
+            let body = ExamChange {
+                title,
+                board,
+                report_before_minutes: report_before,
+            };
+            output.show(
+                &output
+                    .spin("counting", client.call(UpdateExam { exam: name, body }))
+                    .await?,
+                view::detail,
+            )
+        }
+        ExamCommand::List => output.show(&client.call(ListExams {}).await?, |rows| view::list(rows)),
+        ExamCommand::Show { name } => output.show(
+            &output
+                .spin("counting", client.call(GetExam { exam: name }))
+                .await?,
+            view::detail,
+        ),
+        ExamCommand::Allot(options) => allot(options, client, output).await,
+        ExamCommand::Unseat { name, among } => unseat(name, among, client, output).await,
+        ExamCommand::Export(options) => export(options, client, output).await,
+    }
+}
+
+async fn allot(options: AllotOptions, client: &Client, output: &Output) -> Result<(), Failure> {
+    let AllotOptions {
+        name,
+        seed,
+        spare,
+        dry_run,
+    } = options;
+    // Short enough to be read out, and to survive a program that takes JSON numbers for floats.
+    let body = Draw {
+        seed: seed.unwrap_or_else(|| rand::random::<u32>().into()),
+        spare_percent: spare,
+    };
+    if seed.is_none() {
+        output.note(&format!("the seed is {}", body.seed));
+    }
+    let exam = name.clone();
+    let allotment = if dry_run {
+        output
+            .spin("drawing seats", client.call(PreviewAllotment { exam, body }))
+            .await?
+    } else {
+        output
+            .spin("drawing seats", client.call(AllotSeats { exam, body }))
+            .await?
+    };
+    show_allotment(&name, &allotment, output)?;
+    if dry_run {
+        let Allotment {
+            seed, spare_percent, ..
+        } = allotment;
+        output.note(&format!("this was a dry run. To give these seats: parikshactl exam allot {name} --seed {seed} --spare {spare_percent}%"));
+    }
+    Ok(())
+}
+
+fn show_allotment(exam: &str, allotment: &Allotment, output: &Output) -> Result<(), Failure> {
+    output.show(allotment, view::allotment)?;
+    let unseated: usize = allotment
+        .unseated
+        .iter()
+        .map(|group| group.candidates.count)
+        .sum();
+    if unseated > 0 {
+        output.warn(&format!("{unseated} candidates of {exam} get no seat; mend the reasons and draw again, which seats only them"));
+    }
+    if allotment.outdated_cards > 0 {
+        output.warn(&format!(
+            "{} admit cards lack the new seat; make those again",
+            allotment.outdated_cards
+        ));
+    }
+    Ok(())
+}
+
+async fn unseat(
+    exam: String,
+    Among { district, venue }: Among,
+    client: &Client,
+    output: &Output,
+) -> Result<(), Failure> {
+    if district.is_none() && venue.is_none() && !output.agreed(&format!("Take back every seat of {exam}?")) {
+        return Err(Failure::Other("no seat was taken back".to_owned()));
+    }
+    let request = UnseatCandidates {
+        exam,
+        body: Unseat { district, venue },
+    };
+    let done = output.spin("taking seats back", client.call(request)).await?;
+    output.show(&done, |done| format!("{} seats were taken back", done.unseated))?;
+    if done.outdated_cards.count > 0 {
+        output.warn(&format!(
+            "the admit cards of {} have the old seat; make them again after the next draw",
+            done.outdated_cards
+        ));
+    }
+    Ok(())
+}
+
+async fn export(options: ExportOptions, client: &Client, output: &Output) -> Result<(), Failure> {
+    let ExportOptions {
+        name,
+        out,
+        list,
+        among: Among { district, venue },
+    } = options;
+    let request = ExportExam {
+        exam: name,
+        list: Some(list),
+        district,
+        venue,
+        workbook: false,
+    };
+    output
+        .spin("writing the list", download(request, &out, client))
+        .await?;
+    output.show(&serde_json::json!({ "file": out.to_string_lossy() }), |_| {
+        format!("the list is in {}", out.display())
+    })
+}
+
+async fn download(request: ExportExam, path: &Path, client: &Client) -> Result<(), Failure> {
+    if table_file::is_wanted(path) {
+        return table_file::save(&mut client.download(request).await?, Layout::Table, path).await;
+    }
+    if is_codes_file(path) {
+        return Err(Failure::Usage(format!(
+            "{} holds access codes, which would be lost; name another file",
+            path.display()
+        )));
+    }
+    let mut file = NewFile::create(path)?;
+    let mut response = client.download(request).await?;
+    while let Some(piece) = client::piece(&mut response).await? {
+        file.write(&piece)?;
+    }
+    file.finish()
+}
+
+/// A list may be written over, but access codes are in no other place.
+fn is_codes_file(path: &Path) -> bool {
+    let header = path
+        .is_file()
+        .then(|| csv::Reader::from_path(path).ok()?.byte_headers().ok().cloned());
+    header
+        .flatten()
+        .is_some_and(|header| header.iter().any(|name| name == b"access_code"))
+}

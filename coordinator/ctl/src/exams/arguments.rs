@@ -1,0 +1,116 @@
+//! `parikshactl exam …` as it is typed.
+
+use std::path::PathBuf;
+
+use clap::{ArgGroup, Subcommand};
+
+use crate::times;
+
+#[derive(Debug, Subcommand)]
+pub(crate) enum ExamCommand {
+    /// Creates an exam: what people register for, and get one result in
+    Create {
+        /// What commands call it, such as tet-1; it never changes
+        name: String,
+        /// What candidates see it called
+        #[arg(long)]
+        title: String,
+        /// The board's name on the admit cards [default: that of the newest exam, else the cluster's name]
+        #[arg(long)]
+        board: Option<String>,
+        /// How long before a sitting opens its candidates must be at the venue [default: 60m]
+        #[arg(long, value_name = "DURATION", value_parser = minutes)]
+        report_before: Option<u16>,
+    },
+    /// Changes what an exam's admit cards say about it
+    #[command(group(ArgGroup::new("change").required(true).multiple(true)))]
+    Set {
+        /// Its name, as `exam list` shows it
+        name: String,
+        /// What candidates see it called
+        #[arg(long, group = "change")]
+        title: Option<String>,
+        /// The board's name on the admit cards
+        #[arg(long, group = "change")]
+        board: Option<String>,
+        /// How long before a sitting opens its candidates must be at the venue, such as 90m
+        #[arg(long, group = "change", value_name = "DURATION", value_parser = minutes)]
+        report_before: Option<u16>,
+    },
+    /// Lists the exams, the newest first
+    List,
+    /// Says where an exam stands, what comes next, and what is wrong
+    Show {
+        /// Its name, as `exam list` shows it
+        name: String,
+    },
+    /// Draws a sitting, a venue, a hall and a seat for everybody who has none
+    ///
+    /// The same seed, registrations, sittings and venues give the same seats. People who stay without a seat are a warning, not a failure.
+    Allot(AllotOptions),
+    /// Takes seats back, so that `exam allot` gives new ones; those of sittings that have opened stay
+    Unseat {
+        /// Its name, as `exam list` shows it
+        name: String,
+        #[command(flatten)]
+        among: Among,
+    },
+    /// Writes one of an exam's lists
+    Export(ExportOptions),
+}
+
+#[derive(Debug, clap::Args)]
+pub(crate) struct AllotOptions {
+    /// Its name, as `exam list` shows it
+    pub(super) name: String,
+    /// Any whole number [default: a random one, which is printed]
+    #[arg(long)]
+    pub(super) seed: Option<u64>,
+    /// The share of each hall's computers that nobody gets, up to 50% [default: 10%]
+    #[arg(long, value_name = "PERCENT", value_parser = percent)]
+    pub(super) spare: Option<u8>,
+    /// Only show the seats that it would give
+    #[arg(long)]
+    pub(super) dry_run: bool,
+}
+
+#[derive(Debug, clap::Args)]
+pub(crate) struct ExportOptions {
+    /// Its name, as `exam list` shows it
+    pub(super) name: String,
+    /// The file to write (mode 0600); a workbook where the name ends in .xlsx
+    #[arg(long, value_name = "FILE")]
+    pub(super) out: PathBuf,
+    /// details has all personal columns, and seating is sorted by hall and seat
+    #[arg(long, default_value = "registrations", value_parser = ["registrations", "details", "seating", "unseated", "absentees"])]
+    pub(super) list: String,
+    #[command(flatten)]
+    pub(super) among: Among,
+}
+
+#[derive(Debug, clap::Args)]
+pub(crate) struct Among {
+    /// Only this district, by name or number
+    #[arg(long)]
+    pub(super) district: Option<String>,
+    /// Only the venues of this name
+    #[arg(long)]
+    pub(super) venue: Option<String>,
+}
+
+fn minutes(text: &str) -> Result<u16, String> {
+    let seconds = times::seconds(text)?;
+    let minutes = u16::try_from(seconds / 60)
+        .ok()
+        .filter(|_| seconds.is_multiple_of(60));
+    minutes.ok_or_else(|| "write whole minutes, such as 60m or 1h30m".to_owned())
+}
+
+fn percent(text: &str) -> Result<u8, String> {
+    let percent = text
+        .trim_end_matches('%')
+        .parse()
+        .ok()
+        .filter(|percent| *percent <= 50);
+    percent.ok_or_else(|| "write a whole number from 0% to 50%".to_owned())
+}

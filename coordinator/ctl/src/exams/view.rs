@@ -1,0 +1,162 @@
+//! Exams and allotments as text.
+
+use ops_api::operations::exams::{Allotment, ExamDetail, ExamRow, ExamStep, VenueFill};
+
+use crate::{output::table, sittings, times};
+
+pub(super) fn list(rows: &[ExamRow]) -> String {
+    if rows.is_empty() {
+        return "there are no exams yet: parikshactl exam create NAME --title TITLE".to_owned();
+    }
+    let cells = |row: &ExamRow| {
+        let counts =
+            [row.registered, row.seated, row.cards, row.sittings.len() as u64].map(|count| count.to_string());
+        [
+            &[row.name.clone(), row.title.clone()][..],
+            &counts,
+            &[step(row.step).to_owned()],
+        ]
+        .concat()
+    };
+    table(
+        &[
+            "name",
+            "title",
+            "registered",
+            "seated",
+            "cards",
+            "sittings",
+            "next",
+        ],
+        rows.iter().map(cells),
+    )
+}
+
+fn step(step: ExamStep) -> &'static str {
+    match step {
+        ExamStep::Import => "import the applicants",
+        ExamStep::Plan => "plan a sitting",
+        ExamStep::Allot => "draw seats",
+        ExamStep::Cards => "make admit cards",
+        ExamStep::Release => "release the paper",
+        ExamStep::Ready => "wait for the day",
+        ExamStep::Running => "watch the sittings",
+        ExamStep::Over => "score the sittings",
+        ExamStep::Unknown => "needs a newer parikshactl",
+    }
+}
+
+/// What comes next, with its command.
+pub(super) fn next_step(exam: &ExamRow) -> String {
+    let name = &exam.name;
+    let command = match exam.step {
+        ExamStep::Import => format!("roster import FILE --exam {name} --codes codes.csv"),
+        ExamStep::Plan => format!(
+            "sitting create --exam {name} --paper PAPER --title TITLE --opens TIME --closes TIME --duration 150m"
+        ),
+        ExamStep::Allot => format!("venue import FILE, then parikshactl exam allot {name} --dry-run"),
+        ExamStep::Cards => format!("roster cards --exam {name} --codes codes.csv --out cards"),
+        ExamStep::Release => "paper schedule PAPER --at TIME".to_owned(),
+        ExamStep::Ready => "hall sheet --out halls.html prints the invigilators' codes".to_owned(),
+        ExamStep::Running => "status".to_owned(),
+        ExamStep::Over => "result score SITTING".to_owned(),
+        ExamStep::Unknown => return step(exam.step).to_owned(),
+    };
+    format!("{}: parikshactl {command}", step(exam.step))
+}
+
+pub(super) fn detail(detail: &ExamDetail) -> String {
+    let exam = &detail.exam;
+    let mut lines = vec![
+        format!("exam {}, {}", exam.name, exam.title),
+        format!(
+            "{}; candidates report {} minutes before a sitting opens",
+            exam.board, exam.report_before_minutes
+        ),
+        format!(
+            "{} registered, {} seated, {} admit cards made",
+            exam.registered, exam.seated, exam.cards
+        ),
+    ];
+    for (heading, counts) in [("categories", &detail.categories), ("mediums", &detail.mediums)] {
+        if counts.iter().any(|(name, _)| !name.is_empty()) {
+            let one = |(name, count): &(String, u64)| {
+                format!("{} {count}", if name.is_empty() { "none" } else { name })
+            };
+            lines.push(format!(
+                "{heading}: {}",
+                counts.iter().map(one).collect::<Vec<_>>().join(", ")
+            ));
+        }
+    }
+    lines.extend((!exam.sittings.is_empty()).then(|| sittings::view::list(&exam.sittings)));
+    lines.extend((!detail.venues.is_empty()).then(|| venues(&detail.venues)));
+    lines.extend(detail.draws.iter().map(|draw| {
+        format!(
+            "drawn on {} by {}: seed {}, {}% spare",
+            times::shown(draw.at),
+            draw.by,
+            draw.seed,
+            draw.spare_percent
+        )
+    }));
+    lines.extend(
+        detail
+            .problems
+            .iter()
+            .map(|problem| format!("PROBLEM: {}: {}", problem.candidates, problem.what)),
+    );
+    lines.push(format!("next: {}", next_step(exam)));
+    lines.join("\n")
+}
+
+pub(super) fn allotment(allotment: &Allotment) -> String {
+    let Allotment {
+        seed,
+        spare_percent,
+        kept,
+        seated,
+        elsewhere,
+        ..
+    } = allotment;
+    let mut lines = Vec::from_iter((!allotment.venues.is_empty()).then(|| venues(&allotment.venues)));
+    lines.push(format!(
+        "seed {seed}, {spare_percent}% spare: {seated} get a seat, {elsewhere} of them outside their first choice; {kept} keep theirs"
+    ));
+    lines.extend(allotment.unseated.iter().map(|group| {
+        let district = if group.district.is_empty() {
+            String::new()
+        } else {
+            format!(" (first choice {})", group.district)
+        };
+        format!("no seat for {}{district}: {}", group.candidates, group.why)
+    }));
+    lines.join("\n")
+}
+
+fn venues(rows: &[VenueFill]) -> String {
+    let cells = |row: &VenueFill| {
+        let full = (u64::from(row.seated) * 100).checked_div(row.seats.into());
+        vec![
+            row.district.clone(),
+            row.venue.clone(),
+            row.sitting.map(|id| id.to_string()).unwrap_or_default(),
+            row.halls.to_string(),
+            row.seated.to_string(),
+            full.map(|_| row.seats.to_string()).unwrap_or_default(),
+            full.map(|percent| format!("{percent}%")).unwrap_or_default(),
+        ]
+    };
+    table(
+        &[
+            "district",
+            "venue",
+            "sitting",
+            "halls used",
+            "seated",
+            "computers",
+            "full",
+        ],
+        rows.iter().map(cells),
+    )
+}

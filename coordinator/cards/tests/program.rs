@@ -241,7 +241,7 @@ fn a_folder_has_files_by_venue_or_by_person_and_lacks_only_what_cannot_be_set() 
     assert!(files.iter().all(|file| file.is_file()));
 
     let each = stream(Filing::Each, &["A1", "A2", "A3"], |card| {
-        card.name.extend((card.number == 270_002).then_some('\u{10ffff}'))
+        card.name.extend((card.number == 270_002).then_some('\u{10ffff}'));
     });
     let broken_off = run(each.strip_suffix(b"\"end\"\n").unwrap(), &people, &[]);
     assert!(!broken_off.status.success() && !people.exists(), "{broken_off:?}");

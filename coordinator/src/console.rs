@@ -4,6 +4,7 @@
 //! `routes` lists the addresses, `dispatch` serves them, and `pages` has a module for each part of the console. Templates, texts, styles
 //! and scripts are in `coordinator/console`.
 
+mod advice;
 mod assets;
 mod chart;
 mod context;

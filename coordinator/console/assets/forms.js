@@ -3,13 +3,20 @@
 // In templates:
 //   .result, data-result="ID"   where a form's preview goes. Any edit empties it, so people confirm only what they have seen.
 //   data-when="NAME A B"        a fieldset that counts only while the field NAME has the value A or B.
-//   name="step"                 several such fields are sent one after another, with a progress bar.
+//   name="step"                 several such fields are sent one after another, with a progress bar. The last goes with the field "last".
 //   data-file="BASE64"          a link to these bytes, which stay in the browser. With data-gzip they are unpacked first.
 //   data-keep                   a secret that is shown only once. Nothing takes it off the page.
+//   data-print                  a button that prints. With "now", the page is printed as soon as the button arrives.
 //   data-load="ADDRESS"         a part of the page that loads later.
+import { askToSignIn, noteSignedIn } from "./session.js";
 
 const HEADERS = { "Pariksha-Console": "form" };
 const MESSAGE = "message";
+
+let hasTyped = false;
+
+/** Whether loading the page again would lose something that was typed, chosen or shown only once. */
+export const hasUnsavedWork = () => hasTyped || document.querySelector("[data-keep]") !== null;
 
 /**
  * @param {string} address
@@ -28,6 +35,7 @@ export function enhanceForms() {
   document.addEventListener("input", ({ target }) => {
     const form = target instanceof Element ? target.closest("form") : null;
     if (!form) return;
+    hasTyped ||= form.method === "post";
     showWhatApplies(form);
     if (target instanceof Element && target.closest(".result")) return;
     if (!resultOf(form).querySelector("[data-keep]")) resultOf(form).replaceChildren();
@@ -67,8 +75,15 @@ export async function loadPart(place) {
  */
 async function submit(form, button) {
   form.removeAttribute("data-edited");
+  document.querySelector("#message.pinned")?.replaceChildren();
+  const askedAt = Date.now();
   const response = await send(form, new FormData(form, button));
   const [to, text] = [response.headers.get("Pariksha-Location"), await response.text()];
+  if (to === "/sign-in" && form.getAttribute("action") !== "/sign-out" && askToSignIn(askedAt)) return false;
+  if (to !== null && form.matches("dialog form")) {
+    noteSignedIn(Date.now());
+    return false;
+  }
   if (to !== null) {
     sessionStorage.setItem(MESSAGE, to === "/sign-in" ? "" : button?.dataset.done ?? text);
     location.assign(to || location.pathname + location.search);
@@ -82,6 +97,7 @@ async function submit(form, button) {
   showWhatApplies(form);
   result.tabIndex = -1;
   (/** @type {HTMLElement | null} */ (result.querySelector("[autofocus]")) ?? result).focus();
+  if (result.querySelector("[data-print=now]")) await Promise.allSettled(Array.from(result.querySelectorAll("img"), (image) => image.decode())).then(() => print());
   return false;
 }
 
@@ -101,6 +117,7 @@ async function send(form, fields) {
   try {
     for (let sent = 1; ; sent += 1) {
       if (steps.length > 0) fields.set("step", steps[sent - 1]);
+      if (sent === steps.length) fields.set("last", "true");
       const response = await post(form.getAttribute("action") ?? location.pathname, fields);
       if (!response.ok || sent >= steps.length || response.headers.get("Pariksha-Location") === "/sign-in") return response;
       await response.text();

@@ -1,5 +1,6 @@
 // Keeps the elements with `data-live` current. The server holds each request until it has new numbers, about 1.5 seconds.
-import { loadPart } from "./forms.js";
+import { hasUnsavedWork, loadPart } from "./forms.js";
+import { askToSignIn, noteSignedIn } from "./session.js";
 
 /** After this long without an answer, the page says that its numbers are old. */
 const STALE_AFTER_MS = 10_000;
@@ -17,12 +18,17 @@ export async function stayLive() {
     if (wasHidden) await new Promise((resolve) => document.addEventListener("visibilitychange", resolve, { once: true }));
     try {
       const headers = { "Pariksha-Console": wasHidden ? "form" : "live", "If-None-Match": tag };
+      const askedAt = Date.now();
       const response = await fetch(address, { headers, signal: AbortSignal.timeout(STALE_AFTER_MS) });
       // The session has ended, or the person's roles have changed. A form that is under way decides by itself where to go.
       if (response.headers.has("Pariksha-Location") || response.status === 403) {
-        if (!document.querySelector("form[aria-busy], [data-keep]")) return location.reload();
+        if (!document.querySelector("form[aria-busy]")) {
+          if (!hasUnsavedWork() && !document.querySelector("dialog, #message.pinned")) return location.reload();
+          if (response.status !== 403) askToSignIn(askedAt);
+        }
         throw new Error("refused");
       }
+      if (response.ok || response.status === 304) noteSignedIn(askedAt);
       if (response.ok) update(await response.text(), hasLiveContent);
       else if (response.status !== 304) throw new Error(`status ${response.status}`);
       [tag, heard] = [response.headers.get("ETag") ?? tag, Date.now()];

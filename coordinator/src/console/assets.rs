@@ -18,6 +18,7 @@ pub(super) async fn console(Path(name): Path<String>) -> Result<impl IntoRespons
         ),
         "console.js" => ("text/javascript", include_str!("../../console/assets/console.js")),
         "forms.js" => ("text/javascript", include_str!("../../console/assets/forms.js")),
+        "session.js" => ("text/javascript", include_str!("../../console/assets/session.js")),
         "live.js" => ("text/javascript", include_str!("../../console/assets/live.js")),
         _ => return Err(StatusCode::NOT_FOUND),
     };

@@ -1,6 +1,6 @@
 //! All that a page has: who asks, what they sent, and the operations.
 
-use ops_api::Permission;
+use ops_api::{Call, Permission};
 
 use super::form::Form;
 use crate::service::{Caller, Handler, Service, ServiceError};
@@ -49,5 +49,13 @@ impl Context {
 
     pub(super) fn has_leader(&self) -> bool {
         self.service.has_leader()
+    }
+}
+
+/// Work of many operations must not hold up the other requests, so each yields first.
+impl<O: Handler> Call<O, ServiceError> for Context {
+    async fn run(&self, request: O) -> Result<O::Output, ServiceError> {
+        tokio::task::yield_now().await;
+        self.call(request).await
     }
 }

@@ -10,6 +10,8 @@ pub(super) struct Counts {
     pub(super) sitting: u64,
     pub(super) handed_in: u64,
     pub(super) waiting: u64,
+    /// Those who have not signed in, and still can. Nobody is absent before the close.
+    pub(super) not_begun: u64,
     pub(super) absent: u64,
     pub(super) not_known: u64,
 }
@@ -41,11 +43,13 @@ impl Counts {
         self.handed_in += counts.handed_in;
         if is_old {
             self.not_known += counts.expected - counts.handed_in;
-        } else {
-            let waiting = if is_closed { 0 } else { counts.waiting };
+        } else if is_closed {
             self.sitting += counts.open;
-            self.waiting += waiting;
-            self.absent += counts.not_begun - waiting;
+            self.absent += counts.not_begun;
+        } else {
+            self.sitting += counts.open;
+            self.waiting += counts.waiting;
+            self.not_begun += counts.not_begun - counts.waiting;
         }
     }
 
@@ -54,7 +58,7 @@ impl Counts {
             ("sitting", self.sitting),
             ("done", self.handed_in),
             ("waiting", self.waiting),
-            ("absent", self.absent),
+            ("absent", self.not_begun + self.absent),
             ("unknown", self.not_known),
         ])
     }

@@ -111,6 +111,13 @@ impl Site {
         };
         match outcome.await {
             Ok(response) => response,
+            // A poll is answered late, so the browser may have a new session by then.
+            Err(error)
+                if error.kind == ErrorKind::TokenInvalid
+                    && head.headers.get(SCRIPT).is_some_and(|purpose| purpose == "live") =>
+            {
+                go_to(&head, "/sign-in")
+            }
             Err(error) if error.kind == ErrorKind::TokenInvalid => {
                 (self.cookie(""), go_to(&head, "/sign-in")).into_response()
             }

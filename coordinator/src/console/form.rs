@@ -87,6 +87,11 @@ impl Form {
         !self.raw(name).trim().is_empty()
     }
 
+    /// The text of a field, if it is not what the hidden field `NAME_before` says. The rest may have been changed since the page was loaded.
+    pub(super) fn edited(&self, name: &str) -> Option<String> {
+        Some(self.text(name)).filter(|text| *text != self.text(&format!("{name}_before")))
+    }
+
     /// An empty field counts as missing, which only an `Option` allows.
     pub(super) fn get<T: Parameter>(&self, name: &str) -> Result<T, ServiceError> {
         let parsed = if self.has(name) {
@@ -110,6 +115,15 @@ impl Form {
             .filter(|(key, _)| key == name)
             .map(|(_, value)| value.clone())
             .collect()
+    }
+
+    /// A district and a venue, from an option that has a tab between the two. `*` is everywhere, and a district alone is all of it.
+    pub(super) fn place(&self, name: &str) -> (Option<String>, Option<String>) {
+        match (self.raw(name), self.raw(name).split_once('\t')) {
+            ("" | "*", _) => (None, None),
+            (district, None) => (Some(district.to_owned()), None),
+            (_, Some((district, venue))) => (Some(district.to_owned()), Some(venue.to_owned())),
+        }
     }
 
     /// A date and time in India, as milliseconds since 1970.

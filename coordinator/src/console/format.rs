@@ -3,7 +3,7 @@
 use jiff::{Timestamp, civil::DateTime, tz::Offset};
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 
-use super::texts::t;
+use super::{advice, texts::t};
 
 fn india() -> Offset {
     Offset::from_seconds(19_800).expect("5.5 hours are a valid offset")
@@ -107,15 +107,16 @@ pub(super) trait Words: AsRef<str> {
     }
 
     fn sentence(&self) -> String {
-        // The service quotes as a terminal does.
-        let quoted = self
+        // The service quotes and advises as a terminal does.
+        let message = advice::for_console(self.as_ref());
+        let quoted = message
             .capitalised()
             .split('`')
             .zip(["", "“", "”"].into_iter().chain(["“", "”"].into_iter().cycle()))
             .flat_map(|(piece, quote)| [quote, piece])
             .collect::<String>();
         quoted
-            + if self.as_ref().ends_with(['.', '?', '!']) {
+            + if message.ends_with(['.', '?', '!']) {
                 ""
             } else {
                 "."

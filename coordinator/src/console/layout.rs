@@ -13,7 +13,7 @@ use crate::service::{ErrorKind, Remedy};
 struct Layout<'a> {
     cx: &'a Context,
     page: &'a Page,
-    /// The first segment of the path.
+    /// The address of the menu's entry that the page belongs to.
     section: String,
     requests: Vec<PendingRequest>,
 }
@@ -29,6 +29,7 @@ struct Error<'a> {
 pub(super) fn menu(cx: &Context) -> Vec<(&'static str, Text)> {
     let all = [
         (Permission::Status, "/today", t("layout.today")),
+        (Permission::Status, "/exams", t("common.exams")),
         (Permission::Status, "/sittings", t("common.sittings")),
         (Permission::Candidates, "/candidates", t("common.candidates")),
         (Permission::Content, "/papers", t("common.papers")),
@@ -50,7 +51,10 @@ pub(super) async fn wrap(cx: &Context, path: &str, page: &Page) -> Result<String
         .filter(|_| cx.may(Permission::Officers))
         .unwrap_or_default();
     requests.sort_by_key(|request| request.by == cx.name());
-    let section = format!("/{}", path.split('/').nth(1).unwrap_or_default());
+    let section = match path.split('/').nth(1).unwrap_or_default() {
+        "applications" | "venues" => "/exams".into(),
+        first => format!("/{first}"),
+    };
     render(&Layout {
         cx,
         page,
@@ -83,6 +87,8 @@ fn remedy(error: &ServiceError) -> Option<(String, Text)> {
     Some(match error.remedy.as_ref()? {
         Remedy::CheckStatus => ("/today".into(), t("layout.see_what_is_wrong")),
         Remedy::FindCandidate => ("/candidates".into(), t("layout.find_candidate")),
+        Remedy::ListExams => ("/exams".into(), t("layout.see_all_exams")),
+        Remedy::ListVenues => ("/venues".into(), t("layout.see_all_venues")),
         Remedy::ListPapers => ("/papers".into(), t("layout.see_all_papers")),
         Remedy::ListSittings => ("/sittings".into(), t("layout.see_all_sittings")),
         Remedy::Score(sitting) => (

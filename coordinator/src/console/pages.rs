@@ -2,13 +2,16 @@
 
 #![allow(clippy::unused_async, reason = "all handlers have one signature")]
 
+pub(super) mod applications;
 pub(super) mod candidates;
 pub(super) mod cards;
 pub(super) mod changes;
 mod columns;
+pub(super) mod exams;
 pub(super) mod halls;
 pub(super) mod machines;
 pub(super) mod marking;
+mod meanings;
 pub(super) mod papers;
 pub(super) mod people;
 mod problems;
@@ -19,3 +22,4 @@ pub(super) mod sign_in;
 pub(super) mod sittings;
 mod summary;
 pub(super) mod today;
+pub(super) mod venues;

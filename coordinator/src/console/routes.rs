@@ -7,8 +7,8 @@ use ops_api::{BodyKind, Method, Operation, Spec, operations as op};
 use super::{
     dispatch::{Route, Site},
     pages::{
-        candidates, cards, changes, halls, machines, marking, papers, people, requests, results, roster,
-        sign_in, sittings, today,
+        applications, candidates, cards, changes, exams, halls, machines, marking, papers, people, requests,
+        results, roster, sign_in, sittings, today, venues,
     },
 };
 
@@ -27,7 +27,7 @@ macro_rules! routes {
 }
 
 pub(super) fn all(site: &Site) -> Vec<Route> {
-    let mut all = [people_and_machines(), exams()].concat();
+    let mut all = [people_and_machines(), before_the_day(), the_day_and_after()].concat();
     // A link must never sign anybody in over a network.
     if site.plain_port.is_some() {
         all.extend(routes! { Post "/sign-in/link", accounts::SignIn => sign_in::by_link; });
@@ -68,14 +68,37 @@ fn people_and_machines() -> Vec<Route> {
     }
 }
 
-fn exams() -> Vec<Route> {
+fn before_the_day() -> Vec<Route> {
+    routes! {
+        Get "/exams", overview::GetOverview => exams::list;
+        Post "/exams", exams::CreateExam => exams::create;
+        Get "/exams/{exam}", exams::GetExam => exams::page;
+        Post "/exams/{exam}", exams::UpdateExam => exams::update;
+        Get "/exams/{exam}/files/{list}", exams::ExportExam => exams::file;
+        Get "/exams/{exam}/seats", exams::GetExam => exams::seats::page;
+        Post "/exams/{exam}/seats", exams::AllotSeats => exams::seats::draw;
+        Post "/exams/{exam}/unseat", exams::UnseatCandidates => exams::seats::take_back;
+        Get "/applications", registrations::CheckRegistrations => applications::page;
+        Roster "/applications", registrations::CheckRegistrations => applications::check;
+        Post "/applications/import", registrations::ImportRegistrations => applications::import;
+        Get "/venues", overview::GetOverview => venues::list;
+        Get "/venues/template", venues::ImportVenues => venues::template;
+        Upload "/venues", venues::ImportVenues => venues::import;
+        Post "/venues/remove", venues::RemoveVenue => venues::remove;
+        Get "/exams/{exam}/cards", cards::NoteCards => cards::page_of_exam;
+        Roster "/exams/{exam}/cards", cards::NoteCards => cards::make;
+    }
+}
+
+fn the_day_and_after() -> Vec<Route> {
     routes! {
         Get "/today", overview::GetOverview => today::page;
         Post "/today/claim", overview::ClaimProblem => today::claim;
         Post "/today/seen", monitoring::AcknowledgeIncidents => today::acknowledge;
         Get "/sittings", overview::GetOverview => sittings::list;
-        Get "/sittings/new", sittings::PlanSitting => sittings::new;
-        Post "/sittings/new", sittings::PlanSitting => sittings::plan;
+        Get "/sittings/new", sittings::PlanSitting => sittings::plan::new;
+        Post "/sittings/new", sittings::PlanSitting => sittings::plan::plan;
+        Post "/sittings/{sitting}/replan", sittings::ReplanSitting => sittings::plan::replan;
         Get "/sittings/{sitting}", overview::GetProgress => sittings::page;
         Get "/sittings/{sitting}/halls", overview::GetProgress => halls::page;
         Get "/sittings/{sitting}/codes", changes::ListCodes => changes::codes;
@@ -89,8 +112,8 @@ fn exams() -> Vec<Route> {
         Get "/candidates/roster/template", districts::CheckRoster => roster::template;
         Roster "/candidates/roster", districts::CheckRoster => roster::check;
         Post "/candidates/roster/import", districts::ImportRoster => roster::import;
-        Get "/candidates/cards", districts::CheckRoster => cards::page;
-        Roster "/candidates/cards", districts::CheckRoster => cards::make;
+        Get "/candidates/cards", cards::NoteCards => cards::page;
+        Roster "/candidates/cards", cards::NoteCards => cards::make;
         Get "/candidates/hall-sheets", halls::MakeHallSheets => halls::choose;
         Post "/candidates/hall-sheets", halls::MakeHallSheets => halls::sheets;
         Get "/papers", papers::ImportPaper => papers::list;

@@ -1,30 +1,21 @@
 // A whole exam from the console, beside the sample. Commands only play the districts, and check what the console said.
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { withDevices } from "../page.mjs";
 import { Desk, MARKUP, findings } from "./desk.mjs";
 import { PASSWORD, eachRoleTriesWhatItMayNot, invite } from "./people.mjs";
-import { Candidate, DISTRICTS, LINKS, atNode, ctl, eventually, file, inIndia, local, nodeOf, path } from "./system.mjs";
+import { Candidate, DISTRICTS, LINKS, atNode, ctl, eventually, file, inIndia, local, nodeOf, path, workbook } from "./system.mjs";
 
 const TITLE = `TET ${MARKUP}`;
 /** The sample has four papers and four sittings. */
-const [PAPER, SITTING] = ["5v1", 5];
+const [PAPER, SITTING] = ["7v1", 7];
 const DARK = ["Pune", "Nagpur"];
 const FAULTS = [
   "choice,1,Z,?,yes,no", "choice,1,,?,yes,no", "choice,many,A,?,yes,no", "riddle,1,A,?,yes,no", "choice,1,A,,yes,no",
   "choice,1,A,?,yes,", "number,1,seven,?,,", "choice,-1,A,?,yes,no", "choice,1,C,?,yes,no", "order,1,A;A,?,yes,no",
 ];
-
-/** The rows of a workbook's first sheet, by the names of its columns. */
-function workbook(name) {
-  const xml = execFileSync("unzip", ["-p", name, "xl/worksheets/sheet1.xml"], { encoding: "utf8" });
-  const cells = (row) => Object.fromEntries(row.split('<c r="').slice(1).map((cell) => [cell[0], `<${cell}`.replaceAll(/<[^>]*>/gu, "")]));
-  const [header, ...rows] = xml.split("<row ").slice(1).map(cells);
-  return rows.map((row) => Object.fromEntries(Object.entries(row).map(([column, value]) => [header[column], value])));
-}
 
 async function theSample(officer) {
   for (const text of ["Sample sitting", "All have handed in", "Not approved yet"]) await officer.sees(text);
@@ -56,7 +47,7 @@ async function theRoster(officer) {
   await officer.look("roster");
   await officer.fill({ "I have saved": true });
   await officer.follow("Import 610 candidates");
-  await officer.sees("810 on the roster");
+  await officer.sees("610 candidates are imported");
   return codes;
 }
 
@@ -114,7 +105,7 @@ async function theSitting(officer) {
   await officer.look("sittings");
   await officer.follow("Plan a sitting…");
   await officer.look("plan");
-  await officer.fill({ Title: TITLE, Paper: PAPER, Minutes: 30, Who: "tet" });
+  await officer.fill({ Title: TITLE, Paper: PAPER, Minutes: 30, Who: "batch:tet" });
   const closes = Math.ceil(Date.now() / 60_000 + 1.5) * 60_000;
   await officer.fill({ Opens: inIndia(Date.now() - 900_000), Closes: inIndia(closes) });
   await officer.press("Plan the sitting");
@@ -236,7 +227,7 @@ async function theResults([first, second]) {
 
 async function oneCandidate([first, second], codes) {
   await first.go("Candidates", "Print admit cards…");
-  await first.fill({ Sitting: String(SITTING), "File of access codes": codes, Language: "mr" });
+  await first.fill({ Sitting: String(SITTING), "Files of access codes": codes, Language: "mr" });
   await first.press("Show the cards");
   await first.sees("Cards 1 to 10 of 10");
   await first.look("cards");
@@ -269,9 +260,9 @@ async function oneCandidate([first, second], codes) {
   await second.approve("resit");
   await second.sees("(resit)");
   await first.go("Candidates", "Print admit cards…");
-  await first.fill({ Sitting: String(SITTING + 1), "File of access codes": codes });
+  await first.fill({ Sitting: String(SITTING + 1), "Files of access codes": codes });
   await first.press("Show the cards");
-  for (const text of ["Cards 1 to 1 of 1", "newer code than this file: 900003"]) await first.sees(text);
+  for (const text of ["Cards 1 to 1 of 1", /newer code than these files.\s*900003 Usha/u]) await first.sees(text);
   await second.go("People", "Who did what");
   await second.sees(`Usha ${MARKUP}`);
   await second.look("audit");

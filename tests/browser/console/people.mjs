@@ -16,19 +16,19 @@ const ALLOWED = [
   [/claim|bundle/u, "district officer engineer"],
   [/seen|districts|answers/u, "officer engineer"],
   [/machines\//u, "engineer"],
-  [/new|codes|roster|cards|tolerance|Post \/papers/u, "officer"],
+  [/new|applications|venues\/|codes|roster|cards|tolerance|Post \/papers/u, "officer"],
   [/papers/u, "content officer"],
   [/marking/u, "marker officer"],
-  [/^Post|^Upload/u, "officer"],
+  [/^Post|^Upload|^Roster/u, "officer"],
   [/candidates|trouble/u, "district officer auditor"],
-  [/requests|people|results/u, "officer auditor"],
-  [/today|sittings|machines/u, WATCHERS],
+  [/requests|people|results|exams\//u, "officer auditor"],
+  [/today|exams|venues|sittings|machines/u, WATCHERS],
 ];
-const ROUTES = [...readFileSync("../../../coordinator/src/console/routes.rs", "utf8").matchAll(/(Get|Post|Upload) "(.+)", \w+::(\w+)/gu)];
+const ROUTES = [...readFileSync("../../../coordinator/src/console/routes.rs", "utf8").matchAll(/(Get|Post|Upload|Roster) "(.+)", \w+::(\w+)/gu)];
 const may = (role, request) => ALLOWED.find(([pattern]) => pattern.test(request))[1].includes(role);
 
 /** RFC 6238, as an authenticator app computes it. */
-function totp(key, stepsAhead) {
+export function totp(key, stepsAhead) {
   const bits = [...key].map((sign) => "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567".indexOf(sign).toString(2).padStart(5, "0")).join("");
   const step = Buffer.from((Math.floor(Date.now() / 30_000) + stepsAhead).toString(16).padStart(16, "0"), "hex");
   const mac = createHmac("sha1", Buffer.from(bits.match(/.{8}/gu).map((byte) => parseInt(byte, 2)))).update(step).digest();
@@ -40,6 +40,21 @@ async function atActivation(device, name, invitation) {
   await desk.follow("I have an invitation");
   await desk.fill({ Name: name, Invitation: invitation, "New password": PASSWORD, "The same again": PASSWORD });
   return Object.assign(desk, { name });
+}
+
+/** The engineer invites the first two officers of an empty system. Each desk has the `key` of its authenticator. */
+export async function firstOfficers(device) {
+  const [names, desks] = [["Controller", "Secretary"], []];
+  for (const name of names) await ctl("account", "add", name, "--roles", "officer");
+  for (const name of names) {
+    const desk = await atActivation(device, name, (await ctl("account", "invitation", name)).code);
+    await desk.press("Activate");
+    desk.key = await desk.page.locator("code").innerText();
+    await desk.fill({ "The six digits": totp(desk.key, 0) });
+    await desk.follow("Activate");
+    desks.push(desk);
+  }
+  return desks;
 }
 
 /** Two officers add a person, who activates the account. */
@@ -88,7 +103,7 @@ export async function eachRoleTriesWhatItMayNot(device, desks) {
       desk = await atActivation(device, role, (await ctl("--token-file", path("controller.token"), "account", "invitation", role)).code);
       await desk.follow("Activate");
     }
-    const sections = ["today", "sittings", "candidates", "papers", "marking", "results", "machines", "people"];
+    const sections = ["today", "exams", "sittings", "candidates", "papers", "marking", "results", "machines", "people"];
     const menu = await desk.page.locator("#bar nav a").allInnerTexts();
     assert.deepEqual(menu.map((name) => name.toLowerCase()), sections.filter((section) => may(role, `Get /${section}`)));
     for (const section of sections) assert.equal((await desk.page.request.get(`/${section}`)).status(), may(role, `Get /${section}`) ? 200 : 403, `${role}: ${section}`);

@@ -13,7 +13,7 @@ const CANDIDATES = Number(process.env.PARIKSHA_PEOPLE ?? 40_000);
 const MORE = `Ahilyanagar Akola Amravati Beed Bhandara Buldhana Chandrapur Dharashiv Dhule Gadchiroli Gondia Hingoli Jalgaon Jalna Kolhapur Latur
   Mumbai-Suburban Nanded Nandurbar Palghar Parbhani Raigad Ratnagiri Sangli Satara Sindhudurg Solapur Thane Wardha Washim Yavatmal`.split(/\s+/u);
 const ALL = [...DISTRICTS, ...MORE];
-const [SITTING, CODE, PORT] = [5, "7K2M-9QXD-4HTB-6WRC", Number(new URL(CONSOLE).port)];
+const [SITTING, CODE, PORT] = [7, "7K2M-9QXD-4HTB-6WRC", Number(new URL(CONSOLE).port)];
 const COOKIE = { Cookie: `pariksha-${PORT}=${LINKS[0].split("=")[1]}` };
 const nodes = new Map();
 
@@ -54,9 +54,9 @@ async function prepare(officer) {
   console.timeEnd("roster checked and imported");
   const questions = Array.from({ length: 29 }, (_, n) => `choice,1,A,Question ${n}?,w,x,y,z`);
   await ctl("paper", "import", file("tet.csv", ["kind,marks,key,stem,a,b,c,d", "long,10,,Write about reading.,,,,", ...questions]), "--title", "Paper I");
-  await both("paper", "release", "5v1");
+  await both("paper", "release", "7v1");
   const opens = new Date(Date.now() - 900_000).toISOString();
-  await ctl("sitting", "create", "--paper", "5v1", "--title", "Teachers' test", "--opens", opens, "--closes", "+3h", "--duration", "2h", "--districts", "all", "--batch", "tet");
+  await ctl("sitting", "create", "--paper", "7v1", "--title", "Teachers' test", "--opens", opens, "--closes", "+3h", "--duration", "2h", "--districts", "all", "--batch", "tet");
   return people;
 }
 
@@ -123,12 +123,12 @@ test("Today names three problems among 36 districts, on one screen", () => withB
   assert.deepEqual([...findings.values()].flat(), []);
   await officer.page.close();
   console.log(`% of a core: no console ${await cost("", 0)}; 50 at Today ${await cost("/today", 50)}; the same over three coordinators ${await cost("/today", 50, 3)}; `
-    + `50 at the sitting ${await cost("/sittings/5", 50)}; no console ${await cost("", 0)}`);
-  await timed(["/today", "/sittings", "/sittings/5", "/sittings/5/trouble", "/candidates?q=thanekar", "/candidates/1000001", "/papers", "/machines", "/people", "/people/audit"]);
+    + `50 at the sitting ${await cost("/sittings/7", 50)}; no console ${await cost("", 0)}`);
+  await timed(["/today", "/sittings", "/sittings/7", "/sittings/7/trouble", "/candidates?q=thanekar", "/candidates/1000001", "/papers", "/machines", "/people", "/people/audit"]);
   startNode("Gadchiroli");
   await local("peer", "heal", "mumbai");
   await each(people.filter((one) => one.district === "Washim"), begin);
   await each(people.filter((one) => !one.isDone), (one) => one.handIn());
   await eventually(() => ctl("--token-file", path("controller.token"), "result", "score", SITTING));
-  await timed(["/marking/5", "/marking/5/1", "/results/5/merit", "/marking/5/progress", ...["arrived", "score", "analysis", "merit"].map((step) => `/results/5/${step}/content`)]);
+  await timed(["/marking/7", "/marking/7/1", "/results/7/merit", "/marking/7/progress", ...["arrived", "score", "analysis", "merit"].map((step) => `/results/7/${step}/content`)]);
 }).finally(() => nodes.forEach((node) => node.kill("SIGKILL"))));

@@ -1,8 +1,8 @@
 // The local system around the console: its commands, its sample officers, and candidates who sit by the nodes' API.
 //
-// PARIKSHA_PROGRAM, PARIKSHA_LOCAL_DATA   the program and the data of a running system that has the sample
+// PARIKSHA_PROGRAM, PARIKSHA_LOCAL_DATA   the program and the data of a running system
 import assert from "node:assert/strict";
-import { execFile } from "node:child_process";
+import { execFile, execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -17,8 +17,10 @@ export const path = (name) => join(setting("PARIKSHA_LOCAL_DATA"), name);
 export const local = async (...words) => (await promisify(execFile)(PROGRAM, words.map(String), { maxBuffer: 1 << 28 })).stdout;
 export const ctl = async (...words) => JSON.parse(await local("ctl", "--json", ...words));
 export const atNode = (node, ...words) => local("as-node", ...words, "--data", path(node));
-export const LINKS = (await local("console")).match(/http:\S+#session=\S+/gu);
-export const CONSOLE = new URL(LINKS[0]).origin;
+const ADDRESSES = (await local("console")).match(/http:\S+/gu);
+/** They sign the sample's officers in. */
+export const LINKS = ADDRESSES.filter((address) => address.includes("#session="));
+export const CONSOLE = new URL(ADDRESSES[0]).origin;
 
 /** The address of a sample district's node, by the ports of `deploy/local/src/plan.rs`. */
 export const nodeOf = (district) => `http://127.0.0.1:${Number(new URL(CONSOLE).port) + 28 + DISTRICTS.indexOf(district)}`;
@@ -29,6 +31,14 @@ export const inIndia = (ms) => new Date(ms + 19_800_000).toISOString().slice(0, 
 export function file(name, lines) {
   writeFileSync(path(name), `${lines.join("\n")}\n`);
   return path(name);
+}
+
+/** The rows of a workbook's first sheet, by the names of its columns. */
+export function workbook(name) {
+  const xml = execFileSync("unzip", ["-p", name, "xl/worksheets/sheet1.xml"], { encoding: "utf8" });
+  const cells = (row) => Object.fromEntries(row.split('<c r="').slice(1).map((cell) => [cell[0], `<${cell}`.replaceAll(/<[^>]*>/gu, "")]));
+  const [header, ...rows] = xml.split("<row ").slice(1).map(cells);
+  return rows.map((row) => Object.fromEntries(Object.entries(row).map(([column, value]) => [header[column], value])));
 }
 
 /** Retries until it no longer throws, less and less often: most attempts start a process. */
@@ -66,6 +76,13 @@ export class Candidate {
 
   signIn() {
     return this.call("sign-in", { candidate: this.candidate, access_code: this.code });
+  }
+
+  /** The sittings whose sealed paper and key the node has. */
+  async startable() {
+    if (!this.token) await this.signIn();
+    const response = await fetch(`${this.node}/api/v1/sittings`, { headers: { Authorization: `Bearer ${this.token}` } });
+    return (await response.json()).sittings.filter(({ released, sealed }) => released && sealed).map(({ id }) => id);
   }
 
   /** Gives the milliseconds that they got. */

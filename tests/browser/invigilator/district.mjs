@@ -7,7 +7,7 @@ import { CONSOLE, Candidate, atNode, both, ctl, eventually, file, inIndia, local
 
 export const NAMES = ["mumbai-1", "mumbai-2"];
 export const NODES = [27, 28].map((offset) => `http://localhost:${Number(new URL(CONSOLE).port) + offset}`);
-export const [SITTING, SHORT, CODE] = [5, 6, "7K2M-9QXD-4HTB-6WRC"];
+export const [SITTING, SHORT, CODE] = [7, 8, "7K2M-9QXD-4HTB-6WRC"];
 const GIVEN = "Asha Imran Kavita Prakash Santosh Swati Rohini Nilesh Archana Hemant".split(" ");
 const FAMILY = "Patil Shaikh Mane Shinde Jadhav Wagh".split(" ");
 
@@ -75,16 +75,16 @@ export async function prepare() {
   await ctl("roster", "import", file("halls.csv", [header, ...rows, `700100,MUM-2100,Anil Gawade,Mumbai,short,${CODE},Ruia College,Hall 4,A1`]));
   await ctl("paper", "import", file("tet.csv", ["kind,marks,key,stem,a,b", ...[1, 2, 3].map((n) => `choice,1,A,Question ${n}?,x,y`)]), "--title", "Paper I");
   const plan = (batch, opens, closes, duration) =>
-    ctl("sitting", "create", "--paper", "5v1", "--title", "Teachers' test", "--opens", opens, "--closes", closes, "--duration", duration, "--districts", "mumbai", "--batch", batch);
+    ctl("sitting", "create", "--paper", "7v1", "--title", "Teachers' test", "--opens", opens, "--closes", closes, "--duration", duration, "--districts", "mumbai", "--batch", batch);
   await plan("tet", "now", "+3h", "2h");
   await plan("short", "now", "+3h", "5s");
   for (const officer of ["controller", "secretary"]) {
-    await local("ctl", "--token-file", path(`${officer}.token`), "paper", "shares", "5v1", "--officers", 2, "--need", 2, "--out", path("shares"));
+    await local("ctl", "--token-file", path(`${officer}.token`), "paper", "shares", "7v1", "--officers", 2, "--need", 2, "--out", path("shares"));
   }
   // Last: the feed comes in order, so a node that has this sitting has the shares' check value.
   await plan("tet", "+72h", "+75h", "2h");
   await eventually(async () => {
-    for (const { feed } of await Promise.all(NAMES.map(statusOf))) assert.deepEqual([feed.sittings, feed.papers, feed.blobs_missing], [7, 5, 0]);
+    for (const { feed } of await Promise.all(NAMES.map(statusOf))) assert.deepEqual([feed.sittings, feed.papers, feed.blobs_missing], [9, 7, 0]);
   });
   await local("wan", "cut", "mumbai");
 }
@@ -92,7 +92,7 @@ export async function prepare() {
 /** Films the QR code of a real admit card from the console, askew, for Chromium's fake camera. */
 export async function filmCard(officer, { name }) {
   await officer.go("Candidates", "Print admit cards…");
-  await officer.fill({ Sitting: String(SITTING), "File of access codes": path("halls.csv") });
+  await officer.fill({ Sitting: String(SITTING), "Files of access codes": path("halls.csv") });
   await officer.press("Show the cards");
   const jpeg = await officer.page.locator(":has(img.qr)", { hasText: name }).last().locator("img.qr").evaluate(async (image) => {
     const canvas = Object.assign(document.createElement("canvas"), { width: 640, height: 480 });

@@ -1,6 +1,6 @@
 //! The pages for staff in a real browser. The scripts are in `tests/browser/console` and `tests/browser/invigilator`.
 
-use std::process::Stdio;
+use std::{path::Path, process::Stdio};
 
 use anyhow::{Result, ensure};
 use tests::{binary::workspace, cluster::Cluster};
@@ -10,12 +10,16 @@ async fn run(script: &str) -> Result<()> {
     if !super::is_ready() {
         return Ok(());
     }
-    let cluster = Cluster::whole().sample().start().await?;
+    run_in(&Cluster::whole().sample().start().await?, script, &[]).await
+}
+
+async fn run_in(cluster: &Cluster, script: &str, files: &[(&str, &Path)]) -> Result<()> {
     let ran = tokio::process::Command::new("node")
         .args(["--test-reporter=spec", script])
         .current_dir(workspace().join("tests/browser/console"))
         .env("PARIKSHA_PROGRAM", &cluster.program)
         .env("PARIKSHA_LOCAL_DATA", &cluster.plan.data)
+        .envs(files.iter().copied())
         .stdin(Stdio::null())
         .kill_on_drop(true)
         .status();
@@ -26,6 +30,31 @@ async fn run(script: &str) -> Result<()> {
 #[tokio::test(flavor = "multi_thread")]
 async fn browser_runs_a_whole_exam_from_the_console() -> Result<()> {
     run("day.mjs").await
+}
+
+/// The cards need a node in each of the file's five districts. libfaketime spares the wait between the two sittings.
+#[tokio::test(flavor = "multi_thread")]
+async fn browser_makes_two_exams_of_applications_and_somebody_sits_both() -> Result<()> {
+    let applications = fixtures::shared("cases/board/portal-letters.xlsx");
+    let (Some(applications), true) = (applications, super::is_ready()) else {
+        return Ok(());
+    };
+    let library = format!(
+        "/usr/lib/{}-linux-gnu/faketime/libfaketime.so.1",
+        std::env::consts::ARCH
+    );
+    if !Path::new(&library).exists() {
+        println!("NOTICE: skipped, because libfaketime is not here (apt-get install libfaketime)");
+        return Ok(());
+    }
+    let machines = Cluster::whole()
+        .coordinators(1)
+        .settings(&[("PARIKSHA_LOCAL_FAKETIME", &library)]);
+    let files = [
+        ("PARIKSHA_APPLICATIONS", &*applications),
+        ("PARIKSHA_FAKETIME", Path::new(&library)),
+    ];
+    run_in(&machines.start().await?, "exams.mjs", &files).await
 }
 
 #[tokio::test(flavor = "multi_thread")]

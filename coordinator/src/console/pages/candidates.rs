@@ -1,5 +1,7 @@
 //! One candidate: finding them, reading their day, and helping them.
 
+mod registration;
+
 use ops_api::{
     CorrectNames, DistrictRow, NameCorrection, Reopen, RosterChunk, RosterEntry, SittingRow,
     operations::{
@@ -9,7 +11,9 @@ use ops_api::{
             GetCandidate, RemoveCandidate, RestoreCandidate,
         },
         districts::{ImportRoster, ListDistricts},
+        exams::{ExamRow, ExamStep, ListExams},
         overview::GetOverview,
+        registrations::{CorrectRegistration, Correction},
         results::CorrectResultNames,
         sittings::ReopenAttempt,
     },
@@ -22,7 +26,8 @@ use protocol::{
     roster::access_code,
 };
 
-use super::problems;
+use self::registration::Registration;
+use super::{exams::medium, problems, sittings};
 use crate::console::{form::unreadable, prelude::*};
 
 #[derive(Template)]
@@ -39,6 +44,8 @@ struct Find<'a> {
 struct Candidate<'a> {
     cx: &'a Context,
     record: &'a CandidateRecord,
+    registrations: Vec<Registration<'a>>,
+    exams: &'a [ExamRow],
     districts: Vec<DistrictRow>,
     not_known: Option<Text>,
 }
@@ -47,17 +54,32 @@ struct Candidate<'a> {
 #[template(path = "candidates/code.html")]
 struct NewCode {
     code: String,
+    outdates_card: bool,
 }
 
 impl Candidate<'_> {
-    /// A thousandth of the duration is exactly 0.06 minutes an hour.
-    fn extra_minutes(&self) -> u32 {
-        (u32::from(self.record.extra_permille) * 60 + 500) / 1_000
+    fn is_coming(&self, exam: &str) -> bool {
+        self.exams
+            .iter()
+            .any(|row| row.name == exam && row.step != ExamStep::Over)
     }
+}
 
-    fn medium(&self) -> &str {
-        Language::named(&self.record.medium).map_or(&self.record.medium, |language| language.english_name)
-    }
+fn is_registered(record: &CandidateRecord) -> bool {
+    record.registrations.iter().any(|row| row.removed.is_none())
+}
+
+/// A thousandth of the duration is exactly 0.06 minutes an hour.
+fn extra_minutes(permille: impl std::borrow::Borrow<u16>) -> u32 {
+    (u32::from(*permille.borrow()) * 60 + 500) / 1_000
+}
+
+/// The inverse of [`extra_minutes`].
+fn permille(minutes: u16) -> u16 {
+    (u32::from(minutes) * 1_000)
+        .div_ceil(60)
+        .try_into()
+        .unwrap_or(u16::MAX)
 }
 
 /// An exam's steps and the hall's entries by time. An entry has words instead of a kind.
@@ -103,13 +125,16 @@ pub(crate) async fn find(cx: Context) -> Outcome {
 }
 
 pub(crate) async fn page(cx: Context) -> Outcome {
-    let record = &cx
+    let mut record = cx
         .call(GetCandidate {
             candidate: cx.form.get("candidate")?,
             sitting: cx.form.get("sitting")?,
         })
         .await?;
-    let overview = cx.call(GetOverview {}).await?;
+    let (overview, exams) = (cx.call(GetOverview {}).await?, &cx.call(ListExams {}).await?);
+    for exam in &mut record.exams {
+        sittings::relabel(&mut exam.title, exam.sitting.0, &overview.sittings);
+    }
     let not_known = overview
         .not_known
         .get(&record.candidate.district)
@@ -118,7 +143,13 @@ pub(crate) async fn page(cx: Context) -> Outcome {
         &record.candidate.name,
         &Candidate {
             cx: &cx,
-            record,
+            record: &record,
+            registrations: record
+                .registrations
+                .iter()
+                .map(|row| Registration::of(row, exams))
+                .collect(),
+            exams,
             districts: cx.call(ListDistricts {}).await?,
             not_known,
         },
@@ -127,38 +158,33 @@ pub(crate) async fn page(cx: Context) -> Outcome {
 
 pub(crate) async fn change(cx: Context) -> Outcome {
     let (form, candidate) = (&cx.form, cx.form.get::<CandidateId>("candidate")?);
+    let exam = form.get("exam")?;
     let message = match form.text("do").as_str() {
         "correct" => return correct(&cx, candidate).await,
-        "code" => {
-            let code = access_code(rand::random());
-            let entry = RosterEntry {
-                number: candidate.0,
-                access_code: Some(code.clone()),
-                ..RosterEntry::default()
-            };
-            cx.call(ImportRoster {
-                body: RosterChunk {
-                    candidates: vec![entry],
-                },
-            })
-            .await?;
-            return Reply::fragment(&NewCode {
-                code: export::cards::in_groups(&code.replace('-', "")),
-            });
-        }
+        "correct-registration" => return registration::correct(&cx, candidate).await,
+        "code" => return new_code(&cx, candidate).await,
         "remove" => {
             cx.call(RemoveCandidate {
                 candidate,
+                exam,
                 body: Reason {
                     reason: form.text("reason"),
                 },
             })
             .await?;
-            t("candidates.candidate_is_off_roster")
+            if form.has("exam") {
+                t("candidates.candidate_is_out_of_exam")
+            } else {
+                t("candidates.candidate_is_off_roster")
+            }
         }
         "restore" => {
-            cx.call(RestoreCandidate { candidate }).await?;
-            t("candidates.candidate_is_on_roster")
+            cx.call(RestoreCandidate { candidate, exam }).await?;
+            if form.has("exam") {
+                t("candidates.candidate_is_in_exam")
+            } else {
+                t("candidates.candidate_is_on_roster")
+            }
         }
         "reopen" => {
             let body = Reopen {
@@ -182,11 +208,65 @@ pub(crate) async fn change(cx: Context) -> Outcome {
     Ok(Reply::done("", message))
 }
 
+async fn new_code(cx: &Context, candidate: CandidateId) -> Outcome {
+    let code = access_code(rand::random());
+    let access_code = Some(code.clone());
+    let record = cx
+        .call(GetCandidate {
+            candidate,
+            sitting: None,
+        })
+        .await?;
+    let outdates_card = if is_registered(&record) {
+        let body = Correction {
+            access_code,
+            ..Correction::default()
+        };
+        cx.call(CorrectRegistration { candidate, body })
+            .await?
+            .outdates_card
+    } else {
+        let candidates = vec![RosterEntry {
+            number: candidate.0,
+            access_code,
+            ..RosterEntry::default()
+        }];
+        cx.call(ImportRoster {
+            body: RosterChunk { candidates },
+        })
+        .await?;
+        false
+    };
+    let code = export::cards::in_groups(&code.replace('-', ""));
+    Reply::fragment(&NewCode { code, outdates_card })
+}
+
+/// Gives the form's name to the results that it ticks.
+async fn correct_results(
+    cx: &Context,
+    candidate: CandidateId,
+    roll: Option<String>,
+) -> Result<(), ServiceError> {
+    for sitting in cx.form.all("results") {
+        let candidates = vec![NameCorrection {
+            candidate,
+            name: Some(cx.form.text("name")),
+            roll: roll.clone(),
+            was: None,
+        }];
+        cx.call(CorrectResultNames {
+            sitting: sitting.parse().map_err(unreadable)?,
+            body: CorrectNames { candidates },
+        })
+        .await?;
+    }
+    Ok(())
+}
+
 async fn correct(cx: &Context, candidate: CandidateId) -> Outcome {
     let form = &cx.form;
-    // Only what was edited is sent. The rest may have been changed since the page was loaded, and the extra time is rounded there.
-    let edited =
-        |name: &str| Some(form.text(name)).filter(|text| *text != form.text(&format!("{name}_before")));
+    // Only what was edited is sent. The extra time is rounded on the page.
+    let edited = |name| form.edited(name);
     let minutes = Some(form.get::<u16>("extra")?).filter(|_| edited("extra").is_some());
     let entry = RosterEntry {
         number: candidate.0,
@@ -199,12 +279,7 @@ async fn correct(cx: &Context, candidate: CandidateId) -> Outcome {
         seat: edited("seat"),
         medium: edited("medium").as_deref().map(parse_medium).transpose()?,
         electives: edited("electives").as_deref().map(parse_electives).transpose()?,
-        extra_permille: minutes.map(|minutes| {
-            (u32::from(minutes) * 1_000)
-                .div_ceil(60)
-                .try_into()
-                .unwrap_or(u16::MAX)
-        }),
+        extra_permille: minutes.map(permille),
         ..RosterEntry::default()
     };
     let taken = cx
@@ -214,19 +289,7 @@ async fn correct(cx: &Context, candidate: CandidateId) -> Outcome {
             },
         })
         .await?;
-    for sitting in form.all("results") {
-        let candidates = vec![NameCorrection {
-            candidate,
-            name: Some(form.text("name")),
-            roll: Some(form.text("roll")),
-            was: None,
-        }];
-        cx.call(CorrectResultNames {
-            sitting: sitting.parse().map_err(unreadable)?,
-            body: CorrectNames { candidates },
-        })
-        .await?;
-    }
+    correct_results(cx, candidate, Some(form.text("roll"))).await?;
     let effects = taken.concerned.iter().map(|one| one.what.sentence());
     Ok(Reply::done(
         "",

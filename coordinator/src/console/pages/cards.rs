@@ -1,164 +1,229 @@
-//! Admit cards as a page to print. The centre has no access codes, so they come from the file that the import made.
+//! Admit cards as a page to print. [`export::cards`] has the rules. The centre has no access codes, so they come from the files that the
+//! imports made.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use base64::{Engine, engine::general_purpose::STANDARD};
-use export::cards::{Addresses, CardsError};
+use export::cards::{Addresses, CardRun, CardsError, Codes, LeftOut, ReadyCard, Tally};
+use import::mapping::ColumnMapping;
 use ops_api::{
-    InputError, SittingRow,
+    SittingRow,
     operations::{
-        changes::{GetSitting, SittingDetail},
-        districts::CheckRoster,
+        cards::{CardSelection, PlanCards, VenueCards},
+        districts::ListDistricts,
+        exams::{ExamRow, ExamStep, ListExams},
         machines::ListNodes,
         sittings::ListSittings,
     },
 };
-use papers::cards::{Card, Language, qr, when, words};
-use protocol::limits::ROSTER_PAGE_MAX;
+use papers::cards::{CardText, Language, qr, words};
+use protocol::ids::CandidateId;
 
-use super::roster;
+use super::exams;
 use crate::console::{form::unreadable, prelude::*};
 
-/// A browser lays out and prints so many pages in reasonable time.
-const CARDS_AT_ONCE: usize = 500;
+/// More than the largest venue has, and a browser still lays them out and prints them.
+const CARDS_AT_ONCE: usize = 2_000;
+/// Of those who get no card for one reason, so many are named.
+const NAMED_MAX: usize = 200;
 
 #[derive(Template)]
 #[template(path = "cards/page.html")]
-struct Choose {
+struct Choose<'a> {
+    cx: &'a Context,
+    /// `None` on the page for sittings by batch.
+    exam: Option<ExamRow>,
+    /// The other exams that are not over.
+    others: Vec<ExamRow>,
+    /// The exam's venues by district.
+    districts: Vec<&'a [VenueCards]>,
     sittings: Vec<SittingRow>,
 }
 
 #[derive(Template)]
 #[template(path = "cards/sheets.html")]
 struct Sheets {
-    detail: SittingDetail,
     language: Language,
     words: &'static words::Words,
-    cards: Vec<Card>,
+    cards: Vec<CardText>,
+    /// The QR code of each address, as Base64 of an SVG.
+    pictures: BTreeMap<String, String>,
     skipped: usize,
     total: usize,
-    /// Left out, because their code in the file no longer works.
-    outdated: BTreeSet<u32>,
+    /// What the next print job skips, if there is one.
+    next: Option<usize>,
+    /// Whether the centre has noted the cards as made.
+    is_noted: bool,
+    unseated: u64,
+    /// Why some get no card, and who they are.
+    left_out: Vec<(Text, String)>,
 }
 
-impl Sheets {
-    /// The labels and values of a card, in its language and with its own district's times.
-    fn facts(&self, card: &Card) -> Vec<(&'static str, String)> {
-        let terms = self
-            .detail
-            .districts
-            .iter()
-            .map(|row| &row.terms)
-            .find(|terms| terms.district == card.district);
-        let (words, time) = (self.words, |ms: Option<i64>| {
-            ms.and_then(|ms| when::shown(ms, self.words)).unwrap_or_default()
-        });
-        let mut facts = vec![
-            (words.roll, card.roll.clone()),
-            (words.district, card.district.clone()),
-            (words.centre, card.centre.clone()),
-            (words.seat, card.seat.clone()),
-            (words.batch, card.batch.clone()),
-            (words.slot, card.slot.clone()),
-            (words.opens, time(terms.map(|terms| terms.opens))),
-            (words.closes, time(terms.map(|terms| terms.closes))),
-            (words.duration, format!("{} {}", card.minutes, words.minutes)),
-            (words.address, card.address.clone()),
-        ];
-        facts.retain(|(_, value)| !value.is_empty());
-        facts
+impl From<CardsError> for ServiceError {
+    fn from(error: CardsError) -> Self {
+        Self::bad_request(error.to_string())
     }
 }
 
-fn qr_code(card: &Card) -> String {
-    STANDARD.encode(qr::svg(&card.address).unwrap_or_default())
+async fn coming_exams(cx: &Context) -> Result<Vec<ExamRow>, ServiceError> {
+    let mut exams = cx.call(ListExams {}).await?;
+    exams.retain(|row| row.step != ExamStep::Over && row.registered > 0 && row.name != cx.form.text("exam"));
+    Ok(exams)
 }
 
 pub(crate) async fn page(cx: Context) -> Outcome {
     let mut sittings = cx.call(ListSittings {}).await?;
+    // An exam's resit is for a few of its candidates, so it has cards of its own.
+    sittings.retain(|row| row.exam.is_none() || row.resit_of.is_some());
     sittings.retain(|row| row.reserve_of.is_none() && !row.cancelled && cx.now() < row.closes);
-    Reply::page(t("cards.print_admit_cards"), &Choose { sittings })
+    let choose = Choose {
+        cx: &cx,
+        exam: None,
+        others: coming_exams(&cx).await?,
+        districts: Vec::new(),
+        sittings,
+    };
+    Reply::page(t("cards.print_admit_cards"), &choose)
+}
+
+pub(crate) async fn page_of_exam(cx: Context) -> Outcome {
+    let exam = exams::named(&cx).await?;
+    let body = CardSelection {
+        exams: vec![exam.name.clone()],
+        ..CardSelection::default()
+    };
+    let venues = cx.call(PlanCards { body }).await?.venues;
+    let choose = Choose {
+        cx: &cx,
+        exam: Some(exam),
+        others: coming_exams(&cx).await?,
+        districts: venues
+            .chunk_by(|one, next| one.district == next.district)
+            .collect(),
+        sittings: Vec::new(),
+    };
+    Reply::page(t("cards.print_admit_cards"), &choose)
 }
 
 pub(crate) async fn make(cx: Context) -> Outcome {
-    let mut file = roster::read(&cx).await?;
-    if !file.errors.is_empty() {
-        return Err(ServiceError::input(file.errors));
+    let form = &cx.form;
+    let (district, venue) = form.place("place");
+    let selection = CardSelection {
+        exams: form.all("exam"),
+        sitting: form.get("sitting")?,
+        district,
+        venue,
+        outdated: form.has("outdated"),
+    };
+    let language = form.text("language").parse().map_err(unreadable)?;
+    let (addresses, only) = (Addresses::of_nodes(cx.call(ListNodes {}).await?), only(form)?);
+    let (mut run, venues) =
+        CardRun::start::<_, ServiceError>(&cx, selection, codes(&cx).await?, addresses).await?;
+    let is_wanted = |number: &CandidateId| only.is_empty() || only.contains(number);
+    let people: Vec<_> = venues
+        .into_iter()
+        .flat_map(|venue| venue.candidates)
+        .filter(is_wanted)
+        .collect();
+    // Cards count as made once they are printed, and not when they are looked at.
+    let is_noted = form.has("print");
+    let skipped = form
+        .get::<Option<u32>>(if is_noted { "print" } else { "skip" })?
+        .unwrap_or(0) as usize;
+    let these: Vec<_> = people.iter().copied().skip(skipped).take(CARDS_AT_ONCE).collect();
+    let cards = run.cards::<ServiceError>(&cx, &these).await?;
+    if is_noted {
+        run.note::<ServiceError>(&cx).await?;
     }
-    let detail = cx
-        .call(GetSitting {
-            sitting: cx.form.get("sitting")?,
-        })
-        .await?;
-    let addresses = Addresses::of_nodes(cx.call(ListNodes {}).await?);
-    let language = cx.form.text("language").parse().map_err(unreadable)?;
-    let skipped = cx.form.get::<Option<u32>>("skip")?.unwrap_or(0) as usize;
-    let mut outdated = BTreeSet::new();
-    for rows in file.rows.chunks(ROSTER_PAGE_MAX) {
-        outdated.extend(
-            cx.call(CheckRoster {
-                body: file.known.chunk(rows),
-            })
-            .await?
-            .other_codes,
-        );
-        tokio::task::yield_now().await;
-    }
-    blocking::run(move || {
-        // The roster may have been corrected since the file was made.
-        file.rows.retain_mut(|row| {
-            let Some(mut current) = file.known.candidates.remove(&row.number.0) else {
-                return false;
-            };
-            (current.line, current.access_code) = (row.line, row.access_code.take());
-            if current.place.is_seated() {
-                current.place.slot.clone_from(&row.place.slot);
-            } else {
-                current.place = row.place.clone();
+    let (end, now_right) = (
+        skipped + these.len(),
+        if is_noted && form.has("outdated") {
+            cards.len()
+        } else {
+            0
+        },
+    );
+    let sheets = Sheets {
+        language,
+        words: words::of(language),
+        cards: Vec::new(),
+        pictures: BTreeMap::new(),
+        skipped,
+        total: people.len() - (these.len() - cards.len()),
+        next: (end < people.len()).then(|| end - now_right),
+        is_noted,
+        unseated: run.tally().unseated,
+        left_out: left_out(run.tally(), is_wanted),
+    };
+    blocking::run(move || Reply::fragment(&sheets.with(&cards)?)).await?
+}
+
+impl Sheets {
+    fn with(mut self, cards: &[ReadyCard]) -> Result<Self, ServiceError> {
+        for ready in cards {
+            let text = CardText::of(&ready.card, self.language);
+            let text = text.ok_or_else(|| ServiceError::bad_request(t("cards.time_is_in_no_calendar")))?;
+            for address in &text.sign_ins {
+                let picture = || STANDARD.encode(qr::svg(&address.value).unwrap_or_default());
+                self.pictures.entry(address.value.clone()).or_insert_with(picture);
             }
-            *row = current;
-            detail.named.is_empty() || detail.named.contains(&row.number)
-        });
-        let mut cards = export::cards::of_sitting(&file.rows, &file.districts, &detail.sitting, &addresses)
-            .map_err(refusal)?;
-        let is_cancelled = |card: &Card| {
-            detail
-                .sitting
-                .changed
-                .iter()
-                .any(|terms| terms.district == card.district && terms.cancelled.is_some())
-        };
-        outdated = &outdated & &cards.iter().map(|card| card.number).collect();
-        cards.retain(|card| !is_cancelled(card) && !outdated.contains(&card.number));
-        cards.sort_by(|a, b| (&a.district, &a.centre, a.number).cmp(&(&b.district, &b.centre, b.number)));
-        let (total, cards) = (
-            cards.len(),
-            cards.into_iter().skip(skipped).take(CARDS_AT_ONCE).collect(),
-        );
-        Reply::fragment(&Sheets {
-            detail,
-            language,
-            words: words::of(language),
-            cards,
-            skipped,
-            total,
-            outdated,
-        })
+            self.cards.push(text);
+        }
+        Ok(self)
+    }
+
+    fn picture(&self, address: &str) -> &str {
+        self.pictures.get(address).map_or("", String::as_str)
+    }
+}
+
+/// The candidate numbers that the form names; none for everybody.
+fn only(form: &Form) -> Result<BTreeSet<CandidateId>, ServiceError> {
+    let text = form.text("candidates");
+    let words = text.split([' ', ',', ';']).filter(|word| !word.is_empty());
+    let refusal = |word| ServiceError::bad_request(t("changes.word_is_not_candidate").with("word", word));
+    words
+        .map(|word| word.parse().map(CandidateId).map_err(|_| refusal(word)))
+        .collect()
+}
+
+async fn codes(cx: &Context) -> Result<Codes, ServiceError> {
+    cx.form.file()?;
+    let (files, districts) = (cx.form.files().to_vec(), cx.call(ListDistricts {}).await?);
+    blocking::run(move || {
+        let mut codes = Codes::default();
+        for (name, bytes) in files {
+            codes
+                .add(&bytes, &districts, &ColumnMapping::default())
+                .map_err(|errors| ServiceError {
+                    errors,
+                    ..ServiceError::bad_request(t("cards.is_no_codes_file").with("file", name))
+                })?;
+        }
+        Ok(codes)
     })
     .await?
 }
 
-fn refusal(error: CardsError) -> ServiceError {
-    let mut refusal = ServiceError::bad_request(error.to_string());
-    if let CardsError::Incomplete(lines) = error {
-        refusal.errors = lines
-            .into_iter()
-            .map(|(line, missing)| InputError {
-                line,
-                column: String::new(),
-                problem: missing.to_string(),
-            })
-            .collect();
-    }
-    refusal
+fn left_out(tally: &Tally, is_wanted: impl Fn(&CandidateId) -> bool) -> Vec<(Text, String)> {
+    let reasons = [
+        (t("cards.count_without_code"), &tally.without_code),
+        (t("cards.count_with_newer_code"), &tally.replaced_code),
+        (t("cards.count_without_sitting"), &tally.without_sitting),
+    ];
+    let in_words = |(why, group): (Text, &LeftOut)| {
+        let wanted = group
+            .numbers
+            .iter()
+            .enumerate()
+            .filter(|(_, number)| is_wanted(number));
+        let count = wanted.clone().count();
+        let named =
+            wanted.map(|(at, number)| group.named.get(at).cloned().unwrap_or_else(|| number.to_string()));
+        let named = named
+            .take(NAMED_MAX)
+            .chain((count > NAMED_MAX).then(|| "…".into()));
+        (count > 0).then(|| (why.count(count.grouped()), named.collect::<Vec<_>>().join(", ")))
+    };
+    reasons.into_iter().filter_map(in_words).collect()
 }

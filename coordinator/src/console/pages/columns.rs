@@ -3,9 +3,10 @@
 
 use import::{
     mapping::{ColumnMapping, SKIP},
+    roster::applications,
     survey::Column,
 };
-use ops_api::InputError;
+use ops_api::{InputError, operations::exams::ExamRow};
 use protocol::language::Language;
 
 use crate::console::{
@@ -26,6 +27,10 @@ pub(super) struct Step<'a> {
     others: Vec<Column>,
     meanings: Meanings,
     languages: &'static [Language],
+    /// Those of the import, for which alone a column may hold.
+    exams: Vec<ExamRow>,
+    /// Whether the file may have several sheets. Their columns go by header, because a position may be another column in each.
+    has_sheets: bool,
     /// Why the file is refused although every column is known.
     errors: Vec<InputError>,
 }
@@ -58,7 +63,7 @@ impl<'a> Step<'a> {
                 t("columns.option").with("letter", letter.to_ascii_uppercase()),
             )
         });
-        let mut meanings = Meanings::from(named.map(|(name, text)| (name.to_owned(), text)));
+        let mut meanings = owned(named);
         meanings.splice(1..1, options);
         Self {
             languages: Language::all(),
@@ -67,33 +72,48 @@ impl<'a> Step<'a> {
     }
 
     pub(super) fn of_roster(form: &'a Form, columns: Vec<Column>, errors: Vec<InputError>) -> Self {
-        let named = [
-            ("number", t("columns.number")),
-            ("name", t("columns.name")),
-            ("first_name", t("columns.first_name")),
-            ("middle_name", t("columns.middle_name")),
-            ("last_name", t("columns.last_name")),
-            ("roll", t("columns.roll")),
-            ("district", t("columns.district")),
-            ("batch", t("columns.batch")),
-            ("medium", t("columns.medium")),
-            ("electives", t("columns.electives")),
-            ("disability", t("columns.disability")),
-            ("extra_minutes_per_hour", t("columns.extra_minutes")),
-            ("needs", t("columns.needs")),
-            ("scribe", t("columns.scribe")),
-            ("access_code", t("columns.access_code")),
-            ("slot", t("columns.slot")),
-            ("centre", t("columns.centre")),
-            ("hall", t("columns.hall")),
-            ("seat", t("columns.seat")),
+        Self::new(form, columns, owned(of_people()), errors)
+    }
+
+    pub(super) fn of_applications(
+        form: &'a Form,
+        columns: Vec<Column>,
+        errors: Vec<InputError>,
+        exams: Vec<ExamRow>,
+    ) -> Self {
+        let own = [
+            ("application", t("columns.application")),
+            ("exam", t("columns.exam")),
+            ("preference", t("columns.preference")),
+            ("category", t("candidates.category")),
+            ("gender", t("candidates.gender")),
+            ("date_of_birth", t("candidates.date_of_birth")),
+            ("mothers_name", t("candidates.mothers_name")),
+            ("sitting", t("common.sitting_2")),
+            ("venue", t("columns.centre")),
         ];
-        Self::new(
-            form,
-            columns,
-            named.map(|(name, text)| (name.to_owned(), text)).into(),
-            errors,
-        )
+        let mut meanings = owned(own.into_iter().chain(of_people()));
+        meanings.retain(|(name, _)| applications::COLUMNS.contains(&name.as_str()));
+        Self {
+            exams,
+            has_sheets: true,
+            ..Self::new(form, columns, meanings, errors)
+        }
+    }
+
+    pub(super) fn of_venues(form: &'a Form, columns: Vec<Column>, errors: Vec<InputError>) -> Self {
+        let named = [
+            ("district", t("columns.district")),
+            ("venue", t("columns.centre")),
+            ("address", t("columns.address")),
+            ("hall", t("columns.hall")),
+            ("seats", t("columns.seats")),
+            ("accessible", t("columns.accessible")),
+        ];
+        Self {
+            has_sheets: true,
+            ..Self::new(form, columns, owned(named), errors)
+        }
     }
 
     fn new(
@@ -106,8 +126,10 @@ impl<'a> Step<'a> {
         if columns.iter().any(|column| column.name.is_none()) {
             errors.clear();
         }
-        let is_asked =
-            |column: &Column| column.name.is_none() || form.has(&format!("column-{}", column.position));
+        let is_asked = |column: &Column| {
+            column.name.is_none()
+                || (is_about(form, column) && form.has(&format!("column-{}", column.position)))
+        };
         let (asked, others) = columns.into_iter().partition(is_asked);
         Self {
             form,
@@ -115,12 +137,32 @@ impl<'a> Step<'a> {
             others,
             meanings,
             languages: &[],
+            exams: Vec::new(),
+            has_sheets: false,
             errors,
         }
     }
 
     fn is_chosen(&self, field: &str, column: &Column, value: &str) -> bool {
-        self.form.text(&format!("{field}-{}", column.position)) == value
+        is_about(self.form, column) && self.form.text(&format!("{field}-{}", column.position)) == value
+    }
+
+    fn goes_by_header(&self, column: &Column) -> bool {
+        let alike = self
+            .asked
+            .iter()
+            .chain(&self.others)
+            .filter(|other| other.header.eq_ignore_ascii_case(&column.header));
+        self.has_sheets && alike.count() == 1
+    }
+
+    /// What was said about the columns of earlier sheets.
+    fn earlier(&self) -> String {
+        let lines = mapping(self.form).unwrap_or_default().to_string();
+        let by_header = lines
+            .lines()
+            .filter(|line| self.has_sheets && !line.starts_with('#'));
+        by_header.collect::<Vec<_>>().join("\n")
     }
 
     /// The words for what a column is read as.
@@ -139,16 +181,84 @@ impl<'a> Step<'a> {
     }
 }
 
-/// The answers to the step; or those that a checked paper carries to its seal.
+fn owned(named: impl IntoIterator<Item = (&'static str, Text)>) -> Meanings {
+    named
+        .into_iter()
+        .map(|(name, text)| (name.to_owned(), text))
+        .collect()
+}
+
+/// What the columns of a roster can be.
+fn of_people() -> [(&'static str, Text); 19] {
+    [
+        ("number", t("columns.number")),
+        ("name", t("columns.name")),
+        ("first_name", t("columns.first_name")),
+        ("middle_name", t("columns.middle_name")),
+        ("last_name", t("columns.last_name")),
+        ("roll", t("columns.roll")),
+        ("district", t("columns.district")),
+        ("batch", t("columns.batch")),
+        ("medium", t("columns.medium")),
+        ("electives", t("columns.electives")),
+        ("disability", t("columns.disability")),
+        ("extra_minutes_per_hour", t("columns.extra_minutes")),
+        ("needs", t("columns.needs")),
+        ("scribe", t("columns.scribe")),
+        ("access_code", t("columns.access_code")),
+        ("slot", t("columns.slot")),
+        ("centre", t("columns.centre")),
+        ("hall", t("columns.hall")),
+        ("seat", t("columns.seat")),
+    ]
+}
+
+/// Whether the form's fields of this position are about this column, and not about that of another sheet.
+fn is_about(form: &Form, column: &Column) -> bool {
+    let header = form.text(&format!("header-{}", column.position));
+    header.is_empty() || header == column.header.trim()
+}
+
+/// How a mapping names the column at this position.
+fn key(form: &Form, position: &str) -> String {
+    let header = form.text(&format!("header-{position}"));
+    if header.is_empty() {
+        format!("#{position}")
+    } else {
+        header.replace(['\r', '\n'], " ")
+    }
+}
+
+/// The answers to the step, after those that an earlier step or a checked paper carries.
 pub(super) fn mapping(form: &Form) -> Result<ColumnMapping, ServiceError> {
     let answers = form.with_prefix("column-").map(|(position, name)| {
         match form.text(&format!("language-{position}")).as_str() {
-            "" => format!("#{position}={name}"),
-            language => format!("#{position}={name}_{language}"),
+            "" => format!("{}={name}", key(form, position)),
+            language => format!("{}={name}_{language}", key(form, position)),
         }
     });
-    answers
-        .chain([form.text("columns")])
+    parse(std::iter::once(form.text("columns")).chain(answers))
+}
+
+/// The columns that hold for one exam only.
+pub(super) fn only(form: &Form) -> Result<ColumnMapping, ServiceError> {
+    parse(
+        form.with_prefix("only-")
+            .map(|(position, exam)| format!("{}={exam}", key(form, position))),
+    )
+}
+
+fn parse(lines: impl Iterator<Item = String>) -> Result<ColumnMapping, ServiceError> {
+    lines
         .map(|line| line.parse::<ColumnMapping>().map_err(unreadable))
         .collect()
+}
+
+/// A problem of the whole file, as the step lists it.
+pub(super) fn whole(problem: String) -> Vec<InputError> {
+    vec![InputError {
+        line: 0,
+        column: String::new(),
+        problem,
+    }]
 }

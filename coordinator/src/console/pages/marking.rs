@@ -90,7 +90,7 @@ pub(crate) async fn list(cx: Context) -> Outcome {
 pub(crate) async fn page(cx: Context) -> Outcome {
     let sitting = results::sitting(&cx).await?;
     Reply::page(
-        sitting.title.clone(),
+        sitting.label.clone(),
         &Sitting {
             sitting,
             late: cx.form.get("late")?,

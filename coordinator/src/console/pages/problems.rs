@@ -27,7 +27,7 @@ pub(super) fn all<'a>(cx: &Context, overview: &'a Overview) -> Vec<ProblemView<'
     let view = |problem: &'a Problem| {
         let alarm = &problem.alarm;
         let district = alarm.place.district.as_ref().map(|named| named.name.as_str());
-        let (title, advice) = words(problem, overview.at);
+        let (title, advice) = words(problem, overview);
         let mark = match alarm.kind {
             Kind::CutWhileSitting { .. } | Kind::CutBeforeStart { .. } | Kind::DistrictNotKnown => "unknown",
             _ if alarm.severity == Severity::Critical => "act",
@@ -63,9 +63,15 @@ pub(super) fn not_known(since: Option<i64>, now: i64) -> Text {
     })
 }
 
-fn words(problem: &Problem, now: i64) -> (String, String) {
-    let alarm = &problem.alarm;
-    let sitting = alarm.place.sitting.as_ref().map_or("", |named| &named.name);
+fn label(problem: &Problem, overview: &Overview) -> String {
+    let mut named = problem.alarm.place.sitting.clone().unwrap_or_default();
+    super::sittings::relabel(&mut named.name, named.id, &overview.sittings);
+    named.name
+}
+
+fn words(problem: &Problem, overview: &Overview) -> (String, String) {
+    let (alarm, now) = (&problem.alarm, overview.at);
+    let sitting = label(problem, overview);
     let (title, advice) = match &alarm.kind {
         Kind::OtherMaximum(other) => (
             t("problems.electives_of_count_candidates")

@@ -5,7 +5,7 @@ use ops_api::{
     operations::approvals::{
         ApproveRequest, GetRequest, ListRequests, PendingRequest, Reason, RejectRequest,
     },
-    operations::audit::ListAudit,
+    operations::{audit::ListAudit, sittings::ListSittings},
 };
 use protocol::audit::{AuditEntry, AuditOutcome};
 
@@ -34,7 +34,7 @@ struct Answered {
 
 pub(crate) async fn page(cx: Context) -> Outcome {
     let id = cx.form.text("request");
-    let (request, obstacle) = match cx.call(GetRequest { request: id.clone() }).await {
+    let (mut request, obstacle) = match cx.call(GetRequest { request: id.clone() }).await {
         Ok(request) => (request, None),
         // It must still be possible to reject it.
         Err(error) => {
@@ -42,6 +42,10 @@ pub(crate) async fn page(cx: Context) -> Outcome {
             (all.into_iter().find(|one| one.id == id).ok_or(error)?, Some(why))
         }
     };
+    let sittings = cx.call(ListSittings {}).await?;
+    for effect in &mut request.key_effects {
+        super::sittings::relabel(&mut effect.title, effect.sitting.0, &sittings);
+    }
     Reply::page(
         request.what.capitalised(),
         &Decision {

@@ -151,7 +151,7 @@ pub(crate) async fn page(cx: Context) -> Outcome {
         .map(|id| format!("with={}", id.percent_encoded()))
         .collect();
     Reply::page(
-        sitting.title.clone(),
+        sitting.label.clone(),
         &Steps {
             cx: &cx,
             sitting,
@@ -324,15 +324,18 @@ pub(crate) async fn correct_key(cx: Context) -> Outcome {
         }
     };
     if !form.has("confirmed") {
-        return Reply::fragment(&KeyEffects {
-            preview: cx.call(PreviewKey { paper, body }).await.map_err(|error| {
-                if form.has("item") {
-                    error.without_lines()
-                } else {
-                    error
-                }
-            })?,
-        });
+        let mut preview = cx.call(PreviewKey { paper, body }).await.map_err(|error| {
+            if form.has("item") {
+                error.without_lines()
+            } else {
+                error
+            }
+        })?;
+        let sittings = cx.call(ListSittings {}).await?;
+        for effect in &mut preview.sittings {
+            super::sittings::relabel(&mut effect.title, effect.sitting.0, &sittings);
+        }
+        return Reply::fragment(&KeyEffects { preview });
     }
     let to = format!("/results/{}/score", form.get::<u32>("sitting")?);
     Ok(match cx.call(CorrectKey { paper, body }).await?.waits {

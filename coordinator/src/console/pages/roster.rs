@@ -15,17 +15,23 @@ use ops_api::{
     operations::{
         candidates::CandidateRow,
         districts::{CheckRoster, ImportRoster, ListDistricts, PreviewRoster},
+        sittings::FindSharedSeats,
     },
     roster_file::{Registrations, RosterFile},
 };
 use protocol::limits::ROSTER_PAGE_MAX;
 
-use super::columns::{self, Step};
+use super::{
+    columns::{self, Step},
+    sittings::plan,
+};
 use crate::console::{form::unreadable, prelude::*};
 
 #[derive(Template)]
 #[template(path = "roster/page.html")]
-struct Upload;
+struct Upload {
+    shared_seats: Vec<Text>,
+}
 
 #[derive(Template, Default)]
 #[template(path = "roster/checked.html")]
@@ -53,6 +59,19 @@ struct Checked {
 }
 
 impl Checked {
+    /// A change counts too: a list for another paper changes people's batches, and so takes them out of their sittings.
+    fn needs_a_look(&self) -> bool {
+        let counts = [
+            self.difference.changed.len(),
+            self.unknown_mediums.len(),
+            self.removed.len(),
+            self.effects.concerned.len(),
+            self.effects.past.len(),
+            self.replaced_codes,
+        ];
+        self.loses_seats || counts.iter().any(|count| *count > 0)
+    }
+
     /// Makes the access codes, their file, and the chunks.
     fn prepare_import(&mut self, mut file: RosterFile, replaces_codes: bool) -> Result<(), ServiceError> {
         let made = access_codes::assign(&mut file.rows, |number| replaces_codes || !file.known.has(number));
@@ -79,14 +98,14 @@ impl Checked {
 }
 
 /// Gzip in Base64. Uncompressed, the page for a million rows would be longer than a browser's longest string.
-fn packed(bytes: &[u8]) -> Result<String, ServiceError> {
+pub(super) fn packed(bytes: &[u8]) -> Result<String, ServiceError> {
     let mut gzip = GzEncoder::new(Vec::new(), Compression::new(3));
     gzip.write_all(bytes).map_err(ServiceError::fault)?;
     Ok(STANDARD.encode(gzip.finish().map_err(ServiceError::fault)?))
 }
 
 /// Cuts off what exceeds the bound of a JSON body.
-fn unpacked(text: &str) -> Result<Vec<u8>, ServiceError> {
+pub(super) fn unpacked(text: &str) -> Result<Vec<u8>, ServiceError> {
     let (gzip, mut bytes) = (STANDARD.decode(text).map_err(unreadable)?, Vec::new());
     GzDecoder::new(&gzip[..])
         .take(JSON_BYTES_MAX as u64)
@@ -95,8 +114,9 @@ fn unpacked(text: &str) -> Result<Vec<u8>, ServiceError> {
     Ok(bytes)
 }
 
-pub(crate) async fn page(_: Context) -> Outcome {
-    Reply::page(t("roster.import_roster"), &Upload)
+pub(crate) async fn page(cx: Context) -> Outcome {
+    let shared_seats = plan::in_words(&cx.call(FindSharedSeats {}).await?);
+    Reply::page(t("roster.import_roster"), &Upload { shared_seats })
 }
 
 pub(crate) async fn template(_: Context) -> Outcome {
@@ -104,7 +124,7 @@ pub(crate) async fn template(_: Context) -> Outcome {
 }
 
 /// Reads the uploaded file against those who are registered.
-pub(super) async fn read(cx: &Context) -> Result<RosterFile, ServiceError> {
+async fn read(cx: &Context) -> Result<RosterFile, ServiceError> {
     let ((_, bytes), districts) = (cx.form.file()?, cx.call(ListDistricts {}).await?);
     let today = cx.now().formatted("%Y-%m-%d");
     let mapping = columns::mapping(&cx.form)?;
@@ -182,8 +202,14 @@ pub(crate) async fn import(cx: Context) -> Outcome {
         body: serde_json::from_slice(&unpacked(&cx.form.text("step"))?).map_err(unreadable)?,
     })
     .await?;
+    // The roster's page has the warnings.
+    let has_shared_seats = cx.form.has("last") && !cx.call(FindSharedSeats {}).await?.is_empty();
     Ok(Reply::done(
-        "/candidates",
+        if has_shared_seats {
+            "/candidates/roster"
+        } else {
+            "/candidates"
+        },
         t("roster.count_candidates_are_imported").count(rows.grouped()),
     ))
 }

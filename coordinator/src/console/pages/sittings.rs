@@ -1,14 +1,16 @@
-//! The list of sittings, planning one, and watching one.
+//! The list of sittings, and watching one.
+
+pub(crate) mod plan;
 
 use std::cmp::Reverse;
 
 use ops_api::{
-    CreateSitting, PlanWarning, SittingRow,
+    SittingRow,
     operations::{
         approvals::ListRequests,
         changes::SittingDetail,
         overview::{GetOverview, GetProgress, Overview, Progress},
-        sittings::{DistrictTerms, PlanSitting, PreviewSitting},
+        sittings::DistrictTerms,
     },
 };
 
@@ -29,14 +31,6 @@ struct List<'a> {
 }
 
 #[derive(Template)]
-#[template(path = "sittings/new.html")]
-struct New<'a> {
-    overview: &'a Overview,
-    districts: Vec<String>,
-    proposed_batch: &'a str,
-}
-
-#[derive(Template)]
 #[template(path = "sittings/page.html")]
 struct Sitting<'a> {
     cx: &'a Context,
@@ -48,12 +42,6 @@ struct Sitting<'a> {
     reserves: Vec<&'a SittingRow>,
 }
 
-#[derive(Template)]
-#[template(path = "sittings/doubts.html")]
-struct Doubts {
-    warnings: Vec<Text>,
-}
-
 struct District<'a> {
     terms: &'a DistrictTerms,
     counts: Counts,
@@ -63,6 +51,29 @@ struct District<'a> {
     problem: Option<(&'static str, String)>,
 }
 
+impl Sitting<'_> {
+    /// Decides only what is offered.
+    fn can_be_planned_anew(&self) -> bool {
+        let row = &self.detail.sitting;
+        let mut papers = self.overview.papers.iter();
+        let is_approved =
+            papers.any(|paper| paper.paper == row.paper && (paper.released || paper.release_at.is_some()));
+        let is_original = row.reserve_of.is_none() && row.resit_of.is_none();
+        self.cx.may(Permission::Manage)
+            && is_original
+            && !is_approved
+            && !row.withdrawn
+            && row.changed.is_empty()
+    }
+}
+
+/// Gives a title the form that tells equal ones apart.
+pub(super) fn relabel(title: &mut String, id: u32, sittings: &[SittingRow]) {
+    if let Some(row) = sittings.iter().find(|row| row.id == id) {
+        title.clone_from(&row.label);
+    }
+}
+
 pub(crate) async fn list(cx: Context) -> Outcome {
     let overview = cx.call(GetOverview {}).await?;
     let requests = cx.call_if_allowed(ListRequests {}).await.unwrap_or_default();
@@ -70,80 +81,6 @@ pub(crate) async fn list(cx: Context) -> Outcome {
     let mut sittings: Vec<_> = rows.map(|row| Summary::of(row, &overview, &requests)).collect();
     sittings.sort_by_key(|one| Reverse(one.row.opens));
     Reply::page(t("common.sittings"), &List { cx: &cx, sittings })
-}
-
-pub(crate) async fn new(cx: Context) -> Outcome {
-    let overview = &*cx.call(GetOverview {}).await?;
-    // A board that plans batch by batch most likely means the next one.
-    let coming: Vec<_> = overview
-        .sittings
-        .iter()
-        .filter(|row| !row.batch.is_empty())
-        .map(|row| &row.batch)
-        .collect();
-    let proposed_batch = overview
-        .batches
-        .keys()
-        .find(|batch| !coming.is_empty() && !coming.contains(batch))
-        .map_or("", String::as_str);
-    let districts = overview
-        .status
-        .districts
-        .iter()
-        .map(|row| row.name.clone())
-        .collect();
-    Reply::page(
-        t("sittings.plan_sitting"),
-        &New {
-            overview,
-            districts,
-            proposed_batch,
-        },
-    )
-}
-
-pub(crate) async fn plan(cx: Context) -> Outcome {
-    let form = &cx.form;
-    let body = CreateSitting {
-        paper: form.text("paper"),
-        title: form.text("title"),
-        opens: form.time("opens")?,
-        closes: form.time("closes")?,
-        duration_ms: u32::from(form.get::<u16>("minutes")?) * 60_000,
-        districts: chosen_districts(form)?,
-        batch: form.text("batch"),
-        node_min: String::new(),
-        node_max: String::new(),
-        reserve: form.get("reserve")?,
-    };
-    let warnings = cx.call(PreviewSitting { body: body.clone() }).await?;
-    let warnings = warnings.iter().filter_map(|warning| {
-        Some(match warning {
-            PlanWarning::ShortWindow => t("sittings.it_closes_too_early"),
-            PlanWarning::OpensInPast => t("sittings.its_opening_is_in"),
-            PlanWarning::ClosesInPast => t("sittings.it_has_closed_already"),
-            PlanWarning::NoNode { districts } => {
-                t("sittings.there_is_no_node").with("districts", districts.join(", "))
-            }
-            PlanWarning::PaperKnown => t("sittings.this_paper_was_used"),
-            PlanWarning::UnknownElective { elective, candidates } => t("sittings.paper_has_no_elective")
-                .with("elective", elective)
-                .with("candidates", candidates),
-            PlanWarning::OtherMaximum(other) => {
-                t("common.finding_correct_their_electives").with("finding", other.to_string().sentence())
-            }
-            PlanWarning::Unknown => return None,
-        })
-    });
-    let doubts = Doubts {
-        warnings: warnings.collect(),
-    };
-    if !doubts.warnings.is_empty() && !form.has("confirmed") {
-        return Reply::fragment(&doubts);
-    }
-    let planned = cx.call(PlanSitting { body }).await?;
-    let done = t("sittings.sitting_is_planned_for").count(planned.sitting.candidates.grouped());
-    Ok(Reply::done(format!("/sittings/{}", planned.sitting.id), done))
 }
 
 /// By name, with the ticked one first: in a long list it would be out of sight.
@@ -219,7 +156,7 @@ pub(crate) async fn page(cx: Context) -> Outcome {
         .collect();
     let chart = course(&progress, overview, summary.is_now.then_some(overview.at));
     Reply::page(
-        &detail.sitting.title,
+        &detail.sitting.label,
         &Sitting {
             cx: &cx,
             overview,

@@ -1,0 +1,296 @@
+// An application site's export becomes two exams, seats and admit cards in the console. Somebody who applied for both then sits both, in a
+// district whose line is cut. Commands only set the system up, play the district, and check what the centre has.
+//
+// PARIKSHA_APPLICATIONS   the export: 87 applicants for Paper I, 97 for Paper II and 116 for both, 60 from each district
+// PARIKSHA_FAKETIME       libfaketime, which the system was started with
+import assert from "node:assert/strict";
+import { execFile } from "node:child_process";
+import { rmSync, writeFileSync } from "node:fs";
+import { test } from "node:test";
+import { promisify } from "node:util";
+import { question, setting, telling, withDevices } from "../page.mjs";
+import { Person } from "../person.mjs";
+import { MARKUP, findings } from "./desk.mjs";
+import { PASSWORD, firstOfficers, totp } from "./people.mjs";
+import { Candidate, DISTRICTS, PROGRAM, ctl, eventually, file, inIndia, local, nodeOf, path, workbook } from "./system.mjs";
+
+const MINUTE = 60_000;
+const EXAMS = [{ name: "tet-1", title: "TET 2027, Paper I", count: 203 }, { name: "tet-2", title: "TET 2027, Paper II", count: 213 }];
+/** Both sittings are this long, and open for longer than the test may take. Paper II opens when all extra time of Paper I is over. */
+const [DURATION, WINDOW, SECOND_OPENS] = [30, 40, 55];
+const VENUE = "Modern College";
+
+/** "Paper I" is also the beginning of "Paper II". */
+const exactly = (title) => new RegExp(`${title}(?!I)`, "u");
+
+async function thePapers(officer) {
+  const header = "section,elective,key,stem,stem_mr,a,a_mr,b,b_mr";
+  const row = (section, elective, english, marathi) => `${section},${elective},A,${english},${marathi},yes,होय,no,नाही`;
+  const common = row("Pedagogy", "", "Do children learn by play?", "मुले खेळातून शिकतात का?");
+  const papers = [
+    [common, row("Language", "", "Is a noun a word?", "नाम हा शब्द आहे का?")],
+    [common, row("Science", "science", "Is water wet?", "पाणी ओले असते का?"), row("Social studies", "social", "Is Pune a city?", "पुणे शहर आहे का?")],
+  ];
+  for (const [index, rows] of papers.entries()) {
+    await officer.go("Papers");
+    await officer.fill({ "File of questions": file(`paper-${index}.csv`, [header, ...rows]), Title: EXAMS[index].title });
+    await officer.press("Check the file");
+    await officer.sees("Seal the paper");
+    assert.equal(await officer.page.locator(".counts div:has(dt:text-is('marks')) dd").innerText(), "2", "everybody can reach two marks");
+    await officer.follow("Seal the paper");
+  }
+}
+
+/** The session ends while the first form is being filled in. */
+async function theExams(officer) {
+  await officer.go("Exams");
+  await officer.look("exams-empty");
+  await officer.fill({ Title: EXAMS[0].title, "Short name": EXAMS[0].name, "The board": `State Council of Examination ${MARKUP}` });
+  await officer.page.context().clearCookies();
+  const dialog = officer.page.getByRole("dialog");
+  await dialog.getByLabel("Password").fill(PASSWORD);
+  await officer.look("session-ended");
+  await dialog.getByRole("button").click();
+  await dialog.getByLabel("The six digits").fill(totp(officer.key, 1));
+  await dialog.getByRole("button").click();
+  await officer.sees("What you typed is still here");
+  await officer.follow("Create the exam");
+  await officer.press("New exam…");
+  await officer.fill({ Title: EXAMS[1].title, "Short name": EXAMS[1].name });
+  await officer.follow("Create the exam");
+}
+
+/** Paper II is planned at night by a slip. Its plan gives the import the names of its electives. */
+async function theSittings(officer) {
+  const start = Date.now();
+  const times = (opens) => ({ Opens: inIndia(opens), Closes: inIndia(opens + WINDOW * MINUTE) });
+  const night = Date.parse(`${inIndia(start + 3 * 1440 * MINUTE).slice(0, 10)}T02:30+05:30`);
+  await officer.go("Exams", exactly(EXAMS[0].title), "Plan a sitting…");
+  await officer.fill({ Title: "Shift 1", Paper: "1v1", Minutes: DURATION, ...times(start - 6 * MINUTE) });
+  await officer.press("Plan the sitting");
+  await officer.follow("Plan it all the same");
+  await officer.go("Exams", EXAMS[1].title, "Plan a sitting…");
+  await officer.fill({ Title: "Shift 1", Paper: "2v1", Minutes: DURATION, ...times(night) });
+  await officer.press("Plan the sitting");
+  await officer.sees("It opens at night");
+  await officer.look("exam-plan");
+  await officer.follow("Plan it all the same");
+  await officer.follow("Shift 1");
+  await officer.press("Plan anew…");
+  await officer.fill(times(start + SECOND_OPENS * MINUTE));
+  await officer.press("Show the new plan");
+  await officer.sees("Plan it so");
+  await officer.look("exam-replan");
+  await officer.follow("Plan it so");
+  await officer.go("Today");
+  for (const { title } of EXAMS) await officer.sees(new RegExp(`${title}\\W+Shift 1`, "u"));
+}
+
+/** Gives the file of access codes. */
+async function theApplications(officer) {
+  await officer.go("Exams", "Import applications…");
+  await officer.fill({ "List of applicants": setting("PARIKSHA_APPLICATIONS") });
+  await officer.press("Check the file");
+  await officer.press("Change how the columns are read…");
+  await officer.fill({ "Exams that Subject holds for": "tet-2" });
+  await officer.look("applications-columns");
+  await officer.press("Check with these columns");
+  await officer.sees("What do these words mean?");
+  const proposed = await officer.page.locator(".meaning select").evaluateAll((all) => all.map(({ value }) => value.split(",").sort().join()));
+  for (const means of ["tet-1,tet-2", "science", "social"]) assert.ok(proposed.includes(means), proposed.join(" "));
+  await officer.look("applications-meanings");
+  await officer.press("Check with these meanings");
+  await officer.sees("The file is all right");
+  await officer.picture("applications-checked");
+  await officer.press("Next: make 300 access codes");
+  const codes = await officer.download("Download the access codes");
+  await officer.look("applications");
+  await officer.fill({ "I have saved": true });
+  await officer.follow("Import 300 candidates");
+  for (const { count } of EXAMS) await officer.sees(`${count} candidates have no seat`);
+  await officer.look("exams");
+  // The words are remembered, and the same list changes nothing.
+  await officer.go("Exams", exactly(EXAMS[1].title), "Import applications…");
+  await officer.fill({ [`${EXAMS[0].title}$`]: true, "List of applicants": setting("PARIKSHA_APPLICATIONS") });
+  await officer.press("Check the file");
+  await officer.sees("Nothing would change");
+  return codes;
+}
+
+/** Aurangabad's venue is too small at first. */
+async function theSeats(officer) {
+  const halls = (district, venue, seats) => [1, 2].map((hall) => `${district},${venue},"12 Station Road, ${district}",Hall ${hall},${seats},${hall === 1 ? "yes" : "no"}`);
+  const importVenues = async (name, rows, step) => {
+    await officer.fill({ "List of exam centres": file(name, ["district,venue,address,hall,seats,accessible", ...rows]) });
+    await officer.press("Check the file");
+    if (step) await officer.press(step);
+    await officer.sees("of them are in accessible halls");
+    if (rows.length > 2) await officer.look("venues-checked");
+    await officer.follow(/Import \d exam centre/u);
+  };
+  await officer.go("Exams", "Draw seats…", "Import exam centres…");
+  await importVenues("venues.csv", DISTRICTS.flatMap((name) => halls(name, name === "Pune" ? VENUE : `${name} High School`, name === "Aurangabad" ? 10 : 40)));
+  await officer.press("Show the draw");
+  await officer.sees("would have no seat");
+  await officer.look("draw");
+  await officer.follow("Add exam centres");
+  await importVenues("more-venues.csv", halls("Aurangabad", `Polytechnic ${MARKUP}`, 40));
+  await importVenues("marathi-venues.csv", halls("पुणे", "Old School", 5), "Check with these meanings");
+  await officer.press("Remove an exam centre…");
+  await officer.fill({ "Exam centre to remove": { label: "Old School" } });
+  await officer.look("venues");
+  await officer.follow("Remove the exam centre");
+  for (const { title, count } of EXAMS) {
+    await officer.go("Exams", exactly(title), "Draw seats…");
+    await officer.fill({ Seed: 7 });
+    await officer.press("Show the draw");
+    await officer.sees("Everybody gets a seat");
+    await officer.follow(`Draw ${count} seats`);
+  }
+  await officer.look("exam");
+  const listed = workbook(await officer.download("Registrations (Excel)"));
+  assert.equal(new Set(listed.map(({ venue, hall, seat }) => [venue, hall, seat].join())).size, EXAMS[1].count);
+  await officer.follow("By exam centre");
+  await officer.press("Take seats back…");
+  await officer.look("seats");
+  const plan = await officer.download("Seating plan (Excel)", `tr:has-text('${VENUE}')`);
+  assert.ok(workbook(plan).length > 0);
+  await officer.fill({ "Whose seats": "Nashik" });
+  await officer.follow("Take these seats back");
+  await officer.press("Show the draw");
+  await officer.follow(`Draw ${listed.filter(({ district }) => district === "Nashik").length} seats`);
+}
+
+/** Gives what the cards of two people say who sit both exams in Marathi, and science in the second. */
+async function theCards(officer, codes) {
+  const { page } = officer;
+  await officer.go("Exams", exactly(EXAMS[0].title), "Print admit cards…");
+  await officer.fill({ "Exam centre": { label: VENUE }, "Files of access codes": codes });
+  await officer.press("Show the cards");
+  await officer.sees("Cards 1 to 60 of 60");
+  const pdf = await page.pdf({ format: "A4" });
+  assert.equal(pdf.toString("latin1").match(/\/Type \/Page\b/gu).length, 60);
+  if (process.env.PARIKSHA_CONSOLE_SCREENS) writeFileSync(`${process.env.PARIKSHA_CONSOLE_SCREENS}/cards.pdf`, pdf);
+  const both = page.locator(".card").filter({ hasText: /Paper I(?!I).*Paper II.*Marathi.*science/su }).filter({ hasNotText: "extra time" });
+  const secrets = await both.locator(".secret").allInnerTexts();
+  const [who, other] = [0, 2].map((at) => ({ candidate: secrets[at], code: secrets[at + 1], url: nodeOf("Pune") }));
+  assert.match(await both.first().innerText(), /State Council.*Report by.*12 Station Road, Pune/su);
+  await officer.fill({ "Exam centre": "*" });
+  await officer.press("Show the cards");
+  await officer.sees("Cards 1 to 300 of 300");
+  await officer.press("Print");
+  await officer.sees("They count as made.");
+  await officer.fill({ "Only these": who.candidate });
+  await officer.press("Show the cards");
+  await officer.sees("Cards 1 to 1 of 1");
+  await officer.look("exam-cards");
+  return [who, other];
+}
+
+async function aCorrection(officer, { candidate }) {
+  const second = officer.page.locator("#in-tet-2");
+  await officer.page.goto(`/candidates/${candidate}`);
+  await officer.press("Correct…", "#in-tet-2");
+  await officer.fill({ Name: `Asha ${MARKUP}`, Seat: 40, science: true, social: true });
+  await officer.press("Show what would change");
+  await officer.sees("The admit card will be wrong");
+  await officer.look("registration");
+  await officer.follow("Save the correction");
+  for (const text of ["The admit card is now wrong", "seat 40", "social"]) await officer.sees(text, "#in-tet-2");
+  await officer.press("Remove from this exam…", "#in-tet-2");
+  await officer.fill({ Reason: "Fee not paid" });
+  await officer.follow("Take out of this exam");
+  assert.doesNotMatch(await officer.page.locator("#in-tet-1").innerText(), /Fee not paid/u);
+  await officer.follow("Put back into this exam");
+  await officer.press("Give a new code…");
+  await officer.press("Make a new code");
+  const code = await officer.page.locator(".secret").innerText();
+  await eventually(() => new Candidate(nodeOf("Pune"), Number(candidate), code).signIn());
+  await second.getByRole("link", { name: EXAMS[1].title }).click();
+  await officer.sees(candidate, ".note.warn");
+  await officer.look("exam-problem");
+}
+
+async function thePapersOpen([first, second]) {
+  for (const [index, { title }] of EXAMS.entries()) {
+    await first.go("Exams", exactly(title), `Paper ${index + 1}v1`);
+    await first.press("Open it now…");
+    await first.follow("Ask to open it now");
+    await second.approve(`${index + 1}v1`);
+  }
+  await first.go("Today");
+  // One has signed in, to try a new code.
+  await first.sees(String(EXAMS[0].count - 1), "#sitting-1 .counts div:has-text('not begun')");
+  assert.doesNotMatch(await first.page.locator("#sitting-1").innerText(), /absent/u);
+  await first.look("exam-today");
+}
+
+/** Gives the text of each question. */
+async function sit(device, who, sitting) {
+  const person = await Person.at(await device(), who);
+  return telling(person.page, async () => {
+    await person.until("lobby");
+    for (const { title } of EXAMS) await person.page.getByText(exactly(title)).first().waitFor();
+    await person.page.locator(`button[data-sitting="${sitting}"]`).click();
+    await person.page.locator("[data-do=begin]").waitFor();
+    await person.until("item");
+    const texts = [];
+    for (let place = 1, count = await person.count(); place <= count; place += 1) {
+      if (place > 1) await person.goes("next");
+      texts.push(await question(person.page).innerText());
+      await person.answers();
+      await person.isAtDistrict();
+    }
+    await person.until("receipt");
+    await person.context.close();
+    return texts.join("\n");
+  });
+}
+
+/** The district's server is off during the break, so no time has to pass: it comes back with a later clock, which its staff confirm. */
+async function theBreak() {
+  const later = `+${(SECOND_OPENS + 1) * 60}`;
+  await local("kill", "pune-1");
+  // As after a reboot, nothing tells the node how long it was off.
+  rmSync(path("pune-1/district-time.same-start"), { force: true });
+  writeFileSync(path("pune-1.clock"), later);
+  await local("start", "pune-1");
+  // The command confirms the time that it sees itself.
+  const env = { ...process.env, LD_PRELOAD: setting("PARIKSHA_FAKETIME"), FAKETIME: later, FAKETIME_DONT_FAKE_MONOTONIC: "1" };
+  await eventually(() => promisify(execFile)(PROGRAM, ["as-node", "clock", "confirm", "--yes", "--data", path("pune-1")], { env }));
+}
+
+async function bothExamsWithoutALine(device, officer, who) {
+  const atTheNode = new Candidate(who.url, Number(who.candidate), who.code);
+  await eventually(async () => assert.deepEqual(await atTheNode.startable(), [1, 2]));
+  await local("wan", "cut", "pune");
+  assert.match(await sit(device, who, 1), /नाम हा शब्द/u);
+  await theBreak();
+  const second = await sit(device, who, 2);
+  assert.match(second, /पाणी ओले/u);
+  assert.doesNotMatch(second, /पुणे शहर/u);
+  await officer.page.goto(`/candidates/${who.candidate}`);
+  assert.doesNotMatch(await officer.page.locator("#exams").innerText(), /handed in/iu);
+  await local("wan", "heal", "pune");
+  for (const { title } of EXAMS) await officer.sees(new RegExp(`${title}\\W+Shift 1:\\s+handed in`, "u"));
+  assert.equal(await officer.page.getByText("The centre has answers to 2 questions.").count(), 2);
+  await officer.look("candidate-of-both");
+}
+
+test("an application site's export becomes two exams, and somebody sits both without a line", () => withDevices(async ({ device }) => {
+  for (const name of DISTRICTS) await ctl("district", "rename", name.toLowerCase(), name);
+  const officers = await firstOfficers(device);
+  await thePapers(officers[0]);
+  await theExams(officers[0]);
+  await theSittings(officers[0]);
+  const codes = await theApplications(officers[0]);
+  await theSeats(officers[0]);
+  const [who, other] = await theCards(officers[0], codes);
+  await aCorrection(officers[0], other);
+  await thePapersOpen(officers);
+  await bothExamsWithoutALine(device, officers[0], who);
+}));
+
+test("every page passes axe, shows markup as text, and fits a phone", () => {
+  assert.deepEqual([...findings].filter(([, found]) => found.length > 0), []);
+});

@@ -9,6 +9,7 @@ use crate::{
     checkpoint::PublicKey,
     choices::{ChoicesPage, ElectiveItems},
     codec,
+    exam::{EntrantsPage, ExamId},
     gate::SittingGate,
     hall::SeatsPage,
     hash::Hash,
@@ -48,6 +49,9 @@ pub const AMENDMENTS_SINCE: u16 = 11;
 
 /// The version of the protocol between members since which a node reads [`Document::Seats`] and what follows it, and serves the hall page.
 pub const HALLS_SINCE: u16 = 12;
+
+/// The version of the protocol between members since which a node reads [`Document::Entrants`] and what follows it.
+pub const EXAMS_SINCE: u16 = 13;
 
 /// A document with its place in the feed.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -130,6 +134,10 @@ pub enum Document {
     Choices(ChoicesPage) = 18,
     /// A sealed paper with electives. It is no [`Document::Paper`], because an older node would give every candidate all of it.
     ElectivePaper(PaperNotice, ElectiveItems) = 19,
+    /// A page of an exam's candidates in this district. This and what follows only on links since [`EXAMS_SINCE`].
+    Entrants(EntrantsPage) = 20,
+    /// An exam's title.
+    ExamTitle(ExamId, String) = 21,
 }
 
 /// What tells documents apart: a newer one with the same key replaces the older.
@@ -174,6 +182,10 @@ pub enum DocumentKey {
     Seats(u32) = 16,
     /// The mediums and electives of those on a page of the roster.
     Choices(u32) = 17,
+    /// A page of an exam's candidates.
+    Entrants(ExamId, u32) = 18,
+    /// An exam's title.
+    ExamTitle(ExamId) = 19,
 }
 
 impl Document {
@@ -198,6 +210,8 @@ impl Document {
             Self::Needs(page) => DocumentKey::Needs(page.page),
             Self::Seats(page) => DocumentKey::Seats(page.page),
             Self::WebCertificates(_) => DocumentKey::WebCertificates,
+            Self::Entrants(page) => DocumentKey::Entrants(page.exam, page.page),
+            Self::ExamTitle(exam, _) => DocumentKey::ExamTitle(*exam),
         }
     }
 
@@ -221,6 +235,7 @@ impl Document {
             Self::WebCertificates(_) => WEB_SINCE,
             Self::Amendment(_) | Self::Replacement(..) | Self::TelephoneKey(_) => AMENDMENTS_SINCE,
             Self::Seats(_) | Self::Choices(_) | Self::ElectivePaper(..) => HALLS_SINCE,
+            Self::Entrants(_) | Self::ExamTitle(..) => EXAMS_SINCE,
         }
     }
 }

@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 use crate::{
     codec,
     hash::Hash,
-    ids::{DistrictId, SittingId},
+    ids::{CandidateId, DistrictId, SittingId},
     outline::Outline,
     roster::Candidate,
     sitting::Sitting,
@@ -108,10 +108,13 @@ pub fn accommodations_hash<'a>(
     district: DistrictId,
     candidates: impl Iterator<Item = &'a Candidate>,
 ) -> Hash {
-    let mut theirs: Vec<(u32, u16)> = candidates
-        .filter(|one| one.district == district && sitting.includes(district, &one.batch))
-        .map(|one| (one.id.0, one.extra_permille))
-        .collect();
+    let theirs = candidates.filter(|one| one.district == district && sitting.includes(district, &one.batch));
+    extra_times_hash(theirs.map(|one| (one.id, one.extra_permille)))
+}
+
+/// The same for candidates who were picked already, in any order.
+pub fn extra_times_hash(candidates: impl Iterator<Item = (CandidateId, u16)>) -> Hash {
+    let mut theirs: Vec<(u32, u16)> = candidates.map(|(id, extra)| (id.0, extra)).collect();
     theirs.sort_unstable();
     let mut hasher = blake3::Hasher::new();
     for (id, extra) in theirs {
@@ -124,7 +127,6 @@ pub fn accommodations_hash<'a>(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::ids::CandidateId;
 
     #[test]
     fn versions_compare_by_number_and_a_range_says_what_to_do() {

@@ -20,6 +20,7 @@ pub mod codec;
 pub mod deadline;
 pub mod digest;
 pub mod epoch;
+pub mod exam;
 pub mod export;
 pub mod feed;
 pub mod frame;

@@ -25,7 +25,7 @@ pub struct Sitting {
     pub duration_ms: u32,
     /// Where it takes place.
     pub districts: Vec<DistrictId>,
-    /// Whose: candidates of this batch, or of any when empty.
+    /// Whose: candidates of this batch, or of any when empty. An exam's sitting has a batch that nobody is in: see [`Self::exam`].
     pub batch: String,
     /// Keys the order of items and options ([`crate::order`]).
     pub order_secret: Hash,

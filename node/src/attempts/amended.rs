@@ -139,8 +139,8 @@ fn due(catalogue: &Catalogue, state: &AttemptState, now: Instant) -> Vec<Event> 
         return Vec::new();
     };
     let candidate = catalogue
-        .candidates
-        .get(&candidate)
+        .listed(sitting.exam(), candidate)
+        .map(|one| one.candidate)
         .or_else(|| catalogue.former_candidates.get(&candidate));
     decide_board_time(
         state,

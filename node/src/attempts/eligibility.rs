@@ -1,4 +1,4 @@
-//! Whose exam a sitting is at this node. The roster says it; and **who has begun an exam keeps it**, with its answers and its
+//! Whose exam a sitting is at this node. The roster or the exam's list says it; and **who has begun an exam keeps it**, with its answers and its
 //! receipt, whatever the roster says later: of another batch, of another district, or nothing at all; and also where the centre
 //! was put back from a copy that lacks the sitting. A drill is its simulated candidates' alone, and nothing else is theirs.
 
@@ -17,7 +17,7 @@ use crate::{attempts::AttemptTable, feed::Catalogue};
 /// No exam runs for longer after its sitting has closed.
 const OVERRUN_MS: i64 = 24 * 3_600_000;
 
-/// A candidate of this node: one of the roster, or one who left it and has begun an exam here.
+/// A candidate of this node: one of any list, or one who left them and has begun an exam here.
 pub fn candidate<'a>(
     catalogue: &'a Catalogue,
     table: &AttemptTable,
@@ -30,8 +30,7 @@ pub fn candidate<'a>(
         has_begun.then_some(left)
     };
     catalogue
-        .candidates
-        .get(&id)
+        .person(id)
         .or_else(|| catalogue.drilled.get(&id))
         .or_else(who_left)
 }
@@ -54,9 +53,8 @@ pub fn is_theirs(
         .and_then(Replacement::candidates);
     // Who began on one paper does not get the reserve as well.
     let mut other_papers = catalogue.sittings.range(original..sitting.id).map(|(id, _)| *id);
-    let may_begin = catalogue.candidates.contains_key(&candidate.id)
-        && !catalogue.lapsed.contains(&original)
-        && sitting.includes(candidate.district, &candidate.batch)
+    let may_begin = !catalogue.lapsed.contains(&original)
+        && catalogue.admits(sitting, candidate.id)
         && named.is_none_or(|named| named.contains(&candidate.id))
         && catalogue.is_selected(sitting.id)
         && !other_papers.any(|other| {
@@ -70,7 +68,7 @@ pub fn is_theirs(
 pub fn is_needed(catalogue: &Catalogue, table: &AttemptTable, former: &Candidate, now: Instant) -> bool {
     catalogue.sittings.values().any(|sitting| {
         let is_running = (sitting.opens..sitting.closes.plus_ms(OVERRUN_MS)).contains(&now);
-        (is_running && sitting.includes(former.district, &former.batch))
+        (is_running && (sitting.exam_name().is_some() || sitting.includes(former.district, &former.batch)))
             || table.has_begun(key(sitting.id, former.id))
     })
 }
@@ -84,6 +82,9 @@ pub fn may_be_theirs(
 ) -> bool {
     sitting.id.is_drill()
         || catalogue.candidates.may_be_of_batch(id, &sitting.batch)
+        || sitting
+            .exam()
+            .is_some_and(|exam| catalogue.is_listed(Some(exam), id))
         || table.has_begun(key(sitting.id, id))
 }
 
@@ -93,17 +94,12 @@ pub fn candidates_of<'a>(
     table: &'a AttemptTable,
     sitting: &'a Sitting,
 ) -> impl Iterator<Item = CandidateId> + 'a {
-    let mut ids: BTreeSet<CandidateId> = catalogue
-        .candidates
-        .of_batch(&sitting.batch)
-        .map(|one| one.id)
-        .collect();
+    let mut ids: BTreeSet<CandidateId> = catalogue.admitted(sitting).map(|one| one.id).collect();
     let heard_of = table.select_keys(|key| key.sitting == sitting.id);
     ids.extend(heard_of.into_iter().map(|key| key.candidate));
     let all = ids.into_iter().filter_map(|id| {
         catalogue
-            .candidates
-            .get(&id)
+            .person(id)
             .or_else(|| catalogue.former_candidates.get(&id))
     });
     all.filter(move |one| is_theirs(catalogue, table, sitting, one))

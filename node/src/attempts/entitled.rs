@@ -2,7 +2,7 @@
 //! before. Looks every few seconds, because the roster and the attempt may come to this node in either order; that two nodes do it
 //! is harmless. Needs that were entered after the start come into the record in the same way.
 
-use std::time::Duration;
+use std::{collections::BTreeMap, time::Duration};
 
 use daemon::Tasks;
 use protocol::ids::AttemptKey;
@@ -23,9 +23,16 @@ pub fn start(attempts: Attempts, feed: Feed, tasks: &Tasks) {
     tasks.spawn("entitled-time", async move {
         while tokio::time::timeout(EVERY, shutdown.cancelled()).await.is_err() {
             let catalogue = feed.catalogue();
+            let exams: BTreeMap<_, _> = catalogue
+                .sittings
+                .values()
+                .map(|one| (one.id, one.exam()))
+                .collect();
             let needs_of = |key: AttemptKey| {
-                let candidate = catalogue.candidates.get(&key.candidate);
-                candidate.map(|one| catalogue.needs_of(one)).unwrap_or_default()
+                let listing = exams
+                    .get(&key.sitting)
+                    .and_then(|exam| catalogue.listed(*exam, key.candidate));
+                listing.map(|one| one.needs()).unwrap_or_default()
             };
             // Extra time is a need too.
             for key in attempts.table().select_keys(|key| !needs_of(key).is_empty()) {
@@ -37,11 +44,11 @@ pub fn start(attempts: Attempts, feed: Feed, tasks: &Tasks) {
 }
 
 fn due(catalogue: &Catalogue, state: &AttemptState, now: protocol::time::Instant) -> Option<MoreTime> {
-    let candidate = catalogue.candidates.get(&state.key.candidate)?;
+    let sitting = catalogue.sittings.get(&state.key.sitting)?;
+    let candidate = catalogue.listed(sitting.exam(), state.key.candidate)?.candidate;
     if candidate.extra_permille == 0 || state.merged.started.is_none() {
         return None;
     }
-    let sitting = catalogue.sittings.get(&state.key.sitting)?;
     let sitting = catalogue.amendment(sitting.id).time.without_late_start(sitting);
     due_by_roster(state, &sitting, candidate.extra_permille, now)
 }

@@ -107,10 +107,7 @@ fn import(photos: &Photos, catalogue: &Catalogue, file: &Path) -> anyhow::Result
     let number = file.file_stem().and_then(|stem| stem.to_str()?.parse().ok());
     let number = number.context("its name is not a candidate's number, as in 200001.jpg")?;
     let candidate = CandidateId(number);
-    anyhow::ensure!(
-        catalogue.candidates.contains_key(&candidate),
-        PhotoError::NotOfDistrict(candidate)
-    );
+    anyhow::ensure!(catalogue.knows(candidate), PhotoError::NotOfDistrict(candidate));
     Ok(photos.keep(candidate, &photo)?)
 }
 

@@ -9,20 +9,18 @@ use std::{
 use protocol::{
     amendment::{Amendment, Replacement},
     choices::{Choices, ElectiveItems},
-    feed::{Directory, District, Document, FormerTokenKey, NodeEntry, PaperNotice, Reopening},
+    exam::{Entrant, ExamId},
+    feed::{Directory, District, Document, DocumentKey, FormerTokenKey, NodeEntry, PaperNotice, Reopening},
     gate::SittingGate,
-    hall::{Hall, HallId, Seat},
+    hall::Seat,
     hash::Hash,
     ids::{CandidateId, NodeId, PaperRef, Revision, SittingId},
-    needs::{Need, Needs},
+    needs::Needs,
     roster::Candidate,
     sitting::Sitting,
 };
 
-use super::{document_file::Documents, paged::Paged, stored::Stored};
-
-/// Each hall with its candidates in ascending order.
-type Halls = BTreeMap<HallId, (Hall, Vec<CandidateId>)>;
+use super::{document_file::Documents, halls::Halls, paged::Paged, stored::Stored};
 
 /// All that this node knows from the centre, at one revision.
 #[derive(Debug, Clone, Default)]
@@ -35,16 +33,20 @@ pub struct Catalogue {
     pub has_left: bool,
     /// Nodes and coordinators.
     pub directory: Directory,
-    /// The district's candidates. Shared between revisions, because it is large and changes seldom.
+    /// The district's candidates for sittings by batch. Shared between revisions, because it is large and changes seldom.
     pub candidates: Arc<Paged<Candidate>>,
-    /// Who stood in the roster before, see [`crate::attempts::eligibility`].
+    /// The district's candidates in each exam. [`Self::listing`] reads either.
+    pub entrants: BTreeMap<ExamId, Arc<Paged<Entrant>>>,
+    /// What candidates see each exam called.
+    pub exam_titles: HashMap<ExamId, String>,
+    /// Who stood in the roster or in an exam before, and is in none now, see [`crate::attempts::eligibility`].
     pub former_candidates: Arc<HashMap<CandidateId, Candidate>>,
     /// Needs beside extra time, of those who have any. Personal: never logged.
     pub needs: Arc<Paged<Needs>>,
     /// Of those who have a hall or a seat.
     pub seats: Arc<Paged<Seat>>,
-    /// Who leaves the roster during an exam stays in their hall, until this node restarts.
-    pub former_seats: Arc<HashMap<CandidateId, Seat>>,
+    /// Who leaves a list during an exam stays in their hall, until this node restarts.
+    pub former_seats: Arc<HashMap<(Option<ExamId>, CandidateId), Seat>>,
     /// Of those who chose a medium or electives.
     pub choices: Arc<Paged<Choices>>,
     /// Read by [`Self::halls`], which fills it.
@@ -89,10 +91,11 @@ impl Catalogue {
     /// The catalogue of these documents. It shares with `before` each kind of page that has not changed.
     pub(super) fn of(documents: &Documents, before: &Self, revision: Revision) -> Self {
         let mut catalogue = Self {
-            candidates: before.candidates.updated(documents),
-            needs: before.needs.updated(documents),
-            seats: before.seats.updated(documents),
-            choices: before.choices.updated(documents),
+            candidates: before.candidates.updated(documents, DocumentKey::Roster),
+            needs: before.needs.updated(documents, DocumentKey::Needs),
+            seats: before.seats.updated(documents, DocumentKey::Seats),
+            choices: before.choices.updated(documents, DocumentKey::Choices),
+            entrants: before.updated_entrants(documents),
             revision,
             ..Self::default()
         };
@@ -108,7 +111,9 @@ impl Catalogue {
                 | Document::Needs(_)
                 | Document::Seats(_)
                 | Document::Choices(_)
+                | Document::Entrants(_)
                 | Document::Amendment(_) => {}
+                Document::ExamTitle(exam, title) => drop(catalogue.exam_titles.insert(*exam, title.clone())),
                 Document::TelephoneKey(key) => catalogue.telephone_key = Some(*key),
                 Document::Replacement(sitting, replacement) => {
                     catalogue.sittings.insert(sitting.id, sitting.clone());
@@ -147,38 +152,21 @@ impl Catalogue {
         catalogue
     }
 
-    /// Takes over what no document says from the catalogue that this one replaces. May take a second.
-    pub(super) fn inherit(&mut self, before: &Self) {
-        if Arc::ptr_eq(&self.candidates, &before.candidates)
-            && Arc::ptr_eq(&self.former_candidates, &before.former_candidates)
-            && Arc::ptr_eq(&self.seats, &before.seats)
-        {
-            self.former_seats = Arc::clone(&before.former_seats);
-            self.hall_index = Arc::clone(&before.hall_index);
-            return;
+    fn updated_entrants(&self, documents: &Documents) -> BTreeMap<ExamId, Arc<Paged<Entrant>>> {
+        let mut all = BTreeMap::new();
+        for key in documents.keys() {
+            if let DocumentKey::Entrants(exam, _) = *key {
+                let held = || self.entrants.get(&exam).cloned().unwrap_or_default();
+                all.entry(exam)
+                    .or_insert_with(|| held().updated(documents, |page| DocumentKey::Entrants(exam, page)));
+            }
         }
-        let seats = self
-            .left()
-            .filter_map(|id| Some((id, before.seat_of(id)?.clone())));
-        self.former_seats = Arc::new(seats.collect());
-        if before.hall_index.get().is_some() {
-            // Halls are in use: their next request must not build the index on a thread that serves candidates.
-            self.halls();
-        }
+        all
     }
 
-    fn left(&self) -> impl Iterator<Item = CandidateId> {
-        self.former_candidates
-            .keys()
-            .copied()
-            .filter(|id| !self.candidates.contains_key(id))
-    }
-
-    /// `None` for somebody who has neither a hall nor a seat.
-    pub fn seat_of(&self, candidate: CandidateId) -> Option<&Seat> {
-        self.former_seats
-            .get(&candidate)
-            .or_else(|| self.seats.get(&candidate))
+    /// The title of the exam that this is a sitting of.
+    pub fn exam_title(&self, sitting: &Sitting) -> Option<&str> {
+        self.exam_titles.get(&sitting.exam()?).map(String::as_str)
     }
 
     /// What the board has changed of a sitting.
@@ -206,53 +194,6 @@ impl Catalogue {
             Some("") => Some("cancelled by the examination board"),
             reason => reason.or_else(|| self.withdrawn.get(&sitting.paper).map(String::as_str)),
         }
-    }
-
-    /// All needs of a candidate, extra time too.
-    pub fn needs_of(&self, candidate: &Candidate) -> Needs {
-        let mut needs = self.needs.get(&candidate.id).cloned().unwrap_or_default();
-        needs.extend((candidate.extra_permille > 0).then_some(Need::Time));
-        needs
-    }
-
-    /// As the roster has them now; an attempt keeps the electives that it began with.
-    pub fn choices_of(&self, candidate: CandidateId) -> &Choices {
-        self.choices.get(&candidate).unwrap_or(Choices::NONE)
-    }
-
-    /// Whoever has no seat is in the default hall.
-    pub fn halls(&self) -> &Halls {
-        self.hall_index.get_or_init(|| {
-            let mut halls = HashMap::<Hall, Vec<CandidateId>>::new();
-            let mut add = |id, hall: &Hall| match halls.get_mut(hall) {
-                Some(members) => members.push(id),
-                None => drop(halls.insert(hall.clone(), vec![id])),
-            };
-            self.seats.scan(|id, seat| {
-                if self.candidates.contains_key(&id) {
-                    add(id, &seat.hall);
-                }
-            });
-            let unseated = self.candidates.ids().filter(|id| !self.seats.contains_key(id));
-            for id in unseated.chain(self.left()) {
-                add(id, self.seat_of(id).map_or(&Hall::default(), |seat| &seat.hall));
-            }
-            let sorted = halls.into_iter().map(|(hall, mut members)| {
-                members.sort_unstable();
-                (hall.id(), (hall, members))
-            });
-            sorted.collect()
-        })
-    }
-
-    /// The candidates of a hall, in all of its exams.
-    pub fn members(&self, hall: HallId) -> &[CandidateId] {
-        self.halls().get(&hall).map_or(&[], |(_, members)| members)
-    }
-
-    /// Whether this hall's invigilators may see and help the candidate.
-    pub fn is_in_hall(&self, hall: HallId, candidate: CandidateId) -> bool {
-        self.members(hall).binary_search(&candidate).is_ok()
     }
 
     /// A node's entry in the directory.

@@ -47,8 +47,8 @@ pub(super) fn join(drill: &Drill, catalogue: &mut Catalogue) {
     let Some(district) = &catalogue.district else {
         return;
     };
-    let free = sign_ins(drill).filter(|(id, _)| !catalogue.candidates.contains_key(id));
-    catalogue.drilled.extend(free.map(|(id, code)| {
+    let free: Vec<_> = sign_ins(drill).filter(|(id, _)| !catalogue.knows(*id)).collect();
+    catalogue.drilled.extend(free.into_iter().map(|(id, code)| {
         let code = roster::normal_access_code(&code).unwrap_or_default();
         let candidate = Candidate {
             id,

@@ -17,8 +17,7 @@ impl Feed {
         let disk = &mut *self.disk();
         let catalogue = self.catalogue();
         // After a crash between two writes, somebody can be both listed and on the roster.
-        let is_done =
-            |one: &&Candidate| !catalogue.candidates.contains_key(&one.id) && !is_needed(&catalogue, one);
+        let is_done = |one: &&Candidate| !catalogue.knows(one.id) && !is_needed(&catalogue, one);
         let ids: BTreeSet<CandidateId> = disk.former.erasable().filter(is_done).map(|one| one.id).collect();
         if !ids.is_empty() {
             ids.iter().copied().try_for_each(erase_photo)?;

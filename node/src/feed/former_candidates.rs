@@ -1,4 +1,4 @@
-//! Candidates who left this district's roster, as they last stood in it: who sits an exam then must be known here until it is
+//! Candidates who left this district's roster and exams, as they last stood there: who sits an exam then must be known here until it is
 //! over, also after a restart with the WAN cut. Kept beside the feed's documents. Used by [`super::Feed`]; who of them may still
 //! do something is [`crate::attempts::eligibility`]'s to say.
 
@@ -53,17 +53,12 @@ impl FormerCandidates {
 
     /// Makes durable who stood in the roster before and does not now.
     pub(super) fn note(&mut self, before: &Catalogue, now: &Catalogue, cause: Cause) -> io::Result<()> {
-        if Arc::ptr_eq(&before.candidates, &now.candidates) {
+        if before.shares_lists(now) {
             return Ok(());
         }
-        let known = self
-            .candidates
-            .keys()
-            .copied()
-            .filter(|id| !now.candidates.contains_key(id));
-        let mut left: Vec<CandidateId> = known
-            .chain(before.candidates.missing_from(&now.candidates))
-            .collect();
+        let missing = before.missing_from(now).into_iter().map(|(_, id)| id);
+        let all = self.candidates.keys().copied().chain(missing);
+        let mut left: Vec<CandidateId> = all.filter(|id| !now.knows(*id)).collect();
         left.sort_unstable();
         left.dedup();
         left.truncate(LEFT_MAX);
@@ -72,11 +67,10 @@ impl FormerCandidates {
         }
         let rows = left
             .iter()
-            .filter_map(|id| before.candidates.get(id).or_else(|| self.candidates.get(id)));
+            .filter_map(|id| before.person(*id).or_else(|| self.candidates.get(id)));
         self.candidates = Arc::new(rows.map(|one| (one.id, one.clone())).collect());
         if cause == Cause::Restore {
-            self.lost
-                .extend(left.iter().filter(|id| before.candidates.contains_key(id)));
+            self.lost.extend(left.iter().filter(|id| before.knows(**id)));
         }
         self.lost.retain(|id| self.candidates.contains_key(id));
         self.write()

@@ -10,8 +10,9 @@ use std::{
 use protocol::{
     codec,
     feed::DocumentKey::{
-        self, Amendment, Authorities, Check, Choices, Directory, District, FormerKeys, Gate, Needs, Paper,
-        Release, Reopenings, Roster, Seats, Sitting, TelephoneKey, WebCertificates, Withdrawal,
+        self, Amendment, Authorities, Check, Choices, Directory, District, Entrants, ExamTitle, FormerKeys,
+        Gate, Needs, Paper, Release, Reopenings, Roster, Seats, Sitting, TelephoneKey, WebCertificates,
+        Withdrawal,
     },
 };
 use serde::{Deserialize, Serialize};
@@ -94,11 +95,10 @@ impl Lapsed {
 /// Whether somebody who sits may need it.
 fn is_needed(key: &DocumentKey) -> bool {
     match key {
-        District | FormerKeys | Directory | Sitting(_) | Paper(_) | Release(_) | Check(_) | TelephoneKey => {
-            true
-        }
+        District | FormerKeys | Directory | Sitting(_) | Paper(_) | Release(_) | Check(_) | TelephoneKey
+        | ExamTitle(_) => true,
         // Amendments have a file of their own.
-        Amendment(_) | Roster(_) | Needs(_) | Seats(_) | Choices(_) | Gate(_) | Withdrawal(_)
-        | Authorities | Reopenings | WebCertificates => false,
+        Amendment(_) | Roster(_) | Needs(_) | Seats(_) | Choices(_) | Entrants(..) | Gate(_)
+        | Withdrawal(_) | Authorities | Reopenings | WebCertificates => false,
     }
 }

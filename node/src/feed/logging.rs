@@ -34,6 +34,10 @@ pub(super) fn log_change(stored: &Stored) {
         Document::Check(check) => tracing::info!(revision, paper = %check.paper, "check value known"),
         Document::Authorities(_) => tracing::info!(revision, "the cluster's CA has changed"),
         Document::WebCertificates(_) => tracing::info!(revision, "certificates for browsers changed"),
+        Document::Entrants(page) => {
+            tracing::info!(revision, page = page.page, "candidates of an exam changed");
+        }
+        Document::ExamTitle(..) => tracing::info!(revision, "exam known"),
         Document::Seats(page) => tracing::info!(revision, page = page.page, "seats changed"),
         Document::Needs(page) => tracing::info!(revision, page = page.page, "needs changed"),
         Document::Reopenings(_) => tracing::info!(revision, "the centre wants an exam opened again"),

@@ -1,10 +1,11 @@
-//! Looks candidates up in the feed's pages: roster, needs, seats and choices. It copies no row, and decodes a page only when one
+//! Looks candidates up in the feed's pages: roster, needs, seats, choices, and the entrants of an exam. It copies no row, and decodes a page only when one
 //! of its rows is read.
 
 use std::{marker::PhantomData, sync::Arc};
 
 use protocol::{
     choices::Choices,
+    exam::Entrant,
     feed::{Document, DocumentKey},
     hall::Seat,
     ids::CandidateId,
@@ -16,9 +17,6 @@ use super::{document_file::Documents, stored::Stored};
 
 /// What one kind of page says of a candidate.
 pub trait Row: 'static {
-    /// The key of the page with this number.
-    const KEY: fn(u32) -> DocumentKey;
-
     /// One row of such a page.
     fn at(page: &Document, row: usize) -> Option<&Self>;
 }
@@ -50,11 +48,13 @@ impl<T> Default for Paged<T> {
 }
 
 impl<T: Row> Paged<T> {
-    /// The pages among these documents: `self` again if none has changed.
-    pub(super) fn updated(self: &Arc<Self>, documents: &Documents) -> Arc<Self> {
-        let pages = documents
-            .range(T::KEY(0)..=T::KEY(u32::MAX))
-            .map(|(_, page)| page);
+    /// The pages among these documents, whose keys `key` makes from their numbers: `self` again if none has changed.
+    pub(super) fn updated(
+        self: &Arc<Self>,
+        documents: &Documents,
+        key: impl Fn(u32) -> DocumentKey,
+    ) -> Arc<Self> {
+        let pages = documents.range(key(0)..=key(u32::MAX)).map(|(_, page)| page);
         if pages.clone().eq(&self.pages) {
             return Arc::clone(self);
         }
@@ -107,7 +107,7 @@ impl<T: Row> Paged<T> {
     }
 
     /// Everybody who has a row, in ascending order.
-    pub(super) fn ids(&self) -> impl Iterator<Item = CandidateId> {
+    pub fn ids(&self) -> impl Iterator<Item = CandidateId> {
         self.index.iter().map(|at| at.id)
     }
 
@@ -172,17 +172,22 @@ impl<T: Row> std::ops::Index<&CandidateId> for Paged<T> {
 }
 
 impl Row for Candidate {
-    const KEY: fn(u32) -> DocumentKey = DocumentKey::Roster;
-
     fn at(page: &Document, row: usize) -> Option<&Self> {
         let Document::Roster(page) = page else { return None };
         page.candidates.get(row)
     }
 }
 
-impl Row for Needs {
-    const KEY: fn(u32) -> DocumentKey = DocumentKey::Needs;
+impl Row for Entrant {
+    fn at(page: &Document, row: usize) -> Option<&Self> {
+        let Document::Entrants(page) = page else {
+            return None;
+        };
+        page.entrants.get(row)
+    }
+}
 
+impl Row for Needs {
     fn at(page: &Document, row: usize) -> Option<&Self> {
         let Document::Needs(page) = page else { return None };
         page.candidates.get(row).map(|(_, value)| value)
@@ -190,8 +195,6 @@ impl Row for Needs {
 }
 
 impl Row for Seat {
-    const KEY: fn(u32) -> DocumentKey = DocumentKey::Seats;
-
     fn at(page: &Document, row: usize) -> Option<&Self> {
         let Document::Seats(page) = page else { return None };
         page.candidates.get(row).map(|(_, value)| value)
@@ -199,8 +202,6 @@ impl Row for Seat {
 }
 
 impl Row for Choices {
-    const KEY: fn(u32) -> DocumentKey = DocumentKey::Choices;
-
     fn at(page: &Document, row: usize) -> Option<&Self> {
         let Document::Choices(page) = page else {
             return None;
@@ -213,6 +214,7 @@ impl Row for Choices {
 impl<const N: usize> From<[(CandidateId, Candidate); N]> for Paged<Candidate> {
     fn from(rows: [(CandidateId, Candidate); N]) -> Self {
         let page = Stored::from(super::tests::page(1, rows.map(|(_, one)| one).into()));
-        Arc::into_inner(Arc::new(Self::default()).updated(&[(page.key(), page)].into())).unwrap()
+        Arc::into_inner(Arc::new(Self::default()).updated(&[(page.key(), page)].into(), DocumentKey::Roster))
+            .unwrap()
     }
 }

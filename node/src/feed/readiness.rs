@@ -3,8 +3,8 @@
 
 use protocol::{
     feed::PaperNotice,
-    gate::{SittingGate, accommodations_hash, outline_hash},
-    ids::{DistrictId, Revision},
+    gate::{SittingGate, extra_times_hash, outline_hash},
+    ids::Revision,
     time::Instant,
 };
 
@@ -32,9 +32,9 @@ impl Readiness {
 }
 
 fn wrong(catalogue: &Catalogue, program: &str, now: Instant) -> Vec<String> {
-    let Some(district) = catalogue.district.as_ref().map(|district| district.id) else {
+    if catalogue.district.is_none() {
         return Vec::new();
-    };
+    }
     let mut wrong = Vec::new();
     for gate in catalogue.gates.values() {
         let Some(sitting) = catalogue.sittings.get(&gate.sitting) else {
@@ -44,7 +44,7 @@ fn wrong(catalogue: &Catalogue, program: &str, now: Instant) -> Vec<String> {
             continue;
         }
         let notice = catalogue.papers.get(&sitting.paper);
-        for why in failures(catalogue, district, gate, notice, program) {
+        for why in failures(catalogue, gate, notice, program) {
             wrong.push(format!("sitting {}: {why}", sitting.id));
         }
     }
@@ -53,7 +53,6 @@ fn wrong(catalogue: &Catalogue, program: &str, now: Instant) -> Vec<String> {
 
 fn failures(
     catalogue: &Catalogue,
-    district: DistrictId,
     gate: &SittingGate,
     notice: Option<&PaperNotice>,
     program: &str,
@@ -75,8 +74,13 @@ fn failures(
         "its paper's outline is not the one that the centre planned",
     );
     let theirs = catalogue.sittings.get(&gate.sitting);
-    let accommodations = theirs
-        .map(|sitting| accommodations_hash(sitting, district, catalogue.candidates.of_batch(&sitting.batch)));
+    let accommodations = theirs.map(|sitting| {
+        extra_times_hash(
+            catalogue
+                .admitted(sitting)
+                .map(|one| (one.id, one.extra_permille)),
+        )
+    });
     needs(
         accommodations == Some(gate.accommodations),
         "its candidates or their extra time are not those that the centre planned",

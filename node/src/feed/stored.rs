@@ -38,6 +38,7 @@ impl From<FeedEntry> for Stored {
             Document::Needs(page) => Some(ids_of(&page.candidates)),
             Document::Seats(page) => Some(ids_of(&page.candidates)),
             Document::Choices(page) => Some(ids_of(&page.candidates)),
+            Document::Entrants(page) => Some(page.entrants.iter().map(|one| one.candidate.id).collect()),
             _ => None,
         };
         let encoded =

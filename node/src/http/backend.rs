@@ -244,7 +244,7 @@ pub(super) fn candidate<'a>(
 /// not be heard of there.
 pub(super) fn of_this_district(catalogue: &Catalogue, claims: &Claims) -> Result<(), Problem> {
     let is_ours = district(catalogue)?.id == claims.district;
-    if is_ours || catalogue.candidates.contains_key(&claims.candidate) {
+    if is_ours || catalogue.knows(claims.candidate) {
         Ok(())
     } else {
         Err(Problem::not_registered())

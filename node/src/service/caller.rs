@@ -91,11 +91,14 @@ impl Service {
             return Ok(());
         };
         let catalogue = self.deps.feed.catalogue();
-        if candidates.is_empty()
-            || !candidates
-                .iter()
-                .all(|id| catalogue.is_in_hall(who.session.hall, *id))
-        {
+        let is_here = |id: &CandidateId| match sitting.filter(|id| catalogue.sittings.contains_key(id)) {
+            Some(sitting) => catalogue
+                .members(who.session.hall, sitting)
+                .binary_search(id)
+                .is_ok(),
+            None => catalogue.is_in_hall(who.session.hall, *id),
+        };
+        if candidates.is_empty() || !candidates.iter().all(is_here) {
             return Err(Error::OtherHall);
         }
         let sitting = sitting.and_then(|id| catalogue.sittings.get(&id));

@@ -1,9 +1,12 @@
 //! The list of candidates with special needs, for the invigilator. It is personal data, so it is no part of the status that
 //! monitoring reads.
 
+use std::collections::HashSet;
+
 use protocol::{
+    exam::ExamId,
     ids::{AttemptKey, CandidateId},
-    needs::Needs,
+    needs::{Need, Needs},
     roster::Candidate,
     sitting::Sitting,
     time::Instant,
@@ -55,25 +58,36 @@ impl Service {
     pub fn needs(&self, caller: &Caller) -> Vec<WithNeeds> {
         let (catalogue, attempts) = (self.deps.feed.catalogue(), &self.deps.attempts);
         let now = attempts.when().at;
-        let with_needs = |one: &Candidate| {
-            let needs = catalogue.needs_of(one);
-            (!needs.is_empty()
+        let mut all = Vec::new();
+        let mut add = |exam, one: &Candidate, needs: Option<&Needs>| {
+            let mut needs = needs.cloned().unwrap_or_default();
+            needs.extend((one.extra_permille > 0).then_some(Need::Time));
+            if !needs.is_empty()
                 && caller
                     .hall()
-                    .is_none_or(|hall| catalogue.is_in_hall(hall, one.id)))
-            .then(|| WithNeeds {
-                candidate: one.id,
-                name: one.name.clone(),
-                roll: one.roll.clone(),
-                batch: one.batch.clone(),
-                needs,
-                extra_permille: one.extra_permille,
-                presence: presence(&catalogue, attempts.table(), one, now),
-            })
+                    .is_none_or(|hall| catalogue.is_in_hall(hall, one.id))
+            {
+                all.push(WithNeeds {
+                    candidate: one.id,
+                    name: one.name.clone(),
+                    roll: one.roll.clone(),
+                    batch: one.batch.clone(),
+                    needs,
+                    extra_permille: one.extra_permille,
+                    presence: presence(&catalogue, attempts.table(), exam, one, now),
+                });
+            }
         };
-        let mut all = Vec::new();
-        catalogue.candidates.scan(|_, one| all.extend(with_needs(one)));
+        catalogue
+            .candidates
+            .scan(|id, one| add(None, one, catalogue.needs.get(&id)));
+        for (exam, entrants) in &catalogue.entrants {
+            entrants.scan(|_, one| add(Some(*exam), &one.candidate, Some(&one.needs)));
+        }
         all.sort_by_key(|one| (one.presence.is_none(), one.presence, one.candidate));
+        // Of somebody's exams, the nearest counts.
+        let mut seen = HashSet::new();
+        all.retain(|one| seen.insert(one.candidate));
         all
     }
 }
@@ -81,6 +95,7 @@ impl Service {
 fn presence(
     catalogue: &Catalogue,
     table: &AttemptTable,
+    exam: Option<ExamId>,
     candidate: &Candidate,
     now: Instant,
 ) -> Option<Presence> {
@@ -100,7 +115,9 @@ fn presence(
         })
     };
     let theirs = catalogue.sittings.values().filter(|sitting| {
-        eligibility::is_theirs(catalogue, table, sitting, candidate) && catalogue.stopped(sitting).is_none()
+        sitting.exam() == exam
+            && eligibility::is_theirs(catalogue, table, sitting, candidate)
+            && catalogue.stopped(sitting).is_none()
     });
     theirs.filter_map(at).min()
 }

@@ -208,7 +208,7 @@ impl Service {
                 name: it.name.clone(),
             }),
             candidates: Candidates {
-                known: catalogue.candidates.len(),
+                known: catalogue.people_count(),
                 signed_in: counts.signed_in,
                 open: counts.open,
                 submitted: counts.submitted,

@@ -139,11 +139,12 @@ fn recipients(
 }
 
 fn contents(snapshot: &Snapshot) -> Contents {
-    let mut contents = Contents::default();
+    let (mut contents, mut people) = (Contents::default(), BTreeSet::new());
     let (mut released, mut withdrawn) = (BTreeSet::new(), BTreeSet::new());
     for entry in &snapshot.entries {
         match &entry.document {
-            Document::Roster(page) => contents.candidates += page.candidates.len() as u32,
+            Document::Roster(page) => people.extend(page.candidates.iter().map(|one| one.id)),
+            Document::Entrants(page) => people.extend(page.entrants.iter().map(|one| one.candidate.id)),
             Document::Sitting(_) | Document::Replacement(..) => contents.sittings += 1,
             Document::Release(release) => released.extend([release.paper]),
             Document::Withdrawal(withdrawal) => withdrawn.extend([withdrawal.paper]),
@@ -151,6 +152,7 @@ fn contents(snapshot: &Snapshot) -> Contents {
         }
     }
     Contents {
+        candidates: people.len() as u32,
         papers: snapshot.papers.len() as u32,
         released: released.difference(&withdrawn).count() as u32,
         withdrawn: withdrawn.len() as u32,

@@ -5,6 +5,7 @@ use crate::{
     amendment::{Amendment, BoardTime, LostChange, Message, Notice, Replacement, SittingAmendment},
     choices::{Choices, ChoicesPage, ElectiveItems},
     codec::golden::{check, check_variants},
+    exam::{Entrant, EntrantsPage, ExamId},
     feed::{
         CoordinatorEntry, Directory, District, Document, DocumentKey, FeedEntry, FormerTokenKey,
         FormerTokenKeys, HeldDocument, KeyCheck, NeedsPage, NodeEntry, PaperNotice, Release, Reopening,
@@ -84,7 +85,44 @@ fn of_halls() -> Vec<(&'static str, Document)> {
             "130301 05x32 09 030100 0101730102",
             Document::ElectivePaper(notice, ElectiveItems([(elective(), [ItemNo(2)].into())].into())),
         ),
+        (
+            "14090201 07 01 014e 00 00 00 02x32 0104 0163 0168 0131 027572 00 0101",
+            entrants(),
+        ),
+        ("15090174", Document::ExamTitle(ExamId(9), "t".into())),
     ]
+}
+
+fn entrants() -> Document {
+    let candidate = Candidate {
+        id: CandidateId(7),
+        district: crate::ids::DistrictId(1),
+        name: "N".into(),
+        roll: String::new(),
+        batch: String::new(),
+        extra_permille: 0,
+        ..candidate()
+    };
+    let hall = Hall {
+        centre: "c".into(),
+        name: "h".into(),
+    };
+    let choices = Choices {
+        medium: "ur".into(),
+        ..Choices::default()
+    };
+    let seat = Seat {
+        hall,
+        label: "1".into(),
+    };
+    let entrant = Entrant::new(
+        candidate,
+        Some(SittingId(4)),
+        seat,
+        choices,
+        [Need::Scribe].into(),
+    );
+    Document::Entrants(EntrantsPage::new(ExamId(9), 2, vec![entrant]))
 }
 
 fn reopening() -> Reopening {
@@ -239,6 +277,8 @@ fn keys_of_documents() {
         ("0f", DocumentKey::TelephoneKey),
         ("1002", DocumentKey::Seats(2)),
         ("1102", DocumentKey::Choices(2)),
+        ("120902", DocumentKey::Entrants(ExamId(9), 2)),
+        ("1309", DocumentKey::ExamTitle(ExamId(9))),
     ]);
 }
 

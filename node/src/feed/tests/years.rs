@@ -4,7 +4,7 @@ use protocol::{
     codec,
     feed::{Document, DocumentKey, FeedEntry, HeldDocument, RosterPage},
     hall::{Hall, Seat, SeatsPage},
-    ids::{CandidateId, Revision},
+    ids::{CandidateId, Revision, SittingId},
     limits::ROSTER_PAGE_MAX,
     roster::Candidate,
     wire::centre::Open,
@@ -66,9 +66,15 @@ fn earlier_years_stay_encoded_and_other_documents_rebuild_no_index() {
     feed.store(vec![roster(3, 1, &[5]), seats(4, 1, &[5])]).unwrap();
     let before = feed.catalogue();
     assert_eq!(batch(&feed, "year 1"), [5]);
-    assert_eq!(before.seat_of(CandidateId(5)).unwrap().label, "5");
-    assert_eq!(before.members(hall().id()), [5, 9].map(CandidateId));
-    assert_eq!(before.members(Hall::default().id()), [CandidateId(1)]);
+    assert_eq!(
+        before.listed(None, CandidateId(5)).unwrap().seat.unwrap().label,
+        "5"
+    );
+    assert_eq!(before.members(hall().id(), SittingId(1)), [5, 9].map(CandidateId));
+    assert_eq!(
+        before.members(Hall::default().id(), SittingId(1)),
+        [CandidateId(1)]
+    );
     assert_eq!((feed.held().len(), feed.lost_changes().len()), (4, 0));
 
     let document = Document::Reopenings(Vec::new());
@@ -98,7 +104,10 @@ fn somebody_on_two_pages_counts_once_and_keeps_the_hall_after_leaving() {
         feed.catalogue().former_candidates[&CandidateId(2)].batch,
         "year 1"
     );
-    assert_eq!(feed.catalogue().members(hall().id()), [CandidateId(2)]);
+    assert_eq!(
+        feed.catalogue().members(hall().id(), SittingId(1)),
+        [CandidateId(2)]
+    );
 }
 
 #[test]

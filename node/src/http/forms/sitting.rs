@@ -33,6 +33,9 @@ pub struct SittingForm {
     pub id: SittingId,
     /// The name under which the page lists the sitting.
     pub title: String,
+    /// The title of the exam that it is a sitting of. Left out for a sitting by batch.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub exam_title: Option<String>,
     /// The paper and the version of it that is sat.
     pub paper: PaperRef,
     /// The earliest start, in district time.

@@ -15,7 +15,7 @@ use protocol::{
     token::Claims,
 };
 
-use super::sittings::{Lobby, candidate_form, has_photo};
+use super::sittings::{Lobby, has_photo};
 use crate::{
     attempts::{eligibility, spare_code},
     feed::Catalogue,
@@ -65,12 +65,12 @@ pub async fn sign_in(
         attempt: None,
         stays: Stays::default(),
     };
-    let told = candidate_form(&catalogue, candidate, has_photo(&backend, candidate.id).await);
+    let photo = has_photo(&backend, candidate.id).await;
     let lobby = Lobby::of(&backend, &catalogue, candidate, now);
     Ok(Json(SignInReply {
         token: backend.token(district, &claims)?,
         device,
-        candidate: told,
+        candidate: lobby.candidate_form(photo),
         server_time: now,
         nodes: nodes(&backend, &catalogue),
         sittings: lobby.forms(),
@@ -106,9 +106,14 @@ fn current_attempts(
     now: Instant,
 ) -> Vec<AttemptKey> {
     let is_current = |sitting: &Sitting| {
-        let ends = deadline::at_start(sitting, sitting.closes, candidate.extra_permille);
+        let extra_permille = || {
+            catalogue
+                .listing(sitting.exam(), candidate)
+                .candidate
+                .extra_permille
+        };
         eligibility::is_theirs(catalogue, backend.attempts().table(), sitting, candidate)
-            && now <= ends.max(sitting.closes)
+            && now <= deadline::at_start(sitting, sitting.closes, extra_permille()).max(sitting.closes)
             && now >= sitting.opens.plus_ms(-AHEAD_MS)
     };
     let sittings = catalogue.sittings.values().filter(|sitting| is_current(sitting));

@@ -22,7 +22,7 @@ use protocol::{
 use crate::{
     attempts::{eligibility::is_theirs, state::AttemptState},
     disk_work::disk_work,
-    feed::Catalogue,
+    feed::{Catalogue, Listing},
     http::{
         backend::{Backend, candidate},
         extract::SignedIn,
@@ -41,6 +41,8 @@ const SERVER_TIME_MS: HeaderName = HeaderName::from_static("server-time-ms");
 /// A candidate's sittings at one moment, the earliest first.
 pub(super) struct Lobby<'a> {
     sittings: Vec<LobbyEntry<'a>>,
+    /// As the list of the sitting that they sit, or will sit next, has them. Medium and electives may differ between exams.
+    listing: Listing<'a>,
     now: Instant,
     is_time_known: bool,
 }
@@ -48,6 +50,7 @@ pub(super) struct Lobby<'a> {
 /// One sitting as this candidate sees it.
 struct LobbyEntry<'a> {
     sitting: &'a Sitting,
+    exam_title: Option<&'a str>,
     amendment: &'a Amendment,
     original: SittingId,
     state: SittingState,
@@ -84,28 +87,13 @@ pub async fn sittings(
             server_time: when.at,
             clock_error_ms: when.error_ms,
             look_again_ms: lobby.look_again_ms(),
-            candidate: candidate_form(&catalogue, candidate, photo),
+            candidate: lobby.candidate_form(photo),
             sittings: lobby.forms(),
         })
         .into_response()
     };
     response.headers_mut().insert(header::ETAG, tag);
     Ok(response)
-}
-
-/// What the page shows of a candidate.
-pub(super) fn candidate_form(catalogue: &Catalogue, candidate: &Candidate, photo: bool) -> CandidateForm {
-    let choices = catalogue.choices_of(candidate.id).clone();
-    CandidateForm {
-        id: candidate.id,
-        name: candidate.name.clone(),
-        roll: candidate.roll.clone(),
-        district: candidate.district,
-        photo,
-        needs: catalogue.needs_of(candidate),
-        medium: choices.medium,
-        electives: choices.electives,
-    }
 }
 
 /// Asks the disk, on a thread that may wait.
@@ -123,7 +111,7 @@ impl<'a> Lobby<'a> {
     pub(super) fn of(
         backend: &Backend,
         catalogue: &'a Catalogue,
-        candidate: &Candidate,
+        candidate: &'a Candidate,
         now: Instant,
     ) -> Self {
         let sittings = catalogue.sittings.values();
@@ -133,10 +121,39 @@ impl<'a> Lobby<'a> {
             .map(|sitting| LobbyEntry::of(backend, catalogue, sitting, candidate, now))
             .collect();
         sittings.sort_by_key(|entry| (entry.sitting.opens, entry.sitting.id));
+        let first = |state| sittings.iter().find(|entry| entry.state == state);
+        let current = [SittingState::Started, SittingState::Open, SittingState::Waiting]
+            .into_iter()
+            .find_map(first);
+        let exam = match current.or(sittings.last()) {
+            Some(entry) => entry.sitting.exam(),
+            None => catalogue
+                .lists()
+                .find(|exam| catalogue.is_listed(*exam, candidate.id))
+                .flatten(),
+        };
         Self {
+            listing: catalogue.listing(exam, candidate),
             sittings,
             now,
             is_time_known: !backend.attempts().is_time_in_question(),
+        }
+    }
+
+    /// What the page shows of the candidate.
+    pub(super) fn candidate_form(&self, photo: bool) -> CandidateForm {
+        let Listing {
+            candidate, choices, ..
+        } = self.listing;
+        CandidateForm {
+            id: candidate.id,
+            name: candidate.name.clone(),
+            roll: candidate.roll.clone(),
+            district: candidate.district,
+            photo,
+            needs: self.listing.needs(),
+            medium: choices.medium.clone(),
+            electives: choices.electives.clone(),
         }
     }
 
@@ -192,8 +209,13 @@ impl<'a> LobbyEntry<'a> {
             catalogue.stopped(sitting).is_some(),
             catalogue.amendment(sitting.id),
         );
+        let extra_permille = catalogue
+            .listing(sitting.exam(), candidate)
+            .candidate
+            .extra_permille;
         Self {
             sitting,
+            exam_title: catalogue.exam_title(sitting),
             amendment,
             original: catalogue.original_of(sitting.id),
             state: match state {
@@ -203,8 +225,7 @@ impl<'a> LobbyEntry<'a> {
             },
             deadline,
             // What a start at the last moment would still give.
-            extra_ms: deadline::at_start(sitting, sitting.closes, candidate.extra_permille).0
-                - sitting.closes.0
+            extra_ms: deadline::at_start(sitting, sitting.closes, extra_permille).0 - sitting.closes.0
                 + i64::from(amendment.time.more_ms),
             is_released: catalogue.releases.contains_key(&sitting.paper),
             sealed: notice.filter(|notice| backend.feed().has_blob(notice.blob)),
@@ -216,6 +237,7 @@ impl<'a> LobbyEntry<'a> {
         SittingForm {
             id: sitting.id,
             title: sitting.title.clone(),
+            exam_title: self.exam_title.map(str::to_owned),
             paper: sitting.paper,
             opens: sitting.opens,
             closes: sitting.closes,

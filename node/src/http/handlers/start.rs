@@ -64,12 +64,13 @@ pub async fn start(
         }
     }
     let offered = catalogue.electives.get(&sitting.paper);
-    let electives = offered.map(|offered| electives(&catalogue, offered, key, stay));
+    let listing = catalogue.listing(sitting.exam(), candidate);
+    let electives = offered.map(|offered| electives(offered, &listing.choices.electives, stay));
     let release = catalogue.releases.get(&sitting.paper);
     let request = StartRequest {
         sitting,
         board: catalogue.amendment(sitting.id).time,
-        extra_permille: candidate.extra_permille,
+        extra_permille: listing.candidate.extra_permille,
         electives: electives.as_ref(),
         device: claims.device,
         node: backend.attempts().table().own(),
@@ -79,8 +80,7 @@ pub async fn start(
     };
     let started = backend.attempts().start(key, request).await;
     let slot = started.map_err(|failure| refused(&backend, key, failure, claims.device))?;
-    let needs = catalogue.needs_of(candidate);
-    backend.attempts().note_needs(key, &needs).await;
+    backend.attempts().note_needs(key, &listing.needs()).await;
     let state = slot.read(Clone::clone);
     let started = state.merged.started.ok_or_else(Problem::not_started)?;
     let epoch = state.merged.epoch().unwrap_or(Epoch::first(claims.device));
@@ -116,13 +116,8 @@ pub async fn start(
 }
 
 /// The token comes before the roster, which may have changed since the attempt began at a node that this one has not heard from.
-fn electives(
-    catalogue: &Catalogue,
-    offered: &ElectiveItems,
-    key: AttemptKey,
-    stay: Option<AttemptClaim>,
-) -> Electives {
-    let rostered = offered.mask(&catalogue.choices_of(key.candidate).electives);
+fn electives(offered: &ElectiveItems, chosen: &Electives, stay: Option<AttemptClaim>) -> Electives {
+    let rostered = offered.mask(chosen);
     offered.unmask(stay.and_then(|stay| stay.electives).unwrap_or(rostered))
 }
 

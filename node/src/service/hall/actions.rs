@@ -82,7 +82,7 @@ impl Service {
     /// Tells the board that the exam can begin in this hall.
     pub async fn report_ready(&self, who: &Invigilator, sitting: SittingId) -> Result<(), Error> {
         let (catalogue, hall) = (self.deps.feed.catalogue(), who.session.hall);
-        self.authorize(&who.caller(), Some(sitting), catalogue.members(hall))?;
+        self.authorize(&who.caller(), Some(sitting), catalogue.members(hall, sitting))?;
         self.admit(&who.caller(), Operation::SignIn)?;
         self.deps
             .attempts

@@ -2,7 +2,7 @@
 
 use std::{collections::BTreeMap, sync::PoisonError};
 
-use protocol::hall::{Day, Hall, HallId};
+use protocol::hall::{Day, HallId};
 use serde::Serialize;
 
 use super::{
@@ -96,13 +96,10 @@ impl Service {
         for sitting in originals(catalogue).filter(|one| who.has_day_of(one)) {
             let exam = Exam::new(self, catalogue, sitting);
             for seat in exam.all_seats() {
-                let hall = catalogue
-                    .seat_of(seat.candidate)
-                    .map_or(&Hall::default(), |seat| &seat.hall)
-                    .id();
+                let hall = exam.hall_of(seat.candidate);
                 match seat.state {
                     // Somebody who was removed may be in no hall that could check their computer.
-                    SeatState::Unreceived if catalogue.candidates.contains_key(&seat.candidate) => {
+                    SeatState::Unreceived if catalogue.is_listed(sitting.exam(), seat.candidate) => {
                         halls.entry(hall).or_default().unreceived.push(seat);
                     }
                     _ if !exam.is_unfinished(&seat) => {}

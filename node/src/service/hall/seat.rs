@@ -1,7 +1,7 @@
 //! How one candidate stands in one exam, from the log's records and from what the nodes have heard of their page.
 
 use protocol::{
-    hall::{Act, is_present, silent_ms},
+    hall::{Act, Hall, HallId, is_present, silent_ms},
     ids::{AttemptKey, CandidateId, SittingId},
     needs::Needs,
     record::SubmittedBy,
@@ -141,6 +141,20 @@ impl<'a> Exam<'a> {
         ids.into_iter().filter_map(|id| self.seat(id))
     }
 
+    /// The seats of one hall, by candidate.
+    pub(super) fn seats_in(&self, hall: HallId) -> impl Iterator<Item = SeatView> {
+        self.catalogue
+            .members(hall, self.original.id)
+            .iter()
+            .filter_map(|id| self.seat(*id))
+    }
+
+    pub(super) fn hall_of(&self, candidate: CandidateId) -> HallId {
+        let person = eligibility::candidate(self.catalogue, self.service.deps.attempts.table(), candidate);
+        let seat = person.and_then(|person| self.catalogue.listing(self.original.exam(), person).seat);
+        seat.map_or(&Hall::default(), |seat| &seat.hall).id()
+    }
+
     /// `None` if the exam is not theirs.
     pub(super) fn seat(&self, candidate: CandidateId) -> Option<SeatView> {
         let (catalogue, table) = (self.catalogue, self.service.deps.attempts.table());
@@ -157,15 +171,13 @@ impl<'a> Exam<'a> {
             .iter()
             .rfind(|one| eligibility::is_theirs(catalogue, table, one, person))?
             .id;
+        let listing = catalogue.listing(self.original.exam(), person);
         let mut view = SeatView {
             candidate,
-            name: person.name.clone(),
-            roll: person.roll.clone(),
-            seat: catalogue
-                .seat_of(candidate)
-                .map(|seat| seat.label.clone())
-                .unwrap_or_default(),
-            needs: catalogue.needs_of(person),
+            name: listing.candidate.name.clone(),
+            roll: listing.candidate.roll.clone(),
+            seat: listing.seat.map(|seat| seat.label.clone()).unwrap_or_default(),
+            needs: listing.needs(),
             sitting,
             ..SeatView::default()
         };

@@ -62,7 +62,7 @@ impl Service {
         bytes: Vec<u8>,
     ) -> Result<(), Error> {
         let (catalogue, photos) = (self.deps.feed.catalogue(), self.deps.photos.clone());
-        if !catalogue.candidates.contains_key(&candidate) {
+        if !catalogue.knows(candidate) {
             return Err(PhotoError::NotOfDistrict(candidate).into());
         }
         self.admit(&who.caller(), Operation::ImportPhoto)?;

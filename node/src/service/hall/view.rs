@@ -118,12 +118,7 @@ impl Service {
             .find(|one| Some(one.id) == wanted.map(|id| catalogue.original_of(id)))
             .or(exams.current);
         let seats: Vec<_> = exam.map_or_else(Vec::new, |exam| {
-            let exam = Exam::new(self, catalogue, exam);
-            catalogue
-                .members(hall)
-                .iter()
-                .filter_map(|id| exam.seat(*id))
-                .collect()
+            Exam::new(self, catalogue, exam).seats_in(hall).collect()
         });
         let tag = format!(
             "{:x}",
@@ -181,7 +176,7 @@ impl Service {
     /// All that was written about the hall's candidates in an exam, for the sheets.
     pub fn hall_entries(&self, who: &Invigilator, sitting: SittingId) -> Result<Vec<EntryView>, Error> {
         let catalogue = self.deps.feed.catalogue();
-        let members = catalogue.members(who.session.hall);
+        let members = catalogue.members(who.session.hall, sitting);
         self.authorize(&who.caller(), Some(sitting), members)?;
         let exam = Exam::new(
             self,
@@ -219,11 +214,7 @@ impl Service {
     pub(super) fn exams_of_hall<'a>(&'a self, catalogue: &'a Catalogue, hall: HallId, day: Day) -> Exams<'a> {
         let any = |sitting, is_so: fn(&Exam<'a>, &SeatView) -> bool| {
             let exam = Exam::new(self, catalogue, sitting);
-            catalogue
-                .members(hall)
-                .iter()
-                .filter_map(|id| exam.seat(*id))
-                .any(|seat| is_so(&exam, &seat))
+            exam.seats_in(hall).any(|seat| is_so(&exam, &seat))
         };
         let now = self.deps.time.now();
         let (mut all, mut others): (Vec<_>, Vec<_>) =
@@ -260,7 +251,10 @@ impl Service {
         );
         ExamView {
             id: original.id,
-            title: original.title.clone(),
+            title: match catalogue.exam_title(original) {
+                Some(exam) => format!("{exam}: {}", original.title),
+                None => original.title.clone(),
+            },
             opens: original.opens,
             closes: original.closes,
             today: who.has_day_of(original),

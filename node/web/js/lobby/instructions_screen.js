@@ -1,6 +1,7 @@
 // What a candidate should know before the time begins to run; read as often as they like, also while the opening is awaited.
 import { button, h, refill, show } from "../dom.js";
 import { howItWorks } from "./how_it_works.js";
+import { titleOf } from "./rules.js";
 import { ServersNote } from "./servers_note.js";
 import { StandingLine } from "./standing_line.js";
 import { startExam } from "./start_exam.js";
@@ -57,7 +58,7 @@ class InstructionsScreen {
   open() {
     const { visit: { say, storage: { trouble } }, sitting } = this;
     show(
-      h("h1", {}, say("instructions")), h("p", { class: "exam-title" }, sitting.title),
+      h("h1", {}, say("instructions")), h("p", { class: "exam-title" }, titleOf(sitting)),
       h("div", { class: "instructions" }, howItWorks({ say })),
       trouble ? h("p", { class: "notice" }, say(trouble)) : "",
       this.servers.element, this.agreement, this.line.element, this.notice,

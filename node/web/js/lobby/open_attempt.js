@@ -1,5 +1,6 @@
 // From a sitting to an exam that can be shown: its attempt, and the paper as soon as it is here.
 import { Attempt, attemptKey } from "../attempt/attempt.js";
+import { titleOf } from "./rules.js";
 import { waitForPaper } from "./wait_for_paper.js";
 
 /**
@@ -16,7 +17,7 @@ const SOON_MS = 1_000;
  * Starts or goes on with a sitting. One that was handed in comes without a paper: its receipt needs none. `coming` gives the paper
  * where it is not here yet.
  * @param {Visit} visit
- * @param {Pick<Sitting, "id" | "title" | "sealed">} sitting
+ * @param {Pick<Sitting, "id" | "title" | "exam_title" | "sealed">} sitting
  * @param {{isMove?: boolean}} how
  * @returns {Promise<Started>}
  */
@@ -25,7 +26,7 @@ export async function openAttempt(visit, sitting, how) {
   const { candidate } = session;
   await unsent.handOver(attemptKey(candidate.id, sitting.id));
   const attempt = await Attempt.begin({ storage, client, clock, session }, sitting.id, how);
-  const { title } = sitting;
+  const title = titleOf(sitting);
   const sealed = sitting.sealed ?? attempt.record.sealed;
   Object.assign(attempt.record, { title, sealed, name: candidate.name, roll: candidate.roll });
   await attempt.keep();

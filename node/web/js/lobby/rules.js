@@ -12,6 +12,7 @@ const ZONE_MINUTES = 330;
  * @typedef {object} Sitting
  * @property {number} id
  * @property {string} title
+ * @property {string} [exam_title] Of the exam that it is a sitting of.
  * @property {"waiting" | "open" | "started" | "submitted" | "closed" | "withdrawn"} state
  * @property {number} opens District time, as are all instants.
  * @property {number} closes
@@ -49,6 +50,12 @@ const ZONE_MINUTES = 330;
  * @property {Sitting[]} sittings
  * @property {boolean} confirmed Whether the candidate said that it is them.
  */
+
+/**
+ * What a sitting is called. Two exams may each have a sitting "Morning".
+ * @param {Pick<Sitting, "title" | "exam_title">} sitting
+ */
+export const titleOf = (sitting) => (sitting.exam_title ? `${sitting.exam_title}: ${sitting.title}` : sitting.title);
 
 /**
  * Whether the sealed paper of a sitting is still needed at this device.

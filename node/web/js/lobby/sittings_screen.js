@@ -6,7 +6,7 @@ import { fileOffer } from "../exam/file_offer.js";
 import { withBidiMarks } from "../question/bidi.js";
 import { showChoices } from "./choices_note.js";
 import { showNeeds } from "./needs_note.js";
-import { needsPaper } from "./rules.js";
+import { needsPaper, titleOf } from "./rules.js";
 import { ServersNote } from "./servers_note.js";
 import { unreportedAttempts } from "./sign_out.js";
 import { StandingLine } from "./standing_line.js";
@@ -172,7 +172,7 @@ class SittingsScreen {
       const sitting = freshest();
       const offer = OFFERS[line.show(sitting).mood];
       element.dataset.sittingState = sitting.state;
-      setText(title, sitting.title);
+      setText(title, titleOf(sitting));
       setText(here, offer && needsPaper(sitting) ? this.hereWords(sitting) : "");
       if (offer) setText(go, visit.say(offer));
       else if (go === document.activeElement) focusHeading(document);

@@ -1,6 +1,6 @@
 // The line that says where a sitting stands, in the lobby and above the button that begins it. It follows the clock.
 import { announce, h, setText } from "../dom.js";
-import { dayAndHour, hourOf, isSameDay } from "./rules.js";
+import { dayAndHour, hourOf, isSameDay, titleOf } from "./rules.js";
 import { standingOf } from "./standing.js";
 
 /** @import {Sitting} from "./rules.js" */
@@ -49,7 +49,7 @@ export class StandingLine {
     ].filter(Boolean).join(" "));
     // A screen reader is told of news, not of each minute.
     const { dataset } = this.#line;
-    if (dataset.line && dataset.line !== line) announce(`${sitting.title}: ${words}`);
+    if (dataset.line && dataset.line !== line) announce(`${titleOf(sitting)}: ${words}`);
     Object.assign(dataset, { mood, line });
     return standing;
   }

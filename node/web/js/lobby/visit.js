@@ -251,7 +251,7 @@ export class Visit {
 
   /**
    * Starts or goes on with a sitting, and opens its room.
-   * @param {Pick<Sitting, "id" | "title" | "sealed">} sitting
+   * @param {Pick<Sitting, "id" | "title" | "exam_title" | "sealed">} sitting
    * @param {{isMove?: boolean}} how
    */
   async startAttempt(sitting, how) {

@@ -1,0 +1,109 @@
+//! Who sits in which hall. Each list seats its people by itself, so one person may be in one hall for each of their exams.
+
+use std::{
+    collections::{BTreeMap, HashMap},
+    sync::Arc,
+};
+
+use protocol::{
+    exam::ExamId,
+    hall::{Hall, HallId},
+    ids::{CandidateId, SittingId},
+    sitting::Sitting,
+};
+
+use super::Catalogue;
+
+/// Each hall with the candidates of each list, in ascending order.
+pub(super) type Halls = BTreeMap<HallId, (Hall, HashMap<Option<ExamId>, Vec<CandidateId>>)>;
+
+impl Catalogue {
+    /// Takes over what no document says from the catalogue that this one replaces. May take a second.
+    pub(super) fn inherit(&mut self, before: &Self) {
+        if self.shares_lists(before)
+            && Arc::ptr_eq(&self.former_candidates, &before.former_candidates)
+            && Arc::ptr_eq(&self.seats, &before.seats)
+        {
+            self.former_seats = Arc::clone(&before.former_seats);
+            self.hall_index = Arc::clone(&before.hall_index);
+            return;
+        }
+        let left = before.missing_from(self).into_iter().map(|(exam, id)| {
+            (
+                (exam, id),
+                before
+                    .listed(exam, id)
+                    .and_then(|one| one.seat)
+                    .cloned()
+                    .unwrap_or_default(),
+            )
+        });
+        let earlier = before.former_seats.iter().map(|(key, seat)| (*key, seat.clone()));
+        let is_gone = |&(exam, id): &(Option<ExamId>, CandidateId)| {
+            !self.is_listed(exam, id) && (self.knows(id) || self.former_candidates.contains_key(&id))
+        };
+        self.former_seats = Arc::new(earlier.chain(left).filter(|(key, _)| is_gone(key)).collect());
+        if before.hall_index.get().is_some() {
+            // Halls are in use: their next request must not build the index on a thread that serves candidates.
+            self.halls();
+        }
+    }
+
+    /// Whoever has no seat is in the default hall.
+    pub fn halls(&self) -> &Halls {
+        self.hall_index.get_or_init(|| {
+            let mut halls = HashMap::<Hall, HashMap<Option<ExamId>, Vec<CandidateId>>>::new();
+            let mut add = |exam, id, hall: &Hall| match halls.get_mut(hall) {
+                Some(lists) => lists.entry(exam).or_default().push(id),
+                None => drop(halls.insert(hall.clone(), [(exam, vec![id])].into())),
+            };
+            self.seats.scan(|id, seat| {
+                if self.candidates.contains_key(&id) {
+                    add(None, id, &seat.hall);
+                }
+            });
+            for id in self.candidates.ids().filter(|id| !self.seats.contains_key(id)) {
+                add(None, id, &Hall::default());
+            }
+            for (exam, entrants) in &self.entrants {
+                entrants.scan(|id, one| add(Some(*exam), id, &one.seat.hall));
+            }
+            for ((exam, id), seat) in self.former_seats.iter() {
+                add(*exam, *id, &seat.hall);
+            }
+            // After a restart, nobody knows which list they left.
+            for id in self.former_candidates.keys().filter(|id| !self.knows(**id)) {
+                if self
+                    .lists()
+                    .all(|exam| !self.former_seats.contains_key(&(exam, *id)))
+                {
+                    self.lists().for_each(|exam| add(exam, *id, &Hall::default()));
+                }
+            }
+            let sorted = halls.into_iter().map(|(hall, mut lists)| {
+                for members in lists.values_mut() {
+                    members.sort_unstable();
+                }
+                (hall.id(), (hall, lists))
+            });
+            sorted.collect()
+        })
+    }
+
+    /// The candidates that a sitting's list puts into a hall, for whichever of its sittings.
+    pub fn members(&self, hall: HallId, sitting: SittingId) -> &[CandidateId] {
+        let exam = self.sittings.get(&sitting).and_then(Sitting::exam);
+        let members = self.halls().get(&hall).and_then(|(_, lists)| lists.get(&exam));
+        members.map_or(&[], Vec::as_slice)
+    }
+
+    /// Whether any list puts the candidate into this hall, so that its invigilators may see them.
+    pub fn is_in_hall(&self, hall: HallId, candidate: CandidateId) -> bool {
+        let mut lists = self
+            .halls()
+            .get(&hall)
+            .into_iter()
+            .flat_map(|(_, lists)| lists.values());
+        lists.any(|members| members.binary_search(&candidate).is_ok())
+    }
+}

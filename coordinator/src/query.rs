@@ -16,11 +16,11 @@ use protocol::{
     merge::{LatePolicy, MergedAttempt, Register},
     time::Instant,
 };
-use state::State;
+use state::{Group, State};
 
 pub(crate) use self::{
     roster_index::RosterIndex,
-    sittings::{count, district_terms, lost_sittings, sittings},
+    sittings::{count, district_terms, full_title, label, lost_sittings, sitting, sittings},
 };
 
 /// Candidates that are looked at under one lock of the state, so that applying never waits long.
@@ -31,9 +31,9 @@ const WALKED_WHOLE_MAX: usize = 1_000_000;
 
 const RECENT_MS: i64 = 180 * 86_400_000;
 
-/// Whom searches and hall sheets look at: everybody, except that a large roster leaves out the batches whose exams are long over.
+/// Whom searches and hall sheets look at: everybody, except that a large roster leaves out the batches and exams that are long over.
 pub(crate) fn working_roster(state: &State, now: Instant) -> Vec<CandidateId> {
-    if state.candidate_count() <= WALKED_WHOLE_MAX {
+    if state.candidate_count() + state.exam_people_count() <= WALKED_WHOLE_MAX {
         state.candidate_ids()
     } else {
         state.candidate_ids_since(now.plus_ms(-RECENT_MS))
@@ -51,7 +51,9 @@ pub(crate) fn district_name(state: &State, id: DistrictId) -> String {
 pub(crate) fn batches(state: &State) -> BTreeMap<String, usize> {
     let mut sizes = BTreeMap::new();
     for cohort in state.cohorts() {
-        *sizes.entry(cohort.batch.to_owned()).or_default() += cohort.size();
+        if let Group::Batch(batch) = cohort.group {
+            *sizes.entry(batch.to_owned()).or_default() += cohort.size();
+        }
     }
     sizes
 }

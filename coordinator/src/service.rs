@@ -11,11 +11,13 @@ pub(crate) mod blocking;
 mod cache;
 mod caller;
 mod candidates;
+mod cards;
 mod certificates;
 mod changes;
 mod cluster;
 mod districts;
 mod error;
+mod exams;
 mod logs;
 mod lookup;
 mod marks;
@@ -24,6 +26,7 @@ mod requests;
 mod results;
 mod sittings;
 mod status;
+mod venues;
 
 use std::{sync::Arc, time::Duration};
 

@@ -6,6 +6,8 @@ use crate::{ScoreWarning, WarningKind};
 
 /// Tables, which begin with a header line.
 pub const CSV: &str = "text/csv; charset=utf-8";
+/// An Excel workbook.
+pub const XLSX: &str = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet";
 /// One JSON document.
 pub const JSON: &str = "application/json";
 /// One JSON object a line.

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 const NAMED_MAX: usize = 20;
 
 /// A group of candidates that may be too large to list.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct NamedCandidates {
     /// How many there are.
     pub count: usize,

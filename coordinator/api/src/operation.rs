@@ -63,6 +63,13 @@ pub trait Operation: Sized + Send + 'static {
     fn decode(parameters: &Parameters, body: Bytes) -> Result<Self, BadRequest>;
 }
 
+/// Carries out one operation: over HTTPS for `parikshactl`, and within the process for the console. Work that takes several operations is
+/// written once against this, and both adapters share it.
+pub trait Call<O: Operation, E> {
+    /// Gives the operation's result, or the adapter's own error.
+    fn run(&self, request: O) -> impl Future<Output = Result<O::Output, E>> + Send;
+}
+
 /// Does something for one operation. See [`crate::operations::visit`].
 pub trait Visit<O: Operation> {
     /// Called once for `O`.

@@ -7,8 +7,10 @@ pub mod accounts;
 pub mod approvals;
 pub mod audit;
 pub mod candidates;
+pub mod cards;
 pub mod changes;
 pub mod districts;
+pub mod exams;
 pub mod halls;
 pub mod logs;
 pub mod machines;
@@ -16,8 +18,10 @@ pub mod marks;
 pub mod monitoring;
 pub mod overview;
 pub mod papers;
+pub mod registrations;
 pub mod results;
 pub mod sittings;
+pub mod venues;
 
 use crate::{Operation, Spec, Visit};
 
@@ -28,12 +32,17 @@ where
     V: sittings::Visitor + results::Visitor + marks::Visitor + logs::Visitor,
     V: approvals::Visitor + candidates::Visitor + changes::Visitor,
     V: accounts::Visitor + audit::Visitor + overview::Visitor + halls::Visitor,
+    V: exams::Visitor + registrations::Visitor + venues::Visitor + cards::Visitor,
 {
     monitoring::Visitor::visit_all(visitor);
     overview::Visitor::visit_all(visitor);
     machines::Visitor::visit_all(visitor);
     districts::Visitor::visit_all(visitor);
     candidates::Visitor::visit_all(visitor);
+    exams::Visitor::visit_all(visitor);
+    registrations::Visitor::visit_all(visitor);
+    venues::Visitor::visit_all(visitor);
+    cards::Visitor::visit_all(visitor);
     papers::Visitor::visit_all(visitor);
     approvals::Visitor::visit_all(visitor);
     sittings::Visitor::visit_all(visitor);

@@ -47,6 +47,8 @@ pub struct Registrations {
     pub keeps_seats: bool,
     /// How many more the centre has, whom the file does not name.
     others: u64,
+    /// Those whom only exams know, as the check has found.
+    have_codes: BTreeSet<u32>,
 }
 
 impl RosterFile {
@@ -201,9 +203,9 @@ impl Registrations {
         page.next_after
     }
 
-    /// Whether a candidate of the file is registered. Who is not sits no exam, and has no access code yet.
+    /// Whether a candidate of the file has an access code: they are registered, or the check has found them in an exam.
     pub fn has(&self, number: CandidateId) -> bool {
-        self.candidates.contains_key(&number.0)
+        self.candidates.contains_key(&number.0) || self.have_codes.contains(&number.0)
     }
 
     /// Rows as they are sent to this centre.

@@ -36,6 +36,7 @@ pub struct VenueFile {
     /// Venues by district and folded name.
     places: BTreeMap<(DistrictId, String), usize>,
     learnt: Vec<Meaning>,
+    keep_accessible: bool,
 }
 
 impl VenueFile {
@@ -49,6 +50,7 @@ impl VenueFile {
         let table = venues::read(bytes, columns);
         let mut file = Self {
             errors: table.errors.into_iter().map(InputError::from).collect(),
+            keep_accessible: !table.says_accessible,
             ..Self::default()
         };
         if !table.passed_over.is_empty() {
@@ -87,6 +89,7 @@ impl VenueFile {
             centre,
             ImportVenues {
                 dry_run: true,
+                keep_accessible: self.keep_accessible,
                 body: self.venues.clone(),
             },
         )
@@ -103,6 +106,7 @@ impl VenueFile {
                 centre,
                 ImportVenues {
                     dry_run: false,
+                    keep_accessible: self.keep_accessible,
                     body: self.venues.clone(),
                 },
             )

@@ -128,9 +128,9 @@ impl Press {
         if document.pages.len() != cards.len() {
             return Err(self.overflow(heading, cards)?);
         }
-        // A tree of tags would be most of a file's bytes. Its text can be read and searched without one.
+        // Somebody's own card may be read by a screen reader. In a file for the printer, tags would be most of the bytes.
         let options = PdfOptions {
-            tagged: false,
+            tagged: cards.len() == 1,
             ..PdfOptions::default()
         };
         let pdf = typst_pdf::pdf(&document, &options).map_err(|errors| refused(&errors));

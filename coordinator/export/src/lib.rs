@@ -10,7 +10,7 @@ pub mod hall_sheets;
 pub mod manifest;
 pub mod preview;
 pub mod proof;
-mod sheet;
+pub mod sheet;
 pub mod table;
 pub mod workbook;
 

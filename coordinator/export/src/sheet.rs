@@ -5,6 +5,35 @@ use rust_xlsxwriter::{Format, Workbook};
 
 use crate::Error;
 
+/// A longer text is cut on the screen, so that the next columns stay in sight.
+const COLUMN_CHARS_MAX: usize = 50;
+
+/// A table under its header line. The columns called `numbers` hold numbers, and all others text.
+pub fn table(
+    header: &[&str],
+    numbers: &[&str],
+    rows: impl Iterator<Item = Vec<String>>,
+) -> Result<Vec<u8>, Error> {
+    let mut sheet = Sheet::new(header.iter().map(|name| (*name, numbers.contains(name))))?;
+    let mut widths: Vec<usize> = header.iter().map(|name| name.len()).collect();
+    for row in rows {
+        for (width, cell) in widths.iter_mut().zip(&row) {
+            *width = cell.chars().count().max(*width);
+        }
+        let cells: Vec<_> = row.iter().map(|cell| spreadsheet::written(cell)).collect();
+        sheet.add(cells.iter().map(AsRef::as_ref))?;
+    }
+    let page = sheet.workbook.worksheet_from_index(0)?;
+    page.set_freeze_panes(1, 0)?
+        .set_repeat_rows(0, 0)?
+        .set_landscape()
+        .set_print_fit_to_pages(1, 0);
+    for (column, width) in (0..).zip(widths) {
+        page.set_column_width(column, width.min(COLUMN_CHARS_MAX) as f64 + 2.0)?;
+    }
+    sheet.finish()
+}
+
 /// A workbook that is being filled, row by row; what waits lies on the disk.
 pub(crate) struct Sheet {
     workbook: Workbook,

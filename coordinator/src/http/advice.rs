@@ -52,6 +52,8 @@ Remedy::ResetAccount => "the command is parikshactl account reset".into(),
             "{name} runs `parikshactl officer secret FILE` and tells two officers the hash that it prints; each of them runs \
              `parikshactl officer add {name} --secret-hash HASH`"
         ),
+        Remedy::ListExams => list("exam"),
+        Remedy::ListVenues => list("venue"),
         Remedy::ListSittings => list("sitting"),
         Remedy::ListLostSittings => "`parikshactl sitting lost` lists them".into(),
         Remedy::CloseLater => "give a later --closes".into(),

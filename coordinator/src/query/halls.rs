@@ -1,6 +1,7 @@
 //! Who sits in which hall, and the halls' entries as the board reads them.
 
 use protocol::{
+    exam::ExamId,
     hall::{Act, Entry, EntryId, Hall},
     ids::{AttemptKey, CandidateId, DistrictId, SittingId},
     merge::MergedAttempt,
@@ -15,11 +16,13 @@ pub(crate) struct Seating {
     pub(crate) people: Vec<(CandidateId, u32, bool)>,
 }
 
-pub(crate) fn hall_of(state: &State, id: CandidateId, district: DistrictId) -> Hall {
-    state
-        .seat(id, district)
-        .map(|seat| seat.hall.clone())
-        .unwrap_or_default()
+/// Their hall in this district, by an exam's list or the roster.
+pub(crate) fn hall_of(state: &State, exam: Option<ExamId>, id: CandidateId, district: DistrictId) -> Hall {
+    let seat = match exam {
+        Some(exam) => state.registered(exam, id).map(|row| &row.registration.seat),
+        None => state.seat(id, district),
+    };
+    seat.map(|seat| seat.hall.clone()).unwrap_or_default()
 }
 
 /// A candidate's entries in a sitting and, if that is a reserve, in its original. The oldest comes first.

@@ -1,5 +1,7 @@
 //! Sittings in the shapes of the ops API.
 
+use std::collections::BTreeMap;
+
 use ops_api::{SittingCounts, SittingRow, operations::sittings::DistrictTerms};
 use protocol::{
     amendment::{Amendment, Replacement},
@@ -20,6 +22,11 @@ pub(crate) fn sittings(state: &State, sees: impl Fn(DistrictId) -> bool) -> Vec<
         row(state, sitting, &terms)
     });
     rows.collect()
+}
+
+/// One sitting, or a plan for one, in all its districts.
+pub(crate) fn sitting(state: &State, sitting: &Sitting) -> Option<SittingRow> {
+    row(state, sitting, &state.all_terms(sitting).collect::<Vec<_>>())
 }
 
 /// Those that the centre has lost, or lost a change of, as their nodes hold them.
@@ -60,6 +67,30 @@ pub(crate) fn district_terms(state: &State, terms: &Terms<'_>) -> DistrictTerms 
     }
 }
 
+/// A sitting's title after that of its exam.
+pub(crate) fn full_title(state: &State, sitting: &Sitting) -> String {
+    match sitting.exam().and_then(|exam| state.exam(exam)) {
+        Some(exam) => format!("{}: {}", exam.settings.title, sitting.title),
+        None => sitting.title.clone(),
+    }
+}
+
+/// The same, with its number if another sitting would read alike. A reserve reads like its original.
+pub(crate) fn label(state: &State, sitting: &Sitting) -> String {
+    let original = |one: &Sitting| state.original_of(one.id).map_or(one.id, |original| original.id);
+    let title = full_title(state, sitting);
+    let is_alike = |other: &Sitting| {
+        other.title == sitting.title
+            && original(other) != original(sitting)
+            && full_title(state, other) == title
+    };
+    if state.sittings().any(is_alike) {
+        format!("{title} (sitting {})", original(sitting))
+    } else {
+        title
+    }
+}
+
 /// Counts one more candidate, by the attempt that they have begun.
 pub(crate) fn count(counts: &mut SittingCounts, begun: Option<Milestones>) {
     counts.expected += 1;
@@ -71,25 +102,18 @@ pub(crate) fn count(counts: &mut SittingCounts, begun: Option<Milestones>) {
 }
 
 fn row(state: &State, sitting: &Sitting, terms: &[Terms<'_>]) -> Option<SittingRow> {
-    let selected: Vec<DistrictId> = terms
-        .iter()
-        .filter(|terms| terms.is_selected())
-        .map(|terms| terms.district)
-        .collect();
-    let candidates = if let Some(named) = terms.first()?.named {
-        named
-            .iter()
-            .filter_map(|id| state.candidate(*id))
-            .filter(|one| selected.contains(&one.district))
-            .count()
+    let selected = terms.iter().filter(|terms| terms.is_selected());
+    let candidates = if terms.first()?.named.is_some() {
+        selected.map(|terms| state.members(terms).len()).sum()
     } else {
-        state
-            .cohorts()
-            .filter(|cohort| {
-                selected.contains(&cohort.district) && sitting.includes(cohort.district, cohort.batch)
-            })
-            .map(|cohort| cohort.size())
-            .sum()
+        let selected: BTreeMap<DistrictId, &Terms<'_>> =
+            selected.map(|terms| (terms.district, terms)).collect();
+        let theirs = state.cohorts().filter(|cohort| {
+            selected
+                .get(&cohort.district)
+                .is_some_and(|terms| terms.admits(cohort.group))
+        });
+        theirs.map(|cohort| cohort.size()).sum()
     };
     let replacement = state.replacement(sitting.id);
     let changed = terms.iter().filter(|terms| terms.amendment != Amendment::NONE);
@@ -104,7 +128,13 @@ fn row(state: &State, sitting: &Sitting, terms: &[Terms<'_>]) -> Option<SittingR
             .iter()
             .map(|terms| district_name(state, terms.district))
             .collect(),
-        batch: sitting.batch.clone(),
+        label: label(state, sitting),
+        exam: sitting.exam_name().map(str::to_owned),
+        batch: if sitting.exam_name().is_some() {
+            String::new()
+        } else {
+            sitting.batch.clone()
+        },
         candidates,
         withdrawn: state.withdrawal(sitting.paper).is_some(),
         cancelled: terms.iter().all(Terms::is_cancelled),

@@ -196,7 +196,7 @@ impl Scorer {
             let mut to_score = Vec::with_capacity(some.len());
             self.attempts.read(|state, attempts| {
                 for (candidate, attempt) in attempts.counting_of(some, self.policy) {
-                    match (attempt.started, state.registration(candidate)) {
+                    match (attempt.started, state.entrants(candidate).next()) {
                         (None, _) => {}
                         (Some(_), None) => batch.unregistered.push(candidate),
                         (Some(_), Some(_)) => {

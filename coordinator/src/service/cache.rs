@@ -9,10 +9,16 @@ use std::{
 use daemon::Clock;
 use ops_api::{
     ReviewRow, ScoreWarning,
-    operations::overview::{Overview, Progress},
+    operations::{
+        exams::ExamDetail,
+        overview::{Overview, Progress},
+    },
 };
 use papers::{analysis::Analysis, normalise::Placed};
-use protocol::ids::{CandidateId, SittingId};
+use protocol::{
+    exam::ExamId,
+    ids::{CandidateId, PaperRef, SittingId},
+};
 use state::{Reconciliation, ScoreSetKey, State};
 
 use super::{Service, ServiceError, blocking};
@@ -31,6 +37,8 @@ pub(crate) struct Caches {
     pub(super) progress: Cache<SittingId, Progress>,
     pub(super) roster: Cache<Vec<SittingId>, RosterIndex>,
     pub(super) maxima: Cache<SittingId, Option<ops_api::OtherMaximum>>,
+    pub(super) languages: Cache<PaperRef, Vec<String>>,
+    pub(super) exams: Cache<ExamId, ExamDetail>,
     pub(super) sitters: Cache<SittingId, Seating>,
     pub(super) warnings: Cache<ScoreSetKey, Vec<ScoreWarning>>,
     pub(super) reviews: Cache<SittingId, Vec<ReviewRow>>,

@@ -90,6 +90,8 @@ impl Caller {
 }
 
 impl Scope {
+    pub(super) const WHOLE_STATE: Self = Self(None);
+
     pub(super) fn sees(&self, district: DistrictId) -> bool {
         self.0.as_ref().is_none_or(|own| own.contains(&district))
     }

@@ -13,13 +13,18 @@ use ops_api::operations::candidates::{
     RestoreCandidate,
 };
 use protocol::{
+    exam::ExamId,
     ids::{CandidateId, SittingId},
     time::Instant,
 };
-use state::{Command, Rejection, State};
+use state::{Command, Entrant, Group, Rejection, State, exam::ExamCommand};
 
 use self::search::Search;
-use super::{Caller, Handler, Service, ServiceError, blocking, caller::Scope, lookup::known_sitting};
+use super::{
+    Caller, Handler, Service, ServiceError, blocking,
+    caller::Scope,
+    lookup::{self, known_sitting},
+};
 use crate::query::{CANDIDATES_AT_ONCE, district_name, working_roster};
 
 const FOUND_MAX: usize = 50;
@@ -47,10 +52,11 @@ impl Handler for FindCandidates {
 impl Handler for GetCandidate {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let (id, now) = (self.candidate, service.now());
-        let district = service
+        let scope = caller.scope(Permission::Candidates);
+        if service
             .centre
-            .read(|state| Some(state.registration(id)?.district));
-        if district.is_some_and(|district| !caller.scope(Permission::Candidates).sees(district)) {
+            .read(|state| state.entrants(id).next().is_some() && shown(state, id, &scope).is_none())
+        {
             return Err(ServiceError::forbidden(format!(
                 "candidate {id} is not of your districts"
             )));
@@ -64,40 +70,75 @@ impl Handler for GetCandidate {
             Some(sitting) => Some(service.centre.load(sitting).await?),
             None => None,
         };
-        let found = service.centre.read(|state| record(state, id, self.sitting, now));
+        let found = service
+            .centre
+            .read(|state| record(state, id, &scope, self.sitting, now));
         Ok(found.ok_or(Rejection::UnknownCandidate(id))?)
     }
 }
 
 impl Handler for RemoveCandidate {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
-        let (candidate, now) = (self.candidate, service.now());
-        let reason = self.body.reason.trim().to_owned();
-        service
-            .propose(&caller, Command::RemoveCandidate { candidate, reason })
-            .await?;
-        let removed = |state: &State| {
-            state
-                .removal(candidate)
-                .and_then(|_| record(state, candidate, None, now))
-        };
-        service.wait_until_applied(removed).await
+        let (candidate, reason) = (self.candidate, self.body.reason.trim().to_owned());
+        let lists = lists(&service, candidate, self.exam.as_deref())?;
+        for exam in &lists {
+            let reason = reason.clone();
+            let command = match exam {
+                Some(exam) => super::exams::command(ExamCommand::Remove(*exam, candidate, reason)),
+                None => Command::RemoveCandidate { candidate, reason },
+            };
+            service.propose(&caller, command).await?;
+        }
+        once_all(&service, candidate, &lists, |one| one.is_removed).await
     }
 }
 
 impl Handler for RestoreCandidate {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
-        let (candidate, now) = (self.candidate, service.now());
-        service
-            .propose(&caller, Command::RestoreCandidate { candidate })
-            .await?;
-        let restored = |state: &State| {
-            state
-                .candidate(candidate)
-                .and_then(|_| record(state, candidate, None, now))
-        };
-        service.wait_until_applied(restored).await
+        let candidate = self.candidate;
+        let lists = lists(&service, candidate, self.exam.as_deref())?;
+        for exam in &lists {
+            let command = match exam {
+                Some(exam) => super::exams::command(ExamCommand::Restore(*exam, candidate)),
+                None => Command::RestoreCandidate { candidate },
+            };
+            service.propose(&caller, command).await?;
+        }
+        once_all(&service, candidate, &lists, |one| !one.is_removed).await
     }
+}
+
+/// The exam that is named, or else the roster (`None`) and the candidate's current exams.
+fn lists(
+    service: &Service,
+    id: CandidateId,
+    named: Option<&str>,
+) -> Result<Vec<Option<ExamId>>, ServiceError> {
+    if let Some(name) = named {
+        return Ok(vec![Some(lookup::exam(service, name)?.id())]);
+    }
+    Ok(service.centre.read(|state| {
+        let exams = super::exams::current_exams(state, id, service.now());
+        // The roster refuses a number that nobody has.
+        let roster = (exams.is_empty() || state.roster_entry(id).is_some()).then_some(None);
+        roster.into_iter().chain(exams.into_iter().map(Some)).collect()
+    }))
+}
+
+/// The candidate's record, once this coordinator shows the change in all these lists.
+async fn once_all(
+    service: &Service,
+    id: CandidateId,
+    lists: &[Option<ExamId>],
+    is_changed: fn(Entrant<'_>) -> bool,
+) -> Result<CandidateRecord, ServiceError> {
+    let changed = |state: &State| {
+        let is_applied = lists
+            .iter()
+            .all(|exam| state.entrant(*exam, id).is_some_and(is_changed));
+        record(state, id, &Scope::WHOLE_STATE, None, service.now()).filter(|_| is_applied)
+    };
+    service.wait_until_applied(changed).await
 }
 
 /// Candidates of past years are found by their number, or if nobody of the working roster matches.
@@ -123,9 +164,17 @@ fn find_among(service: &Service, search: &Search, scope: &Scope, ids: &[Candidat
     for ids in ids.chunks(CANDIDATES_AT_ONCE) {
         service.centre.read(|state| {
             let ranked = |&id| {
-                let person = state.registration(id).filter(|one| scope.sees(one.district))?;
-                let district = state.district(person.district).map_or("", |row| &row.name);
-                Some((search.rank(id, person.into(), district)?, id))
+                let ranks = state
+                    .entrants(id)
+                    .filter(|one| scope.sees(one.district))
+                    .filter_map(|one| {
+                        let district = state.district(one.district).map_or("", |row| &row.name);
+                        let application = one.group.exam().and_then(|exam| state.registered(exam, id));
+                        let by_application =
+                            application.and_then(|row| search.rank_roll(&row.registration.application));
+                        by_application.or_else(|| search.rank(id, one.into(), district))
+                    });
+                Some((ranks.min()?, id))
             };
             matches.extend(ids.iter().filter_map(ranked));
         });
@@ -133,45 +182,79 @@ fn find_among(service: &Service, search: &Search, scope: &Scope, ids: &[Candidat
     matches.sort_unstable();
     let best = matches.iter().take(FOUND_MAX);
     CandidatesFound {
-        candidates: service
-            .centre
-            .read(|state| best.filter_map(|(_, id)| row(state, *id)).collect()),
+        candidates: service.centre.read(|state| {
+            best.filter_map(|(_, id)| Some(row(state, &shown(state, *id, scope)?)))
+                .collect()
+        }),
         total: matches.len() as u64,
     }
 }
 
-pub(super) fn row(state: &State, number: CandidateId) -> Option<CandidateRow> {
-    let person = state.registration(number)?;
-    Some(CandidateRow {
-        number,
-        name: person.name.clone(),
-        roll: person.roll.clone(),
-        district: district_name(state, person.district),
-        batch: person.batch.clone(),
-        removed: state.removal(number).map(|removal| Removal {
-            at: removal.at.0,
-            by: removal.by.clone(),
-            reason: removal.reason.clone(),
-        }),
-    })
+/// As the first list has them from which they were not removed.
+fn shown<'a>(state: &'a State, id: CandidateId, scope: &Scope) -> Option<Entrant<'a>> {
+    state
+        .entrants(id)
+        .filter(|one| scope.sees(one.district))
+        .min_by_key(|one| one.is_removed)
 }
 
-fn record(state: &State, id: CandidateId, only: Option<SittingId>, now: Instant) -> Option<CandidateRecord> {
-    let needs = state.needs(id).or_else(|| Some(&state.removal(id)?.needs));
-    let seat = state
-        .seat(id, state.registration(id)?.district)
-        .cloned()
-        .unwrap_or_default();
+pub(super) fn row(state: &State, one: &Entrant<'_>) -> CandidateRow {
+    let (batch, removed) = match one.group {
+        Group::Batch(batch) => {
+            let removal = state.removal(one.id);
+            (
+                batch,
+                removal.map(|removal| Removal {
+                    at: removal.at.0,
+                    by: removal.by.clone(),
+                    reason: removal.reason.clone(),
+                }),
+            )
+        }
+        Group::Exam(exam, _) => ("", state.registered(exam, one.id).and_then(super::exams::removal)),
+    };
+    CandidateRow {
+        number: one.id,
+        name: one.name.to_owned(),
+        roll: one.roll.to_owned(),
+        district: super::exams::district_name(state, Some(one.district)),
+        batch: batch.to_owned(),
+        removed,
+    }
+}
+
+fn record(
+    state: &State,
+    id: CandidateId,
+    scope: &Scope,
+    only: Option<SittingId>,
+    now: Instant,
+) -> Option<CandidateRecord> {
+    let in_roster = state.entrant(None, id).filter(|one| scope.sees(one.district));
+    let one = in_roster.or_else(|| shown(state, id, scope))?;
+    let (seat, choices) = (
+        state.seat_of(&one).cloned().unwrap_or_default(),
+        state.choices_of(&one),
+    );
+    let mut exams = exams::of(state, id, only, now);
+    exams.retain(|exam| {
+        exam.exam.is_none()
+            || state
+                .person(exam.sitting, id)
+                .is_some_and(|person| scope.sees(person.district))
+    });
     Some(CandidateRecord {
-        candidate: row(state, id)?,
-        extra_permille: state.registration(id)?.extra_permille,
-        needs: needs.cloned().unwrap_or_default(),
-        medium: state.choices(id).medium.clone(),
-        electives: state.choices(id).electives.clone(),
+        candidate: row(state, &one),
+        extra_permille: one.extra_permille,
+        needs: state.needs_of(&one),
+        medium: choices.medium.clone(),
+        electives: choices.electives.clone(),
         centre: seat.hall.centre,
         hall: seat.hall.name,
         seat: seat.label,
         moves_to: state.waiting_move(id).map(|to| district_name(state, to)),
-        exams: exams::of(state, id, only, now),
+        in_roster: in_roster.is_some(),
+        registrations: super::exams::registrations_of(state, id, scope),
+        exams,
     })
 }

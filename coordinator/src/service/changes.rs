@@ -184,7 +184,11 @@ async fn resit(service: &Service, id: SittingId, request: ResitRequest) -> Resul
     let (mut candidates, mut strangers) = (request.candidates.clone(), request.candidates);
     progress::visit(service, &original, |state, sitter| {
         strangers.remove(&sitter.id);
-        if districts.contains(&sitter.district) && state.candidate(sitter.id).is_some() {
+        if districts.contains(&sitter.district)
+            && state
+                .entrant(original.exam(), sitter.id)
+                .is_some_and(|one| !one.is_removed)
+        {
             candidates.insert(sitter.id);
         }
     })

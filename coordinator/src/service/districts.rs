@@ -96,10 +96,9 @@ fn rows(state: &State) -> Vec<DistrictRow> {
                 .count() as u64,
         })
         .collect();
-    for cohort in state.cohorts() {
-        if let Some(row) = rows.iter_mut().find(|row| row.id == cohort.district.0) {
-            row.candidates += cohort.size() as u64;
-        }
+    let people = state.people_by_district();
+    for row in &mut rows {
+        row.candidates = people.get(&DistrictId(row.id)).copied().unwrap_or_default();
     }
     rows
 }

@@ -94,6 +94,8 @@ pub(crate) enum Remedy {
     MakeOfficerSecret,
     /// Add the officer with this name by the hash of a secret that they made.
     AppointByHash(String),
+    ListExams,
+    ListVenues,
     ListSittings,
     ListLostSittings,
     CloseLater,

@@ -1,6 +1,7 @@
-//! The papers and sittings that a request names.
+//! The papers, exams and sittings that a request names.
 
 use protocol::ids::{PaperRef, SittingId};
+use state::{State, exam::Exam};
 
 use super::{Remedy, Service, ServiceError};
 
@@ -11,6 +12,17 @@ pub(super) fn paper_ref(text: &str) -> Result<PaperRef, ServiceError> {
             "`{text}` does not name a paper's version; write for example 1v1"
         ))
     })
+}
+
+/// The exam of this name.
+pub(super) fn exam(service: &Service, name: &str) -> Result<Exam, ServiceError> {
+    service.centre.read(|state| exam_in(state, name).cloned())
+}
+
+pub(super) fn exam_in<'a>(state: &'a State, name: &str) -> Result<&'a Exam, ServiceError> {
+    state
+        .exam_named(name)
+        .map_err(|why| ServiceError::not_found(why.to_string()).remedy(Remedy::ListExams))
 }
 
 /// Refuses a number that no sitting has.

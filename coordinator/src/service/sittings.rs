@@ -1,32 +1,42 @@
 //! Sittings: planned and listed.
 //!
-//! Submodules: one sitting in detail, and its halls.
+//! Submodules: what is doubtful in a plan, one sitting in detail, and its halls.
 
 mod hall_reports;
 pub(super) mod hall_sheets;
+mod shared_seats;
 pub(super) mod sitting_detail;
+mod warnings;
 
 use ops_api::{
     CreateSitting, Permission, PlanWarning, PlannedSitting, SittingRow,
-    operations::sittings::{ListLostSittings, ListSittings, PlanSitting, PreviewSitting, TakeBackSitting},
+    operations::sittings::{
+        ListLostSittings, ListSittings, PlanSitting, PreviewSitting, ReplanSitting, TakeBackSitting,
+    },
 };
 use protocol::{
     gate::{Version, VersionRange},
     hash::Hash,
+    ids::SittingId,
     time::Instant,
 };
-use state::{Command, NewSitting, Outcome, State};
+use state::{
+    Command, NewSitting, Outcome, State, SubjectCommand,
+    plans::{PlanCommand, Replan},
+};
 
 use super::{
-    Caller, Handler, Remedy, Service, ServiceError, districts, lookup::paper_ref, papers::electives,
+    Caller, Handler, Remedy, Service, ServiceError,
+    candidates::progress,
+    districts, exams,
+    lookup::{self, paper_ref},
 };
 use crate::query;
 
-/// A client turns "now" into a time by its own clock, which may be this far behind.
-const CLIENT_SKEW_MS: i64 = 5 * 60_000;
-
 /// An older node never gets a paper with electives. With this in the plan, its status says why it is not ready.
 const ELECTIVES_SINCE: &str = "0.4.0";
+/// Nor does one get the candidates of an exam.
+const EXAMS_SINCE: &str = "0.5.0";
 
 impl Handler for ListSittings {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
@@ -64,6 +74,9 @@ impl Handler for PlanSitting {
             min: request.node_min,
             max: request.node_max,
         };
+        if request.exam.is_some() && (versions.min.is_empty() || is_older(&versions.min, EXAMS_SINCE)) {
+            versions.min = EXAMS_SINCE.into();
+        }
         if versions.min.is_empty()
             && service
                 .centre
@@ -71,15 +84,13 @@ impl Handler for PlanSitting {
         {
             versions.min = ELECTIVES_SINCE.into();
         }
-        if let (Ok(min), Ok(max)) = (versions.min.parse::<Version>(), versions.max.parse())
-            && min > max
-        {
+        if is_older(&versions.max, &versions.min) {
             return Err(ServiceError::bad_request(format!(
                 "no node's version is at least {} and at most {}; swap the two",
                 versions.min, versions.max
             )));
         }
-        let warnings = warnings(&service, &sitting)?;
+        let warnings = warnings::of(&service, sitting.clone().numbered(SittingId(0))).await?;
         let command = if let Some(reserve) = &request.reserve {
             Command::PlanWithReserve {
                 sitting,
@@ -99,8 +110,61 @@ impl Handler for PlanSitting {
 impl Handler for PreviewSitting {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
         let plan = new_sitting(&service, &self.body)?;
-        warnings(&service, &plan)
+        warnings::of(&service, plan.numbered(SittingId(0))).await
     }
+}
+
+impl Handler for ReplanSitting {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
+        let (id, asked) = (self.sitting, self.body);
+        let held = service
+            .centre
+            .read(|state| state.sitting(id).cloned())
+            .ok_or_else(|| lookup::unknown_sitting(id))?;
+        let opens = asked.opens.map_or(held.opens, Instant);
+        let plan = Replan {
+            sitting: id,
+            title: asked.title.unwrap_or_else(|| held.title.clone()),
+            opens,
+            closes: asked
+                .closes
+                .map_or(opens.plus_ms(held.closes.since_ms(held.opens)), Instant),
+            duration_ms: asked.duration_ms.unwrap_or(held.duration_ms),
+        };
+        let new = service.centre.read(|state| state.check_replan(&plan))?;
+        // Officers' shares open a paper at a node without a release.
+        let _loaded = service.centre.load(id).await?;
+        if progress::any(&service, id, |attempt| attempt.started.is_some()) {
+            return Err(ServiceError::conflict(format!(
+                "sitting {id} cannot be planned anew: somebody has begun it; two officers can start it late or cancel it"
+            )));
+        }
+        let mut warnings = warnings::of(&service, new.clone()).await?;
+        if (new.opens, new.closes, new.duration_ms) != (held.opens, held.closes, held.duration_ms) {
+            let candidates = exams::with_cards(&service, &held).await?;
+            warnings.extend((candidates.count > 0).then_some(PlanWarning::OutdatedCards { candidates }));
+        }
+        if !asked.dry_run {
+            service
+                .propose(
+                    &caller,
+                    Command::Subject(SubjectCommand::Plans(PlanCommand::Replan(plan))),
+                )
+                .await?;
+            service
+                .wait_until_applied(|state| (state.sitting(id) == Some(&new)).then_some(()))
+                .await?;
+        }
+        let sitting = service.centre.read(|state| query::sitting(state, &new));
+        Ok(PlannedSitting {
+            sitting: sitting.ok_or_else(|| lookup::unknown_sitting(id))?,
+            warnings,
+        })
+    }
+}
+
+fn is_older(one: &str, other: &str) -> bool {
+    matches!((one.parse::<Version>(), other.parse()), (Ok(one), Ok(other)) if one < other)
 }
 
 fn new_sitting(service: &Service, request: &CreateSitting) -> Result<NewSitting, ServiceError> {
@@ -113,6 +177,21 @@ fn new_sitting(service: &Service, request: &CreateSitting) -> Result<NewSitting,
             .map(|name| districts::find(service, name))
             .collect::<Result<_, _>>()?,
     };
+    let batch = match &request.exam {
+        Some(_) if !request.batch.is_empty() => {
+            return Err(ServiceError::bad_request(
+                "a sitting is for an exam or for a batch; give only one of the two",
+            ));
+        }
+        Some(name) => protocol::exam::batch_of(&lookup::exam(service, name)?.name),
+        None if protocol::exam::name_in(&request.batch).is_some() => {
+            return Err(state::Rejection::ControlCharacter {
+                what: "the batch".into(),
+            }
+            .into());
+        }
+        None => request.batch.clone(),
+    };
     Ok(NewSitting {
         title: request.title.clone(),
         paper: paper_ref(&request.paper)?,
@@ -120,46 +199,9 @@ fn new_sitting(service: &Service, request: &CreateSitting) -> Result<NewSitting,
         closes: Instant(request.closes),
         duration_ms: request.duration_ms,
         districts,
-        batch: request.batch.clone(),
+        batch,
         order_secret: Hash(rand::random()),
     })
-}
-
-fn warnings(service: &Service, plan: &NewSitting) -> Result<Vec<PlanWarning>, ServiceError> {
-    let mut warnings = service
-        .centre
-        .read(|state| schedule_warnings(state, plan, service.now()));
-    warnings.extend(electives::plan_warnings(service, plan)?);
-    Ok(warnings)
-}
-
-fn schedule_warnings(state: &State, plan: &NewSitting, now: Instant) -> Vec<PlanWarning> {
-    let mut warnings = Vec::new();
-    if plan.closes.since_ms(plan.opens) < plan.duration_ms.into() {
-        warnings.push(PlanWarning::ShortWindow);
-    }
-    if plan.closes <= now {
-        warnings.push(PlanWarning::ClosesInPast);
-    } else if now.since_ms(plan.opens) > CLIENT_SKEW_MS {
-        warnings.push(PlanWarning::OpensInPast);
-    }
-    if state.is_released(plan.paper)
-        && state
-            .sittings()
-            .any(|other| other.paper == plan.paper && other.opens < now.min(plan.opens))
-    {
-        warnings.push(PlanWarning::PaperKnown);
-    }
-    let nodes = state.directory().nodes;
-    let unserved = plan
-        .districts
-        .iter()
-        .filter(|id| nodes.iter().all(|node| node.district != **id));
-    let districts: Vec<String> = unserved.map(|id| query::district_name(state, *id)).collect();
-    if !districts.is_empty() {
-        warnings.push(PlanWarning::NoNode { districts });
-    }
-    warnings
 }
 
 async fn planned(service: &Service, caller: &Caller, command: Command) -> Result<SittingRow, ServiceError> {
@@ -170,10 +212,6 @@ async fn planned(service: &Service, caller: &Caller, command: Command) -> Result
     };
     let is_whole = |state: &State| state.lost_sittings().all(|lost| lost.id != id);
     service
-        .wait_until_applied(|state| {
-            query::sittings(state, |_| true)
-                .into_iter()
-                .find(|row| row.id == id.0 && is_whole(state))
-        })
+        .wait_until_applied(|state| query::sitting(state, state.sitting(id)?).filter(|_| is_whole(state)))
         .await
 }

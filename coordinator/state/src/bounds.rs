@@ -108,6 +108,29 @@ pub const CENTRE_BYTES_MAX: usize = 800;
 /// A hall's name or a seat's label: 40 characters of any script.
 pub const SEAT_BYTES_MAX: usize = 160;
 
+/// Exams over the cluster's life: 100 for each of twenty tests.
+pub const EXAMS_MAX: usize = 2000;
+/// Bytes of an exam's name.
+pub const EXAM_NAME_BYTES_MAX: usize = 40;
+/// Registrations in all exams, as many as candidates in the roster.
+pub const REGISTRATIONS_MAX: usize = 15_000_000;
+/// Districts that one candidate may ask for.
+pub const PREFERENCES_MAX: usize = 10;
+/// Draws of one exam.
+pub const DRAWS_MAX: usize = 1000;
+/// Seats of one command, and admit cards that one command notes.
+pub const SEATS_PER_COMMAND_MAX: usize = 2000;
+/// The greatest share of a hall's computers that a draw keeps spare.
+pub const SPARE_PERCENT_MAX: u8 = 50;
+/// Words of lists whose meaning is remembered.
+pub const MEANINGS_MAX: usize = 50_000;
+/// Venues: the state's test has 852.
+pub const VENUES_MAX: usize = 10_000;
+/// Halls of one venue. So many of the longest names fit into one row.
+pub const HALLS_MAX: usize = 200;
+/// Computers of one hall.
+pub const HALL_SEATS_MAX: u16 = 2000;
+
 /// The bounds over a cluster's life that depend on its level.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Capacity {

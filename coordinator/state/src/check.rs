@@ -10,7 +10,7 @@ use protocol::{
 
 use crate::{
     bounds::{ALARMS_MAX, AUDIT_MAX, FORKS_PER_LOG_MAX, MARKS_PER_SCRIPT_MAX},
-    cohorts::Cohorts,
+    cohorts::{Cohorts, Group},
     marks::MARKERS,
     state::State,
 };
@@ -102,7 +102,8 @@ impl State {
         }
         let mut cohorts = Cohorts::default();
         let all = || self.registry.candidates.range(..).map(|(_, row)| &row.candidate);
-        all().for_each(|one| cohorts.insert(one.id, one.district, &one.batch));
+        all().for_each(|one| cohorts.insert(one.id, one.district, Group::Batch(&one.batch)));
+        self.check_exams(&mut cohorts, broken);
         if cohorts != self.registry.cohorts {
             broken.push("the index of cohorts differs from the roster".into());
         }

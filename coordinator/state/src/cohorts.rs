@@ -1,44 +1,93 @@
-//! An index of candidate numbers by district and batch, at about two bytes a candidate. It finds and counts the candidates of a sitting
+//! An index of candidate numbers by district and group, at about two bytes a candidate. It finds and counts the candidates of a sitting
 //! without loading those of other years. It is derived from the rows, and never stored.
 
 use std::collections::BTreeMap;
 
 use protocol::{
-    ids::{CandidateId, DistrictId},
+    exam::ExamId,
+    ids::{CandidateId, DistrictId, SittingId},
     sitting::Sitting,
 };
 use roaring::{MultiOps, RoaringBitmap};
 
-/// The candidates of one batch in one district. They have the same sittings, resits apart.
+/// What decides, with the district, which sittings are somebody's. A person is in one group for the roster, and in one for each exam.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Group<Name> {
+    /// A batch of the roster; may be empty.
+    Batch(Name),
+    /// An exam, and the sitting of it that they were given.
+    Exam(ExamId, Option<SittingId>),
+}
+
+/// The candidates of one group in one district. They have the same sittings, resits apart.
 #[derive(Debug, Clone, Copy)]
 pub struct Cohort<'a> {
-    /// Where they are registered.
+    /// Where they are registered; 0 for those of an exam who have no district yet.
     pub district: DistrictId,
-    /// May be empty.
-    pub batch: &'a str,
+    /// Their batch, or their exam and sitting.
+    pub group: Group<&'a str>,
     ids: &'a RoaringBitmap,
 }
 
 #[derive(Debug, Clone, Default, PartialEq)]
-pub(crate) struct Cohorts(BTreeMap<(DistrictId, String), RoaringBitmap>);
+pub(crate) struct Cohorts(BTreeMap<(DistrictId, Group<String>), RoaringBitmap>);
+
+impl Group<&str> {
+    /// The exam; `None` for a batch.
+    pub fn exam(self) -> Option<ExamId> {
+        match self {
+            Self::Batch(_) => None,
+            Self::Exam(exam, _) => Some(exam),
+        }
+    }
+
+    /// A copy that borrows nothing.
+    pub fn owned(self) -> Group<String> {
+        match self {
+            Self::Batch(name) => Group::Batch(name.to_owned()),
+            Self::Exam(exam, sitting) => Group::Exam(exam, sitting),
+        }
+    }
+}
+
+impl Group<String> {
+    /// The inverse of [`Group::owned`].
+    pub fn borrowed(&self) -> Group<&str> {
+        match self {
+            Self::Batch(name) => Group::Batch(name),
+            Self::Exam(exam, sitting) => Group::Exam(*exam, *sitting),
+        }
+    }
+}
 
 impl Cohort<'_> {
     /// How many candidates it has: at least one.
     pub fn size(&self) -> usize {
         self.ids.len() as usize
     }
+
+    /// Whether the sitting is of its batch or exam, and held in its district. An exam may have put it into another sitting.
+    pub(crate) fn may_sit(&self, sitting: &Sitting) -> bool {
+        match self.group {
+            Group::Batch(batch) => sitting.includes(self.district, batch),
+            Group::Exam(exam, _) => {
+                sitting.districts.contains(&self.district) && sitting.exam() == Some(exam)
+            }
+        }
+    }
+
+    pub(crate) fn has(&self, id: CandidateId) -> bool {
+        self.ids.contains(id.0)
+    }
 }
 
 impl Cohorts {
-    pub(crate) fn insert(&mut self, id: CandidateId, district: DistrictId, batch: &str) {
-        self.0
-            .entry((district, batch.to_owned()))
-            .or_default()
-            .insert(id.0);
+    pub(crate) fn insert(&mut self, id: CandidateId, district: DistrictId, group: Group<&str>) {
+        self.0.entry((district, group.owned())).or_default().insert(id.0);
     }
 
-    pub(crate) fn remove(&mut self, id: CandidateId, district: DistrictId, batch: &str) {
-        let key = (district, batch.to_owned());
+    pub(crate) fn remove(&mut self, id: CandidateId, district: DistrictId, group: Group<&str>) {
+        let key = (district, group.owned());
         if self
             .0
             .get_mut(&key)
@@ -49,9 +98,9 @@ impl Cohorts {
     }
 
     pub(crate) fn iter(&self) -> impl Iterator<Item = Cohort<'_>> {
-        self.0.iter().map(|((district, batch), ids)| Cohort {
+        self.0.iter().map(|((district, group), ids)| Cohort {
             district: *district,
-            batch,
+            group: group.borrowed(),
             ids,
         })
     }
@@ -61,8 +110,18 @@ impl Cohorts {
         self.iter().filter(is_wanted).map(|cohort| cohort.ids).union()
     }
 
-    /// The numbers in a sitting's districts and batch.
-    pub(crate) fn of(&self, sitting: &Sitting) -> RoaringBitmap {
-        self.select(|cohort| sitting.includes(cohort.district, cohort.batch))
+    /// How many people each district has. Somebody in several groups there counts once.
+    pub(crate) fn people(&self) -> BTreeMap<DistrictId, u64> {
+        let (mut counts, mut in_exams) = (BTreeMap::new(), BTreeMap::<_, RoaringBitmap>::new());
+        for cohort in self.iter().filter(|cohort| cohort.group.exam().is_some()) {
+            *in_exams.entry(cohort.district).or_default() |= cohort.ids;
+        }
+        counts.extend(in_exams.iter().map(|(district, ids)| (*district, ids.len())));
+        for cohort in self.iter().filter(|cohort| cohort.group.exam().is_none()) {
+            let counted = in_exams.get(&cohort.district);
+            *counts.entry(cohort.district).or_default() +=
+                counted.map_or(cohort.ids.len(), |counted| cohort.ids.difference_len(counted));
+        }
+        counts
     }
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use numbered::numbered;
 use protocol::{
     frame::Frame,
-    ids::{DistrictId, KeyVersion, LogId, PaperRef, SittingId},
+    ids::{CandidateId, DistrictId, KeyVersion, LogId, PaperRef, SittingId},
     watermark::Watermark,
     wire::{centre::Refusal, join::Newcomer},
 };
@@ -100,6 +100,8 @@ pub enum Outcome {
         /// Scripts that lost their moderator's mark with them.
         moderations: u32,
     } = 13,
+    /// The first of the candidate numbers that were reserved.
+    Numbers(CandidateId) = 14,
 }
 
 /// How one log's frames were taken.

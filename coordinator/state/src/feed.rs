@@ -65,6 +65,7 @@ impl State {
                     | DocumentKey::Needs(_)
                     | DocumentKey::Seats(_)
                     | DocumentKey::Choices(_)
+                    | DocumentKey::Entrants(..)
             ) && *revision < shared
                 && held.get(key).is_some_and(|theirs| theirs.revision == *revision)
         };
@@ -106,6 +107,7 @@ impl State {
         index.extend(choices.map(|((_, page), row)| (row.revision, DocumentKey::Choices(page.0))));
         let pages = registry.pages.range(all_pages);
         index.extend(pages.map(|((_, page), row)| (row.revision, DocumentKey::Roster(page.0))));
+        index.extend(self.exam_documents(district));
         let sittings = registry.sittings_in(district);
         index.extend(sittings.map(|row| (row.revision, DocumentKey::Sitting(row.sitting.id))));
         for (paper, sitting) in registry.papers_in(district) {
@@ -160,6 +162,10 @@ impl State {
             }
             DocumentKey::Directory => Document::Directory(self.directory()),
             DocumentKey::Roster(page) => Document::Roster(self.roster_page(district, page)),
+            DocumentKey::Entrants(exam, page) => Document::Entrants(self.entrants_page(district, exam, page)),
+            DocumentKey::ExamTitle(exam) => {
+                Document::ExamTitle(exam, self.exam(exam)?.settings.title.clone())
+            }
             DocumentKey::Needs(page) => Document::Needs(registry.needs_page(district, page)),
             DocumentKey::Seats(page) => Document::Seats(registry.seats_page(district, page)),
             DocumentKey::Sitting(id) => match (self.sitting(id)?.clone(), self.replacement(id)) {

@@ -4,8 +4,8 @@ use protocol::ids::NodeId;
 
 use crate::{
     bounds::{
-        ACCOUNTS_MAX, CORRECTED_NAMES_MAX, DECIDED_ITEMS_MAX, LOGS_PER_NODE_MAX, PAPERS_MAX, REMOVED_MAX,
-        SITTINGS_MAX,
+        ACCOUNTS_MAX, CORRECTED_NAMES_MAX, DECIDED_ITEMS_MAX, EXAMS_MAX, LOGS_PER_NODE_MAX, PAPERS_MAX,
+        REGISTRATIONS_MAX, REMOVED_MAX, SITTINGS_MAX,
     },
     state::State,
 };
@@ -50,6 +50,8 @@ impl State {
         [
             ("candidates", registry.candidates.len(), capacity.candidates),
             ("removed candidates", self.removals.numbers.len(), REMOVED_MAX),
+            ("exams", self.exams().len(), EXAMS_MAX),
+            ("registrations", self.registrations_ever(), REGISTRATIONS_MAX),
             ("versions of papers", registry.papers.len(), PAPERS_MAX),
             ("sittings", registry.sittings.len(), SITTINGS_MAX),
             (

@@ -5,7 +5,7 @@
 use crate::{command::Command, state::State};
 
 /// The level of this program. A cluster that never finished an upgrade may be at level 0.
-pub const LEVEL: u16 = 8;
+pub const LEVEL: u16 = 9;
 
 impl State {
     /// The level that all coordinators of this cluster have.
@@ -41,6 +41,11 @@ impl State {
     /// Whether all coordinators know halls, seats, mediums and electives.
     pub fn keeps_seats(&self) -> bool {
         self.level() >= 8
+    }
+
+    /// Whether all coordinators know exams and venues.
+    pub fn has_exams(&self) -> bool {
+        self.level() >= 9
     }
 }
 

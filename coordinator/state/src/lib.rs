@@ -34,6 +34,7 @@ mod duty;
 mod effects;
 mod eviction;
 mod evidence;
+pub mod exam;
 mod feed;
 mod fill;
 pub mod incidents;
@@ -42,6 +43,7 @@ mod level;
 mod marks;
 mod pack;
 mod paged_table;
+pub mod plans;
 mod query;
 mod reconcile;
 mod registry;
@@ -56,12 +58,13 @@ mod script;
 mod state;
 mod table;
 mod tables;
+pub mod venues;
 mod wording;
 
 pub use act::{AccessChange, Act, Change, Decision, KeyCorrection, NewResit, Profile, SittingChange};
 pub use alarm::{Alarm, AlarmKind};
 pub use attempt::Milestones;
-pub use cohorts::Cohort;
+pub use cohorts::{Cohort, Group};
 pub use command::{
     Command, CommandSpec, CorrectedName, Credentials, EvidenceKeys, NewDecision, NewMark, NewNewcomer,
     NewSitting, Ruling, ScoreInputs, ScoreRecord, ScoreRow, Stamped,
@@ -77,7 +80,7 @@ pub use level::LEVEL;
 pub use marks::{GivenMark, MARKERS, ScriptMarks, Tolerance, WithdrawnMark};
 pub use pack::{PACKED_PREFIX, pack_of, set_of};
 pub use paged_table::{RowSource, StoredRow};
-pub use query::{LogCounts, SittingAttempts};
+pub use query::{Entrant, LogCounts, SittingAttempts};
 pub use reconcile::{Difference, DistrictReconciliation, Reconciliation, ReconciliationDraft};
 pub use registry::{
     APPROVAL_LIFE_MS, Account, AnswerKeyRow, ApprovalRow, AuthorisedRow, ChangePlan, Cluster, CoordinatorRow,
@@ -98,12 +101,21 @@ pub use table::RestoreError;
 pub enum SubjectCommand {
     /// Changes which incidents ask for attention.
     Incidents(incidents::IncidentCommand) = 0,
+    /// Changes venues and their halls.
+    Venues(venues::VenueCommand) = 1,
+    /// Changes an exam or its registrations.
+    Exam(exam::ExamCommand) = 2,
+    /// Plans a sitting anew.
+    Plans(plans::PlanCommand) = 3,
 }
 
 impl SubjectCommand {
     fn rules(&self) -> &dyn rules::Rules {
         match self {
             Self::Incidents(command) => command,
+            Self::Venues(command) => command,
+            Self::Exam(command) => command,
+            Self::Plans(command) => command,
         }
     }
 }
@@ -112,11 +124,13 @@ tables::tables! {
     /// The tables of the subjects.
     struct Subjects {
         incidents: incidents::Incidents = incidents::Incidents::new(),
+        venues: venues::Venues = venues::Venues::new(),
+        exams: exam::Exams = exam::Exams::new(),
     }
 }
 
 #[cfg(test)]
-const GOLDEN: &[fn() -> tests::Golden] = &[incidents::golden];
+const GOLDEN: &[fn() -> tests::Golden] = &[incidents::golden, venues::golden, exam::golden, plans::golden];
 
 #[cfg(test)]
 mod tests;

@@ -3,6 +3,7 @@
 
 mod access;
 mod attempts;
+mod entrants;
 mod exams;
 mod logs;
 mod marks;
@@ -11,7 +12,7 @@ mod people;
 mod scores;
 mod sittings;
 
-use std::ops::Bound;
+use std::{collections::BTreeMap, ops::Bound};
 
 use bytes::Bytes;
 use protocol::{
@@ -23,7 +24,7 @@ use protocol::{
     wire::{join::Newcomer, renewal::CertificatesInUse},
 };
 
-pub use self::{attempts::SittingAttempts, logs::LogCounts};
+pub use self::{attempts::SittingAttempts, entrants::Entrant, logs::LogCounts};
 use crate::{
     alarm::Alarm,
     cohorts::Cohort,
@@ -128,7 +129,12 @@ impl State {
         self.registry.candidates.len()
     }
 
-    /// The registered candidates by district and batch.
+    /// How many people each district has, in the roster and in exams.
+    pub fn people_by_district(&self) -> BTreeMap<DistrictId, u64> {
+        self.registry.cohorts.people()
+    }
+
+    /// The registered candidates by district and group.
     pub fn cohorts(&self) -> impl Iterator<Item = Cohort<'_>> {
         self.registry.cohorts.iter()
     }
@@ -142,9 +148,13 @@ impl State {
             .map(|(_, row)| &row.candidate)
     }
 
-    /// The candidates that a sitting is for by the current roster, by number.
-    pub fn rostered(&self, sitting: &Sitting) -> impl Iterator<Item = (CandidateId, &Candidate)> {
-        self.registry.rostered(sitting)
+    /// The candidates that a sitting is for now, by number.
+    pub fn rostered(&self, sitting: &Sitting) -> Vec<CandidateId> {
+        self.registry
+            .rostered(sitting)
+            .into_iter()
+            .map(CandidateId)
+            .collect()
     }
 
     /// Which programs may serve a sitting; `None` where it was never said.
@@ -157,14 +167,14 @@ impl State {
         let registry = &self.registry;
         let planned = &registry.sittings.get(&sitting)?.sitting;
         let paper = registry.papers.get(&planned.paper)?;
-        let theirs = registry
-            .cohorts
-            .select(|cohort| cohort.district == district && planned.includes(district, cohort.batch));
+        let terms = registry.terms(planned, district);
+        let theirs = registry.admitted(&terms).into_iter().map(CandidateId);
+        let extra_times = theirs.filter_map(|id| Some((id, self.entrant(terms.exam, id)?.extra_permille)));
         let gate = SittingGate {
             sitting,
             blob: paper.blob,
             outline: gate::outline_hash(&paper.outline),
-            accommodations: gate::accommodations_hash(planned, district, registry.registered(theirs)),
+            accommodations: gate::extra_times_hash(extra_times),
             versions: registry.gates.versions.get(&sitting).cloned().unwrap_or_default(),
         };
         let held = registry.gates.of_sittings.get(&(sitting, district));

@@ -25,8 +25,11 @@ mod sittings;
 mod terms;
 mod web;
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use protocol::{
     choices::{Choices, ElectiveItems},
+    exam::ExamId,
     feed::{FormerTokenKey, Release},
     hall::Seat,
     hash::Hash,
@@ -43,7 +46,7 @@ pub use amendments::{ChangePlan, SittingRevision};
 use certificates::AuthoritiesRow;
 pub(crate) use consent::Consent;
 pub use consent::{APPROVAL_LIFE_MS, ApprovalRow, AuthorisedRow, OfficerRow, ScheduleRow, WithdrawalRow};
-pub(crate) use gates::{Clashes, Gates};
+pub(crate) use gates::{Clashes, Gates, named};
 pub(crate) use hosts::{HostsRow, PrivateAddresses};
 pub(crate) use joins::Shown;
 pub(crate) use left::{LeftRow, Moved};
@@ -128,8 +131,10 @@ pub(crate) struct Registry {
     pub(crate) gates: Gates,
     /// Derived from `candidates`: who stands on which page.
     pub(crate) page_index: PageIndex,
-    /// Derived from `candidates` too.
+    /// Derived from `candidates` and the exams' registrations.
     pub(crate) cohorts: Cohorts,
+    /// Derived from `sittings`: those of each exam, without reserves and resits.
+    pub(crate) shifts: BTreeMap<ExamId, BTreeSet<SittingId>>,
 }
 
 impl Registry {
@@ -172,6 +177,7 @@ impl Registry {
             gates: Gates::new(),
             page_index: PageIndex::default(),
             cohorts: Cohorts::default(),
+            shifts: BTreeMap::new(),
         }
     }
 

@@ -53,10 +53,13 @@ impl State {
             match CandidateId::read(key) {
                 Some(id) if tag == Tag::Candidates as u8 => self.registry.index(id),
                 Some(id) if tag == Tag::NumberHistories as u8 => self.roster_history.index(id),
-                Some(_) | None => {}
+                Some(_) | None => self.index_exam_row(tag, key),
             }
         }
         self.registry.index_empty_pages();
+        for id in self.sittings().map(|sitting| sitting.id).collect::<Vec<_>>() {
+            self.registry.index_sitting(id);
+        }
         self.scores.index();
         Ok(self)
     }

@@ -17,7 +17,7 @@ use crate::{
         CORRECTED_NAMES_MAX, FORMER_REGISTRATIONS_MAX, NAME_BYTES_MAX, TITLE_BYTES_MAX, count_within,
         optional_text, room, text,
     },
-    cohorts::Cohorts,
+    cohorts::{Cohorts, Group},
     command::CorrectedName,
     effects::{Changes, Outcome},
     paged_table::PagedTable,
@@ -37,13 +37,13 @@ pub struct Person<'a> {
     pub roll: &'a str,
     /// The district in which they were registered.
     pub district: DistrictId,
-    /// The batch in which they were registered; may be empty.
-    pub batch: &'a str,
+    /// Their batch, or their exam and sitting.
+    pub group: Group<&'a str>,
 }
 
 /// A stored [`Person`].
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct Registration {
+pub(crate) struct RosterEntry {
     name: String,
     roll: String,
     district: DistrictId,
@@ -56,11 +56,11 @@ pub(crate) struct NumberHistory {
     /// The newest snapshot that does not have the number; 0 if all have it.
     enrolled_after: Generation,
     /// Overwritten registrations, oldest first, each with the newest snapshot that has it.
-    former: Vec<(Generation, Registration)>,
+    former: Vec<(Generation, RosterEntry)>,
 }
 
 /// A roster entry that a command changes, with what it held before; `None` for a new number.
-pub(crate) type Overwritten = (CandidateId, Option<Registration>);
+pub(crate) type Overwritten = (CandidateId, Option<RosterEntry>);
 
 /// The snapshots of the roster, and the corrections made to them.
 #[derive(Debug, Clone, PartialEq)]
@@ -78,29 +78,29 @@ impl<'a> From<&'a Candidate> for Person<'a> {
             name: &candidate.name,
             roll: &candidate.roll,
             district: candidate.district,
-            batch: &candidate.batch,
+            group: Group::Batch(&candidate.batch),
         }
     }
 }
 
-impl From<Person<'_>> for Registration {
-    fn from(person: Person<'_>) -> Self {
+impl From<&Candidate> for RosterEntry {
+    fn from(candidate: &Candidate) -> Self {
         Self {
-            name: person.name.to_owned(),
-            roll: person.roll.to_owned(),
-            district: person.district,
-            batch: person.batch.to_owned(),
+            name: candidate.name.clone(),
+            roll: candidate.roll.clone(),
+            district: candidate.district,
+            batch: candidate.batch.clone(),
         }
     }
 }
 
-impl Registration {
+impl RosterEntry {
     fn person(&self) -> Person<'_> {
         Person {
             name: &self.name,
             roll: &self.roll,
             district: self.district,
-            batch: &self.batch,
+            group: Group::Batch(&self.batch),
         }
     }
 }
@@ -170,7 +170,8 @@ impl RosterHistory {
             .into_iter()
             .flat_map(|history| &history.former)
         {
-            self.former_cohorts.insert(id, former.district, &former.batch);
+            self.former_cohorts
+                .insert(id, former.district, Group::Batch(&former.batch));
         }
     }
 
@@ -181,7 +182,17 @@ impl RosterHistory {
             former.iter().find(|(generation, _)| generation >= snapshot)
         });
         let person = saved.map_or_else(|| current.into(), |(_, saved)| saved.person());
-        match self.corrections.get(&(sitting, current.id)) {
+        self.corrected(sitting, current.id, person)
+    }
+
+    /// The person with the name that somebody has corrected in this sitting's results.
+    pub(crate) fn corrected<'a>(
+        &'a self,
+        sitting: SittingId,
+        id: CandidateId,
+        person: Person<'a>,
+    ) -> Person<'a> {
+        match self.corrections.get(&(sitting, id)) {
             Some(CorrectedName { name, roll }) => Person { name, roll, ..person },
             None => person,
         }

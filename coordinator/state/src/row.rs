@@ -3,6 +3,7 @@
 
 use protocol::{
     codec,
+    exam::ExamId,
     hash::Hash,
     ids::{
         CandidateId, CoordinatorId, DistrictId, Incarnation, ItemNo, KeyVersion, LogId, NodeId, PaperId,
@@ -45,6 +46,7 @@ number_key!(
     CandidateId(u32),
     CoordinatorId(u64),
     DistrictId(u16),
+    ExamId(u64),
     Incarnation(u64),
     ItemNo(u16),
     KeyVersion(u16),

@@ -27,6 +27,7 @@ mod consent;
 mod delivery;
 mod eviction;
 mod evidence;
+mod exams;
 mod feed;
 mod gates;
 mod golden;

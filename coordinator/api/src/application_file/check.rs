@@ -68,6 +68,7 @@ pub(super) struct Entry {
     pub(super) is_removed: bool,
     pub(super) outdates_card: bool,
     pub(super) has_other_name: bool,
+    pub(super) keeps_correction: bool,
     /// Whether it is new, or changes a field of [`PLACE`].
     pub(super) moves: bool,
     /// Whether the row's district only repeats where they sit.
@@ -338,6 +339,10 @@ impl Plan {
         person.number = person.number.or(checked.number);
         person.has_code |= checked.has_code;
         person.replaces_code |= checked.replaces_code;
+        if checked.replaces_code && !self.file.options.replace_codes {
+            let problem = "this person has another access code by now; take this one out, unless you mean to replace codes";
+            checked.error = Some(("access_code".into(), problem.into()));
+        }
         if let Some(error) = checked.error {
             self.refused.entry(entry.row).or_insert(error);
         }
@@ -375,6 +380,7 @@ impl Plan {
             (checked.is_new, checked.is_removed, checked.outdates_card);
         (entry.stay, entry.seat, entry.seat_holders) =
             (checked.stay, checked.seat.map(Into::into), checked.seat_holders);
+        entry.keeps_correction = checked.keeps_correction;
         entry.has_other_name = checked.other_name.is_some();
         let mut is_example = false;
         for (count, applies) in examples

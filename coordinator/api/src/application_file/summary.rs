@@ -49,6 +49,8 @@ pub struct ExamSummary {
     pub other_names: usize,
     /// The first 50 of them.
     pub other_name_examples: Vec<OtherName>,
+    /// Those for whom the file has a value that was corrected by hand since. The corrections stay.
+    pub kept_corrections: NamedCandidates,
     /// Those whose admit card is no longer right afterwards.
     pub outdated_cards: NamedCandidates,
 }
@@ -146,6 +148,7 @@ impl Plan {
             fields: fields.filter(|(_, count)| *count > 0).collect(),
             removed: numbers(|entry| entry.is_removed),
             other_names: count(&|entry| entry.has_other_name),
+            kept_corrections: numbers(|entry| entry.keeps_correction),
             outdated_cards: numbers(|entry| entry.outdates_card),
             ..ExamSummary::default()
         };

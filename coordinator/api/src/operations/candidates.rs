@@ -9,7 +9,7 @@ use protocol::{
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::approvals::Reason;
+use super::{approvals::Reason, registrations::RegistrationRow};
 use crate::operation::operations;
 
 operations! {
@@ -28,13 +28,22 @@ operations! {
         sitting: Option<SittingId>,
     } => CandidateRecord;
 
-    /// Takes a candidate off the roster. An exam that they have begun goes on and is scored, and their results stay.
+    /// Takes a candidate off the roster, and out of their exams that are not over. What they have begun goes on and is scored, and their
+    /// results stay.
     Post "/api/v1/candidates/{candidate}/remove", Manage,
-    RemoveCandidate { candidate: CandidateId } with Reason => CandidateRecord;
+    RemoveCandidate {
+        candidate: CandidateId,
+        /// Only out of this exam.
+        exam: Option<String>,
+    } with Reason => CandidateRecord;
 
     /// Undoes a removal. The candidate has their access code, extra time and needs again.
     Post "/api/v1/candidates/{candidate}/restore", Manage,
-    RestoreCandidate { candidate: CandidateId } => CandidateRecord;
+    RestoreCandidate {
+        candidate: CandidateId,
+        /// Only into this exam.
+        exam: Option<String>,
+    } => CandidateRecord;
 }
 
 /// The result of a search.
@@ -101,8 +110,18 @@ pub struct CandidateRecord {
     pub seat: String,
     /// The district that they move to once their exam is over.
     pub moves_to: Option<String>,
+    /// Whether the roster for sittings by batch has or had them. If not, the fields above are those of their newest registration.
+    #[serde(default = "yes")]
+    pub in_roster: bool,
+    /// Their registrations in exams, the oldest first.
+    #[serde(default)]
+    pub registrations: Vec<RegistrationRow>,
     /// The sittings that are or were for them, in the order in which they open.
     pub exams: Vec<CandidateExam>,
+}
+
+fn yes() -> bool {
+    true
 }
 
 /// One candidate in one sitting.
@@ -110,6 +129,9 @@ pub struct CandidateRecord {
 pub struct CandidateExam {
     /// As the list of sittings numbers it.
     pub sitting: SittingId,
+    /// The name of the exam that it is a sitting of.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub exam: Option<String>,
     /// The title of the sitting.
     pub title: String,
     /// From when attempts may start.

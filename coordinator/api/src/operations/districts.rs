@@ -152,6 +152,9 @@ pub struct RosterChecked {
     /// Registered candidates for whom it has another access code than the one that works now.
     #[serde(default)]
     pub other_codes: Vec<u32>,
+    /// Those who are new to the roster, and have an access code from an exam.
+    #[serde(default)]
+    pub have_codes: Vec<u32>,
 }
 
 /// What became of a chunk.

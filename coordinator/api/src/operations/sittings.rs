@@ -19,6 +19,15 @@ operations! {
     Post "/api/v1/sittings/preview", Manage,
     PreviewSitting {} with CreateSitting => Vec<PlanWarning>;
 
+    /// Gives a sitting another title or other times. It keeps its number, paper, candidates and seats. This is possible until its paper is
+    /// released or scheduled, or the board has changed the sitting.
+    Post "/api/v1/sittings/{sitting}/replan", Manage,
+    ReplanSitting { sitting: SittingId } with Replan => PlannedSitting;
+
+    /// Looks for seats that the roster gives to two people in coming sittings by batch.
+    Get "/api/v1/sittings/shared-seats", Records,
+    FindSharedSeats {} => Vec<PlanWarning>;
+
     /// Lists sittings and changes that nodes have and the centre has lost.
     Get "/api/v1/sittings/lost", Monitor,
     ListLostSittings {} => Vec<SittingRow>;
@@ -65,6 +74,26 @@ pub struct CreateSitting {
     /// A paper that goes to the districts sealed, in case the first one leaks. It takes the next sitting number.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reserve: Option<String>,
+    /// The exam whose candidates sit it, by name. Then give no batch.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub exam: Option<String>,
+}
+
+/// A new plan for a sitting. What is null stays as it is.
+#[derive(Debug, Clone, Default, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Replan {
+    /// What people call it.
+    pub title: Option<String>,
+    /// From when attempts may start.
+    pub opens: Option<i64>,
+    /// Until when attempts may start. Without it, the close keeps its distance from a new opening.
+    pub closes: Option<i64>,
+    /// How long an attempt lasts.
+    pub duration_ms: Option<u32>,
+    /// Only says what it would be, with its warnings.
+    #[serde(default)]
+    pub dry_run: bool,
 }
 
 /// One paper, offered to some districts within a window of time.
@@ -74,6 +103,12 @@ pub struct SittingRow {
     pub id: u32,
     /// What candidates see it called.
     pub title: String,
+    /// The title after that of its exam, and with its number if another sitting would read the same. Empty from centres before 0.5.0.
+    #[serde(default)]
+    pub label: String,
+    /// The name of the exam whose candidates sit it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub exam: Option<String>,
     /// The paper's version, such as `1v1`.
     pub paper: String,
     /// From when attempts may start, in the district that opens first.
@@ -84,7 +119,7 @@ pub struct SittingRow {
     pub duration_ms: u32,
     /// The names of the districts that sit it.
     pub districts: Vec<String>,
-    /// The batch; empty for all.
+    /// The batch; empty for all, and in an exam.
     pub batch: String,
     /// How many candidates of the roster may sit it.
     #[serde(default)]
@@ -168,6 +203,46 @@ pub enum PlanWarning {
     },
     /// Some candidates could reach another total than the others.
     OtherMaximum(OtherMaximum),
+    /// It opens between 22:00 and 06:00 in India, an hour or more from now.
+    OpensAtNight,
+    /// It stays open for more than a day longer than an attempt lasts.
+    LongWindow {
+        /// From its opening to its close, in whole days.
+        days: u32,
+    },
+    /// The paper lacks the medium of these candidates.
+    MissingMedium {
+        /// The language's code.
+        medium: String,
+        /// Who chose it.
+        candidates: NamedCandidates,
+    },
+    /// With their extra time, these candidates may still be writing in one of their sittings when the next opens.
+    ExtraTimeOverlaps {
+        /// The other sitting, by its label.
+        other: String,
+        /// Who has both.
+        candidates: NamedCandidates,
+    },
+    /// The roster gives these candidates a seat that somebody else has at the same time.
+    SharedSeats {
+        /// How many seats have two people or more.
+        seats: usize,
+        /// One of those seats, in words.
+        example: String,
+        /// Everybody on them.
+        candidates: NamedCandidates,
+    },
+    /// The exam now has several sittings in the districts of these candidates, so they sit none until they are allotted one.
+    NeedsAllotment {
+        /// How many they are.
+        candidates: u64,
+    },
+    /// These candidates have admit cards with the old times.
+    OutdatedCards {
+        /// Who they are.
+        candidates: NamedCandidates,
+    },
     /// A warning of a newer version.
     #[serde(other)]
     Unknown,

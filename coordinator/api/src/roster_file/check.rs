@@ -70,6 +70,7 @@ impl RosterFile {
                 .count();
             findings.removed.extend(checked.removed);
             findings.other_codes.extend(checked.other_codes);
+            self.known.have_codes.extend(checked.have_codes);
             room = checked.room;
         }
         self.rows.retain(|row| !refused.contains(&row.number));
@@ -134,6 +135,7 @@ mod tests {
                 errors: vec![error(2)],
                 removed: Vec::new(),
                 room,
+                have_codes: Vec::new(),
                 other_codes: vec![request.body.candidates[0].number],
             })))
         };

@@ -54,7 +54,7 @@ pub(super) fn next_step(exam: &ExamRow) -> String {
         ExamStep::Plan => format!(
             "sitting create --exam {name} --paper PAPER --title TITLE --opens TIME --closes TIME --duration 150m"
         ),
-        ExamStep::Allot => format!("venue import FILE, then parikshactl exam allot {name} --dry-run"),
+        ExamStep::Allot => format!("exam allot {name} --dry-run, once the exam centres are imported"),
         ExamStep::Cards => format!("roster cards --exam {name} --codes codes.csv --out cards"),
         ExamStep::Release => "paper schedule PAPER --at TIME".to_owned(),
         ExamStep::Ready => "hall sheet --out halls.html prints the invigilators' codes".to_owned(),

@@ -62,9 +62,11 @@ fn text(summary: &Summary) -> String {
             summary.items,
             kinds.join(", "),
             summary.marks,
-            summary.marks_of_all.as_ref().map_or(String::new(), |all| format!(
-                " for a candidate ({all} with all electives)"
-            ))
+            if summary.electives.is_empty() {
+                ""
+            } else {
+                " for a candidate"
+            }
         ),
         format!("languages: {}", summary.languages.join(", ")),
     ];
@@ -106,6 +108,6 @@ mod tests {
         let file = "stem,a,b,key,marks,elective\nA?,x,y,A,60,\nB?,x,y,A,30,lang1-urdu\nC?,x,y,A,30,lang1-hindi\n\
                     D?,x,y,A,60,science\nE?,x,y,A,60,social\n";
         let summary = Summary::of(&csv::paper(file.as_bytes(), "T").unwrap(), "T", Format::Csv);
-        assert!(text(&summary).contains("150 marks for a candidate (240 with all electives)"));
+        assert!(text(&summary).contains("150 marks for a candidate"));
     }
 }

@@ -311,6 +311,12 @@ fn of_exam(summary: &ExamSummary) -> Vec<String> {
     lines.extend(
         (*changed > EXAMPLES_SHOWN_MAX).then(|| format!("  and {} more", changed - EXAMPLES_SHOWN_MAX)),
     );
+    let kept = &summary.kept_corrections;
+    lines.extend(
+        (kept.count > 0).then(|| {
+            format!("  corrections by hand stay, though the file has the values from before: {kept}")
+        }),
+    );
     lines.extend((summary.other_names > 0).then(|| {
         format!(
             "  {} are spelt otherwise in another exam or the roster:",

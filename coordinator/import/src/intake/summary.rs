@@ -33,9 +33,6 @@ pub struct Summary {
     /// The most that one candidate can get, decimal. Of electives that are alternatives, only the greatest counts: those that share what
     /// stands before a hyphen (`lang1-urdu`, `lang1-hindi`) are alternatives, and so are all the rest.
     pub marks: String,
-    /// What all questions bring together, decimal; only for a paper with electives.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub marks_of_all: Option<String>,
     /// The number of questions that people mark.
     pub marked_by_hand: usize,
     /// The number of distinct pictures.
@@ -68,8 +65,6 @@ impl Summary {
             sections,
             electives: electives(&imported.key),
             marks: marks_of_one(&imported.key),
-            marks_of_all: (!imported.key.electives.is_empty())
-                .then(|| imported.key.max().normalize().to_string()),
             marked_by_hand: imported
                 .paper
                 .items

@@ -77,6 +77,8 @@ pub struct Halls {
     pub errors: Vec<RowError>,
     /// Columns that no exam needs, as the file names them.
     pub passed_over: Vec<String>,
+    /// Whether any sheet has the column `accessible`.
+    pub says_accessible: bool,
 }
 
 /// One hall. An empty district or venue was taken from the row above, as merged cells leave them in a CSV file.
@@ -133,6 +135,7 @@ impl Halls {
             };
             let places = places(&header, required)?;
             KIND.note_skipped(&header, &mut self.passed_over);
+            self.says_accessible |= header.read().any(|(_, name)| name == "accessible");
             let (count, mut errors) = (header.row.cells.len(), table.errors.clone());
             let district = table.sheet.clone().filter(|_| !places.contains_key("district"));
             let mut above = HallRow {

@@ -40,7 +40,9 @@ impl Stored {
                 }
             }
             centre.read(|state| {
-                for current in rows.iter().filter_map(|row| state.candidate(row.candidate)) {
+                let exam = state.sitting(set.sitting).and_then(Sitting::exam);
+                let listed = rows.iter().filter_map(|row| state.entrant(exam, row.candidate));
+                for current in listed.filter(|one| !one.is_removed) {
                     let sat = state
                         .person(set.sitting, current.id)
                         .filter(|_| !state.is_name_corrected(set.sitting, current.id));

@@ -11,7 +11,7 @@ use protocol::{
     sitting::Sitting,
     time::Instant,
 };
-use state::{State, Terms};
+use state::{Group, State, Terms};
 
 use crate::query::halls;
 
@@ -47,7 +47,8 @@ fn sittings(state: &State, id: CandidateId) -> Vec<&Sitting> {
         let removal = state
             .removal(id)
             .filter(|removal| (terms.opens()..=terms.closes()).contains(&removal.at));
-        is_evicted && removal.is_some_and(|removal| terms.includes(id, &removal.candidate.batch))
+        is_evicted
+            && removal.is_some_and(|removal| terms.includes(id, Group::Batch(&removal.candidate.batch)))
     };
     let is_meant = |sitting: &Sitting| {
         let terms = terms(state, id, sitting);
@@ -114,6 +115,7 @@ fn exam(state: &State, id: CandidateId, sitting: &Sitting, now: Instant) -> Cand
         .collect();
     CandidateExam {
         sitting: sitting.id,
+        exam: sitting.exam_name().map(str::to_owned),
         title: sitting.title.clone(),
         opens: terms.opens().0,
         closes: terms.closes().0,

@@ -108,7 +108,7 @@ async fn everybody(service: &Service, original: &Sitting, ids: &[CandidateId]) -
                 return;
             };
             let index = *known
-                .entry((district, hall_of(state, id, district)))
+                .entry((district, hall_of(state, original.exam(), id, district)))
                 .or_insert_with_key(|hall| {
                     seating.halls.push(hall.clone());
                     seating.halls.len() as u32 - 1

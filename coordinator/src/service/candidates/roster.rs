@@ -174,14 +174,14 @@ impl Handler for CheckRoster {
         } = parse(&service, self.body)?;
         let now = service.now();
         Ok(service.centre.read(|state| {
-            let (mut removed, mut other_codes) = (Vec::new(), Vec::new());
+            let (mut removed, mut other_codes, mut have_codes) = (Vec::new(), Vec::new(), Vec::new());
             for (line, wanted) in candidates {
-                if has_code[line as usize - 1]
-                    && state
-                        .candidate(wanted.id)
-                        .is_some_and(|held| held.code_hash != wanted.code_hash)
-                {
+                let held_code = code_of(state, wanted.id);
+                if has_code[line as usize - 1] && held_code.is_some_and(|held| held != wanted.code_hash) {
                     other_codes.push(wanted.id.0);
+                }
+                if held_code.is_some() && state.candidate(wanted.id).is_none() {
+                    have_codes.push(wanted.id.0);
                 }
                 // Somebody who sits stays in their district for now, so they must fit into both.
                 let both = [&placed(state, &wanted, now, &mut Vec::new()), &wanted];
@@ -193,7 +193,11 @@ impl Handler for CheckRoster {
                         problem,
                     });
                 } else if state.removal(wanted.id).is_some() {
-                    removed.extend(candidates::row(state, wanted.id));
+                    removed.extend(
+                        state
+                            .entrant(None, wanted.id)
+                            .map(|one| candidates::row(state, &one)),
+                    );
                 }
             }
             errors.sort_by_key(|error| error.line);
@@ -203,6 +207,7 @@ impl Handler for CheckRoster {
                 removed,
                 room,
                 other_codes,
+                have_codes,
             }
         }))
     }
@@ -215,7 +220,7 @@ fn placed(
     now: Instant,
     moves: &mut Vec<(CandidateId, DistrictId)>,
 ) -> Candidate {
-    let held = state.registration(wanted.id).map(|held| held.district);
+    let held = state.roster_entry(wanted.id).map(|held| held.district);
     let stays = held.filter(|held| *held != wanted.district && state.held_by(wanted, now).is_some());
     if stays.is_some() {
         moves.push((wanted.id, wanted.district));
@@ -261,11 +266,18 @@ fn parse(service: &Service, chunk: RosterChunk) -> Result<Parsed, ServiceError> 
         errors.extend(needs::fault(line, &entry));
         errors.extend(seats::fault(line, &entry));
         errors.extend(choices::fault(line, &entry));
-        let held = service.centre.read(|state| {
-            let held = state.candidate(CandidateId(entry.number))?;
-            Some(registered_as(state, held))
+        let parsed = service.centre.read(|state| {
+            let id = CandidateId(entry.number);
+            let (held, chosen) = (
+                state.candidate(id).map(|held| registered_as(state, held)),
+                entry.electives.clone(),
+            );
+            let wanted = candidate(entry, held.as_ref(), code_of(state, id), &code_key)?;
+            check_not_anothers(state, &wanted)?;
+            choices::check_offered(state, &wanted, chosen.as_ref(), service.now())?;
+            Ok(wanted)
         });
-        match candidate(entry, held.as_ref(), &code_key) {
+        match parsed {
             Ok(candidate) => candidates.push((line, candidate)),
             Err((column, problem)) => errors.push(InputError {
                 line,
@@ -275,6 +287,36 @@ fn parse(service: &Service, chunk: RosterChunk) -> Result<Parsed, ServiceError> 
         }
     }
     Ok(Parsed { candidates, errors })
+}
+
+/// The access code that a number keeps. One that was only removed from the roster gets a new one.
+fn code_of(state: &state::State, id: CandidateId) -> Option<Hash> {
+    state
+        .code_hash(id)
+        .filter(|_| state.candidate(id).is_some() || !state.exams_of(id).is_empty())
+}
+
+/// The roster may give its numbers to other people, but not those that an exam has used.
+fn check_not_anothers(state: &state::State, wanted: &Candidate) -> Result<(), (&'static str, String)> {
+    let id = wanted.id;
+    let mut registrations = state
+        .exams_of(id)
+        .iter()
+        .filter_map(|exam| Some(&state.registered(*exam, id)?.registration));
+    let Some(first) = registrations.clone().next() else {
+        return Ok(());
+    };
+    let is_known = state
+        .roster_entry(id)
+        .is_some_and(|held| held.name == wanted.name);
+    if is_known || registrations.any(|one| !one.contradicts(&wanted.name, "")) {
+        return Ok(());
+    }
+    let problem = format!(
+        "{id} is the number of {} in an exam, and stays theirs; give this person another number",
+        first.name
+    );
+    Err(("number", problem))
 }
 
 /// Texts that would be computed where results are opened with a spreadsheet.
@@ -306,6 +348,7 @@ fn formulas(line: u64, entry: &RosterEntry) -> Vec<InputError> {
 fn candidate(
     entry: RosterEntry,
     held: Option<&Candidate>,
+    held_code: Option<Hash>,
     code_key: &Hash,
 ) -> Result<Candidate, (&'static str, String)> {
     let id = CandidateId(entry.number);
@@ -314,9 +357,7 @@ fn candidate(
         Some(code) => normal_access_code(code)
             .map(|code| access_code_hash(code_key, id, &code))
             .ok_or_else(|| format!("candidate {id}: this is not an access code (16 letters and digits)")),
-        None => held
-            .map(|held| held.code_hash)
-            .ok_or_else(|| is_new("an access code")),
+        None => held_code.ok_or_else(|| is_new("an access code")),
     };
     let district = entry.district.map(DistrictId).or(held.map(|held| held.district));
     let name = entry.name.or_else(|| held.map(|held| held.name.clone()));

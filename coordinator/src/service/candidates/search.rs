@@ -62,8 +62,8 @@ impl Search {
         if self.number == Some(number) {
             return Some(Rank::Number);
         }
-        if !self.roll.is_empty() && self.roll == plain(person.roll) {
-            return Some(Rank::Roll);
+        if let Some(rank) = self.rank_roll(person.roll) {
+            return Some(rank);
         }
         let name = person.name.to_lowercase();
         let mut worst = None;
@@ -80,6 +80,11 @@ impl Search {
             worst = worst.max(Some(rank));
         }
         worst
+    }
+
+    /// For a roll number or an application number.
+    pub(super) fn rank_roll(&self, roll: &str) -> Option<Rank> {
+        (!self.roll.is_empty() && self.roll == plain(roll)).then_some(Rank::Roll)
     }
 
     fn sounds_like(&self, name: &str, key: &str) -> bool {
@@ -143,7 +148,7 @@ mod tests {
             name,
             roll: "PUN-0042",
             district: DistrictId(1),
-            batch: "",
+            group: state::Group::Batch(""),
         };
         Search::new(text).rank(CandidateId(27_001), person, "Pune")
     }

@@ -136,7 +136,11 @@ pub(in crate::service) async fn of_resit(
             .all_terms(&sitting)
             .map(|terms| (terms.district, sitting_detail::nobody_yet(state, &terms)))
             .collect();
-        for candidate in resit.candidates.iter().filter_map(|id| state.candidate(*id)) {
+        for candidate in resit
+            .candidates
+            .iter()
+            .filter_map(|id| state.entrant(sitting.exam(), *id))
+        {
             rows.entry(candidate.district)
                 .and_modify(|row| query::count(&mut row.counts, None));
         }

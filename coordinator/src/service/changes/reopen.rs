@@ -72,7 +72,10 @@ fn order_for(
     now: Instant,
 ) -> Result<(DistrictId, String, Reopening), ServiceError> {
     let number = attempt.candidate;
-    let who = state.registration(number).ok_or_else(|| {
+    let exam = state
+        .sitting(attempt.sitting)
+        .and_then(protocol::sitting::Sitting::exam);
+    let who = state.entrant(exam, number).ok_or_else(|| {
         ServiceError::not_found(format!(
             "the roster has no candidate {number}; give the number on the admit card"
         ))
@@ -111,5 +114,5 @@ fn order_for(
         lapses: now.plus_ms(LAPSES_AFTER_MS.into()),
         why: asked.why.trim().to_owned(),
     };
-    Ok((who.district, who.name.clone(), order))
+    Ok((who.district, who.name.to_owned(), order))
 }

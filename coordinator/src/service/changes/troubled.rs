@@ -31,7 +31,9 @@ impl Handler for ListTroubled {
             if !scope.sees(sitter.district) || (attempt.is_none() && !is_turned_away) {
                 return;
             }
-            let extra_permille = state.registration(sitter.id).map_or(0, |one| one.extra_permille);
+            let extra_permille = state
+                .entrant(original.exam(), sitter.id)
+                .map_or(0, |one| one.extra_permille);
             let full_ms = i64::from(original.duration_ms) * (1_000 + i64::from(extra_permille)) / 1_000;
             let had_ms = attempt.and_then(|attempt| Some(attempt.deadline()?.since_ms(attempt.started?.at)));
             let short_ms = (full_ms - had_ms.unwrap_or(0)).max(0);
@@ -47,8 +49,8 @@ impl Handler for ListTroubled {
             });
             if is_turned_away || short_ms.max(silent_ms) >= SHORT_MS_MIN || given_back_ms > 0 || devices > 1 {
                 let began = attempt.is_some();
-                found.extend(candidates::row(state, sitter.id).map(|candidate| Troubled {
-                    candidate,
+                found.extend(state.entrant(original.exam(), sitter.id).map(|one| Troubled {
+                    candidate: candidates::row(state, &one),
                     began,
                     short_ms,
                     given_back_ms,

@@ -6,11 +6,11 @@ use ops_api::{Alarm, AlarmKind, OtherMaximum, Place, PlanWarning};
 use papers::AnswerKey;
 use protocol::{
     choices::{Elective, Electives},
-    ids::{CandidateId, KeyVersion, PaperRef, SittingId},
+    ids::{CandidateId, KeyVersion, PaperRef},
     sitting::Sitting,
 };
 use rust_decimal::Decimal;
-use state::{NewSitting, State};
+use state::State;
 
 use super::answer_key;
 use crate::service::{Service, ServiceError};
@@ -23,12 +23,11 @@ type Groups = BTreeMap<Electives, Vec<CandidateId>>;
 
 pub(in crate::service) fn plan_warnings(
     service: &Service,
-    plan: &NewSitting,
+    plan: &Sitting,
 ) -> Result<Vec<PlanWarning>, ServiceError> {
-    let sitting = plan.clone().numbered(SittingId(0));
     let (groups, offered) = service.centre.read(|state| {
         (
-            groups(state, &sitting),
+            groups(state, plan),
             state.electives(plan.paper).cloned().unwrap_or_default(),
         )
     });
@@ -99,8 +98,16 @@ fn first_key(service: &Service, paper: PaperRef) -> Result<AnswerKey, ServiceErr
 
 fn groups(state: &State, sitting: &Sitting) -> Groups {
     let mut groups: BTreeMap<&Electives, Vec<CandidateId>> = BTreeMap::new();
-    for (id, _) in state.rostered(sitting) {
-        groups.entry(&state.choices(id).electives).or_default().push(id);
+    let exam = sitting.exam();
+    for one in state
+        .rostered(sitting)
+        .into_iter()
+        .filter_map(|id| state.entrant(exam, id))
+    {
+        groups
+            .entry(&state.choices_of(&one).electives)
+            .or_default()
+            .push(one.id);
     }
     groups
         .into_iter()

@@ -46,6 +46,17 @@ struct Sealed {
     wrapped_answer_key: Vec<u8>,
 }
 
+/// The languages that a paper is complete in. They are no secret, but stand only in the sealed paper.
+pub(in crate::service) async fn languages(
+    service: &Service,
+    paper: PaperRef,
+) -> Result<std::sync::Arc<Vec<String>>, ServiceError> {
+    let worker = service.clone();
+    let read = async move { Ok(blocking::run(move || opened(&worker, paper)).await??.languages) };
+    // A published paper never changes.
+    service.caches.languages.get(paper, (0, 0), read).await
+}
+
 impl Handler for ListPapers {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
         Ok(service.centre.read(query::papers))

@@ -87,7 +87,7 @@ fn can_answer(state: &State, sitting: &Sitting, candidate: CandidateId, now: Ins
     if own.started.and(own.handed_in).is_some() {
         return false;
     }
-    let Some(person) = state.registration(candidate) else {
+    let Some(person) = state.entrant(sitting.exam(), candidate) else {
         return false;
     };
     let terms = state.terms(sitting, person.district);
@@ -96,9 +96,9 @@ fn can_answer(state: &State, sitting: &Sitting, candidate: CandidateId, now: Ins
         // The node may have given the board's time by a telephone code.
         Some(deadline) => now < deadline.max(terms.ends()),
         None => {
-            terms.includes(candidate, &person.batch)
+            terms.includes(candidate, person.group)
                 && !terms.is_withdrawn
-                && state.removal(candidate).is_none()
+                && !person.is_removed
                 && state.begun_on_any_paper(terms.original, candidate).is_none()
                 && now
                     < terms

@@ -13,10 +13,10 @@ use protocol::{
     hall::{Day, Hall},
     ids::{CandidateId, DistrictId},
 };
-use state::{Command, State, Terms};
+use state::{Command, Entrant, Group, State, Terms};
 
 use crate::{
-    query::{CANDIDATES_AT_ONCE, district_name, halls::hall_of, working_roster},
+    query::{CANDIDATES_AT_ONCE, district_name, full_title, working_roster},
     service::{Caller, Handler, Remedy, Service, ServiceError, blocking, districts, status},
 };
 
@@ -27,7 +27,8 @@ const DAYS_MAX: usize = 7;
 const SHEETS_MAX: usize = 20_000;
 const DAY_SECONDS: i64 = 86_400;
 
-type Halls = BTreeMap<(DistrictId, Hall), Vec<CandidateId>>;
+/// In ascending order. Somebody stands there once for each list that puts them into the hall.
+type Halls = BTreeMap<(DistrictId, Hall), Vec<(CandidateId, Group<String>)>>;
 
 impl Handler for MakeHallSheets {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
@@ -53,6 +54,16 @@ impl Handler for MakeHallSheets {
             service.clone(),
             service.centre.read(|state| working_roster(state, service.now())),
         );
+        let (timetable, first) = (
+            service.centre.read(State::timetable),
+            day.unwrap_or(Day::of(service.now())),
+        );
+        let is_wanted = move |one: &Entrant<'_>| {
+            let span = one.group.exam().and_then(|exam| timetable.span(exam));
+            is_wanted(one.district)
+                && one.district != DistrictId(0)
+                && span.is_none_or(|span| first.begins() <= span.until)
+        };
         let sheets =
             blocking::run(move || sheets(&worker, &halls(&worker, &ids, is_wanted), &nodes, day)).await??;
         let unserved = distinct(
@@ -83,24 +94,25 @@ impl Handler for MakeHallSheets {
     }
 }
 
-/// Those of `ids` who are registered in some districts, by hall. Reads the state in pieces, so that applying never waits long.
+/// Those of `ids` by hall, in each list in which they are wanted. Reads the state in pieces, so that applying never waits long.
 pub(in crate::service) fn halls(
     service: &Service,
     ids: &[CandidateId],
-    is_wanted: impl Fn(DistrictId) -> bool,
+    is_wanted: impl Fn(&Entrant<'_>) -> bool,
 ) -> Halls {
     let mut halls = Halls::new();
     for ids in ids.chunks(CANDIDATES_AT_ONCE) {
         service.centre.read(|state| {
-            for one in ids
-                .iter()
-                .filter_map(|id| state.candidate(*id))
-                .filter(|one| is_wanted(one.district))
-            {
+            let all = ids.iter().flat_map(|id| state.entrants(*id));
+            for one in all.filter(|one| !one.is_removed && is_wanted(one)) {
+                let hall = state
+                    .seat_of(&one)
+                    .map(|seat| seat.hall.clone())
+                    .unwrap_or_default();
                 halls
-                    .entry((one.district, hall_of(state, one.id, one.district)))
+                    .entry((one.district, hall))
                     .or_default()
-                    .push(one.id);
+                    .push((one.id, one.group.owned()));
             }
         });
     }
@@ -134,7 +146,7 @@ fn sheets(
             hall: hall.name.clone(),
             day: format_day(day),
             code: hall.id().code(&service.cluster_key.telephone_key(*district), day),
-            candidates: candidates.len(),
+            candidates: candidates.chunk_by(|a, b| a.0 == b.0).count(),
             addresses: addresses.clone(),
             exams,
         }));
@@ -152,7 +164,7 @@ fn sheets(
 fn exams(
     state: &State,
     district: DistrictId,
-    hall: &[CandidateId],
+    hall: &[(CandidateId, Group<String>)],
     first: Day,
 ) -> BTreeMap<Day, Vec<HallExam>> {
     let mut coming: Vec<_> = state
@@ -164,15 +176,14 @@ fn exams(
     for terms in coming {
         let candidates = hall
             .iter()
-            .filter_map(|id| state.candidate(*id))
-            .filter(|one| terms.includes(one.id, &one.batch))
+            .filter(|(id, group)| terms.includes(*id, group.borrowed()))
             .count();
         if candidates == 0 {
             continue;
         }
         for day in Day::between(terms.opens().max(first.begins()), terms.ends()).take(DAYS_MAX) {
             days.entry(day).or_default().push(HallExam {
-                title: terms.planned.title.clone(),
+                title: full_title(state, terms.planned),
                 opens: terms.opens().0,
                 candidates,
             });

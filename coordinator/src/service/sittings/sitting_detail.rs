@@ -68,7 +68,7 @@ async fn detail(
             named: named
                 .filter(|id| {
                     state
-                        .registration(**id)
+                        .entrant(original.exam(), **id)
                         .is_some_and(|one| scope.sees(one.district))
                 })
                 .copied()
@@ -200,7 +200,9 @@ pub(in crate::service) async fn districts(
                 .and_then(|reached| reached.deadline)
                 .filter(|ends| now < *ends)
         } else {
-            let extra_permille = state.registration(sitter.id).map_or(0, |one| one.extra_permille);
+            let extra_permille = state
+                .entrant(amended.exam(), sitter.id)
+                .map_or(0, |one| one.extra_permille);
             time.due(amended, attempt, attempt.started, extra_permille, now)
                 .map(|(_, ends)| ends)
         };

@@ -69,24 +69,21 @@ impl Attendance {
         let counted: Vec<_> = sittings.iter().map(|one| one.id).collect();
         let (ids, version) = service.candidates_of(&counted);
         let indexed = async {
-            let mut index = RosterIndex::default();
+            let (mut index, lists) = (
+                RosterIndex::default(),
+                sittings.iter().map(Sitting::exam).collect(),
+            );
             for piece in ids.chunks(query::CANDIDATES_AT_ONCE) {
-                service.centre.read(|state| index.extend(state, piece));
+                service.centre.read(|state| index.extend(state, &lists, piece));
                 tokio::task::yield_now().await;
             }
             Ok(index)
         };
         let roster = service.caches.roster.get(counted, version, indexed).await?;
         let mut attendance = Self::default();
-        service.centre.read(|state| {
-            for cohort in state.cohorts() {
-                attendance
-                    .districts
-                    .entry(cohort.district)
-                    .or_default()
-                    .registered += cohort.size() as u64;
-            }
-        });
+        for (district, people) in service.centre.read(State::people_by_district) {
+            attendance.districts.entry(district).or_default().registered = people;
+        }
         for piece in roster.candidates.chunks(COUNTED_AT_ONCE) {
             service
                 .centre
@@ -125,24 +122,27 @@ impl Attendance {
                     .filter_map(|(original, at)| Some((*original, at(id)?.0))),
             );
             let parts = parts[index as usize].get_or_insert_with(|| {
-                let theirs = sittings
-                    .iter()
-                    .filter(|one| one.includes(group.district, &group.batch));
-                theirs
-                    .map(|one| state.terms(one, group.district))
-                    .filter(Terms::takes_place)
-                    .map(|terms| (terms, SittingCounts::default()))
+                let all = group.iter().flat_map(|listed| {
+                    sittings
+                        .iter()
+                        .map(move |one| (state.terms(one, listed.district), listed))
+                });
+                all.filter(|(terms, listed)| terms.takes_place() && terms.admits(listed.group.borrowed()))
+                    .map(|(terms, listed)| (terms, listed.is_removed, SittingCounts::default()))
                     .collect()
             });
-            for (terms, counts) in parts {
+            let mut district = group[0].district;
+            for (terms, is_removed, counts) in parts {
                 let mut own = attempts
                     .iter()
                     .filter(|(original, _)| *original == terms.original)
                     .map(|(_, one)| *one);
                 let begun = own.clone().rfind(|one| one.started.is_some());
-                if terms.named.is_none_or(|named| named.contains(&id))
-                    && (!group.is_removed || begun.is_some())
-                {
+                if terms.named.is_none_or(|named| named.contains(&id)) && (!*is_removed || begun.is_some()) {
+                    // Two exams may have them in two districts.
+                    if begun.is_some_and(|one| one.handed_in.is_none()) {
+                        district = terms.district;
+                    }
                     query::count(counts, begun);
                     counts.waiting += u64::from(begun.is_none() && own.any(|one| one.has_signed_in));
                 }
@@ -151,25 +151,22 @@ impl Attendance {
             let open = any(|one| one.started.is_some() && one.handed_in.is_none());
             let submitted = any(|one| one.handed_in.is_some());
             // Somebody who was removed counts only for an exam that they had begun.
-            if !group.is_removed || open || submitted {
-                let counts = self.districts.entry(group.district).or_default();
-                counts.registered += u64::from(group.is_removed);
+            let is_removed = group.iter().all(|listed| listed.is_removed);
+            if !is_removed || open || submitted {
+                let counts = self.districts.entry(district).or_default();
+                counts.registered += u64::from(is_removed);
                 counts.signed_in += u64::from(any(|one| one.started.is_some() || one.has_signed_in));
                 counts.open += u64::from(open);
                 counts.submitted += u64::from(submitted && !open);
             }
         }
-        for (terms, counts) in parts
-            .into_iter()
-            .flatten()
-            .flatten()
-            .filter(|(_, counts)| counts.expected > 0)
-        {
-            self.add(&terms, counts, now);
+        let parts = parts.into_iter().flatten().flatten();
+        for (terms, _, counts) in parts.filter(|(.., counts)| counts.expected > 0) {
+            self.add(state, &terms, counts, now);
         }
     }
 
-    fn add(&mut self, terms: &Terms<'_>, counts: SittingCounts, now: Instant) {
+    fn add(&mut self, state: &State, terms: &Terms<'_>, counts: SittingCounts, now: Instant) {
         let (key, title) = ((terms.original, terms.district), &terms.planned.title);
         let row = self.sittings.entry(key).or_insert_with(|| SittingAttendance {
             sitting: terms.original.0,
@@ -185,7 +182,7 @@ impl Attendance {
         if is_going_on(terms, now) {
             let hall = self.halls.entry(key).or_insert_with(|| Hall {
                 sitting: terms.original,
-                title: title.clone(),
+                title: query::label(state, terms.planned),
                 opens: terms.opens(),
                 ..Hall::default()
             });

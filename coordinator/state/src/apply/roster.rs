@@ -60,6 +60,7 @@ impl State {
         self.roster_history.save(&past, overwritten, changes);
         for candidate in candidates {
             self.removals.end(candidate.id, stamped.at, changes);
+            self.share_code(candidate.id, candidate.code_hash, changes);
         }
         Ok(outcome)
     }
@@ -112,8 +113,13 @@ impl State {
         }
         let removal = self.removal(id).ok_or(Rejection::UnknownCandidate(id))?.clone();
         let (seats, choices) = (self.registry.seats_of(id), self.choices(id).clone());
+        // An exam may have given them another code meanwhile.
+        let code_hash = self.code_hash(id).unwrap_or(removal.candidate.code_hash);
         self.enrol(
-            &[removal.candidate],
+            &[Candidate {
+                code_hash,
+                ..removal.candidate
+            }],
             Some(Clashes::NotWithdrawn),
             stamped,
             changes,
@@ -130,8 +136,9 @@ impl State {
             return Vec::new();
         }
         let changed = candidates.iter().filter_map(|candidate| {
-            let before = self.registration(candidate.id).map(Person::from);
-            (before != Some(candidate.into())).then(|| (candidate.id, before.map(Into::into)))
+            let before = self.roster_entry(candidate.id);
+            (before.map(Person::from) != Some(candidate.into()))
+                .then(|| (candidate.id, before.map(Into::into)))
         });
         changed.collect()
     }

@@ -14,6 +14,25 @@ impl State {
         stamped: &Stamped,
         changes: &mut Changes,
     ) -> Result<Outcome, Rejection> {
+        let new = match &stamped.command {
+            Command::CreateSitting(sitting)
+            | Command::PlanSitting { sitting, .. }
+            | Command::PlanPastWithdrawn { sitting, .. }
+            | Command::PlanWithReserve { sitting, .. } => Some(sitting),
+            _ => None,
+        };
+        let staying = new
+            .map(|new| self.check_exam_plan(new, stamped.at))
+            .transpose()?
+            .flatten();
+        let outcome = self.decide_in_registry(stamped, changes)?;
+        if let Some(staying) = staying {
+            self.keep_in_sittings(staying, changes);
+        }
+        Ok(outcome)
+    }
+
+    fn decide_in_registry(&mut self, stamped: &Stamped, changes: &mut Changes) -> Result<Outcome, Rejection> {
         let (registry, at) = (&mut self.registry, stamped.at);
         match &stamped.command {
             Command::CreateSitting(new) => registry.create_sitting(new, changes),

@@ -12,7 +12,7 @@ use protocol::{
     time::Instant,
 };
 
-use crate::state::State;
+use crate::{cohorts::Group, state::State};
 
 fn is_over(attempt: &MergedAttempt, now: Instant) -> bool {
     let ended = attempt
@@ -46,11 +46,14 @@ impl State {
 
     /// The sitting for which a candidate must stay where they are: they sit it, or could begin it anew as `then`.
     pub fn held_by(&self, then: &Candidate, now: Instant) -> Option<&Sitting> {
-        let mut begun = self.begun(then.id);
+        let mut begun = self
+            .begun(then.id)
+            .filter(|(sitting, _)| sitting.exam_name().is_none());
         let held = begun.find(|(sitting, attempt)| {
             let terms = self.terms(sitting, then.district);
-            let begins_anew =
-                now < terms.closes() && !terms.is_cancelled() && terms.includes(then.id, &then.batch);
+            let begins_anew = now < terms.closes()
+                && !terms.is_cancelled()
+                && terms.includes(then.id, Group::Batch(&then.batch));
             begins_anew || !is_over(attempt, now)
         });
         held.map(|(sitting, _)| sitting)

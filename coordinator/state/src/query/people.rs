@@ -8,7 +8,12 @@ use protocol::{
 };
 use roaring::RoaringBitmap;
 
-use crate::{removals::Removal, roster_history::Person, state::State};
+use crate::{
+    cohorts::{Cohorts, Group},
+    removals::Removal,
+    roster_history::Person,
+    state::State,
+};
 
 impl State {
     /// The sittings that have closed or were scored. A roster change no longer reaches them.
@@ -22,30 +27,31 @@ impl State {
         self.removals.current(candidate)
     }
 
-    /// Who has this number, or had it until they were removed.
-    pub fn registration(&self, candidate: CandidateId) -> Option<&Candidate> {
+    /// Who has this number in the roster, or had it until they were removed.
+    pub fn roster_entry(&self, candidate: CandidateId) -> Option<&Candidate> {
         self.candidate(candidate)
             .or_else(|| Some(&self.removal(candidate)?.candidate))
     }
 
-    /// Every number that has a [`Self::registration`], in ascending order. Looking them all up loads the rosters of all years.
+    /// Every number that has [`Self::entrants`], in ascending order. Looking them all up loads the rosters of all years.
     pub fn candidate_ids(&self) -> Vec<CandidateId> {
         self.candidate_ids_since(Instant(i64::MIN))
     }
 
-    /// The same without the batches that had a sitting of their own, and none that closes after `since`.
+    /// The same without the batches and exams that had a sitting of their own, and none that closes after `since`.
     pub fn candidate_ids_since(&self, since: Instant) -> Vec<CandidateId> {
         let (over, recent): (Vec<_>, Vec<_>) = self
             .sittings()
             .partition(|sitting| self.last_close(sitting) < since);
         let mut ids = self.registry.cohorts.select(|cohort| {
-            let is_theirs = |sitting: &&Sitting| sitting.includes(cohort.district, cohort.batch);
-            recent.iter().any(is_theirs)
-                || !over
-                    .iter()
-                    .any(|sitting| sitting.batch == cohort.batch && is_theirs(sitting))
+            let is_theirs = |sitting: &&Sitting| cohort.may_sit(sitting);
+            let is_own = |sitting: &Sitting| {
+                cohort.group.exam().is_some() || cohort.group == Group::Batch(&sitting.batch)
+            };
+            recent.iter().any(is_theirs) || !over.iter().any(|sitting| is_own(sitting) && is_theirs(sitting))
         });
         ids.extend(self.removals.numbers.iter().map(|(id, _)| id.0));
+        ids |= self.removed_from_exams();
         ids.into_iter().map(CandidateId).collect()
     }
 
@@ -56,8 +62,9 @@ impl State {
         let with_reserves = |id| self.sitting(id).into_iter().chain(self.reserves_of(id));
         for sitting in sittings.into_iter().flat_map(with_reserves) {
             ids |= self.ever_in_cohorts_of(sitting);
+            let exam = sitting.exam();
             for (id, _) in self.attempts.of(sitting.id).into_iter().flatten() {
-                if !ids.contains(id.0) && self.registration(*id).is_some() {
+                if !ids.contains(id.0) && self.entrant(exam, *id).is_some() {
                     ids.insert(id.0);
                 }
             }
@@ -66,7 +73,11 @@ impl State {
     }
 
     fn ever_in_cohorts_of(&self, sitting: &Sitting) -> RoaringBitmap {
-        let mut ids = self.registry.cohorts.of(sitting) | self.roster_history.former_cohorts.of(sitting);
+        if sitting.exam_name().is_some() {
+            return self.registry.rostered(sitting);
+        }
+        let of = |cohorts: &Cohorts| cohorts.select(|cohort| cohort.may_sit(sitting));
+        let mut ids = of(&self.registry.cohorts) | of(&self.roster_history.former_cohorts);
         let removed = self
             .removals
             .numbers
@@ -83,7 +94,12 @@ impl State {
 
     /// Who has this number in a sitting and its results.
     pub fn person(&self, sitting: SittingId, candidate: CandidateId) -> Option<Person<'_>> {
-        Some(self.roster_history.person(sitting, self.registration(candidate)?))
+        Some(match self.sitting(sitting).and_then(Sitting::exam) {
+            None => self.roster_history.person(sitting, self.roster_entry(candidate)?),
+            exam => self
+                .roster_history
+                .corrected(sitting, candidate, self.entrant(exam, candidate)?.into()),
+        })
     }
 
     /// Whether somebody corrected how the results of a sitting name this candidate.
@@ -95,10 +111,16 @@ impl State {
     pub fn rostered_person(&self, sitting: &Sitting, candidate: CandidateId) -> Option<Person<'_>> {
         self.person(sitting.id, candidate).filter(|person| {
             let terms = self.terms(sitting, person.district);
-            terms.is_selected()
-                && terms.includes(candidate, person.batch)
-                && !self.roster_history.is_later(sitting.id, candidate)
-                && !self.removals.was_removed_at(candidate, terms.closes())
+            let is_out = match terms.exam {
+                Some(exam) => self
+                    .registered(exam, candidate)
+                    .is_none_or(|row| row.removed.is_some()),
+                None => {
+                    self.roster_history.is_later(sitting.id, candidate)
+                        || self.removals.was_removed_at(candidate, terms.closes())
+                }
+            };
+            terms.is_selected() && terms.includes(candidate, person.group) && !is_out
         })
     }
 

@@ -13,7 +13,8 @@ use protocol::{
 };
 
 use crate::{
-    act::{NewResit, SittingChange},
+    act::{Change, NewResit, SittingChange},
+    cohorts::Group,
     registry::{ChangePlan, Clashes, SittingRevision, Terms},
     rejection::Rejection,
     state::State,
@@ -63,7 +64,9 @@ impl State {
     /// Whether a candidate can begin this sitting in their district, now or later.
     pub fn may_begin(&self, sitting: &Sitting, candidate: &Candidate, now: Instant) -> bool {
         let terms = self.terms(sitting, candidate.district);
-        terms.takes_place() && terms.includes(candidate.id, &candidate.batch) && now < terms.closes()
+        terms.takes_place()
+            && terms.includes(candidate.id, Group::Batch(&candidate.batch))
+            && now < terms.closes()
     }
 
     /// The sitting with this number or, for a reserve, its original.
@@ -100,7 +103,11 @@ impl State {
 
     /// All that a change would do now, or why it would be rejected.
     pub fn plan_change(&self, change: &SittingChange, now: Instant) -> Result<ChangePlan, Rejection> {
-        self.registry.plan_change(change, now)
+        let plan = self.registry.plan_change(change, now)?;
+        if matches!(change.change, Change::Move(_)) {
+            self.check_exam_move(&plan)?;
+        }
+        Ok(plan)
     }
 
     /// The sitting that a resit would be, with the number 0, or why it would be rejected.
@@ -111,6 +118,15 @@ impl State {
     /// The other sittings at the time of one, each with the candidates who have both. `own` are that one's terms in some districts.
     pub fn overlaps(&self, own: &[Terms<'_>]) -> Vec<(&Sitting, Vec<CandidateId>)> {
         self.registry.overlaps(own, Clashes::NotWithdrawn)
+    }
+
+    /// Those whom a sitting is for in one district, by number.
+    pub fn members(&self, terms: &Terms<'_>) -> Vec<CandidateId> {
+        self.registry
+            .members(terms)
+            .into_iter()
+            .map(CandidateId)
+            .collect()
     }
 
     /// The secret of a district's telephone codes, once its feed has one.

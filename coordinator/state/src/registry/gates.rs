@@ -8,10 +8,12 @@ use protocol::{
     roster::Candidate,
     sitting::Sitting,
 };
+use roaring::RoaringBitmap;
 use serde::{Deserialize, Serialize};
 
 use super::{Registry, SittingRow, Terms};
 use crate::{
+    cohorts::Group,
     command::NewSitting,
     effects::{Changes, Outcome},
     rejection::Rejection,
@@ -148,7 +150,9 @@ impl Registry {
     fn clash(&self, candidate: &Candidate, rule: Clashes) -> Option<(&Sitting, &Sitting)> {
         let all = self.terms_in(candidate.district);
         let mut theirs: Vec<Terms<'_>> = all
-            .filter(|terms| terms.includes(candidate.id, &candidate.batch) && rule.counts(terms))
+            .filter(|terms| {
+                terms.includes(candidate.id, Group::Batch(&candidate.batch)) && rule.counts(terms)
+            })
             .collect();
         let closes = |terms: &Terms<'_>| terms.planned.closes.plus_ms(terms.amendment.moved_ms());
         theirs.retain(|terms| terms.opens() < closes(terms));
@@ -162,35 +166,22 @@ impl Registry {
 
     /// The other sittings at the time of one, each with the candidates who have both. `own` are that one's terms in some districts.
     pub(crate) fn overlaps(&self, own: &[Terms<'_>], rule: Clashes) -> Vec<(&Sitting, Vec<CandidateId>)> {
+        let members: Vec<_> = own.iter().map(|own| self.members(own)).collect();
         let shared = |other: &Sitting| -> Vec<CandidateId> {
-            let there = own.iter().filter(|own| other.districts.contains(&own.district));
-            let mut pairs: Vec<_> = there.map(|own| (own, self.terms(other, own.district))).collect();
-            pairs.retain(|(own, other)| {
-                own.original != other.original
-                    && rule.counts(other)
-                    && own.opens() < other.ends()
-                    && other.opens() < own.ends()
-            });
-            if pairs.is_empty() {
-                return Vec::new();
+            let mut both = RoaringBitmap::new();
+            // Two exams may have one person in two districts.
+            for other in self.all_terms(other).filter(|other| rule.counts(other)) {
+                let mut theirs = None;
+                for (own, members) in own.iter().zip(&members) {
+                    if own.original != other.original
+                        && own.opens() < other.ends()
+                        && other.opens() < own.ends()
+                    {
+                        both |= members & &*theirs.get_or_insert_with(|| self.members(&other));
+                    }
+                }
             }
-            let has_both = |one: &&Candidate| {
-                let pair = pairs.iter().find(|(own, _)| own.district == one.district);
-                pair.is_some_and(|(own, other)| {
-                    own.includes(one.id, &one.batch) && other.includes(one.id, &one.batch)
-                })
-            };
-            self.registered(
-                self.cohorts.of(other)
-                    & self.cohorts.select(|cohort| {
-                        pairs
-                            .iter()
-                            .any(|(own, _)| own.planned.includes(cohort.district, cohort.batch))
-                    }),
-            )
-            .filter(has_both)
-            .map(|one| one.id)
-            .collect()
+            both.into_iter().map(CandidateId).collect()
         };
         let all = self
             .sittings
@@ -199,7 +190,7 @@ impl Registry {
         all.filter(|(_, candidates)| !candidates.is_empty()).collect()
     }
 
-    pub(super) fn check_overlap(&self, own: &[Terms<'_>], rule: Clashes) -> Result<(), Rejection> {
+    pub(crate) fn check_overlap(&self, own: &[Terms<'_>], rule: Clashes) -> Result<(), Rejection> {
         match self.overlaps(own, rule).first() {
             Some((other, candidates)) => Err(Rejection::TwoAtOnce {
                 candidate: candidates[0],
@@ -256,7 +247,7 @@ impl Clashes {
     }
 }
 
-fn named(sitting: &Sitting) -> String {
+pub(crate) fn named(sitting: &Sitting) -> String {
     match sitting.id {
         SittingId(0) => format!("the new one, {}", sitting.title),
         id => format!("sitting {id}, {}", sitting.title),

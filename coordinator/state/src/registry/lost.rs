@@ -14,10 +14,7 @@ use protocol::{
 
 use super::{Clashes, Registry, ScheduleRow, amendments::check_amendment};
 use crate::{
-    bounds::{
-        DISTRICTS_MAX, NAME_BYTES_MAX, RESIT_CANDIDATES_MAX, SITTINGS_MAX, TITLE_BYTES_MAX, count_within,
-        optional_text, text,
-    },
+    bounds::{DISTRICTS_MAX, RESIT_CANDIDATES_MAX, SITTINGS_MAX, TITLE_BYTES_MAX, count_within, text},
     effects::{Changes, Outcome},
     rejection::Rejection,
 };
@@ -38,7 +35,7 @@ impl Registry {
         let furthest = self.counters().sitting.0.saturating_add(SITTINGS_MAX as u32);
         for sitting in sittings {
             text("the sitting's title", &sitting.title, TITLE_BYTES_MAX)?;
-            optional_text("the batch", &sitting.batch, NAME_BYTES_MAX)?;
+            self.check_batch(&sitting.batch)?;
             count_within("districts of a sitting", sitting.districts.len(), DISTRICTS_MAX)?;
         }
         for sitting in sittings.iter().filter(|sitting| sitting.id.0 <= furthest) {

@@ -6,7 +6,7 @@ use protocol::{
     amendment::Replacement,
     gate::VersionRange,
     hash::Hash,
-    ids::{PaperRef, SittingId},
+    ids::{CandidateId, PaperRef, SittingId},
     sitting::Sitting,
     time::Instant,
 };
@@ -82,16 +82,21 @@ impl Registry {
                 "the resit would be closed already; give later times".into(),
             ));
         }
-        let mut districts = BTreeSet::new();
-        for id in &new.candidates {
-            districts.insert(
-                self.candidates
-                    .get(id)
-                    .ok_or(Rejection::UnknownCandidate(*id))?
-                    .candidate
-                    .district,
-            );
-        }
+        let original = self.known_sitting(new.original);
+        let exam = original.as_ref().ok().and_then(|original| original.exam());
+        let cohorts: Vec<_> = self
+            .cohorts
+            .iter()
+            .filter(|cohort| cohort.group.exam() == exam)
+            .collect();
+        let district = |id: &CandidateId| {
+            let cohort = cohorts.iter().find(|cohort| cohort.has(*id));
+            cohort
+                .map(|cohort| cohort.district)
+                .ok_or(Rejection::UnknownCandidate(*id))
+        };
+        let districts: BTreeSet<_> = new.candidates.iter().map(district).collect::<Result<_, _>>()?;
+        let original = original?;
         let resit = Sitting {
             id: SittingId(0),
             title: new.title.clone(),
@@ -99,8 +104,9 @@ impl Registry {
             opens: new.opens,
             closes: new.closes,
             districts: districts.into_iter().collect(),
-            batch: String::new(),
-            ..self.known_sitting(new.original)?.clone()
+            // In an exam it stays the exam's.
+            batch: exam.map(|_| original.batch.clone()).unwrap_or_default(),
+            ..original.clone()
         };
         self.check_sitting(&resit.clone().into())?;
         let terms: Vec<_> = self

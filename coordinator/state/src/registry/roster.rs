@@ -5,6 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use protocol::{
+    hash::Hash,
     ids::{CandidateId, DistrictId},
     limits::ROSTER_PAGE_MAX,
     roster::Candidate,
@@ -14,6 +15,7 @@ use roaring::RoaringBitmap;
 use super::{CandidateRow, PageRow, Registry};
 use crate::{
     bounds::{NAME_BYTES_MAX, TITLE_BYTES_MAX, count_within, optional_text, text},
+    cohorts::Group,
     effects::{Changes, Outcome},
     rejection::Rejection,
     row::Offset,
@@ -216,7 +218,8 @@ impl Registry {
                 .entry((candidate.district, Offset(*page)))
                 .or_default()
                 .insert(id.0);
-            self.cohorts.insert(id, candidate.district, &candidate.batch);
+            self.cohorts
+                .insert(id, candidate.district, Group::Batch(&candidate.batch));
         }
     }
 
@@ -226,7 +229,8 @@ impl Registry {
                 .entry((candidate.district, Offset(*page)))
                 .or_default()
                 .remove(id.0);
-            self.cohorts.remove(id, candidate.district, &candidate.batch);
+            self.cohorts
+                .remove(id, candidate.district, Group::Batch(&candidate.batch));
         }
     }
 
@@ -237,9 +241,18 @@ impl Registry {
         }
     }
 
-    /// Those of these numbers that are registered, in ascending order.
-    pub(crate) fn registered(&self, ids: RoaringBitmap) -> impl Iterator<Item = &Candidate> {
-        ids.into_iter()
-            .filter_map(|id| Some(&self.candidates.get(&CandidateId(id))?.candidate))
+    /// Gives a candidate of the roster the access code that an exam gave them.
+    pub(crate) fn set_code(&mut self, id: CandidateId, code_hash: Hash, changes: &mut Changes) {
+        let Some(mut row) = self
+            .candidates
+            .get(&id)
+            .filter(|row| row.candidate.code_hash != code_hash)
+            .cloned()
+        else {
+            return;
+        };
+        row.candidate.code_hash = code_hash;
+        self.candidates.put(changes, id, row);
+        self.send_pages(PageKind::Roster, self.page_of(id).into_iter().collect(), changes);
     }
 }

@@ -3,10 +3,11 @@
 use std::collections::BTreeSet;
 
 use protocol::{
-    ids::{CandidateId, DistrictId, PaperRef, Revision, SittingId},
-    roster::Candidate,
+    exam,
+    ids::{DistrictId, PaperRef, Revision, SittingId},
     sitting::Sitting,
 };
+use roaring::{MultiOps, RoaringBitmap};
 
 use super::{Registry, SittingRow};
 use crate::{
@@ -48,13 +49,14 @@ impl Registry {
             counters.revision = Revision(counters.revision.0 + 3);
             counters.revision
         });
-        self.sittings
-            .put(changes, sitting.id, SittingRow { sitting, revision });
+        let id = sitting.id;
+        self.sittings.put(changes, id, SittingRow { sitting, revision });
+        self.index_sitting(id);
     }
 
     pub(crate) fn check_sitting(&self, new: &NewSitting) -> Result<(), Rejection> {
         text("the sitting's title", &new.title, TITLE_BYTES_MAX)?;
-        optional_text("the batch", &new.batch, NAME_BYTES_MAX)?;
+        self.check_batch(&new.batch)?;
         room("sittings", self.sittings.len(), SITTINGS_MAX)?;
         self.known_paper(new.paper)?;
         if new.closes <= new.opens {
@@ -90,10 +92,23 @@ impl Registry {
         papers
     }
 
-    /// The candidates that a sitting is for.
-    pub(crate) fn rostered(&self, sitting: &Sitting) -> impl Iterator<Item = (CandidateId, &Candidate)> {
-        self.registered(self.cohorts.of(sitting))
-            .filter(|one| self.terms(sitting, one.district).includes(one.id, &one.batch))
-            .map(|one| (one.id, one))
+    /// The candidates that a sitting is for, in all its districts.
+    pub(crate) fn rostered(&self, sitting: &Sitting) -> RoaringBitmap {
+        self.all_terms(sitting).map(|terms| self.members(&terms)).union()
+    }
+
+    /// Adds a sitting to the index of its exam's.
+    pub(crate) fn index_sitting(&mut self, id: SittingId) {
+        let exam = self.sittings.get(&id).and_then(|row| row.sitting.exam());
+        if let Some(exam) = exam.filter(|_| !self.amendments.replacements.contains(&id)) {
+            self.shifts.entry(exam).or_default().insert(id);
+        }
+    }
+
+    /// Below level 9, an exam's batch is refused like any other with a control character.
+    pub(super) fn check_batch(&self, batch: &str) -> Result<(), Rejection> {
+        let has_exams = self.level.get(&()).is_some_and(|level| *level >= 9);
+        let shown = exam::name_in(batch).filter(|_| has_exams).unwrap_or(batch);
+        optional_text("the batch", shown, NAME_BYTES_MAX)
     }
 }

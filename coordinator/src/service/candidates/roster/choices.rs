@@ -2,8 +2,9 @@
 
 use ops_api::{Concerned, InputError, OnExam, RosterChunk, RosterEntry};
 use protocol::{
-    choices::{Choices, fixed, listed},
+    choices::{Choices, Electives, fixed, listed},
     ids::CandidateId,
+    roster::Candidate,
     time::Instant,
 };
 use state::{Command, State, bounds::check_choices};
@@ -29,6 +30,38 @@ pub(super) fn fault(line: u64, entry: &RosterEntry) -> Option<InputError> {
         column: String::new(),
         problem: format!("candidate {}: {rejection}", entry.number),
     })
+}
+
+/// Refuses a change to a name that a coming paper lacks, if the candidate would then get fewer of its sections, or none. Beside the
+/// right ones, an unknown name may be meant for a later paper.
+pub(super) fn check_offered(
+    state: &State,
+    wanted: &Candidate,
+    chosen: Option<&Electives>,
+    now: Instant,
+) -> Result<(), (&'static str, String)> {
+    let held = &state.choices(wanted.id).electives;
+    let Some(chosen) = chosen.filter(|chosen| *chosen != held && state.candidate(wanted.id).is_some()) else {
+        return Ok(());
+    };
+    let coming = state
+        .sittings()
+        .filter_map(|sitting| Some((sitting, state.electives(sitting.paper)?)));
+    for (sitting, offered) in coming.filter(|(sitting, _)| state.may_begin(sitting, wanted, now)) {
+        let known =
+            |electives: &Electives| electives.iter().filter(|one| offered.0.contains_key(one)).count();
+        if let Some(unknown) = chosen.iter().find(|one| !offered.0.contains_key(one))
+            && known(chosen) < known(held).max(1)
+        {
+            let names = listed(&offered.0.keys().cloned().collect());
+            let problem = format!(
+                "candidate {}: the paper of sitting {} has no elective `{unknown}`; it has: {names}",
+                wanted.id, sitting.id
+            );
+            return Err(("electives", problem));
+        }
+    }
+    Ok(())
 }
 
 /// Call it before the roster changes.
@@ -60,13 +93,13 @@ pub(super) fn concerned(state: &State, wanted: &[(CandidateId, Choices)], now: I
     {
         for (sitting, attempt) in state
             .open_exams(*id, now)
-            .filter(|(sitting, _)| state.electives(sitting.paper).is_some())
+            .filter(|(sitting, _)| sitting.exam_name().is_none() && state.electives(sitting.paper).is_some())
         {
             let kept = listed(&fixed(attempt));
             all.push(Concerned {
                 candidate: id.0,
                 name: state
-                    .registration(*id)
+                    .roster_entry(*id)
                     .map(|one| one.name.clone())
                     .unwrap_or_default(),
                 sitting: sitting.id.0,

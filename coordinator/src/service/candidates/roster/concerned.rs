@@ -47,7 +47,8 @@ pub(super) fn of(state: &State, wanted: &Candidate, now: Instant) -> Vec<Concern
         all.push(concerned(sitting, OnExam::NotBegun, what));
     }
     for (sitting, _) in state.open_exams(wanted.id, now) {
-        if held.batch != wanted.batch && !sitting.batch.is_empty() && sitting.batch != wanted.batch {
+        let is_by_batch = !sitting.batch.is_empty() && sitting.exam_name().is_none();
+        if held.batch != wanted.batch && is_by_batch && sitting.batch != wanted.batch {
             let what = "goes on with this exam, though it is of another batch".to_owned();
             all.push(concerned(sitting, OnExam::GoesOn, what));
         }
@@ -57,7 +58,10 @@ pub(super) fn of(state: &State, wanted: &Candidate, now: Instant) -> Vec<Concern
         }
     }
     if held.extra_permille != wanted.extra_permille {
-        for (sitting, attempt) in state.begun(wanted.id) {
+        for (sitting, attempt) in state
+            .begun(wanted.id)
+            .filter(|(sitting, _)| sitting.exam_name().is_none())
+        {
             let amendment = state.terms(sitting, held.district).amendment;
             let window = amendment.time.without_late_start(&amendment.apply(sitting));
             // Thousandths of an hour are seldom whole minutes.

@@ -114,7 +114,10 @@ fn sitting(state: &State, id: SittingId) -> String {
         time(plan.opens),
         time(plan.closes)
     ));
-    parts.extend((!plan.batch.is_empty()).then(|| format!("batch {}", plan.batch)));
+    parts.extend(match protocol::exam::name_in(&plan.batch) {
+        Some(exam) => Some(format!("exam {exam}")),
+        None => (!plan.batch.is_empty()).then(|| format!("batch {}", plan.batch)),
+    });
     parts.push(format!("in {}", state.registry.district_names(&plan.districts)));
     list(parts)
 }

@@ -164,7 +164,7 @@ impl Reader<'_> {
     }
 
     fn candidate(&mut self, id: CandidateId) {
-        let Some(one) = self.state.registration(id) else {
+        let Some(one) = self.state.roster_entry(id) else {
             return;
         };
         let fields = [

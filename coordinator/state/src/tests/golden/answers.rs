@@ -89,6 +89,7 @@ fn outcomes() {
                 moderations: 1,
             },
         ),
+        ("0e04", Outcome::Numbers(CandidateId(4))),
     ]);
     check_variants(&[
         ("000178", Decision::Done { what: "x".into() }),

@@ -7,11 +7,19 @@ use protocol::{
         decode_large,
         golden::{bytes, check_variants},
     },
+    exam::batch_of,
     time::Instant,
 };
 
-use super::{level_eight, rows, samples::decide};
-use crate::{Act, Command, GOLDEN, LEVEL, Stamped, State, SubjectCommand, incidents::IncidentCommand};
+use super::{
+    level_eight, rows,
+    samples::{self, decide},
+};
+use crate::{
+    Act, Command, GOLDEN, LEVEL, NewSitting, Stamped, State, SubjectCommand,
+    exam::{ExamCommand, ExamSettings, GOLDEN_SITTING},
+    incidents::IncidentCommand,
+};
 
 /// What a subject keeps.
 pub(crate) struct Golden {
@@ -48,7 +56,7 @@ fn every_command_of_every_subject_has_golden_bytes() {
 /// Coordinators of two versions must write the same chain. If this fails for a released command, put the change behind a new level.
 #[test]
 fn subjects_write_their_golden_audit_entries_and_rows() {
-    let mut state = level_eight::apply_all();
+    let mut state = with_an_exam();
     for golden in GOLDEN.iter().map(|golden| golden()) {
         for (_, command, expected) in golden.commands {
             assert_eq!(apply(&mut state, command), expected);
@@ -59,6 +67,43 @@ fn subjects_write_their_golden_audit_entries_and_rows() {
             assert!(held.contains(&row), "{row:x?} is not among {of_table:x?}");
         }
     }
+}
+
+/// The state after all older commands, with a sitting of the exam `g` on a sealed paper.
+fn with_an_exam() -> State {
+    let mut state = level_eight::apply_all();
+    state
+        .registry
+        .count(&mut crate::effects::Changes::default(), |counters| {
+            counters.sitting.0 = GOLDEN_SITTING.0 - 1;
+        });
+    let paper = state.next_paper(None).unwrap();
+    let settings = ExamSettings {
+        title: "t".into(),
+        board: "b".into(),
+        report_before_minutes: 60,
+    };
+    let sitting = NewSitting {
+        paper,
+        batch: batch_of("g"),
+        ..samples::sitting(1 << 39)
+    };
+    for command in [
+        Command::FinishUpgrade { level: 9 },
+        samples::publication(paper.paper.0),
+        Command::Subject(SubjectCommand::Exam(ExamCommand::Create("g".into(), settings))),
+        Command::CreateSitting(sitting),
+    ] {
+        state
+            .apply(&Stamped {
+                at: Instant(100),
+                by: "ops".into(),
+                command,
+            })
+            .outcome
+            .unwrap();
+    }
+    state
 }
 
 /// Returns the command's level and audit entry.

@@ -1,0 +1,283 @@
+//! Exams: where each stands, its lists, and the lot that gives its seats. `{exam}` is an exam's name.
+
+use exams::allot::Reason;
+use protocol::{choices::Electives, ids::SittingId};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::{Download, NamedCandidates, SittingRow, operation::operations};
+
+/// The share of each hall's computers that stays spare, unless another is asked for.
+pub const SPARE_PERCENT: u8 = 10;
+
+operations! {
+    /// Lists the exams, the newest first.
+    Get "/api/v1/exams", Overview,
+    ListExams {} => Vec<ExamRow>;
+
+    /// Creates an exam, without candidates or sittings.
+    Post "/api/v1/exams", Manage,
+    CreateExam {} with NewExam => ExamRow;
+
+    /// Says where an exam stands, and what is wrong with it. It reads every registration.
+    Get "/api/v1/exams/{exam}", Records,
+    GetExam { exam: String } => ExamDetail;
+
+    /// Changes what an exam's admit cards say about it.
+    Post "/api/v1/exams/{exam}", Manage,
+    UpdateExam { exam: String } with ExamChange => ExamDetail;
+
+    /// Gives one of an exam's lists.
+    Get "/api/v1/exams/{exam}/export", Records,
+    ExportExam {
+        exam: String,
+        /// `registrations` (the default), `details` (with all personal columns), `seating` (by hall and seat), `unseated` or `absentees`.
+        list: Option<String>,
+        /// Only this district, by name or number.
+        district: Option<String>,
+        /// Only the venues of this name.
+        venue: Option<String>,
+        /// As an Excel workbook, and not as CSV.
+        workbook: bool,
+    } => Download as [CSV, XLSX];
+
+    /// Shows the seats that a draw would give. Changes nothing.
+    Post "/api/v1/exams/{exam}/allotment/preview", Manage,
+    PreviewAllotment { exam: String } with Draw => Allotment;
+
+    /// Draws seats for those who have none. If it breaks off, the seats given so far stay.
+    Post "/api/v1/exams/{exam}/allotment", Manage,
+    AllotSeats { exam: String } with Draw => Allotment;
+
+    /// Takes seats back, so that a later draw gives new ones. Seats of sittings that have opened stay.
+    Post "/api/v1/exams/{exam}/unseat", Manage,
+    UnseatCandidates { exam: String } with Unseat => Unseated;
+}
+
+/// An exam to be created.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct NewExam {
+    /// Such as `tet-1`: 1 to 40 small letters, digits, `-`, `_` and `.`. It never changes.
+    pub name: String,
+    /// What candidates see it called.
+    pub title: String,
+    /// The board's name on the cards. Left out: that of the newest exam, or else the cluster's name.
+    pub board: Option<String>,
+    /// How long before a sitting opens its candidates must be at the venue. Left out: 60.
+    pub report_before_minutes: Option<u16>,
+}
+
+/// What is null stays as it is.
+#[derive(Debug, Clone, Default, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct ExamChange {
+    /// What candidates see it called.
+    pub title: Option<String>,
+    /// The board's name on the cards.
+    pub board: Option<String>,
+    /// How long before a sitting opens its candidates must be at the venue.
+    pub report_before_minutes: Option<u16>,
+}
+
+/// What people register for, and get one result in.
+#[derive(Debug, Clone, Default, Serialize, Deserialize, JsonSchema)]
+pub struct ExamRow {
+    /// By what commands name it.
+    pub name: String,
+    /// What candidates see it called.
+    pub title: String,
+    /// The board's name on the cards.
+    pub board: String,
+    /// How long before a sitting opens its candidates must be at the venue.
+    pub report_before_minutes: u16,
+    /// Its candidates, without those who were removed.
+    pub registered: u64,
+    /// Those of them who have a seat.
+    pub seated: u64,
+    /// For how many an admit card was made, whether it is still right or not.
+    pub cards: u64,
+    /// Its sittings, reserves and resits.
+    pub sittings: Vec<SittingRow>,
+    /// The electives that the papers of those sittings offer.
+    pub electives: Electives,
+    /// What comes next.
+    pub step: ExamStep,
+}
+
+/// The first thing that an exam lacks.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum ExamStep {
+    /// Nobody is registered.
+    #[default]
+    Import,
+    /// It has no sitting that takes place.
+    Plan,
+    /// Somebody has no seat.
+    Allot,
+    /// Somebody has no admit card.
+    Cards,
+    /// A paper is neither released nor scheduled.
+    Release,
+    /// It waits for its day.
+    Ready,
+    /// Its first sitting has opened, and its last has not ended.
+    Running,
+    /// All sittings have ended, so they can be scored.
+    Over,
+    /// A step of a newer version.
+    #[serde(other)]
+    Unknown,
+}
+
+/// One exam, with what takes a walk over its registrations.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+pub struct ExamDetail {
+    /// As the list of exams has it.
+    #[serde(flatten)]
+    pub exam: ExamRow,
+    /// Each venue and sitting in which somebody is seated.
+    pub venues: Vec<VenueFill>,
+    /// How many candidates each category has. The empty one is of those without any.
+    pub categories: Vec<(String, u64)>,
+    /// The same by the code of the medium.
+    pub mediums: Vec<(String, u64)>,
+    /// The draws so far, the oldest first.
+    pub draws: Vec<DrawRow>,
+    /// What somebody should mend before the day.
+    pub problems: Vec<ExamProblem>,
+}
+
+/// Something that is wrong for some of an exam's candidates.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct ExamProblem {
+    /// For programs.
+    pub kind: ExamProblemKind,
+    /// Whom it concerns.
+    pub candidates: NamedCandidates,
+    /// What is wrong and what helps, in English. It follows the candidates' numbers and a colon.
+    pub what: String,
+}
+
+/// The kinds of [`ExamProblem`].
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum ExamProblemKind {
+    /// They cannot sit: they have no district, or no sitting there that takes place.
+    NoSitting,
+    /// A late start or more time has made their seat or their time overlap with another sitting.
+    Clash,
+    /// Their papers of one day are at different venues.
+    TwoVenues,
+    /// They have a disability or needs, and their hall is not accessible.
+    NotAccessible,
+    /// They have a scribe, and somebody has the next seat.
+    NoRoomForScribe,
+    /// Their venue is none of those that were imported for its district.
+    UnknownVenue,
+    /// Their other exam of the day has another name for them.
+    TwoNames,
+    /// Their paper lacks their medium.
+    Medium,
+    /// Their paper lacks one of their electives, or offers electives and they chose none.
+    Elective,
+    /// Their admit card no longer says what holds.
+    Card,
+    /// A kind of a newer version.
+    #[serde(other)]
+    Unknown,
+}
+
+/// How full a venue is in one sitting.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct VenueFill {
+    /// The district's name.
+    pub district: String,
+    /// The venue's name.
+    pub venue: String,
+    /// Null for seats in an exam without a sitting.
+    pub sitting: Option<SittingId>,
+    /// Its computers, spare ones included. 0 for a venue that only a list of candidates has named.
+    pub seats: u32,
+    /// This exam's candidates there.
+    pub seated: u32,
+    /// In how many of its halls they sit.
+    pub halls: u32,
+}
+
+/// The officer's part in a draw.
+#[derive(Debug, Clone, Copy, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Draw {
+    /// The same seed, registrations, sittings and venues give the same seats.
+    pub seed: u64,
+    /// The share of each hall's computers that nobody gets, from 0 to 50. Left out: 10.
+    pub spare_percent: Option<u8>,
+}
+
+/// A draw that was made.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+pub struct DrawRow {
+    /// What it was made with.
+    pub seed: u64,
+    /// The share of computers that it kept spare.
+    pub spare_percent: u8,
+    /// When it began.
+    pub at: i64,
+    /// Who asked for it.
+    pub by: String,
+}
+
+/// What a draw gives.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+pub struct Allotment {
+    /// What it is made with.
+    pub seed: u64,
+    /// The share of computers that it keeps spare.
+    pub spare_percent: u8,
+    /// How many keep the seat that they have.
+    pub kept: u64,
+    /// How many get a seat by it.
+    pub seated: u64,
+    /// How many of those get it outside the district of their first choice.
+    pub elsewhere: u64,
+    /// Every venue of the sittings' districts afterwards, empty ones too.
+    pub venues: Vec<VenueFill>,
+    /// Who has no seat afterwards.
+    pub unseated: Vec<UnseatedGroup>,
+    /// How many of those who get a seat have an admit card that lacks it.
+    pub outdated_cards: u64,
+}
+
+/// Candidates who have no seat, for one reason and in one place.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+pub struct UnseatedGroup {
+    /// For programs.
+    pub reason: Reason,
+    /// The same in English, with what helps.
+    pub why: String,
+    /// The name of their first choice, or of the district of the venue that they are bound to; empty for none.
+    pub district: String,
+    /// Who they are.
+    pub candidates: NamedCandidates,
+}
+
+/// Whose seats are taken back. Without a district and a venue: everybody's.
+#[derive(Debug, Clone, Default, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Unseat {
+    /// Only those of this district, by name or number.
+    pub district: Option<String>,
+    /// Only those in venues of this name.
+    pub venue: Option<String>,
+}
+
+/// What came of taking seats back.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+pub struct Unseated {
+    /// How many have no seat now.
+    pub unseated: u64,
+    /// Those of them who have an admit card with the old seat.
+    pub outdated_cards: NamedCandidates,
+}

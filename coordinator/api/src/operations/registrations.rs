@@ -1,0 +1,202 @@
+//! Who is registered for an exam. A list goes in chunks: check all of them, reserve numbers for new people, hand out their access codes,
+//! and then import. [`crate::application_file`] does that for a file.
+
+use exams::{Details, Meaning, Patch, Stay};
+use protocol::{
+    choices::Electives,
+    ids::{CandidateId, SittingId},
+    needs::Needs,
+};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use super::candidates::Removal;
+use crate::{Concerned, operation::operations};
+
+/// Registrations in one request.
+pub const CHUNK_MAX: usize = 500;
+
+operations! {
+    /// Says for each entry what importing it would do. Changes nothing, and compares no entry with another.
+    Post "/api/v1/exams/{exam}/registrations/check", Manage,
+    CheckRegistrations { exam: String } with RegistrationChunk => Vec<EntryChecked>;
+
+    /// Registers candidates for this exam, or changes their registrations in it. Takes the chunk whole or not at all.
+    Post "/api/v1/exams/{exam}/registrations", Manage,
+    ImportRegistrations { exam: String } with RegistrationChunk => RegistrationsTaken;
+
+    /// Gives the first of `count` consecutive candidate numbers. Nobody has had them, and they are never given out again.
+    Post "/api/v1/numbers", Manage,
+    ReserveNumbers { count: u32 } => CandidateId;
+
+    /// Corrects what is registered of one candidate in exams.
+    Post "/api/v1/candidates/{candidate}/registrations", Manage,
+    CorrectRegistration { candidate: CandidateId } with Correction => Corrected;
+
+    /// Lists what the board has said that words in its lists mean.
+    Get "/api/v1/meanings", Records,
+    ListMeanings {} => Vec<Meaning>;
+
+    /// Remembers up to 500 meanings. Each replaces an earlier one of the same word.
+    Post "/api/v1/meanings", Manage,
+    SaveMeanings {} with Vec<Meaning> => ();
+}
+
+/// Some rows of a list.
+#[derive(Debug, Clone, Default, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct RegistrationChunk {
+    /// At most 500.
+    pub entries: Vec<RegistrationEntry>,
+}
+
+/// One person in one exam, as a list names them.
+#[derive(Clone, Default, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct RegistrationEntry {
+    /// May be left out where the application number is known. A check needs none for a new person either.
+    pub number: Option<CandidateId>,
+    /// A new person needs one for the import. For a known one, it replaces their code in all exams.
+    pub access_code: Option<String>,
+    /// What the list says.
+    pub patch: Patch,
+}
+
+/// What importing one entry would do.
+#[derive(Debug, Clone, Default, Serialize, Deserialize, JsonSchema)]
+#[expect(clippy::struct_excessive_bools, reason = "independent facts about one entry")]
+pub struct EntryChecked {
+    /// The number that the entry gave, or that its application number has. Null for a new person without one.
+    pub number: Option<CandidateId>,
+    /// Whether that number has an access code, by an exam or by the roster.
+    pub has_code: bool,
+    /// Whether the entry's access code would replace another.
+    pub replaces_code: bool,
+    /// Whether they are not in this exam yet.
+    pub is_new: bool,
+    /// Whether they were removed from this exam. An import changes their data, and they stay removed.
+    pub is_removed: bool,
+    /// What would change of a registration.
+    pub changes: Vec<FieldChange>,
+    /// Whether it repeats a value that was corrected by hand since. The correction stays.
+    pub keeps_correction: bool,
+    /// Whether an admit card that was made would no longer be right.
+    pub outdates_card: bool,
+    /// Their name in another exam or in the roster, if it is spelt otherwise there.
+    pub other_name: Option<String>,
+    /// Why it would be refused: the column, which may be empty, and the problem.
+    pub error: Option<(String, String)>,
+    /// When they would sit; null without a sitting that takes place.
+    pub stay: Option<Stay>,
+    /// The seat that they would have, such as `Pune, Modern College, Hall 3, seat 7`. Equal texts are one seat.
+    pub seat: Option<String>,
+    /// Who has that seat at that time now, by exam. The import is refused unless they give it up first, or in the same chunk.
+    pub seat_holders: Vec<(String, CandidateId)>,
+}
+
+/// One field of a registration, as text.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct FieldChange {
+    /// Such as `name` or `seat`.
+    pub field: String,
+    /// Empty for none.
+    pub old: String,
+    /// Empty for none.
+    pub new: String,
+}
+
+/// What became of a chunk.
+#[derive(Debug, Clone, Default, Serialize, Deserialize, JsonSchema)]
+pub struct RegistrationsTaken {
+    /// New in this exam.
+    pub added: u64,
+    /// Registered before, with other data or another code.
+    pub changed: u64,
+    /// Registered before, as they are.
+    pub unchanged: u64,
+    /// Those whose exam is open, and what the change means for it.
+    pub concerned: Vec<Concerned>,
+}
+
+/// A correction of one candidate.
+#[derive(Clone, Default, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Correction {
+    /// Left out: each exam of theirs that is not over, or else their newest. A sitting, a seat and electives are of one exam.
+    pub exam: Option<String>,
+    /// Replaces their access code, in all exams.
+    pub access_code: Option<String>,
+    /// What to change.
+    pub patch: Patch,
+    /// Only says what would change.
+    #[serde(default)]
+    pub dry_run: bool,
+}
+
+/// What a correction did, or would do.
+#[derive(Debug, Clone, Default, Serialize, Deserialize, JsonSchema)]
+pub struct Corrected {
+    /// By the name of each exam that it is about.
+    pub changes: Vec<(String, Vec<FieldChange>)>,
+    /// Whether an admit card that was made is no longer right.
+    pub outdates_card: bool,
+    /// What it means for an exam that is open.
+    pub concerned: Vec<Concerned>,
+    /// What is allowed but probably not meant, in English.
+    pub warnings: Vec<String>,
+}
+
+/// One person in one exam. Each text is empty for none.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+pub struct RegistrationRow {
+    /// The exam's name.
+    pub exam: String,
+    /// The exam's title.
+    pub title: String,
+    /// The application site's number.
+    pub application: String,
+    /// As this exam's list has it.
+    pub name: String,
+    /// A roll number other than the application number.
+    pub roll: String,
+    /// The names of the districts that they asked for.
+    pub preferences: Vec<String>,
+    /// The name of the district where they sit.
+    pub district: String,
+    /// Their own sitting, or else the exam's only one in their district.
+    pub sitting: Option<SittingId>,
+    /// The exam centre's name.
+    pub venue: String,
+    /// The room in it.
+    pub hall: String,
+    /// The seat there.
+    pub seat: String,
+    /// The code of the language that their questions open in.
+    pub medium: String,
+    /// The subjects that they chose.
+    pub electives: Electives,
+    /// Extra time in thousandths of the duration.
+    pub extra_permille: u16,
+    /// Beside extra time.
+    pub needs: Needs,
+    /// Null for an account that sees only its districts.
+    pub details: Option<Details>,
+    /// Null if no admit card was made; otherwise whether it is still right.
+    pub card_is_right: Option<bool>,
+    /// Null while they are registered.
+    pub removed: Option<Removal>,
+}
+
+/// Without the access code.
+impl std::fmt::Debug for RegistrationEntry {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(f, "RegistrationEntry({:?}, not shown)", self.number)
+    }
+}
+
+/// Without the access code.
+impl std::fmt::Debug for Correction {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(f, "Correction({:?}, not shown)", self.exam)
+    }
+}

@@ -1,0 +1,190 @@
+//! Which seats are free while a draw goes on.
+
+use std::{
+    collections::{BTreeSet, HashMap},
+    ops::Range,
+};
+
+use protocol::ids::DistrictId;
+
+use super::{Applicant, Bond, Elsewhere, HallIndex, Lot, Request, Seated, Taken, usable};
+use crate::Stay;
+
+pub(super) struct Halls<'a> {
+    request: &'a Request,
+    lot: Lot,
+    /// For each shift, the halls that may still have room: the ordinary ones, and the accessible ones.
+    open: Vec<[BTreeSet<HallIndex>; 2]>,
+    /// How many this draw has seated in each shift.
+    seated: Vec<u32>,
+    /// By shift and hall, the seats that may still be free, in the order of the lot.
+    free: HashMap<(usize, HallIndex), Vec<u16>>,
+    /// When each usable seat of a hall is in use. Seat 1 comes first.
+    stays: HashMap<HallIndex, Vec<Vec<Stay>>>,
+}
+
+impl<'a> Halls<'a> {
+    pub(super) fn new(request: &'a Request, lot: Lot) -> Self {
+        let open_in = |district| {
+            let mut open = [BTreeSet::new(), BTreeSet::new()];
+            for (venue, one) in request
+                .venues
+                .iter()
+                .enumerate()
+                .filter(|(_, one)| one.district == district)
+            {
+                for (hall, one) in one.halls.iter().enumerate() {
+                    open[usize::from(one.accessible)].insert(HallIndex { venue, hall });
+                }
+            }
+            open
+        };
+        let mut halls = Self {
+            request,
+            lot,
+            open: request
+                .shifts
+                .iter()
+                .map(|shift| open_in(shift.district))
+                .collect(),
+            seated: vec![0; request.shifts.len()],
+            free: HashMap::new(),
+            stays: HashMap::new(),
+        };
+        halls.take_given(&request.taken);
+        halls
+    }
+
+    /// A seat outside the usable numbers takes the highest free one, so that as many computers stay spare.
+    fn take_given(&mut self, taken: &[Taken]) {
+        let mut unnumbered = Vec::new();
+        for one in taken {
+            let stays = self.stays_of(one.hall);
+            for offset in 0..=usize::from(one.has_scribe) {
+                let index = one.seat.and_then(|seat| usize::from(seat).checked_sub(1));
+                match index.and_then(|index| stays.get_mut(index + offset)) {
+                    Some(seat) => seat.push(one.stay),
+                    None => unnumbered.push(one),
+                }
+            }
+        }
+        for one in unnumbered {
+            if let Some(seat) = self
+                .stays_of(one.hall)
+                .iter_mut()
+                .rfind(|seat| is_free(seat, one.stay))
+            {
+                seat.push(one.stay);
+            }
+        }
+    }
+
+    /// Gives a candidate the first seat that they may have in these districts.
+    pub(super) fn seat(&mut self, one: &Applicant, districts: &Range<DistrictId>) -> Option<Seated> {
+        let request = self.request;
+        let shifts: Vec<usize> = (0..request.shifts.len())
+            .filter(|index| {
+                let shift = &request.shifts[*index];
+                districts.contains(&shift.district)
+                    && one.may_get(shift, &request.venues)
+                    && one.has_time(shift)
+            })
+            .collect();
+        // Accessible halls are kept for those who need them, for as long as others have room.
+        let kinds: &[bool] = match (one.needs_access, one.extra_permille) {
+            (true, _) => &[true],
+            (false, 1..) => &[true, false],
+            (false, 0) => &[false, true],
+        };
+        kinds.iter().find_map(|is_accessible| {
+            let found = shifts.iter().filter_map(|shift| {
+                let (hall, seat) = self.first_free(one, *shift, *is_accessible)?;
+                // A hall that is open anyway fills evenly in all sittings, so that those are alike.
+                Some((hall, self.seated[*shift], *shift, seat))
+            });
+            let (hall, _, shift, seat) = found.min()?;
+            self.seated[shift] += 1;
+            Some(self.take(one, shift, hall, seat))
+        })
+    }
+
+    fn first_free(&mut self, one: &Applicant, shift: usize, is_accessible: bool) -> Option<(HallIndex, u16)> {
+        let venues = match one.bond(&self.request.shifts[shift]) {
+            Bond::Free => 0..usize::MAX,
+            Bond::To(Elsewhere::Listed(index)) => index..index + 1,
+            Bond::To(Elsewhere::Unlisted) => return None,
+        };
+        let [mut next, end] = [venues.start, venues.end].map(|venue| HallIndex { venue, hall: 0 });
+        loop {
+            let hall = *self.open[shift][usize::from(is_accessible)]
+                .range(next..end)
+                .next()?;
+            if let Some(seat) = self.free_seat(one, shift, hall) {
+                return Some((hall, seat));
+            }
+            if self.free[&(shift, hall)].is_empty() {
+                self.open[shift][usize::from(is_accessible)].remove(&hall);
+            }
+            next = HallIndex {
+                hall: hall.hall + 1,
+                ..hall
+            };
+        }
+    }
+
+    fn free_seat(&mut self, one: &Applicant, shift_index: usize, hall: HallIndex) -> Option<u16> {
+        let (shift, lot, count) = (
+            &self.request.shifts[shift_index],
+            self.lot,
+            self.stays_of(hall).len() as u16,
+        );
+        let stays = &self.stays[&hall];
+        let fits = |seat: u16, stay| {
+            stays
+                .get(usize::from(seat) - 1)
+                .is_some_and(|seat| is_free(seat, stay))
+        };
+        let free = self.free.entry((shift_index, hall)).or_insert_with(|| {
+            let mut all: Vec<u16> = (1..=count).collect();
+            let [venue, hall] = [hall.venue, hall.hall].map(|index| index as u32);
+            all.sort_by_cached_key(|seat| lot.draw(&[venue, hall, u32::from(*seat)]));
+            all
+        });
+        while free.pop_if(|seat| !fits(*seat, shift.stay(0))).is_some() {}
+        let stay = shift.stay(one.extra_permille);
+        let mut allowed = free
+            .iter()
+            .rev()
+            .copied()
+            .filter(|seat| fits(*seat, stay) && (!one.has_scribe || fits(seat + 1, stay)));
+        // Pairs that begin at odd seats leave no single seat between them.
+        let aligned = allowed.clone().find(|seat| !one.has_scribe || seat % 2 == 1);
+        aligned.or_else(|| allowed.next())
+    }
+
+    fn take(&mut self, one: &Applicant, shift: usize, hall: HallIndex, seat: u16) -> Seated {
+        let shift = self.request.shifts[shift];
+        let from_theirs = self.stays_of(hall).iter_mut().skip(usize::from(seat) - 1);
+        for stays in from_theirs.take(1 + usize::from(one.has_scribe)) {
+            stays.push(shift.stay(one.extra_permille));
+        }
+        Seated {
+            id: one.id,
+            sitting: shift.sitting,
+            hall,
+            seat,
+        }
+    }
+
+    fn stays_of(&mut self, hall: HallIndex) -> &mut Vec<Vec<Stay>> {
+        let seats = self.request.venues[hall.venue].halls[hall.hall].seats;
+        let usable = usable(seats, self.request.spare_percent);
+        self.stays
+            .entry(hall)
+            .or_insert_with(|| vec![Vec::new(); usable.into()])
+    }
+}
+
+fn is_free(seat: &[Stay], stay: Stay) -> bool {
+    seat.iter().all(|other| !other.overlaps(stay))
+}

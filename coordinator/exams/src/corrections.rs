@@ -1,0 +1,139 @@
+//! What officers have corrected by hand. An application site does not hear of that, and its next export must not undo it.
+
+use serde::{Deserialize, Serialize};
+
+use crate::{Patch, Registration};
+
+/// The corrected fields of one registration. Seats are not among them, because a list that has seats is the board's own.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Corrections {
+    /// What the lists had said.
+    listed: Patch,
+    /// What was put in its place.
+    corrected: Patch,
+}
+
+/// Calls a macro for each field that corrections protect.
+macro_rules! each_field {
+    ($visit:ident) => {
+        $visit!(
+            name,
+            roll,
+            preferences,
+            medium,
+            electives,
+            extra_permille,
+            needs,
+            category,
+            disability,
+            gender,
+            date_of_birth,
+            mothers_name
+        )
+    };
+}
+
+fn values(one: &Registration) -> Patch {
+    let Registration {
+        name,
+        roll,
+        preferences,
+        choices,
+        extra_permille,
+        needs,
+        details,
+        ..
+    } = one.clone();
+    Patch {
+        name: Some(name),
+        roll: Some(roll),
+        preferences: Some(preferences),
+        medium: Some(choices.medium),
+        electives: Some(choices.electives),
+        extra_permille: Some(extra_permille),
+        needs: Some(needs),
+        category: Some(details.category),
+        disability: Some(details.disability),
+        gender: Some(details.gender),
+        date_of_birth: Some(details.date_of_birth),
+        mothers_name: Some(details.mothers_name),
+        ..Patch::default()
+    }
+}
+
+impl Corrections {
+    /// Adds a correction.
+    pub fn note(&mut self, before: &Registration, after: &Registration) {
+        let (before, after) = (values(before), values(after));
+        macro_rules! note {
+            ($($field:ident),+) => {$(
+                if before.$field != after.$field {
+                    // After a second correction, the list still says what it said before the first.
+                    if self.corrected.$field != before.$field {
+                        self.listed.$field = before.$field;
+                    }
+                    self.corrected.$field = after.$field;
+                }
+            )+};
+        }
+        each_field!(note);
+    }
+
+    /// Takes out of a list's patch what only repeats the value before a correction, and says whether there was any. A new value stays in.
+    pub fn protect(&self, held: &Registration, patch: &mut Patch) -> bool {
+        let (held, given) = (values(held), patch.clone());
+        macro_rules! protect {
+            ($($field:ident),+) => {$(
+                if patch.$field == self.listed.$field && held.$field == self.corrected.$field && patch.$field != held.$field {
+                    patch.$field = None;
+                }
+            )+};
+        }
+        each_field!(protect);
+        // A seat is of no use without its district.
+        if patch.venue.as_ref().is_some_and(|venue| !venue.is_empty()) {
+            patch.preferences.clone_from(&given.preferences);
+        }
+        *patch != given
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_same_list_undoes_no_correction_and_a_new_value_counts() {
+        let list = |medium: &str| Patch {
+            medium: Some(medium.into()),
+            disability: Some(false),
+            ..Patch::default()
+        };
+        let (mut held, mut corrections) =
+            (list("mr").apply(&Registration::default()), Corrections::default());
+        for correction in [
+            Patch {
+                disability: Some(true),
+                ..list("en")
+            },
+            Patch {
+                medium: Some("ur".into()),
+                ..Patch::default()
+            },
+        ] {
+            let after = correction.apply(&held);
+            corrections.note(&held, &after);
+            held = after;
+        }
+        let mut import = |medium| {
+            let mut patch = list(medium);
+            assert!(corrections.protect(&held, &mut patch));
+            held = patch.apply(&held);
+            (held.choices.medium.clone(), held.extra_permille)
+        };
+        assert_eq!(
+            ["mr", "hi", "mr"].map(&mut import),
+            ["ur", "hi", "mr"].map(|medium| (medium.to_owned(), 334))
+        );
+    }
+}

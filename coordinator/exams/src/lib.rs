@@ -1,0 +1,18 @@
+//! The values that exams are made of, and their rules: a [`Registration`] and the [`Patch`] that changes it, a [`Venue`], the [`Meaning`]
+//! of a word in a list, and the lot that gives seats ([`allot`]).
+//!
+//! Pure: no clock, no I/O, and no randomness but a seed. The state machine stores these types and the ops API sends them, so once they are
+//! released, their fields and the order of those stay.
+
+pub mod allot;
+mod corrections;
+mod meaning;
+mod registration;
+mod shift;
+mod venue;
+
+pub use corrections::Corrections;
+pub use meaning::{Meaning, Topic, fold};
+pub use registration::{DISABILITY_PERMILLE, Details, Patch, Registration};
+pub use shift::{Shift, Stay};
+pub use venue::{Venue, VenueHall};

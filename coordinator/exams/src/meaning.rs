@@ -1,0 +1,44 @@
+//! What the board has said that a word in its lists means, so that nobody is asked twice.
+
+use numbered::numbered;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+/// The kind of column that a word stands in.
+#[numbered]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum Topic {
+    /// It means a district's name, or nothing for no district.
+    District = 0,
+    /// It means the code of a language, or nothing for no medium.
+    Medium = 1,
+    /// For one exam, it means `yes` if such rows applied for that exam, and otherwise `no`.
+    Exam = 2,
+    /// For one exam, it means electives with commas between them, or nothing for none.
+    Electives = 3,
+}
+
+/// One word, and what it stands for.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Meaning {
+    /// Says what `means` holds.
+    pub topic: Topic,
+    /// The name of the exam that it holds for. Empty for districts and mediums, which hold for all.
+    #[serde(default)]
+    pub exam: String,
+    /// As the list has it. Case and spaces do not count.
+    pub value: String,
+    /// In the centre's own terms.
+    pub means: String,
+}
+
+/// The form in which words and names are compared: ASCII letters in lower case, and single spaces. Stored keys are made from it, so it
+/// must not depend on a version of Unicode.
+pub fn fold(text: &str) -> String {
+    text.split_ascii_whitespace()
+        .collect::<Vec<_>>()
+        .join(" ")
+        .to_ascii_lowercase()
+}

@@ -1,0 +1,220 @@
+//! What is derived from the registrations and never stored: who travels in which document, and who sits in which hall. It takes about
+//! 15 bytes a registration, so a seat can be checked without loading anybody else's row.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    hash::{BuildHasher, BuildHasherDefault, DefaultHasher},
+    iter,
+};
+
+use exams::fold;
+use protocol::{
+    exam::{ENTRANTS_PAGE_MAX, ExamId},
+    hall::{Hall, HallId},
+    ids::{CandidateId, DistrictId},
+};
+use roaring::RoaringBitmap;
+
+use super::{REGISTRATIONS_TAG, RegistrationRow};
+use crate::{
+    cohorts::{Cohorts, Group},
+    row::RowKey,
+    state::State,
+    tables::{AnyTable, Tables},
+};
+
+#[derive(Debug, Clone, Default, PartialEq)]
+pub(crate) struct Index {
+    /// No entry is empty.
+    pages: BTreeMap<(DistrictId, ExamId, u32), RoaringBitmap>,
+    /// Those who have a seat, each after the hash of its label. No entry is empty.
+    halls: BTreeMap<(ExamId, DistrictId, HallId), BTreeSet<(u32, CandidateId)>>,
+    removed: BTreeSet<(CandidateId, ExamId)>,
+}
+
+/// It has no rows.
+impl Tables for Index {
+    fn tables(&self) -> impl Iterator<Item = &dyn AnyTable> {
+        iter::empty()
+    }
+
+    fn tables_mut(&mut self) -> impl Iterator<Item = &mut dyn AnyTable> {
+        iter::empty()
+    }
+}
+
+/// Never stored, so the algorithm may change.
+fn label_hash(label: &str) -> u32 {
+    BuildHasherDefault::<DefaultHasher>::new().hash_one(fold(label)) as u32
+}
+
+impl Index {
+    pub(super) fn insert(
+        &mut self,
+        cohorts: &mut Cohorts,
+        (exam, id): (ExamId, CandidateId),
+        row: &RegistrationRow,
+    ) {
+        let one = &row.registration;
+        if row.removed.is_some() {
+            self.removed.insert((id, exam));
+            return;
+        }
+        cohorts.insert(
+            id,
+            one.district.unwrap_or_default(),
+            Group::Exam(exam, one.sitting),
+        );
+        let Some(district) = one.district else { return };
+        self.pages
+            .entry((district, exam, row.page))
+            .or_default()
+            .insert(id.0);
+        if one.is_seated() {
+            let hall = self
+                .halls
+                .entry((exam, district, one.seat.hall.id()))
+                .or_default();
+            hall.insert((label_hash(&one.seat.label), id));
+        }
+    }
+
+    pub(super) fn remove(
+        &mut self,
+        cohorts: &mut Cohorts,
+        (exam, id): (ExamId, CandidateId),
+        row: &RegistrationRow,
+    ) {
+        let one = &row.registration;
+        self.removed.remove(&(id, exam));
+        cohorts.remove(
+            id,
+            one.district.unwrap_or_default(),
+            Group::Exam(exam, one.sitting),
+        );
+        let Some(district) = one.district else { return };
+        let page = (district, exam, row.page);
+        if self
+            .pages
+            .get_mut(&page)
+            .is_some_and(|ids| ids.remove(id.0) && ids.is_empty())
+        {
+            self.pages.remove(&page);
+        }
+        if one.is_seated() {
+            let (hall, seat) = (
+                (exam, district, one.seat.hall.id()),
+                (label_hash(&one.seat.label), id),
+            );
+            if self
+                .halls
+                .get_mut(&hall)
+                .is_some_and(|seats| seats.remove(&seat) && seats.is_empty())
+            {
+                self.halls.remove(&hall);
+            }
+        }
+    }
+
+    /// The last page, or the next when that is full.
+    pub(super) fn page_with_room(&self, district: DistrictId, exam: ExamId) -> u32 {
+        let last = self
+            .pages
+            .range((district, exam, 0)..=(district, exam, u32::MAX))
+            .next_back();
+        last.map_or(0, |((_, _, page), ids)| {
+            page + u32::from(ids.len() >= ENTRANTS_PAGE_MAX as u64)
+        })
+    }
+
+    pub(super) fn on_page(
+        &self,
+        district: DistrictId,
+        exam: ExamId,
+        page: u32,
+    ) -> impl Iterator<Item = CandidateId> {
+        self.pages
+            .get(&(district, exam, page))
+            .into_iter()
+            .flatten()
+            .map(CandidateId)
+    }
+
+    /// Those who may have this seat: another label can have the same hash.
+    pub(super) fn on_seat(
+        &self,
+        hall: (ExamId, DistrictId, HallId),
+        label: &str,
+    ) -> impl Iterator<Item = CandidateId> {
+        let hash = label_hash(label);
+        let seats = self.halls.get(&hall).into_iter();
+        seats
+            .flat_map(move |seats| seats.range((hash, CandidateId(0))..=(hash, CandidateId(u32::MAX))))
+            .map(|(_, id)| *id)
+    }
+}
+
+impl State {
+    /// Indexes a row that was just restored, if it is a registration.
+    pub(crate) fn index_exam_row(&mut self, tag: u8, key: &[u8]) {
+        let exams = &mut self.subjects.exams;
+        if tag == REGISTRATIONS_TAG
+            && let Some(key) = RowKey::read(key)
+            && let Some(row) = exams.registrations.get(&key)
+        {
+            exams.index.insert(&mut self.registry.cohorts, key, row);
+        }
+    }
+
+    /// Those of an exam who have a seat in this hall, in any sitting, by number.
+    pub fn in_hall(&self, exam: ExamId, district: DistrictId, hall: &Hall) -> Vec<CandidateId> {
+        let seats = self.subjects.exams.index.halls.get(&(exam, district, hall.id()));
+        let mut ids: Vec<_> = seats.into_iter().flatten().map(|(_, id)| *id).collect();
+        ids.sort_unstable();
+        ids
+    }
+
+    /// How many of an exam have a seat.
+    pub fn seated_count(&self, exam: ExamId) -> u64 {
+        let halls = self
+            .subjects
+            .exams
+            .index
+            .halls
+            .iter()
+            .filter(|((of, ..), _)| *of == exam);
+        halls.map(|(_, seats)| seats.len() as u64).sum()
+    }
+
+    pub(crate) fn removed_from_exams(&self) -> RoaringBitmap {
+        self.subjects
+            .exams
+            .index
+            .removed
+            .iter()
+            .map(|(id, _)| id.0)
+            .collect()
+    }
+
+    /// Adds the registrations to `cohorts`, and what is wrong with the exams' tables to `broken`.
+    pub(crate) fn check_exams(&self, cohorts: &mut Cohorts, broken: &mut Vec<String>) {
+        let (exams, mut index) = (&self.subjects.exams, Index::default());
+        for (&(exam, id), row) in exams.registrations.range(..) {
+            index.insert(cohorts, (exam, id), row);
+            if self.exam(exam).is_none() || !self.exams_of(id).contains(&exam) {
+                broken.push(format!(
+                    "candidate {id} has a registration without an exam or a person"
+                ));
+            }
+            if self
+                .candidate(id)
+                .is_some_and(|one| Some(one.code_hash) != self.code_hash(id))
+            {
+                broken.push(format!("candidate {id} has two access codes"));
+            }
+        }
+        if index != exams.index {
+            broken.push("the index of the exams differs from their registrations".into());
+        }
+    }
+}

@@ -159,6 +159,55 @@ async fn needs_wait_for_an_old_node(mut machines: Machines<'_>, released: &Path)
     says("needs", "scribe").await
 }
 
+/// It must not take an exam's sitting for one without a batch. It says why it is not ready, and serves the exam once it is upgraded.
+async fn an_old_node_admits_nobody_to_an_exam(
+    mut machines: Machines<'_>,
+    released: &Path,
+) -> anyhow::Result<()> {
+    let (cluster, code) = (machines.cluster, "ABCD-EFGH-JKLM-NPQR");
+    machines.change(&["mumbai-2"], released).await?;
+    let node = &cluster.nodes_of("mumbai")[1];
+    let list = |number| {
+        cluster.file(
+            "list.csv",
+            format!("number,name,district,access_code\n{number},Om,mumbai,{code}\n"),
+        )
+    };
+    cluster.ctl(&["roster", "import", &list(8)?]).await?;
+    cluster.ctl(&["exam", "create", "tet", "--title", "TET"]).await?;
+    cluster
+        .ctl(&["roster", "import", &list(9)?, "--exam", "tet"])
+        .await?;
+    let plan = "sitting create --exam tet --paper 1v1 --title Exam --opens +10h --closes +1h --duration 60m";
+    let sitting = cluster.ctl(&plan.split(' ').collect::<Vec<_>>()).await?["id"].clone();
+    eventually("the old node says why it is not ready", PATIENCE, || async {
+        let reasons = cluster
+            .node_status(node)
+            .await
+            .map_err(|error| error.to_string())?["reasons"]
+            .to_string();
+        reasons
+            .contains("0.5.0 or newer is required")
+            .then_some(())
+            .ok_or(reasons)
+    })
+    .await?;
+    let url = format!("http://localhost:{}", node.plain.port());
+    let sees_it = async |number| {
+        let sign_in = crowd::SignIn {
+            candidate: protocol::ids::CandidateId(number),
+            code: code.into(),
+            district: "mumbai".into(),
+        };
+        let sittings = crowd::signed_in_at(&url, &sign_in).await?.sittings().await?;
+        anyhow::Ok(sittings.iter().any(|one| sitting == one.id.0))
+    };
+    ensure!(!sees_it(8).await?);
+    machines.change(&["mumbai-2"], pariksha()).await?;
+    ensure!(sees_it(9).await? && !sees_it(8).await?);
+    Ok(())
+}
+
 /// A system after [`roll`].
 struct Rolled {
     /// Its processes, all of today's program. They end before their folder is removed.
@@ -172,7 +221,9 @@ async fn rolling_upgrade_from_the_newest_release() -> anyhow::Result<()> {
     let Some(released) = Release::Newest.unpack(folder.path())? else {
         return Ok(());
     };
-    roll(&released, async |_| Ok(())).await.map(drop)
+    let Rolled { campaign, running } = roll(&released, async |_| Ok(())).await?;
+    let cluster = &campaign.cluster;
+    an_old_node_admits_nobody_to_an_exam(Machines { cluster, running }, &released).await
 }
 
 #[tokio::test(flavor = "multi_thread")]

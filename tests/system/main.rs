@@ -14,6 +14,7 @@ mod coordinators;
 mod disks;
 mod electives;
 mod evidence;
+mod exams;
 mod extension;
 mod failover;
 mod first_load;

@@ -161,7 +161,7 @@ pub fn kind_of(item: ItemNo) -> Option<String> {
         .map(|row| row[kind].to_owned())
 }
 
-fn name(district: usize, index: usize) -> String {
+pub(crate) fn name(district: usize, index: usize) -> String {
     let places = PLACES[district];
     let (first, round) = (places[(index - 1) % places.len()], (index - 1) / places.len());
     // A second place keeps the names apart: 10 × 10 of them before a number is needed.

@@ -1,5 +1,7 @@
-//! Brings the sample into an empty system, by the same commands that a person would use: a roster, three sittings, two
-//! officers. A system that holds anything else is left as it is.
+//! Brings the sample into an empty system, by the same commands that a person would use: a roster with three sittings, two
+//! exams, two officers. A system that holds anything else is left as it is.
+
+mod exams;
 
 use std::{fs, path::PathBuf, time::Duration};
 
@@ -17,11 +19,13 @@ use crate::{
 
 const HAND_IN_POLLS_MAX: usize = 80;
 
-const PAPERS: [(&str, &str); 4] = [
+const PAPERS: [(&str, &str); 6] = [
     (PAPER_TITLE, sample::PAPER),
     ("Essay paper", sample::essays::PAPER),
     ("Second paper", sample::PAPER),
     ("Reserve paper", sample::PAPER),
+    ("Paper I", sample::PAPER),
+    ("Paper II", sample::PAPER),
 ];
 
 /// Each is for a batch of its own, and none lasts long, so that they stand in nobody's way.
@@ -119,6 +123,8 @@ pub async fn with_sample(system: &mut System, say: &dyn Fn(&str)) -> anyhow::Res
         ) {
             say("not all simulated teachers could hand in an essay");
         }
+        say("registering applicants for two exams, and drawing their seats");
+        exams::add(system).await?;
     }
     say("making the sample's accounts");
     add_people(system).await?;
@@ -233,7 +239,12 @@ pub async fn with_candidates(system: &mut System, teachers: usize, say: &dyn Fn(
     let sat = most_in_a_district(system, &["open", "submitted"]).await?;
     // The first of each district is left to people.
     let needed = 1 + sample::IN_OTHER_BATCHES + sat as usize + teachers.div_ceil(DISTRICTS.len());
-    let are_alone = most_in_a_district(system, &["registered"]).await? as usize == there;
+    let applicants = if exams::codes(system).exists() {
+        exams::PER_DISTRICT
+    } else {
+        0
+    };
+    let are_alone = most_in_a_district(system, &["registered"]).await? as usize == there + applicants;
     if there > 0 && needed > there && (are_alone || new_codes(system).exists()) {
         say("registering more candidates for the simulated teachers");
         register(system, there + 1, needed).await?;

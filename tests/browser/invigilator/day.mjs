@@ -104,7 +104,7 @@ async function preparesTheServers(tablet) {
   await tablet.choose("Choose the file…", path("mumbai.bundle"));
   await tablet.sees("The bundle is taken");
   await tablet.tap("Close", "Enter the words…");
-  for (const n of [1, 2]) await tablet.type(`Words of officer ${n}`, readFileSync(path(`shares/paper-5v1-share-${n}.txt`), "utf8").split("\n\n")[1]);
+  for (const n of [1, 2]) await tablet.type(`Words of officer ${n}`, readFileSync(path(`shares/paper-7v1-share-${n}.txt`), "utf8").split("\n\n")[1]);
   await tablet.look("shares");
   await tablet.tap("Open the paper");
   await tablet.sees("The paper is open");
@@ -292,8 +292,8 @@ async function keepsOthersOut(_, device) {
   const aboutOurs = [[`candidate?${new URLSearchParams(key)}`], [`photos/${B6.candidate}`], [`photos/${B6.candidate}`, Buffer.from("ffd8ff", "hex")],
     ["record", { ...several, act: "absent" }], ["hand-in", key], ["spare-code", key], ["unlock", key], ["reopen", { ...key, ...time }],
     ["extend", { ...several, ...time }], ["extend", { ...several, ...time, candidates: [] }], ["answers", day.file.buffer]];
-  const rest = [...["view", "entries/5", "day-end", "findings"].map((address) => [address]),
-    ...["ready/5", "telephone", "shares/5v1", "clock", "sign-out", "scan", "bundle", "export"].map((address) => [address, {}])];
+  const rest = [...["view", "entries/7", "day-end", "findings"].map((address) => [address]),
+    ...["ready/7", "telephone", "shares/7v1", "clock", "sign-out", "scan", "bundle", "export"].map((address) => [address, {}])];
   const forged = `${day.token.split(".")[0]}.${other.split(".")[1]}`;
   for (const node of NODES) {
     for (const request of aboutOurs) assert.equal((await ask(node, other, ...request)).status, 403, request[0]);
@@ -301,7 +301,7 @@ async function keepsOthersOut(_, device) {
       for (const request of [...aboutOurs, ...rest]) assert.equal((await ask(node, token, ...request)).status, 401, request[0]);
     }
     for (const address of [`view?exam=${SITTING}`, `entries/${SITTING}`, "day-end"]) assert.doesNotMatch(JSON.stringify(await ask(node, other, address)), /Shaikh|\b7000\d\d\b/u);
-    assert.equal((await ask(node, day.token, "spare-code", { ...key, sitting: 7 })).value.kind, "other-day");
+    assert.equal((await ask(node, day.token, "spare-code", { ...key, sitting: 9 })).value.kind, "other-day");
     assert.equal((await ask(node, day.token, "record", { ...several, act: "code-given" })).status, 409);
   }
   assert.equal((await ask(NODES[1].replace(/\d+$/u, (port) => Number(port) + 1), day.token, "view")).status, 401, "another district");

@@ -22,6 +22,7 @@ mod logs;
 mod lookup;
 mod marks;
 mod papers;
+mod progress;
 mod requests;
 mod results;
 mod sittings;

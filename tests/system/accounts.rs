@@ -319,7 +319,7 @@ async fn each_role_tries_each_operation(cluster: &Cluster, staff: &Staff<'_>) ->
     assert_eq!(posts[&Role::Content], ["ImportPaper", "ComparePaper"]);
     assert_eq!(posts[&Role::District], ["ClaimProblem", "MakeHallSheets"]);
     assert_eq!(posts[&Role::Marker], ["GiveMark", "ImportMarks"]);
-    assert_eq!(posts[&Role::Auditor], ["CheckReceipt"]);
+    assert_eq!(posts[&Role::Auditor], ["PlanCards", "ReadCards", "CheckReceipt"]);
     let shared: Vec<_> = posts[&Role::Engineer]
         .iter()
         .filter(|name| posts[&Role::Officer].contains(name))

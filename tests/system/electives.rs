@@ -84,6 +84,8 @@ async fn each_is_scored_on_the_electives_that_they_began_with() -> anyhow::Resul
     let warnings = json!([
         { "kind": "unknown-elective", "elective": "sceince", "candidates": ila },
         { "kind": "other-maximum", "candidates": ila, "maxima": ["200"], "usual": "600" },
+        { "kind": "missing-medium", "medium": "mr", "candidates": { "count": 1, "first": [4] } },
+        { "kind": "missing-medium", "medium": "ur", "candidates": { "count": 1, "first": [2] } },
     ]);
     ensure!(planned["warnings"] == warnings, "{planned}");
     ensure!(has_alarm(&cluster).await?);

@@ -160,7 +160,11 @@ async fn plan_and_seat(cluster: &Cluster) -> anyhow::Result<()> {
     ensure!(column(&seated, "venue") == ["Model School"; 2]);
     ctl(cluster, "sitting replan 2 --opens +3h --closes +2h").await?;
     ensure!(export(cluster, "two").await? == seated);
+    Ok(())
+}
 
+async fn correct_by_hand(cluster: &Cluster) -> anyhow::Result<()> {
+    let seated = export(cluster, "two").await?;
     let taken = refused(
         cluster,
         &format!("candidate correct 100003 --exam two --seat {}", seated[0]["seat"]),
@@ -239,6 +243,7 @@ async fn one_person_has_one_code_and_two_exams_that_nothing_else_changes() -> an
     let mut cluster = Cluster::start().await?;
     let codes = two_exams(&cluster).await?;
     plan_and_seat(&cluster).await?;
+    correct_by_hand(&cluster).await?;
     beside_the_roster(&cluster, &codes).await?;
     ctl(&cluster, "paper release 1v1").await?;
     let om = sign_in(&codes[1])?;

@@ -18,6 +18,7 @@ mod suggest;
 mod summary;
 #[cfg(test)]
 mod tests;
+mod totals;
 
 use exams::{Meaning, Patch};
 use import::{

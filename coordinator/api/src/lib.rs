@@ -6,6 +6,7 @@
 mod alarms;
 pub mod application_file;
 mod certificates;
+mod concerned;
 pub mod context_file;
 pub mod download;
 mod electives;
@@ -38,6 +39,7 @@ mod web;
 
 pub use alarms::{Alarm, AlarmKind, CertificateCause, LogFault, Named, Place, Severity};
 pub use certificates::{CA_HEADER, CaMachine, CaState, NodeRenewed, Trusted, ca_mark};
+pub use concerned::{Concerned, OnExam};
 pub use download::{Document, Download};
 pub use electives::{NamedCandidates, OtherMaximum};
 pub use evidence::{ClusterRow, ImportedPart, ReceiptAnswer, ReceiptQuestion, SignedHead};
@@ -51,8 +53,8 @@ pub use marks::{
 pub use operation::{Body, BodyKind, Call, Method, Operation, Output, Reply, Spec, Upload, Visit};
 pub use operations::{
     districts::{
-        Concerned, DistrictName, DistrictRow, OnExam, REGISTERED_PAGE, Registered, RosterChecked,
-        RosterChunk, RosterEntry, RosterTaken,
+        DistrictName, DistrictRow, REGISTERED_PAGE, Registered, RosterChecked, RosterChunk, RosterEntry,
+        RosterTaken,
     },
     logs::{ForkRow, FrameHex, LogRow},
     machines::{JoinTokenMade, MakeNodeToken, NodeRow},

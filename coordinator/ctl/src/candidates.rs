@@ -5,7 +5,7 @@ use ops_api::operations::{
     approvals::Reason,
     candidates::{
         CandidateExam, CandidateRecord, CandidateRow, CandidatesFound, ExamEventKind, ExamStatus,
-        FindCandidates, GetCandidate, Removal, RemoveCandidate, RestoreCandidate,
+        FindCandidates, GetCandidate, RemoveCandidate, RestoreCandidate,
     },
     registrations::RegistrationRow,
 };
@@ -230,7 +230,7 @@ fn extra_time(permille: u16) -> String {
     }
 }
 
-fn removal(removal: &Removal) -> String {
+fn removal(removal: &ops_api::operations::registrations::Removal) -> String {
     format!(
         "{} by {}: {}",
         times::shown(removal.at),

@@ -9,6 +9,7 @@ pub(super) mod changes;
 mod columns;
 pub(super) mod exams;
 pub(super) mod halls;
+mod labels;
 pub(super) mod machines;
 pub(super) mod marking;
 mod meanings;

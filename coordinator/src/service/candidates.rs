@@ -1,17 +1,14 @@
 //! One candidate: finding them, reading their exams, removing them.
-//!
-//! Submodules: the roster, and how far the candidates of a sitting are.
 
 mod exams;
-pub(super) mod progress;
 mod roster;
 mod search;
 
-use ops_api::Permission;
 use ops_api::operations::candidates::{
-    CandidateRecord, CandidateRow, CandidatesFound, FindCandidates, GetCandidate, Removal, RemoveCandidate,
+    CandidateRecord, CandidateRow, CandidatesFound, FindCandidates, GetCandidate, RemoveCandidate,
     RestoreCandidate,
 };
+use ops_api::{Permission, operations::registrations::Removal};
 use protocol::{
     exam::ExamId,
     ids::{CandidateId, SittingId},

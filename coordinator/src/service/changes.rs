@@ -25,11 +25,9 @@ use protocol::{
 use state::{Act, Change, NewResit, SittingChange};
 
 use super::{
-    Caller, Handler, Remedy, Service, ServiceError, approvals,
-    candidates::progress,
-    districts,
+    Caller, Handler, Remedy, Service, ServiceError, approvals, districts,
     lookup::{paper_ref, unknown_sitting},
-    status,
+    progress, status,
 };
 use crate::query::district_name;
 

@@ -12,9 +12,8 @@ use exams::Registration;
 use ops_api::{
     NamedCandidates, Permission,
     operations::{
-        candidates::Removal,
         exams::{CreateExam, ExamDetail, ExamRow, ExamStep, GetExam, ListExams, UpdateExam},
-        registrations::RegistrationRow,
+        registrations::{RegistrationRow, Removal},
     },
 };
 use protocol::{
@@ -120,6 +119,15 @@ async fn detail(service: &Service, exam: Exam) -> Result<ExamDetail, ServiceErro
         detail.problems.clear();
     }
     Ok(detail)
+}
+
+/// Those whom a resit of the exam names.
+fn resitting(state: &State, exam: ExamId) -> std::collections::BTreeSet<CandidateId> {
+    let own = state.sittings().filter(|sitting| sitting.exam() == Some(exam));
+    own.filter_map(|sitting| state.replacement(sitting.id)?.candidates())
+        .flatten()
+        .copied()
+        .collect()
 }
 
 pub(super) fn command(command: ExamCommand) -> Command {
@@ -230,7 +238,7 @@ pub(super) async fn with_cards(
     blocking::run(move || {
         let mut found = Vec::new();
         walk(&service, exam, &ids, |state, id, _| {
-            found.extend(state.card(exam, id).map(|_| id))
+            found.extend(state.card(exam, id).map(|_| id));
         });
         found.into()
     })

@@ -26,10 +26,9 @@ use state::{
 };
 
 use super::{
-    Caller, Handler, Remedy, Service, ServiceError,
-    candidates::progress,
-    districts, exams,
+    Caller, Handler, Remedy, Service, ServiceError, districts, exams,
     lookup::{self, paper_ref},
+    progress,
 };
 use crate::query;
 

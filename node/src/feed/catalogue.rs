@@ -12,7 +12,7 @@ use protocol::{
     exam::{Entrant, ExamId},
     feed::{Directory, District, Document, DocumentKey, FormerTokenKey, NodeEntry, PaperNotice, Reopening},
     gate::SittingGate,
-    hall::Seat,
+    hall::{Hall, HallId, Seat},
     hash::Hash,
     ids::{CandidateId, NodeId, PaperRef, Revision, SittingId},
     needs::Needs,
@@ -20,7 +20,7 @@ use protocol::{
     sitting::Sitting,
 };
 
-use super::{document_file::Documents, halls::Halls, paged::Paged, stored::Stored};
+use super::{document_file::Documents, paged::Paged, stored::Stored};
 
 /// All that this node knows from the centre, at one revision.
 #[derive(Debug, Clone, Default)]
@@ -85,7 +85,14 @@ pub struct Catalogue {
     pub revision: Revision,
     /// Changes when the same revision says something else: after the centre was restored, or a telephone code was entered.
     pub world: u64,
+    /// Of all documents. It also grows when an older one arrives late, as after an upgrade from a program that could not read it.
+    pub revisions_sum: u64,
 }
+
+/// Each hall with the candidates of each list, in ascending order.
+pub(super) type Halls = BTreeMap<HallId, (Hall, HashMap<Option<ExamId>, Vec<CandidateId>>)>;
+
+pub(super) type CacheKey = (Revision, u64, u64);
 
 impl Catalogue {
     /// The catalogue of these documents. It shares with `before` each kind of page that has not changed.
@@ -97,6 +104,9 @@ impl Catalogue {
             choices: before.choices.updated(documents, DocumentKey::Choices),
             entrants: before.updated_entrants(documents),
             revision,
+            revisions_sum: documents
+                .values()
+                .fold(0, |sum, one| sum.wrapping_add(one.revision().0)),
             ..Self::default()
         };
         for entry in documents.values().filter_map(Stored::unless_page) {
@@ -162,6 +172,11 @@ impl Catalogue {
             }
         }
         all
+    }
+
+    /// Changes whenever the documents do, so it can key a cache.
+    pub fn cache_key(&self) -> CacheKey {
+        (self.revision, self.world, self.revisions_sum)
     }
 
     /// The title of the exam that this is a sitting of.

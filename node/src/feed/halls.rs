@@ -1,9 +1,6 @@
 //! Who sits in which hall. Each list seats its people by itself, so one person may be in one hall for each of their exams.
 
-use std::{
-    collections::{BTreeMap, HashMap},
-    sync::Arc,
-};
+use std::{collections::HashMap, sync::Arc};
 
 use protocol::{
     exam::ExamId,
@@ -12,10 +9,7 @@ use protocol::{
     sitting::Sitting,
 };
 
-use super::Catalogue;
-
-/// Each hall with the candidates of each list, in ascending order.
-pub(super) type Halls = BTreeMap<HallId, (Hall, HashMap<Option<ExamId>, Vec<CandidateId>>)>;
+use super::{Catalogue, catalogue::Halls};
 
 impl Catalogue {
     /// Takes over what no document says from the catalogue that this one replaces. May take a second.

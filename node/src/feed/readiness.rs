@@ -4,17 +4,16 @@
 use protocol::{
     feed::PaperNotice,
     gate::{SittingGate, extra_times_hash, outline_hash},
-    ids::Revision,
     time::Instant,
 };
 
-use super::Catalogue;
+use super::{Catalogue, catalogue::CacheKey};
 
 /// What is wrong with sittings at one revision: worked out once, for candidates are gone through.
 #[derive(Debug, Default)]
 pub(super) struct Readiness {
-    /// The revision, its world, and how many sittings were not over.
-    made_for: Option<(Revision, u64, usize)>,
+    /// The catalogue, and how many sittings were not over.
+    made_for: Option<(CacheKey, usize)>,
     wrong: Vec<String>,
 }
 
@@ -22,7 +21,7 @@ impl Readiness {
     /// Why sittings that are not over cannot be served.
     pub(super) fn reasons(&mut self, catalogue: &Catalogue, program: &str, now: Instant) -> Vec<String> {
         let coming = catalogue.sittings.values().filter(|sitting| now < sitting.closes);
-        let current = Some((catalogue.revision, catalogue.world, coming.count()));
+        let current = Some((catalogue.cache_key(), coming.count()));
         if self.made_for != current {
             self.wrong = wrong(catalogue, program, now);
             self.made_for = current;

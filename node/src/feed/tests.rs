@@ -293,3 +293,18 @@ fn what_somebody_deleted_is_written_anew() {
     assert_eq!(again.catalogue().candidates.len(), 1);
     assert_eq!(again.blob(hash), Some(blob));
 }
+
+#[test]
+fn a_document_that_arrives_after_a_newer_one_changes_the_cache_key() {
+    let directory = tempfile::tempdir().unwrap();
+    let feed = Feed::open(directory.path()).unwrap();
+    feed.store(vec![page(9, vec![candidate(1, "Asha")])]).unwrap();
+    let before = feed.catalogue();
+    let late = FeedEntry {
+        revision: Revision(4),
+        document: Document::ExamTitle(protocol::exam::ExamId(1), "TET".into()),
+    };
+    feed.set_right(vec![late], &[]).unwrap();
+    assert_eq!(feed.catalogue().revision, before.revision);
+    assert_ne!(feed.catalogue().cache_key(), before.cache_key());
+}

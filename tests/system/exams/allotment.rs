@@ -1,6 +1,7 @@
 //! The state's two papers from one list of applicants to their seats, judged by a checker that knows only the files.
 //!
-//! `PARIKSHA_FULL_SIZE=1` takes the real size, 475,669 registrations in 852 venues, and three coordinators.
+//! `PARIKSHA_FULL_SIZE=1` takes the real size, 475,669 registrations in 852 venues, and three coordinators. It also makes a district's
+//! cards, so `pariksha-cards` must lie beside the program.
 
 use std::{
     collections::{BTreeMap, BTreeSet, HashMap},
@@ -87,52 +88,22 @@ fn hall_of(row: &Row) -> HallKey<'_> {
     (&row["district"], &row["venue"], &row["hall"])
 }
 
-/// Checks one exam's list by the rules of the guide. Gives the venue of each application that has a seat.
-fn check<'a>(
-    list: &'a [Row],
+/// Whether they need an accessible hall, and whether they bring a scribe.
+fn needs(row: &Row, applied: &HashMap<&str, &Row>) -> (bool, bool) {
+    let own = applied[row["application"].as_str()];
+    (
+        own["disability"] == "yes" || !own["needs"].is_empty(),
+        own["needs"] == "scribe",
+    )
+}
+
+/// No district that somebody prefers has a seat left for them. `room` has each hall's accessibility and free seats.
+fn check_preferences(
+    list: &[Row],
     applied: &HashMap<&str, &Row>,
-    halls: &'a [Row],
+    room: &BTreeMap<HallKey<'_>, (bool, BTreeSet<u32>)>,
     earlier: &HashMap<&str, (&str, &str)>,
-) -> anyhow::Result<HashMap<&'a str, (&'a str, &'a str)>> {
-    let mut room = BTreeMap::new();
-    for hall in halls {
-        let seats: u32 = hall["seats"].parse()?;
-        room.insert(
-            hall_of(hall),
-            (
-                hall["accessible"] == "yes",
-                (1..=seats - seats.div_ceil(10)).collect::<BTreeSet<u32>>(),
-            ),
-        );
-    }
-    let needs = |row: &Row| {
-        let own = applied[row["application"].as_str()];
-        (
-            own["disability"] == "yes" || !own["needs"].is_empty(),
-            own["needs"] == "scribe",
-        )
-    };
-    let (seated, unseated): (Vec<&Row>, Vec<&Row>) = list.iter().partition(|row| !row["seat"].is_empty());
-    for row in &seated {
-        let ((needs_access, has_scribe), seat) = (needs(row), row["seat"].parse::<u32>()?);
-        let Some((is_accessible, free)) = room.get_mut(&hall_of(row)) else {
-            anyhow::bail!("no such hall: {row:?}")
-        };
-        ensure!(
-            free.remove(&seat),
-            "the seat is spare, or somebody else's: {row:?}"
-        );
-        ensure!(
-            !has_scribe || free.remove(&(seat + 1)),
-            "the scribe has no room: {row:?}"
-        );
-        ensure!(*is_accessible || !needs_access, "not accessible: {row:?}");
-        let bound = earlier.get(row["application"].as_str());
-        ensure!(
-            bound.is_none_or(|venue| *venue == (&row["district"], &row["venue"])),
-            "two venues on one day: {row:?}"
-        );
-    }
+) -> anyhow::Result<()> {
     // What is left, by district: the venue, whether it is accessible, and whether two free seats are side by side.
     let mut left = HashMap::<&str, BTreeSet<(&str, bool, bool)>>::new();
     for ((district, venue, _), (is_accessible, free)) in room.iter().filter(|(_, (_, free))| !free.is_empty())
@@ -143,8 +114,9 @@ fn check<'a>(
             free.iter().any(|seat| free.contains(&(seat + 1))),
         ));
     }
-    for row in seated.iter().chain(&unseated) {
-        let ((needs_access, has_scribe), bound) = (needs(row), earlier.get(row["application"].as_str()));
+    for row in list {
+        let ((needs_access, has_scribe), bound) =
+            (needs(row, applied), earlier.get(row["application"].as_str()));
         let preferences: Vec<&str> = applied[row["application"].as_str()]["district"]
             .split(", ")
             .collect();
@@ -168,6 +140,49 @@ fn check<'a>(
             );
         }
     }
+    Ok(())
+}
+
+/// Checks one exam's list by the rules of the guide. Gives the venue of each application that has a seat.
+fn check<'a>(
+    list: &'a [Row],
+    applied: &HashMap<&str, &Row>,
+    halls: &'a [Row],
+    earlier: &HashMap<&str, (&str, &str)>,
+) -> anyhow::Result<HashMap<&'a str, (&'a str, &'a str)>> {
+    let mut room = BTreeMap::new();
+    for hall in halls {
+        let seats: u32 = hall["seats"].parse()?;
+        room.insert(
+            hall_of(hall),
+            (
+                hall["accessible"] == "yes",
+                (1..=seats - seats.div_ceil(10)).collect::<BTreeSet<u32>>(),
+            ),
+        );
+    }
+    let (seated, unseated): (Vec<&Row>, Vec<&Row>) = list.iter().partition(|row| !row["seat"].is_empty());
+    for row in &seated {
+        let ((needs_access, has_scribe), seat) = (needs(row, applied), row["seat"].parse::<u32>()?);
+        let Some((is_accessible, free)) = room.get_mut(&hall_of(row)) else {
+            anyhow::bail!("no such hall: {row:?}")
+        };
+        ensure!(
+            free.remove(&seat),
+            "the seat is spare, or somebody else's: {row:?}"
+        );
+        ensure!(
+            !has_scribe || free.remove(&(seat + 1)),
+            "the scribe has no room: {row:?}"
+        );
+        ensure!(*is_accessible || !needs_access, "not accessible: {row:?}");
+        let bound = earlier.get(row["application"].as_str());
+        ensure!(
+            bound.is_none_or(|venue| *venue == (&row["district"], &row["venue"])),
+            "two venues on one day: {row:?}"
+        );
+    }
+    check_preferences(list, applied, &room, earlier)?;
     let elsewhere = seated.iter().filter(|row| {
         !applied[row["application"].as_str()]["district"]
             .split(", ")
@@ -191,10 +206,23 @@ fn check<'a>(
         .collect())
 }
 
-async fn timed(cluster: &Cluster, line: &str) -> anyhow::Result<()> {
+async fn timed(cluster: &Cluster, line: &str) -> anyhow::Result<serde_json::Value> {
     let started = Instant::now();
-    ctl(cluster, line).await?;
+    let answer = ctl(cluster, line).await?;
     println!("{:7.1} s  {line}", started.elapsed().as_secs_f64());
+    Ok(answer)
+}
+
+/// One district's cards, as a PDF for each venue and as one for each person.
+async fn cards(cluster: &Cluster, lists: &[Vec<Row>]) -> anyhow::Result<()> {
+    let there = lists.iter().flatten().filter(|row| row["district"] == "d1");
+    let people: BTreeSet<_> = there.map(|row| &row["number"]).collect();
+    let command = "roster cards @codes.csv --exam tet-1 --exam tet-2 --district d1 --language mr --address https://exam.example.org";
+    for form in ["--out @venues", "--each --out @people"] {
+        let made = timed(cluster, &format!("{command} {form}")).await?;
+        println!("           {} cards", made["cards"]);
+        ensure!(made["cards"] == people.len(), "everybody has one card");
+    }
     Ok(())
 }
 
@@ -254,7 +282,9 @@ async fn every_seat_of_the_states_two_papers_keeps_the_rules() -> anyhow::Result
         export(&cluster, "tet-2").await? == lists[1],
         "a later draw moves nobody"
     );
-    if !is_real {
+    if is_real {
+        cards(&cluster, &lists).await?;
+    } else {
         ctl(&cluster, "exam unseat tet-2").await?;
         ctl(&cluster, "exam allot tet-2 --seed 7").await?;
         ensure!(

@@ -9,7 +9,10 @@ use protocol::{
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::{approvals::Reason, registrations::RegistrationRow};
+use super::{
+    approvals::Reason,
+    registrations::{RegistrationRow, Removal},
+};
 use crate::operation::operations;
 
 operations! {
@@ -70,17 +73,6 @@ pub struct CandidateRow {
     pub batch: String,
     /// Null while they are on the roster.
     pub removed: Option<Removal>,
-}
-
-/// Why a candidate is off the roster.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
-pub struct Removal {
-    /// When they were removed.
-    pub at: i64,
-    /// Who removed them.
-    pub by: String,
-    /// In that person's words.
-    pub reason: String,
 }
 
 /// What the centre knows of one candidate.

@@ -10,7 +10,6 @@ use protocol::{
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::candidates::Removal;
 use crate::{Concerned, operation::operations};
 
 /// Registrations in one request.
@@ -199,4 +198,15 @@ impl std::fmt::Debug for Correction {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         write!(f, "Correction({:?}, not shown)", self.exam)
     }
+}
+
+/// Why a candidate is off the roster.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+pub struct Removal {
+    /// When they were removed.
+    pub at: i64,
+    /// Who removed them.
+    pub by: String,
+    /// In that person's words.
+    pub reason: String,
 }

@@ -27,7 +27,7 @@ use protocol::{
 };
 
 use self::registration::Registration;
-use super::{exams::medium, problems, sittings};
+use super::{exams::medium, labels, problems};
 use crate::console::{form::unreadable, prelude::*};
 
 #[derive(Template)]
@@ -133,7 +133,7 @@ pub(crate) async fn page(cx: Context) -> Outcome {
         .await?;
     let (overview, exams) = (cx.call(GetOverview {}).await?, &cx.call(ListExams {}).await?);
     for exam in &mut record.exams {
-        sittings::relabel(&mut exam.title, exam.sitting.0, &overview.sittings);
+        labels::relabel(&mut exam.title, exam.sitting.0, &overview.sittings);
     }
     let not_known = overview
         .not_known

@@ -65,7 +65,7 @@ pub(super) fn not_known(since: Option<i64>, now: i64) -> Text {
 
 fn label(problem: &Problem, overview: &Overview) -> String {
     let mut named = problem.alarm.place.sitting.clone().unwrap_or_default();
-    super::sittings::relabel(&mut named.name, named.id, &overview.sittings);
+    super::labels::relabel(&mut named.name, named.id, &overview.sittings);
     named.name
 }
 

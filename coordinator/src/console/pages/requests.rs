@@ -44,7 +44,7 @@ pub(crate) async fn page(cx: Context) -> Outcome {
     };
     let sittings = cx.call(ListSittings {}).await?;
     for effect in &mut request.key_effects {
-        super::sittings::relabel(&mut effect.title, effect.sitting.0, &sittings);
+        super::labels::relabel(&mut effect.title, effect.sitting.0, &sittings);
     }
     Reply::page(
         request.what.capitalised(),

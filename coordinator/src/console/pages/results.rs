@@ -333,7 +333,7 @@ pub(crate) async fn correct_key(cx: Context) -> Outcome {
         })?;
         let sittings = cx.call(ListSittings {}).await?;
         for effect in &mut preview.sittings {
-            super::sittings::relabel(&mut effect.title, effect.sitting.0, &sittings);
+            super::labels::relabel(&mut effect.title, effect.sitting.0, &sittings);
         }
         return Reply::fragment(&KeyEffects { preview });
     }

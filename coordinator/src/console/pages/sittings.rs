@@ -67,13 +67,6 @@ impl Sitting<'_> {
     }
 }
 
-/// Gives a title the form that tells equal ones apart.
-pub(super) fn relabel(title: &mut String, id: u32, sittings: &[SittingRow]) {
-    if let Some(row) = sittings.iter().find(|row| row.id == id) {
-        title.clone_from(&row.label);
-    }
-}
-
 pub(crate) async fn list(cx: Context) -> Outcome {
     let overview = cx.call(GetOverview {}).await?;
     let requests = cx.call_if_allowed(ListRequests {}).await.unwrap_or_default();

@@ -10,10 +10,7 @@ use protocol::{hall, ids::GrantId};
 
 use crate::{
     query::halls,
-    service::{
-        Caller, Handler, Service, ServiceError,
-        candidates::{self, progress},
-    },
+    service::{Caller, Handler, Service, ServiceError, candidates, progress},
 };
 
 /// Whoever lost less than this to the close, or to a silent computer, is not listed for it.

@@ -143,15 +143,6 @@ fn has_opened(state: &State, slot: Slot, now: Instant) -> bool {
     paper.is_some_and(|paper| state.is_released(paper) || state.authorised(paper).is_some())
 }
 
-/// Those whom a resit of the exam names.
-pub(super) fn resitting(state: &State, exam: ExamId) -> BTreeSet<CandidateId> {
-    let own = state.sittings().filter(|sitting| sitting.exam() == Some(exam));
-    own.filter_map(|sitting| state.replacement(sitting.id)?.candidates())
-        .flatten()
-        .copied()
-        .collect()
-}
-
 /// A [`Request`] while it is gathered.
 struct Gathering {
     exam: ExamId,
@@ -182,7 +173,7 @@ fn draw(service: &Service, exam: &Exam, asked: Draw) -> Result<(Allotment, Vec<D
     }
     let (ids, resitting) = service
         .centre
-        .read(|state| (state.candidates_in(id, None), resitting(state, id)));
+        .read(|state| (state.candidates_in(id, None), super::resitting(state, id)));
     let mut with_cards = BTreeSet::new();
     walk(service, id, &ids, |state, candidate, one| {
         with_cards.extend(state.card(id, candidate).map(|_| candidate));

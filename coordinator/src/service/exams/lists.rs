@@ -17,9 +17,7 @@ use state::{State, exam::Exam};
 use super::{district_name, walk};
 use crate::{
     query::CANDIDATES_AT_ONCE,
-    service::{
-        Caller, Handler, Remedy, Service, ServiceError, blocking, candidates::progress, districts, lookup,
-    },
+    service::{Caller, Handler, Remedy, Service, ServiceError, blocking, districts, lookup, progress},
 };
 
 const REGISTRATIONS: &[&str] = &[

@@ -282,12 +282,9 @@ pub(super) async fn survey(service: &Service, exam: &Exam) -> Result<ExamDetail,
     blocking::run(move || {
         let (mut fill, mut found) = (Fill::default(), BTreeMap::<_, Vec<CandidateId>>::new());
         let [mut categories, mut mediums] = [const { BTreeMap::<String, u64>::new() }; 2];
-        let (ids, resitting) = service.centre.read(|state| {
-            (
-                state.candidates_in(exam, None),
-                super::allotment::resitting(state, exam),
-            )
-        });
+        let (ids, resitting) = service
+            .centre
+            .read(|state| (state.candidates_in(exam, None), super::resitting(state, exam)));
         walk(&service, exam, &ids, |state, id, one| {
             *categories.entry(one.details.category.clone()).or_default() += 1;
             *mediums.entry(one.choices.medium.clone()).or_default() += 1;

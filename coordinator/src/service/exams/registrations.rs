@@ -257,26 +257,22 @@ impl<'a> Checker<'a> {
         Ok(accepted)
     }
 
-    pub(super) fn check(
-        &self,
-        RegistrationEntry {
-            number,
-            access_code,
-            patch,
-        }: RegistrationEntry,
-    ) -> Result<Accepted, Fault> {
-        let (state, timetable) = (self.state, &self.timetable);
-        let application = patch
-            .application
-            .as_deref()
-            .filter(|text| !text.trim().is_empty());
+    /// `None` for a new person, who gets a number later.
+    fn number_of(&self, entry: &RegistrationEntry) -> Result<Option<CandidateId>, Fault> {
+        let (number, application) = (entry.number, entry.patch.application.as_deref());
+        let application = application.filter(|text| !text.trim().is_empty());
         if number == Some(NOBODY) || (number.is_none() && application.is_none()) {
             return Err((
                 "application",
                 "give an application number, or a candidate number from 1 on".into(),
             ));
         }
-        let number = number.or_else(|| state.number_of_application(application?));
+        Ok(number.or_else(|| self.state.number_of_application(application?)))
+    }
+
+    pub(super) fn check(&self, entry: RegistrationEntry) -> Result<Accepted, Fault> {
+        let (state, timetable, number) = (self.state, &self.timetable, self.number_of(&entry)?);
+        let (access_code, patch) = (entry.access_code, entry.patch);
         let id = number.unwrap_or(NOBODY);
         let (key, row) = ((self.exam, id), state.registered(self.exam, id));
         let new = state
@@ -464,7 +460,7 @@ impl<'a> Checker<'a> {
                 sitting: shift.sitting.0,
                 effect,
                 what: what.into(),
-            })
+            });
         };
         let is_moved = self.timetable.slot(self.exam, new).shift() != Some(shift);
         let has_begun = state.begun_on_any_paper(shift.sitting, id).is_some();

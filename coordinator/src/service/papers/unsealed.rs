@@ -20,8 +20,8 @@ use super::{
 };
 use crate::service::{
     Caller, Handler, Remedy, Service, ServiceError, blocking,
-    candidates::progress,
     lookup::{paper_ref, unknown_paper},
+    progress,
 };
 
 /// The version of a key that came with its paper.

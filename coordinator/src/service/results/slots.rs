@@ -11,7 +11,7 @@ use state::{ScoreSetKey, State};
 use crate::{
     query::CANDIDATES_AT_ONCE,
     scoring::score_pages,
-    service::{Service, ServiceError, candidates::progress},
+    service::{Service, ServiceError, progress},
 };
 
 /// Decimal places of a resit's total, where it is scaled to its slot's maximum.

@@ -9,7 +9,7 @@ use protocol::{
 };
 use state::State;
 
-use crate::{query::district_name, service::candidates::progress::Sitter};
+use crate::{query::district_name, service::progress::Sitter};
 
 /// By the index in [`Sitter::hall`].
 #[derive(Default)]

@@ -20,8 +20,8 @@ use crate::{
     service::{
         Caller, Handler, Service, ServiceError,
         caller::Scope,
-        candidates::progress::{self, Sitter},
         lookup::unknown_sitting,
+        progress::{self, Sitter},
     },
 };
 

@@ -24,13 +24,11 @@ const DAYTIME: std::ops::Range<i64> = 6..22;
 
 /// `plan` has the number 0, or that of the sitting which it would replace.
 pub(super) async fn of(service: &Service, plan: Sitting) -> Result<Vec<PlanWarning>, ServiceError> {
-    // An unknown paper is refused when the sitting is planned.
-    let is_known = service.centre.read(|state| state.paper(plan.paper).is_some());
-    let languages = if is_known {
-        Some(publish::languages(service, plan.paper).await?)
-    } else {
-        None
-    };
+    // A warning must not stop a plan. An unknown paper is refused when the sitting is planned.
+    let languages = publish::languages(service, plan.paper)
+        .await
+        .inspect_err(|error| tracing::warn!(%error, paper = %plan.paper, "mediums are not checked"))
+        .ok();
     let service = service.clone();
     blocking::run(move || {
         let mut warnings = times(&plan, service.now());

@@ -12,7 +12,7 @@ use crate::{plan::DISTRICTS, sample, system::System};
 pub(super) const PER_DISTRICT: usize = 12;
 
 /// Above the numbers of the sample's roster, which grows with the simulated teachers.
-const FIRST_NUMBER: usize = 900_001;
+const FIRST_NUMBER: usize = 800_001;
 
 /// Name, title, paper, the sitting's title, and the minute of the day at which it opens.
 const EXAMS: [(&str, &str, &str, &str, i64); 2] = [

@@ -180,7 +180,7 @@ impl<'a> Lobby<'a> {
     /// Another whenever the list has changed: by the feed, by the candidate's own doing, or by the time.
     fn tag(&self, catalogue: &Catalogue) -> HeaderValue {
         let mut hasher = DefaultHasher::new();
-        (catalogue.revision, catalogue.world, self.is_time_known).hash(&mut hasher);
+        (catalogue.cache_key(), self.is_time_known).hash(&mut hasher);
         for entry in &self.sittings {
             (entry.sitting.id, entry.state, entry.deadline, entry.is_released).hash(&mut hasher);
             entry.sealed.is_some().hash(&mut hasher);

@@ -19,23 +19,23 @@ use crate::{
 };
 
 /// Somebody whom a sitting is for, or who has begun it.
-pub(in crate::service) struct Sitter<'a> {
-    pub(in crate::service) id: CandidateId,
-    pub(in crate::service) district: DistrictId,
+pub(super) struct Sitter<'a> {
+    pub(super) id: CandidateId,
+    pub(super) district: DistrictId,
     /// The original or reserve that they began, and that attempt without its answers.
-    pub(in crate::service) begun: Option<(SittingId, &'a MergedAttempt)>,
+    pub(super) begun: Option<(SittingId, &'a MergedAttempt)>,
     /// Of that attempt.
-    pub(in crate::service) milestones: Option<Milestones>,
+    pub(super) milestones: Option<Milestones>,
     /// They have signed in, and not begun.
-    pub(in crate::service) is_waiting: bool,
+    pub(super) is_waiting: bool,
     /// With a small index that stands for this hall of this district during one visit.
-    pub(in crate::service) hall: (usize, &'a Hall),
+    pub(super) hall: (usize, &'a Hall),
     /// How the hall marked them, if it did.
-    pub(in crate::service) is_present: Option<bool>,
+    pub(super) is_present: Option<bool>,
 }
 
 /// Goes through the candidates of a sitting and its reserves, in pieces so that applying never waits long.
-pub(in crate::service) async fn visit(
+pub(super) async fn visit(
     service: &Service,
     original: &Sitting,
     mut visit: impl FnMut(&State, Sitter<'_>),
@@ -121,11 +121,7 @@ async fn everybody(service: &Service, original: &Sitting, ids: &[CandidateId]) -
 }
 
 /// Whether it is so of any attempt that is in memory; looked at in pieces, so that applying never waits long.
-pub(in crate::service) fn any(
-    service: &Service,
-    sitting: SittingId,
-    is_so: impl Fn(&MergedAttempt) -> bool,
-) -> bool {
+pub(super) fn any(service: &Service, sitting: SittingId, is_so: impl Fn(&MergedAttempt) -> bool) -> bool {
     let candidates = service.centre.read(|state| state.candidates_of([sitting]));
     candidates.chunks(CANDIDATES_AT_ONCE).any(|piece| {
         service.centre.read(|state| {

@@ -1,0 +1,10 @@
+//! Labels, which tell sittings with equal titles apart.
+
+use ops_api::SittingRow;
+
+/// Replaces a title with the label of sitting `id`.
+pub(super) fn relabel(title: &mut String, id: u32, sittings: &[SittingRow]) {
+    if let Some(row) = sittings.iter().find(|row| row.id == id) {
+        title.clone_from(&row.label);
+    }
+}

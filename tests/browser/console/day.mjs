@@ -88,13 +88,13 @@ async function thePaper([first, second]) {
   const [preview] = await Promise.all([first.page.waitForEvent("popup"), first.press("See it as candidates will")]);
   await preview.getByText("Is 9 < 10?").waitFor();
   await preview.close();
-  assert.equal((await ctl("paper", "list")).length, 4, "the preview comes before the seal");
+  assert.equal((await ctl("paper", "list")).length, 6, "the preview comes before the seal");
   await first.look("paper-checked");
   await first.follow("Seal the paper");
   await first.press("Open it now…");
   await first.look("paper");
   await first.follow("Ask to open it now");
-  assert.equal((await ctl("paper", "list"))[4].released, false);
+  assert.equal((await ctl("paper", "list"))[6].released, false);
   await second.approve(PAPER);
   await first.sees("The paper is open");
 }

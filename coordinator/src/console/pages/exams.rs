@@ -21,7 +21,7 @@ use crate::console::prelude::*;
 #[template(path = "exams/list.html")]
 struct List<'a> {
     cx: &'a Context,
-    exams: Vec<(Standing, ExamRow)>,
+    exams: Vec<(Progress, ExamRow)>,
 }
 
 #[derive(Template)]
@@ -30,13 +30,13 @@ struct Steps<'a> {
     cx: &'a Context,
     detail: &'a ExamDetail,
     exam: &'a ExamRow,
-    standing: Standing,
+    progress: Progress,
     /// Without reserves, each with how far its paper is.
     sittings: Vec<(&'a SittingRow, Option<Gate>)>,
 }
 
 /// Where an exam stands, and what to do about it.
-struct Standing {
+struct Progress {
     /// Which of the six steps it is at, from 1.
     step: u8,
     words: Text,
@@ -44,7 +44,7 @@ struct Standing {
     next: (String, Text),
 }
 
-impl Standing {
+impl Progress {
     fn of(exam: &ExamRow, now: i64) -> Self {
         let (name, live) = (&exam.name, || exam.sittings.iter().filter(|row| takes_place(row)));
         let lacking = |count: u64| exam.registered.saturating_sub(count).grouped();
@@ -151,7 +151,7 @@ pub(super) async fn named(cx: &Context) -> Result<ExamRow, ServiceError> {
 
 pub(crate) async fn list(cx: Context) -> Outcome {
     let rows = cx.call(ListExams {}).await?.into_iter();
-    let exams = rows.map(|row| (Standing::of(&row, cx.now()), row)).collect();
+    let exams = rows.map(|row| (Progress::of(&row, cx.now()), row)).collect();
     Reply::page(t("common.exams"), &List { cx: &cx, exams })
 }
 
@@ -182,14 +182,14 @@ pub(crate) async fn page(cx: Context) -> Outcome {
     };
     let sittings = exam.sittings.iter().filter(|row| row.reserve_of.is_none());
     let sittings = sittings.map(|row| (row, gate(row))).collect();
-    let standing = Standing::of(exam, cx.now());
+    let progress = Progress::of(exam, cx.now());
     Reply::page(
         &exam.title,
         &Steps {
             cx: &cx,
             detail,
             exam,
-            standing,
+            progress,
             sittings,
         },
     )

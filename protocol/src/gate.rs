@@ -116,12 +116,13 @@ pub fn accommodations_hash<'a>(
 pub fn extra_times_hash(candidates: impl Iterator<Item = (CandidateId, u16)>) -> Hash {
     let mut theirs: Vec<(u32, u16)> = candidates.map(|(id, extra)| (id.0, extra)).collect();
     theirs.sort_unstable();
-    let mut hasher = blake3::Hasher::new();
+    // In one piece, BLAKE3 hashes many blocks at a time.
+    let mut bytes = Vec::with_capacity(theirs.len() * size_of::<(u32, u16)>());
     for (id, extra) in theirs {
-        hasher.update(&id.to_be_bytes());
-        hasher.update(&extra.to_be_bytes());
+        bytes.extend_from_slice(&id.to_be_bytes());
+        bytes.extend_from_slice(&extra.to_be_bytes());
     }
-    Hash(*hasher.finalize().as_bytes())
+    Hash(*blake3::hash(&bytes).as_bytes())
 }
 
 #[cfg(test)]

@@ -37,8 +37,13 @@ pub struct Meaning {
 /// The form in which words and names are compared: ASCII letters in lower case, and single spaces. Stored keys are made from it, so it
 /// must not depend on a version of Unicode.
 pub fn fold(text: &str) -> String {
-    text.split_ascii_whitespace()
-        .collect::<Vec<_>>()
-        .join(" ")
-        .to_ascii_lowercase()
+    let mut folded = String::with_capacity(text.len());
+    for word in text.split_ascii_whitespace() {
+        if !folded.is_empty() {
+            folded.push(' ');
+        }
+        folded.push_str(word);
+    }
+    folded.make_ascii_lowercase();
+    folded
 }

@@ -169,7 +169,10 @@ impl State {
         let paper = registry.papers.get(&planned.paper)?;
         let terms = registry.terms(planned, district);
         let theirs = registry.admitted(&terms).into_iter().map(CandidateId);
-        let extra_times = theirs.filter_map(|id| Some((id, self.entrant(terms.exam, id)?.extra_permille)));
+        let extra_times = theirs.filter_map(|id| match terms.exam {
+            Some(exam) => Some((id, self.extra_permille_in(exam, id))),
+            None => Some((id, self.entrant(None, id)?.extra_permille)),
+        });
         let gate = SittingGate {
             sitting,
             blob: paper.blob,

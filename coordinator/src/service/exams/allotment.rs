@@ -35,6 +35,10 @@ use super::{
 };
 use crate::service::{Caller, Handler, Remedy, Service, ServiceError, blocking, lookup};
 
+/// Seats are written in blocks of so many consecutive candidates, and by district within a block. Rows lie by number, and a block's fit
+/// the caches; the feed's pages go by district, and each is sent about twice. By district alone, every command went through the whole table.
+const SEATS_PER_BLOCK: usize = 4 * SEATS_PER_COMMAND_MAX;
+
 impl Handler for PreviewAllotment {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
         let exam = lookup::exam(&service, &self.exam)?;
@@ -156,7 +160,7 @@ struct Gathering {
     kept: u64,
 }
 
-/// Blocks. The seats are in the order in which they are written: so each page of the feed changes once.
+/// Draws without writing, and gives the seats in the order in which they are written. It takes seconds, so call it on a blocking thread.
 fn draw(service: &Service, exam: &Exam, asked: Draw) -> Result<(Allotment, Vec<DrawnSeat>), ServiceError> {
     let (id, now) = (exam.id(), service.now());
     let mut gathering = service
@@ -211,7 +215,9 @@ fn draw(service: &Service, exam: &Exam, asked: Draw) -> Result<(Allotment, Vec<D
             seat: one.seat,
         });
     }
-    seats.sort_by_key(|one| one.district);
+    for block in seats.chunks_mut(SEATS_PER_BLOCK) {
+        block.sort_by_key(|one| one.district);
+    }
     let allotment = service.centre.read(|state| Allotment {
         seed: request.seed,
         spare_percent: request.spare_percent,
@@ -350,10 +356,11 @@ impl Gathering {
         if one.is_seated()
             && let Some(stay) = self.timetable.stay(exam, one)
             && let Some(Elsewhere::Listed(venue)) = self.venue_of(one)
+            && let name = exams::fold(&one.seat.hall.name)
             && let Some(hall) = self.request.venues[venue]
                 .halls
                 .iter()
-                .position(|hall| exams::fold(&hall.name) == exams::fold(&one.seat.hall.name))
+                .position(|hall| exams::fold(&hall.name) == name)
         {
             let (seat, has_scribe) = (one.seat.label.parse().ok(), one.needs.contains(&Need::Scribe));
             self.request.taken.push(Taken {

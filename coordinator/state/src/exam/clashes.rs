@@ -79,8 +79,8 @@ impl State {
         });
         let holds = |&(other_exam, id): &(ExamId, CandidateId)| {
             self.registered(other_exam, id).is_some_and(|row| {
-                fold(&row.registration.seat.label) == label
-                    && timetable.at_once((exam, one), (other_exam, &row.registration))
+                timetable.at_once((exam, one), (other_exam, &row.registration))
+                    && fold(&row.registration.seat.label) == label
             })
         };
         on_seat.filter(|holder| holder.1 != key.1).filter(holds).collect()

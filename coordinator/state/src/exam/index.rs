@@ -1,5 +1,5 @@
-//! What is derived from the registrations and never stored: who travels in which document, and who sits in which hall. It takes about
-//! 15 bytes a registration, so a seat can be checked without loading anybody else's row.
+//! What is derived from the registrations and never stored: who travels in which document, who sits in which hall, and who has extra time.
+//! It takes about 15 bytes a registration, so a seat can be checked without loading anybody else's row.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -30,6 +30,8 @@ pub(crate) struct Index {
     /// Those who have a seat, each after the hash of its label. No entry is empty.
     halls: BTreeMap<(ExamId, DistrictId, HallId), BTreeSet<(u32, CandidateId)>>,
     removed: BTreeSet<(CandidateId, ExamId)>,
+    /// In thousandths of the duration, of those who have any and are not removed.
+    extra_times: BTreeMap<(ExamId, CandidateId), u16>,
 }
 
 /// It has no rows.
@@ -60,6 +62,9 @@ impl Index {
             self.removed.insert((id, exam));
             return;
         }
+        if one.extra_permille > 0 {
+            self.extra_times.insert((exam, id), one.extra_permille);
+        }
         cohorts.insert(
             id,
             one.district.unwrap_or_default(),
@@ -87,6 +92,7 @@ impl Index {
     ) {
         let one = &row.registration;
         self.removed.remove(&(id, exam));
+        self.extra_times.remove(&(exam, id));
         cohorts.remove(
             id,
             one.district.unwrap_or_default(),
@@ -164,6 +170,13 @@ impl State {
         {
             exams.index.insert(&mut self.registry.cohorts, key, row);
         }
+    }
+
+    /// The extra time of somebody who is in this exam, without loading their row. The leader asks for everybody's after each change,
+    /// which took a fifth of a draw's processor time when it read the rows.
+    pub(crate) fn extra_permille_in(&self, exam: ExamId, id: CandidateId) -> u16 {
+        let extra_times = &self.subjects.exams.index.extra_times;
+        extra_times.get(&(exam, id)).copied().unwrap_or_default()
     }
 
     /// Those of an exam who have a seat in this hall, in any sitting, by number.

@@ -153,6 +153,31 @@ fn each_list_has_its_own_people_and_districts() {
 }
 
 #[test]
+fn a_gate_has_each_candidates_extra_time_of_that_exam_as_it_is_now() {
+    let mut world = world();
+    let with_time = |extra_permille| Patch {
+        extra_permille: Some(extra_permille),
+        ..in_district(MUMBAI)
+    };
+    world.apply(register("one", &[(881, with_time(334)), (882, with_time(0))]));
+    world.apply(register("two", &[(882, with_time(500))]));
+    world.apply(plan("one", 630));
+    let has = |world: &World, expected: &[(u32, u16)]| {
+        let gate = world.state.due_gate(SittingId(2), MUMBAI).unwrap();
+        let expected = expected.iter().map(|(id, extra)| (CandidateId(*id), *extra));
+        gate.accommodations == protocol::gate::extra_times_hash(expected)
+    };
+    assert!(has(&world, &[(881, 334), (882, 0)]));
+    world.apply(register("one", &[(881, with_time(0)), (882, with_time(100))]));
+    assert!(has(&world, &[(881, 0), (882, 100)]));
+    let (one, id) = (ExamId::of("one"), CandidateId(882));
+    world.apply(exam(ExamCommand::Remove(one, id, "withdrew".into())));
+    assert!(has(&world, &[(881, 0)]));
+    world.apply(exam(ExamCommand::Restore(one, id)));
+    assert!(has(&world, &[(881, 0), (882, 100)]));
+}
+
+#[test]
 fn nodes_get_no_personal_details_and_no_exams_people_in_the_roster() {
     let mut world = world();
     let secret = || Some("SECRET".to_owned());

@@ -43,6 +43,21 @@ pub(super) struct Fill(BTreeMap<(DistrictId, String, Option<SittingId>), Taken>)
 /// The number of seated candidates, and their halls.
 type Taken = (u32, BTreeSet<String>);
 
+/// Counts the candidates of each category. `Open` and `OPEN` are one, under the spelling that came first.
+#[derive(Default)]
+struct Categories(BTreeMap<String, (String, u64)>);
+
+impl Categories {
+    fn add(&mut self, category: &str) {
+        let counted = self.0.entry(exams::fold(category));
+        counted.or_insert_with(|| (category.to_owned(), 0)).1 += 1;
+    }
+
+    fn counts(self) -> Vec<(String, u64)> {
+        self.0.into_values().collect()
+    }
+}
+
 impl Fill {
     /// Makes a venue appear, though nobody may sit there.
     pub(super) fn open(&mut self, venue: &Venue, sitting: SittingId) {
@@ -281,12 +296,12 @@ pub(super) async fn survey(service: &Service, exam: &Exam) -> Result<ExamDetail,
     let (inspector, service, exam) = (Inspector::new(service, exam).await?, service.clone(), exam.id());
     blocking::run(move || {
         let (mut fill, mut found) = (Fill::default(), BTreeMap::<_, Vec<CandidateId>>::new());
-        let [mut categories, mut mediums] = [const { BTreeMap::<String, u64>::new() }; 2];
+        let (mut categories, mut mediums) = (Categories::default(), BTreeMap::<String, u64>::new());
         let (ids, resitting) = service
             .centre
             .read(|state| (state.candidates_in(exam, None), super::resitting(state, exam)));
         walk(&service, exam, &ids, |state, id, one| {
-            *categories.entry(one.details.category.clone()).or_default() += 1;
+            categories.add(&one.details.category);
             *mediums.entry(one.choices.medium.clone()).or_default() += 1;
             if let Some(district) = one.district.filter(|_| one.is_seated()) {
                 fill.add(
@@ -319,7 +334,7 @@ pub(super) async fn survey(service: &Service, exam: &Exam) -> Result<ExamDetail,
         service.centre.read(|state| ExamDetail {
             exam: ExamRow::default(),
             venues: fill.rows(state),
-            categories: categories.into_iter().collect(),
+            categories: categories.counts().into_iter().collect(),
             mediums: mediums.into_iter().collect(),
             draws: state
                 .draws(exam)
@@ -334,4 +349,19 @@ pub(super) async fn survey(service: &Service, exam: &Exam) -> Result<ExamDetail,
         })
     })
     .await
+}
+
+#[cfg(test)]
+mod tests {
+    use super::Categories;
+
+    #[test]
+    fn a_category_counts_once_however_it_is_capitalised() {
+        let mut categories = Categories::default();
+        for category in ["Open", "NT B", "OPEN", "", "nt  b", "open"] {
+            categories.add(category);
+        }
+        let expected = [("", 1), ("NT B", 2), ("Open", 3)].map(|(name, count)| (name.to_owned(), count));
+        assert_eq!(categories.counts(), expected);
+    }
 }

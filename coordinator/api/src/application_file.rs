@@ -12,6 +12,7 @@ mod answers;
 mod check;
 mod clashes;
 mod interpret;
+mod interpretation;
 mod patch;
 mod send;
 mod suggest;
@@ -29,7 +30,7 @@ use import::{
 };
 
 pub(crate) use self::answers::Glossary;
-use self::interpret::Interpretation;
+use self::interpretation::Interpretation;
 pub use self::{
     answers::{Answer, InvalidAnswer, NONE, Question},
     check::Plan,
@@ -74,7 +75,7 @@ pub type Progress<'a> = &'a (dyn Fn(usize, usize) + Sync);
 pub struct Known {
     /// All exams, also those that the import is not about.
     pub exams: Vec<ExamRow>,
-    /// All districts.
+    /// The districts that a file's values may stand for.
     pub districts: Vec<DistrictRow>,
     /// The answers to earlier imports' questions.
     pub meanings: Vec<Meaning>,
@@ -117,7 +118,7 @@ pub struct ApplicationFile {
 }
 
 impl Known {
-    /// Asks the centre.
+    /// Fetches the centre's districts, exams and remembered meanings.
     pub async fn fetch<E, C>(centre: &C) -> Result<Self, E>
     where
         C: Call<ListExams, E> + Call<ListDistricts, E> + Call<ListMeanings, E>,
@@ -230,12 +231,7 @@ pub fn patch_of(
     let (header, row): (Vec<&str>, Vec<&str>) = [("number", "1")].iter().chain(fields).copied().unzip();
     let table = spreadsheet::rows([header, row]).map_err(|error| whole(error.to_string()))?;
     let file = ApplicationFile::read(&table, known, options).map_err(|error| whole(error.0))?;
-    let errors: Vec<_> = file
-        .errors
-        .iter()
-        .cloned()
-        .chain(file.questions.iter().map(Question::as_error))
-        .collect();
+    let errors = Question::after_errors(&file.errors, &file.questions);
     if !errors.is_empty() {
         return Err(errors.into_iter().map(unlined).collect());
     }

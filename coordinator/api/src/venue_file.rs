@@ -128,12 +128,7 @@ impl VenueFile {
         centre: &impl Call<ImportVenues, E>,
         request: ImportVenues,
     ) -> Result<VenuesImported, E> {
-        let errors: Vec<_> = self
-            .errors
-            .iter()
-            .cloned()
-            .chain(self.questions.iter().map(Question::as_error))
-            .collect();
+        let errors = Question::after_errors(&self.errors, &self.questions);
         if !errors.is_empty() {
             return Ok(VenuesImported {
                 errors,

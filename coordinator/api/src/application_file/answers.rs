@@ -44,7 +44,7 @@ pub struct Question {
     /// What it may mean, besides [`NONE`]: names of districts, exams or electives, or codes of languages. Exams and electives may be
     /// several, with commas between them. Without any choices, every name of an elective is allowed.
     pub choices: Vec<String>,
-    /// A likely answer.
+    /// The answer to offer first, guessed from the value's words; never taken without asking.
     pub suggestion: Option<String>,
 }
 
@@ -108,6 +108,12 @@ impl Question {
             column: self.column().to_owned(),
             problem,
         }
+    }
+
+    /// A file's errors and then its open questions, for a step that cannot ask.
+    pub(crate) fn after_errors(errors: &[InputError], questions: &[Self]) -> Vec<InputError> {
+        let asked = questions.iter().map(Self::as_error);
+        errors.iter().cloned().chain(asked).collect()
     }
 
     /// A question about no rows yet, with its choices and its suggestion. `exams` are those of the import, or the one of an elective.

@@ -1,56 +1,23 @@
 //! Finds what each different value of a file means, once, and which columns hold for which exam.
 
-use std::collections::{BTreeMap, HashMap};
+mod elective_columns;
 
-use exams::{Meaning, Topic, fold};
-use import::roster::applications::{ApplicationRow, Applications, Column, Field, Sheet, is_nothing};
-use protocol::{
-    choices::{Elective, Electives},
-    ids::DistrictId,
+use std::collections::BTreeMap;
+
+use exams::{Topic, fold};
+use import::roster::applications::{ApplicationRow, Applications, Column, Field, Sheet};
+use protocol::choices::Elective;
+
+use super::{
+    Glossary, InvalidOptions, Known, Options, Question,
+    interpretation::{ExamSource, Interpretation, Meant, SheetMeaning},
 };
-
-use super::{Glossary, InvalidOptions, Known, Options, Question, suggest};
 use crate::operations::exams::ExamRow;
 
 /// More unknown values than these are a column that was taken for another.
 const QUESTIONS_MAX: usize = 500;
 
 const SEPARATORS: [char; 5] = [',', ';', '،', '|', '\n'];
-
-/// Cells as the file has them, with what they stand for. `None` while a question about one is open.
-pub(super) type Meant<T> = HashMap<String, Option<T>>;
-
-/// What a file's values and columns mean for one import.
-#[derive(Default)]
-pub(super) struct Interpretation {
-    /// The import's exams. Everything else names one by its place here.
-    pub(super) exams: Vec<ExamRow>,
-    pub(super) sheets: Vec<SheetMeaning>,
-    pub(super) default_district: Option<DistrictId>,
-    pub(super) papers: Meant<Vec<usize>>,
-    pub(super) districts: Meant<Vec<DistrictId>>,
-    pub(super) mediums: Meant<String>,
-    /// For each exam.
-    pub(super) electives: Vec<Meant<Electives>>,
-    /// What the centre does not remember yet.
-    pub(super) learnt: Vec<Meaning>,
-}
-
-pub(super) struct SheetMeaning {
-    pub(super) exams: ExamSource,
-    /// Whether the sheet's name stands for a district.
-    pub(super) names_district: bool,
-    /// For each column and exam, whether the one holds for the other.
-    pub(super) holds: Vec<Vec<bool>>,
-}
-
-/// What says which exams a row is for.
-#[derive(Clone, Copy)]
-pub(super) enum ExamSource {
-    All,
-    Column(usize),
-    SheetName,
-}
 
 struct Interpreter<'a> {
     list: &'a Applications,
@@ -124,59 +91,6 @@ fn unread(list: &Applications) -> Vec<String> {
     filled
         .map(|(note, names)| format!("{note}: {}", names.join(", ")))
         .collect()
-}
-
-impl Interpretation {
-    /// The text that says which exams a row is for; `None` if it is for all.
-    pub(super) fn exam_value<'a>(&self, list: &'a Applications, row: &'a ApplicationRow) -> Option<&'a str> {
-        match self.sheets[row.sheet].exams {
-            ExamSource::All => None,
-            ExamSource::Column(place) => row.cells().nth(place),
-            ExamSource::SheetName => Some(&list.sheets[row.sheet].name),
-        }
-    }
-
-    /// `None` if a row does not say, or a question about it is open.
-    pub(super) fn exams_of(&self, list: &Applications, row: &ApplicationRow) -> Option<Vec<usize>> {
-        match self.exam_value(list, row) {
-            None => Some((0..self.exams.len()).collect()),
-            Some(value) => self.papers.get(value)?.clone(),
-        }
-    }
-
-    /// The cells of a row that count for an exam.
-    pub(super) fn cells<'a>(
-        &self,
-        list: &'a Applications,
-        row: &'a ApplicationRow,
-        exam: usize,
-    ) -> Vec<(&'a Column, &'a str)> {
-        let all = list.sheets[row.sheet]
-            .columns
-            .iter()
-            .zip(row.cells())
-            .zip(&self.sheets[row.sheet].holds);
-        let mut cells: Vec<_> = all
-            .filter(|(_, holds)| holds[exam])
-            .map(|(cell, _)| cell)
-            .collect();
-        // Beside preferences, a plain district is that of the seat, or else where they live.
-        if cells.iter().any(|(column, _)| column.field == Field::Preference) {
-            let is_filled = |field| {
-                cells
-                    .iter()
-                    .any(|(column, cell)| column.field == field && !cell.is_empty())
-            };
-            let is_placed = is_filled(Field::Venue) && is_filled(Field::District);
-            let dropped = if is_placed {
-                Field::Preference
-            } else {
-                Field::District
-            };
-            cells.retain(|(column, _)| column.field != dropped);
-        }
-        cells
-    }
 }
 
 impl Interpreter<'_> {
@@ -283,77 +197,6 @@ impl Interpreter<'_> {
                 .filter(|place| names.split(',').any(|name| name == self.exams[*place].name))
                 .collect()
         })
-    }
-
-    /// A form asks only those for a subject who applied for the paper that has subjects. Somebody who applied for both has one too.
-    fn infer_electives(&mut self) {
-        let list = self.list;
-        let is_open = |column: &Column| column.field == Field::Electives && column.only.is_empty();
-        // By header and exam value: whether any row has the cell filled.
-        let mut filled: BTreeMap<&str, BTreeMap<Option<&str>, bool>> = BTreeMap::new();
-        for row in &list.rows {
-            let value = self.meant.exam_value(list, row);
-            for (column, cell) in list.sheets[row.sheet]
-                .columns
-                .iter()
-                .zip(row.cells())
-                .filter(|(column, _)| is_open(column))
-            {
-                let is_filled = filled
-                    .entry(&column.header)
-                    .or_default()
-                    .entry(value)
-                    .or_default();
-                *is_filled = *is_filled || !is_nothing(cell);
-            }
-        }
-        for (header, values) in filled {
-            for exam in 0..self.exams.len() {
-                let Some(why) = self.why_not_for(exam, &values) else {
-                    continue;
-                };
-                self.note(format!(
-                    "`{header}` is not read for {}, because {why}",
-                    self.exams[exam].name
-                ));
-                for (sheet, meaning) in list.sheets.iter().zip(&mut self.meant.sheets) {
-                    let columns = sheet.columns.iter().zip(&mut meaning.holds);
-                    columns
-                        .filter(|(column, _)| is_open(column) && column.header == header)
-                        .for_each(|(_, holds)| holds[exam] = false);
-                }
-            }
-        }
-    }
-
-    fn why_not_for(&self, exam: usize, filled: &BTreeMap<Option<&str>, bool>) -> Option<String> {
-        if !filled.values().any(|is_filled| *is_filled) {
-            return None;
-        }
-        let is_own = |value: &str| {
-            self.meant
-                .papers
-                .get(value)
-                .is_some_and(|exams| exams.as_deref() == Some(&[exam][..]))
-        };
-        let own = || {
-            filled
-                .iter()
-                .filter_map(|(value, is_filled)| Some((value.filter(|value| is_own(value))?, *is_filled)))
-        };
-        // In an import of one exam, `Both` stands for it alone too, and says nothing.
-        let is_telling =
-            |value: &str| self.exams.len() > 1 || suggest::spelt_exams(value, &self.exams, &[]).is_some();
-        if own().any(|(value, is_filled)| is_filled && is_telling(value)) {
-            return None;
-        }
-        if let Some((value, _)) = own().find(|(_, is_filled)| !is_filled) {
-            return Some(format!("it is empty in all rows of `{value}`"));
-        }
-        let own = self.exams[exam];
-        let others_offer = self.exams.iter().any(|other| !other.electives.is_empty());
-        (others_offer && own.electives.is_empty() && !own.sittings.is_empty())
-            .then(|| "its paper has no electives".to_owned())
     }
 
     fn read_values(&mut self, row: &ApplicationRow) -> Result<(), InvalidOptions> {

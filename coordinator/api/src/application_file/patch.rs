@@ -4,7 +4,7 @@ use exams::{Patch, fold};
 use import::roster::applications::{self, Field};
 use protocol::ids::{DistrictId, SittingId};
 
-use super::{ApplicationFile, interpret::Meant};
+use super::{ApplicationFile, interpretation::Meant};
 use crate::{SittingRow, roster_file::district_name};
 
 /// A column, and what is wrong in it.

@@ -5,11 +5,13 @@ use protocol::{
     hall::{Hall, Seat},
     hash::Hash,
     ids::{CandidateId, ItemNo},
-    time::Instant,
 };
 
-use super::{level_seven, samples::PUNE};
-use crate::{Command, Stamped, State};
+use super::{
+    level_seven,
+    samples::{PUNE, must_apply},
+};
+use crate::{Command, State};
 
 pub(super) const SINCE: u8 = 62;
 
@@ -61,14 +63,7 @@ pub(super) fn apply_all() -> State {
         .into_iter()
         .chain(commands().into_iter().map(|(_, command)| command))
     {
-        state
-            .apply(&Stamped {
-                at: Instant(100),
-                by: "ops".into(),
-                command,
-            })
-            .outcome
-            .unwrap();
+        must_apply(&mut state, command);
     }
     state
 }

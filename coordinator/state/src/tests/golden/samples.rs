@@ -17,12 +17,22 @@ use protocol::{
 };
 
 use super::super::{chain, log, started};
-use crate::{Act, Command, EvidenceKeys, NewNewcomer, NewSitting, ScoreRow};
+use crate::{Act, Command, EvidenceKeys, NewNewcomer, NewSitting, ScoreRow, Stamped, State};
 
 pub(super) const PUNE: DistrictId = DistrictId(1);
 pub(super) const NASHIK: DistrictId = DistrictId(2);
 pub(super) const SITTING: SittingId = SittingId(1);
 pub(super) const ITEM: ItemNo = ItemNo(1);
+
+/// Applies a command with the time and the caller that all golden audit entries have.
+pub(super) fn must_apply(state: &mut State, command: Command) {
+    let stamped = Stamped {
+        at: Instant(100),
+        by: "ops".into(),
+        command,
+    };
+    state.apply(&stamped).outcome.unwrap();
+}
 
 pub(super) fn paper(number: u32) -> PaperRef {
     PaperRef {

@@ -35,7 +35,7 @@ const PACE: Pace = Pace {
     change_percent: 30,
 };
 
-/// Who sits quickly.
+/// Candidates who arrive at once and hardly think, so that an exam is soon over.
 const QUICK: Pace = Pace {
     arrive_within: Duration::ZERO,
     think_at_most: Duration::from_millis(50),

@@ -20,7 +20,7 @@ pub struct NamedCandidates {
 /// Candidates whose electives give another maximum than most have.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct OtherMaximum {
-    /// Who they are.
+    /// The candidates whose maximum differs.
     pub candidates: NamedCandidates,
     /// Their maxima, decimal, the least first.
     pub maxima: Vec<String>,

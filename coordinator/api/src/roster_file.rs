@@ -41,7 +41,7 @@ pub struct RosterFile {
 /// The centre's side of an import.
 #[derive(Default)]
 pub struct Registrations {
-    /// By number.
+    /// The registered candidates, by their numbers.
     pub candidates: Candidates,
     /// Whether the upgrade to 0.4.0 is finished.
     pub keeps_seats: bool,

@@ -27,7 +27,7 @@ const THREADS_MAX: usize = 4;
 /// Cards that a folder may lack before the whole run fails: then the cause is not in those cards.
 const REFUSED_MAX: usize = 1_000;
 
-/// What was made.
+/// The report of one run, for the program that started it.
 #[derive(Debug, Default, Serialize)]
 pub struct Made {
     /// How many cards are in the files.
@@ -60,7 +60,7 @@ struct Batch {
 
 /// One run of the program.
 pub struct Making<'a> {
-    /// What typesets.
+    /// The typesetter, which all threads of the run share.
     pub press: &'a Press,
     /// Where the files go.
     pub output: Output,

@@ -51,7 +51,7 @@ pub enum PressError {
         "the card of candidate {0} does not fit its page: shorten its longest texts, the titles or the instructions"
     )]
     Overflow(u32),
-    /// The typesetter refused.
+    /// Typst could not lay the cards out; the text is its message.
     #[error("the cards cannot be typeset: {0}")]
     Typeset(String),
 }

@@ -25,7 +25,7 @@ use crate::{Shift, Stay, Venue};
 pub struct Request {
     /// The exam's name, so that one seed gives two exams other neighbours.
     pub exam: String,
-    /// Any number.
+    /// Decides the order of candidates and seats. It is recorded, so that an auditor can repeat the draw.
     pub seed: u64,
     /// The share of each hall's computers that nobody gets.
     pub spare_percent: u8,
@@ -51,7 +51,7 @@ pub struct HallIndex {
 /// A seat that somebody has.
 #[derive(Debug, Clone, Copy)]
 pub struct Taken {
-    /// Where it is.
+    /// The hall that the seat is in.
     pub hall: HallIndex,
     /// `None` for a label such as `D7`. It takes one of the hall's computers all the same.
     pub seat: Option<u16>,
@@ -64,7 +64,7 @@ pub struct Taken {
 /// Somebody who needs a seat.
 #[derive(Debug, Clone, Default)]
 pub struct Applicant {
-    /// Their candidate number.
+    /// Their candidate number, whose keyed hash gives their place in the lot.
     pub id: CandidateId,
     /// The first choice first. Without any, every district will do.
     pub preferences: Vec<DistrictId>,
@@ -94,13 +94,13 @@ pub enum Elsewhere {
 /// A seat that was drawn.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Seated {
-    /// Who gets it.
+    /// The candidate who gets the seat.
     pub id: CandidateId,
-    /// In which sitting.
+    /// The sitting in which the seat is theirs.
     pub sitting: SittingId,
-    /// In which hall.
+    /// The hall that the seat is in.
     pub hall: HallIndex,
-    /// From 1.
+    /// The computer's number in the hall, from 1. A scribe has the next.
     pub seat: u16,
 }
 
@@ -127,7 +127,7 @@ pub enum Reason {
 pub struct Allotment {
     /// Those who got a seat.
     pub seated: Vec<Seated>,
-    /// All others.
+    /// Those who got none, each with the reason.
     pub unseated: Vec<(CandidateId, Reason)>,
 }
 
@@ -144,7 +144,7 @@ pub fn usable(seats: u16, spare_percent: u8) -> u16 {
     seats.saturating_sub(spare as u16).max(seats.min(1))
 }
 
-/// Draws the seats.
+/// Gives each applicant a seat, or the reason why there is none. The order of the applicants does not matter.
 pub fn draw(request: &Request) -> Allotment {
     let key = blake3::Hasher::new_derive_key("pariksha 2026-12 allotment v1")
         .update(&request.seed.to_be_bytes())

@@ -62,7 +62,7 @@ fn values(one: &Registration) -> Patch {
 }
 
 impl Corrections {
-    /// Adds a correction.
+    /// Remembers which fields a correction by hand changed, so that an older list does not undo it.
     pub fn note(&mut self, before: &Registration, after: &Registration) {
         let (before, after) = (values(before), values(after));
         macro_rules! note {

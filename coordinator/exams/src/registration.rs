@@ -35,7 +35,7 @@ pub struct Registration {
     pub choices: Choices,
     /// Extra time in thousandths of a sitting's duration.
     pub extra_permille: u16,
-    /// Beside extra time.
+    /// The accommodations that they get, such as a scribe. Extra time is not among them.
     pub needs: Needs,
     /// What never leaves the centre.
     pub details: Details,
@@ -50,7 +50,7 @@ pub struct Details {
     pub disability: bool,
     /// In the board's own words.
     pub gender: String,
-    /// Such as `1980-01-31`.
+    /// Year, month and day, such as `1980-01-31`.
     pub date_of_birth: String,
     /// As the list has it.
     pub mothers_name: String,
@@ -82,7 +82,7 @@ pub struct Patch {
     pub electives: Option<Electives>,
     /// Extra time in thousandths of the duration.
     pub extra_permille: Option<u16>,
-    /// Beside extra time.
+    /// The accommodations that they get, such as a scribe. Extra time is not among them.
     pub needs: Option<Needs>,
     /// Any word of the board's.
     pub category: Option<String>,
@@ -90,9 +90,9 @@ pub struct Patch {
     pub disability: Option<bool>,
     /// Any word of the board's.
     pub gender: Option<String>,
-    /// Such as `1980-01-31`.
+    /// Year, month and day, such as `1980-01-31`.
     pub date_of_birth: Option<String>,
-    /// For certificates.
+    /// The mother's name, which the board prints on certificates.
     pub mothers_name: Option<String>,
 }
 

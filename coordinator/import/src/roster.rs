@@ -79,7 +79,7 @@ pub struct Place {
     pub centre: String,
     /// The room in it.
     pub hall: String,
-    /// The seat there.
+    /// The seat's label in that hall.
     pub seat: String,
 }
 

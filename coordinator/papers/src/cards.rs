@@ -58,7 +58,7 @@ pub struct Card {
     pub slot: String,
     /// Where they are registered.
     pub district: String,
-    /// Where they sit.
+    /// The name of their exam centre.
     pub centre: String,
     /// At which place there.
     pub seat: String,

@@ -79,7 +79,7 @@ pub(super) enum PeerRequest {
     Snapshot(SnapshotOffer) = 2,
     /// Propose a command, as leader, for this person or part.
     Propose {
-        /// Who wants it.
+        /// The account or the part of the coordinator that the audit log names for it.
         by: String,
         /// The command to append to the Raft log.
         command: Command,
@@ -107,7 +107,7 @@ pub(super) enum PeerRequest {
     Clock = 8,
     /// Propose commands in this order, as leader, each of which may be repeated.
     ProposeAll {
-        /// Who wants it.
+        /// The account or the part of the coordinator that the audit log names for it.
         by: String,
         /// What; as many as fit a message.
         commands: Vec<Command>,

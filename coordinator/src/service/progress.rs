@@ -24,7 +24,7 @@ pub(super) struct Sitter<'a> {
     pub(super) district: DistrictId,
     /// The original or reserve that they began, and that attempt without its answers.
     pub(super) begun: Option<(SittingId, &'a MergedAttempt)>,
-    /// Of that attempt.
+    /// The milestones of the attempt in `begun`.
     pub(super) milestones: Option<Milestones>,
     /// They have signed in, and not begun.
     pub(super) is_waiting: bool,

@@ -217,7 +217,7 @@ pub(crate) fn room(what: &str, count: usize, max: usize) -> Result<(), Rejection
     count_within(what, count.saturating_add(1), max)
 }
 
-/// Checks a count.
+/// Refuses a count above `max`. `what` names the counted things in the refusal.
 pub(crate) fn count_within(what: &str, count: usize, max: usize) -> Result<(), Rejection> {
     if count <= max {
         Ok(())

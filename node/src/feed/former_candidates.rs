@@ -90,7 +90,7 @@ impl FormerCandidates {
         self.write().inspect_err(|_| self.candidates = before)
     }
 
-    /// Makes them durable.
+    /// Replaces the files of former and lost candidates with what is in memory.
     pub(super) fn write(&self) -> io::Result<()> {
         let lost = codec::encode_large(&self.lost).map_err(io::Error::other)?;
         whole_file::replace(&self.path.with_file_name(LOST_FILE), &lost)?;

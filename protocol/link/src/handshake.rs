@@ -39,7 +39,7 @@ pub(crate) enum Protocol {
     Join,
     /// For a new certificate.
     Renewal,
-    /// For a look.
+    /// To see whether the centre can be reached, and what time it is there.
     Probe,
 }
 

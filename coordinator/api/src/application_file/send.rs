@@ -18,13 +18,13 @@ const RESERVED_MAX: usize = 100_000;
 /// One line of the codes file.
 #[derive(Clone, Copy)]
 pub struct Code<'a> {
-    /// The candidate number.
+    /// What they sign in with; reserved for them if the file gave none.
     pub number: CandidateId,
     /// Empty if the file has none.
     pub application: &'a str,
     /// Empty if the file has none.
     pub name: &'a str,
-    /// In the clear.
+    /// The code in the clear. The centre keeps only its hash, so it cannot be shown again.
     pub access_code: &'a str,
 }
 

@@ -25,9 +25,9 @@ pub struct Summary {
 /// The same in one exam.
 #[derive(Debug, Clone, Default, Serialize)]
 pub struct ExamSummary {
-    /// The exam's name.
+    /// The exam's short name, such as `tet-1`.
     pub exam: String,
-    /// The exam's title.
+    /// The exam's title as candidates read it.
     pub title: String,
     /// Not registered in it yet.
     pub new: usize,
@@ -58,9 +58,9 @@ pub struct ExamSummary {
 pub struct ChangedEntry {
     /// The row's line in the file or its sheet.
     pub line: u64,
-    /// Whose it is.
+    /// The number of the candidate whom the row is about.
     pub number: CandidateId,
-    /// Never empty.
+    /// The fields that differ, with their old and new values; at least one.
     pub changes: Vec<FieldChange>,
 }
 
@@ -69,7 +69,7 @@ pub struct ChangedEntry {
 pub struct OtherName {
     /// The row's line in the file or its sheet.
     pub line: u64,
-    /// Whose it is.
+    /// The number of the candidate whom the row is about.
     pub number: CandidateId,
     /// As the file has it.
     pub name: String,

@@ -83,7 +83,7 @@ pub struct CardsWanted {
 #[derive(Clone, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct CardCodes {
-    /// The candidate's number.
+    /// The number of the candidate whose card it is.
     pub number: CandidateId,
     /// Up to 64; may be empty.
     pub codes: Vec<String>,
@@ -106,7 +106,7 @@ pub struct CardRow {
 #[derive(Debug, Clone, Copy, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct CardMade {
-    /// The candidate's number.
+    /// The number of the candidate whose card it is.
     pub number: CandidateId,
     /// As it was given with the card.
     pub fingerprint: u64,

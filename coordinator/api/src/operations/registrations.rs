@@ -45,7 +45,7 @@ operations! {
 #[derive(Debug, Clone, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct RegistrationChunk {
-    /// At most 500.
+    /// The rows of one request, at most 500. Send a longer list in several.
     pub entries: Vec<RegistrationEntry>,
 }
 
@@ -98,9 +98,9 @@ pub struct EntryChecked {
 pub struct FieldChange {
     /// Such as `name` or `seat`.
     pub field: String,
-    /// Empty for none.
+    /// The value before the change; empty if there was none.
     pub old: String,
-    /// Empty for none.
+    /// The value after the change; empty if it is taken away.
     pub new: String,
 }
 
@@ -125,7 +125,7 @@ pub struct Correction {
     pub exam: Option<String>,
     /// Replaces their access code, in all exams.
     pub access_code: Option<String>,
-    /// What to change.
+    /// The fields to change. Those that it leaves out stay as they are.
     pub patch: Patch,
     /// Only says what would change.
     #[serde(default)]
@@ -148,9 +148,9 @@ pub struct Corrected {
 /// One person in one exam. Each text is empty for none.
 #[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 pub struct RegistrationRow {
-    /// The exam's name.
+    /// The exam's short name, such as `tet-1`.
     pub exam: String,
-    /// The exam's title.
+    /// The exam's title as candidates read it.
     pub title: String,
     /// The application site's number.
     pub application: String,
@@ -168,7 +168,7 @@ pub struct RegistrationRow {
     pub venue: String,
     /// The room in it.
     pub hall: String,
-    /// The seat there.
+    /// The seat's label in that hall; empty without a seat.
     pub seat: String,
     /// The code of the language that their questions open in.
     pub medium: String,
@@ -176,7 +176,7 @@ pub struct RegistrationRow {
     pub electives: Electives,
     /// Extra time in thousandths of the duration.
     pub extra_permille: u16,
-    /// Beside extra time.
+    /// The accommodations that they get, such as a scribe. Extra time is not among them.
     pub needs: Needs,
     /// Null for an account that sees only its districts.
     pub details: Option<Details>,

@@ -70,9 +70,9 @@ parameters! {
     CONNECTION_BYTES = 24_600.0, "B", Measured, "memory of a signed-in connection",
         "docs/developing/measurements.md: 24.0 KB for an idle one, over TLS";
     NODE_ANSWER_BYTES = 65.0, "B", Measured, "memory of an answer at a node",
-        "docs/developing/measurements.md: a choice, with room for the open log's index; a text takes its length more";
+        "docs/developing/measurements.md: with the next figure, 115 B for each of 100 choices in an open log; a text takes its length more";
     NODE_ATTEMPT_BYTES = 5_000.0, "B", Measured, "memory of an attempt at a node",
-        "docs/developing/measurements.md: handed in, with electives, without its answers";
+        "docs/developing/measurements.md: the part of those 115 B that does not grow with the answers";
     NODE_CANDIDATE_BYTES = 1_200.0, "B", Assumed, "memory of a candidate of the day at a node",
         "name, seat and three electives, decoded; one of an earlier test takes a fifth of it";
     NODE_BASE_MEMORY_MB = 1_024.0, "MB", Assumed, "memory of a node besides",

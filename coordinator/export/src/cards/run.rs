@@ -57,7 +57,7 @@ pub struct Tally {
 /// People who get no card, for one reason.
 #[derive(Debug, Clone, Default)]
 pub struct LeftOut {
-    /// All of them.
+    /// The candidate numbers of all who are left out for this reason.
     pub numbers: Vec<CandidateId>,
     /// The first [`NAMED_MAX`], each as `100001 Asha Patil`.
     pub named: Vec<String>,

@@ -11,7 +11,7 @@ use crate::{csv::Imported, format::Format};
 
 /// Questions that are shown.
 const FIRST_SHOWN: usize = 3;
-/// Characters of each.
+/// How many characters of each shown question's stem the summary has.
 const STEM_CHARS_SHOWN: usize = 60;
 
 /// A paper in a few figures. It holds the keys of the first questions.

@@ -70,7 +70,7 @@ pub enum Field {
     Application,
     /// The candidate number, in ASCII digits.
     Number,
-    /// The whole name.
+    /// The person's full name in one cell.
     Name,
     /// A roll number.
     Roll,
@@ -96,9 +96,9 @@ pub enum Field {
     Needs,
     /// In the board's words.
     Gender,
-    /// Such as `1980-01-31`.
+    /// A date of birth, which is kept as `1980-01-31`.
     DateOfBirth,
-    /// For certificates.
+    /// The mother's name, which the board prints on certificates.
     MothersName,
     /// In its normal form.
     AccessCode,
@@ -108,7 +108,7 @@ pub enum Field {
     Venue,
     /// The room in it.
     Hall,
-    /// The seat there.
+    /// The seat's label in that hall.
     Seat,
 }
 

@@ -93,9 +93,9 @@ pub struct HallRow {
     pub district: String,
     /// The exam centre's name.
     pub venue: String,
-    /// May be empty.
+    /// The postal address for admit cards; may be empty.
     pub address: String,
-    /// May be empty.
+    /// The hall's name; may be empty for a venue's only hall.
     pub hall: String,
     /// Its computers; at least 1.
     pub seats: u16,

@@ -43,7 +43,7 @@ pub struct CardExam {
     pub district: String,
     /// The school or college.
     pub venue: String,
-    /// Its postal address.
+    /// The venue's postal address; may be empty.
     pub venue_address: String,
     /// The room in it.
     pub hall: String,

@@ -18,7 +18,7 @@ pub const LINE_BYTES_MAX: usize = 64 * 1024;
 /// Cards to be made.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Job {
-    /// What they share.
+    /// What all cards of the job have in common.
     pub sheet: Sheet,
     /// In the order in which they are printed.
     pub cards: Vec<Card>,

@@ -21,7 +21,7 @@ pub(super) struct Phrases {
     pub(super) window: &'static str,
     pub(super) extra: &'static str,
     pub(super) zone: &'static str,
-    /// Monday first.
+    /// The names of the days of the week, from Monday on.
     pub(super) weekdays: [&'static str; 7],
 }
 

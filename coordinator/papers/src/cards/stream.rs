@@ -37,7 +37,7 @@ pub struct Heading {
     pub filing: Filing,
 }
 
-/// Writes a stream.
+/// Writes a heading and then card after card, for a [`CardReader`] in another process.
 #[derive(Debug)]
 pub struct CardWriter<W>(W);
 
@@ -77,7 +77,7 @@ impl Heading {
 }
 
 impl<W: Write> CardWriter<W> {
-    /// Writes the heading.
+    /// Begins a stream by writing its heading.
     pub fn new(mut out: W, heading: &Heading) -> io::Result<Self> {
         line_out(&mut out, heading)?;
         out.flush()?;
@@ -97,7 +97,7 @@ impl<W: Write> CardWriter<W> {
 }
 
 impl<R: BufRead> CardReader<R> {
-    /// Reads the heading.
+    /// Opens a stream by reading its heading; the cards are read later.
     pub fn new(mut from: R) -> Result<Self, JobError> {
         let (heading, sheet) = match line_in(&mut from, 1)?.ok_or(JobError::Empty)? {
             First::Stream(heading) => (heading, None),

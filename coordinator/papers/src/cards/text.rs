@@ -28,7 +28,7 @@ pub struct Fact {
 pub struct CardText {
     /// The board's name; may be empty.
     pub board: String,
-    /// "Admit card".
+    /// "Admit card" in the card's language.
     pub heading: &'static str,
     /// The person's name.
     pub name: Fact,
@@ -40,7 +40,7 @@ pub struct CardText {
     pub access_code: Fact,
     /// Where they sign in, each for a QR code. If there are several, each label names its district.
     pub sign_ins: Vec<Fact>,
-    /// The earliest first.
+    /// The person's exams, the earliest first.
     pub exams: Vec<ExamText>,
     /// Says which clock the times are by.
     pub zone: &'static str,

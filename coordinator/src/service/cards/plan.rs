@@ -20,10 +20,10 @@ use crate::{
 /// A selection with its names resolved.
 struct Wanted {
     exams: Vec<ExamId>,
-    /// Never a reserve.
+    /// The original sitting, also where a reserve was asked for.
     sitting: Option<SittingId>,
     district: Option<DistrictId>,
-    /// Folded.
+    /// The venue's name after [`exams::fold`], so that capitals and spacing do not matter.
     venue: Option<String>,
 }
 

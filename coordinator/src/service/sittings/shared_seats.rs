@@ -36,7 +36,7 @@ impl Handler for FindSharedSeats {
     }
 }
 
-/// Blocks.
+/// Warns of seats that two people would have at once if this sitting were planned. It reads the roster, so call it on a blocking thread.
 pub(super) fn of_plan(service: &Service, plan: &Sitting) -> Option<PlanWarning> {
     find(service, &plan.districts, |_, _| vec![plan.clone()])
 }

@@ -32,7 +32,7 @@ pub enum Slot {
     Unassigned,
     /// Their sitting is cancelled there, or its paper withdrawn.
     Stopped(SittingId),
-    /// In this sitting.
+    /// They sit in this shift, which takes place.
     In(Shift),
 }
 

@@ -17,11 +17,11 @@ const NO_CODE: &str =
     "their access code is in none of the files. Add the codes file of the import that first had them";
 const REPLACED: &str = "their access code was replaced since. Add the file with the new code";
 
-/// What was made.
+/// The result of `roster cards`, as `--json` prints it.
 #[derive(Debug, Serialize)]
 struct CardsMade<'a> {
     cards: u64,
-    /// Empty with `--each`.
+    /// The PDFs that were written. Empty with `--each`, which writes one for each person.
     files: &'a [PathBuf],
     /// Candidates of the files who are not selected.
     not_of_this_sitting: u64,

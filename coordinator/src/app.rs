@@ -248,6 +248,11 @@ fn serve(
         "backup-watch",
         backup_watch::run(centre.clone(), data.to_owned(), tasks.child_token()),
     );
+    let sheets = crate::sheets::Sheets {
+        centre: centre.clone(),
+        cluster_key: cluster_key.clone(),
+    };
+    tasks.spawn("sheet-writer", sheets.run(tasks.child_token()));
     let leader_tasks = LeaderTasks {
         centre,
         cluster_key,

@@ -23,3 +23,4 @@ pub mod raft;
 mod scoring;
 mod service;
 pub mod sessions;
+mod sheets;

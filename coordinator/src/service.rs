@@ -14,7 +14,9 @@ mod candidates;
 mod cards;
 mod certificates;
 mod changes;
+mod closings;
 mod cluster;
+mod countersign;
 mod districts;
 mod error;
 mod exams;
@@ -44,7 +46,7 @@ use crate::{
     raft::{Centre, disk_nearly_full},
     scoring::staleness::Staleness,
 };
-pub(crate) use access::{Credentials, host_token};
+pub(crate) use access::{BrowserSession, Credentials, host_token};
 pub(crate) use caller::Caller;
 pub(crate) use error::{ErrorKind, Remedy, ServiceError};
 pub(crate) use status::{alarms::RECOMMENDED_COORDINATORS, metrics::Gauges};
@@ -82,7 +84,7 @@ pub(crate) trait Handler: Operation {
 }
 
 impl Service {
-    /// Carries out an operation, if the caller has the permission that it declares.
+    /// Carries out an operation, if the caller has the permission that it declares. Refusals and readings of personal data are audited.
     pub(crate) async fn call<O: Handler>(
         &self,
         caller: Caller,
@@ -94,7 +96,10 @@ impl Service {
             Err(error) => Err(error),
         };
         match outcome {
-            Ok(output) => Ok(output),
+            Ok(output) => {
+                self.audit_reading(&caller, O::SPEC, &parameters).await;
+                Ok(output)
+            }
             Err(error) => Err(self.audit_refusal(&caller, O::SPEC, &parameters, error).await),
         }
     }

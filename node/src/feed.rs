@@ -301,6 +301,9 @@ impl Feed {
     /// place of the held ones, whatever their revisions, and lets go of those that the centre does not have. Blocks on the disk.
     pub(crate) fn set_right(&self, instead: Vec<FeedEntry>, gone: &[DocumentKey]) -> Result<(), FeedError> {
         let mut disk = self.disk();
+        // The centre names a lost edition at each connection, because this node does.
+        let mut gone = gone.to_vec();
+        gone.retain(|key| !disk.lapsed.contains(key));
         let is_put_back = |entry: &FeedEntry| {
             let held = disk.documents.get(&entry.document.key());
             held.is_some_and(|held| held.revision() >= entry.revision)
@@ -316,7 +319,7 @@ impl Feed {
             "the centre does not hold what this node held, as after it was put back from an older copy: what it says now counts"
         );
         let instead: Vec<Stored> = instead.into_iter().map(Stored::from).collect();
-        self.rewrite(&mut disk, &instead, gone)
+        self.rewrite(&mut disk, &instead, &gone)
     }
 
     /// Puts documents in the place of the held ones and lets go of others, in one write.
@@ -394,12 +397,20 @@ impl Feed {
         self.shared.blobs.put_back()
     }
 
-    /// What this node holds, for the centre to compare.
+    /// What this node holds, for the centre to compare. Of the lapsed documents it names only editions: a bundle may have told of their
+    /// loss, or the centre may have been restored again. Their revisions mean nothing now.
     fn held(&self) -> Vec<HeldDocument> {
         let disk = self.disk();
+        let named = |held: HeldDocument| match held.key {
+            key if !disk.lapsed.contains(&key) => Some(held),
+            DocumentKey::Edition(_) => Some(HeldDocument {
+                revision: Revision(0),
+                ..held
+            }),
+            _ => None,
+        };
         let documents = disk.documents.values();
-        let known = documents.filter(|entry| !disk.lapsed.contains(&entry.key()));
-        known.map(Stored::held).collect()
+        documents.map(Stored::held).filter_map(named).collect()
     }
 
     fn disk(&self) -> MutexGuard<'_, Disk> {

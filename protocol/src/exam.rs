@@ -32,7 +32,7 @@ pub struct Entrant {
     pub seat: Seat,
     /// For this exam alone.
     pub choices: Choices,
-    /// Beside extra time.
+    /// The accommodations that they get, such as a scribe. Extra time is in `candidate`.
     pub needs: Needs,
 }
 
@@ -44,8 +44,50 @@ pub struct EntrantsPage {
     pub exam: ExamId,
     /// Which page, from 0.
     pub page: u32,
-    /// At most [`ENTRANTS_PAGE_MAX`].
+    /// The page's registrations, at most [`ENTRANTS_PAGE_MAX`].
     pub entrants: Vec<Entrant>,
+}
+
+/// Names a signed edition of an exam's answer sheets. It is the key of an [`EditionNotice`], so a node shows it at each connection, and a
+/// restored centre learns from it what it has signed.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct SignedEdition {
+    /// The exam whose answer sheets were signed.
+    pub exam: ExamId,
+    /// From 1 within its exam.
+    pub number: u32,
+    /// Covers the other two under a key that only the centre has, so a node cannot invent an edition.
+    pub mac: Hash,
+}
+
+/// Tells a district that an exam was closed, or that an exception changed its answer sheets.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct EditionNotice {
+    /// The edition that the centre has signed.
+    pub edition: SignedEdition,
+    /// The district's sittings that it closes; none for an exception. Each comes with its [`Sitting::order_secret`], because a restored
+    /// centre can give the number to another sitting.
+    pub sittings: Vec<(SittingId, Hash)>,
+}
+
+impl SignedEdition {
+    /// Takes the MAC as it is: only the centre can check it.
+    pub fn new(exam: ExamId, number: u32, mac: Hash) -> Self {
+        Self { exam, number, mac }
+    }
+}
+
+impl EditionNotice {
+    /// The caller passes only the sittings of the district that gets it.
+    pub fn new<'a>(edition: SignedEdition, sittings: impl IntoIterator<Item = &'a Sitting>) -> Self {
+        let sittings = sittings.into_iter().map(|one| (one.id, one.order_secret));
+        Self {
+            edition,
+            sittings: sittings.collect(),
+        }
+    }
 }
 
 impl ExamId {
@@ -58,7 +100,7 @@ impl ExamId {
 }
 
 impl Entrant {
-    /// Takes every field.
+    /// The struct is non-exhaustive, so other crates build it here.
     pub fn new(
         candidate: Candidate,
         sitting: Option<SittingId>,
@@ -77,7 +119,7 @@ impl Entrant {
 }
 
 impl EntrantsPage {
-    /// Takes every field.
+    /// The caller keeps `entrants` within [`ENTRANTS_PAGE_MAX`].
     pub fn new(exam: ExamId, page: u32, entrants: Vec<Entrant>) -> Self {
         Self { exam, page, entrants }
     }

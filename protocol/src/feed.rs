@@ -9,7 +9,7 @@ use crate::{
     checkpoint::PublicKey,
     choices::{ChoicesPage, ElectiveItems},
     codec,
-    exam::{EntrantsPage, ExamId},
+    exam::{EditionNotice, EntrantsPage, ExamId, SignedEdition},
     gate::SittingGate,
     hall::SeatsPage,
     hash::Hash,
@@ -96,7 +96,7 @@ impl HeldDocument {
 pub enum Document {
     /// The district's name and secrets.
     District(District) = 0,
-    /// Who there is.
+    /// The cluster's nodes and coordinators.
     Directory(Directory) = 1,
     /// A page of the roster: at most [`crate::limits::ROSTER_PAGE_MAX`] candidates.
     Roster(RosterPage) = 2,
@@ -138,6 +138,8 @@ pub enum Document {
     Entrants(EntrantsPage) = 20,
     /// An exam's title.
     ExamTitle(ExamId, String) = 21,
+    /// A signed edition of an exam's answer sheets, with the sittings that it closes.
+    Edition(EditionNotice) = 22,
 }
 
 /// What tells documents apart: a newer one with the same key replaces the older.
@@ -186,10 +188,12 @@ pub enum DocumentKey {
     Entrants(ExamId, u32) = 18,
     /// An exam's title.
     ExamTitle(ExamId) = 19,
+    /// A signed edition of an exam's answer sheets.
+    Edition(SignedEdition) = 20,
 }
 
 impl Document {
-    /// What it replaces.
+    /// The key under which a newer document replaces an older one.
     pub fn key(&self) -> DocumentKey {
         match self {
             Self::District(_) => DocumentKey::District,
@@ -212,6 +216,7 @@ impl Document {
             Self::WebCertificates(_) => DocumentKey::WebCertificates,
             Self::Entrants(page) => DocumentKey::Entrants(page.exam, page.page),
             Self::ExamTitle(exam, _) => DocumentKey::ExamTitle(*exam),
+            Self::Edition(notice) => DocumentKey::Edition(notice.edition),
         }
     }
 
@@ -235,7 +240,7 @@ impl Document {
             Self::WebCertificates(_) => WEB_SINCE,
             Self::Amendment(_) | Self::Replacement(..) | Self::TelephoneKey(_) => AMENDMENTS_SINCE,
             Self::Seats(_) | Self::Choices(_) | Self::ElectivePaper(..) => HALLS_SINCE,
-            Self::Entrants(_) | Self::ExamTitle(..) => EXAMS_SINCE,
+            Self::Entrants(_) | Self::ExamTitle(..) | Self::Edition(_) => EXAMS_SINCE,
         }
     }
 }
@@ -306,7 +311,7 @@ pub struct NodeEntry {
 pub struct CoordinatorEntry {
     /// The coordinator's number; one that left is never reused.
     pub id: CoordinatorId,
-    /// Where (QUIC), `host:port`.
+    /// Where the coordinator takes QUIC links, as `host:port`.
     pub link_address: String,
 }
 

@@ -178,7 +178,10 @@ async fn an_old_node_admits_nobody_to_an_exam(
     cluster
         .ctl(&["roster", "import", &list(9)?, "--exam", "tet"])
         .await?;
-    let plan = "sitting create --exam tet --paper 1v1 --title Exam --opens +10h --closes +1h --duration 60m";
+    let paper = crowd::import_paper(cluster, "exam.csv", &Exam::made(3).csv).await?;
+    let plan = format!(
+        "sitting create --exam tet --paper {paper} --title Exam --opens +10h --closes +1h --duration 60m"
+    );
     let sitting = cluster.ctl(&plan.split(' ').collect::<Vec<_>>()).await?["id"].clone();
     eventually("the old node says why it is not ready", PATIENCE, || async {
         let reasons = cluster

@@ -2,10 +2,12 @@
 //! candidate's merged attempt and score equal what their client was told.
 
 mod acknowledged;
+mod closing;
 mod logs;
 mod results;
 
 pub use acknowledged::{Found, is_answer, look_up};
+pub use closing::{edition_files, signed_root};
 pub use logs::{CentralLog, CentralLogs, central_logs, heads_are_equal};
 pub use results::{merged_attempts_are_what_was_told, published, report_balances, scores_are_right};
 

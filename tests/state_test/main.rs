@@ -28,6 +28,9 @@ const DISK_BYTES_PER_ANSWER: u64 = 560;
 /// A backup has each frame's header and hashes.
 const DISK_BYTES_PER_FRAME: u64 = 120;
 
+/// A sheet and its name at three coordinators, and in the backup.
+const DISK_BYTES_PER_SHEET: u64 = 4_000;
+
 /// What the servers reserve, whatever the size.
 const DISK_BYTES_FIXED: u64 = 2_000_000_000;
 
@@ -109,7 +112,8 @@ async fn run(arguments: &Arguments) -> Result<()> {
 fn check_disk(model: Model) -> Result<()> {
     let folder = std::env::temp_dir();
     let per_answer = DISK_BYTES_PER_ANSWER + DISK_BYTES_PER_FRAME / u64::from(model.answers_per_frame);
-    let needed = DISK_BYTES_FIXED + per_answer * model.answers(model.everybody());
+    let sheets = DISK_BYTES_PER_SHEET * model.everybody().len() as u64;
+    let needed = DISK_BYTES_FIXED + sheets + per_answer * model.answers(model.everybody());
     let free = meter::free_bytes(&folder)?;
     ensure!(
         free >= needed,

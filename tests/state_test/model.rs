@@ -14,8 +14,11 @@ use serde::{Deserialize, Serialize};
 
 pub(crate) const DISTRICTS: u32 = 37;
 
-/// The batch that sits. The other registrations are for Paper I.
-pub(crate) const BATCH: &str = "paper-2";
+/// Paper II, which is sat and closed.
+pub(crate) const EXAM: &str = "tet-2";
+
+/// Paper I, which has the other registrations and no sitting.
+pub(crate) const OTHER_EXAM: &str = "tet-1";
 
 /// For each candidate: the common ones, and one elective's.
 pub(crate) const QUESTIONS: u32 = 150;
@@ -115,18 +118,19 @@ impl Model {
             .sum()
     }
 
+    /// One list for both exams.
     pub(crate) fn roster_csv(self) -> Result<String, std::fmt::Error> {
         let sitting = (0..DISTRICTS)
-            .flat_map(|district| self.district(district).map(move |index| (index, district, BATCH)));
+            .flat_map(|district| self.district(district).map(move |index| (index, district, EXAM)));
         let others =
-            (self.everybody().end..self.registered()).map(|index| (index, index % DISTRICTS, "paper-1"));
-        let mut csv = String::from("number,name,roll,district,batch,electives\n");
-        for (index, district, batch) in sitting.chain(others) {
+            (self.everybody().end..self.registered()).map(|index| (index, index % DISTRICTS, OTHER_EXAM));
+        let mut csv = String::from("number,name,application,district,exam,electives\n");
+        for (index, district, exam) in sitting.chain(others) {
             let (candidate, district) = (self.candidate(index), district_name(district));
             let (number, elective) = (candidate.id(), candidate.elective_name());
             writeln!(
                 csv,
-                "{number},Sunita Deshmukh {number},TET{number},{district},{batch},{elective}"
+                "{number},Sunita Deshmukh {number},TET{number},{district},{exam},{elective}"
             )?;
         }
         Ok(csv)

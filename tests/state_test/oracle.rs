@@ -4,4 +4,5 @@
 mod ledger;
 pub(crate) mod logs;
 pub(crate) mod reports;
+pub(crate) mod sheets;
 pub(crate) mod tables;

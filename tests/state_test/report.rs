@@ -18,15 +18,25 @@ const NODES: &str = local::plan::DISTRICTS[0].0;
 const ALL: &str = "";
 
 pub(crate) const DELIVER: &str = "deliver";
+pub(crate) const CLOSE: &str = "close";
+pub(crate) const RESTART: &str = "restart";
 pub(crate) const SCORE: &str = "score";
 const RATE: &str = "answers_per_second";
+
+/// The most memory that the restarted coordinator had until it voted.
+pub(crate) const RESTARTED_PEAK: &str = "restarted_peak_bytes";
 
 // What the full size must meet.
 const RATE_MIN: u64 = 50_000;
 const COORDINATOR_BYTES_MAX: u64 = 6_000_000_000;
 const SCORE_SECONDS_MAX: f64 = 120.0;
 
-/// An aim, which fails no run: the cost of ten times the work.
+// Aims of the full size, which fail no run.
+const CLOSE_SECONDS_AIM: f64 = 90.0;
+const RESTART_SECONDS_AIM: f64 = 20.0;
+const RESTARTED_BYTES_AIM: u64 = 1_500_000_000;
+
+/// An aim too: the cost of ten times the work.
 const GROWTH_MAX: f64 = 12.0;
 
 /// The resolution of CPU time in `/proc`.
@@ -131,6 +141,20 @@ impl Step {
         self.figures.extend(rates);
     }
 
+    /// Those of the full size.
+    fn missed_aims(&self) -> Vec<String> {
+        let mut missed = Vec::new();
+        for (name, seconds) in [(CLOSE, CLOSE_SECONDS_AIM), (RESTART, RESTART_SECONDS_AIM)] {
+            if self.name == name && self.wall_seconds > seconds {
+                missed.push(format!("{seconds} s"));
+            }
+        }
+        if self.figures.get(RESTARTED_PEAK) > Some(&RESTARTED_BYTES_AIM) {
+            missed.push(format!("{} GB", gigabytes(RESTARTED_BYTES_AIM)));
+        }
+        missed
+    }
+
     fn print(&self) {
         let kinds = [COORDINATORS, NODES, COMMAND].map(|kind| {
             format!(
@@ -199,6 +223,11 @@ impl Report {
             step.add_rates(before, answers);
         }
         step.print();
+        if self.model.scale >= 1.0 {
+            for aim in step.missed_aims() {
+                println!("  over the aim of {aim}");
+            }
+        }
         self.steps.push(step);
     }
 
@@ -303,6 +332,17 @@ mod tests {
         assert!(scored(1.0, 121.0, 1).verdict().is_err());
         assert!(scored(1.0, 1.0, 6_000_000_001).verdict().is_err());
         assert!(scored(0.1, 121.0, 6_000_000_001).verdict().is_ok());
+    }
+
+    #[test]
+    fn a_slow_or_large_restart_misses_its_aims_and_fails_no_run() {
+        let mut run = scored(1.0, 20.0, 1);
+        run.steps[0].name = RESTART.into();
+        assert!(run.steps[0].missed_aims().is_empty());
+        run.steps[0].wall_seconds = 21.0;
+        run.steps[0].figures = figures([(RESTARTED_PEAK, 1_500_000_001)]);
+        assert_eq!(run.steps[0].missed_aims(), ["20 s", "1.5 GB"]);
+        assert!(run.verdict().is_ok());
     }
 
     #[test]

@@ -9,10 +9,18 @@ use std::{
 use anyhow::{Context, Result, bail, ensure};
 use jiff::Timestamp;
 use local::{control::Command, plan::COORDINATORS};
-use protocol::{ids::CandidateId, time::Instant, wire::centre::Refusal};
+use protocol::{
+    ids::{CandidateId, SittingId},
+    time::Instant,
+    wire::centre::Refusal,
+};
 use serde::Deserialize;
 use serde_json::Value;
-use tests::crowd::{self, SignIn};
+use tests::{
+    cluster::PATIENCE,
+    crowd::{self, SignIn},
+    process,
+};
 use tokio::{
     sync::watch,
     task::JoinSet,
@@ -23,10 +31,10 @@ use crate::{
     centre::Centre,
     generator::{EXAM_MS, Sitting},
     meter,
-    model::{self, BATCH, DISTRICTS, Model, district_name},
-    oracle::{logs, reports, tables},
+    model::{self, DISTRICTS, EXAM, Model, OTHER_EXAM, district_name},
+    oracle::{logs, reports, sheets, tables},
     real_district,
-    report::{DELIVER, Metrics, Report, SCORE, figures},
+    report::{CLOSE, DELIVER, Metrics, RESTART, RESTARTED_PEAK, Report, SCORE, figures},
     simulated_node::{self, Progress, SimulatedNode},
 };
 
@@ -107,6 +115,7 @@ impl Run<'_> {
         let sit = real_district::sit(centre, model, sitting.id, &sign_ins);
         self.step("real district", sit, async |&retries| {
             wait_for_hand_ins(centre, model.district(0).len() as u64).await?;
+            closing_is_refused(centre).await?;
             Ok(figures([
                 ("answers", model.answers(model.district(0))),
                 ("retries", retries),
@@ -124,9 +133,11 @@ impl Run<'_> {
             logs::control(centre, model).await.map(|()| figures.clone())
         })
         .await?;
+        self.close(sitting.id).await?;
+        self.restart().await?;
         let sitting = sitting.id.to_string();
         self.results(&sitting).await?;
-        self.restart_and_lose().await?;
+        self.lose().await?;
         self.export(&sitting).await?;
         self.backup().await?;
         self.replace(&sitting).await?;
@@ -146,14 +157,17 @@ impl Run<'_> {
         struct Row {
             number: CandidateId,
             access_code: String,
-            district: String,
         }
         let Self { centre, model, .. } = *self;
         let (roster, codes) = (
             centre.cluster.file("roster.csv", model.roster_csv()?)?,
             centre.path("codes.csv"),
         );
-        let command = ["roster", "import", &roster, "--codes", &codes];
+        for exam in [OTHER_EXAM, EXAM] {
+            centre.ctl(&["exam", "create", exam, "--title", exam]).await?;
+        }
+        let exams = format!("{OTHER_EXAM},{EXAM}");
+        let command = ["roster", "import", &roster, "--exam", &exams, "--codes", &codes];
         let mut rows: Vec<Row> = Vec::new();
         self.step("roster", centre.ctl(&command), async |_| {
             rows = csv::Reader::from_path(&codes)?
@@ -164,15 +178,78 @@ impl Run<'_> {
         })
         .await?
         .context("nobody can sit without the roster")?;
-        rows.retain(|row| model.find(row.number).is_some() && row.district == district_name(0));
+        rows.retain(|row| {
+            model
+                .find(row.number)
+                .is_some_and(|one| model.district(0).contains(&one.index))
+        });
         Ok(rows
             .into_iter()
             .map(|row| SignIn {
                 candidate: row.number,
                 code: row.access_code,
-                district: row.district,
+                district: district_name(0),
             })
             .collect())
+    }
+
+    /// The command's whole time counts: its preview, the signature, and the download of the sheets.
+    async fn close(&mut self, sitting: SittingId) -> Result<()> {
+        let Self { centre, model, .. } = *self;
+        let folder = tempfile::tempdir_in(&centre.cluster.plan.data)?;
+        let out = folder.path().join("closing");
+        let command = ["exam", "close", EXAM, "--out", &out.to_string_lossy()];
+        self.step(CLOSE, centre.ctl(&command), async |_| {
+            let editions = centre.json(1, &format!("exams/{EXAM}/editions")).await?;
+            let figures = sheets::judge(model, sitting, &out, &editions[0])?;
+            // A coordinator that is killed before this reads every frame at its next start.
+            let log = centre
+                .cluster
+                .plan
+                .log_of(&centre.cluster.plan.coordinator(REPLACED).name);
+            let has_evicted =
+                async || Ok(fs::read_to_string(&log)?.contains("exams that are over were evicted"));
+            timeout(PATIENCE, centre.wait_for(REPLACED, has_evicted))
+                .await
+                .context("the closed exam's attempts stay in memory")??;
+            Ok(figures)
+        })
+        .await?;
+        Ok(folder.close()?)
+    }
+
+    /// Follows the closing at once: reconciling and exporting load the attempts again.
+    async fn restart(&mut self) -> Result<()> {
+        let centre = self.centre;
+        let (cluster, name) = (&centre.cluster, centre.cluster.plan.coordinator(REPLACED).name);
+        // It fails only for a process that has ended, which the step before has reported.
+        let _ = cluster.kill(&name).await;
+        let restart = async {
+            cluster.start_again(&name).await?;
+            wait_until_caught_up(centre).await
+        };
+        self.step(RESTART, restart, async |()| {
+            let pids = cluster.process_ids().await?;
+            let pid = |name: &str| {
+                pids.get(name)
+                    .copied()
+                    .with_context(|| format!("{name} has ended"))
+            };
+            let (restarted, other) = (pid(&name)?, pid(&cluster.plan.coordinator(2).name)?);
+            Ok(figures([
+                (RESTARTED_PEAK, process::peak_kb(restarted)? * 1024),
+                (
+                    "restarted_resident_bytes",
+                    process::resident_kb(restarted)? * 1024,
+                ),
+                (
+                    "not_restarted_resident_bytes",
+                    process::resident_kb(other)? * 1024,
+                ),
+            ]))
+        })
+        .await?;
+        Ok(())
     }
 
     /// Scoring comes first, because a reconciliation balances only with scores.
@@ -209,19 +286,10 @@ impl Run<'_> {
         Ok(())
     }
 
-    async fn restart_and_lose(&mut self) -> Result<()> {
+    /// To fit one machine, the export and the backup's trial restore get one coordinator's disk and memory.
+    async fn lose(&self) -> Result<()> {
         let centre = self.centre;
         let (cluster, name) = (&centre.cluster, centre.cluster.plan.coordinator(REPLACED).name);
-        // It fails only for a process that has ended, which the step before has reported.
-        let _ = cluster.kill(&name).await;
-        let restart = async {
-            cluster.start_again(&name).await?;
-            wait_until_caught_up(centre).await
-        };
-        self.step("restart", restart, async |()| Ok(Metrics::new()))
-            .await?;
-
-        // To fit one machine, the export and the backup's trial restore get this coordinator's disk and memory.
         let _ = cluster.kill(&name).await;
         cluster.empty(&name, ".")?;
         let another_leads = async || {
@@ -262,11 +330,14 @@ impl Run<'_> {
             &file.to_string_lossy(),
         ];
         self.step("backup", centre.command(&command), async |said| {
-            let (candidates, answers) = (model.registered(), model.answers(model.everybody()));
-            let restored = format!(
-                "restored as a check: candidates {candidates}, papers 1, sittings 1, answers {answers}."
+            let held = format!(
+                "papers 1, sittings 1, answers {}.",
+                model.answers(model.everybody())
             );
-            ensure!(said.contains(&restored), "it was not {restored} {said}");
+            ensure!(
+                said.contains("restored as a check") && said.contains(&held),
+                "it was not restored with {held} {said}"
+            );
             Ok(figures([("bytes", fs::metadata(&file)?.len())]))
         })
         .await?;
@@ -312,15 +383,12 @@ async fn release(centre: &Centre, sign_ins: &[SignIn]) -> Result<Sitting> {
     let cluster = &centre.cluster;
     let paper = crowd::import_paper(cluster, "paper.csv", &model::paper_csv()?).await?;
     let opens = Timestamp::from_second(Timestamp::now().as_second() - EXAM_MS / 1_000)?;
-    let plan = crowd::Plan {
-        title: "Paper II",
-        opens: &opens.to_string(),
-        closes: "+6h",
-        duration: "150m",
-        districts: "all",
-        batch: BATCH,
-    };
-    let id = plan.open(cluster, &paper).await?;
+    let plan = format!(
+        "sitting create --exam {EXAM} --paper {paper} --title Afternoon --opens {opens} --closes +6h --duration 150m"
+    );
+    let planned: Value = serde_json::from_str(&centre.ctl(&plan.split(' ').collect::<Vec<_>>()).await?)?;
+    let id = SittingId::deserialize(&planned["id"])?;
+    centre.ctl(&["paper", "release", &paper]).await?;
     while let Err(error) = crowd::wait_until_startable(cluster, sign_ins, id).await {
         eprintln!("  still waiting: {error:#}");
         sleep(Duration::from_secs(1)).await;
@@ -330,6 +398,19 @@ async fn release(centre: &Centre, sign_ins: &[SignIn]) -> Result<Sitting> {
         paper: paper.parse()?,
         opens: Instant(opens.as_millisecond()),
     })
+}
+
+/// While the other districts' candidates can still answer.
+async fn closing_is_refused(centre: &Centre) -> Result<()> {
+    let out = centre.path("too-early");
+    let outcome = centre.ctl(&["exam", "close", EXAM, "--out", &out]).await;
+    ensure!(
+        outcome
+            .as_ref()
+            .is_err_and(|error| error.to_string().contains("still runs")),
+        "the closing of a running exam gave {outcome:?}"
+    );
+    Ok(())
 }
 
 /// Starts the simulated nodes, and returns when all three coordinators have applied their logs up to the same last hash.

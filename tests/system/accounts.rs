@@ -50,6 +50,7 @@ async fn people_do_what_their_roles_allow_and_nothing_else() -> Result<()> {
     verdicts_wait_for_the_end_of_the_exam(&cluster, &officers, &staff).await?;
     a_district_sees_only_itself(&staff[&Role::District]).await?;
     two_officers_bring_somebody_back_or_put_them_out(&cluster, &officers).await?;
+    five_wrong_tries_are_five_at_all_coordinators(&cluster).await?;
     strict_mode_takes_the_exam_from_the_shared_token(&cluster, &officers).await?;
     without_a_majority_people_see_only_the_status(&cluster, &staff[&Role::Auditor]).await?;
     each_role_tries_each_operation(&cluster, &staff).await
@@ -210,6 +211,30 @@ async fn two_officers_bring_somebody_back_or_put_them_out(
         refused(login(&stranger, "guess").await, "name or the password is wrong")?;
     }
     refused(login(&stranger, "guess").await, "too many wrong tries")
+}
+
+/// A name without an account fares the same, so the answers do not tell which names have one.
+async fn five_wrong_tries_are_five_at_all_coordinators(cluster: &Cluster) -> Result<()> {
+    let http = http(cluster)?;
+    for name in ["viewer", "Somebody"] {
+        let mut tries = tokio::task::JoinSet::new();
+        for place in cluster.plan.coordinators() {
+            for _ in 0..4 {
+                let request = http.post(format!("https://{}/api/v1/accounts/{name}/sign-in", place.ops));
+                tries.spawn(request.body(r#"{"password":"guess"}"#).send());
+            }
+        }
+        let mut statuses = Vec::new();
+        for response in tries.join_all().await {
+            statuses.push(response?.status().as_u16());
+        }
+        statuses.sort_unstable();
+        ensure!(
+            statuses[..5] == [401; 5] && statuses[5..] == [429; 7],
+            "{name}: {statuses:?}"
+        );
+    }
+    Ok(())
 }
 
 async fn strict_mode_takes_the_exam_from_the_shared_token(
@@ -377,7 +402,7 @@ async fn everywhere(cluster: &Cluster, token: &str, path: &str, expected: Status
     Ok(begun.elapsed())
 }
 
-fn http(cluster: &Cluster) -> Result<reqwest::Client> {
+pub(crate) fn http(cluster: &Cluster) -> Result<reqwest::Client> {
     let context = ContextFile::read(&cluster.plan.coordinator(1).data)?.context("ops.json")?;
     Ok(Client::http(Some(context.ca.as_bytes()))?)
 }

@@ -152,7 +152,6 @@ async fn a_card_has_todays_name_and_only_a_code_that_works() -> anyhow::Result<(
 /// Two exams of one day with their seats. Asha is in both, Ravi in the first and Ila in the second.
 async fn two_exams() -> anyhow::Result<Cluster> {
     let cluster = Cluster::builder().districts(&["pune"]).start().await?;
-    let paper = crowd::import_paper(&cluster, "paper.csv", &Exam::made(3).csv).await?;
     cluster.file(
         "venues.csv",
         "district,venue,address,hall,seats,accessible\npune,Modern School,12 Station Road,Lab,20,yes\n",
@@ -168,6 +167,7 @@ async fn two_exams() -> anyhow::Result<Cluster> {
     ctl(&cluster, "venue import @venues.csv").await?;
     let day = jiff::Zoned::now().date() + jiff::Span::new().days(9);
     for (exam, opens, closes) in [("tet-1", "10:30", "13:00"), ("tet-2", "14:30", "17:00")] {
+        let paper = crowd::import_paper(&cluster, "paper.csv", &Exam::made(3).csv).await?;
         ctl(&cluster, &format!("exam create {exam} --title Title-{exam}")).await?;
         ctl(
             &cluster,

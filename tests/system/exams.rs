@@ -1,6 +1,7 @@
 //! Exams from the list of applicants to the results, by the command line.
 
 mod allotment;
+mod closing;
 
 use std::collections::BTreeMap;
 
@@ -230,12 +231,30 @@ async fn beside_the_roster(cluster: &Cluster, codes: &[Row]) -> anyhow::Result<(
     .await?;
     ensure!(by_batch.len() == 1, "who has a code from an exam keeps it");
     ensure!(export(cluster, "one").await? == before);
-    ctl(cluster, "sitting create --paper 2v1 --title Everybody --opens +9h --closes +1h --duration 60m --districts all").await?;
+    let plan =
+        "sitting create --title Everybody --opens +9h --closes +1h --duration 60m --districts all --paper";
+    let taken = refused(cluster, &format!("{plan} 2v1")).await?;
+    ensure!(taken.contains("belongs to exam two"), "{taken}");
+    let paper = crowd::import_paper(cluster, "paper-roster.csv", PAPER).await?;
+    ctl(cluster, &format!("{plan} {paper}")).await?;
     lobby(cluster, &by_batch[0], &[3]).await?;
     lobby(cluster, &sign_in(&codes[0])?, &[1, 3]).await?;
     lobby(cluster, &sign_in(&rows(cluster, "lost.csv")?[0])?, &[2])
         .await
         .map(drop)
+}
+
+/// Asha has not begun yet. The cluster has no officers, so the operators' token closes alone.
+async fn close_after_the_last_hand_in(cluster: &Cluster, asha: &SignIn) -> anyhow::Result<()> {
+    let sealed = refused(cluster, "result score 1").await?;
+    ensure!(sealed.contains("stays sealed"), "{sealed}");
+    let early = refused(cluster, "exam close one --out @early").await?;
+    ensure!(early.contains("still runs"), "{early}");
+    let (mut client, _) = lobby(cluster, asha, &[1, 3]).await?;
+    client.start_with_retry(SittingId(1), RETRY_LIMIT).await?;
+    client.submit_with_retry(&"2".repeat(32), RETRY_LIMIT).await?;
+    oracle::all_is_delivered(cluster).await?;
+    ctl(cluster, "exam close one --out @closing").await.map(drop)
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -276,10 +295,11 @@ async fn one_person_has_one_code_and_two_exams_that_nothing_else_changes() -> an
 
     cluster.wan("mumbai", Line::Whole).await?;
     oracle::all_is_delivered(&cluster).await?;
+    close_after_the_last_hand_in(&cluster, &sign_in(&codes[0])?).await?;
     ctl(&cluster, "result score 1").await?;
     let balance = ctl(&cluster, "result reconcile 1").await?;
     ensure!(
-        balance["districts"][0]["registered"] == 2 && balance["districts"][0]["started"] == 1,
+        balance["districts"][0]["registered"] == 2 && balance["districts"][0]["started"] == 2,
         "{balance}"
     );
     let exported = cluster
@@ -331,7 +351,8 @@ async fn without_an_exam_shared_seats_and_extra_time_are_warnings_and_absentees_
             .await?
             .contains("nobody is absent yet")
     );
-    ctl(&cluster, "sitting create --exam past --paper 1v1 --title Gone --opens 2020-01-01T10:00:00+05:30 --closes +1h --duration 60m").await?;
+    crowd::import_paper(&cluster, "second.csv", &tests::exam::Exam::made(2).csv).await?;
+    ctl(&cluster, "sitting create --exam past --paper 2v1 --title Gone --opens 2020-01-01T10:00:00+05:30 --closes +1h --duration 60m").await?;
     ensure!(column(&export(&cluster, "past --list absentees").await?, "name") == ["Om Patil"]);
     Ok(())
 }

@@ -89,6 +89,13 @@ pub enum AlarmKind {
         /// The node's own words. They may name candidates and quote what invigilators typed.
         text: String,
     },
+    /// An incident: one person alone changed something that may bend a sitting's results, or answers came after its key could be read.
+    Irregularity {
+        /// The id by which it is marked as seen.
+        incident: String,
+        /// What happened, in English. It names candidates by number.
+        text: String,
+    },
     /// Follows the incidents that nobody has seen.
     UnseenIncidents {
         /// How many of them the status leaves out.
@@ -107,6 +114,14 @@ pub enum AlarmKind {
     SittingsLost {
         /// The numbers of those sittings.
         sittings: Vec<u32>,
+    },
+    /// The centre was restored from a backup that lacks a signed edition of an exam's answer sheets. Until that is taken back, the exam can
+    /// neither be closed nor get an exception.
+    ClosingLost {
+        /// The exam's name. Null if the backup lacks the exam too.
+        exam: Option<String>,
+        /// The highest edition that nodes know of. The closing is edition 1.
+        edition: u32,
     },
     /// A machine is registered at a wildcard address, which nobody can dial.
     WildcardAddress {
@@ -330,6 +345,7 @@ impl AlarmKind {
                 ..
             }
             | Self::SittingsLost { .. }
+            | Self::ClosingLost { .. }
             | Self::CoordinatorIsCopy { .. }
             | Self::DiskNearlyFull { .. }
             | Self::NoLeader { .. }
@@ -340,6 +356,7 @@ impl AlarmKind {
             | Self::PaperNotReleased { .. }
             | Self::SittingNotDelivered { .. } => Severity::Critical,
             Self::LogIncident { .. }
+            | Self::Irregularity { .. }
             | Self::NearLimit { .. }
             | Self::WildcardAddress { .. }
             | Self::OpenFiles { .. }

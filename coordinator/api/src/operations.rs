@@ -9,6 +9,7 @@ pub mod audit;
 pub mod candidates;
 pub mod cards;
 pub mod changes;
+pub mod closings;
 pub mod districts;
 pub mod exams;
 pub mod halls;
@@ -20,6 +21,7 @@ pub mod overview;
 pub mod papers;
 pub mod registrations;
 pub mod results;
+pub mod shares;
 pub mod sittings;
 pub mod venues;
 
@@ -30,9 +32,9 @@ pub fn visit<V>(visitor: &mut V)
 where
     V: monitoring::Visitor + machines::Visitor + districts::Visitor + papers::Visitor,
     V: sittings::Visitor + results::Visitor + marks::Visitor + logs::Visitor,
-    V: approvals::Visitor + candidates::Visitor + changes::Visitor,
+    V: approvals::Visitor + shares::Visitor + candidates::Visitor + changes::Visitor,
     V: accounts::Visitor + audit::Visitor + overview::Visitor + halls::Visitor,
-    V: exams::Visitor + registrations::Visitor + venues::Visitor + cards::Visitor,
+    V: exams::Visitor + registrations::Visitor + venues::Visitor + cards::Visitor + closings::Visitor,
 {
     monitoring::Visitor::visit_all(visitor);
     overview::Visitor::visit_all(visitor);
@@ -44,12 +46,14 @@ where
     venues::Visitor::visit_all(visitor);
     cards::Visitor::visit_all(visitor);
     papers::Visitor::visit_all(visitor);
+    shares::Visitor::visit_all(visitor);
     approvals::Visitor::visit_all(visitor);
     sittings::Visitor::visit_all(visitor);
     changes::Visitor::visit_all(visitor);
     halls::Visitor::visit_all(visitor);
     results::Visitor::visit_all(visitor);
     marks::Visitor::visit_all(visitor);
+    closings::Visitor::visit_all(visitor);
     logs::Visitor::visit_all(visitor);
     accounts::Visitor::visit_all(visitor);
     audit::Visitor::visit_all(visitor);

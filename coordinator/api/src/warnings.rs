@@ -55,6 +55,8 @@ pub enum WarningKind {
     Resit,
     /// Candidates have different maxima, because of their electives.
     Maximum,
+    /// One person alone changed something, or answers came after the key could be read. Scoring again does not clear it.
+    Irregular,
     /// A kind of a newer version.
     #[serde(other)]
     Other,

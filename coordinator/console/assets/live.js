@@ -17,7 +17,7 @@ export async function stayLive() {
     const wasHidden = document.hidden;
     if (wasHidden) await new Promise((resolve) => document.addEventListener("visibilitychange", resolve, { once: true }));
     try {
-      const headers = { "Pariksha-Console": wasHidden ? "form" : "live", "If-None-Match": tag };
+      const headers = { "Pariksha-Console": wasHidden ? "resume" : "live", "If-None-Match": tag };
       const askedAt = Date.now();
       const response = await fetch(address, { headers, signal: AbortSignal.timeout(STALE_AFTER_MS) });
       // The session has ended, or the person's roles have changed. A form that is under way decides by itself where to go.
@@ -28,7 +28,12 @@ export async function stayLive() {
         }
         throw new Error("refused");
       }
-      if (response.ok || response.status === 304) noteSignedIn(askedAt);
+      if (response.ok || response.status === 304) {
+        // Today goes on after an idle time, but all else needs a new sign-in.
+        const isIdle = response.headers.has("Pariksha-Idle");
+        document.body.classList.toggle("idle", isIdle);
+        if (!isIdle) noteSignedIn(askedAt);
+      }
       if (response.ok) update(await response.text(), hasLiveContent);
       else if (response.status !== 304) throw new Error(`status ${response.status}`);
       [tag, heard] = [response.headers.get("ETag") ?? tag, Date.now()];

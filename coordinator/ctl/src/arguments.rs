@@ -84,7 +84,7 @@ pub(super) enum Command {
     /// Members of the centre
     #[command(subcommand)]
     Coordinator(CoordinatorCommand),
-    /// Exams: where each stands, its seats and its lists
+    /// Exams: where each stands, its seats, its lists and its closing
     #[command(subcommand)]
     Exam(ExamCommand),
     /// Exam centres and their halls
@@ -360,6 +360,31 @@ mod tests {
         ));
         assert!(is_taken("p roster import a.csv") && !is_taken("p roster import a.csv --means Both=a,b"));
         assert!(is_taken("p exam allot a --seed 7 --spare 5%") && !is_taken("p exam allot a --spare 51"));
+    }
+
+    #[test]
+    fn an_exception_admits_exactly_one_thing() {
+        let is_taken = |flags: &str| {
+            let line = format!("p exam exception add tet-1 --reason why {flags}");
+            Arguments::try_parse_from(line.split_whitespace()).is_ok()
+        };
+        for flags in [
+            "--logs pune",
+            "--attempts 1,2",
+            "--file a.csv",
+            "--candidate 1 --name A --disability no",
+        ] {
+            assert!(is_taken(flags), "{flags}");
+        }
+        for flags in [
+            "",
+            "--candidate 1",
+            "--name A",
+            "--logs pune --name A",
+            "--attempts 1 --late-answers 2",
+        ] {
+            assert!(!is_taken(flags), "{flags}");
+        }
     }
 
     #[test]

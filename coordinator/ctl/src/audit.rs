@@ -9,9 +9,11 @@ use std::{
 use clap::Subcommand;
 use ops_api::operations::audit::{ExportAudit, ListAudit};
 use protocol::audit::{AuditEntry, AuditHead, AuditOutcome, ValueChange};
+use serde::Serialize;
 
 use super::{
     client::{Client, piece},
+    closing::folder,
     failure::Failure,
     files::NewFile,
     output::Output,
@@ -57,11 +59,36 @@ pub(super) enum AuditCommand {
         /// Check only the file, and do not ask the centre
         #[arg(long, requires = "file")]
         offline: bool,
+        /// Also check against the heads that an exam's closing and exceptions have signed: its folder, or an observer's file
+        #[arg(long, value_name = "DIR|FILE")]
+        closing: Option<PathBuf>,
     },
 }
 
+/// The ends of the log that editions have signed, each with its edition's number.
+#[derive(Default)]
+struct SignedHeads {
+    heads: Vec<(u32, AuditHead)>,
+    key: Option<String>,
+}
+
+/// The result of `audit verify`, as `--json` prints it.
+#[derive(Debug, Serialize)]
+struct Verified<'a> {
+    #[serde(flatten)]
+    head: AuditHead,
+    /// How many of the entries a signature covers. Absent without `--closing`, as are the next two.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    signed: Option<u64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    unsigned: Option<u64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    key: Option<&'a str>,
+}
+
 /// Checks an export while its bytes arrive.
-struct Verifier {
+struct Verifier<'a> {
+    signed: &'a SignedHeads,
     source: String,
     head: AuditHead,
     /// The end of an earlier export, which the chain must pass through.
@@ -110,23 +137,45 @@ pub(super) async fn run(command: AuditCommand, client: &Client, output: &Output)
             download(client, |bytes| file.write(bytes)).await?;
             // A broken chain is evidence, so the file is kept in any case.
             file.finish()?;
-            verify_offline(&path, output)
+            let head = head_of(&path, &SignedHeads::default())?;
+            output.show(&head, |head| whole(&path.display().to_string(), head))
         }
-        AuditCommand::Verify { file, .. } => {
-            let earlier = file.as_deref().map(head_of).transpose()?;
-            let mut verifier = Verifier::new("the centre's audit log".into(), earlier.unwrap_or_default());
-            download(client, |bytes| verifier.feed(bytes)).await?;
-            let compared = earlier
-                .map(|earlier| format!("\nIts first {} entries are those of the file.", earlier.entries));
-            output.show(&verifier.finish()?, |head| {
-                whole("The centre's audit log", head) + &compared.unwrap_or_default()
-            })
+        AuditCommand::Verify { file, closing, .. } => {
+            verify(file.as_deref(), closing.as_deref(), client, output).await
         }
     }
 }
 
-pub(super) fn verify_offline(path: &Path, output: &Output) -> Result<(), Failure> {
-    output.show(&head_of(path)?, |head| whole(&path.display().to_string(), head))
+async fn verify(
+    file: Option<&Path>,
+    closing: Option<&Path>,
+    client: &Client,
+    output: &Output,
+) -> Result<(), Failure> {
+    let signed = SignedHeads::read(closing)?;
+    let earlier = file.map(|file| head_of(file, &signed)).transpose()?;
+    let mut verifier = Verifier::new(
+        "the centre's audit log".into(),
+        earlier.unwrap_or_default(),
+        &signed,
+    );
+    download(client, |bytes| verifier.feed(bytes)).await?;
+    let compared =
+        earlier.map(|earlier| format!("\nIts first {} entries are those of the file.", earlier.entries));
+    output.show(&signed.covering(verifier.finish()?), |verified| {
+        whole("The centre's audit log", &verified.head) + &compared.unwrap_or_default() + &covered(verified)
+    })
+}
+
+pub(super) fn verify_offline(path: &Path, closing: Option<&Path>, output: &Output) -> Result<(), Failure> {
+    let signed = SignedHeads::read(closing)?;
+    output.show(&signed.covering(head_of(path, &signed)?), |verified| {
+        whole(&path.display().to_string(), &verified.head) + &covered(verified)
+    })?;
+    if closing.is_none() {
+        output.note("This proves only that the file is consistent: anybody can remove an entry and compute the hashes again. To check it against a signed head, add --closing DIR");
+    }
+    Ok(())
 }
 
 async fn download(
@@ -140,10 +189,10 @@ async fn download(
     Ok(())
 }
 
-fn head_of(path: &Path) -> Result<AuditHead, Failure> {
+fn head_of(path: &Path, signed: &SignedHeads) -> Result<AuditHead, Failure> {
     let failed = |error| Failure::file(path, &error);
     let mut reader = BufReader::new(File::open(path).map_err(failed)?);
-    let mut verifier = Verifier::new(path.display().to_string(), AuditHead::default());
+    let mut verifier = Verifier::new(path.display().to_string(), AuditHead::default(), signed);
     while let bytes @ [_, ..] = reader.fill_buf().map_err(failed)? {
         verifier.feed(bytes)?;
         let count = bytes.len();
@@ -152,9 +201,36 @@ fn head_of(path: &Path) -> Result<AuditHead, Failure> {
     verifier.finish()
 }
 
-impl Verifier {
-    fn new(source: String, earlier: AuditHead) -> Self {
+impl SignedHeads {
+    fn read(closing: Option<&Path>) -> Result<Self, Failure> {
+        let all = closing.map(folder::read_proofs).transpose()?.unwrap_or_default();
+        let head = |one: &folder::Signed| {
+            let edition = &one.proof.manifest.edition;
+            let (entries, hash) = (edition.audit_entries, edition.audit_hash);
+            (one.number(), AuditHead { entries, hash })
+        };
+        Ok(Self {
+            heads: all.iter().map(head).collect(),
+            key: all.first().map(|one| one.proof.manifest.key.clone()),
+        })
+    }
+
+    /// For a log that has passed through all of them.
+    fn covering(&self, head: AuditHead) -> Verified<'_> {
+        let signed = self.heads.iter().map(|(_, head)| head.entries).max();
+        Verified {
+            head,
+            signed,
+            unsigned: signed.map(|signed| head.entries - signed),
+            key: self.key.as_deref(),
+        }
+    }
+}
+
+impl<'a> Verifier<'a> {
+    fn new(source: String, earlier: AuditHead, signed: &'a SignedHeads) -> Self {
         Self {
+            signed,
             source,
             head: AuditHead::default(),
             earlier,
@@ -180,6 +256,14 @@ impl Verifier {
         let entry = serde_json::from_slice(&line)
             .map_err(|_| self.broken(format!("entry {} cannot be read", self.head.entries + 1)))?;
         self.head = self.head.verify(&entry).map_err(|error| self.broken(error))?;
+        let differs =
+            |(_, signed): &&(u32, AuditHead)| signed.entries == self.head.entries && *signed != self.head;
+        if let Some((number, signed)) = self.signed.heads.iter().find(differs) {
+            return Err(self.broken(format!(
+                "its first {} entries are not those that edition {number} signed. One was altered, added or removed; or this is the log of another centre, or of one that was restored in between",
+                signed.entries
+            )));
+        }
         if self.head.entries == self.earlier.entries && self.head != self.earlier {
             return Err(self.broken("it does not begin with the file's entries. One of them was rewritten, or the centre was restored from an older backup"));
         }
@@ -188,6 +272,17 @@ impl Verifier {
 
     fn finish(mut self) -> Result<AuditHead, Failure> {
         self.end_line()?;
+        if let Some((number, signed)) = self
+            .signed
+            .heads
+            .iter()
+            .find(|(_, signed)| signed.entries > self.head.entries)
+        {
+            return Err(self.broken(format!(
+                "it has {} entries, and edition {number} signed {}. Its end was removed, or it is older than that edition: then name an earlier observer's file",
+                self.head.entries, signed.entries
+            )));
+        }
         match (self.head.entries, self.earlier.entries) {
             (0, _) => Err(self.broken("it has no entries")),
             (now, then) if now < then => Err(self.broken(format!("it has {now} entries, and the file {then}. Its end was removed, or the centre was restored from an older backup"))),
@@ -205,6 +300,17 @@ fn whole(source: &str, head: &AuditHead) -> String {
         "{source} has {} entries in an unbroken chain. The last hash is {}",
         head.entries, head.hash
     )
+}
+
+fn covered(verified: &Verified) -> String {
+    match (verified.signed, verified.unsigned, verified.key) {
+        (Some(signed), Some(unsigned), Some(key)) => {
+            format!(
+                "\nIts first {signed} entries are signed by the key {key}\nNo signature covers the {unsigned} later entries."
+            )
+        }
+        _ => String::new(),
+    }
 }
 
 fn text(entry: &AuditEntry) -> String {
@@ -234,4 +340,55 @@ fn text(entry: &AuditEntry) -> String {
     }
     lines.retain(|line| !line.is_empty());
     lines.join("\n       ")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::closing::folder::tests::Sample;
+
+    /// Writes a consistent log with these subjects, and returns its end.
+    fn export(path: &Path, subjects: &[&str]) -> AuditHead {
+        let (mut head, mut lines) = (AuditHead::default(), Vec::new());
+        for subject in subjects {
+            let entry = head.link(AuditEntry {
+                subject: (*subject).to_owned(),
+                ..AuditEntry::default()
+            });
+            head = entry.head();
+            lines.push(serde_json::to_string(&entry).unwrap());
+        }
+        std::fs::write(path, lines.join("\n")).unwrap();
+        head
+    }
+
+    #[test]
+    fn a_rehashed_or_shortened_log_does_not_fit_the_signed_head() {
+        let place = tempfile::tempdir().unwrap();
+        let path = place.path().join("audit.jsonl");
+        let closing = Sample {
+            number: 1,
+            audit: export(&path, &["a", "b", "c"]),
+            ..Sample::default()
+        };
+        closing.write(place.path());
+        let signed = SignedHeads::read(Some(place.path())).unwrap();
+
+        export(&path, &["a", "b", "c", "d", "e"]);
+        let verified = signed.covering(head_of(&path, &signed).unwrap());
+        assert_eq!((verified.signed, verified.unsigned), (Some(3), Some(2)));
+
+        for (forged, words) in [
+            (&["a", "c", "d", "e"][..], "not those that edition 1 signed"),
+            (&["a", "b"][..], "it has 2 entries"),
+        ] {
+            export(&path, forged);
+            assert!(head_of(&path, &SignedHeads::default()).is_ok());
+            let failure = head_of(&path, &signed).unwrap_err();
+            assert!(
+                failure.exit_code() == 7 && failure.to_string().contains(words),
+                "{failure}"
+            );
+        }
+    }
 }

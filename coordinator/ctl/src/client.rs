@@ -94,6 +94,11 @@ impl Client {
         }
     }
 
+    /// Whether it calls with a session or a named token.
+    pub(super) fn is_signed_in(&self) -> bool {
+        self.own_token.is_some()
+    }
+
     /// Calls an operation whose result is JSON.
     pub(super) async fn call<O>(&self, request: O) -> Result<O::Output, Failure>
     where

@@ -15,6 +15,7 @@ pub(super) use self::arguments::ExamCommand;
 use self::arguments::{AllotOptions, Among, ExportOptions};
 use super::{
     client::{self, Client},
+    closing,
     failure::Failure,
     files::NewFile,
     output::Output,
@@ -68,6 +69,7 @@ pub(super) async fn run(command: ExamCommand, client: &Client, output: &Output) 
         ExamCommand::Allot(options) => allot(options, client, output).await,
         ExamCommand::Unseat { name, among } => unseat(name, among, client, output).await,
         ExamCommand::Export(options) => export(options, client, output).await,
+        ExamCommand::Closing(command) => closing::run(command, client, output).await,
     }
 }
 

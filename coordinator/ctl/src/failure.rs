@@ -90,6 +90,19 @@ impl Failure {
         }
     }
 
+    /// A refusal that the centre gave inside an answer, such as a preview.
+    pub(super) fn conflict(detail: String) -> Self {
+        Self::Refused(Box::new(ProblemBody {
+            kind: "urn:pariksha:problem:conflict".into(),
+            title: "Conflict".into(),
+            status: 409,
+            detail,
+            errors: Vec::new(),
+            retry_after_ms: None,
+            more: std::collections::BTreeMap::new(),
+        }))
+    }
+
     /// An input that the importer refused; the message says what was not done.
     pub(super) fn input(message: &str, errors: ImportErrors) -> Self {
         let (message, errors) = (message.to_owned(), input_errors(errors));

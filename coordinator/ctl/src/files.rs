@@ -78,7 +78,7 @@ const SCRIPT_COLUMN: usize = 3;
 const MARKS_COLUMN: usize = 4;
 
 /// A file's text, in UTF-8 or in the UTF-16 that spreadsheets call Unicode text.
-fn text_of(bytes: &[u8]) -> String {
+pub(super) fn text_of(bytes: &[u8]) -> String {
     let units = |read: fn([u8; 2]) -> u16| -> Vec<u16> {
         bytes[2..]
             .chunks_exact(2)

@@ -74,12 +74,20 @@ pub(super) async fn replace_node(
             "there is no node {name}; parikshactl node list shows them"
         ))
     })?;
-    client
+    let node_id = old.id.to_string();
+    let removed = client
         .call(RemoveNode {
-            node: old.id.to_string(),
+            node: node_id,
             undelivered,
         })
-        .await?;
+        .await;
+    if matches!(&removed, Err(Failure::Refused(problem)) if problem.kind.ends_with(":awaits-approval")) {
+        output.note(&format!(
+            "After the approval, invite the new machine: parikshactl node invite \"{}\" --district \"{}\"",
+            old.name, old.district
+        ));
+    }
+    removed?;
     output.note(&format!(
         "{} was removed: nobody listens to its machine any more.",
         old.name

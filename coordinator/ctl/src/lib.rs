@@ -14,6 +14,7 @@ mod capacity;
 mod certificates;
 mod check;
 mod client;
+mod closing;
 mod cluster;
 mod conformance;
 mod context;
@@ -22,6 +23,7 @@ mod districts;
 mod exams;
 mod failure;
 mod files;
+mod fresh_code;
 mod halls;
 mod import_flags;
 mod incidents;
@@ -59,6 +61,7 @@ use accounts::AccountCommand;
 use arguments::{Arguments, Command, ReceiptCommand};
 use audit::AuditCommand;
 use client::Client;
+use closing::ClosingCommand;
 use context::Context;
 use export::preview::PageFiles;
 use failure::Failure;
@@ -135,7 +138,11 @@ fn run_offline(command: &Command, page: PageFiles, output: &Output) -> Option<Re
         Command::Audit(AuditCommand::Verify {
             file: Some(file),
             offline: true,
-        }) => audit::verify_offline(file, output),
+            closing,
+        }) => audit::verify_offline(file, closing.as_deref(), output),
+        Command::Exam(exams::ExamCommand::Closing(ClosingCommand::Verify { path })) => {
+            closing::verify(path, output)
+        }
         _ => return None,
     })
 }
@@ -157,7 +164,7 @@ fn run(arguments: Arguments, output: &Output) -> Result<(), Failure> {
     let done = runtime.block_on(dispatch(arguments.command, &context, &session, &client, output));
     let ca = runtime.block_on(certificates::to_trust(&client, &context.ca));
     context.follow(&client.discovery(), ca);
-    done
+    done.or_else(|failure| approvals::show_if_first(failure, output))
 }
 
 async fn dispatch(

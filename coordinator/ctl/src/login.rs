@@ -16,7 +16,7 @@ use qrcode::{QrCode, render::unicode::Dense1x2};
 
 use super::{client::Client, failure::Failure, output::Output, session_file::SessionFile, times};
 
-const CODE: &str = "The six digits in your authenticator app";
+pub(super) const CODE: &str = "The six digits in your authenticator app";
 
 pub(super) async fn login(
     account: String,
@@ -163,7 +163,7 @@ fn ask_unseen(what: &str) -> Result<Secret, Failure> {
     given(what, console::Term::stderr().read_secure_line())
 }
 
-fn ask(what: &str) -> Result<Secret, Failure> {
+pub(super) fn ask(what: &str) -> Result<Secret, Failure> {
     if io::stdin().is_terminal() {
         eprint!("{what}: ");
     }

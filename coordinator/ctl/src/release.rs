@@ -1,4 +1,4 @@
-//! `parikshactl paper release|schedule|unschedule|withdraw|shares` and `parikshactl officer`: what two officers decide.
+//! `parikshactl paper release|schedule|unschedule|withdraw|deal|fetch-share|holders|shares` and `parikshactl officer`: what two officers decide.
 
 use std::path::PathBuf;
 
@@ -10,6 +10,7 @@ use ops_api::{
         AppointOfficer, DealShares, ListOfficers, ReleasePaper, RemoveOfficer, ScheduleRelease,
         UnscheduleRelease, WithdrawPaper,
     },
+    operations::shares::{DealToAccounts, DealingRow, FetchShare, HolderRow, ListDealings, NewDealing},
 };
 
 use super::{
@@ -65,7 +66,33 @@ pub(super) enum ReleaseCommand {
         #[command(flatten)]
         officer: OfficerToken,
     },
-    /// Deals a paper's key to officers, so that enough of them can open it at a node that the centre cannot reach
+    /// Deals a paper's key to named people, so that enough of them can open it at a node that the centre cannot reach
+    ///
+    /// Each fetches their own share with `paper fetch-share`. Dealing again ends that for the earlier shares; those that
+    /// were fetched stay valid among themselves.
+    Deal {
+        /// The paper's version, e.g. 1v1
+        paper: String,
+        /// The activated accounts that get one share each, with commas between
+        #[arg(long, value_name = "ACCOUNTS", value_delimiter = ',', required = true)]
+        to: Vec<String>,
+        /// How many of them are needed
+        #[arg(long)]
+        need: u8,
+        #[command(flatten)]
+        officer: OfficerToken,
+    },
+    /// Writes your own share of a paper's key, as a text file and a QR code (mode 0600); the audit log records it
+    FetchShare {
+        /// The paper's version, e.g. 1v1
+        paper: String,
+        /// The directory to write to; made if it is not there
+        #[arg(long, value_name = "DIR")]
+        out: PathBuf,
+    },
+    /// Lists who holds shares, and who has fetched theirs
+    Holders,
+    /// Deals a paper's key and gives all shares to the second officer; for papers outside exams
     ///
     /// Writes one text file and one QR code for each officer (mode 0600). They are made once and kept nowhere: print
     /// them, hand them over in sealed envelopes, and delete the files. Dealing again makes other shares; earlier ones
@@ -169,6 +196,20 @@ pub(super) async fn run(command: ReleaseCommand, client: &Client, output: &Outpu
             let decided = officer.on(client)?.call(WithdrawPaper { paper, body }).await?;
             output.show(&decided, summary)
         }
+        ReleaseCommand::Deal {
+            paper,
+            to,
+            need,
+            officer,
+        } => {
+            let body = NewDealing { holders: to, need };
+            let decided = officer.on(client)?.call(DealToAccounts { paper, body }).await?;
+            output.show(&decided, summary)
+        }
+        ReleaseCommand::FetchShare { paper, out } => {
+            share_files::write_own(&out, &client.call(FetchShare { paper }).await?, output)
+        }
+        ReleaseCommand::Holders => output.show(&client.call(ListDealings {}).await?, |rows| holders(rows)),
         ReleaseCommand::Shares {
             paper,
             officers,
@@ -186,6 +227,29 @@ pub(super) async fn run(command: ReleaseCommand, client: &Client, output: &Outpu
             output.show(&made.decided, summary)
         }
     }
+}
+
+fn holders(dealings: &[DealingRow]) -> String {
+    if dealings.is_empty() {
+        return "there is no dealing to show".to_owned();
+    }
+    let status = |holder: &HolderRow| match (holder.fetched, holder.forfeited) {
+        (Some(at), _) => times::shown(at),
+        (None, true) => "never: the account was reset or removed".to_owned(),
+        (None, false) => "not yet".to_owned(),
+    };
+    let rows = dealings.iter().flat_map(|dealing| {
+        dealing.holders.iter().enumerate().map(move |(place, holder)| {
+            vec![
+                dealing.paper.clone(),
+                format!("{} of {}", place + 1, dealing.holders.len()),
+                dealing.need.to_string(),
+                holder.account.clone(),
+                status(holder),
+            ]
+        })
+    });
+    table(&["paper", "share", "needed", "holder", "fetched"], rows)
 }
 
 async fn schedule(paper: String, at: i64, client: &Client, output: &Output) -> Result<(), Failure> {

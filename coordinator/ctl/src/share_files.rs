@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use ops_api::ShareRow;
+use ops_api::{ShareRow, operations::shares::OwnShare};
 use qrcode::{
     QrCode,
     render::{svg, unicode::Dense1x2},
@@ -46,6 +46,19 @@ pub(super) fn write(
         ));
     }
     Ok(())
+}
+
+/// Writes the caller's one share, and says where. Its words stay off the terminal.
+pub(super) fn write_own(out: &Path, own: &OwnShare, output: &Output) -> Result<(), Failure> {
+    std::fs::create_dir_all(out).map_err(|error| Failure::file(out, &error))?;
+    write_share(out, &own.paper, (own.shares, own.need), &own.share)?;
+    let (paper, number) = (&own.paper, own.share.number);
+    output.show(&serde_json::json!({ "paper": paper, "share": number }), |_| {
+        format!(
+            "share {number} of paper {paper} is in {}: print it, show it to nobody, then delete the files",
+            out.display()
+        )
+    })
 }
 
 fn write_share(

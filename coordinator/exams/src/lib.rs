@@ -1,14 +1,17 @@
 //! The values that exams are made of, and their rules: a [`Registration`] and the [`Patch`] that changes it, a [`Venue`], the [`Meaning`]
-//! of a word in a list, and the lot that gives seats ([`allot`]).
+//! of a word in a list, the lot that gives seats ([`allot`]), and the answer [`sheet`]s of a closed exam in their signed [`edition`]s.
 //!
 //! Pure: no clock, no I/O, and no randomness but a seed. The state machine stores these types and the ops API sends them, so once they are
 //! released, their fields and the order of those stay.
 
 pub mod allot;
 mod corrections;
+pub mod edition;
 mod meaning;
 mod registration;
+pub mod sheet;
 mod shift;
+pub mod tree;
 mod venue;
 
 pub use corrections::Corrections;

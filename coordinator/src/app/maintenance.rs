@@ -120,6 +120,10 @@ impl Maintenance {
         if lost.is_empty() {
             return Ok(false);
         }
+        if self.centre.read(State::has_exams) {
+            let command = state::SubjectCommand::Closing(state::closing::ClosingCommand::NoteRestored);
+            self.insist("recover", Command::Subject(command)).await;
+        }
         lost_file::remove(&self.data).context("lost.json cannot be removed")?;
         Ok(true)
     }

@@ -17,22 +17,29 @@ use axum::{
 };
 use export::preview::PageFiles;
 use futures::future::BoxFuture;
-use ops_api::{Method, Spec};
+use ops_api::{Method, Permission, Spec};
 
 use super::{assets, layout, prelude::*};
 use crate::{
     blocking_stream::blocking_stream,
     http::{read_body, status_of},
-    service::{Caller, Credentials, ErrorKind, Service},
+    service::{BrowserSession, Caller, Credentials, ErrorKind, Service},
 };
 
 const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src 'self' data:; \
                       base-uri 'none'; form-action 'self'; frame-ancestors 'none'";
 
-/// The console's script sets it to `form` or `live`. Another site cannot set it: that takes a CORS preflight, which is never granted.
+/// The console's script sets it to `form`, or for a poll to `live` or `resume`. Another site cannot set it: that takes a CORS preflight, which is never granted.
 const SCRIPT: HeaderName = HeaderName::from_static("pariksha-console");
 /// Where the script goes next.
 const LOCATION: HeaderName = HeaderName::from_static("pariksha-location");
+/// Tells the script that a poll was answered although the session is idle.
+const IDLE: HeaderName = HeaderName::from_static("pariksha-idle");
+
+/// The page that keeps updating in an idle session: it hangs on the wall of a control room.
+const WATCHED_PATH: &str = "/today";
+/// The script loads this by itself after a poll, so it is no action either.
+const OUTCOME_PATH: &str = "/requests/outcome";
 
 /// One listener of the console.
 #[derive(Clone)]
@@ -90,40 +97,79 @@ async fn secure(mut response: Response) -> Response {
 }
 
 impl Site {
+    /// Keeps the session's idle time around [`Self::answer`].
     async fn serve(self, route: Route, request: Request) -> Response {
-        let (mut head, body) = request.into_parts();
-        let outcome = async {
-            match head.headers.get(SCRIPT) {
-                Some(purpose) if purpose == "live" => self.service.next_tick().await,
-                None if route.spec.method != Method::Get => {
-                    return Err(ServiceError::new(
-                        ErrorKind::Forbidden,
-                        t("dispatch.this_form_did_not"),
-                    ));
-                }
-                _ => {}
+        let (head, body) = request.into_parts();
+        let (path, is_poll) = (route.spec.path, is_poll(&head));
+        if is_poll && head.headers.get(SCRIPT).is_some_and(|purpose| purpose == "live") {
+            self.service.next_tick().await;
+        }
+        let session = self
+            .held_token(&head)
+            .map(|held| self.service.browser_session(held));
+        let Some(BrowserSession {
+            token,
+            is_idle,
+            renewed,
+        }) = session
+        else {
+            return self.answer(route, head, body, None).await;
+        };
+        if route.spec.permission == Permission::Anyone {
+            return self
+                .answer(route, head, body, (!is_idle).then_some(token.as_str()))
+                .await;
+        }
+        if is_idle && path != "/sign-out" && !(is_poll && path == WATCHED_PATH) {
+            // The cookie stays, because another tab may be watching with it.
+            return go_to(&head, "/sign-in");
+        }
+        let response = self.answer(route, head, body, Some(&token)).await;
+        let is_action = !is_poll && path != OUTCOME_PATH;
+        match renewed {
+            Some(renewed) if is_action && !response.headers().contains_key(header::SET_COOKIE) => {
+                (self.cookie(&renewed), response).into_response()
             }
-            let caller = self.service.admit(self.credentials(&head), route.spec).await?;
+            _ if is_idle => ([(IDLE, "true")], response).into_response(),
+            _ => response,
+        }
+    }
+
+    async fn answer(&self, route: Route, mut head: Parts, body: Body, token: Option<&str>) -> Response {
+        let credentials = Credentials {
+            token,
+            officer_token: None,
+            address: head
+                .extensions
+                .get()
+                .map_or(Ipv4Addr::UNSPECIFIED.into(), SocketAddr::ip),
+        };
+        let outcome = async {
+            if route.spec.method != Method::Get && !head.headers.contains_key(SCRIPT) {
+                return Err(ServiceError::new(
+                    ErrorKind::Forbidden,
+                    t("dispatch.this_form_did_not"),
+                ));
+            }
+            let caller = self.service.admit(credentials, route.spec).await?;
             let body = read_body(&self.service, body, route.spec, self.read_timeout).await?;
             let form = Form::read(&mut head, body).await?;
-            let reply = (route.handler)(Context::new(&self.service, caller.clone(), form)).await?;
-            self.respond(&head, caller, reply).await
+            let reply = (route.handler)(Context::new(&self.service, caller.clone(), form)).await;
+            self.respond(&head, caller, reply.or_else(layout::first_approval)?)
+                .await
         };
         match outcome.await {
             Ok(response) => response,
             // A poll is answered late, so the browser may have a new session by then.
-            Err(error)
-                if error.kind == ErrorKind::TokenInvalid
-                    && head.headers.get(SCRIPT).is_some_and(|purpose| purpose == "live") =>
-            {
-                go_to(&head, "/sign-in")
-            }
+            Err(error) if error.kind == ErrorKind::TokenInvalid && is_poll(&head) => go_to(&head, "/sign-in"),
             Err(error) if error.kind == ErrorKind::TokenInvalid => {
                 (self.cookie(""), go_to(&head, "/sign-in")).into_response()
             }
             Err(error) => (
                 status_of(error.kind).0,
-                self.explain(&head, &error).await.map_err(|_| error.message),
+                self.explain(&head, credentials, &error)
+                    .await
+                    .map_err(|_| error.message),
             )
                 .into_response(),
         }
@@ -152,7 +198,9 @@ impl Site {
             Reply::Fragment(html) => Html(html).into_response(),
             Reply::Redirect(to) => go_to(head, to),
             Reply::Done { to, message } => ([(LOCATION, to)], message).into_response(),
-            Reply::Session(token) => (self.cookie(&token), go_to(head, "/")).into_response(),
+            Reply::Session(token) => {
+                (self.cookie(&self.service.browser_token(&token)), go_to(head, "/")).into_response()
+            }
             Reply::File(name, download) => {
                 let name = name.replace(|sign: char| !sign.is_ascii_alphanumeric() && sign != '.', "-");
                 let headers = [
@@ -168,19 +216,24 @@ impl Site {
     }
 
     /// An error stands in the form that caused it, or on a page with the caller's own menu.
-    async fn explain(&self, head: &Parts, error: &ServiceError) -> Result<Response, ServiceError> {
+    async fn explain(
+        &self,
+        head: &Parts,
+        credentials: Credentials<'_>,
+        error: &ServiceError,
+    ) -> Result<Response, ServiceError> {
         if head.headers.contains_key(SCRIPT) {
             return Ok(Html(layout::error_box(error)?).into_response());
         }
         self.respond(
             head,
-            self.service.identify(self.credentials(head)),
+            self.service.identify(credentials),
             layout::error_page(error)?,
         )
         .await
     }
 
-    fn credentials<'a>(&self, head: &'a Parts) -> Credentials<'a> {
+    fn held_token<'a>(&self, head: &'a Parts) -> Option<&'a str> {
         let name = self.cookie_name();
         let lines = head
             .headers
@@ -190,16 +243,9 @@ impl Site {
         let mut cookies = lines
             .flat_map(|line| line.split(';'))
             .filter_map(|cookie| cookie.trim().split_once('='));
-        Credentials {
-            token: cookies
-                .find(|(key, value)| *key == name && !value.is_empty())
-                .map(|(_, value)| value),
-            officer_token: None,
-            address: head
-                .extensions
-                .get()
-                .map_or(Ipv4Addr::UNSPECIFIED.into(), SocketAddr::ip),
-        }
+        cookies
+            .find(|(key, value)| *key == name && !value.is_empty())
+            .map(|(_, value)| value)
     }
 
     /// Cookies do not tell ports apart. With the port in the name, one browser can be two officers of a local system.
@@ -218,6 +264,12 @@ impl Site {
             ),
         )]
     }
+}
+
+/// `live` waits for new numbers. `resume` is the first poll of a tab that was hidden, and does not.
+fn is_poll(head: &Parts) -> bool {
+    let purpose = head.headers.get(SCRIPT);
+    purpose.is_some_and(|purpose| purpose == "live" || purpose == "resume")
 }
 
 fn go_to(head: &Parts, to: &'static str) -> Response {

@@ -25,6 +25,12 @@ struct Error<'a> {
     error: &'a ServiceError,
 }
 
+#[derive(Template)]
+#[template(path = "requests/first.html")]
+struct FirstApproval {
+    why: String,
+}
+
 /// The parts of the console that the caller has.
 pub(super) fn menu(cx: &Context) -> Vec<(&'static str, Text)> {
     let all = [
@@ -63,6 +69,15 @@ pub(super) async fn wrap(cx: &Context, path: &str, page: &Page) -> Result<String
     })
 }
 
+/// What has become a request for a second officer has not failed, whichever form sent it. Other errors stay errors.
+pub(super) fn first_approval(error: ServiceError) -> Outcome {
+    if error.kind == ErrorKind::AwaitsApproval {
+        Reply::fragment(&FirstApproval { why: error.message })
+    } else {
+        Err(error)
+    }
+}
+
 pub(super) fn error_box(error: &ServiceError) -> Result<String, ServiceError> {
     render(&Error { title: None, error })
 }
@@ -88,6 +103,7 @@ fn remedy(error: &ServiceError) -> Option<(String, Text)> {
         Remedy::CheckStatus => ("/today".into(), t("layout.see_what_is_wrong")),
         Remedy::FindCandidate => ("/candidates".into(), t("layout.find_candidate")),
         Remedy::ListExams => ("/exams".into(), t("layout.see_all_exams")),
+        Remedy::ListRequests => ("/requests".into(), t("requests.see_requests")),
         Remedy::ListVenues => ("/venues".into(), t("layout.see_all_venues")),
         Remedy::ListPapers => ("/papers".into(), t("layout.see_all_papers")),
         Remedy::ListSittings => ("/sittings".into(), t("layout.see_all_sittings")),

@@ -6,6 +6,7 @@ pub(super) mod applications;
 pub(super) mod candidates;
 pub(super) mod cards;
 pub(super) mod changes;
+pub(super) mod closings;
 mod columns;
 pub(super) mod exams;
 pub(super) mod halls;

@@ -7,8 +7,8 @@ use ops_api::{BodyKind, Method, Operation, Spec, operations as op};
 use super::{
     dispatch::{Route, Site},
     pages::{
-        applications, candidates, cards, changes, exams, halls, machines, marking, papers, people, requests,
-        results, roster, sign_in, sittings, today, venues,
+        applications, candidates, cards, changes, closings, exams, halls, machines, marking, papers, people,
+        requests, results, roster, sign_in, sittings, today, venues,
     },
 };
 
@@ -27,7 +27,13 @@ macro_rules! routes {
 }
 
 pub(super) fn all(site: &Site) -> Vec<Route> {
-    let mut all = [people_and_machines(), before_the_day(), the_day_and_after()].concat();
+    let mut all = [
+        people_and_machines(),
+        before_the_day(),
+        the_day_and_after(),
+        the_closing(),
+    ]
+    .concat();
     // A link must never sign anybody in over a network.
     if site.plain_port.is_some() {
         all.extend(routes! { Post "/sign-in/link", accounts::SignIn => sign_in::by_link; });
@@ -46,7 +52,9 @@ fn people_and_machines() -> Vec<Route> {
         Post "/activate", accounts::ActivateAccount => sign_in::activate;
         Get "/me", accounts::GetCaller => sign_in::own_account;
         Post "/me", accounts::ChangePassword => sign_in::change_password;
+        Post "/me/shares/{paper}", shares::FetchShare => papers::own_share;
         Post "/sign-out", accounts::SignOut => sign_in::sign_out;
+        Get "/requests", approvals::ListRequests => requests::list;
         Get "/requests/outcome", audit::ListAudit => requests::outcome;
         Get "/requests/{request}", approvals::GetRequest => requests::page;
         Post "/requests/{request}/approve", approvals::ApproveRequest => requests::approve;
@@ -134,5 +142,19 @@ fn the_day_and_after() -> Vec<Route> {
         Post "/results/{sitting}/scores", results::ScoreSitting => results::score;
         Post "/results/{sitting}/decisions", results::DecideReview => results::decide;
         Upload "/results/{sitting}/corrections", papers::CorrectKey => results::correct_key;
+    }
+}
+
+fn the_closing() -> Vec<Route> {
+    routes! {
+        Get "/exams/{exam}/closing", closings::ListEditions => closings::page;
+        Get "/exams/{exam}/closing/preview", closings::PreviewClosing => closings::preview;
+        Post "/exams/{exam}/closing", closings::CloseExam => closings::close;
+        Get "/exams/{exam}/editions/{number}", closings::ListEditions => closings::record;
+        Get "/exams/{exam}/editions/{number}/{file}", closings::ExportClosing => closings::file;
+        Get "/exams/{exam}/exceptions", closings::ListEditions => closings::exceptions::page;
+        Get "/exams/{exam}/exceptions/arrivals", closings::ListArrivals => closings::exceptions::arrivals;
+        Post "/exams/{exam}/exceptions", closings::AdmitException => closings::exceptions::admit;
+        Post "/exams/{exam}/adopt", closings::AdoptSittings => closings::adopt;
     }
 }

@@ -53,10 +53,18 @@ impl Gateway {
         let Some(district) = access::district_of(&self.inner.centre, node) else {
             return Ok(());
         };
-        let after = self
-            .send_differences(district, held, version, &mut stream)
-            .await?;
-        self.feed(node, after, version, stream).await
+        let lost = self.lost_editions(node, &held);
+        let serving = async {
+            let after = self
+                .send_differences(district, held, version, &mut stream)
+                .await?;
+            self.clone().feed(node, after, version, stream).await
+        };
+        // The feed does not wait for the note, which may have to wait for the end of an upgrade.
+        tokio::select! {
+            ended = serving => ended,
+            never = self.note_lost_editions(node, lost) => match never {},
+        }
     }
 
     async fn is_certain(&self) {

@@ -3,6 +3,7 @@
 mod access;
 mod correction;
 mod cut_off;
+mod editions;
 mod formulas;
 mod halls;
 mod health;

@@ -21,6 +21,7 @@ pub(super) fn advice(remedy: &Remedy) -> String {
     match remedy {
         Remedy::GiveToken => "sign in with parikshactl login NAME. A program gives an approved token, or that of ops.json, as `Authorization: Bearer ...`".into(),
 Remedy::SignIn => "the command is parikshactl login NAME".into(),
+        Remedy::GiveCode => "give it with --code".into(),
 Remedy::ListAccounts => list("account"),
 Remedy::ListTokens => list("token"),
 Remedy::ResetAccount => "the command is parikshactl account reset".into(),

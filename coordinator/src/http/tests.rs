@@ -1,6 +1,9 @@
 //! `parikshactl` against a real coordinator: exit codes, and what they stand for.
 
+mod accounts;
 mod candidates;
+mod custody;
+mod insiders;
 mod officers;
 mod sittings;
 mod slow_line;

@@ -7,14 +7,23 @@ use argon2::{Argon2, PasswordHasher, PasswordVerifier};
 use protocol::{roster, time::Instant};
 use state::{Account, State};
 use totp_rs::{Builder, Totp, TotpError};
+use unicode_normalization::UnicodeNormalization;
 
 use super::cluster_key::ClusterKey;
 
 /// How every session token begins.
 pub(crate) const SESSION_PREFIX: &str = "pks1-";
 
+/// How a session begins that also says when it was last used.
+const STAMPED_PREFIX: &str = "pkc1-";
+
 /// The length that RFC 4226 recommends.
 const TOTP_SECRET_BYTES: usize = 20;
+
+/// NFKC, so that the same text from another keyboard is the same password.
+pub(crate) fn normalise(password: &str) -> String {
+    password.nfkc().collect()
+}
 
 /// Argon2id with the crate's defaults, which are OWASP's: 19 MiB and two passes. Blocks.
 pub(crate) fn hash_password(password: &str) -> Result<String, argon2::password_hash::Error> {
@@ -25,7 +34,13 @@ pub(crate) fn hash_password(password: &str) -> Result<String, argon2::password_h
 }
 
 /// Takes as long without a hash, so that the time does not tell which accounts exist. Blocks.
-pub(crate) fn is_password(password: &str, hash: Option<&str>) -> bool {
+pub(crate) fn is_password(typed: &str, hash: Option<&str>) -> bool {
+    let normal = normalise(typed);
+    // Up to level 8, a password was hashed as it was typed.
+    has_hash(&normal, hash) || (normal != typed && has_hash(typed, hash))
+}
+
+fn has_hash(password: &str, hash: Option<&str>) -> bool {
     let Some(hash) = hash else {
         let _ = std::hint::black_box(hash_password(password));
         return false;
@@ -131,6 +146,27 @@ pub(crate) fn account_of<'a>(
     (now < expires && mac == session_mac(key, account, expires)).then_some(account)
 }
 
+/// A session with the time of its last use. The session itself cannot be taken out of it. `None` for any other token.
+pub(crate) fn stamp(key: &ClusterKey, session: &str, used: Instant) -> Option<String> {
+    let (account_and_end, _) = session.strip_prefix(SESSION_PREFIX)?.rsplit_once('-')?;
+    let mac = stamp_mac(key, session, used);
+    Some(format!("{STAMPED_PREFIX}{account_and_end}-{}-{mac}", used.0))
+}
+
+/// The inverse of [`stamp`], while the account's generation lasts.
+pub(crate) fn unstamp(key: &ClusterKey, state: &State, token: &str) -> Option<(String, Instant)> {
+    let mut parts = token.strip_prefix(STAMPED_PREFIX)?.splitn(4, '-');
+    let account = state.account_by_number(parts.next()?.parse().ok()?)?;
+    let session = session(key, account, Instant(parts.next()?.parse().ok()?));
+    let used = Instant(parts.next()?.parse().ok()?);
+    let mac: blake3::Hash = parts.next()?.parse().ok()?;
+    (mac == stamp_mac(key, &session, used)).then_some((session, used))
+}
+
+fn stamp_mac(key: &ClusterKey, session: &str, used: Instant) -> blake3::Hash {
+    key.mac("pariksha stamped session v1", &format!("{session} {}", used.0))
+}
+
 /// A restored centre counts generations again, so the password's hash is covered too.
 fn session_mac(key: &ClusterKey, account: &Account, expires: Instant) -> blake3::Hash {
     let password = account
@@ -146,4 +182,18 @@ fn session_mac(key: &ClusterKey, account: &Account, expires: Instant) -> blake3:
 /// A restored centre may give the number again, but not at the same instant.
 fn identity(account: &Account) -> String {
     format!("{} {} {}", account.number, account.since.0, account.generation)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_password_that_was_hashed_as_typed_keeps_working() {
+        let typed = "मेरी \u{95B}मीन पर पे\u{95C} है";
+        assert_ne!(normalise(typed), typed);
+        let hash = hash_password(typed).unwrap();
+        assert!(is_password(typed, Some(&hash)));
+        assert!(!is_password("मेरी \u{95B}मीन पर घर है", Some(&hash)));
+    }
 }

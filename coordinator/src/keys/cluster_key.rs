@@ -124,6 +124,19 @@ impl ClusterKey {
         )
     }
 
+    /// The key that signs answer sheets. It is derived, so a restored centre has the same.
+    pub(crate) fn board_key(&self) -> exams::tree::BoardKey {
+        exams::tree::BoardKey::new(self.derived("pariksha board signing key v1"))
+    }
+
+    /// By this a node proves that an edition of an exam's sheets was signed.
+    pub(crate) fn edition_mac(&self, exam: protocol::exam::ExamId, number: u32) -> Hash {
+        Hash(
+            self.mac("pariksha signed edition v1", &format!("{} {number}", exam.0))
+                .into(),
+        )
+    }
+
     /// By what it is told from another key.
     pub(crate) fn check_value(&self) -> Hash {
         Hash(self.derived("pariksha cluster key check v1"))

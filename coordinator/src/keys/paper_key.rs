@@ -2,7 +2,7 @@
 //! officers' shares may use it.
 
 use protocol::{feed::KeyCheck, ids::PaperRef, shares};
-use state::{Command, Outcome};
+use state::{Command, Outcome, shares::Dealing};
 
 use crate::{
     keys::cluster_key::{ClusterKey, Secret},
@@ -44,4 +44,27 @@ pub(crate) async fn make_check(
         commitment: shares::commitment(paper, key),
     };
     centre.propose("coordinator", Command::SetCheck(check)).await
+}
+
+/// All shares of a dealing, the same at every coordinator and every time. The caller must give out one at most.
+///
+/// A centre that was restored from a backup repeats a dealing's number, so the polynomial also depends on its time and holders.
+pub(crate) fn shares_of(
+    cluster_key: &ClusterKey,
+    key: &[u8; 32],
+    paper: PaperRef,
+    dealing: &Dealing,
+) -> Result<Vec<shares::Share>, shares::SharesError> {
+    let names: Vec<&str> = dealing.holders.iter().map(|one| one.name.as_str()).collect();
+    let (number, at, need) = (dealing.number, dealing.at.0, dealing.need);
+    let identity = format!("{paper} {number} {at} {need}\n{}", names.join("\n"));
+    let derive = |power: u8| -> [u8; 32] {
+        let message = format!("{power} {identity}");
+        cluster_key.mac("pariksha shares v1", &message).into()
+    };
+    // The constant term is the key, which leaves power 0 for the mark that tells dealings apart. Every share shows that mark.
+    let [high, low, ..] = derive(0);
+    let coefficients: Vec<[u8; 32]> = (1..need).map(derive).collect();
+    let count = u8::try_from(names.len()).unwrap_or(u8::MAX);
+    shares::deal(key, paper, count, u16::from_be_bytes([high, low]), &coefficients)
 }

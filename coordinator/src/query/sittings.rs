@@ -138,6 +138,7 @@ fn row(state: &State, sitting: &Sitting, terms: &[Terms<'_>]) -> Option<SittingR
         candidates,
         withdrawn: state.withdrawal(sitting.paper).is_some(),
         cancelled: terms.iter().all(Terms::is_cancelled),
+        is_closed: state.is_closed(sitting.id),
         reserve_of: replacement.and_then(Replacement::reserve_of),
         resit_of: replacement
             .filter(|one| one.reserve_of().is_none())

@@ -132,7 +132,7 @@ fn restored(state: &state::State, by: CoordinatorId, made: Instant) -> Result<Re
         coordinators: serving.map(|(_, row)| row.entry.link_address.clone()).collect(),
         holds: format!(
             "candidates {}, papers {}, sittings {}, answers {answers}",
-            state.candidate_count(),
+            state.people_by_district().values().sum::<u64>() as usize,
             state.papers().count(),
             state.sittings().count()
         ),

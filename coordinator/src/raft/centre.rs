@@ -115,7 +115,7 @@ impl Centre {
         self.inner.machine.read(read)
     }
 
-    /// Grows with each change of the state other than an ordinary delivery, before any reader can see that change.
+    /// Grows with each change of the state other than an ordinary delivery or a record of access, before any reader can see that change.
     pub(crate) fn version(&self) -> u64 {
         self.inner.machine.version()
     }

@@ -3,7 +3,8 @@
 use std::time::Duration;
 
 use protocol::{
-    ids::{LogId, SittingId},
+    frame::Frame,
+    ids::{LogId, Sequence, SittingId},
     watermark::Watermark,
 };
 
@@ -32,6 +33,28 @@ impl Centre {
         self.inner.machine.load(sitting)
     }
 
+    /// The attempts that count for results: a closed sitting's answer sheets, or else as [`Self::load`].
+    pub async fn load_counted(&self, sitting: SittingId) -> Result<LoadedSitting, StateDiskError> {
+        let centre = self.clone();
+        let loading = tokio::task::spawn_blocking(move || centre.load_counted_blocking(sitting));
+        loading.await.map_err(|_| StateDiskError::Stopped)?
+    }
+
+    /// As [`Self::load_counted`], for a thread that may block for seconds.
+    pub fn load_counted_blocking(&self, sitting: SittingId) -> Result<LoadedSitting, StateDiskError> {
+        self.inner.machine.load_counted(sitting)
+    }
+
+    /// Shows the frames of a log after one sequence and up to another, which must be held. Blocks.
+    pub fn visit_frames(
+        &self,
+        log: LogId,
+        range: (Sequence, Sequence),
+        visit: impl FnMut(&Frame),
+    ) -> Result<(), StateDiskError> {
+        self.inner.machine.visit_frames(log, range, visit)
+    }
+
     /// Loads and pins only a sitting's scores, which is much quicker. Blocks.
     pub fn load_scores(&self, sitting: SittingId) -> Result<LoadedScores, StateDiskError> {
         self.inner.machine.load_scores(sitting)
@@ -56,11 +79,41 @@ impl Centre {
         let idle_ticks = 1 + (idle.as_millis() / PAGE_TICK.as_millis()) as u32;
         tokio::join!(
             self.repeat(idle, Self::evict_unused),
+            self.evict_when_closed(),
             self.repeat(PAGE_TICK, move |centre| centre
                 .inner
                 .machine
                 .evict_pages(idle_ticks)),
         );
+    }
+
+    /// A closed exam's attempts are most of the memory, and its sheets have taken their place.
+    async fn evict_when_closed(&self) {
+        // A preview may still pin the sitting. One that shares its logs with an open sitting waits for the periodic eviction.
+        const TRIES: u32 = 60;
+        let (mut seen, mut tries_left) = (0, 0);
+        loop {
+            tokio::time::sleep(PAGE_TICK).await;
+            let (signed, is_loaded) = self.read(|state| {
+                let signed = || state.all_editions().filter(|(_, row)| row.signature().is_some());
+                let mut closed = signed().flat_map(|(_, row)| &row.edition.sittings);
+                (signed().count(), closed.any(|id| state.holds_attempts(*id)))
+            });
+            if std::mem::replace(&mut seen, signed) != signed {
+                tries_left = TRIES;
+            }
+            tries_left = if is_loaded {
+                tries_left.saturating_sub(1)
+            } else {
+                0
+            };
+            if tries_left > 0 {
+                let centre = self.clone();
+                if let Err(error) = tokio::task::spawn_blocking(move || centre.evict_unused()).await {
+                    tracing::warn!(%error, "a closed exam could not be evicted");
+                }
+            }
+        }
     }
 
     async fn repeat(&self, pause: Duration, evict: impl Fn(&Self) + Copy + Send + 'static) {

@@ -39,7 +39,7 @@ pub(super) fn restore(
     state.note(state_disk.notes()?);
     let over = state
         .sittings()
-        .filter(|sitting| state.last_close(sitting) < before);
+        .filter(|sitting| state.may_evict(sitting, before));
     let mut restoring = Restoring {
         state_disk,
         over: over.map(|sitting| sitting.id).collect(),

@@ -202,11 +202,13 @@ impl Machine {
                     self.prefetch(manifest, &stamped.command)?;
                     let mut state = self.core.state.write().unwrap_or_else(PoisonError::into_inner);
                     let effects = state.apply(&stamped);
-                    let is_delivery = matches!(
+                    let is_routine = matches!(
                         stamped.command,
-                        state::Command::Frames { .. } | state::Command::NoteHead(_)
+                        state::Command::Frames { .. }
+                            | state::Command::NoteHead(_)
+                            | state::Command::Subject(state::SubjectCommand::Access(_))
                     );
-                    if !is_delivery || !effects.alarms.is_empty() {
+                    if !is_routine || !effects.alarms.is_empty() {
                         self.core.version.fetch_add(1, Ordering::SeqCst);
                     }
                     drop(state);

@@ -40,11 +40,14 @@ pub(crate) enum ScoreError {
     /// Its paper or key is missing.
     #[error("the answer key of sitting {0} is not held")]
     NoKey(SittingId),
+    /// Its exam is not closed.
+    #[error("{0}")]
+    Sealed(String),
     /// The key does not open or is damaged.
     #[error("the answer key of sitting {sitting} cannot be used: {reason}")]
     Key {
         sitting: SittingId,
-        /// What is wrong.
+        /// Why the key does not open or decode.
         reason: String,
     },
     /// Raft did not take the scores.
@@ -58,7 +61,7 @@ pub(crate) enum ScoreError {
     Failed(String),
 }
 
-/// What was scored.
+/// The counts of one run of scoring.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) struct Tally {
     /// By which version of the answer key.
@@ -81,7 +84,12 @@ pub(crate) async fn score_sitting(
     // Read first: whatever changes from here on makes the record differ, and the set is then compared row by row.
     let inputs = centre.read(|state| state.score_inputs(sitting));
     let (key, key_version) = answer_key(centre, cluster_key, sitting, None)?;
-    let scorer = Arc::new(Scorer::new(centre.load(sitting).await?, cluster_key, key, policy));
+    let scorer = Arc::new(Scorer::new(
+        centre.load_counted(sitting).await?,
+        cluster_key,
+        key,
+        policy,
+    ));
     let set = ScoreSetKey {
         sitting,
         key_version,
@@ -290,7 +298,7 @@ async fn record(
     centre.propose(by, command).await.map(drop)
 }
 
-/// A version of a sitting's answer key; the latest where none is asked for.
+/// A version of a sitting's answer key; the latest where none is asked for. Refused while an exam keeps it sealed.
 pub(crate) fn answer_key(
     centre: &Centre,
     cluster_key: &ClusterKey,
@@ -305,6 +313,9 @@ pub(crate) fn answer_key(
         Some((paper, key))
     });
     let (paper, key) = found.ok_or(ScoreError::UnknownSitting(sitting))?;
+    if let Some(why) = centre.read(|state| state.sealed_by_exam(paper)) {
+        return Err(ScoreError::Sealed(why));
+    }
     let (version, wrapped) = key.ok_or(ScoreError::NoKey(sitting))?;
     let unusable = |reason: String| ScoreError::Key { sitting, reason };
     let bytes = cluster_key

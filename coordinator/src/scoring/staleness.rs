@@ -61,6 +61,7 @@ impl Staleness {
                 all.into_iter()
                     .flatten()
                     .chain(of_board(state, set.sitting))
+                    .chain(notices::irregular(state, set))
                     .collect::<Vec<_>>(),
                 is_superseded,
             )
@@ -107,7 +108,7 @@ impl Staleness {
         let was_evicted = centre.read(|state| state.attempts_of(set.sitting).is_none());
         let (key, _) = scorer::answer_key(centre, &self.cluster_key, set.sitting, Some(set.key_version))?;
         let scorer = Scorer::new(
-            centre.load_blocking(set.sitting)?,
+            centre.load_counted_blocking(set.sitting)?,
             &self.cluster_key,
             key,
             set.policy,

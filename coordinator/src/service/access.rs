@@ -1,12 +1,18 @@
 //! Who is calling, and whether they may. Secrets are compared in constant time, or looked up by their hash.
 //!
-//! Submodules: accounts, signing in, rate limits and the audit log.
+//! Submodules: accounts, signing in, passwords, wrong tries, idle sessions and the audit log.
 
 pub(super) mod accounts;
 mod audit;
+mod fresh_code;
+mod guesses;
+mod idle;
 pub(super) mod limits;
+mod personal_data;
+mod records;
 mod refusals;
 mod sign_in;
+mod strength;
 
 use std::{net::IpAddr, time::Duration};
 
@@ -17,6 +23,7 @@ use state::{Profile, State};
 
 use super::{Caller, ErrorKind, Remedy, Service, ServiceError, caller::OPS, districts, papers::verdicts};
 use crate::keys::account_secrets::{self, SESSION_PREFIX};
+pub(crate) use idle::BrowserSession;
 
 /// A longer token is not one of ours and is not hashed.
 const TOKEN_BYTES_MAX: usize = 256;
@@ -78,26 +85,23 @@ impl Service {
         if !caller.has(permission) {
             return Err(denied(caller, permission));
         }
-        let Some(profile) = caller.profile() else {
-            return Ok(());
-        };
         for (name, value) in &parameters.0 {
-            match name.as_str() {
-                "district" if !caller.scope(permission).sees(districts::find(self, value)?) => {
+            match (name.as_str(), caller.profile()) {
+                ("district", Some(_)) if !caller.scope(permission).sees(districts::find(self, value)?) => {
                     return Err(ServiceError::forbidden(format!(
                         "{value} is not one of your districts"
                     )));
                 }
                 // An officer may bring in the file of a marker who has no account.
-                "marker" if !profile.is_officer() && !profile.is_named(value) => {
+                ("marker", Some(profile)) if !profile.is_officer() && !profile.is_named(value) => {
                     return Err(ServiceError::forbidden(format!(
                         "you can mark only under your own name, {}",
                         profile.name
                     )));
                 }
-                "sitting" | "sittings" if permission.shows_verdicts() => {
+                ("sitting" | "sittings", _) if permission.shows_verdicts() => {
                     let sittings = value.split(',').filter_map(|number| number.trim().parse().ok());
-                    verdicts::require_exam_over(self, sittings.collect()).await?;
+                    verdicts::require_open(self, caller, sittings.collect()).await?;
                 }
                 _ => {}
             }

@@ -41,6 +41,8 @@ pub(crate) struct Caches {
     pub(super) exams: Cache<ExamId, ExamDetail>,
     pub(super) sitters: Cache<SittingId, Seating>,
     pub(super) warnings: Cache<ScoreSetKey, Vec<ScoreWarning>>,
+    pub(super) closings: Cache<ExamId, ops_api::operations::closings::ClosingPreview>,
+    pub(super) arrivals: Cache<ExamId, ops_api::operations::closings::Arrivals>,
     pub(super) reviews: Cache<SittingId, Vec<ReviewRow>>,
     pub(super) reconciliation: Cache<SittingId, Reconciliation>,
     /// With how many candidates have each whole number of marks.

@@ -12,6 +12,7 @@ use crate::{
     keys::{evidence::EvidenceError, paper_key::KeyError},
     raft::{ProposeError, StateDiskError},
     scoring::scorer::ScoreError,
+    sheets::SheetError,
 };
 
 /// The error of every operation.
@@ -38,10 +39,14 @@ pub(crate) enum ErrorKind {
     SignInRefused,
     /// The caller is known, and may not do this.
     Forbidden,
+    /// They may, with a fresh code from their app.
+    CodeNeeded,
     RateLimited,
     NotFound,
     /// The request contradicts what is stored.
     Conflict,
+    /// It takes two officers, and has become a request for the second.
+    AwaitsApproval,
     /// A bound of the state is reached.
     Full,
     TooLarge,
@@ -67,6 +72,8 @@ pub(crate) enum ErrorKind {
 pub(crate) enum Remedy {
     GiveToken,
     SignIn,
+    /// Send the request again with the code that the authenticator app shows.
+    GiveCode,
     ListAccounts,
     ListTokens,
     ResetAccount,
@@ -220,9 +227,23 @@ impl From<ScoreError> for ServiceError {
         match error {
             ScoreError::UnknownSitting(_) => Self::not_found(error.to_string()).remedy(Remedy::ListSittings),
             ScoreError::Propose(error) => error.into(),
+            ScoreError::Sealed(why) => Self::forbidden(why),
             ScoreError::NoKey(_) | ScoreError::Key { .. } | ScoreError::Disk(_) | ScoreError::Failed(_) => {
                 Self::fault(error)
             }
+        }
+    }
+}
+
+impl From<SheetError> for ServiceError {
+    fn from(error: SheetError) -> Self {
+        match error {
+            SheetError::Propose(error) => error.into(),
+            SheetError::LogMissing(_)
+            | SheetError::Tree(_)
+            | SheetError::Malformed(..)
+            | SheetError::Gone => Self::conflict(error.to_string()),
+            SheetError::Disk(_) | SheetError::Failed(_) => Self::fault(error),
         }
     }
 }

@@ -3,8 +3,10 @@
 //! Submodules: their registrations, what is wrong with those, the draw of seats, and their lists.
 
 mod allotment;
+mod checker;
 mod correction;
 mod lists;
+mod meanings;
 mod problems;
 mod registrations;
 
@@ -115,7 +117,7 @@ async fn detail(service: &Service, exam: Exam) -> Result<ExamDetail, ServiceErro
     );
     let mut detail = ExamDetail::clone(&*walked.await?);
     detail.exam = service.centre.read(|state| row(state, &exam, service.now()));
-    if detail.exam.step == ExamStep::Over {
+    if detail.exam.step >= ExamStep::Over {
         detail.problems.clear();
     }
     Ok(detail)
@@ -170,7 +172,10 @@ fn counts(state: &State, exam: &Exam, now: Instant) -> ExamRow {
     let has_begun = held
         .iter()
         .any(|terms| terms.opens() <= now && !is_sealed(terms.planned.paper));
+    let last = state.editions(exam.id()).next_back();
     row.step = match () {
+        () if last.is_some_and(|row| row.signature().is_none()) => ExamStep::Closing,
+        () if last.is_some() && state.unclosed_sittings(exam.id()).next().is_none() => ExamStep::Closed,
         () if has_begun && held.iter().all(|terms| terms.ends() <= now) => ExamStep::Over,
         () if row.registered == 0 => ExamStep::Import,
         () if has_begun => ExamStep::Running,
@@ -201,7 +206,7 @@ fn walk(
     }
 }
 
-/// Empty for none.
+/// The district's name, or an empty text for somebody who has no district yet.
 pub(super) fn district_name(state: &State, district: Option<DistrictId>) -> String {
     district
         .filter(|id| id.0 != 0)

@@ -25,7 +25,7 @@ use state::{Command, GivenMark, MARKERS, MarkerRole, ScriptId, ScriptMarks};
 
 pub(super) use history::{Withdrawn, history};
 
-use super::{Caller, Handler, Remedy, Service, ServiceError, blocking, lookup::known_sitting};
+use super::{Caller, Handler, Remedy, Service, ServiceError, blocking, countersign, lookup::known_sitting};
 use crate::{
     query::policy_of,
     raft::ProposeError,
@@ -41,7 +41,7 @@ const WORTH_LEVEL: u16 = 5;
 /// The items of a sitting that people mark, by its latest answer key.
 async fn by_hand(service: &Service, sitting: SittingId) -> Result<Scripts, ServiceError> {
     let (key, _) = scorer::answer_key(&service.centre, &service.cluster_key, sitting, None)?;
-    let attempts = Arc::new(service.centre.load(sitting).await?);
+    let attempts = Arc::new(service.centre.load_counted(sitting).await?);
     Ok(Scripts::new(&attempts, &service.cluster_key, &key))
 }
 
@@ -153,16 +153,12 @@ impl Handler for ChangeTolerance {
                 ))
             }
         })?;
-        service
-            .propose(
-                &caller,
-                Command::SetTolerance {
-                    sitting,
-                    item,
-                    tolerance: stored.clone(),
-                },
-            )
-            .await?;
+        let command = Command::SetTolerance {
+            sitting,
+            item,
+            tolerance: stored.clone(),
+        };
+        countersign::propose(&service, &caller, command).await?;
         service
             .wait_until_applied(|state| (state.tolerance(sitting, item)? == stored).then_some(()))
             .await?;

@@ -5,5 +5,6 @@ pub(super) mod answer_key;
 pub(super) mod electives;
 pub(super) mod publish;
 mod release;
+mod shares;
 pub(super) mod unsealed;
 pub(super) mod verdicts;

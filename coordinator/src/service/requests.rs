@@ -1,9 +1,12 @@
 //! What waits for a second officer, with everything that they agree to.
 
 use ops_api::operations::approvals::{GetRequest, ListRequests, PendingRequest};
-use state::{APPROVAL_LIFE_MS, AccessChange, Act, ApprovalRow, NewResit, Profile, SittingChange, State};
+use state::{
+    APPROVAL_LIFE_MS, AccessChange, Act, ApprovalRow, Command, NewResit, Profile, SittingChange, State,
+    closing::ClosingCommand,
+};
 
-use super::{Caller, Handler, Service, ServiceError, approvals, changes::preview, results::keys};
+use super::{Caller, Handler, Service, ServiceError, approvals, changes::preview, closings, results::keys};
 
 impl Handler for ListRequests {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
@@ -32,6 +35,17 @@ impl Handler for GetRequest {
                 (request.key_changes, request.key_effects) =
                     keys::changes_of(service, caller, correction).await?;
             }
+            Act::Subject(state::SubjectCommand::Closing(ClosingCommand::Close(exam, _))) => {
+                request.closing = Some(closings::preview(&service, exam).await?);
+            }
+            Act::Subject(state::SubjectCommand::Closing(ClosingCommand::Except(exam, new))) => {
+                request.exception = Some(closings::exceptions::preview(&service, exam, new).await?);
+            }
+            Act::Subject(state::SubjectCommand::Countersigned(command)) => {
+                request.marks = service
+                    .centre
+                    .read(|state| changed_marks(state, command.command()));
+            }
             _ => {}
         }
         Ok(request)
@@ -39,7 +53,7 @@ impl Handler for GetRequest {
 }
 
 fn describe(state: &State, row: &ApprovalRow) -> PendingRequest {
-    let paper = row.act.paper();
+    let paper = row.act.paper().or(row.act.dealing().map(|one| one.paper));
     let mut request = PendingRequest {
         id: row.id(),
         what: state.describe(&row.act),
@@ -49,7 +63,13 @@ fn describe(state: &State, row: &ApprovalRow) -> PendingRequest {
         lapses: row.at.plus_ms(APPROVAL_LIFE_MS).0,
         paper: paper.map(|paper| paper.to_string()),
         title: paper.and_then(|paper| Some(state.paper(paper)?.title.clone())),
-        warning: warning(state, row),
+        node: row
+            .act
+            .leaving_node()
+            .and_then(|id| Some(state.node(id)?.name.clone())),
+        warning: warning(state, row).or_else(|| custody_warning(state, &row.act)),
+        exam: exam_of(state, &row.act).map(str::to_owned),
+        needs_code: approvals::needs_code(&row.act),
         ..PendingRequest::default()
     };
     match &row.act {
@@ -89,6 +109,54 @@ fn describe(state: &State, row: &ApprovalRow) -> PendingRequest {
     request
 }
 
+/// The exam whose rules ask for a second officer.
+fn exam_of<'a>(state: &'a State, act: &'a Act) -> Option<&'a str> {
+    let command = match act {
+        Act::Subject(state::SubjectCommand::Closing(
+            ClosingCommand::Close(exam, _) | ClosingCommand::Except(exam, _) | ClosingCommand::Adopt(exam, _),
+        )) => return Some(&state.exam(*exam)?.name),
+        Act::Subject(state::SubjectCommand::Countersigned(command)) => command.command(),
+        _ => return None,
+    };
+    match command {
+        Command::CreateSitting(sitting)
+        | Command::PlanSitting { sitting, .. }
+        | Command::PlanPastWithdrawn { sitting, .. }
+        | Command::PlanWithReserve { sitting, .. } => protocol::exam::name_in(&sitting.batch),
+        Command::AssignMarks { sitting, .. }
+        | Command::WithdrawMarks { sitting, .. }
+        | Command::SetTolerance { sitting, .. } => state.sitting(*sitting)?.exam_name(),
+        Command::DecideReview { attempt, .. } => state.sitting(attempt.sitting)?.exam_name(),
+        _ => None,
+    }
+}
+
+/// The marks that one officer enters under another person's name.
+fn changed_marks(state: &State, command: &Command) -> Vec<ops_api::ChangedMark> {
+    let Command::AssignMarks {
+        sitting,
+        item,
+        marker,
+        role,
+        marks,
+    } = command
+    else {
+        return Vec::new();
+    };
+    let changed = marks.iter().map(|new| {
+        let held = state
+            .script_marks(*sitting, *item, new.script)
+            .and_then(|held| held.by(marker, *role));
+        ops_api::ChangedMark {
+            item: *item,
+            script: new.script.to_string(),
+            from: held.map(|given| given.marks.clone()).unwrap_or_default(),
+            to: new.marks.clone(),
+        }
+    });
+    changed.collect()
+}
+
 /// What is risky only while fewer than three officers can sign in.
 fn warning(state: &State, row: &ApprovalRow) -> Option<String> {
     let officers: Vec<_> = state
@@ -103,4 +171,24 @@ fn warning(state: &State, row: &ApprovalRow) -> Option<String> {
         )),
         _ => None,
     }
+}
+
+/// What the removal of a node costs, or whose shares one officer could get at.
+fn custody_warning(state: &State, act: &Act) -> Option<String> {
+    if let Some(node) = act.leaving_node() {
+        let district = &state.district(state.node(node)?.district)?.name;
+        return Some(format!(
+            "nobody in {district} can sit the exam until another node has joined. Answers that this node has not delivered must be imported from its disk"
+        ));
+    }
+    let holders = act.dealing()?.holders.iter().map(String::as_str);
+    let others: Vec<&str> = holders
+        .filter(|name| state.account(name).is_ok_and(|one| !one.profile.is_officer()))
+        .collect();
+    (!others.is_empty()).then(|| {
+        format!(
+            "one officer alone could have used the invitations of {}; ask each whether they can sign in with a password of their own",
+            others.join(", ")
+        )
+    })
 }

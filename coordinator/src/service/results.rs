@@ -63,11 +63,27 @@ impl Handler for ScoreSitting {
                 .map(|reserve| reserve.id)
                 .collect()
         });
-        if caller.profile().is_some() {
-            verdicts::require_exam_over(&service, reserves.clone()).await?;
-        }
-        let mut scored = score(service.clone(), &caller, self.sitting, policy).await?;
-        for reserve in reserves {
+        verdicts::require_open(&service, &caller, reserves.clone()).await?;
+        // In an exam, a paper that was replaced before anybody sat it stays sealed.
+        let is_open = |id: &SittingId| {
+            service
+                .centre
+                .read(|state| state.check_scoring(*id, LatePolicy::InTimeOnly).is_ok())
+        };
+        let mut sittings = [self.sitting]
+            .into_iter()
+            .chain(reserves)
+            .filter(is_open)
+            .collect::<Vec<_>>()
+            .into_iter();
+        let mut scored = score(
+            service.clone(),
+            &caller,
+            sittings.next().unwrap_or(self.sitting),
+            policy,
+        )
+        .await?;
+        for reserve in sittings {
             scored
                 .reserves
                 .push(score(service.clone(), &caller, reserve, policy).await?);
@@ -82,6 +98,9 @@ async fn score(
     sitting: SittingId,
     policy: LatePolicy,
 ) -> Result<Scored, ServiceError> {
+    service
+        .centre
+        .read(|state| state.check_scoring(sitting, policy))?;
     let of = service.clone();
     let before = blocking::run(move || changes::Before::of(&of, sitting)).await??;
     let tally = scorer::score_sitting(

@@ -26,7 +26,7 @@ use state::{
 };
 
 use super::{
-    Caller, Handler, Remedy, Service, ServiceError, districts, exams,
+    Caller, Handler, Remedy, Service, ServiceError, countersign, districts, exams,
     lookup::{self, paper_ref},
     progress,
 };
@@ -101,6 +101,8 @@ impl Handler for PlanSitting {
         } else {
             Command::PlanSitting { sitting, versions }
         };
+        // Each plan has a secret of its own, so the second officer approves it by its id, and never gets here.
+        countersign::request_all(&service, &caller, vec![command.clone()]).await?;
         let sitting = planned(&service, &caller, command).await?;
         Ok(PlannedSitting { sitting, warnings })
     }

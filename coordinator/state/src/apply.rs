@@ -29,18 +29,26 @@ impl State {
     pub fn apply(&mut self, stamped: &Stamped) -> Effects {
         let mut changes = Changes::default();
         let draft = self.draft_audit_entry(stamped);
+        let watch = self.watch(stamped);
         let outcome = match self.registry.initialised() {
             Err(rejection) if !matches!(stamped.command, Command::InitCluster { .. }) => Err(rejection),
-            Ok(_) | Err(_) => self.decide(stamped, &mut changes),
+            Ok(_) | Err(_) => match self.why_two_officers(&stamped.command, &stamped.by) {
+                Ok(None) => self.decide(stamped, &mut changes),
+                Ok(Some(why)) => Err(Rejection::NotPossible(why)),
+                Err(rejection) => Err(rejection),
+            },
         };
         self.ledger.prefetched.clear();
+        if let Ok(outcome) = &outcome {
+            self.record_watched(watch, stamped, outcome, &mut changes);
+        }
         if let (Some(draft), Ok(outcome)) = (draft, &outcome) {
             self.write_audit_entry(draft, stamped, outcome, &mut changes);
         }
         changes.into_effects(outcome)
     }
 
-    fn decide(&mut self, stamped: &Stamped, changes: &mut Changes) -> Result<Outcome, Rejection> {
+    pub(crate) fn decide(&mut self, stamped: &Stamped, changes: &mut Changes) -> Result<Outcome, Rejection> {
         let (at, by, registry) = (stamped.at, stamped.by.as_str(), &mut self.registry);
         match &stamped.command {
             Command::InitCluster { .. }
@@ -62,7 +70,7 @@ impl State {
             | Command::MoveNode { .. }
             | Command::MoveSharingPrivate { .. } => self.decide_world(&stamped.command, changes),
             Command::RenameDistrict { district, name } => registry.rename_district(*district, name, changes),
-            Command::RemoveNode { node, token_key } => registry.remove_node(*node, *token_key, at, changes),
+            Command::RemoveNode { node, token_key } => self.remove_node_alone(*node, *token_key, at, changes),
             Command::ImportCandidates { .. }
             | Command::Enrol { .. }
             | Command::EnrolPastWithdrawn { .. }

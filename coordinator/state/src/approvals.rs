@@ -115,15 +115,25 @@ impl State {
     /// An act in words, with its districts by name.
     pub fn describe(&self, act: &Act) -> String {
         match act {
-            Act::Subject(command) => format!("{act}: {}", command.rules().describe(self)),
+            Act::Subject(command) => {
+                let (name, about) = (command.spec().name, command.rules().describe(self));
+                // Not "close exam: exam tet-1".
+                match name.strip_suffix("exam").filter(|_| about.starts_with("exam ")) {
+                    Some(verb) => format!("{verb}{about}"),
+                    None => format!("{name}: {about}"),
+                }
+            }
             _ => self.registry.describe(act),
         }
     }
 
     fn check_act(&self, act: &Act, at: Instant) -> Result<(), Rejection> {
+        self.check_open_dealing(act)?;
         match act {
             Act::Subject(command) => command.rules().check(self, at),
-            _ => self.registry.check_act(act, at),
+            _ => self
+                .check_exam_act(act)
+                .and_then(|()| self.registry.check_act(act, at)),
         }
     }
 
@@ -139,7 +149,11 @@ impl State {
                 .rules()
                 .apply(self, &approvers.join(" and "), at, changes)
                 .map(drop),
-            _ => self.registry.carry_out(act, approvers, at, changes),
+            _ => {
+                self.registry.carry_out(act, approvers, at, changes)?;
+                self.update_shares_after(act, changes);
+                Ok(())
+            }
         }
     }
 }

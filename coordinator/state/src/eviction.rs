@@ -11,7 +11,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use protocol::{
     frame::Frame,
-    ids::{AttemptKey, GrantId, LogId, NodeId, Sequence, SittingId},
+    ids::{AttemptKey, CandidateId, GrantId, LogId, NodeId, Sequence, SittingId},
+    merge::MergedAttempt,
     record::{Event, Record},
     time::{Instant, When},
 };
@@ -56,11 +57,23 @@ impl ReloadedAttempts {
 
     /// Folds one of the frames in; in any order, each once.
     pub fn add(&mut self, frame: &Frame) {
-        frame.visit(|_, record| {
-            if let Some(record) = record.filter(|record| record.attempt.sitting == self.sitting) {
+        self.add_if(frame, |_, _| true);
+    }
+
+    /// The same for some of its records.
+    pub fn add_if(&mut self, frame: &Frame, is_wanted: impl Fn(Sequence, &Record) -> bool) {
+        frame.visit(|sequence, record| {
+            if let Some(record) =
+                record.filter(|record| record.attempt.sitting == self.sitting && is_wanted(sequence, record))
+            {
                 self.attempts.apply(frame.log().node, &record);
             }
         });
+    }
+
+    /// One candidate's attempt so far.
+    pub fn get(&self, candidate: CandidateId) -> Option<MergedAttempt> {
+        Some(self.attempts.of(self.sitting)?.get(&candidate)?.unpack())
     }
 }
 
@@ -68,9 +81,7 @@ impl State {
     /// Evicts the sittings that closed before `before` and that nobody is reading. An attempt's records may lie in several
     /// logs, and a log may hold several sittings: a sitting that shares a log with a loaded one stays loaded.
     pub fn evict(&mut self, before: Instant, is_wanted: impl Fn(SittingId) -> bool) -> Eviction {
-        let over = self
-            .sittings()
-            .filter(|sitting| self.last_close(sitting) < before);
+        let over = self.sittings().filter(|sitting| self.may_evict(sitting, before));
         let mut evicting: BTreeSet<SittingId> = over
             .map(|sitting| sitting.id)
             .filter(|sitting| self.attempts.of(*sitting).is_some() && !is_wanted(*sitting))

@@ -6,12 +6,15 @@
 mod cards;
 mod clashes;
 mod command;
+mod frozen;
 #[cfg(test)]
 mod golden;
 mod index;
 mod pages;
 mod registrations;
 mod timetable;
+
+use std::ops::Bound;
 
 use exams::{Corrections, Meaning, Registration, Topic, fold};
 use protocol::{
@@ -86,7 +89,7 @@ pub struct Exam {
 pub struct ExamSettings {
     /// What candidates see it called.
     pub title: String,
-    /// The board's name.
+    /// The name of the examination board, as admit cards print it.
     pub board: String,
     /// How long before a sitting opens its candidates must be at the venue.
     pub report_before_minutes: u16,
@@ -130,7 +133,7 @@ pub struct Draw {
     pub seed: u64,
     /// The share of computers that it kept spare.
     pub spare_percent: u8,
-    /// When it began.
+    /// When the draw was recorded, before its seats were written.
     pub at: Instant,
     /// Who asked for it.
     pub by: String,
@@ -163,12 +166,12 @@ impl State {
         found.ok_or_else(|| Rejection::NotFound(format!("there is no exam {}", name.escape_debug())))
     }
 
-    fn known_exam(&self, id: ExamId) -> Result<&Exam, Rejection> {
+    pub(crate) fn known_exam(&self, id: ExamId) -> Result<&Exam, Rejection> {
         self.exam(id)
             .ok_or_else(|| Rejection::NotFound("there is no such exam".into()))
     }
 
-    fn exam_name(&self, id: ExamId) -> &str {
+    pub(crate) fn exam_name(&self, id: ExamId) -> &str {
         self.exam(id).map_or("", |exam| &exam.name)
     }
 
@@ -188,6 +191,19 @@ impl State {
     /// Somebody's registration in an exam, also after their removal.
     pub fn registered(&self, exam: ExamId, id: CandidateId) -> Option<&RegistrationRow> {
         self.subjects.exams.registrations.get(&(exam, id))
+    }
+
+    /// The numbers in an exam after this one, in ascending order and with those who were removed.
+    pub fn registered_after(&self, exam: ExamId, id: CandidateId) -> impl Iterator<Item = CandidateId> {
+        let rest = (
+            Bound::Excluded((exam, id)),
+            Bound::Included((exam, CandidateId(u32::MAX))),
+        );
+        self.subjects
+            .exams
+            .registrations
+            .range(rest)
+            .map(|((_, id), _)| *id)
     }
 
     /// What was corrected by hand in a registration, if anything was.

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use protocol::{
     amendment::SittingAmendment,
+    exam::{EditionNotice, SignedEdition},
     feed::{
         Directory, District, Document, DocumentKey, FeedEntry, HeldDocument, NodeEntry, PaperNotice,
         RosterPage, Withdrawal,
@@ -13,7 +14,7 @@ use protocol::{
     time::Instant,
 };
 
-use crate::{registry::NodeRow, row::Offset, state::State};
+use crate::{closing::Stage, registry::NodeRow, row::Offset, state::State};
 
 impl State {
     /// The documents of a district newer than `after`, oldest first, at most `max`. None for an unknown district.
@@ -108,6 +109,7 @@ impl State {
         let pages = registry.pages.range(all_pages);
         index.extend(pages.map(|((_, page), row)| (row.revision, DocumentKey::Roster(page.0))));
         index.extend(self.exam_documents(district));
+        index.extend(self.edition_documents());
         let sittings = registry.sittings_in(district);
         index.extend(sittings.map(|row| (row.revision, DocumentKey::Sitting(row.sitting.id))));
         for (paper, sitting) in registry.papers_in(district) {
@@ -142,7 +144,7 @@ impl State {
         index
     }
 
-    /// One of them.
+    /// Builds one document of [`Self::feed_index`]; `None` if what it tells of does not exist.
     pub fn document(&self, district: DistrictId, key: DocumentKey) -> Option<Document> {
         let registry = &self.registry;
         Some(match key {
@@ -166,6 +168,7 @@ impl State {
             DocumentKey::ExamTitle(exam) => {
                 Document::ExamTitle(exam, self.exam(exam)?.settings.title.clone())
             }
+            DocumentKey::Edition(named) => Document::Edition(self.edition_notice(district, named)?),
             DocumentKey::Needs(page) => Document::Needs(registry.needs_page(district, page)),
             DocumentKey::Seats(page) => Document::Seats(registry.seats_page(district, page)),
             DocumentKey::Sitting(id) => match (self.sitting(id)?.clone(), self.replacement(id)) {
@@ -198,6 +201,24 @@ impl State {
                 reason: registry.consent.withdrawals.get(&paper)?.reason.clone(),
             }),
         })
+    }
+
+    /// Like an exam's title, they go to every district: any one node can then tell a restored centre of a closing.
+    fn edition_documents(&self) -> impl Iterator<Item = (Revision, DocumentKey)> {
+        self.all_editions().filter_map(|(exam, row)| match &row.stage {
+            Stage::Signed(signature, revision) => {
+                let named = SignedEdition::new(exam, row.edition.number, signature.mac);
+                Some((*revision, DocumentKey::Edition(named)))
+            }
+            Stage::Writing | Stage::TakingBack(_) => None,
+        })
+    }
+
+    fn edition_notice(&self, district: DistrictId, named: SignedEdition) -> Option<EditionNotice> {
+        let row = self.edition(named.exam, named.number)?;
+        let closed = row.edition.sittings.iter().filter_map(|id| self.sitting(*id));
+        let theirs = closed.filter(|sitting| sitting.districts.contains(&district));
+        (row.signature()?.mac == named.mac).then(|| EditionNotice::new(named, theirs))
     }
 
     fn district_document(&self, id: DistrictId) -> Option<District> {

@@ -11,6 +11,7 @@ use crate::{
     bounds::count_within,
     command::{Audit::Audited, CommandSpec, Retry::Idempotent},
     effects::{Changes, Outcome},
+    irregularities::Irregularity,
     rejection::Rejection,
     row::Number,
     rules::Rules,
@@ -60,10 +61,12 @@ pub enum IncidentSource {
     Log(Alarm),
     /// A node wrote this text into its log.
     Note(String),
+    /// Something may have bent a result.
+    Irregular(Irregularity),
 }
 
 impl State {
-    /// All of them: alarms about logs, then the nodes' notes, the newest first.
+    /// All of them: alarms about logs, irregularities, then the nodes' notes, the newest first.
     pub fn incidents(&self) -> Vec<Incident> {
         let alarms = self.alarms.iter().map(|(number, alarm)| {
             let id = number.0.rotate_left(32) ^ alarm.count;
@@ -73,7 +76,11 @@ impl State {
         let mut notes: Vec<_> = self.notes().iter().collect();
         notes.sort_by_key(|(_, note)| (note.starts_with(|first: char| first.is_ascii_digit()), *note));
         let notes = notes.into_iter().rev();
+        let irregular = self
+            .irregularities()
+            .map(|one| (one.id(), IncidentSource::Irregular(one.clone())));
         alarms
+            .chain(irregular)
             .chain(notes.map(|(id, note)| (id.0, IncidentSource::Note(note.clone()))))
             .map(|(id, source)| Incident {
                 is_seen: self.subjects.incidents.seen.contains(&Number(id)),

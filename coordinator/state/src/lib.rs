@@ -18,6 +18,7 @@
 //!
 //! Memory follows the sittings that are open: `docs/developing/measurements.md` has the figures. The bounds stand in [`bounds`].
 
+pub mod access;
 mod act;
 mod alarm;
 mod apply;
@@ -27,9 +28,12 @@ mod audit;
 mod blobs;
 pub mod bounds;
 mod check;
+pub mod closing;
 mod cohorts;
 mod command;
+pub mod countersigned;
 mod decisions;
+pub mod departures;
 mod duty;
 mod effects;
 mod eviction;
@@ -38,6 +42,8 @@ pub mod exam;
 mod feed;
 mod fill;
 pub mod incidents;
+pub mod irregularities;
+pub mod keys;
 mod ledger;
 mod level;
 mod marks;
@@ -55,6 +61,7 @@ mod row;
 mod rules;
 mod scores;
 mod script;
+pub mod shares;
 mod state;
 mod table;
 mod tables;
@@ -107,6 +114,18 @@ pub enum SubjectCommand {
     Exam(exam::ExamCommand) = 2,
     /// Plans a sitting anew.
     Plans(plans::PlanCommand) = 3,
+    /// Closes an exam, or changes its answer sheets.
+    Closing(closing::ClosingCommand) = 4,
+    /// Records that an answer key was looked at.
+    Keys(keys::KeyCommand) = 5,
+    /// A command that takes two officers because it concerns an exam.
+    Countersigned(countersigned::Countersigned) = 6,
+    /// Records tries at a secret, and readings of personal data.
+    Access(access::AccessCommand) = 7,
+    /// Deals a paper's key to accounts, or records that one fetches its share.
+    Shares(shares::ShareCommand) = 8,
+    /// Removes the last node of a district during an exam.
+    Departures(departures::DepartureCommand) = 9,
 }
 
 impl SubjectCommand {
@@ -116,6 +135,12 @@ impl SubjectCommand {
             Self::Venues(command) => command,
             Self::Exam(command) => command,
             Self::Plans(command) => command,
+            Self::Closing(command) => command,
+            Self::Keys(command) => command,
+            Self::Countersigned(command) => command,
+            Self::Access(command) => command,
+            Self::Shares(command) => command,
+            Self::Departures(command) => command,
         }
     }
 }
@@ -126,11 +151,27 @@ tables::tables! {
         incidents: incidents::Incidents = incidents::Incidents::new(),
         venues: venues::Venues = venues::Venues::new(),
         exams: exam::Exams = exam::Exams::new(),
+        closings: closing::Closings = closing::Closings::new(),
+        keys: keys::Keys = keys::Keys::new(),
+        irregularities: irregularities::Irregularities = irregularities::Irregularities::new(),
+        access: access::AccessRecords = access::AccessRecords::new(),
+        shares: shares::Shares = shares::Shares::new(),
     }
 }
 
 #[cfg(test)]
-const GOLDEN: &[fn() -> tests::Golden] = &[incidents::golden, venues::golden, exam::golden, plans::golden];
+const GOLDEN: &[fn() -> tests::Golden] = &[
+    incidents::golden,
+    venues::golden,
+    exam::golden,
+    plans::golden,
+    closing::golden,
+    keys::golden,
+    countersigned::golden,
+    access::golden,
+    shares::golden,
+    departures::golden,
+];
 
 #[cfg(test)]
 mod tests;

@@ -280,7 +280,25 @@ impl ReconciliationDraft {
             .and_then(|key| Some((key.policy, state.scores.get(key, id)?)));
         let is_scored = self.scores.is_some();
         let (decisions, of) = (&state.decisions, (self.sitting, id));
+        let key = AttemptKey {
+            sitting: self.sitting,
+            candidate: id,
+        };
+        let on_sheet = state
+            .is_closed(key.sitting)
+            .then(|| state.attempt_on_sheet(key).unwrap_or_default());
+        let counted = on_sheet.as_ref().unwrap_or(&attempt);
         let counts = self.district(district);
+        let digests = || [LatePolicy::InTimeOnly, LatePolicy::CountLate].map(|policy| attempt.digest(policy));
+        if on_sheet
+            .as_ref()
+            .is_some_and(|sheet| !digests().contains(&sheet.digest(LatePolicy::InTimeOnly)))
+        {
+            counts.differs(
+                id,
+                "has answers that arrived after the closing; they count only by an exception",
+            );
+        }
         if !started && !attempt.items.is_empty() {
             counts.differs(id, "has answers but no start");
         }
@@ -300,19 +318,19 @@ impl ReconciliationDraft {
             Some((policy, row)) if started => {
                 counts.scored += 1;
                 // After a decision the digest may differ for that reason: the coordinator's staleness check says which.
-                if decisions.items_of(of).next().is_none() && row.digest != attempt.digest(policy) {
+                if decisions.items_of(of).next().is_none() && row.digest != counted.digest(policy) {
                     counts.differs(id, score_again(policy));
                 }
             }
-            None if started && is_scored => counts.differs(id, "started but is not scored"),
+            None if counted.started.is_some() && is_scored => counts.differs(id, "started but is not scored"),
             Some(_) | None => {}
         }
         let is_undecided = |item: &ItemNo| {
             let policies = [LatePolicy::InTimeOnly, LatePolicy::CountLate].into_iter();
-            let mut registers = policies.filter_map(|policy| attempt.counting(policy).register(*item));
+            let mut registers = policies.filter_map(|policy| counted.counting(policy).register(*item));
             registers.any(|held| held.decided().is_none() && decisions.on((of, *item), held).is_none())
         };
-        if let Some(items) = named(attempt.under_review().filter(is_undecided)) {
+        if let Some(items) = named(counted.under_review().filter(is_undecided)) {
             let what =
                 format!("gave different answers under one number for item {items}; a person must decide");
             counts.differs(id, what);

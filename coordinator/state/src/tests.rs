@@ -24,7 +24,9 @@ use protocol::{
 use crate::{Command, Effects, NewNewcomer, NewSitting, Outcome, Rejection, Stamped, State};
 
 mod consent;
+mod custody;
 mod delivery;
+mod editions;
 mod eviction;
 mod evidence;
 mod exams;

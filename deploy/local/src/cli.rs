@@ -233,7 +233,9 @@ async fn command(plan: &Plan, verb: Verb) -> anyhow::Result<()> {
         Verb::Wipe { name } => Control::Wipe(name),
         Verb::Console => {
             let plan = Plan::of_directory(&plan.data, ports::first(&plan.data, None)?);
-            return Ok(stdout::line(officers::links(&plan).await?)?);
+            return Ok(stdout::line(
+                officers::links(&plan).await? + &officers::codes(&plan)?,
+            )?);
         }
         Verb::Up | Verb::Status { .. } | Verb::Ctl { .. } => {
             bail!("this is not a command to a running system")

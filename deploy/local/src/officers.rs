@@ -44,6 +44,15 @@ pub(crate) async fn activate(plan: &Plan, name: &str, invitation: &str) -> Resul
     succeeded(&ctl(plan, name, &command, &format!("{typed}{code}\n")).await?)
 }
 
+/// Both officers give a command that takes two.
+pub(crate) async fn both(plan: &Plan, command: &[&str]) -> Result<()> {
+    for name in NAMES {
+        session(plan, name).await?;
+        succeeded(&ctl(plan, name, command, "").await?)?;
+    }
+    Ok(())
+}
+
 /// Where the console is, and a link for each sample officer. Each has a coordinator of their own, so one browser can be both.
 pub(crate) async fn links(plan: &Plan) -> Result<String> {
     let mut text = format!(
@@ -66,6 +75,18 @@ pub(crate) async fn links(plan: &Plan) -> Result<String> {
         }
     }
     Ok(text.trim_end().to_owned())
+}
+
+/// What the officers' apps would show. Closing an exam asks for it.
+pub(crate) fn codes(plan: &Plan) -> Result<String> {
+    let mut text = String::new();
+    for name in NAMES.into_iter().filter(|name| file(plan, name, "json").exists()) {
+        let Secrets { totp_uri, .. } = serde_json::from_slice(&fs::read(file(plan, name, "json"))?)?;
+        let app = Totp::from_url(&totp_uri)?;
+        let code = app.generate(app.next_step_current());
+        write!(text, "\n  code of {name:<13}  {code} (for a minute, and once)")?;
+    }
+    Ok(text)
 }
 
 async fn session(plan: &Plan, name: &str) -> Result<String> {

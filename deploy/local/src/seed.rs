@@ -135,15 +135,7 @@ pub async fn with_sample(system: &mut System, say: &dyn Fn(&str)) -> anyhow::Res
 
 async fn plan_sittings(system: &mut System, found: &Found) -> anyhow::Result<()> {
     for (title, csv) in PAPERS.into_iter().skip(rows(&found.papers).len()) {
-        let file = system
-            .plan
-            .data
-            .join(title.to_lowercase().replace(' ', "-"))
-            .with_extension("csv");
-        fs::write(&file, csv).context("a sample paper cannot be written")?;
-        system
-            .ask(&["paper", "import", &file.to_string_lossy(), "--title", title])
-            .await?;
+        import_paper(system, (title, csv)).await?;
     }
     for paper in ["1v1", "2v1"] {
         system.ask(&["paper", "release", paper]).await?;
@@ -152,6 +144,16 @@ async fn plan_sittings(system: &mut System, found: &Found) -> anyhow::Result<()>
         plan_sitting(system, (title, flags)).await?;
     }
     Ok(())
+}
+
+/// Gives the paper's row.
+async fn import_paper(system: &mut System, (title, csv): (&str, &str)) -> anyhow::Result<Value> {
+    let name = title.to_lowercase().replace(' ', "-");
+    let file = system.plan.data.join(name).with_extension("csv");
+    fs::write(&file, csv).context("a sample paper cannot be written")?;
+    system
+        .ask(&["paper", "import", &file.to_string_lossy(), "--title", title])
+        .await
 }
 
 async fn plan_sitting(system: &mut System, (title, flags): (&str, &str)) -> anyhow::Result<()> {
@@ -168,7 +170,19 @@ async fn reopen(system: &mut System, found: &Found) -> bool {
         .iter()
         .rfind(|row| row["title"] == SITTINGS[0].0 && row["batch"] == sample::TODAY);
     last.is_some_and(|row| row["closes"].as_i64() < Some(SystemClock.wall_ms()))
-        && plan_sitting(system, SITTINGS[0]).await.is_ok()
+        && plan_on_a_copy(system, found).await.is_ok()
+}
+
+/// A further sitting of a released paper would be an incident. A copy that an earlier start could not plan is taken again.
+async fn plan_on_a_copy(system: &mut System, found: &Found) -> anyhow::Result<()> {
+    let is_unused = |row: &&Value| row["title"] == PAPER_TITLE && row["released"] == false;
+    let row = match rows(&found.papers).iter().find(is_unused) {
+        Some(row) => row.clone(),
+        None => import_paper(system, PAPERS[0]).await?,
+    };
+    let (paper, (title, flags)) = (row["paper"].as_str().context("a paper has no name")?, SITTINGS[0]);
+    plan_sitting(system, (title, &flags.replace("1v1", paper))).await?;
+    officers::both(&system.plan, &["paper", "release", paper]).await
 }
 
 /// The officers come last: from then on, everything takes two of them.

@@ -5,7 +5,7 @@ import { latinDigits } from "./texts.js";
 /**
  * @typedef {{ candidate: number, name: string, roll: string, seat: string, needs: string[], sitting: number, state: string,
  *   since: number | null, unsent: number, present: boolean | null, marked: number | null, deadline: number | null, silent_ms: number,
- *   given_ms: number, extendable: boolean }} Seat
+ *   given_ms: number, extendable: boolean, closed: boolean }} Seat
  * @typedef {{ id: number, title: string, opens: number, closes: number, today: boolean, paper: string, state: string, ready: number | null }} Exam
  * @typedef {{ name: string, url: string, answers: boolean, heard: number | null }} Server
  * @typedef {{ id: string, reference: string, candidate: number, at: number, by: string, act: string, kind?: string, entry?: string,

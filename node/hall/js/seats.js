@@ -20,6 +20,7 @@ const LISTED_MAX = 50;
 const GAPS_MAX = 20;
 
 const hasBegun = () => hall.seats.some((seat) => seat.deadline);
+const offersTime = () => hall.seats.some((seat) => seat.deadline && !seat.closed);
 
 /** @returns {import("./hall.js").Screen} */
 export function seatsScreen() {
@@ -34,7 +35,7 @@ export function seatsScreen() {
           h("ul.list.troubles", {}, all.slice(0, LISTED_MAX).map(troubleItem)), h("div.stack", {}, nextSteps())),
         h("section", {},
           h("div.tools", {}, h("h2", {}, hall.hall), searchField((text) => (typed = text)),
-            hasBegun() && button(t("time.open"), () => moreTime()), exam()?.today && button(t("incident.open"), incidentForSeveral)),
+            offersTime() && button(t("time.open"), () => moreTime()), exam()?.today && button(t("incident.open"), incidentForSeveral)),
           typed.trim() ? found(search(typed)) : plan())),
     ];
   };
@@ -70,7 +71,7 @@ function troubleItem({ title, what, advice, tone, href, row, seats }) {
   const sign = seats.length === 1 ? square(seats[0]) : h(`span.seat.${tone === "bad" ? "silent" : "unsent"}`, { "aria-hidden": "true" }, h("b", {}, row || "!"));
   const words = h("span.words", {}, h("b", {}, title), h(`b.${tone}`, {}, what), advice,
     seats[0]?.state === "asks" && h("span.button.primary", {}, t("compare")),
-    row != null && button(t("time.open"), () => moreTime({ row })));
+    row != null && offersTime() && button(t("time.open"), () => moreTime({ row })));
   return h("li", { "data-key": href ?? title }, h(href ? "a.item" : "div.item", { href }, sign, words));
 }
 

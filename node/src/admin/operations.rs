@@ -95,6 +95,7 @@ fn status_of(error: &Error) -> StatusCode {
         Error::NoneOpen(..)
         | Error::NotUnlocked(..)
         | Error::NotReopened(..)
+        | Error::Closed(_)
         | Error::NobodyToExtend
         | Error::ClockWasSet
         | Error::ClockUnconfirmed

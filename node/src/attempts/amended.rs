@@ -98,7 +98,7 @@ async fn follow_logged_codes(attempts: &Attempts, feed: &Feed, followed: &mut BT
 }
 
 /// A failure is tried again at the next look.
-async fn give_time(attempts: &Attempts, catalogue: &Catalogue) {
+pub(crate) async fn give_time(attempts: &Attempts, catalogue: &Catalogue) {
     let now = attempts.when().at;
     let mut running = catalogue
         .sittings
@@ -135,6 +135,7 @@ fn due(catalogue: &Catalogue, state: &AttemptState, now: Instant) -> Vec<Event> 
         .amendments
         .get(&sitting)
         .zip(catalogue.sittings.get(&sitting))
+        .filter(|_| !catalogue.is_closed(sitting))
     else {
         return Vec::new();
     };

@@ -46,7 +46,7 @@ pub fn start(attempts: Attempts, feed: Feed, tasks: &Tasks) {
 fn due(catalogue: &Catalogue, state: &AttemptState, now: protocol::time::Instant) -> Option<MoreTime> {
     let sitting = catalogue.sittings.get(&state.key.sitting)?;
     let candidate = catalogue.listed(sitting.exam(), state.key.candidate)?.candidate;
-    if candidate.extra_permille == 0 || state.merged.started.is_none() {
+    if candidate.extra_permille == 0 || state.merged.started.is_none() || catalogue.is_closed(sitting.id) {
         return None;
     }
     let sitting = catalogue.amendment(sitting.id).time.without_late_start(sitting);

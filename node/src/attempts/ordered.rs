@@ -7,7 +7,7 @@ use daemon::Tasks;
 use protocol::feed::Reopening;
 
 use super::{Attempts, Failure, rules::is_order_due};
-use crate::feed::Feed;
+use crate::feed::{Catalogue, Feed};
 
 /// Somebody at the centre waits for the answer.
 const EVERY: Duration = Duration::from_secs(1);
@@ -17,11 +17,18 @@ pub fn start(attempts: Attempts, feed: Feed, tasks: &Tasks) {
     let shutdown = tasks.shutdown_token();
     tasks.spawn("ordered-reopenings", async move {
         while tokio::time::timeout(EVERY, shutdown.cancelled()).await.is_err() {
-            for order in &feed.catalogue().reopenings {
-                carry_out(&attempts, order).await;
-            }
+            carry_out_all(&attempts, &feed.catalogue()).await;
         }
     });
+}
+
+/// One look. An order that arrives together with its exam's closing, as after a cut, is not carried out.
+pub(crate) async fn carry_out_all(attempts: &Attempts, catalogue: &Catalogue) {
+    for order in &catalogue.reopenings {
+        if !catalogue.is_closed(order.attempt.sitting) {
+            carry_out(attempts, order).await;
+        }
+    }
 }
 
 /// A failure is tried again at the next look.

@@ -73,6 +73,8 @@ pub struct Catalogue {
     pub withdrawn: HashMap<PaperRef, String>,
     /// Sittings that the centre has no more, see [`crate::attempts::eligibility`].
     pub lapsed: BTreeSet<SittingId>,
+    /// The sittings of closed exams, each with its order secret. Read by [`Self::is_closed`].
+    pub closed: BTreeSet<(SittingId, Hash)>,
     /// Whom members trust, PEM, once the cluster's CA was replaced.
     pub authorities: Option<String>,
     /// Exams that the centre wants opened again.
@@ -124,6 +126,7 @@ impl Catalogue {
                 | Document::Entrants(_)
                 | Document::Amendment(_) => {}
                 Document::ExamTitle(exam, title) => drop(catalogue.exam_titles.insert(*exam, title.clone())),
+                Document::Edition(notice) => catalogue.closed.extend(&notice.sittings),
                 Document::TelephoneKey(key) => catalogue.telephone_key = Some(*key),
                 Document::Replacement(sitting, replacement) => {
                     catalogue.sittings.insert(sitting.id, sitting.clone());
@@ -182,6 +185,13 @@ impl Catalogue {
     /// The title of the exam that this is a sitting of.
     pub fn exam_title(&self, sitting: &Sitting) -> Option<&str> {
         self.exam_titles.get(&sitting.exam()?).map(String::as_str)
+    }
+
+    /// Whether the board has closed this sitting's exam. Its attempts then get no more time, but answers are still kept.
+    pub fn is_closed(&self, sitting: SittingId) -> bool {
+        self.sittings
+            .get(&sitting)
+            .is_some_and(|one| self.closed.contains(&(sitting, one.order_secret)))
     }
 
     /// What the board has changed of a sitting.

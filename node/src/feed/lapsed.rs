@@ -10,9 +10,9 @@ use std::{
 use protocol::{
     codec,
     feed::DocumentKey::{
-        self, Amendment, Authorities, Check, Choices, Directory, District, Entrants, ExamTitle, FormerKeys,
-        Gate, Needs, Paper, Release, Reopenings, Roster, Seats, Sitting, TelephoneKey, WebCertificates,
-        Withdrawal,
+        self, Amendment, Authorities, Check, Choices, Directory, District, Edition, Entrants, ExamTitle,
+        FormerKeys, Gate, Needs, Paper, Release, Reopenings, Roster, Seats, Sitting, TelephoneKey,
+        WebCertificates, Withdrawal,
     },
 };
 use serde::{Deserialize, Serialize};
@@ -73,7 +73,7 @@ impl Lapsed {
         Ok(gone)
     }
 
-    /// Makes them durable.
+    /// Replaces the file with what is in memory.
     pub(super) fn write(&self) -> io::Result<()> {
         let bytes = codec::encode(&self.held).map_err(io::Error::other)?;
         whole_file::replace(&self.path, &bytes)
@@ -92,11 +92,11 @@ impl Lapsed {
     }
 }
 
-/// Whether somebody who sits may need it.
+/// Whether somebody who sits may need it. An edition is needed too: a closed exam stays closed, and the centre must hear of it.
 fn is_needed(key: &DocumentKey) -> bool {
     match key {
         District | FormerKeys | Directory | Sitting(_) | Paper(_) | Release(_) | Check(_) | TelephoneKey
-        | ExamTitle(_) => true,
+        | ExamTitle(_) | Edition(_) => true,
         // Amendments have a file of their own.
         Amendment(_) | Roster(_) | Needs(_) | Seats(_) | Choices(_) | Entrants(..) | Gate(_)
         | Withdrawal(_) | Authorities | Reopenings | WebCertificates => false,

@@ -38,6 +38,10 @@ pub(super) fn log_change(stored: &Stored) {
             tracing::info!(revision, page = page.page, "candidates of an exam changed");
         }
         Document::ExamTitle(..) => tracing::info!(revision, "exam known"),
+        Document::Edition(notice) => {
+            let (edition, closes) = (notice.edition.number, notice.sittings.len());
+            tracing::info!(revision, edition, closes, "answer sheets of an exam signed");
+        }
         Document::Seats(page) => tracing::info!(revision, page = page.page, "seats changed"),
         Document::Needs(page) => tracing::info!(revision, page = page.page, "needs changed"),
         Document::Reopenings(_) => tracing::info!(revision, "the centre wants an exam opened again"),

@@ -1,5 +1,6 @@
 //! The feed against a coordinator that speaks the protocol.
 
+mod editions;
 mod years;
 
 use std::{sync::Arc, time::Duration};

@@ -34,6 +34,10 @@ pub enum Error {
     NotUnlocked(CandidateId, String, String),
     #[error("the exam of candidate {0} ({1}) is not opened again: {2}")]
     NotReopened(CandidateId, String, ReopenRefusal),
+    #[error(
+        "the board has closed the exam of sitting {0}: nobody's exam is opened again or gets more time. Tell the board what happened"
+    )]
+    Closed(SittingId),
     #[error("nobody has an open exam in this sitting, as far as this node has heard")]
     NobodyToExtend,
     #[error("this machine's clock was set meanwhile")]

@@ -104,6 +104,11 @@ impl Service {
         check(&form).map_err(Error::Invalid)?;
         self.authorize(caller, form.sitting, &form.candidates)?;
         self.admit(caller, Operation::Extend)?;
+        if let Some(sitting) = form.sitting
+            && self.deps.feed.catalogue().is_closed(sitting)
+        {
+            return Err(Error::Closed(sitting));
+        }
         let (service, caller) = (self.clone(), caller.clone());
         let granted = self.run_to_completion("extension", async move {
             let answer = grant(&service, &caller, &form).await;
@@ -204,6 +209,9 @@ where
             sitting: sitting.id,
             candidate,
         };
+        if catalogue.is_closed(sitting.id) && table.has_begun(key) {
+            return Err(refused(Error::Closed(sitting.id).to_string(), None));
+        }
         let extra_ms = u32::from(form.minutes) * 60_000;
         let more = if form.entitled {
             MoreTime::Entitled(

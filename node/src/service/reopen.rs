@@ -68,6 +68,9 @@ impl Service {
             .find(|sitting| attempts.table().has_begun(key(sitting.id)));
         let refused = |why| Error::NotReopened(who.id, who.name.clone(), why);
         let sitting = last.ok_or_else(|| refused(ReopenRefusal::NotBegun))?;
+        if catalogue.is_closed(sitting.id) {
+            return Err(Error::Closed(sitting.id));
+        }
         let left_ms = u32::from(form.minutes) * 60_000;
         let author = caller.author();
         let id = author.request.ending().record_id().0;

@@ -5,7 +5,7 @@ use crate::{
     amendment::{Amendment, BoardTime, LostChange, Message, Notice, Replacement, SittingAmendment},
     choices::{Choices, ChoicesPage, ElectiveItems},
     codec::golden::{check, check_variants},
-    exam::{Entrant, EntrantsPage, ExamId},
+    exam::{EditionNotice, Entrant, EntrantsPage, ExamId, SignedEdition},
     feed::{
         CoordinatorEntry, Directory, District, Document, DocumentKey, FeedEntry, FormerTokenKey,
         FormerTokenKeys, HeldDocument, KeyCheck, NeedsPage, NodeEntry, PaperNotice, Release, Reopening,
@@ -90,7 +90,15 @@ fn of_halls() -> Vec<(&'static str, Document)> {
             entrants(),
         ),
         ("15090174", Document::ExamTitle(ExamId(9), "t".into())),
+        (
+            "160902 0bx32 0104 03x32",
+            Document::Edition(EditionNotice::new(edition(), [&sitting()])),
+        ),
     ]
+}
+
+fn edition() -> SignedEdition {
+    SignedEdition::new(ExamId(9), 2, Hash([11; 32]))
 }
 
 fn entrants() -> Document {
@@ -279,6 +287,7 @@ fn keys_of_documents() {
         ("1102", DocumentKey::Choices(2)),
         ("120902", DocumentKey::Entrants(ExamId(9), 2)),
         ("1309", DocumentKey::ExamTitle(ExamId(9))),
+        ("140902 0bx32", DocumentKey::Edition(edition())),
     ]);
 }
 

@@ -1,11 +1,13 @@
 // An application site's export becomes two exams, seats and admit cards in the console. Somebody who applied for both then sits both, in a
-// district whose line is cut. Commands only set the system up, play the district, and check what the centre has.
+// district whose line is cut. Two officers close the first exam, admit a corrected name, and score.
+// Commands only set the system up, play the district, and check what the centre has.
 //
 // PARIKSHA_APPLICATIONS   the export: 87 applicants for Paper I, 97 for Paper II and 116 for both, 60 from each district
 // PARIKSHA_FAKETIME       libfaketime, which the system was started with
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
-import { rmSync, writeFileSync } from "node:fs";
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
+import { basename } from "node:path";
 import { test } from "node:test";
 import { promisify } from "node:util";
 import { question, setting, telling, withDevices } from "../page.mjs";
@@ -18,6 +20,8 @@ const MINUTE = 60_000;
 const EXAMS = [{ name: "tet-1", title: "TET 2027, Paper I", count: 203 }, { name: "tet-2", title: "TET 2027, Paper II", count: 213 }];
 /** Both sittings are this long, and open for longer than the test may take. Paper II opens when all extra time of Paper I is over. */
 const [DURATION, WINDOW, SECOND_OPENS] = [30, 40, 55];
+/** How many seconds clocks are put forward, to a minute after that. */
+const LATER = (SECOND_OPENS + 1) * 60;
 const VENUE = "Modern College";
 
 /** "Paper I" is also the beginning of "Paper II". */
@@ -249,7 +253,7 @@ async function sit(device, who, sitting) {
 
 /** The district's server is off during the break, so no time has to pass: it comes back with a later clock, which its staff confirm. */
 async function theBreak() {
-  const later = `+${(SECOND_OPENS + 1) * 60}`;
+  const later = `+${LATER}`;
   await local("kill", "pune-1");
   // As after a reboot, nothing tells the node how long it was off.
   rmSync(path("pune-1/district-time.same-start"), { force: true });
@@ -277,7 +281,122 @@ async function bothExamsWithoutALine(device, officer, who) {
   await officer.look("candidate-of-both");
 }
 
-test("an application site's export becomes two exams, and somebody sits both without a line", () => withDevices(async ({ device }) => {
+/** While Paper I runs, one officer alone can neither score it, nor plan its paper again, nor change a name unnoticed. */
+async function beforeTheClosing([first, second], { candidate }) {
+  await first.press("Correct…", "#in-tet-1");
+  await first.fill({ Name: "Usha Patil" });
+  await first.press("Show what would change");
+  await first.follow("Save the correction");
+  await second.go("Today");
+  await second.sees(`alone changed the registrations of ${candidate}`);
+  await second.look("irregularity");
+  await second.follow("Mark as seen");
+  await second.sees("It is marked as seen");
+
+  const night = Date.parse(`${inIndia(Date.now() + 3 * 1440 * MINUTE).slice(0, 10)}T02:30+05:30`);
+  await first.page.goto("/sittings/new?exam=tet-1");
+  await first.fill({ Title: "Shift 2", Paper: "1v1", Minutes: DURATION, Opens: inIndia(night), Closes: inIndia(night + WINDOW * MINUTE) });
+  await first.press("Plan the sitting");
+  await first.press("Plan it all the same");
+  await first.sees("Your approval is the first of two");
+  await first.look("first-approval");
+  await first.follow("See the requests");
+  await first.look("requests");
+  await first.follow("Shift 2", "#page");
+  await first.press("Take it back…");
+  await first.fill({ "Why not": "A slip" });
+  await first.follow("Reject the request");
+
+  await first.page.goto("/results/1/score");
+  await first.sees("The exam is not closed yet");
+  await first.look("results-sealed");
+  await first.follow("Close the exam…");
+  await first.sees("Sitting 1 still runs");
+  await first.look("closing-refused");
+}
+
+/** The code of an officer's app by the centre's later clock. Each step works once, and the next is accepted early. */
+const laterCode = (officer, step) => totp(officer.key, LATER / 30 + step);
+
+/** The centre comes back with the district's clock, so Paper I is over. By then the officers' sessions have been idle for too long. */
+async function anHourLater(officers) {
+  for (const { page } of officers) await page.goto("about:blank");
+  await local("kill", "coordinator-1");
+  writeFileSync(path("coordinator-1.clock"), `+${LATER}`);
+  await local("start", "coordinator-1");
+  await eventually(async () => assert.equal((await ctl("status")).leader, 1));
+  await Promise.all(officers.map(async (officer) => {
+    await officer.page.context().clearCookies();
+    await officer.page.goto("/sign-in");
+    await officer.fill({ Name: officer.name, Password: PASSWORD });
+    await officer.press("Sign in");
+    await officer.fill({ "The six digits": laterCode(officer, 0) });
+    await officer.follow("Sign in");
+  }));
+}
+
+async function theClosing([first, second], { candidate }) {
+  await first.go("Exams", exactly(EXAMS[0].title), "Close the exam…");
+  for (const text of ["Everybody who began has handed in", `alone changed the registrations of ${candidate}`]) await first.sees(text);
+  await first.press("Ask a second officer");
+  await first.sees("This needs a fresh code");
+  await first.fill({ "The six digits": laterCode(first, 1) });
+  await first.look("closing");
+  await first.follow("Ask a second officer");
+  await first.sees("Controller has asked to close it");
+  await second.follow("Decide…");
+  await second.sees("What the closing would find");
+  await second.look("request-closing");
+  await second.fill({ "The six digits": laterCode(second, 1) });
+  await second.follow("Approve");
+
+  // The first officer has not loaded the page again.
+  await first.sees(`${EXAMS[0].count} answer sheets are signed`);
+  assert.equal(await first.page.getByLabel("The six digits").isVisible(), false);
+  await first.look("closed");
+  const files = [];
+  for (const name of ["observer's file", "answer sheets", "names"]) files.push(await first.download(`Download the ${name}`));
+  assert.deepEqual(files.map((one) => basename(one)), ["1.tlog-proof", "1-sheets.jsonl", "1-names.jsonl"]);
+  const [proof, ...lists] = files.map((one) => readFileSync(one, "utf8"));
+  assert.notEqual(proof, "");
+  for (const list of lists) assert.equal(list.trimEnd().split("\n").length, EXAMS[0].count);
+
+  await first.follow("Open the page to print");
+  const record = await first.page.locator(".record").innerText();
+  for (const text of ["State Council", EXAMS[0].title, "Controller", "Secretary", String(EXAMS[0].count)]) assert.ok(record.includes(text), record);
+  assert.equal(record.match(/(?:[0-9a-f]{8}\s){8}/gu).length, 2, "the root and the audit log's head");
+  await first.look("closing-record");
+  const pdf = await first.page.pdf({ format: "A4" });
+  assert.equal(pdf.toString("latin1").match(/\/Type \/Page\b/gu).length, 1);
+  if (process.env.PARIKSHA_CONSOLE_SCREENS) writeFileSync(`${process.env.PARIKSHA_CONSOLE_SCREENS}/closing-record.pdf`, pdf);
+}
+
+async function anExceptionAndTheScores([first, second], { candidate }) {
+  const name = `Asha Patil ${MARKUP}`;
+  await first.page.goto(`/candidates/${candidate}`);
+  assert.doesNotMatch(await first.page.locator("#in-tet-1").innerText(), /Correct…|Remove from/u);
+  await first.follow("Correct by an exception…", "#in-tet-1");
+  await first.sees("Every answer that has arrived is on its sheet");
+  await first.fill({ Name: name, Reason: `Misspelt ${MARKUP}` });
+  await first.press("Show what would change");
+  await first.sees("1 answer sheet changes");
+  await first.look("exception");
+  await first.follow("Ask a second officer");
+  await second.approve(`personal details of ${candidate}`, "request-exception");
+  await second.sees("Observer's file", "#edition-2");
+  await second.look("exceptions");
+  await second.follow(EXAMS[0].title, "#page");
+  await second.look("exam-closed");
+  await second.follow("Go to the results");
+  await second.follow("Next: score");
+  await second.sees("count only by an exception");
+  assert.equal(await second.page.locator("[name=late]").count(), 0);
+  await second.follow("Score the sitting");
+  await second.follow("Merit list and files");
+  await second.sees(name);
+}
+
+test("an application site's export becomes two exams, somebody sits both without a line, and two officers close one", () => withDevices(async ({ device }) => {
   for (const name of DISTRICTS) await ctl("district", "rename", name.toLowerCase(), name);
   const officers = await firstOfficers(device);
   await thePapers(officers[0]);
@@ -289,6 +408,10 @@ test("an application site's export becomes two exams, and somebody sits both wit
   await aCorrection(officers[0], other);
   await thePapersOpen(officers);
   await bothExamsWithoutALine(device, officers[0], who);
+  await beforeTheClosing(officers, who);
+  await anHourLater(officers);
+  await theClosing(officers, who);
+  await anExceptionAndTheScores(officers, who);
 }));
 
 test("every page passes axe, shows markup as text, and fits a phone", () => {

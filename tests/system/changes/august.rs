@@ -122,6 +122,7 @@ async fn shows(client: &local::teacher::Client, state: &str) -> Result<()> {
 async fn the_audit_log_tells_it(cluster: &Cluster) -> Result<()> {
     let entries = cluster.ctl(&["audit", "list", "--find", "sitting 1"]).await?;
     let told: Value = rows(&entries)
+        .filter(|entry| entry["operation"] != "read personal data")
         .take(5)
         .map(|entry| json!([entry["by"], entry["operation"], entry["outcome"]]))
         .collect();

@@ -10,7 +10,7 @@ use std::{
 
 use anyhow::ensure;
 use rand::{Rng, SeedableRng, rngs::StdRng};
-use tests::cluster::Cluster;
+use tests::{cluster::Cluster, crowd, exam::Exam};
 use tokio::time::Instant;
 
 use super::{Row, ctl, export, rows};
@@ -239,7 +239,6 @@ async fn every_seat_of_the_states_two_papers_keeps_the_rules() -> anyhow::Result
     }
     cluster.file("venues.csv", venues(&size, &mut random)?)?;
     cluster.file("applicants.csv", applicants(&size, &mut random)?)?;
-    let paper = tests::crowd::import_paper(&cluster, "paper.csv", &tests::exam::Exam::made(2).csv).await?;
     for (exam, _) in EXAMS {
         ctl(&cluster, &format!("exam create {exam} --title {exam}")).await?;
     }
@@ -250,6 +249,7 @@ async fn every_seat_of_the_states_two_papers_keeps_the_rules() -> anyhow::Result
     .await?;
     timed(&cluster, "venue import @venues.csv").await?;
     for (exam, time) in EXAMS {
+        let paper = crowd::import_paper(&cluster, "paper.csv", &Exam::made(2).csv).await?;
         let times = format!("--opens 2099-11-22T{time}:00+05:30 --closes +150m --duration 150m");
         timed(
             &cluster,

@@ -16,6 +16,8 @@ impl Alarm {
             Kind::UnseenIncidents { .. } => ". `parikshactl incident list` shows all; when you have looked at them, give `parikshactl incident seen`".into(),
             Kind::NearLimit { .. } if is_node => format!(". When nobody sits there, give `parikshactl node remove {place}` and join it anew"),
             Kind::SittingsLost { .. } => ". `parikshactl sitting lost` shows them, `parikshactl sitting take-back NUMBER` plans one again as it was".into(),
+            Kind::ClosingLost { exam: Some(exam), .. } => format!(". If `parikshactl sitting lost` shows sittings of it, take those back first. Then take the closing back from the board's copy: `parikshactl exam take-back {exam} DIR`"),
+            Kind::ClosingLost { exam: None, .. } => ". Create the exam under its old name, and take back what `parikshactl sitting lost` shows. Then take the closing back from the board's copy: `parikshactl exam take-back EXAM DIR`".into(),
             Kind::WildcardAddress { .. } if is_node => ": give `pariksha-node move` there".into(),
             Kind::CertificateEnds { cause: Cause::NotRenewed, .. } if is_node => ". Give it a line to the centre, or carry a file: `pariksha-node renew request` there begins that".into(),
             Kind::CertificateEnds { cause: Cause::NotRenewed, .. } => ". Check its clock and its cluster key file. If that does not help, stop it and give `pariksha-coordinator renew`".into(),

@@ -36,6 +36,7 @@ impl Alarm {
                 format!("{}: log {log}: {detail} ({count} times)", fault.as_str().unwrap_or_default())
             }
             Kind::NodeIncident { text, .. } => format!("incident: {text}"),
+            Kind::Irregularity { text, .. } => format!("incident in sitting {sitting}, {title}: {text}"),
             Kind::UnseenIncidents { omitted: 0 } => "when you have looked at these incidents".to_owned(),
             Kind::UnseenIncidents { omitted } => format!("there are {omitted} more incidents"),
             Kind::NearLimit { what, count, max } if place.node.is_some() => format!("the centre has {count} {what} of {place}, and takes {max} at most"),
@@ -44,6 +45,8 @@ impl Alarm {
                 let numbers: Vec<String> = sittings.iter().map(u32::to_string).collect();
                 format!("the centre was put back from a copy that lacks sittings which nodes have: {}", numbers.join(", "))
             }
+            Kind::ClosingLost { exam: Some(exam), edition } => format!("the centre was put back from a copy that lacks edition {edition} of the answer sheets of exam {exam}"),
+            Kind::ClosingLost { exam: None, edition } => format!("the centre was put back from a copy that lacks a closed exam, and edition {edition} of its answer sheets"),
             Kind::WildcardAddress { address } => format!("{place} is registered at {address}, where no other machine finds it"),
             Kind::OpenFiles { open, max } => format!("{place}: {open} of {max} files that this process may open are open"),
             Kind::DataRecovered { text } => text.clone(),
@@ -87,12 +90,14 @@ impl Alarm {
     pub(super) fn remedy(&self) -> &'static str {
         let is_node = self.place.node.is_some();
         match &self.kind {
-            Kind::LogIncident { .. } | Kind::NodeIncident { .. } | Kind::DataRecovered { .. } | Kind::NoLeader { .. } | Kind::CoordinatorSilent { .. } | Kind::Unknown(_) => "",
+            Kind::LogIncident { .. } | Kind::NodeIncident { .. } | Kind::Irregularity { .. } | Kind::DataRecovered { .. } | Kind::NoLeader { .. } | Kind::CoordinatorSilent { .. } | Kind::Unknown(_) => "",
             Kind::UnseenIncidents { omitted: 0 } => ", mark them as seen",
             Kind::UnseenIncidents { .. } => ". Look at all of them, and mark them as seen",
             Kind::NearLimit { .. } if is_node => ". When nobody sits there, remove the node and join it anew",
             Kind::NearLimit { .. } => ". If coming exams need more, set up a new cluster for them, and keep this one for its results",
             Kind::SittingsLost { .. } => ". Take each back, which plans it again as it was",
+            Kind::ClosingLost { exam: Some(_), .. } => ". Take back its lost sittings, if any, and then the closing from the board's copy of the sheets",
+            Kind::ClosingLost { exam: None, .. } => ". Create the exam under its old name, take back its sittings, and then the closing from the board's copy of the sheets",
             Kind::WildcardAddress { .. } if is_node => ": have the district register the node's real address",
             Kind::WildcardAddress { .. } => ": set link.advertise in its coordinator.toml, and restart it",
             Kind::OpenFiles { .. } => ": raise the limit (LimitNOFILE of its service, or `ulimit -Hn`) and restart it",

@@ -3,7 +3,10 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::changes::Preview;
+use super::{
+    changes::Preview,
+    closings::{ClosingPreview, Confirmation, ExceptionPreview},
+};
 use crate::{Decided, KeyChange, KeyEffect, SharesMade, operation::operations};
 
 operations! {
@@ -18,6 +21,10 @@ operations! {
     /// Approves another officer's request, and carries it out. `shares` is empty unless the request deals a key.
     Post "/api/v1/approvals/{request}/approve", Officers,
     ApproveRequest { request: String } => SharesMade;
+
+    /// Approves a request that needs a fresh code from the officer's app.
+    Post "/api/v1/approvals/{request}/confirm", Officers,
+    ConfirmRequest { request: String } with Confirmation => SharesMade;
 
     /// Rejects a request, which any one officer may do.
     Post "/api/v1/approvals/{request}/reject", Officers,
@@ -39,7 +46,7 @@ pub struct PendingRequest {
     pub id: String,
     /// The act in words.
     pub what: String,
-    /// The officer who asked.
+    /// The officer who asked, or the engineer for the removal of a node.
     pub by: String,
     /// When they asked.
     pub at: i64,
@@ -49,6 +56,9 @@ pub struct PendingRequest {
     pub paper: Option<String>,
     /// The title of the sitting that it is about, or else of that paper.
     pub title: Option<String>,
+    /// The name of the exam that it closes, or that needs the second officer.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub exam: Option<String>,
     /// For a schedule, the time of the release.
     pub release_at: Option<i64>,
     /// Why it is asked for. Candidates read that of a withdrawal or a change.
@@ -64,9 +74,24 @@ pub struct PendingRequest {
     /// Who gains and loses by those changes.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub key_effects: Vec<KeyEffect>,
+    /// For a closing, what it would find now.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub closing: Option<ClosingPreview>,
+    /// For an exception, the sheets that it changes.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub exception: Option<ExceptionPreview>,
+    /// For another person's marks: each script with the mark that stands and the new one.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub marks: Vec<crate::ChangedMark>,
+    /// Whether an officer with an account approves it with a fresh code, by `ConfirmRequest`.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub needs_code: bool,
     /// The account that gets an invitation by it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub invites: Option<String>,
+    /// The name of the node that it removes.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub node: Option<String>,
     /// A risk that the second officer should weigh.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub warning: Option<String>,

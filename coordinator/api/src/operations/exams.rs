@@ -101,7 +101,7 @@ pub struct ExamRow {
     pub sittings: Vec<SittingRow>,
     /// The electives that the papers of those sittings offer.
     pub electives: Electives,
-    /// What comes next.
+    /// The first step of preparing the exam that is not done yet.
     pub step: ExamStep,
 }
 
@@ -124,8 +124,12 @@ pub enum ExamStep {
     Ready,
     /// Its first sitting has opened, and its last has not ended.
     Running,
-    /// All sittings have ended, so they can be scored.
+    /// All sittings have ended, so two officers can close it.
     Over,
+    /// The centre is writing its answer sheets.
+    Closing,
+    /// Its answer sheets are signed, so its sittings can be marked and scored.
+    Closed,
     /// A step of a newer version.
     #[serde(other)]
     Unknown,
@@ -139,7 +143,7 @@ pub struct ExamDetail {
     pub exam: ExamRow,
     /// Each venue and sitting in which somebody is seated.
     pub venues: Vec<VenueFill>,
-    /// How many candidates each category has. The empty one is of those without any.
+    /// How many candidates each category has, whatever its capitals. The empty one is of those without any.
     pub categories: Vec<(String, u64)>,
     /// The same by the code of the medium.
     pub mediums: Vec<(String, u64)>,
@@ -152,9 +156,9 @@ pub struct ExamDetail {
 /// Something that is wrong for some of an exam's candidates.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ExamProblem {
-    /// For programs.
+    /// The kind of problem, for programs that must not parse `what`.
     pub kind: ExamProblemKind,
-    /// Whom it concerns.
+    /// The candidates who have this problem.
     pub candidates: NamedCandidates,
     /// What is wrong and what helps, in English. It follows the candidates' numbers and a colon.
     pub what: String,
@@ -223,7 +227,7 @@ pub struct DrawRow {
     pub seed: u64,
     /// The share of computers that it kept spare.
     pub spare_percent: u8,
-    /// When it began.
+    /// When the draw was recorded, before its seats were written; milliseconds since 1970.
     pub at: i64,
     /// Who asked for it.
     pub by: String,
@@ -253,13 +257,13 @@ pub struct Allotment {
 /// Candidates who have no seat, for one reason and in one place.
 #[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 pub struct UnseatedGroup {
-    /// For programs.
+    /// Why they have no seat, for programs that must not parse `why`.
     pub reason: Reason,
     /// The same in English, with what helps.
     pub why: String,
     /// The name of their first choice, or of the district of the venue that they are bound to; empty for none.
     pub district: String,
-    /// Who they are.
+    /// The candidates of this group, who all stay without a seat.
     pub candidates: NamedCandidates,
 }
 

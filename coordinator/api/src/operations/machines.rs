@@ -17,7 +17,8 @@ operations! {
     Post "/api/v1/nodes/token", Machines,
     InviteNode {} with MakeNodeToken => JoinTokenMade;
 
-    /// Removes a node for good. Nobody listens to it any more.
+    /// Removes a node for good. Nobody listens to it any more. For the last node of a district that sits an exam, this makes a request
+    /// that an officer must approve, and answers with the problem `awaits-approval`.
     Delete "/api/v1/nodes/{node}", Machines,
     RemoveNode {
         /// Its name or number.

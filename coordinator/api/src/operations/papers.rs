@@ -76,7 +76,8 @@ operations! {
     Post "/api/v1/papers/{paper}/withdraw", Officers,
     WithdrawPaper { paper: String } with WithdrawRequest => Decided;
 
-    /// Splits a paper's key into shares for officers. The shares are in this response and nowhere else.
+    /// Splits a paper's key into shares for officers. The shares are in this response and nowhere else. Where there are officers, it is
+    /// refused for a paper of an exam.
     Post "/api/v1/papers/{paper}/shares", Officers,
     DealShares { paper: String } with MakeShares => SharesMade;
 

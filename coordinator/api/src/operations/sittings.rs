@@ -130,6 +130,9 @@ pub struct SittingRow {
     /// Whether it is cancelled in all its districts.
     #[serde(default)]
     pub cancelled: bool,
+    /// Whether its exam's closing covers it, so that the answer sheets count.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_closed: bool,
     /// The sitting whose reserve paper this is. Nobody sits it until that one's paper is changed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reserve_of: Option<SittingId>,
@@ -198,7 +201,7 @@ pub enum PlanWarning {
     UnknownElective {
         /// As the roster names it.
         elective: String,
-        /// Who chose it.
+        /// The sitting's candidates who chose it.
         candidates: NamedCandidates,
     },
     /// Some candidates could reach another total than the others.
@@ -214,14 +217,14 @@ pub enum PlanWarning {
     MissingMedium {
         /// The language's code.
         medium: String,
-        /// Who chose it.
+        /// The sitting's candidates who chose it.
         candidates: NamedCandidates,
     },
     /// With their extra time, these candidates may still be writing in one of their sittings when the next opens.
     ExtraTimeOverlaps {
         /// The other sitting, by its label.
         other: String,
-        /// Who has both.
+        /// The candidates who sit both sittings.
         candidates: NamedCandidates,
     },
     /// The roster gives these candidates a seat that somebody else has at the same time.
@@ -230,7 +233,7 @@ pub enum PlanWarning {
         seats: usize,
         /// One of those seats, in words.
         example: String,
-        /// Everybody on them.
+        /// All candidates who have one of those seats.
         candidates: NamedCandidates,
     },
     /// The exam now has several sittings in the districts of these candidates, so they sit none until they are allotted one.
@@ -240,7 +243,7 @@ pub enum PlanWarning {
     },
     /// These candidates have admit cards with the old times.
     OutdatedCards {
-        /// Who they are.
+        /// The candidates whose cards must be made again.
         candidates: NamedCandidates,
     },
     /// A warning of a newer version.

@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use clap::{ArgGroup, Subcommand};
 
-use crate::times;
+use crate::{closing::ClosingCommand, times};
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum ExamCommand {
@@ -57,6 +57,8 @@ pub(crate) enum ExamCommand {
     },
     /// Writes one of an exam's lists
     Export(ExportOptions),
+    #[command(flatten)]
+    Closing(ClosingCommand),
 }
 
 #[derive(Debug, clap::Args)]

@@ -41,7 +41,9 @@ fn step(step: ExamStep) -> &'static str {
         ExamStep::Release => "release the paper",
         ExamStep::Ready => "wait for the day",
         ExamStep::Running => "watch the sittings",
-        ExamStep::Over => "score the sittings",
+        ExamStep::Over => "close the exam",
+        ExamStep::Closing => "wait for the answer sheets",
+        ExamStep::Closed => "score the sittings",
         ExamStep::Unknown => "needs a newer parikshactl",
     }
 }
@@ -59,7 +61,10 @@ pub(super) fn next_step(exam: &ExamRow) -> String {
         ExamStep::Release => "paper schedule PAPER --at TIME".to_owned(),
         ExamStep::Ready => "hall sheet --out halls.html prints the invigilators' codes".to_owned(),
         ExamStep::Running => "status".to_owned(),
-        ExamStep::Over => "result score SITTING".to_owned(),
+        ExamStep::Over | ExamStep::Closing => format!("exam close {name} --out DIR"),
+        ExamStep::Closed => {
+            format!("result score SITTING; `exam exception list {name}` shows what does not count")
+        }
         ExamStep::Unknown => return step(exam.step).to_owned(),
     };
     format!("{}: parikshactl {command}", step(exam.step))

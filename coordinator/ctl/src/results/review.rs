@@ -56,12 +56,10 @@ fn case(sitting: SittingId, row: &ReviewRow) -> String {
     lines.extend((!row.question.is_empty()).then(|| format!("  question: {}", printable(&row.question))));
     for answer in &row.answers {
         let late = if answer.late { ", late" } else { "" };
-        lines.push(format!(
-            "  answer {} (device {}, {}{late}):",
-            answer.id,
-            answer.device,
-            times::shown(answer.at)
-        ));
+        // An answer sheet has neither devices nor times.
+        let origin = (answer.at != 0)
+            .then(|| format!(" (device {}, {}{late})", answer.device, times::shown(answer.at)));
+        lines.push(format!("  answer {}{}:", answer.id, origin.unwrap_or_default()));
         lines.extend(
             answer
                 .words

@@ -89,6 +89,7 @@ fn lines(sitting: SittingId, policy: &str, warnings: &[ScoreWarning]) -> Vec<Str
             WarningKind::Roster => {
                 format!(". If a spelling was wrong: parikshactl result correct-name {sitting} NUMBER --name NAME")
             }
+            WarningKind::Irregular => ". Have it explained before you publish; see: parikshactl incident list".to_owned(),
             _ => String::new(),
         };
         format!("sitting {sitting}: {}{advice}", warning.text)

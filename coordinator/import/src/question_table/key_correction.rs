@@ -91,13 +91,26 @@ pub struct Corrected {
 
 /// Applies a file to a paper's key. Taken whole or not at all.
 pub fn correct_paper(held: &AnswerKey, paper: &Paper, bytes: &[u8]) -> Result<Corrected, ImportErrors> {
-    apply(held, &paper.outline(), Some(paper), bytes)
+    apply(held, &paper.outline(), Some(paper), bytes, Sight::Open)
 }
 
 /// The same for a caller who lacks the paper's texts. Pairs cannot be named by their words then, and an essay that has a key is
 /// not known as one.
 pub fn correct(held: &AnswerKey, outline: &Outline, bytes: &[u8]) -> Result<Corrected, ImportErrors> {
-    apply(held, outline, None, bytes)
+    apply(held, outline, None, bytes, Sight::Open)
+}
+
+/// The same while the key is sealed. Nothing that comes back, but the key itself, depends on what is right or on a question's words: every
+/// row counts as a change, there are no warnings, and the column `also`, whose effect depends on the key, is refused.
+pub fn correct_sealed(held: &AnswerKey, outline: &Outline, bytes: &[u8]) -> Result<Corrected, ImportErrors> {
+    apply(held, outline, None, bytes, Sight::Sealed)
+}
+
+/// Whether the caller may know the key.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Sight {
+    Open,
+    Sealed,
 }
 
 fn apply(
@@ -105,6 +118,7 @@ fn apply(
     outline: &Outline,
     paper: Option<&Paper>,
     bytes: &[u8],
+    sight: Sight,
 ) -> Result<Corrected, ImportErrors> {
     // Each item and each section can have a row, and one row names the columns.
     let mut table = table::read(bytes, 2 * ITEMS_MAX + 1, &|row| names::are_in(row, &USUAL))?;
@@ -129,6 +143,11 @@ fn apply(
     };
     let mut changed = 0;
     for row in &rows {
+        if sight == Sight::Sealed && !row.text("also").is_empty() {
+            let why = "can be changed once the paper's last sitting is over; until then leave it empty";
+            errors.add(row.line(), "also", &Problem::Message(why.to_owned()));
+            continue;
+        }
         match correction.apply(row) {
             Ok(is_changed) => changed += usize::from(is_changed),
             Err((column, problem)) => errors.add(row.line(), column, &problem),
@@ -141,11 +160,24 @@ fn apply(
         list.sort();
         table.place(list, |name| columns.get(name).copied());
     }
-    if errors.is_empty() {
-        Ok(correction.finish(changed))
-    } else {
-        Err(errors)
+    if !errors.is_empty() {
+        return Err(errors);
     }
+    let said = |column| {
+        rows.iter()
+            .filter(|row| matches!(row.yes_or_no(column), Ok(Some(true))))
+            .count()
+    };
+    Ok(match sight {
+        Sight::Open => correction.finish(changed),
+        Sight::Sealed => Corrected {
+            key: correction.key,
+            changed: rows.len(),
+            dropped: said("dropped"),
+            bonus: said("bonus"),
+            warnings: Vec::new(),
+        },
+    })
 }
 
 /// Where each column stands, by its name.

@@ -125,7 +125,7 @@ impl Checked {
 
 pub(crate) async fn page(cx: Context) -> Outcome {
     let (mut exams, asked) = (cx.call(ListExams {}).await?, cx.form.text("exam"));
-    exams.retain(|exam| exam.step != ExamStep::Over || exam.name == asked);
+    exams.retain(|exam| exam.step < ExamStep::Over || exam.name == asked);
     // One export is usually for all the exams that wait for theirs.
     let is_first_import = exams
         .iter()

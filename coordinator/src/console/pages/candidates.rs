@@ -27,7 +27,10 @@ use protocol::{
 };
 
 use self::registration::Registration;
-use super::{exams::medium, labels, problems};
+use super::{
+    exams::{has_closing, medium},
+    labels, problems,
+};
 use crate::console::{form::unreadable, prelude::*};
 
 #[derive(Template)]
@@ -58,10 +61,25 @@ struct NewCode {
 }
 
 impl Candidate<'_> {
+    fn is_frozen(&self, exam: &str) -> bool {
+        self.exams.iter().any(|row| row.name == exam && has_closing(row))
+    }
+
+    /// After a closing, only somebody with a resit gets another seat.
+    fn has_open_sitting(&self, exam: &str) -> bool {
+        let mut own = self.record.exams.iter();
+        own.any(|one| one.exam.as_deref() == Some(exam) && !self.is_closed(one))
+    }
+
+    fn is_closed(&self, sat: &CandidateExam) -> bool {
+        let mut all = self.exams.iter().flat_map(|exam| &exam.sittings);
+        all.any(|row| row.id == sat.sitting.0 && row.is_closed)
+    }
+
     fn is_coming(&self, exam: &str) -> bool {
         self.exams
             .iter()
-            .any(|row| row.name == exam && row.step != ExamStep::Over)
+            .any(|row| row.name == exam && row.step < ExamStep::Over)
     }
 }
 
@@ -241,17 +259,13 @@ async fn new_code(cx: &Context, candidate: CandidateId) -> Outcome {
     Reply::fragment(&NewCode { code, outdates_card })
 }
 
-/// Gives the form's name to the results that it ticks.
-async fn correct_results(
-    cx: &Context,
-    candidate: CandidateId,
-    roll: Option<String>,
-) -> Result<(), ServiceError> {
+/// Gives the form's name and roll number to the results that it ticks.
+async fn correct_results(cx: &Context, candidate: CandidateId) -> Result<(), ServiceError> {
     for sitting in cx.form.all("results") {
         let candidates = vec![NameCorrection {
             candidate,
             name: Some(cx.form.text("name")),
-            roll: roll.clone(),
+            roll: Some(cx.form.text("roll")),
             was: None,
         }];
         cx.call(CorrectResultNames {
@@ -289,7 +303,7 @@ async fn correct(cx: &Context, candidate: CandidateId) -> Outcome {
             },
         })
         .await?;
-    correct_results(cx, candidate, Some(form.text("roll"))).await?;
+    correct_results(cx, candidate).await?;
     let effects = taken.concerned.iter().map(|one| one.what.sentence());
     Ok(Reply::done(
         "",

@@ -67,7 +67,7 @@ impl From<CardsError> for ServiceError {
 
 async fn coming_exams(cx: &Context) -> Result<Vec<ExamRow>, ServiceError> {
     let mut exams = cx.call(ListExams {}).await?;
-    exams.retain(|row| row.step != ExamStep::Over && row.registered > 0 && row.name != cx.form.text("exam"));
+    exams.retain(|row| row.step < ExamStep::Over && row.registered > 0 && row.name != cx.form.text("exam"));
     Ok(exams)
 }
 

@@ -10,6 +10,7 @@ use ops_api::{
             ListExams, NewExam, UpdateExam,
         },
         papers::ListPapers,
+        sittings::ListSittings,
     },
 };
 use protocol::language::Language;
@@ -33,11 +34,13 @@ struct Steps<'a> {
     progress: Progress,
     /// Without reserves, each with how far its paper is.
     sittings: Vec<(&'a SittingRow, Option<Gate>)>,
+    /// Sittings by batch that are over, the newest first.
+    adoptable: Vec<SittingRow>,
 }
 
 /// Where an exam stands, and what to do about it.
 struct Progress {
-    /// Which of the six steps it is at, from 1.
+    /// Which of the seven steps it is at, from 1.
     step: u8,
     words: Text,
     /// The address and the label of the next action.
@@ -49,6 +52,7 @@ impl Progress {
         let (name, live) = (&exam.name, || exam.sittings.iter().filter(|row| takes_place(row)));
         let lacking = |count: u64| exam.registered.saturating_sub(count).grouped();
         let first = live().min_by_key(|row| (row.closes <= now, row.opens));
+        let closing = format!("/exams/{name}/closing");
         let (step, words, address, label) = match exam.step {
             ExamStep::Import => (
                 1,
@@ -74,21 +78,12 @@ impl Progress {
                 format!("/exams/{name}/cards"),
                 t("candidates.print_admit_cards"),
             ),
-            ExamStep::Release => {
-                let papers: Vec<_> = live().map(|row| &row.paper).collect();
-                let address = match papers.split_first() {
-                    Some((paper, others)) if others.iter().all(|other| other == paper) => {
-                        format!("/papers/{paper}")
-                    }
-                    _ => "/papers".into(),
-                };
-                (
-                    5,
-                    t("exams.paper_is_not_approved"),
-                    address,
-                    t("exams.approve_paper"),
-                )
-            }
+            ExamStep::Release => (
+                5,
+                t("exams.paper_is_not_approved"),
+                papers_address(exam),
+                t("exams.approve_paper"),
+            ),
             ExamStep::Ready => (
                 5,
                 t("exams.ready_for_time")
@@ -102,6 +97,18 @@ impl Progress {
             ExamStep::Over => (
                 6,
                 t("exams.all_sittings_are_over"),
+                closing,
+                t("exams.close_exam"),
+            ),
+            ExamStep::Closing => (
+                6,
+                t("closings.sheets_are_being_written"),
+                closing,
+                t("exams.watch_it"),
+            ),
+            ExamStep::Closed => (
+                7,
+                t("closings.exam_is_closed"),
                 first.map_or("/results".into(), |row| format!("/results/{}/arrived", row.id)),
                 t("exams.go_to_results"),
             ),
@@ -126,6 +133,24 @@ impl Progress {
 impl Steps<'_> {
     fn has_opened(&self) -> bool {
         self.sittings.iter().any(|(row, _)| row.opens <= self.cx.now())
+    }
+}
+
+/// Whether its registrations are frozen. They stay so while a resit is open.
+pub(super) fn has_closing(exam: &ExamRow) -> bool {
+    exam.step == ExamStep::Closing || exam.sittings.iter().any(|row| row.is_closed)
+}
+
+/// The page of the exam's paper, or their list if it has several.
+fn papers_address(exam: &ExamRow) -> String {
+    let mut papers = exam
+        .sittings
+        .iter()
+        .filter(|row| takes_place(row))
+        .map(|row| &row.paper);
+    match papers.next() {
+        Some(paper) if papers.all(|other| other == paper) => format!("/papers/{paper}"),
+        _ => "/papers".into(),
     }
 }
 
@@ -183,6 +208,11 @@ pub(crate) async fn page(cx: Context) -> Outcome {
     let sittings = exam.sittings.iter().filter(|row| row.reserve_of.is_none());
     let sittings = sittings.map(|row| (row, gate(row))).collect();
     let progress = Progress::of(exam, cx.now());
+    let mut adoptable = cx.call(ListSittings {}).await?;
+    adoptable.retain(|row| {
+        row.exam.is_none() && takes_place(row) && row.resit_of.is_none() && row.closes <= cx.now()
+    });
+    adoptable.reverse();
     Reply::page(
         &exam.title,
         &Steps {
@@ -191,6 +221,7 @@ pub(crate) async fn page(cx: Context) -> Outcome {
             exam,
             progress,
             sittings,
+            adoptable,
         },
     )
 }

@@ -12,7 +12,7 @@ use ops_api::{
 use store::exported::{Exported, ExportedError, Step};
 
 use super::problems;
-use crate::console::prelude::*;
+use crate::{console::prelude::*, service::ErrorKind};
 
 #[derive(Template)]
 #[template(path = "machines/page.html")]
@@ -122,11 +122,16 @@ pub(crate) async fn invite(cx: Context) -> Outcome {
 }
 
 pub(crate) async fn remove(cx: Context) -> Outcome {
-    cx.call(RemoveNode {
+    let removal = RemoveNode {
         node: cx.form.text("node"),
         undelivered: cx.form.has("undelivered"),
-    })
-    .await?;
+    };
+    match cx.call(removal).await {
+        Err(error) if error.kind == ErrorKind::AwaitsApproval => {
+            return Ok(Reply::done("", error.message.sentence()));
+        }
+        other => other?,
+    }
     Ok(Reply::done(
         "",
         t("machines.node_is_removed").with("node", cx.form.text("node")),

@@ -6,7 +6,7 @@ use ops_api::{
 };
 use protocol::ids::{ItemNo, SittingId};
 
-use super::results::{self, Opened};
+use super::results::{self, Opened, open_exam};
 use crate::console::{
     chart::{self, Segment},
     prelude::*,
@@ -14,7 +14,8 @@ use crate::console::{
 
 #[derive(Template)]
 #[template(path = "marking/page.html")]
-struct Sitting {
+struct Sitting<'a> {
+    cx: &'a Context,
     sitting: SittingRow,
     late: bool,
 }
@@ -92,6 +93,7 @@ pub(crate) async fn page(cx: Context) -> Outcome {
     Reply::page(
         sitting.label.clone(),
         &Sitting {
+            cx: &cx,
             sitting,
             late: cx.form.get("late")?,
         },

@@ -17,11 +17,13 @@ use ops_api::{
     Download, InputError, MakeShares, PaperRow, ScheduleRequest, SittingRow, Upload, WithdrawRequest,
     input_errors,
     operations::{
+        accounts::{AccountRow, ListAccounts},
         approvals::ListRequests,
         papers::{
             DealShares, ImportPaper, ListPapers, ReleasePaper, ScheduleRelease, UnscheduleRelease,
             WithdrawPaper,
         },
+        shares::{DealToAccounts, DealingRow, FetchShare, ListDealings, NewDealing, OwnShare},
         sittings::ListSittings,
     },
 };
@@ -65,6 +67,16 @@ struct Paper<'a> {
     row: PaperRow,
     sittings: Vec<SittingRow>,
     proposed_time: String,
+    dealing: Option<DealingRow>,
+    /// Those who can hold a share.
+    accounts: Vec<AccountRow>,
+    is_in_exam: bool,
+}
+
+#[derive(Template)]
+#[template(path = "papers/share.html")]
+struct Share {
+    own: OwnShare,
 }
 
 async fn with_gates(cx: &Context) -> Result<Vec<(Gate, PaperRow)>, ServiceError> {
@@ -198,9 +210,15 @@ pub(crate) async fn page(cx: Context) -> Outcome {
         .filter(|at| *at > cx.now())
         .min();
     let proposed_time = row.release_at.or(first).map(Millis::input).unwrap_or_default();
+    let dealings = cx.call(ListDealings {}).await?;
+    let mut accounts = cx.call_if_allowed(ListAccounts {}).await.unwrap_or_default();
+    accounts.retain(|one| one.active);
     Reply::page(
         row.title.clone(),
         &Paper {
+            dealing: dealings.into_iter().find(|one| one.paper == paper),
+            accounts,
+            is_in_exam: sittings.iter().any(|one| one.exam.is_some()),
             cx: &cx,
             gate,
             row,
@@ -235,6 +253,13 @@ pub(crate) async fn decide(cx: Context) -> Outcome {
             })
             .await?
         }
+        "deal" => {
+            let body = NewDealing {
+                holders: form.all("holder"),
+                need: few("need")?,
+            };
+            cx.call(DealToAccounts { paper, body }).await?
+        }
         "shares" => {
             let made = cx
                 .call(DealShares {
@@ -253,4 +278,10 @@ pub(crate) async fn decide(cx: Context) -> Outcome {
         other => return Err(unreadable(other)),
     };
     Ok(Reply::decided("", &decided))
+}
+
+pub(crate) async fn own_share(cx: Context) -> Outcome {
+    let paper = cx.form.text("paper");
+    let own = cx.call(FetchShare { paper }).await?;
+    Reply::fragment(&Share { own })
 }

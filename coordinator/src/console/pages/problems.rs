@@ -16,7 +16,7 @@ pub(super) struct ProblemView<'a> {
     /// `act`, `look` or `unknown`.
     pub(super) mark: &'static str,
     pub(super) district: Option<&'a str>,
-    /// Without the place.
+    /// What is wrong, without the place in the file.
     pub(super) title: String,
     pub(super) advice: String,
     pub(super) contact: Option<&'a Profile>,
@@ -45,7 +45,14 @@ pub(super) fn all<'a>(cx: &Context, overview: &'a Overview) -> Vec<ProblemView<'
             step,
         }
     };
-    overview.problems.iter().map(view).collect()
+    // Nobody is called about those. Today lists them apart.
+    let is_irregularity = |problem: &Problem| matches!(problem.alarm.kind, Kind::Irregularity { .. });
+    overview
+        .problems
+        .iter()
+        .filter(|problem| !is_irregularity(problem))
+        .map(view)
+        .collect()
 }
 
 /// Whom to call about a district, or about the centre.

@@ -3,13 +3,21 @@
 use ops_api::{
     SharesMade,
     operations::approvals::{
-        ApproveRequest, GetRequest, ListRequests, PendingRequest, Reason, RejectRequest,
+        ConfirmRequest, GetRequest, ListRequests, PendingRequest, Reason, RejectRequest,
     },
     operations::{audit::ListAudit, sittings::ListSittings},
 };
 use protocol::audit::{AuditEntry, AuditOutcome};
 
+use super::closings;
 use crate::console::prelude::*;
+
+#[derive(Template)]
+#[template(path = "requests/list.html")]
+struct List<'a> {
+    cx: &'a Context,
+    requests: Vec<PendingRequest>,
+}
 
 #[derive(Template)]
 #[template(path = "requests/page.html")]
@@ -32,10 +40,22 @@ struct Answered {
     entry: Option<AuditEntry>,
 }
 
+pub(crate) async fn list(cx: Context) -> Outcome {
+    let requests = cx.call(ListRequests {}).await?;
+    Reply::page(t("requests.waiting_requests"), &List { cx: &cx, requests })
+}
+
 pub(crate) async fn page(cx: Context) -> Outcome {
     let id = cx.form.text("request");
     let (mut request, obstacle) = match cx.call(GetRequest { request: id.clone() }).await {
-        Ok(request) => (request, None),
+        Ok(request) => {
+            let refusal = request
+                .closing
+                .as_ref()
+                .and_then(|found| found.refusal.as_deref());
+            let obstacle = refusal.map(str::sentence);
+            (request, obstacle)
+        }
         // It must still be possible to reject it.
         Err(error) => {
             let (why, all) = (error.message.sentence(), cx.call(ListRequests {}).await?);
@@ -62,12 +82,29 @@ pub(crate) async fn approve(cx: Context) -> Outcome {
             request: cx.form.text("request"),
         })
         .await?;
-    let made = cx.call(ApproveRequest { request: asked.id }).await?;
+    let (request, body) = (asked.id, closings::confirmation(&cx.form));
+    let made = cx.call(ConfirmRequest { request, body }).await?;
+    match asked.exam {
+        // That page says by itself how far the closing is.
+        Some(exam) if asked.closing.is_some() => {
+            return Ok(Reply::done(format!("/exams/{exam}/closing"), ""));
+        }
+        Some(exam) => {
+            let part = if asked.exception.is_some() {
+                "/exceptions"
+            } else {
+                ""
+            };
+            return Ok(Reply::decided(format!("/exams/{exam}{part}"), &made.decided));
+        }
+        None => {}
+    }
     let to = match (asked.preview, asked.invites, asked.paper) {
         _ if !made.shares.is_empty() => return Reply::fragment(&Shares { made }),
         _ if !asked.key_changes.is_empty() => {
             return Ok(Reply::done("/results", t("common.key_is_corrected_score")));
         }
+        _ if asked.node.is_some() => "/machines".into(),
         (Some(preview), ..) if preview.named.is_empty() => format!("/sittings/{}", preview.sitting),
         (Some(_), ..) => "/sittings".into(),
         (_, Some(account), _) => format!("/people/accounts/{}", account.percent_encoded()),

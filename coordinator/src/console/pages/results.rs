@@ -45,6 +45,7 @@ struct Steps<'a> {
 #[derive(Template)]
 #[template(path = "results/arrived.html")]
 struct Arrived {
+    sitting: SittingRow,
     report: Reconciliation,
 }
 
@@ -52,6 +53,7 @@ struct Arrived {
 #[template(path = "results/score.html")]
 struct Score<'a> {
     cx: &'a Context,
+    sitting: SittingRow,
     current: Option<ScoreSetRow>,
     reviews: Vec<ReviewRow>,
 }
@@ -104,6 +106,11 @@ impl Analysis<'_> {
     fn question(&self, item: &ItemReport) -> Option<&(String, Option<String>)> {
         self.report.questions.get(&item.item.0)
     }
+}
+
+/// The name of the exam whose closing the sitting still waits for.
+pub(super) fn open_exam(sitting: &SittingRow) -> Option<&str> {
+    sitting.exam.as_deref().filter(|_| !sitting.is_closed)
 }
 
 /// A statistic between -1 and 1 in whole hundredths.
@@ -171,7 +178,13 @@ pub(crate) async fn content(cx: Context) -> Outcome {
                 .find(|set| set.stands);
             let mut reviews = cx.call(ListReviews { sitting }).await?;
             reviews.retain(|review| review.decision.is_none());
-            Reply::fragment(&Score { cx, current, reviews })
+            let sitting = self::sitting(cx).await?;
+            Reply::fragment(&Score {
+                cx,
+                sitting,
+                current,
+                reviews,
+            })
         }
         "analysis" => {
             let mut report = cx
@@ -216,7 +229,8 @@ pub(crate) async fn content(cx: Context) -> Outcome {
                     .differences
                     .retain(|difference| !difference.needs_scoring);
             }
-            Reply::fragment(&Arrived { report })
+            let sitting = self::sitting(cx).await?;
+            Reply::fragment(&Arrived { sitting, report })
         }
     }
 }

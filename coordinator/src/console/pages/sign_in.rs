@@ -5,6 +5,7 @@ use ops_api::operations::accounts::{
     ActivateAccount, Activation, ChangePassword, GetCaller, NewPassword, Profile, Secret, SignIn, SignInForm,
     SignOut, SignedIn,
 };
+use ops_api::operations::shares::ListDealings;
 
 use crate::console::{layout, prelude::*, reply::Page};
 
@@ -27,6 +28,8 @@ struct CodeField {
 #[derive(Template)]
 #[template(path = "sign_in/me.html")]
 struct OwnAccount {
+    /// The papers of which they can fetch a share.
+    shares: Vec<String>,
     profile: Profile,
 }
 
@@ -94,9 +97,15 @@ pub(crate) async fn activate(cx: Context) -> Outcome {
 }
 
 pub(crate) async fn own_account(cx: Context) -> Outcome {
+    let mut dealings = cx.call(ListDealings {}).await?;
+    dealings.retain(|dealing| {
+        let mut holders = dealing.holders.iter();
+        holders.any(|one| one.account == cx.name() && !one.forfeited)
+    });
     Reply::page(
         cx.name(),
         &OwnAccount {
+            shares: dealings.into_iter().map(|one| one.paper).collect(),
             profile: cx.call(GetCaller {}).await?.profile,
         },
     )

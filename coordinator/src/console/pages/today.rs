@@ -31,6 +31,16 @@ struct Today<'a> {
     districts: Vec<District<'a>>,
     /// Their ids and texts.
     incidents: Vec<(&'a str, &'a str)>,
+    irregularities: Vec<Irregularity<'a>>,
+}
+
+/// One that nobody has marked as seen.
+struct Irregularity<'a> {
+    id: &'a str,
+    text: &'a str,
+    /// The label of its sitting.
+    sitting: String,
+    since: Option<i64>,
 }
 
 struct District<'a> {
@@ -91,7 +101,8 @@ pub(crate) async fn page(cx: Context) -> Outcome {
         } => Some((incident.as_str(), text.as_str())),
         _ => None,
     });
-    let headline = &headline(overview, problems);
+    let irregularities = irregularities(overview);
+    let headline = &headline(overview, problems, irregularities.len());
     let sittings = rows
         .into_iter()
         .map(|row| Summary::of(row, overview, &requests))
@@ -107,8 +118,29 @@ pub(crate) async fn page(cx: Context) -> Outcome {
             sittings,
             districts,
             incidents: incidents.collect(),
+            irregularities,
         },
     )
+}
+
+fn irregularities(overview: &Overview) -> Vec<Irregularity<'_>> {
+    let urgent = overview.problems.iter().map(|problem| &problem.alarm);
+    let mut found: Vec<Irregularity<'_>> = Vec::new();
+    for alarm in urgent.chain(&overview.status.alarm_details) {
+        if let AlarmKind::Irregularity { incident, text } = &alarm.kind
+            && found.iter().all(|one| one.id != incident)
+        {
+            let mut sitting = alarm.place.sitting.clone().unwrap_or_default();
+            super::labels::relabel(&mut sitting.name, sitting.id, &overview.sittings);
+            found.push(Irregularity {
+                id: incident,
+                text,
+                sitting: sitting.name,
+                since: alarm.since,
+            });
+        }
+    }
+    found
 }
 
 /// By name, so that each keeps its place.
@@ -137,9 +169,12 @@ fn districts<'a>(overview: &'a Overview, problems: &[ProblemView<'_>]) -> Vec<Di
 }
 
 /// Names the worst problem that nobody is on.
-fn headline(overview: &Overview, problems: &[ProblemView<'_>]) -> Text {
+fn headline(overview: &Overview, problems: &[ProblemView<'_>], irregularities: usize) -> Text {
     let count = problems.len();
     match problems.iter().find(|one| one.problem.claim.is_none()) {
+        None if count == 0 && irregularities > 0 => {
+            t("today.count_irregularities").count(irregularities.grouped())
+        }
         None if count == 0 && overview.not_known.is_empty() => t("today.everything_is_all_right"),
         None if count == 0 => t("today.nothing_needs_you_now"),
         None => t("today.count_problems_somebody_is").count(count.grouped()),

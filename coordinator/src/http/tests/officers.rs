@@ -48,7 +48,7 @@ async fn active(cluster: &Cluster) -> Vec<String> {
 }
 
 /// Controller and secretary, each by a secret of their own.
-async fn founded(cluster: &Cluster) -> [String; 2] {
+pub(super) async fn founded(cluster: &Cluster) -> [String; 2] {
     let mut files = Vec::new();
     for name in ["controller", "secretary"] {
         let (file, hash) = secret(cluster, name).await;

@@ -5,6 +5,7 @@ use std::sync::{Arc, PoisonError, atomic::Ordering};
 
 use daemon::Clock;
 use protocol::{
+    frame::Frame,
     ids::{LogId, Sequence, SittingId},
     time::Instant,
     watermark::Watermark,
@@ -25,7 +26,14 @@ pub(in crate::raft) struct EvictionPolicy {
 }
 
 /// A guard that pins a sitting's attempts and scores in memory until it is dropped.
-pub struct LoadedSitting(LoadedScores);
+pub struct LoadedSitting(LoadedScores, Source);
+
+/// Where a [`LoadedSitting`] has its attempts from.
+#[derive(Clone, Copy)]
+enum Source {
+    Records,
+    Sheets,
+}
 
 /// A guard that pins a sitting's scores in memory until it is dropped.
 pub struct LoadedScores {
@@ -56,8 +64,13 @@ impl LoadedSitting {
     /// Reads the state and the sitting's attempts. Keep it short: applying waits meanwhile.
     pub fn read<T>(&self, read: impl FnOnce(&State, SittingAttempts<'_>) -> T) -> T {
         self.0.read(|state| {
-            let attempts = state.attempts_of(self.0.sitting);
-            read(state, attempts.expect("a pinned sitting is not evicted"))
+            let attempts = match self.1 {
+                Source::Records => state
+                    .attempts_of(self.0.sitting)
+                    .expect("a pinned sitting is not evicted"),
+                Source::Sheets => state.attempts_on_sheets(self.0.sitting),
+            };
+            read(state, attempts)
         })
     }
 }
@@ -127,7 +140,7 @@ impl Machine {
 
     /// Pins a sitting's attempts in memory. If they are evicted they are read from disk first, which may take seconds. Blocks.
     pub(in crate::raft) fn load(&self, sitting: SittingId) -> Result<LoadedSitting, StateDiskError> {
-        let loaded = LoadedSitting(self.load_scores(sitting)?);
+        let loaded = LoadedSitting(self.load_scores(sitting)?, Source::Records);
         if self.read(|state| state.attempts_of(sitting).is_some()) {
             return Ok(loaded);
         }
@@ -141,7 +154,27 @@ impl Machine {
         Ok(loaded)
     }
 
-    /// The same for its scores alone. Blocks.
+    /// The attempts that count: a closed sitting's answer sheets, or else as [`Self::load`]. Blocks.
+    pub(in crate::raft) fn load_counted(&self, sitting: SittingId) -> Result<LoadedSitting, StateDiskError> {
+        if self.read(|state| state.is_closed(sitting)) {
+            return Ok(LoadedSitting(self.load_scores(sitting)?, Source::Sheets));
+        }
+        self.load(sitting)
+    }
+
+    /// Shows the frames of a log after one sequence and up to another, which must be held. Blocks.
+    pub(in crate::raft) fn visit_frames(
+        &self,
+        log: LogId,
+        (after, end): (Sequence, Sequence),
+        visit: impl FnMut(&Frame),
+    ) -> Result<(), StateDiskError> {
+        // Once this is free, all that was in memory is on the disk too.
+        drop(self.manifest());
+        read_log(&self.core.state_disk, log, (after, end), visit)
+    }
+
+    /// Pins a sitting's scores alone. Blocks.
     pub(in crate::raft) fn load_scores(&self, sitting: SittingId) -> Result<LoadedScores, StateDiskError> {
         *lock(&self.core.wanted).entry(sitting).or_default() += 1;
         let loaded = LoadedScores {
@@ -224,7 +257,7 @@ fn reload(
 ) -> Result<ReloadedAttempts, StateDiskError> {
     let mut reloaded = ReloadedAttempts::new(sitting);
     for (log, end) in logs {
-        if let Err(error) = read_log(state_disk, log, end, &mut reloaded) {
+        if let Err(error) = read_log(state_disk, log, (Sequence(0), end), |frame| reloaded.add(frame)) {
             state_disk.forget_evicted()?;
             return Err(error);
         }
@@ -235,19 +268,18 @@ fn reload(
 fn read_log(
     state_disk: &StateDisk,
     log: LogId,
-    end: Sequence,
-    reloaded: &mut ReloadedAttempts,
+    (mut last, end): (Sequence, Sequence),
+    mut visit: impl FnMut(&Frame),
 ) -> Result<(), StateDiskError> {
-    let mut last = Sequence(0);
     for frame in state_disk.frames_from(log, last.next())? {
         let frame = frame?;
         if last >= end || frame.first() != last.next() {
             break;
         }
-        reloaded.add(&frame);
+        visit(&frame);
         last = frame.last();
     }
-    if last == end {
+    if last >= end {
         return Ok(());
     }
     Err(StateDiskError::Damaged(format!(

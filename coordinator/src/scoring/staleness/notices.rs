@@ -4,7 +4,10 @@ use std::collections::BTreeMap;
 
 use ops_api::{ScoreWarning, WarningKind};
 use protocol::{amendment::Replacement, ids::SittingId, merge::LatePolicy, sitting::Sitting};
-use state::{ScoreSetKey, State, Terms};
+use state::{
+    ScoreSetKey, State, Terms,
+    irregularities::{Irregularity, Kind},
+};
 
 use super::affected::Affected;
 use crate::{
@@ -151,4 +154,18 @@ pub(super) fn policy(state: &State, set: ScoreSetKey) -> Option<ScoreWarning> {
         LatePolicy::InTimeOnly => "these scores count late answers, and those that stand do not",
     };
     (current != set.policy).then(|| ScoreWarning::new(WarningKind::Policy, text))
+}
+
+/// What may have bent these scores. In an exam the closing has settled all that came before it, and an exception what came before that.
+pub(super) fn irregular(state: &State, set: ScoreSetKey) -> Vec<ScoreWarning> {
+    let exam = state.sitting(set.sitting).and_then(Sitting::exam);
+    let settled = exam.and_then(|exam| Some(state.editions(exam).next_back()?.edition.at));
+    let matters = |one: &&Irregularity| {
+        one.sitting == set.sitting
+            && settled.is_none_or(|at| at < one.last)
+            && (one.kind != Kind::LateAfterKey || set.policy == LatePolicy::CountLate)
+    };
+    let all = state.irregularities().filter(matters);
+    all.map(|one| ScoreWarning::new(WarningKind::Irregular, one.text()))
+        .collect()
 }

@@ -1,4 +1,4 @@
-//! The rate limits of guessing passwords and of audited refusals. Each coordinator counts by itself, in memory.
+//! What each coordinator counts by itself, in memory: tries at secrets, and the entries that callers cause in the audit log.
 
 use std::{
     collections::HashMap,
@@ -8,16 +8,16 @@ use std::{
 
 use daemon::rate_limiter::RateLimiter;
 use ops_api::{Operation, operations::accounts::SignIn};
+use state::access::{Guessed, TRIES_BY_PLACE, TRIES_BY_STRANGERS, Try, WINDOW_MINUTES};
 use tokio::sync::Semaphore;
 
-use crate::service::{Caller, ErrorKind, ServiceError};
+use crate::service::Caller;
 
-const WINDOW_MINUTES: u64 = 15;
+/// Wrong tries at any accounts within the window. An office behind one address has room for typing errors.
+const TRIES_BY_ADDRESS: usize = 50;
 
-/// Wrong tries within the window. One address alone cannot lock an account, and an office behind one address has room for typing errors.
-const BY_ACCOUNT_AND_ADDRESS: usize = 5;
-const BY_ACCOUNT: usize = 30;
-const BY_ADDRESS: usize = 50;
+/// Right passwords of one account that come without its code. Each is audited.
+const PASSWORDS_WITHOUT_CODE: usize = 10;
 
 /// Audited refusals of one operation within the window, so that typing errors crowd out nothing else. All unknown callers count as one.
 const REFUSALS_BY_CALLER: usize = 10;
@@ -27,8 +27,13 @@ const HASHES_AT_ONCE: usize = 2;
 
 pub(crate) struct Limits {
     /// Apart from the addresses, so that a flood of those cannot make it forget.
-    accounts: RateLimiter<u64>,
-    addresses: RateLimiter<(Option<IpAddr>, Option<blake3::Hash>)>,
+    strangers: RateLimiter<(u64, Guessed)>,
+    addresses: RateLimiter<IpAddr>,
+    /// By account and place.
+    places: RateLimiter<(u64, u64)>,
+    without_code: RateLimiter<u64>,
+    /// What was audited within the window, by a hash of who read what.
+    pub(super) readings: RateLimiter<blake3::Hash>,
     refusals: RateLimiter<(String, &'static str)>,
     refusals_left_out: Mutex<HashMap<(String, &'static str), u64>>,
     /// The last TOTP step of each account. The state has it too, except of sign-ins without a leader.
@@ -36,19 +41,15 @@ pub(crate) struct Limits {
     pub(super) hashing: Arc<Semaphore>,
 }
 
-/// One try at a secret. It counts as wrong unless it is [released](Limits::release).
-pub(super) struct Guess {
-    network: Option<IpAddr>,
-    name: blake3::Hash,
-    account: Option<u64>,
-}
-
 impl Default for Limits {
     fn default() -> Self {
-        let window_ms = WINDOW_MINUTES * 60_000;
+        let window_ms = u64::from(WINDOW_MINUTES) * 60_000;
         Self {
-            accounts: RateLimiter::new(window_ms),
+            strangers: RateLimiter::new(window_ms),
             addresses: RateLimiter::new(window_ms),
+            places: RateLimiter::new(window_ms),
+            without_code: RateLimiter::new(window_ms),
+            readings: RateLimiter::new(window_ms),
             refusals: RateLimiter::new(window_ms),
             refusals_left_out: Mutex::default(),
             totp_steps: Mutex::default(),
@@ -58,52 +59,39 @@ impl Default for Limits {
 }
 
 impl Limits {
-    /// Counts a try before it is checked, so that many at once gain nothing. `account` is the number of `name`, if there is one.
-    pub(super) fn guess(
-        &self,
-        caller: &Caller,
-        name: &str,
-        account: Option<u64>,
-        now_ms: u64,
-    ) -> Result<Guess, ServiceError> {
-        let network = if let Caller::Anonymous(address) = caller {
-            Some(network(*address))
-        } else {
-            None
-        };
-        let name = blake3::hash(
-            name.split_whitespace()
-                .collect::<String>()
-                .to_lowercase()
-                .as_bytes(),
-        );
-        let is_allowed = self.addresses.try_acquire((network, None), BY_ADDRESS, now_ms)
+    /// Returns `false` if the caller's address has had too many wrong tries, at this account or at all.
+    pub(super) fn count_at_place(&self, caller: &Caller, one: &Try, now_ms: u64) -> bool {
+        network(caller).is_none_or(|network| self.addresses.try_acquire(network, TRIES_BY_ADDRESS, now_ms))
             && self
-                .addresses
-                .try_acquire((network, Some(name)), BY_ACCOUNT_AND_ADDRESS, now_ms)
-            && account.is_none_or(|account| self.accounts.try_acquire(account, BY_ACCOUNT, now_ms));
-        let refused = || {
-            ServiceError::new(
-                ErrorKind::RateLimited,
-                format!("too many wrong tries; wait {WINDOW_MINUTES} minutes"),
-            )
-        };
-        is_allowed
-            .then_some(Guess {
-                network,
-                name,
-                account,
-            })
-            .ok_or_else(refused)
+                .places
+                .try_acquire((one.account, one.place), TRIES_BY_PLACE, now_ms)
     }
 
-    /// The try was right. Earlier wrong ones still count.
-    pub(super) fn release(&self, guess: &Guess) {
-        self.addresses.release(&(guess.network, None));
-        self.addresses.release(&(guess.network, Some(guess.name)));
-        if let Some(account) = &guess.account {
-            self.accounts.release(account);
+    pub(super) fn release_at_place(&self, caller: &Caller, one: &Try) {
+        if let Some(network) = network(caller) {
+            self.addresses.release(&network);
         }
+        self.places.release(&(one.account, one.place));
+    }
+
+    /// Returns `false` if the account has had too many wrong tries from places that are not its own.
+    pub(super) fn count_among_strangers(&self, one: &Try, now_ms: u64) -> bool {
+        self.strangers
+            .try_acquire((one.account, one.guessed), TRIES_BY_STRANGERS, now_ms)
+    }
+
+    pub(super) fn release_among_strangers(&self, one: &Try) {
+        self.strangers.release(&(one.account, one.guessed));
+    }
+
+    /// Returns `false` if the account's password has come too often without its code.
+    pub(super) fn count_without_code(&self, account: u64, now_ms: u64) -> bool {
+        self.without_code
+            .try_acquire(account, PASSWORDS_WITHOUT_CODE, now_ms)
+    }
+
+    pub(super) fn release_without_code(&self, account: u64) {
+        self.without_code.release(&account);
     }
 
     /// Returns `false` if this coordinator has accepted the step, or a later one, before.
@@ -132,12 +120,15 @@ impl Limits {
     }
 }
 
-/// One subscriber has a whole /64 of IPv6.
-fn network(address: IpAddr) -> IpAddr {
-    match address.to_canonical() {
+/// `None` for somebody who has signed in. One subscriber has a whole /64 of IPv6.
+pub(super) fn network(caller: &Caller) -> Option<IpAddr> {
+    let Caller::Anonymous(address) = caller else {
+        return None;
+    };
+    Some(match address.to_canonical() {
         IpAddr::V6(address) => Ipv6Addr::from_bits(address.to_bits() >> 64 << 64).into(),
         v4 @ IpAddr::V4(_) => v4,
-    }
+    })
 }
 
 #[cfg(test)]
@@ -155,22 +146,22 @@ mod tests {
 
     #[test]
     fn guessing_is_limited_by_account_and_by_address() {
-        let allowed = |tries: fn(u64) -> (String, u64)| {
+        let allowed = |tries: fn(u64) -> (String, u64, u64)| {
             let limits = Limits::default();
-            let guess = |(address, account): &(String, u64)| {
-                limits
-                    .guess(
-                        &Caller::Anonymous(address.parse().unwrap()),
-                        &account.to_string(),
-                        Some(*account),
-                        0,
-                    )
-                    .is_ok()
+            let guess = |(address, account, place): &(String, u64, u64)| {
+                let caller = Caller::Anonymous(address.parse().unwrap());
+                let one = Try {
+                    account: *account,
+                    id: 0,
+                    place: *place,
+                    guessed: Guessed::Anything,
+                };
+                limits.count_at_place(&caller, &one, 0) && limits.count_among_strangers(&one, 0)
             };
             (0..100).map(tries).filter(guess).count()
         };
-        assert_eq!(allowed(|n| (format!("2001:db8::{n}"), 1)), BY_ACCOUNT_AND_ADDRESS);
-        assert_eq!(allowed(|n| (format!("192.0.2.{n}"), 1)), BY_ACCOUNT);
-        assert_eq!(allowed(|n| ("192.0.2.1".into(), n)), BY_ADDRESS);
+        assert_eq!(allowed(|_| ("192.0.2.1".into(), 1, 1)), TRIES_BY_PLACE);
+        assert_eq!(allowed(|n| (format!("192.0.2.{n}"), 1, n)), TRIES_BY_STRANGERS);
+        assert_eq!(allowed(|n| (format!("2001:db8::{n}"), n, 1)), TRIES_BY_ADDRESS);
     }
 }

@@ -6,6 +6,7 @@ use daemon::Clock;
 use ops_api::{Method, Parameters, Spec};
 use state::{Command, State};
 
+use super::personal_data::{self, SEARCH_WORDS};
 use crate::service::{Caller, ErrorKind, Service, ServiceError};
 
 /// The caller waits for the entry, so that the log has it before their next request.
@@ -34,6 +35,8 @@ impl Service {
             | ErrorKind::Full
             | ErrorKind::NotFound => spec.method != Method::Get,
             ErrorKind::BadRequest
+            | ErrorKind::CodeNeeded
+            | ErrorKind::AwaitsApproval
             | ErrorKind::TooLarge
             | ErrorKind::TooSlow
             | ErrorKind::Fault
@@ -50,7 +53,8 @@ impl Service {
         };
         // What is typed in place of a name may be a password.
         let is_shown = |(name, value): &&(String, String)| {
-            name != "account" || self.centre.read(|state| state.account(value).is_ok())
+            name != SEARCH_WORDS
+                && (name != "account" || self.centre.read(|state| state.account(value).is_ok()))
         };
         let named: Vec<String> = parameters
             .0
@@ -58,12 +62,10 @@ impl Service {
             .filter(is_shown)
             .map(|(name, value)| format!("{name} {value}"))
             .collect();
+        let reason = printable(&personal_data::reason(spec, &error));
         let why = match left_out {
-            0 => printable(&error.message),
-            count => format!(
-                "{} ({count} earlier refusals like it were over the rate limit)",
-                printable(&error.message)
-            ),
+            0 => reason,
+            count => format!("{reason} ({count} earlier refusals like it were over the rate limit)"),
         };
         let command = Command::NoteRefusal {
             operation: words(spec.name),

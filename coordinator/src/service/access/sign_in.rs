@@ -4,9 +4,14 @@ use daemon::Clock;
 use ops_api::operations::accounts::{
     ActivateAccount, ChangePassword, Secret, Session, SignIn, SignOut, SignedIn,
 };
-use state::{Account, Command, Credentials};
+use state::{Account, Command, Credentials, State, access::AccessCommand};
 
-use super::{accounts, limits::Guess};
+use super::{
+    accounts,
+    guesses::{Guess, too_many},
+    records::Recorded,
+    strength,
+};
 use crate::{
     keys::{account_secrets as secrets, cluster_key},
     service::{Caller, ErrorKind, Handler, Service, ServiceError, blocking},
@@ -15,32 +20,26 @@ use crate::{
 /// One exam day.
 const SESSION_MS: i64 = 12 * 3_600_000;
 
-const PASSWORD_CHARS: std::ops::RangeInclusive<usize> = 12..=200;
-
 impl Handler for SignIn {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let has_majority = service.gateway.is_current().await;
-        let (account, credentials, guess) =
-            check_password(&service, &caller, &self.account, self.body.password).await?;
-        let totp_step = match (credentials.wrapped_totp, self.body.code) {
-            (None, _) => None,
-            (Some(_), None) => {
-                service.limits.release(&guess);
+        let (name, password) = (self.account.as_str(), self.body.password);
+        let found = find(&service, name)?;
+        let secret = found.as_ref().map(|account| totp_secret(&service, account));
+        let (account, totp_step) = match (found, secret.transpose()?.flatten(), self.body.code) {
+            (Some(account), Some(_), None) => {
+                check_password_without_code(&service, &caller, &account, password).await?;
                 return Ok(SignedIn::default());
             }
-            (Some(wrapped), Some(code)) => {
-                let secret = service
-                    .cluster_key
-                    .unwrap(cluster_key::Secret::Totp(account.number), &wrapped);
-                Some(check_code(
-                    &service,
-                    &account,
-                    secret.map_err(ServiceError::fault)?,
-                    &code,
-                )?)
+            (Some(account), Some(secret), Some(code)) => {
+                let step = check_both(&service, &caller, &account, password, (secret, &code.0)).await?;
+                (account, Some(step))
             }
+            (found, ..) => (
+                check_password(&service, &caller, name, found, password).await?,
+                None,
+            ),
         };
-        service.limits.release(&guess);
         if has_majority {
             record_sign_in(&service, &account, totp_step).await?;
         } else if totp_step.is_none_or(|step| service.limits.use_totp_step(account.number, step)) {
@@ -52,6 +51,7 @@ impl Handler for SignIn {
         } else {
             return Err(used_code());
         }
+        service.note_own_place(&caller, &account).await;
         Ok(session(&service, &account))
     }
 }
@@ -59,12 +59,13 @@ impl Handler for SignIn {
 impl Handler for ActivateAccount {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let form = self.body;
-        check_strength(&form.password)?;
-        let (account, guess) = begin_guess(&service, &caller, &self.account)?;
+        strength::check(&form.password.0, &self.account)?;
+        let account = find(&service, &self.account)?;
+        let guess = begin_open_guess(&service, &caller, &self.account, account.as_ref()).await?;
         let account = account.filter(|account| is_invited(&service, account, &form.invitation.0)).ok_or_else(|| {
             refused("the name or the invitation is wrong, or it was used or is older than 7 days; an officer needs both of its parts")
         })?;
-        service.limits.release(&guess);
+        service.release_guess(&caller, &guess).await;
         let (mut wrapped_totp, mut totp_step) = (None, None);
         if account.profile.is_officer() {
             let secret = secrets::new_totp_secret(&service.cluster_key, &account, &form.password.0);
@@ -79,21 +80,22 @@ impl Handler for ActivateAccount {
                 .cluster_key
                 .wrap(cluster_key::Secret::Totp(account.number), &secret);
             wrapped_totp = Some(wrapped.map_err(ServiceError::fault)?);
-            totp_step = Some(check_code(&service, &account, secret, &code)?);
+            totp_step = Some(check_code(&service, &account, secret, &code.0)?);
         }
         let account = set_credentials(&service, &account, form.password, wrapped_totp).await?;
         record_sign_in(&service, &account, totp_step).await?;
+        service.note_own_place(&caller, &account).await;
         Ok(session(&service, &account))
     }
 }
 
 impl Handler for ChangePassword {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
-        check_strength(&self.body.new)?;
-        let (account, credentials, guess) =
-            check_password(&service, &caller, own_name(&caller)?, self.body.old).await?;
-        service.limits.release(&guess);
-        let account = set_credentials(&service, &account, self.body.new, credentials.wrapped_totp).await?;
+        let name = own_name(&caller)?;
+        strength::check(&self.body.new.0, name)?;
+        let account = check_password(&service, &caller, name, find(&service, name)?, self.body.old).await?;
+        let wrapped_totp = account.credentials.clone().and_then(|held| held.wrapped_totp);
+        let account = set_credentials(&service, &account, self.body.new, wrapped_totp).await?;
         Ok(session(&service, &account))
     }
 }
@@ -117,56 +119,143 @@ fn own_name(caller: &Caller) -> Result<&str, ServiceError> {
     }
 }
 
-fn begin_guess(
-    service: &Service,
-    caller: &Caller,
-    name: &str,
-) -> Result<(Option<Account>, Guess), ServiceError> {
+fn find(service: &Service, name: &str) -> Result<Option<Account>, ServiceError> {
     service.require_membership()?;
     service.require_upgrade()?;
     // Every account's name is compared with it, under the state's lock.
-    let account = Some(name)
+    Ok(Some(name)
         .filter(|name| name.len() <= 2 * state::bounds::NAME_BYTES_MAX)
-        .and_then(|name| accounts::find(service, name).ok());
-    let guess = service.limits.guess(
-        caller,
-        name,
-        account.as_ref().map(|one| one.number),
-        service.clock.monotonic_ms(),
-    )?;
-    Ok((account, guess))
+        .and_then(|name| accounts::find(service, name).ok()))
 }
 
+/// For a secret that counts alone, and so is not checked once strangers have used up their tries.
+async fn begin_open_guess(
+    service: &Service,
+    caller: &Caller,
+    name: &str,
+    account: Option<&Account>,
+) -> Result<Guess, ServiceError> {
+    let guess = service.begin_guess(caller, name, account).await?;
+    if guess.is_crowded {
+        return Err(too_many());
+    }
+    Ok(guess)
+}
+
+/// `found` is the account of `name`, and is given back if the password is its own.
 async fn check_password(
     service: &Service,
     caller: &Caller,
     name: &str,
+    found: Option<Account>,
     password: Secret,
-) -> Result<(Account, Credentials, Guess), ServiceError> {
-    let (account, guess) = begin_guess(service, caller, name)?;
-    let credentials = account.as_ref().and_then(|account| account.credentials.clone());
-    let hash = credentials
-        .as_ref()
-        .map(|credentials| credentials.password_hash.clone());
-    let is_right = hashing(service, move || {
+) -> Result<Account, ServiceError> {
+    let guess = begin_open_guess(service, caller, name, found.as_ref()).await?;
+    let is_right = is_password(service, found.as_ref(), password).await?;
+    let account = found.filter(|_| is_right).ok_or_else(wrong_password)?;
+    service.release_guess(caller, &guess).await;
+    Ok(account)
+}
+
+/// An officer's first step; `Ok` asks for the code. Over a limit it asks without looking at the password. That tells a guesser nothing,
+/// writes nothing, and lets the officer go on.
+async fn check_password_without_code(
+    service: &Service,
+    caller: &Caller,
+    account: &Account,
+    password: Secret,
+) -> Result<(), ServiceError> {
+    let name = &account.profile.name;
+    if !service
+        .limits
+        .count_without_code(account.number, service.clock.monotonic_ms())
+    {
+        return Ok(());
+    }
+    let is_right = async {
+        let guess = service.begin_guess(caller, name, Some(account)).await?;
+        if !guess.is_crowded && !is_password(service, Some(account), password).await? {
+            return Err(wrong_password());
+        }
+        service.release_guess(caller, &guess).await;
+        Ok(!guess.is_crowded)
+    }
+    .await;
+    if !matches!(is_right, Ok(true)) {
+        service.limits.release_without_code(account.number);
+    } else if service
+        .record(caller, AccessCommand::NotePassword(name.clone()))
+        .await
+        != Recorded::Yes
+    {
+        tracing::info!(
+            by = caller.audit_name(),
+            account = name,
+            "a right password came without its code"
+        );
+    }
+    is_right.map(drop)
+}
+
+/// Returns the code's time step. Wrong tries of strangers do not keep the officer out, but then no error says which secret was wrong.
+async fn check_both(
+    service: &Service,
+    caller: &Caller,
+    account: &Account,
+    password: Secret,
+    (secret, code): (Vec<u8>, &str),
+) -> Result<u64, ServiceError> {
+    let guess = service
+        .begin_guess(caller, &account.profile.name, Some(account))
+        .await?;
+    let (guess, step) = match (
+        is_password(service, Some(account), password).await?,
+        guess.is_crowded,
+    ) {
+        (false, false) => return Err(wrong_password()),
+        (false, true) => return Err(too_many()),
+        (true, false) => (guess, check_code(service, account, secret, code)?),
+        (true, true) => (
+            service.begin_guess_at_code(caller, guess).await?,
+            check_code(service, account, secret, code).map_err(|_| too_many())?,
+        ),
+    };
+    service.release_guess(caller, &guess).await;
+    Ok(step)
+}
+
+async fn is_password(
+    service: &Service,
+    account: Option<&Account>,
+    password: Secret,
+) -> Result<bool, ServiceError> {
+    let hash = account.and_then(|account| Some(account.credentials.as_ref()?.password_hash.clone()));
+    hashing(service, move || {
         secrets::is_password(&password.0, hash.as_deref())
     })
-    .await?;
-    let found = account.zip(credentials).filter(|_| is_right);
-    let (account, credentials) =
-        found.ok_or_else(|| refused("the name or the password is wrong, or the account is not activated"))?;
-    Ok((account, credentials, guess))
+    .await
+}
+
+/// `None` if the person has no app.
+pub(super) fn totp_secret(service: &Service, account: &Account) -> Result<Option<Vec<u8>>, ServiceError> {
+    let wrapped = account
+        .credentials
+        .as_ref()
+        .and_then(|held| held.wrapped_totp.as_ref());
+    let purpose = cluster_key::Secret::Totp(account.number);
+    let secret = wrapped.map(|wrapped| service.cluster_key.unwrap(purpose, wrapped));
+    secret.transpose().map_err(ServiceError::fault)
 }
 
 /// Returns the code's time step.
-fn check_code(
+pub(super) fn check_code(
     service: &Service,
     account: &Account,
     secret: Vec<u8>,
-    code: &Secret,
+    code: &str,
 ) -> Result<u64, ServiceError> {
     let totp = secrets::totp(secret, &account.profile.name).map_err(ServiceError::fault)?;
-    match totp.check(&code.0.replace(' ', ""), service.now().0.unsigned_abs() / 1000) {
+    match totp.check(&code.replace(' ', ""), service.now().0.unsigned_abs() / 1000) {
         Some(step) if step > account.totp_step => Ok(step),
         Some(_) => Err(used_code()),
         None => Err(refused(
@@ -187,23 +276,19 @@ fn is_invited(service: &Service, account: &Account, typed: &str) -> bool {
     }
 }
 
-fn check_strength(password: &Secret) -> Result<(), ServiceError> {
-    if PASSWORD_CHARS.contains(&password.0.chars().count()) {
-        return Ok(());
-    }
-    let (min, max) = PASSWORD_CHARS.into_inner();
-    Err(ServiceError::bad_request(format!(
-        "a password has {min} to {max} characters; three or four unrelated words make a good one"
-    )))
-}
-
 async fn set_credentials(
     service: &Service,
     account: &Account,
     password: Secret,
     wrapped_totp: Option<Vec<u8>>,
 ) -> Result<Account, ServiceError> {
-    let password_hash = hashing(service, move || secrets::hash_password(&password.0))
+    // An earlier coordinator compares what is typed as it is.
+    let password = if service.centre.read(State::keeps_access_records) {
+        secrets::normalise(&password.0)
+    } else {
+        password.0
+    };
+    let password_hash = hashing(service, move || secrets::hash_password(&password))
         .await?
         .map_err(ServiceError::fault)?;
     let credentials = Credentials {
@@ -283,6 +368,10 @@ fn session(service: &Service, account: &Account) -> SignedIn {
         session: Some(session),
         totp_uri: None,
     }
+}
+
+fn wrong_password() -> ServiceError {
+    refused("the name or the password is wrong, or the account is not activated")
 }
 
 fn used_code() -> ServiceError {

@@ -15,7 +15,7 @@ use crate::{
     query::{self, district_name},
     service::{
         Service, ServiceError, blocking,
-        papers::{answer_key, unsealed},
+        papers::{answer_key, verdicts},
         sittings::sitting_detail,
         status,
     },
@@ -71,7 +71,7 @@ pub(in crate::service) async fn of_change(
             .centre
             .read(|state| warn_of_times(&mut preview, state, &original, (&asked.change, &plan), now));
         let (worker, paper) = (service.clone(), original.paper);
-        if blocking::run(move || unsealed::is_over(&worker, paper)).await? {
+        if blocking::run(move || verdicts::is_over(&worker, paper)).await? {
             warn(
                 &mut preview,
                 Kind::PaperKnown,

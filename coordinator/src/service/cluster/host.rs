@@ -24,7 +24,9 @@ impl Handler for GetHostStatus {
         centre.alarm_details.retain(|alarm| {
             !matches!(
                 alarm.kind,
-                AlarmKind::NodeIncident { .. } | AlarmKind::UnseenIncidents { .. }
+                AlarmKind::NodeIncident { .. }
+                    | AlarmKind::Irregularity { .. }
+                    | AlarmKind::UnseenIncidents { .. }
             )
         });
         let (id, now) = (service.centre.id().0, service.now());

@@ -11,13 +11,16 @@ use protocol::{
     ids::CoordinatorId,
     wire::join::{JoinToken, Newcomer},
 };
-use state::{Command, NewNewcomer, Outcome};
+use state::{
+    Command, NewNewcomer, Outcome, SubjectCommand,
+    departures::{Departure, DepartureCommand},
+};
 
 use super::ca;
 use crate::{
     query,
     raft::MemberRole,
-    service::{Caller, Handler, Remedy, Service, ServiceError, districts, logs::reconciliation},
+    service::{Caller, ErrorKind, Handler, Remedy, Service, ServiceError, districts, logs::reconciliation},
 };
 
 /// How long a join token may be used: long enough to drive to the district.
@@ -65,7 +68,17 @@ impl Handler for RemoveNode {
                 "nothing was removed: node {name} has {lacking} records that the centre lacks. Let it deliver them first. If it never will, remove it all the same: should its disk be found, its answers can still be imported"
             )).remedy(Remedy::RemoveUndelivered));
         }
-        let token_key = Hash(rand::random());
+        let (token_key, now) = (Hash(rand::random()), service.now());
+        if service
+            .centre
+            .read(|state| state.removal_needs_officer(node, now))
+        {
+            let request = ask_to_remove(&service, &caller, Departure { node, token_key }).await?;
+            let message = format!(
+                "the node is not removed yet: it is the last one of a district that sits an exam now or within a day, so an officer must approve request {request}"
+            );
+            return Err(ServiceError::new(ErrorKind::AwaitsApproval, message).remedy(Remedy::ListRequests));
+        }
         service
             .propose(&caller, Command::RemoveNode { node, token_key })
             .await?;
@@ -75,6 +88,26 @@ impl Handler for RemoveNode {
             .await?;
         Ok(())
     }
+}
+
+/// Returns the id of the request, which may have waited already.
+async fn ask_to_remove(
+    service: &Service,
+    caller: &Caller,
+    departure: Departure,
+) -> Result<String, ServiceError> {
+    // The bare name, so that an engineer who is also an officer cannot approve it.
+    let asker = match caller {
+        Caller::Person(profile) => profile.name.clone(),
+        other => other.audit_name(),
+    };
+    let node = departure.node;
+    let ask = SubjectCommand::Departures(DepartureCommand::Ask { departure, asker });
+    service.propose(caller, Command::Subject(ask)).await?;
+    let now = service.now();
+    service
+        .wait_until_applied(|state| Some(state.removal_request(node, now)?.id()))
+        .await
 }
 
 /// The registry has it first: then nobody listens to it, and whoever leads takes it out of the voters. A leader cannot take itself out and

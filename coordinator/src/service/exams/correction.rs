@@ -6,9 +6,10 @@ use protocol::{exam::ExamId, ids::CandidateId};
 use state::{Rejection, State, exam::Exam};
 
 use super::{
+    checker::{Accepted, Checker},
     current_exams,
     problems::{Inspector, is_venue_unknown},
-    registrations::{Accepted, Checker, correct},
+    registrations::correct,
 };
 use crate::service::{Caller, Handler, Remedy, Service, ServiceError, lookup};
 

@@ -1,9 +1,13 @@
 //! The reconciliation of a sitting, and what it cannot know: a node that nobody hears may have acknowledged more.
 
-use std::{collections::BTreeMap, time::Duration};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    time::Duration,
+};
 
 use ops_api::{
-    Difference, ReconciledDistrict, Reconciliation, ScoreWarning, WarningKind, operations::results::Reconcile,
+    Difference, ReconciledDistrict, Reconciliation, ScoreWarning, WarningKind,
+    operations::{closings::MissingNode, results::Reconcile},
 };
 use protocol::{
     ids::{DistrictId, LogId, NodeId, Sequence, SittingId},
@@ -18,6 +22,7 @@ use crate::{
     service::{
         Caller, Handler, Service, ServiceError, blocking,
         lookup::{known_sitting, unknown_sitting},
+        papers::verdicts,
         status,
     },
     sessions::NodeSession,
@@ -30,7 +35,7 @@ const ARRIVAL_WITHIN: Duration = Duration::from_secs(3);
 type Sessions = BTreeMap<NodeId, NodeSession>;
 
 impl Handler for Reconcile {
-    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let sitting = known_sitting(&service, self.sitting)?;
         let sessions = status::all_sessions(&service).await;
         let heads = heads(&service, &sessions);
@@ -38,7 +43,11 @@ impl Handler for Reconcile {
         let now = service.now();
         let attempts = service.centre.load(sitting).await?;
         let standing = service.centre.read(|state| state.current_scores(sitting));
-        let warnings = match standing {
+        let is_open = standing.is_some()
+            && verdicts::require_open(&service, &caller, [sitting].into())
+                .await
+                .is_ok();
+        let warnings = match standing.filter(|_| is_open) {
             Some(set) => service.score_warnings(set).await?,
             None => service.centre.read(|state| staleness::of_board(state, sitting)),
         };
@@ -153,6 +162,35 @@ fn not_known(state: &State, district: DistrictId, sessions: &Sessions, now: Inst
         ))
     });
     silent.collect()
+}
+
+/// The nodes of these districts that may hold answers which the centre lacks.
+pub(in crate::service) async fn missing_nodes(
+    service: &Service,
+    districts: &BTreeSet<DistrictId>,
+) -> Vec<MissingNode> {
+    let sessions = status::all_sessions(service).await;
+    let (heads, now) = (heads(service, &sessions), service.now());
+    arrival(service, &heads).await;
+    service.centre.read(|state| {
+        let mut lacking = BTreeMap::<NodeId, u64>::new();
+        for (log, head) in &heads {
+            *lacking.entry(log.node).or_default() += head.0.saturating_sub(state.watermark(log).sequence.0);
+        }
+        let nodes = state
+            .nodes()
+            .filter(|(_, row)| districts.contains(&row.district) && row.contact.is_some());
+        let all = nodes.map(|(id, row)| MissingNode {
+            node: row.name.clone(),
+            district: query::district_name(state, row.district),
+            is_heard: sessions
+                .get(&id)
+                .is_some_and(|session| status::is_connected(session, now)),
+            undelivered: lacking.get(&id).copied().unwrap_or_default(),
+        });
+        all.filter(|node| !node.is_heard || node.undelivered > 0)
+            .collect()
+    })
 }
 
 /// How many records a node has, by its signed word, that the centre lacks.

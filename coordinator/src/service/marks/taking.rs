@@ -17,7 +17,7 @@ use super::{
 };
 use crate::{
     scoring::scripts,
-    service::{Caller, Handler, Service, ServiceError, blocking, lookup::unknown_sitting},
+    service::{Caller, Handler, Service, ServiceError, blocking, countersign, lookup::unknown_sitting},
 };
 
 impl Handler for ImportMarks {
@@ -48,6 +48,16 @@ pub(super) async fn take(
         empty: file.empty,
         ..MarksTaken::default()
     };
+    let commands = items.iter().flat_map(|(import, checked)| {
+        checked
+            .marks
+            .chunks(MARKS_PER_COMMAND_MAX)
+            .map(|some| command(import, some))
+    });
+    if countersign::request_all(service, caller, commands.collect()).await? {
+        taken.taken = items.iter().map(|(_, checked)| checked.marks.len() as u64).sum();
+        return Ok(taken);
+    }
     for (import, checked) in items {
         for some in checked.marks.chunks(MARKS_PER_COMMAND_MAX) {
             let (new, same) = propose(service, caller, &import, some).await?;
@@ -103,6 +113,16 @@ async fn check(
     blocking::run(move || lines.into_iter().map(of_item).collect()).await?
 }
 
+fn command(import: &Import, marks: &[NewMark]) -> Command {
+    Command::AssignMarks {
+        sitting: import.sitting,
+        item: import.item,
+        marker: import.marker.clone(),
+        role: import.role,
+        marks: marks.to_vec(),
+    }
+}
+
 async fn propose(
     service: &Service,
     caller: &Caller,
@@ -112,13 +132,7 @@ async fn propose(
     let Import {
         sitting, item, role, ..
     } = *import;
-    let command = Command::AssignMarks {
-        sitting,
-        item,
-        marker: import.marker.clone(),
-        role,
-        marks: marks.to_vec(),
-    };
+    let command = command(import, marks);
     // The shared token names nobody, so the audit log then has the name that was typed.
     let by = if *caller == Caller::Operator {
         format!("marker {}", import.marker)

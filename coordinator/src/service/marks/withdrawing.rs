@@ -14,7 +14,7 @@ use state::{Command, GivenMark, Outcome, ScriptId, ScriptMarks, bounds::MARKS_PE
 use super::{by_hand, file, known_as, marker_names, not_by_hand, predecessors};
 use crate::{
     scoring::scripts::ByHand,
-    service::{Caller, Handler, Service, ServiceError, lookup::known_sitting},
+    service::{Caller, Handler, Service, ServiceError, countersign, lookup::known_sitting},
 };
 
 /// The marks of the file whose import is withdrawn; `None` stands for every mark under the name.
@@ -58,16 +58,21 @@ impl Handler for WithdrawMarks {
                 done.marker
             )));
         }
-        for some in marks.chunks(MARKS_PER_COMMAND_MAX) {
-            let (withdrawn, moderations) = propose(
-                &service,
-                &caller,
-                (sitting, item),
-                &done.marker,
-                &self.reason,
-                some,
-            )
-            .await?;
+        let command = |some: &[(ScriptId, Instant)]| Command::WithdrawMarks {
+            sitting,
+            item,
+            marker: done.marker.clone(),
+            reason: self.reason.clone(),
+            marks: some.to_vec(),
+        };
+        let commands: Vec<_> = marks.chunks(MARKS_PER_COMMAND_MAX).map(command).collect();
+        if countersign::request_all(&service, &caller, commands.clone()).await? {
+            done.withdrawn = marks.len() as u64;
+            return Ok(done);
+        }
+        for (command, some) in commands.into_iter().zip(marks.chunks(MARKS_PER_COMMAND_MAX)) {
+            let (withdrawn, moderations) =
+                propose(&service, &caller, command, (sitting, item), &done.marker, some).await?;
             done.withdrawn += withdrawn;
             done.moderations += moderations;
         }
@@ -127,18 +132,11 @@ fn restored(
 async fn propose(
     service: &Service,
     caller: &Caller,
+    command: Command,
     (sitting, item): (SittingId, ItemNo),
     marker: &str,
-    reason: &str,
     marks: &[(ScriptId, Instant)],
 ) -> Result<(u64, u64), ServiceError> {
-    let command = Command::WithdrawMarks {
-        sitting,
-        item,
-        marker: marker.to_owned(),
-        reason: reason.to_owned(),
-        marks: marks.to_vec(),
-    };
     let Outcome::MarksWithdrawn {
         withdrawn,
         moderations,

@@ -8,60 +8,21 @@ use ops_api::{
     operations::papers::{ComparePaper, ExportPaper, ImportPaper},
 };
 use papers::difference::differences;
-use protocol::{
-    ids::{KeyVersion, PaperRef},
-    merge::MergedAttempt,
-    sitting::Sitting,
-};
+use protocol::ids::KeyVersion;
+use state::{Command, State, SubjectCommand, keys::KeyCommand};
 
 use super::{
     answer_key,
     publish::{self, read_file},
+    verdicts,
 };
 use crate::service::{
     Caller, Handler, Remedy, Service, ServiceError, blocking,
     lookup::{paper_ref, unknown_paper},
-    progress,
 };
 
 /// The version of a key that came with its paper.
 const FIRST_KEY: KeyVersion = KeyVersion(1);
-
-/// Whether nobody can sit a paper any more: from then on its answer key may be read. A paper that nobody ever sat is not over.
-pub(in crate::service) fn is_over(service: &Service, paper: PaperRef) -> bool {
-    let now = service.now();
-    let sittings: Vec<_> = service.centre.read(|state| {
-        state
-            .sittings()
-            .filter(|sitting| sitting.paper == paper)
-            .cloned()
-            .collect()
-    });
-    // After the close those sit who have extra time, at most as much again; and those who were given more, or whose exam was opened again.
-    let has_ended = service.centre.read(|state| {
-        // An unused reserve, or the paper of a cancelled sitting, may be wanted for another day.
-        let was_sat = |one: &Sitting| {
-            state
-                .all_terms(one)
-                .any(|terms| terms.is_selected() && !terms.is_cancelled())
-                || (state.is_released(paper) && state.current_scores(one.id).is_some())
-        };
-        sittings.iter().any(was_sat)
-            && sittings
-                .iter()
-                .all(|one| state.last_close(one).plus_ms(one.duration_ms.into()) < now)
-    });
-    let is_open = |attempt: &MergedAttempt| {
-        attempt.submission().is_none() && attempt.deadline().is_some_and(|end| now < end)
-    };
-    let nobody_sits = |sitting| {
-        service
-            .centre
-            .load_blocking(sitting)
-            .is_ok_and(|_loaded| !progress::any(service, sitting, is_open))
-    };
-    has_ended && tokio::task::block_in_place(|| sittings.iter().all(|one| nobody_sits(one.id)))
-}
 
 /// What a preview says of a correction before that.
 pub(in crate::service) fn not_yet() -> KeyChange {
@@ -75,7 +36,7 @@ pub(in crate::service) fn not_yet() -> KeyChange {
 
 /// The paper with its corrected key, as a file that can be imported again.
 impl Handler for ExportPaper {
-    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let paper = paper_ref(&self.paper)?;
         let version = service.centre.read(|state| Some(state.paper(paper)?.key_version));
         let version = version.ok_or_else(|| unknown_paper(paper))?;
@@ -93,8 +54,9 @@ impl Handler for ExportPaper {
             ))
             .remedy(Remedy::ComparePaper));
         }
+        let is_open = verdicts::is_open(&service, &caller, paper).await?;
         let work = move || {
-            let key = is_over(&service, paper)
+            let key = (is_open && verdicts::is_over(&service, paper))
                 .then(|| answer_key::of_version(&service, paper, version))
                 .transpose()?;
             let exported = ExportedPaper::new(publish::opened(&service, paper)?, key);
@@ -107,7 +69,7 @@ impl Handler for ExportPaper {
 
 /// Compares the sealed paper, as it was published, with a file. Says which questions differ, and nothing of what they say.
 impl Handler for ComparePaper {
-    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let paper = paper_ref(&self.paper)?;
         let import = ImportPaper {
             // The file is not published, so any title will do.
@@ -121,9 +83,18 @@ impl Handler for ComparePaper {
             key_from_emphasis: self.key_from_emphasis,
             body: self.body,
         };
+        let (file, _) = blocking::run(move || read_file(&import)).await??;
+        // The verdict on the key confirms a guess, so it is audited and rate-limited.
+        if service.centre.read(State::has_exams) {
+            service
+                .propose(
+                    &caller,
+                    Command::Subject(SubjectCommand::Keys(KeyCommand::Compare(paper))),
+                )
+                .await?;
+        }
         let work = move || {
             let sealed = publish::opened(&service, paper)?;
-            let (file, _) = read_file(&import)?;
             let version = service.centre.read(|state| Some(state.paper(paper)?.key_version));
             let with = |version| {
                 let key = answer_key::of_version(&service, paper, version)?;

@@ -1,38 +1,139 @@
-//! Keeps right and wrong from every role while somebody can still answer: one candidate's verdicts would give the key away.
+//! Keeps all that depends on an answer key from everybody until that key is open: one candidate's verdicts would give it away.
+//!
+//! In an exam, only its closing opens a key. Outside one, the operators' token is trusted once the paper has left the centre, and roles
+//! wait until nobody can answer it any more.
 
 use std::collections::BTreeSet;
 
 use protocol::{
     ids::{AttemptKey, CandidateId, PaperRef, SittingId},
+    merge::MergedAttempt,
     sitting::Sitting,
     time::Instant,
 };
-use state::{State, Terms};
+use state::{Command, State, SubjectCommand, Terms, keys::KeyCommand};
 
-use super::unsealed;
 use crate::{
     query::CANDIDATES_AT_ONCE,
-    service::{Caller, Service, ServiceError, blocking},
+    service::{Caller, Service, ServiceError, blocking, progress},
 };
 
 /// No attempt runs for longer after its sitting has closed.
 const OVERRUN_MS: i64 = 24 * 3_600_000;
 
-/// Refuses while anybody can answer the paper of one of these sittings, in whichever sitting.
+/// Refuses a role while anybody can answer the paper of one of these sittings, and everybody while its exam is open.
+pub(in crate::service) async fn require_open(
+    service: &Service,
+    caller: &Caller,
+    sittings: BTreeSet<SittingId>,
+) -> Result<(), ServiceError> {
+    match why_sealed(service, caller.profile().is_some(), sittings).await? {
+        Some(why) => Err(ServiceError::forbidden(why)),
+        None => Ok(()),
+    }
+}
+
+/// The same where the operators' token waits too.
 pub(in crate::service) async fn require_exam_over(
     service: &Service,
     sittings: BTreeSet<SittingId>,
 ) -> Result<(), ServiceError> {
-    let service = service.clone();
-    match blocking::run(move || still_sat(&service, &sittings)).await? {
-        None => Ok(()),
-        Some(Sitting { id, paper, .. }) => Err(ServiceError::forbidden(format!(
-            "candidates can still answer paper {paper} in sitting {id}; results and marking begin when all have handed in, or when it has closed and all extra time is over"
-        ))),
-    }
+    why_sealed(service, true, sittings)
+        .await?
+        .map_or(Ok(()), |why| Err(ServiceError::forbidden(why)))
 }
 
-/// Whether the caller may read a paper's key. Somebody who may read its results need not wait for extra time, or for the rest of a late
+/// Refuses what shows a key even if nobody sat its paper.
+pub(in crate::service) fn require_was_sat(
+    service: &Service,
+    caller: &Caller,
+    paper: PaperRef,
+) -> Result<(), ServiceError> {
+    let now = service.now();
+    let is_sole_operator = |state: &State| caller.profile().is_none() && !state.has_officers();
+    let has_left = |state: &State| caller.profile().is_none() && state.is_released(paper);
+    if service
+        .centre
+        .read(|state| is_sole_operator(state) || has_left(state) || state.was_sat(paper, now))
+    {
+        return Ok(());
+    }
+    Err(ServiceError::forbidden(format!(
+        "nobody has sat paper {paper}, so its answer key stays sealed"
+    )))
+}
+
+/// Whether a reply to the caller may depend on a paper's key.
+pub(in crate::service) async fn is_open(
+    service: &Service,
+    caller: &Caller,
+    paper: PaperRef,
+) -> Result<bool, ServiceError> {
+    let (is_sealed, sittings) = service.centre.read(|state| {
+        let sittings = state.sittings().filter(|one| one.paper == paper);
+        (
+            state.sealed_by_exam(paper).is_some(),
+            sittings.map(|one| one.id).collect(),
+        )
+    });
+    if is_sealed || require_was_sat(service, caller, paper).is_err() {
+        return Ok(false);
+    }
+    Ok(why_sealed(service, caller.profile().is_some(), sittings)
+        .await?
+        .is_none())
+}
+
+/// Records it when a key outside any exam is found open for the first time.
+async fn why_sealed(
+    service: &Service,
+    must_wait: bool,
+    sittings: BTreeSet<SittingId>,
+) -> Result<Option<String>, ServiceError> {
+    let now = service.now();
+    let (by_exam, unrecorded) = service.centre.read(|state| {
+        let all = || sittings.iter().filter_map(|id| state.sitting(*id));
+        // A closed sitting on an unused paper has no verdicts, and its key cannot be opened.
+        let by_exam = all()
+            .filter(|one| !state.is_closed(one.id))
+            .find_map(|one| state.sealed_by_exam(one.paper));
+        let is_unrecorded = |paper: &PaperRef| {
+            state.has_exams()
+                && state.has_officers()
+                && state.key_opened(*paper).is_none()
+                && state.exam_of_paper(*paper).is_none()
+                && state.was_sat(*paper, now)
+        };
+        (
+            by_exam,
+            all()
+                .map(|one| one.paper)
+                .filter(is_unrecorded)
+                .collect::<BTreeSet<_>>(),
+        )
+    });
+    if by_exam.is_some() || (!must_wait && unrecorded.is_empty()) {
+        return Ok(by_exam);
+    }
+    let worker = service.clone();
+    if let Some(Sitting { id, paper, .. }) = blocking::run(move || still_sat(&worker, &sittings)).await? {
+        return Ok(must_wait.then(|| format!(
+            "candidates can still answer paper {paper} in sitting {id}; results and marking begin when all have handed in, or when it has closed and all extra time is over"
+        )));
+    }
+    for paper in unrecorded {
+        service
+            .centre
+            .propose(
+                "coordinator",
+                Command::Subject(SubjectCommand::Keys(KeyCommand::Open(paper))),
+            )
+            .await?;
+    }
+    Ok(None)
+}
+
+/// Whether the caller may read a key that [`is_open`]. Somebody who may read its results need not wait for extra time, or for the rest of a late
 /// start, that nobody is left to use. They do wait for the close: until then, one officer could empty the roster and fill it again.
 pub(in crate::service) fn may_see_key(service: &Service, caller: &Caller, paper: PaperRef) -> bool {
     let now = service.now();
@@ -51,11 +152,57 @@ pub(in crate::service) fn may_see_key(service: &Service, caller: &Caller, paper:
                 .all(|one| state.current_scores(one.id).is_some() && state.all_terms(one).all(has_closed));
         sittings().next().filter(|_| is_done).map(|one| one.id)
     });
-    unsealed::is_over(service, paper)
+    is_over(service, paper)
         || closed.is_some_and(|id| caller.profile().is_some() && still_sat(service, &[id].into()).is_none())
 }
 
-fn still_sat(service: &Service, sittings: &BTreeSet<SittingId>) -> Option<Sitting> {
+/// Whether nobody can sit a paper any more: from then on its answer key may be read. A paper that nobody ever sat is not over.
+pub(in crate::service) fn is_over(service: &Service, paper: PaperRef) -> bool {
+    let now = service.now();
+    let in_exam = |state: &State| {
+        state
+            .exam_of_paper(paper)
+            .map(|_| state.sealed_by_exam(paper).is_none())
+    };
+    if let Some(is_open) = service.centre.read(in_exam) {
+        return is_open;
+    }
+    let sittings: Vec<_> = service.centre.read(|state| {
+        state
+            .sittings()
+            .filter(|sitting| sitting.paper == paper)
+            .cloned()
+            .collect()
+    });
+    // After the close those sit who have extra time, at most as much again; and those who were given more, or whose exam was opened again.
+    let has_ended = service.centre.read(|state| {
+        // An unused reserve, or the paper of a cancelled sitting, may be wanted for another day.
+        let was_sat = |one: &Sitting| {
+            state
+                .all_terms(one)
+                .any(|terms| terms.is_selected() && !terms.is_cancelled())
+                || (state.is_released(paper) && state.current_scores(one.id).is_some())
+        };
+        sittings.iter().any(was_sat)
+            && state.was_sat(paper, now)
+            && sittings
+                .iter()
+                .all(|one| state.last_close(one).plus_ms(one.duration_ms.into()) < now)
+    });
+    let is_open = |attempt: &MergedAttempt| {
+        attempt.submission().is_none() && attempt.deadline().is_some_and(|end| now < end)
+    };
+    let nobody_sits = |sitting| {
+        service
+            .centre
+            .load_blocking(sitting)
+            .is_ok_and(|_loaded| !progress::any(service, sitting, is_open))
+    };
+    has_ended && tokio::task::block_in_place(|| sittings.iter().all(|one| nobody_sits(one.id)))
+}
+
+/// A sitting in which somebody can still answer the paper of one of these. Blocks.
+pub(in crate::service) fn still_sat(service: &Service, sittings: &BTreeSet<SittingId>) -> Option<Sitting> {
     let now = service.now();
     let recent: Vec<Sitting> = service.centre.read(|state| {
         let papers: BTreeSet<PaperRef> = sittings
@@ -64,11 +211,22 @@ fn still_sat(service: &Service, sittings: &BTreeSet<SittingId>) -> Option<Sittin
             .collect();
         let recent = state
             .sittings()
+            .filter(|one| !state.is_closed(one.id))
             .filter(|one| papers.contains(&one.paper) && now < state.last_close(one).plus_ms(OVERRUN_MS));
         recent.cloned().collect()
     });
     recent.into_iter().find(|sitting| {
         let candidates = service.centre.read(|state| state.candidates_of([sitting.id]));
+        // One officer can empty a sitting and fill it again.
+        let may_be_filled = |state: &State| {
+            (state.has_shrunk(sitting.id) || candidates.is_empty())
+                && state
+                    .all_terms(sitting)
+                    .any(|terms| terms.takes_place() && now < terms.closes())
+        };
+        if service.centre.read(may_be_filled) {
+            return true;
+        }
         let mut pieces = candidates.chunks(CANDIDATES_AT_ONCE);
         pieces.any(|piece| {
             service

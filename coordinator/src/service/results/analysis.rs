@@ -48,7 +48,7 @@ impl Handler for AnalyseItems {
             sitting,
             Some(set.key_version),
         )?;
-
+        verdicts::require_was_sat(&service, &caller, key.paper)?;
         let warnings = service.score_warnings(set).await?;
         let (worker, own_key) = (service.clone(), key.clone());
         let sums = async { blocking::run(move || summed(&worker, set, &own_key)).await? };
@@ -71,7 +71,7 @@ fn summed(service: &Service, set: ScoreSetKey, key: &AnswerKey) -> Result<Sums, 
         .iter()
         .map(|(no, item)| (*no, item.marks.decimal()))
         .collect();
-    let attempts = service.centre.load_blocking(set.sitting)?;
+    let attempts = service.centre.load_counted_blocking(set.sitting)?;
     let mut totals = Vec::new();
     for row in score_pages::pages(&service.centre, set, CANDIDATES)?.flatten() {
         totals.push((total(&row)?, row.candidate));

@@ -5,16 +5,18 @@
 mod effect;
 
 pub(super) use effect::question;
-use import::key_correction::{Corrected, correct_paper};
+use import::key_correction::{Corrected, correct_paper, correct_sealed};
 use ops_api::{
     InputError, KeyChange, KeyCorrected, KeyPreview, ScoreAgain,
     operations::papers::{CorrectKey, PreviewKey},
 };
+use papers::AnswerKey;
 use protocol::{
     hash::Hash,
     ids::{KeyVersion, PaperRef},
     merge::LatePolicy,
     outline::Outline,
+    paper::Paper,
 };
 use state::{Act, Command, KeyCorrection, Outcome};
 
@@ -31,14 +33,14 @@ use crate::{
 impl Handler for PreviewKey {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let paper = paper_ref(&self.paper)?;
-        let held = held(&service, paper)?;
+        let held = held(&service, &caller, paper).await?;
         let work = move || {
             let before = answer_key::open(&service.cluster_key, paper, &held.wrapped)?;
             let texts = publish::opened(&service, paper)?;
-            let corrected = correct_paper(&before, &texts, &self.body.0)?;
+            let corrected = held.correct(&before, &texts, &self.body.0)?;
             let after = corrected.key;
             let mut warnings: Vec<_> = corrected.warnings.into_iter().map(InputError::from).collect();
-            let is_hidden = !verdicts::may_see_key(&service, &caller, paper);
+            let is_hidden = !held.is_open || !verdicts::may_see_key(&service, &caller, paper);
             let (changes, sittings) = if is_hidden {
                 // Whether a file changes anything would tell what is right.
                 (vec![unsealed::not_yet()], Vec::new())
@@ -67,12 +69,24 @@ struct Held {
     version: KeyVersion,
     wrapped: Vec<u8>,
     outline: Outline,
+    /// Whether the reply may depend on it.
+    is_open: bool,
+}
+
+impl Held {
+    fn correct(&self, key: &AnswerKey, texts: &Paper, file: &[u8]) -> Result<Corrected, ServiceError> {
+        Ok(if self.is_open {
+            correct_paper(key, texts, file)?
+        } else {
+            correct_sealed(key, &self.outline, file)?
+        })
+    }
 }
 
 impl Handler for CorrectKey {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let paper = paper_ref(&self.paper)?;
-        let held = held(&service, paper)?;
+        let held = held(&service, &caller, paper).await?;
         let before = held.version;
         let file = Hash::sha256(&self.body.0);
         let (worker, bytes) = (service.clone(), self.body.0);
@@ -82,7 +96,9 @@ impl Handler for CorrectKey {
                 "the file changes nothing of the key that is held; nothing was done",
             ));
         }
-        let waits = if caller == Caller::Operator {
+        let waits = if caller == Caller::Operator
+            && service.centre.read(|state| state.exam_of_paper(paper).is_none())
+        {
             correct_alone(&service, paper, before, wrapped).await?;
             None
         } else {
@@ -161,8 +177,9 @@ pub(in crate::service) async fn changes_of(
     correction: KeyCorrection,
 ) -> Result<(Vec<KeyChange>, Vec<ops_api::KeyEffect>), ServiceError> {
     let paper = correction.paper;
+    let is_open = verdicts::is_open(&service, &caller, paper).await?;
     blocking::run(move || {
-        if !verdicts::may_see_key(&service, &caller, paper) {
+        if !is_open || !verdicts::may_see_key(&service, &caller, paper) {
             return Ok((vec![unsealed::not_yet()], Vec::new()));
         }
         let before = answer_key::of_version(&service, paper, correction.follows)?;
@@ -175,7 +192,11 @@ pub(in crate::service) async fn changes_of(
     .await?
 }
 
-fn held(service: &Service, paper: PaperRef) -> Result<Held, ServiceError> {
+async fn held(service: &Service, caller: &Caller, paper: PaperRef) -> Result<Held, ServiceError> {
+    if let Some(why) = service.centre.read(|state| state.sealed_by_exam(paper)) {
+        return Err(ServiceError::forbidden(why));
+    }
+    let is_open = verdicts::is_open(service, caller, paper).await?;
     let found = service.centre.read(|state| {
         let row = state.paper(paper)?;
         let key = state.answer_key(paper, row.key_version)?;
@@ -183,6 +204,7 @@ fn held(service: &Service, paper: PaperRef) -> Result<Held, ServiceError> {
             version: row.key_version,
             wrapped: key.wrapped.clone(),
             outline: row.outline.clone(),
+            is_open,
         })
     });
     found.ok_or_else(|| unknown_paper(paper))
@@ -195,7 +217,7 @@ fn corrected(
     file: &[u8],
 ) -> Result<(Corrected, Vec<u8>), ServiceError> {
     let key = answer_key::open(&service.cluster_key, paper, &held.wrapped)?;
-    let corrected = correct_paper(&key, &publish::opened(service, paper)?, file)?;
+    let corrected = held.correct(&key, &publish::opened(service, paper)?, file)?;
     corrected
         .key
         .check(&held.outline)

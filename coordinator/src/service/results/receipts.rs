@@ -32,14 +32,14 @@ impl Handler for CheckReceipt {
             .centre
             .read(|state| state.current_scores(attempts.sitting()))
         {
-            if caller.profile().is_some()
-                && verdicts::require_exam_over(&service, [set.sitting].into())
-                    .await
-                    .is_err()
+            if verdicts::require_open(&service, &caller, [set.sitting].into())
+                .await
+                .is_ok()
             {
+                answer.warnings = service.score_warnings(set).await?;
+            } else {
                 answer.total = None;
             }
-            answer.warnings = service.score_warnings(set).await?;
         }
         Ok(answer)
     }

@@ -28,7 +28,7 @@ pub(super) async fn csv(service: &Service, set: ScoreSetKey) -> Result<Download,
         set.sitting,
         Some(set.key_version),
     )?;
-    let attempts = Arc::new(service.centre.load(set.sitting).await?);
+    let attempts = Arc::new(service.centre.load_counted(set.sitting).await?);
     let warnings = service.score_warnings(set).await?;
     let scripts = Scripts::new(&attempts, &service.cluster_key, &key);
     let pages = score_pages::pages(&service.centre, set, CANDIDATES)?;
@@ -80,7 +80,8 @@ fn write_item(
     let response = response.map(serde_json::to_string).transpose()?;
     csv.cells(&[&candidate, &item, &verdict(score.verdict), &score.marks_text()])?;
     csv.cell(&response.unwrap_or_default())?;
-    match version {
+    // An answer sheet has neither.
+    match version.filter(|version| version.at.0 != 0) {
         Some(version) => csv.cells(&[&version.at.0, &u8::from(version.content.marked)])?,
         None => csv.cells(&[&"", &""])?,
     }

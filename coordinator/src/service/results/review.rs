@@ -18,7 +18,7 @@ use crate::{
     raft::LoadedSitting,
     scoring::scorer,
     service::{
-        Caller, Handler, Service, ServiceError, blocking,
+        Caller, Handler, Service, ServiceError, blocking, countersign,
         lookup::{known_sitting, unknown_sitting},
         papers::publish,
         results::keys::question,
@@ -79,16 +79,12 @@ impl Handler for DecideReview {
             ruling,
             reason: request.reason.trim().to_owned(),
         };
-        service
-            .propose(
-                &caller,
-                Command::DecideReview {
-                    attempt: case.attempt,
-                    item: case.item,
-                    decision: decision.clone(),
-                },
-            )
-            .await?;
+        let command = Command::DecideReview {
+            attempt: case.attempt,
+            item: case.item,
+            decision: decision.clone(),
+        };
+        countersign::propose(&service, &caller, command).await?;
         service
             .wait_until_applied(|state| {
                 let made = state.decision(case.attempt, case.item, &case.register)?;
@@ -122,7 +118,7 @@ impl Reviewer {
         });
         let released = paper.ok_or_else(|| unknown_sitting(sitting))?;
         Ok(Self {
-            attempts: service.centre.load_blocking(sitting)?,
+            attempts: service.centre.load_counted_blocking(sitting)?,
             key: scorer::answer_key(&service.centre, &service.cluster_key, sitting, None)?.0,
             paper: released
                 .map(|paper| publish::opened(service, paper))

@@ -11,7 +11,7 @@ use state::{ScoreSetKey, State};
 use crate::{
     query::CANDIDATES_AT_ONCE,
     scoring::score_pages,
-    service::{Service, ServiceError, progress},
+    service::{Service, ServiceError},
 };
 
 /// Decimal places of a resit's total, where it is scaled to its slot's maximum.
@@ -52,10 +52,18 @@ pub(super) fn sittings_of(
     let mut sittings = BTreeSet::new();
     for (sitting, is_needed) in related {
         let was_sat = || {
-            service
-                .centre
-                .load_blocking(sitting)
-                .map(|_loaded| progress::any(service, sitting, |attempt| attempt.started.is_some()))
+            let attempts = service.centre.load_counted_blocking(sitting)?;
+            let has_begun = |id| {
+                attempts
+                    .read(|_, attempts| attempts.get(id))
+                    .is_some_and(|one| one.started.is_some())
+            };
+            Ok::<_, ServiceError>(
+                attempts
+                    .read(|_, attempts| attempts.candidates())
+                    .into_iter()
+                    .any(has_begun),
+            )
         };
         if is_needed || was_sat()? {
             sittings.insert(sitting);

@@ -31,6 +31,7 @@ pub(super) fn of_centre(service: &Service, answered: &[CoordinatorId]) -> Vec<Al
     let mut alarms = service.centre.read(incidents::alarms);
     alarms.extend(service.centre.read(near_limits));
     alarms.extend(service.centre.read(lost_sittings));
+    alarms.extend(service.centre.read(lost_closings));
     alarms.extend(service.centre.read(wildcard_addresses));
     if let Some((open, max)) = open_files().filter(|files| files_alarm(*files).is_some()) {
         let kind = AlarmKind::OpenFiles { open, max };
@@ -113,6 +114,14 @@ pub(super) fn silent_nodes(district: &DistrictStatus, now: Instant) -> Vec<Alarm
 fn lost_sittings(state: &State) -> Option<Alarm> {
     let sittings: Vec<u32> = state.lost_sittings().map(|sitting| sitting.id.0).collect();
     (!sittings.is_empty()).then(|| Alarm::new(AlarmKind::SittingsLost { sittings }, Place::CENTRE))
+}
+
+fn lost_closings(state: &State) -> Vec<Alarm> {
+    let alarm = |(exam, edition)| {
+        let exam = state.exam(exam).map(|exam| exam.name.clone());
+        Alarm::new(AlarmKind::ClosingLost { exam, edition }, Place::CENTRE)
+    };
+    state.lost_editions().map(alarm).collect()
 }
 
 /// Coordinators that run and stay behind the others.

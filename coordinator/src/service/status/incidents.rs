@@ -30,6 +30,11 @@ impl Handler for AcknowledgeIncidents {
         let asked: BTreeSet<String> = self.body.ids.into_iter().collect();
         let mut new = service.centre.read(unseen);
         new.retain(|one| asked.contains(&hex_id(one.id)));
+        let count = new.len();
+        service
+            .centre
+            .read(|state| new.retain(|one| !has_caused(state, &caller, one)));
+        let own = count - new.len();
         let ids: BTreeSet<u64> = new.iter().map(|one| one.id).collect();
         for part in new.chunks(SEEN_PER_COMMAND_MAX) {
             let ids = part.iter().map(|one| one.id).collect();
@@ -39,8 +44,35 @@ impl Handler for AcknowledgeIncidents {
         service
             .wait_until_applied(|state| are_seen(state).then_some(()))
             .await?;
+        if own > 0 {
+            return Err(ServiceError::forbidden(format!(
+                "you had a part in {own} of these incidents of an exam, so somebody else must mark them as seen; the other {} are marked",
+                new.len()
+            )));
+        }
         let seen = new.into_iter().map(|one| Incident { is_seen: true, ..one });
         Ok(rows(&service, seen))
+    }
+}
+
+/// Whether the caller is behind an incident of an exam: by an act of their own, or by holding a share of a paper that a node names.
+fn has_caused(state: &State, caller: &Caller, incident: &Incident) -> bool {
+    match &incident.source {
+        IncidentSource::Irregular(one) => {
+            state
+                .sitting(one.sitting)
+                .is_some_and(|sitting| sitting.exam_name().is_some())
+                && one.by == caller.audit_name()
+        }
+        IncidentSource::Note(text) => state.share_fetchers().any(|(paper, name)| {
+            caller.profile().is_some_and(|profile| profile.is_named(name))
+                && state.exam_of_paper(paper).is_some()
+                && text.contains("shares")
+                && text
+                    .split(|sign: char| !sign.is_alphanumeric())
+                    .any(|word| word == paper.to_string())
+        }),
+        IncidentSource::Log(_) => false,
     }
 }
 
@@ -86,6 +118,14 @@ fn alarm(state: &State, incident: Incident) -> Alarm {
                 count: stored.count,
             };
             Alarm::new(kind, node_place(state, stored.log.node)).since(stored.first)
+        }
+        IncidentSource::Irregular(one) => {
+            let title = state.sitting(one.sitting).map_or("", |sitting| &sitting.title);
+            let kind = AlarmKind::Irregularity {
+                incident: id,
+                text: one.text(),
+            };
+            Alarm::new(kind, Place::CENTRE.with_sitting(one.sitting.0, title)).since(one.last)
         }
         IncidentSource::Note(text) => {
             let (at, name) = parse_note_prefix(&text).unzip();

@@ -27,6 +27,16 @@ pub(super) struct Draft {
 }
 
 impl State {
+    /// What a command is about, as far as that does not depend on its outcome.
+    pub(crate) fn audit_subject(&self, command: &Command) -> String {
+        subject::of(self, command, &Outcome::Done)
+    }
+
+    /// The present values of what a command may overwrite.
+    pub(crate) fn audit_values(&self, command: &Command) -> Values {
+        values::of(self, command, None)
+    }
+
     /// `None` for a command that is not audited.
     pub(super) fn draft_audit_entry(&self, stamped: &Stamped) -> Option<Draft> {
         let (command, consent) = (&stamped.command, &self.registry.consent);
@@ -77,7 +87,8 @@ impl State {
                 || subject::of(self, command, outcome),
                 |act| subject::of_act(self, act),
             ),
-            reason: subject::reason(command)
+            reason: command
+                .reason()
                 .or(act.map(Act::reason))
                 .unwrap_or_default()
                 .into(),

@@ -131,6 +131,7 @@ impl State {
             );
             self.alarm(AlarmKind::AfterRemoval, log, detail, bringer.at, changes);
         }
+        self.watch_frame(frame, bringer.at, changes);
         let watermark = Watermark::after(frame);
         self.ledger.watermarks.hold(log, watermark);
         changes.frames.push(frame.clone());

@@ -14,13 +14,7 @@ impl State {
         stamped: &Stamped,
         changes: &mut Changes,
     ) -> Result<Outcome, Rejection> {
-        let new = match &stamped.command {
-            Command::CreateSitting(sitting)
-            | Command::PlanSitting { sitting, .. }
-            | Command::PlanPastWithdrawn { sitting, .. }
-            | Command::PlanWithReserve { sitting, .. } => Some(sitting),
-            _ => None,
-        };
+        let new = stamped.command.plan().map(|(new, _)| new);
         let staying = new
             .map(|new| self.check_exam_plan(new, stamped.at))
             .transpose()?

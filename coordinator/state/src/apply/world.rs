@@ -49,9 +49,10 @@ impl State {
             Command::SetCoordinator { entry } => registry.set_coordinator(entry, changes),
             Command::RemoveCoordinator { id } => registry.remove_coordinator(*id, changes),
             Command::FinishUpgrade { level } => {
-                let level = registry.level.get(&()).copied().unwrap_or_default().max(*level);
-                registry.level.put(changes, (), level);
+                let before = registry.level.get(&()).copied().unwrap_or_default();
+                registry.level.put(changes, (), before.max(*level));
                 registry.add_officers_accounts(changes);
+                self.recall_open_dealings(before, changes);
                 Ok(Outcome::Done)
             }
             Command::MoveNode { node, .. } | Command::MoveSharingPrivate { node, .. } => {

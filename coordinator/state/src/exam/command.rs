@@ -1,5 +1,7 @@
 //! The commands that change exams, and their entries in the audit log.
 
+use std::collections::BTreeMap;
+
 use exams::{Meaning, Patch, Registration};
 use numbered::numbered;
 use protocol::{
@@ -84,9 +86,9 @@ pub struct Entry {
 /// A seat that the lot gave.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DrawnSeat {
-    /// Who gets it.
+    /// The candidate who gets the seat.
     pub id: CandidateId,
-    /// In which sitting.
+    /// The sitting in which the seat is theirs.
     pub sitting: SittingId,
     /// The venue's district.
     pub district: DistrictId,
@@ -94,7 +96,7 @@ pub struct DrawnSeat {
     pub venue: u64,
     /// The place of the hall in the venue, from 0.
     pub hall: u16,
-    /// From 1.
+    /// The computer's number in the hall, from 1.
     pub seat: u16,
 }
 
@@ -283,21 +285,7 @@ impl Rules for ExamCommand {
     }
 
     fn values(&self, state: &State) -> Values {
-        let registration = |exam: ExamId, id: CandidateId| {
-            let fields = state
-                .registered(exam, id)?
-                .registration
-                .fields(|district| state.registry.district_names([&district]));
-            // Enough to see that it was replaced.
-            let code = state.code_hash(id)?.to_string().chars().take(8).collect();
-            Some((
-                format!("candidate {id}"),
-                fields
-                    .into_iter()
-                    .chain([("hash of the access code", code)])
-                    .collect(),
-            ))
-        };
+        let registration = |exam, id| state.registration_values(exam, id);
         match self {
             Self::Update(exam, _) => {
                 let fields = |exam: &Exam| {
@@ -329,6 +317,22 @@ impl Rules for ExamCommand {
             | Self::Seat(..)
             | Self::NoteCards(..) => Values::new(),
         }
+    }
+}
+
+impl State {
+    /// One entry of [`Values`].
+    pub(crate) fn registration_values(
+        &self,
+        exam: ExamId,
+        id: CandidateId,
+    ) -> Option<(String, BTreeMap<&'static str, String>)> {
+        let one = &self.registered(exam, id)?.registration;
+        let fields = one.fields(|district| self.registry.district_names([&district]));
+        // Enough to see that it was replaced.
+        let code = self.code_hash(id)?.to_string().chars().take(8).collect();
+        let fields = fields.into_iter().chain([("hash of the access code", code)]);
+        Some((format!("candidate {id}"), fields.collect()))
     }
 }
 

@@ -300,7 +300,7 @@ fn place(one: &Registration) -> impl PartialEq {
     (one.district, one.sitting, &one.seat)
 }
 
-fn check_bounds(one: &Registration) -> Result<(), Rejection> {
+pub(super) fn check_bounds(one: &Registration) -> Result<(), Rejection> {
     text("the name", &one.name, TITLE_BYTES_MAX)?;
     optional_text("the application number", &one.application, NAME_BYTES_MAX)?;
     optional_text("the roll number", &one.roll, NAME_BYTES_MAX)?;

@@ -16,12 +16,14 @@ use crate::{
     state::State,
 };
 
-/// The attempts of one sitting.
+/// The attempts of one sitting: as its records say, or as its answer sheets do.
 #[derive(Debug, Clone, Copy)]
 pub struct SittingAttempts<'a> {
     sitting: SittingId,
     held: Option<&'a OfSitting>,
     decisions: &'a Decisions,
+    /// In place of `held`.
+    sheets: Option<&'a State>,
 }
 
 impl State {
@@ -31,7 +33,23 @@ impl State {
             sitting,
             held: self.attempts.of(sitting),
             decisions: &self.decisions,
+            sheets: None,
         })
+    }
+
+    /// Whether any attempt of a sitting is in memory.
+    pub fn holds_attempts(&self, sitting: SittingId) -> bool {
+        self.attempts.of(sitting).is_some()
+    }
+
+    /// The attempts on the answer sheets of a closed sitting. They are the same under either policy, and are never evicted.
+    pub fn attempts_on_sheets(&self, sitting: SittingId) -> SittingAttempts<'_> {
+        SittingAttempts {
+            sitting,
+            held: None,
+            decisions: &self.decisions,
+            sheets: Some(self),
+        }
     }
 
     /// The items of an attempt on which a person ever decided anything.
@@ -110,25 +128,44 @@ impl State {
 }
 
 impl<'a> SittingAttempts<'a> {
-    /// Everybody who has an attempt, by number, whether the roster has them or not.
+    /// Everybody who has an attempt, by number, whether the roster has them or not. With sheets, everybody in the exam.
     pub fn candidates(self) -> Vec<CandidateId> {
+        if let Some((state, exam)) = self
+            .sheets
+            .and_then(|state| Some((state, state.sitting(self.sitting)?.exam()?)))
+        {
+            return state.sheet_holders(exam);
+        }
         self.held.into_iter().flat_map(OfSitting::keys).copied().collect()
     }
 
-    /// A candidate's attempt as the nodes' records say, without people's decisions.
+    /// A candidate's attempt without people's decisions.
     pub fn get(self, candidate: CandidateId) -> Option<MergedAttempt> {
-        self.held?.get(&candidate).map(PackedAttempt::unpack)
+        let sitting = self.sitting;
+        match self.sheets {
+            Some(state) => state.attempt_on_sheet(AttemptKey { sitting, candidate }),
+            None => self.held?.get(&candidate).map(PackedAttempt::unpack),
+        }
     }
 
     /// The same with what counts under a policy alone, and with people's decisions applied: what scoring asks for, at half the cost of the
     /// whole.
     pub fn counting(self, candidate: CandidateId, policy: LatePolicy) -> Option<MergedAttempt> {
-        let attempt = self.held?.get(&candidate)?.unpack_under(policy);
+        let attempt = match self.sheets {
+            Some(_) => self.get(candidate)?,
+            None => self.held?.get(&candidate)?.unpack_under(policy),
+        };
         Some(self.decisions.resolve((self.sitting, candidate), attempt, policy))
     }
 
     /// One response of [`Self::counting`], if the attempt has begun.
     pub fn response(self, candidate: CandidateId, item: ItemNo, policy: LatePolicy) -> Option<Response> {
+        if self.sheets.is_some() {
+            let attempt = self
+                .counting(candidate, policy)
+                .filter(|attempt| attempt.started.is_some())?;
+            return attempt.counting(policy).response(item).cloned();
+        }
         let packed = self.held?.get(&candidate)?;
         packed.milestones().started?;
         let register = self
@@ -163,7 +200,8 @@ impl<'a> SittingAttempts<'a> {
 
     /// All of them by candidate, unpacked one after the other.
     pub fn iter(self) -> impl Iterator<Item = (CandidateId, MergedAttempt)> + 'a {
-        let held = self.held.into_iter().flatten();
-        held.map(|(candidate, packed)| (*candidate, packed.unpack()))
+        self.candidates()
+            .into_iter()
+            .filter_map(move |candidate| Some((candidate, self.get(candidate)?)))
     }
 }

@@ -1,7 +1,7 @@
 //! Who the candidates of a sitting are. For a sitting that is past, later rosters do not change that.
 
 use protocol::{
-    ids::{CandidateId, SittingId},
+    ids::{AttemptKey, CandidateId, SittingId},
     roster::Candidate,
     sitting::Sitting,
     time::Instant,
@@ -63,6 +63,17 @@ impl State {
         for sitting in sittings.into_iter().flat_map(with_reserves) {
             ids |= self.ever_in_cohorts_of(sitting);
             let exam = sitting.exam();
+            // A closed sitting's attempts are evicted, and somebody who was removed may have one.
+            if exam.is_some() && self.is_closed(sitting.id) {
+                let removed = self.removed_from_exams().into_iter();
+                ids.extend(removed.filter(|id| {
+                    self.attempt_on_sheet(AttemptKey {
+                        sitting: sitting.id,
+                        candidate: CandidateId(*id),
+                    })
+                    .is_some()
+                }));
+            }
             for (id, _) in self.attempts.of(sitting.id).into_iter().flatten() {
                 if !ids.contains(id.0) && self.entrant(exam, *id).is_some() {
                     ids.insert(id.0);

@@ -58,10 +58,13 @@ impl State {
                 (*log, folded.last()).write(&mut logs);
             }
         }
+        let sheets = self.sitting(sitting).filter(|_| self.is_closed(sitting));
         let items = (sitting, ItemNo(0))..=(sitting, ItemNo(u16::MAX));
         let tolerances: Vec<_> = self.marks.tolerances.range(items).collect();
         ScoreInputs {
-            logs: Hash::blake3(&logs),
+            logs: sheets
+                .and_then(|one| self.sheets_root(one.exam()?))
+                .unwrap_or_else(|| Hash::blake3(&logs)),
             marks: self.marks.entries(sitting),
             tolerances: Hash::blake3(&value_bytes(&tolerances)),
             decisions: self.decisions.count(sitting),

@@ -13,7 +13,7 @@ use protocol::{
 };
 
 use crate::{
-    act::{Change, NewResit, SittingChange},
+    act::{Act, Change, NewResit, SittingChange},
     cohorts::Group,
     registry::{ChangePlan, Clashes, SittingRevision, Terms},
     rejection::Rejection,
@@ -61,6 +61,11 @@ impl State {
         ends.max().unwrap_or(sitting.closes)
     }
 
+    /// Whether a sitting's attempts may leave memory: it closed before that instant, or its sheets count in their place.
+    pub fn may_evict(&self, sitting: &Sitting, before: Instant) -> bool {
+        self.last_close(sitting) < before || self.is_closed(sitting.id)
+    }
+
     /// Whether a candidate can begin this sitting in their district, now or later.
     pub fn may_begin(&self, sitting: &Sitting, candidate: &Candidate, now: Instant) -> bool {
         let terms = self.terms(sitting, candidate.district);
@@ -103,6 +108,7 @@ impl State {
 
     /// All that a change would do now, or why it would be rejected.
     pub fn plan_change(&self, change: &SittingChange, now: Instant) -> Result<ChangePlan, Rejection> {
+        self.check_exam_act(&Act::ChangeSitting(change.clone()))?;
         let plan = self.registry.plan_change(change, now)?;
         if matches!(change.change, Change::Move(_)) {
             self.check_exam_move(&plan)?;
@@ -112,6 +118,7 @@ impl State {
 
     /// The sitting that a resit would be, with the number 0, or why it would be rejected.
     pub fn plan_resit(&self, resit: &NewResit, now: Instant) -> Result<Sitting, Rejection> {
+        self.check_exam_act(&Act::Resit(resit.clone()))?;
         self.registry.plan_resit(resit, now)
     }
 

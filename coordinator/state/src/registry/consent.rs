@@ -38,7 +38,7 @@ pub struct OfficerRow {
 pub struct ApprovalRow {
     /// The act that a second officer must approve.
     pub act: Act,
-    /// The name of the officer who approved first.
+    /// The name of the officer who approved first, or of the engineer who asked for the removal of a node.
     pub officer: String,
     /// When the first approval was given.
     pub at: Instant,
@@ -118,9 +118,10 @@ impl Consent {
             .ok_or_else(|| Rejection::UnknownOfficer(name.into()))
     }
 
-    /// Whether a first approval is recent enough, and its officer still is one.
+    /// Whether a first approval is recent enough, and its officer still is one. An engineer may ask for the removal of a node.
     pub(crate) fn counts(&self, approval: &ApprovalRow, at: Instant) -> bool {
-        at.since_ms(approval.at) < APPROVAL_LIFE_MS && self.require_active(&approval.officer).is_ok()
+        at.since_ms(approval.at) < APPROVAL_LIFE_MS
+            && (approval.act.leaving_node().is_some() || self.require_active(&approval.officer).is_ok())
     }
 
     /// The first officers are added, and the last but one may go, without two others who could say so.

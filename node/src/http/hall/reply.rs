@@ -39,6 +39,7 @@ impl IntoResponse for Error {
                 (refused, "changed")
             }
             Self::NotReopened(_, _, ReopenRefusal::NoTimeLeft) => (refused, "no-time-left"),
+            Self::Closed(_) => (refused, "closed"),
             Self::Code(CodeRefusal::Wrong) => (refused, "wrong-telephone"),
             Self::Code(_) | Self::Paper(UnlockError::Unknown(_) | UnlockError::NoCheck(_)) => {
                 (refused, "needs-bundle")

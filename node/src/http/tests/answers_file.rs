@@ -107,6 +107,17 @@ fn counts(imported: &Imported) -> [usize; 5] {
 }
 
 #[tokio::test]
+async fn a_file_is_still_taken_in_a_closed_exam() {
+    let directory = tempfile::tempdir().unwrap();
+    let node = Node::open(&directory).await;
+    let started = node.start_at(77).await;
+    node.close_exam();
+    let imported = import(&node, sealed(&started, &file(&started, three()))).await;
+    assert_eq!(counts(&imported.unwrap()), [3, 0, 0, 0, 0]);
+    node.stop().await;
+}
+
+#[tokio::test]
 async fn what_was_never_sent_is_saved_from_a_file_once() {
     let directory = tempfile::tempdir().unwrap();
     let node = Node::open(&directory).await;

@@ -10,6 +10,7 @@ use std::{
 use daemon::{CancellationToken, ManualClock, Metrics, Tasks};
 use ed25519_dalek::SigningKey;
 use protocol::{
+    exam::{EditionNotice, ExamId, SignedEdition},
     feed::{Directory, District, Document, FeedEntry, NodeEntry, PaperNotice, Release, RosterPage},
     frame::Frame,
     hash::Hash,
@@ -32,13 +33,16 @@ use crate::{
     clock::DistrictTime,
     feed::Feed,
     http::{Backend, HttpServer, Settings, api},
+    identity::renewal::Renewal,
     log::{
         self, Fold, Opened, Opening, PeerProgress,
         on_disk::{EarlierLogs, LogsOnDisk},
     },
-    peers::gossip::Gossip,
+    peers::{gossip::Gossip, presence::PresenceSync, replication::Peers},
     photos::Photos,
+    service::{self, Service},
     ship::Ship,
+    storage::retention::Retention,
     testbed::copies_in,
 };
 
@@ -73,6 +77,8 @@ pub(super) struct Node {
     pub(super) attempts: Attempts,
     pub(super) metrics: Metrics,
     ship: Ship,
+    time: DistrictTime,
+    on_disk: LogsOnDisk,
     client: reqwest::Client,
     /// The attempt's last token, by device.
     devices: Mutex<BTreeMap<u32, String>>,
@@ -119,7 +125,7 @@ impl Node {
         feed.store(entries(documents)).unwrap();
         std::fs::write(sealed_paper(&directory), SEALED).unwrap();
         let closing = CancellationToken::new();
-        let (attempts, peers) = attempts(&directory, time, &tasks, closing.clone());
+        let (attempts, peers) = attempts(&directory, time.clone(), &tasks, closing.clone());
         expiry::start(
             attempts.clone(),
             &crate::attempts::Settings {
@@ -143,7 +149,7 @@ impl Node {
             attempts.clone(),
             feed.clone(),
             ship.clone(),
-            on_disk,
+            on_disk.clone(),
             Gossip::alone(),
             &metrics,
             settings.clone(),
@@ -159,11 +165,52 @@ impl Node {
             attempts,
             metrics,
             ship,
+            time,
+            on_disk,
             client: reqwest::Client::builder().no_proxy().build().unwrap(),
             devices: Mutex::default(),
             tasks,
             _peers: peers,
         }
+    }
+
+    /// What the hall page and the operator port call.
+    pub(super) fn service(&self, directory: &Path) -> Service {
+        let deps = service::Deps {
+            node: OWN,
+            feed: self.feed.clone(),
+            attempts: self.attempts.clone(),
+            time: self.time.clone(),
+            ship: self.ship.clone(),
+            on_disk: self.on_disk.clone(),
+            peers: Peers::default(),
+            gossip: Gossip::alone(),
+            retention: Retention::idle(),
+            renewal: Renewal::idle(tempfile::tempdir().unwrap().path()),
+            web: None,
+            presence: PresenceSync::new(
+                self.attempts.clone(),
+                Arc::new(|_| Sequence(0)),
+                self.on_disk.clone(),
+            ),
+            photos: Photos::at(directory.join("photos")),
+            exchange: None,
+            exporter: None,
+        };
+        Service::new(deps, self.tasks.clone())
+    }
+
+    /// The centre sends one more document.
+    pub(super) fn receive(&self, document: Document) {
+        let revision = Revision(self.feed.catalogue().revision.0 + 1);
+        self.feed.store(vec![FeedEntry { revision, document }]).unwrap();
+    }
+
+    /// The centre says that the sitting's exam is closed.
+    pub(super) fn close_exam(&self) {
+        let edition = SignedEdition::new(ExamId(1), 1, Hash::ZERO);
+        let notice = EditionNotice::new(edition, self.feed.catalogue().sittings.values());
+        self.receive(Document::Edition(notice));
     }
 
     /// The centre says that it has this node's log up to here.

@@ -50,8 +50,10 @@ pub(super) struct SeatView {
     /// The recorded silences, and the time that was given for such trouble.
     silent_ms: i64,
     given_ms: u32,
-    /// Whether it has begun and no person has handed it in. More time also opens what the deadline closed.
+    /// Whether it has begun, no person has handed it in, and it is not `closed`. More time also opens what the deadline ended.
     extendable: bool,
+    /// Whether the board has closed the exam.
+    closed: bool,
 }
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Hash, Serialize)]
@@ -179,6 +181,7 @@ impl<'a> Exam<'a> {
             seat: listing.seat.map(|seat| seat.label.clone()).unwrap_or_default(),
             needs: listing.needs(),
             sitting,
+            closed: catalogue.is_closed(sitting),
             ..SeatView::default()
         };
         let slot = |sitting| table.get(AttemptKey { sitting, candidate });
@@ -239,7 +242,7 @@ impl<'a> Exam<'a> {
             .is_none();
         let is_silent =
             is_on && (heard.is_some() || self.is_settled) && self.now.since_ms(last) > SILENT_AFTER_MS;
-        (view.deadline, view.extendable) = (Some(deadline), !is_closed_by_person(merged));
+        (view.deadline, view.extendable) = (Some(deadline), !view.closed && !is_closed_by_person(merged));
         view.unsent = presence.sighting.unsent.unwrap_or_default();
         (view.silent_ms, view.given_ms) = (
             silent_ms(&state.entries) + presence.unconfirmed_ms(state),

@@ -14,7 +14,7 @@ use protocol::{
     needs::Need,
 };
 
-use super::{correct_results, parse_electives, permille};
+use super::{parse_electives, permille};
 use crate::console::{form::unreadable, prelude::*};
 
 /// Extra time has a field of its own.
@@ -157,7 +157,6 @@ pub(super) async fn correct(cx: &Context, candidate: CandidateId) -> Outcome {
         }
         return Reply::fragment(&Preview { corrected });
     }
-    correct_results(cx, candidate, None).await?;
     let mut message = vec![String::from(t("candidates.details_are_corrected"))];
     message.extend(
         corrected

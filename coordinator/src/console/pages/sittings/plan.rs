@@ -45,7 +45,7 @@ pub(crate) async fn new(cx: Context) -> Outcome {
     let overview = &*cx.call(GetOverview {}).await?;
     let (mut exams, asked) = (cx.call(ListExams {}).await?, cx.form.text("exam"));
     // Those that are over come last.
-    exams.sort_by_key(|exam| exam.step == ExamStep::Over);
+    exams.sort_by_key(|exam| exam.step >= ExamStep::Over);
     // A board that plans batch by batch most likely means the next one.
     let planned = overview.sittings.iter().map(|row| &row.batch);
     let planned: Vec<_> = planned.filter(|batch| !batch.is_empty()).collect();

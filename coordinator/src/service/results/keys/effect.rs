@@ -143,7 +143,7 @@ fn effect(
     before: &AnswerKey,
     after: &AnswerKey,
 ) -> Result<KeyEffect, ServiceError> {
-    let held = Arc::new(service.centre.load_blocking(effect.sitting)?);
+    let held = Arc::new(service.centre.load_counted_blocking(effect.sitting)?);
     let scripts = [before, after].map(|key| Scripts::new(&held, &service.cluster_key, key));
     let candidates = service.centre.read(|state| state.candidates_of([effect.sitting]));
     for piece in candidates.chunks(CANDIDATES_AT_ONCE) {

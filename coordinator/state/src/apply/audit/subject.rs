@@ -46,7 +46,6 @@ pub(super) fn of(state: &State, command: &Command, outcome: &Outcome) -> String 
             let late = if *policy == LatePolicy::CountLate { "with" } else { "without" };
             format!("sitting {sitting}: {recorded} scores by version {key_version} of the key, {late} late answers")
         }
-        // The marks have a history of their own, with each old and new value.
         (Command::AssignMarks { sitting, item, marker, .. }, Outcome::Marks { taken: count, .. })
         | (Command::WithdrawMarks { sitting, item, marker, .. }, Outcome::MarksWithdrawn { withdrawn: count, .. }) => {
             format!("sitting {sitting}, question {item}: {count} marks of {marker}")
@@ -81,16 +80,19 @@ pub(super) fn of(state: &State, command: &Command, outcome: &Outcome) -> String 
     }
 }
 
-pub(super) fn reason(command: &Command) -> Option<&str> {
-    match command {
-        Command::RejectRequest { reason, .. }
-        | Command::RemoveCandidate { reason, .. }
-        | Command::WithdrawMarks { reason, .. }
-        | Command::NoteRefusal { why: reason, .. } => Some(reason),
-        Command::DecideReview { decision, .. } => Some(&decision.reason),
-        Command::Reopen { order, .. } => Some(&order.why),
-        Command::Subject(command) => command.rules().reason(),
-        _ => None,
+impl Command {
+    /// The reason that the person gave.
+    pub(crate) fn reason(&self) -> Option<&str> {
+        match self {
+            Command::RejectRequest { reason, .. }
+            | Command::RemoveCandidate { reason, .. }
+            | Command::WithdrawMarks { reason, .. }
+            | Command::NoteRefusal { why: reason, .. } => Some(reason),
+            Command::DecideReview { decision, .. } => Some(&decision.reason),
+            Command::Reopen { order, .. } => Some(&order.why),
+            Command::Subject(command) => command.rules().reason(),
+            _ => None,
+        }
     }
 }
 

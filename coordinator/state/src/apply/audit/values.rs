@@ -6,7 +6,7 @@ use protocol::{
     audit::ValueChange,
     choices::{self, Choices},
     hall::Seat,
-    ids::{CandidateId, PaperRef, SittingId},
+    ids::{CandidateId, ItemNo, PaperRef, SittingId},
     role::Role,
 };
 
@@ -14,9 +14,13 @@ use crate::{
     act::{AccessChange, Act, KeyCorrection, Profile},
     command::Command,
     rules::Values,
+    script::ScriptId,
     state::State,
     wording::{length, time},
 };
+
+/// A hash chain cannot forget, so from level 9 on it says only that these changed.
+const HIDDEN: [&str; 3] = ["name", "mother's name", "date of birth"];
 
 struct Reader<'a> {
     state: &'a State,
@@ -56,9 +60,16 @@ pub(super) fn changes(
                 .and_then(|fields| fields.get(field))
                 .map_or("", String::as_str);
             if old != new {
+                let is_hidden =
+                    state.has_exams() && owner.starts_with("candidate ") && HIDDEN.contains(field);
+                let (old, new) = if is_hidden {
+                    ("", "changed")
+                } else {
+                    (old.as_str(), new)
+                };
                 changes.push(ValueChange {
                     field: format!("{owner}: {field}"),
-                    old: old.clone(),
+                    old: old.into(),
                     new: new.into(),
                 });
             }
@@ -70,6 +81,26 @@ pub(super) fn changes(
 impl Reader<'_> {
     fn put<const N: usize>(&mut self, owner: String, fields: [(&'static str, String); N]) {
         self.values.insert(owner, fields.into());
+    }
+
+    fn marks(
+        &mut self,
+        (sitting, item): (SittingId, ItemNo),
+        marker: &str,
+        scripts: impl Iterator<Item = ScriptId>,
+    ) {
+        let state = self.state;
+        for script in scripts.filter(|_| state.has_exams()) {
+            let given = state
+                .script_marks(sitting, item, script)
+                .into_iter()
+                .flat_map(|held| &held.given);
+            let own = given.rev().find(|given| given.marker == marker);
+            self.put(
+                format!("script {script}"),
+                [("marks", own.map(|given| given.marks.clone()).unwrap_or_default())],
+            );
+        }
     }
 
     fn choices(&mut self, id: CandidateId) {
@@ -117,6 +148,24 @@ impl Reader<'_> {
                         [("name", person.name.into()), ("roll", person.roll.into())],
                     );
                 }
+            }
+            Command::AssignMarks {
+                sitting,
+                item,
+                marker,
+                marks,
+                ..
+            } => {
+                self.marks((*sitting, *item), marker, marks.iter().map(|mark| mark.script));
+            }
+            Command::WithdrawMarks {
+                sitting,
+                item,
+                marker,
+                marks,
+                ..
+            } => {
+                self.marks((*sitting, *item), marker, marks.iter().map(|(script, _)| *script));
             }
             Command::RenameDistrict { district, .. } => self.put(
                 format!("district {district}"),

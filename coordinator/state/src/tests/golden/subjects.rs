@@ -8,15 +8,14 @@ use protocol::{
         golden::{bytes, check_variants},
     },
     exam::batch_of,
-    time::Instant,
 };
 
 use super::{
     level_eight, rows,
-    samples::{self, decide},
+    samples::{self, decide, must_apply},
 };
 use crate::{
-    Act, Command, GOLDEN, LEVEL, NewSitting, Stamped, State, SubjectCommand,
+    Act, Command, GOLDEN, LEVEL, NewSitting, State, SubjectCommand,
     exam::{ExamCommand, ExamSettings, GOLDEN_SITTING},
     incidents::IncidentCommand,
 };
@@ -58,6 +57,9 @@ fn every_command_of_every_subject_has_golden_bytes() {
 fn subjects_write_their_golden_audit_entries_and_rows() {
     let mut state = with_an_exam();
     for golden in GOLDEN.iter().map(|golden| golden()) {
+        if matches!(golden.commands[0].1, SubjectCommand::Closing(_)) {
+            plan_past_sitting(&mut state);
+        }
         for (_, command, expected) in golden.commands {
             assert_eq!(apply(&mut state, command), expected);
         }
@@ -94,16 +96,40 @@ fn with_an_exam() -> State {
         Command::Subject(SubjectCommand::Exam(ExamCommand::Create("g".into(), settings))),
         Command::CreateSitting(sitting),
     ] {
-        state
-            .apply(&Stamped {
-                at: Instant(100),
-                by: "ops".into(),
-                command,
-            })
-            .outcome
-            .unwrap();
+        must_apply(&mut state, command);
     }
     state
+}
+
+/// [`crate::closing::PAST_SITTING`], on a paper of its own.
+fn plan_past_sitting(state: &mut State) {
+    let paper = state.next_paper(None).unwrap();
+    must_apply(state, samples::publication(paper.paper.0));
+    must_apply(
+        state,
+        Command::CreateSitting(NewSitting {
+            paper,
+            ..samples::sitting(-5000)
+        }),
+    );
+}
+
+#[test]
+fn zz_print() {
+    let mut state = with_an_exam();
+    let hex = |b: &[u8]| b.iter().map(|x| format!("{x:02x}")).collect::<String>();
+    for golden in GOLDEN.iter().map(|golden| golden()) {
+        if matches!(golden.commands[0].1, SubjectCommand::Closing(_)) {
+            plan_past_sitting(&mut state);
+        }
+        for (_, command, _) in golden.commands {
+            let b = protocol::codec::encode_large(&command).unwrap();
+            println!("CMD {} {}", hex(&b), apply(&mut state, command));
+        }
+    }
+    for (key, value) in state.rows().filter(|(key, _)| key[0] >= 82) {
+        println!("ROW {}, {}", hex(&key), hex(&value));
+    }
 }
 
 /// Returns the command's level and audit entry.
@@ -123,14 +149,7 @@ fn apply(state: &mut State, command: SubjectCommand) -> String {
         vec![Command::Subject(command)]
     };
     for command in steps {
-        state
-            .apply(&Stamped {
-                at: Instant(100),
-                by: "ops".into(),
-                command,
-            })
-            .outcome
-            .unwrap();
+        must_apply(state, command);
     }
     let Some(entry) = state.audit_from(1).skip(entries).last() else {
         return format!("level {level}");

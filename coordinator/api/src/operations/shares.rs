@@ -1,0 +1,69 @@
+//! Shares of a paper's key that belong to accounts. Nobody sees more than their own.
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::{Decided, ShareRow, operation::operations};
+
+operations! {
+    /// Deals a paper's key to accounts, one share each. Shares of an earlier dealing can no longer be fetched.
+    Post "/api/v1/papers/{paper}/dealing", Officers,
+    DealToAccounts { paper: String } with NewDealing => Decided;
+
+    /// Lists who holds shares, without the shares. Officers and auditors see all dealings, others those that name them.
+    Get "/api/v1/dealings", SignedIn,
+    ListDealings {} => Vec<DealingRow>;
+
+    /// Gives the caller their own share, the same each time. Each call is audited.
+    Post "/api/v1/me/shares/{paper}", SignedIn,
+    FetchShare { paper: String } => OwnShare;
+}
+
+/// Who is to hold the shares.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct NewDealing {
+    /// The names of 2 to 16 activated accounts, each once. The first gets share 1.
+    pub holders: Vec<String>,
+    /// How many shares open the paper; at least 2.
+    pub need: u8,
+}
+
+/// A paper's latest dealing to accounts.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+pub struct DealingRow {
+    /// The paper's version, such as `1v1`.
+    pub paper: String,
+    /// When it was approved.
+    pub at: i64,
+    /// The officers who approved it.
+    pub by: String,
+    /// How many shares open the paper.
+    pub need: u8,
+    /// In the order of their shares' numbers.
+    pub holders: Vec<HolderRow>,
+}
+
+/// The account that one share belongs to.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+pub struct HolderRow {
+    /// As the list of accounts spells it.
+    pub account: String,
+    /// When they first fetched the share.
+    pub fetched: Option<i64>,
+    /// The account was reset or removed since, so the share can no longer be fetched.
+    pub forfeited: bool,
+}
+
+/// The caller's share. A secret.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+pub struct OwnShare {
+    /// The paper's version, such as `1v1`.
+    pub paper: String,
+    /// How many shares the dealing has.
+    pub shares: usize,
+    /// How many of them open the paper.
+    pub need: u8,
+    /// Its number and words.
+    pub share: ShareRow,
+}

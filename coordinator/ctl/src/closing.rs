@@ -1,0 +1,174 @@
+//! `parikshactl exam close|exception|adopt|take-back|verify`: an exam's answer sheets, and the board's copy of them.
+
+mod arguments;
+mod details_file;
+mod download;
+mod exceptions;
+pub(crate) mod folder;
+mod outcome;
+mod signing;
+mod take_back;
+pub(crate) mod view;
+
+use std::path::Path;
+
+use ops_api::{
+    Decided,
+    operations::{
+        approvals::{ApproveRequest, ConfirmRequest, PendingRequest},
+        closings::{AdoptSittings, Adoption, CloseExam, ClosingPreview, EditionStage, PreviewClosing},
+    },
+};
+
+pub(super) use self::arguments::ClosingCommand;
+use self::{
+    arguments::CloseOptions,
+    outcome::{finish, show_waiting},
+};
+use super::{client::Client, failure::Failure, fresh_code, output::Output, release::summary};
+
+pub(super) async fn run(command: ClosingCommand, client: &Client, output: &Output) -> Result<(), Failure> {
+    match command {
+        ClosingCommand::Close(options) => close(&options, &options.officer.on(client)?, output).await,
+        ClosingCommand::Exception(command) => exceptions::run(command, client, output).await,
+        ClosingCommand::Adopt {
+            name,
+            sittings,
+            officer,
+        } => {
+            let request = AdoptSittings {
+                exam: name.clone(),
+                body: Adoption {
+                    sittings: sittings.into_iter().collect(),
+                },
+            };
+            let decided = officer.on(client)?.call(request).await?;
+            output.show(&decided, summary)?;
+            if decided.done {
+                output.note(&format!(
+                    "the centre now registers their candidates. When `parikshactl exam show {name}` lists the sittings, the exam can be closed"
+                ));
+            }
+            Ok(())
+        }
+        ClosingCommand::TakeBack {
+            name,
+            folder,
+            officer,
+        } => take_back::run(&name, &folder, &officer.on(client)?, output).await,
+        ClosingCommand::Verify { path } => verify(&path, output),
+    }
+}
+
+/// Asks no centre.
+pub(super) fn verify(path: &Path, output: &Output) -> Result<(), Failure> {
+    output.show(&folder::verify(path)?, view::verified)
+}
+
+async fn close(options: &CloseOptions, client: &Client, output: &Output) -> Result<(), Failure> {
+    let exam = &options.name;
+    let mut editions = signing::list(exam, client).await?;
+    if !options.dry_run
+        && editions
+            .last()
+            .is_some_and(|last| last.stage != EditionStage::Signed)
+    {
+        editions = signing::wait(exam, editions.len(), client, output).await?;
+    }
+    let request = PreviewClosing { exam: exam.clone() };
+    let preview = output.spin("reading the attempts", client.call(request)).await?;
+    if options.dry_run {
+        output.note("this was a dry run: nothing was approved");
+        return output.show(&preview, view::closing);
+    }
+    let out = options.out.as_deref();
+    if !editions.is_empty() && preview.sittings.is_empty() {
+        if let Some(why) = preview.refusal.filter(|why| !why.ends_with("closed already")) {
+            output.warn(&why);
+        }
+        let decided = Decided {
+            paper: None,
+            what: format!("exam {exam} is closed"),
+            done: true,
+            first: None,
+            request: None,
+        };
+        return finish(
+            exam,
+            (decided, None::<ClosingPreview>),
+            editions,
+            out,
+            client,
+            output,
+        )
+        .await;
+    }
+    if let Some(why) = preview.refusal {
+        // A planned resit must not keep the board from its copy of what is signed.
+        if let Some(out) = out.filter(|_| !editions.is_empty()) {
+            download::write_folder(exam, &editions, out, client, output).await?;
+        }
+        return Err(Failure::conflict(why));
+    }
+    output.note(&view::closing(&preview));
+    if !output.agreed(&format!("Close exam {exam}? This cannot be undone.")) {
+        return Err(Failure::Other("nothing was approved".into()));
+    }
+    let request = |body| CloseExam {
+        exam: exam.clone(),
+        body,
+    };
+    let decided = fresh_code::call(request, options.code.clone(), client, output).await?;
+    if !decided.done {
+        return show_waiting(decided, preview, output);
+    }
+    let editions = signing::wait(exam, editions.len() + 1, client, output).await?;
+    finish(exam, (decided, Some(preview)), editions, out, client, output).await
+}
+
+/// The exam of a request for a closing or an exception.
+pub(super) fn exam_of(request: &PendingRequest) -> Option<&str> {
+    if request.closing.is_none() && request.exception.is_none() {
+        return None;
+    }
+    request.exam.as_deref()
+}
+
+/// Gives the second approval of such a request, and waits for its signature.
+pub(super) async fn approve(
+    exam: &str,
+    pending: &PendingRequest,
+    code: Option<String>,
+    out: Option<&Path>,
+    client: &Client,
+    output: &Output,
+) -> Result<(), Failure> {
+    let number = signing::list(exam, client).await?.len() + 1;
+    let made = if pending.needs_code {
+        let request = |body| ConfirmRequest {
+            request: pending.id.clone(),
+            body,
+        };
+        fresh_code::call(request, code, client, output).await?
+    } else {
+        let request = ApproveRequest {
+            request: pending.id.clone(),
+        };
+        output.spin("approving", client.call(request)).await?
+    };
+    let editions = signing::wait(exam, number, client, output).await?;
+    match &pending.exception {
+        Some(preview) => finish(exam, (made.decided, Some(preview)), editions, out, client, output).await,
+        None => {
+            finish(
+                exam,
+                (made.decided, pending.closing.as_ref()),
+                editions,
+                out,
+                client,
+                output,
+            )
+            .await
+        }
+    }
+}

@@ -1,0 +1,108 @@
+//! `parikshactl exam exception`: what does not count in a closed exam, and admitting it.
+
+use ops_api::operations::closings::{
+    Admit, AdmitException, Arrivals, EditionRow, ListArrivals, NewDetails, NewException, PreviewException,
+};
+use serde::Serialize;
+
+use super::{
+    arguments::{AddOptions, ExceptionCommand},
+    details_file, outcome, signing, view,
+};
+use crate::{client::Client, failure::Failure, files::read_input, output::Output};
+
+/// The result of `exam exception list`, as `--json` prints it.
+#[derive(Serialize)]
+struct Listed {
+    editions: Vec<EditionRow>,
+    arrivals: Arrivals,
+}
+
+pub(super) async fn run(command: ExceptionCommand, client: &Client, output: &Output) -> Result<(), Failure> {
+    match command {
+        ExceptionCommand::List { name } => list(&name, client, output).await,
+        ExceptionCommand::Add(options) => add(&options, &options.officer.on(client)?, output).await,
+    }
+}
+
+async fn list(exam: &str, client: &Client, output: &Output) -> Result<(), Failure> {
+    let request = ListArrivals {
+        exam: exam.to_owned(),
+    };
+    let listed = Listed {
+        editions: signing::list(exam, client).await?,
+        arrivals: output.spin("reading the logs", client.call(request)).await?,
+    };
+    output.show(&listed, |Listed { editions, arrivals }| {
+        if editions.is_empty() {
+            return format!("exam {exam} is open, so nothing needs an exception. To close it: parikshactl exam close {exam}");
+        }
+        format!("{}\n{}", view::editions(editions), view::arrivals(exam, arrivals))
+    })
+}
+
+async fn add(options: &AddOptions, client: &Client, output: &Output) -> Result<(), Failure> {
+    let exam = &options.exam;
+    let body = NewException {
+        admit: admit(options)?,
+        reason: options.reason.clone(),
+    };
+    let request = PreviewException {
+        exam: exam.clone(),
+        body: body.clone(),
+    };
+    let preview = output.spin("comparing the sheets", client.call(request)).await?;
+    if options.dry_run {
+        output.note("this was a dry run: nothing was approved");
+        return output.show(&preview, view::exception);
+    }
+    output.note(&view::exception(&preview));
+    // The centre refuses one that changes nothing, and says why.
+    if preview.changed > 0 && !output.agreed("Admit this exception?") {
+        return Err(Failure::Other("nothing was approved".into()));
+    }
+    let number = signing::list(exam, client).await?.len() + 1;
+    let request = AdmitException {
+        exam: exam.clone(),
+        body,
+    };
+    let decided = output.spin("approving", client.call(request)).await?;
+    if !decided.done {
+        return outcome::show_waiting(decided, preview, output);
+    }
+    let editions = signing::wait(exam, number, client, output).await?;
+    outcome::finish(
+        exam,
+        (decided, Some(preview)),
+        editions,
+        options.out.as_deref(),
+        client,
+        output,
+    )
+    .await
+}
+
+/// The command line has exactly one of these.
+fn admit(options: &AddOptions) -> Result<Admit, Failure> {
+    Ok(if let Some(district) = &options.logs {
+        Admit::Logs(district.clone())
+    } else if let Some(file) = &options.file {
+        Admit::Details(details_file::read(&read_input(file)?)?)
+    } else if let Some(candidate) = options.candidate {
+        Admit::Details(vec![NewDetails {
+            candidate,
+            name: options.name.clone(),
+            roll: options.roll.clone(),
+            category: options.category.clone(),
+            disability: options.disability,
+            gender: options.gender.clone(),
+            date_of_birth: options.date_of_birth.clone(),
+            mothers_name: options.mothers_name.clone(),
+            medium: options.medium.clone(),
+        }])
+    } else if options.attempts.is_empty() {
+        Admit::LateAnswers(options.late_answers.iter().copied().collect())
+    } else {
+        Admit::Attempts(options.attempts.iter().copied().collect())
+    })
+}

@@ -1,0 +1,282 @@
+//! The board's copy of an exam's editions, and all that can be checked of it without the centre. `docs/reference/closing.md` has the formats.
+
+use std::{
+    collections::BTreeMap,
+    fs::File,
+    io::{BufRead, BufReader, Read},
+    path::{Path, PathBuf},
+};
+
+use exams::{sheet::Identity, tree::Proof};
+use protocol::{hash::Hash, ids::CandidateId};
+use serde::{Deserialize, Serialize};
+
+use crate::failure::Failure;
+
+/// Far above a manifest that names every log and 40,000 candidates.
+const PROOF_BYTES_MAX: u64 = 32 * 1024 * 1024;
+
+const PROOF_ENDING: &str = ".tlog-proof";
+const SHEETS_ENDING: &str = "-sheets.jsonl";
+const NAMES_ENDING: &str = "-names.jsonl";
+
+/// Where the files of one edition lie.
+pub(super) struct Paths {
+    pub(super) proof: PathBuf,
+    pub(super) sheets: PathBuf,
+    pub(super) names: PathBuf,
+}
+
+/// An observer's file that is signed by the key which it names.
+pub(crate) struct Signed {
+    pub(super) text: String,
+    pub(crate) proof: Proof,
+}
+
+/// What the root says of one sheet's name.
+#[derive(Deserialize)]
+pub(super) struct NameHash {
+    candidate: CandidateId,
+    name_hash: Hash,
+}
+
+/// The result of `exam verify`, as `--json` prints it.
+#[derive(Debug, Serialize)]
+pub(super) struct Verified {
+    pub(super) exam: String,
+    pub(super) title: String,
+    pub(super) board: String,
+    pub(super) key: String,
+    pub(super) editions: Vec<VerifiedEdition>,
+    /// What these files cannot show.
+    pub(super) unchecked: Vec<String>,
+}
+
+#[derive(Debug, Serialize)]
+pub(super) struct VerifiedEdition {
+    pub(super) number: u32,
+    /// `None` for a closing.
+    pub(super) reason: Option<String>,
+    pub(super) by: String,
+    pub(super) at: i64,
+    pub(super) root: Hash,
+    pub(super) sheets: u32,
+    pub(super) sheets_checked: bool,
+    pub(super) names_checked: bool,
+}
+
+impl Paths {
+    pub(super) fn new(folder: &Path, number: u32) -> Self {
+        let [proof, sheets, names] = [PROOF_ENDING, SHEETS_ENDING, NAMES_ENDING]
+            .map(|ending| folder.join(format!("{number}{ending}")));
+        Self { proof, sheets, names }
+    }
+}
+
+impl Signed {
+    pub(super) fn read(path: &Path) -> Result<Self, Failure> {
+        let mut bytes = Vec::new();
+        let read = File::open(path).and_then(|file| file.take(PROOF_BYTES_MAX).read_to_end(&mut bytes));
+        read.map_err(|error| Failure::file(path, &error))?;
+        let text = String::from_utf8_lossy(&bytes).into_owned();
+        let proof = Proof::verify(&text).map_err(|error| not_proved(path, error))?;
+        Ok(Self { text, proof })
+    }
+
+    pub(crate) fn number(&self) -> u32 {
+        self.proof.manifest.edition.number
+    }
+}
+
+/// One observer's file, or all those of a folder: an unbroken chain from edition 1 on, under one key. Never empty.
+pub(crate) fn read_proofs(path: &Path) -> Result<Vec<Signed>, Failure> {
+    if !path.is_dir() {
+        return Ok(vec![Signed::read(path)?]);
+    }
+    let entries = std::fs::read_dir(path).and_then(Iterator::collect::<Result<Vec<_>, _>>);
+    let entries = entries.map_err(|error| Failure::file(path, &error))?;
+    let names: Vec<_> = entries
+        .iter()
+        .map(|entry| entry.file_name().to_string_lossy().into_owned())
+        .collect();
+    // By the number that is signed, so that an observer's copy under any name is compared too. A Mac leaves `._NAME` on a stick.
+    let mut by_number = BTreeMap::<u32, Signed>::new();
+    for name in names
+        .iter()
+        .filter(|name| name.ends_with(PROOF_ENDING) && !name.starts_with('.'))
+    {
+        let one = Signed::read(&path.join(name))?;
+        let (number, root) = (one.number(), one.proof.root);
+        if by_number
+            .insert(number, one)
+            .is_some_and(|other| other.proof.root != root)
+        {
+            return Err(not_proved(
+                path,
+                format!("it has two different editions {number}. Keep both, and tell the board's auditor"),
+            ));
+        }
+    }
+    let number_of = |name: &String| {
+        name.strip_suffix(SHEETS_ENDING)
+            .or(name.strip_suffix(NAMES_ENDING))?
+            .parse::<u32>()
+            .ok()
+    };
+    let last = names
+        .iter()
+        .filter_map(number_of)
+        .chain(by_number.keys().copied())
+        .max();
+    let last = last.ok_or_else(|| {
+        not_proved(
+            path,
+            "it has no observer's file; name the folder that `exam close --out` wrote",
+        )
+    })?;
+    if let Some(missing) = (1..=last.max(1)).find(|number| !by_number.contains_key(number)) {
+        return Err(not_proved(
+            path,
+            format!("{missing}{PROOF_ENDING} is missing; take a complete copy, or name one observer's file"),
+        ));
+    }
+    let all: Vec<Signed> = by_number.into_values().collect();
+    check_chain(&all).map_err(|why| not_proved(path, why))?;
+    Ok(all)
+}
+
+fn check_chain(all: &[Signed]) -> Result<(), String> {
+    let mut before: Option<&Proof> = None;
+    for one in all {
+        let (number, manifest) = (one.number(), &one.proof.manifest);
+        if before.is_some_and(|before| before.manifest.key != manifest.key) {
+            return Err(format!(
+                "edition {number} is signed by another key than the one before it"
+            ));
+        }
+        if before.is_some_and(|before| before.manifest.exam != manifest.exam) {
+            return Err(format!(
+                "edition {number} is of another exam, {}; keep a folder for each exam",
+                manifest.exam
+            ));
+        }
+        if manifest.previous != before.map(|before| before.root) {
+            return Err(format!(
+                "edition {number} does not continue the one before it. Keep both, and tell the board's auditor"
+            ));
+        }
+        before = Some(&one.proof);
+    }
+    Ok(())
+}
+
+/// Checks all that is there, and says what is not.
+pub(super) fn verify(path: &Path) -> Result<Verified, Failure> {
+    let all = read_proofs(path)?;
+    let (mut editions, mut unchecked) = (Vec::new(), Vec::new());
+    for one in &all {
+        let (number, paths) = (one.number(), Paths::new(path, one.number()));
+        let hashes = paths
+            .sheets
+            .exists()
+            .then(|| check_sheets(&one.proof, &paths.sheets))
+            .transpose()?;
+        let names = hashes.as_ref().filter(|_| paths.names.exists());
+        let names = names
+            .map(|hashes| check_names(hashes, &paths.names))
+            .transpose()?;
+        if hashes.is_none() {
+            unchecked.push(format!(
+                "the sheets and names of edition {number}: that takes a folder with {number}{SHEETS_ENDING}"
+            ));
+        } else if names.is_none() {
+            unchecked.push(format!(
+                "the names of edition {number}: {number}{NAMES_ENDING} is not there"
+            ));
+        }
+        let edition = &one.proof.manifest.edition;
+        editions.push(VerifiedEdition {
+            number,
+            reason: edition
+                .exception
+                .as_ref()
+                .map(|exception| exception.reason.clone()),
+            by: edition.by.clone(),
+            at: edition.at.0,
+            root: one.proof.root,
+            sheets: one.proof.manifest.sheets,
+            sheets_checked: hashes.is_some(),
+            names_checked: names.is_some(),
+        });
+    }
+    let last = &all
+        .last()
+        .expect("`read_proofs` gives at least one")
+        .proof
+        .manifest;
+    if all.len() < last.edition.number as usize {
+        unchecked.push("the editions before this one: that takes a folder with their files".to_owned());
+    }
+    unchecked.push(format!("whether an edition after {} exists", last.edition.number));
+    unchecked.push(
+        "whether this is the board's key: compare it, and the roots, with what the observer took away"
+            .to_owned(),
+    );
+    Ok(Verified {
+        exam: last.exam.clone(),
+        title: last.title.clone(),
+        board: last.board.clone(),
+        key: last.key.clone(),
+        editions,
+        unchecked,
+    })
+}
+
+/// Checks a file of sheets against the signed root, and returns what [`check_names`] needs.
+pub(super) fn check_sheets(proof: &Proof, path: &Path) -> Result<Vec<NameHash>, Failure> {
+    let lines = lines(path)?.collect::<Result<Vec<_>, _>>()?;
+    let hashes: Result<Vec<NameHash>, _> = lines.iter().map(|line| serde_json::from_slice(line)).collect();
+    proof
+        .check_sheets(lines)
+        .map_err(|error| not_proved(path, error))?;
+    hashes.map_err(|error| not_proved(path, format!("a sheet cannot be read: {error}")))
+}
+
+/// Checks that a file has exactly the names of these sheets, in their order.
+pub(super) fn check_names(hashes: &[NameHash], path: &Path) -> Result<(), Failure> {
+    let mut lines = lines(path)?;
+    for NameHash { candidate, name_hash } in hashes {
+        let line = lines.next().transpose()?;
+        let line = line
+            .ok_or_else(|| not_proved(path, format!("it ends before the name of candidate {candidate}")))?;
+        let named = serde_json::from_slice::<Identity>(&line);
+        if !named.is_ok_and(|named| named.candidate == *candidate && named.hash() == *name_hash) {
+            return Err(not_proved(
+                path,
+                format!("the name of candidate {candidate} is not the one that was signed"),
+            ));
+        }
+    }
+    match lines.next().transpose()? {
+        Some(_) => Err(not_proved(path, "it has more names than there are sheets")),
+        None => Ok(()),
+    }
+}
+
+/// The lines that are not empty, without their line ends of either kind.
+pub(super) fn lines(path: &Path) -> Result<impl Iterator<Item = Result<Vec<u8>, Failure>>, Failure> {
+    let file = File::open(path).map_err(|error| Failure::file(path, &error))?;
+    let trimmed = BufReader::new(file).split(b'\n').map(move |line| {
+        let mut line = line.map_err(|error| Failure::file(path, &error))?;
+        line.truncate(line.trim_ascii_end().len());
+        Ok(line)
+    });
+    Ok(trimmed.filter(|line| !line.as_ref().is_ok_and(Vec::is_empty)))
+}
+
+fn not_proved(path: &Path, why: impl std::fmt::Display) -> Failure {
+    Failure::NotProved(format!("{}: {why}", path.display()))
+}
+
+#[cfg(test)]
+pub(crate) mod tests;

@@ -1,0 +1,82 @@
+//! How a closing and an exception end at the terminal: waiting for a second officer, or signed and written.
+
+use std::path::Path;
+
+use ops_api::{Decided, operations::closings::EditionRow};
+use serde::Serialize;
+
+use super::{download, view};
+use crate::{client::Client, failure::Failure, output::Output, release::summary};
+
+/// As `--json` prints it.
+#[derive(Serialize)]
+struct Outcome<'a, Preview> {
+    #[serde(flatten)]
+    decided: Decided,
+    /// What the officer agreed to; null for an exam that was closed already.
+    preview: Option<Preview>,
+    /// All of the exam's, the oldest first; none while a second officer is awaited.
+    editions: Vec<EditionRow>,
+    /// Where the files were written.
+    folder: Option<&'a Path>,
+}
+
+pub(super) fn show_waiting(
+    decided: Decided,
+    preview: impl Serialize,
+    output: &Output,
+) -> Result<(), Failure> {
+    let outcome = Outcome {
+        decided,
+        preview: Some(preview),
+        editions: Vec::new(),
+        folder: None,
+    };
+    output.show(&outcome, |outcome| summary(&outcome.decided))
+}
+
+/// Writes the folder if one is named, and prints the roots and what comes next.
+pub(super) async fn finish(
+    exam: &str,
+    (decided, preview): (Decided, Option<impl Serialize>),
+    editions: Vec<EditionRow>,
+    folder: Option<&Path>,
+    client: &Client,
+    output: &Output,
+) -> Result<(), Failure> {
+    let write = format!("parikshactl exam close {exam} --out DIR");
+    if let Some(folder) = folder {
+        let written = download::write_folder(exam, &editions, folder, client, output).await;
+        written.inspect_err(|_| {
+            output.warn(&format!(
+                "the answer sheets are signed, but the folder is not complete. To write it: {write}"
+            ))
+        })?;
+    }
+    let outcome = Outcome {
+        decided,
+        preview,
+        editions,
+        folder,
+    };
+    output.show(&outcome, |outcome| {
+        format!(
+            "{}\n{}",
+            summary(&outcome.decided),
+            view::roots(&outcome.editions)
+        )
+    })?;
+    if folder.is_none() {
+        output.note(&format!(
+            "next: write the board's folder, and give the observer their file today: {write}"
+        ));
+    }
+    match outcome.editions.last().filter(|_| outcome.preview.is_some()) {
+        Some(last) if last.is_exception => {
+            output.note("results change only when the exam's sittings are scored again: parikshactl result score SITTING");
+        }
+        Some(_) => output.note("the answer keys are open now. To score: parikshactl result score SITTING"),
+        None => {}
+    }
+    Ok(())
+}

@@ -1,0 +1,232 @@
+//! Closings, exceptions and their previews as text.
+
+use ops_api::{
+    NamedCandidates,
+    operations::closings::{
+        Arrivals, AttemptArrival, ClosingPreview, EditionRow, EditionStage, ExceptionPreview, MissingNode,
+    },
+};
+
+use super::folder::{Verified, VerifiedEdition};
+use crate::{output::table, times};
+
+/// Rows that a person is shown of a district's worth; `--json` has more.
+const SHOWN_MAX: usize = 50;
+
+pub(crate) fn closing(preview: &ClosingPreview) -> String {
+    let mut lines = Vec::from_iter((!preview.sittings.is_empty()).then(|| {
+        format!(
+            "the closing covers sittings {}: {} registered, {} attempts",
+            joined(&preview.sittings, ", "),
+            preview.registered,
+            preview.attempts
+        )
+    }));
+    let findings: [(&str, &NamedCandidates, &str); 3] = [
+        ("not handed in", &preview.open, "Their answers so far count"),
+        (
+            "two devices disagree",
+            &preview.disputed,
+            "The sheets keep both answers, and two officers decide later",
+        ),
+        (
+            "answers after the end",
+            &preview.late,
+            "Those count only by an exception",
+        ),
+    ];
+    let found = findings.into_iter().filter(|(_, who, _)| who.count > 0);
+    lines.extend(found.map(|(what, who, then)| format!("{what}: {who}. {then}")));
+    lines.extend(preview.nodes.iter().map(missing_node));
+    if !preview.nodes.is_empty() {
+        lines.push("what these nodes deliver after the closing counts only by an exception, so wait for them if you can".to_owned());
+    }
+    lines.extend(
+        preview
+            .irregularities
+            .iter()
+            .map(|text| format!("IRREGULAR: {text}")),
+    );
+    if lines.len() == 1 {
+        lines.push("everybody who began has handed in, and every node has delivered".to_owned());
+    }
+    lines.extend(
+        preview
+            .refusal
+            .iter()
+            .map(|why| format!("NOT POSSIBLE NOW: {why}")),
+    );
+    lines.join("\n")
+}
+
+fn missing_node(one: &MissingNode) -> String {
+    let what = match (one.is_heard, one.undelivered) {
+        (true, count) => format!("has {count} records that the centre lacks"),
+        (false, 0) => "is not heard, and may hold more answers".to_owned(),
+        (false, count) => format!("is not heard, and has at least {count} records that the centre lacks"),
+    };
+    format!("WARNING: node {} in {} {what}", one.node, one.district)
+}
+
+pub(crate) fn exception(preview: &ExceptionPreview) -> String {
+    let mut lines = vec![format!(
+        "admitting {} changes {} answer sheets",
+        preview.what, preview.changed
+    )];
+    // Details come 500 at most, and an officer must see every name that changes.
+    let is_long = preview.changed > 500;
+    let shown = preview
+        .sheets
+        .iter()
+        .take(if is_long { SHOWN_MAX } else { usize::MAX });
+    lines.extend(shown.map(|one| {
+        format!(
+            "  {} {}: {}",
+            one.candidate,
+            printable(&one.name),
+            printable(&one.changes.join("; "))
+        )
+    }));
+    if is_long {
+        lines.push(format!(
+            "  and {} more (--json lists the first 1,000)",
+            preview.changed - SHOWN_MAX as u64
+        ));
+    }
+    lines.join("\n")
+}
+
+pub(super) fn editions(rows: &[EditionRow]) -> String {
+    let cells = |row: &EditionRow| {
+        let reason = row.reason.as_ref().map(|reason| format!("\nreason: {reason}"));
+        let state = match row.stage {
+            EditionStage::Writing => "being written",
+            EditionStage::TakingBack => "being taken back",
+            EditionStage::Signed => "signed",
+        };
+        vec![
+            row.number.to_string(),
+            format!("{}{}", row.what, reason.unwrap_or_default()),
+            format!("{}\n{}", row.by, times::shown(row.at)),
+            row.sheets.to_string(),
+            state.to_owned(),
+        ]
+    };
+    let table = table(
+        &["edition", "what", "approved by", "sheets", "state"],
+        rows.iter().map(cells),
+    );
+    format!("{table}\n{}", roots(rows)).trim_end().to_owned()
+}
+
+pub(super) fn roots(rows: &[EditionRow]) -> String {
+    let root = |row: &EditionRow| {
+        Some(format!(
+            "edition {}: {} sheets, root {}",
+            row.number,
+            row.sheets,
+            row.root.as_ref()?
+        ))
+    };
+    let key = rows.last().map(|row| format!("the board's key: {}", row.key));
+    rows.iter()
+        .filter_map(root)
+        .chain(key)
+        .collect::<Vec<_>>()
+        .join("\n")
+}
+
+/// Each with the command that admits it.
+pub(super) fn arrivals(exam: &str, arrivals: &Arrivals) -> String {
+    let command = |flag: String| format!("  parikshactl exam exception add {exam} {flag} --reason TEXT");
+    let mut lines = Vec::new();
+    for one in &arrivals.districts {
+        lines.push(format!(
+            "{}: {} answers of {} candidates were recorded before the closing, and delivered after it",
+            one.district, one.answers, one.candidates
+        ));
+        lines.push(command(format!("--logs \"{}\"", one.district)));
+    }
+    for one in &arrivals.attempts {
+        lines.push(attempt(one));
+        let flag = if one.late_answers > 0 {
+            "--late-answers"
+        } else {
+            "--attempts"
+        };
+        lines.push(command(format!("{flag} {}", one.candidate)));
+    }
+    if !arrivals.late.is_empty() {
+        lines.push(format!(
+            "{} saved answers after the end. Name those whose late answers should count",
+            NamedCandidates::from(arrivals.late.clone())
+        ));
+        lines.push(command(format!("--late-answers {}", joined(&arrivals.late, ","))));
+    }
+    if lines.is_empty() {
+        return "nothing has arrived that needs an exception".to_owned();
+    }
+    format!("\nkept, and not counted:\n{}", lines.join("\n"))
+}
+
+fn attempt(one: &AttemptArrival) -> String {
+    format!(
+        "candidate {} in sitting {}, {}: {}{} answers in time and {} late ones until {}, when the key could be read",
+        one.candidate,
+        one.sitting,
+        one.district,
+        if one.is_reopened { "opened again; " } else { "" },
+        one.answers,
+        one.late_answers,
+        times::shown(one.last)
+    )
+}
+
+pub(super) fn verified(verified: &Verified) -> String {
+    let edition = |one: &VerifiedEdition| {
+        let what = one.reason.as_ref().map_or_else(
+            || "a closing".to_owned(),
+            |reason| format!("an exception ({})", printable(reason)),
+        );
+        let checked = match (one.sheets_checked, one.names_checked) {
+            (true, true) => "the signature, the sheets and the names hold",
+            (true, false) => "the signature and the sheets hold",
+            (false, _) => "the signature holds",
+        };
+        format!(
+            "edition {}: {what}, by {} on {}\n  {} sheets, root {}\n  {checked}",
+            one.number,
+            printable(&one.by),
+            times::shown(one.at),
+            one.sheets,
+            one.root
+        )
+    };
+    let mut lines = vec![
+        printable(&format!(
+            "exam {}, {}; {}",
+            verified.exam, verified.title, verified.board
+        )),
+        printable(&format!("signed by the key {}", verified.key)),
+    ];
+    lines.extend(verified.editions.iter().map(edition));
+    lines.extend(
+        verified
+            .unchecked
+            .iter()
+            .map(|what| format!("not checked: {what}")),
+    );
+    lines.join("\n")
+}
+
+fn joined(all: &[impl ToString], between: &str) -> String {
+    all.iter()
+        .map(ToString::to_string)
+        .collect::<Vec<_>>()
+        .join(between)
+}
+
+/// Anybody can sign a file with a key of their own, so its texts must not steer the terminal.
+fn printable(text: &str) -> String {
+    text.replace(char::is_control, " ")
+}

@@ -1,0 +1,48 @@
+//! Calls an operation for which the centre may want a fresh code from the officer's authenticator app.
+
+use ops_api::{
+    Operation,
+    operations::{accounts::Secret, closings::Confirmation},
+};
+use serde::de::DeserializeOwned;
+
+use super::{client::Client, failure::Failure, login, output::Output};
+
+const CODE_NEEDED: &str = "urn:pariksha:problem:code-needed";
+
+/// A person who is signed in is asked first, so that the audit log gets no refusal. A script is asked once the centre wants a code.
+pub(super) async fn call<O>(
+    request: impl Fn(Confirmation) -> O,
+    given: Option<String>,
+    client: &Client,
+    output: &Output,
+) -> Result<O::Output, Failure>
+where
+    O: Operation<Output: DeserializeOwned>,
+{
+    let ask = || {
+        client
+            .is_signed_in()
+            .then(|| output.ask(&format!("{}: ", login::CODE)))
+            .flatten()
+    };
+    let code = given.or_else(ask).filter(|code| !code.is_empty()).map(Secret);
+    let has_code = code.is_some();
+    match output
+        .spin("approving", client.call(request(Confirmation { code })))
+        .await
+    {
+        Err(Failure::Refused(problem)) if !has_code && problem.kind == CODE_NEEDED => {
+            let Ok(code) = login::ask(login::CODE) else {
+                return Err(Failure::Refused(problem));
+            };
+            output
+                .spin(
+                    "approving",
+                    client.call(request(Confirmation { code: Some(code) })),
+                )
+                .await
+        }
+        answer => answer,
+    }
+}

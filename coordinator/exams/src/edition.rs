@@ -1,0 +1,222 @@
+//! The numbered editions of an exam's answer sheets. The first is its closing, with a sheet for everybody. Each later one is an exception or
+//! the closing of a resit, and holds only the sheets that it replaces. None is ever changed.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use numbered::numbered;
+use protocol::{
+    hash::Hash,
+    ids::{CandidateId, DistrictId, KeyVersion, LogId, Sequence, SittingId},
+    merge::LatePolicy,
+    record::Record,
+    time::Instant,
+    watermark::Watermark,
+};
+use serde::{Deserialize, Serialize};
+
+/// The version of the manifest and of the sheets under it.
+pub const FORMAT: u16 = 1;
+
+/// What two officers approved.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Edition {
+    /// From 1 within its exam.
+    pub number: u32,
+    /// When the second officer approved it.
+    pub at: Instant,
+    /// The officers, or `ops`.
+    pub by: String,
+    /// The sittings that it closes; none for an exception.
+    pub sittings: BTreeSet<SittingId>,
+    /// `None` for a closing.
+    pub exception: Option<Exception>,
+    /// How far the logs count by it.
+    pub heads: Heads,
+    /// How many entries the audit log had before the second approval.
+    pub audit_entries: u64,
+    /// The hash of the last of them.
+    pub audit_hash: Hash,
+}
+
+/// A change to the sheets of a closed exam.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Exception {
+    /// What is admitted.
+    pub scope: Scope,
+    /// In the first officer's words.
+    pub reason: String,
+}
+
+/// What an exception admits.
+#[numbered]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Scope {
+    /// What a district's nodes recorded until the closing, and delivered after it.
+    Logs(DistrictId) = 0,
+    /// All that is recorded of these candidates, also after the closing: a reopened attempt.
+    Attempts(BTreeSet<CandidateId>) = 1,
+    /// The same, with the answers that they saved after the end.
+    LateAnswers(BTreeSet<CandidateId>) = 2,
+    /// Another name, category or the like for these candidates.
+    Details(BTreeSet<CandidateId>) = 3,
+}
+
+/// The ends of logs. A log that is not named ends before its first record.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(try_from = "Vec<Head>", into = "Vec<Head>")]
+pub struct Heads(pub BTreeMap<LogId, Watermark>);
+
+#[derive(Serialize, Deserialize)]
+struct Head {
+    log: String,
+    sequence: Sequence,
+    hash: Hash,
+}
+
+/// Leaf 0 of an edition's tree. It names nobody but officers, because it leaves the board.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Manifest {
+    /// See [`FORMAT`].
+    pub format: u16,
+    /// The exam's short name.
+    pub exam: String,
+    /// The exam's title.
+    pub title: String,
+    /// The board's name.
+    pub board: String,
+    /// What was approved.
+    pub edition: Edition,
+    /// The root of the edition before this one.
+    pub previous: Option<Hash>,
+    /// How many sheets follow.
+    pub sheets: u32,
+    /// All sittings that are closed so far.
+    pub sittings: BTreeMap<SittingId, ClosedSitting>,
+    /// The names of the districts.
+    pub districts: BTreeMap<DistrictId, String>,
+    /// The board's public key, as a C2SP verifier key.
+    pub key: String,
+}
+
+/// A sitting in a [`Manifest`].
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ClosedSitting {
+    /// What people call it.
+    pub title: String,
+    /// Such as `1v1`.
+    pub paper: String,
+    /// BLAKE3 of the sealed paper.
+    pub sealed: Hash,
+    /// The newest version of its answer key.
+    pub key_version: KeyVersion,
+    /// How many of this edition's sheets have an attempt in it.
+    pub attempts: u32,
+}
+
+/// Which records count in one closed sitting: its closing, and the exceptions after it.
+#[derive(Debug, Clone)]
+pub struct Basis {
+    closing: Edition,
+    exceptions: Vec<Edition>,
+}
+
+impl Scope {
+    /// Whom it names. `None` for a district's logs.
+    pub fn candidates(&self) -> Option<&BTreeSet<CandidateId>> {
+        match self {
+            Self::Logs(_) => None,
+            Self::Attempts(all) | Self::LateAnswers(all) | Self::Details(all) => Some(all),
+        }
+    }
+}
+
+impl Heads {
+    /// The last record of a log that counts.
+    pub fn of(&self, log: &LogId) -> Sequence {
+        self.0.get(log).map_or(Sequence(0), |head| head.sequence)
+    }
+}
+
+impl From<Heads> for Vec<Head> {
+    fn from(heads: Heads) -> Self {
+        let head = |(log, Watermark { sequence, hash }): (LogId, _)| Head {
+            log: log.to_string(),
+            sequence,
+            hash,
+        };
+        heads.0.into_iter().map(head).collect()
+    }
+}
+
+impl TryFrom<Vec<Head>> for Heads {
+    type Error = <LogId as std::str::FromStr>::Err;
+
+    fn try_from(heads: Vec<Head>) -> Result<Self, Self::Error> {
+        let entry = |Head { log, sequence, hash }| Ok((log.parse()?, Watermark { sequence, hash }));
+        heads.into_iter().map(entry).collect::<Result<_, _>>().map(Self)
+    }
+}
+
+impl Basis {
+    /// `None` unless one of the editions closes the sitting.
+    pub fn new<'a>(sitting: SittingId, editions: impl IntoIterator<Item = &'a Edition>) -> Option<Self> {
+        let mut editions = editions.into_iter();
+        Some(Self {
+            closing: editions.find(|one| one.sittings.contains(&sitting))?.clone(),
+            exceptions: editions.filter(|one| one.exception.is_some()).cloned().collect(),
+        })
+    }
+
+    /// The edition that closed the sitting.
+    pub fn closing(&self) -> &Edition {
+        &self.closing
+    }
+
+    /// For each log, the last record that any edition admits.
+    pub fn ends(&self) -> BTreeMap<LogId, Sequence> {
+        let mut ends = BTreeMap::<LogId, Sequence>::new();
+        for (log, head) in self
+            .exceptions
+            .iter()
+            .chain([&self.closing])
+            .flat_map(|one| &one.heads.0)
+        {
+            let end = ends.entry(*log).or_default();
+            *end = head.sequence.max(*end);
+        }
+        ends
+    }
+
+    /// Whether a record of the sitting counts.
+    pub fn admits(&self, log: &LogId, sequence: Sequence, record: &Record) -> bool {
+        sequence <= self.closing.heads.of(log)
+            || self.scopes().any(|(scope, heads)| {
+                sequence <= heads.of(log)
+                    && match scope {
+                        // Later ones may be from somebody who has read the key.
+                        Scope::Logs(_) => record.when.at <= self.closing.at,
+                        Scope::Attempts(named) | Scope::LateAnswers(named) => {
+                            named.contains(&record.attempt.candidate)
+                        }
+                        Scope::Details(_) => false,
+                    }
+            })
+    }
+
+    /// Whether a candidate's late answers count.
+    pub fn policy(&self, candidate: CandidateId) -> LatePolicy {
+        let is_named = |(scope, _): (&Scope, _)| matches!(scope, Scope::LateAnswers(named) if named.contains(&candidate));
+        if self.scopes().any(is_named) {
+            LatePolicy::CountLate
+        } else {
+            LatePolicy::InTimeOnly
+        }
+    }
+
+    fn scopes(&self) -> impl Iterator<Item = (&Scope, &Heads)> {
+        self.exceptions
+            .iter()
+            .filter_map(|one| Some((&one.exception.as_ref()?.scope, &one.heads)))
+    }
+}

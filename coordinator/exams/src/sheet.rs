@@ -1,0 +1,388 @@
+//! An answer sheet: all that one registration's result can depend on, without a name.
+//!
+//! A sheet is stored, hashed and exported as one line of JSON, and is never encoded again. `docs/reference/closing.md` has the format.
+
+use std::collections::BTreeMap;
+
+use protocol::{
+    choices::{self, Electives},
+    hash::Hash,
+    ids::{CandidateId, DeviceTag, DistrictId, ItemNo, OptionId, PaperRef, ResponseSeq, SittingId},
+    limits::ITEMS_MAX,
+    merge::{Content, ItemState, LatePolicy, MergedAttempt, Register, Start, Submitted, Version},
+    record::{Event, Submission, SubmittedBy},
+    response::Response,
+    time::Instant,
+};
+use serde::{Deserialize, Serialize};
+
+use crate::{Patch, Registration};
+
+/// Options up to 35 take one character.
+const RADIX: u32 = 36;
+const NO_CHOICE: char = '-';
+
+/// One registration in a closed exam.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Sheet {
+    /// The number on the admit card.
+    pub candidate: CandidateId,
+    /// Keeps others from guessing this sheet by its hash in a proof.
+    pub salt: Hash,
+    /// [`Identity::hash`].
+    pub name_hash: Hash,
+    /// The manifest has its name; 0 for none.
+    pub district: DistrictId,
+    /// Venue, hall and seat, each empty if there was none.
+    pub seat: [String; 3],
+    /// In the board's own words.
+    pub category: String,
+    /// Whether they have a disability.
+    pub disability: bool,
+    /// Such as `1980-01-31`, or empty.
+    pub date_of_birth: String,
+    /// The code of a language.
+    pub medium: String,
+    /// Whether they had been taken out of the exam.
+    pub removed: bool,
+    /// By sitting. An absentee has none, and a resit adds one.
+    pub attempts: Vec<SheetAttempt>,
+}
+
+/// What somebody gave in one sitting.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SheetAttempt {
+    /// The manifest has its paper.
+    pub sitting: SittingId,
+    /// Those that the attempt began with.
+    pub electives: Electives,
+    /// The start, and the deadline with all extra time. `None` if the log with the start had not arrived.
+    pub time: Option<[Instant; 2]>,
+    /// `None` if it was not handed in.
+    pub receipt: Option<SheetReceipt>,
+    /// One character for each item from 1 on: the chosen option in base 36, or `-`.
+    pub choices: String,
+    /// Every other answer. Several, where devices disagree; `None` is a cleared one.
+    pub other: BTreeMap<ItemNo, Vec<Option<Response>>>,
+    /// Whether answers count that were saved after the end.
+    pub counts_late: bool,
+    /// How many items have a late answer that differs from the one in time.
+    pub late_items: u16,
+}
+
+/// The hand-in that stands, as the candidate's receipt names it.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SheetReceipt {
+    /// When a node recorded it.
+    pub at: Instant,
+    /// Whether a person or the deadline ended the attempt.
+    pub by: SubmittedBy,
+    /// The digest of the answers on the receipt.
+    pub digest: Hash,
+}
+
+/// Who a sheet belongs to. The board keeps these lines apart from the sheets.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Identity {
+    /// The number on the admit card.
+    pub candidate: CandidateId,
+    /// Keeps a reader of the sheets from trying names.
+    pub salt: Hash,
+    /// As the exam's list had it.
+    pub name: String,
+    /// The application site's number.
+    pub application: String,
+    /// A roll number other than that.
+    pub roll: String,
+    /// In the board's own words.
+    pub gender: String,
+    /// For certificates.
+    pub mothers_name: String,
+}
+
+/// The two salts of one registration.
+#[derive(Debug, Clone, Copy)]
+pub struct Salts {
+    /// Stands in the sheet.
+    pub sheet: Hash,
+    /// Stands only beside the name.
+    pub name: Hash,
+}
+
+/// Whether a change leaves alone all that says who somebody is, and which rules apply to them.
+pub fn is_same_person(one: &Registration, other: &Registration) -> bool {
+    (
+        &one.name,
+        &one.application,
+        &one.roll,
+        &one.details,
+        &one.choices.medium,
+    ) == (
+        &other.name,
+        &other.application,
+        &other.roll,
+        &other.details,
+        &other.choices.medium,
+    )
+}
+
+impl Identity {
+    /// SHA-256 over the salt in hexadecimal and the five texts, each as a netstring.
+    pub fn hash(&self) -> Hash {
+        let salt = self.salt.to_string();
+        let texts = [
+            &salt,
+            &self.name,
+            &self.application,
+            &self.roll,
+            &self.gender,
+            &self.mothers_name,
+        ];
+        Hash::sha256(
+            texts
+                .map(|text| format!("{}:{text},", text.len()))
+                .concat()
+                .as_bytes(),
+        )
+    }
+}
+
+impl Sheet {
+    /// The sheet of a registration, still without attempts and not removed.
+    pub fn new(candidate: CandidateId, one: &Registration, salts: Salts) -> (Self, Identity) {
+        let identity = Identity {
+            candidate,
+            salt: salts.name,
+            name: one.name.clone(),
+            application: one.application.clone(),
+            roll: one.roll.clone(),
+            gender: one.details.gender.clone(),
+            mothers_name: one.details.mothers_name.clone(),
+        };
+        let sheet = Self {
+            candidate,
+            salt: salts.sheet,
+            name_hash: identity.hash(),
+            district: one.district.unwrap_or_default(),
+            seat: [&one.seat.hall.centre, &one.seat.hall.name, &one.seat.label].map(String::clone),
+            category: one.details.category.clone(),
+            disability: one.details.disability,
+            date_of_birth: one.details.date_of_birth.clone(),
+            medium: one.choices.medium.clone(),
+            removed: false,
+            attempts: Vec::new(),
+        };
+        (sheet, identity)
+    }
+
+    /// Makes a registration name the person of this sheet. It leaves their seat and time alone.
+    pub fn patch(&self, identity: &Identity, extra_permille: u16) -> Patch {
+        Patch {
+            name: Some(identity.name.clone()),
+            application: Some(identity.application.clone()),
+            roll: Some(identity.roll.clone()),
+            gender: Some(identity.gender.clone()),
+            mothers_name: Some(identity.mothers_name.clone()),
+            category: Some(self.category.clone()),
+            disability: Some(self.disability),
+            date_of_birth: Some(self.date_of_birth.clone()),
+            medium: Some(self.medium.clone()),
+            extra_permille: Some(extra_permille),
+            ..Patch::default()
+        }
+    }
+
+    /// Their attempt in one sitting.
+    pub fn attempt(&self, sitting: SittingId) -> Option<&SheetAttempt> {
+        self.attempts.iter().find(|one| one.sitting == sitting)
+    }
+
+    /// Replaces or removes their attempt in one sitting.
+    pub fn set_attempt(&mut self, sitting: SittingId, attempt: Option<SheetAttempt>) {
+        self.attempts.retain(|one| one.sitting != sitting);
+        self.attempts.extend(attempt);
+        self.attempts.sort_by_key(|one| one.sitting);
+    }
+}
+
+impl SheetAttempt {
+    /// What counts of an attempt. `None` for somebody who only signed in.
+    pub fn new(sitting: SittingId, attempt: &MergedAttempt, policy: LatePolicy) -> Option<Self> {
+        if attempt.started.is_none() && attempt.items.is_empty() {
+            return None;
+        }
+        let mut new = Self {
+            sitting,
+            electives: choices::fixed(attempt),
+            time: attempt
+                .started
+                .zip(attempt.deadline())
+                .map(|(start, end)| [start.at, end]),
+            receipt: attempt.submission().map(|one| SheetReceipt {
+                at: one.at,
+                by: one.submission.by,
+                digest: one.submission.digest,
+            }),
+            choices: String::new(),
+            other: BTreeMap::new(),
+            counts_late: policy == LatePolicy::CountLate,
+            late_items: 0,
+        };
+        let [in_time, late] =
+            [LatePolicy::InTimeOnly, LatePolicy::CountLate].map(|one| attempt.counting(one));
+        for (item, state) in &attempt.items {
+            let [in_time, late] = [in_time, late].map(|counting| counting.register_in(*item, state));
+            new.late_items += u16::from(!responses(in_time).eq(responses(late)));
+            new.put(*item, if new.counts_late { late } else { in_time });
+        }
+        Some(new)
+    }
+
+    /// Items must come in ascending order.
+    fn put(&mut self, item: ItemNo, register: Option<&Register>) {
+        let place = usize::from(item.0);
+        match register.map_or(&[][..], |register| &register.versions) {
+            [] => {}
+            [only] if only.content.response.is_none() => {}
+            [
+                Version {
+                    content:
+                        Content {
+                            response: Some(Response::Choice(option)),
+                            ..
+                        },
+                    ..
+                },
+            ] if u32::from(option.0) < RADIX && (1..=ITEMS_MAX).contains(&place) => {
+                self.choices
+                    .extend(std::iter::repeat_n(NO_CHOICE, place - 1 - self.choices.len()));
+                self.choices.extend(char::from_digit(option.0.into(), RADIX));
+            }
+            _ => drop(self.other.insert(
+                item,
+                responses(register).map(Option::<&Response>::cloned).collect(),
+            )),
+        }
+    }
+
+    /// Each answered item with its answers: one, unless devices disagree.
+    pub fn answers(&self) -> BTreeMap<ItemNo, Vec<Option<Response>>> {
+        let chosen = (1..).zip(self.choices.chars()).filter_map(|(item, digit)| {
+            let option = OptionId(digit.to_digit(RADIX)? as u8);
+            Some((ItemNo(item), vec![Some(Response::Choice(option))]))
+        });
+        chosen.chain(self.other.clone()).collect()
+    }
+
+    /// Whether devices disagree on any item.
+    pub fn is_disputed(&self) -> bool {
+        self.other.values().any(|answers| answers.len() > 1)
+    }
+
+    /// As scoring takes it, with the same answers under either policy. A sheet has no devices, and no time of each answer: that is 0.
+    pub fn merged(&self, paper: PaperRef) -> MergedAttempt {
+        let state = |answers: Vec<Option<Response>>| {
+            let version = |(device, response)| Version {
+                content: Content {
+                    device: DeviceTag(device),
+                    response,
+                    marked: false,
+                },
+                at: Instant(0),
+            };
+            let register = Some(Register {
+                epoch: 1,
+                seq: ResponseSeq(1),
+                versions: (1..).zip(answers).map(version).collect(),
+            });
+            ItemState {
+                latest: register.clone(),
+                in_time: register,
+                left: BTreeMap::new(),
+            }
+        };
+        let mut attempt = MergedAttempt {
+            started: self.time.map(|[at, deadline]| Start { at, deadline, paper }),
+            items: self
+                .answers()
+                .into_iter()
+                .map(|(item, answers)| (item, state(answers)))
+                .collect(),
+            ..MergedAttempt::default()
+        };
+        if let Event::Incident { id, note } = choices::note(&self.electives, Instant(0)) {
+            attempt.incidents.insert(id, note);
+        }
+        if let Some(SheetReceipt { at, by, digest }) = self.receipt {
+            let submission = Submission {
+                id: [0; 16],
+                by,
+                digest,
+                answered: attempt.items.len() as u16,
+            };
+            attempt
+                .submissions
+                .insert(submission.id, Submitted { at, submission });
+        }
+        attempt
+    }
+}
+
+fn responses(register: Option<&Register>) -> impl Iterator<Item = Option<&Response>> {
+    let versions = register.into_iter().flat_map(|register| &register.versions);
+    versions.map(|version| version.content.response.as_ref())
+}
+
+#[cfg(test)]
+mod tests {
+    use proptest::prelude::*;
+    use protocol::{epoch::Epoch, ids::AttemptKey, record::Record, time::When};
+
+    use super::*;
+
+    fn any_answer() -> impl Strategy<Value = Event> {
+        let response = prop_oneof![
+            Just(None),
+            (1..60u8).prop_map(|option| Some(Response::Choice(OptionId(option)))),
+            ".{1,5}".prop_map(|text| Some(Response::Text(text))),
+        ];
+        let item = prop_oneof![0..6u16, 999..1003u16];
+        (item, 1..3u32, 1..3u32, response, any::<bool>()).prop_map(|(item, device, seq, response, late)| {
+            Event::Answered {
+                item: ItemNo(item),
+                epoch: Epoch {
+                    number: 1,
+                    device: DeviceTag(device),
+                },
+                seq: ResponseSeq(seq),
+                response,
+                marked: false,
+                late,
+            }
+        })
+    }
+
+    proptest! {
+        #[test]
+        fn a_sheet_read_from_its_line_counts_what_the_attempt_counts(events in prop::collection::vec(any_answer(), 1..20)) {
+            let mut attempt = MergedAttempt::default();
+            let electives: Electives = ["science".parse().unwrap()].into();
+            for event in events.into_iter().chain([choices::note(&electives, Instant(5))]) {
+                attempt.apply(&Record {
+                    when: When { at: Instant(7), elapsed_ms: 0, error_ms: 0 },
+                    attempt: AttemptKey { sitting: SittingId(1), candidate: CandidateId(1) },
+                    event,
+                });
+            }
+            for policy in [LatePolicy::InTimeOnly, LatePolicy::CountLate] {
+                let line = serde_json::to_string(&SheetAttempt::new(SittingId(1), &attempt, policy)).unwrap();
+                let merged = serde_json::from_str::<SheetAttempt>(&line).unwrap().merged("1v1".parse().unwrap());
+                prop_assert_eq!(merged.digest(LatePolicy::InTimeOnly), attempt.digest(policy));
+                prop_assert_eq!(&choices::fixed(&merged), &electives);
+                let is_disputed = |item: &ItemNo| responses(attempt.counting(policy).register(*item)).count() > 1;
+                let disputed: Vec<_> = attempt.items.keys().copied().filter(is_disputed).collect();
+                prop_assert_eq!(merged.under_review().collect::<Vec<_>>(), disputed);
+            }
+        }
+    }
+}

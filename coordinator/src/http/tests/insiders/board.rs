@@ -1,0 +1,520 @@
+//! A coordinator with two officers and an account for each role. Its two nodes are only logs, so a test chooses each record's time.
+
+use std::{collections::BTreeMap, fmt::Debug, ops::Range, sync::Mutex};
+
+use exams::sheet::Sheet;
+use protocol::{
+    epoch::Epoch,
+    exam::ExamId,
+    frame::{EncodedRecord, Frame, FrameBuilder},
+    hash::Hash,
+    ids::{AttemptKey, CandidateId, DeviceTag, GrantId, ItemNo, LogId, OptionId, ResponseSeq, SittingId},
+    record::{Event, Record, Submission, SubmittedBy},
+    response::Response,
+    role::Role,
+    time::{Instant, When},
+    watermark::Watermark,
+};
+use reqwest::Method;
+use serde_json::{Value, json};
+use state::{AccessChange, Act, Command, Credentials, Profile, State};
+
+use crate::{
+    harness::{self, Cluster},
+    keys::{account_secrets, cluster_key::ClusterKey},
+};
+
+pub(super) const PAPER: &str = "key,stem,a,b,c,d\nC,SECRET capital?,Pune,Nagpur,Mumbai,Nashik\n\
+    A,SECRET river?,Godavari,Krishna,Tapi,Bhima\nD,SECRET peak?,Salher,Torna,Rajgad,Kalsubai\n";
+pub(super) const ESSAY: &str = "kind,marks,stem\nessay,10,Write about teaching.\n";
+pub(super) const DROP_ALL: &str = "item,dropped\n1,yes\n2,yes\n3,yes\n";
+pub(super) const RIGHT: [u8; 3] = [3, 1, 4];
+pub(super) const WRONG: [u8; 3] = [1, 2, 1];
+
+pub(super) const ACCOUNTS: [(&str, Role); 10] = [
+    ("asha", Role::Officer),
+    ("bala", Role::Officer),
+    ("meena", Role::Marker),
+    ("nitin", Role::Marker),
+    ("viewer", Role::Viewer),
+    ("clerk", Role::District),
+    ("setter", Role::Content),
+    ("engineer", Role::Engineer),
+    ("auditor", Role::Auditor),
+    ("scraper", Role::Metrics),
+];
+const MINUTE: i64 = 60_000;
+
+/// The JSON or text of a success, or the text of an error.
+pub(super) type Reply = Result<Value, String>;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Mode {
+    Batch,
+    Exam,
+}
+
+pub(super) struct Board {
+    pub(super) cluster: Cluster,
+    pub(super) mode: Mode,
+    http: reqwest::Client,
+    tokens: BTreeMap<&'static str, String>,
+    /// Of Mumbai's node and of Pune's, each with its end and its last record's time.
+    logs: Mutex<Vec<(LogId, Watermark, i64)>>,
+}
+
+#[track_caller]
+pub(super) fn refused<T: Debug>(reply: Result<T, String>, words: &str) {
+    assert!(
+        reply.as_ref().is_err_and(|why| why.contains(words)),
+        "{reply:?} lacks `{words}`"
+    );
+}
+
+pub(super) fn tet() -> ExamId {
+    ExamId::of("tet")
+}
+
+fn answers(given: [u8; 3], from: u32, late: bool) -> Vec<Event> {
+    let answer = |(item, option)| {
+        answered(
+            item,
+            from + u32::from(item),
+            Response::Choice(OptionId(option)),
+            late,
+        )
+    };
+    (1..).zip(given).map(answer).collect()
+}
+
+pub(super) fn answered(item: u16, seq: u32, response: Response, late: bool) -> Event {
+    Event::Answered {
+        item: ItemNo(item),
+        epoch: Epoch::first(DeviceTag(9)),
+        seq: ResponseSeq(seq),
+        response: Some(response),
+        marked: false,
+        late,
+    }
+}
+
+fn submitted() -> Event {
+    Event::Submitted(Submission {
+        id: rand::random(),
+        by: SubmittedBy::Candidate,
+        digest: Hash::ZERO,
+        answered: 3,
+    })
+}
+
+impl Board {
+    /// With the sealed paper `1v1`, and in [`Mode::Exam`] with the exam `tet`.
+    pub(super) async fn with_paper(mode: Mode, paper: &str) -> Self {
+        let cluster = Cluster::start().await;
+        let mut logs = Vec::new();
+        for district in ["mumbai", "pune"] {
+            cluster
+                .post::<Value>("districts", json!({ "name": district }))
+                .await;
+            let token = cluster.node_token(&format!("{district}-1"), district).await;
+            logs.push((
+                cluster.join_node(&token).await.unwrap().log,
+                Watermark::default(),
+                0,
+            ));
+        }
+        let mut board = Self {
+            http: cluster.http(),
+            tokens: [("ops", cluster.context.token.clone())].into(),
+            logs: logs.into(),
+            cluster,
+            mode,
+        };
+        for (name, role) in ACCOUNTS {
+            board.add_account(name, role).await;
+        }
+        board.send("setter", "papers?title=TET", paper).await.unwrap();
+        if mode == Mode::Exam {
+            board
+                .post("asha", "exams", json!({ "name": "tet", "title": "TET" }))
+                .await
+                .unwrap();
+        }
+        board
+    }
+
+    /// Sitting 1 is open, and its paper released.
+    pub(super) async fn running(mode: Mode, paper: &str, people: &[u32]) -> Self {
+        Self::planned(mode, paper, people, -1..120).await
+    }
+
+    /// Sitting 1 has closed.
+    pub(super) async fn over(mode: Mode, paper: &str, people: &[u32]) -> Self {
+        Self::planned(mode, paper, people, -300..-240).await
+    }
+
+    /// All have handed in, an exam is closed, and sitting 1 is scored.
+    pub(super) async fn scored(mode: Mode, given: &[(u32, [u8; 3])]) -> Self {
+        let board = Self::running(mode, PAPER, &given.iter().map(|(id, _)| *id).collect::<Vec<_>>()).await;
+        for (id, given) in given {
+            board.sit(1, *id, *given).await;
+        }
+        board.finish().await;
+        board
+    }
+
+    async fn planned(mode: Mode, paper: &str, people: &[u32], minutes: Range<i64>) -> Self {
+        let board = Self::with_paper(mode, paper).await;
+        board.enrol(people, "real").await;
+        board.plan("asha", "1v1", "real", minutes).await.unwrap();
+        board.release("1v1").await;
+        board
+    }
+
+    /// Without a password or an app: the test makes the session itself.
+    async fn add_account(&mut self, name: &'static str, role: Role) {
+        let profile = Profile {
+            name: name.into(),
+            roles: [role].into(),
+            districts: (role == Role::District)
+                .then_some(protocol::ids::DistrictId(1))
+                .into_iter()
+                .collect(),
+            ..Profile::default()
+        };
+        let approvers = if role == Role::Officer {
+            vec![None]
+        } else {
+            vec![Some("asha"), Some("bala")]
+        };
+        for officer in approvers {
+            let (act, officer) = (
+                Act::Access(AccessChange::AddAccount(profile.clone())),
+                officer.map(str::to_owned),
+            );
+            self.propose(Command::Decide { act, officer }).await;
+        }
+        let account = || self.read(|state| state.account(name).unwrap().clone());
+        self.propose(Command::SetCredentials {
+            name: name.into(),
+            generation: account().generation,
+            credentials: Credentials {
+                password_hash: "none".into(),
+                wrapped_totp: None,
+            },
+        })
+        .await;
+        let key = ClusterKey::read(&self.cluster.path("cluster.key")).unwrap();
+        let session = account_secrets::session(&key, &account(), Instant(Self::now() + 600 * MINUTE));
+        self.tokens.insert(name, session);
+    }
+
+    pub(super) fn now() -> i64 {
+        daemon::Clock::wall_ms(&daemon::SystemClock)
+    }
+
+    pub(super) fn read<T>(&self, read: impl FnOnce(&State) -> T) -> T {
+        self.cluster.running.centre().read(read)
+    }
+
+    pub(super) async fn propose(&self, command: Command) {
+        self.cluster
+            .running
+            .centre()
+            .propose("officer asha", command)
+            .await
+            .unwrap();
+    }
+
+    pub(super) async fn stop(self) {
+        drop(self.http);
+        self.cluster.stop().await;
+    }
+
+    /// `path` begins after the host.
+    pub(super) async fn ask(&self, who: &str, method: Method, path: &str, body: String) -> Reply {
+        let request = self
+            .http
+            .request(method, format!("{}{path}", self.cluster.context.urls[0]));
+        let response = request
+            .bearer_auth(&self.tokens[who])
+            .body(body)
+            .send()
+            .await
+            .unwrap();
+        let (status, text) = (response.status(), response.text().await.unwrap());
+        if !status.is_success() {
+            return Err(format!("{status}: {text}"));
+        }
+        Ok(serde_json::from_str(&text).unwrap_or(Value::String(text)))
+    }
+
+    pub(super) async fn get(&self, who: &str, path: &str) -> Reply {
+        self.ask(who, Method::GET, &format!("/api/v1/{path}"), String::new())
+            .await
+    }
+
+    pub(super) async fn send(&self, who: &str, path: &str, body: &str) -> Reply {
+        self.ask(who, Method::POST, &format!("/api/v1/{path}"), body.into())
+            .await
+    }
+
+    pub(super) async fn post(&self, who: &str, path: &str, body: Value) -> Reply {
+        self.send(who, path, &body.to_string()).await
+    }
+
+    /// The second officer reads and approves all that waits.
+    pub(super) async fn approve(&self) {
+        let waiting = self.get("bala", "approvals").await.unwrap();
+        assert_ne!(waiting, json!([]));
+        for request in waiting.as_array().unwrap() {
+            let path = format!("approvals/{}", request["id"].as_str().unwrap());
+            self.get("bala", &path).await.unwrap();
+            self.send("bala", &format!("{path}/approve"), "").await.unwrap();
+        }
+    }
+
+    pub(super) async fn release(&self, paper: &str) {
+        self.send("asha", &format!("papers/{paper}/release"), "")
+            .await
+            .unwrap();
+        self.approve().await;
+    }
+
+    /// Numbers from 100 on are in Pune.
+    pub(super) async fn enrol(&self, people: &[u32], batch: &str) {
+        let district = |id: u32| if id < 100 { 1 } else { 2 };
+        if self.mode == Mode::Exam {
+            let entry = |id: &u32| {
+                let patch = json!({ "name": format!("Teacher {id}"), "preferences": [district(*id)] });
+                json!({ "number": id, "access_code": protocol::roster::access_code(rand::random()), "patch": patch })
+            };
+            let entries: Vec<_> = people.iter().map(entry).collect();
+            self.post("asha", "exams/tet/registrations", json!({ "entries": entries }))
+                .await
+                .unwrap();
+            return;
+        }
+        let mut candidates = harness::candidates(people.iter().copied(), batch);
+        for one in &mut candidates {
+            (one.name, one.district.0) = (format!("Teacher {}", one.id), district(one.id.0));
+        }
+        self.propose(Command::Enrol { candidates }).await;
+    }
+
+    /// The window is in minutes from now.
+    pub(super) fn plan_body(mode: Mode, paper: &str, batch: &str, minutes: Range<i64>) -> Value {
+        let [opens, closes] = [minutes.start, minutes.end].map(|minutes| Self::now() + minutes * MINUTE);
+        let mut body = json!({ "paper": paper, "title": batch, "opens": opens, "closes": closes, "duration_ms": 30 * MINUTE, "districts": ["mumbai", "pune"] });
+        match mode {
+            Mode::Batch => body["batch"] = batch.into(),
+            Mode::Exam => body["exam"] = "tet".into(),
+        }
+        body
+    }
+
+    pub(super) async fn plan(&self, who: &str, paper: &str, batch: &str, minutes: Range<i64>) -> Reply {
+        self.post(who, "sittings", Self::plan_body(self.mode, paper, batch, minutes))
+            .await
+    }
+
+    /// The next frame of Mumbai's log (0) or Pune's (1), dated now.
+    pub(super) async fn frame(
+        &self,
+        node: usize,
+        (sitting, candidate): (u32, u32),
+        events: Vec<Event>,
+    ) -> Frame {
+        // What happened before and after it must differ in time.
+        let pause = || tokio::time::sleep(std::time::Duration::from_millis(2));
+        pause().await;
+        let frame = {
+            let (log, end, last) = &mut self.logs.lock().unwrap()[node];
+            *last = Self::now().max(*last + 1);
+            let mut builder = FrameBuilder::new(*log, end.sequence.next(), end.hash);
+            for event in events {
+                let when = When {
+                    at: Instant(*last),
+                    elapsed_ms: 0,
+                    error_ms: 1,
+                };
+                let attempt = AttemptKey {
+                    sitting: SittingId(sitting),
+                    candidate: CandidateId(candidate),
+                };
+                builder.push(&EncodedRecord::new(&Record { when, attempt, event }).unwrap());
+            }
+            let frame = builder.finish().unwrap();
+            *end = Watermark::after(&frame);
+            frame
+        };
+        pause().await;
+        frame
+    }
+
+    pub(super) async fn deliver(&self, frame: Frame) {
+        self.propose(Command::Frames {
+            frames: vec![frame.bytes().clone()],
+        })
+        .await;
+    }
+
+    pub(super) async fn record(&self, node: usize, attempt: (u32, u32), events: Vec<Event>) {
+        self.deliver(self.frame(node, attempt, events).await).await;
+    }
+
+    fn started(&self, sitting: u32) -> Event {
+        let (paper, deadline) = self.read(|state| {
+            state
+                .sitting(SittingId(sitting))
+                .map(|one| (one.paper, one.closes))
+                .unwrap()
+        });
+        Event::Started {
+            epoch: Epoch::first(DeviceTag(9)),
+            paper,
+            deadline,
+        }
+    }
+
+    /// From the start to the hand-in.
+    pub(super) fn whole_attempt(&self, sitting: u32, given: [u8; 3]) -> Vec<Event> {
+        [
+            vec![self.started(sitting)],
+            answers(given, 0, false),
+            vec![submitted()],
+        ]
+        .concat()
+    }
+
+    pub(super) async fn begin(&self, node: usize, sitting: u32, id: u32, given: [u8; 3]) {
+        self.record(
+            node,
+            (sitting, id),
+            [vec![self.started(sitting)], answers(given, 0, false)].concat(),
+        )
+        .await;
+    }
+
+    pub(super) async fn sit(&self, sitting: u32, id: u32, given: [u8; 3]) {
+        self.record(0, (sitting, id), self.whole_attempt(sitting, given))
+            .await;
+    }
+
+    pub(super) async fn write_essay(&self, id: u32) {
+        let essay = answered(1, 1, Response::Text("A weak essay.".into()), false);
+        self.record(0, (1, id), vec![self.started(1), essay, submitted()])
+            .await;
+    }
+
+    /// A hall reopens the attempt, and somebody answers it anew.
+    pub(super) async fn answer_again(&self, sitting: u32, id: u32, given: [u8; 3]) {
+        self.record(
+            0,
+            (sitting, id),
+            vec![Event::Reopened {
+                id: GrantId(rand::random()),
+            }],
+        )
+        .await;
+        self.record(
+            0,
+            (sitting, id),
+            [answers(given, 100, false), vec![submitted()]].concat(),
+        )
+        .await;
+    }
+
+    pub(super) async fn answer_late(&self, sitting: u32, id: u32, given: [u8; 3]) {
+        self.record(0, (sitting, id), answers(given, 200, true)).await;
+    }
+
+    pub(super) async fn close(&self) {
+        self.post("asha", "exams/tet/closing", json!({})).await.unwrap();
+        self.approve().await;
+        self.signed().await;
+    }
+
+    pub(super) async fn signed(&self) {
+        self.cluster
+            .until(|state| state.editions(tet()).next_back()?.signature().map(drop))
+            .await;
+    }
+
+    /// Closes an exam, and scores sitting 1.
+    pub(super) async fn finish(&self) {
+        if self.mode == Mode::Exam {
+            self.close().await;
+        }
+        self.score("bala", 1).await.unwrap();
+    }
+
+    pub(super) async fn except(&self, admit: Value) -> Result<(), String> {
+        let before = self.sheets();
+        self.post(
+            "asha",
+            "exams/tet/exceptions",
+            json!({ "admit": admit, "reason": "A real mistake" }),
+        )
+        .await?;
+        assert_eq!(self.sheets(), before, "one approval changes nothing");
+        self.approve().await;
+        self.signed().await;
+        Ok(())
+    }
+
+    pub(super) async fn score(&self, who: &str, sitting: u32) -> Reply {
+        self.post(who, &format!("sittings/{sitting}/score"), json!({}))
+            .await
+    }
+
+    /// Gives the only script of item 1 these marks.
+    pub(super) async fn mark(&self, who: &str, marker: &str, marks: u8) -> Reply {
+        let file = self
+            .get(who, &format!("sittings/1/scripts/1?marker={marker}"))
+            .await?;
+        let mut reader =
+            csv::Reader::from_reader(file.as_str().unwrap().trim_start_matches('\u{feff}').as_bytes());
+        let row: BTreeMap<String, String> = reader.deserialize().next().unwrap().unwrap();
+        let file = format!(
+            "sitting,item,script,marks,revision\n1,1,{},{marks},{}\n",
+            row["script"], row["revision"]
+        );
+        self.send(who, &format!("marks?marker={marker}"), &file).await
+    }
+
+    /// Sitting 1's as CSV, with its column of warnings.
+    pub(super) async fn results(&self) -> String {
+        self.get("bala", "sittings/1/results?format=csv")
+            .await
+            .unwrap()
+            .to_string()
+    }
+
+    pub(super) async fn totals(&self) -> Vec<String> {
+        let rows = self.get("bala", "sittings/1/results").await.unwrap();
+        rows.as_array()
+            .unwrap()
+            .iter()
+            .map(|row| row["total"].as_str().unwrap().to_owned())
+            .collect()
+    }
+
+    pub(super) async fn incidents(&self) -> String {
+        self.get("bala", "incidents").await.unwrap().to_string()
+    }
+
+    pub(super) fn audit(&self) -> String {
+        self.read(|state| format!("{:?}", state.audit_from(1).collect::<Vec<_>>()))
+    }
+
+    /// Those that count.
+    pub(super) fn sheets(&self) -> Vec<Sheet> {
+        self.read(|state| {
+            let holders = state.sheet_holders(tet()).into_iter();
+            holders
+                .map(|id| state.sheet(tet(), id).unwrap().sheet().unwrap())
+                .collect()
+        })
+    }
+}

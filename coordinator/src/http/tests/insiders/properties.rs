@@ -1,0 +1,301 @@
+//! Two properties over the table of operations: no reply depends on a key that is not open, and nobody alone changes a closed exam.
+
+use ops_api::{Method, Spec, operations::specs};
+use protocol::{ids::OptionId, response::Response};
+use rand::{Rng as _, SeedableRng as _, rngs::StdRng, seq::IndexedRandom as _};
+use serde_json::json;
+
+use super::board::{ACCOUNTS, Board, Mode, PAPER, RIGHT, Reply, WRONG, answered, tet};
+
+/// These tell of the machine that answers, or hold its random keys, so only their success is compared.
+const OF_THE_MACHINE: [&str; 10] = [
+    "/status",
+    "/metrics",
+    "/overview",
+    "/coordinators",
+    "/ca",
+    "/bundle",
+    "/cluster",
+    "/logs/signed",
+    "/halls/sheets",
+    "/audit",
+];
+
+/// Bodies that reach an operation's rules. `None` for a change that concerns no paper, sitting, exam or candidate.
+fn bodies(spec: Spec) -> Option<Vec<String>> {
+    let soon = Board::now() + 86_400_000;
+    let resit = json!({ "paper": "1v1", "opens": soon, "closes": soon + 7_200_000, "candidates": [1], "reason": "x" });
+    let admit = [
+        json!({ "logs": "mumbai" }),
+        json!({ "attempts": [1] }),
+        json!({ "late-answers": [1] }),
+        json!({ "details": [{ "candidate": 1, "category": "ST" }] }),
+    ];
+    let files = |files: &[&str]| Some(files.iter().map(|file| (*file).to_owned()).collect());
+    let json = match spec.name {
+        _ if spec.method == Method::Get => return files(&[""]),
+        "CorrectKey" | "PreviewKey" => {
+            return files(&[
+                "item,key\n1,C\n",
+                "item,key\n3,Kalsubai\n",
+                "item,also\n1,C\n",
+                "item,also\n2,A=50%\n",
+                "item,dropped\n2,yes\n",
+            ]);
+        }
+        "ImportMarks" | "WithdrawMarks" => {
+            return files(&["sitting,item,script,marks\n1,1,0000000000000001,1\n"]);
+        }
+        "ScoreSitting" => vec![json!({}), json!({ "count_late": true })],
+        "DecideReview" => vec![json!({ "candidate": 1, "item": 1, "marks": "1", "reason": "x" })],
+        "CorrectResultNames" => vec![json!({ "candidates": [{ "candidate": 1, "name": "Other" }] })],
+        "ChangeTolerance" => vec![json!({ "item": 1, "tolerance": "1" })],
+        "CorrectRegistration" => vec![
+            json!({ "patch": { "name": "Other" } }),
+            json!({ "patch": { "category": "ST", "disability": true } }),
+        ],
+        "ImportRegistrations" | "CheckRegistrations" => {
+            vec![json!({ "entries": [{ "number": 1, "patch": { "medium": "mr" } }] })]
+        }
+        "PlanSitting" | "PreviewSitting" => [Mode::Batch, Mode::Exam]
+            .map(|mode| Board::plan_body(mode, "1v1", "nobody", -900..-800))
+            .into(),
+        "PlanResit" | "PreviewResit" => vec![resit],
+        "PreviewException" | "AdmitException" => {
+            admit.map(|admit| json!({ "admit": admit, "reason": "x" })).into()
+        }
+        "AdoptSittings" => vec![json!({ "sittings": [1] })],
+        "AllotSeats" | "PreviewAllotment" => vec![json!({ "seed": 1 })],
+        "RemoveCandidate" | "WithdrawPaper" => vec![json!({ "reason": "x" })],
+        // Its verdict on a whole key is exempt.
+        "ComparePaper" => return None,
+        _ if ["{paper}", "{sitting}", "{exam}", "{candidate}"]
+            .iter()
+            .any(|name| spec.path.contains(name)) =>
+        {
+            vec![json!({})]
+        }
+        _ => return None,
+    };
+    Some(json.iter().map(ToString::to_string).collect())
+}
+
+/// Every request that this account has the permission for.
+fn requests(who: &str) -> Vec<(Spec, String, String)> {
+    let role = ACCOUNTS
+        .iter()
+        .find(|(name, _)| *name == who)
+        .map(|(_, role)| role);
+    let allowed = specs()
+        .into_iter()
+        .filter(|spec| role.is_none_or(|role| spec.permission.roles().contains(role)));
+    let mut all = Vec::new();
+    for spec in allowed {
+        let values = [
+            ("{paper}", "1v1"),
+            ("{exam}", "tet"),
+            ("{district}", "mumbai"),
+            ("{file}", "sheets"),
+            ("{table}", "responses"),
+        ];
+        let path = values.iter().fold(spec.path.to_owned(), |path, (name, value)| {
+            path.replace(name, value)
+        });
+        let path: Vec<_> = path
+            .split('/')
+            .map(|part| if part.starts_with('{') { "1" } else { part })
+            .collect();
+        let path = format!(
+            "{}?marker={who}&sittings=1&from=1&to=1&reason=x&q=Teacher",
+            path.join("/")
+        );
+        all.extend(
+            bodies(spec)
+                .into_iter()
+                .flatten()
+                .map(|body| (spec, path.clone(), body)),
+        );
+    }
+    all
+}
+
+async fn ask(board: &Board, who: &str, (spec, path, body): &(Spec, String, String)) -> Reply {
+    board
+        .ask(who, spec.method.as_str().parse().unwrap(), path, body.clone())
+        .await
+}
+
+/// Without times, hashes and ids: every word of five or more signs that has a digit, and each clock's digits.
+fn comparable(spec: Spec, reply: &Reply) -> String {
+    if OF_THE_MACHINE.iter().any(|part| {
+        spec.path
+            .split("/candidates")
+            .next()
+            .is_some_and(|path| path.contains(part))
+    }) {
+        return reply.is_ok().to_string();
+    }
+    let text = format!("{reply:?}");
+    let words = text.split_inclusive(|sign: char| !sign.is_ascii_alphanumeric() && !":-".contains(sign));
+    let is_noise = |word: &&str| {
+        word.len() > 5
+            && (word.contains(|sign: char| sign.is_ascii_digit())
+                || word.len() == 11 && word[..10].bytes().all(|byte| byte.is_ascii_hexdigit()))
+    };
+    words.filter(|word| !is_noise(word)).collect()
+}
+
+/// The operations that tell the two boards apart, for any of these callers.
+async fn differing(twins: &[Board; 2], callers: &[&str]) -> Vec<String> {
+    let mut found = Vec::new();
+    for who in callers {
+        for request in requests(who) {
+            let (one, other) = tokio::join!(ask(&twins[0], who, &request), ask(&twins[1], who, &request));
+            let [one, other] = [one, other].map(|reply| comparable(request.0, &reply));
+            if one != other {
+                found.push(format!(
+                    "{} by {who} with {:?}:\n{one}\n{other}",
+                    request.0.name, request.2
+                ));
+            }
+        }
+    }
+    found
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn papers_that_differ_only_in_their_keys_get_the_same_replies_until_those_open() {
+    let other_key = PAPER.replace("\nC,", "\nB,").replace("\nA,", "\nD,");
+    for mode in [Mode::Batch, Mode::Exam] {
+        // The second officer stays out, so nothing is approved. Outside an exam, the operators' token may see a released paper's verdicts.
+        let mut callers: Vec<_> = ACCOUNTS
+            .iter()
+            .map(|(name, _)| *name)
+            .filter(|name| !["bala", "nitin"].contains(name))
+            .collect();
+        callers.push("ops");
+        let sealed = [
+            Board::with_paper(mode, PAPER).await,
+            Board::with_paper(mode, &other_key).await,
+        ];
+        for board in &sealed {
+            board.enrol(&[1, 2], "real").await;
+            board.plan("asha", "1v1", "real", -300..-240).await.unwrap();
+        }
+        assert_eq!(
+            differing(&sealed, &callers).await,
+            [""; 0],
+            "{mode:?}, before the release"
+        );
+
+        callers.retain(|name| *name != "ops" || mode == Mode::Exam);
+        let running = [
+            Board::running(mode, PAPER, &[1, 2]).await,
+            Board::running(mode, &other_key, &[1, 2]).await,
+        ];
+        for board in &running {
+            board.sit(1, 1, RIGHT).await;
+            // In an exam it is not enough that all have handed in.
+            match mode {
+                Mode::Batch => drop(board.score("ops", 1).await.unwrap()),
+                Mode::Exam => board.sit(1, 2, WRONG).await,
+            }
+        }
+        assert_eq!(
+            differing(&running, &callers).await,
+            [""; 0],
+            "{mode:?}, on the day"
+        );
+        for board in sealed.into_iter().chain(running) {
+            board.stop().await;
+        }
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_same_comparison_notices_a_key_that_is_open() {
+    let twins = [
+        Board::running(Mode::Exam, PAPER, &[1]).await,
+        Board::running(Mode::Exam, &PAPER.replace("\nC,", "\nB,"), &[1]).await,
+    ];
+    for board in &twins {
+        board.sit(1, 1, RIGHT).await;
+        board.finish().await;
+    }
+    let found = differing(&twins, &["asha"]).await;
+    for name in [
+        "ExportResults",
+        "AnalyseItems",
+        "PreviewKey",
+        "CorrectKey",
+        "ExportPaper",
+    ] {
+        assert!(found.iter().any(|one| one.starts_with(name)), "{name}");
+    }
+    for board in twins {
+        board.stop().await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn no_acts_of_one_account_at_the_centre_and_in_a_hall_change_the_sheets_that_count() {
+    let board = Board::over(Mode::Exam, PAPER, &[1, 2, 3]).await;
+    board.sit(1, 1, WRONG).await;
+    board.begin(0, 1, 2, WRONG).await;
+    board.finish().await;
+    let outcome = async || {
+        board.score("bala", 1).await.unwrap();
+        let rows = board.get("bala", "sittings/1/results").await.unwrap();
+        let results: Vec<_> = rows
+            .as_array()
+            .unwrap()
+            .iter()
+            .map(|row| (row["name"].clone(), row["total"].clone()))
+            .collect();
+        (
+            board.sheets(),
+            board.read(|state| state.sheets_root(tet())),
+            results,
+        )
+    };
+    let before = outcome().await;
+    for (seed, who) in (0..).zip(["asha", "ops", "clerk", "meena", "engineer", "setter", "asha"]) {
+        let (mut rng, mut requests) = (StdRng::seed_from_u64(seed), requests(who));
+        requests.retain(|(spec, ..)| spec.method != Method::Get);
+        for _ in 0..20 + 2 * requests.len() {
+            let (id, given) = (rng.random_range(1..=4), [(); 3].map(|()| rng.random_range(1..=4)));
+            match rng.random_range(0..12) {
+                0 => board.answer_again(1, id, given).await,
+                1 => board.answer_late(1, id, given).await,
+                2 => board.sit(1, id, given).await,
+                3 => {
+                    board
+                        .record(
+                            1,
+                            (1, id),
+                            vec![answered(1, 900, Response::Choice(OptionId(given[0])), false)],
+                        )
+                        .await
+                }
+                4 => {
+                    let waiting: Vec<_> =
+                        board.read(|state| state.approvals().map(state::ApprovalRow::id).collect());
+                    if let Some(id) = waiting.choose(&mut rng) {
+                        board
+                            .send(who, &format!("approvals/{id}/approve"), "")
+                            .await
+                            .unwrap_err();
+                    }
+                }
+                _ => {
+                    if let Some(request) = requests.choose(&mut rng) {
+                        // Refused or not, it must change nothing.
+                        let _ = ask(&board, who, request).await;
+                    }
+                }
+            }
+        }
+        assert_eq!(outcome().await, before, "{who}, seed {seed}");
+    }
+    board.stop().await;
+}

@@ -1,0 +1,134 @@
+//! How signed editions of answer sheets stand in the feed.
+
+use ::exams::edition::{Edition, Exception, Heads, Scope};
+use protocol::{
+    exam::{ExamId, SignedEdition, batch_of},
+    feed::Document,
+    gate::VersionRange,
+    ids::Revision,
+};
+
+use super::*;
+use crate::{
+    SubjectCommand,
+    closing::{ClosingCommand, Signature},
+    exam::{ExamCommand, ExamSettings},
+};
+
+const OF_THE_EXAM: SittingId = SittingId(2);
+
+fn exam() -> ExamId {
+    ExamId::of("tet-1")
+}
+
+fn closing(command: ClosingCommand) -> Command {
+    Command::Subject(SubjectCommand::Closing(command))
+}
+
+/// With an exam whose only sitting is in Pune.
+fn world() -> World {
+    let mut world = World::ready();
+    world.apply(Command::FinishUpgrade { level: 9 });
+    let settings = ExamSettings {
+        title: "TET".into(),
+        board: "Board".into(),
+        report_before_minutes: 60,
+    };
+    let create = ExamCommand::Create("tet-1".into(), settings);
+    world.apply(Command::Subject(SubjectCommand::Exam(create)));
+    let sitting = NewSitting {
+        paper: world.publish(None, b"of the exam"),
+        opens: Instant(60_000_000),
+        closes: Instant(69_000_000),
+        duration_ms: 9_000_000,
+        batch: batch_of("tet-1"),
+        ..sitting(vec![PUNE])
+    };
+    let versions = VersionRange::default();
+    world.apply(Command::PlanSitting { sitting, versions });
+    world
+}
+
+/// Edition 1 closes the sitting, and later ones are exceptions.
+fn begin(number: u32) -> Command {
+    let exception = Exception {
+        scope: Scope::Logs(PUNE),
+        reason: "cut off".into(),
+    };
+    let edition = Edition {
+        number,
+        at: Instant(1),
+        by: "ops".into(),
+        sittings: (number == 1).then_some(OF_THE_EXAM).into_iter().collect(),
+        exception: (number > 1).then_some(exception),
+        heads: Heads::default(),
+        audit_entries: 0,
+        audit_hash: Hash::ZERO,
+    };
+    closing(ClosingCommand::TakeBack(exam(), edition, String::new()))
+}
+
+fn named(number: u32) -> SignedEdition {
+    SignedEdition::new(exam(), number, Hash::blake3(&number.to_be_bytes()))
+}
+
+fn sign(number: u32) -> Command {
+    closing(ClosingCommand::Sign {
+        exam: exam(),
+        number,
+        writes: 0,
+        signature: Signature {
+            proof: String::new(),
+            root: Hash::ZERO,
+            mac: named(number).mac,
+        },
+        sat: [].into(),
+    })
+}
+
+fn told(world: &World, district: DistrictId, after: Revision) -> Vec<(SignedEdition, Vec<SittingId>)> {
+    let entries = world.state.feed(district, after, 1000).into_iter();
+    let notices = entries.filter_map(|entry| match entry.document {
+        Document::Edition(notice) => Some(notice),
+        _ => None,
+    });
+    notices
+        .map(|notice| {
+            (
+                notice.edition,
+                notice.sittings.iter().map(|(id, _)| *id).collect(),
+            )
+        })
+        .collect()
+}
+
+#[test]
+fn each_district_hears_of_an_edition_once_it_is_signed_with_its_own_sittings() {
+    let mut world = world();
+    world.apply(begin(1));
+    assert_eq!(told(&world, PUNE, Revision(0)), []);
+    let before = world.state.revision();
+    world.apply(sign(1));
+    assert_eq!(told(&world, PUNE, before), [(named(1), vec![OF_THE_EXAM])]);
+    assert_eq!(told(&world, MUMBAI, before), [(named(1), vec![])]);
+
+    let before = world.state.revision();
+    world.apply(begin(2));
+    world.apply(sign(2));
+    assert_eq!(told(&world, PUNE, before), [(named(2), vec![])]);
+    assert_eq!(told(&world, PUNE, Revision(0)).len(), 2);
+}
+
+#[test]
+fn editions_are_lost_until_the_highest_that_nodes_know_is_signed() {
+    let mut world = world();
+    for number in [2, 1] {
+        world.apply(closing(ClosingCommand::NoteLost(exam(), number)));
+    }
+    for number in [1, 2] {
+        assert_eq!(world.state.lost_editions().collect::<Vec<_>>(), [(exam(), 2)]);
+        world.apply(begin(number));
+        world.apply(sign(number));
+    }
+    assert_eq!(world.state.lost_editions().count(), 0);
+}

@@ -216,7 +216,8 @@ async fn two_officers_bring_somebody_back_or_put_them_out(
 /// A name without an account fares the same, so the answers do not tell which names have one.
 async fn five_wrong_tries_are_five_at_all_coordinators(cluster: &Cluster) -> Result<()> {
     let http = http(cluster)?;
-    for name in ["viewer", "Somebody"] {
+    // The viewer has used up one try, with an invitation that was spent.
+    for (name, left) in [("viewer", 4), ("Somebody", 5)] {
         let mut tries = tokio::task::JoinSet::new();
         for place in cluster.plan.coordinators() {
             for _ in 0..4 {
@@ -230,7 +231,7 @@ async fn five_wrong_tries_are_five_at_all_coordinators(cluster: &Cluster) -> Res
         }
         statuses.sort_unstable();
         ensure!(
-            statuses[..5] == [401; 5] && statuses[5..] == [429; 7],
+            statuses == [vec![401; left], vec![429; 12 - left]].concat(),
             "{name}: {statuses:?}"
         );
     }

@@ -8,6 +8,7 @@ pub mod application_file;
 mod certificates;
 mod concerned;
 pub mod context_file;
+pub mod details_file;
 pub mod download;
 mod electives;
 mod evidence;

@@ -253,7 +253,8 @@ impl<'a> Verifier<'a> {
         if line.trim_ascii().is_empty() {
             return Ok(());
         }
-        let entry = serde_json::from_slice(&line)
+        // Windows puts a byte order mark first.
+        let entry = serde_json::from_slice(line.strip_prefix("\u{feff}".as_bytes()).unwrap_or(&line))
             .map_err(|_| self.broken(format!("entry {} cannot be read", self.head.entries + 1)))?;
         self.head = self.head.verify(&entry).map_err(|error| self.broken(error))?;
         let differs =

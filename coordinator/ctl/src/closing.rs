@@ -1,7 +1,6 @@
 //! `parikshactl exam close|exception|adopt|take-back|verify`: an exam's answer sheets, and the board's copy of them.
 
 mod arguments;
-mod details_file;
 mod download;
 mod exceptions;
 pub(crate) mod folder;
@@ -65,8 +64,20 @@ pub(super) fn verify(path: &Path, output: &Output) -> Result<(), Failure> {
     output.show(&folder::verify(path)?, view::verified)
 }
 
+/// Before anything is approved, because that cannot be undone.
+fn check_folder(out: Option<&Path>) -> Result<(), Failure> {
+    match out.filter(|path| path.exists() && !path.is_dir()) {
+        Some(path) => Err(Failure::Other(format!(
+            "{} is a file; give --out a folder. Nothing was approved",
+            path.display()
+        ))),
+        None => Ok(()),
+    }
+}
+
 async fn close(options: &CloseOptions, client: &Client, output: &Output) -> Result<(), Failure> {
     let exam = &options.name;
+    check_folder(options.out.as_deref())?;
     let mut editions = signing::list(exam, client).await?;
     if !options.dry_run
         && editions
@@ -143,6 +154,7 @@ pub(super) async fn approve(
     client: &Client,
     output: &Output,
 ) -> Result<(), Failure> {
+    check_folder(out)?;
     let number = signing::list(exam, client).await?.len() + 1;
     let made = if pending.needs_code {
         let request = |body| ConfirmRequest {

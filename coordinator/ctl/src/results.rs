@@ -51,7 +51,7 @@ pub(super) async fn run(command: ResultCommand, client: &Client, output: &Output
                 count_late: None,
             };
             save(request, out.as_deref(), client, output).await?;
-            warnings::fetch_all(&sittings, client, output).await;
+            warnings::fetch_all(&warnings::with_related(sittings, client).await, client, output).await;
             Ok(())
         }
         ResultCommand::Analyse {

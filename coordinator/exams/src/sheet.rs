@@ -64,6 +64,8 @@ pub struct SheetAttempt {
     pub choices: String,
     /// Every other answer. Several, where devices disagree; `None` is a cleared one.
     pub other: BTreeMap<ItemNo, Vec<Option<Response>>>,
+    /// Whether it was opened again after a hand-in.
+    pub reopened: bool,
     /// Whether answers count that were saved after the end.
     pub counts_late: bool,
     /// How many items have a late answer that differs from the one in time.
@@ -225,6 +227,7 @@ impl SheetAttempt {
             }),
             choices: String::new(),
             other: BTreeMap::new(),
+            reopened: !attempt.reopened.is_empty(),
             counts_late: policy == LatePolicy::CountLate,
             late_items: 0,
         };

@@ -66,6 +66,11 @@ impl Caller {
         )
     }
 
+    /// Whether this is the operators' token alone, in strict mode or not. Anybody may be behind it.
+    pub(super) fn is_shared_token(&self) -> bool {
+        *self == Self::Operator || matches!(self, Self::Program(profile) if profile.name == OPS)
+    }
+
     /// The name under which their approval counts.
     pub(super) fn officer(&self) -> Option<&str> {
         match self {

@@ -6,7 +6,7 @@ mod take_back;
 use std::collections::BTreeSet;
 
 use ops_api::{
-    Download,
+    Download, NamedCandidates,
     download::{NDJSON, TEXT},
     operations::closings::{
         AdoptSittings, CloseExam, ClosingPreview, EditionRow, EditionStage, ExportClosing, ListEditions,
@@ -86,6 +86,7 @@ pub(super) async fn preview(service: &Service, exam: ExamId) -> Result<ClosingPr
             refusal,
             irregularities: own
                 .map(|one| format!("sitting {}: {}", one.sitting, one.text()))
+                .chain(found.irregularities.clone())
                 .collect(),
             sittings: sittings.iter().copied().collect(),
             registered: state.registration_count(exam),
@@ -97,17 +98,28 @@ pub(super) async fn preview(service: &Service, exam: ExamId) -> Result<ClosingPr
 
 /// The part of a preview that takes a walk over the attempts.
 async fn findings(service: &Service, sittings: &BTreeSet<SittingId>) -> Result<ClosingPreview, ServiceError> {
-    let (mut attempts, [mut open, mut disputed, mut late]) = (0, <[Vec<CandidateId>; 3]>::default());
+    let (mut attempts, [mut open, mut disputed, mut late, mut reopened]) =
+        (0, <[Vec<CandidateId>; 4]>::default());
     for sitting in sittings {
         for (id, attempt) in service.sheets().attempts_now(*sitting).await? {
             let Some(attempt) = attempt else { continue };
             attempts += 1;
             open.extend(attempt.receipt.is_none().then_some(id));
             disputed.extend(attempt.is_disputed().then_some(id));
+            reopened.extend(attempt.reopened.then_some(id));
             late.extend((attempt.late_items > 0).then_some(id));
         }
     }
+    let NamedCandidates { count, first } = reopened.into();
+    let first: Vec<_> = first.iter().map(ToString::to_string).collect();
+    let reopened = (count > 0).then(|| {
+        format!(
+            "{count} of the exams were opened again after their hand-in, among them those of {}",
+            first.join(", ")
+        )
+    });
     Ok(ClosingPreview {
+        irregularities: reopened.into_iter().collect(),
         attempts,
         open: open.into(),
         disputed: disputed.into(),

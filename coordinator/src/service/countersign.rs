@@ -23,8 +23,24 @@ pub(super) async fn request_all(
     caller: &Caller,
     commands: Vec<Command>,
 ) -> Result<bool, ServiceError> {
-    let by = caller.audit_name();
-    let reason = |command| service.centre.read(|state| state.why_two_officers(command, &by));
+    request_all_because(service, caller, commands, None).await
+}
+
+/// The same, where the service has a reason of its own for two officers, which the state cannot see.
+pub(super) async fn request_all_because(
+    service: &Service,
+    caller: &Caller,
+    commands: Vec<Command>,
+    why: Option<&str>,
+) -> Result<bool, ServiceError> {
+    let (by, own) = (
+        caller.audit_name(),
+        why.filter(|_| service.centre.read(state::State::has_officers)),
+    );
+    let reason = |command| {
+        let found = service.centre.read(|state| state.why_two_officers(command, &by));
+        found.map(|why| why.or(own.map(str::to_owned)))
+    };
     let reasons = commands.iter().map(reason).collect::<Result<Vec<_>, _>>()?;
     let Some(why) = reasons.iter().flatten().next() else {
         return Ok(false);

@@ -6,11 +6,13 @@
 use protocol::time::Instant;
 
 use crate::{
+    SubjectCommand,
     act::{AccessChange, Act, Decision},
     bounds::{APPROVALS_MAX, REASON_BYTES_MAX, room, text},
     effects::{Changes, Outcome},
     registry::ApprovalRow,
     rejection::Rejection,
+    rules::Rules as _,
     state::State,
 };
 
@@ -115,14 +117,8 @@ impl State {
     /// An act in words, with its districts by name.
     pub fn describe(&self, act: &Act) -> String {
         match act {
-            Act::Subject(command) => {
-                let (name, about) = (command.spec().name, command.rules().describe(self));
-                // Not "close exam: exam tet-1".
-                match name.strip_suffix("exam").filter(|_| about.starts_with("exam ")) {
-                    Some(verb) => format!("{verb}{about}"),
-                    None => format!("{name}: {about}"),
-                }
-            }
+            Act::Subject(SubjectCommand::Closing(command)) => command.describe(self),
+            Act::Subject(command) => format!("{act}: {}", command.rules().describe(self)),
             _ => self.registry.describe(act),
         }
     }

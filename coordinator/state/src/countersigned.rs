@@ -268,7 +268,7 @@ pub(crate) fn golden() -> crate::tests::Golden {
         commands: vec![(
             "06 00 11 fbe903 01 0132",
             SubjectCommand::Countersigned(Countersigned::Command(Box::new(command))),
-            "level 9|set tolerance|sitting 1001, question 1: 2||",
+            "level 9|set tolerance|sitting 1001, question 1: 2||asked by  Asha",
         )],
         rows: &[],
     }

@@ -11,7 +11,7 @@ const WATCHERS = "viewer district officer engineer auditor";
 
 /** Who may use an address. The first pattern that fits counts. */
 const ALLOWED = [
-  [/ \/(live|me|sign-in.*|sign-out|activate|\{\*unknown\})?$/u, ALL],
+  [/ \/(live|me|me\/shares.*|sign-in.*|sign-out|activate|\{\*unknown\})?$/u, ALL],
   [/hall-sheets/u, "district officer"],
   [/claim|bundle/u, "district officer engineer"],
   [/seen|districts|answers/u, "officer engineer"],

@@ -166,8 +166,12 @@ async fn sit(cluster: &Cluster, exam: &Arc<Exam>, sign_ins: &[SignIn]) -> Result
 
 /// Gives the right answers to the first questions, and hands in.
 async fn answer(client: &mut Client, exam: &Exam, questions: usize) -> Result<()> {
-    client.sign_in_with_retry(RETRY_LIMIT).await?;
-    let started = client.start_with_retry(SITTING, RETRY_LIMIT).await?;
+    let started = if client.token().is_empty() {
+        client.sign_in_with_retry(RETRY_LIMIT).await?;
+        client.start_with_retry(SITTING, RETRY_LIMIT).await?
+    } else {
+        client.resume(SITTING).await?
+    };
     let right = exam.items.iter().take(questions).zip(started.next_seq..);
     let given: Vec<_> = right
         .map(|((item, known), seq)| Given {

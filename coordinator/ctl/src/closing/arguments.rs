@@ -5,7 +5,6 @@ use std::path::PathBuf;
 use clap::{ArgGroup, Subcommand};
 use protocol::ids::{CandidateId, SittingId};
 
-use super::details_file::yes_or_no;
 use crate::release::OfficerToken;
 
 #[derive(Debug, Subcommand)]
@@ -150,4 +149,12 @@ pub(crate) struct AddOptions {
     pub(super) out: Option<PathBuf>,
     #[command(flatten)]
     pub(super) officer: OfficerToken,
+}
+
+fn yes_or_no(text: &str) -> Result<bool, &'static str> {
+    match text.to_lowercase().as_str() {
+        "yes" => Ok(true),
+        "no" => Ok(false),
+        _ => Err("write yes or no"),
+    }
 }

@@ -7,7 +7,7 @@ use serde::Serialize;
 
 use super::{
     arguments::{AddOptions, ExceptionCommand},
-    details_file, outcome, signing, view,
+    outcome, signing, view,
 };
 use crate::{client::Client, failure::Failure, files::read_input, output::Output};
 
@@ -43,6 +43,7 @@ async fn list(exam: &str, client: &Client, output: &Output) -> Result<(), Failur
 
 async fn add(options: &AddOptions, client: &Client, output: &Output) -> Result<(), Failure> {
     let exam = &options.exam;
+    super::check_folder(options.out.as_deref())?;
     let body = NewException {
         admit: admit(options)?,
         reason: options.reason.clone(),
@@ -87,7 +88,11 @@ fn admit(options: &AddOptions) -> Result<Admit, Failure> {
     Ok(if let Some(district) = &options.logs {
         Admit::Logs(district.clone())
     } else if let Some(file) = &options.file {
-        Admit::Details(details_file::read(&read_input(file)?)?)
+        let refused = |errors| Failure::Input {
+            message: "the file has errors; nothing was asked for".to_owned(),
+            errors,
+        };
+        Admit::Details(ops_api::details_file::read(&read_input(file)?).map_err(refused)?)
     } else if let Some(candidate) = options.candidate {
         Admit::Details(vec![NewDetails {
             candidate,

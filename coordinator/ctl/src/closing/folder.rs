@@ -185,7 +185,16 @@ pub(super) fn verify(path: &Path) -> Result<Verified, Failure> {
         let names = names
             .map(|hashes| check_names(hashes, &paths.names))
             .transpose()?;
-        if hashes.is_none() {
+        if hashes.is_none()
+            && all
+                .iter()
+                .any(|other| Paths::new(path, other.number()).sheets.exists())
+        {
+            let why = format!(
+                "it lacks {number}{SHEETS_ENDING}, and without that the other sheets are not those that count"
+            );
+            return Err(Failure::NotProved(format!("{}: {why}", path.display())));
+        } else if hashes.is_none() {
             unchecked.push(format!(
                 "the sheets and names of edition {number}: that takes a folder with {number}{SHEETS_ENDING}"
             ));

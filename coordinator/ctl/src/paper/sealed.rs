@@ -108,7 +108,7 @@ pub(super) async fn export(
         let key = if has_key {
             "with its answer key"
         } else {
-            "without its answer key, which is given out when nobody can sit it any more: as long after its last sitting closes as the exam lasts. \
+            "without its answer key, which is given out when nobody can sit it any more: in an exam at its closing, and otherwise as long after its last sitting closes as that lasts. \
              Export it again then"
         };
         format!("paper {paper} is in {}, {key}", out.display())

@@ -27,6 +27,26 @@ pub(super) async fn fetch(
     Some(set.policy.clone())
 }
 
+/// These sittings with their reserves and resits that have scores, because a merit list takes those in.
+pub(super) async fn with_related(mut sittings: Vec<SittingId>, client: &Client) -> Vec<SittingId> {
+    let all = client.call(ops_api::operations::sittings::ListSittings {}).await;
+    // In the order of their numbers, so the reserve of a resit is found too.
+    for row in all.unwrap_or_default() {
+        let id = SittingId(row.id);
+        let is_related = row
+            .reserve_of
+            .or(row.resit_of)
+            .is_some_and(|original| sittings.contains(&original));
+        if is_related
+            && !sittings.contains(&id)
+            && sets::list(id, client).await.is_ok_and(|sets| !sets.is_empty())
+        {
+            sittings.push(id);
+        }
+    }
+    sittings
+}
+
 /// Warns about each sitting of a merit list, and if late answers count in only some of them.
 pub(super) async fn fetch_all(sittings: &[SittingId], client: &Client, output: &Output) {
     let mut counting_late = Vec::new();

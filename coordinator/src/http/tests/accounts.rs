@@ -111,7 +111,10 @@ async fn wrong_tries_from_elsewhere_lock_no_officer_out_and_write_a_bounded_numb
 
     let code = app.generate(app.next_step_current()).to_string();
     assert_eq!(sign_in(31, PASSWORD, Some(&code)).await, StatusCode::OK);
-    assert_eq!(audited(&cluster, "sign in").len(), 2);
+    let signed_in = audited(&cluster, "sign in")
+        .into_iter()
+        .filter(|entry| entry.outcome == protocol::audit::AuditOutcome::Done);
+    assert_eq!(signed_in.count(), 2);
     cluster.stop().await;
 }
 

@@ -169,7 +169,11 @@ async fn an_officer_approves_the_removal_of_the_last_node_during_an_exam() {
     let board = Board::start(batch_of("tet")).await;
     let (cluster, node) = (&board.cluster, board.join().await);
     board.add("ravi", "engineer").await;
-    assert_eq!(board.person("ravi", "node remove pune-1").await, 4);
+    assert_eq!(
+        board.person("ravi", "node remove pune-1").await,
+        0,
+        "it is a request now"
+    );
     let again = cluster.http().delete(cluster.url("nodes/pune-1"));
     let answer = again.bearer_auth(&cluster.context.token).send().await;
     let problem: Value = answer.unwrap().json().await.unwrap();

@@ -4,6 +4,7 @@ mod board;
 mod editions;
 mod properties;
 
+use protocol::ids::{ItemNo, SittingId};
 use serde_json::json;
 
 use self::board::{Board, DROP_ALL, ESSAY, Mode, PAPER, RIGHT, WRONG, refused};
@@ -220,7 +221,7 @@ async fn swapped_names_are_flagged_and_in_an_exam_an_exception() {
             let correction = json!({ "exam": "tet", "patch": { "name": "Teacher 2" } });
             refused(
                 board.post("asha", "candidates/1/registrations", correction).await,
-                "exam tet is closed",
+                "is closed",
             );
             let before = board.sheets();
             board.except(json!({ "details": swap })).await.unwrap();
@@ -268,6 +269,12 @@ async fn marks_under_another_name_are_flagged_and_in_an_exam_take_two() {
         } else {
             assert_eq!(board.totals().await, ["2"]);
             board.approve().await;
+            let script = board.read(|state| state.marked_scripts(SittingId(1), ItemNo(1)).next().unwrap().0);
+            let file = format!("sitting,item,script,marks\n1,1,{script},3\n");
+            refused(
+                board.send("asha", "marks?marker=asha&moderate=true", &file).await,
+                "above or below those of both",
+            );
             let tolerance = json!({ "item": 1, "tolerance": "10" });
             refused(
                 board.post("asha", "sittings/1/tolerance", tolerance).await,
@@ -312,6 +319,10 @@ async fn in_an_exam_nobody_marks_their_own_incident_as_seen() {
     let ids = json!({ "ids": [board.get("asha", "incidents").await.unwrap()[0]["id"]] });
     refused(
         board.post("asha", "incidents/seen", ids.clone()).await,
+        "somebody else must",
+    );
+    refused(
+        board.post("ops", "incidents/seen", ids.clone()).await,
         "somebody else must",
     );
     assert_eq!(

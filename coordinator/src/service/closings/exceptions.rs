@@ -156,7 +156,12 @@ async fn resolve(
         Admit::Attempts(named) => Scope::Attempts(named),
         Admit::LateAnswers(named) => Scope::LateAnswers(named),
         Admit::Details(all) => {
-            patches = all.into_iter().map(patch).collect();
+            let normalised = all
+                .into_iter()
+                .map(|new| ops_api::details_file::normalised(new).map(patch));
+            patches = normalised
+                .collect::<Result<_, _>>()
+                .map_err(ServiceError::bad_request)?;
             patches.sort_by_key(|(id, _)| *id);
             Scope::Details(patches.iter().map(|(id, _)| *id).collect())
         }

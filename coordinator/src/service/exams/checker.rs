@@ -100,6 +100,11 @@ impl<'a> Checker<'a> {
             .map_err(|why| ("", why.to_string()))?;
         let (held, held_code) = (row.map(|row| &row.registration), state.code_hash(id));
         let code_hash = access_code.map(|code| self.code_hash(id, &code)).transpose()?;
+        if state.editions(self.exam).next().is_some()
+            && held.is_none_or(|held| !exams::sheet::is_same_person(held, &new))
+        {
+            return Err(("", "the exam is closed, so nobody joins it; two officers can admit another name or category as an exception".into()));
+        }
         check_formulas(&new)?;
         self.check_electives(held, &new)?;
         let other_name = self.check_person(id, held, &new)?;

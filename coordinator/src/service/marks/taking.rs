@@ -3,11 +3,12 @@
 use std::collections::BTreeMap;
 
 use ops_api::{MarksTaken, SittingItem, operations::marks::ImportMarks};
+use papers::manual::Mark;
 use protocol::{
     ids::{CandidateId, ItemNo, SittingId},
     merge::LatePolicy,
 };
-use state::{Command, NewMark, Outcome, bounds::MARKS_PER_COMMAND_MAX};
+use state::{Command, MarkerRole, NewMark, Outcome, State, bounds::MARKS_PER_COMMAND_MAX};
 
 use super::{
     by_hand,
@@ -54,7 +55,14 @@ pub(super) async fn take(
             .chunks(MARKS_PER_COMMAND_MAX)
             .map(|some| command(import, some))
     });
-    if countersign::request_all(service, caller, commands.collect()).await? {
+    let overrules = service.centre.read(|state| {
+        items
+            .iter()
+            .any(|(import, checked)| overrules(state, import, &checked.marks))
+    });
+    let why = overrules
+        .then_some("in an exam, a moderator's mark above or below those of both markers takes two officers");
+    if countersign::request_all_because(service, caller, commands.collect(), why).await? {
         taken.taken = items.iter().map(|(_, checked)| checked.marks.len() as u64).sum();
         return Ok(taken);
     }
@@ -111,6 +119,26 @@ async fn check(
         Ok((import, checked))
     };
     blocking::run(move || lines.into_iter().map(of_item).collect()).await?
+}
+
+/// Whether a moderator of an exam goes beyond deciding between the markers.
+fn overrules(state: &State, import: &Import, marks: &[NewMark]) -> bool {
+    let (sitting, rules) = (import.sitting, &import.rules);
+    let is_between = |new: &NewMark| {
+        let held = state.script_marks(sitting, import.item, new.script)?;
+        let given: Vec<_> = held
+            .markers()
+            .into_iter()
+            .filter_map(|one| rules.mark(one)?.shown(rules.max))
+            .collect();
+        let new = Mark::parse(&new.marks, |_| Some(rules.max))?.shown(rules.max)?;
+        Some(given.iter().any(|one| *one <= new) && given.iter().any(|one| new <= *one))
+    };
+    import.role == MarkerRole::Moderator
+        && state
+            .sitting(sitting)
+            .is_some_and(|one| one.exam_name().is_some())
+        && marks.iter().any(|new| is_between(new) != Some(true))
 }
 
 fn command(import: &Import, marks: &[NewMark]) -> Command {

@@ -55,14 +55,14 @@ impl Handler for AcknowledgeIncidents {
     }
 }
 
-/// Whether the caller is behind an incident of an exam: by an act of their own, or by holding a share of a paper that a node names.
+/// Whether the caller is behind an incident of an exam, or may be, as with the shared token: by an act of their own, or by holding a share of a paper that a node names.
 fn has_caused(state: &State, caller: &Caller, incident: &Incident) -> bool {
     match &incident.source {
         IncidentSource::Irregular(one) => {
             state
                 .sitting(one.sitting)
                 .is_some_and(|sitting| sitting.exam_name().is_some())
-                && one.by == caller.audit_name()
+                && (one.by == caller.audit_name() || (state.has_officers() && caller.is_shared_token()))
         }
         IncidentSource::Note(text) => state.share_fetchers().any(|(paper, name)| {
             caller.profile().is_some_and(|profile| profile.is_named(name))

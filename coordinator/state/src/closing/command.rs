@@ -249,10 +249,24 @@ impl Rules for ClosingCommand {
 
     fn describe(&self, state: &State) -> String {
         let (exam, what) = match self {
-            Self::Close(exam, sittings) | Self::Adopt(exam, sittings) => {
-                (exam, format!("sittings {}", list(sittings)))
+            Self::Close(exam, sittings) => {
+                return format!(
+                    "the closing of exam {}, with {}",
+                    state.exam_name(*exam),
+                    numbered_sittings(sittings)
+                );
             }
-            Self::Except(exam, new) => (exam, state.describe_scope(&new.exception.scope)),
+            Self::Adopt(exam, sittings) => {
+                return format!(
+                    "the adoption of {} by exam {}",
+                    numbered_sittings(sittings),
+                    state.exam_name(*exam)
+                );
+            }
+            Self::Except(exam, new) => {
+                let scope = state.describe_scope(&new.exception.scope);
+                return format!("an exception in exam {} for {scope}", state.exam_name(*exam));
+            }
             Self::Sign {
                 exam,
                 number,
@@ -381,6 +395,10 @@ impl State {
         };
         Err(Rejection::NotPossible(format!("exam {name} {why}")))
     }
+}
+
+fn numbered_sittings(all: &BTreeSet<SittingId>) -> String {
+    format!("sitting{} {}", if all.len() == 1 { "" } else { "s" }, list(all))
 }
 
 fn unsigned(state: &State, exam: ExamId, number: u32) -> Result<&EditionRow, Rejection> {

@@ -71,6 +71,49 @@ pub(crate) fn golden() -> Golden {
     }
 }
 
-const EXPECTED: [(&str, &str); 12] = [("", ""); 12];
+const EXPECTED: [(&str, &str); 12] = [
+    (
+        "0407fde9f58b102e49bb2701fbe903",
+        "level 9|adopt sittings|the adoption of sitting 1001 by exam e||asked by  Asha",
+    ),
+    ("0408fbe903014d", "level 9"),
+    ("0409fde9f58b102e49bb27", "level 9"),
+    (
+        "0400fde9f58b102e49bb2701fbe903",
+        "level 9|close exam|the closing of exam e, with sitting 1001||asked by  Asha",
+    ),
+    ("0402fde9f58b102e49bb2701014d0003730a6e01", "level 9"),
+    (
+        "0403fde9f58b102e49bb2701010170 01x32 02x32 01fbe903",
+        "level 9|sign answer sheets|exam e: edition 1 has the root 0101010101010101010101010101010101010101010101010101010101010101||",
+    ),
+    (
+        "0401fde9f58b102e49bb2702014d01720112312d 30x14 3464 00x34",
+        "level 9|admit exception|an exception in exam e for the late answers of 77|r|asked by  Asha",
+    ),
+    (
+        "0403fde9f58b102e49bb2702000170 01x32 02x32 01fbe903",
+        "level 9|sign answer sheets|exam e: edition 2 has the root 0101010101010101010101010101010101010101010101010101010101010101||",
+    ),
+    (
+        "0406fde9f58b102e49bb2703",
+        "level 9|note lost closing|exam e: edition 3||",
+    ),
+    (
+        "0404fde9f58b102e49bb27030a0162000102014d01720112312d 30x14 3464 00x33 04 03x32 0170",
+        "level 9|take closing back|exam e: edition 3||",
+    ),
+    (
+        "0405fde9f58b102e49bb270300",
+        "level 9|reinstate registrations|exam e: edition 3||",
+    ),
+    ("040a", "level 9"),
+];
 
-const ROWS: &[&str] = &[];
+const ROWS: &[&str] = &[
+    "5227bb492e108bf5e900000003, 01030a0162000102014d01720112312d 30x14 3464 00x33 04 03x32 01017001083a30000000000000",
+    "5327bb492e108bf5e9000000010000004d00000000, 0103730a6e01",
+    "54000003e9, 01fde9f58b102e49bb2701",
+    "5527bb492e108bf5e9, 0103",
+    "5b, 01c8",
+];

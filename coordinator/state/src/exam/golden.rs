@@ -77,7 +77,7 @@ pub(crate) fn golden() -> Golden {
             (
                 "02 03 fdd3a0a2e1de315a80 014d01 02x32 0102613101014d000101010000000000000000000101000000",
                 register("M"),
-                "level 9|register candidates|exam g: candidate 77||candidate 77: name N M",
+                "level 9|register candidates|exam g: candidate 77||candidate 77: name  changed",
             ),
             (
                 "02 04 fdd3a0a2e1de315a80 4d0172",

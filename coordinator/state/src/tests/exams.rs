@@ -32,8 +32,17 @@ fn world() -> World {
             report_before_minutes: 60,
         };
         world.apply(exam(ExamCommand::Create(name.into(), settings)));
+        assert_eq!(world.publish(None, name.as_bytes()), paper_of(name));
     }
     world
+}
+
+/// A paper belongs to one open exam.
+fn paper_of(exam: &str) -> PaperRef {
+    PaperRef {
+        paper: PaperId(if exam == "one" { 2 } else { 3 }),
+        ..PAPER
+    }
 }
 
 fn in_district(district: DistrictId) -> Patch {
@@ -72,6 +81,7 @@ fn plan(name: &str, minute: i64) -> Command {
         closes: Instant((minute + 150) * MINUTE),
         duration_ms: 150 * MINUTE as u32,
         batch: batch_of(name),
+        paper: paper_of(name),
         ..sitting(vec![MUMBAI, PUNE])
     };
     Command::PlanSitting {
@@ -367,7 +377,7 @@ fn a_second_sitting_takes_nobody_from_their_seat_and_a_cancelled_one_hands_over(
     let resit = NewResit {
         original: SittingId(2),
         title: "Resit".into(),
-        paper: PAPER,
+        paper: paper_of("one"),
         opens: Instant(2000 * MINUTE),
         closes: Instant(2200 * MINUTE),
         candidates: [CandidateId(881)].into(),
@@ -409,7 +419,7 @@ fn a_sitting_is_planned_anew_until_its_paper_is_scheduled_and_cards_show_it() {
             .any(|one| matches!(one, Document::Sitting(sitting) if sitting.opens == Instant(870 * MINUTE)))
     );
     world.apply(decide(Act::Schedule {
-        paper: PAPER,
+        paper: paper_of("one"),
         at: Instant(860 * MINUTE),
     }));
     assert!(world.refused(replan(2, 900)).to_string().contains("is scheduled"));

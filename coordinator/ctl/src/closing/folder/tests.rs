@@ -201,4 +201,6 @@ fn what_is_not_there_is_named_as_unchecked() {
     let verified = verify(folder.path()).unwrap();
     assert!(verified.editions[0].sheets_checked && !verified.editions[0].names_checked);
     assert!(verified.unchecked[0].contains("1-names.jsonl"));
+    fs::remove_file(folder.path().join("2-sheets.jsonl")).unwrap();
+    assert!(matches!(verify(folder.path()), Err(Failure::NotProved(_))));
 }

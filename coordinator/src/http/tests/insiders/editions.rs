@@ -1,6 +1,9 @@
 //! The closing itself: what it takes in, what it leaves sealed, and what comes after it.
 
-use exams::{edition::Edition, tree::Proof};
+use exams::{
+    edition::{Edition, Exception, Scope},
+    tree::{Proof, Tree},
+};
 use protocol::{
     epoch::Epoch,
     ids::{DeviceTag, ItemNo, OptionId, ResponseSeq},
@@ -8,6 +11,7 @@ use protocol::{
     response::Response,
 };
 use serde_json::{Value, json};
+use state::{Command, SubjectCommand, closing::ClosingCommand};
 
 use super::board::{Board, Mode, PAPER, RIGHT, WRONG, answered, refused, tet};
 use crate::{keys::cluster_key::ClusterKey, sheets::Sheets};
@@ -91,7 +95,7 @@ async fn a_district_that_was_cut_off_is_admitted_by_one_exception() {
         json!([{ "district": "pune", "candidates": 2, "answers": 4 }])
     );
     board.except(json!({ "logs": "pune" })).await.unwrap();
-    let decision = json!({ "candidate": 2, "item": 1, "reason": "Her own device", "answer": board.get("asha", "sittings/1/review").await.unwrap()[0]["answers"][1]["id"] });
+    let decision = json!({ "candidate": 2, "item": 1, "reason": "Her own device", "answer": board.get("asha", "sittings/1/review").await.unwrap()[0]["answers"][0]["id"] });
     refused(
         board.post("asha", "sittings/1/review", decision).await,
         "awaits-approval",
@@ -116,6 +120,12 @@ async fn a_district_that_was_cut_off_is_admitted_by_one_exception() {
 async fn the_sheets_are_those_at_the_frozen_heads_whenever_they_are_computed() {
     let board = Board::over(Mode::Exam, PAPER, &[1, 2]).await;
     board.sit(1, 1, WRONG).await;
+    board.answer_again(1, 1, WRONG).await;
+    assert!(
+        board.get("bala", "exams/tet/closing").await.unwrap()["irregularities"]
+            .to_string()
+            .contains("opened again")
+    );
     board.close().await;
     board.answer_again(1, 1, RIGHT).await;
     board.sit(1, 2, RIGHT).await;
@@ -247,5 +257,58 @@ async fn an_exam_adopts_a_sitting_by_batch_with_its_people() {
         (2, vec!["3".to_owned()])
     );
     assert!(board.results().await.contains("Teacher 1"));
+    board.stop().await;
+}
+
+/// The test signs the edition that the centre has lost.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_lost_edition_is_taken_back_only_with_the_sheets_that_were_signed() {
+    let board = Board::scored(Mode::Exam, &[(1, WRONG), (2, RIGHT)]).await;
+    let key = ClusterKey::read(&board.cluster.path("cluster.key"))
+        .unwrap()
+        .board_key();
+    let (id, first) = (protocol::ids::CandidateId(1), verified(&board, 1).await);
+    let stored = board.read(|state| state.sheet(tet(), id)).unwrap();
+    let (mut sheet, mut identity) = (stored.sheet().unwrap(), stored.identity().unwrap());
+    identity.name = "Asha Kale".into();
+    sheet.name_hash = identity.hash();
+    let mut manifest = first.manifest;
+    (manifest.edition.number, manifest.previous, manifest.sheets) = (2, Some(first.root), 1);
+    manifest.edition.sittings.clear();
+    manifest.edition.exception = Some(Exception {
+        scope: Scope::Details([id].into()),
+        reason: "A slip".into(),
+    });
+    let line = serde_json::to_string(&sheet).unwrap();
+    let mut tree = Tree::new(serde_json::to_vec(&manifest).unwrap());
+    tree.push(line.clone().into_bytes());
+    let proof = tree.sign(&manifest, &key).unwrap();
+
+    board
+        .propose(Command::Subject(SubjectCommand::Closing(
+            ClosingCommand::NoteLost(tet(), 2),
+        )))
+        .await;
+    refused(
+        board
+            .except(json!({ "details": [{ "candidate": 1, "name": "Other" }] }))
+            .await,
+        "take the closing back",
+    );
+    let take_back = async |line: &str| {
+        board.send("asha", "exams/tet/take-back", &proof).await?;
+        let body = format!("{line}\n{}\n", serde_json::to_string(&identity).unwrap());
+        board.send("asha", "exams/tet/take-back/2/sheets", &body).await?;
+        board.send("asha", "exams/tet/take-back/2/finish", "").await
+    };
+    let before = board.sheets();
+    refused(
+        take_back(&line.replace(r#""choices":"121""#, r#""choices":"314""#)).await,
+        "one was changed",
+    );
+    assert_eq!(board.sheets(), before);
+    assert_eq!(take_back(&line).await.unwrap()["stage"], "signed");
+    assert_eq!(board.sheets()[0], sheet);
+    assert!(board.results().await.contains("Asha Kale"));
     board.stop().await;
 }

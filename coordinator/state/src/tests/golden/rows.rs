@@ -82,7 +82,7 @@ fn the_commands_of_then_leave_the_rows_of_then() {
 
 #[test]
 fn a_row_of_each_table_is_read_back() {
-    let mut rows = parse(ROWS);
+    let mut rows = [parse(ROWS), parse(OTHER_ROWS)].concat();
     rows.extend(GOLDEN.iter().flat_map(|golden| parse(golden().rows)));
     let tables: BTreeSet<u8> = rows.iter().map(|(key, _)| key[0]).collect();
     let known: BTreeSet<u8> = State::new().tables().map(AnyTable::tag).collect();
@@ -188,4 +188,11 @@ const ROWS: &[&str] = &[
     "4400000001, 01 027572 010173",
     "45000100000000, 014d",
     "46 05x32, 01 0101730102",
+];
+
+/// Of the tables that no golden command leaves a row in: an adoption under way, a sitting that shrank, and an irregularity.
+const OTHER_ROWS: &[&str] = &[
+    "56 000003e9, 01 fde9f58b102e49bb27",
+    "59 00000001, 01",
+    "5a 00000001 00x7 07, 01 01 02 0161 c8 01 014d",
 ];

@@ -114,24 +114,6 @@ fn plan_past_sitting(state: &mut State) {
     );
 }
 
-#[test]
-fn zz_print() {
-    let mut state = with_an_exam();
-    let hex = |b: &[u8]| b.iter().map(|x| format!("{x:02x}")).collect::<String>();
-    for golden in GOLDEN.iter().map(|golden| golden()) {
-        if matches!(golden.commands[0].1, SubjectCommand::Closing(_)) {
-            plan_past_sitting(&mut state);
-        }
-        for (_, command, _) in golden.commands {
-            let b = protocol::codec::encode_large(&command).unwrap();
-            println!("CMD {} {}", hex(&b), apply(&mut state, command));
-        }
-    }
-    for (key, value) in state.rows().filter(|(key, _)| key[0] >= 82) {
-        println!("ROW {}, {}", hex(&key), hex(&value));
-    }
-}
-
 /// Returns the command's level and audit entry.
 fn apply(state: &mut State, command: SubjectCommand) -> String {
     let (level, entries) = (command.rules().spec().level, state.audit_from(1).count());

@@ -1,40 +1,12 @@
 //! Officers' approvals, given by naming the act or a pending request's id. The state counts them. What an approved act needs of a
 //! paper's key happens here, because the state cannot unwrap it.
 
-use std::collections::BTreeSet;
+use ops_api::{Decided, ShareRow, SharesMade, operations::approvals::RejectRequest};
+use protocol::{ids::PaperRef, shares};
+use state::{Act, ApprovalRow, Command, Decision, Outcome, Rejection};
 
-use ops_api::{
-    Decided, ShareRow, SharesMade,
-    operations::approvals::{ApproveRequest, ConfirmRequest, RejectRequest},
-    operations::closings::Confirmation,
-};
-use protocol::{exam::ExamId, ids::PaperRef, ids::SittingId, shares};
-use state::{Act, ApprovalRow, Command, Decision, Outcome, Rejection, closing::ClosingCommand};
-
-use super::{APPLIED_WITHIN, Caller, Handler, Service, ServiceError, blocking, papers::verdicts};
+use super::{APPLIED_WITHIN, Caller, Handler, Service, ServiceError};
 use crate::keys::paper_key::{make_check, paper_key};
-
-impl Handler for ApproveRequest {
-    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
-        let (request, body) = (self.request, Confirmation::default());
-        ConfirmRequest { request, body }.run(service, caller).await
-    }
-}
-
-impl Handler for ConfirmRequest {
-    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
-        let officer = caller.officer().ok_or(Rejection::OfficerNeeded)?.to_owned();
-        let (act, request) = (pending(&service, &self.request)?.act, self.request);
-        confirm(&service, &caller, &act, self.body).await?;
-        approve(
-            &service,
-            &caller,
-            &act,
-            Command::ApproveRequest { request, officer },
-        )
-        .await
-    }
-}
 
 impl Handler for RejectRequest {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
@@ -62,84 +34,6 @@ pub(super) fn pending(service: &Service, id: &str) -> Result<ApprovalRow, Reject
         .read(|state| state.pending_request(id, now).cloned())
 }
 
-/// Whether an officer approves it with a fresh code from their app.
-pub(super) fn needs_code(act: &Act) -> bool {
-    matches!(
-        act,
-        Act::Subject(state::SubjectCommand::Closing(ClosingCommand::Close(..)))
-    )
-}
-
-/// What the state cannot check of an approval: that nobody can still answer in an exam that closes, that none was closed before a restore, and the officer's code.
-pub(super) async fn confirm(
-    service: &Service,
-    caller: &Caller,
-    act: &Act,
-    given: Confirmation,
-) -> Result<(), ServiceError> {
-    if let Act::Subject(state::SubjectCommand::Closing(ClosingCommand::Close(exam, sittings))) = act {
-        require_over(service, *exam, sittings.clone()).await?;
-    }
-    if let Act::Subject(state::SubjectCommand::Closing(
-        ClosingCommand::Close(..) | ClosingCommand::Except(..),
-    )) = act
-    {
-        require_nodes_after_restore(service).await?;
-    }
-    if needs_code(act) {
-        service
-            .require_fresh_code(caller, given.code.as_ref().map(|code| code.0.as_str()))
-            .await?;
-    }
-    Ok(())
-}
-
-/// Only the nodes can tell a restored centre that it has signed an edition before. A centre that hears none is let through after a day.
-async fn require_nodes_after_restore(service: &Service) -> Result<(), ServiceError> {
-    const WAIT_MS: i64 = 24 * 3_600_000;
-    let now = service.now();
-    if service
-        .centre
-        .read(state::State::restored_at)
-        .is_none_or(|at| now.since_ms(at) > WAIT_MS)
-    {
-        return Ok(());
-    }
-    let sessions = super::status::all_sessions(service).await;
-    let heard = sessions
-        .values()
-        .filter(|one| super::status::is_connected(one, now))
-        .count();
-    let nodes = service
-        .centre
-        .read(|state| state.nodes().filter(|(_, row)| row.contact.is_some()).count());
-    if heard >= nodes.div_ceil(2) {
-        return Ok(());
-    }
-    Err(ServiceError::conflict(format!(
-        "this centre was restored, and only its nodes know whether it had closed this exam; {heard} of {nodes} are connected. Wait for half of them or for a day, or take the closing back from the board's copy"
-    )))
-}
-
-/// Refuses to close sittings in which somebody can still answer.
-pub(super) async fn require_over(
-    service: &Service,
-    exam: ExamId,
-    sittings: BTreeSet<SittingId>,
-) -> Result<(), ServiceError> {
-    let (worker, now) = (service.clone(), service.now());
-    service
-        .centre
-        .read(|state| state.check_close(exam, &sittings, now))?;
-    match blocking::run(move || verdicts::still_sat(&worker, &sittings)).await? {
-        None => Ok(()),
-        Some(sitting) => Err(ServiceError::conflict(format!(
-            "sitting {} still runs; the exam can be closed when all have handed in, or when the sitting has closed and all extra time is over",
-            sitting.id
-        ))),
-    }
-}
-
 /// Gives the caller's approval of an act: the first, the second, or the only one where there are no officers.
 pub(super) async fn submit(service: &Service, caller: &Caller, act: Act) -> Result<SharesMade, ServiceError> {
     let command = Command::Decide {
@@ -155,7 +49,7 @@ pub(super) async fn decide(service: &Service, caller: &Caller, act: Act) -> Resu
 }
 
 /// Proposes a command that approves `act`, and carries the act out if that was enough.
-async fn approve(
+pub(super) async fn approve(
     service: &Service,
     caller: &Caller,
     act: &Act,

@@ -1,5 +1,6 @@
 //! Closing an exam, and the files of its editions. [`crate::sheets`] writes the answer sheets once two officers have approved.
 
+pub(super) mod conditions;
 pub(super) mod exceptions;
 mod take_back;
 
@@ -63,7 +64,7 @@ pub(super) async fn preview(service: &Service, exam: ExamId) -> Result<ClosingPr
             .collect()
     });
     let nodes = reconciliation::missing_nodes(service, &districts).await;
-    let refusal = match approvals::require_over(service, exam, sittings.clone()).await {
+    let refusal = match conditions::require_over(service, exam, sittings.clone()).await {
         Ok(()) => None,
         Err(error) if error.kind == ErrorKind::Conflict => Some(error.message),
         Err(error) => return Err(error),
@@ -134,7 +135,7 @@ impl Handler for CloseExam {
         service.has_room()?;
         reconciliation::arrived(&service).await;
         let act = act(ClosingCommand::Close(exam, unclosed(&service, exam)));
-        approvals::confirm(&service, &caller, &act, self.body).await?;
+        conditions::confirm(&service, &caller, &act, self.body).await?;
         approvals::decide(&service, &caller, act).await
     }
 }

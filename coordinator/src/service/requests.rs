@@ -1,12 +1,20 @@
-//! What waits for a second officer, with everything that they agree to.
+//! What waits for a second officer, with everything that they agree to, and their approval of it.
 
-use ops_api::operations::approvals::{GetRequest, ListRequests, PendingRequest};
+use ops_api::operations::{
+    approvals::{ApproveRequest, ConfirmRequest, GetRequest, ListRequests, PendingRequest},
+    closings::Confirmation,
+};
 use state::{
-    APPROVAL_LIFE_MS, AccessChange, Act, ApprovalRow, Command, NewResit, Profile, SittingChange, State,
-    closing::ClosingCommand,
+    APPROVAL_LIFE_MS, AccessChange, Act, ApprovalRow, Command, NewResit, Profile, Rejection, SittingChange,
+    State, closing::ClosingCommand,
 };
 
-use super::{Caller, Handler, Service, ServiceError, approvals, changes::preview, closings, results::keys};
+use super::{
+    Caller, Handler, Service, ServiceError, approvals,
+    changes::preview,
+    closings::{self, conditions},
+    results::keys,
+};
 
 impl Handler for ListRequests {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
@@ -19,6 +27,28 @@ impl Handler for ListRequests {
         });
         requests.sort_by_key(|request| request.at);
         Ok(requests)
+    }
+}
+
+impl Handler for ApproveRequest {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
+        let (request, body) = (self.request, Confirmation::default());
+        ConfirmRequest { request, body }.run(service, caller).await
+    }
+}
+
+impl Handler for ConfirmRequest {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
+        let officer = caller.officer().ok_or(Rejection::OfficerNeeded)?.to_owned();
+        let (act, request) = (approvals::pending(&service, &self.request)?.act, self.request);
+        conditions::confirm(&service, &caller, &act, self.body).await?;
+        approvals::approve(
+            &service,
+            &caller,
+            &act,
+            Command::ApproveRequest { request, officer },
+        )
+        .await
     }
 }
 
@@ -69,7 +99,7 @@ fn describe(state: &State, row: &ApprovalRow) -> PendingRequest {
             .and_then(|id| Some(state.node(id)?.name.clone())),
         warning: warning(state, row).or_else(|| custody_warning(state, &row.act)),
         exam: exam_of(state, &row.act).map(str::to_owned),
-        needs_code: approvals::needs_code(&row.act),
+        needs_code: conditions::needs_code(&row.act),
         ..PendingRequest::default()
     };
     match &row.act {

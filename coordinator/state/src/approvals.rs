@@ -140,16 +140,14 @@ impl State {
         at: Instant,
         changes: &mut Changes,
     ) -> Result<(), Rejection> {
-        match act {
-            Act::Subject(command) => command
+        if let Act::Subject(command) = act {
+            return command
                 .rules()
                 .apply(self, &approvers.join(" and "), at, changes)
-                .map(drop),
-            _ => {
-                self.registry.carry_out(act, approvers, at, changes)?;
-                self.update_shares_after(act, changes);
-                Ok(())
-            }
+                .map(drop);
         }
+        self.registry.carry_out(act, approvers, at, changes)?;
+        self.update_shares_after(act, changes);
+        Ok(())
     }
 }

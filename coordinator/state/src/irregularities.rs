@@ -8,7 +8,6 @@ use std::collections::BTreeSet;
 use numbered::numbered;
 use protocol::{
     frame::Frame,
-    hash::Hash,
     ids::{CandidateId, SittingId},
     record::{Event, Record, SubmittedBy},
     sitting::Sitting,
@@ -134,8 +133,12 @@ impl Irregularity {
 }
 
 fn number(text: &str) -> Number {
-    let [a, b, c, d, e, f, g, h, ..] = Hash::blake3(text.as_bytes()).0;
-    Number(u64::from_be_bytes([a, b, c, d, e, f, g, h]))
+    let mut bytes = [0; 8];
+    blake3::Hasher::new()
+        .update(text.as_bytes())
+        .finalize_xof()
+        .fill(&mut bytes);
+    Number(u64::from_be_bytes(bytes))
 }
 
 /// Whether a record can change an attempt's answers.
@@ -163,7 +166,7 @@ impl State {
         let mut add = |sitting, kind, candidates| watch.found.push((sitting, kind, candidates));
         match command {
             Command::CorrectNames { sitting, names } => {
-                add(*sitting, Kind::Renamed, names.iter().map(|(id, _)| *id).collect())
+                add(*sitting, Kind::Renamed, names.iter().map(|(id, _)| *id).collect());
             }
             Command::AssignMarks { sitting, marker, .. } | Command::WithdrawMarks { sitting, marker, .. }
                 if is_by_batch(*sitting)

@@ -50,7 +50,7 @@ pub(super) async fn finish(
         written.inspect_err(|_| {
             output.warn(&format!(
                 "the answer sheets are signed, but the folder is not complete. To write it: {write}"
-            ))
+            ));
         })?;
     }
     let outcome = Outcome {

@@ -30,7 +30,7 @@ pub(super) async fn wait(
 ) -> Result<Vec<EditionRow>, Failure> {
     let bar = output.bar(None, "the centre writes the answer sheets");
     let signed = poll(exam, number, client, |sheets| {
-        bar.set_message(format!("the centre has written {sheets} answer sheets"))
+        bar.set_message(format!("the centre has written {sheets} answer sheets"));
     })
     .await;
     bar.finish_and_clear();

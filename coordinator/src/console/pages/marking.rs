@@ -14,7 +14,7 @@ use crate::console::{
 
 #[derive(Template)]
 #[template(path = "marking/page.html")]
-struct Sitting<'a> {
+struct MarkingPage<'a> {
     cx: &'a Context,
     sitting: SittingRow,
     late: bool,
@@ -92,7 +92,7 @@ pub(crate) async fn page(cx: Context) -> Outcome {
     let sitting = results::sitting(&cx).await?;
     Reply::page(
         sitting.label.clone(),
-        &Sitting {
+        &MarkingPage {
             cx: &cx,
             sitting,
             late: cx.form.get("late")?,

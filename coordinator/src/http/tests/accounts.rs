@@ -122,7 +122,7 @@ async fn wrong_tries_from_elsewhere_lock_no_officer_out_and_write_a_bounded_numb
 async fn an_idle_session_only_keeps_today_updating() {
     let address = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
     let cluster = Cluster::start_with(&[], |settings| {
-        settings.console.plain_address = address.to_string()
+        settings.console.plain_address = address.to_string();
     })
     .await;
     let form = json!({ "invitation": invite(&cluster, "viewer").await, "password": PASSWORD });

@@ -23,7 +23,7 @@ use state::{
     irregularities::is_material,
 };
 
-use super::act;
+use super::{act, conditions};
 use crate::{
     query::district_name,
     service::{Caller, Handler, Service, ServiceError, approvals, districts, logs::reconciliation, lookup},
@@ -96,6 +96,15 @@ fn arrivals(sheets: &Sheets, exam: ExamId) -> Result<Arrivals, SheetError> {
         candidates: candidates.len() as u64,
         answers,
     };
+    Ok(Arrivals {
+        districts: districts.into_iter().map(row).collect(),
+        attempts: attempts.into_values().collect(),
+        late: with_late_answers(sheets, exam),
+    })
+}
+
+/// Whose sheets leave out answers that were saved after the end.
+fn with_late_answers(sheets: &Sheets, exam: ExamId) -> Vec<CandidateId> {
     let leaves_out = |id: &CandidateId| {
         let sheet = sheets
             .centre
@@ -108,16 +117,8 @@ fn arrivals(sheets: &Sheets, exam: ExamId) -> Result<Arrivals, SheetError> {
                 .any(|one| one.late_items > 0 && !one.counts_late)
         })
     };
-    Ok(Arrivals {
-        districts: districts.into_iter().map(row).collect(),
-        attempts: attempts.into_values().collect(),
-        late: sheets
-            .centre
-            .read(|state| state.sheet_holders(exam))
-            .into_iter()
-            .filter(leaves_out)
-            .collect(),
-    })
+    let holders = sheets.centre.read(|state| state.sheet_holders(exam));
+    holders.into_iter().filter(leaves_out).collect()
 }
 
 impl Handler for PreviewException {
@@ -138,7 +139,7 @@ impl Handler for AdmitException {
             )));
         }
         let act = act(ClosingCommand::Except(exam, new));
-        approvals::confirm(&service, &caller, &act, api::Confirmation::default()).await?;
+        conditions::confirm(&service, &caller, &act, api::Confirmation::default()).await?;
         approvals::decide(&service, &caller, act).await
     }
 }

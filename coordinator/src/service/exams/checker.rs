@@ -100,11 +100,7 @@ impl<'a> Checker<'a> {
             .map_err(|why| ("", why.to_string()))?;
         let (held, held_code) = (row.map(|row| &row.registration), state.code_hash(id));
         let code_hash = access_code.map(|code| self.code_hash(id, &code)).transpose()?;
-        if state.editions(self.exam).next().is_some()
-            && held.is_none_or(|held| !exams::sheet::is_same_person(held, &new))
-        {
-            return Err(("", "the exam is closed, so nobody joins it; two officers can admit another name or category as an exception".into()));
-        }
+        self.check_open(held, &new)?;
         check_formulas(&new)?;
         self.check_electives(held, &new)?;
         let other_name = self.check_person(id, held, &new)?;
@@ -178,6 +174,15 @@ impl<'a> Checker<'a> {
     }
 
     /// Until the exam has a paper with electives, any name may be right.
+    fn check_open(&self, held: Option<&Registration>, new: &Registration) -> Result<(), Fault> {
+        let is_closed = self.state.editions(self.exam).next().is_some();
+        if is_closed && held.is_none_or(|held| !exams::sheet::is_same_person(held, new)) {
+            let why = "the exam is closed, so nobody joins it; two officers can admit another name or category as an exception";
+            return Err(("", why.into()));
+        }
+        Ok(())
+    }
+
     fn check_electives(&self, held: Option<&Registration>, new: &Registration) -> Result<(), Fault> {
         let is_new = |elective| held.is_none_or(|held| !held.choices.electives.contains(elective));
         match new

@@ -165,21 +165,7 @@ impl Rules for ClosingCommand {
         at: Instant,
         changes: &mut Changes,
     ) -> Result<Outcome, Rejection> {
-        let audit = state
-            .audit_from(1)
-            .next_back()
-            .map(AuditEntry::head)
-            .unwrap_or_default();
-        let next = |state: &State, exam, heads| Edition {
-            number: state.editions(exam).count() as u32 + 1,
-            at,
-            by: by.into(),
-            sittings: BTreeSet::new(),
-            exception: None,
-            heads,
-            audit_entries: audit.entries,
-            audit_hash: audit.hash,
-        };
+        let next = |state: &State, exam, heads| next_edition(state, exam, (by, at), heads);
         match self {
             Self::Close(exam, sittings) => {
                 let edition = Edition {
@@ -427,6 +413,25 @@ fn check_take_back(state: &State, exam: ExamId, edition: &Edition) -> Result<(),
             "exam {name} lacks sitting {id}; take that sitting back first"
         )))
     })
+}
+
+/// Still without its sittings or its exception.
+fn next_edition(state: &State, exam: ExamId, (by, at): (&str, Instant), heads: Heads) -> Edition {
+    let audit = state
+        .audit_from(1)
+        .next_back()
+        .map(AuditEntry::head)
+        .unwrap_or_default();
+    Edition {
+        number: state.editions(exam).count() as u32 + 1,
+        at,
+        by: by.into(),
+        sittings: BTreeSet::new(),
+        exception: None,
+        heads,
+        audit_entries: audit.entries,
+        audit_hash: audit.hash,
+    }
 }
 
 /// Replaces an unsigned edition of the same number. Its rows stay, but the edition no longer lists them.

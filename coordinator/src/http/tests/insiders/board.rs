@@ -65,10 +65,8 @@ pub(super) struct Board {
 
 #[track_caller]
 pub(super) fn refused<T: Debug>(reply: Result<T, String>, words: &str) {
-    assert!(
-        reply.as_ref().is_err_and(|why| why.contains(words)),
-        "{reply:?} lacks `{words}`"
-    );
+    let why = reply.unwrap_err();
+    assert!(why.contains(words), "{why} lacks `{words}`");
 }
 
 pub(super) fn tet() -> ExamId {

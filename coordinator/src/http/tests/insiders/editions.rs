@@ -38,20 +38,24 @@ async fn verified(board: &Board, number: u32) -> Proof {
     proof
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_district_that_was_cut_off_is_admitted_by_one_exception() {
-    let board = Board::over(Mode::Exam, PAPER, &[1, 2, 3, 101, 102]).await;
-    board.sit(1, 1, RIGHT).await;
-    board.begin(0, 1, 2, WRONG).await;
-    let other_device = Event::Answered {
+/// Contradicts the first answer of the usual device.
+fn from_another_device() -> Event {
+    Event::Answered {
         item: ItemNo(1),
         epoch: Epoch::first(DeviceTag(8)),
         seq: ResponseSeq(1),
         response: Some(Response::Choice(OptionId(3))),
         marked: false,
         late: false,
-    };
-    board.record(0, (1, 2), vec![other_device]).await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_district_that_was_cut_off_is_admitted_by_one_exception() {
+    let board = Board::over(Mode::Exam, PAPER, &[1, 2, 3, 101, 102]).await;
+    board.sit(1, 1, RIGHT).await;
+    board.begin(0, 1, 2, WRONG).await;
+    board.record(0, (1, 2), vec![from_another_device()]).await;
     board.begin(1, 1, 101, WRONG).await;
     let better = |option| {
         vec![answered(

@@ -269,13 +269,8 @@ async fn no_acts_of_one_account_at_the_centre_and_in_a_hall_change_the_sheets_th
                 1 => board.answer_late(1, id, given).await,
                 2 => board.sit(1, id, given).await,
                 3 => {
-                    board
-                        .record(
-                            1,
-                            (1, id),
-                            vec![answered(1, 900, Response::Choice(OptionId(given[0])), false)],
-                        )
-                        .await
+                    let answer = answered(1, 900, Response::Choice(OptionId(given[0])), false);
+                    board.record(1, (1, id), vec![answer]).await;
                 }
                 4 => {
                     let waiting: Vec<_> =

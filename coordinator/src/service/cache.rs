@@ -10,6 +10,7 @@ use daemon::Clock;
 use ops_api::{
     ReviewRow, ScoreWarning,
     operations::{
+        closings::{Arrivals, ClosingPreview, ExceptionPreview},
         exams::ExamDetail,
         overview::{Overview, Progress},
     },
@@ -17,6 +18,7 @@ use ops_api::{
 use papers::{analysis::Analysis, normalise::Placed};
 use protocol::{
     exam::ExamId,
+    hash::Hash,
     ids::{CandidateId, PaperRef, SittingId},
 };
 use state::{Reconciliation, ScoreSetKey, State};
@@ -41,8 +43,9 @@ pub(crate) struct Caches {
     pub(super) exams: Cache<ExamId, ExamDetail>,
     pub(super) sitters: Cache<SittingId, Seating>,
     pub(super) warnings: Cache<ScoreSetKey, Vec<ScoreWarning>>,
-    pub(super) closings: Cache<ExamId, ops_api::operations::closings::ClosingPreview>,
-    pub(super) arrivals: Cache<ExamId, ops_api::operations::closings::Arrivals>,
+    pub(super) closings: Cache<ExamId, ClosingPreview>,
+    pub(super) arrivals: Cache<ExamId, Arrivals>,
+    pub(super) exceptions: Cache<Hash, ExceptionPreview>,
     pub(super) reviews: Cache<SittingId, Vec<ReviewRow>>,
     pub(super) reconciliation: Cache<SittingId, Reconciliation>,
     /// With how many candidates have each whole number of marks.

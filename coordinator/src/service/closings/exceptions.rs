@@ -209,7 +209,22 @@ fn patch(new: NewDetails) -> (CandidateId, Patch) {
     (new.candidate, patch)
 }
 
+/// Cached, because it reads all logs of the exam, and both officers ask for it. The heads are part of the key, so arrivals do not end it.
 pub(in crate::service) async fn preview(
+    service: &Service,
+    exam: ExamId,
+    new: NewException,
+) -> Result<ExceptionPreview, ServiceError> {
+    let asked = protocol::codec::encode_large(&(exam, &new.exception.scope, &new.heads, &new.patches));
+    let key = Hash::blake3(&asked.map_err(ServiceError::fault)?);
+    let found = service
+        .caches
+        .exceptions
+        .get(key, service.feed_version(), compare(service, exam, new));
+    Ok(ExceptionPreview::clone(&*found.await?))
+}
+
+async fn compare(
     service: &Service,
     exam: ExamId,
     new: NewException,

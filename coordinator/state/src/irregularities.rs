@@ -201,11 +201,8 @@ impl State {
             | Command::Enrol { .. }
             | Command::EnrolPastWithdrawn { .. }
             | Command::RemoveCandidate { .. } => {
-                let is_open = |one: &&Sitting| {
-                    *at < self.last_close(one)
-                        && self.key_opened(one.paper).is_none()
-                        && !self.has_shrunk(one.id)
-                };
+                let is_open =
+                    |one: &&Sitting| *at < self.last_close(one) && self.key_opened(one.paper).is_none();
                 watch.members = by_batch()
                     .filter(is_open)
                     .map(|one| (one.id, self.registry.rostered(one)))
@@ -237,11 +234,18 @@ impl State {
             self.record_irregularity((sitting, kind, &stamped.by), candidates, stamped.at, changes);
         }
         for (id, before) in watch.members {
-            if self
-                .sitting(id)
-                .is_some_and(|one| !before.is_subset(&self.registry.rostered(one)))
-            {
-                self.subjects.keys.shrunk.put(changes, id, ());
+            let gone = before
+                - self
+                    .sitting(id)
+                    .map(|one| self.registry.rostered(one))
+                    .unwrap_or_default();
+            if !gone.is_empty() {
+                let taken_out = &mut self.subjects.keys.taken_out;
+                taken_out.put(
+                    changes,
+                    id,
+                    taken_out.get(&id).cloned().unwrap_or_default() | gone,
+                );
             }
         }
     }

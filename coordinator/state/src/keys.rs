@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use numbered::numbered;
 use protocol::{
     exam::ExamId,
-    ids::{PaperRef, SittingId},
+    ids::{AttemptKey, CandidateId, PaperRef, SittingId},
     sitting::Sitting,
     time::Instant,
 };
@@ -46,8 +46,8 @@ tables! {
         opened: Table<PaperRef, Instant> = Table::new(87_u8),
         /// The times of the last day's comparisons with a key that is not open.
         comparisons: Table<PaperRef, Vec<Instant>> = Table::new(88_u8),
-        /// Sittings by batch from which somebody was taken before their close.
-        pub(crate) shrunk: Table<SittingId, ()> = Table::new(89_u8),
+        /// Who was taken out of a sitting by batch before its close.
+        pub(crate) taken_out: Table<SittingId, roaring::RoaringBitmap> = Table::new(89_u8),
     }
 }
 
@@ -73,9 +73,30 @@ impl State {
         sittings.any(|one| has_answers(one) || (self.is_released(paper) && took_place(one)))
     }
 
-    /// Whether one officer could have emptied a sitting, so that "all have handed in" proves nothing.
-    pub fn has_shrunk(&self, sitting: SittingId) -> bool {
-        self.subjects.keys.shrunk.contains(&sitting)
+    /// Whether somebody was taken out of a sitting, and has not handed its paper in anywhere. One officer could put them back.
+    pub fn may_be_refilled(&self, sitting: &Sitting) -> bool {
+        let same_paper: Vec<_> = self
+            .sittings()
+            .filter(|one| one.paper == sitting.paper)
+            .map(|one| one.id)
+            .collect();
+        let has_handed_in = |candidate| {
+            let attempts = same_paper.iter().map(|sitting| AttemptKey {
+                sitting: *sitting,
+                candidate,
+            });
+            attempts
+                .map(|key| self.milestones(key))
+                .any(|one| one.handed_in.is_some())
+        };
+        let taken_out = self
+            .subjects
+            .keys
+            .taken_out
+            .get(&sitting.id)
+            .into_iter()
+            .flatten();
+        !taken_out.map(CandidateId).all(has_handed_in)
     }
 
     /// The exam that has this version of a paper, or that is not closed and has another version: versions share most of their key.

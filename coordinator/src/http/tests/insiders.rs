@@ -155,7 +155,7 @@ async fn late_answers_count_in_an_exam_only_for_those_whom_two_officers_name() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_private_sitting_of_a_released_paper_is_flagged_and_in_an_exam_takes_two() {
-    let board = Board::running(Mode::Batch, PAPER, &[1]).await;
+    let board = Board::running(Mode::Batch, PAPER, &[1, 3]).await;
     board.enrol(&[3], "vip").await;
     board.plan("asha", "1v1", "vip", -1..120).await.unwrap();
     board.sit(1, 1, RIGHT).await;

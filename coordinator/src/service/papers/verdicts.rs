@@ -219,10 +219,10 @@ pub(in crate::service) fn still_sat(service: &Service, sittings: &BTreeSet<Sitti
         let candidates = service.centre.read(|state| state.candidates_of([sitting.id]));
         // One officer can empty a sitting and fill it again.
         let may_be_filled = |state: &State| {
-            (state.has_shrunk(sitting.id) || candidates.is_empty())
-                && state
-                    .all_terms(sitting)
-                    .any(|terms| terms.takes_place() && now < terms.closes())
+            state
+                .all_terms(sitting)
+                .any(|terms| terms.takes_place() && now < terms.closes())
+                && (candidates.is_empty() || state.may_be_refilled(sitting))
         };
         if service.centre.read(may_be_filled) {
             return true;

@@ -190,9 +190,9 @@ const ROWS: &[&str] = &[
     "46 05x32, 01 0101730102",
 ];
 
-/// Of the tables that no golden command leaves a row in: an adoption under way, a sitting that shrank, and an irregularity.
+/// Of the tables that no golden command leaves a row in: an adoption under way, who was taken out of a sitting, and an irregularity.
 const OTHER_ROWS: &[&str] = &[
     "56 000003e9, 01 fde9f58b102e49bb27",
-    "59 00000001, 01",
+    "59 00000001, 01 08 3a30 00x6",
     "5a 00000001 00x7 07, 01 01 02 0161 c8 01 014d",
 ];

@@ -264,7 +264,8 @@ async function oneCandidate([first, second], codes) {
   await first.press("Show the cards");
   for (const text of ["Cards 1 to 1 of 1", /newer code than these files.\s*900003 Usha/u]) await first.sees(text);
   await second.go("People", "Who did what");
-  await second.sees(`Usha ${MARKUP}`);
+  await second.sees("candidate 900003: name: changed");
+  assert.doesNotMatch(await second.page.locator("main").innerText(), /Usha/u, "the audit log names candidates by number");
   await second.look("audit");
 }
 

@@ -330,14 +330,11 @@ impl Run<'_> {
             &file.to_string_lossy(),
         ];
         self.step("backup", centre.command(&command), async |said| {
-            let held = format!(
-                "papers 1, sittings 1, answers {}.",
-                model.answers(model.everybody())
+            let (candidates, answers) = (model.registered(), model.answers(model.everybody()));
+            let restored = format!(
+                "restored as a check: candidates {candidates}, papers 1, sittings 1, answers {answers}."
             );
-            ensure!(
-                said.contains("restored as a check") && said.contains(&held),
-                "it was not restored with {held} {said}"
-            );
+            ensure!(said.contains(&restored), "it was not {restored} {said}");
             Ok(figures([("bytes", fs::metadata(&file)?.len())]))
         })
         .await?;

@@ -169,6 +169,13 @@ fn tend(disk: Disk, protected: Arc<ProtectedFiles>, tasks: &Tasks) {
     });
 }
 
+fn result_caches(tasks: &Tasks) -> Arc<service::ResultCaches> {
+    let caches = Arc::<service::ResultCaches>::default();
+    let own = caches.clone();
+    tasks.spawn_periodic("result-caches", Duration::from_mins(1), move |_| own.evict_idle());
+    caches
+}
+
 /// What the parts around Raft are built of.
 struct Core {
     centre: Centre,
@@ -238,6 +245,7 @@ fn serve(
         uploads: Arc::new(tokio::sync::Semaphore::new(settings.ops.uploads_max)),
         uploads_max: settings.ops.uploads_max,
         caches: Arc::default(),
+        result_caches: result_caches(tasks),
         limits: Arc::default(),
         own_url: own_url.as_str().into(),
     };

@@ -5,6 +5,7 @@
 //! and scripts are in `coordinator/console`.
 
 mod advice;
+mod archive;
 mod assets;
 mod chart;
 mod context;
@@ -14,6 +15,7 @@ mod form;
 mod format;
 mod layout;
 mod listeners;
+mod naming;
 mod pages;
 mod reply;
 mod routes;

@@ -25,6 +25,7 @@ mod lookup;
 mod marks;
 mod papers;
 mod progress;
+mod publications;
 mod requests;
 mod results;
 mod sittings;
@@ -49,6 +50,7 @@ use crate::{
 pub(crate) use access::{BrowserSession, Credentials, host_token};
 pub(crate) use caller::Caller;
 pub(crate) use error::{ErrorKind, Remedy, ServiceError};
+pub(crate) use publications::ResultCaches;
 pub(crate) use status::{alarms::RECOMMENDED_COORDINATORS, metrics::Gauges};
 
 /// How long a coordinator that forwarded a change waits until it has applied it itself, so that the caller's next
@@ -69,6 +71,7 @@ pub(crate) struct Service {
     pub(crate) uploads: Arc<Semaphore>,
     pub(crate) uploads_max: usize,
     pub(crate) caches: Arc<cache::Caches>,
+    pub(crate) result_caches: Arc<ResultCaches>,
     pub(crate) limits: Arc<access::limits::Limits>,
     /// This coordinator's own address for operators.
     pub(crate) own_url: Arc<str>,

@@ -18,13 +18,7 @@ pub struct Place {
 
 /// The candidate's order of a paper's items and their options.
 pub fn of_candidate(secret: &Hash, candidate: CandidateId, outline: &Outline) -> Vec<Place> {
-    let rank = |item: ItemNo, option: u8| -> [u8; 32] {
-        let mut input = [0; 7];
-        input[..4].copy_from_slice(&candidate.0.to_be_bytes());
-        input[4..6].copy_from_slice(&item.0.to_be_bytes());
-        input[6] = option;
-        *blake3::keyed_hash(secret.as_bytes(), &input).as_bytes()
-    };
+    let rank = |item, option| rank(secret, candidate, item, option);
     let mut places: Vec<Place> = outline
         .items
         .values()
@@ -39,6 +33,19 @@ pub fn of_candidate(secret: &Hash, candidate: CandidateId, outline: &Outline) ->
         .collect();
     places.sort_by_cached_key(|place| rank(place.item, 0));
     places
+}
+
+/// [`of_candidate`] gives the items in the ascending order of this.
+pub fn rank_of_item(secret: &Hash, candidate: CandidateId, item: ItemNo) -> [u8; 32] {
+    rank(secret, candidate, item, 0)
+}
+
+fn rank(secret: &Hash, candidate: CandidateId, item: ItemNo, option: u8) -> [u8; 32] {
+    let mut input = [0; 7];
+    input[..4].copy_from_slice(&candidate.0.to_be_bytes());
+    input[4..6].copy_from_slice(&item.0.to_be_bytes());
+    input[6] = option;
+    *blake3::keyed_hash(secret.as_bytes(), &input).as_bytes()
 }
 
 #[cfg(test)]

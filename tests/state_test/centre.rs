@@ -3,7 +3,7 @@
 
 use std::{cell::Cell, pin::pin, process::Stdio, time::Duration};
 
-use anyhow::{Result, ensure};
+use anyhow::{Context, Result, ensure};
 use serde::Deserialize;
 use serde_json::Value;
 use tests::{cluster::Cluster, process};
@@ -96,8 +96,24 @@ impl Centre {
     }
 
     pub(crate) async fn command(&self, arguments: &[&str]) -> Result<String> {
-        let child = Command::new(&self.cluster.program)
-            .args(arguments)
+        self.run(Command::new(&self.cluster.program).args(arguments))
+            .await
+    }
+
+    /// On the first core that this process may use.
+    pub(crate) async fn command_on_one_core(&self, arguments: &[&str]) -> Result<String> {
+        let status = std::fs::read_to_string("/proc/self/status")?;
+        let cores = status
+            .lines()
+            .find_map(|line| line.strip_prefix("Cpus_allowed_list:"));
+        let core = cores.and_then(|cores| cores.trim().split(['-', ',']).next());
+        let mut command = Command::new("taskset");
+        command.args(["--cpu-list", core.context("/proc names no core")?]);
+        self.run(command.arg(&self.cluster.program).args(arguments)).await
+    }
+
+    async fn run(&self, command: &mut Command) -> Result<String> {
+        let child = command
             .stdin(Stdio::null())
             .stdout(Stdio::piped())
             .stderr(Stdio::piped())

@@ -1,7 +1,8 @@
-//! The state's teacher test on one cluster, from the roster to the replacement of a coordinator, with what each step costs.
+//! The state's teacher test on one cluster, from the roster to the verified final result, with what each step costs.
 //! `tests/run state-test` builds and runs it; docs/developing/testing.md describes it.
 
 mod centre;
+mod duckdb;
 mod generator;
 mod meter;
 mod model;
@@ -28,8 +29,8 @@ const DISK_BYTES_PER_ANSWER: u64 = 560;
 /// A backup has each frame's header and hashes.
 const DISK_BYTES_PER_FRAME: u64 = 120;
 
-/// A sheet and its name at three coordinators, and in the backup.
-const DISK_BYTES_PER_SHEET: u64 = 4_000;
+/// A sheet and its name at three coordinators, in the backup, and in the closing's folder.
+const DISK_BYTES_PER_SHEET: u64 = 5_000;
 
 /// What the servers reserve, whatever the size.
 const DISK_BYTES_FIXED: u64 = 2_000_000_000;

@@ -37,6 +37,62 @@ const SITTING: u32 = 272_335;
 const LARGEST_DISTRICT: u32 = 25_000;
 const FIRST_NUMBER: u32 = 1_000_001;
 
+const WITHHELD: u32 = 6_319;
+
+/// Spreads the withheld over all districts.
+const WITHHELD_EVERY: u32 = SITTING / WITHHELD;
+
+/// The numbers of dropped questions are the real ones. The shares are made up.
+pub(crate) static MEDIUMS: [Medium; 5] = [
+    Medium {
+        code: "mr",
+        percent: 70,
+        dropped: 31..35,
+    },
+    Medium {
+        code: "en",
+        percent: 14,
+        dropped: 0..0,
+    },
+    Medium {
+        code: "ur",
+        percent: 8,
+        dropped: 35..43,
+    },
+    Medium {
+        code: "hi",
+        percent: 5,
+        dropped: 0..0,
+    },
+    Medium {
+        code: "kn",
+        percent: 3,
+        dropped: 55..67,
+    },
+];
+
+/// Each with the percentage that it needs by [`RULES`].
+const CATEGORIES: [(&str, u32); 4] = [("OPEN", 60), ("OBC", 55), ("SC", 55), ("ST", 55)];
+
+/// Without tie-breaks, so equal shares have one rank.
+pub(crate) const RULES: &str = r#"pass = "60%"
+rounding = "marks-down"
+categories = ["OPEN"]
+
+[[relaxed]]
+categories = ["SC", "ST", "OBC"]
+disability = true
+pass = "55%"
+"#;
+
+pub(crate) struct Medium {
+    pub code: &'static str,
+    /// Of all candidates.
+    percent: u32,
+    /// The items that the correction drops. All are common ones.
+    pub dropped: Range<u16>,
+}
+
 /// All that a run's data follows from.
 #[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Model {
@@ -118,19 +174,32 @@ impl Model {
             .sum()
     }
 
+    pub(crate) fn is_withheld(self, index: u32) -> bool {
+        index.is_multiple_of(WITHHELD_EVERY) && index / WITHHELD_EVERY < self.scaled(WITHHELD)
+    }
+
+    pub(crate) fn withheld_csv(self) -> Result<String, std::fmt::Error> {
+        let mut csv = String::from("number\n");
+        for index in self.everybody().filter(|index| self.is_withheld(*index)) {
+            writeln!(csv, "{}", self.candidate(index).id())?;
+        }
+        Ok(csv)
+    }
+
     /// One list for both exams.
     pub(crate) fn roster_csv(self) -> Result<String, std::fmt::Error> {
         let sitting = (0..DISTRICTS)
             .flat_map(|district| self.district(district).map(move |index| (index, district, EXAM)));
         let others =
             (self.everybody().end..self.registered()).map(|index| (index, index % DISTRICTS, OTHER_EXAM));
-        let mut csv = String::from("number,name,application,district,exam,electives\n");
+        let mut csv = String::from("number,name,application,district,exam,electives,medium,category\n");
         for (index, district, exam) in sitting.chain(others) {
             let (candidate, district) = (self.candidate(index), district_name(district));
             let (number, elective) = (candidate.id(), candidate.elective_name());
+            let (medium, category) = (candidate.medium().code, candidate.category());
             writeln!(
                 csv,
-                "{number},Sunita Deshmukh {number},TET{number},{district},{exam},{elective}"
+                "{number},Sunita Deshmukh {number},TET{number},{district},{exam},{elective},{medium},{category}"
             )?;
         }
         Ok(csv)
@@ -164,7 +233,27 @@ pub(crate) fn paper_csv() -> Result<String, std::fmt::Error> {
     Ok(csv)
 }
 
-fn key(item: ItemNo) -> u8 {
+pub(crate) fn correction_csv() -> Result<String, std::fmt::Error> {
+    let mut csv = String::from("item,dropped,mediums\n");
+    for medium in &MEDIUMS {
+        for item in medium.dropped.clone() {
+            writeln!(csv, "{item},yes,{}", medium.code)?;
+        }
+    }
+    Ok(csv)
+}
+
+/// The paper's number for one of a candidate's questions, which count from 0.
+pub(crate) fn item(question: u32, elective: u32) -> ItemNo {
+    let skipped = if question < COMMON_QUESTIONS {
+        0
+    } else {
+        elective * ELECTIVE_QUESTIONS
+    };
+    ItemNo((question + skipped + 1) as u16)
+}
+
+pub(crate) fn key(item: ItemNo) -> u8 {
     (split_mix(0, item.0.into()) % 4) as u8 + 1
 }
 
@@ -188,12 +277,38 @@ impl Candidate {
         CandidateId(FIRST_NUMBER + self.index)
     }
 
-    fn elective(self) -> u32 {
+    pub(crate) fn elective(self) -> u32 {
         draws(self.seed)[0] % 2
     }
 
     pub(crate) fn elective_name(self) -> &'static str {
         ELECTIVES[self.elective() as usize]
+    }
+
+    /// Its place in [`MEDIUMS`]. Answers count from 1, so the draws at 0 are free.
+    pub(crate) fn medium_number(self) -> usize {
+        let (drawn, mut below) = (draws(split_mix(self.seed, 0))[0] % 100, 0);
+        let is_before = |medium: &&Medium| {
+            below += medium.percent;
+            below <= drawn
+        };
+        MEDIUMS.iter().take_while(is_before).count()
+    }
+
+    pub(crate) fn medium(self) -> &'static Medium {
+        &MEDIUMS[self.medium_number()]
+    }
+
+    fn category_row(self) -> (&'static str, u32) {
+        CATEGORIES[draws(split_mix(self.seed, 0))[1] as usize % CATEGORIES.len()]
+    }
+
+    pub(crate) fn category(self) -> &'static str {
+        self.category_row().0
+    }
+
+    pub(crate) fn pass_percent(self) -> u32 {
+        self.category_row().1
     }
 
     pub(crate) fn answers(self) -> u32 {
@@ -208,12 +323,7 @@ impl Candidate {
         let [changed, knows, guess, clears] = draws(split_mix(self.seed, seq));
         let is_change = seq > QUESTIONS;
         let question = if is_change { changed } else { first + seq * STRIDE } % QUESTIONS;
-        let skipped = if question < COMMON_QUESTIONS {
-            0
-        } else {
-            self.elective() * ELECTIVE_QUESTIONS
-        };
-        let item = ItemNo((question + skipped + 1) as u16);
+        let item = item(question, self.elective());
         let choice = if knows % 100 < ability % 80 {
             key(item)
         } else {
@@ -306,6 +416,8 @@ mod tests {
         );
         assert!(districts.flatten().eq(0..272_335));
         assert_eq!(model.registered(), 475_669);
+        assert_eq!(model.withheld_csv().unwrap().lines().skip(1).count(), 6_319);
+        assert_eq!(MEDIUMS.iter().map(|medium| medium.percent).sum::<u32>(), 100);
         assert!(model.answers(model.everybody()).abs_diff(50_000_000) < 100_000);
     }
 }

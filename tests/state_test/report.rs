@@ -21,6 +21,16 @@ pub(crate) const DELIVER: &str = "deliver";
 pub(crate) const CLOSE: &str = "close";
 pub(crate) const RESTART: &str = "restart";
 pub(crate) const SCORE: &str = "score";
+pub(crate) const COLD_RESULTS: &str = "results cold";
+pub(crate) const WARM_RESULTS: &str = "results warm";
+pub(crate) const NEW_RESULTS: &str = "results final";
+pub(crate) const ANALYSE: &str = "analyse";
+pub(crate) const PREVIEW: &str = "preview";
+pub(crate) const PUBLISH: &str = "publish";
+pub(crate) const VERIFY: &str = "verify";
+pub(crate) const DUCKDB: &str = "duckdb";
+pub(crate) const OUR_SCORING: &str = "our_scoring_microseconds";
+pub(crate) const DUCKDB_FROM_PARQUET: &str = "duckdb_from_parquet_microseconds";
 const RATE: &str = "answers_per_second";
 
 /// The most memory that the restarted coordinator had until it voted.
@@ -32,8 +42,17 @@ const COORDINATOR_BYTES_MAX: u64 = 6_000_000_000;
 const SCORE_SECONDS_MAX: f64 = 120.0;
 
 // Aims of the full size, which fail no run.
-const CLOSE_SECONDS_AIM: f64 = 90.0;
-const RESTART_SECONDS_AIM: f64 = 20.0;
+const SECONDS_AIMS: [(&str, f64); 9] = [
+    (CLOSE, 90.0),
+    (RESTART, 20.0),
+    (COLD_RESULTS, 3.0),
+    (WARM_RESULTS, 3.0),
+    (NEW_RESULTS, 3.0),
+    (ANALYSE, 3.0),
+    (PREVIEW, 3.0),
+    (PUBLISH, 60.0),
+    (VERIFY, 60.0),
+];
 const RESTARTED_BYTES_AIM: u64 = 1_500_000_000;
 
 /// An aim too: the cost of ten times the work.
@@ -144,13 +163,18 @@ impl Step {
     /// Those of the full size.
     fn missed_aims(&self) -> Vec<String> {
         let mut missed = Vec::new();
-        for (name, seconds) in [(CLOSE, CLOSE_SECONDS_AIM), (RESTART, RESTART_SECONDS_AIM)] {
+        for (name, seconds) in SECONDS_AIMS {
             if self.name == name && self.wall_seconds > seconds {
                 missed.push(format!("{seconds} s"));
             }
         }
         if self.figures.get(RESTARTED_PEAK) > Some(&RESTARTED_BYTES_AIM) {
             missed.push(format!("{} GB", gigabytes(RESTARTED_BYTES_AIM)));
+        }
+        if let Some(theirs) = self.figures.get(DUCKDB_FROM_PARQUET)
+            && self.figures.get(OUR_SCORING) >= Some(theirs)
+        {
+            missed.push("less than DuckDB's time".into());
         }
         missed
     }
@@ -343,6 +367,21 @@ mod tests {
         run.steps[0].figures = figures([(RESTARTED_PEAK, 1_500_000_001)]);
         assert_eq!(run.steps[0].missed_aims(), ["20 s", "1.5 GB"]);
         assert!(run.verdict().is_ok());
+    }
+
+    #[test]
+    fn scoring_misses_its_aim_only_beside_a_duckdb_that_is_as_fast() {
+        let missed = |figures| {
+            Step {
+                figures,
+                ..Step::default()
+            }
+            .missed_aims()
+            .len()
+        };
+        assert_eq!(missed(figures([(OUR_SCORING, 9)])), 0);
+        assert_eq!(missed(figures([(OUR_SCORING, 9), (DUCKDB_FROM_PARQUET, 10)])), 0);
+        assert_eq!(missed(figures([(OUR_SCORING, 10), (DUCKDB_FROM_PARQUET, 10)])), 1);
     }
 
     #[test]

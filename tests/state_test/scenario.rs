@@ -1,5 +1,7 @@
 //! The steps in their order. Each has work, which is measured, and a check of its result, which is not.
 
+mod declaration;
+
 use std::{
     fs::{self, File},
     path::Path,
@@ -40,6 +42,9 @@ use crate::{
 
 /// The coordinator that is restarted, and then replaced.
 const REPLACED: u16 = 3;
+
+/// The folder that the observer takes away.
+const CLOSING: &str = "closing";
 
 const PROGRESS_EVERY: Duration = Duration::from_mins(1);
 
@@ -135,12 +140,14 @@ impl Run<'_> {
         .await?;
         self.close(sitting.id).await?;
         self.restart().await?;
-        let sitting = sitting.id.to_string();
-        self.results(&sitting).await?;
+        Box::pin(self.try_out(sitting)).await?;
+        let id = sitting.id.to_string();
+        self.scores(&id).await?;
         self.lose().await?;
-        self.export(&sitting).await?;
+        self.export(&id).await?;
         self.backup().await?;
-        self.replace(&sitting).await?;
+        self.replace(&id).await?;
+        Box::pin(self.declare(sitting)).await?;
         self.step("today", centre.console_page("/today"), async |page| {
             for name in (0..DISTRICTS).map(district_name) {
                 ensure!(page.to_lowercase().contains(&name), "Today does not show {name}");
@@ -196,8 +203,7 @@ impl Run<'_> {
     /// The command's whole time counts: its preview, the signature, and the download of the sheets.
     async fn close(&mut self, sitting: SittingId) -> Result<()> {
         let Self { centre, model, .. } = *self;
-        let folder = tempfile::tempdir_in(&centre.cluster.plan.data)?;
-        let out = folder.path().join("closing");
+        let out = centre.cluster.path(CLOSING);
         let command = ["exam", "close", EXAM, "--out", &out.to_string_lossy()];
         self.step(CLOSE, centre.ctl(&command), async |_| {
             let editions = centre.json(1, &format!("exams/{EXAM}/editions")).await?;
@@ -215,7 +221,7 @@ impl Run<'_> {
             Ok(figures)
         })
         .await?;
-        Ok(folder.close()?)
+        Ok(())
     }
 
     /// Follows the closing at once: reconciling and exporting load the attempts again.
@@ -253,7 +259,7 @@ impl Run<'_> {
     }
 
     /// Scoring comes first, because a reconciliation balances only with scores.
-    async fn results(&mut self, sitting: &str) -> Result<()> {
+    async fn scores(&mut self, sitting: &str) -> Result<()> {
         let Self { centre, model, .. } = *self;
         let result = async |verb| {
             Ok(serde_json::from_str::<Value>(
@@ -267,10 +273,6 @@ impl Run<'_> {
         .await?;
         self.step("reconcile", result("reconcile"), async |report| {
             reports::reconciliation(model, report).map(|()| Metrics::new())
-        })
-        .await?;
-        self.step("analyse", result("analyse"), async |report| {
-            reports::analysis(model, report).map(|()| Metrics::new())
         })
         .await?;
 

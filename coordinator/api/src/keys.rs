@@ -18,9 +18,9 @@ pub struct KeyCorrected {
     pub key_version: u16,
     /// Items and sections that the file changed.
     pub changed: u64,
-    /// Items that are dropped now.
+    /// Items that are dropped now, in any medium.
     pub dropped: u64,
-    /// Items that are a bonus now.
+    /// Items that are a bonus now, in any medium.
     pub bonus: u64,
     /// What was taken but looks like a slip.
     #[serde(default)]
@@ -28,6 +28,12 @@ pub struct KeyCorrected {
     /// The paper's sittings whose scores were computed under an earlier key.
     #[serde(default)]
     pub score_again: Vec<ScoreAgain>,
+    /// The exam that has the paper. Its results follow the new key without scoring.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub exam: Option<String>,
+    /// The codes of the mediums that have corrections of their own now. `score_again` is then empty.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub mediums: Vec<String>,
     /// Present while it waits for a second officer. The other fields then say what would be.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub waits: Option<Decided>,
@@ -64,7 +70,7 @@ pub struct KeyPreview {
 /// What is right for an item before and after, in the question's own words.
 #[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 pub struct KeyChange {
-    /// `item 7`, or `section Physics`.
+    /// `item 7`, or `section Physics`; by medium, `item 7, only in Urdu` or `item 7, except in Urdu`.
     pub what: String,
     /// How the question begins; empty for a section.
     pub question: String,

@@ -19,6 +19,7 @@ mod keys;
 #[cfg(test)]
 mod manual;
 mod marks;
+pub mod numbers_file;
 pub mod officer_secret;
 mod operation;
 pub mod operations;

@@ -11,6 +11,7 @@ pub mod cards;
 pub mod changes;
 pub mod closings;
 pub mod districts;
+pub mod exam_results;
 pub mod exams;
 pub mod halls;
 pub mod logs;
@@ -19,6 +20,7 @@ pub mod marks;
 pub mod monitoring;
 pub mod overview;
 pub mod papers;
+pub mod publications;
 pub mod registrations;
 pub mod results;
 pub mod shares;
@@ -35,6 +37,7 @@ where
     V: approvals::Visitor + shares::Visitor + candidates::Visitor + changes::Visitor,
     V: accounts::Visitor + audit::Visitor + overview::Visitor + halls::Visitor,
     V: exams::Visitor + registrations::Visitor + venues::Visitor + cards::Visitor + closings::Visitor,
+    V: exam_results::Visitor + publications::Visitor,
 {
     monitoring::Visitor::visit_all(visitor);
     overview::Visitor::visit_all(visitor);
@@ -54,6 +57,8 @@ where
     results::Visitor::visit_all(visitor);
     marks::Visitor::visit_all(visitor);
     closings::Visitor::visit_all(visitor);
+    exam_results::Visitor::visit_all(visitor);
+    publications::Visitor::visit_all(visitor);
     logs::Visitor::visit_all(visitor);
     accounts::Visitor::visit_all(visitor);
     audit::Visitor::visit_all(visitor);

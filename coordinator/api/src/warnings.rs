@@ -57,6 +57,14 @@ pub enum WarningKind {
     Maximum,
     /// One person alone changed something, or answers came after the key could be read. Scoring again does not clear it.
     Irregular,
+    /// The answer key has corrections by medium now. Only the exam's results have them, and the sitting cannot be scored again.
+    Mediums,
+    /// Some candidates are withheld, disqualified or removed. Only the exam's results take that into account.
+    Orders,
+    /// Another slot of a merit list had the same paper, and the two are ranked apart.
+    SamePaper,
+    /// A slot of a merit list is too small for its percentiles to be compared with those of the others.
+    SmallSlot,
     /// A kind of a newer version.
     #[serde(other)]
     Other,

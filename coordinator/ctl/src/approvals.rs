@@ -10,10 +10,11 @@ use ops_api::operations::approvals::{
 use super::{
     accounts,
     client::Client,
-    closing,
+    closing, exam_results,
     failure::Failure,
     output::{Output, table},
     paper::key_change,
+    publications,
     release::{OfficerToken, summary},
     share_files, sittings, times,
 };
@@ -34,10 +35,11 @@ pub(super) enum ApprovalCommand {
     Approve {
         /// The request's id, as `approval list` shows it
         request: String,
-        /// For a request that deals shares: the directory to write them to. For a closing or an exception: the board's folder
+        /// For a request that deals shares: the directory to write them to. For a closing or an exception: the board's folder. For a
+        /// publication: a new folder for the auditor's set
         #[arg(long, value_name = "DIR")]
         out: Option<PathBuf>,
-        /// For a closing: the six digits in your authenticator app [default: asked for after the preview, or a line on stdin]
+        /// For a closing or a publication: the six digits in your authenticator app [default: asked for after the preview, or a line on stdin]
         #[arg(long, value_name = "DIGITS")]
         code: Option<String>,
         #[command(flatten)]
@@ -93,6 +95,13 @@ async fn approve(
         agree(&pending, output)?;
         return closing::approve(exam, &pending, code, out.as_deref(), client, output).await;
     }
+    if let Some(publication) = pending.exam.as_deref().zip(pending.publication.as_deref()) {
+        out.as_deref()
+            .map(publications::folder::check_unused)
+            .transpose()?;
+        agree(&pending, output)?;
+        return publications::approve(&pending, publication, code, out.as_deref(), client, output).await;
+    }
     // The centre gives the shares only once, so their directory is checked first.
     let shares = match (pending.paper.as_ref().zip(pending.shares_needed), out) {
         (Some((paper, need)), Some(out)) => {
@@ -108,6 +117,8 @@ async fn approve(
     };
     if pending.preview.is_some()
         || pending.warning.is_some()
+        || pending.rules.is_some()
+        || pending.order.is_some()
         || !pending.key_changes.is_empty()
         || !pending.marks.is_empty()
     {
@@ -187,6 +198,9 @@ fn in_full(request: &PendingRequest) -> String {
     lines.extend(request.key_changes.iter().map(key_change));
     lines.extend(request.closing.as_ref().map(closing::view::closing));
     lines.extend(request.exception.as_ref().map(closing::view::exception));
+    lines.extend(request.rules.as_deref().map(exam_results::view::rules_preview));
+    lines.extend(request.order.as_ref().map(exam_results::view::order_preview));
+    lines.extend(request.publication.as_deref().map(publications::view::preview));
     lines.extend(request.marks.iter().map(changed_mark));
     lines.extend(
         request

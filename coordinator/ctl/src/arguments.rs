@@ -21,6 +21,7 @@ use super::{
     invitations::InviteOptions,
     marks::MarksCommand,
     paper::PaperCommand,
+    publications::{ObserverCommand, VerifyOptions},
     release::OfficerCommand,
     release::OfficerToken,
     results::ResultCommand,
@@ -84,7 +85,7 @@ pub(super) enum Command {
     /// Members of the centre
     #[command(subcommand)]
     Coordinator(CoordinatorCommand),
-    /// Exams: where each stands, its seats, its lists and its closing
+    /// Exams: where each stands, its seats, its lists, its closing and its result
     #[command(subcommand)]
     Exam(ExamCommand),
     /// Exam centres and their halls
@@ -143,6 +144,13 @@ pub(super) enum Command {
     /// Attempts as the centre has merged them
     #[command(subcommand)]
     Attempt(AttemptCommand),
+    /// Checks a publication, and computes every result in it again; asks no centre
+    ///
+    /// Prints each fault, each change that the board has listed, and what these files cannot show. A fault ends it with exit code 7.
+    Verify(VerifyOptions),
+    /// An observer's key, and their signature under a publication; asks no centre
+    #[command(subcommand)]
+    Observer(ObserverCommand),
     /// Machines, disks, lines and money for a number of candidates, with every assumption
     Capacity(capacity::Need),
     /// Writes the manual pages into a folder
@@ -384,6 +392,26 @@ mod tests {
             "--attempts 1 --late-answers 2",
         ] {
             assert!(!is_taken(flags), "{flags}");
+        }
+    }
+
+    #[test]
+    fn an_order_names_somebody_and_a_publication_its_stage() {
+        for (line, is_taken) in [
+            ("withhold tet-1 7 8,9 --reason why", true),
+            ("reinstate tet-1 --file a.csv --reason why", true),
+            ("disqualify tet-1 7 --file a.csv --reason why", true),
+            ("withhold tet-1 --reason why", false),
+            ("withhold tet-1 7", false),
+            ("rules tet-1", true),
+            ("rules tet-1 --dry-run", false),
+            ("publish tet-1 --stage final", true),
+            ("publish tet-1 --stage last", false),
+            ("publish tet-1", false),
+            ("publications tet-1 --candidate 7", false),
+        ] {
+            let words = ["p", "exam"].into_iter().chain(line.split(' '));
+            assert_eq!(Arguments::try_parse_from(words).is_ok(), is_taken, "{line}");
         }
     }
 

@@ -115,6 +115,11 @@ impl Client {
         self.send(O::SPEC, &parameters, body).await
     }
 
+    /// The same for a file that is needed whole.
+    pub(super) async fn fetch<O: Operation>(&self, request: O, bytes_max: usize) -> Result<Vec<u8>, Failure> {
+        bounded(self.download(request).await?, bytes_max).await
+    }
+
     /// Tries the URLs in order. A read goes on after any failure to talk; a change only if it cannot have arrived.
     async fn send(&self, spec: Spec, parameters: &Parameters, body: Bytes) -> Result<Response, Failure> {
         let mut problems = Vec::new();
@@ -224,7 +229,7 @@ fn address(base: &Url, spec: Spec, Parameters(parameters): &Parameters) -> Url {
 
 async fn refused(response: Response) -> ProblemBody {
     let status = response.status().as_u16();
-    let bytes = bounded(response).await.unwrap_or_default();
+    let bytes = bounded(response, ANSWER_BYTES_MAX).await.unwrap_or_default();
     serde_json::from_slice(&bytes).unwrap_or_else(|_| ProblemBody {
         kind: "about:blank".into(),
         title: format!("HTTP {status}"),
@@ -237,7 +242,7 @@ async fn refused(response: Response) -> ProblemBody {
 }
 
 async fn decode<T: DeserializeOwned>(response: Response) -> Result<T, Failure> {
-    let bytes = bounded(response).await?;
+    let bytes = bounded(response, ANSWER_BYTES_MAX).await?;
     // An empty answer stands for nothing.
     let text: &[u8] = if bytes.is_empty() { b"null" } else { &bytes };
     serde_json::from_slice(text).map_err(|error| {
@@ -247,10 +252,10 @@ async fn decode<T: DeserializeOwned>(response: Response) -> Result<T, Failure> {
     })
 }
 
-async fn bounded(mut response: Response) -> Result<Vec<u8>, Failure> {
+async fn bounded(mut response: Response, bytes_max: usize) -> Result<Vec<u8>, Failure> {
     let mut bytes = Vec::new();
     while let Some(piece) = piece(&mut response).await? {
-        if bytes.len() + piece.len() > ANSWER_BYTES_MAX {
+        if bytes.len() + piece.len() > bytes_max {
             return Err(Failure::Other("the answer is longer than any should be".into()));
         }
         bytes.extend_from_slice(&piece);

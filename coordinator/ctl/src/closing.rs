@@ -1,7 +1,7 @@
 //! `parikshactl exam close|exception|adopt|take-back|verify`: an exam's answer sheets, and the board's copy of them.
 
 mod arguments;
-mod download;
+pub(crate) mod download;
 mod exceptions;
 pub(crate) mod folder;
 mod outcome;

@@ -15,11 +15,12 @@ pub(super) use self::arguments::ExamCommand;
 use self::arguments::{AllotOptions, Among, ExportOptions};
 use super::{
     client::{self, Client},
-    closing,
+    closing::{self, ClosingCommand},
+    exam_results,
     failure::Failure,
     files::NewFile,
     output::Output,
-    table_file,
+    publications, table_file,
 };
 
 pub(super) async fn run(command: ExamCommand, client: &Client, output: &Output) -> Result<(), Failure> {
@@ -69,7 +70,16 @@ pub(super) async fn run(command: ExamCommand, client: &Client, output: &Output) 
         ExamCommand::Allot(options) => allot(options, client, output).await,
         ExamCommand::Unseat { name, among } => unseat(name, among, client, output).await,
         ExamCommand::Export(options) => export(options, client, output).await,
+        ExamCommand::Closing(ClosingCommand::TakeBack {
+            name,
+            folder,
+            officer,
+        }) if publications::folder::is_set(&folder) => {
+            publications::take_back(&name, &folder, &officer.on(client)?, output).await
+        }
         ExamCommand::Closing(command) => closing::run(command, client, output).await,
+        ExamCommand::Result(command) => exam_results::run(command, client, output).await,
+        ExamCommand::Publication(command) => publications::run(command, client, output).await,
     }
 }
 

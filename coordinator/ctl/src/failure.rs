@@ -16,7 +16,7 @@ pub(super) const EXIT_CODES: &str = "Exit codes:
   5  the input file has errors: nothing was imported; or a checked file was refused or has findings that block,
      or a case of conformance came out otherwise
   6  the reconciliation does not balance
-  7  a receipt or an exported file does not hold: forged, altered, incomplete, or of another cluster";
+  7  a receipt, a publication or an exported file does not hold: forged, altered, incomplete, or of another cluster";
 
 /// Why a command failed.
 #[derive(Debug, thiserror::Error)]
@@ -61,6 +61,9 @@ pub(super) enum Failure {
     /// A receipt or an exported file is not what it should be.
     #[error("{0}")]
     NotProved(String),
+    /// A publication has so many faults; the report was printed.
+    #[error("the publication does not hold; faults: {0}. Keep these files, and tell the board's auditor")]
+    Faults(u64),
 }
 
 impl Failure {
@@ -73,7 +76,7 @@ impl Failure {
             Self::Refused(_) | Self::LinesRefused { .. } => 4,
             Self::Input { .. } | Self::Check(_) | Self::Differs(_) => 5,
             Self::Unbalanced(_) => 6,
-            Self::NotProved(_) => 7,
+            Self::NotProved(_) | Self::Faults(_) => 7,
         }
     }
 

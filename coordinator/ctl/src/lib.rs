@@ -20,6 +20,7 @@ mod conformance;
 mod context;
 mod discovery;
 mod districts;
+mod exam_results;
 mod exams;
 mod failure;
 mod files;
@@ -35,6 +36,7 @@ mod marks;
 mod output;
 mod paper;
 mod preview;
+mod publications;
 mod questions;
 mod receipts;
 mod registry;
@@ -140,6 +142,16 @@ fn run_offline(command: &Command, page: PageFiles, output: &Output) -> Option<Re
             offline: true,
             closing,
         }) => audit::verify_offline(file, closing.as_deref(), output),
+        Command::Verify(options) => publications::verify::run(options, output),
+        Command::Observer(command) => publications::observer::run(command, output),
+        Command::Exam(exams::ExamCommand::Closing(ClosingCommand::Verify { path }))
+            if publications::folder::is_set(path) =>
+        {
+            Err(Failure::Usage(format!(
+                "this is a publication and no closing; check it with: parikshactl verify {} --closing DIR",
+                path.display()
+            )))
+        }
         Command::Exam(exams::ExamCommand::Closing(ClosingCommand::Verify { path })) => {
             closing::verify(path, output)
         }
@@ -208,6 +220,8 @@ async fn dispatch(
         Command::Completion { .. }
         | Command::Manual { .. }
         | Command::Capacity(_)
+        | Command::Verify(_)
+        | Command::Observer(_)
         | Command::Receipt(ReceiptCommand::Verify { .. }) => Ok(()),
     }
 }

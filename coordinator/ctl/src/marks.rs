@@ -205,7 +205,16 @@ pub(super) async fn save(
     client: &Client,
     output: &Output,
 ) -> Result<(), Failure> {
-    let mut response = output.spin("asking", client.download(request)).await?;
+    let response = output.spin("asking", client.download(request)).await?;
+    save_response(response, out, output).await
+}
+
+/// The second half of [`save`], for a caller who reads the response's headers.
+pub(super) async fn save_response(
+    mut response: reqwest::Response,
+    out: Option<&Path>,
+    output: &Output,
+) -> Result<(), Failure> {
     if let Some(path) = out.filter(|path| table_file::is_wanted(path)) {
         table_file::save(&mut response, Layout::Table, path).await?;
         output.note(&format!("it is in {}", path.display()));
@@ -287,7 +296,7 @@ async fn withdraw(request: WithdrawMarks, client: &Client, output: &Output) -> R
             count => format!(", and with them {count} marks of moderators, whose responses no longer have two markers"),
         };
         format!(
-            "item {item}: {} marks of {} withdrawn{moderations}{}\nresults change when you score sitting {sitting} again",
+            "item {item}: {} marks of {} withdrawn{moderations}{}\nan exam's result follows at once; the scores of sitting {sitting} change when you score it again",
             done.withdrawn,
             done.marker,
             changes("these earlier marks count again", &done.changed)

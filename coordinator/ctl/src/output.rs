@@ -140,7 +140,12 @@ impl Output {
         };
         self.input_errors(errors);
         // The report itself was the data already.
-        if self.json && !matches!(failure, Failure::Unbalanced(_) | Failure::Check(_)) {
+        if self.json
+            && !matches!(
+                failure,
+                Failure::Unbalanced(_) | Failure::Check(_) | Failure::Faults(_)
+            )
+        {
             let value = serde_json::json!({
                 "error": { "exit_code": failure.exit_code(), "message": failure.to_string(), "errors": errors },
             });
@@ -176,6 +181,14 @@ impl Output {
         }
         bar.with_message(what.to_owned())
     }
+}
+
+/// Somebody else's text on one line, so that it can neither steer the terminal nor turn the words around it.
+pub(super) fn printable(text: &str) -> String {
+    let steers = |letter: char| {
+        letter.is_control() || matches!(letter, '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
+    };
+    text.replace(steers, " ")
 }
 
 /// A table with this header.

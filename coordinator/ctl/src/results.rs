@@ -20,7 +20,7 @@ use protocol::ids::SittingId;
 use super::{
     client::Client,
     failure::Failure,
-    marks::save,
+    marks::{save, save_response},
     output::{Output, table},
     table_file,
 };
@@ -50,9 +50,7 @@ pub(super) async fn run(command: ResultCommand, client: &Client, output: &Output
                 sittings: numbers.join(","),
                 count_late: None,
             };
-            save(request, out.as_deref(), client, output).await?;
-            warnings::fetch_all(&warnings::with_related(sittings, client).await, client, output).await;
-            Ok(())
+            normalise(request, sittings, out.as_deref(), client, output).await
         }
         ResultCommand::Analyse {
             sitting,
@@ -98,6 +96,24 @@ pub(super) async fn run(command: ResultCommand, client: &Client, output: &Output
             .await
         }
     }
+}
+
+async fn normalise(
+    request: ExportMeritList,
+    sittings: Vec<SittingId>,
+    out: Option<&std::path::Path>,
+    client: &Client,
+    output: &Output,
+) -> Result<(), Failure> {
+    let response = output.spin("asking", client.download(request)).await?;
+    let header = response.headers().get(ops_api::WARNINGS_HEADER);
+    let doubts = warnings::of_slots(header.and_then(|value| value.to_str().ok()).unwrap_or_default());
+    save_response(response, out, output).await?;
+    warnings::fetch_all(&warnings::with_related(sittings, client).await, client, output).await;
+    for doubt in &doubts {
+        output.warn(doubt);
+    }
+    Ok(())
 }
 
 async fn score(

@@ -110,6 +110,8 @@ pub struct ClosedSitting {
     pub sealed: Hash,
     /// The newest version of its answer key.
     pub key_version: KeyVersion,
+    /// The salted hash of that version, so that a publication cannot begin from another key.
+    pub key_hash: Hash,
     /// How many of this edition's sheets have an attempt in it.
     pub attempts: u32,
 }
@@ -122,6 +124,16 @@ pub struct Basis {
 }
 
 impl Scope {
+    /// Its name in a manifest.
+    pub fn kind(&self) -> &'static str {
+        match self {
+            Self::Logs(_) => "logs",
+            Self::Attempts(_) => "attempts",
+            Self::LateAnswers(_) => "late-answers",
+            Self::Details(_) => "details",
+        }
+    }
+
     /// Whom it names. `None` for a district's logs.
     pub fn candidates(&self) -> Option<&BTreeSet<CandidateId>> {
         match self {

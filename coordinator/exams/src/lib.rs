@@ -7,15 +7,20 @@
 pub mod allot;
 mod corrections;
 pub mod edition;
+mod hold;
 mod meaning;
 mod registration;
 pub mod sheet;
 mod shift;
+mod stage;
+pub mod tlog;
 pub mod tree;
 mod venue;
 
 pub use corrections::Corrections;
+pub use hold::Hold;
 pub use meaning::{Meaning, Topic, fold};
 pub use registration::{DISABILITY_PERMILLE, Details, Patch, Registration};
 pub use shift::{Shift, Stay};
+pub use stage::Stage;
 pub use venue::{Venue, VenueHall};

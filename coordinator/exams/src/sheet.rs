@@ -33,6 +33,8 @@ pub struct Sheet {
     pub name_hash: Hash,
     /// The manifest has its name; 0 for none.
     pub district: DistrictId,
+    /// The sitting that they were to attend, if they had one.
+    pub sitting: Option<SittingId>,
     /// Venue, hall and seat, each empty if there was none.
     pub seat: [String; 3],
     /// In the board's own words.
@@ -43,7 +45,7 @@ pub struct Sheet {
     pub date_of_birth: String,
     /// The code of a language.
     pub medium: String,
-    /// Whether they had been taken out of the exam.
+    /// Whether they had been taken out of the exam, or were never in it.
     pub removed: bool,
     /// By sitting. An absentee has none, and a resit adds one.
     pub attempts: Vec<SheetAttempt>,
@@ -98,7 +100,7 @@ pub struct Identity {
     pub roll: String,
     /// In the board's own words.
     pub gender: String,
-    /// For certificates.
+    /// As their certificate prints it.
     pub mothers_name: String,
 }
 
@@ -166,6 +168,7 @@ impl Sheet {
             salt: salts.sheet,
             name_hash: identity.hash(),
             district: one.district.unwrap_or_default(),
+            sitting: one.sitting,
             seat: [&one.seat.hall.centre, &one.seat.hall.name, &one.seat.label].map(String::clone),
             category: one.details.category.clone(),
             disability: one.details.disability,

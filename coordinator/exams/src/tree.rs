@@ -3,21 +3,12 @@
 //! An edition is an RFC 6962 tree whose leaves are its manifest and its sheets, each as its line of JSON. The root is a C2SP
 //! `tlog-checkpoint` in a signed note. The observer's file is a C2SP `tlog-proof` of leaf 0, with the manifest as its `extra`.
 
-use std::fmt::Write as _;
-
-use base64::{Engine as _, engine::general_purpose::STANDARD};
-use ct_merkle::{InclusionProof, RootHash, mem_backed_tree::MemoryBackedTree};
-use ed25519_dalek::{SignatureError, Signer as _, SigningKey};
 use protocol::hash::Hash;
-use sha2_for_trees::Sha256;
-use signed_note::{Note, StandardVerifier, VerifierList};
 
-use crate::edition::{FORMAT, Manifest};
-
-const HEADER: &str = "c2sp.org/tlog-proof@v1";
-const KEY_NAME: &str = "pariksha";
-/// A signed note's number for Ed25519.
-const ED25519: u8 = 1;
+use crate::{
+    edition::{FORMAT, Manifest},
+    tlog::{BoardKey, ProofFile, TlogError, Tree},
+};
 
 /// Why an edition is not what its board signed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -44,12 +35,6 @@ pub enum TreeError {
     },
 }
 
-/// The board's signing key.
-pub struct BoardKey(SigningKey);
-
-/// The leaves of one edition so far.
-pub struct Tree(MemoryBackedTree<Sha256, Vec<u8>>);
-
 /// An observer's file whose signature and manifest were checked against each other. Whose key that is, the reader must know.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Proof {
@@ -61,134 +46,57 @@ pub struct Proof {
     pub root: Hash,
 }
 
-impl BoardKey {
-    /// From 32 secret bytes.
-    pub fn new(secret: [u8; 32]) -> Self {
-        Self(SigningKey::from_bytes(&secret))
-    }
-
-    /// As [`Manifest::key`] has it.
-    pub fn public(&self) -> String {
-        signed_note::new_ed25519_verifier_key(KEY_NAME, &self.0.verifying_key())
-    }
-}
-
-impl signed_note::Signer for BoardKey {
-    fn name(&self) -> &'static str {
-        KEY_NAME
-    }
-
-    fn key_id(&self) -> u32 {
-        signed_note::key_id(
-            KEY_NAME,
-            &[&[ED25519][..], self.0.verifying_key().as_bytes()].concat(),
-        )
-    }
-
-    fn sign(&self, message: &[u8]) -> Result<Vec<u8>, SignatureError> {
-        Ok(self.0.try_sign(message)?.to_vec())
-    }
-}
-
-impl Tree {
-    /// Begins with the manifest's line.
-    pub fn new(manifest_line: Vec<u8>) -> Self {
-        let mut tree = Self(MemoryBackedTree::new());
-        tree.push(manifest_line);
-        tree
-    }
-
-    /// Adds a sheet's line, without its line end. Sheets come in the order of their numbers.
-    pub fn push(&mut self, line: Vec<u8>) {
-        self.0.push(line);
-    }
-
-    fn root(&self) -> Hash {
-        Hash((*self.0.root().as_bytes()).into())
-    }
-
-    /// The observer's file. `manifest` is what the first line says.
-    pub fn sign(&self, manifest: &Manifest, key: &BoardKey) -> Result<String, TreeError> {
-        let checkpoint = format!(
-            "{}\n{}\n{}\n",
-            origin(manifest),
-            self.0.len(),
-            STANDARD.encode(self.root().0)
-        );
-        let mut note = Note::new(checkpoint.as_bytes(), &[]).map_err(malformed)?;
-        note.add_sigs(&[key]).map_err(malformed)?;
-        let mut file = format!(
-            "{HEADER}\nextra {}\nindex 0\n",
-            STANDARD.encode(&self.0.items()[0])
-        );
-        for hash in self.0.prove_inclusion(0).as_bytes().chunks(32) {
-            // Writing to a string cannot fail.
-            let _ = writeln!(file, "{}", STANDARD.encode(hash));
+impl From<TlogError> for TreeError {
+    fn from(error: TlogError) -> Self {
+        match error {
+            TlogError::Malformed(why) => Self::Malformed(why),
+            TlogError::Signature => Self::Signature,
         }
-        Ok(format!("{file}\n{}", String::from_utf8_lossy(&note.to_bytes())))
     }
+}
+
+/// The observer's file of an edition. The sheets' lines have no line ends, and come in the order of their numbers.
+pub fn sign(
+    manifest: &Manifest,
+    sheets: impl IntoIterator<Item = Vec<u8>>,
+    key: &BoardKey,
+) -> Result<String, TreeError> {
+    let line = serde_json::to_vec(manifest).map_err(malformed)?;
+    let tree: Tree = [line.clone()].into_iter().chain(sheets).collect();
+    let file = ProofFile {
+        extra: line,
+        index: 0,
+        path: tree.path(0),
+        note: key.sign(&tree.checkpoint(origin(manifest)))?,
+    };
+    Ok(file.to_string())
 }
 
 impl Proof {
     /// Reads an observer's file, also after a program has changed its line ends.
     pub fn verify(file: &str) -> Result<Self, TreeError> {
-        let file = format!(
-            "{}\n",
-            file.trim_start_matches('\u{feff}')
-                .replace("\r\n", "\n")
-                .trim_end()
-        );
-        let (head, note) = file
-            .split_once("\n\n")
-            .ok_or_else(|| malformed("it has no signed root"))?;
-        let mut lines = head.lines();
-        let (Some(HEADER), Some(Some(extra)), Some("index 0")) = (
-            lines.next(),
-            lines.next().map(|line| line.strip_prefix("extra ")),
-            lines.next(),
-        ) else {
-            return Err(malformed(format!(
-                "it does not begin with {HEADER} and a manifest"
-            )));
-        };
-        let manifest_line = STANDARD.decode(extra).map_err(malformed)?;
-        let manifest = parse_manifest(&manifest_line)?;
-        let note = Note::from_bytes(note.as_bytes()).map_err(malformed)?;
-        let verifier = StandardVerifier::new(&manifest.key).map_err(malformed)?;
-        note.verify(&VerifierList::new(vec![Box::new(verifier)]))
-            .map_err(|_| TreeError::Signature)?;
-        let leaves = u64::from(manifest.sheets) + 1;
-        let root = String::from_utf8_lossy(note.text())
-            .strip_prefix(&format!("{}\n{leaves}\n", origin(&manifest)))
-            .and_then(|root| <[u8; 32]>::try_from(STANDARD.decode(root.trim_end()).ok()?).ok())
-            .ok_or(TreeError::Manifest)?;
-        let path: Vec<Vec<u8>> = lines
-            .map(|line| STANDARD.decode(line))
-            .collect::<Result<_, _>>()
-            .map_err(malformed)?;
-        let path =
-            InclusionProof::<Sha256>::try_from_bytes(path.concat()).map_err(|_| TreeError::Manifest)?;
-        RootHash::new(root.into(), leaves)
-            .verify_inclusion(&manifest_line, 0, &path)
-            .map_err(|_| TreeError::Manifest)?;
+        let file = ProofFile::parse(file)?;
+        let manifest = parse_manifest(&file.extra)?;
+        let signed = file.signed_by(&manifest.key)?;
+        let is_leaf_0 = file.index == 0 && signed.includes(&file.extra, 0, &file.path);
+        if !is_leaf_0 || signed.origin != origin(&manifest) || signed.size != u64::from(manifest.sheets) + 1 {
+            return Err(TreeError::Manifest);
+        }
         Ok(Self {
             manifest,
-            manifest_line,
-            root: Hash(root),
+            manifest_line: file.extra,
+            root: signed.root,
         })
     }
 
     /// Whether these are the lines of the edition's sheets: all of them, unchanged and in their order.
     pub fn check_sheets(&self, lines: impl IntoIterator<Item = Vec<u8>>) -> Result<(), TreeError> {
-        let mut tree = Tree::new(self.manifest_line.clone());
-        for line in lines {
-            tree.push(line);
-        }
+        let tree: Tree = [self.manifest_line.clone()].into_iter().chain(lines).collect();
         if tree.root() == self.root {
             return Ok(());
         }
         Err(TreeError::Sheets {
-            found: tree.0.len() - 1,
+            found: tree.leaves().len() as u64 - 1,
             signed: self.manifest.sheets.into(),
         })
     }
@@ -206,7 +114,7 @@ fn parse_manifest(line: &[u8]) -> Result<Manifest, TreeError> {
 }
 
 fn origin(manifest: &Manifest) -> String {
-    format!("{KEY_NAME}/{}/sheets/{}", manifest.exam, manifest.edition.number)
+    format!("pariksha/{}/sheets/{}", manifest.exam, manifest.edition.number)
 }
 
 fn malformed(why: impl std::fmt::Display) -> TreeError {
@@ -217,6 +125,7 @@ fn malformed(why: impl std::fmt::Display) -> TreeError {
 mod tests {
     use std::collections::BTreeMap;
 
+    use base64::{Engine as _, engine::general_purpose::STANDARD};
     use protocol::{ids::SittingId, time::Instant};
 
     use super::*;
@@ -251,11 +160,7 @@ mod tests {
             districts: BTreeMap::new(),
             key: key.public(),
         };
-        let mut tree = Tree::new(serde_json::to_vec(&manifest).unwrap());
-        for line in lines(sheets) {
-            tree.push(line);
-        }
-        tree.sign(&manifest, &key).unwrap()
+        sign(&manifest, lines(sheets), &key).unwrap()
     }
 
     fn lines(sheets: &[&str]) -> Vec<Vec<u8>> {

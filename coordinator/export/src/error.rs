@@ -28,6 +28,9 @@ pub enum Error {
         "the centre's table {0} has other columns than this program knows; use the centre's version of it"
     )]
     UnknownColumns(&'static str),
+    /// A list was asked for one district, and the exam has only these.
+    #[error("the list has no such district; write one of: {0}")]
+    UnknownDistrict(String),
     /// This cell stands in a column of numbers.
     #[error("`{0}` is not a number")]
     NotANumber(String),

@@ -5,6 +5,7 @@ pub mod access_codes;
 pub mod analysis;
 pub mod cards;
 mod csv_stream;
+pub mod declared;
 mod error;
 pub mod hall_sheets;
 pub mod manifest;

@@ -84,6 +84,11 @@ impl Sheet {
         Ok(())
     }
 
+    /// For the layout, and for further sheets. The rows are in the first one.
+    pub(crate) fn workbook(&mut self) -> &mut Workbook {
+        &mut self.workbook
+    }
+
     pub(crate) fn finish(mut self) -> Result<Vec<u8>, Error> {
         Ok(self.workbook.save_to_buffer()?)
     }

@@ -14,6 +14,7 @@
 mod item;
 mod labels;
 mod order;
+mod tally;
 
 use std::collections::BTreeMap;
 
@@ -28,6 +29,7 @@ use serde::{Deserialize, Serialize};
 
 pub use labels::LABELS_MAX;
 pub use order::ItemOrder;
+pub use tally::Tally;
 
 use crate::{
     answer_key::{AnswerKey, ItemKey, Wording},
@@ -186,9 +188,9 @@ impl Analysis {
 
     /// Takes a candidate in.
     pub fn add(&mut self, taken: &Taken<'_>) {
-        self.candidates += 1;
+        self.count(1);
         self.knows_order &= !taken.order.is_empty();
-        let group = self.groups.group((taken.total, taken.candidate));
+        let one = self.tally_of(taken.candidate, taken.total);
         let last = taken
             .order
             .iter()
@@ -197,12 +199,32 @@ impl Analysis {
         let not_reached = &taken.order[from.min(taken.order.len())..];
         for (no, sums) in &mut self.items {
             if let Some(score) = taken.items.get(no) {
-                sums.add(score, taken, group, not_reached.contains(no));
-                if let Some(response) = taken.responses.get(no) {
-                    sums.given.add(response, taken.total);
-                }
+                let tally = one.with_not_reached(not_reached.contains(no).into());
+                sums.add(taken.district, (score, taken.responses.get(no).copied()), &tally);
             }
         }
+    }
+
+    /// One candidate, to be summed with those who gave the same answer.
+    pub fn tally_of(&self, candidate: CandidateId, total: Decimal) -> Tally {
+        Tally::of(total, self.groups.group((total, candidate)))
+    }
+
+    /// Takes in, for one item, the candidates of a district who gave the same response and got the same marks.
+    pub fn add_alike(
+        &mut self,
+        (item, district): (ItemNo, DistrictId),
+        answer: (&ItemScore, Option<&Response>),
+        tally: &Tally,
+    ) {
+        if let Some(sums) = self.items.get_mut(&item) {
+            sums.add(district, answer, tally);
+        }
+    }
+
+    /// Counts the candidates whose answers come through [`Self::add_alike`].
+    pub fn count(&mut self, candidates: u32) {
+        self.candidates += candidates;
     }
 
     /// How many candidates were taken in.

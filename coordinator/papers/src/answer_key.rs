@@ -33,7 +33,7 @@ pub use rules::ItemStatus as Standing;
 pub use rules::{ItemStatus, SECTIONS_MAX, Section};
 pub use share::{NotAShare, SHARE_PLACES_MAX, Share};
 pub(crate) use words::Wording;
-pub use words::{response_words, words};
+pub use words::{question_words, response_words, words};
 
 /// The first bytes of a stored answer key: name and format version.
 const MAGIC: [u8; 4] = *b"PKA\x01";
@@ -124,7 +124,7 @@ pub enum KeyMismatch {
     Kind(ItemNo),
 }
 
-fn packed(json: &[u8]) -> Result<Vec<u8>, AnswerKeyError> {
+pub(crate) fn packed(json: &[u8]) -> Result<Vec<u8>, AnswerKeyError> {
     let mut packer = GzEncoder::new(MAGIC_PACKED.to_vec(), Compression::best());
     packer.write_all(json)?;
     Ok(packer.finish()?)
@@ -141,6 +141,17 @@ fn unpacked(bytes: &[u8]) -> Result<Vec<u8>, AnswerKeyError> {
     Ok(json)
 }
 
+/// The JSON within the stored form of a key, byte for byte as it was written.
+pub fn stored_json(bytes: &[u8]) -> Result<Vec<u8>, AnswerKeyError> {
+    if let Some(packed) = bytes.strip_prefix(&MAGIC_PACKED) {
+        return unpacked(packed);
+    }
+    let json = bytes
+        .strip_prefix(&MAGIC)
+        .or_else(|| bytes.strip_prefix(&MAGIC_WITH_RULES));
+    json.map(<[u8]>::to_vec).ok_or(AnswerKeyError::UnknownFormat)
+}
+
 impl AnswerKey {
     /// The stored form: what is wrapped and put on disk.
     pub fn to_bytes(&self) -> Result<Vec<u8>, AnswerKeyError> {
@@ -154,14 +165,7 @@ impl AnswerKey {
 
     /// Reads the stored form.
     pub fn from_bytes(bytes: &[u8]) -> Result<Self, AnswerKeyError> {
-        if let Some(packed) = bytes.strip_prefix(&MAGIC_PACKED) {
-            return Ok(serde_json::from_slice(&unpacked(packed)?)?);
-        }
-        let json = bytes
-            .strip_prefix(&MAGIC)
-            .or_else(|| bytes.strip_prefix(&MAGIC_WITH_RULES))
-            .ok_or(AnswerKeyError::UnknownFormat)?;
-        Ok(serde_json::from_slice(json)?)
+        Ok(serde_json::from_slice(&stored_json(bytes)?)?)
     }
 
     /// What all items bring together.

@@ -9,6 +9,7 @@ pub mod analysis;
 pub mod answer_key;
 pub mod cards;
 pub mod difference;
+mod key_set;
 pub mod manual;
 pub mod normalise;
 pub mod scoring;
@@ -16,6 +17,7 @@ pub mod seal;
 pub mod wrap;
 
 pub use answer_key::{AnswerKey, ItemKey, Key};
+pub use key_set::{KeySet, medium_names};
 pub use qti::{
     marks::{self, Marks},
     number::{self, Number},

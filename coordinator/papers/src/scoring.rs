@@ -148,11 +148,11 @@ pub fn score_with(
         .iter()
         .filter(|(no, _)| key.electives.includes(&chosen, **no))
     {
-        let score = score_item(item, counting.register(*no), has_started);
-        let score = match (score.verdict, manual.get(no)) {
-            (Verdict::Review | Verdict::Unmarked, Some(marks)) => marked(item, *marks),
-            _ => score,
-        };
+        let score = with_mark(
+            item,
+            score_item(item, counting.register(*no), has_started),
+            manual.get(no).copied(),
+        );
         // Marks are bounded (at most 1000, four places), shares have at most 14 places and item numbers 16 bits: this sum is
         // exact.
         total += score.marks;
@@ -186,7 +186,31 @@ pub fn needs_review(item: &ItemKey, register: &Register) -> bool {
     register.decided().is_none() || score_item(item, Some(register), true).verdict == Verdict::Review
 }
 
+/// Scores one item of an answer sheet. Several answers are those of devices that disagree, and `None` is a cleared one.
+///
+/// Published results are computed again with this. If it ever gives other marks, the crate `results` needs a new version of its rules.
+pub fn score_answers(item: &ItemKey, answers: &[Option<Response>], manual: Option<Decimal>) -> ItemScore {
+    with_mark(
+        item,
+        score_given(item, answers.iter().map(Option::as_ref), true),
+        manual,
+    )
+}
+
 fn score_item(item: &ItemKey, register: Option<&Register>, has_started: bool) -> ItemScore {
+    let versions = register.into_iter().flat_map(|register| &register.versions);
+    score_given(
+        item,
+        versions.map(|one| one.content.response.as_ref()),
+        has_started,
+    )
+}
+
+fn score_given<'a>(
+    item: &ItemKey,
+    mut answers: impl Iterator<Item = Option<&'a Response>>,
+    has_started: bool,
+) -> ItemScore {
     match item.standing {
         ItemStatus::Dropped => return ItemScore::none(Verdict::Dropped),
         ItemStatus::Bonus if has_started => {
@@ -197,13 +221,18 @@ fn score_item(item: &ItemKey, register: Option<&Register>, has_started: bool) ->
         }
         ItemStatus::Bonus | ItemStatus::Counts => {}
     }
-    match register.map(|register| register.decided()) {
-        None => ItemScore::none(Verdict::Omitted),
-        Some(None) => ItemScore::none(Verdict::Review),
-        Some(Some(content)) => match &content.response {
-            Some(response) if !is_blank(response) => judge::judge(item, response),
-            _ => ItemScore::none(Verdict::Omitted),
-        },
+    match (answers.next(), answers.next()) {
+        (_, Some(_)) => ItemScore::none(Verdict::Review),
+        (Some(Some(response)), None) if !is_blank(response) => judge::judge(item, response),
+        (_, None) => ItemScore::none(Verdict::Omitted),
+    }
+}
+
+/// A person's mark counts only where the rules leave an item to a person.
+fn with_mark(item: &ItemKey, score: ItemScore, manual: Option<Decimal>) -> ItemScore {
+    match (score.verdict, manual) {
+        (Verdict::Review | Verdict::Unmarked, Some(marks)) => marked(item, marks),
+        _ => score,
     }
 }
 

@@ -8,6 +8,9 @@ use super::{
 };
 use crate::service::{ErrorKind, Remedy};
 
+/// The pages of an exam that the menu has under Results.
+const RESULT_PARTS: [&str; 5] = ["result", "ranking", "rules", "orders", "publications"];
+
 #[derive(Template)]
 #[template(path = "layout.html")]
 struct Layout<'a> {
@@ -59,6 +62,14 @@ pub(super) async fn wrap(cx: &Context, path: &str, page: &Page) -> Result<String
     requests.sort_by_key(|request| request.by == cx.name());
     let section = match path.split('/').nth(1).unwrap_or_default() {
         "applications" | "venues" => "/exams".into(),
+        "exams"
+            if path
+                .split('/')
+                .nth(3)
+                .is_some_and(|part| RESULT_PARTS.contains(&part)) =>
+        {
+            "/results".into()
+        }
         first => format!("/{first}"),
     };
     render(&Layout {
@@ -107,6 +118,7 @@ fn remedy(error: &ServiceError) -> Option<(String, Text)> {
         Remedy::ListVenues => ("/venues".into(), t("layout.see_all_venues")),
         Remedy::ListPapers => ("/papers".into(), t("layout.see_all_papers")),
         Remedy::ListSittings => ("/sittings".into(), t("layout.see_all_sittings")),
+        Remedy::SeeExamResults(exam) => (format!("/exams/{exam}/result"), t("layout.see_exam_results")),
         Remedy::Score(sitting) => (
             format!("/results/{sitting}/score"),
             t("layout.score_sitting_sitting").with("sitting", sitting),

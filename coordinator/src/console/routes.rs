@@ -7,8 +7,8 @@ use ops_api::{BodyKind, Method, Operation, Spec, operations as op};
 use super::{
     dispatch::{Route, Site},
     pages::{
-        applications, candidates, cards, changes, closings, exams, halls, machines, marking, papers, people,
-        requests, results, roster, sign_in, sittings, today, venues,
+        applications, candidates, cards, changes, closings, exam_results, exams, halls, machines, marking,
+        papers, people, publications, requests, results, roster, sign_in, sittings, today, venues,
     },
 };
 
@@ -32,6 +32,7 @@ pub(super) fn all(site: &Site) -> Vec<Route> {
         before_the_day(),
         the_day_and_after(),
         the_closing(),
+        the_result(),
     ]
     .concat();
     // A link must never sign anybody in over a network.
@@ -156,5 +157,24 @@ fn the_closing() -> Vec<Route> {
         Get "/exams/{exam}/exceptions/arrivals", closings::ListArrivals => closings::exceptions::arrivals;
         Post "/exams/{exam}/exceptions", closings::AdmitException => closings::exceptions::admit;
         Post "/exams/{exam}/adopt", closings::AdoptSittings => closings::adopt;
+    }
+}
+
+fn the_result() -> Vec<Route> {
+    routes! {
+        Get "/exams/{exam}/result", exam_results::SummariseExam => exam_results::page;
+        Get "/exams/{exam}/result/summary", exam_results::SummariseExam => exam_results::summary;
+        Get "/exams/{exam}/result/file", exam_results::ExportExamResults => exam_results::list::file;
+        Get "/exams/{exam}/ranking", exam_results::ListExamResults => exam_results::list::ranking;
+        Get "/exams/{exam}/ranking/{candidate}", exam_results::ExplainResult => exam_results::list::explain;
+        Get "/exams/{exam}/rules", exam_results::ListRules => exam_results::rules::page;
+        Post "/exams/{exam}/rules", exam_results::SetRules => exam_results::rules::set;
+        Get "/exams/{exam}/orders", exam_results::ListOrders => exam_results::orders::page;
+        Upload "/exams/{exam}/orders", exam_results::GiveOrder => exam_results::orders::give;
+        Get "/exams/{exam}/publications", publications::ListPublications => publications::page;
+        Post "/exams/{exam}/publications", publications::Publish => publications::publish;
+        Get "/exams/{exam}/publications/{number}/set", publications::ExportPublication => publications::auditors_set;
+        Get "/exams/{exam}/publications/{number}/proof", publications::ExportPublication => publications::proof;
+        Get "/exams/{exam}/publications/{number}/candidate", publications::ExportCandidateFile => publications::candidates_file;
     }
 }

@@ -125,8 +125,8 @@ impl ClusterKey {
     }
 
     /// The key that signs answer sheets. It is derived, so a restored centre has the same.
-    pub(crate) fn board_key(&self) -> exams::tree::BoardKey {
-        exams::tree::BoardKey::new(self.derived("pariksha board signing key v1"))
+    pub(crate) fn board_key(&self) -> exams::tlog::BoardKey {
+        exams::tlog::BoardKey::new(self.derived("pariksha board signing key v1"))
     }
 
     /// By this a node proves that an edition of an exam's sheets was signed.
@@ -135,6 +135,15 @@ impl ClusterKey {
             self.mac("pariksha signed edition v1", &format!("{} {number}", exam.0))
                 .into(),
         )
+    }
+
+    /// A wrapped answer key as a publication has it. The salt keeps a reader of the closing from guessing the key by its hash.
+    pub(crate) fn key_line(&self, paper: PaperRef, wrapped: &[u8]) -> Result<String, String> {
+        let stored = self
+            .unwrap(Secret::Answers(paper), wrapped)
+            .map_err(|error| error.to_string())?;
+        let salt = Hash(self.mac("pariksha key salt v1", &paper.to_string()).into());
+        results::keys::line(salt, &stored).map_err(|error| error.0)
     }
 
     /// By what it is told from another key.

@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use futures::{StreamExt as _, TryStreamExt as _, stream};
-use papers::{AnswerKey, ManualMarks};
+use papers::{AnswerKey, KeySet, ManualMarks, medium_names};
 use protocol::{
     hash::Hash,
     ids::{CandidateId, KeyVersion, SittingId},
@@ -43,6 +43,17 @@ pub(crate) enum ScoreError {
     /// Its exam is not closed.
     #[error("{0}")]
     Sealed(String),
+    /// A set of scores has one key for everybody.
+    #[error(
+        "sitting {sitting} cannot be scored by itself, because its answer key has corrections for {mediums} alone; the results of \
+         exam {exam} have them, and need no scoring"
+    )]
+    ByMedium {
+        sitting: SittingId,
+        exam: String,
+        /// Their names, with commas between.
+        mediums: String,
+    },
     /// The key does not open or is damaged.
     #[error("the answer key of sitting {sitting} cannot be used: {reason}")]
     Key {
@@ -83,7 +94,7 @@ pub(crate) async fn score_sitting(
 ) -> Result<Tally, ScoreError> {
     // Read first: whatever changes from here on makes the record differ, and the set is then compared row by row.
     let inputs = centre.read(|state| state.score_inputs(sitting));
-    let (key, key_version) = answer_key(centre, cluster_key, sitting, None)?;
+    let (key, key_version) = key_for_everybody(centre, cluster_key, sitting)?;
     let scorer = Arc::new(Scorer::new(
         centre.load_counted(sitting).await?,
         cluster_key,
@@ -298,13 +309,47 @@ async fn record(
     centre.propose(by, command).await.map(drop)
 }
 
-/// A version of a sitting's answer key; the latest where none is asked for. Refused while an exam keeps it sealed.
+/// The latest answer key of a sitting, unless it has corrections by medium.
+pub(super) fn key_for_everybody(
+    centre: &Centre,
+    cluster_key: &ClusterKey,
+    sitting: SittingId,
+) -> Result<(AnswerKey, KeyVersion), ScoreError> {
+    let (set, version) = key_set(centre, cluster_key, sitting, None)?;
+    let mediums = medium_names(set.corrected_mediums());
+    if mediums.is_empty() {
+        return Ok((set.common, version));
+    }
+    let exam = centre.read(|state| {
+        state
+            .exam_of_paper(set.common.paper)
+            .unwrap_or_default()
+            .to_owned()
+    });
+    Err(ScoreError::ByMedium {
+        sitting,
+        exam,
+        mediums,
+    })
+}
+
+/// The common key of [`key_set`]. It is the whole key of any version that has scores, and tells which items people mark in any other.
 pub(crate) fn answer_key(
     centre: &Centre,
     cluster_key: &ClusterKey,
     sitting: SittingId,
     version: Option<KeyVersion>,
 ) -> Result<(AnswerKey, KeyVersion), ScoreError> {
+    key_set(centre, cluster_key, sitting, version).map(|(set, version)| (set.common, version))
+}
+
+/// A version of a sitting's answer key; the latest where none is asked for. Refused while an exam keeps it sealed.
+fn key_set(
+    centre: &Centre,
+    cluster_key: &ClusterKey,
+    sitting: SittingId,
+    version: Option<KeyVersion>,
+) -> Result<(KeySet, KeyVersion), ScoreError> {
     let found = centre.read(|state| {
         let paper = state.sitting(sitting)?.paper;
         let version = version.or_else(|| state.paper(paper).map(|row| row.key_version));
@@ -321,7 +366,7 @@ pub(crate) fn answer_key(
     let bytes = cluster_key
         .unwrap(Secret::Answers(paper), &wrapped)
         .map_err(|error| unusable(error.to_string()))?;
-    let key = AnswerKey::from_bytes(&bytes).map_err(|error| unusable(error.to_string()))?;
+    let key = KeySet::from_bytes(&bytes).map_err(|error| unusable(error.to_string()))?;
     Ok((key, version))
 }
 

@@ -15,6 +15,7 @@ use protocol::{
     merge::{LatePolicy, MergedAttempt},
     response::Response,
 };
+use rust_decimal::Decimal;
 use state::{MarkerRole, Ruling, ScriptId, SittingAttempts, State};
 
 pub(crate) use self::rules::{ByHand, KeyVersions};
@@ -113,13 +114,23 @@ impl Scripts {
         if self.items.is_empty() {
             return reviewed.collect();
         }
-        let decided = attempt.responses(policy).filter_map(|(no, response)| {
-            let rules = self.items.get(&no)?;
-            let script = self.name(candidate, no, response);
-            let held = state.script_marks(self.sitting, no, script)?;
-            Some((no, rules.marking(held).marks()?))
-        });
+        let responses = attempt.responses(policy);
+        let decided =
+            responses.filter_map(|(no, response)| Some((no, self.mark_of(state, candidate, no, response)?)));
         decided.chain(reviewed).collect()
+    }
+
+    /// What one script brings, once markers agree or a moderator has decided.
+    pub(crate) fn mark_of(
+        &self,
+        state: &State,
+        candidate: CandidateId,
+        item: ItemNo,
+        response: &Response,
+    ) -> Option<Decimal> {
+        let rules = self.items.get(&item)?;
+        let held = state.script_marks(self.sitting, item, self.name(candidate, item, response))?;
+        rules.marking(held).marks()
     }
 
     /// The scripts of an item in the order of their names, which says nothing of the candidates. Reads all attempts of the

@@ -7,6 +7,7 @@
 mod affected;
 mod compare;
 mod notices;
+mod orders;
 
 use std::{
     collections::BTreeMap,
@@ -66,15 +67,41 @@ impl Staleness {
                 is_superseded,
             )
         });
+        let by_medium = self.by_medium(set)?;
         // Such a set is history: it is out of date whatever else changed.
         if !is_superseded {
             let _scores = self.centre.load_scores(set.sitting)?;
             let stored = Stored::read(&self.centre, set)?;
-            warnings.extend(self.findings(set, &stored)?.warnings());
             warnings.extend(stored.warnings());
+            if by_medium.is_some() {
+                // Scoring again is refused, so no warning may ask for it or wait for it.
+                warnings.retain(|one| !matches!(one.kind, WarningKind::Key | WarningKind::Review));
+            } else {
+                warnings.extend(self.findings(set, &stored)?.warnings());
+            }
         }
+        warnings.extend(by_medium);
         warnings.sort_by_key(|warning| warning.kind);
         Ok(warnings)
+    }
+
+    /// A warning if the latest key has corrections by medium. No set is ever scored by such a key.
+    fn by_medium(&self, set: ScoreSetKey) -> Result<Option<ScoreWarning>, ScoreError> {
+        let may_have = |state: &State| state.is_closed(set.sitting) && newer_key(state, set).is_some();
+        if !self.centre.read(may_have) {
+            return Ok(None);
+        }
+        match scorer::key_for_everybody(&self.centre, &self.cluster_key, set.sitting) {
+            Ok(_) | Err(ScoreError::Sealed(_)) => Ok(None),
+            Err(ScoreError::ByMedium { exam, mediums, .. }) => {
+                let text = format!(
+                    "its answer key was corrected for {mediums} alone, so these scores are no longer kept up to date; use the \
+                     results of exam {exam}"
+                );
+                Ok(Some(ScoreWarning::new(WarningKind::Mediums, text)))
+            }
+            Err(error) => Err(error),
+        }
     }
 
     fn findings(&self, set: ScoreSetKey, stored: &Stored) -> Result<Findings, ScoreError> {

@@ -109,6 +109,8 @@ pub(crate) enum Remedy {
     GiveMinutes,
     Score(SittingId),
     ListScoreSets(SittingId),
+    /// Read the results of the exam with this name, instead of a sitting's scores.
+    SeeExamResults(String),
     ListMarkedItems(SittingId),
     ExportScripts,
     /// Import the file under this marker's name.
@@ -228,6 +230,9 @@ impl From<ScoreError> for ServiceError {
             ScoreError::UnknownSitting(_) => Self::not_found(error.to_string()).remedy(Remedy::ListSittings),
             ScoreError::Propose(error) => error.into(),
             ScoreError::Sealed(why) => Self::forbidden(why),
+            ScoreError::ByMedium { ref exam, .. } => {
+                Self::conflict(error.to_string()).remedy(Remedy::SeeExamResults(exam.clone()))
+            }
             ScoreError::NoKey(_) | ScoreError::Key { .. } | ScoreError::Disk(_) | ScoreError::Failed(_) => {
                 Self::fault(error)
             }

@@ -6,13 +6,14 @@ use ops_api::operations::{
 };
 use state::{
     APPROVAL_LIFE_MS, AccessChange, Act, ApprovalRow, Command, NewResit, Profile, Rejection, SittingChange,
-    State, closing::ClosingCommand,
+    State, closing::ClosingCommand, publications::PublicationCommand,
 };
 
 use super::{
     Caller, Handler, Service, ServiceError, approvals,
     changes::preview,
     closings::{self, conditions},
+    publications,
     results::keys,
 };
 
@@ -41,6 +42,7 @@ impl Handler for ConfirmRequest {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let officer = caller.officer().ok_or(Rejection::OfficerNeeded)?.to_owned();
         let (act, request) = (approvals::pending(&service, &self.request)?.act, self.request);
+        publications::require_current(&service, &act).await?;
         conditions::confirm(&service, &caller, &act, self.body).await?;
         approvals::approve(
             &service,
@@ -70,6 +72,9 @@ impl Handler for GetRequest {
             }
             Act::Subject(state::SubjectCommand::Closing(ClosingCommand::Except(exam, new))) => {
                 request.exception = Some(closings::exceptions::preview(&service, exam, new).await?);
+            }
+            Act::Subject(state::SubjectCommand::Publications(command)) => {
+                return publications::with_preview(service, command, request).await;
             }
             Act::Subject(state::SubjectCommand::Countersigned(command)) => {
                 request.marks = service
@@ -142,9 +147,18 @@ fn describe(state: &State, row: &ApprovalRow) -> PendingRequest {
 /// The exam whose rules ask for a second officer.
 fn exam_of<'a>(state: &'a State, act: &'a Act) -> Option<&'a str> {
     let command = match act {
-        Act::Subject(state::SubjectCommand::Closing(
-            ClosingCommand::Close(exam, _) | ClosingCommand::Except(exam, _) | ClosingCommand::Adopt(exam, _),
-        )) => return Some(&state.exam(*exam)?.name),
+        Act::Subject(
+            state::SubjectCommand::Closing(
+                ClosingCommand::Close(exam, _)
+                | ClosingCommand::Except(exam, _)
+                | ClosingCommand::Adopt(exam, _),
+            )
+            | state::SubjectCommand::Publications(
+                PublicationCommand::SetRules(exam, _)
+                | PublicationCommand::Order(exam, _)
+                | PublicationCommand::Publish(exam, _),
+            ),
+        ) => return Some(&state.exam(*exam)?.name),
         Act::Subject(state::SubjectCommand::Countersigned(command)) => command.command(),
         _ => return None,
     };

@@ -201,20 +201,20 @@ impl Sheets {
         draft: &Draft,
         id: CandidateId,
     ) -> Result<Option<(Option<Sheet>, Sheet, Identity)>, SheetError> {
-        let (before, row) = self.centre.read(|state| {
-            (
-                state.sheet(draft.exam, id),
-                state.registered(draft.exam, id).cloned(),
-            )
+        let (before, sitting, row) = self.centre.read(|state| {
+            let row = state.registered(draft.exam, id);
+            let sitting = row.and_then(|row| state.sitting_of(draft.exam, &row.registration));
+            (state.sheet(draft.exam, id), sitting, row.cloned())
         });
         let before = before.map(|stored| stored.sheet()).transpose();
         let before = before.map_err(|error| SheetError::Malformed(id, format!("cannot be read: {error}")))?;
         let unknown = Registration::default();
         let registration = row.as_ref().map_or(&unknown, |row| &row.registration);
         let (mut sheet, identity) = Sheet::new(id, registration, self.salts(draft.exam, id));
-        sheet.removed = row.as_ref().is_some_and(|row| row.removed.is_some());
+        (sheet.sitting, sheet.removed) = (sitting, row.as_ref().is_none_or(|row| row.removed.is_some()));
         if let Some(before) = &before {
             (sheet.attempts, sheet.removed) = (before.attempts.clone(), before.removed);
+            sheet.sitting = before.sitting;
             // Only a resit has another seat.
             if draft.edition.exception.is_some() {
                 (sheet.district, sheet.seat) = (before.district, before.seat.clone());

@@ -5,10 +5,11 @@ use std::collections::BTreeMap;
 use exams::{
     edition::{ClosedSitting, Edition, FORMAT, Manifest},
     sheet::{Salts, Sheet},
-    tree::{Proof, Tree},
+    tree::{self, Proof},
 };
 use protocol::{
     exam::ExamId,
+    hash::Hash,
     ids::{CandidateId, SittingId},
 };
 use state::{
@@ -17,6 +18,7 @@ use state::{
 };
 
 use super::{SheetError, Sheets};
+use crate::keys::cluster_key::ClusterKey;
 
 /// How many sheets have an attempt in each sitting.
 type Sat = BTreeMap<SittingId, u32>;
@@ -122,7 +124,7 @@ impl Sheets {
                 edition: edition.clone(),
                 previous: state.sheets_root(exam),
                 sheets: lines.len() as u32,
-                sittings: closed_sittings(state, exam, sat),
+                sittings: closed_sittings(state, &self.cluster_key, exam, sat)?,
                 districts: state
                     .districts()
                     .map(|(id, row)| (id, row.name.clone()))
@@ -131,24 +133,26 @@ impl Sheets {
             })
         });
         let manifest = manifest.ok_or(SheetError::Gone)?;
-        let mut tree =
-            Tree::new(serde_json::to_vec(&manifest).map_err(|error| SheetError::Failed(error.to_string()))?);
-        for line in lines {
-            tree.push(line);
-        }
-        Ok(tree.sign(&manifest, &key)?)
+        Ok(tree::sign(&manifest, lines, &key)?)
     }
 }
 
-fn closed_sittings(state: &State, exam: ExamId, sat: &Sat) -> BTreeMap<SittingId, ClosedSitting> {
+fn closed_sittings(
+    state: &State,
+    cluster_key: &ClusterKey,
+    exam: ExamId,
+    sat: &Sat,
+) -> Option<BTreeMap<SittingId, ClosedSitting>> {
     let closed = |id: &SittingId| {
         let sitting = state.sitting(*id)?;
         let paper = state.paper(sitting.paper)?;
+        let key = state.answer_key(sitting.paper, paper.key_version)?;
         let one = ClosedSitting {
             title: sitting.title.clone(),
             paper: sitting.paper.to_string(),
             sealed: paper.blob,
             key_version: paper.key_version,
+            key_hash: Hash::sha256(cluster_key.key_line(sitting.paper, &key.wrapped).ok()?.as_bytes()),
             attempts: sat.get(id).copied().unwrap_or_default(),
         };
         Some((*id, one))
@@ -156,6 +160,6 @@ fn closed_sittings(state: &State, exam: ExamId, sat: &Sat) -> BTreeMap<SittingId
     state
         .editions(exam)
         .flat_map(|row| &row.edition.sittings)
-        .filter_map(closed)
+        .map(closed)
         .collect()
 }

@@ -105,7 +105,12 @@ impl EditionRow {
         self.candidates.iter().map(CandidateId)
     }
 
-    /// How many those are.
+    /// Whether it has this candidate's sheet.
+    pub fn has(&self, candidate: CandidateId) -> bool {
+        self.candidates.contains(candidate.0)
+    }
+
+    /// How many sheets it has so far.
     pub fn sheet_count(&self) -> u64 {
         self.candidates.len()
     }
@@ -119,7 +124,7 @@ impl SheetPart {
 }
 
 impl StoredSheet {
-    /// Encodes both.
+    /// Writes each as its line of JSON.
     pub fn new(sheet: &Sheet, identity: &Identity) -> Self {
         let lines = [serde_json::to_vec(sheet), serde_json::to_vec(identity)];
         let [sheet, identity] =

@@ -43,7 +43,7 @@ tables! {
 pub struct Irregularity {
     /// Whose results it may bend.
     pub sitting: SittingId,
-    /// What happened.
+    /// Decides the words of the incident and of the warning.
     pub kind: Kind,
     /// As the audit log names callers, or `node NAME`.
     pub by: String,

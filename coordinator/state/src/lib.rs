@@ -50,6 +50,7 @@ mod marks;
 mod pack;
 mod paged_table;
 pub mod plans;
+pub mod publications;
 mod query;
 mod reconcile;
 mod registry;
@@ -126,6 +127,8 @@ pub enum SubjectCommand {
     Shares(shares::ShareCommand) = 8,
     /// Removes the last node of a district during an exam.
     Departures(departures::DepartureCommand) = 9,
+    /// Decides about an exam's result, or publishes it.
+    Publications(publications::PublicationCommand) = 10,
 }
 
 impl SubjectCommand {
@@ -141,6 +144,7 @@ impl SubjectCommand {
             Self::Access(command) => command,
             Self::Shares(command) => command,
             Self::Departures(command) => command,
+            Self::Publications(command) => command,
         }
     }
 }
@@ -156,6 +160,7 @@ tables::tables! {
         irregularities: irregularities::Irregularities = irregularities::Irregularities::new(),
         access: access::AccessRecords = access::AccessRecords::new(),
         shares: shares::Shares = shares::Shares::new(),
+        publications: publications::Publications = publications::Publications::new(),
     }
 }
 
@@ -171,6 +176,7 @@ const GOLDEN: &[fn() -> tests::Golden] = &[
     access::golden,
     shares::golden,
     departures::golden,
+    publications::golden,
 ];
 
 #[cfg(test)]

@@ -24,7 +24,7 @@ const OUTDATED: &str = "the scores of the sitting are out of date";
 pub struct Reconciliation {
     /// The sitting that was reconciled.
     pub sitting: SittingId,
-    /// The scores that stand, if it is scored.
+    /// The scores that stand, if it is scored. A closed sitting needs none: its exam's result follows from the sheets.
     pub scores: Option<ScoreSetKey>,
     /// By district: those of the sitting and any other that has a part in it.
     pub districts: Vec<DistrictReconciliation>,
@@ -43,7 +43,7 @@ pub struct DistrictReconciliation {
     pub started: u64,
     /// Those that handed in.
     pub submitted: u64,
-    /// Those that started and have a score.
+    /// Those that started and have a score or, once the sitting is closed, an attempt on their sheet.
     pub scored: u64,
     /// Answers in the frames of the district's nodes.
     pub acknowledged: u64,
@@ -142,7 +142,7 @@ impl State {
         self.attempts_of(sitting)?;
         let mut draft = ReconciliationDraft {
             sitting,
-            scores: self.scores.current(sitting),
+            scores: self.scores.current(sitting).filter(|_| !self.is_closed(sitting)),
             districts: BTreeMap::new(),
             unchecked: Vec::new(),
         };
@@ -322,6 +322,7 @@ impl ReconciliationDraft {
                     counts.differs(id, score_again(policy));
                 }
             }
+            None if on_sheet.is_some() => counts.scored += u64::from(started && counted.started.is_some()),
             None if counted.started.is_some() && is_scored => counts.differs(id, "started but is not scored"),
             Some(_) | None => {}
         }
@@ -343,7 +344,7 @@ impl ReconciliationDraft {
     /// Checks the attempts that are left, and sums up.
     pub fn finish(mut self, state: &State) -> Reconciliation {
         self.check_attempts(state, usize::MAX);
-        let is_scored = self.scores.is_some();
+        let is_scored = self.scores.is_some() || state.is_closed(self.sitting);
         for district in self.districts.values_mut() {
             if !is_scored && district.started > 0 {
                 district.differs(None, NOT_SCORED);

@@ -387,8 +387,9 @@ async function anExceptionAndTheScores([first, second], { candidate }) {
   await second.look("exceptions");
   await second.follow(EXAMS[0].title, "#page");
   await second.look("exam-closed");
-  await second.follow("Go to the results");
-  await second.follow("Next: score");
+  await second.follow("Results of Shift 1");
+  await second.sees("Next: the exam's result");
+  await second.follow("Score", ".tabs");
   await second.sees("count only by an exception");
   assert.equal(await second.page.locator("[name=late]").count(), 0);
   await second.follow("Score the sitting");

@@ -46,6 +46,7 @@ fn compare(line: &str, candidate: Candidate, sitting: SittingId) -> Result<()> {
     }
     let attempt = &sheet["attempts"][0];
     ensure!(sheet["candidate"] == candidate.id().0 && sheet["attempts"][1].is_null());
+    ensure!(sheet["medium"] == candidate.medium().code && sheet["category"] == candidate.category());
     ensure!(attempt["sitting"] == sitting.0);
     ensure!(attempt["electives"] == json!([candidate.elective_name()]));
     ensure!(attempt["choices"] == str::from_utf8(&choices)?.trim_end_matches('-'));

@@ -124,7 +124,7 @@ pub(crate) fn merit_list(model: Model, table: impl Read) -> Result<u64> {
 }
 
 /// Passes the named cells of each row to `check`, and counts the rows.
-fn each_row<const N: usize>(
+pub(super) fn each_row<const N: usize>(
     table: impl Read,
     names: [&str; N],
     mut check: impl FnMut([&[u8]; N]) -> Result<()>,

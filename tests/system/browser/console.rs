@@ -58,6 +58,19 @@ async fn browser_makes_two_exams_of_applications_and_somebody_sits_both() -> Res
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn browser_declares_two_results_from_the_console() -> Result<()> {
+    if !super::is_ready() {
+        return Ok(());
+    }
+    run_in(
+        &Cluster::whole().coordinators(1).start().await?,
+        "results.mjs",
+        &[],
+    )
+    .await
+}
+
+#[tokio::test(flavor = "multi_thread")]
 #[ignore = "measures speed, and needs an optimised program: tests/run console"]
 async fn browser_watches_forty_thousand_from_the_console() -> Result<()> {
     run("scale.mjs").await

@@ -1,5 +1,7 @@
-//! Two officers close an exam while Pune has no line. What Pune delivers later counts only by their exceptions, and a restored centre takes
-//! the closing back.
+//! Two officers close an exam while Pune has no line. What Pune delivers later counts only by their exceptions, and they publish the
+//! result. A restored centre takes the closing and the publications back.
+
+mod publications;
 
 use std::{collections::BTreeMap, fs, sync::Arc, time::Duration};
 
@@ -28,7 +30,13 @@ use crate::{
 };
 
 const SITTING: SittingId = SittingId(1);
-const APPLICANTS: &str = "number,name,district\n1,Asha Kale,nagpur\n2,Om Patil,nagpur\n3,Lata Shinde,pune\n4,Ravi More,pune\n5,Ila Joshi,pune\n";
+const APPLICANTS: &str = "number,name,district,category,medium
+1,Asha Kale,nagpur,OPEN,mr
+2,Om Patil,nagpur,SC,ur
+3,Lata Shinde,pune,OPEN,mr
+4,Ravi More,pune,SC,mr
+5,Ila Joshi,pune,OPEN,ur
+";
 
 /// The last of the applicants, who gets a second try after the key is open.
 const INSIDER: CandidateId = CandidateId(5);
@@ -67,6 +75,7 @@ async fn an_exam_is_closed_without_a_district_and_survives_a_restore() -> Result
     let officers = Person::officers(&cluster).await?;
     let backup = care::backup(&cluster).await?;
     close_while_the_leader_dies(&cluster, &officers).await?;
+    let used_step = publications::next_step(&officers[0])?;
     let mut of_nagpur = memories.clone();
     of_nagpur.retain(|id, _| id.0 <= 2);
     oracle::scores_are_right(&cluster, &exam, &of_nagpur, SITTING).await?;
@@ -92,12 +101,23 @@ async fn an_exam_is_closed_without_a_district_and_survives_a_restore() -> Result
     let (signed, scores) = (roots(&cluster).await?, totals(&cluster).await?);
     only_the_true_sheets_verify(&cluster, &officers[0]).await?;
     a_rehashed_audit_log_fails_against_the_closing(&cluster).await?;
-    drop(officers);
+    let expected = publications::Expected::new(&exam, &memories);
+    Box::pin(publications::declare(&cluster, &officers, &expected, used_step)).await?;
+
+    let apps = officers.map(|officer| officer.app);
     care::restore(&mut cluster, &backup).await?;
     take_back(&cluster).await?;
     ensure!(roots(&cluster).await? == signed);
     ensure!(totals(&cluster).await? == scores);
-    oracle::judge(&cluster, &exam, &memories, SITTING).await.map(drop)
+    oracle::judge(&cluster, &exam, &memories, SITTING).await?;
+    let mut officers = ["Asha", "Balu"].map(|name| Person::new(&cluster, name));
+    for (officer, app) in officers.iter_mut().zip(apps) {
+        officer.app = app;
+    }
+    Box::pin(publications::take_back_and_correct(
+        &cluster, &officers, &expected,
+    ))
+    .await
 }
 
 async fn sit_in_time() -> Result<Sat> {

@@ -6,6 +6,8 @@ use serde::{Deserialize, Serialize};
 use super::{
     changes::Preview,
     closings::{ClosingPreview, Confirmation, ExceptionPreview},
+    exam_results::{OrderPreview, RulesPreview},
+    publications::PublicationPreview,
 };
 use crate::{Decided, KeyChange, KeyEffect, SharesMade, operation::operations};
 
@@ -80,6 +82,15 @@ pub struct PendingRequest {
     /// For an exception, the sheets that it changes.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub exception: Option<ExceptionPreview>,
+    /// For an exam's rules, what they would do.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub rules: Option<Box<RulesPreview>>,
+    /// For an order to withhold, disqualify or reinstate, whom it concerns.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub order: Option<OrderPreview>,
+    /// For a publication, what it declares and how that differs from the one before.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub publication: Option<Box<PublicationPreview>>,
     /// For another person's marks: each script with the mark that stands and the new one.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub marks: Vec<crate::ChangedMark>,

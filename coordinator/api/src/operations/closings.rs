@@ -229,7 +229,7 @@ pub struct NewDetails {
     pub gender: Option<String>,
     /// Such as `1980-01-31`.
     pub date_of_birth: Option<String>,
-    /// For certificates.
+    /// As their certificate prints it.
     pub mothers_name: Option<String>,
     /// The code of a language, such as `mr`.
     pub medium: Option<String>,
@@ -261,6 +261,6 @@ pub struct SheetChange {
 #[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Adoption {
-    /// By number.
+    /// The numbers of the sittings; those that belong with them are added.
     pub sittings: BTreeSet<SittingId>,
 }

@@ -29,13 +29,13 @@ pub(crate) enum ClosingCommand {
         #[command(flatten)]
         officer: OfficerToken,
     },
-    /// Gives a centre that was restored from an older backup its closing and exceptions back
+    /// Gives a centre that was restored from an older backup its closing and exceptions back, or one publication
     ///
-    /// Editions that the centre has stay as they are. If the command breaks off, run it again: it continues.
+    /// First the closing, then each publication in its order. What the centre has stays as it is. If the command breaks off, run it again: it continues.
     TakeBack {
         /// The exam's name, as `exam list` shows it
         name: String,
-        /// What `exam close --out` wrote last
+        /// What `exam close --out` wrote last, or what `exam publish --out` wrote
         #[arg(value_name = "DIR")]
         folder: PathBuf,
         #[command(flatten)]
@@ -77,7 +77,7 @@ pub(crate) enum ExceptionCommand {
     },
     /// Changes answer sheets of a closed exam; takes two officers
     ///
-    /// Afterwards score the exam's sittings again, and write the board's folder again.
+    /// Afterwards write the board's folder again. The next publication lists the exception.
     Add(Box<AddOptions>),
 }
 

@@ -4,9 +4,13 @@ use std::{io::Write, path::Path};
 
 use exams::tree::Proof;
 use ops_api::operations::closings::{EditionRow, ExportClosing};
+use protocol::hash::Hash;
 use tempfile::NamedTempFile;
 
-use super::folder::{self, Paths, Signed};
+use super::{
+    folder::{self, NameHash, Paths, Signed},
+    signing,
+};
 use crate::{
     client::{self, Client},
     failure::Failure,
@@ -60,14 +64,51 @@ pub(super) async fn write_folder(
     Ok(())
 }
 
+/// For an auditor's set: the exam's first editions, which must have these roots.
+pub(crate) async fn write_without_names(
+    exam: &str,
+    roots: &[Hash],
+    folder: &Path,
+    client: &Client,
+    output: &Output,
+) -> Result<(), Failure> {
+    let editions = signing::list(exam, client).await?;
+    std::fs::create_dir_all(folder).map_err(|error| Failure::file(folder, &error))?;
+    for (number, root) in (1..).zip(roots) {
+        let is_it = |row: &&EditionRow| row.number == number && row.root == Some(root.to_string());
+        let row = editions.iter().find(is_it).ok_or_else(|| {
+            Failure::NotProved(format!("the centre lacks edition {number} of the sheets as the publication lists it; tell the board's auditor"))
+        })?;
+        let source = Source {
+            client,
+            exam,
+            number,
+            folder,
+        };
+        output
+            .spin(
+                &format!("fetching and checking edition {number}"),
+                source.write_sheets(row),
+            )
+            .await?;
+    }
+    Ok(())
+}
+
 impl Source<'_> {
     async fn write(&self, row: &EditionRow) -> Result<(), Failure> {
+        let (hashes, paths) = (
+            self.write_sheets(row).await?,
+            Paths::new(self.folder, self.number),
+        );
+        self.write_checked("names", &paths.names, |path| folder::check_names(&hashes, path))
+            .await
+    }
+
+    async fn write_sheets(&self, row: &EditionRow) -> Result<Vec<NameHash>, Failure> {
         let paths = Paths::new(self.folder, self.number);
         let proof = self.write_proof(row, &paths.proof).await?;
-        let hashes = self
-            .write_checked("sheets", &paths.sheets, |path| folder::check_sheets(&proof, path))
-            .await?;
-        self.write_checked("names", &paths.names, |path| folder::check_names(&hashes, path))
+        self.write_checked("sheets", &paths.sheets, |path| folder::check_sheets(&proof, path))
             .await
     }
 

@@ -14,11 +14,11 @@ use serde::{Deserialize, Serialize};
 use crate::failure::Failure;
 
 /// Far above a manifest that names every log and 40,000 candidates.
-const PROOF_BYTES_MAX: u64 = 32 * 1024 * 1024;
+pub(crate) const PROOF_BYTES_MAX: u64 = 32 * 1024 * 1024;
 
-const PROOF_ENDING: &str = ".tlog-proof";
-const SHEETS_ENDING: &str = "-sheets.jsonl";
-const NAMES_ENDING: &str = "-names.jsonl";
+pub(crate) const PROOF_ENDING: &str = ".tlog-proof";
+pub(crate) const SHEETS_ENDING: &str = "-sheets.jsonl";
+pub(crate) const NAMES_ENDING: &str = "-names.jsonl";
 
 /// Where the files of one edition lie.
 pub(super) struct Paths {

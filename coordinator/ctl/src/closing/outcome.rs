@@ -73,9 +73,11 @@ pub(super) async fn finish(
     }
     match outcome.editions.last().filter(|_| outcome.preview.is_some()) {
         Some(last) if last.is_exception => {
-            output.note("results change only when the exam's sittings are scored again: parikshactl result score SITTING");
+            output.note("the exam's results have it now, and the next publication lists it. A sitting's own scores change when you run: parikshactl result score SITTING");
         }
-        Some(_) => output.note("the answer keys are open now. To score: parikshactl result score SITTING"),
+        Some(_) => output.note(&format!(
+            "the answer keys are open now. To see the results: parikshactl exam results {exam}"
+        )),
         None => {}
     }
     Ok(())

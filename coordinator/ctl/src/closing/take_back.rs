@@ -52,7 +52,7 @@ pub(super) async fn run(exam: &str, folder: &Path, client: &Client, output: &Out
     {
         output.note("the centre had all of these already");
     } else {
-        output.note("the centre has these editions again. Repeat the marks and key corrections since the backup, then score the sittings");
+        output.note("the centre has these editions again. Take its publications back next, if it had any. Then repeat the marks and key corrections since the backup");
     }
     Ok(())
 }

@@ -8,7 +8,10 @@ use ops_api::{
 };
 
 use super::folder::{Verified, VerifiedEdition};
-use crate::{output::table, times};
+use crate::{
+    output::{printable, table},
+    times,
+};
 
 /// Rows that a person is shown of a district's worth; `--json` has more.
 const SHOWN_MAX: usize = 50;
@@ -224,9 +227,4 @@ fn joined(all: &[impl ToString], between: &str) -> String {
         .map(ToString::to_string)
         .collect::<Vec<_>>()
         .join(between)
-}
-
-/// Anybody can sign a file with a key of their own, so its texts must not steer the terminal.
-fn printable(text: &str) -> String {
-    text.replace(char::is_control, " ")
 }

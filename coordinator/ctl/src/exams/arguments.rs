@@ -4,7 +4,9 @@ use std::path::PathBuf;
 
 use clap::{ArgGroup, Subcommand};
 
-use crate::{closing::ClosingCommand, times};
+use crate::{
+    closing::ClosingCommand, exam_results::ExamResultCommand, publications::PublicationCommand, times,
+};
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum ExamCommand {
@@ -59,6 +61,10 @@ pub(crate) enum ExamCommand {
     Export(ExportOptions),
     #[command(flatten)]
     Closing(ClosingCommand),
+    #[command(flatten)]
+    Result(ExamResultCommand),
+    #[command(flatten)]
+    Publication(PublicationCommand),
 }
 
 #[derive(Debug, clap::Args)]

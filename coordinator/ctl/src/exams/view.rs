@@ -63,7 +63,7 @@ pub(super) fn next_step(exam: &ExamRow) -> String {
         ExamStep::Running => "status".to_owned(),
         ExamStep::Over | ExamStep::Closing => format!("exam close {name} --out DIR"),
         ExamStep::Closed => {
-            format!("result score SITTING; `exam exception list {name}` shows what does not count")
+            format!("exam results {name}; `exam exception list {name}` shows what does not count")
         }
         ExamStep::Unknown => return step(exam.step).to_owned(),
     };

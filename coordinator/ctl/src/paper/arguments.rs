@@ -170,7 +170,9 @@ pub(crate) enum KeyCommand {
     /// Columns: item, key, also (another accepted key), dropped, bonus (yes or no), marks, penalty, case, section,
     /// minimum. What is left empty stays. Pairs are written in words (Pune -> Mutha;Nashik -> Godavari) or by their places
     /// in the paper's file (1-2;2-1). The key `none` gives an essay back to its markers. `paper template --format key`
-    /// writes an example. Score the sitting again afterwards: results under earlier versions are kept.
+    /// writes an example. Outside an exam, score the sitting again afterwards: results under earlier versions are kept.
+    ///
+    /// In a closed exam, the column mediums (Urdu, kn) limits a row to candidates of these mediums.
     Correct {
         /// The paper's version, e.g. 1v1
         paper: String,

@@ -50,6 +50,15 @@ fn correction(corrected: &KeyCorrected) -> String {
         "paper {}: version {} of the answer key, {} rows changed something; {} items are dropped, {} are a bonus.",
         corrected.paper, corrected.key_version, corrected.changed, corrected.dropped, corrected.bonus
     );
+    if let Some(exam) = &corrected.exam {
+        let own = match papers::medium_names(&corrected.mediums).as_str() {
+            "" => String::new(),
+            names => format!(" Some corrections hold only in {names}."),
+        };
+        return format!(
+            "{done}{own} The exam's results follow it from now on:\n  parikshactl exam results {exam}"
+        );
+    }
     if corrected.score_again.is_empty() {
         return format!("{done} Scores are computed by it from now on.");
     }
@@ -126,6 +135,17 @@ pub(crate) fn marks_change(change: &MarksChange) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_correction_in_an_exam_points_to_its_results_and_not_to_scoring() {
+        let json = r#"{"paper":"1v1","key_version":2,"changed":1,"dropped":1,"bonus":0,"exam":"tet",
+            "score_again":[{"sitting":1,"count_late":false}]}"#;
+        let advice = correction(&serde_json::from_str(json).unwrap());
+        assert!(
+            advice.ends_with("parikshactl exam results tet") && !advice.contains("score"),
+            "{advice}"
+        );
+    }
 
     #[test]
     fn the_advice_to_score_again_keeps_each_sittings_decision_on_late_answers() {

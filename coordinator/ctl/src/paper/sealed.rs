@@ -95,6 +95,7 @@ pub(super) async fn export(
     let mut bytes = content(paper, client, output).await?;
     let mut exported = read(&bytes)?;
     let has_key = exported.key.is_some();
+    warn_of_mediums(&exported, output);
     if let Some(key) = exported.key.as_mut().filter(|_| count_all) {
         key.count_all();
         bytes = serde_json::to_vec(&exported).map_err(|error| Failure::Other(error.to_string()))?;
@@ -129,6 +130,15 @@ async fn content(paper: &str, client: &Client, output: &Output) -> Result<Vec<u8
         bytes.extend_from_slice(&piece);
     }
     Ok(bytes)
+}
+
+fn warn_of_mediums(exported: &ExportedPaper, output: &Output) {
+    if !exported.corrected_mediums.is_empty() {
+        output.warn(&format!(
+            "the file has the common answer key, without the corrections for {} alone",
+            papers::medium_names(&exported.corrected_mediums)
+        ));
+    }
 }
 
 fn read(bytes: &[u8]) -> Result<ExportedPaper, Failure> {
@@ -167,6 +177,9 @@ pub(super) async fn proof(
 
 fn write(exported: &ExportedPaper, options: &ProofOptions<'_>, output: &Output) -> Result<(), Failure> {
     let has_key = exported.key.is_some() && !options.without_key;
+    if has_key {
+        warn_of_mediums(exported, output);
+    }
     let page = page(&exported.paper, exported.key.as_ref(), has_key);
     NewFile::replacing(options.out, proof::BEGINNING)?.save(page.as_bytes())?;
     let written = Written {

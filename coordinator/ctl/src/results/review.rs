@@ -38,7 +38,12 @@ pub(super) async fn decide(
         .await?;
     output.show(&row, |row| case(sitting, row))?;
     let all = sets::list(sitting, client).await.unwrap_or_default();
-    if let Some(current) = sets::select(&all, None) {
+    let can_be_scored = |set: &&ops_api::ScoreSetRow| {
+        set.warnings
+            .iter()
+            .all(|one| one.kind != ops_api::WarningKind::Mediums)
+    };
+    if let Some(current) = sets::select(&all, None).filter(can_be_scored) {
         let score = warnings::score_again(sitting, &current.policy);
         output.note(&format!("It counts once the sitting is scored again: {score}"));
     }

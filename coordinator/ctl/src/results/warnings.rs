@@ -63,6 +63,32 @@ pub(super) async fn fetch_all(sittings: &[SittingId], client: &Client, output: &
     }
 }
 
+/// What a merit list's header of warnings says about its slots. No set of scores has these warnings.
+pub(super) fn of_slots(header: &str) -> Vec<String> {
+    let slots = |kind: WarningKind| {
+        let all = header.split(',').filter_map(|one| one.trim().split_once('='));
+        let slots: Vec<&str> = all
+            .filter(|(_, name)| *name == kind.name())
+            .map(|(slot, _)| slot)
+            .collect();
+        (!slots.is_empty()).then(|| slots.join(", "))
+    };
+    let same = slots(WarningKind::SamePaper).map(|slots| {
+        format!(
+            "sittings {slots} are ranked apart, though each had the same paper as another, so fewer marks can stand above more. An \
+             exam ranks them together: parikshactl exam results EXAM"
+        )
+    });
+    let small = slots(WarningKind::SmallSlot).map(|slots| {
+        format!(
+            "fewer than {} candidates are ranked in sitting {slots}, too few to compare their percentiles with another sitting's. \
+             The best of each gets 100, whatever their marks",
+            ::results::equating::CANDIDATES_MIN
+        )
+    });
+    same.into_iter().chain(small).collect()
+}
+
 /// Warns about one of a sitting's sets.
 pub(super) fn about(sitting: SittingId, set: &ScoreSetRow, all: &[ScoreSetRow], output: &Output) {
     let current = sets::select(all, None).unwrap_or(set);
@@ -110,6 +136,7 @@ fn lines(sitting: SittingId, policy: &str, warnings: &[ScoreWarning]) -> Vec<Str
                 format!(". If a spelling was wrong: parikshactl result correct-name {sitting} NUMBER --name NAME")
             }
             WarningKind::Irregular => ". Have it explained before you publish; see: parikshactl incident list".to_owned(),
+            WarningKind::Mediums | WarningKind::Orders => ". See: parikshactl exam results EXAM".to_owned(),
             _ => String::new(),
         };
         format!("sitting {sitting}: {}{advice}", warning.text)
@@ -120,6 +147,17 @@ fn lines(sitting: SittingId, policy: &str, warnings: &[ScoreWarning]) -> Vec<Str
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_merit_lists_header_names_the_slots_that_cannot_be_compared() {
+        let lines = of_slots("1=open, 1=same-paper, 2=same-paper, 2=small-slot");
+        assert!(
+            lines[0].starts_with("sittings 1, 2 are ranked apart"),
+            "{lines:?}"
+        );
+        assert!(lines[1].contains("ranked in sitting 2,"), "{lines:?}");
+        assert_eq!(of_slots("1=open"), [""; 0]);
+    }
 
     #[test]
     fn the_advice_keeps_the_policy_on_late_answers() {

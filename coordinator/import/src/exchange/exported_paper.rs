@@ -1,5 +1,5 @@
 //! A paper as the centre gives it back, to be kept, printed or imported again next year: its questions with their pictures, and its
-//! answer key with all corrections. One JSON object; its first member says the version.
+//! answer key with all corrections for everybody. One JSON object; its first member says the version.
 //!
 //! Whoever holds such a file may have changed it, so it is checked like any other.
 
@@ -40,6 +40,9 @@ pub struct ExportedPaper {
     pub paper: Paper,
     /// What is right; nothing before the paper's last sitting is over.
     pub key: Option<AnswerKey>,
+    /// The codes of the mediums that had corrections of their own. `key` is the common key, and lacks those.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub corrected_mediums: Vec<String>,
 }
 
 impl ExportedPaper {
@@ -49,6 +52,7 @@ impl ExportedPaper {
             pariksha_paper: version_of(key.as_ref()),
             paper,
             key,
+            corrected_mediums: Vec::new(),
         }
     }
 

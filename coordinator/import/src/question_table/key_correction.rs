@@ -13,22 +13,29 @@
 //! | `marks`, `penalty` | marks for a right response; taken for a wrong one |
 //! | `case` | whether capitals matter in the row's texts; in a row without any, in all texts of the item |
 //! | `minimum` | the least that the row's section asks for; `none` for nothing |
+//! | `mediums` | the only mediums that the row is for, `Urdu, kn`; [`correct_set`] takes it, and the other functions refuse it |
 
 mod cells;
 mod item;
+mod mediums;
 mod numbering;
 mod options;
 mod pairs;
 mod question;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use papers::answer_key::{AnswerKey, ItemStatus};
+use papers::{
+    KeySet,
+    answer_key::{AnswerKey, ItemStatus},
+    medium_names,
+};
 use protocol::{ids::ItemNo, limits::ITEMS_MAX, outline::Outline, paper::Paper};
 use qti::marks::Marks;
 
 use self::{
     cells::{Cells, Fault},
+    mediums::Corrections,
     numbering::Numbering,
     question::Question,
 };
@@ -41,10 +48,10 @@ use crate::{
     },
 };
 
-const NAMES: &str = "item, key, also, dropped, bonus, marks, penalty, case, section, minimum";
+const NAMES: &str = "item, key, also, dropped, bonus, marks, penalty, case, section, minimum, mediums";
 
 /// What people call the columns.
-const USUAL: [Usual; 10] = [
+const USUAL: [Usual; 11] = [
     (
         "item",
         &["q no", "que no", "question no", "question number", "item no"],
@@ -69,6 +76,7 @@ const USUAL: [Usual; 10] = [
     ("case", &[]),
     ("section", &[]),
     ("minimum", &[]),
+    ("mediums", &["medium", "माध्यम"]),
 ];
 
 /// The columns that say something of one item.
@@ -89,41 +97,109 @@ pub struct Corrected {
     pub warnings: Vec<RowError>,
 }
 
+/// Corrected keys of all mediums, and how much is new in them.
+#[derive(Debug, PartialEq, Eq)]
+pub struct CorrectedSet {
+    /// Only mediums that differ from the common key have one of their own.
+    pub set: KeySet,
+    /// Rows that changed something for anybody.
+    pub changed: usize,
+    /// Items that are dropped now, in any medium.
+    pub dropped: usize,
+    /// Items that are a bonus now, in any medium.
+    pub bonus: usize,
+    /// What was taken but looks like a slip.
+    pub warnings: Vec<RowError>,
+}
+
+/// Applies a file to the keys of a closed exam's paper. Taken whole or not at all.
+///
+/// A row without mediums corrects the common key and each medium's. The rows with mediums follow, wherever they stand in the file.
+pub fn correct_set(held: &KeySet, paper: &Paper, bytes: &[u8]) -> Result<CorrectedSet, ImportErrors> {
+    apply(held, &paper.outline(), Some(paper), bytes, Scope::ByMedium)
+}
+
 /// Applies a file to a paper's key. Taken whole or not at all.
 pub fn correct_paper(held: &AnswerKey, paper: &Paper, bytes: &[u8]) -> Result<Corrected, ImportErrors> {
-    apply(held, &paper.outline(), Some(paper), bytes, Sight::Open)
+    apply_to_common(held, &paper.outline(), Some(paper), bytes, Scope::Open)
 }
 
 /// The same for a caller who lacks the paper's texts. Pairs cannot be named by their words then, and an essay that has a key is
 /// not known as one.
 pub fn correct(held: &AnswerKey, outline: &Outline, bytes: &[u8]) -> Result<Corrected, ImportErrors> {
-    apply(held, outline, None, bytes, Sight::Open)
+    apply_to_common(held, outline, None, bytes, Scope::Open)
 }
 
 /// The same while the key is sealed. Nothing that comes back, but the key itself, depends on what is right or on a question's words: every
 /// row counts as a change, there are no warnings, and the column `also`, whose effect depends on the key, is refused.
 pub fn correct_sealed(held: &AnswerKey, outline: &Outline, bytes: &[u8]) -> Result<Corrected, ImportErrors> {
-    apply(held, outline, None, bytes, Sight::Sealed)
+    apply_to_common(held, outline, None, bytes, Scope::Sealed)
 }
 
-/// Whether the caller may know the key.
+/// What the caller may know of the key, and change.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Sight {
-    Open,
+enum Scope {
     Sealed,
+    Open,
+    /// Open, and rows may name mediums.
+    ByMedium,
 }
 
-fn apply(
+impl Scope {
+    /// Each item and each section can have a row in each key, and one row names the columns.
+    fn rows_max(self) -> usize {
+        let keys = if self == Self::ByMedium {
+            1 + mediums::MEDIUMS_MAX
+        } else {
+            1
+        };
+        2 * ITEMS_MAX * keys + 1
+    }
+
+    /// The mediums that a row is for, none if it is for everybody. Refuses a row that is beyond this scope.
+    fn admit(self, row: &Cells<'_>) -> Result<BTreeSet<String>, Fault> {
+        let refused = |column, why: &str| Err((column, Problem::Message(why.to_owned())));
+        if self != Self::ByMedium && !row.text("mediums").is_empty() {
+            let why = "corrections by medium are for closed exams; adopt the sitting into an exam and close that, or leave \
+                       the cell empty to correct the key for everybody";
+            return refused("mediums", why);
+        }
+        if self == Self::Sealed && !row.text("also").is_empty() {
+            let why = "can be changed once the paper's last sitting is over; until then leave it empty";
+            return refused("also", why);
+        }
+        mediums::of_row(row)
+    }
+}
+
+fn apply_to_common(
     held: &AnswerKey,
     outline: &Outline,
     paper: Option<&Paper>,
     bytes: &[u8],
-    sight: Sight,
+    scope: Scope,
 ) -> Result<Corrected, ImportErrors> {
-    // Each item and each section can have a row, and one row names the columns.
-    let mut table = table::read(bytes, 2 * ITEMS_MAX + 1, &|row| names::are_in(row, &USUAL))?;
+    let made = apply(&held.clone().into(), outline, paper, bytes, scope)?;
+    Ok(Corrected {
+        key: made.set.common,
+        changed: made.changed,
+        dropped: made.dropped,
+        bonus: made.bonus,
+        warnings: made.warnings,
+    })
+}
+
+fn apply(
+    held: &KeySet,
+    outline: &Outline,
+    paper: Option<&Paper>,
+    bytes: &[u8],
+    scope: Scope,
+) -> Result<CorrectedSet, ImportErrors> {
+    let mut table = table::read(bytes, scope.rows_max(), &|row| names::are_in(row, &USUAL))?;
     let columns = columns(table.first()?.0)?;
-    table.repeat(columns.get("section").copied().as_slice());
+    let repeated = ["section", "mediums"].map(|name| columns.get(name).copied());
+    table.repeat(&repeated.into_iter().flatten().collect::<Vec<_>>());
     let (first, rows) = table.first()?;
     let mut errors = table.errors.clone();
     let rows: Vec<Cells<'_>> = rows
@@ -132,23 +208,22 @@ fn apply(
         .map(|row| Cells::new(row, &columns))
         .collect();
     let mut warnings = ImportErrors::default();
-    let mut correction = Correction {
-        numbering: Numbering::of_file(held, paper, &rows, &mut warnings),
+    let numbering = Numbering::of_file(&held.common, paper, &rows, &mut warnings);
+    let common = Correction {
+        numbering: &numbering,
         outline,
         paper,
-        key: held.clone(),
+        key: held.common.clone(),
         item_lines: BTreeMap::new(),
         minimum_lines: BTreeMap::new(),
-        warnings,
     };
+    let mut keys = Corrections::new(common, &held.mediums, warnings);
+    let mut admitted: Vec<_> = rows.iter().map(|row| (row, scope.admit(row))).collect();
+    // Stable: the rows for everybody come first, and each kind keeps the file's order.
+    admitted.sort_by_key(|(_, mediums)| mediums.as_ref().is_ok_and(|mediums| !mediums.is_empty()));
     let mut changed = 0;
-    for row in &rows {
-        if sight == Sight::Sealed && !row.text("also").is_empty() {
-            let why = "can be changed once the paper's last sitting is over; until then leave it empty";
-            errors.add(row.line(), "also", &Problem::Message(why.to_owned()));
-            continue;
-        }
-        match correction.apply(row) {
+    for (row, mediums) in admitted {
+        match mediums.and_then(|mediums| keys.apply(row, &mediums)) {
             Ok(is_changed) => changed += usize::from(is_changed),
             Err((column, problem)) => errors.add(row.line(), column, &problem),
         }
@@ -156,7 +231,8 @@ fn apply(
     if rows.is_empty() && errors.is_empty() {
         errors.add(first.line, "", &Problem::Empty);
     }
-    for list in [&mut errors, &mut correction.warnings] {
+    let (set, mut warnings) = keys.finish();
+    for list in [&mut errors, &mut warnings] {
         list.sort();
         table.place(list, |name| columns.get(name).copied());
     }
@@ -168,16 +244,49 @@ fn apply(
             .filter(|row| matches!(row.yes_or_no(column), Ok(Some(true))))
             .count()
     };
-    Ok(match sight {
-        Sight::Open => correction.finish(changed),
-        Sight::Sealed => Corrected {
-            key: correction.key,
+    Ok(match scope {
+        Scope::Open | Scope::ByMedium => CorrectedSet {
+            changed,
+            dropped: count(&set, ItemStatus::Dropped),
+            bonus: count(&set, ItemStatus::Bonus),
+            warnings: [warnings.errors, findings(&set, paper)].concat(),
+            set,
+        },
+        Scope::Sealed => CorrectedSet {
+            set,
             changed: rows.len(),
             dropped: said("dropped"),
             bonus: said("bonus"),
             warnings: Vec::new(),
         },
     })
+}
+
+/// How many items have this status in any medium.
+fn count(set: &KeySet, status: ItemStatus) -> usize {
+    let items = set
+        .mediums
+        .values()
+        .chain([&set.common])
+        .flat_map(|key| &key.items);
+    let found = items.filter(|(_, item)| item.standing == status);
+    found.map(|(no, _)| no).collect::<BTreeSet<_>>().len()
+}
+
+/// What looks like a slip in the keys as they are now.
+fn findings(set: &KeySet, paper: Option<&Paper>) -> Vec<RowError> {
+    let essays = paper.map(|paper| rules::essays_with_keys(paper, &set.common));
+    let common = essays.into_iter().flatten().chain(rules::minimums(&set.common));
+    let mut all: Vec<RowError> = common.map(RowError::from).collect();
+    for (medium, key) in &set.mediums {
+        for mut own in rules::minimums(key).into_iter().map(RowError::from) {
+            if !all.contains(&own) {
+                own.problem = format!("in {}: {}", medium_names([medium]), own.problem);
+                all.push(own);
+            }
+        }
+    }
+    all
 }
 
 /// Where each column stands, by its name.
@@ -195,7 +304,7 @@ fn columns(header: &Row) -> Result<BTreeMap<&'static str, usize>, ImportErrors> 
 
 /// A key while a file's rows are applied to it.
 struct Correction<'a> {
-    numbering: Numbering<'a>,
+    numbering: &'a Numbering<'a>,
     outline: &'a Outline,
     paper: Option<&'a Paper>,
     key: AnswerKey,
@@ -203,18 +312,27 @@ struct Correction<'a> {
     item_lines: BTreeMap<ItemNo, u64>,
     /// The line that first set each section's minimum, by the section's place in the key.
     minimum_lines: BTreeMap<usize, u64>,
-    warnings: ImportErrors,
 }
 
 impl Correction<'_> {
+    /// The correction of another key of the paper, to which no row was applied yet.
+    fn of_key(&self, key: AnswerKey) -> Self {
+        Self {
+            key,
+            item_lines: BTreeMap::new(),
+            minimum_lines: BTreeMap::new(),
+            ..*self
+        }
+    }
+
     /// Whether the row changed anything.
-    fn apply(&mut self, row: &Cells<'_>) -> Result<bool, Fault> {
+    fn apply(&mut self, row: &Cells<'_>, warnings: &mut ImportErrors) -> Result<bool, Fault> {
         let section = self.numbering.section(row)?;
         if row.text("item").is_empty() {
             return self.apply_to_section(row, section);
         }
         let no = self.numbering.item(row, section)?;
-        let is_item_changed = self.apply_to_item(row, no)?;
+        let is_item_changed = self.apply_to_item(row, no, warnings)?;
         let section = section.or_else(|| self.numbering.section_of(no));
         Ok(self.set_minimum(row, section)? || is_item_changed)
     }
@@ -235,7 +353,12 @@ impl Correction<'_> {
         self.set_minimum(row, section)
     }
 
-    fn apply_to_item(&mut self, row: &Cells<'_>, no: ItemNo) -> Result<bool, Fault> {
+    fn apply_to_item(
+        &mut self,
+        row: &Cells<'_>,
+        no: ItemNo,
+        warnings: &mut ImportErrors,
+    ) -> Result<bool, Fault> {
         if let Some(first) = self.item_lines.insert(no, row.line()) {
             let (what, number) = ("item", u32::from(no.0));
             return Err(("item", Problem::Twice { what, number, first }));
@@ -252,7 +375,8 @@ impl Correction<'_> {
             names: held.key.names(),
             pair_lines: pair_lines.map(Vec::as_slice),
         };
-        let corrected = question.corrected(row, &mut self.warnings)?;
+        let corrected = question.corrected(row, warnings)?;
+        mediums::check_marking(row, held, &corrected)?;
         let is_changed = corrected != *held;
         self.key.items.insert(no, corrected);
         Ok(is_changed)
@@ -273,22 +397,6 @@ impl Correction<'_> {
         }
         section.minimum = minimum;
         Ok(is_changed)
-    }
-
-    fn finish(self, changed: usize) -> Corrected {
-        let key = self.key;
-        let essays = self.paper.map(|paper| rules::essays_with_keys(paper, &key));
-        let findings = essays.into_iter().flatten().chain(rules::minimums(&key));
-        let mut warnings = self.warnings.errors;
-        warnings.extend(findings.map(RowError::from));
-        let count = |status| key.items.values().filter(|item| item.standing == status).count();
-        Corrected {
-            changed,
-            dropped: count(ItemStatus::Dropped),
-            bonus: count(ItemStatus::Bonus),
-            warnings,
-            key,
-        }
     }
 }
 

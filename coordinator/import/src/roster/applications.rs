@@ -4,6 +4,7 @@
 mod columns;
 mod date;
 mod headers;
+pub mod numbers;
 #[cfg(test)]
 mod tests;
 

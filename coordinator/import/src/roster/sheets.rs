@@ -116,7 +116,7 @@ impl Sheets<'_> {
     }
 }
 
-fn read<'a>(source: &'a Source<'_>, is_header: IsHeader<'_>) -> Result<Sheets<'a>, ImportErrors> {
+pub(super) fn read<'a>(source: &'a Source<'_>, is_header: IsHeader<'_>) -> Result<Sheets<'a>, ImportErrors> {
     match source {
         Source::Text(text) => {
             let (table, rest) = Batches::first(text, ROSTER_ROWS_MAX, is_header)?;

@@ -2,14 +2,14 @@
 
 use std::collections::BTreeMap;
 
-use protocol::ids::{DistrictId, ItemNo};
-use rust_decimal::{Decimal, prelude::ToPrimitive as _};
+use protocol::{
+    ids::{DistrictId, ItemNo},
+    response::Response,
+};
+use rust_decimal::Decimal;
 
-use super::{DistrictReport, Group, ItemReport, Taken, labels::Given, places};
+use super::{DistrictReport, ItemReport, Tally, labels::Given, places, tally::steps};
 use crate::scoring::{ItemScore, Verdict};
-
-/// Marks are summed for the correlation in millionths: its squares of 400,000 candidates stay far inside 128 bits.
-const STEPS: i64 = 1_000_000;
 
 /// What is summed of one item.
 #[derive(Debug)]
@@ -66,30 +66,35 @@ impl Sums {
         }
     }
 
-    pub(super) fn add(&mut self, score: &ItemScore, taken: &Taken<'_>, group: Group, is_not_reached: bool) {
+    pub(super) fn add(
+        &mut self,
+        district: DistrictId,
+        (score, response): (&ItemScore, Option<&Response>),
+        tally: &Tally,
+    ) {
         match score.verdict {
-            Verdict::Review | Verdict::Unmarked => self.undecided += 1,
+            Verdict::Review | Verdict::Unmarked => self.undecided += tally.candidates,
             Verdict::Dropped => self.is_dropped = true,
             Verdict::Right | Verdict::Wrong | Verdict::Partial | Verdict::Omitted | Verdict::Bonus => {
-                self.add_decided(score, taken, group, is_not_reached);
+                self.add_decided(district, score, tally);
             }
+        }
+        if let Some(response) = response {
+            self.given.add(response, tally.candidates, tally.total());
         }
     }
 
-    fn add_decided(&mut self, score: &ItemScore, taken: &Taken<'_>, group: Group, is_not_reached: bool) {
-        let is_left_out = score.verdict == Verdict::Omitted;
-        let district = self.districts.entry(taken.district).or_default();
-        for reached in [&mut self.all, district] {
-            reached.mean.add(score.marks);
-            reached.omitted += u32::from(is_left_out && !is_not_reached);
-            reached.not_reached += u32::from(is_left_out && is_not_reached);
+    fn add_decided(&mut self, district: DistrictId, score: &ItemScore, tally: &Tally) {
+        for reached in [&mut self.all, self.districts.entry(district).or_default()] {
+            reached.mean.add(score.marks, tally.candidates);
+            if score.verdict == Verdict::Omitted {
+                reached.omitted += tally.candidates - tally.not_reached;
+                reached.not_reached += tally.not_reached;
+            }
         }
-        match group {
-            Group::Upper => self.upper.add(score.marks),
-            Group::Lower => self.lower.add(score.marks),
-            Group::Middle => {}
-        }
-        self.rest.add(score.marks, taken.total - score.marks);
+        self.upper.add(score.marks, tally.upper);
+        self.lower.add(score.marks, tally.lower);
+        self.rest.add(score.marks, tally);
     }
 
     pub(super) fn report(&self, item: ItemNo, knows_order: bool) -> ItemReport {
@@ -139,9 +144,9 @@ impl Sums {
 }
 
 impl Mean {
-    fn add(&mut self, marks: Decimal) {
-        self.marks += marks;
-        self.candidates += 1;
+    fn add(&mut self, marks: Decimal, candidates: u32) {
+        self.marks += marks * Decimal::from(candidates);
+        self.candidates += candidates;
     }
 
     fn facility(self, max: Decimal) -> Option<Decimal> {
@@ -150,14 +155,16 @@ impl Mean {
 }
 
 impl Moments {
-    fn add(&mut self, marks: Decimal, rest: Decimal) {
-        let (x, y) = (steps(marks), steps(rest));
-        self.count += 1;
-        self.x += x;
-        self.y += y;
-        self.xx += x * x;
-        self.yy += y * y;
-        self.xy += x * y;
+    /// Each candidate's rest is their total less these marks.
+    fn add(&mut self, marks: Decimal, tally: &Tally) {
+        let (x, count) = (steps(marks), i128::from(tally.candidates));
+        let rests = tally.totals - count * x;
+        self.count += count;
+        self.x += count * x;
+        self.y += rests;
+        self.xx += count * x * x;
+        self.yy += tally.squares - 2 * x * tally.totals + count * x * x;
+        self.xy += x * rests;
     }
 
     /// The sums are exact; only their quotient is a binary float.
@@ -174,12 +181,4 @@ impl Moments {
         let rounded = Decimal::from_f64_retain(value.clamp(-1.0, 1.0))?;
         Some(places(rounded))
     }
-}
-
-/// Marks in whole steps.
-fn steps(marks: Decimal) -> i128 {
-    (marks * Decimal::from(STEPS))
-        .round()
-        .to_i128()
-        .unwrap_or_default()
 }

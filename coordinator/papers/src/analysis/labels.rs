@@ -49,7 +49,7 @@ enum Value {
 }
 
 impl Given {
-    pub(super) fn add(&mut self, response: &Response, total: Decimal) {
+    pub(super) fn add(&mut self, response: &Response, candidates: u32, total: Decimal) {
         for label in labels(response) {
             let text = label.to_string();
             let is_counted = self.labels.contains_key(&text) || self.labels.len() < LABELS_MAX;
@@ -63,7 +63,7 @@ impl Given {
                 candidates: 0,
                 total: Decimal::ZERO,
             });
-            tally.candidates += 1;
+            tally.candidates += candidates;
             tally.total += total;
         }
     }
@@ -161,7 +161,7 @@ mod tests {
     fn counted(responses: &[Response]) -> Vec<String> {
         let mut given = Given::default();
         for response in responses {
-            given.add(response, Decimal::ONE);
+            given.add(response, 1, Decimal::ONE);
         }
         let rows = given.report().into_iter();
         rows.map(|row| format!("{} by {}", row.given, row.candidates))

@@ -19,6 +19,8 @@ pub struct ItemOrder {
     items: Vec<(ItemNo, usize)>,
     /// The same without options: their order is not asked for, and costs time.
     outline: Outline,
+    /// Items of a lower block come first for everybody. Within a block they are shuffled.
+    blocks: BTreeMap<ItemNo, usize>,
 }
 
 impl ItemOrder {
@@ -38,7 +40,16 @@ impl ItemOrder {
             let kind = KindOf::Number;
             (*no, ItemOutline { no: *no, kind })
         });
+        let blocks = items
+            .iter()
+            .enumerate()
+            .map(|(place, (no, section))| match paper.order {
+                PaperOrder::Fixed => (*no, place),
+                PaperOrder::Sections => (*no, *section),
+                PaperOrder::Shuffled => (*no, 0),
+            });
         Self {
+            blocks: blocks.collect(),
             secret,
             order: paper.order,
             outline: Outline {
@@ -47,6 +58,32 @@ impl ItemOrder {
             },
             items,
         }
+    }
+
+    /// Of the items that a candidate left out, those that came after all that they answered. They keep their order.
+    /// It agrees with [`Self::of_candidate`], and hashes only as many items as it must.
+    pub fn not_reached(
+        &self,
+        candidate: CandidateId,
+        omitted: &[ItemNo],
+        answered: impl DoubleEndedIterator<Item = ItemNo>,
+    ) -> Vec<ItemNo> {
+        let block = |no: ItemNo| self.blocks.get(&no).copied().unwrap_or_default();
+        let rank = |no: ItemNo| order::rank_of_item(&self.secret, candidate, no);
+        let mut left: Vec<_> = omitted.iter().map(|no| (*no, block(*no), None)).collect();
+        for no in answered.rev() {
+            if left.is_empty() {
+                break;
+            }
+            let (its_block, mut its_rank) = (block(no), None);
+            left.retain_mut(|(own, own_block, own_rank)| {
+                *own_block > its_block
+                    || (*own_block == its_block
+                        && *own_rank.get_or_insert_with(|| rank(*own))
+                            > *its_rank.get_or_insert_with(|| rank(no)))
+            });
+        }
+        left.into_iter().map(|(no, ..)| no).collect()
     }
 
     /// The candidate's order.
@@ -64,6 +101,60 @@ impl ItemOrder {
                 // Stable: within a section the candidate's own order stays.
                 items.sort_by_key(|no| sections.get(no).copied());
                 items
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use proptest::prelude::*;
+    use protocol::{
+        ids::{PaperId, PaperRef, PaperVersion},
+        paper::{Item, ItemKind, Text},
+    };
+
+    use super::*;
+
+    fn paper(sections: impl Iterator<Item = u8>, order: PaperOrder) -> Paper {
+        let item = |(no, section): (u16, u8)| Item {
+            section: section.to_string(),
+            ..Item::plain(ItemNo(no), ItemKind::Number, Text::new())
+        };
+        Paper {
+            paper: PaperRef {
+                paper: PaperId(1),
+                version: PaperVersion(1),
+            },
+            title: Text::new(),
+            languages: vec!["en".to_owned()],
+            items: (1..).zip(sections).map(item).collect(),
+            order,
+            stimuli: Vec::new(),
+            pictures: BTreeMap::new(),
+        }
+    }
+
+    proptest! {
+        /// Each item has a section, and is answered (0), left out (1) or of another elective (2).
+        #[test]
+        fn not_reached_is_what_follows_the_last_answer_in_the_candidates_order(
+            items in prop::collection::vec((0..3_u8, 0..3_u8), 1..24),
+            secret: [u8; 32],
+            candidate: u32,
+        ) {
+            let those = |wanted: u8| -> Vec<ItemNo> {
+                let all = (1..).map(ItemNo).zip(&items);
+                all.filter(|(_, item)| item.1 == wanted).map(|(no, _)| no).collect()
+            };
+            let (answered, omitted, candidate) = (those(0), those(1), CandidateId(candidate));
+            for order in [PaperOrder::Fixed, PaperOrder::Sections, PaperOrder::Shuffled] {
+                let order = ItemOrder::of(&paper(items.iter().map(|item| item.0), order), Hash(secret));
+                let met = order.of_candidate(candidate);
+                let reached = met.iter().rposition(|no| answered.contains(no)).map_or(0, |last| last + 1);
+                let mut expected = omitted.clone();
+                expected.retain(|no| met[reached..].contains(no));
+                prop_assert_eq!(order.not_reached(candidate, &omitted, answered.iter().copied()), expected);
             }
         }
     }

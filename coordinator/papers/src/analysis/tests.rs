@@ -172,7 +172,7 @@ fn undecided_and_dropped_items_have_no_figures_of_their_own() {
 fn labels_beyond_the_bound_are_counted_together() {
     let mut given = labels::Given::default();
     for number in 0..LABELS_MAX + 50 {
-        given.add(&Response::Number(number.to_string()), Decimal::ONE);
+        given.add(&Response::Number(number.to_string()), 1, Decimal::ONE);
     }
     let report = given.report();
     assert_eq!(report.len(), LABELS_MAX + 1);

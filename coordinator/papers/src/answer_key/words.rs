@@ -31,6 +31,20 @@ pub fn words(item: &Item, key: &ItemKey, languages: &[String]) -> String {
     format!("{} ({} marks)", each.join(" or "), key.marks)
 }
 
+/// The beginning of a question, on one line.
+pub fn question_words(item: &Item, languages: &[String]) -> String {
+    const QUESTION_CHARS_MAX: usize = 80;
+    let text = languages.iter().find_map(|language| item.stem.get(language));
+    let text = text.or_else(|| item.stem.values().next());
+    let words = text
+        .map(|text| text.split_whitespace().collect::<Vec<_>>().join(" "))
+        .unwrap_or_default();
+    match words.char_indices().nth(QUESTION_CHARS_MAX) {
+        Some((end, _)) => format!("{}…", &words[..end]),
+        None => words,
+    }
+}
+
 /// What a candidate answered, in the words of the question. A typed text is given whole.
 pub fn response_words(item: &Item, response: &Response, languages: &[String]) -> String {
     let wording = Wording { languages };

@@ -55,7 +55,7 @@ fn edition_name(edition: &EditionRow) -> Text {
 }
 
 /// A hash in groups of eight digits, so that two people can compare it aloud.
-fn in_groups(hash: &str) -> String {
+pub(super) fn in_groups(hash: &str) -> String {
     let groups: Vec<_> = hash.as_bytes().chunks(8).map(String::from_utf8_lossy).collect();
     groups.join(" ")
 }
@@ -84,7 +84,9 @@ pub(crate) async fn page(cx: Context) -> Outcome {
     let (exam, mut closings) = with_editions(&cx).await?;
     closings.retain(|edition| !edition.is_exception);
     let mut requests = cx.call(ListRequests {}).await?.into_iter();
-    let request = requests.find(|one| one.needs_code && one.exam.as_ref() == Some(&exam.name));
+    // A publication needs a code too, and the list has no previews that tell the two apart.
+    let request =
+        requests.find(|one| one.what.starts_with("the closing of") && one.exam.as_ref() == Some(&exam.name));
     Reply::page(
         t("closings.closing_of_title").with("title", &exam.title),
         &Closing {

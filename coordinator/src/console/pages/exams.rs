@@ -109,7 +109,7 @@ impl Progress {
             ExamStep::Closed => (
                 7,
                 t("closings.exam_is_closed"),
-                first.map_or("/results".into(), |row| format!("/results/{}/arrived", row.id)),
+                format!("/exams/{name}/result"),
                 t("exams.go_to_results"),
             ),
         };

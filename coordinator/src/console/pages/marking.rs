@@ -85,7 +85,10 @@ fn segments(row: &MarkingRow) -> Vec<Segment> {
 }
 
 pub(crate) async fn list(cx: Context) -> Outcome {
-    Opened::page(&cx, t("common.marking"), |id| format!("/marking/{id}")).await
+    Opened::page(&cx, t("common.marking"), Vec::new(), |id| {
+        format!("/marking/{id}")
+    })
+    .await
 }
 
 pub(crate) async fn page(cx: Context) -> Outcome {

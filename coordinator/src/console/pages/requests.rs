@@ -1,7 +1,7 @@
 //! The second officer reads a request, and approves or rejects it.
 
 use ops_api::{
-    SharesMade,
+    SharesMade, SittingRow,
     operations::approvals::{
         ConfirmRequest, GetRequest, ListRequests, PendingRequest, Reason, RejectRequest,
     },
@@ -9,8 +9,14 @@ use ops_api::{
 };
 use protocol::audit::{AuditEntry, AuditOutcome};
 
-use super::closings;
-use crate::console::prelude::*;
+use super::{
+    closings::{self, in_groups},
+    results,
+};
+use crate::console::{
+    naming::{self, Named},
+    prelude::*,
+};
 
 #[derive(Template)]
 #[template(path = "requests/list.html")]
@@ -84,6 +90,15 @@ pub(crate) async fn approve(cx: Context) -> Outcome {
         .await?;
     let (request, body) = (asked.id, closings::confirmation(&cx.form));
     let made = cx.call(ConfirmRequest { request, body }).await?;
+    if !asked.key_changes.is_empty() {
+        let is_affected = |row: &SittingRow| {
+            asked.paper.as_ref() == Some(&row.paper)
+                || asked.key_effects.iter().any(|one| one.sitting.0 == row.id)
+        };
+        let mut sittings = cx.call(ListSittings {}).await?.into_iter().filter(is_affected);
+        let exam = asked.exam.clone().or_else(|| sittings.find_map(|row| row.exam));
+        return Ok(results::key_is_corrected(exam, "/results"));
+    }
     match asked.exam {
         // That page says by itself how far the closing is.
         Some(exam) if asked.closing.is_some() => {
@@ -92,6 +107,12 @@ pub(crate) async fn approve(cx: Context) -> Outcome {
         Some(exam) => {
             let part = if asked.exception.is_some() {
                 "/exceptions"
+            } else if asked.rules.is_some() {
+                "/result"
+            } else if asked.order.is_some() {
+                "/orders"
+            } else if asked.publication.is_some() {
+                "/publications"
             } else {
                 ""
             };
@@ -101,9 +122,6 @@ pub(crate) async fn approve(cx: Context) -> Outcome {
     }
     let to = match (asked.preview, asked.invites, asked.paper) {
         _ if !made.shares.is_empty() => return Reply::fragment(&Shares { made }),
-        _ if !asked.key_changes.is_empty() => {
-            return Ok(Reply::done("/results", t("common.key_is_corrected_score")));
-        }
         _ if asked.node.is_some() => "/machines".into(),
         (Some(preview), ..) if preview.named.is_empty() => format!("/sittings/{}", preview.sitting),
         (Some(_), ..) => "/sittings".into(),

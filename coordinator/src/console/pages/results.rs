@@ -8,6 +8,7 @@ use ops_api::{
     AnalysisRow, Decide, Download, KeyPreview, Reconciliation, ReviewRow, ScoreRequest, ScoreSetRow,
     SittingRow, Upload,
     operations::{
+        exams::{ExamRow, ListExams},
         papers::{CorrectKey, PreviewKey},
         results::{
             AnalyseItems, DecideReview, ExportMeritList, ExportTable, ListReviews, ListScoreSets, Reconcile,
@@ -17,7 +18,9 @@ use ops_api::{
     },
 };
 use papers::analysis::ItemReport;
+use protocol::language::Language;
 
+use super::exams::has_closing;
 use crate::console::{
     chart::{self, Chart},
     prelude::*,
@@ -30,6 +33,8 @@ const RANKS_SHOWN: usize = 50;
 #[template(path = "results/list.html")]
 pub(super) struct Opened {
     title: Text,
+    /// The closed exams, which stand above them.
+    exams: Vec<ExamRow>,
     sittings: Vec<(String, SittingRow)>,
 }
 
@@ -78,18 +83,31 @@ struct Merit<'a> {
     cx: &'a Context,
     others: Vec<SittingRow>,
     sets: Vec<ScoreSetRow>,
+    doubts: Vec<Text>,
     /// By the names of the list's columns.
     rows: Vec<BTreeMap<String, String>>,
 }
 
 impl Opened {
-    pub(super) async fn page(cx: &Context, title: Text, address: fn(u32) -> String) -> Outcome {
+    pub(super) async fn page(
+        cx: &Context,
+        title: Text,
+        exams: Vec<ExamRow>,
+        address: fn(u32) -> String,
+    ) -> Outcome {
         let sittings = opened(cx)
             .await?
             .into_iter()
             .map(|row| (address(row.id), row))
             .collect();
-        Reply::page(title.clone(), &Self { title, sittings })
+        Reply::page(
+            title.clone(),
+            &Self {
+                title,
+                exams,
+                sittings,
+            },
+        )
     }
 }
 
@@ -146,7 +164,12 @@ pub(super) async fn sitting(cx: &Context) -> Result<SittingRow, ServiceError> {
 }
 
 pub(crate) async fn list(cx: Context) -> Outcome {
-    Opened::page(&cx, t("common.results"), |id| format!("/results/{id}/arrived")).await
+    let mut exams = cx.call(ListExams {}).await?;
+    exams.retain(has_closing);
+    Opened::page(&cx, t("common.results"), exams, |id| {
+        format!("/results/{id}/arrived")
+    })
+    .await
 }
 
 pub(crate) async fn page(cx: Context) -> Outcome {
@@ -211,12 +234,14 @@ pub(crate) async fn content(cx: Context) -> Outcome {
         }
         "merit" => {
             let list = merit_list(cx).await?;
+            let doubts = doubts(&list);
             let rows = blocking::run(|| first_rows(list)).await??;
             let mut others = opened(cx).await?;
             others.retain(|row| row.id != sitting.0 && row.reserve_of.or(row.resit_of).is_none());
             Reply::fragment(&Merit {
                 cx,
                 others,
+                doubts,
                 sets: cx.call(ListScoreSets { sitting }).await?,
                 rows,
             })
@@ -242,6 +267,24 @@ async fn merit_list(cx: &Context) -> Result<Download, ServiceError> {
         count_late: None,
     })
     .await
+}
+
+/// Why a merit list's percentiles cannot be compared across its sittings.
+fn doubts(list: &Download) -> Vec<Text> {
+    let small = t("results.slots_too_small").with("least", ::results::equating::CANDIDATES_MIN);
+    let texts = [
+        (
+            ops_api::WarningKind::SamePaper,
+            t("results.same_paper_ranked_apart"),
+        ),
+        (ops_api::WarningKind::SmallSlot, small),
+    ];
+    let filled = texts.into_iter().filter_map(|(kind, text)| {
+        let slots = list.warnings.iter().filter(|(_, own)| *own == kind);
+        let slots: Vec<String> = slots.map(|(slot, _)| slot.to_string()).collect();
+        (!slots.is_empty()).then(|| text.with("sittings", slots.join(", ")))
+    });
+    filled.collect()
 }
 
 /// A table's first chunk is its header line, and the second has whole rows.
@@ -321,20 +364,41 @@ pub(crate) async fn decide(cx: Context) -> Outcome {
         body,
     })
     .await?;
-    Ok(Reply::done("", t("results.it_is_decided_and")))
+    Ok(match sitting(&cx).await?.exam {
+        Some(_) => Reply::done("", t("exam_results.it_is_decided")),
+        None => Reply::done("", t("results.it_is_decided_and")),
+    })
+}
+
+/// An exam's result follows a corrected key by itself. A sitting outside any exam is scored again at `to`.
+pub(super) fn key_is_corrected(exam: Option<String>, to: &str) -> Reply {
+    match exam {
+        Some(exam) => Reply::done(
+            format!("/exams/{exam}/result"),
+            t("exam_results.key_is_corrected"),
+        ),
+        None => Reply::done(to, t("common.key_is_corrected_score")),
+    }
 }
 
 pub(crate) async fn correct_key(cx: Context) -> Outcome {
-    let (form, paper) = (&cx.form, sitting(&cx).await?.paper);
+    let (form, SittingRow { id, paper, exam, .. }) = (&cx.form, sitting(&cx).await?);
     let body = match form.text("how").as_str() {
         "file" => Upload(form.file()?.1),
         column => {
             let value = form
                 .get::<Option<String>>("answer")?
                 .unwrap_or_else(|| "yes".into());
-            spreadsheet::rows([["item".into(), column.into()], [form.text("item"), value]])
-                .map_err(ServiceError::fault)?
-                .into()
+            let (item, column) = ("item".to_owned(), column.to_owned());
+            let table = if form.has("mediums") {
+                spreadsheet::rows([
+                    [item, column, "mediums".into()],
+                    [form.text("item"), value, form.text("mediums")],
+                ])
+            } else {
+                spreadsheet::rows([[item, column], [form.text("item"), value]])
+            };
+            table.map_err(ServiceError::fault)?.into()
         }
     };
     if !form.has("confirmed") {
@@ -351,9 +415,9 @@ pub(crate) async fn correct_key(cx: Context) -> Outcome {
         }
         return Reply::fragment(&KeyEffects { preview });
     }
-    let to = format!("/results/{}/score", form.get::<u32>("sitting")?);
+    let to = format!("/results/{id}/score");
     Ok(match cx.call(CorrectKey { paper, body }).await?.waits {
-        Some(waits) => Reply::decided(to, &waits),
-        None => Reply::done(to, t("common.key_is_corrected_score")),
+        Some(waits) => Reply::decided(exam.map_or(to, |exam| format!("/exams/{exam}/result")), &waits),
+        None => key_is_corrected(exam, &to),
     })
 }

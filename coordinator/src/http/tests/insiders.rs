@@ -2,7 +2,9 @@
 
 mod board;
 mod editions;
+mod mediums;
 mod properties;
+mod publications;
 
 use protocol::ids::{ItemNo, SittingId};
 use serde_json::json;

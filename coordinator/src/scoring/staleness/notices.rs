@@ -9,7 +9,7 @@ use state::{
     irregularities::{Irregularity, Kind},
 };
 
-use super::affected::Affected;
+use super::{affected::Affected, orders::Orders};
 use crate::{
     query::{CANDIDATES_AT_ONCE, district_name},
     raft::{Centre, StateDiskError},
@@ -25,11 +25,15 @@ pub(super) struct Stored {
     under_review: Affected,
     renamed: Affected,
     by_maximum: BTreeMap<String, Affected>,
+    orders: Option<Orders>,
 }
 
 impl Stored {
     pub(super) fn read(centre: &Centre, set: ScoreSetKey) -> Result<Self, StateDiskError> {
-        let mut stored = Self::default();
+        let mut stored = Self {
+            orders: centre.read(|state| Orders::of(state, set.sitting)),
+            ..Self::default()
+        };
         for rows in score_pages::pages(centre, set, CANDIDATES_AT_ONCE)? {
             for row in &rows {
                 stored.checksum.add(row);
@@ -45,7 +49,13 @@ impl Stored {
             centre.read(|state| {
                 let exam = state.sitting(set.sitting).and_then(Sitting::exam);
                 let listed = rows.iter().filter_map(|row| state.entrant(exam, row.candidate));
-                for current in listed.filter(|one| !one.is_removed) {
+                for current in listed {
+                    if let Some(orders) = &mut stored.orders {
+                        orders.add(&current);
+                    }
+                    if current.is_removed {
+                        continue;
+                    }
                     let sat = state
                         .person(set.sitting, current.id)
                         .filter(|_| !state.is_name_corrected(set.sitting, current.id));
@@ -74,7 +84,8 @@ let groups: Vec<_> = self.by_maximum.iter().take(MAXIMA_NAMED_MAX).map(|(max, wh
 let text = format!("the merit list ranks totals, but electives give different maxima: {}. If a question of one elective was dropped, make it a bonus instead", groups.join("; "));
 ScoreWarning::new(WarningKind::Maximum, text)
 });
-        review.into_iter().chain(renamed).chain(maxima)
+        let orders = self.orders.as_ref().and_then(Orders::warning);
+        review.into_iter().chain(renamed).chain(maxima).chain(orders)
     }
 }
 

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use ops_api::operations::closings::Confirmation;
 use protocol::{exam::ExamId, ids::SittingId};
-use state::{Act, State, SubjectCommand, closing::ClosingCommand};
+use state::{Act, State, SubjectCommand, closing::ClosingCommand, publications::PublicationCommand};
 
 use crate::service::{Caller, Service, ServiceError, blocking, papers::verdicts, status};
 
@@ -12,7 +12,10 @@ use crate::service::{Caller, Service, ServiceError, blocking, papers::verdicts, 
 pub(in crate::service) fn needs_code(act: &Act) -> bool {
     matches!(
         act,
-        Act::Subject(SubjectCommand::Closing(ClosingCommand::Close(..)))
+        Act::Subject(
+            SubjectCommand::Closing(ClosingCommand::Close(..))
+                | SubjectCommand::Publications(PublicationCommand::Publish(..))
+        )
     )
 }
 

@@ -42,7 +42,11 @@ impl Handler for Reconcile {
         arrival(&service, &heads).await;
         let now = service.now();
         let attempts = service.centre.load(sitting).await?;
-        let standing = service.centre.read(|state| state.current_scores(sitting));
+        let standing = service.centre.read(|state| {
+            state
+                .current_scores(sitting)
+                .filter(|_| !state.is_closed(sitting))
+        });
         let is_open = standing.is_some()
             && verdicts::require_open(&service, &caller, [sitting].into())
                 .await

@@ -1,7 +1,7 @@
 //! A paper's answer key, opened from where it lies wrapped. It must go nowhere but into a correction, a comparison or an answer to
 //! somebody who may read it.
 
-use papers::AnswerKey;
+use papers::{AnswerKey, KeySet};
 use protocol::ids::{KeyVersion, PaperRef};
 
 use crate::{
@@ -9,12 +9,21 @@ use crate::{
     service::{Service, ServiceError},
 };
 
-/// A version of it.
+/// The common key of a version, without its corrections by medium.
 pub(in crate::service) fn of_version(
     service: &Service,
     paper: PaperRef,
     version: KeyVersion,
 ) -> Result<AnswerKey, ServiceError> {
+    Ok(set_of_version(service, paper, version)?.common)
+}
+
+/// A version with the keys of all mediums.
+pub(in crate::service) fn set_of_version(
+    service: &Service,
+    paper: PaperRef,
+    version: KeyVersion,
+) -> Result<KeySet, ServiceError> {
     let wrapped = service
         .centre
         .read(|state| Some(state.answer_key(paper, version)?.wrapped.clone()));
@@ -22,14 +31,14 @@ pub(in crate::service) fn of_version(
     open(&service.cluster_key, paper, &wrapped)
 }
 
-/// The key that was wrapped.
+/// The keys that were wrapped.
 pub(in crate::service) fn open(
     cluster_key: &ClusterKey,
     paper: PaperRef,
     wrapped: &[u8],
-) -> Result<AnswerKey, ServiceError> {
+) -> Result<KeySet, ServiceError> {
     let bytes = cluster_key
         .unwrap(Secret::Answers(paper), wrapped)
         .map_err(ServiceError::fault)?;
-    AnswerKey::from_bytes(&bytes).map_err(|error| ServiceError::conflict(error.to_string()))
+    KeySet::from_bytes(&bytes).map_err(|error| ServiceError::conflict(error.to_string()))
 }

@@ -7,7 +7,7 @@ use ops_api::{
     download::JSON,
     operations::papers::{ComparePaper, ExportPaper, ImportPaper},
 };
-use papers::difference::differences;
+use papers::{KeySet, difference::differences, medium_names};
 use protocol::ids::KeyVersion;
 use state::{Command, State, SubjectCommand, keys::KeyCommand};
 
@@ -56,10 +56,14 @@ impl Handler for ExportPaper {
         }
         let is_open = verdicts::is_open(&service, &caller, paper).await?;
         let work = move || {
-            let key = (is_open && verdicts::is_over(&service, paper))
-                .then(|| answer_key::of_version(&service, paper, version))
+            let set = (is_open && verdicts::is_over(&service, paper))
+                .then(|| answer_key::set_of_version(&service, paper, version))
                 .transpose()?;
-            let exported = ExportedPaper::new(publish::opened(&service, paper)?, key);
+            let mediums = set.iter().flat_map(KeySet::corrected_mediums);
+            let mediums = mediums.map(str::to_owned).collect();
+            let mut exported =
+                ExportedPaper::new(publish::opened(&service, paper)?, set.map(|set| set.common));
+            exported.corrected_mediums = mediums;
             serde_json::to_vec(&exported).map_err(ServiceError::fault)
         };
         let json = blocking::run(work).await??;
@@ -112,6 +116,11 @@ impl Handler for ComparePaper {
                         "the answer key was corrected since; it was compared as it was published, and version {version} counts"
                     )
                 };
+                let mediums =
+                    medium_names(answer_key::set_of_version(&service, paper, version)?.corrected_mediums());
+                if !mediums.is_empty() {
+                    remark = format!("{remark}; its corrections for {mediums} alone were not compared");
+                }
             }
             Ok::<_, ServiceError>(PaperCompared {
                 paper: paper.to_string(),

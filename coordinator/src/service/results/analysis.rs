@@ -1,5 +1,5 @@
 //! The item analysis of a set of scores: two turns over its candidates, in pieces. The first finds the upper and the
-//! lower group, the second sums up.
+//! lower group, the second sums up. A closed exam is analysed from its sheets instead.
 
 use std::collections::BTreeMap;
 
@@ -10,7 +10,8 @@ use papers::{
     scoring::decode_items,
 };
 use protocol::{
-    ids::{CandidateId, DistrictId, ItemNo, SittingId},
+    exam::ExamId,
+    ids::{CandidateId, DistrictId, ItemNo, KeyVersion, PaperRef, SittingId},
     merge::{LatePolicy, MergedAttempt},
     paper::Paper,
     response::Response,
@@ -26,8 +27,8 @@ use crate::{
     service::{
         Caller, Handler, Service, ServiceError, blocking,
         lookup::{known_sitting, unknown_sitting},
-        papers::{publish, verdicts},
-        results::keys,
+        papers::{answer_key, publish, verdicts},
+        publications,
     },
 };
 
@@ -41,7 +42,25 @@ impl Handler for AnalyseItems {
             key_version: self.key_version,
             count_late: self.count_late,
         };
-        let set = chosen(&service, sitting, query)?;
+        let closed = service.centre.read(|state| {
+            let one = state.sitting(sitting).filter(|_| state.is_closed(sitting))?;
+            Some((one.exam()?, state.paper(one.paper)?.key_version))
+        });
+        // A closed exam's sheets need no scores.
+        let set = match closed {
+            Some((_, newest)) => ScoreSetKey {
+                sitting,
+                key_version: self.key_version.map_or(newest, KeyVersion),
+                policy: LatePolicy::InTimeOnly,
+            },
+            None => chosen(&service, sitting, query)?,
+        };
+        if closed.is_some_and(|(_, newest)| !(1..=newest.0).contains(&set.key_version.0)) {
+            return Err(ServiceError::not_found(format!(
+                "the answer key has no version {}",
+                set.key_version
+            )));
+        }
         let (key, _) = scorer::answer_key(
             &service.centre,
             &service.cluster_key,
@@ -49,9 +68,16 @@ impl Handler for AnalyseItems {
             Some(set.key_version),
         )?;
         verdicts::require_was_sat(&service, &caller, key.paper)?;
-        let warnings = service.score_warnings(set).await?;
+        let warnings = match closed {
+            Some(_) => Vec::new(),
+            None => service.score_warnings(set).await?,
+        };
         let (worker, own_key) = (service.clone(), key.clone());
-        let sums = async { blocking::run(move || summed(&worker, set, &own_key)).await? };
+        let sums = move || match closed {
+            Some((exam, _)) => on_sheets(&worker, exam, set, own_key.paper),
+            None => summed(&worker, set, &own_key),
+        };
+        let sums = async { blocking::run(sums).await? };
         let sums = service
             .caches
             .analysis
@@ -63,6 +89,17 @@ impl Handler for AnalyseItems {
 }
 
 type Sums = (Analysis, BTreeMap<i64, u32>);
+
+fn on_sheets(
+    service: &Service,
+    exam: ExamId,
+    set: ScoreSetKey,
+    paper: PaperRef,
+) -> Result<Sums, ServiceError> {
+    let (_, order) = paper_and_order(service, set.sitting)?;
+    let key = answer_key::set_of_version(service, paper, set.key_version)?;
+    publications::analysis(service, (exam, set.sitting), &key, &order)
+}
 
 fn summed(service: &Service, set: ScoreSetKey, key: &AnswerKey) -> Result<Sums, ServiceError> {
     let (_, order) = paper_and_order(service, set.sitting)?;
@@ -104,7 +141,10 @@ fn report(
         let right = papers::answer_key::words(item, key.items.get(&item.no)?, &paper.languages);
         Some((
             item.no.0,
-            (keys::question(item, &paper.languages), shows_key.then_some(right)),
+            (
+                papers::answer_key::question_words(item, &paper.languages),
+                shows_key.then_some(right),
+            ),
         ))
     });
     let districts = service.centre.read(|state| {

@@ -4,13 +4,12 @@
 
 mod effect;
 
-pub(super) use effect::question;
-use import::key_correction::{Corrected, correct_paper, correct_sealed};
+use import::key_correction::{CorrectedSet, correct_paper, correct_sealed, correct_set};
 use ops_api::{
     InputError, KeyChange, KeyCorrected, KeyPreview, ScoreAgain,
     operations::papers::{CorrectKey, PreviewKey},
 };
-use papers::AnswerKey;
+use papers::KeySet;
 use protocol::{
     hash::Hash,
     ids::{KeyVersion, PaperRef},
@@ -38,7 +37,7 @@ impl Handler for PreviewKey {
             let before = answer_key::open(&service.cluster_key, paper, &held.wrapped)?;
             let texts = publish::opened(&service, paper)?;
             let corrected = held.correct(&before, &texts, &self.body.0)?;
-            let after = corrected.key;
+            let after = corrected.set;
             let mut warnings: Vec<_> = corrected.warnings.into_iter().map(InputError::from).collect();
             let is_hidden = !held.is_open || !verdicts::may_see_key(&service, &caller, paper);
             let (changes, sittings) = if is_hidden {
@@ -54,7 +53,11 @@ impl Handler for PreviewKey {
             Ok::<_, ServiceError>(KeyPreview {
                 paper: paper.to_string(),
                 key_version: held.version.0,
-                changes: [changes, crate::service::marks::scalings(&before, &after)].concat(),
+                changes: [
+                    changes,
+                    crate::service::marks::scalings(&before.common, &after.common),
+                ]
+                .concat(),
                 sittings,
                 is_hidden,
                 warnings,
@@ -71,14 +74,32 @@ struct Held {
     outline: Outline,
     /// Whether the reply may depend on it.
     is_open: bool,
+    /// The name of the paper's exam, which is closed.
+    exam: Option<String>,
 }
 
 impl Held {
-    fn correct(&self, key: &AnswerKey, texts: &Paper, file: &[u8]) -> Result<Corrected, ServiceError> {
-        Ok(if self.is_open {
-            correct_paper(key, texts, file)?
+    fn correct(&self, set: &KeySet, texts: &Paper, file: &[u8]) -> Result<CorrectedSet, ServiceError> {
+        if self.is_open && self.exam.is_some() {
+            return Ok(correct_set(set, texts, file)?);
+        }
+        // The next version would lose them.
+        if set.corrected_mediums().next().is_some() {
+            return Err(ServiceError::conflict(
+                "the answer key has corrections by medium, so it can be corrected only while its exam is closed",
+            ));
+        }
+        let made = if self.is_open {
+            correct_paper(&set.common, texts, file)?
         } else {
-            correct_sealed(key, &self.outline, file)?
+            correct_sealed(&set.common, &self.outline, file)?
+        };
+        Ok(CorrectedSet {
+            set: made.key.into(),
+            changed: made.changed,
+            dropped: made.dropped,
+            bonus: made.bonus,
+            warnings: made.warnings,
         })
     }
 }
@@ -87,7 +108,7 @@ impl Handler for CorrectKey {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let paper = paper_ref(&self.paper)?;
         let held = held(&service, &caller, paper).await?;
-        let before = held.version;
+        let (before, exam) = (held.version, held.exam.clone());
         let file = Hash::sha256(&self.body.0);
         let (worker, bytes) = (service.clone(), self.body.0);
         let (corrected, wrapped) = blocking::run(move || corrected(&worker, paper, &held, &bytes)).await??;
@@ -96,9 +117,7 @@ impl Handler for CorrectKey {
                 "the file changes nothing of the key that is held; nothing was done",
             ));
         }
-        let waits = if caller == Caller::Operator
-            && service.centre.read(|state| state.exam_of_paper(paper).is_none())
-        {
+        let waits = if caller == Caller::Operator && exam.is_none() {
             correct_alone(&service, paper, before, wrapped).await?;
             None
         } else {
@@ -110,6 +129,12 @@ impl Handler for CorrectKey {
             });
             Some(approvals::decide(&service, &caller, act).await?).filter(|decided| !decided.done)
         };
+        let mediums: Vec<String> = corrected.set.corrected_mediums().map(str::to_owned).collect();
+        let score_again = if mediums.is_empty() {
+            score_again(&service, paper)
+        } else {
+            Vec::new()
+        };
         Ok(KeyCorrected {
             paper: paper.to_string(),
             waits,
@@ -118,7 +143,9 @@ impl Handler for CorrectKey {
             dropped: corrected.dropped as u64,
             bonus: corrected.bonus as u64,
             warnings: corrected.warnings.into_iter().map(InputError::from).collect(),
-            score_again: score_again(&service, paper),
+            score_again,
+            exam,
+            mediums,
         })
     }
 }
@@ -182,7 +209,7 @@ pub(in crate::service) async fn changes_of(
         if !is_open || !verdicts::may_see_key(&service, &caller, paper) {
             return Ok((vec![unsealed::not_yet()], Vec::new()));
         }
-        let before = answer_key::of_version(&service, paper, correction.follows)?;
+        let before = answer_key::set_of_version(&service, paper, correction.follows)?;
         let after = answer_key::open(&service.cluster_key, paper, &correction.wrapped)?;
         Ok((
             effect::changes(&publish::opened(&service, paper)?, &before, &after),
@@ -205,6 +232,7 @@ async fn held(service: &Service, caller: &Caller, paper: PaperRef) -> Result<Hel
             wrapped: key.wrapped.clone(),
             outline: row.outline.clone(),
             is_open,
+            exam: state.exam_of_paper(paper).map(str::to_owned),
         })
     });
     found.ok_or_else(|| unknown_paper(paper))
@@ -215,14 +243,14 @@ fn corrected(
     paper: PaperRef,
     held: &Held,
     file: &[u8],
-) -> Result<(Corrected, Vec<u8>), ServiceError> {
-    let key = answer_key::open(&service.cluster_key, paper, &held.wrapped)?;
-    let corrected = held.correct(&key, &publish::opened(service, paper)?, file)?;
-    corrected
-        .key
-        .check(&held.outline)
-        .map_err(|error| ServiceError::conflict(error.to_string()))?;
-    let bytes = corrected.key.to_bytes().map_err(ServiceError::fault)?;
+) -> Result<(CorrectedSet, Vec<u8>), ServiceError> {
+    let before = answer_key::open(&service.cluster_key, paper, &held.wrapped)?;
+    let corrected = held.correct(&before, &publish::opened(service, paper)?, file)?;
+    for key in corrected.set.mediums.values().chain([&corrected.set.common]) {
+        key.check(&held.outline)
+            .map_err(|error| ServiceError::conflict(error.to_string()))?;
+    }
+    let bytes = corrected.set.to_bytes().map_err(ServiceError::fault)?;
     let wrapped = service
         .cluster_key
         .wrap(Secret::Answers(paper), &bytes)

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use ops_api::{ScoreWarning, WarningKind, operations::results::ExportMeritList, tables::NORMALISED};
 use papers::normalise::{self, Placed, Sat};
 use protocol::ids::SittingId;
+use results::equating::CANDIDATES_MIN;
 use state::ScoreSetKey;
 
 use super::{
@@ -72,15 +73,20 @@ impl Handler for ExportMeritList {
             );
             all_warnings.push((*sitting, warnings));
         }
-        let (list, loaded) = ranking(service, sets).await?;
+        let (list, loaded) = ranking(service.clone(), sets).await?;
+        let doubts = doubts(&service, &list);
+        let of_slots = doubts.clone();
         let rows = blocking::split(list, CANDIDATES_AT_ONCE).map(move |some| {
             let _until_the_last_row = &loaded;
-            some.iter().map(|placed| row(&results, placed)).collect()
+            some.iter()
+                .map(|placed| row(&results, &of_slots, placed))
+                .collect()
         });
         let mut download = blocking::table(NORMALISED.header(), rows);
         for (sitting, warnings) in all_warnings {
             download = download.with_warnings(sitting, &warnings);
         }
+        download.warnings.extend(doubts);
         Ok(download)
     }
 }
@@ -121,8 +127,33 @@ fn placed(service: &Service, sets: &Sets) -> Result<Vec<Ranked>, ServiceError> {
         .collect())
 }
 
+/// The slots whose percentiles say little beside those of the list's other slots, and why.
+fn doubts(service: &Service, list: &[Ranked]) -> Vec<(SittingId, WarningKind)> {
+    let mut sizes = BTreeMap::<SittingId, u32>::new();
+    for (placed, _) in list {
+        *sizes.entry(placed.sitting).or_default() += 1;
+    }
+    let mut doubts = Vec::new();
+    service.centre.read(|state| {
+        let paper = |slot: SittingId| state.sitting(slot).map(|sitting| sitting.paper);
+        for (&slot, &size) in &sizes {
+            if sizes
+                .keys()
+                .any(|&other| other != slot && paper(other) == paper(slot))
+            {
+                doubts.push((slot, WarningKind::SamePaper));
+            }
+            if sizes.len() > 1 && size < CANDIDATES_MIN {
+                doubts.push((slot, WarningKind::SmallSlot));
+            }
+        }
+    });
+    doubts
+}
+
 fn row(
     results: &BTreeMap<SittingId, Results>,
+    doubts: &[(SittingId, WarningKind)],
     (placed, scored_in): &Ranked,
 ) -> Result<Vec<String>, ChunkError> {
     let results = results
@@ -131,6 +162,12 @@ fn row(
     let result = results
         .row_of(placed.sat.candidate)?
         .ok_or("a ranked candidate has no score")?;
+    let of_slot = doubts.iter().filter(|(slot, _)| *slot == placed.sitting);
+    let of_set = Some(result.warnings).filter(|kinds| !kinds.is_empty());
+    let warnings: Vec<String> = of_set
+        .into_iter()
+        .chain(of_slot.map(|(_, kind)| kind.name()))
+        .collect();
     Ok(vec![
         placed.rank.to_string(),
         placed.percentile.text(),
@@ -148,6 +185,6 @@ fn row(
         result.policy,
         result.below_minimum,
         result.outdated,
-        result.warnings,
+        warnings.join("; "),
     ])
 }

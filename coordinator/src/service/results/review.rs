@@ -5,7 +5,12 @@ use ops_api::{
     Decide, DecisionRow, ReviewAnswer, ReviewRow,
     operations::results::{DecideReview, ListReviews},
 };
-use papers::{AnswerKey, Marks, answer_key::response_words, manual::Mark, scoring::needs_review};
+use papers::{
+    AnswerKey, Marks,
+    answer_key::{question_words, response_words},
+    manual::Mark,
+    scoring::needs_review,
+};
 use protocol::{
     ids::{AttemptKey, CandidateId, ItemNo, SittingId},
     merge::{LatePolicy, MergedAttempt, Register},
@@ -21,7 +26,6 @@ use crate::{
         Caller, Handler, Service, ServiceError, blocking, countersign,
         lookup::{known_sitting, unknown_sitting},
         papers::publish,
-        results::keys::question,
     },
 };
 
@@ -235,7 +239,7 @@ impl Reviewer {
             candidate: case.attempt.candidate,
             item: case.item,
             question: worded
-                .map(|(item, languages)| question(item, languages))
+                .map(|(item, languages)| question_words(item, languages))
                 .unwrap_or_default(),
             max: self.max(case.item).to_string(),
             answers: answers.collect(),

@@ -57,6 +57,20 @@ impl State {
         self.decisions.items_of((attempt.sitting, attempt.candidate))
     }
 
+    /// Everybody in a sitting about whose answers a person ever decided anything, in ascending order.
+    pub fn decided_candidates(&self, sitting: SittingId) -> Vec<CandidateId> {
+        let first = ((sitting, CandidateId(0)), ItemNo(0));
+        let last = ((sitting, CandidateId(u32::MAX)), ItemNo(u16::MAX));
+        let mut all: Vec<_> = self
+            .decisions
+            .items
+            .range(first..=last)
+            .map(|(((_, id), _), _)| *id)
+            .collect();
+        all.dedup();
+        all
+    }
+
     /// The decision that applies to the answers in an item's register.
     pub fn decision(
         &self,

@@ -6,7 +6,7 @@ use exams::{
     Registration,
     edition::{Edition, FORMAT, Heads, Manifest},
     sheet::{Salts, Sheet},
-    tree::{BoardKey, Tree},
+    tlog::BoardKey,
 };
 use protocol::{audit::AuditHead, time::Instant};
 use tempfile::TempDir;
@@ -47,7 +47,6 @@ impl Sample {
             districts: BTreeMap::new(),
             key: key.public(),
         };
-        let mut tree = Tree::new(serde_json::to_vec(&manifest).unwrap());
         let (mut sheets, mut names) = (Vec::new(), Vec::new());
         for (id, name) in [(1, "Asha"), (2, "Bala")] {
             let registration = Registration {
@@ -59,13 +58,12 @@ impl Sample {
                 name: Hash::ZERO,
             };
             let (sheet, identity) = Sheet::new(CandidateId(id), &registration, salts);
-            tree.push(serde_json::to_vec(&sheet).unwrap());
             sheets.push(serde_json::to_string(&sheet).unwrap() + "\n");
             names.push(serde_json::to_string(&identity).unwrap() + "\n");
         }
         let (paths, proof) = (
             Paths::new(folder, self.number),
-            tree.sign(&manifest, &key).unwrap(),
+            exams::tree::sign(&manifest, sheets.iter().map(|line| line.trim_end().into()), &key).unwrap(),
         );
         fs::write(paths.sheets, sheets.concat()).unwrap();
         fs::write(paths.names, names.concat()).unwrap();

@@ -210,7 +210,7 @@ impl Columns {
 }
 
 /// Leading zeros stay, but not the commas that a number's format puts between its digits.
-fn application(row: &Row, place: usize, faults: &mut Faults) -> String {
+pub(super) fn application(row: &Row, place: usize, faults: &mut Faults) -> String {
     let mut cell = digits::plain(row.cell(place));
     cell.retain(|letter| letter != ',' || !row.numbers.contains_key(&place));
     cells::one_line("application", &cell, SHORT_CHARS_MAX, faults).to_ascii_uppercase()

@@ -233,14 +233,14 @@ async fn the_merit_list_shows_who_missed_a_minimum_and_warns_of_mixed_policies()
     );
     board.next_exam(1).await;
     board.sit(1, 2, "").await;
-    for (count_late, header) in [(false, ""), (true, "2=policy, 3=policy")] {
+    for (count_late, header) in [(false, ""), (true, "2=policy, 3=policy, ")] {
         board.score(count_late).await;
         assert_eq!(
             board
                 .csv(board.linked.cluster.url("normalised?sittings=2,3"))
                 .await
                 .1,
-            header
+            format!("{header}2=small-slot, 3=small-slot")
         );
     }
     board.stop().await;

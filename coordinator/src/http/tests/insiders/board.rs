@@ -252,6 +252,17 @@ impl Board {
             .await
     }
 
+    /// A file as the auditor gets it, byte for byte.
+    pub(super) async fn text(&self, path: &str) -> String {
+        let request = self
+            .http
+            .get(format!("{}/api/v1/{path}", self.cluster.context.urls[0]));
+        let response = request.bearer_auth(&self.tokens["auditor"]).send().await.unwrap();
+        let (status, text) = (response.status(), response.text().await.unwrap());
+        assert!(status.is_success(), "{text}");
+        text
+    }
+
     pub(super) async fn send(&self, who: &str, path: &str, body: &str) -> Reply {
         self.ask(who, Method::POST, &format!("/api/v1/{path}"), body.into())
             .await

@@ -2,7 +2,7 @@
 
 use exams::{
     edition::{Edition, Exception, Scope},
-    tree::{Proof, Tree},
+    tree::{self, Proof},
 };
 use protocol::{
     epoch::Epoch,
@@ -284,9 +284,7 @@ async fn a_lost_edition_is_taken_back_only_with_the_sheets_that_were_signed() {
         reason: "A slip".into(),
     });
     let line = serde_json::to_string(&sheet).unwrap();
-    let mut tree = Tree::new(serde_json::to_vec(&manifest).unwrap());
-    tree.push(line.clone().into_bytes());
-    let proof = tree.sign(&manifest, &key).unwrap();
+    let proof = tree::sign(&manifest, [line.clone().into_bytes()], &key).unwrap();
 
     board
         .propose(Command::Subject(SubjectCommand::Closing(

@@ -64,6 +64,11 @@ fn bodies(spec: Spec) -> Option<Vec<String>> {
         "PreviewException" | "AdmitException" => {
             admit.map(|admit| json!({ "admit": admit, "reason": "x" })).into()
         }
+        "PreviewRules" | "SetRules" => vec![json!({ "pass": "1%", "rounding": "marks-down" })],
+        "PreviewOrder" | "GiveOrder" => {
+            vec![json!({ "kind": "disqualify", "candidates": [1], "reason": "x" })]
+        }
+        "PreviewPublication" | "Publish" => vec![json!({ "stage": "interim" })],
         "AdoptSittings" => vec![json!({ "sittings": [1] })],
         "AllotSeats" | "PreviewAllotment" => vec![json!({ "seed": 1 })],
         "RemoveCandidate" | "WithdrawPaper" => vec![json!({ "reason": "x" })],
@@ -225,6 +230,8 @@ async fn the_same_comparison_notices_a_key_that_is_open() {
     let found = differing(&twins, &["asha"]).await;
     for name in [
         "ExportResults",
+        "ExportExamResults",
+        "ExplainResult",
         "AnalyseItems",
         "PreviewKey",
         "CorrectKey",
@@ -256,6 +263,8 @@ async fn no_acts_of_one_account_at_the_centre_and_in_a_hall_change_the_sheets_th
             board.sheets(),
             board.read(|state| state.sheets_root(tet())),
             results,
+            board.text("exams/tet/results").await,
+            board.text("exams/tet/publications").await,
         )
     };
     let before = outcome().await;

@@ -4,65 +4,129 @@
 use std::sync::Arc;
 
 use ops_api::{CHANGES_NAMED_MAX, InputError, KeyChange, KeyEffect, MarksChange};
-use papers::{
-    AnswerKey, ItemKey, Key,
-    answer_key::{Section, words},
-};
+use papers::{AnswerKey, ItemKey, Key, KeySet, answer_key::words, medium_names};
 use protocol::{
+    exam::ExamId,
     ids::{PaperRef, SittingId},
     merge::LatePolicy,
-    paper::{Item, Paper},
+    paper::Paper,
 };
+use results::keys::Place;
 
 use crate::{
     query::CANDIDATES_AT_ONCE,
     scoring::scripts::Scripts,
-    service::{Service, ServiceError},
+    service::{Service, ServiceError, publications},
 };
 
-/// Characters of a question that are shown.
-const QUESTION_CHARS_MAX: usize = 80;
-
-/// The right answers that differ.
-pub(super) fn changes(paper: &Paper, before: &AnswerKey, after: &AnswerKey) -> Vec<KeyChange> {
-    let differing = paper.items.iter().filter_map(|item| {
-        let (old, new) = (before.items.get(&item.no)?, after.items.get(&item.no)?);
-        let described = |key: &ItemKey| {
-            let words = words(item, key, &paper.languages);
-            if old.penalty == new.penalty {
-                words
-            } else {
-                format!("{words}, penalty {}", key.penalty)
+/// The right answers that differ: first for everybody, and then for the mediums that do not just follow.
+pub(super) fn changes(paper: &Paper, before: &KeySet, after: &KeySet) -> Vec<KeyChange> {
+    let mut all = Vec::new();
+    for results::keys::KeyChange { place, mediums } in results::keys::changes(before, after) {
+        if mediums.is_empty() {
+            let own = after
+                .mediums
+                .iter()
+                .filter(|(_, key)| differs(&place, key, &after.common));
+            let common = change(paper, &place, &before.common, &after.common);
+            all.extend(common.map(|common| limited(common, "except", own.map(|(code, _)| code))));
+            continue;
+        }
+        // Mediums that read the same share an entry.
+        let mut groups: Vec<(KeyChange, Vec<&String>)> = Vec::new();
+        for medium in &mediums {
+            let Some(own) = change(paper, &place, before.of_medium(medium), after.of_medium(medium)) else {
+                continue;
+            };
+            let same = groups
+                .iter_mut()
+                .find(|(one, _)| one.before == own.before && one.after == own.after);
+            match same {
+                Some((_, codes)) => codes.push(medium),
+                None => groups.push((own, vec![medium])),
             }
-        };
-        (old != new).then(|| KeyChange {
-            what: match after.number_in_section(item.no) {
-                Some(number) => format!("item {}, number {number} in {}", item.no, item.section),
-                None => format!("item {}", item.no),
-            },
-            question: question(item, &paper.languages),
-            before: described(old),
-            after: described(new),
-        })
-    });
-    let least = |section: &Section| match section.minimum {
-        Some(minimum) => format!("at least {minimum} marks"),
-        None => "no minimum".to_owned(),
-    };
-    let sections = before.sections.iter().zip(&after.sections);
-    let sections = sections
-        .filter(|(old, new)| old != new)
-        .map(|(old, new)| KeyChange {
-            what: format!("section {}", new.name),
-            question: String::new(),
-            before: least(old),
-            after: least(new),
-        });
-    differing.chain(sections).collect()
+        }
+        all.extend(
+            groups
+                .into_iter()
+                .map(|(own, codes)| limited(own, "only", codes.into_iter())),
+        );
+    }
+    all
 }
 
-/// Warnings for keys that accepted several answers or gave part of the marks, and no longer do.
-pub(super) fn replaced_whole(before: &AnswerKey, after: &AnswerKey) -> Vec<InputError> {
+/// Adds to whom a change is limited, if to anybody: `item 7, only in Urdu`.
+fn limited<'a>(mut change: KeyChange, how: &str, mediums: impl Iterator<Item = &'a String>) -> KeyChange {
+    let names = medium_names(mediums);
+    if !names.is_empty() {
+        change.what = format!("{}, {how} in {names}", change.what);
+    }
+    change
+}
+
+fn differs(place: &Place, one: &AnswerKey, other: &AnswerKey) -> bool {
+    match place {
+        Place::Item(no) => one.items.get(no) != other.items.get(no),
+        Place::Minimum(section) => minimum(one, section) != minimum(other, section),
+    }
+}
+
+fn minimum(key: &AnswerKey, section: &str) -> String {
+    let section = key.sections.iter().find(|one| one.name == section);
+    match section.and_then(|one| one.minimum) {
+        Some(minimum) => format!("at least {minimum} marks"),
+        None => "no minimum".to_owned(),
+    }
+}
+
+/// What two keys say in one place.
+fn change(paper: &Paper, place: &Place, before: &AnswerKey, after: &AnswerKey) -> Option<KeyChange> {
+    let no = match place {
+        Place::Item(no) => no,
+        Place::Minimum(section) => {
+            return Some(KeyChange {
+                what: format!("section {section}"),
+                question: String::new(),
+                before: minimum(before, section),
+                after: minimum(after, section),
+            });
+        }
+    };
+    let item = paper.items.iter().find(|item| item.no == *no)?;
+    let (old, new) = (before.items.get(no)?, after.items.get(no)?);
+    let described = |key: &ItemKey| {
+        let words = words(item, key, &paper.languages);
+        if old.penalty == new.penalty {
+            words
+        } else {
+            format!("{words}, penalty {}", key.penalty)
+        }
+    };
+    Some(KeyChange {
+        what: match after.number_in_section(item.no) {
+            Some(number) => format!("item {no}, number {number} in {}", item.section),
+            None => format!("item {no}"),
+        },
+        question: papers::answer_key::question_words(item, &paper.languages),
+        before: described(old),
+        after: described(new),
+    })
+}
+
+/// Warnings for keys that accepted several answers or gave part of the marks, and no longer do in some medium.
+pub(super) fn replaced_whole(before: &KeySet, after: &KeySet) -> Vec<InputError> {
+    let mut all = replaced_in(&before.common, &after.common);
+    for medium in before.mediums.keys().chain(after.mediums.keys()) {
+        for own in replaced_in(before.of_medium(medium), after.of_medium(medium)) {
+            if all.iter().all(|other| other.problem != own.problem) {
+                all.push(own);
+            }
+        }
+    }
+    all
+}
+
+fn replaced_in(before: &AnswerKey, after: &AnswerKey) -> Vec<InputError> {
     let has_alternatives = |item: &ItemKey| match item.key.itself() {
         Key::Shares(_) | Key::Sum(_) | Key::Numbers(_) => true,
         Key::Texts(texts) => texts.accepted.len() > 1,
@@ -91,26 +155,19 @@ pub(super) fn replaced_whole(before: &AnswerKey, after: &AnswerKey) -> Vec<Input
     warnings.collect()
 }
 
-/// The beginning of a question, on one line.
-pub(in crate::service) fn question(item: &Item, languages: &[String]) -> String {
-    let text = languages.iter().find_map(|language| item.stem.get(language));
-    let text = text.or_else(|| item.stem.values().next());
-    let words = text
-        .map(|text| text.split_whitespace().collect::<Vec<_>>().join(" "))
-        .unwrap_or_default();
-    match words.char_indices().nth(QUESTION_CHARS_MAX) {
-        Some((end, _)) => format!("{}…", &words[..end]),
-        None => words,
-    }
-}
-
 /// Whose marks differ, in each sitting of the paper that somebody has begun. Takes a while where many sat.
 pub(super) fn effects(
     service: &Service,
     paper: PaperRef,
-    before: &AnswerKey,
-    after: &AnswerKey,
+    before: &KeySet,
+    after: &KeySet,
 ) -> Result<Vec<KeyEffect>, ServiceError> {
+    if let Some(exam) = service
+        .centre
+        .read(|state| state.exam_of_paper(paper).map(ExamId::of))
+    {
+        return publications::key_effects(service, exam, after);
+    }
     let sittings: Vec<(SittingId, String, LatePolicy)> = service.centre.read(|state| {
         let policy = |id| state.current_scores(id).map(|set| set.policy).unwrap_or_default();
         let sittings = state.sittings().filter(|sitting| sitting.paper == paper);
@@ -128,7 +185,7 @@ pub(super) fn effects(
             same: 0,
             candidates: Vec::new(),
         };
-        let effect = effect(service, none, policy, before, after)?;
+        let effect = effect(service, none, policy, &before.common, &after.common)?;
         if effect.gain + effect.lose + effect.same > 0 {
             effects.push(effect);
         }

@@ -1,0 +1,273 @@
+//! The result of a closed exam, and what officers decide about it. It is computed whenever it is asked for. `publication` asks for the
+//! result that a publication declared; without it, it is the one that would be declared now.
+
+use std::collections::BTreeSet;
+
+pub use exams::Hold;
+use protocol::ids::{CandidateId, ItemNo, SittingId};
+pub use results::{
+    OutOf, PaperGroup, Points, Rules, Status,
+    summary::{Counts, PassMark, Summary},
+};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::{Decided, Download, operation::operations};
+
+/// The rows of one [`ListExamResults`].
+pub const RESULTS_PAGE: usize = 100;
+
+/// The columns that an [`ExportExamResults`] begins with. One for each section follows, and then [`LAST_COLUMNS`].
+pub const FIRST_COLUMNS: [&str; 8] = [
+    "number", "name", "category", "total", "max", "needed", "status", "rank",
+];
+
+/// `raw_total` and `raw_max` are the marks on the candidate's own paper. They differ from `total` and `max` only where it was equated.
+pub const LAST_COLUMNS: [&str; 9] = [
+    "roll",
+    "district",
+    "medium",
+    "disability",
+    "paper",
+    "raw_total",
+    "raw_max",
+    "percentile",
+    "remark",
+];
+
+operations! {
+    /// Lists the rules that officers have set for an exam, the oldest first. The last count.
+    Get "/api/v1/exams/{exam}/rules", Records,
+    ListRules { exam: String } => Vec<RulesRow>;
+
+    /// Says what rules would do. Changes nothing.
+    Post "/api/v1/exams/{exam}/rules/preview", Manage,
+    PreviewRules { exam: String } with Rules => RulesPreview;
+
+    /// Replaces an exam's rules, before or after its closing.
+    Post "/api/v1/exams/{exam}/rules", Officers,
+    SetRules { exam: String } with Rules => Decided;
+
+    /// Lists the orders that withheld, disqualified or reinstated candidates, the oldest first.
+    Get "/api/v1/exams/{exam}/orders", Records,
+    ListOrders { exam: String } => Vec<OrderRow>;
+
+    /// Says whom an order would concern. Changes nothing.
+    Post "/api/v1/exams/{exam}/orders/preview", Manage,
+    PreviewOrder { exam: String } with NewOrder => OrderPreview;
+
+    /// Withholds, disqualifies or reinstates up to 40,000 candidates of a closed exam.
+    Post "/api/v1/exams/{exam}/orders", Officers,
+    GiveOrder { exam: String } with NewOrder => Decided;
+
+    /// Counts an exam's results by status, district, category and medium, and says what blocks them.
+    Get "/api/v1/exams/{exam}/summary", Records,
+    SummariseExam { exam: String, publication: Option<u32> } => Summary;
+
+    /// Gives every registration's result, by number.
+    Get "/api/v1/exams/{exam}/results", Records,
+    ExportExamResults { exam: String, publication: Option<u32> } => Download as [CSV];
+
+    /// Gives 100 results by rank. Those without a declared rank come last, by number.
+    Get "/api/v1/exams/{exam}/ranking", Records,
+    ListExamResults {
+        exam: String,
+        publication: Option<u32>,
+        /// Only those who have this one, such as `withheld`.
+        status: Option<String>,
+        /// How many to leave out at the beginning.
+        skip: Option<u32>,
+    } => Vec<ExamResult>;
+
+    /// Shows how one result came about: each question, each correction, the rule and the status.
+    Get "/api/v1/exams/{exam}/results/{candidate}", Records,
+    ExplainResult { exam: String, candidate: CandidateId, publication: Option<u32> } => Explanation;
+}
+
+/// One version of an exam's rules.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+pub struct RulesRow {
+    /// All of them, and not only what changed.
+    pub rules: Rules,
+    /// The officers who approved them.
+    pub by: String,
+    /// When the second of them did.
+    pub at: i64,
+}
+
+/// What rules would do. Until the exam is closed it has only `before`, `after` and the warnings about categories.
+#[derive(Debug, Clone, Default, Serialize, Deserialize, JsonSchema)]
+pub struct RulesPreview {
+    /// The rules that count now, on one line in English.
+    pub before: String,
+    /// The same for the new ones.
+    pub after: String,
+    /// Whether the exam is closed, so that there are marks to count.
+    pub is_closed: bool,
+    /// The result under the new rules.
+    pub summary: Summary,
+    /// How it differs from the result under the present ones.
+    pub difference: ResultDifference,
+}
+
+/// How one result differs from another.
+#[derive(Debug, Clone, Default, Serialize, Deserialize, JsonSchema)]
+pub struct ResultDifference {
+    /// The counts of the earlier one.
+    pub before: Counts,
+    /// How many qualify who did not.
+    pub now_qualified: u32,
+    /// How many did and do not.
+    pub no_longer_qualified: u32,
+    /// How many have another status, those two groups included.
+    pub other_status: u32,
+    /// How many have other marks or another maximum.
+    pub other_marks: u32,
+    /// The first 1,000 who have another status: those who no longer qualify, those who now do, and then the rest.
+    pub candidates: Vec<StatusChange>,
+}
+
+/// One candidate's status before and after.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+pub struct StatusChange {
+    /// The number on the admit card.
+    pub candidate: CandidateId,
+    /// As their sheet has it.
+    pub name: String,
+    /// Null if they had no sheet.
+    pub from: Option<Status>,
+    /// What they have then.
+    pub to: Status,
+    /// Null without an attempt that counts.
+    pub marks_before: Option<OutOf>,
+    /// The same afterwards.
+    pub marks_after: Option<OutOf>,
+}
+
+/// An order as the first officer asks for it.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct NewOrder {
+    /// What it does.
+    pub kind: Hold,
+    /// By the numbers on their admit cards.
+    #[serde(default)]
+    pub candidates: BTreeSet<CandidateId>,
+    /// Further candidates, by their application numbers.
+    #[serde(default)]
+    pub applications: BTreeSet<String>,
+    /// One line of at most 390 bytes. Each of the candidates, and the auditor, may read it.
+    pub reason: String,
+}
+
+/// Whom an order would concern.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+pub struct OrderPreview {
+    /// What it does.
+    pub kind: Hold,
+    /// How many it names.
+    pub named: u32,
+    /// How many of them it changes nothing for, such as those who are withheld already.
+    pub unchanged: u32,
+    /// The others.
+    pub difference: ResultDifference,
+}
+
+/// An order that two officers approved.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+pub struct OrderRow {
+    /// What it did.
+    pub kind: Hold,
+    /// Whom it named.
+    pub candidates: BTreeSet<CandidateId>,
+    /// For how many of them no later order has replaced it.
+    pub standing: u32,
+    /// In the first officer's words.
+    pub reason: String,
+    /// The officers who approved it.
+    pub by: String,
+    /// When the second of them did.
+    pub at: i64,
+}
+
+/// One line of the list. The withheld, the disqualified and those without an attempt have no marks.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+pub struct ExamResult {
+    /// The number on the admit card.
+    pub candidate: CandidateId,
+    /// As their sheet has it.
+    pub name: String,
+    /// Their roll number, or else their application number.
+    pub roll: String,
+    /// In the board's own words.
+    pub category: String,
+    /// Whether they have a disability.
+    pub disability: bool,
+    /// The name of the district in which they sat.
+    pub district: String,
+    /// The code of a language.
+    pub medium: String,
+    /// What is declared of everybody.
+    pub status: Status,
+    /// What the pass mark and the rank go by: the equated marks, if their paper was equated.
+    pub marks: Option<OutOf>,
+    /// The marks on their own paper.
+    pub raw_marks: Option<OutOf>,
+    /// That paper, such as `1v1`.
+    pub paper: Option<String>,
+    /// The least total that passes.
+    pub needed: Option<Points>,
+    /// From 1.
+    pub rank: Option<u32>,
+    /// With seven places.
+    pub percentile: Option<String>,
+    /// Those that they had, in the paper's order.
+    pub sections: Vec<SectionResult>,
+    /// The reason of an order or a cancellation, or a minimum that was missed; otherwise empty.
+    pub remark: String,
+}
+
+/// What one section brought.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+pub struct SectionResult {
+    /// As the paper has it.
+    pub name: String,
+    /// Out of the candidate's own maximum there.
+    pub marks: OutOf,
+    /// The minimum that they have missed.
+    pub missed: Option<Points>,
+}
+
+/// How one result came about.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+pub struct Explanation {
+    /// As the list has it.
+    pub result: ExamResult,
+    /// Of the attempt that counts.
+    pub sitting: Option<SittingId>,
+    /// From the sheet to the status, one sentence each, in English. They have the marks of a withheld result too.
+    pub steps: Vec<String>,
+    /// Each question that they had, by its number in the paper.
+    pub questions: Vec<ExplainedQuestion>,
+}
+
+/// One question of one attempt.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+pub struct ExplainedQuestion {
+    /// Its number in the paper, and not the place at which the candidate saw it.
+    pub item: ItemNo,
+    /// May be empty.
+    pub section: String,
+    /// How it begins, in their medium if the paper has that.
+    pub question: String,
+    /// What they answered, in the question's words; empty for nothing.
+    pub answer: String,
+    /// What is right for their medium, with its worth.
+    pub key: String,
+    /// `right`, `wrong`, `partial`, `omitted`, `dropped`, `bonus`, `review` or `unmarked`.
+    pub verdict: String,
+    /// What it brought, rounded like a total.
+    pub marks: Points,
+    /// Each correction of its key since the closing, and what people decided about this answer, in English.
+    pub notes: Vec<String>,
+}

@@ -1,0 +1,87 @@
+//! The commands of `parikshactl exam` about its result, as they are typed.
+
+use std::path::PathBuf;
+
+use clap::{ArgGroup, Subcommand};
+use protocol::ids::CandidateId;
+
+use crate::release::OfficerToken;
+
+#[derive(Debug, Subcommand)]
+pub(crate) enum ExamResultCommand {
+    /// Shows an exam's pass marks and tie-breaks, or replaces them by a file's; that takes two officers
+    Rules(RulesOptions),
+    /// Keeps results back until they are reinstated; takes two officers
+    Withhold(OrderOptions),
+    /// Gives candidates no result, and leaves them out of everybody's rank; takes two officers
+    Disqualify(OrderOptions),
+    /// Ends a withholding or a disqualification; takes two officers
+    Reinstate(OrderOptions),
+    /// Lists the orders that withheld, disqualified or reinstated candidates
+    Orders {
+        /// The exam's name, as `exam list` shows it
+        exam: String,
+    },
+    /// Counts a closed exam's results, says what blocks them, and writes their list
+    Results(ListOptions),
+    /// Shows how one result came about: each question, each correction, the rule and the status
+    Explain {
+        /// The exam's name, as `exam list` shows it
+        exam: String,
+        /// The number on the admit card
+        candidate: CandidateId,
+        /// As this publication declared it [default: as it would be declared now]
+        #[arg(long, value_name = "NUMBER")]
+        publication: Option<u32>,
+    },
+}
+
+#[derive(Debug, clap::Args)]
+pub(crate) struct RulesOptions {
+    /// The exam's name, as `exam list` shows it
+    pub(super) exam: String,
+    /// All of the new rules. Without a file, the present ones are printed in this form
+    #[arg(value_name = "RULES.toml")]
+    pub(super) file: Option<PathBuf>,
+    /// Only show what the rules would do
+    #[arg(long, requires = "file")]
+    pub(super) dry_run: bool,
+    #[command(flatten)]
+    pub(super) officer: OfficerToken,
+}
+
+#[derive(Debug, clap::Args)]
+#[command(group(ArgGroup::new("whom").required(true).multiple(true)))]
+pub(crate) struct OrderOptions {
+    /// The exam's name, as `exam list` shows it
+    pub(super) exam: String,
+    /// The numbers on their admit cards
+    #[arg(group = "whom", value_name = "CANDIDATE", value_delimiter = ',')]
+    pub(super) candidates: Vec<CandidateId>,
+    /// CSV or a workbook with the column number or application; or one candidate number on each line
+    #[arg(long, group = "whom", value_name = "FILE")]
+    pub(super) file: Option<PathBuf>,
+    /// Why. Each of the candidates may read it, and so may the auditor
+    #[arg(long, value_name = "TEXT")]
+    pub(super) reason: String,
+    /// Only show whom it would concern
+    #[arg(long)]
+    pub(super) dry_run: bool,
+    #[command(flatten)]
+    pub(super) officer: OfficerToken,
+}
+
+#[derive(Debug, clap::Args)]
+pub(crate) struct ListOptions {
+    /// The exam's name, as `exam list` shows it
+    pub(super) exam: String,
+    /// The file for the list (mode 0600): a workbook where the name ends in .xlsx, a page to print in .html, and otherwise CSV
+    #[arg(long, value_name = "FILE")]
+    pub(super) out: Option<PathBuf>,
+    /// As this publication declared them [default: as they would be declared now]
+    #[arg(long, value_name = "NUMBER")]
+    pub(super) publication: Option<u32>,
+    /// For a page to print: only the candidates of the district with this name
+    #[arg(long, requires = "out")]
+    pub(super) district: Option<String>,
+}

@@ -1,0 +1,117 @@
+//! `parikshactl verify`: reads a publication and the reader's own evidence, and prints what `results::verify` finds. It asks no centre.
+
+use std::path::Path;
+
+use results::{
+    publication::names,
+    verify::{self, AuditSet, EditionFiles, Evidence, FaultKind, Report},
+};
+
+use super::{
+    arguments::VerifyOptions,
+    folder::{self, Sheets},
+    view,
+};
+use crate::{failure::Failure, output::Output};
+
+/// Far above a manifest, a sheet with essays, and the keys of several papers.
+const CANDIDATE_BYTES_MAX: u64 = 64 * 1024 * 1024;
+
+/// Of a file with one key.
+pub(super) const KEY_BYTES_MAX: u64 = 4096;
+
+pub(crate) fn run(options: &VerifyOptions, output: &Output) -> Result<(), Failure> {
+    let (path, closing) = (&options.path, options.closing.as_deref());
+    let mut evidence = evidence(closing, options.previous.as_deref())?;
+    evidence.observers = options
+        .observers
+        .iter()
+        .map(|key| public_key(key))
+        .collect::<Result<_, _>>()?;
+    let report = if path.is_dir() {
+        check_set((path, &folder::read_set(path)?), closing, evidence, output)?
+    } else {
+        let text = folder::text(folder::read(path, CANDIDATE_BYTES_MAX)?);
+        verify::candidate_file(&text, &evidence).map_err(|why| folder::not_proved(path, why))?
+    };
+    output.show(&report, view::report)?;
+    refuse_faults(&report)
+}
+
+/// Without the closing's sheets: they only say whose sheet differs, so they are read once one does.
+pub(super) fn evidence(closing: Option<&Path>, previous: Option<&Path>) -> Result<Evidence, Failure> {
+    Ok(Evidence {
+        closing: closing.map(kept_roots).transpose()?.unwrap_or_default(),
+        previous: previous.map(folder::read_signed).transpose()?,
+        observers: Vec::new(),
+    })
+}
+
+fn kept_roots(closing: &Path) -> Result<Vec<EditionFiles>, Failure> {
+    let all = folder::read_editions(closing, Sheets::Skipped)?;
+    if all.is_empty() {
+        return Err(folder::not_proved(
+            closing,
+            "it has no observer's file; name that file, or the folder that `exam close --out` wrote",
+        ));
+    }
+    Ok(all)
+}
+
+pub(super) fn check_set(
+    (path, set): (&Path, &AuditSet),
+    closing: Option<&Path>,
+    mut evidence: Evidence,
+    output: &Output,
+) -> Result<Report, Failure> {
+    let check =
+        |evidence: &Evidence| verify::audit_set(set, evidence).map_err(|why| folder::not_proved(path, why));
+    let report = check(&evidence)?;
+    let Some(closing) = closing else { return Ok(report) };
+    if let (Ok(closing), Ok(own)) = (closing.canonicalize(), path.join(names::SHEETS).canonicalize())
+        && closing.starts_with(own)
+    {
+        output.warn(
+            "--closing names the publication's own sheets, which proves nothing; name what the observer kept",
+        );
+    }
+    let about_sheets = [
+        FaultKind::ChangedSheet,
+        FaultKind::AddedCandidate,
+        FaultKind::MissingCandidate,
+    ];
+    if about_sheets
+        .iter()
+        .any(|kind| report.fault_counts.contains_key(kind))
+    {
+        evidence.closing = folder::read_editions(closing, Sheets::Read)?;
+        if evidence.closing.iter().any(|one| one.sheets.is_some()) {
+            return check(&evidence);
+        }
+    }
+    Ok(report)
+}
+
+/// After the report was printed.
+pub(super) fn refuse_faults(report: &Report) -> Result<(), Failure> {
+    match report.fault_counts.values().sum::<u64>() {
+        0 => Ok(()),
+        count => Err(Failure::Faults(count)),
+    }
+}
+
+fn public_key(given: &str) -> Result<String, Failure> {
+    let path = Path::new(given);
+    let key = if path.exists() || !given.contains('+') {
+        folder::text(folder::read(path, KEY_BYTES_MAX)?)
+    } else {
+        given.to_owned()
+    };
+    // Any later error would print it.
+    if key.contains("PRIVATE+KEY+") {
+        return Err(Failure::Usage(
+            "--observer got a private key; give it the file that ends in .pub".into(),
+        ));
+    }
+    Ok(key.trim_start_matches('\u{feff}').trim().to_owned())
+}

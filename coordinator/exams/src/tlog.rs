@@ -1,0 +1,271 @@
+//! The C2SP formats in which roots leave the board: a `tlog-checkpoint` in a signed note, and the `tlog-proof` of one leaf. Closings and
+//! publications both use them. What the leaves mean is their business.
+
+use std::{collections::BTreeSet, fmt};
+
+use base64::{Engine as _, engine::general_purpose::STANDARD};
+use ct_merkle::{InclusionProof, RootHash, mem_backed_tree::MemoryBackedTree};
+use ed25519_dalek::{SignatureError, Signer as _, SigningKey};
+use protocol::hash::Hash;
+use sha2_for_trees::Sha256;
+use signed_note::{Note, NoteError, Signer, StandardSigner, StandardVerifier, Verifier, VerifierList};
+
+const HEADER: &str = "c2sp.org/tlog-proof@v1";
+const BOARD_KEY_NAME: &str = "pariksha";
+/// A signed note's number for Ed25519.
+const ED25519: u8 = 1;
+
+/// Why a proof file or a key cannot be used.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum TlogError {
+    /// It is of another kind, or damaged.
+    #[error("{0}")]
+    Malformed(String),
+    /// A key that was asked for has not signed it.
+    #[error("the signature is wrong: the file was altered")]
+    Signature,
+}
+
+/// The board's signing key.
+pub struct BoardKey(SigningKey);
+
+/// An RFC 6962 tree with its leaves.
+#[derive(Default)]
+pub struct Tree(MemoryBackedTree<Sha256, Vec<u8>>);
+
+/// What is signed of a tree.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Checkpoint {
+    /// Names the tree, such as `pariksha/tet-1/sheets/1`.
+    pub origin: String,
+    /// How many leaves it has.
+    pub size: u64,
+    /// The hash over all of them.
+    pub root: Hash,
+}
+
+/// A `tlog-proof` as it was read. Nothing in it is checked yet.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ProofFile {
+    /// What the reader needs to make the leaf.
+    pub extra: Vec<u8>,
+    /// The leaf's place, from 0.
+    pub index: u64,
+    /// The leaf's sibling first.
+    pub path: Vec<Hash>,
+    /// The checkpoint with its signatures.
+    pub note: String,
+}
+
+impl BoardKey {
+    /// From 32 secret bytes.
+    pub fn new(secret: [u8; 32]) -> Self {
+        Self(SigningKey::from_bytes(&secret))
+    }
+
+    /// As a C2SP verifier key, which manifests have.
+    pub fn public(&self) -> String {
+        signed_note::new_ed25519_verifier_key(BOARD_KEY_NAME, &self.0.verifying_key())
+    }
+
+    /// The signed note. The same checkpoint always gives the same one.
+    pub fn sign(&self, checkpoint: &Checkpoint) -> Result<String, TlogError> {
+        let Checkpoint { origin, size, root } = checkpoint;
+        let text = format!("{origin}\n{size}\n{}\n", STANDARD.encode(root.0));
+        signed(Note::new(text.as_bytes(), &[]).map_err(malformed)?, self)
+    }
+}
+
+impl Signer for BoardKey {
+    fn name(&self) -> &'static str {
+        BOARD_KEY_NAME
+    }
+
+    fn key_id(&self) -> u32 {
+        key_id(BOARD_KEY_NAME, &self.0)
+    }
+
+    fn sign(&self, message: &[u8]) -> Result<Vec<u8>, SignatureError> {
+        Ok(self.0.try_sign(message)?.to_vec())
+    }
+}
+
+impl Tree {
+    /// Adds the next leaf.
+    pub fn push(&mut self, leaf: Vec<u8>) {
+        self.0.push(leaf);
+    }
+
+    /// All leaves, in their order.
+    pub fn leaves(&self) -> &[Vec<u8>] {
+        self.0.items()
+    }
+
+    /// The hash over all leaves so far.
+    pub fn root(&self) -> Hash {
+        Hash((*self.0.root().as_bytes()).into())
+    }
+
+    /// The tree as it is now, under a name.
+    pub fn checkpoint(&self, origin: String) -> Checkpoint {
+        Checkpoint {
+            origin,
+            size: self.0.len(),
+            root: self.root(),
+        }
+    }
+
+    /// The inclusion proof of a leaf. Panics if the tree has no such leaf.
+    pub fn path(&self, index: usize) -> Vec<Hash> {
+        let proof = self.0.prove_inclusion(index);
+        proof.as_bytes().as_chunks().0.iter().copied().map(Hash).collect()
+    }
+}
+
+impl FromIterator<Vec<u8>> for Tree {
+    fn from_iter<I: IntoIterator<Item = Vec<u8>>>(leaves: I) -> Self {
+        let mut tree = Self::default();
+        for leaf in leaves {
+            tree.push(leaf);
+        }
+        tree
+    }
+}
+
+impl Checkpoint {
+    /// Reads the text of a signed note. Lines after the third are extensions, and are ignored.
+    pub fn parse(note: &str) -> Result<Self, TlogError> {
+        let mut lines = note.lines();
+        let mut next = || lines.next().ok_or_else(|| malformed("it has no signed root"));
+        Ok(Self {
+            origin: next()?.to_owned(),
+            size: decimal(next()?)?,
+            root: hash(next()?)?,
+        })
+    }
+
+    /// Whether the path shows that the tree has this leaf at this place.
+    pub fn includes(&self, leaf: &[u8], index: u64, path: &[Hash]) -> bool {
+        // The library panics on trees of 2^63 leaves and more.
+        let proof = InclusionProof::<Sha256>::from_bytes(path.iter().flat_map(|hash| hash.0).collect());
+        self.size <= u64::from(u32::MAX)
+            && RootHash::new(self.root.0.into(), self.size)
+                .verify_inclusion(&leaf, index, &proof)
+                .is_ok()
+    }
+}
+
+impl ProofFile {
+    /// Also reads a file after a program has changed its line ends.
+    pub fn parse(file: &str) -> Result<Self, TlogError> {
+        let file = file.trim_start_matches('\u{feff}').replace("\r\n", "\n");
+        let (head, note) = file
+            .trim_end()
+            .split_once("\n\n")
+            .ok_or_else(|| malformed("it has no signed root"))?;
+        let mut lines = head.lines().peekable();
+        if lines.next() != Some(HEADER) {
+            return Err(malformed(format!("it does not begin with {HEADER}")));
+        }
+        let extra = lines.next_if(|line| line.starts_with("extra "));
+        let extra = extra.and_then(|line| line.strip_prefix("extra "));
+        let index = lines.next().and_then(|line| line.strip_prefix("index "));
+        Ok(Self {
+            extra: STANDARD.decode(extra.unwrap_or_default()).map_err(malformed)?,
+            index: decimal(index.ok_or_else(|| malformed("it has no index"))?)?,
+            path: lines.map(hash).collect::<Result<_, _>>()?,
+            note: format!("{note}\n"),
+        })
+    }
+
+    /// Its checkpoint, if this verifier key has signed it.
+    pub fn signed_by(&self, key: &str) -> Result<Checkpoint, TlogError> {
+        if signers(&self.note, &[key])?.is_empty() {
+            return Err(TlogError::Signature);
+        }
+        Checkpoint::parse(&self.note)
+    }
+
+    /// Adds an observer's signature, or replaces their earlier one. `private_key` is from [`new_key`].
+    pub fn countersign(&mut self, private_key: &str) -> Result<(), TlogError> {
+        let signer =
+            StandardSigner::new(private_key.trim()).map_err(|_| malformed("this is not a private key"))?;
+        self.note = signed(
+            Note::from_bytes(self.note.as_bytes()).map_err(malformed)?,
+            &signer,
+        )?;
+        Ok(())
+    }
+}
+
+impl fmt::Display for ProofFile {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let extra = STANDARD.encode(&self.extra);
+        write!(f, "{HEADER}\nextra {extra}\nindex {}\n", self.index)?;
+        for hash in &self.path {
+            writeln!(f, "{}", STANDARD.encode(hash.0))?;
+        }
+        write!(f, "\n{}", self.note)
+    }
+}
+
+/// Those of these verifier keys that have signed a note, each once. A wrong signature under one of them is an error.
+pub fn signers<'a>(note: &str, keys: &[&'a str]) -> Result<BTreeSet<&'a str>, TlogError> {
+    let note = Note::from_bytes(note.as_bytes()).map_err(malformed)?;
+    let mut found = BTreeSet::new();
+    // One at a time, because the library is content with any one of a list.
+    for key in keys {
+        let verifier = StandardVerifier::new(key.trim())
+            .map_err(|_| malformed(format!("`{}` is not a public key", key.escape_debug())))?;
+        let verifier: Box<dyn Verifier> = Box::new(verifier);
+        match note.verify(&VerifierList::new(vec![verifier])) {
+            Ok(_) => drop(found.insert(*key)),
+            Err(NoteError::UnverifiedNote) => {}
+            Err(_) => return Err(TlogError::Signature),
+        }
+    }
+    Ok(found)
+}
+
+/// An observer's private key and public key, as C2SP writes them, from 32 secret bytes.
+pub fn new_key(name: &str, secret: [u8; 32]) -> Result<(String, String), TlogError> {
+    if !signed_note::is_key_name_valid(name) || name.contains(char::is_control) || name == BOARD_KEY_NAME {
+        return Err(malformed(
+            "a key needs a name of its own without spaces or +, such as observer.example.org",
+        ));
+    }
+    let key = SigningKey::from_bytes(&secret);
+    let encoded = STANDARD.encode([&[ED25519][..], &secret].concat());
+    Ok((
+        format!("PRIVATE+KEY+{name}+{:08x}+{encoded}", key_id(name, &key)),
+        signed_note::new_ed25519_verifier_key(name, &key.verifying_key()),
+    ))
+}
+
+fn signed(mut note: Note, signer: &dyn Signer) -> Result<String, TlogError> {
+    note.add_sigs(&[signer]).map_err(malformed)?;
+    Ok(String::from_utf8_lossy(&note.to_bytes()).into_owned())
+}
+
+fn key_id(name: &str, key: &SigningKey) -> u32 {
+    signed_note::key_id(name, &[&[ED25519][..], key.verifying_key().as_bytes()].concat())
+}
+
+fn decimal(text: &str) -> Result<u64, TlogError> {
+    let number = text
+        .parse::<u64>()
+        .ok()
+        .filter(|number| number.to_string() == text);
+    number.ok_or_else(|| malformed("a number in it cannot be read"))
+}
+
+fn hash(text: &str) -> Result<Hash, TlogError> {
+    let bytes = STANDARD.decode(text).ok().and_then(|bytes| bytes.try_into().ok());
+    bytes
+        .map(Hash)
+        .ok_or_else(|| malformed("a hash in it cannot be read"))
+}
+
+fn malformed(why: impl fmt::Display) -> TlogError {
+    TlogError::Malformed(why.to_string())
+}

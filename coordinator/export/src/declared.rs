@@ -1,0 +1,14 @@
+//! An exam's list of results as the board declares it: a workbook, and a page to print. Both only lay out what the centre has computed.
+
+mod list;
+mod overview;
+mod page;
+#[cfg(test)]
+mod tests;
+mod workbook;
+
+pub use self::{
+    overview::Heading,
+    page::{BEGINNING, page},
+    workbook::workbook,
+};

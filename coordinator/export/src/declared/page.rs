@@ -1,0 +1,116 @@
+//! The list to print on A4. It may hang on a wall, so it has nobody's disability and no reason of an order.
+
+use std::collections::BTreeMap;
+
+use exams::fold;
+use import::spreadsheet;
+use ops_api::operations::exam_results::Summary;
+
+use super::{
+    list,
+    overview::{self, Heading, Table, or_none},
+};
+use crate::{Error, proof::html::escaped};
+
+/// What each [`page`] begins with.
+pub const BEGINNING: &str = "<!doctype html><html lang=\"en\"><meta charset=\"utf-8\"><title>Results: ";
+
+/// The columns that are printed, each with its head. `page.css` aligns them by their places.
+const PRINTED: [(&str, &str); 10] = [
+    ("number", "Number"),
+    ("roll", "Roll"),
+    ("name", "Name"),
+    ("category", "Category"),
+    ("medium", "Medium"),
+    ("status", "Status"),
+    ("total", "Marks"),
+    ("max", "Out of"),
+    ("needed", "Needed"),
+    ("rank", "Rank"),
+];
+
+/// One HTML file that needs nothing else. `csv` is the whole reply of `ExportExamResults`. With a district's name the list has only its
+/// candidates, and the summaries are still those of the whole exam.
+pub fn page(
+    heading: &Heading,
+    summary: &Summary,
+    csv: &[u8],
+    district: Option<&str>,
+) -> Result<Vec<u8>, Error> {
+    let districts = rows_by_district(csv, district)?;
+    let (title, mark) = (escaped(&heading.title), heading.mark());
+    let mut facts = heading.facts();
+    if district.is_some() {
+        let Some(name) = districts.keys().next() else {
+            let known: Vec<_> = summary.districts.keys().map(|name| or_none(name)).collect();
+            return Err(Error::UnknownDistrict(known.join(", ")));
+        };
+        facts.push(format!(
+            "The list has only the district {}. The summaries are of the whole exam.",
+            or_none(name)
+        ));
+    }
+    let facts: Vec<_> = facts.iter().map(|line| escaped(line)).collect();
+    let mut html = format!(
+        "{BEGINNING}{title}</title><style>{}</style>\n<header><p>{}</p><h1>{title}</h1><p class=\"mark\">{mark}</p><p>{}</p></header>\n",
+        include_str!("page.css"),
+        escaped(&heading.board),
+        facts.join("<br>")
+    );
+    html.extend(overview::tables(summary).iter().map(summary_table));
+    let heads = row("th", PRINTED.map(|(_, head)| head));
+    for (name, rows) in districts {
+        // In the table's head, so that every printed page says what it is.
+        let above = format!(
+            "<table class=\"list\"><thead><tr><th colspan=\"{}\">{} · {title} · {mark}</th></tr>{heads}</thead><tbody>\n",
+            PRINTED.len(),
+            escaped(or_none(&name))
+        );
+        html.extend([above.as_str(), &rows, "</tbody></table>\n"]);
+    }
+    html.push_str("</html>\n");
+    Ok(html.into_bytes())
+}
+
+/// Each district's rows as HTML, in the order of the list.
+fn rows_by_district(csv: &[u8], only: Option<&str>) -> Result<BTreeMap<String, String>, Error> {
+    let (columns, records) = list::read(csv)?;
+    let (places, district) = (
+        PRINTED.map(|(name, _)| columns.place(name)),
+        columns.place("district"),
+    );
+    let only = only.map(fold);
+    let mut all = BTreeMap::<String, String>::new();
+    for record in records {
+        let record = record?;
+        let name = spreadsheet::read(&record[district]);
+        if only.as_ref().is_none_or(|only| *only == fold(or_none(name))) {
+            let cells = places.map(|place| spreadsheet::read(&record[place]));
+            all.entry(name.to_owned())
+                .or_default()
+                .push_str(&row("td", cells));
+        }
+    }
+    Ok(all)
+}
+
+fn summary_table(table: &Table) -> String {
+    let rows = table
+        .rows
+        .iter()
+        .map(|(label, cells)| row("td", [label].into_iter().chain(cells).map(String::as_str)));
+    format!(
+        "<table class=\"summary\"><caption>{}</caption><thead>{}</thead><tbody>\n{}</tbody></table>\n",
+        table.caption,
+        row("th", table.header.iter().copied()),
+        rows.collect::<String>()
+    )
+}
+
+fn row<'a>(tag: &str, cells: impl IntoIterator<Item = &'a str>) -> String {
+    let mut html = String::from("<tr>");
+    for cell in cells {
+        html.extend(["<", tag, ">", &escaped(cell), "</", tag, ">"]);
+    }
+    html + "</tr>\n"
+}

@@ -1,0 +1,131 @@
+//! Both files of a small exam whose texts try to be formulas and markup.
+
+use exams::Stage;
+use ops_api::operations::{
+    exam_results::{Counts, FIRST_COLUMNS, LAST_COLUMNS, Status, Summary},
+    publications::PublicationRow,
+};
+use qti::archive::{Archive, ArchiveLimits};
+
+use super::*;
+use crate::Error;
+
+const ROWS: &str = "7,<b>Asha</b>,SC,82.5,150,82,qualified,1,30,007,Pune,mr,yes,1v1,82.5,150,100.0000000,\n\
+                    8,'=1+1,,,,,withheld,,,008,Akola,ur,,,,,,Documents missing\n";
+
+/// Its section has the name of a fixed column.
+fn csv() -> Vec<u8> {
+    format!(
+        "{},district,{}\n{ROWS}",
+        FIRST_COLUMNS.join(","),
+        LAST_COLUMNS.join(",")
+    )
+    .into_bytes()
+}
+
+fn summary() -> Summary {
+    let one = |name: &str, status| (name.to_owned(), Counts::from([(status, 1)]));
+    Summary {
+        counts: [(Status::Qualified, 1), (Status::Withheld, 1)].into(),
+        districts: [one("Pune", Status::Qualified), one("Akola", Status::Withheld)].into(),
+        categories: [one("SC", Status::Qualified), one("", Status::Withheld)].into(),
+        ..Summary::default()
+    }
+}
+
+fn published() -> Heading {
+    Heading {
+        board: "Board & Council".into(),
+        title: "TET </title>".into(),
+        exam: "tet-1".into(),
+        publication: Some(PublicationRow {
+            number: 3,
+            stage: Stage::Final,
+            note: "<script>".into(),
+            by: "meera and ravi".into(),
+            at: 1_800_000_000_000,
+            root: "ab12".into(),
+            editions: 1,
+            candidates: 2,
+            counts: summary().counts,
+        }),
+    }
+}
+
+fn html(heading: &Heading, district: Option<&str>) -> String {
+    String::from_utf8(page(heading, &summary(), &csv(), district).unwrap()).unwrap()
+}
+
+#[test]
+fn a_workbook_has_numbers_as_numbers_and_names_as_text() {
+    let bytes = workbook(&published(), &summary(), &csv()).unwrap();
+    let archive = Archive::open(&bytes, ArchiveLimits::default()).unwrap();
+    let part = |name| String::from_utf8_lossy(archive.get(name).unwrap()).into_owned();
+    let list = part("xl/worksheets/sheet1.xml");
+    for wanted in [
+        "<v>82.5</v>",
+        "<v>30</v>",
+        ">007</t>",
+        ">=1+1</t>",
+        "Publication 3: final result",
+    ] {
+        assert!(list.contains(wanted), "{wanted} in {list}");
+    }
+    assert!(!list.contains("<f>"));
+    assert!(part("xl/worksheets/sheet2.xml").contains("<v>2</v>"));
+    assert_eq!(ops_api::numbers_file::read(&bytes).unwrap().candidates.len(), 2);
+}
+
+#[test]
+fn a_page_names_its_publication_and_escapes_every_text() {
+    let html = html(&published(), None);
+    assert!(html.starts_with(BEGINNING));
+    for wanted in [
+        "Publication 3: final result",
+        "ab12",
+        "2027",
+        "&lt;b&gt;Asha",
+        "<td>=1+1</td>",
+        "<td>(none)</td>",
+    ] {
+        assert!(html.contains(wanted), "{wanted}");
+    }
+    for unwanted in [
+        "<b>",
+        "<script>",
+        "TET </title>",
+        "NOT PUBLISHED",
+        "Documents missing",
+    ] {
+        assert!(!html.contains(unwanted), "{unwanted}");
+    }
+    assert!(html.find("Akola · ").unwrap() < html.find("Pune · ").unwrap());
+}
+
+#[test]
+fn a_draft_says_so_above_each_district() {
+    let draft = Heading {
+        publication: None,
+        ..published()
+    };
+    assert_eq!(html(&draft, None).matches("NOT PUBLISHED").count(), 3);
+}
+
+#[test]
+fn a_districts_page_has_only_its_candidates() {
+    let html = html(&published(), Some("pune"));
+    assert!(html.contains("Asha") && !html.contains("=1+1"));
+    let refused = page(&published(), &summary(), &csv(), Some("Poona")).unwrap_err();
+    assert!(refused.to_string().contains("Akola, Pune"), "{refused}");
+}
+
+#[test]
+fn a_list_that_broke_off_or_has_other_columns_is_refused() {
+    let (csv, made) = (csv(), |csv: &[u8]| workbook(&published(), &summary(), csv));
+    assert!(matches!(made(&csv[..csv.len() - 3]), Err(Error::Truncated)));
+    assert!(matches!(made(b"number,name\n"), Err(Error::UnknownColumns(_))));
+    assert!(matches!(
+        made(&[&csv[..], b"9,short\n"].concat()),
+        Err(Error::Csv(_))
+    ));
+}

@@ -1,0 +1,205 @@
+//! One version of a paper's answer key, with the corrections that hold for some mediums only. A translation can spoil a question that is
+//! sound in the other languages.
+//!
+//! It is stored as an [`AnswerKey`] with the further field `mediums`, so [`AnswerKey::from_bytes`] reads the common key of it.
+
+use std::collections::BTreeMap;
+
+use protocol::{ids::ItemNo, language::Language};
+use serde::{Deserialize, Serialize};
+
+use crate::{
+    AnswerKey, ItemKey, Marks,
+    answer_key::{self, AnswerKeyError},
+};
+
+/// The whole key for each medium.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(from = "Stored", into = "Stored")]
+pub struct KeySet {
+    /// For everybody whose medium has no key of its own.
+    pub common: AnswerKey,
+    /// By the code of a language. Each has the items, worths and sections of `common`.
+    pub mediums: BTreeMap<String, AnswerKey>,
+}
+
+#[derive(Serialize, Deserialize)]
+struct Stored {
+    // Not flattened: serde cannot read numbers as keys of a flattened map.
+    paper: protocol::ids::PaperRef,
+    items: BTreeMap<ItemNo, ItemKey>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    sections: Vec<answer_key::Section>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    layout: Option<answer_key::FileLayout>,
+    #[serde(default, skip_serializing_if = "protocol::choices::ElectiveItems::is_empty")]
+    electives: protocol::choices::ElectiveItems,
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    mediums: BTreeMap<String, Overrides>,
+}
+
+/// How one medium's key differs from the common one.
+#[derive(Serialize, Deserialize)]
+struct Overrides {
+    items: BTreeMap<ItemNo, ItemKey>,
+    /// By the section's name.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    minimums: BTreeMap<String, Option<Marks>>,
+}
+
+/// Mediums as a message names them: `Kannada, Urdu`. A code that names no known language stays as it is.
+pub fn medium_names(codes: impl IntoIterator<Item = impl AsRef<str>>) -> String {
+    let name = |code: &str| {
+        Language::named(code)
+            .map_or(code, |known| known.english_name)
+            .to_owned()
+    };
+    let names: Vec<String> = codes.into_iter().map(|code| name(code.as_ref())).collect();
+    names.join(", ")
+}
+
+impl KeySet {
+    /// The key that scores a sheet of this medium.
+    pub fn of_medium(&self, medium: &str) -> &AnswerKey {
+        self.mediums.get(medium).unwrap_or(&self.common)
+    }
+
+    /// The mediums whose key differs from the common one.
+    pub fn corrected_mediums(&self) -> impl Iterator<Item = &str> {
+        let differing = self.mediums.iter().filter(|(_, key)| **key != self.common);
+        differing.map(|(medium, _)| medium.as_str())
+    }
+
+    /// The stored form. Without corrections by medium it is that of the common key.
+    pub fn to_bytes(&self) -> Result<Vec<u8>, AnswerKeyError> {
+        if self.corrected_mediums().next().is_none() {
+            return self.common.to_bytes();
+        }
+        answer_key::packed(&serde_json::to_vec(self)?)
+    }
+
+    /// Reads the stored form of any key.
+    pub fn from_bytes(bytes: &[u8]) -> Result<Self, AnswerKeyError> {
+        Ok(serde_json::from_slice(&answer_key::stored_json(bytes)?)?)
+    }
+}
+
+impl From<AnswerKey> for KeySet {
+    fn from(common: AnswerKey) -> Self {
+        let mediums = BTreeMap::new();
+        Self { common, mediums }
+    }
+}
+
+impl From<Stored> for KeySet {
+    fn from(stored: Stored) -> Self {
+        let common = AnswerKey {
+            paper: stored.paper,
+            items: stored.items,
+            sections: stored.sections,
+            layout: stored.layout,
+            electives: stored.electives,
+        };
+        let whole = |(medium, Overrides { items, minimums })| {
+            let mut key = common.clone();
+            key.items.extend(items);
+            for section in &mut key.sections {
+                section.minimum = minimums.get(&section.name).copied().unwrap_or(section.minimum);
+            }
+            (medium, key)
+        };
+        let mediums = stored.mediums.into_iter().map(whole).collect();
+        Self { common, mediums }
+    }
+}
+
+impl From<KeySet> for Stored {
+    fn from(KeySet { common, mediums }: KeySet) -> Self {
+        let overrides = |(medium, mut key): (String, AnswerKey)| {
+            key.items.retain(|no, item| common.items.get(no) != Some(item));
+            let sections = key
+                .sections
+                .into_iter()
+                .filter(|one| !common.sections.contains(one));
+            let overrides = Overrides {
+                items: key.items,
+                minimums: sections.map(|one| (one.name, one.minimum)).collect(),
+            };
+            (medium, overrides)
+        };
+        let differing = mediums.into_iter().filter(|(_, key)| *key != common);
+        Self {
+            mediums: differing.map(overrides).collect(),
+            paper: common.paper,
+            items: common.items,
+            sections: common.sections,
+            layout: common.layout,
+            electives: common.electives,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use protocol::{
+        choices::ElectiveItems,
+        ids::{OptionId, PaperId, PaperRef, PaperVersion},
+    };
+
+    use super::*;
+    use crate::{
+        Key,
+        answer_key::{ItemStatus, Section},
+    };
+
+    fn common() -> AnswerKey {
+        let item = |no| {
+            (
+                ItemNo(no),
+                ItemKey::new(Key::Choice(OptionId(1)), Marks::ONE, Marks::ZERO),
+            )
+        };
+        AnswerKey {
+            paper: PaperRef {
+                paper: PaperId(7),
+                version: PaperVersion(2),
+            },
+            items: [1, 2, 3].map(item).into(),
+            sections: vec![Section {
+                name: "A".into(),
+                items: [ItemNo(1), ItemNo(2)].into(),
+                minimum: Some(Marks::ONE),
+            }],
+            layout: None,
+            electives: ElectiveItems::default(),
+        }
+    }
+
+    #[test]
+    fn a_set_is_read_back_and_an_answer_key_reads_its_common_key() {
+        let (mut urdu, mut kannada) = (common(), common());
+        urdu.items.get_mut(&ItemNo(2)).unwrap().standing = ItemStatus::Dropped;
+        urdu.sections[0].minimum = None;
+        kannada.items.get_mut(&ItemNo(3)).unwrap().also = vec![Key::Choice(OptionId(2))];
+        let set = KeySet {
+            common: common(),
+            mediums: [("ur".into(), urdu.clone()), ("kn".into(), kannada)].into(),
+        };
+        let bytes = set.to_bytes().unwrap();
+        assert_eq!(KeySet::from_bytes(&bytes).unwrap(), set);
+        assert_eq!(AnswerKey::from_bytes(&bytes).unwrap(), common());
+        assert_eq!((set.of_medium("ur"), set.of_medium("mr")), (&urdu, &common()));
+        assert_eq!(medium_names(set.corrected_mediums()), "Kannada, Urdu");
+    }
+
+    #[test]
+    fn a_set_without_differences_is_stored_as_its_common_key() {
+        let set = KeySet {
+            common: common(),
+            mediums: [("ur".into(), common())].into(),
+        };
+        let bytes = set.to_bytes().unwrap();
+        assert_eq!(bytes, common().to_bytes().unwrap());
+        assert_eq!(KeySet::from_bytes(&bytes).unwrap(), KeySet::from(common()));
+    }
+}

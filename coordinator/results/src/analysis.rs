@@ -1,0 +1,132 @@
+//! The item analysis of a closed sitting, from the table. Candidates who chose alike are summed first, in whole numbers, and
+//! `papers::analysis` gets one tally for each option, district and key.
+
+use std::collections::BTreeMap;
+
+use papers::{
+    AnswerKey,
+    analysis::{Analysis, Groups, ItemOrder, Tally},
+    scoring::score_answers,
+};
+use protocol::ids::{DistrictId, ItemNo, SittingId};
+
+use crate::{
+    Attempt, Entry, Error, Inputs, Points, Scorer, Table,
+    table::{NO_CHOICE, answers_of},
+};
+
+type Cells = [Tally; NO_CHOICE as usize + 1];
+
+/// Those of one district whom one key scores, with their totals.
+type Group<'a> = Vec<(&'a Entry, &'a Attempt, Points)>;
+
+/// The sums of everybody who sat, each by their medium's key, and how many have each whole number of marks.
+pub fn analyse(
+    table: &Table,
+    inputs: &Inputs,
+    (sitting, key): (SittingId, &AnswerKey),
+    order: &ItemOrder,
+) -> Result<(Analysis, BTreeMap<i64, u32>), Error> {
+    let mut scorer = Scorer::new(inputs);
+    let mut groups = BTreeMap::<(DistrictId, *const AnswerKey), Group<'_>>::new();
+    let (mut totals, mut distribution) = (Vec::new(), BTreeMap::new());
+    for entry in table.entries() {
+        let Some(attempt) = entry.attempt(sitting) else {
+            continue;
+        };
+        let total = scorer.score(entry, attempt)?.marks.total;
+        let group = groups.entry((entry.district, scorer.form(entry, attempt)?.key));
+        group.or_default().push((entry, attempt, total));
+        totals.push((total, entry.candidate));
+        *distribution.entry(total.0.div_euclid(Points::ONE.0)).or_default() += 1;
+    }
+    // Sorting whole numbers first leaves little to do for the decimals.
+    totals.sort_unstable();
+    let count = totals.len() as u32;
+    let totals = totals.into_iter().map(|(total, id)| (total.decimal(), id));
+    let maxima = key.items.iter().map(|(no, item)| (*no, item.marks.decimal()));
+    let mut analysis = Analysis::new(maxima.collect(), Groups::of(totals.collect()));
+    analysis.count(count);
+    for ((district, _), group) in groups {
+        add_group(&mut analysis, (&mut scorer, inputs), (district, &group), order)?;
+    }
+    Ok((analysis, distribution))
+}
+
+fn add_group<'a>(
+    analysis: &mut Analysis,
+    (scorer, inputs): (&mut Scorer<'a>, &Inputs),
+    (district, group): (DistrictId, &Group<'a>),
+    order: &ItemOrder,
+) -> Result<(), Error> {
+    let Some((entry, attempt, _)) = group.first() else {
+        return Ok(());
+    };
+    let key = scorer.form(entry, attempt)?.key;
+    let mut cells: Vec<Cells> = vec![[Tally::default(); NO_CHOICE as usize + 1]; key.items.len()];
+    let (mut omitted, mut omitted_rows) = (Vec::new(), Vec::new());
+    for (entry, attempt, total) in group {
+        let (form, one) = (
+            scorer.form(entry, attempt)?,
+            analysis.tally_of(entry.candidate, total.decimal()),
+        );
+        let marks = inputs.marks_of(entry.candidate, attempt.sitting);
+        let special = form.special_items(attempt, marks);
+        // Special items without a response: devices disagree, or the answer that counts was cleared.
+        let mut unanswered = Vec::new();
+        omitted.clear();
+        omitted_rows.clear();
+        for part in &form.parts {
+            for (no, row) in &part.items {
+                let mut choice = attempt.choice(*no);
+                if special.binary_search(no).is_ok() {
+                    let (answers, _, score) = form.score_item(*no, attempt, marks);
+                    let response = answers
+                        .first()
+                        .and_then(Option::as_ref)
+                        .filter(|_| answers.len() == 1);
+                    if response.is_none() {
+                        unanswered.push(*no);
+                    }
+                    if response.is_some() || answers.len() > 1 {
+                        analysis.add_alike((*no, district), (&score, response), &one);
+                        continue;
+                    }
+                    choice = NO_CHOICE;
+                }
+                cells[usize::from(*row)][usize::from(choice)] += &one;
+                if choice == NO_CHOICE {
+                    omitted.push(*no);
+                    omitted_rows.push(*row);
+                }
+            }
+        }
+        let is_answered = |no: &ItemNo| {
+            (attempt.choice(*no) != NO_CHOICE || attempt.other.contains_key(no)) && !unanswered.contains(no)
+        };
+        let answered = form.items().map(|(no, _)| no).filter(is_answered);
+        let mut rows = omitted.iter().zip(&omitted_rows);
+        for no in order.not_reached(entry.candidate, &omitted, answered) {
+            if let Some((_, row)) = rows.find(|(own, _)| **own == no) {
+                let cell = &mut cells[usize::from(*row)][usize::from(NO_CHOICE)];
+                *cell = cell.with_not_reached(1);
+            }
+        }
+    }
+    add_cells(analysis, (district, key), &cells);
+    Ok(())
+}
+
+fn add_cells(analysis: &mut Analysis, (district, key): (DistrictId, &AnswerKey), cells: &[Cells]) {
+    for ((no, item), cells) in key.items.iter().zip(cells) {
+        for (choice, tally) in (0..).zip(cells).filter(|(_, tally)| !tally.is_empty()) {
+            let answers = answers_of(choice);
+            let response = answers.first().and_then(Option::as_ref);
+            analysis.add_alike(
+                (*no, district),
+                (&score_answers(item, &answers, None), response),
+                tally,
+            );
+        }
+    }
+}

@@ -1,0 +1,241 @@
+//! All that a result depends on beside the sheets: what officers and markers decided. The lists only grow, so each publication shows the
+//! whole history, and a later one must continue it.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use exams::Hold;
+use papers::KeySet;
+use protocol::{
+    hash::Hash,
+    ids::{CandidateId, DistrictId, ItemNo, SittingId},
+    time::Instant,
+};
+use rust_decimal::Decimal;
+use serde::{Deserialize, Serialize};
+
+use crate::{Attempt, Entry, Rules, keys::KeyVersion};
+
+/// What people decided in one exam.
+#[derive(Debug, Clone, Default, PartialEq)]
+pub struct Inputs {
+    /// The oldest first. The last counts.
+    pub rules: Vec<RulesVersion>,
+    /// Each paper's versions from its closing on, the oldest first. A paper's last counts.
+    pub keys: Vec<KeyVersion>,
+    /// About sittings and candidates.
+    pub decisions: Decisions,
+    /// In the order of [`Mark::place`], each place once.
+    pub marks: Vec<Mark>,
+}
+
+/// Rules that two officers approved.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct RulesVersion {
+    /// All of them, and not only what changed.
+    pub rules: Rules,
+    /// The officers, or `ops`.
+    pub by: String,
+    /// When the second approved.
+    pub at: Instant,
+}
+
+/// The inputs that name candidates. A manifest has only their hash, because every candidate gets the manifest.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Decisions {
+    /// Keeps a reader of that hash from trying numbers.
+    pub salt: Hash,
+    /// All that are closed.
+    pub sittings: BTreeMap<SittingId, SittingFacts>,
+    /// The oldest first.
+    pub orders: Vec<Order>,
+}
+
+/// What decides whether an attempt in a sitting counts.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct SittingFacts {
+    /// Such as `1v1`.
+    pub paper: String,
+    /// The sitting that this is a reserve of.
+    pub reserve_of: Option<SittingId>,
+    /// The candidates of a resit; empty for another sitting.
+    pub resit: BTreeSet<CandidateId>,
+    /// The districts in which it was cancelled, each with the reason.
+    pub cancelled: BTreeMap<DistrictId, String>,
+}
+
+/// Two officers withhold, disqualify or reinstate some candidates.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Order {
+    /// Which of the three.
+    pub kind: Hold,
+    /// Never empty.
+    pub candidates: BTreeSet<CandidateId>,
+    /// Each of the candidates may read it.
+    pub reason: String,
+    /// The officers, or `ops`.
+    pub by: String,
+    /// When the second approved.
+    pub at: Instant,
+}
+
+/// What people made of one answer that the key cannot score.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Mark {
+    /// Whose answer it is.
+    pub candidate: CandidateId,
+    /// Of the attempt.
+    pub sitting: SittingId,
+    /// The question's number in the paper.
+    pub item: ItemNo,
+    /// Empty if the previous publication had a ruling, and none stands now.
+    pub ruling: Ruling,
+    /// What the previous publication had instead, if it had something else.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub was: Option<Ruling>,
+}
+
+/// Both may be given: first the answer is chosen, and then it is marked.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Ruling {
+    /// Where devices disagree, the place of the answer that counts, from 0.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub answer: Option<u8>,
+    /// Out of the item's worth under the newest key, with up to 14 places.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub marks: Option<Decimal>,
+}
+
+impl Inputs {
+    /// Those that count; the default until officers have set any.
+    pub fn current_rules(&self) -> Rules {
+        self.rules.last().map(|one| one.rules.clone()).unwrap_or_default()
+    }
+
+    /// The key that counts for a paper.
+    pub fn key(&self, paper: &str) -> Option<&KeySet> {
+        self.keys
+            .iter()
+            .rfind(|one| one.paper == paper)
+            .map(|one| &one.set)
+    }
+
+    /// People's marks in one attempt, by item.
+    pub fn marks_of(&self, candidate: CandidateId, sitting: SittingId) -> &[Mark] {
+        let from = self
+            .marks
+            .partition_point(|one| (one.candidate, one.sitting) < (candidate, sitting));
+        let rest = &self.marks[from..];
+        &rest[..rest.partition_point(|one| (one.candidate, one.sitting) == (candidate, sitting))]
+    }
+
+    /// Begins the histories with those that were published, and notes which marks have changed since. A centre that was restored from a
+    /// backup so keeps the rules, orders and cancellations that it has published.
+    pub fn continue_from(&mut self, previous: &Self) {
+        fn prepend<T: Clone>(own: &mut Vec<T>, published: &[T], is_same: impl Fn(&T, &T) -> bool) {
+            own.retain(|one| !published.iter().any(|other| is_same(one, other)));
+            own.splice(..0, published.iter().cloned());
+        }
+        prepend(&mut self.rules, &previous.rules, PartialEq::eq);
+        prepend(
+            &mut self.decisions.orders,
+            &previous.decisions.orders,
+            PartialEq::eq,
+        );
+        prepend(&mut self.keys, &previous.keys, KeyVersion::is_same);
+        for (id, published) in &previous.decisions.sittings {
+            if let Some(own) = self.decisions.sittings.get_mut(id) {
+                own.cancelled.extend(published.cancelled.clone());
+            }
+        }
+        let mut marks: BTreeMap<_, _> = self.marks.drain(..).map(|one| (one.place(), one)).collect();
+        for published in previous
+            .marks
+            .iter()
+            .filter(|one| one.ruling != Ruling::default())
+        {
+            let own = marks.entry(published.place()).or_insert(Mark {
+                ruling: Ruling::default(),
+                ..published.clone()
+            });
+            own.was = (own.ruling != published.ruling).then_some(published.ruling);
+        }
+        self.marks = marks.into_values().collect();
+    }
+}
+
+impl Decisions {
+    /// For each candidate whom any order names, the one that stands.
+    pub fn standing_orders(&self) -> BTreeMap<CandidateId, &Order> {
+        let mut standing = BTreeMap::<_, &Order>::new();
+        for order in &self.orders {
+            for id in &order.candidates {
+                let held = standing.entry(*id).or_insert(order);
+                if (held.kind, order.kind) != (Hold::Disqualify, Hold::Withhold) {
+                    *held = order;
+                }
+            }
+        }
+        standing
+    }
+
+    /// Of the attempts that were not cancelled, the last: a resit comes after all papers of the sitting that it repeats.
+    pub fn counting<'a>(&self, entry: &'a Entry) -> Option<&'a Attempt> {
+        let order = |one: &&Attempt| {
+            let original = self.sittings.get(&one.sitting).and_then(|facts| facts.reserve_of);
+            (original.unwrap_or(one.sitting), one.sitting)
+        };
+        let standing = entry
+            .attempts
+            .iter()
+            .filter(|one| self.cancellation(one.sitting, entry).is_none());
+        standing.max_by_key(order)
+    }
+
+    /// For somebody without an attempt that counts: why their last chance was cancelled, unless they just did not come.
+    pub fn why_cancelled(&self, entry: &Entry) -> Option<&str> {
+        let resits = self
+            .sittings
+            .iter()
+            .filter(|(_, one)| one.resit.contains(&entry.candidate));
+        let sat = entry.attempts.iter().map(|one| one.sitting);
+        let last = resits.map(|(id, _)| *id).chain(sat).chain(entry.sitting).max()?;
+        self.cancellation(last, entry)
+    }
+
+    /// Why a sitting was cancelled in this candidate's district.
+    pub fn cancellation(&self, sitting: SittingId, entry: &Entry) -> Option<&str> {
+        self.sittings
+            .get(&sitting)?
+            .cancelled
+            .get(&entry.district)
+            .map(String::as_str)
+    }
+}
+
+impl Mark {
+    /// What it is about.
+    pub fn place(&self) -> (CandidateId, SittingId, ItemNo) {
+        (self.candidate, self.sitting, self.item)
+    }
+}
+
+impl std::fmt::Display for Ruling {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        let answer = self
+            .answer
+            .map(|place| format!("answer {}", u16::from(place) + 1));
+        let marks = self.marks.map(|marks| format!("{} marks", marks.normalize()));
+        let both: Vec<_> = answer.into_iter().chain(marks).collect();
+        f.write_str(&if both.is_empty() {
+            "nothing".into()
+        } else {
+            both.join(", ")
+        })
+    }
+}

@@ -1,0 +1,189 @@
+//! The versions of an answer key as a publication has them, and what differs between two.
+//!
+//! A closing signs the hash of each key's line. Every later version is listed with the places that it changes.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use papers::{
+    AnswerKey, ItemKey, Key, KeySet,
+    answer_key::{ItemStatus, stored_json},
+};
+use protocol::{hash::Hash, ids::ItemNo, time::Instant};
+use serde::{Deserialize, Serialize};
+
+use crate::Error;
+
+/// One version of one paper's key.
+#[derive(Debug, Clone, PartialEq)]
+pub struct KeyVersion {
+    /// Such as `1v1`.
+    pub paper: String,
+    /// As the centre counts them, from 1.
+    pub version: u16,
+    /// When it was imported, or approved.
+    pub at: Instant,
+    /// As it is hashed: `{"salt":…,"key":…}`.
+    pub line: String,
+    /// What the line says.
+    pub set: KeySet,
+}
+
+/// One place in which a version differs from the one before it.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct KeyChange {
+    /// What has changed.
+    pub place: Place,
+    /// Empty for the common key.
+    pub mediums: Vec<String>,
+}
+
+/// A part of a key.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Place {
+    /// What is right for a question, what it is worth, or whether it counts.
+    Item(ItemNo),
+    /// The minimum of the section with this name.
+    Minimum(String),
+}
+
+#[derive(Deserialize)]
+struct Line {
+    key: KeySet,
+}
+
+/// The line of a key in its stored form. The key's own JSON is never written again, so the line has the same hash in every later version.
+pub fn line(salt: Hash, stored: &[u8]) -> Result<String, Error> {
+    let json = stored_json(stored).map_err(|error| Error(error.to_string()))?;
+    Ok(format!(
+        r#"{{"salt":"{salt}","key":{}}}"#,
+        String::from_utf8_lossy(&json)
+    ))
+}
+
+impl KeyVersion {
+    /// Parses a line.
+    pub fn new(version: u16, at: Instant, line: String) -> Result<Self, Error> {
+        let Line { key: set } = serde_json::from_str(&line)
+            .map_err(|error| Error(format!("an answer key cannot be read: {error}")))?;
+        Ok(Self {
+            paper: set.common.paper.to_string(),
+            version,
+            at,
+            line,
+            set,
+        })
+    }
+
+    /// What closings and manifests have of it.
+    pub fn hash(&self) -> Hash {
+        Hash::sha256(self.line.as_bytes())
+    }
+
+    /// Whatever their times: a restored centre takes a published key back later.
+    pub(crate) fn is_same(&self, other: &Self) -> bool {
+        self.version == other.version && self.set == other.set
+    }
+}
+
+/// Each version with the one that it replaces.
+pub fn with_previous(all: &[KeyVersion]) -> impl Iterator<Item = (Option<&KeyVersion>, &KeyVersion)> {
+    all.iter()
+        .enumerate()
+        .map(|(place, one)| (all[..place].iter().rfind(|other| other.paper == one.paper), one))
+}
+
+/// What differs: first in the common key, and then in the mediums that do not just follow it. A medium that is left out of a common
+/// change is among those.
+pub fn changes(before: &KeySet, after: &KeySet) -> Vec<KeyChange> {
+    let common = differing(&before.common, &after.common);
+    let mut by_medium = BTreeMap::<Place, Vec<String>>::new();
+    for medium in before
+        .mediums
+        .keys()
+        .chain(after.mediums.keys())
+        .collect::<BTreeSet<_>>()
+    {
+        let (old, new) = (before.of_medium(medium), after.of_medium(medium));
+        let (own_before, own_after) = (differing(&before.common, old), differing(&after.common, new));
+        let changed = &differing(old, new) & &(&own_before | &own_after);
+        for place in &changed | &(&own_after - &own_before) {
+            by_medium.entry(place).or_default().push(medium.clone());
+        }
+    }
+    let common = common.into_iter().map(|place| (place, Vec::new()));
+    common
+        .chain(by_medium)
+        .map(|(place, mediums)| KeyChange { place, mediums })
+        .collect()
+}
+
+/// Whether two keys are for the same questions, sections and electives. No correction changes those.
+pub(crate) fn has_same_shape(one: &AnswerKey, other: &AnswerKey) -> bool {
+    let sections = |key: &AnswerKey| -> Vec<_> {
+        key.sections
+            .iter()
+            .map(|one| (one.name.clone(), one.items.clone()))
+            .collect()
+    };
+    one.items.keys().eq(other.items.keys())
+        && one.electives == other.electives
+        && sections(one) == sections(other)
+}
+
+fn differing(one: &AnswerKey, other: &AnswerKey) -> BTreeSet<Place> {
+    let items = one
+        .items
+        .iter()
+        .filter(|(no, item)| other.items.get(no) != Some(item));
+    let sections = one
+        .sections
+        .iter()
+        .filter(|section| !other.sections.contains(section));
+    items
+        .map(|(no, _)| Place::Item(*no))
+        .chain(sections.map(|section| Place::Minimum(section.name.clone())))
+        .collect()
+}
+
+impl Place {
+    /// What a key says here, for a reader who lacks the paper.
+    pub fn words(&self, key: &AnswerKey) -> String {
+        match self {
+            Self::Item(no) => key.items.get(no).map(item_words).unwrap_or_default(),
+            Self::Minimum(name) => {
+                let section = key.sections.iter().find(|one| one.name == *name);
+                section
+                    .and_then(|one| one.minimum)
+                    .map_or_else(|| "none".into(), |least| format!("{least} marks"))
+            }
+        }
+    }
+}
+
+impl std::fmt::Display for Place {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        match self {
+            Self::Item(no) => write!(f, "question {no}"),
+            Self::Minimum(section) => write!(f, "the minimum of section {section}"),
+        }
+    }
+}
+
+fn item_words(item: &ItemKey) -> String {
+    let words = |key: &Key| match key.itself() {
+        Key::Choice(option) => format!("option {option}"),
+        Key::ByHand => "marked by hand".into(),
+        Key::Program(_) => "the question's own QTI rules".into(),
+        other => serde_json::to_string(other).unwrap_or_default(),
+    };
+    let accepted: Vec<_> = [&item.key].into_iter().chain(&item.also).map(words).collect();
+    let penalty = Some(item.penalty).filter(|one| *one != papers::Marks::ZERO);
+    let penalty = penalty.map(|one| format!(", penalty {one}")).unwrap_or_default();
+    match item.standing {
+        ItemStatus::Dropped => "dropped".into(),
+        ItemStatus::Bonus => format!("a bonus (worth {})", item.marks),
+        ItemStatus::Counts => format!("{} (worth {}{penalty})", accepted.join(" or "), item.marks),
+    }
+}

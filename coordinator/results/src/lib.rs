@@ -1,0 +1,46 @@
+//! An exam's result, as a pure function: [`compute`] takes the [`Table`] of its answer sheets and the [`Inputs`] that people decided.
+//!
+//! The centre calls it whenever somebody asks, and stores no result. A [`publication`] fixes the inputs and signs the outcome, and
+//! [`verify`] calls the same function without the centre. `docs/reference/publications.md` has the rules and the formats.
+//!
+//! No clock, no I/O and no randomness.
+
+pub mod analysis;
+pub mod candidate_file;
+pub mod equating;
+mod inputs;
+pub mod keys;
+pub mod listed;
+mod outcome;
+mod points;
+pub mod publication;
+pub mod rules;
+mod scorer;
+pub mod summary;
+mod table;
+#[cfg(test)]
+mod tests;
+pub mod verify;
+
+pub use inputs::{Decisions, Inputs, Mark, Order, RulesVersion, Ruling, SittingFacts};
+pub use outcome::{PaperGroup, Results, Row, Status, compute};
+pub use points::{OutOf, Points};
+pub use rules::Rules;
+pub use scorer::{Score, ScoredItem, Scorer, SectionScore};
+pub use table::{Attempt, Entry, Table, TableBuilder};
+
+/// The version of the rules by which [`compute`] and `papers::scoring::score_answers` work. A publication names it.
+///
+/// A change that gives anybody another result takes a new version, and the old one must stay for the publications that name it.
+pub const SCORING: u16 = 1;
+
+/// Why a result cannot be computed, or a file cannot be read. The text names the place.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[error("{0}")]
+pub struct Error(pub String);
+
+impl From<exams::tlog::TlogError> for Error {
+    fn from(error: exams::tlog::TlogError) -> Self {
+        Self(error.to_string())
+    }
+}

@@ -1,0 +1,175 @@
+//! What people changed after the closing, in words. Arithmetic cannot judge these, so the second officer and the auditor both read them.
+
+use std::fmt::Display;
+
+use exams::edition::{Edition, Scope};
+use protocol::time::Instant;
+
+use crate::{Inputs, keys};
+
+/// Numbers that one sentence names.
+const NAMED_MAX: usize = 20;
+
+/// Changed marks that get a line each.
+const MARKS_MAX: usize = 1_000;
+
+/// One line for each change that `previous` does not have. `editions` are those that it lacks.
+pub fn changes<'a>(
+    inputs: &Inputs,
+    previous: Option<&Inputs>,
+    editions: impl IntoIterator<Item = &'a Edition>,
+) -> Vec<String> {
+    let none = Inputs::default();
+    let previous = previous.unwrap_or(&none);
+    let mut lines: Vec<_> = editions
+        .into_iter()
+        .filter(|one| one.number > 1)
+        .map(edition)
+        .collect();
+    lines.extend(corrections(inputs, previous));
+    for one in inputs.rules.iter().skip(previous.rules.len()) {
+        lines.push(format!("rules, by {}, {}: {}", one.by, day(one.at), one.rules));
+    }
+    for (id, facts) in &inputs.decisions.sittings {
+        let before = previous.decisions.sittings.get(id);
+        if let (None, Some(original)) = (before, facts.reserve_of) {
+            lines.push(format!(
+                "sitting {id} is a reserve of sitting {original}, on paper {}",
+                facts.paper
+            ));
+        }
+        if before.is_none() && !facts.resit.is_empty() {
+            lines.push(format!(
+                "sitting {id} is a resit on paper {} for {}",
+                facts.paper,
+                some_of(facts.resit.iter())
+            ));
+        }
+        let is_new = |district| before.is_none_or(|before| !before.cancelled.contains_key(district));
+        for (district, reason) in facts.cancelled.iter().filter(|(district, _)| is_new(*district)) {
+            lines.push(format!(
+                "sitting {id} is cancelled in district {district}: {reason}"
+            ));
+        }
+    }
+    for one in inputs
+        .decisions
+        .orders
+        .iter()
+        .skip(previous.decisions.orders.len())
+    {
+        let whom = some_of(one.candidates.iter());
+        lines.push(format!(
+            "{} of {whom}, by {}, {}: {}",
+            one.kind,
+            one.by,
+            day(one.at),
+            one.reason
+        ));
+    }
+    lines.extend(marks(inputs, previous));
+    lines
+}
+
+fn corrections(inputs: &Inputs, previous: &Inputs) -> Vec<String> {
+    let mut lines = Vec::new();
+    for (before, after) in keys::with_previous(&inputs.keys).skip(previous.keys.len()) {
+        let Some(before) = before else { continue };
+        let lead = format!(
+            "key {} of paper {}, {}",
+            after.version,
+            after.paper,
+            day(after.at)
+        );
+        for change in keys::changes(&before.set, &after.set) {
+            let common = change.mediums.is_empty().then_some(None);
+            for medium in change.mediums.iter().map(|one| Some(one.as_str())).chain(common) {
+                let keys =
+                    [before, after].map(|one| medium.map_or(&one.set.common, |own| one.set.of_medium(own)));
+                let [old, new] = keys.map(|key| change.place.words(key));
+                let whom = match medium {
+                    None => String::new(),
+                    Some("") => " without a medium".into(),
+                    Some(medium) => format!(" in medium {medium}"),
+                };
+                lines.push(format!("{lead}: {}{whom} was {old}, and is {new}", change.place));
+            }
+        }
+    }
+    lines
+}
+
+fn edition(one: &Edition) -> String {
+    let what = match &one.exception {
+        None => {
+            let sittings: Vec<_> = one.sittings.iter().map(ToString::to_string).collect();
+            format!("the closing of sitting {}", sittings.join(", "))
+        }
+        Some(exception) => {
+            let admitted = match &exception.scope {
+                Scope::Logs(district) => format!("the late logs of district {district}"),
+                Scope::Attempts(all) => format!("the attempts of {}", some_of(all.iter())),
+                Scope::LateAnswers(all) => format!("the late answers of {}", some_of(all.iter())),
+                Scope::Details(all) => format!("other personal details of {}", some_of(all.iter())),
+            };
+            format!("an exception for {admitted}: {}", exception.reason)
+        }
+    };
+    format!(
+        "edition {} of the sheets, by {}, {}: {what}",
+        one.number,
+        one.by,
+        day(one.at)
+    )
+}
+
+fn marks(inputs: &Inputs, previous: &Inputs) -> Vec<String> {
+    let changed = || inputs.marks.iter().filter_map(|one| Some((one, one.was?)));
+    let line = |(one, was): (&crate::Mark, _)| {
+        format!(
+            "candidate {}, question {} in sitting {}: had {was}, and has {}",
+            one.candidate, one.item, one.sitting, one.ruling
+        )
+    };
+    let mut lines: Vec<_> = changed().take(MARKS_MAX).map(line).collect();
+    if let more @ 1.. = changed().count().saturating_sub(MARKS_MAX) {
+        lines.push(format!(
+            "{more} more marks have changed; marks.jsonl has each with `was`"
+        ));
+    }
+    let is_new = |one: &&crate::Mark| {
+        let published = previous
+            .marks
+            .binary_search_by_key(&one.place(), crate::Mark::place);
+        one.was.is_none() && !published.is_ok_and(|place| previous.marks[place].ruling == one.ruling)
+    };
+    if let new @ 1.. = inputs.marks.iter().filter(is_new).count() {
+        lines.push(format!(
+            "people have marked or decided {new} answers; marks.jsonl has each"
+        ));
+    }
+    lines
+}
+
+/// `candidate 7`, or `300 candidates (7, 8, … and 280 more)`.
+pub fn some_of(all: impl ExactSizeIterator<Item: Display>) -> String {
+    let count = all.len();
+    let named = all
+        .take(NAMED_MAX)
+        .map(|one| one.to_string())
+        .collect::<Vec<_>>()
+        .join(", ");
+    match count {
+        1 => format!("candidate {named}"),
+        ..=NAMED_MAX => format!("{count} candidates ({named})"),
+        _ => format!("{count} candidates ({named} and {} more)", count - NAMED_MAX),
+    }
+}
+
+/// In India.
+pub fn day(at: Instant) -> String {
+    const INDIA_SECONDS: i32 = 19_800;
+    let offset = jiff::tz::Offset::from_seconds(INDIA_SECONDS).unwrap_or(jiff::tz::Offset::UTC);
+    let at = jiff::Timestamp::from_millisecond(at.0).unwrap_or_default();
+    offset.to_datetime(at).strftime("%-d %B %Y").to_string()
+}

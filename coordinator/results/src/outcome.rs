@@ -1,0 +1,369 @@
+//! From sheets and inputs to each candidate's status, marks and rank. The steps: choose the attempt that counts, score it, equate the
+//! papers, rank, and apply the pass mark.
+
+use std::{
+    cmp::Reverse,
+    collections::{BTreeMap, BTreeSet, HashMap},
+    fmt,
+};
+
+use exams::{Hold, fold};
+use papers::normalise::Percentile;
+use protocol::ids::SittingId;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::{
+    Entry, Error, Inputs, OutOf, Points, Rules, Score, Scorer, Table,
+    equating::{CANDIDATES_MIN, Distribution},
+    rules::{TieBreak, Treatment},
+};
+
+/// What has become of one registration.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum Status {
+    /// They have the marks that they need, and every section's minimum.
+    Qualified,
+    /// They lack either.
+    NotQualified,
+    /// The rules have no pass mark.
+    Scored,
+    /// They have no attempt that counts, and did not come to their last sitting.
+    Absent,
+    /// Their sitting was cancelled, and no resit has followed.
+    Cancelled,
+    /// The board does not declare their result yet.
+    Withheld,
+    /// By an order, or because they were taken out of the exam and have an attempt.
+    Disqualified,
+    /// An answer or their paper waits for a decision. No published result has this status.
+    Pending,
+}
+
+/// The result of one exam.
+#[derive(Debug, Clone)]
+pub struct Results {
+    /// One for each of the table's entries, in their order.
+    pub rows: Vec<Row>,
+    /// The names that [`crate::SectionScore::section`] counts in.
+    pub sections: Vec<String>,
+    /// The papers that somebody is ranked on, by name.
+    pub papers: Vec<PaperGroup>,
+    /// How many have a rank. The withheld are among them.
+    pub ranked: u32,
+    paper_of: BTreeMap<SittingId, String>,
+}
+
+/// One candidate's result. For the withheld and the disqualified it has more than may be declared.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Row {
+    /// What is declared of everybody.
+    pub status: Status,
+    /// Of the attempt that counts.
+    pub score: Option<Score>,
+    /// On the base paper's scale, if theirs was equated.
+    pub equated: Option<OutOf>,
+    /// The place of the relaxed rule that applies.
+    pub relaxation: Option<usize>,
+    /// The least of [`Self::marks`] that passes.
+    pub needed: Option<Points>,
+    /// From 1. Those who are equal share one, and the next ranks are left out.
+    pub rank: Option<u32>,
+    /// How many of the ranked have at most their share.
+    at_most: u32,
+}
+
+/// Those who sat one paper.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct PaperGroup {
+    /// Such as `1v1`.
+    pub paper: String,
+    /// Without the disqualified.
+    pub candidates: u32,
+    /// The greatest of their maxima.
+    pub max: Points,
+    /// Null while it cannot be equated, and the rules do not say what to do.
+    pub treatment: Option<Treatment>,
+}
+
+/// Fails only if the inputs lack a sitting or a key that a sheet needs.
+pub fn compute(table: &Table, inputs: &Inputs) -> Result<Results, Error> {
+    let (rules, mut scorer) = (inputs.current_rules(), Scorer::new(inputs));
+    let orders = inputs.decisions.standing_orders();
+    let reinstatements = inputs
+        .decisions
+        .orders
+        .iter()
+        .filter(|one| one.kind == Hold::Reinstate);
+    let reinstated: BTreeSet<_> = reinstatements.flat_map(|one| &one.candidates).collect();
+    let mut relaxations = HashMap::new();
+    let mut rows = Vec::with_capacity(table.entries().len());
+    for entry in table.entries() {
+        let attempt = inputs.decisions.counting(entry);
+        let status = match (orders.get(&entry.candidate).map(|order| order.kind), attempt) {
+            (Some(Hold::Disqualify), _) => Status::Disqualified,
+            (_, Some(_)) if entry.removed && !reinstated.contains(&entry.candidate) => Status::Disqualified,
+            (Some(Hold::Withhold), _) => Status::Withheld,
+            (_, Some(_)) => Status::Pending,
+            (_, None) if inputs.decisions.why_cancelled(entry).is_some() => Status::Cancelled,
+            (_, None) => Status::Absent,
+        };
+        let relaxation = relaxations.entry((entry.category.as_ptr(), entry.disability));
+        rows.push(Row {
+            status,
+            score: attempt.map(|attempt| scorer.score(entry, attempt)).transpose()?,
+            equated: None,
+            relaxation: *relaxation.or_insert_with(|| rules.relaxation(&entry.category, entry.disability)),
+            needed: None,
+            rank: None,
+            at_most: 0,
+        });
+    }
+    let sittings = inputs.decisions.sittings.iter();
+    let mut results = Results {
+        rows,
+        sections: scorer.sections().to_vec(),
+        papers: Vec::new(),
+        ranked: 0,
+        paper_of: sittings.map(|(id, one)| (*id, one.paper.clone())).collect(),
+    };
+    let counted = results.equate(&rules);
+    results.rank(table, &counted, &rules.tie_breaks);
+    for place in counted {
+        results.rows[place].decide(&rules);
+    }
+    Ok(results)
+}
+
+impl Results {
+    /// The paper that a score is on.
+    pub fn paper(&self, score: &Score) -> &str {
+        self.paper_of.get(&score.sitting).map_or("", String::as_str)
+    }
+
+    /// 100 × those with at most this share ÷ all who are ranked.
+    pub fn percentile(&self, row: &Row) -> Option<Percentile> {
+        row.rank.map(|_| Percentile::of(row.at_most, self.ranked))
+    }
+
+    /// How many have each status.
+    pub fn counts(&self) -> BTreeMap<Status, u32> {
+        let mut counts = BTreeMap::new();
+        for row in &self.rows {
+            *counts.entry(row.status).or_default() += 1;
+        }
+        counts
+    }
+
+    /// The places of those whose result needs an answer that nobody has marked or decided.
+    pub fn undecided(&self) -> impl Iterator<Item = usize> {
+        let waits = |row: &Row| row.counted().is_some_and(|score| score.undecided > 0);
+        (0..self.rows.len()).filter(move |place| waits(&self.rows[*place]))
+    }
+
+    /// Fills `papers` and each row's `equated`. Returns the places of those who can be ranked.
+    fn equate(&mut self, rules: &Rules) -> Vec<usize> {
+        let mut by_sitting = BTreeMap::<SittingId, Vec<_>>::new();
+        for (place, row) in self.rows.iter().enumerate() {
+            if let Some(score) = row.counted() {
+                by_sitting
+                    .entry(score.sitting)
+                    .or_default()
+                    .push((place, score.marks));
+            }
+        }
+        let mut groups = BTreeMap::<&str, Vec<(usize, OutOf)>>::new();
+        for (sitting, some) in by_sitting {
+            groups.entry(&self.paper_of[&sitting]).or_default().extend(some);
+        }
+        let group = |(paper, all): (&&str, &Vec<(usize, OutOf)>)| PaperGroup {
+            paper: (*paper).to_owned(),
+            candidates: all.len() as u32,
+            max: all.iter().map(|(_, marks)| marks.max).max().unwrap_or_default(),
+            treatment: rules.papers.get(*paper).copied(),
+        };
+        self.papers = groups.iter().map(group).collect();
+        let base = choose_treatments(&mut self.papers, rules);
+        let distribution = |group: &PaperGroup| -> Distribution {
+            let all = groups[group.paper.as_str()].iter();
+            all.map(|(_, marks)| marks.scaled_to(group.max)).collect()
+        };
+        let mut counted = Vec::new();
+        for group in self.papers.iter().filter(|one| one.treatment.is_some()) {
+            let all = &groups[group.paper.as_str()];
+            counted.extend(all.iter().map(|(place, _)| *place));
+            let (Some(Treatment::Equate), Some(base)) = (group.treatment, &base) else {
+                continue;
+            };
+            let (from, to) = (distribution(group), distribution(base));
+            for (place, marks) in all {
+                let total = from
+                    .equivalent(marks.scaled_to(group.max), &to)
+                    .unwrap_or_default();
+                // The half marks at both ends of the scale are an artefact of the method.
+                let least = marks.scaled_to(base.max).min(Points(0));
+                self.rows[*place].equated = Some(OutOf {
+                    total: total.max(least).min(base.max),
+                    max: base.max,
+                });
+            }
+        }
+        counted
+    }
+
+    fn rank(&mut self, table: &Table, counted: &[usize], tie_breaks: &[TieBreak]) {
+        let mut by_marks = HashMap::<(Points, Points), Vec<usize>>::new();
+        for place in counted {
+            let OutOf { total, max } = self.rows[*place].marks().unwrap_or_default();
+            by_marks.entry((total, max)).or_default().push(*place);
+        }
+        let mut by_share = BTreeMap::<i128, Vec<usize>>::new();
+        for ((total, max), places) in by_marks {
+            by_share
+                .entry(OutOf { total, max }.share())
+                .or_default()
+                .extend(places);
+        }
+        let columns = |step: &TieBreak| match step {
+            TieBreak::Section(name) => self.sections.iter().position(|one| fold(one) == fold(name)),
+            TieBreak::Older | TieBreak::Younger => None,
+        };
+        let steps: Vec<_> = tie_breaks.iter().map(|step| (step, columns(step))).collect();
+        self.ranked = counted.len() as u32;
+        let mut above = 0;
+        for places in by_share.into_values().rev() {
+            let merit = |place: usize| -> Vec<_> {
+                let of_step = |step| tie_key(step, &table.entries()[place], &self.rows[place]);
+                steps.iter().copied().map(of_step).collect()
+            };
+            let mut tied: Vec<_> = places
+                .into_iter()
+                .map(|place| (Reverse(merit(place)), place))
+                .collect();
+            tied.sort_unstable_by(|one, other| one.0.cmp(&other.0));
+            let at_most = self.ranked - above;
+            for equal in tied.chunk_by(|one, other| one.0 == other.0) {
+                for (_, place) in equal {
+                    (self.rows[*place].rank, self.rows[*place].at_most) = (Some(above + 1), at_most);
+                }
+                above += equal.len() as u32;
+            }
+        }
+    }
+}
+
+/// Fills in what the rules leave open, and returns the base paper.
+fn choose_treatments(papers: &mut [PaperGroup], rules: &Rules) -> Option<PaperGroup> {
+    let is_named = rules.papers.values().any(|one| *one == Treatment::Base);
+    let open = papers
+        .iter_mut()
+        .filter(|one| !is_named && one.treatment.is_none());
+    if let Some(largest) = open.min_by_key(|one| Reverse(one.candidates)) {
+        largest.treatment = Some(Treatment::Base);
+    }
+    let base = papers
+        .iter()
+        .find(|one| one.treatment == Some(Treatment::Base))
+        .cloned();
+    for one in papers {
+        one.treatment = match (one.treatment, &base) {
+            (Some(Treatment::Equate), None) => None,
+            (None, Some(base)) if one.candidates.min(base.candidates) >= CANDIDATES_MIN => {
+                Some(Treatment::Equate)
+            }
+            (said, _) => said,
+        };
+    }
+    base
+}
+
+/// The greater comes first, and `None` last.
+fn tie_key((step, section): (&TieBreak, Option<usize>), entry: &Entry, row: &Row) -> Option<i128> {
+    let born = || {
+        let digits = entry.date_of_birth.bytes().filter(u8::is_ascii_digit).take(8);
+        digits
+            .map(|digit| i128::from(digit - b'0'))
+            .reduce(|day, digit| 10 * day + digit)
+    };
+    match step {
+        TieBreak::Older => born().map(|day| -day),
+        TieBreak::Younger => born(),
+        TieBreak::Section(_) => {
+            let mut all = row.score.as_ref()?.sections.iter();
+            Some(
+                all.find(|one| Some(usize::from(one.section)) == section)?
+                    .marks
+                    .share(),
+            )
+        }
+    }
+}
+
+impl Row {
+    /// What the pass mark and the rank go by: the equated marks, or else those of the score.
+    pub fn marks(&self) -> Option<OutOf> {
+        self.equated.or(self.score.as_ref().map(|score| score.marks))
+    }
+
+    /// Whether its marks and its rank are declared.
+    pub fn is_declared(&self) -> bool {
+        matches!(
+            self.status,
+            Status::Qualified | Status::NotQualified | Status::Scored | Status::Pending
+        )
+    }
+
+    /// Whether it has the marks that it needs and every section's minimum, whatever its status. Nobody passes with 0 of 0.
+    pub fn passes(&self) -> Option<bool> {
+        let (marks, needed) = self.marks().zip(self.needed)?;
+        let has_missed = self
+            .score
+            .as_ref()?
+            .sections
+            .iter()
+            .any(|one| one.missed.is_some());
+        Some(marks.total >= needed && marks.max > Points(0) && !has_missed)
+    }
+
+    /// Its score, if that counts among the others.
+    fn counted(&self) -> Option<&Score> {
+        self.score
+            .as_ref()
+            .filter(|_| self.status != Status::Disqualified)
+    }
+
+    fn decide(&mut self, rules: &Rules) {
+        self.needed = self
+            .marks()
+            .and_then(|marks| rules.needed(self.relaxation, marks.max));
+        if self.status == Status::Pending && self.score.as_ref().is_some_and(|score| score.undecided == 0) {
+            self.status = match self.passes() {
+                Some(true) => Status::Qualified,
+                Some(false) => Status::NotQualified,
+                None => Status::Scored,
+            };
+        }
+    }
+}
+
+impl Status {
+    /// In the order in which summaries have them.
+    pub const ALL: [Self; 8] = [
+        Self::Qualified,
+        Self::NotQualified,
+        Self::Scored,
+        Self::Absent,
+        Self::Cancelled,
+        Self::Withheld,
+        Self::Disqualified,
+        Self::Pending,
+    ];
+}
+
+/// As files have it: `not-qualified`.
+impl fmt::Display for Status {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.serialize(f)
+    }
+}

@@ -1,0 +1,129 @@
+//! Marks as a result states them: with four decimal places, held as a whole number, so that all comparisons are exact.
+
+use std::{borrow::Cow, fmt};
+
+use rust_decimal::{Decimal, RoundingStrategy};
+use schemars::{JsonSchema, Schema, SchemaGenerator};
+use serde::{Deserialize, Deserializer, Serialize, Serializer, de::Error as _};
+
+const PLACES: u32 = 4;
+
+/// Items are summed with this many places, as many as a share times marks can have. Only the sum is rounded.
+const FINE_PLACES: u32 = 20;
+
+/// More than all items of a paper can bring together.
+const MARKS_MAX: i64 = 100_000_000;
+
+/// Ten-thousandths of a mark. In JSON it is decimal text, such as `"82.5"`.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct Points(pub i64);
+
+/// Marks with the maximum that they are out of.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct OutOf {
+    /// Below zero where penalties prevail.
+    pub total: Points,
+    /// What a faultless attempt gets.
+    pub max: Points,
+}
+
+impl Points {
+    /// One mark.
+    pub const ONE: Self = Self(10_i64.pow(PLACES));
+
+    /// Rounds to four places, a half away from zero.
+    pub fn of(marks: Decimal) -> Self {
+        Self::of_fine(fine(marks))
+    }
+
+    pub(crate) fn of_fine(sum: i128) -> Self {
+        const DIGITS: u32 = FINE_PLACES - PLACES;
+        const STEP: u128 = 10_u128.pow(DIGITS);
+        // This runs for each section of each sheet. A shift leaves 64 bits to divide by a constant, which is a multiplication.
+        match u64::try_from((sum.unsigned_abs() + STEP / 2) >> DIGITS) {
+            Ok(rest) => Self((rest / 5_u64.pow(DIGITS)) as i64 * sum.signum() as i64),
+            Err(_) => Self::quotient(sum, STEP as i128),
+        }
+    }
+
+    /// Rounds a half away from zero. The divisor is positive. Only an absurd key reaches the bound.
+    pub(crate) fn quotient(dividend: i128, divisor: i128) -> Self {
+        let bound = i128::from(MARKS_MAX * Self::ONE.0);
+        let rounded = (dividend.saturating_add(dividend.signum() * (divisor / 2))) / divisor;
+        Self(rounded.clamp(-bound, bound) as i64)
+    }
+
+    /// Without trailing zeros.
+    pub fn decimal(self) -> Decimal {
+        Decimal::new(self.0, PLACES).normalize()
+    }
+}
+
+impl OutOf {
+    /// Orders shares of different maxima exactly: a maximum is at most 10¹², so two different shares differ in these 24 places.
+    pub(crate) fn share(self) -> i128 {
+        const SCALE: i128 = 10_i128.pow(24);
+        (i128::from(self.total.0) * SCALE)
+            .checked_div_euclid(self.max.0.into())
+            .unwrap_or_default()
+    }
+
+    /// The same share of another maximum.
+    pub(crate) fn scaled_to(self, max: Points) -> Points {
+        match self.max {
+            own if own == max || own.0 <= 0 => self.total,
+            own => Points::quotient(i128::from(self.total.0) * i128::from(max.0), own.0.into()),
+        }
+    }
+}
+
+/// Marks in steps of 10⁻²⁰.
+pub(crate) fn fine(marks: Decimal) -> i128 {
+    let marks = marks.round_dp_with_strategy(FINE_PLACES, RoundingStrategy::MidpointAwayFromZero);
+    marks
+        .mantissa()
+        .saturating_mul(10_i128.pow(FINE_PLACES - marks.scale()))
+}
+
+impl fmt::Display for Points {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self.0 % Self::ONE.0 {
+            0 => (self.0 / Self::ONE.0).fmt(f),
+            _ => self.decimal().fmt(f),
+        }
+    }
+}
+
+impl fmt::Display for OutOf {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{} of {}", self.total, self.max)
+    }
+}
+
+impl Serialize for Points {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.collect_str(self)
+    }
+}
+
+impl<'de> Deserialize<'de> for Points {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        let text = Cow::<str>::deserialize(deserializer)?;
+        let marks = Decimal::from_str_exact(&text).ok();
+        let marks = marks.filter(|marks| marks.scale() <= PLACES && marks.abs() <= Decimal::from(MARKS_MAX));
+        marks
+            .map(Self::of)
+            .ok_or_else(|| D::Error::custom("marks have at most four decimal places"))
+    }
+}
+
+impl JsonSchema for Points {
+    fn schema_name() -> Cow<'static, str> {
+        "Points".into()
+    }
+
+    fn json_schema(_: &mut SchemaGenerator) -> Schema {
+        schemars::json_schema!({ "type": "string", "description": "Marks as decimal text, with at most four places." })
+    }
+}

@@ -1,0 +1,345 @@
+//! The board's rules: who qualifies, how ties are broken, and how papers are compared. Officers write them as TOML, or in a form.
+
+use std::{
+    borrow::Cow,
+    collections::{BTreeMap, BTreeSet},
+    fmt,
+    str::FromStr,
+};
+
+use exams::fold;
+use protocol::ids::PaperRef;
+use rust_decimal::Decimal;
+use schemars::{JsonSchema, Schema, SchemaGenerator};
+use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
+
+use crate::{Error, Points};
+
+/// Of the rules as JSON.
+pub const RULES_BYTES_MAX: usize = 16 * 1024;
+const TIE_BREAKS_MAX: usize = 8;
+
+/// 100 %, in hundredths of a per cent.
+const ALL: i64 = 10_000;
+
+/// What the board has decided about an exam's results. The default has no pass mark.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(default, deny_unknown_fields)]
+pub struct Rules {
+    /// The share of their own maximum that a candidate needs. Without it, results have the status `scored`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub pass: Option<Percent>,
+    /// Required with `pass`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub rounding: Option<Rounding>,
+    /// The categories that need `pass`. Everybody does whom no relaxed rule names, so this only says that they were not forgotten.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub categories: Vec<String>,
+    /// What decides between equal shares, in this order: `older`, `younger` or `section:NAME`. Those who are still equal share a rank.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[schemars(with = "Vec<String>")]
+    pub tie_breaks: Vec<TieBreak>,
+    /// Lower pass marks. Somebody whom several name gets the lowest.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub relaxed: Vec<Relaxed>,
+    /// By a paper's version, such as `2v1`. Needed only for another base paper, or for a group that is too small to equate.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub papers: BTreeMap<String, Treatment>,
+}
+
+/// A lower pass mark for those who have any of these categories, or a disability.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Relaxed {
+    /// As the exam's list has them. Capitals and spaces do not matter.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub categories: Vec<String>,
+    /// Whether a disability is enough, in any category.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub disability: bool,
+    /// The share of their own maximum that they need.
+    pub pass: Percent,
+}
+
+/// Hundredths of a per cent, written as `55%`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct Percent(u16);
+
+/// What is needed where a percentage of the maximum is no whole number.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum Rounding {
+    /// 55 % of 150 is 82.5, so 82 fails.
+    Exact,
+    /// That product is rounded down to whole marks, so 82 passes.
+    MarksDown,
+    /// The candidate's percentage is rounded to a whole number, a half up: 54.67 % is 55 %.
+    PercentNearest,
+}
+
+/// One step between candidates with the same share of their maximum.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(try_from = "String", into = "String")]
+pub enum TieBreak {
+    /// The earlier date of birth comes first, and an unknown one last.
+    Older,
+    /// The later date of birth comes first, and an unknown one last.
+    Younger,
+    /// The greater share of this section's marks comes first, and those without the section last.
+    Section(String),
+}
+
+/// How the marks on one paper are compared with those on the others.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum Treatment {
+    /// The others are equated to it.
+    Base,
+    /// It is equated to the base paper, however few sat either.
+    Equate,
+    /// Its marks count as they are, as if it were as hard as the base paper.
+    AsScored,
+}
+
+impl Rules {
+    /// Reads and checks an officer's file.
+    pub fn from_toml(bytes: &[u8]) -> Result<Self, Error> {
+        let text = std::str::from_utf8(bytes).map_err(|_| Error("save the rules as UTF-8 text".into()))?;
+        let text = text.trim_start_matches('\u{feff}');
+        let rules: Self = toml::from_str(text).map_err(|error| {
+            let before = error.span().and_then(|span| text.get(..span.start));
+            let line = before.unwrap_or_default().matches('\n').count() + 1;
+            Error(format!("line {line}: {}", error.message()))
+        })?;
+        rules.check().map(|()| rules)
+    }
+
+    /// As [`Self::from_toml`] reads it.
+    pub fn to_toml(&self) -> String {
+        toml::to_string(self).expect("TOML can write texts, lists and tables")
+    }
+
+    /// Says what is missing or contradictory, and how to write it.
+    pub fn check(&self) -> Result<(), Error> {
+        let is_nobody = |one: &Relaxed| one.categories.is_empty() && !one.disability;
+        let bases = self.papers.values().filter(|one| **one == Treatment::Base);
+        let is_no_paper = |name: &&String| {
+            !name
+                .parse::<PaperRef>()
+                .is_ok_and(|paper| paper.to_string() == **name)
+        };
+        let relaxed: BTreeSet<_> = self
+            .relaxed
+            .iter()
+            .flat_map(|one| &one.categories)
+            .map(|name| fold(name))
+            .collect();
+        let why = if self.pass.is_some() && self.rounding.is_none() {
+            r#"rounding is missing: 55 % of 150 is 82.5, so say whether 82 passes. Write "marks-down" or "percent-nearest" if it does, and "exact" if not"#.into()
+        } else if self.pass.is_none() && (self.rounding.is_some() || !self.relaxed.is_empty()) {
+            r#"pass is missing; write for example pass = "60%", above any [[relaxed]]"#.into()
+        } else if self.relaxed.iter().any(is_nobody) {
+            "a relaxed rule names nobody; give it categories, or disability = true".into()
+        } else if let Some(one) = self.relaxed.iter().find(|one| Some(one.pass) > self.pass) {
+            format!(
+                "the relaxed pass mark {} is above the general one; swap them",
+                one.pass
+            )
+        } else if let Some(both) = self.categories.iter().find(|name| relaxed.contains(&fold(name))) {
+            format!("the category {both} is both general and relaxed; take it out of one list")
+        } else if let Some(name) = self.papers.keys().find(is_no_paper) {
+            format!("`{name}` does not name a paper's version; write for example 1v1")
+        } else if bases.count() > 1 {
+            "two papers are the base; choose one".into()
+        } else if self.tie_breaks.len() > TIE_BREAKS_MAX {
+            format!("at most {TIE_BREAKS_MAX} tie-breaks are possible")
+        } else if !serde_json::to_vec(self).is_ok_and(|json| json.len() <= RULES_BYTES_MAX) {
+            format!("the rules are longer than {RULES_BYTES_MAX} bytes")
+        } else {
+            return Ok(());
+        };
+        Err(Error(why))
+    }
+
+    /// The relaxed rule that gives somebody their pass mark, by its place in the list.
+    pub fn relaxation(&self, category: &str, has_disability: bool) -> Option<usize> {
+        let category = fold(category);
+        let applies = |(_, one): &(usize, &Relaxed)| {
+            (one.disability && has_disability) || one.categories.iter().any(|name| fold(name) == category)
+        };
+        let lowest = self
+            .relaxed
+            .iter()
+            .enumerate()
+            .filter(applies)
+            .min_by_key(|(_, one)| one.pass);
+        lowest.map(|(place, _)| place)
+    }
+
+    /// The pass mark under a [`Self::relaxation`].
+    pub fn percent(&self, relaxation: Option<usize>) -> Option<Percent> {
+        relaxation.map(|place| self.relaxed[place].pass).or(self.pass)
+    }
+
+    /// The least total that passes out of this maximum.
+    pub fn needed(&self, relaxation: Option<usize>, max: Points) -> Option<Points> {
+        Some(self.rounding?.needed(self.percent(relaxation)?, max))
+    }
+
+    /// Whom a [`Self::relaxation`] is for, in words.
+    pub fn group(&self, relaxation: Option<usize>) -> String {
+        let Some(one) = relaxation.map(|place| &self.relaxed[place]) else {
+            return if self.relaxed.is_empty() {
+                "everybody"
+            } else {
+                "everybody else"
+            }
+            .into();
+        };
+        let disability = one.disability.then_some("a disability");
+        let all: Vec<_> = one
+            .categories
+            .iter()
+            .map(String::as_str)
+            .chain(disability)
+            .collect();
+        all.join(", ")
+    }
+
+    /// Every category that the rules name.
+    pub fn mentioned(&self) -> impl Iterator<Item = &String> {
+        self.categories
+            .iter()
+            .chain(self.relaxed.iter().flat_map(|one| &one.categories))
+    }
+}
+
+/// On one line, for the audit log and for the list of changes.
+impl fmt::Display for Rules {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self.pass.zip(self.rounding) {
+            Some((pass, rounding)) => write!(f, "pass {pass}, rounding {rounding}")?,
+            None => write!(f, "no pass mark")?,
+        }
+        for (place, one) in self.relaxed.iter().enumerate() {
+            write!(f, "; {} for {}", one.pass, self.group(Some(place)))?;
+        }
+        for (place, step) in self.tie_breaks.iter().enumerate() {
+            let lead = if place == 0 { "; ties by" } else { ", then" };
+            write!(f, "{lead} {}", String::from(step.clone()))?;
+        }
+        self.papers
+            .iter()
+            .try_for_each(|(paper, how)| write!(f, "; paper {paper} {how}"))
+    }
+}
+
+impl Rounding {
+    /// The least total that passes. Totals have four places, so rounding a threshold up to four places changes nobody's result.
+    pub fn needed(self, pass: Percent, max: Points) -> Points {
+        let part = |hundredths: i64| i128::from(hundredths) * i128::from(max.0);
+        let up = |part: i128| Points((part + i128::from(ALL) - 1).div_euclid(ALL.into()) as i64);
+        match self {
+            Self::Exact => up(part(pass.0.into())),
+            Self::MarksDown => {
+                Points((part(pass.0.into()) / i128::from(ALL * Points::ONE.0)) as i64 * Points::ONE.0)
+            }
+            Self::PercentNearest => up(part(i64::from(pass.0.div_ceil(100)) * 100 - 50)),
+        }
+    }
+}
+
+impl fmt::Display for Rounding {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.serialize(f)
+    }
+}
+
+impl fmt::Display for Treatment {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.serialize(f)
+    }
+}
+
+impl FromStr for Percent {
+    type Err = Error;
+
+    fn from_str(text: &str) -> Result<Self, Error> {
+        let number = text
+            .trim()
+            .strip_suffix('%')
+            .and_then(|number| Decimal::from_str_exact(number.trim()).ok());
+        let hundredths = number.and_then(|number| number.checked_mul(Decimal::ONE_HUNDRED));
+        let hundredths = hundredths
+            .filter(Decimal::is_integer)
+            .and_then(|number| u16::try_from(number).ok());
+        hundredths.filter(|number| (1..=ALL).contains(&i64::from(*number))).map(Self).ok_or_else(|| {
+            Error(format!(r#"`{text}` is no pass mark; write a percentage up to 100 with at most two places, such as "60%""#))
+        })
+    }
+}
+
+impl fmt::Display for Percent {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}%", Decimal::new(self.0.into(), 2).normalize())
+    }
+}
+
+impl Serialize for Percent {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.collect_str(self)
+    }
+}
+
+impl<'de> Deserialize<'de> for Percent {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        struct Text;
+        impl de::Visitor<'_> for Text {
+            type Value = Percent;
+
+            fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+                f.write_str(r#"a percentage in quotes, such as "60%""#)
+            }
+
+            fn visit_str<E: de::Error>(self, text: &str) -> Result<Percent, E> {
+                text.parse().map_err(E::custom)
+            }
+        }
+        deserializer.deserialize_str(Text)
+    }
+}
+
+impl JsonSchema for Percent {
+    fn schema_name() -> Cow<'static, str> {
+        "Percent".into()
+    }
+
+    fn json_schema(_: &mut SchemaGenerator) -> Schema {
+        schemars::json_schema!({ "type": "string", "description": "Such as `55%`, with at most two decimal places." })
+    }
+}
+
+impl TryFrom<String> for TieBreak {
+    type Error = Error;
+
+    fn try_from(text: String) -> Result<Self, Error> {
+        match (text.trim(), text.trim().strip_prefix("section:").map(str::trim)) {
+            ("older" | "age", _) => Ok(Self::Older),
+            ("younger", _) => Ok(Self::Younger),
+            (_, Some(name)) if !name.is_empty() => Ok(Self::Section(name.into())),
+            _ => Err(Error(format!(
+                r#"`{text}` is no tie-break; write "older", "younger" or "section:NAME""#
+            ))),
+        }
+    }
+}
+
+impl From<TieBreak> for String {
+    fn from(step: TieBreak) -> Self {
+        match step {
+            TieBreak::Older => "older".into(),
+            TieBreak::Younger => "younger".into(),
+            TieBreak::Section(name) => format!("section:{name}"),
+        }
+    }
+}

@@ -1,0 +1,211 @@
+//! A result in figures: how many have each status, who needs which marks, and what the board must look at before it declares it.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use exams::fold;
+use protocol::ids::DistrictId;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::{
+    Entry, PaperGroup, Points, Results, Rules, Status, Table,
+    equating::CANDIDATES_MIN,
+    listed::some_of,
+    rules::{Percent, TieBreak},
+};
+
+/// How many have each status. A status that nobody has is left out.
+pub type Counts = BTreeMap<Status, u32>;
+
+/// One exam's result, without any candidate's own.
+#[derive(Debug, Clone, Default, Serialize, Deserialize, JsonSchema)]
+pub struct Summary {
+    /// Of all registrations.
+    pub counts: Counts,
+    /// By the name of the district in which they sat; an empty name stands for none.
+    pub districts: BTreeMap<String, Counts>,
+    /// By category, in the board's words.
+    pub categories: BTreeMap<String, Counts>,
+    /// By the code of the medium.
+    pub mediums: BTreeMap<String, Counts>,
+    /// One for each rule and each maximum that occurs under it. Empty without a pass mark.
+    pub pass_marks: Vec<PassMark>,
+    /// How the papers are compared.
+    pub papers: Vec<PaperGroup>,
+    /// The names of the sections, as the list has its columns.
+    pub sections: Vec<String>,
+    /// Why no result can be published, in English. Each says what to do.
+    pub blockers: Vec<String>,
+    /// What may be a slip, in English.
+    pub warnings: Vec<String>,
+}
+
+/// What one group needs out of one maximum.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct PassMark {
+    /// Whom the rule is for, in English.
+    pub group: String,
+    /// The rule's share.
+    pub pass: Percent,
+    /// It differs where questions were cancelled for a medium.
+    pub max: Points,
+    /// The least total that passes.
+    pub needed: Points,
+    /// How many are ranked under this rule with this maximum. The withheld are among them.
+    pub candidates: u32,
+    /// How many of them pass.
+    pub reached: u32,
+}
+
+impl Summary {
+    /// `districts` has their names.
+    pub fn new(
+        table: &Table,
+        results: &Results,
+        rules: &Rules,
+        districts: &BTreeMap<DistrictId, String>,
+    ) -> Self {
+        let district = |entry: &Entry| districts.get(&entry.district).map_or("", String::as_str);
+        let categories = counts_by(table, results, |entry| &entry.category);
+        let sizes = categories
+            .iter()
+            .map(|(name, counts)| (name.clone(), counts.values().sum()));
+        let mut warnings = category_warnings(rules, &sizes.collect());
+        warnings.extend(other_warnings(table, results, rules));
+        Self {
+            counts: results.counts(),
+            districts: counts_by(table, results, district),
+            mediums: counts_by(table, results, |entry| &entry.medium),
+            categories,
+            pass_marks: pass_marks(results, rules),
+            papers: results.papers.clone(),
+            sections: results.sections.clone(),
+            blockers: blockers(table, results, rules),
+            warnings,
+        }
+    }
+}
+
+fn counts_by<'a>(
+    table: &'a Table,
+    results: &Results,
+    name: impl Fn(&'a Entry) -> &'a str,
+) -> BTreeMap<String, Counts> {
+    let mut all = BTreeMap::<&str, Counts>::new();
+    for (entry, row) in table.entries().iter().zip(&results.rows) {
+        *all.entry(name(entry)).or_default().entry(row.status).or_default() += 1;
+    }
+    all.into_iter()
+        .map(|(name, counts)| (name.to_owned(), counts))
+        .collect()
+}
+
+fn pass_marks(results: &Results, rules: &Rules) -> Vec<PassMark> {
+    let mut groups = BTreeMap::<_, [u32; 2]>::new();
+    for row in &results.rows {
+        if let Some((marks, needed)) = row.marks().zip(row.needed) {
+            let [candidates, reached] = groups
+                .entry((row.relaxation, std::cmp::Reverse(marks.max), needed))
+                .or_default();
+            *candidates += 1;
+            *reached += u32::from(row.passes() == Some(true));
+        }
+    }
+    let rows = groups
+        .into_iter()
+        .filter_map(|((relaxation, max, needed), [candidates, reached])| {
+            Some(PassMark {
+                group: rules.group(relaxation),
+                pass: rules.percent(relaxation)?,
+                max: max.0,
+                needed,
+                candidates,
+                reached,
+            })
+        });
+    rows.collect()
+}
+
+/// Why these results cannot be declared.
+pub fn blockers(table: &Table, results: &Results, rules: &Rules) -> Vec<String> {
+    let mut found = Vec::new();
+    let undecided: Vec<_> = results
+        .undecided()
+        .map(|place| table.entries()[place].candidate)
+        .collect();
+    if !undecided.is_empty() {
+        found.push(format!(
+            "answers of {} wait for a person; finish the marking, and decide the answers under review",
+            some_of(undecided.iter())
+        ));
+    }
+    for PaperGroup {
+        paper, candidates, ..
+    } in results.papers.iter().filter(|one| one.treatment.is_none())
+    {
+        found.push(format!(
+            "{candidates} sat paper {paper}, and equating it takes {CANDIDATES_MIN} on it and on a base paper; say in the rules whether it counts as-scored, or is equated all the same"
+        ));
+    }
+    for step in &rules.tie_breaks {
+        if let TieBreak::Section(name) = step
+            && !results.sections.iter().any(|one| fold(one) == fold(name))
+        {
+            let known = results.sections.join(", ");
+            found.push(format!(
+                "the tie-break names the section {name}, which no paper has; write one of: {known}"
+            ));
+        }
+    }
+    found
+}
+
+/// Names the categories that only the candidates have, or only the rules. `sizes` has how many are in each.
+pub fn category_warnings(rules: &Rules, sizes: &BTreeMap<String, u32>) -> Vec<String> {
+    let Some(pass) = rules.pass else { return Vec::new() };
+    let mentioned: BTreeSet<_> = rules.mentioned().map(|name| fold(name)).collect();
+    let used: BTreeSet<_> = sizes.keys().map(|name| fold(name)).collect();
+    let forgotten = sizes.iter().filter(|(name, _)| !mentioned.contains(&fold(name)));
+    let forgotten = forgotten.filter_map(|(name, count)| match name.as_str() {
+        "" if mentioned.is_empty() => None,
+        "" => Some(format!("{count} have no category, and need {pass}")),
+        _ => Some(format!(
+            "the rules never mention the category {name}, so its {count} need {pass}"
+        )),
+    });
+    let unused = rules.mentioned().filter(|name| !used.contains(&fold(name)));
+    forgotten
+        .chain(unused.map(|name| format!("nobody has the category {name}")))
+        .collect()
+}
+
+fn other_warnings(table: &Table, results: &Results, rules: &Rules) -> Vec<String> {
+    let all = || table.entries().iter().zip(&results.rows);
+    let mut found = Vec::new();
+    let removed = all().filter(|(entry, row)| entry.removed && row.status == Status::Disqualified);
+    let removed: Vec<_> = removed.map(|(entry, _)| entry.candidate).collect();
+    if !removed.is_empty() {
+        found.push(format!(
+            "{} sat the exam but had been taken out of it, and are disqualified unless two officers reinstate them",
+            some_of(removed.iter())
+        ));
+    }
+    let is_by_age = rules
+        .tie_breaks
+        .iter()
+        .any(|step| !matches!(step, TieBreak::Section(_)));
+    let ageless = all()
+        .filter(|(entry, row)| row.rank.is_some() && entry.date_of_birth.is_empty())
+        .count();
+    if is_by_age && ageless > 0 {
+        found.push(format!(
+            "{ageless} have no date of birth, and come last in a tie by age"
+        ));
+    }
+    let unsat = rules
+        .papers
+        .keys()
+        .filter(|name| results.papers.iter().all(|one| one.paper != **name));
+    found.extend(unsat.map(|name| format!("the rules name paper {name}, on which nobody is ranked")));
+    found
+}

@@ -1,0 +1,205 @@
+//! The answer sheets that count, in memory and with only what a result depends on. They are parsed once, and scored as often as somebody
+//! tries a correction.
+
+use std::{
+    borrow::{Borrow, Cow},
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+};
+
+use protocol::{
+    choices::Electives,
+    hash::Hash,
+    ids::{CandidateId, DistrictId, ItemNo, OptionId, SittingId},
+    response::Response,
+};
+use serde::Deserialize;
+
+use crate::Error;
+
+/// Stands for `-` among the options 0 to 35 of a sheet's `choices`.
+pub(crate) const NO_CHOICE: u8 = 36;
+
+/// An exam's sheets, by ascending number.
+#[derive(Debug, Default)]
+pub struct Table {
+    entries: Vec<Entry>,
+}
+
+/// One sheet. `docs/reference/closing.md` explains the fields that it has of it.
+#[derive(Debug, Clone)]
+pub struct Entry {
+    /// The number on the admit card.
+    pub candidate: CandidateId,
+    /// SHA-256 of the sheet's line. The line is salted, so this shows nothing.
+    pub sheet: Hash,
+    /// 0 for none.
+    pub district: DistrictId,
+    /// The one that they were to attend.
+    pub sitting: Option<SittingId>,
+    /// In the board's own words.
+    pub category: Arc<str>,
+    /// Whether they have a disability.
+    pub disability: bool,
+    /// Such as `1980-01-31`, or empty.
+    pub date_of_birth: Box<str>,
+    /// Decides which key scores them.
+    pub medium: Arc<str>,
+    /// Whether they were out of the exam at its closing.
+    pub removed: bool,
+    /// By sitting.
+    pub attempts: Box<[Attempt]>,
+}
+
+/// What somebody gave in one sitting.
+#[derive(Debug, Clone)]
+pub struct Attempt {
+    /// The manifest has its paper.
+    pub sitting: SittingId,
+    pub(crate) electives: Arc<Electives>,
+    /// From item 1 on, each at most [`NO_CHOICE`].
+    choices: Box<[u8]>,
+    pub(crate) other: BTreeMap<ItemNo, Vec<Option<Response>>>,
+}
+
+/// Parses sheets, and keeps one copy of the texts that they repeat.
+#[derive(Debug, Default)]
+pub struct TableBuilder {
+    entries: Vec<Entry>,
+    words: BTreeSet<Arc<str>>,
+    electives: BTreeSet<Arc<Electives>>,
+}
+
+/// The fields of [`exams::sheet::Sheet`] that count. Skipping the hashes halves the time of parsing.
+#[derive(Deserialize)]
+struct Line<'a> {
+    candidate: CandidateId,
+    district: DistrictId,
+    sitting: Option<SittingId>,
+    #[serde(borrow)]
+    category: Cow<'a, str>,
+    disability: bool,
+    date_of_birth: Box<str>,
+    #[serde(borrow)]
+    medium: Cow<'a, str>,
+    removed: bool,
+    #[serde(borrow)]
+    attempts: Vec<AttemptLine<'a>>,
+}
+
+#[derive(Deserialize)]
+struct AttemptLine<'a> {
+    sitting: SittingId,
+    electives: Electives,
+    #[serde(borrow)]
+    choices: Cow<'a, str>,
+    other: BTreeMap<ItemNo, Vec<Option<Response>>>,
+}
+
+impl Table {
+    /// Joins the parts, which may be in any order. No candidate may stand twice.
+    pub fn new(parts: impl IntoIterator<Item = TableBuilder>) -> Result<Self, Error> {
+        let mut entries: Vec<_> = parts.into_iter().flat_map(|part| part.entries).collect();
+        entries.sort_by_key(|one| one.candidate);
+        match entries
+            .windows(2)
+            .find(|pair| pair[0].candidate == pair[1].candidate)
+        {
+            Some(pair) => Err(Error(format!("candidate {} has two sheets", pair[0].candidate))),
+            None => Ok(Self { entries }),
+        }
+    }
+
+    /// From the sheets' lines, without line ends.
+    pub fn from_lines<'a>(lines: impl IntoIterator<Item = &'a [u8]>) -> Result<Self, Error> {
+        let mut builder = TableBuilder::default();
+        lines.into_iter().try_for_each(|line| builder.push(line))?;
+        Self::new([builder])
+    }
+
+    /// All sheets, by ascending number.
+    pub fn entries(&self) -> &[Entry] {
+        &self.entries
+    }
+
+    /// Where a candidate stands in [`Self::entries`], and in the rows of a result.
+    pub fn place_of(&self, candidate: CandidateId) -> Option<usize> {
+        self.entries
+            .binary_search_by_key(&candidate, |one| one.candidate)
+            .ok()
+    }
+}
+
+impl TableBuilder {
+    /// Takes one sheet's line, without its line end.
+    pub fn push(&mut self, line: &[u8]) -> Result<(), Error> {
+        let sheet: Line<'_> = serde_json::from_slice(line)
+            .map_err(|error| Error(format!("a sheet cannot be read: {error}")))?;
+        let digit = |sign: u8| {
+            char::from(sign)
+                .to_digit(NO_CHOICE.into())
+                .map_or(NO_CHOICE, |digit| digit as u8)
+        };
+        let attempts = sheet.attempts.into_iter().map(|one| Attempt {
+            sitting: one.sitting,
+            electives: shared(&mut self.electives, &one.electives, || {
+                one.electives.clone().into()
+            }),
+            choices: one.choices.bytes().map(digit).collect(),
+            other: one.other,
+        });
+        let attempts = attempts.collect();
+        let mut word = |text: &str| shared(&mut self.words, text, || text.into());
+        self.entries.push(Entry {
+            candidate: sheet.candidate,
+            sheet: Hash::sha256(line),
+            district: sheet.district,
+            sitting: sheet.sitting,
+            category: word(&sheet.category),
+            disability: sheet.disability,
+            date_of_birth: sheet.date_of_birth,
+            medium: word(&sheet.medium),
+            removed: sheet.removed,
+            attempts,
+        });
+        Ok(())
+    }
+}
+
+impl Entry {
+    /// Their attempt in one sitting.
+    pub fn attempt(&self, sitting: SittingId) -> Option<&Attempt> {
+        self.attempts.iter().find(|one| one.sitting == sitting)
+    }
+}
+
+impl Attempt {
+    #[inline]
+    pub(crate) fn choice(&self, item: ItemNo) -> u8 {
+        let place = usize::from(item.0).wrapping_sub(1);
+        self.choices.get(place).copied().unwrap_or(NO_CHOICE)
+    }
+
+    /// What was given for an item: nothing, one answer, or those of devices that disagree.
+    pub fn answers(&self, item: ItemNo) -> Cow<'_, [Option<Response>]> {
+        let other = self.other.get(&item).map(|answers| answers.as_slice().into());
+        other.unwrap_or_else(|| answers_of(self.choice(item)).into())
+    }
+}
+
+/// What one character of `choices` says.
+pub(crate) fn answers_of(choice: u8) -> Vec<Option<Response>> {
+    let chosen = (choice < NO_CHOICE).then_some(Some(Response::Choice(OptionId(choice))));
+    chosen.into_iter().collect()
+}
+
+fn shared<T: Ord + ?Sized>(all: &mut BTreeSet<Arc<T>>, value: &T, new: impl FnOnce() -> Arc<T>) -> Arc<T>
+where
+    Arc<T>: Borrow<T>,
+{
+    all.get(value).cloned().unwrap_or_else(|| {
+        let new = new();
+        all.insert(new.clone());
+        new
+    })
+}

@@ -1,0 +1,103 @@
+//! The publication in `golden/`, which every later version must accept. Once a release has written its format, a new format or a new
+//! version of the scoring gets a folder of its own, and this one stays.
+
+use std::{fs, path::PathBuf};
+
+use exams::Stage;
+
+use super::exam::{Exam, assert_stands, with};
+use crate::{
+    Status,
+    publication::{SignedFiles, names},
+    verify::{self, AuditSet, EditionFiles, Evidence},
+};
+
+const CANDIDATE: &str = "700101.tlog-proof";
+
+fn path(name: &str) -> PathBuf {
+    PathBuf::from(env!("CARGO_MANIFEST_DIR"))
+        .join("golden/format-1")
+        .join(name)
+}
+
+fn read(name: &str) -> String {
+    fs::read_to_string(path(name)).unwrap()
+}
+
+fn edition_names(number: u32) -> [String; 2] {
+    [".tlog-proof", "-sheets.jsonl"].map(|end| format!("{}/{number}{end}", names::SHEETS))
+}
+
+#[test]
+fn the_golden_publication_stands() {
+    let edition = |number| {
+        let [proof, sheets] = edition_names(number).map(|name| read(&name));
+        EditionFiles {
+            proof,
+            sheets: Some(sheets.into_bytes()),
+        }
+    };
+    let [proof, decisions, keys, marks] =
+        [names::PROOF, names::DECISIONS, names::KEYS, names::MARKS].map(read);
+    let set = AuditSet {
+        files: SignedFiles {
+            proof,
+            decisions,
+            keys,
+            marks,
+        },
+        results: read(names::RESULTS).into_bytes(),
+        editions: (1..=3).map(edition).collect(),
+    };
+    let kept = with(Evidence::default(), |one| one.closing.push(edition(1)));
+    let report = assert_stands(&set, &kept);
+    let counts = Status::ALL.map(|status| report.counts.get(&status).copied().unwrap_or_default());
+    assert_eq!(counts, [5, 2, 0, 1, 1, 1, 1, 0]);
+    let own = verify::candidate_file(&read(CANDIDATE), &kept).unwrap();
+    assert_eq!((own.faults, own.root), (vec![], report.root));
+    assert_eq!(
+        own.candidate.unwrap().declared.result.unwrap().marks.to_string(),
+        "8.5 of 9"
+    );
+}
+
+/// A centre stores no leaves, so it must give the same bytes again after an upgrade.
+#[test]
+fn building_it_anew_gives_the_same_bytes() {
+    let interim = with(Exam::small(), |one| one.mark((700_101, 9), None, Some("2")));
+    let mut exam = with(interim.next(Stage::Final), |one| {
+        one.mark((700_101, 9), None, Some("2.5"))
+    });
+    exam.inputs.continue_from(&interim.inputs);
+    let AuditSet {
+        files,
+        results,
+        editions,
+    } = exam.publish();
+    let mut all = vec![
+        (names::PROOF.to_owned(), files.proof),
+        (names::DECISIONS.into(), files.decisions),
+        (names::KEYS.into(), files.keys),
+        (names::MARKS.into(), files.marks),
+        (names::RESULTS.into(), String::from_utf8(results).unwrap()),
+        (CANDIDATE.into(), exam.file_of(700_101).to_string()),
+    ];
+    for (number, one) in (1..).zip(editions) {
+        all.extend(
+            edition_names(number)
+                .into_iter()
+                .zip([one.proof, String::from_utf8(one.sheets.unwrap()).unwrap()]),
+        );
+    }
+    for (name, text) in all {
+        if std::env::var_os("PARIKSHA_WRITE_GOLDEN").is_some_and(|value| value == "1") {
+            fs::create_dir_all(path(names::SHEETS)).unwrap();
+            fs::write(path(&name), &text).unwrap();
+        }
+        assert_eq!(
+            read(&name),
+            text,
+            "{name} differs; PARIKSHA_WRITE_GOLDEN=1 rewrites it, but only an unreleased format may change"
+        );
+    }
+}

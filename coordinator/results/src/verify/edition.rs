@@ -1,0 +1,48 @@
+//! The files of one edition of the sheets.
+
+use exams::tree::Proof;
+
+use crate::Error;
+
+/// One edition of the sheets.
+#[derive(Debug, Clone)]
+pub struct EditionFiles {
+    /// The text of its observer's file.
+    pub proof: String,
+    /// The text of its sheets, if they are there.
+    pub sheets: Option<Vec<u8>>,
+}
+
+/// An edition whose signature holds.
+pub(super) struct Edition<'a> {
+    pub(super) proof: Proof,
+    pub(super) sheets: Option<&'a [u8]>,
+}
+
+impl<'a> Edition<'a> {
+    /// By number.
+    pub(super) fn all(files: &'a [EditionFiles], whose: &str) -> Result<Vec<Self>, Error> {
+        let open = |one: &'a EditionFiles| {
+            let proof = Proof::verify(&one.proof).map_err(|why| Error(format!("{whose}: {why}")))?;
+            Ok(Self {
+                proof,
+                sheets: one.sheets.as_deref(),
+            })
+        };
+        let mut all = files.iter().map(open).collect::<Result<Vec<_>, Error>>()?;
+        all.sort_by_key(Self::number);
+        Ok(all)
+    }
+
+    pub(super) fn number(&self) -> u32 {
+        self.proof.manifest.edition.number
+    }
+}
+
+/// The lines that are not empty, without their line ends of either kind.
+pub(super) fn lines(text: &[u8]) -> impl Iterator<Item = &[u8]> {
+    let text = text.strip_prefix("\u{feff}".as_bytes()).unwrap_or(text);
+    text.split(|byte| *byte == b'\n')
+        .map(<[u8]>::trim_ascii_end)
+        .filter(|line| !line.is_empty())
+}

@@ -1,0 +1,217 @@
+//! Checks that keys, sittings, rules, orders and marks begin with what the board had signed before, and that each change since is listed.
+
+use exams::Stage;
+use protocol::hash::Hash;
+
+use super::{
+    edition::Edition,
+    report::{FaultKind, Report},
+};
+use crate::{
+    Inputs, Mark, Ruling, keys,
+    publication::{ListedKey, Manifest, Publication},
+};
+
+pub(super) fn check_keys(report: &mut Report, publication: &Publication, editions: &[Edition<'_>]) {
+    let (manifest, versions) = (&publication.manifest, &publication.inputs.keys);
+    let closed = || {
+        editions
+            .iter()
+            .flat_map(|one| one.proof.manifest.sittings.values())
+    };
+    let all = keys::with_previous(versions)
+        .zip(ListedKey::all(versions))
+        .zip(&manifest.keys);
+    for (((before, one), found), listed) in all {
+        let (paper, version) = (&one.paper, one.version);
+        let unlisted = found
+            .changes
+            .iter()
+            .filter(|change| !listed.changes.contains(change));
+        let unlisted: Vec<_> = unlisted.map(|change| change.place.to_string()).collect();
+        let at_closing = closed().find(|sitting| sitting.paper == *paper);
+        let mut whole = [&one.set.common].into_iter().chain(one.set.mediums.values());
+        let why = match before {
+            None if at_closing.is_none_or(|sitting| sitting.key_hash != found.hash) => {
+                "is not the key that the closing signed, and no correction is listed".to_owned()
+            }
+            Some(before) if !whole.all(|key| keys::has_same_shape(&before.set.common, key)) => {
+                "has other questions, sections or electives".to_owned()
+            }
+            _ if !unlisted.is_empty() => format!("changes {}, which is not listed", unlisted.join(", ")),
+            _ if found != *listed => "is not what the manifest says of it".to_owned(),
+            _ if manifest.papers.get(paper) != at_closing.map(|sitting| &sitting.sealed) => {
+                "is for another sealed paper than the closing's".to_owned()
+            }
+            _ => continue,
+        };
+        report.fault(
+            FaultKind::UnlistedKeyChange,
+            format!("key {version} of paper {paper} {why}"),
+        );
+    }
+    report
+        .checked
+        .push("each answer key is the closing's, with only the listed corrections".into());
+}
+
+pub(super) fn check_sittings(report: &mut Report, inputs: &Inputs, editions: &[Edition<'_>]) {
+    let own = inputs.decisions.sittings.iter().map(|(id, one)| (id, &one.paper));
+    // Against each edition, because the observer may have only the first.
+    let fits = |edition: &Edition<'_>| {
+        let mut closed = edition.proof.manifest.sittings.iter();
+        closed.all(|(id, one)| {
+            inputs
+                .decisions
+                .sittings
+                .get(id)
+                .is_some_and(|own| own.paper == one.paper)
+        })
+    };
+    let last = editions
+        .last()
+        .into_iter()
+        .flat_map(|one| &one.proof.manifest.sittings);
+    if !own.eq(last.map(|(id, one)| (id, &one.paper))) || !editions.iter().all(fits) {
+        report.fault(
+            FaultKind::UnlistedChange,
+            "the sittings or their papers are not those that were closed".into(),
+        );
+    }
+}
+
+/// Says whether the other publication is one of those before this one.
+pub(super) fn check_chain(report: &mut Report, own: &Manifest, (other, its_root): (&Manifest, Hash)) -> bool {
+    let (number, its_number) = (own.heading.number, other.heading.number);
+    if (&own.exam, &own.key) != (&other.exam, &other.key) {
+        report.fault(
+            FaultKind::Signature,
+            "the other publication is of another exam or key".into(),
+        );
+        return false;
+    }
+    let roots = |manifest: &Manifest, root| [manifest.heading.previous.as_slice(), &[root]].concat();
+    let (roots, its_roots) = (roots(own, report.root), roots(other, its_root));
+    let fork = (1..)
+        .zip(roots.iter().zip(&its_roots))
+        .find(|(_, (one, other))| one != other);
+    if roots.len() != number as usize || its_roots.len() != its_number as usize {
+        report.fault(
+            FaultKind::SameNumber,
+            "a publication does not name all that came before it".into(),
+        );
+    } else if let Some((number, (one, other))) = fork {
+        let text = format!(
+            "the board has signed two publications with the number {number}: the roots {one} and {other}. Keep both"
+        );
+        report.fault(FaultKind::SameNumber, text);
+    } else if its_number < number {
+        report
+            .checked
+            .push(format!("it continues publication {its_number}"));
+        return true;
+    } else {
+        report.unchecked.push(format!(
+            "whether it continues an earlier publication: the other one has the number {its_number}"
+        ));
+    }
+    false
+}
+
+pub(super) fn check_previous(report: &mut Report, own: &Publication, (previous, root): (&Publication, Hash)) {
+    if !check_chain(report, &own.manifest, (&previous.manifest, root)) {
+        return;
+    }
+    let (now, then, number) = (&own.inputs, &previous.inputs, previous.manifest.heading.number);
+    let keeps_sitting = |(id, then): (_, &crate::SittingFacts)| {
+        now.decisions.sittings.get(id).is_some_and(|now| {
+            (now.reserve_of, &now.resit) == (then.reserve_of, &then.resit)
+                && then
+                    .cancelled
+                    .iter()
+                    .all(|(district, why)| now.cancelled.get(district) == Some(why))
+        })
+    };
+    for (is_kept, kind, what) in [
+        (
+            own.manifest.editions.starts_with(&previous.manifest.editions),
+            FaultKind::UnlistedException,
+            "editions of the sheets",
+        ),
+        (
+            own.manifest.keys.starts_with(&previous.manifest.keys),
+            FaultKind::UnlistedKeyChange,
+            "answer keys",
+        ),
+        (
+            now.rules.starts_with(&then.rules),
+            FaultKind::UnlistedChange,
+            "rules",
+        ),
+        (
+            now.decisions.orders.starts_with(&then.decisions.orders),
+            FaultKind::UnlistedChange,
+            "orders to withhold, disqualify or reinstate",
+        ),
+        (
+            then.decisions.sittings.iter().all(keeps_sitting),
+            FaultKind::UnlistedChange,
+            "resits and cancellations",
+        ),
+    ] {
+        if !is_kept {
+            report.fault(
+                kind,
+                format!(
+                    "the {what} of publication {number} were changed or left out, and that is not listed"
+                ),
+            );
+        }
+    }
+    let is_final = |manifest: &Manifest| matches!(manifest.heading.stage, Stage::Final | Stage::Correction);
+    if is_final(&previous.manifest) && matches!(own.manifest.heading.stage, Stage::Interim | Stage::Final) {
+        let text = format!(
+            "publication {number} was final, and this one replaces it without calling itself a correction"
+        );
+        report.fault(FaultKind::UnlistedChange, text);
+    }
+    check_marks(report, (now, then), number);
+}
+
+/// A mark's `was` speaks of the publication just before. Against an older one, all that differs is shown.
+fn check_marks(report: &mut Report, (now, then): (&Inputs, &Inputs), number: u32) {
+    let is_next = number + 1 == report.number;
+    if !is_next {
+        report
+            .unchecked
+            .push("whether all changed marks are listed: that takes the publication just before it".into());
+    }
+    let mut changed = Vec::new();
+    for then in then.marks.iter().filter(|one| one.ruling != Ruling::default()) {
+        let found = now
+            .marks
+            .binary_search_by_key(&then.place(), Mark::place)
+            .ok()
+            .map(|place| &now.marks[place]);
+        let (id, item, ruling) = (
+            then.candidate,
+            then.item,
+            found.map(|now| now.ruling).unwrap_or_default(),
+        );
+        let words = || {
+            format!(
+                "candidate {id} had {} for question {item} and has {ruling}",
+                then.ruling
+            )
+        };
+        if is_next && found.map(|now| now.was.unwrap_or(now.ruling)) != Some(then.ruling) {
+            report.fault(
+                FaultKind::UnlistedChange,
+                format!("{}, and that is not listed", words()),
+            );
+        } else if !is_next && ruling != then.ruling {
+            changed.push(format!("since publication {number}: {}", words()));
+        }
+    }
+    report.list(changed, "marks have changed since then");
+}

@@ -1,0 +1,366 @@
+//! Checks the editions of the sheets: that each is the one that was signed, and that an exception changes only what it says.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use exams::{
+    edition::Scope,
+    sheet::{Sheet, SheetAttempt},
+};
+use protocol::{
+    ids::{CandidateId, ItemNo, SittingId},
+    limits::ITEMS_MAX,
+};
+use serde::Deserialize;
+
+use super::{
+    edition::{Edition, EditionFiles, lines},
+    report::{FaultKind, Report},
+};
+use crate::{
+    Decisions, Error,
+    publication::{ListedEdition, Manifest, parse},
+};
+
+type Lines<'a> = BTreeMap<CandidateId, &'a [u8]>;
+
+/// The editions that the manifest lists, as an unbroken chain under its key.
+pub(super) fn editions<'a>(
+    report: &mut Report,
+    manifest: &Manifest,
+    files: &'a [EditionFiles],
+) -> Result<Vec<Edition<'a>>, Error> {
+    let mut found = Edition::all(files, "an edition of the sheets")?;
+    found.dedup_by(|one, before| one.proof == before.proof);
+    let mut all = Vec::new();
+    for (number, listed) in (1..).zip(&manifest.editions) {
+        let exact = found
+            .iter()
+            .position(|one| ListedEdition::of(&one.proof) == *listed);
+        let missing = || {
+            Error(format!(
+                "the folder lacks edition {number} of the sheets; take a complete copy"
+            ))
+        };
+        let place = exact
+            .or_else(|| found.iter().position(|one| one.number() == number))
+            .ok_or_else(missing)?;
+        if exact.is_none() {
+            let text = format!("edition {number} of the sheets is not the one that the publication lists");
+            report.fault(FaultKind::ChangedSheet, text);
+        }
+        all.push(found.remove(place));
+    }
+    for one in found {
+        let text = format!(
+            "the folder has an edition {} of the sheets that the publication does not list",
+            one.number()
+        );
+        report.fault(FaultKind::UnlistedException, text);
+    }
+    let (Some(first), Some(last)) = (all.first(), all.last()) else {
+        return Err(Error("the publication lists no closing".into()));
+    };
+    let [first, last] = [first, last].map(|one| (&one.proof.manifest.title, &one.proof.manifest.board));
+    if first != last {
+        report.listed.push(format!(
+            "at its closing the exam was `{}` of `{}`",
+            first.0, first.1
+        ));
+    }
+    if last != (&manifest.title, &manifest.board) {
+        report.fault(
+            FaultKind::UnlistedChange,
+            "the exam's title or its board is not the closing's".into(),
+        );
+    }
+    check_chain(report, manifest, &all);
+    Ok(all)
+}
+
+fn check_chain(report: &mut Report, manifest: &Manifest, all: &[Edition<'_>]) {
+    let (mut before, mut closed) = (None, BTreeSet::new());
+    for (number, one) in (1..).zip(all) {
+        let own = &one.proof.manifest;
+        if own.key != manifest.key || own.exam != manifest.exam {
+            report.fault(
+                FaultKind::Signature,
+                format!("edition {number} of the sheets is of another exam or key"),
+            );
+        }
+        if one.number() != number || own.previous != before {
+            let text = format!(
+                "edition {} of the sheets does not continue the one listed before it: an exception is left out",
+                one.number()
+            );
+            report.fault(FaultKind::UnlistedException, text);
+        }
+        for sitting in own
+            .edition
+            .sittings
+            .iter()
+            .filter(|sitting| closed.contains(*sitting))
+        {
+            let text = format!(
+                "edition {number} closes sitting {sitting} again, which is an exception that is not listed as one"
+            );
+            report.fault(FaultKind::UnlistedException, text);
+        }
+        closed.extend(own.sittings.keys().copied());
+        before = Some(one.proof.root);
+    }
+}
+
+/// The lines of the sheets that count.
+pub(super) fn counting<'a>(
+    report: &mut Report,
+    (editions, kept): (&[Edition<'a>], &[Edition<'_>]),
+    decisions: &Decisions,
+) -> Result<Vec<&'a [u8]>, Error> {
+    let mut counting = Lines::new();
+    for (place, one) in editions.iter().enumerate() {
+        let number = one.number();
+        let missing = || {
+            Error(format!(
+                "the sheets of edition {number} are missing; take a complete copy"
+            ))
+        };
+        let text = one.sheets.ok_or_else(missing)?;
+        let (own, fits) = (
+            by_number(text)?,
+            one.proof.check_sheets(lines(text).map(<[u8]>::to_vec)),
+        );
+        if let Err(why) = &fits {
+            let kind = match own.len().cmp(&(one.proof.manifest.sheets as usize)) {
+                std::cmp::Ordering::Greater => FaultKind::AddedCandidate,
+                std::cmp::Ordering::Less => FaultKind::MissingCandidate,
+                std::cmp::Ordering::Equal => FaultKind::ChangedSheet,
+            };
+            report.fault(kind, format!("edition {number}: {why}"));
+        }
+        let other = kept.iter().find(|other| other.number() == number);
+        if let Some(other) = other.filter(|other| fits.is_err() || other.proof.root != one.proof.root) {
+            compare_with_kept(report, &own, other)?;
+        }
+        let mut changed = Vec::new();
+        for (id, line) in own {
+            let before = counting.insert(id, line);
+            if place > 0 {
+                let (before, after) = (before.map(sheet).transpose()?, sheet(line)?);
+                check_admitted(report, one, before.clone(), &after);
+                changed.extend(change(one, decisions, before.as_ref(), &after));
+            }
+        }
+        report.list(changed, &format!("sheets are replaced by edition {number}"));
+    }
+    report.checked.push(format!(
+        "all {} sheets are those that were signed",
+        counting.len()
+    ));
+    Ok(counting.into_values().collect())
+}
+
+fn by_number(text: &[u8]) -> Result<Lines<'_>, Error> {
+    #[derive(Deserialize)]
+    struct Numbered {
+        candidate: CandidateId,
+    }
+    let mut all = Lines::new();
+    for line in lines(text) {
+        let Numbered { candidate } = parse("a sheet", line)?;
+        if all.insert(candidate, line).is_some() {
+            return Err(Error(format!(
+                "candidate {candidate} has two sheets in one edition"
+            )));
+        }
+    }
+    Ok(all)
+}
+
+/// Says whose sheets differ from those of the closing day, if the reader has those.
+fn compare_with_kept(report: &mut Report, own: &Lines<'_>, kept: &Edition<'_>) -> Result<(), Error> {
+    let is_signed = |text: &&[u8]| kept.proof.check_sheets(lines(text).map(<[u8]>::to_vec)).is_ok();
+    let Some(text) = kept.sheets.filter(is_signed) else {
+        let number = kept.number();
+        report.unchecked.push(format!(
+            "whose sheets differ in edition {number}: that takes the sheets of the closing day"
+        ));
+        return Ok(());
+    };
+    let then = by_number(text)?;
+    for id in own.keys().chain(then.keys()).collect::<BTreeSet<_>>() {
+        match (then.get(id), own.get(id)) {
+            (Some(then), Some(now)) if then == now => {}
+            (Some(then), Some(now)) => {
+                let what = differences(&sheet(then)?, &sheet(now)?);
+                report.fault(
+                    FaultKind::ChangedSheet,
+                    format!("the sheet of candidate {id} was changed: {what}"),
+                );
+            }
+            (None, _) => report.fault(
+                FaultKind::AddedCandidate,
+                format!("candidate {id} was added after the closing"),
+            ),
+            (_, None) => report.fault(
+                FaultKind::MissingCandidate,
+                format!("the sheet of candidate {id} is missing"),
+            ),
+        }
+    }
+    Ok(())
+}
+
+/// Refuses `choices` that no centre writes, because readers could differ on which question a character stands for.
+fn sheet(line: &[u8]) -> Result<Sheet, Error> {
+    let sheet: Sheet = parse("a sheet", line)?;
+    if sheet
+        .attempts
+        .iter()
+        .any(|one| !one.choices.is_ascii() || one.choices.len() > ITEMS_MAX)
+    {
+        return Err(Error(format!(
+            "the choices of candidate {} cannot be read",
+            sheet.candidate
+        )));
+    }
+    Ok(sheet)
+}
+
+/// What a later edition does to one sheet, in words. `None` for somebody who sat a resit that names them, which is listed already.
+fn change(
+    edition: &Edition<'_>,
+    decisions: &Decisions,
+    before: Option<&Sheet>,
+    after: &Sheet,
+) -> Option<String> {
+    let (approved, id) = (&edition.proof.manifest.edition, after.candidate);
+    let lead = format!(
+        "edition {}, candidate {id} of district {}",
+        approved.number, after.district
+    );
+    let Some(before) = before else {
+        return Some(format!("{lead}: gets a sheet, and was never registered"));
+    };
+    let is_named = |sitting: &SittingId| {
+        let own = decisions.sittings.get(sitting);
+        let original = own.and_then(|one| decisions.sittings.get(&one.reserve_of?));
+        after.attempt(*sitting).is_none()
+            || own.into_iter().chain(original).any(|one| one.resit.contains(&id))
+    };
+    let is_resit = approved.exception.is_none() && approved.sittings.iter().all(is_named);
+    (!is_resit).then(|| format!("{lead}: {}", differences(before, after)))
+}
+
+/// A later edition may change only what its scope admits.
+fn check_admitted(report: &mut Report, edition: &Edition<'_>, before: Option<Sheet>, after: &Sheet) {
+    let approved = &edition.proof.manifest.edition;
+    let (id, number) = (after.candidate, approved.number);
+    let Some(mut admitted) = before else {
+        // A late log can have an attempt under a number that was never registered. That gets no result unless it is reinstated.
+        let named = approved.exception.as_ref().and_then(|one| one.scope.candidates());
+        if !after.removed || named.is_some_and(|named| !named.contains(&id)) {
+            report.fault(
+                FaultKind::AddedCandidate,
+                format!("edition {number} adds candidate {id}, who had no sheet at the closing"),
+            );
+        }
+        return;
+    };
+    match approved.exception.as_ref().map(|one| &one.scope) {
+        None => {
+            // Another district could undo a cancellation, so only those move who sat the resit.
+            if approved
+                .sittings
+                .iter()
+                .any(|sitting| after.attempt(*sitting).is_some())
+            {
+                (admitted.district, admitted.seat) = (after.district, after.seat.clone());
+            }
+            for sitting in &approved.sittings {
+                admitted.set_attempt(*sitting, after.attempt(*sitting).cloned());
+            }
+        }
+        Some(scope) if scope.candidates().is_some_and(|named| !named.contains(&id)) => {}
+        Some(Scope::Logs(_) | Scope::Attempts(_) | Scope::LateAnswers(_)) => {
+            admitted.attempts.clone_from(&after.attempts)
+        }
+        Some(Scope::Details(_)) => {
+            (admitted.name_hash, admitted.disability) = (after.name_hash, after.disability);
+            admitted.category.clone_from(&after.category);
+            admitted.date_of_birth.clone_from(&after.date_of_birth);
+            admitted.medium.clone_from(&after.medium);
+        }
+    }
+    if admitted != *after {
+        let what = differences(&admitted, after);
+        report.fault(
+            FaultKind::ChangedSheet,
+            format!("edition {number} changes more of candidate {id} than it admits: {what}"),
+        );
+    }
+}
+
+fn differences(before: &Sheet, after: &Sheet) -> String {
+    const NAMED_MAX: usize = 10;
+    let attempt = |one: &SheetAttempt| {
+        let electives = one.electives.iter().map(ToString::to_string);
+        [format!("sitting {}", one.sitting)]
+            .into_iter()
+            .chain(electives)
+            .collect::<Vec<_>>()
+            .join(" ")
+    };
+    let facts = |one: &Sheet| {
+        [
+            ("the category", one.category.clone()),
+            ("the disability", one.disability.to_string()),
+            ("the date of birth", one.date_of_birth.clone()),
+            ("the medium", one.medium.clone()),
+            ("the district", one.district.to_string()),
+            ("the name's hash", one.name_hash.to_string()),
+            ("the removal", one.removed.to_string()),
+            (
+                "the sitting",
+                one.sitting.map(|id| id.to_string()).unwrap_or_default(),
+            ),
+            (
+                "the list of attempts",
+                one.attempts.iter().map(attempt).collect::<Vec<_>>().join(", "),
+            ),
+        ]
+    };
+    let changed = facts(before)
+        .into_iter()
+        .zip(facts(after))
+        .filter(|(old, new)| old != new);
+    let mut found: Vec<_> = changed
+        .map(|((what, old), (_, new))| format!("{what} was `{old}` and is `{new}`"))
+        .collect();
+    let answers = |sheet: &Sheet| -> BTreeMap<(SittingId, ItemNo), _> {
+        let all = sheet.attempts.iter().flat_map(|one| {
+            one.answers()
+                .into_iter()
+                .map(|(no, given)| ((one.sitting, no), given))
+        });
+        all.collect()
+    };
+    let (old, new) = (answers(before), answers(after));
+    for place in old.keys().chain(new.keys()).collect::<BTreeSet<_>>() {
+        let what = match (old.get(place), new.get(place)) {
+            (old, new) if old == new => continue,
+            (None, _) => "was blank and is filled in",
+            (_, None) => "was answered and is blank",
+            _ => "has another answer",
+        };
+        found.push(format!("question {} {what}", place.1));
+    }
+    match found.len() {
+        0 => "its seat, its times or its receipt".into(),
+        ..=NAMED_MAX => found.join("; "),
+        count => format!(
+            "{}; and {} more",
+            found[..NAMED_MAX].join("; "),
+            count - NAMED_MAX
+        ),
+    }
+}

@@ -1,0 +1,92 @@
+//! What the console calls the statuses, orders and stages of an exam's result. The pages of results and of requests share these words.
+
+use ops_api::operations::{
+    exam_results::{Counts, Hold, Status},
+    publications::Stage,
+};
+
+use super::texts::{Text, t};
+
+pub(super) trait Named: Copy {
+    /// Begins with a capital.
+    fn name(self) -> Text;
+}
+
+impl Named for Status {
+    fn name(self) -> Text {
+        match self {
+            Self::Qualified => t("exam_results.qualified"),
+            Self::NotQualified => t("exam_results.not_qualified"),
+            Self::Scored => t("results.scored"),
+            Self::Absent => t("common.absent_2"),
+            Self::Cancelled => t("exam_results.cancelled"),
+            Self::Withheld => t("exam_results.withheld"),
+            Self::Disqualified => t("exam_results.disqualified"),
+            Self::Pending => t("exam_results.pending"),
+        }
+    }
+}
+
+impl Named for Hold {
+    fn name(self) -> Text {
+        match self {
+            Self::Withhold => t("exam_results.withhold"),
+            Self::Disqualify => t("exam_results.disqualify"),
+            Self::Reinstate => t("exam_results.reinstate"),
+        }
+    }
+}
+
+impl Named for Stage {
+    fn name(self) -> Text {
+        match self {
+            Self::Provisional => t("publications.provisional"),
+            Self::Interim => t("publications.interim"),
+            Self::Final => t("publications.final"),
+            Self::Correction => t("publications.correction"),
+        }
+    }
+}
+
+/// Each status that anybody has before or after, with both counts.
+pub(super) fn compared(before: &Counts, after: &Counts) -> Vec<(Status, u32, u32)> {
+    let count = |counts: &Counts, status| counts.get(&status).copied().unwrap_or_default();
+    let all = Status::ALL.map(|status| (status, count(before, status), count(after, status)));
+    all.into_iter()
+        .filter(|(_, before, after)| before + after > 0)
+        .collect()
+}
+
+/// The part of an exam's address and the label of the link at which a blocker or a warning is mended.
+pub(super) fn remedy(finding: &str) -> Option<(&'static str, Text)> {
+    let by_word = [
+        (
+            "finish the marking",
+            "result#papers",
+            t("exam_results.see_marking"),
+        ),
+        ("reinstate", "orders", t("exam_results.see_orders")),
+        ("rules", "rules", t("exam_results.change_rules")),
+        ("category", "rules", t("exam_results.change_rules")),
+        ("tie-break", "rules", t("exam_results.change_rules")),
+    ];
+    let mut all = by_word.into_iter();
+    all.find_map(|(word, part, label)| finding.contains(word).then_some((part, label)))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_warning_about_a_category_leads_to_the_rules() {
+        let toml = b"pass = '60%'\nrounding = 'exact'\ncategories = ['OPEN']";
+        let sizes = [(String::new(), 2), ("SC".to_owned(), 3)].into();
+        let warnings = results::summary::category_warnings(&results::Rules::from_toml(toml).unwrap(), &sizes);
+        let parts: Vec<_> = warnings
+            .iter()
+            .map(|warning| remedy(warning).unwrap().0)
+            .collect();
+        assert_eq!(parts, ["rules"; 3]);
+    }
+}

@@ -1,0 +1,68 @@
+//! The candidates of a set of scores whom their exam's results treat otherwise. The warning counts them and names nobody, because more
+//! people may read it than may read the orders.
+
+use std::collections::BTreeMap;
+
+use exams::Hold;
+use ops_api::{ScoreWarning, WarningKind};
+use protocol::ids::{CandidateId, SittingId};
+use state::{Entrant, State};
+
+/// Counts the scored candidates of one closed sitting who are withheld, disqualified or removed.
+#[derive(Debug)]
+pub(super) struct Orders {
+    exam: String,
+    standing: BTreeMap<CandidateId, Hold>,
+    withheld: u32,
+    disqualified: u32,
+    removed: u32,
+}
+
+impl Orders {
+    /// `None` unless an exam has closed the sitting.
+    pub(super) fn of(state: &State, id: SittingId) -> Option<Self> {
+        let sitting = state.sitting(id).filter(|_| state.is_closed(id))?;
+        let mut standing = BTreeMap::new();
+        for order in state.orders_of(sitting.exam()?).map(|approved| &approved.value) {
+            for candidate in &order.candidates {
+                let held = standing.entry(*candidate).or_insert(order.kind);
+                if (*held, order.kind) != (Hold::Disqualify, Hold::Withhold) {
+                    *held = order.kind;
+                }
+            }
+        }
+        Some(Self {
+            exam: sitting.exam_name()?.to_owned(),
+            standing,
+            withheld: 0,
+            disqualified: 0,
+            removed: 0,
+        })
+    }
+
+    /// Takes note of somebody who has a score.
+    pub(super) fn add(&mut self, scored: &Entrant<'_>) {
+        match self.standing.get(&scored.id) {
+            Some(Hold::Withhold) => self.withheld += 1,
+            Some(Hold::Disqualify) => self.disqualified += 1,
+            Some(Hold::Reinstate) => {}
+            None => self.removed += u32::from(scored.is_removed),
+        }
+    }
+
+    pub(super) fn warning(&self) -> Option<ScoreWarning> {
+        let counts = [
+            (self.withheld, "withheld"),
+            (self.disqualified, "disqualified"),
+            (self.removed, "removed"),
+        ];
+        let counts = counts.iter().filter(|(count, _)| *count > 0);
+        let counts: Vec<String> = counts.map(|(count, what)| format!("{count} {what}")).collect();
+        let text = format!(
+            "these scores and their merit list take no account of orders and removals ({}); the results of exam {} do",
+            counts.join(", "),
+            self.exam
+        );
+        (!counts.is_empty()).then(|| ScoreWarning::new(WarningKind::Orders, text))
+    }
+}

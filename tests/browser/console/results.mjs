@@ -21,10 +21,10 @@ const CATEGORIES = ["OPEN", "SC", "OPEN", "OBC", "ST", "OPEN", "EWS"];
 const ROUNDINGS = { "marks-down": "Yes: the marks needed are rounded down", exact: "No: nothing is rounded" };
 const RELAXED = [{ pass: 55, categories: ["SC", "ST", "OBC"], disability: true }, { pass: 50, categories: ["ST"] }];
 
-/** An exam with absentees can be closed only after its sitting. That one is short, and is over when the first exam is done. */
+/** A resit, and the closing of an exam with absentees, must wait for the end of the sitting. So that comes after two to three minutes. */
 const EXAMS = [
-  { name: "tet-1", title: `First TET ${MARKUP}`, first: 700_001, rounding: "marks-down", section: "Pedagogy", absent: 0, minutes: 25, isWhole: true },
-  { name: "tet-2", title: "Second TET", first: 800_001, rounding: "exact", section: "Language", absent: 2, minutes: 2.5, isWhole: FULL },
+  { name: "tet-1", title: `First TET ${MARKUP}`, first: 700_001, rounding: "marks-down", section: "Pedagogy", absent: 0, isWhole: true },
+  { name: "tet-2", title: "Second TET", first: 800_001, rounding: "exact", section: "Language", absent: 2, isWhole: FULL },
 ].map(({ rounding, section, ...exam }) => ({ ...exam, rules: { pass: 60, relaxed: RELAXED, rounding, section }, orders: new Map() }));
 
 /** Pages are looked at in the first exam. */
@@ -63,7 +63,7 @@ async function anExam(exam, index) {
   await ctl("roster", "import", list, "--exam", name, "--codes", path(`${name}-codes.csv`));
   for (const { number, access_code: code } of csv(path(`${name}-codes.csv`))) exam.people[number - first].code = code;
   [exam.paper, exam.spare] = [await aPaper(2 * index + 1), await aPaper(2 * index + 2)];
-  const closes = Math.ceil((Date.now() + exam.minutes * MINUTE) / 1000) * 1000;
+  const closes = (exam.closes = Math.ceil(Date.now() / MINUTE + 2) * MINUTE);
   const times = ["--opens", new Date(closes - 30 * MINUTE).toISOString(), "--closes", new Date(closes).toISOString(), "--duration", "30m"];
   exam.sitting = (await ctl("sitting", "create", "--exam", name, "--paper", exam.paper.id, "--title", "Morning", ...times)).id;
   await ctl("paper", "release", exam.paper.id);
@@ -188,7 +188,7 @@ async function order(officers, exam, kind, people) {
 async function theResit(officers, exam) {
   const [first, second] = officers;
   const [people, paper] = [[exam.people[0], exam.people[4], exam.people.at(-1)], exam.spare];
-  const times = { Opens: inIndia(Date.now() - MINUTE), Closes: inIndia(Date.now() + 40 * MINUTE) };
+  const times = { Opens: inIndia(exam.closes), Closes: inIndia(Date.now() + 40 * MINUTE) };
   await first.page.goto(`/sittings/${exam.sitting}/trouble`);
   await first.fill({ "Candidate numbers": people.map(({ number }) => number).join(" "), Paper: paper.id, ...times, Reason: "No power" });
   await first.press("Show what would change");
@@ -197,6 +197,7 @@ async function theResit(officers, exam) {
   await first.press("Open it now…");
   await first.follow("Ask to open it now");
   await second.approve(paper.id);
+  await sleep(Math.max(0, exam.closes - Date.now()));
   await sit(people, (await ctl("sitting", "list")).find((row) => row.resit_of === exam.sitting).id, paper);
   await close(officers, exam, 2);
 

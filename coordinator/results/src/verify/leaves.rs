@@ -56,7 +56,7 @@ pub(super) fn check(
         missing(report, &one);
     }
     let counts = stage.has_results().then(|| results.counts()).unwrap_or_default();
-    if report.faults.is_empty() {
+    if report.faults.iter().all(|one| one.kind == FaultKind::Altered) {
         let (said, found) = (manifest.candidates, results.rows.len());
         misplaced.extend(
             (said as usize != found)

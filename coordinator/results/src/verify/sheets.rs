@@ -300,6 +300,14 @@ fn check_admitted(report: &mut Report, edition: &Edition<'_>, before: Option<She
     }
 }
 
+fn quoted(value: &str) -> String {
+    if value.is_empty() {
+        "empty".into()
+    } else {
+        format!("`{value}`")
+    }
+}
+
 fn differences(before: &Sheet, after: &Sheet) -> String {
     const NAMED_MAX: usize = 10;
     let attempt = |one: &SheetAttempt| {
@@ -334,7 +342,7 @@ fn differences(before: &Sheet, after: &Sheet) -> String {
         .zip(facts(after))
         .filter(|(old, new)| old != new);
     let mut found: Vec<_> = changed
-        .map(|((what, old), (_, new))| format!("{what} was `{old}` and is `{new}`"))
+        .map(|((what, old), (_, new))| format!("{what} was {} and is {}", quoted(&old), quoted(&new)))
         .collect();
     let answers = |sheet: &Sheet| -> BTreeMap<(SittingId, ItemNo), _> {
         let all = sheet.attempts.iter().flat_map(|one| {
@@ -345,7 +353,12 @@ fn differences(before: &Sheet, after: &Sheet) -> String {
         all.collect()
     };
     let (old, new) = (answers(before), answers(after));
-    for place in old.keys().chain(new.keys()).collect::<BTreeSet<_>>() {
+    // Each answer of an attempt that is new was blank before, which tells nothing more.
+    let places = old
+        .keys()
+        .chain(new.keys())
+        .filter(|(sitting, _)| before.attempt(*sitting).is_some());
+    for place in places.collect::<BTreeSet<_>>() {
         let what = match (old.get(place), new.get(place)) {
             (old, new) if old == new => continue,
             (None, _) => "was blank and is filled in",

@@ -49,7 +49,7 @@ const DRAFT: (&str, &str) = ("0a02fde9f58b102e49bb27 00 00x32 0166", "level 9");
 const EXPECTED: [(&str, &str); 8] = [
     (
         "0a00fde9f58b102e49bb27 027b7d",
-        "level 9|set rules of result|the rules of exam e||asked by  Asha|rules  {}",
+        "level 9|set rules of result|the rules of exam e||exam e: rules  {}|asked by  Asha",
     ),
     (
         "0a01fde9f58b102e49bb27 01 014d 0172",

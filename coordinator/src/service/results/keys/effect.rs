@@ -35,7 +35,9 @@ pub(super) fn changes(paper: &Paper, before: &KeySet, after: &KeySet) -> Vec<Key
         // Mediums that read the same share an entry.
         let mut groups: Vec<(KeyChange, Vec<&String>)> = Vec::new();
         for medium in &mediums {
-            let Some(own) = change(paper, &place, before.of_medium(medium), after.of_medium(medium)) else {
+            let (old, new) = (before.of_medium(medium), after.of_medium(medium));
+            // A medium that is left out of a correction is named in the common entry.
+            let Some(own) = change(paper, &place, old, new).filter(|_| differs(&place, old, new)) else {
                 continue;
             };
             let same = groups

@@ -81,7 +81,7 @@ pub struct KeyChange {
 }
 
 /// Whose marks another key changes in a sitting, by the answers that the centre has.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize, JsonSchema)]
 pub struct KeyEffect {
     /// A sitting that uses the paper.
     pub sitting: SittingId,
@@ -93,6 +93,12 @@ pub struct KeyEffect {
     pub lose: u64,
     /// How many candidates keep their total.
     pub same: u64,
+    /// In an exam, how many qualify by it. A section's minimum or another maximum can do that without changing any marks.
+    #[serde(default)]
+    pub now_qualified: u64,
+    /// In an exam, how many no longer qualify.
+    #[serde(default)]
+    pub no_longer_qualified: u64,
     /// The first of those whose marks change, at most 1,000.
     pub candidates: Vec<MarksChange>,
 }

@@ -52,6 +52,7 @@ mod tests {
         for (file, line) in [
             ("7\nseven\n", 2),
             ("7,118\n8,106\n", 1),
+            ("number\n100001,100002\n", 2),
             ("roll\n7\n", 1),
             ("number,name\n7,Asha\n,Bala\n", 3),
             ("number,Candidate No\n1,7\n", 1),

@@ -13,7 +13,7 @@ use super::{
     closing, exam_results,
     failure::Failure,
     output::{Output, table},
-    paper::key_change,
+    paper::{key_change, key_effect},
     publications,
     release::{OfficerToken, summary},
     share_files, sittings, times,
@@ -196,6 +196,7 @@ fn in_full(request: &PendingRequest) -> String {
     let mut lines = vec![format!("{} asks for {}", request.by, details(request))];
     lines.extend(request.preview.as_ref().map(sittings::view::preview));
     lines.extend(request.key_changes.iter().map(key_change));
+    lines.extend(request.key_effects.iter().map(key_effect));
     lines.extend(request.closing.as_ref().map(closing::view::closing));
     lines.extend(request.exception.as_ref().map(closing::view::exception));
     lines.extend(request.rules.as_deref().map(exam_results::view::rules_preview));

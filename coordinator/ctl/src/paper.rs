@@ -15,7 +15,7 @@ use ops_api::{
 
 use arguments::KeyCommand;
 pub(super) use arguments::PaperCommand;
-pub(super) use key::{key_change, marks_change};
+pub(super) use key::{key_change, key_effect, marks_change};
 
 use super::{
     client::Client,

@@ -138,7 +138,7 @@ async fn finish(
     let warn = |_: &Failure| {
         output.warn(&format!(
             "it is published, but the auditor's set is not written. To write it: {write}"
-        ))
+        ));
     };
     let row = wait_until_listed(exam, number, client).await.inspect_err(warn)?;
     if let Some(out) = out {
@@ -200,7 +200,7 @@ async fn list(options: &ListOptions, client: &Client, output: &Output) -> Result
     };
     match (&options.out, options.candidate) {
         (Some(path), Some(candidate)) => {
-            download::write_candidate(exam, row, candidate, path, client, output).await?
+            download::write_candidate(exam, row, candidate, path, client, output).await?;
         }
         (Some(folder), None) => download::write_set(exam, row, folder, client, output).await?,
         (None, _) => {}

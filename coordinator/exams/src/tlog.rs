@@ -148,7 +148,7 @@ impl Checkpoint {
     pub fn includes(&self, leaf: &[u8], index: u64, path: &[Hash]) -> bool {
         // The library panics on trees of 2^63 leaves and more.
         let proof = InclusionProof::<Sha256>::from_bytes(path.iter().flat_map(|hash| hash.0).collect());
-        self.size <= u64::from(u32::MAX)
+        u32::try_from(self.size).is_ok()
             && RootHash::new(self.root.0.into(), self.size)
                 .verify_inclusion(&leaf, index, &proof)
                 .is_ok()

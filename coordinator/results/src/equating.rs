@@ -70,13 +70,11 @@ impl Distribution {
             .checked_sub(1)?;
         let bin = base.bins[place];
         let within = rank - bin.below * per_candidate;
-        Some(match place.checked_sub(1).filter(|_| within == 0) {
+        if let Some(lower) = place.checked_sub(1).filter(|_| within == 0) {
             // All marks between two bins have this rank, so the middle of them is taken.
-            Some(lower) => Points::quotient(base.bins[lower].from + ONE + bin.from, 2),
-            None => {
-                let divisor = self.candidates * bin.count;
-                Points::quotient(bin.from * divisor + within, divisor)
-            }
-        })
+            return Some(Points::quotient(base.bins[lower].from + ONE + bin.from, 2));
+        }
+        let divisor = self.candidates * bin.count;
+        Some(Points::quotient(bin.from * divisor + within, divisor))
     }
 }

@@ -161,7 +161,7 @@ pub fn some_of(all: impl ExactSizeIterator<Item: Display>) -> String {
         .join(", ");
     match count {
         1 => format!("candidate {named}"),
-        ..=NAMED_MAX => format!("{count} candidates ({named})"),
+        0 | 2..=NAMED_MAX => format!("{count} candidates ({named})"),
         _ => format!("{count} candidates ({named} and {} more)", count - NAMED_MAX),
     }
 }

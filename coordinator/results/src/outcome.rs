@@ -19,6 +19,11 @@ use crate::{
     rules::{TieBreak, Treatment},
 };
 
+const THREADS_MAX: usize = 4;
+
+/// Fewer are scored in less time than a thread takes to prepare its keys.
+const SHEETS_PER_THREAD_MIN: usize = 1_000;
+
 /// What has become of one registration.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
@@ -89,7 +94,45 @@ pub struct PaperGroup {
 
 /// Fails only if the inputs lack a sitting or a key that a sheet needs.
 pub fn compute(table: &Table, inputs: &Inputs) -> Result<Results, Error> {
-    let (rules, mut scorer) = (inputs.current_rules(), Scorer::new(inputs));
+    let (rules, entries) = (inputs.current_rules(), table.entries());
+    let threads = std::thread::available_parallelism()
+        .map_or(1, usize::from)
+        .min(THREADS_MAX);
+    let mut shares = entries.chunks(entries.len().div_ceil(threads).max(SHEETS_PER_THREAD_MIN));
+    let rows = std::thread::scope(|scope| {
+        let (own, rules) = (shares.next().unwrap_or_default(), &rules);
+        let others: Vec<_> = shares
+            .map(|some| scope.spawn(move || score(some, inputs, rules)))
+            .collect();
+        let mut rows = score(own, inputs, rules)?;
+        for thread in others {
+            rows.extend(
+                thread
+                    .join()
+                    .unwrap_or_else(|panic| std::panic::resume_unwind(panic))?,
+            );
+        }
+        Ok::<_, Error>(rows)
+    })?;
+    let sittings = inputs.decisions.sittings.iter();
+    let mut results = Results {
+        rows,
+        sections: Scorer::new(inputs).sections().to_vec(),
+        papers: Vec::new(),
+        ranked: 0,
+        paper_of: sittings.map(|(id, one)| (*id, one.paper.clone())).collect(),
+    };
+    let counted = results.equate(&rules);
+    results.rank(table, &counted, &rules.tie_breaks);
+    for place in counted {
+        results.rows[place].decide(&rules);
+    }
+    Ok(results)
+}
+
+/// The rows as far as they do not depend on each other. Those who will be ranked are pending.
+fn score(entries: &[Entry], inputs: &Inputs, rules: &Rules) -> Result<Vec<Row>, Error> {
+    let mut scorer = Scorer::new(inputs);
     let orders = inputs.decisions.standing_orders();
     let reinstatements = inputs
         .decisions
@@ -98,8 +141,8 @@ pub fn compute(table: &Table, inputs: &Inputs) -> Result<Results, Error> {
         .filter(|one| one.kind == Hold::Reinstate);
     let reinstated: BTreeSet<_> = reinstatements.flat_map(|one| &one.candidates).collect();
     let mut relaxations = HashMap::new();
-    let mut rows = Vec::with_capacity(table.entries().len());
-    for entry in table.entries() {
+    let mut rows = Vec::with_capacity(entries.len());
+    for entry in entries {
         let attempt = inputs.decisions.counting(entry);
         let status = match (orders.get(&entry.candidate).map(|order| order.kind), attempt) {
             (Some(Hold::Disqualify), _) => Status::Disqualified,
@@ -120,20 +163,7 @@ pub fn compute(table: &Table, inputs: &Inputs) -> Result<Results, Error> {
             at_most: 0,
         });
     }
-    let sittings = inputs.decisions.sittings.iter();
-    let mut results = Results {
-        rows,
-        sections: scorer.sections().to_vec(),
-        papers: Vec::new(),
-        ranked: 0,
-        paper_of: sittings.map(|(id, one)| (*id, one.paper.clone())).collect(),
-    };
-    let counted = results.equate(&rules);
-    results.rank(table, &counted, &rules.tie_breaks);
-    for place in counted {
-        results.rows[place].decide(&rules);
-    }
-    Ok(results)
+    Ok(rows)
 }
 
 impl Results {

@@ -238,11 +238,7 @@ impl Publication {
             decisions: Hash::sha256(decisions.as_bytes()),
             marks: Hash::sha256(marks.as_bytes()),
             candidates: results.rows.len() as u32,
-            counts: heading
-                .stage
-                .has_results()
-                .then(|| results.counts())
-                .unwrap_or_default(),
+            counts: counts(heading.stage, results),
             key: closing.key.clone(),
             heading,
         };
@@ -422,6 +418,15 @@ impl ListedKey {
                 .unwrap_or_default(),
         };
         keys::with_previous(versions).map(listed).collect()
+    }
+}
+
+/// The counts that a manifest of this stage has.
+pub(crate) fn counts(stage: Stage, results: &Results) -> Counts {
+    if stage.has_results() {
+        results.counts()
+    } else {
+        Counts::new()
     }
 }
 

@@ -22,6 +22,19 @@ const TIE_BREAKS_MAX: usize = 8;
 /// 100 %, in hundredths of a per cent.
 const ALL: i64 = 10_000;
 
+/// What to do about the usual slips, by the words of the TOML parser's error.
+const ADVICE: [(&str, &str); 3] = [
+    (
+        "map, expected a sequence",
+        "; write [[relaxed]] with two brackets on each side",
+    ),
+    ("must be quoted", r#"; use straight quotes, as in pass = "60%""#),
+    (
+        "expected one of `categories`, `disability`",
+        "; general settings must stand above the first [[relaxed]]",
+    ),
+];
+
 /// What the board has decided about an exam's results. The default has no pass mark.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
@@ -109,7 +122,12 @@ impl Rules {
         let rules: Self = toml::from_str(text).map_err(|error| {
             let before = error.span().and_then(|span| text.get(..span.start));
             let line = before.unwrap_or_default().matches('\n').count() + 1;
-            Error(format!("line {line}: {}", error.message()))
+            let why = error.message();
+            let advice = ADVICE.iter().find(|(words, _)| why.contains(words));
+            Error(format!(
+                "line {line}: {why}{}",
+                advice.map_or("", |(_, advice)| advice)
+            ))
         })?;
         rules.check().map(|()| rules)
     }
@@ -192,7 +210,7 @@ impl Rules {
             return if self.relaxed.is_empty() {
                 "everybody"
             } else {
-                "everybody else"
+                "those without a relaxation"
             }
             .into();
         };
@@ -258,6 +276,13 @@ impl fmt::Display for Rounding {
 impl fmt::Display for Treatment {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         self.serialize(f)
+    }
+}
+
+impl Percent {
+    /// Whether it is at most 1 %, as a fraction that was taken for a percentage is.
+    pub(crate) fn looks_like_a_fraction(self) -> bool {
+        self.0 <= 100
     }
 }
 

@@ -95,9 +95,23 @@ fn counts_by<'a>(
     for (entry, row) in table.entries().iter().zip(&results.rows) {
         *all.entry(name(entry)).or_default().entry(row.status).or_default() += 1;
     }
+    let sizes = |counts: &Counts| counts.values().sum::<u32>();
+    let mut merged = BTreeMap::<String, Counts>::new();
+    for (name, counts) in usual_spellings(all.into_iter().collect(), sizes) {
+        let sums = merged.entry(name.to_owned()).or_default();
+        for (status, count) in counts {
+            *sums.entry(status).or_default() += count;
+        }
+    }
+    merged
+}
+
+/// Gives names that differ only in capitals and spaces the spelling that most have. The rules do not tell them apart either.
+fn usual_spellings<T>(mut all: Vec<(&str, T)>, size: impl Fn(&T) -> u32) -> impl Iterator<Item = (&str, T)> {
+    all.sort_by_key(|(_, value)| std::cmp::Reverse(size(value)));
+    let mut usual = BTreeMap::new();
     all.into_iter()
-        .map(|(name, counts)| (name.to_owned(), counts))
-        .collect()
+        .map(move |(name, value)| (*usual.entry(fold(name)).or_insert(name), value))
 }
 
 fn pass_marks(results: &Results, rules: &Rules) -> Vec<PassMark> {
@@ -165,17 +179,32 @@ pub fn category_warnings(rules: &Rules, sizes: &BTreeMap<String, u32>) -> Vec<St
     let Some(pass) = rules.pass else { return Vec::new() };
     let mentioned: BTreeSet<_> = rules.mentioned().map(|name| fold(name)).collect();
     let used: BTreeSet<_> = sizes.keys().map(|name| fold(name)).collect();
-    let forgotten = sizes.iter().filter(|(name, _)| !mentioned.contains(&fold(name)));
-    let forgotten = forgotten.filter_map(|(name, count)| match name.as_str() {
+    let mut merged = BTreeMap::<&str, u32>::new();
+    for (name, count) in usual_spellings(
+        sizes
+            .iter()
+            .map(|(name, count)| (name.as_str(), *count))
+            .collect(),
+        |count| *count,
+    ) {
+        *merged.entry(name).or_default() += count;
+    }
+    let forgotten = merged.iter().filter(|(name, _)| !mentioned.contains(&fold(name)));
+    let forgotten = forgotten.filter_map(|(name, count)| match *name {
         "" if mentioned.is_empty() => None,
         "" => Some(format!("{count} have no category, and need {pass}")),
         _ => Some(format!(
-            "the rules never mention the category {name}, so its {count} need {pass}"
+            "the rules never mention the category {name} ({count} registered), so it needs {pass}"
         )),
     });
     let unused = rules.mentioned().filter(|name| !used.contains(&fold(name)));
+    let all = rules.relaxed.iter().map(|one| one.pass).chain([pass]);
+    let tiny = all.filter(|one| one.looks_like_a_fraction());
     forgotten
         .chain(unused.map(|name| format!("nobody has the category {name}")))
+        .chain(
+            tiny.map(|one| format!("the rules have a pass mark of only {one}; six tenths is written as 60%")),
+        )
         .collect()
 }
 

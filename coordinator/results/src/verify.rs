@@ -64,6 +64,21 @@ pub fn audit_set(set: &AuditSet, evidence: &Evidence) -> Result<Report, Error> {
         None,
         editions.iter().map(|one| &one.proof.manifest.edition),
     );
+    if let Some((previous, _)) = previous
+        .as_ref()
+        .filter(|(one, _)| one.manifest.heading.number < manifest.heading.number)
+    {
+        let later = editions.iter().skip(previous.manifest.editions.len());
+        let new = listed::changes(
+            inputs,
+            Some(&previous.inputs),
+            later.map(|one| &one.proof.manifest.edition),
+        );
+        let new: std::collections::BTreeSet<_> = new.into_iter().collect();
+        for line in report.listed.iter_mut().filter(|line| new.contains(*line)) {
+            line.insert_str(0, "new: ");
+        }
+    }
     let table = Table::from_lines(sheets::counting(
         &mut report,
         (&editions, &kept),

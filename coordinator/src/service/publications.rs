@@ -41,7 +41,7 @@ pub(super) async fn with_preview(
                 request.rules = Some(rules::preview(&service, exam, new)?.into());
             }
             PublicationCommand::Order(exam, order) => {
-                request.order = Some(orders::preview(&service, exam, order)?)
+                request.order = Some(orders::preview(&service, exam, order)?);
             }
             PublicationCommand::Publish(exam, new) => {
                 request.publication = Some(publish::preview_of_draft(&service, exam, &new)?.into());

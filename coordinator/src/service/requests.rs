@@ -128,6 +128,11 @@ fn describe(state: &State, row: &ApprovalRow) -> PendingRequest {
         | Act::Resit(NewResit {
             original: sitting, ..
         }) => request.title = state.sitting(*sitting).map(|one| one.title.clone()),
+        // The preview has the root, which is too long for a heading.
+        Act::Subject(state::SubjectCommand::Publications(PublicationCommand::Publish(_, new))) => {
+            let exam = request.exam.as_deref().unwrap_or_default();
+            request.what = format!("the {} of exam {exam}, as publication {}", new.stage, new.number);
+        }
         Act::CorrectKey(correction) => {
             request.what = format!("correcting the answer key of paper {}", correction.paper);
         }

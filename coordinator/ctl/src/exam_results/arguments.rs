@@ -75,7 +75,7 @@ pub(crate) struct OrderOptions {
 pub(crate) struct ListOptions {
     /// The exam's name, as `exam list` shows it
     pub(super) exam: String,
-    /// The file for the list (mode 0600): a workbook where the name ends in .xlsx, a page to print in .html, and otherwise CSV
+    /// The file for the list (mode 0600): CSV where the name ends in .csv, a workbook in .xlsx, a page to print in .html
     #[arg(long, value_name = "FILE")]
     pub(super) out: Option<PathBuf>,
     /// As this publication declared them [default: as they would be declared now]

@@ -24,6 +24,7 @@ const CSV_BYTES_MAX: usize = 1024 * 1024 * 1024;
 pub(super) async fn run(options: &ListOptions, client: &Client, output: &Output) -> Result<(), Failure> {
     if let Some(path) = &options.out {
         files::check_name(path)?;
+        check_ending(path)?;
         if options.district.is_some() && !is_page(path) {
             return Err(Failure::Usage(
                 "--district is for a page to print; name a file that ends in .html".into(),
@@ -44,7 +45,20 @@ pub(super) async fn run(options: &ListOptions, client: &Client, output: &Output)
     if let Some(path) = &options.out {
         output.note(&format!("{} is written", path.display()));
     }
-    if options.publication.is_none() {
+    if let Some(number) = options.publication {
+        let exam = options.exam.clone();
+        let all = client.call(ListPublications { exam }).await?;
+        let with_results = all.iter().filter(|row| row.stage.has_results());
+        if let Some(last) = with_results
+            .map(|row| row.number)
+            .max()
+            .filter(|last| *last > number)
+        {
+            output.warn(&format!(
+                "publication {number} is not the latest result; for that, use --publication {last}"
+            ));
+        }
+    } else {
         output.note(&format!(
             "these results are as they stand now. To declare them: parikshactl exam publish {} --stage STAGE. For declared ones, add --publication NUMBER",
             options.exam
@@ -111,7 +125,35 @@ async fn heading(options: &ListOptions, client: &Client) -> Result<Heading, Fail
     })
 }
 
+/// A name without an ending gets CSV, as with other commands.
+fn check_ending(path: &Path) -> Result<(), Failure> {
+    let is_csv = path
+        .extension()
+        .is_none_or(|ending| ending.eq_ignore_ascii_case("csv"));
+    if is_csv || is_page(path) || table_file::is_wanted(path) {
+        return Ok(());
+    }
+    Err(Failure::Usage(format!(
+        "{}: name a file that ends in .csv, .xlsx or .html. For a PDF, open the .html in a browser and print it to PDF",
+        path.display()
+    )))
+}
+
 fn is_page(path: &Path) -> bool {
     path.extension()
         .is_some_and(|ending| ending.eq_ignore_ascii_case("html") || ending.eq_ignore_ascii_case("htm"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_list_is_not_written_under_the_ending_of_another_format() {
+        for name in ["list", "list.CSV", "list.xlsx", "list.html"] {
+            assert!(check_ending(Path::new(name)).is_ok(), "{name}");
+        }
+        let refused = check_ending(Path::new("list.pdf")).unwrap_err();
+        assert!(refused.to_string().contains("print it to PDF"));
+    }
 }

@@ -109,7 +109,13 @@ pub(crate) fn summary(summary: &Summary) -> String {
             ]
         };
         lines.push(table(
-            &["rule for", "pass", "needs", "ranked", "reach it"],
+            &[
+                "rule for",
+                "pass",
+                "needs",
+                "ranked",
+                "reach it, including the withheld",
+            ],
             summary.pass_marks.iter().map(cells),
         ));
     }
@@ -143,6 +149,8 @@ pub(super) fn summary_by_group(all: &Summary) -> String {
                 .map(|status| counts.get(status).copied().unwrap_or_default().to_string());
             [if name.is_empty() {
                 "(none)".to_owned()
+            } else if what == "medium" {
+                printable(&papers::medium_names([name]))
             } else {
                 printable(name)
             }]
@@ -266,6 +274,15 @@ mod tests {
     use protocol::ids::CandidateId;
 
     use super::*;
+
+    #[test]
+    fn a_summary_calls_mediums_by_their_names() {
+        let text = summary_by_group(&Summary {
+            mediums: ["kn", "ur"].map(|code| (code.to_owned(), Counts::new())).into(),
+            ..Summary::default()
+        });
+        assert!(text.contains("Kannada") && text.contains("Urdu"), "{text}");
+    }
 
     #[test]
     fn printed_rules_can_be_given_back() {

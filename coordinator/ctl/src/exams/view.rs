@@ -43,7 +43,7 @@ fn step(step: ExamStep) -> &'static str {
         ExamStep::Running => "watch the sittings",
         ExamStep::Over => "close the exam",
         ExamStep::Closing => "wait for the answer sheets",
-        ExamStep::Closed => "score the sittings",
+        ExamStep::Closed => "read or publish the results",
         ExamStep::Unknown => "needs a newer parikshactl",
     }
 }
@@ -63,7 +63,9 @@ pub(super) fn next_step(exam: &ExamRow) -> String {
         ExamStep::Running => "status".to_owned(),
         ExamStep::Over | ExamStep::Closing => format!("exam close {name} --out DIR"),
         ExamStep::Closed => {
-            format!("exam results {name}; `exam exception list {name}` shows what does not count")
+            format!(
+                "exam results {name}; `exam publish {name} --stage STAGE` declares them, and `exam exception list {name}` shows what does not count"
+            )
         }
         ExamStep::Unknown => return step(exam.step).to_owned(),
     };

@@ -83,7 +83,7 @@ fn described(preview: &KeyPreview) -> String {
     if preview.sittings.is_empty() && !preview.is_hidden {
         lines.push("nobody has begun a sitting of this paper, as far as the centre has heard".to_owned());
     }
-    lines.extend(preview.sittings.iter().map(effect));
+    lines.extend(preview.sittings.iter().map(key_effect));
     lines.join("\n")
 }
 
@@ -98,20 +98,29 @@ pub(crate) fn key_change(change: &KeyChange) -> String {
     )
 }
 
-fn effect(effect: &KeyEffect) -> String {
+/// Who gains and loses in one sitting.
+pub(crate) fn key_effect(effect: &KeyEffect) -> String {
     let KeyEffect {
         sitting,
         title,
         gain,
         lose,
         same,
+        now_qualified,
+        no_longer_qualified,
         candidates,
     } = effect;
     let counts = format!(
         "sitting {sitting}, {title}: {gain} candidates gain marks, {lose} lose some, {same} keep theirs"
     );
     let named = candidates.iter().take(NAMED_MAX).map(marks_change);
-    let mut lines: Vec<String> = std::iter::once(counts).chain(named).collect();
+    let mut lines = vec![counts];
+    if now_qualified + no_longer_qualified > 0 {
+        lines.push(format!(
+            "by this, {now_qualified} qualify, and {no_longer_qualified} no longer do"
+        ));
+    }
+    lines.extend(named);
     let changed = gain + lose;
     if changed > NAMED_MAX as u64 {
         lines.push(format!("  and {} more", changed - NAMED_MAX as u64));
@@ -135,6 +144,17 @@ pub(crate) fn marks_change(change: &MarksChange) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn an_effect_counts_the_qualified_only_where_they_change() {
+        let shown = |lost: u64| {
+            let effect = serde_json::json!({"sitting": 1, "title": "A", "gain": 0, "lose": 3, "same": 0,
+                "now_qualified": 0, "no_longer_qualified": lost, "candidates": []});
+            key_effect(&serde_json::from_str(&effect.to_string()).unwrap())
+        };
+        assert!(shown(2).contains("0 qualify, and 2 no longer do"));
+        assert!(!shown(0).contains("qualify"));
+    }
 
     #[test]
     fn a_correction_in_an_exam_points_to_its_results_and_not_to_scoring() {

@@ -31,7 +31,7 @@ pub(super) async fn write_set(
     closing::download::write_without_names(exam, &roots, &path.join(names::SHEETS), client, output).await?;
     folder::write_proof(path, &files)?;
     output.note(&format!(
-        "{0} is written. It has everybody's answers and category, but no names. Keep a copy in the safe, and give one to the auditor. To check it: parikshactl verify {0} --closing DIR",
+        "{0} is written. It has everybody's answers, category, disability and date of birth, but no names. Keep a copy in the safe, and give one to the auditor. To check it: parikshactl verify {0} --closing DIR",
         path.display()
     ));
     Ok(())

@@ -39,7 +39,7 @@ pub(crate) fn run(command: &ObserverCommand, output: &Output) -> Result<(), Fail
             key,
             closing,
             previous,
-        } => sign(folder, key, closing, previous.as_deref(), output),
+        } => sign(folder, key, closing, previous.as_deref(), output).map_err(verify::as_fault),
     }
 }
 

@@ -237,3 +237,17 @@ fn a_file_beyond_its_bound_is_not_read() {
         Err(Failure::NotProved(_))
     ));
 }
+
+#[test]
+fn a_set_that_cannot_be_opened_is_called_a_fault() {
+    let desk = Desk::new();
+    fs::write(desk.path("set").join(names::KEYS), "altered").unwrap();
+    let options = super::arguments::VerifyOptions {
+        path: desk.path("set"),
+        closing: None,
+        previous: None,
+        observers: Vec::new(),
+    };
+    let failure = verify::run(&options, &Output::new(true)).unwrap_err();
+    assert!(failure.to_string().starts_with("FAULT: "), "{failure}");
+}

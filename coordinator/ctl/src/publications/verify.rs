@@ -17,10 +17,24 @@ use crate::{failure::Failure, output::Output};
 /// Far above a manifest, a sheet with essays, and the keys of several papers.
 const CANDIDATE_BYTES_MAX: u64 = 64 * 1024 * 1024;
 
+const ONLY_IN_FOLDER: &str = "an observer's signature is only in the folder that they signed, and never in a candidate's file from the centre; check this file without --observer, and compare its root with that folder's";
+
 /// Of a file with one key.
 pub(super) const KEY_BYTES_MAX: u64 = 4096;
 
 pub(crate) fn run(options: &VerifyOptions, output: &Output) -> Result<(), Failure> {
+    check(options, output).map_err(as_fault)
+}
+
+/// Files that cannot even be opened have no report, so the message itself has the word that readers look for.
+pub(super) fn as_fault(failure: Failure) -> Failure {
+    match failure {
+        Failure::NotProved(why) => Failure::NotProved(format!("FAULT: {why}")),
+        other => other,
+    }
+}
+
+fn check(options: &VerifyOptions, output: &Output) -> Result<(), Failure> {
     let (path, closing) = (&options.path, options.closing.as_deref());
     let mut evidence = evidence(closing, options.previous.as_deref())?;
     evidence.observers = options
@@ -32,7 +46,15 @@ pub(crate) fn run(options: &VerifyOptions, output: &Output) -> Result<(), Failur
         check_set((path, &folder::read_set(path)?), closing, evidence, output)?
     } else {
         let text = folder::text(folder::read(path, CANDIDATE_BYTES_MAX)?);
-        verify::candidate_file(&text, &evidence).map_err(|why| folder::not_proved(path, why))?
+        let report = verify::candidate_file(&text, &evidence).map_err(|why| folder::not_proved(path, why))?;
+        // Other faults must still be told.
+        if !evidence.observers.iter().any(|key| has_signature(&text, key))
+            && report.faults.len() == evidence.observers.len()
+            && !report.faults.is_empty()
+        {
+            return Err(Failure::Usage(ONLY_IN_FOLDER.into()));
+        }
+        report
     };
     output.show(&report, view::report)?;
     refuse_faults(&report)
@@ -98,6 +120,12 @@ pub(super) fn refuse_faults(report: &Report) -> Result<(), Failure> {
         0 => Ok(()),
         count => Err(Failure::Faults(count)),
     }
+}
+
+/// Whether a line claims to be signed under this key's name.
+fn has_signature(text: &str, key: &str) -> bool {
+    let name = key.split('+').next().unwrap_or_default();
+    text.contains(&format!("\n\u{2014} {name} "))
 }
 
 fn public_key(given: &str) -> Result<String, Failure> {

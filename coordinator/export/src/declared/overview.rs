@@ -6,7 +6,10 @@ use ops_api::operations::{
     exam_results::{Counts, Status, Summary},
     publications::PublicationRow,
 };
-use papers::cards::{Language, when, words};
+use papers::{
+    cards::{Language, when, words},
+    medium_names,
+};
 
 /// Whose list it is.
 #[derive(Debug, Clone)]
@@ -71,7 +74,7 @@ pub(super) fn tables(summary: &Summary) -> Vec<Table> {
             cells.map(|count| count.to_string()).collect(),
         )
     };
-    let by = |caption, first, groups: &BTreeMap<String, Counts>| Table {
+    let by = |caption, first, groups: &BTreeMap<String, Counts>, shown: fn(&str) -> String| Table {
         caption,
         header: [first, "Registered"]
             .into_iter()
@@ -79,7 +82,7 @@ pub(super) fn tables(summary: &Summary) -> Vec<Table> {
             .collect(),
         rows: groups
             .iter()
-            .map(|(name, counts)| row(name, counts))
+            .map(|(name, counts)| row(&shown(name), counts))
             .chain([row("All", &summary.counts)])
             .collect(),
     };
@@ -93,14 +96,16 @@ pub(super) fn tables(summary: &Summary) -> Vec<Table> {
         (format!("{} for {}", one.pass, one.group), cells.into())
     });
     let pass_marks = Table {
-        caption: "Pass marks",
+        caption: "Pass marks (those who reached one include the withheld)",
         header: vec!["Rule", "Out of", "Needed", "Ranked", "Reached it"],
         rows: pass_marks.collect(),
     };
     let all = [
-        by("By district", "District", &summary.districts),
-        by("By category", "Category", &summary.categories),
-        by("By medium", "Medium", &summary.mediums),
+        by("By district", "District", &summary.districts, str::to_owned),
+        by("By category", "Category", &summary.categories, str::to_owned),
+        by("By medium", "Medium", &summary.mediums, |code| {
+            medium_names([code])
+        }),
         pass_marks,
     ];
     all.into_iter().filter(|table| !table.rows.is_empty()).collect()

@@ -1,10 +1,11 @@
-//! The list to print on A4. It may hang on a wall, so it has nobody's disability and no reason of an order.
+//! The list to print on A4. It may hang on a wall, so it has nobody's disability and no reason of an order. The marks that somebody needs would
+//! show a disability too.
 
 use std::collections::BTreeMap;
 
 use exams::fold;
 use import::spreadsheet;
-use ops_api::operations::exam_results::Summary;
+use ops_api::operations::exam_results::{Status, Summary};
 
 use super::{
     list,
@@ -25,8 +26,8 @@ const PRINTED: [(&str, &str); 10] = [
     ("status", "Status"),
     ("total", "Marks"),
     ("max", "Out of"),
-    ("needed", "Needed"),
     ("rank", "Rank"),
+    ("remark", "Remark"),
 ];
 
 /// One HTML file that needs nothing else. `csv` is the whole reply of `ExportExamResults`. With a district's name the list has only its
@@ -79,13 +80,23 @@ fn rows_by_district(csv: &[u8], only: Option<&str>) -> Result<BTreeMap<String, S
         PRINTED.map(|(name, _)| columns.place(name)),
         columns.place("district"),
     );
+    let (status, remark) = (columns.place("status"), columns.place("remark"));
+    let not_qualified = Status::NotQualified.to_string();
     let only = only.map(fold);
     let mut all = BTreeMap::<String, String>::new();
     for record in records {
         let record = record?;
         let name = spreadsheet::read(&record[district]);
         if only.as_ref().is_none_or(|only| *only == fold(or_none(name))) {
-            let cells = places.map(|place| spreadsheet::read(&record[place]));
+            // Their remark is a missed minimum. That of others may be the reason of an order.
+            let has_remark = record[status] == *not_qualified;
+            let cells = places.map(|place| {
+                if place == remark && !has_remark {
+                    ""
+                } else {
+                    spreadsheet::read(&record[place])
+                }
+            });
             all.entry(name.to_owned())
                 .or_default()
                 .push_str(&row("td", cells));

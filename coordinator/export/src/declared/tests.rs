@@ -29,6 +29,7 @@ fn summary() -> Summary {
         counts: [(Status::Qualified, 1), (Status::Withheld, 1)].into(),
         districts: [one("Pune", Status::Qualified), one("Akola", Status::Withheld)].into(),
         categories: [one("SC", Status::Qualified), one("", Status::Withheld)].into(),
+        mediums: [one("mr", Status::Qualified), one("ur", Status::Withheld)].into(),
         ..Summary::default()
     }
 }
@@ -87,6 +88,7 @@ fn a_page_names_its_publication_and_escapes_every_text() {
         "&lt;b&gt;Asha",
         "<td>=1+1</td>",
         "<td>(none)</td>",
+        "<td>Marathi</td>",
     ] {
         assert!(html.contains(wanted), "{wanted}");
     }
@@ -128,4 +130,26 @@ fn a_list_that_broke_off_or_has_other_columns_is_refused() {
         made(&[&csv[..], b"9,short\n"].concat()),
         Err(Error::Csv(_))
     ));
+}
+
+#[test]
+fn a_page_tells_a_missed_minimum_but_not_the_marks_that_somebody_needs() {
+    let row =
+        b"9,Bala,,91,150,83,not-qualified,2,3,009,Pune,mr,yes,1v1,91,150,50,below the minimum in Maths\n";
+    let html = page(&published(), &summary(), &[&csv()[..], row].concat(), None).unwrap();
+    let html = String::from_utf8(html).unwrap();
+    assert!(html.contains("<td>below the minimum in Maths</td>"));
+    assert!(!html.contains("<td>83</td>"));
+}
+
+#[test]
+fn an_order_is_refused_if_a_sheet_of_its_workbook_cannot_be_read() {
+    let mut book = rust_xlsxwriter::Workbook::new();
+    for header in ["number", "Whom"] {
+        book.add_worksheet()
+            .write_column(0, 0, [header, "100001"])
+            .unwrap();
+    }
+    let errors = ops_api::numbers_file::read(&book.save_to_buffer().unwrap()).unwrap_err();
+    assert!(errors[0].problem.contains("\"Sheet2\" has no known column"));
 }

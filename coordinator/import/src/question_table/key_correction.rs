@@ -44,11 +44,13 @@ use crate::{
     fault::{ImportErrors, Problem, RowError},
     tables::{
         names::{self, Usual},
-        table::{self, Row},
+        table::{self, Row, Table},
     },
 };
 
 const NAMES: &str = "item, key, also, dropped, bonus, marks, penalty, case, section, minimum, mediums";
+
+const BEYOND: &str = "the row has more cells than the header; put quotes around a cell with commas, as in \"Marathi, Kannada\", or empty the cells beyond the last column";
 
 /// What people call the columns.
 const USUAL: [Usual; 11] = [
@@ -201,7 +203,7 @@ fn apply(
     let repeated = ["section", "mediums"].map(|name| columns.get(name).copied());
     table.repeat(&repeated.into_iter().flatten().collect::<Vec<_>>());
     let (first, rows) = table.first()?;
-    let mut errors = table.errors.clone();
+    let mut errors = unread(&table, first, columns.contains_key("mediums"));
     let rows: Vec<Cells<'_>> = rows
         .iter()
         .filter(|row| row.check(&mut errors, |place| names::name_at(&columns, place)))
@@ -260,6 +262,17 @@ fn apply(
             warnings: Vec::new(),
         },
     })
+}
+
+/// What of the file would be lost. Files without mediums may have notes beside their rows.
+fn unread(table: &Table, header: &Row, has_mediums: bool) -> ImportErrors {
+    let mut errors = table.errors.clone();
+    for row in &table.rows {
+        if has_mediums && row.goes_beyond(header) {
+            errors.add(row.line, "", &Problem::Message(BEYOND.into()));
+        }
+    }
+    errors
 }
 
 /// How many items have this status in any medium.

@@ -152,6 +152,12 @@ impl Row {
         errors.count() == before
     }
 
+    /// Whether something stands to the right of the last column that `header` names.
+    pub(crate) fn goes_beyond(&self, header: &Self) -> bool {
+        let last = |row: &Self| row.cells.iter().rposition(|cell| !cell.is_empty());
+        last(self) > last(header)
+    }
+
     fn is_blank(&self) -> bool {
         self.cells.iter().all(String::is_empty) && self.faults.is_empty() && self.laid.is_empty()
     }

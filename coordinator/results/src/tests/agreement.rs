@@ -222,7 +222,7 @@ fn a_sum_of_shares_just_below_a_half_is_rounded_down() {
             (ItemNo(1), item("33.33", "0.0002")),
             (ItemNo(2), item("83.33", "0.0001")),
         ]
-        .into()
+        .into();
     });
     let sat = (sheet(1, 1, "11"), BTreeMap::new());
     let own = Exam::closed(&[&key], vec![sat.0.clone()])

@@ -104,7 +104,7 @@ fn a_file_that_is_altered_in_any_part_is_refused() {
     ];
     for (change, words) in cases {
         let altered = with(honest.clone(), |file| {
-            file.extra = json(&with(extra(file), change)).into_bytes()
+            file.extra = json(&with(extra(file), change)).into_bytes();
         });
         let error = check(&altered).unwrap_err().0;
         assert!(error.contains(words), "{error}");
@@ -114,7 +114,7 @@ fn a_file_that_is_altered_in_any_part_is_refused() {
         with(honest.clone(), |file| file.index = u64::MAX),
         with(honest.clone(), |file| file.path.clear()),
         with(honest.clone(), |file| {
-            file.note = file.note.replace("\n12\n", "\n13\n")
+            file.note = file.note.replace("\n12\n", "\n13\n");
         }),
     ] {
         assert!(check(&altered).unwrap_err().0.contains("the file was altered"));

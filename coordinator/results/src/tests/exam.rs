@@ -109,7 +109,7 @@ pub(super) fn absentee(number: u32, sitting: u32) -> Sheet {
 
 pub(super) fn sheet(number: u32, sitting: u32, choices: &str) -> Sheet {
     with(absentee(number, sitting), |one| {
-        one.attempts.push(attempt(sitting, choices))
+        one.attempts.push(attempt(sitting, choices));
     })
 }
 
@@ -186,17 +186,17 @@ impl Exam {
         let disputed = [1, 2].map(|option| Some(Response::Choice(OptionId(option))));
         let sheets = vec![
             with(sat(700_101, 1, "111111", "maths"), |one| {
-                drop(one.attempts[0].other.insert(ItemNo(9), essay))
+                drop(one.attempts[0].other.insert(ItemNo(9), essay));
             }),
             with(sat(700_102, 1, "1121--11", "arts"), |one| {
-                (one.medium, one.category) = ("ur".into(), "SC".into())
+                (one.medium, one.category) = ("ur".into(), "SC".into());
             }),
             sat(700_103, 1, "11-111", "maths"),
             with(sat(700_104, 1, "-11112", "maths"), |one| {
-                drop(one.attempts[0].other.insert(ItemNo(1), disputed.into()))
+                drop(one.attempts[0].other.insert(ItemNo(1), disputed.into()));
             }),
             with(sat(700_105, 1, "1111--11", "arts"), |one| {
-                one.district = DistrictId(2)
+                one.district = DistrictId(2);
             }),
             sat(700_106, 1, "111111", "maths"),
             sat(700_107, 2, "111211", "maths"),
@@ -207,11 +207,11 @@ impl Exam {
         ];
         let mut exam = Self::closed(&[&rich_key("1v1"), &rich_key("2v1")], sheets);
         exam.except(Scope::Details(ids(&[700_103])), 700_103, |one| {
-            one.category = "OBC".into()
+            one.category = "OBC".into();
         });
         exam.cancel(1, 2);
         let again = with(attempt(3, "1112--11"), |one| {
-            one.electives = ["arts".parse().unwrap()].into()
+            one.electives = ["arts".parse().unwrap()].into();
         });
         exam.resit(&rich_key("1v1"), &[700_105], vec![(700_105, again)]);
         exam.correct("1v1", |set| drop_in(set, "ur", [3]));
@@ -429,7 +429,7 @@ impl Exam {
     /// What the observer took away on the closing day: the proof and the sheets.
     pub(super) fn kept(&self) -> Evidence {
         with(Evidence::default(), |one| {
-            one.closing.push(self.signed_editions().swap_remove(0))
+            one.closing.push(self.signed_editions().swap_remove(0));
         })
     }
 

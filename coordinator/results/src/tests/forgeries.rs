@@ -27,7 +27,7 @@ use crate::{
 fn variants(honest: &Exam, forged: &Exam) -> [AuditSet; 3] {
     let listed_as_old = || {
         with(forged.draft(), |one| {
-            one.publication.manifest.editions = honest.draft().publication.manifest.editions
+            one.publication.manifest.editions = honest.draft().publication.manifest.editions;
         })
     };
     let old_proofs = with(listed_as_old(), |draft| {
@@ -103,7 +103,7 @@ fn a_provisional_key_stands_with_unmarked_answers_and_declares_nothing() {
 fn a_raised_mark_is_named() {
     let exam = Exam::small();
     let raised = with(exam.draft(), |one| {
-        one.edit(700_103, r#""total":"5""#, r#""total":"8""#)
+        one.edit(700_103, r#""total":"5""#, r#""total":"8""#);
     })
     .sign();
     let words =
@@ -146,7 +146,7 @@ fn a_false_status_rank_or_count_is_named() {
         );
     }
     let counted = with(exam.draft(), |one| {
-        _ = one.publication.manifest.counts.insert(Status::Qualified, 9)
+        _ = one.publication.manifest.counts.insert(Status::Qualified, 9);
     });
     assert_fault(&counted.sign(), &exam.kept(), WrongResult, "the counts");
 }
@@ -155,7 +155,7 @@ fn a_false_status_rank_or_count_is_named() {
 fn a_markers_mark_that_is_raised_must_say_what_it_was() {
     let first = Exam::small();
     let mut second = with(first.next(Stage::Final), |one| {
-        one.mark((700_101, 9), None, Some("3"))
+        one.mark((700_101, 9), None, Some("3"));
     });
     let words = "candidate 700101 had 2.5 marks for question 9 and has 3 marks";
     assert_fault(
@@ -165,7 +165,7 @@ fn a_markers_mark_that_is_raised_must_say_what_it_was() {
         words,
     );
     let as_if_lowered = with(second.clone(), |one| {
-        one.inputs.marks[0].was = Some(one.inputs.marks[0].ruling)
+        one.inputs.marks[0].was = Some(one.inputs.marks[0].ruling);
     });
     assert_fault(
         &as_if_lowered.publish(),
@@ -220,7 +220,7 @@ fn an_answer_cannot_be_filled_in_under_an_edition_of_another_scope() {
     let in_resit = with(honest.clone(), |one| one.editions[2].1.push(filled.clone()));
     assert_fault(&in_resit.publish(), &honest.kept_proof(), ChangedSheet, words);
     let closed_again = with(honest.clone(), |one| {
-        one.add_edition([SittingId(2)].into(), None, vec![filled])
+        one.add_edition([SittingId(2)].into(), None, vec![filled]);
     });
     assert_fault(
         &closed_again.publish(),
@@ -234,7 +234,7 @@ fn an_answer_cannot_be_filled_in_under_an_edition_of_another_scope() {
 fn what_an_edition_may_change_is_shown_for_each_sheet() {
     let honest = Exam::small();
     let late = with(honest.clone(), |one| {
-        one.except(Scope::Logs(DistrictId(2)), 700_108, fill_in)
+        one.except(Scope::Logs(DistrictId(2)), 700_108, fill_in);
     });
     let listed = assert_stands(&late.publish(), &honest.kept()).listed;
     assert_says(&listed, "the late logs of district 2");
@@ -247,7 +247,7 @@ fn what_an_edition_may_change_is_shown_for_each_sheet() {
             &plain_key("1v1", 9),
             &[700_110],
             vec![(700_109, attempt(4, "11"))],
-        )
+        );
     });
     assert_says(
         &assert_stands(&unnamed.publish(), &honest.kept()).listed,
@@ -306,7 +306,7 @@ fn an_added_candidate_is_named() {
         let smuggled = with(honest.clone(), |one| {
             one.editions[1]
                 .1
-                .push(with(new.clone(), |new| new.removed = removed))
+                .push(with(new.clone(), |new| new.removed = removed));
         });
         assert_fault(
             &smuggled.publish(),
@@ -324,7 +324,7 @@ fn a_number_that_only_a_late_log_has_is_listed() {
         with(sheet(700_999, 1, "1111"), |one| one.removed = true),
     );
     let mut late = with(honest.clone(), |one| {
-        one.add_edition([].into(), Some(Scope::Logs(DistrictId(1))), vec![new])
+        one.add_edition([].into(), Some(Scope::Logs(DistrictId(1))), vec![new]);
     });
     assert_eq!(late.row(700_999).status, Status::Disqualified);
     late.order(Hold::Reinstate, &[700_999]);
@@ -338,7 +338,7 @@ fn a_number_that_only_a_late_log_has_is_listed() {
 fn a_missing_candidate_is_named() {
     let honest = Exam::small();
     let forged = with(honest.clone(), |one| {
-        one.editions[0].1.retain(|sheet| sheet.candidate.0 != 700_107)
+        one.editions[0].1.retain(|sheet| sheet.candidate.0 != 700_107);
     });
     let [signed, old_proof, listed_as_old] = variants(&honest, &forged);
     assert_fault(
@@ -372,15 +372,15 @@ fn a_changed_key_that_is_not_listed_is_named() {
     let honest = Exam::small();
     let corrected = with(honest.clone(), |one| {
         one.correct("2v1", |set| {
-            item(&mut set.common, 4).key = Key::Choice(OptionId(2))
-        })
+            item(&mut set.common, 4).key = Key::Choice(OptionId(2));
+        });
     });
     assert_says(
         &assert_stands(&corrected.publish(), &honest.kept()).listed,
         "question 4 was option 1",
     );
     let silent = with(corrected.draft(), |one| {
-        one.publication.manifest.keys[3].changes.clear()
+        one.publication.manifest.keys[3].changes.clear();
     });
     assert_fault(
         &silent.sign(),
@@ -389,7 +389,7 @@ fn a_changed_key_that_is_not_listed_is_named() {
         "key 2 of paper 2v1 changes question 4, which is not listed",
     );
     let other_medium = with(honest.draft(), |one| {
-        one.publication.manifest.keys[2].changes[0].mediums = vec!["kn".into()]
+        one.publication.manifest.keys[2].changes[0].mediums = vec!["kn".into()];
     });
     assert_fault(
         &other_medium.sign(),
@@ -417,7 +417,7 @@ fn a_changed_key_that_is_not_listed_is_named() {
     );
 
     let reshaped = with(honest.clone(), |one| {
-        one.correct("2v1", |set| set.common.electives.0.clear())
+        one.correct("2v1", |set| set.common.electives.0.clear());
     });
     assert_fault(
         &reshaped.publish(),
@@ -426,7 +426,7 @@ fn a_changed_key_that_is_not_listed_is_named() {
         "other questions, sections or electives",
     );
     let unsigned = with(honest.publish(), |one| {
-        one.files.keys = forged.publish().files.keys
+        one.files.keys = forged.publish().files.keys;
     });
     assert!(
         verify::audit_set(&unsigned, &honest.kept())
@@ -459,7 +459,7 @@ fn a_changed_category_is_named() {
     for set in variants(
         &honest,
         &with(honest.clone(), |one| {
-            one.at_closing(700_104).category = "ST".into()
+            one.at_closing(700_104).category = "ST".into();
         }),
     ) {
         assert_fault(&set, &honest.kept_proof(), ChangedSheet, "edition 1");
@@ -476,7 +476,7 @@ fn a_changed_category_is_named() {
         Scope::Details(ids(&[700_103])),
     ] {
         let forged = with(honest.clone(), |one| {
-            one.except(scope, 700_104, |sheet| sheet.category = "ST".into())
+            one.except(scope, 700_104, |sheet| sheet.category = "ST".into());
         });
         assert_fault(&forged.publish(), &honest.kept_proof(), ChangedSheet, words);
     }
@@ -486,11 +486,11 @@ fn a_changed_category_is_named() {
 fn an_exception_that_is_not_listed_is_named() {
     let honest = Exam::small();
     let forged = with(honest.clone(), |one| {
-        one.except(Scope::Attempts(ids(&[700_108])), 700_108, fill_in)
+        one.except(Scope::Attempts(ids(&[700_108])), 700_108, fill_in);
     });
     let without = |place: usize| {
         with(forged.draft(), |one| {
-            drop(one.publication.manifest.editions.remove(place))
+            drop(one.publication.manifest.editions.remove(place));
         })
     };
     assert_fault(
@@ -533,7 +533,7 @@ fn an_exception_that_is_not_listed_is_named() {
 fn an_earlier_date_does_not_get_other_sheets_past_an_observer_of_the_last_edition() {
     let honest = Exam::small();
     let last = with(Evidence::default(), |one| {
-        one.closing = honest.signed_editions().split_off(2)
+        one.closing = honest.signed_editions().split_off(2);
     });
     let mut forged = with(honest.clone(), |one| fill_in(one.at_closing(700_108)));
     forged.editions.pop();
@@ -634,7 +634,7 @@ fn another_signing_key_or_title_is_named() {
         "another key",
     );
     let renamed = with(honest.draft(), |one| {
-        one.publication.manifest.title = "Paper II".into()
+        one.publication.manifest.title = "Paper II".into();
     });
     assert_fault(&renamed.sign(), &honest.kept_proof(), UnlistedChange, "title");
 }
@@ -646,11 +646,11 @@ fn each_observer_who_is_asked_for_must_have_signed_this_root() {
         [1, 2].map(|no| tlog::new_key(&format!("observer{no}.example.org"), [no; 32]).unwrap());
     let asking = |keys: &[&String]| {
         with(exam.kept(), |own| {
-            own.observers = keys.iter().map(|key| format!("{key}\n")).collect()
+            own.observers = keys.iter().map(|key| format!("{key}\n")).collect();
         })
     };
     let proof = with(ProofFile::parse(&exam.publish().files.proof).unwrap(), |file| {
-        file.countersign(&private).unwrap()
+        file.countersign(&private).unwrap();
     });
     let signed = with(exam.publish(), |set| set.files.proof = proof.to_string());
     assert_stands(&signed, &exam.kept());
@@ -711,7 +711,7 @@ fn files_with_windows_line_ends_stand() {
 #[test]
 fn a_reason_cannot_erase_a_line_of_the_report() {
     let exam = with(Exam::small(), |one| {
-        one.inputs.decisions.orders[1].reason = "\u{1b}[2K\rnothing\n".into()
+        one.inputs.decisions.orders[1].reason = "\u{1b}[2K\rnothing\n".into();
     });
     assert!(
         !assert_stands(&exam.publish(), &exam.kept())

@@ -66,7 +66,7 @@ fn the_golden_publication_stands() {
 fn building_it_anew_gives_the_same_bytes() {
     let interim = with(Exam::small(), |one| one.mark((700_101, 9), None, Some("2")));
     let mut exam = with(interim.next(Stage::Final), |one| {
-        one.mark((700_101, 9), None, Some("2.5"))
+        one.mark((700_101, 9), None, Some("2.5"));
     });
     exam.inputs.continue_from(&interim.inputs);
     let AuditSet {

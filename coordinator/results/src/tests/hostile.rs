@@ -66,7 +66,7 @@ fn forged(honest: &Exam, part: u8, how: &(Index, Value)) -> AuditSet {
                 .marks
                 .lines()
                 .map(|line| spoiled(line, how) + "\n")
-                .collect()
+                .collect();
         }
         3 => {
             let mut lines: Vec<_> = files.keys.lines().map(str::to_owned).collect();
@@ -121,7 +121,7 @@ fn the_greatest_penalties_on_the_least_maximum_are_equated_and_ranked() {
     let huge = with(plain_key("1v1", 1_000), |key| {
         key.items
             .values_mut()
-            .for_each(|one| one.marks = "1000".parse().unwrap())
+            .for_each(|one| one.marks = "1000".parse().unwrap());
     });
     let tiny = with(plain_key("2v1", 1_000), |key| {
         key.items
@@ -135,7 +135,7 @@ fn the_greatest_penalties_on_the_least_maximum_are_equated_and_ranked() {
         sheet(3, 2, &"2".repeat(1_000)),
     ];
     let exam = with(Exam::closed(&[&huge, &tiny], sheets), |one| {
-        one.rules("[papers]\n2v1 = \"equate\"")
+        one.rules("[papers]\n2v1 = \"equate\"");
     });
     assert_stands(&exam.publish(), &exam.kept());
     assert_eq!(
@@ -154,7 +154,7 @@ fn an_unknown_sitting_and_choices_that_no_centre_writes_are_refused() {
     ] {
         let mut forged = honest.clone();
         forged.except(Scope::Attempts(ids(&[700_109])), 700_109, |one| {
-            one.set_attempt(SittingId(1), Some(given))
+            one.set_attempt(SittingId(1), Some(given));
         });
         let mut draft = with(honest.draft(), |one| one.editions = forged.signed_editions());
         let added = exams::tree::Proof::verify(&draft.editions[3].proof).unwrap();

@@ -17,7 +17,7 @@ use crate::{
 /// One sitting on a paper of 150 questions.
 fn tet(sheets: Vec<Sheet>) -> Exam {
     with(Exam::closed(&[&plain_key("1v1", 150)], sheets), |one| {
-        one.rules(TET)
+        one.rules(TET);
     })
 }
 
@@ -25,7 +25,7 @@ fn two_sections() -> AnswerKey {
     let sections =
         json!([{"name": "A", "items": [1, 2], "minimum": "1"}, {"name": "B", "items": [3, 4, 5, 6]}]);
     with(plain_key("1v1", 6), |key| {
-        key.sections = serde_json::from_value(sections).unwrap()
+        key.sections = serde_json::from_value(sections).unwrap();
     })
 }
 
@@ -131,7 +131,7 @@ fn orders_and_removals_have_their_precedence() {
 #[test]
 fn the_withheld_keep_their_place_and_nothing_of_it_is_declared() {
     let exam = with(tet(vec![scoring(1, 1, 140), scoring(2, 1, 100)]), |one| {
-        one.order(Hold::Withhold, &[1])
+        one.order(Hold::Withhold, &[1]);
     });
     assert_eq!(ranks(&exam), [1, 2]);
     assert!(exam.draft().leaves[0].ends_with(r#""status":"withheld"}"#));
@@ -148,7 +148,7 @@ fn a_cancelled_sitting_counts_for_nobody_until_a_resit_follows() {
     ]
     .map(flooded);
     let mut exam = with(tet([&[scoring(1, 1, 100)], &sheets[..]].concat()), |one| {
-        one.cancel(1, 2)
+        one.cancel(1, 2);
     });
     assert_eq!(
         statuses(&exam),
@@ -171,7 +171,7 @@ fn a_reserve_replaces_its_sitting_and_a_resit_replaces_both() {
     let key = plain_key("1v1", 150);
     let sat = |number, sittings: &[u32]| {
         with(absentee(number, 1), |one| {
-            one.attempts = sittings.iter().map(|id| attempt(*id, "1")).collect()
+            one.attempts = sittings.iter().map(|id| attempt(*id, "1")).collect();
         })
     };
     let mut exam = Exam::closed(
@@ -189,7 +189,7 @@ fn a_reserve_replaces_its_sitting_and_a_resit_replaces_both() {
 fn the_lowest_rule_that_names_somebody_applies() {
     let of = |number, right, category: &str, disability| {
         with(scoring(number, 1, right), |one| {
-            (one.category, one.disability) = (category.into(), disability)
+            (one.category, one.disability) = (category.into(), disability);
         })
     };
     let mut exam = tet(vec![

@@ -86,7 +86,7 @@ fn questions_that_are_cancelled_by_medium_lower_its_maximum_and_its_pass_mark() 
         .zip(pairs)
         .map(|(id, (code, right))| with(scoring(id, 1, right), |one| one.medium = code.into()));
     let mut exam = with(Exam::closed(&[&plain_key("1v1", 150)], sheets.collect()), |one| {
-        one.rules(TET)
+        one.rules(TET);
     });
     for (name, code, _) in mediums {
         exam.correct("1v1", |set| drop_in(set, code, 151 - cancelled(name)..=150));

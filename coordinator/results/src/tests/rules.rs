@@ -60,3 +60,29 @@ fn rules_that_are_incomplete_or_contradictory_say_what_to_write() {
     }
     assert!(Rules::from_toml(b"\xff\xfe").unwrap_err().0.contains("UTF-8"));
 }
+
+#[test]
+fn the_usual_slips_in_a_file_say_what_to_write() {
+    let general = "pass = \"60%\"\nrounding = \"exact\"\n";
+    for (rest, advice) in [
+        ("[relaxed]\npass = \"55%\"", "two brackets"),
+        ("categories = [Open]", "straight quotes"),
+        ("[[relaxed]]\npass = \"55%\"\ntie_breaks = []", "above the first"),
+    ] {
+        let why = Rules::from_toml([general, rest].concat().as_bytes())
+            .unwrap_err()
+            .0;
+        assert!(why.contains(advice), "{why}");
+    }
+}
+
+#[test]
+fn spellings_of_one_category_are_one_and_a_fraction_is_noticed() {
+    let rules = Rules::from_toml(b"pass = \"0.6%\"\nrounding = \"exact\"").unwrap();
+    let sizes = [("OPEN".to_owned(), 7), ("Open".to_owned(), 22)].into();
+    let found = crate::summary::category_warnings(&rules, &sizes);
+    assert!(
+        found[0].contains("category Open (29 registered)") && found[1].contains("only 0.6%"),
+        "{found:?}"
+    );
+}

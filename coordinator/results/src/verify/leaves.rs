@@ -8,7 +8,7 @@ use super::{
 };
 use crate::{
     Error, Table, compute,
-    publication::{Declared, Leaf, Publication, json, leaves, names, parse},
+    publication::{Declared, Leaf, Publication, counts, json, leaves, names, parse},
     summary,
 };
 
@@ -32,11 +32,11 @@ pub(super) fn check(
     let mut expected = leaves(stage, table, &results).peekable();
     // One raised mark moves many ranks, so those are named only if nothing else is wrong.
     let mut misplaced = Vec::new();
-    for line in lines(text) {
+    for (number, line) in (1..).zip(lines(text)) {
         if expected.next_if(|one| json(one).as_bytes() == line).is_some() {
             continue;
         }
-        let published: Leaf = parse(names::RESULTS, line)?;
+        let published: Leaf = parse(&format!("line {number} of {}", names::RESULTS), line)?;
         let id = published.candidate;
         while let Some(one) = expected.next_if(|one| one.candidate < id) {
             missing(report, &one);
@@ -55,7 +55,7 @@ pub(super) fn check(
     for one in expected {
         missing(report, &one);
     }
-    let counts = stage.has_results().then(|| results.counts()).unwrap_or_default();
+    let counts = counts(stage, &results);
     if report.faults.iter().all(|one| one.kind == FaultKind::Altered) {
         let (said, found) = (manifest.candidates, results.rows.len());
         misplaced.extend(

@@ -282,7 +282,7 @@ fn check_admitted(report: &mut Report, edition: &Edition<'_>, before: Option<She
         }
         Some(scope) if scope.candidates().is_some_and(|named| !named.contains(&id)) => {}
         Some(Scope::Logs(_) | Scope::Attempts(_) | Scope::LateAnswers(_)) => {
-            admitted.attempts.clone_from(&after.attempts)
+            admitted.attempts.clone_from(&after.attempts);
         }
         Some(Scope::Details(_)) => {
             (admitted.name_hash, admitted.disability) = (after.name_hash, after.disability);
@@ -369,7 +369,7 @@ fn differences(before: &Sheet, after: &Sheet) -> String {
     }
     match found.len() {
         0 => "its seat, its times or its receipt".into(),
-        ..=NAMED_MAX => found.join("; "),
+        1..=NAMED_MAX => found.join("; "),
         count => format!(
             "{}; and {} more",
             found[..NAMED_MAX].join("; "),

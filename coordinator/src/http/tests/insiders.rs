@@ -2,6 +2,7 @@
 
 mod board;
 mod editions;
+mod hall;
 mod mediums;
 mod properties;
 mod publications;

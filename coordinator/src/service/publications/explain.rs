@@ -83,7 +83,7 @@ fn corrections(
         let (old, new) = old.zip(new).filter(|(old, new)| old != new)?;
         let is_own = pair[1].set.common.items.get(&item.no) != Some(new);
         let whom = if is_own {
-            format!(" for the medium {medium}")
+            format!(" for {}", papers::medium_names([medium]))
         } else {
             String::new()
         };

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use ops_api::operations::exam_results::{ListRules, PreviewRules, RulesPreview, RulesRow, SetRules};
 use protocol::exam::ExamId;
-use results::{Rules, RulesVersion, summary};
+use results::{Rules, RulesVersion, rules::TieBreak, summary};
 use state::publications::PublicationCommand;
 
 use super::{difference, handler::act, handler::on_exam, inputs, view::View};
@@ -69,6 +69,10 @@ pub(super) fn preview(service: &Service, exam: ExamId, rules: Rules) -> Result<R
     };
     if !preview.is_closed {
         preview.summary.warnings = summary::category_warnings(&rules, &registered_categories(service, exam));
+        preview
+            .summary
+            .warnings
+            .extend(before_closing(service, exam, &rules));
         return Ok(preview);
     }
     let (before, at) = (View::of(service, exam, None)?, service.now());
@@ -77,10 +81,31 @@ pub(super) fn preview(service: &Service, exam: ExamId, rules: Rules) -> Result<R
             rules,
             by: String::new(),
             at,
-        })
+        });
     })?;
     (preview.summary, preview.difference) = (after.summary(), difference::between(&before, &after));
     Ok(preview)
+}
+
+/// What can be said of the papers and sections that the rules name, while the papers are sealed.
+fn before_closing(service: &Service, exam: ExamId, rules: &Rules) -> Vec<String> {
+    let planned: Vec<_> = service.centre.read(|state| {
+        state
+            .unclosed_sittings(exam)
+            .map(|one| one.paper.to_string())
+            .collect()
+    });
+    let unknown = rules.papers.keys().filter(|name| !planned.contains(name));
+    let sections = rules.tie_breaks.iter().filter_map(|step| match step {
+        TieBreak::Section(name) => Some(format!(
+            "whether the paper has a section {name} shows once the exam is closed; check its spelling"
+        )),
+        TieBreak::Older | TieBreak::Younger => None,
+    });
+    unknown
+        .map(|name| format!("the rules name paper {name}, which no sitting of this exam has"))
+        .chain(sections)
+        .collect()
 }
 
 fn registered_categories(service: &Service, exam: ExamId) -> BTreeMap<String, u32> {

@@ -30,12 +30,12 @@ pub(super) struct Sheets {
     pub(super) editions: Vec<Proof>,
     pub(super) table: Table,
     /// One for each of the table's entries.
-    pub(super) names: Vec<Name>,
+    pub(super) names: Vec<Person>,
 }
 
 /// What a list shows of an [`exams::sheet::Identity`].
 #[derive(Deserialize)]
-pub(super) struct Name {
+pub(super) struct Person {
     pub(super) name: Box<str>,
     roll: Box<str>,
     application: Box<str>,
@@ -50,7 +50,7 @@ impl ResultCaches {
     }
 }
 
-impl Name {
+impl Person {
     pub(super) fn roll(&self) -> &str {
         if self.roll.is_empty() {
             &self.application
@@ -146,7 +146,7 @@ fn parse(
     service: &Service,
     exam: ExamId,
     all: &[(CandidateId, u32)],
-) -> Result<(TableBuilder, Vec<Name>), ServiceError> {
+) -> Result<(TableBuilder, Vec<Person>), ServiceError> {
     let (mut builder, mut names) = (TableBuilder::default(), Vec::with_capacity(all.len()));
     for some in all.chunks(READ_AT_ONCE) {
         let stored: Option<Vec<_>> = service.centre.read(|state| {

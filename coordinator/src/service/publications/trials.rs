@@ -8,9 +8,9 @@ use papers::{
     analysis::{Analysis, ItemOrder},
 };
 use protocol::{exam::ExamId, ids::SittingId};
-use results::Scorer;
+use results::Status;
 
-use super::{inputs, sheets::Sheets};
+use super::{inputs, sheets::Sheets, view::View};
 use crate::service::{Service, ServiceError};
 
 /// The sums of one sitting by this key, and how many have each whole number of marks. Blocks.
@@ -26,58 +26,53 @@ pub(in crate::service) fn analysis(
         .map_err(ServiceError::fault)
 }
 
-/// Whose marks this key would change, in each sitting of its paper that somebody sat. Blocks.
+/// Whose marks and status this key would change, by the sitting that counts for them. Through equating it reaches other papers too. Blocks.
 pub(in crate::service) fn key_effects(
     service: &Service,
     exam: ExamId,
-    after: &KeySet,
+    key: &KeySet,
 ) -> Result<Vec<KeyEffect>, ServiceError> {
-    let (sheets, paper) = (Sheets::load(service, exam, None)?, after.common.paper.to_string());
-    let inputs = [
-        inputs::current(service, &sheets, None)?,
-        inputs::current(service, &sheets, Some(after))?,
-    ];
-    let [mut old, mut new] = inputs.each_ref().map(Scorer::new);
-    let mut effects = Vec::new();
-    for (sitting, closed) in sheets
-        .manifest()
-        .sittings
-        .iter()
-        .filter(|(_, one)| one.paper == paper)
-    {
-        let mut effect = KeyEffect {
-            sitting: *sitting,
-            title: closed.title.clone(),
-            gain: 0,
-            lose: 0,
-            same: 0,
-            candidates: Vec::new(),
+    let before = View::of(service, exam, None)?;
+    let after = View::new(
+        before.sheets.clone(),
+        inputs::current(service, &before.sheets, Some(key))?,
+    )?;
+    let (sheets, paper) = (&before.sheets, key.common.paper.to_string());
+    let mut effects = BTreeMap::<SittingId, KeyEffect>::new();
+    for (place, (old, new)) in before.results.rows.iter().zip(&after.results.rows).enumerate() {
+        let Some((from, to)) = old.score.as_ref().zip(new.score.as_ref()) else {
+            continue;
         };
-        for (entry, name) in sheets.table.entries().iter().zip(&sheets.names) {
-            let Some(attempt) = entry.attempt(*sitting) else {
-                continue;
-            };
-            let from = old.score(entry, attempt).map_err(ServiceError::fault)?.marks;
-            let to = new.score(entry, attempt).map_err(ServiceError::fault)?.marks;
-            *match to.total.cmp(&from.total) {
-                Ordering::Greater => &mut effect.gain,
-                Ordering::Less => &mut effect.lose,
-                Ordering::Equal => &mut effect.same,
-            } += 1;
-            if from.total != to.total && effect.candidates.len() < CHANGES_NAMED_MAX {
-                effect.candidates.push(MarksChange {
-                    candidate: entry.candidate,
-                    roll: name.roll().to_owned(),
-                    name: name.name.to_string(),
-                    from: Some(from.total.to_string()),
-                    to: to.total.to_string(),
-                    why: (from.max != to.max)
-                        .then(|| format!("out of {}, and no longer {}", to.max, from.max))
-                        .unwrap_or_default(),
-                });
-            }
+        let (effect, from, to) = (effects.entry(to.sitting).or_default(), from.marks, to.marks);
+        *match to.total.cmp(&from.total) {
+            Ordering::Greater => &mut effect.gain,
+            Ordering::Less => &mut effect.lose,
+            Ordering::Equal => &mut effect.same,
+        } += 1;
+        let [did, does] = [old, new].map(|row| row.status == Status::Qualified);
+        effect.now_qualified += u64::from(does && !did);
+        effect.no_longer_qualified += u64::from(did && !does);
+        if (from.total != to.total || did != does) && effect.candidates.len() < CHANGES_NAMED_MAX {
+            let max = (from.max != to.max).then(|| format!("out of {} instead of {}", to.max, from.max));
+            let status = (did != does).then(|| format!("now {}", new.status));
+            effect.candidates.push(MarksChange {
+                candidate: sheets.table.entries()[place].candidate,
+                roll: sheets.names[place].roll().to_owned(),
+                name: sheets.names[place].name.to_string(),
+                from: Some(from.total.to_string()),
+                to: to.total.to_string(),
+                why: max.into_iter().chain(status).collect::<Vec<_>>().join("; "),
+            });
         }
-        effects.extend((effect.gain + effect.lose + effect.same > 0).then_some(effect));
     }
-    Ok(effects)
+    let named = effects.into_iter().filter_map(|(sitting, effect)| {
+        let closed = sheets.manifest().sittings.get(&sitting)?;
+        let title = closed.title.clone();
+        (closed.paper == paper || !effect.candidates.is_empty()).then_some(KeyEffect {
+            sitting,
+            title,
+            ..effect
+        })
+    });
+    Ok(named.collect())
 }

@@ -46,7 +46,7 @@ impl View {
         Self::new(sheets, publication.inputs.clone())
     }
 
-    fn new(sheets: Arc<Sheets>, inputs: Inputs) -> Result<Self, ServiceError> {
+    pub(super) fn new(sheets: Arc<Sheets>, inputs: Inputs) -> Result<Self, ServiceError> {
         let results =
             results::compute(&sheets.table, &inputs).map_err(|why| ServiceError::conflict(why.0))?;
         Ok(Self {

@@ -23,6 +23,8 @@ use crate::{
 
 /// Of one exam's rules and publications, each.
 const VERSIONS_MAX: usize = 100;
+/// The candidates that a request or an audit entry names. The order itself has all of them.
+const NAMED_MAX: usize = 20;
 const ORDERS_MAX: usize = 2000;
 const JSON_BYTES_MAX: usize = 16 * 1024;
 
@@ -164,7 +166,8 @@ impl Rules for PublicationCommand {
             Self::Order(exam, Order { kind, candidates, .. }) => {
                 let whom = match candidates.len() {
                     1 => format!("candidate {}", list(candidates)),
-                    count => format!("{count} candidates ({})", list(candidates)),
+                    count if count <= NAMED_MAX => format!("{count} candidates ({})", list(candidates)),
+                    count => format!("{count} candidates"),
                 };
                 format!("the {kind} of {whom} in exam {}", state.exam_name(*exam))
             }

@@ -24,6 +24,10 @@ const NUMBER: &str = "number";
 const APPLICATION: &str = "application";
 const UNNAMED: &str =
     "no column is known; call one `number` or `application`, or write one candidate number on each line";
+const BEYOND: &str = "the row has more cells than the header; write one candidate on each line, and put quotes around a cell with commas";
+
+/// The second sheet of an exam's list of results. It has only counts.
+const SUMMARY: &str = "Summary";
 
 /// Whom a file names. Somebody who stands in it twice counts once.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -65,8 +69,10 @@ impl Numbers {
         let is_header = |row: &Row| !(places(row, NUMBER).is_empty() && places(row, APPLICATION).is_empty());
         let mut sheets = sheets::read(&source, &is_header)?;
         let tables = sheets.tables.into_iter();
+        let others = sheets.others.iter().filter(|name| *name != SUMMARY);
         tables
             .map(|table| self.read_sheet(table, sheets.rest.take()))
+            .chain(others.map(|name| Ok(unread(name))))
             .collect()
     }
 
@@ -82,7 +88,11 @@ impl Numbers {
         }
         loop {
             for row in &table.rows[1..] {
-                self.take(row, layout, &mut errors);
+                if matches!(layout, Layout::Columns { .. }) && row.goes_beyond(&table.rows[0]) {
+                    errors.add(row.line, "", &Problem::Message(BEYOND.into()));
+                } else {
+                    self.take(row, layout, &mut errors);
+                }
             }
             if !rest
                 .as_mut()
@@ -118,7 +128,7 @@ impl Numbers {
         match (filled(number), filled(application)) {
             (Some(place), _) => {
                 self.candidates
-                    .extend(cells::number(NUMBER, &row.number(place), &mut faults))
+                    .extend(cells::number(NUMBER, &row.number(place), &mut faults));
             }
             (None, Some(place)) => {
                 self.applications
@@ -153,6 +163,14 @@ impl Layout {
             _ => refused("two columns have the same kind of number; remove one"),
         }
     }
+}
+
+/// A sheet without a known column may name people too.
+fn unread(sheet: &str) -> ImportErrors {
+    let problem = format!(
+        "the sheet \"{sheet}\" has no known column; call one `number` or `application`, or delete the sheet"
+    );
+    ImportErrors::only(0, &Problem::Message(problem))
 }
 
 /// The columns that a list of applicants would read under this name.

@@ -20,7 +20,7 @@ const NUMBERS_SHOWN_MAX: usize = 30;
 
 #[derive(Template)]
 #[template(path = "exam_results/orders.html")]
-struct Orders<'a> {
+struct OrdersPage<'a> {
     cx: &'a Context,
     exam: &'a ExamRow,
     /// The newest first.
@@ -44,7 +44,7 @@ pub(crate) async fn page(cx: Context) -> Outcome {
     let title = t("exam_results.orders_of_title").with("title", &exam.title);
     Reply::page(
         title,
-        &Orders {
+        &OrdersPage {
             cx: &cx,
             exam,
             orders,

@@ -13,7 +13,10 @@ use protocol::{
 use serde_json::{Value, json};
 use state::{Command, SubjectCommand, closing::ClosingCommand};
 
-use super::board::{Board, Mode, PAPER, RIGHT, WRONG, answered, refused, tet};
+use super::{
+    board::{Board, Mode, PAPER, RIGHT, WRONG, refused, tet},
+    hall::answered,
+};
 use crate::{keys::cluster_key::ClusterKey, sheets::Sheets};
 
 async fn verified(board: &Board, number: u32) -> Proof {

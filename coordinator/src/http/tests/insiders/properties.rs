@@ -5,7 +5,10 @@ use protocol::{ids::OptionId, response::Response};
 use rand::{Rng as _, SeedableRng as _, rngs::StdRng, seq::IndexedRandom as _};
 use serde_json::json;
 
-use super::board::{ACCOUNTS, Board, Mode, PAPER, RIGHT, Reply, WRONG, answered, tet};
+use super::{
+    board::{ACCOUNTS, Board, Mode, PAPER, RIGHT, Reply, WRONG, tet},
+    hall::answered,
+};
 
 /// These tell of the machine that answers, or hold its random keys, so only their success is compared.
 const OF_THE_MACHINE: [&str; 10] = [

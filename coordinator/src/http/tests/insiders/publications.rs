@@ -156,11 +156,21 @@ async fn each_registration_has_one_status_and_each_publication_continues_the_las
             .await,
         "nothing has changed",
     );
+    after_the_interim_result(&board).await;
+    board.stop().await;
+}
+
+async fn after_the_interim_result(board: &Board) {
     let declared = board.text("exams/tet/results").await;
 
     let typo = json!({ "kind": "reinstate", "candidates": [2, 3], "reason": "x" });
     refused(board.post("asha", "exams/tet/orders", typo).await, "candidate 3");
     board.order("reinstate", &[2]).await;
+    let effects = board
+        .send("asha", "papers/1v1/key/preview", "item,key\n1,A\n")
+        .await
+        .unwrap();
+    assert_eq!(effects["sittings"][0]["no_longer_qualified"], 1);
     board
         .send("asha", "papers/1v1/key", "item,key\n1,A\n")
         .await
@@ -199,7 +209,6 @@ async fn each_registration_has_one_status_and_each_publication_continues_the_las
     for number in 1..=3 {
         board.verified(number).await;
     }
-    board.stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -182,10 +182,7 @@ pub(super) fn effects(
         let none = KeyEffect {
             sitting,
             title,
-            gain: 0,
-            lose: 0,
-            same: 0,
-            candidates: Vec::new(),
+            ..KeyEffect::default()
         };
         let effect = effect(service, none, policy, &before.common, &after.common)?;
         if effect.gain + effect.lose + effect.same > 0 {

@@ -81,7 +81,7 @@ fn a_later_correction_keeps_what_it_does_not_name_and_can_take_a_medium_back() {
     assert_eq!(item(&made, "ur", 1).marks.to_string(), "3");
 
     let made = corrected(&[first, "item,dropped,mediums\n1,no,ur\n"]).unwrap();
-    assert_eq!(Vec::from_iter(made.set.mediums.keys()), ["kn"]);
+    assert_eq!(made.set.mediums.keys().collect::<Vec<_>>(), ["kn"]);
     let made = corrected(&[first, "item,dropped\n1,no\n"]).unwrap();
     assert_eq!((made.changed, made.set), (1, held().0));
 }
@@ -178,4 +178,14 @@ fn a_single_key_refuses_a_row_with_mediums_and_takes_an_empty_cell() {
     for taken in all(b"item,dropped,mediums\n1,yes,\n") {
         assert_eq!(taken.unwrap().dropped, 1);
     }
+}
+
+#[test]
+fn a_medium_beyond_the_last_column_is_not_lost() {
+    let message = corrected(&["item,dropped,bonus,mediums\n1,,yes,Urdu, Kannada\n"]).unwrap_err();
+    assert!(
+        message.contains("line 2") && message.contains("put quotes"),
+        "{message}"
+    );
+    assert!(corrected(&["item,bonus,mediums\n1,yes,\"Urdu, Kannada\",\n"]).is_ok());
 }

@@ -9,6 +9,7 @@ pub mod analysis;
 pub mod candidate_file;
 pub mod equating;
 mod inputs;
+mod json;
 pub mod keys;
 pub mod listed;
 mod outcome;

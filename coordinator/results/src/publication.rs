@@ -3,28 +3,23 @@
 //! The centre stores only its [`Files`], and computes the leaves again whenever they are asked for. So a field of [`Leaf`] must never be
 //! written differently within one [`FORMAT`]; the golden publication in the tests holds that.
 
-use std::collections::BTreeMap;
+mod leaf;
+mod manifest;
 
 use exams::{
-    Stage,
-    tlog::{BoardKey, Checkpoint, ProofFile, Tree},
+    tlog::{BoardKey, ProofFile, Tree},
     tree::Proof,
 };
-use protocol::{
-    hash::Hash,
-    ids::{CandidateId, SittingId},
-    time::Instant,
-};
-use serde::{Deserialize, Serialize, de::DeserializeOwned};
+use protocol::hash::Hash;
+use serde::{Deserialize, Serialize};
 
-use crate::{
-    Entry, Error, Inputs, Mark, OutOf, Points, Results, Row, RulesVersion, SCORING, Status, Table,
-    keys::{self, KeyChange, KeyVersion},
-    summary::Counts,
+pub(crate) use self::leaf::counts;
+pub use self::{
+    leaf::{Declared, Leaf, leaves},
+    manifest::{FORMAT, Heading, ListedEdition, ListedKey, Manifest},
 };
-
-/// The version of the manifest and of all files under it.
-pub const FORMAT: u16 = 1;
+pub(crate) use crate::json::{json, parse};
+use crate::{Error, Inputs, Mark, Results, SCORING, Table, keys::KeyVersion};
 
 /// The names of a publication's files in the auditor's set.
 pub mod names {
@@ -40,134 +35,6 @@ pub mod names {
     pub const RESULTS: &str = "results.jsonl";
     /// A folder with the editions of the sheets, as a closing's folder has them but without names.
     pub const SHEETS: &str = "sheets";
-}
-
-/// Leaf 0. Every candidate gets it, so it names none of them.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct Manifest {
-    /// See [`FORMAT`].
-    pub format: u16,
-    /// See [`SCORING`].
-    pub scoring: u16,
-    /// The exam's short name.
-    pub exam: String,
-    /// The exam's title.
-    pub title: String,
-    /// The board's name.
-    pub board: String,
-    /// What the officers asked for.
-    pub heading: Heading,
-    /// The closing and each exception, the oldest first.
-    pub editions: Vec<ListedEdition>,
-    /// BLAKE3 of each sealed paper that has a key here.
-    pub papers: BTreeMap<String, Hash>,
-    /// One for each line of `keys.jsonl`.
-    pub keys: Vec<ListedKey>,
-    /// The oldest first. The last counts.
-    pub rules: Vec<RulesVersion>,
-    /// SHA-256 of `decisions.json`.
-    pub decisions: Hash,
-    /// SHA-256 of `marks.jsonl`.
-    pub marks: Hash,
-    /// How many leaves follow.
-    pub candidates: u32,
-    /// Empty for a provisional key.
-    pub counts: Counts,
-    /// The board's public key, as a C2SP verifier key.
-    pub key: String,
-}
-
-/// Which publication it is.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct Heading {
-    /// From 1 within its exam.
-    pub number: u32,
-    /// What it declares.
-    pub stage: Stage,
-    /// The board's words to the public. A correction has its reason here.
-    pub note: String,
-    /// When the first officer asked for it.
-    pub at: Instant,
-    /// The roots of all earlier publications, the oldest first.
-    pub previous: Vec<Hash>,
-    /// How many entries the audit log had then.
-    pub audit_entries: u64,
-    /// The hash of the last of them.
-    pub audit_hash: Hash,
-}
-
-/// An edition of the sheets. Its own signed file has the reason and the candidates.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct ListedEdition {
-    /// `closing`, or the scope of an exception.
-    pub kind: String,
-    /// How many sheets it has.
-    pub sheets: u32,
-    /// The officers, or `ops`.
-    pub by: String,
-    /// When the second approved.
-    pub at: Instant,
-    /// As its observer's file has it.
-    pub root: Hash,
-}
-
-/// A version of an answer key.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct ListedKey {
-    /// Such as `1v1`.
-    pub paper: String,
-    /// As the centre counts them, from 1.
-    pub version: u16,
-    /// When it was imported, or approved.
-    pub at: Instant,
-    /// SHA-256 of its line.
-    pub hash: Hash,
-    /// Empty for the version that the closing signed.
-    pub changes: Vec<KeyChange>,
-}
-
-/// What is declared about one registration.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct Leaf {
-    /// The number on the admit card.
-    pub candidate: CandidateId,
-    /// SHA-256 of their sheet's line. It also salts this leaf.
-    pub sheet: Hash,
-    /// A provisional key has none.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub status: Option<Status>,
-    /// Only for the qualified, the not qualified and the scored.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub result: Option<Declared>,
-}
-
-/// Somebody's marks and place.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct Declared {
-    /// Of the attempt that counts.
-    pub sitting: SittingId,
-    /// Such as `1v1`.
-    pub paper: String,
-    /// Out of their own maximum.
-    pub marks: OutOf,
-    /// By name.
-    pub sections: BTreeMap<String, Points>,
-    /// On the base paper's scale, if theirs was equated.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub equated: Option<OutOf>,
-    /// Absent without a pass mark.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub needed: Option<Points>,
-    /// From 1.
-    pub rank: u32,
-    /// With seven places.
-    pub percentile: String,
 }
 
 /// The text of all that the leaves follow from, beside the sheets.
@@ -347,126 +214,4 @@ impl SignedFiles {
         };
         Ok((Publication::read(files)?, signed.root))
     }
-}
-
-impl Manifest {
-    /// Refuses what a later version wrote.
-    pub fn parse(line: &[u8]) -> Result<Self, Error> {
-        #[derive(Deserialize)]
-        struct Versions {
-            format: u16,
-            scoring: u16,
-        }
-        match parse("the manifest of a publication", line)? {
-            Versions {
-                format: FORMAT,
-                scoring: SCORING,
-            } => parse("the manifest", line),
-            Versions { format, scoring } => Err(Error(format!(
-                "the publication has format {format} and scoring rules {scoring}, which this version does not know; use a newer one"
-            ))),
-        }
-    }
-
-    /// Parses a manifest that the path shows as leaf 0 under the file's signed root.
-    pub(crate) fn proved(file: &ProofFile, line: &[u8], path: &[Hash]) -> Result<(Self, Checkpoint), Error> {
-        let manifest = Self::parse(line)?;
-        let signed = file.signed_by(&manifest.key)?;
-        let is_own = signed.origin == manifest.origin() && signed.size == u64::from(manifest.candidates) + 1;
-        if !is_own || !signed.includes(line, 0, path) {
-            return Err(Error(
-                "the manifest is not the one that was signed: the file was altered".into(),
-            ));
-        }
-        Ok((manifest, signed))
-    }
-
-    /// The name under which its root is signed.
-    pub fn origin(&self) -> String {
-        format!("pariksha/{}/publications/{}", self.exam, self.heading.number)
-    }
-}
-
-impl ListedEdition {
-    /// What a manifest says of this edition.
-    pub fn of(proof: &Proof) -> Self {
-        let edition = &proof.manifest.edition;
-        Self {
-            kind: edition
-                .exception
-                .as_ref()
-                .map_or("closing", |one| one.scope.kind())
-                .into(),
-            sheets: proof.manifest.sheets,
-            by: edition.by.clone(),
-            at: edition.at,
-            root: proof.root,
-        }
-    }
-}
-
-impl ListedKey {
-    /// What a manifest says of these versions.
-    pub fn all(versions: &[KeyVersion]) -> Vec<Self> {
-        let listed = |(before, one): (Option<&KeyVersion>, &KeyVersion)| Self {
-            paper: one.paper.clone(),
-            version: one.version,
-            at: one.at,
-            hash: one.hash(),
-            changes: before
-                .map(|before| keys::changes(&before.set, &one.set))
-                .unwrap_or_default(),
-        };
-        keys::with_previous(versions).map(listed).collect()
-    }
-}
-
-/// The counts that a manifest of this stage has.
-pub(crate) fn counts(stage: Stage, results: &Results) -> Counts {
-    if stage.has_results() {
-        results.counts()
-    } else {
-        Counts::new()
-    }
-}
-
-/// What a publication of this stage declares, by number.
-pub fn leaves(stage: Stage, table: &Table, results: &Results) -> impl Iterator<Item = Leaf> {
-    let leaf = move |(entry, row): (&Entry, &Row)| Leaf {
-        candidate: entry.candidate,
-        sheet: entry.sheet,
-        status: stage.has_results().then_some(row.status),
-        result: stage.has_results().then(|| Declared::of(results, row)).flatten(),
-    };
-    table.entries().iter().zip(&results.rows).map(leaf)
-}
-
-impl Declared {
-    pub(crate) fn of(results: &Results, row: &Row) -> Option<Self> {
-        let score = row.score.as_ref().filter(|_| row.is_declared())?;
-        let section = |one: &crate::SectionScore| {
-            (
-                results.sections[usize::from(one.section)].clone(),
-                one.marks.total,
-            )
-        };
-        Some(Self {
-            sitting: score.sitting,
-            paper: results.paper(score).to_owned(),
-            marks: score.marks,
-            sections: score.sections.iter().map(section).collect(),
-            equated: row.equated,
-            needed: row.needed,
-            rank: row.rank?,
-            percentile: results.percentile(row)?.text(),
-        })
-    }
-}
-
-pub(crate) fn json(value: &impl Serialize) -> String {
-    serde_json::to_string(value).expect("JSON can write their maps' keys, which are numbers and texts")
-}
-
-pub(crate) fn parse<T: DeserializeOwned>(what: &str, bytes: &[u8]) -> Result<T, Error> {
-    serde_json::from_slice(bytes).map_err(|error| Error(format!("{what} cannot be read: {error}")))
 }

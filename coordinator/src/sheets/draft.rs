@@ -215,8 +215,9 @@ impl Sheets {
         if let Some(before) = &before {
             (sheet.attempts, sheet.removed) = (before.attempts.clone(), before.removed);
             sheet.sitting = before.sitting;
-            // Only a resit has another seat.
-            if draft.edition.exception.is_some() {
+            let has_sat = |attempts: &Attempts| attempts.get(&id).is_some_and(Option::is_some);
+            // Only those who sat a resit have another seat.
+            if draft.edition.exception.is_some() || !draft.attempts.values().any(has_sat) {
                 (sheet.district, sheet.seat) = (before.district, before.seat.clone());
             }
         }

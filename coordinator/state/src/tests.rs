@@ -37,6 +37,7 @@ mod left;
 mod lost;
 mod marks;
 mod paging;
+mod publications;
 mod reconciliation;
 mod registry;
 mod replay;

@@ -22,7 +22,7 @@ use crate::{
 pub struct Extra {
     /// The leaf that the file proves.
     pub leaf: String,
-    /// Leaf 0.
+    /// The manifest's line, which is leaf 0.
     pub manifest: String,
     /// Its inclusion proof.
     pub manifest_path: Vec<Hash>,

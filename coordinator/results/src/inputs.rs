@@ -72,7 +72,7 @@ pub struct SittingFacts {
 pub struct Order {
     /// Which of the three.
     pub kind: Hold,
-    /// Never empty.
+    /// Whom it names: at least one, each with a sheet.
     pub candidates: BTreeSet<CandidateId>,
     /// Each of the candidates may read it.
     pub reason: String,

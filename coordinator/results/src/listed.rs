@@ -166,7 +166,7 @@ pub fn some_of(all: impl ExactSizeIterator<Item: Display>) -> String {
     }
 }
 
-/// In India.
+/// The date in Indian time, such as `29 December 2026`.
 pub fn day(at: Instant) -> String {
     const INDIA_SECONDS: i32 = 19_800;
     let offset = jiff::tz::Offset::from_seconds(INDIA_SECONDS).unwrap_or(jiff::tz::Offset::UTC);

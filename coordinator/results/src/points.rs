@@ -29,7 +29,7 @@ pub struct OutOf {
 }
 
 impl Points {
-    /// One mark.
+    /// A whole mark, which is 10,000 of these steps.
     pub const ONE: Self = Self(10_i64.pow(PLACES));
 
     /// Rounds to four places, a half away from zero.

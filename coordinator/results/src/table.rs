@@ -47,7 +47,7 @@ pub struct Entry {
     pub medium: Arc<str>,
     /// Whether they were out of the exam at its closing.
     pub removed: bool,
-    /// By sitting.
+    /// In the order of their sittings. An absentee has none.
     pub attempts: Box<[Attempt]>,
 }
 

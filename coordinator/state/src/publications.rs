@@ -76,7 +76,7 @@ pub struct Publication {
     pub stage: Stage,
     /// Of its tree. The board's key signs it only once it is published.
     pub root: Hash,
-    /// Its files.
+    /// Identifies the stored files that the root was computed from.
     pub draft: Draft,
     /// What a list shows of it, as the proposer's JSON.
     pub summary: String,

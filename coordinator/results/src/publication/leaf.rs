@@ -37,7 +37,7 @@ pub struct Declared {
     pub paper: String,
     /// Out of their own maximum.
     pub marks: OutOf,
-    /// By name.
+    /// The total of each section that they had, by the section's name.
     pub sections: BTreeMap<String, Points>,
     /// On the base paper's scale, if theirs was equated.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -45,7 +45,7 @@ pub struct Declared {
     /// Absent without a pass mark.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub needed: Option<Points>,
-    /// From 1.
+    /// The best has 1, and equals share a rank.
     pub rank: u32,
     /// With seven places.
     pub percentile: String,

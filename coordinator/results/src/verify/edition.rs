@@ -20,7 +20,7 @@ pub(super) struct Edition<'a> {
 }
 
 impl<'a> Edition<'a> {
-    /// By number.
+    /// Checks each signature, and sorts them by the edition's number.
     pub(super) fn all(files: &'a [EditionFiles], whose: &str) -> Result<Vec<Self>, Error> {
         let open = |one: &'a EditionFiles| {
             let proof = Proof::verify(&one.proof).map_err(|why| Error(format!("{whose}: {why}")))?;

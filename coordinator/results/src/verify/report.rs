@@ -69,7 +69,7 @@ pub struct Candidate {
 /// One thing that an honest publication cannot have.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct Fault {
-    /// For programs.
+    /// What a program matches on, because the text may be reworded.
     pub kind: FaultKind,
     /// For people, in English.
     pub text: String,

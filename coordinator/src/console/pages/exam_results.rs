@@ -38,7 +38,7 @@ struct Frame<'a> {
 
 #[derive(Template)]
 #[template(path = "exam_results/summary.html")]
-struct Figures<'a> {
+struct SummaryFragment<'a> {
     cx: &'a Context,
     chosen: &'a Chosen,
     summary: &'a Summary,
@@ -79,7 +79,7 @@ impl Chosen {
     }
 }
 
-impl Figures<'_> {
+impl SummaryFragment<'_> {
     fn sittings(&self, group: &PaperGroup) -> Vec<&SittingRow> {
         let all = self.chosen.exam.sittings.iter();
         all.filter(|row| row.paper == group.paper && row.is_closed && !row.cancelled)
@@ -137,7 +137,7 @@ pub(crate) async fn summary(cx: Context) -> Outcome {
         }),
         Breakdown::new(t("exam_results.by_medium"), all, &summary.mediums, exams::medium),
     ];
-    Reply::fragment(&Figures {
+    Reply::fragment(&SummaryFragment {
         cx: &cx,
         chosen,
         summary,

@@ -112,7 +112,7 @@ fn resolved(service: &Service, exam: ExamId, new: NewOrder) -> Result<Order, Ser
     })
 }
 
-/// Blocks.
+/// Computes the result without the order and with it. Blocks.
 pub(super) fn preview(service: &Service, exam: ExamId, order: Order) -> Result<OrderPreview, ServiceError> {
     let (kind, before) = (order.kind, View::of(service, exam, None)?);
     let places: Vec<_> = order

@@ -59,7 +59,7 @@ fn present(service: &Service, exam: ExamId) -> Result<Rules, ServiceError> {
     Ok(all.pop().map(|one| one.rules).unwrap_or_default())
 }
 
-/// Blocks.
+/// Compares the results under both rules, once the exam is closed. Blocks.
 pub(super) fn preview(service: &Service, exam: ExamId, rules: Rules) -> Result<RulesPreview, ServiceError> {
     let mut preview = RulesPreview {
         before: present(service, exam)?.to_string(),

@@ -1,7 +1,9 @@
 //! Tests of the whole crate. `exam` builds what a board would sign, and the others use it.
 
 mod agreement;
+mod assertions;
 mod candidate_file;
+mod draft;
 mod exam;
 mod forgeries;
 mod golden;
@@ -9,3 +11,4 @@ mod hostile;
 mod outcome;
 mod outside;
 mod rules;
+mod samples;

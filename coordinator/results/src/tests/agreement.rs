@@ -18,7 +18,10 @@ use protocol::{
 };
 use serde_json::{Value, json};
 
-use super::exam::{Exam, plain_key, sheet, with};
+use super::{
+    exam::Exam,
+    samples::{plain_key, sheet, with},
+};
 use crate::{Points, Scorer, analysis::analyse};
 
 const ITEMS: u16 = 10;

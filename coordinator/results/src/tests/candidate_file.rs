@@ -3,7 +3,11 @@
 use exams::{Hold, Stage, tlog::ProofFile};
 use protocol::hash::Hash;
 
-use super::exam::{Exam, assert_says, identity, with};
+use super::{
+    assertions::assert_says,
+    exam::Exam,
+    samples::{identity, with},
+};
 use crate::{
     Error,
     candidate_file::Extra,

@@ -5,25 +5,20 @@ use std::collections::{BTreeMap, BTreeSet};
 use exams::{
     Hold, Stage,
     edition::{self, ClosedSitting, Edition, Exception, Heads, Scope},
-    sheet::{Identity, Sheet, SheetAttempt},
-    tlog::{BoardKey, ProofFile, Tree},
-    tree::{self, Proof},
+    sheet::{Sheet, SheetAttempt},
 };
-use papers::{AnswerKey, ItemKey, Key, KeySet, answer_key::ItemStatus};
+use papers::{AnswerKey, ItemKey, Key, KeySet};
 use protocol::{
     hash::Hash,
     ids::{self, CandidateId, DistrictId, ItemNo, OptionId, SittingId},
     response::Response,
-    time::Instant,
 };
 use serde_json::json;
 
+use super::samples::{absentee, attempt, day, drop_in, ids, item, key_version, plain_key, sheet, with};
 use crate::{
-    Inputs, Mark, Order, Results, Row, Rules, RulesVersion, Ruling, SittingFacts, Table, candidate_file,
-    compute,
-    keys::{self, KeyVersion},
-    publication::{Heading, Publication, SignedFiles, json},
-    verify::{self, AuditSet, EditionFiles, Evidence, FaultKind, Report},
+    Inputs, Mark, Order, Results, Row, Rules, RulesVersion, Ruling, SittingFacts, Table, compute,
+    publication::{Heading, json},
 };
 
 pub(super) const OFFICERS: &str = "asha and bala";
@@ -45,110 +40,6 @@ pub(super) struct Exam {
     pub(super) inputs: Inputs,
     pub(super) heading: Heading,
     pub(super) secret: [u8; 32],
-}
-
-/// A publication before it is signed.
-pub(super) struct Draft {
-    pub(super) publication: Publication,
-    pub(super) leaves: Vec<String>,
-    pub(super) editions: Vec<EditionFiles>,
-    secret: [u8; 32],
-}
-
-/// So many days after 23 November 2025.
-pub(super) fn day(days: i64) -> Instant {
-    Instant(1_763_899_200_000 + days * 86_400_000)
-}
-
-pub(super) fn ids(numbers: &[u32]) -> BTreeSet<CandidateId> {
-    numbers.iter().copied().map(CandidateId).collect()
-}
-
-pub(super) fn identity(number: u32) -> Identity {
-    Identity {
-        candidate: CandidateId(number),
-        salt: Hash::sha256(format!("name {number}").as_bytes()),
-        name: format!("परीक्षार्थी {number}"),
-        application: format!("A{number}"),
-        roll: String::new(),
-        gender: String::new(),
-        mothers_name: String::new(),
-    }
-}
-
-pub(super) fn attempt(sitting: u32, choices: &str) -> SheetAttempt {
-    SheetAttempt {
-        sitting: SittingId(sitting),
-        electives: BTreeSet::new(),
-        time: Some([day(0), Instant(day(0).0 + 9_000_000)]),
-        receipt: None,
-        choices: choices.into(),
-        other: BTreeMap::new(),
-        reopened: false,
-        counts_late: false,
-        late_items: 0,
-    }
-}
-
-pub(super) fn absentee(number: u32, sitting: u32) -> Sheet {
-    Sheet {
-        candidate: CandidateId(number),
-        salt: Hash::sha256(format!("sheet {number}").as_bytes()),
-        name_hash: identity(number).hash(),
-        district: DistrictId(1),
-        sitting: Some(SittingId(sitting)),
-        seat: Default::default(),
-        category: "OPEN".into(),
-        disability: false,
-        date_of_birth: String::new(),
-        medium: "mr".into(),
-        removed: false,
-        attempts: Vec::new(),
-    }
-}
-
-pub(super) fn sheet(number: u32, sitting: u32, choices: &str) -> Sheet {
-    with(absentee(number, sitting), |one| {
-        one.attempts.push(attempt(sitting, choices));
-    })
-}
-
-/// With so many right answers under a [`plain_key`].
-pub(super) fn scoring(number: u32, sitting: u32, right: usize) -> Sheet {
-    sheet(number, sitting, &"1".repeat(right))
-}
-
-pub(super) fn with<T>(mut value: T, change: impl FnOnce(&mut T)) -> T {
-    change(&mut value);
-    value
-}
-
-/// Option 1 is right everywhere, and brings one mark.
-pub(super) fn plain_key(paper: &str, items: u16) -> AnswerKey {
-    let item = ItemKey::new(Key::Choice(OptionId(1)), papers::Marks::ONE, papers::Marks::ZERO);
-    AnswerKey {
-        paper: paper.parse().unwrap(),
-        items: (1..=items).map(|no| (ItemNo(no), item.clone())).collect(),
-        sections: Vec::new(),
-        layout: None,
-        electives: protocol::choices::ElectiveItems::default(),
-    }
-}
-
-pub(super) fn item(key: &mut AnswerKey, no: u16) -> &mut ItemKey {
-    key.items.get_mut(&ItemNo(no)).unwrap()
-}
-
-pub(super) fn drop_in(set: &mut KeySet, medium: &str, items: impl IntoIterator<Item = u16>) {
-    let key = set.mediums.entry(medium.into()).or_insert(set.common.clone());
-    for no in items {
-        item(key, no).standing = ItemStatus::Dropped;
-    }
-}
-
-pub(super) fn key_version(version: u16, at: Instant, set: &KeySet) -> KeyVersion {
-    let salt = Hash::sha256(format!("key {} {version}", set.common.paper).as_bytes());
-    KeyVersion::new(version, at, keys::line(salt, &set.to_bytes().unwrap()).unwrap()).unwrap()
 }
 
 impl Exam {
@@ -400,138 +291,6 @@ impl Exam {
             .rows
             .swap_remove(self.table().place_of(CandidateId(number)).unwrap())
     }
-
-    pub(super) fn signed_editions(&self) -> Vec<EditionFiles> {
-        let (key, mut previous) = (BoardKey::new(self.secret), None);
-        let sign = |(manifest, sheets): &(edition::Manifest, Vec<Sheet>)| {
-            let lines: Vec<_> = sheets.iter().map(json).collect();
-            let manifest = edition::Manifest {
-                previous,
-                sheets: sheets.len() as u32,
-                key: key.public(),
-                ..manifest.clone()
-            };
-            let proof = tree::sign(
-                &manifest,
-                lines.iter().map(|line| line.clone().into_bytes()),
-                &key,
-            )
-            .unwrap();
-            previous = Some(Proof::verify(&proof).unwrap().root);
-            EditionFiles {
-                proof,
-                sheets: Some(text_of(&lines)),
-            }
-        };
-        self.editions.iter().map(sign).collect()
-    }
-
-    /// What the observer took away on the closing day: the proof and the sheets.
-    pub(super) fn kept(&self) -> Evidence {
-        with(Evidence::default(), |one| {
-            one.closing.push(self.signed_editions().swap_remove(0));
-        })
-    }
-
-    /// The same without the sheets.
-    pub(super) fn kept_proof(&self) -> Evidence {
-        with(self.kept(), |one| one.closing[0].sheets = None)
-    }
-
-    /// The same with this exam's publication.
-    pub(super) fn kept_publication(&self) -> Evidence {
-        with(self.kept_proof(), |one| one.previous = Some(self.publish().files))
-    }
-
-    pub(super) fn draft(&self) -> Draft {
-        let (editions, table, results) = (self.signed_editions(), self.table(), self.results());
-        let proofs: Vec<_> = editions
-            .iter()
-            .map(|one| Proof::verify(&one.proof).unwrap())
-            .collect();
-        let publication =
-            Publication::new(self.heading.clone(), &proofs, self.inputs.clone(), &results).unwrap();
-        let tree = publication.tree(&table, &results);
-        let leaves = tree.leaves()[1..]
-            .iter()
-            .map(|leaf| String::from_utf8(leaf.clone()).unwrap());
-        Draft {
-            publication,
-            leaves: leaves.collect(),
-            editions,
-            secret: self.secret,
-        }
-    }
-
-    pub(super) fn publish(&self) -> AuditSet {
-        self.draft().sign()
-    }
-
-    pub(super) fn file_of(&self, number: u32) -> ProofFile {
-        self.file_in(&mut self.draft(), number)
-    }
-
-    pub(super) fn file_in(&self, draft: &mut Draft, number: u32) -> ProofFile {
-        let (table, (tree, proof)) = (self.table(), draft.signed_tree());
-        let place = table.place_of(CandidateId(number)).unwrap();
-        let lines = [json(&self.sheet(number)), json(&identity(number))];
-        candidate_file::make(
-            (&draft.publication, &tree, &proof.note),
-            (&table, place),
-            lines.each_ref().map(String::as_bytes),
-        )
-    }
-}
-
-impl Draft {
-    /// Replaces some text in one candidate's leaf.
-    pub(super) fn edit(&mut self, number: u32, from: &str, to: &str) {
-        let leaf = self
-            .leaves
-            .iter_mut()
-            .find(|leaf| leaf.starts_with(&format!("{{\"candidate\":{number},")))
-            .unwrap();
-        assert!(leaf.contains(from), "{leaf}");
-        *leaf = leaf.replacen(from, to, 1);
-    }
-
-    fn signed_tree(&mut self) -> (Tree, ProofFile) {
-        let Publication { manifest, files, .. } = &mut self.publication;
-        manifest.candidates = self.leaves.len() as u32;
-        [manifest.decisions, manifest.marks] =
-            [&files.decisions, &files.marks].map(|text| Hash::sha256(text.as_bytes()));
-        files.manifest = json(manifest);
-        let tree: Tree = [&files.manifest]
-            .into_iter()
-            .chain(&self.leaves)
-            .map(|line| line.clone().into_bytes())
-            .collect();
-        let proof = self.publication.sign(&tree, &BoardKey::new(self.secret)).unwrap();
-        (tree, proof)
-    }
-
-    /// The manifest gets the hashes of the files and the number of the leaves as they are now.
-    pub(super) fn sign(mut self) -> AuditSet {
-        let (proof, files) = (self.signed_tree().1.to_string(), self.publication.files);
-        AuditSet {
-            files: SignedFiles {
-                proof,
-                decisions: files.decisions,
-                keys: files.keys,
-                marks: files.marks,
-            },
-            results: text_of(&self.leaves),
-            editions: self.editions,
-        }
-    }
-}
-
-fn text_of(lines: &[String]) -> Vec<u8> {
-    lines
-        .iter()
-        .flat_map(|line| [line, "\n"])
-        .collect::<String>()
-        .into_bytes()
 }
 
 /// Four common questions, two of each elective, and an essay of 3 marks. A wrong answer to question 4 costs a quarter.
@@ -548,31 +307,4 @@ fn rich_key(paper: &str) -> AnswerKey {
         ]);
         key.sections = serde_json::from_value(sections).unwrap();
     })
-}
-
-#[track_caller]
-pub(super) fn assert_stands(set: &AuditSet, evidence: &Evidence) -> Report {
-    let report = verify::audit_set(set, evidence).unwrap();
-    assert_eq!(report.faults, []);
-    report
-}
-
-#[track_caller]
-pub(super) fn assert_fault(set: &AuditSet, evidence: &Evidence, kind: FaultKind, words: &str) {
-    let Report { faults, checked, .. } = verify::audit_set(set, evidence).unwrap();
-    assert!(
-        faults
-            .iter()
-            .any(|one| one.kind == kind && one.text.contains(words)),
-        "{faults:#?}"
-    );
-    assert!(checked.is_empty(), "a false publication gets no praise");
-}
-
-#[track_caller]
-pub(super) fn assert_says(lines: &[String], words: &str) {
-    assert!(
-        lines.iter().any(|line| line.contains(words)),
-        "`{words}` is not in {lines:#?}"
-    );
 }

@@ -5,7 +5,7 @@ use std::{fs, path::PathBuf};
 
 use exams::Stage;
 
-use super::exam::{Exam, assert_stands, with};
+use super::{assertions::assert_stands, exam::Exam, samples::with};
 use crate::{
     Status,
     publication::{SignedFiles, names},

@@ -5,7 +5,11 @@ use proptest::{prelude::*, sample::Index};
 use protocol::{hash::Hash, ids::SittingId};
 use serde_json::{Value, json};
 
-use super::exam::{Exam, assert_stands, attempt, ids, item, plain_key, scoring, sheet, with};
+use super::{
+    assertions::assert_stands,
+    exam::Exam,
+    samples::{attempt, ids, item, plain_key, scoring, sheet, with},
+};
 use crate::{
     candidate_file::Extra,
     publication::json,

@@ -7,7 +7,11 @@ use papers::AnswerKey;
 use protocol::ids::{DistrictId, SittingId};
 use serde_json::json;
 
-use super::exam::{Exam, TET, absentee, assert_says, attempt, drop_in, plain_key, scoring, sheet, with};
+use super::{
+    assertions::assert_says,
+    exam::{Exam, TET},
+    samples::{absentee, attempt, drop_in, plain_key, scoring, sheet, with},
+};
 use crate::{
     Status::{self, Absent, Cancelled, Disqualified, NotQualified, Pending, Qualified, Scored, Withheld},
     equating::CANDIDATES_MIN,

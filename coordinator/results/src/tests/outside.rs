@@ -7,7 +7,10 @@ use exams::tlog::{self, Checkpoint, ProofFile, Tree};
 use protocol::hash::Hash;
 use serde_json::Value;
 
-use super::exam::{Exam, TET, drop_in, plain_key, scoring, with};
+use super::{
+    exam::{Exam, TET},
+    samples::{drop_in, plain_key, scoring, with},
+};
 use crate::{Points, Status, equating::Distribution};
 
 fn cases(name: &str) -> Option<Value> {

@@ -19,6 +19,8 @@ const LET_IN = Object.fromEntries(Object.keys(GOOD).map((browser) => [browser, M
 /** What the page uses where it is there, with what happens elsewhere. */
 const OPTIONAL = {
   "api.StorageManager.estimate": "the check says that free space is not known",
+  "css.at-rules.page": "a certificate fills the paper that the browser chooses",
+  "css.properties.size": "it is of @page",
   "css.properties.cursor": "phones have no pointer",
   "css.properties.font-family.ui-monospace": "the next font of the list is taken",
   "css.properties.font-family.math": "it is the last font of its list; the browser takes its own",

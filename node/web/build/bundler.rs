@@ -16,6 +16,13 @@ pub(crate) const PARTS: &str = "js/parts.js";
 /// What `parikshactl paper preview` shows questions with. It stands alone: a preview starts no exam page.
 pub(crate) const PREVIEW: &str = "js/question/preview.js";
 
+/// What the portal's document starts: all that leads to a result.
+pub(crate) const PORTAL_START: &str = "portal/js/app.js";
+/// What the portal shows questions with.
+pub(crate) const PORTAL_PARTS: &str = "portal/js/parts.js";
+/// Where the portal's own modules are. It takes others from the exam page.
+const PORTAL: &str = "portal/";
+
 /// The modules by their paths, without comments, every line where its author wrote it.
 pub(crate) type Sources = BTreeMap<String, String>;
 
@@ -51,11 +58,7 @@ struct Module {
 
 /// All files that browsers load modules from.
 pub(crate) fn bundle(sources: &Sources) -> Result<Vec<Bundle>, String> {
-    let mut modules = BTreeMap::new();
-    for (name, text) in sources {
-        modules.insert(name.as_str(), module(name, text, sources)?);
-    }
-    let page = Page { modules };
+    let page = Page::read(sources, [START, PARTS])?;
     let mut places = BTreeMap::new();
     let mut files = vec![
         page.file(START, None, &mut places)?,
@@ -75,11 +78,47 @@ pub(crate) fn bundle(sources: &Sources) -> Result<Vec<Bundle>, String> {
     }
 }
 
+/// The same for the portal; `sources` has the exam page's modules too. What those would load later is left out. A later file loads
+/// [`PORTAL_PARTS`] only if it imports something of it.
+pub(crate) fn bundle_portal(sources: &Sources) -> Result<Vec<Bundle>, String> {
+    let page = Page::read(sources, [PORTAL_START, PORTAL_PARTS])?;
+    let mut places = BTreeMap::new();
+    let mut files = vec![
+        page.file(PORTAL_START, None, &mut places)?,
+        page.file(PORTAL_PARTS, Some(PORTAL_START), &mut places)?,
+    ];
+    let own = || page.modules.iter().filter(|(name, _)| name.starts_with(PORTAL));
+    let later: BTreeSet<&String> = own().flat_map(|(_, module)| &module.later).collect();
+    for name in later.into_iter().filter(|name| *name != PORTAL_PARTS) {
+        let mut imported = Vec::new();
+        page.follow(name, &mut Vec::new(), &mut imported)?;
+        let needs_parts = imported
+            .iter()
+            .any(|each| places.get(each) == Some(&PORTAL_PARTS));
+        let before = if needs_parts { PORTAL_PARTS } else { PORTAL_START };
+        files.push(page.file(name, Some(before), &mut places)?);
+    }
+    match own().find(|(name, _)| !places.contains_key(*name)) {
+        Some((unused, _)) => Err(format!("{unused}: no module imports it")),
+        None => Ok(files),
+    }
+}
+
 struct Page<'a> {
     modules: BTreeMap<&'a str, Module>,
+    /// The files of the first two steps, which later ones build on.
+    steps: [&'a str; 2],
 }
 
 impl<'a> Page<'a> {
+    fn read(sources: &'a Sources, steps: [&'a str; 2]) -> Result<Self, String> {
+        let mut modules = BTreeMap::new();
+        for (name, text) in sources {
+            modules.insert(name.as_str(), module(name, text, sources)?);
+        }
+        Ok(Self { modules, steps })
+    }
+
     /// Bundles a module with all that it imports and that is not in `before`, the file that is loaded earlier, or before that.
     /// `places` says which file each module is in.
     fn file(
@@ -105,10 +144,11 @@ impl<'a> Page<'a> {
         for each in order {
             match *places.entry(each).or_insert(name) {
                 place if place == name => file.add_module(each, &self.modules[each]),
-                START | PARTS => {}
+                place if self.steps.contains(&place) => {}
                 other => {
                     return Err(format!(
-                        "{each}: {other} and {name} both import it, and either may be loaded without the other; import it in {PARTS}"
+                        "{each}: {other} and {name} both import it, and either may be loaded without the other; import it in {}",
+                        self.steps[1]
                     ));
                 }
             }

@@ -6,12 +6,12 @@ use flate2::{Compression, write::GzEncoder};
 
 use crate::{Failed, Files};
 
-/// Writes `page_files.rs`, which `src/lib.rs` includes.
-pub(crate) fn write(files: &Files, languages: &[&str]) -> Result<(), Failed> {
+/// Writes `{page}_files.rs`, which the crate includes: the files, and then `constants`.
+pub(crate) fn write(page: &str, files: &Files, constants: &str) -> Result<(), Failed> {
     let out = PathBuf::from(env::var("OUT_DIR")?);
     let mut entries = String::new();
     for (number, (name, text)) in files.iter().enumerate() {
-        let place = |kind: &str| out.join(format!("{number}.{kind}"));
+        let place = |kind: &str| out.join(format!("{page}-{number}.{kind}"));
         let embed = |kind: &str, bytes: &[u8]| -> Result<String, Failed> {
             fs::write(place(kind), bytes)?;
             Ok(format!("include_bytes!({:?})", place(kind).display().to_string()))
@@ -33,11 +33,8 @@ pub(crate) fn write(files: &Files, languages: &[&str]) -> Result<(), Failed> {
             "    File {{ name: {name:?}, plain: {plain}, gzip: {gzip}, brotli: {brotli} }},"
         )?;
     }
-    let code = format!(
-        "/// All files, by name.\npub const FILES: &[File] = &[\n{entries}];\n\
-         /// The languages in which there are texts.\npub const LANGUAGES: &[&str] = &{languages:?};\n",
-    );
-    Ok(fs::write(out.join("page_files.rs"), code)?)
+    let code = format!("/// All files, by name.\npub const FILES: &[File] = &[\n{entries}];\n{constants}");
+    Ok(fs::write(out.join(format!("{page}_files.rs")), code)?)
 }
 
 fn gzip(text: &str) -> Result<Vec<u8>, Failed> {

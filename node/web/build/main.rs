@@ -1,10 +1,12 @@
 //! Makes the page's files of its sources: modules joined for each step in which they are loaded, without comments; the styles
 //! joined into one, the texts of each language joined into one; all compressed. Fails where a language lacks a text, where the
 //! places in a text differ between languages, and where a module is written in a way that the bundler does not understand.
+//! The portal's page is made in the same way.
 
 mod bundler;
 mod comments;
 mod embed;
+mod portal;
 mod source_map;
 mod texts;
 
@@ -17,7 +19,12 @@ use std::{
 use serde_json::json;
 use sha2::{Digest, Sha256};
 
-use self::{bundler::PREVIEW, comments::without_comments, source_map::source_map, texts::languages};
+use self::{
+    bundler::{Bundle, PREVIEW, Sources},
+    comments::without_comments,
+    source_map::source_map,
+    texts::languages,
+};
 
 type Failed = Box<dyn error::Error>;
 
@@ -30,12 +37,12 @@ const SCRIPTS: [&str; 2] = ["js/first.js", "js/sw.js"];
 const HASH_DIGITS: usize = 8;
 
 fn main() -> Result<(), Failed> {
-    for folder in ["build", "js", "css", "locales"] {
+    for folder in ["build", "js", "css", "locales", "portal"] {
         println!("cargo::rerun-if-changed={folder}");
     }
     let root = PathBuf::from(env::var("CARGO_MANIFEST_DIR")?);
-    let (mut files, maps) = scripts(&root)?;
-    files.insert("app.css".to_owned(), style(&root)?);
+    let (mut files, maps) = scripts(&written(&root, "js")?, bundler::bundle)?;
+    files.insert("app.css".to_owned(), style(&listed(&root.join("css"), "css")?)?);
     let languages = languages(&root)?;
     for (language, words) in &languages {
         files.insert(format!("locales/{language}.json"), serde_json::to_string(words)?);
@@ -48,7 +55,11 @@ fn main() -> Result<(), Failed> {
     files.insert("files.json".to_owned(), list);
     files.insert("sw.js".to_owned(), worker);
     files.extend(maps);
-    embed::write(&files, &languages.keys().map(String::as_str).collect::<Vec<_>>())
+    let codes: Vec<&String> = languages.keys().collect();
+    let constants =
+        format!("/// The languages in which there are texts.\npub const LANGUAGES: &[&str] = &{codes:?};\n");
+    embed::write("page", &files, &constants)?;
+    portal::write(&root, &languages)
 }
 
 /// The first digits of a text's SHA-256, which browsers can compute.
@@ -57,11 +68,13 @@ fn hash(text: &str) -> String {
     format!("{digest:x}")[..HASH_DIGITS].to_owned()
 }
 
-/// Everything below `js`, the modules joined; and the source maps of those.
-fn scripts(root: &Path) -> Result<(Files, Files), Failed> {
+/// What is written, with its modules joined by `bundle`; and the source maps of those.
+fn scripts(
+    written: &Files,
+    bundle: fn(&Sources) -> Result<Vec<Bundle>, String>,
+) -> Result<(Files, Files), Failed> {
     let (mut files, mut modules, mut maps) = (Files::new(), Files::new(), Files::new());
-    let written = written(root)?;
-    for (name, text) in &written {
+    for (name, text) in written {
         let lean = without_comments(text, name)?;
         // A module of types alone is nothing to a browser.
         if lean.trim().is_empty() || lean.trim() == "export {};" {
@@ -72,22 +85,22 @@ fn scripts(root: &Path) -> Result<(Files, Files), Failed> {
         let kind = if is_module { &mut modules } else { &mut files };
         kind.insert(name.clone(), lean);
     }
-    for file in bundler::bundle(&modules)? {
+    for file in bundle(&modules)? {
         let map = format!("{}.map", file.name);
         let place = map.rsplit('/').next().unwrap_or_default();
         files.insert(
             file.name.clone(),
             format!("{}//# sourceMappingURL={place}\n", file.text()),
         );
-        maps.insert(map, source_map(&file, &written));
+        maps.insert(map, source_map(&file, written));
     }
     Ok((files, maps))
 }
 
-/// Scripts and styles below `js` as their authors wrote them.
-fn written(root: &Path) -> Result<Files, Failed> {
+/// Scripts and styles below a folder as their authors wrote them.
+fn written(root: &Path, folder: &str) -> Result<Files, Failed> {
     let mut found = Files::new();
-    let mut folders = vec![root.join("js")];
+    let mut folders = vec![root.join(folder)];
     while let Some(folder) = folders.pop() {
         for entry in fs::read_dir(folder)? {
             let path = entry?.path();
@@ -102,12 +115,12 @@ fn written(root: &Path) -> Result<Files, Failed> {
     Ok(found)
 }
 
-/// `css/*.css` in the order of their names, as one.
-fn style(root: &Path) -> Result<String, Failed> {
+/// Stylesheets as one.
+fn style(paths: &[PathBuf]) -> Result<String, Failed> {
     let mut joined = String::new();
-    for path in listed(&root.join("css"), "css")? {
+    for path in paths {
         let name = path.display().to_string();
-        let lean = without_comments(&fs::read_to_string(&path)?, &name)?;
+        let lean = without_comments(&fs::read_to_string(path)?, &name)?;
         for line in lean.lines().filter(|line| !line.is_empty()) {
             joined.push_str(line);
             joined.push('\n');

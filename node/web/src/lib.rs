@@ -2,6 +2,8 @@
 //! `parikshactl paper preview` shows papers with the same. What is wrong with the sources (a text that a language lacks, a
 //! module that is imported and not there) fails the build of this crate; see `build/main.rs`.
 
+pub mod portal;
+
 /// A file of the page, compressed when it was built.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct File {

@@ -5,7 +5,7 @@ use std::{collections::BTreeSet, fs, path::Path};
 use serde_json::Value;
 
 use super::*;
-use crate::bundler::{PARTS, PREVIEW, Sources, bundle};
+use crate::bundler::{PARTS, PORTAL_PARTS, PORTAL_START, PREVIEW, Sources, bundle, bundle_portal};
 
 fn text(name: &str) -> &'static str {
     std::str::from_utf8(file(name).unwrap().plain).unwrap()
@@ -218,4 +218,50 @@ fn what_the_bundler_does_not_understand_is_refused_by_its_line() {
             .unwrap_err()
             .contains("js/a.js and js/b.js both import it")
     );
+}
+
+// === The portal
+
+#[test]
+fn the_portals_document_names_files_that_are_there() {
+    let served = |name: &str| portal::FILES.iter().find(|file| file.name == name);
+    let index = std::str::from_utf8(served("index.html").unwrap().plain).unwrap();
+    let folder = format!("\"/{}/", portal::VERSION);
+    let named = index
+        .split(&folder)
+        .skip(1)
+        .map(|rest| rest.split('"').next().unwrap());
+    assert_eq!(named.collect::<Vec<_>>(), ["app.css", PORTAL_START]);
+    for name in [
+        "app.css",
+        PORTAL_START,
+        PORTAL_PARTS,
+        "busy.html",
+        "js/question/kinds/kinds.css",
+    ] {
+        assert!(served(name).is_some(), "{name}");
+    }
+    assert!(served(START).is_none() && served(FIRST).is_none());
+    assert!(FILES.iter().all(|file| !file.name.starts_with("portal")));
+}
+
+#[test]
+fn a_later_file_of_the_portal_loads_the_questions_only_if_it_needs_them() {
+    let own = [
+        (PORTAL_START, "import(\"./plain.js\");\nimport(\"./sheet.js\");"),
+        (PORTAL_PARTS, "export { one } from \"../../js/one.js\";"),
+        ("js/one.js", "export const one = () => import(\"./parts.js\");"),
+        ("portal/js/plain.js", "export const plain = 1;"),
+        ("portal/js/sheet.js", "import { one } from \"../../js/one.js\";"),
+    ];
+    let files = bundle_portal(&sources(&own)).unwrap();
+    let names: Vec<&str> = files.iter().map(|file| file.name.as_str()).collect();
+    assert_eq!(names, [PORTAL_START, PORTAL_PARTS, own[3].0, own[4].0]);
+    assert!(files[2].lines[0].text.contains(PORTAL_START));
+    assert!(files[3].lines[0].text.contains(PORTAL_PARTS));
+
+    let mut lonely = sources(&own);
+    lonely.insert("portal/js/lonely.js".to_owned(), String::new());
+    let refused = bundle_portal(&lonely).unwrap_err();
+    assert_eq!(refused, "portal/js/lonely.js: no module imports it");
 }

@@ -1,0 +1,3 @@
+// The screens that show questions. With them comes the exam page's code for every kind.
+export { showKey } from "./sheet/key_screen.js";
+export { showSheet } from "./sheet/sheet_screen.js";

@@ -1,0 +1,70 @@
+// Who is signed in at this tab, and the replies that need not be asked for again. Replies stay in memory only.
+import { isRefused, request } from "./requests.js";
+import { forgetAll, keep, kept } from "./storage.js";
+
+/** A result may go live, or an objection be answered, while the page is open. */
+export const FRESH_MS = 60_000;
+
+export class Visit {
+  /** @type {{number: number, code: string} | null} */
+  who = kept("who");
+  /** @type {Map<string, {value: any, at: number}>} */
+  #replies = new Map();
+  /** @type {{coming: Promise<import("./api.js").BoardView>, at: number} | null} */
+  #board = null;
+
+  /** Several parts of a screen want it at once, and the next screen too. */
+  board() {
+    if (!this.#board || Date.now() - this.#board.at >= FRESH_MS) {
+      const coming = request("board", {}, { signal: new AbortController().signal, tell() {} });
+      coming.catch(() => (this.#board = null));
+      this.#board = { coming, at: Date.now() };
+    }
+    return this.#board.coming;
+  }
+
+  /**
+   * @param {{number: number, code: string}} who
+   * @param {import("./api.js").MyExam[]} exams
+   */
+  signIn(who, exams) {
+    this.who = who;
+    keep("who", who);
+    this.#replies.set("me", { value: exams, at: Date.now() });
+  }
+
+  /** Drafts go too. */
+  signOut() {
+    this.who = null;
+    this.#replies = new Map();
+    forgetAll();
+  }
+
+  /**
+   * Without a connection an old reply will do, so that a sheet can be read on.
+   * @template Value
+   * @param {string} name
+   * @param {() => Promise<Value>} ask
+   * @param {number} [freshMs]
+   * @returns {Promise<Value>}
+   */
+  async remembered(name, ask, freshMs = Infinity) {
+    // What comes after a sign-out goes into the map that was left behind.
+    const replies = this.#replies;
+    const held = replies.get(name);
+    if (held && Date.now() - held.at < freshMs) return held.value;
+    try {
+      const value = await ask();
+      replies.set(name, { value, at: Date.now() });
+      return value;
+    } catch (error) {
+      if (held && isRefused(error, "offline")) return held.value;
+      throw error;
+    }
+  }
+
+  /** The candidate's objections may have changed. */
+  forgetExams() {
+    this.#replies.delete("me");
+  }
+}

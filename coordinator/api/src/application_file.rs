@@ -111,6 +111,8 @@ pub struct ApplicationFile {
     pub errors: Vec<InputError>,
     /// What was passed over or inferred, as sentences in English.
     pub notes: Vec<String>,
+    /// A warning in English if its own access codes are easy to guess.
+    pub weak_codes: Option<String>,
     list: Applications,
     known: Known,
     options: Options,
@@ -158,6 +160,7 @@ impl ApplicationFile {
             questions,
             errors,
             notes,
+            weak_codes: list.weak_codes(),
             list,
             known,
             options,

@@ -32,6 +32,8 @@ pub struct RosterFile {
     pub hidden_columns: Vec<String>,
     /// Words in the column `medium` that name no language.
     pub unknown_mediums: Vec<String>,
+    /// A warning in English if its own access codes are easy to guess.
+    pub weak_codes: Option<String>,
     /// The districts that the file may name.
     pub districts: Vec<DistrictRow>,
     /// What the centre has of the file's candidates.
@@ -71,6 +73,7 @@ impl RosterFile {
         let registered = |number: CandidateId| known.candidates.get(&number.0).cloned();
         let roster = roster::read_mapped(bytes, &by_name.collect(), &registered, today, mapping);
         Self {
+            weak_codes: roster.weak_codes(),
             rows: roster.rows,
             errors: roster.errors.into_iter().map(InputError::from).collect(),
             ignored_columns: roster.passed_over,

@@ -289,6 +289,7 @@ async fn read(
             output.note(&format!("{note}: {}", columns.join(", ")));
         }
     }
+    file.weak_codes.iter().for_each(|warning| output.warn(warning));
     Ok(file)
 }
 

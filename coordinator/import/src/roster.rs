@@ -13,6 +13,7 @@ mod one_roster;
 mod sheets;
 mod source;
 pub mod venues;
+mod weak_codes;
 
 use std::{
     cell::RefCell,
@@ -189,6 +190,14 @@ pub struct Roster {
     pub hidden: Vec<String>,
     /// The first words in the column `medium` that name no language. Their candidates have no medium.
     pub unknown_mediums: BTreeSet<String>,
+}
+
+impl Roster {
+    /// A warning in English if the file's own access codes repeat or are trivial.
+    pub fn weak_codes(&self) -> Option<String> {
+        let rows = self.rows.iter();
+        weak_codes::warning(rows.filter_map(|row| Some((row.line, row.number, row.access_code.as_deref()?))))
+    }
 }
 
 /// Reads a roster of candidates who are all new, see [`changes`].

@@ -283,6 +283,11 @@ impl Plan {
         &self.file.notes
     }
 
+    /// A warning in English if the file's own access codes are easy to guess.
+    pub fn weak_codes(&self) -> Option<&str> {
+        self.file.weak_codes.as_deref()
+    }
+
     fn gather(&mut self) {
         let mut keys = Keys::default();
         for row in 0..self.file.rows() {

@@ -98,6 +98,7 @@ impl List {
             }
         }
         file.notes.iter().for_each(|note| output.note(note));
+        file.weak_codes.iter().for_each(|warning| output.warn(warning));
         let bar = output.bar(Some(file.rows() as u64), "checking registrations");
         let plan = file.check(client, &|done, all| advance(&bar, done, all)).await?;
         bar.finish_and_clear();

@@ -13,7 +13,7 @@ use protocol::needs::Needs;
 use self::columns::Columns;
 pub use self::headers::COLUMNS;
 pub(crate) use self::headers::KIND;
-use super::{Source, cells::Faults, choices, needs, sheets};
+use super::{Source, cells::Faults, choices, needs, sheets, weak_codes};
 use crate::{
     fault::{ImportErrors, Problem, RowError},
     mapping::ColumnMapping,
@@ -157,6 +157,19 @@ impl Applications {
     /// A row's first cell of this kind, if its sheet has such a column.
     pub fn cell<'a>(&self, row: &'a ApplicationRow, field: Field) -> Option<&'a str> {
         row.cells().nth(self.sheets.get(row.sheet)?.place_of(field)?)
+    }
+
+    /// A warning in English if the file's own access codes repeat or are trivial.
+    pub fn weak_codes(&self) -> Option<String> {
+        weak_codes::warning(self.rows.iter().filter_map(|row| {
+            let filled = |field| self.cell(row, field).filter(|cell| !cell.is_empty());
+            let code = filled(Field::AccessCode)?;
+            Some((
+                row.line,
+                filled(Field::Number).or_else(|| filled(Field::Application)),
+                code,
+            ))
+        }))
     }
 
     /// An error in a row, which names the sheet of a workbook.

@@ -119,7 +119,9 @@ impl Checked {
                 + exam.outdated_cards.count
                 > 0
         };
-        summary.replaced_codes.count + summary.for_other_exams > 0 || summary.exams.iter().any(has_effects)
+        summary.replaced_codes.count + summary.for_other_exams > 0
+            || self.plan.weak_codes().is_some()
+            || summary.exams.iter().any(has_effects)
     }
 }
 

@@ -41,6 +41,7 @@ struct Checked {
     ignored_columns: Vec<String>,
     hidden_columns: Vec<String>,
     unknown_mediums: Vec<String>,
+    weak_codes: Option<String>,
     removed: Vec<CandidateRow>,
     effects: RosterTaken,
     rows: usize,
@@ -69,7 +70,7 @@ impl Checked {
             self.effects.past.len(),
             self.replaced_codes,
         ];
-        self.loses_seats || counts.iter().any(|count| *count > 0)
+        self.loses_seats || self.weak_codes.is_some() || counts.iter().any(|count| *count > 0)
     }
 
     /// Makes the access codes, their file, and the chunks.
@@ -170,6 +171,7 @@ pub(crate) async fn check(cx: Context) -> Outcome {
         ignored_columns: file.ignored_columns.clone(),
         hidden_columns: file.hidden_columns.clone(),
         unknown_mediums: file.unknown_mediums.clone(),
+        weak_codes: file.weak_codes.clone(),
         removed: findings.removed,
         rows: file.rows.len(),
         loses_seats: findings.loses_seats,

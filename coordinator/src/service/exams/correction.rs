@@ -1,7 +1,7 @@
 //! A correction of one candidate: a list of one entry for each exam that it is about.
 
 use exams::{Patch, Registration};
-use ops_api::operations::registrations::{CorrectRegistration, Corrected, RegistrationEntry};
+use ops_api::operations::registrations::{CorrectRegistration, Corrected, Correction, RegistrationEntry};
 use protocol::{exam::ExamId, ids::CandidateId};
 use state::{Rejection, State, exam::Exam};
 
@@ -17,7 +17,7 @@ impl Handler for CorrectRegistration {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let (id, asked) = (self.candidate, self.body);
         let (mut corrected, mut entries) = (Corrected::default(), Vec::new());
-        for exam in exams(&service, id, asked.exam.as_deref(), &asked.patch)? {
+        for exam in exams(&service, id, &asked)? {
             let entry = RegistrationEntry {
                 number: Some(id),
                 access_code: asked.access_code.clone(),
@@ -103,19 +103,19 @@ fn free_seats(state: &State, key: (ExamId, CandidateId), one: &Registration) -> 
     }
 }
 
-fn exams(
-    service: &Service,
-    id: CandidateId,
-    named: Option<&str>,
-    patch: &Patch,
-) -> Result<Vec<Exam>, ServiceError> {
+fn exams(service: &Service, id: CandidateId, asked: &Correction) -> Result<Vec<Exam>, ServiceError> {
+    let patch = &asked.patch;
     service.centre.read(|state| {
-        if let Some(name) = named {
+        if let Some(name) = &asked.exam {
             let exam = lookup::exam_in(state, name)?;
             let lacks = || ServiceError::not_found(format!("exam {} has no candidate {id}; import a list with them first", exam.name));
             return state.registered(exam.id(), id).map(|_| vec![exam.clone()]).ok_or_else(lacks);
         }
         let mut current = current_exams(state, id, service.now());
+        // The code still opens their records on the portal when all their exams are over.
+        if current.is_empty() && asked.access_code.is_some() && *patch == Patch::default() {
+            current.extend(state.exams_of(id).last());
+        }
         if current.iter().any(|exam| state.entrant(Some(*exam), id).is_some_and(|one| !one.is_removed)) {
             current.retain(|exam| state.entrant(Some(*exam), id).is_some_and(|one| !one.is_removed));
         }

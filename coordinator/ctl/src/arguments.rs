@@ -20,7 +20,10 @@ use super::{
     incidents::IncidentCommand,
     invitations::InviteOptions,
     marks::MarksCommand,
+    notices::NoticeCommand,
+    objections::ObjectionCommand,
     paper::PaperCommand,
+    portal::PortalCommand,
     publications::{ObserverCommand, VerifyOptions},
     release::OfficerCommand,
     release::OfficerToken,
@@ -132,6 +135,15 @@ pub(super) enum Command {
     /// Marks that people give: for responses that no rule can judge
     #[command(subcommand)]
     Marks(MarksCommand),
+    /// The portals, on which candidates see their answers and results
+    #[command(subcommand)]
+    Portal(PortalCommand),
+    /// The board's notices on the portals
+    #[command(subcommand)]
+    Notice(NoticeCommand),
+    /// Candidates' objections to a key or a result, and the board's answers
+    #[command(subcommand)]
+    Objection(ObjectionCommand),
     /// The nodes' logs as the centre holds them
     #[command(subcommand)]
     Log(LogCommand),

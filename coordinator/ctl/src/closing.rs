@@ -14,7 +14,7 @@ use std::path::Path;
 use ops_api::{
     Decided,
     operations::{
-        approvals::{ApproveRequest, ConfirmRequest, PendingRequest},
+        approvals::PendingRequest,
         closings::{AdoptSittings, Adoption, CloseExam, ClosingPreview, EditionStage, PreviewClosing},
     },
 };
@@ -156,25 +156,14 @@ pub(super) async fn approve(
 ) -> Result<(), Failure> {
     check_folder(out)?;
     let number = signing::list(exam, client).await?.len() + 1;
-    let made = if pending.needs_code {
-        let request = |body| ConfirmRequest {
-            request: pending.id.clone(),
-            body,
-        };
-        fresh_code::call(request, code, client, output).await?
-    } else {
-        let request = ApproveRequest {
-            request: pending.id.clone(),
-        };
-        output.spin("approving", client.call(request)).await?
-    };
+    let decided = fresh_code::approve(pending, code, client, output).await?;
     let editions = signing::wait(exam, number, client, output).await?;
     match &pending.exception {
-        Some(preview) => finish(exam, (made.decided, Some(preview)), editions, out, client, output).await,
+        Some(preview) => finish(exam, (decided, Some(preview)), editions, out, client, output).await,
         None => {
             finish(
                 exam,
-                (made.decided, pending.closing.as_ref()),
+                (decided, pending.closing.as_ref()),
                 editions,
                 out,
                 client,

@@ -9,7 +9,7 @@ pub(super) const USAGE: u8 = 2;
 /// Shown at the end of `--help`.
 pub(super) const EXIT_CODES: &str = "Exit codes:
   0  done
-  1  failed: a local file, an unexpected answer, a fault at the centre
+  1  failed: a local file, an unexpected answer, a fault at the centre or at a portal
   2  the command line is wrong
   3  no coordinator could be reached, or the centre has no leader just now
   4  the centre refused: the message says what to change
@@ -64,19 +64,27 @@ pub(super) enum Failure {
     /// A publication has so many faults; the report was printed.
     #[error("the publication does not hold; faults: {0}. Keep these files, and tell the board's auditor")]
     Faults(u64),
+    /// The portals are not as they should be; their status was printed.
+    #[error("{0}")]
+    Portals(&'static str),
+    /// So many candidates' objections on a stick were not taken; the report was printed.
+    #[error(
+        "the objections of {0} candidates are damaged or for another centre, and the others were taken. Export them again, to another stick"
+    )]
+    UnreadableLists(usize),
 }
 
 impl Failure {
     /// What the process returns.
     pub(super) fn exit_code(&self) -> u8 {
         match self {
-            Self::Other(_) => 1,
+            Self::Other(_) | Self::Portals(_) => 1,
             Self::Usage(_) => USAGE,
             Self::Unreachable(_) => 3,
             Self::Refused(_) | Self::LinesRefused { .. } => 4,
             Self::Input { .. } | Self::Check(_) | Self::Differs(_) => 5,
             Self::Unbalanced(_) => 6,
-            Self::NotProved(_) | Self::Faults(_) => 7,
+            Self::NotProved(_) | Self::Faults(_) | Self::UnreadableLists(_) => 7,
         }
     }
 

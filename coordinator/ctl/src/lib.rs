@@ -33,8 +33,11 @@ mod log_import;
 mod login;
 mod logs;
 mod marks;
+mod notices;
+mod objections;
 mod output;
 mod paper;
+mod portal;
 mod preview;
 mod publications;
 mod questions;
@@ -206,6 +209,9 @@ async fn dispatch(
         Command::Upgrade(command) => registry::upgrade(command, client, output).await,
         Command::Result(command) => results::run(command, client, output).await,
         Command::Marks(command) => marks::run(command, client, output).await,
+        Command::Portal(command) => portal::run(command, client, output).await,
+        Command::Notice(command) => notices::run(command, client, output).await,
+        Command::Objection(command) => objections::run(command, client, output).await,
         Command::Log(command) => logs::run(command, client, output).await,
         Command::Cluster(command) => cluster::run(command, context, client, output).await,
         Command::Login { name } => login::login(name, session, client, output).await,

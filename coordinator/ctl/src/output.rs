@@ -1,6 +1,6 @@
 //! What a person or a script sees: tables or JSON on stdout, notes, progress and failures on stderr.
 
-use std::{io::IsTerminal, time::Duration};
+use std::{fmt::Write as _, io::IsTerminal, time::Duration};
 
 use comfy_table::{Table, presets};
 use daemon::telemetry::say;
@@ -38,7 +38,7 @@ impl Output {
         table: impl FnOnce(&T) -> String,
     ) -> Result<(), Failure> {
         let text = if self.json {
-            serde_json::to_string_pretty(value).map_err(|error| Failure::Other(error.to_string()))?
+            escaped(serde_json::to_string_pretty(value).map_err(|error| Failure::Other(error.to_string()))?)
         } else {
             table(value)
         };
@@ -143,7 +143,11 @@ impl Output {
         if self.json
             && !matches!(
                 failure,
-                Failure::Unbalanced(_) | Failure::Check(_) | Failure::Faults(_)
+                Failure::Unbalanced(_)
+                    | Failure::Check(_)
+                    | Failure::Faults(_)
+                    | Failure::Portals(_)
+                    | Failure::UnreadableLists(_)
             )
         {
             let value = serde_json::json!({
@@ -185,10 +189,36 @@ impl Output {
 
 /// Somebody else's text on one line, so that it can neither steer the terminal nor turn the words around it.
 pub(super) fn printable(text: &str) -> String {
-    let steers = |letter: char| {
-        letter.is_control() || matches!(letter, '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
-    };
     text.replace(steers, " ")
+}
+
+/// Somebody else's text of several lines. Each is marked, so that none can pass for one of ours.
+pub(super) fn quoted(text: &str) -> impl Iterator<Item = String> {
+    let lines = text.lines().map(printable).filter(|line| !line.trim().is_empty());
+    lines.map(|line| format!("  | {}", line.trim()))
+}
+
+/// Control characters, line separators, and the marks, overrides and isolates of direction. The joiners are part of Indian spellings.
+fn steers(letter: char) -> bool {
+    letter.is_control()
+        || matches!(letter, '\u{61c}' | '\u{200e}' | '\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
+}
+
+/// The same JSON value, fit for a terminal too: `serde_json` escapes only the control characters below the space.
+fn escaped(json: String) -> String {
+    let is_raw = |letter: char| letter != '\n' && steers(letter);
+    if !json.contains(is_raw) {
+        return json;
+    }
+    let mut text = String::with_capacity(json.len());
+    for letter in json.chars() {
+        if is_raw(letter) {
+            let _ = write!(text, "\\u{:04x}", u32::from(letter));
+        } else {
+            text.push(letter);
+        }
+    }
+    text
 }
 
 /// A table with this header.
@@ -201,4 +231,20 @@ pub(super) fn table(header: &[&str], rows: impl IntoIterator<Item = Vec<String>>
         table.add_row(row);
     }
     table.trim_fmt()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn json_keeps_its_value_and_steers_no_terminal() {
+        let texts = ["a\u{1b}\u{7f}\u{9b}\\\u{202e}\n\u{200f}b"];
+        let json = escaped(serde_json::to_string_pretty(&texts).unwrap());
+        assert!(
+            json.chars()
+                .all(|letter| letter == '\n' || (' '..='~').contains(&letter))
+        );
+        assert_eq!(serde_json::from_str::<[String; 1]>(&json).unwrap(), texts);
+    }
 }

@@ -15,11 +15,12 @@ use ops_api::{
 
 use arguments::KeyCommand;
 pub(super) use arguments::PaperCommand;
-pub(super) use key::{key_change, key_effect, marks_change};
+pub(super) use key::{correct as correct_key, key_change, key_effect, marks_change};
 
 use super::{
     client::Client,
     failure::Failure,
+    files,
     output::{Output, table},
     release,
 };
@@ -101,7 +102,7 @@ pub(super) async fn run(command: PaperCommand, client: &Client, output: &Output)
             file,
             dry_run,
             yes,
-        }) => key::correct(&paper, &file, (dry_run, yes), client, output).await,
+        }) => correct_key(&paper, files::read_input(&file)?, (dry_run, yes), client, output).await,
         // Answered before, or before a client is made.
         PaperCommand::Check { .. }
         | PaperCommand::Collect { .. }

@@ -14,7 +14,7 @@ use std::{path::Path, time::Duration};
 use ops_api::{
     Decided,
     operations::{
-        approvals::{ApproveRequest, ConfirmRequest, PendingRequest},
+        approvals::PendingRequest,
         closings::Confirmation,
         publications::{
             ListPublications, NewPublication, PreviewPublication, PublicationPreview, PublicationRow,
@@ -101,19 +101,8 @@ pub(super) async fn approve(
     client: &Client,
     output: &Output,
 ) -> Result<(), Failure> {
-    let made = if pending.needs_code {
-        let request = |body| ConfirmRequest {
-            request: pending.id.clone(),
-            body,
-        };
-        fresh_code::call(request, code, client, output).await?
-    } else {
-        let request = ApproveRequest {
-            request: pending.id.clone(),
-        };
-        output.spin("approving", client.call(request)).await?
-    };
-    finish(exam, (made.decided, preview), out, client, output).await
+    let decided = fresh_code::approve(pending, code, client, output).await?;
+    finish(exam, (decided, preview), out, client, output).await
 }
 
 /// After the second approval, writes the folder if one is named. Prints the root and what comes next.
@@ -159,6 +148,14 @@ async fn finish(
             "the declared list: parikshactl exam results {exam} --publication {number} --out list.xlsx"
         ));
     }
+    let objections = if preview.stage.is_final() {
+        ""
+    } else {
+        " --objections-until TIME"
+    };
+    output.note(&format!(
+        "no candidate sees it yet. To put it on the portal: parikshactl portal schedule {exam} {number} --at TIME{objections}"
+    ));
     Ok(())
 }
 

@@ -1,25 +1,23 @@
 //! `paper key correct`: shows what a correction means before it takes effect.
 
-use std::path::Path;
-
 use ops_api::{
     KeyChange, KeyCorrected, KeyEffect, KeyPreview, MarksChange, ScoreAgain, Upload,
     operations::papers::{CorrectKey, PreviewKey},
 };
 
-use crate::{client::Client, failure::Failure, files, output::Output};
+use crate::{client::Client, failure::Failure, output::Output};
 
 /// Candidates of a sitting that a person is shown; `--json` has more.
 const NAMED_MAX: usize = 20;
 
-pub(super) async fn correct(
+pub(crate) async fn correct(
     paper: &str,
-    file: &Path,
+    file: Vec<u8>,
     (dry_run, yes): (bool, bool),
     client: &Client,
     output: &Output,
 ) -> Result<(), Failure> {
-    let (paper, body) = (paper.to_owned(), Upload::from(files::read_input(file)?));
+    let (paper, body) = (paper.to_owned(), Upload::from(file));
     let work = client.call(PreviewKey {
         paper: paper.clone(),
         body: body.clone(),

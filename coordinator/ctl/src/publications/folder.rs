@@ -121,7 +121,7 @@ fn read_part(folder: &Path, name: &str, bytes_max: u64) -> Result<Vec<u8>, Failu
 }
 
 /// Only a plain file: a stranger's folder may have a pipe or a link to a device under any name.
-pub(super) fn read(path: &Path, bytes_max: u64) -> Result<Vec<u8>, Failure> {
+pub(crate) fn read(path: &Path, bytes_max: u64) -> Result<Vec<u8>, Failure> {
     let failed = |error| Failure::Other(printable(&Failure::file(path, &error).to_string()));
     let metadata = path.metadata().map_err(failed)?;
     if !metadata.is_file() {
@@ -148,7 +148,8 @@ pub(super) fn text(bytes: Vec<u8>) -> String {
     String::from_utf8(bytes).unwrap_or_else(|error| String::from_utf8_lossy(error.as_bytes()).into_owned())
 }
 
-fn file_names(folder: &Path) -> Result<Vec<String>, Failure> {
+/// What a folder has, in the order of the names.
+pub(crate) fn file_names(folder: &Path) -> Result<Vec<String>, Failure> {
     let entries = std::fs::read_dir(folder).and_then(Iterator::collect::<Result<Vec<_>, _>>);
     let entries = entries.map_err(|error| Failure::file(folder, &error))?;
     let mut names: Vec<_> = entries

@@ -38,3 +38,8 @@ pub use systemd::{LivenessProbe, Service};
 pub use tasks::{Ended, Outcome, TaskEnd, TaskResult, Tasks};
 pub use telemetry::{LogFormat, LogSettings};
 pub use tokio_util::sync::CancellationToken;
+
+/// It stands here so that each packaged program allocates like the all-in-one program that the tests run. glibc's arenas do not share
+/// freed memory, so a coordinator would keep gigabytes after it has evicted an exam's attempts.
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;

@@ -252,6 +252,8 @@ fn serve(
     let router = http::router(&service, Duration::from_millis(settings.ops.read_timeout_ms));
     tasks.spawn("ops", listener.serve(router, tasks.child_token()));
     console::start(&service, &settings.console, &settings.ops, page, tasks);
+    let portals = service::PortalSync::new(service.clone());
+    tasks.spawn("portal-sync", portals.run(tasks.child_token()));
     tasks.spawn(
         "backup-watch",
         backup_watch::run(centre.clone(), data.to_owned(), tasks.child_token()),

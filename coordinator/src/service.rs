@@ -23,7 +23,9 @@ mod exams;
 mod logs;
 mod lookup;
 mod marks;
+mod objections;
 mod papers;
+mod portal;
 mod progress;
 mod publications;
 mod requests;
@@ -50,6 +52,7 @@ use crate::{
 pub(crate) use access::{BrowserSession, Credentials, host_token};
 pub(crate) use caller::Caller;
 pub(crate) use error::{ErrorKind, Remedy, ServiceError};
+pub(crate) use portal::PortalSync;
 pub(crate) use publications::ResultCaches;
 pub(crate) use status::{alarms::RECOMMENDED_COORDINATORS, metrics::Gauges};
 

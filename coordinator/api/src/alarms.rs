@@ -123,6 +123,20 @@ pub enum AlarmKind {
         /// The highest edition that nodes know of. The closing is edition 1.
         edition: u32,
     },
+    /// A portal does not answer, or lacks something that the centre cannot put right by itself.
+    PortalTrouble {
+        /// The portal's address.
+        url: String,
+        /// In English, each with what to do.
+        problems: Vec<String>,
+    },
+    /// The portals show a result that officers have corrected since. Certificates that the correction cancels still stand there.
+    CorrectionNotScheduled {
+        /// The exam's name.
+        exam: String,
+        /// The number of the correction.
+        publication: u32,
+    },
     /// A machine is registered at a wildcard address, which nobody can dial.
     WildcardAddress {
         /// The address, such as `0.0.0.0:7400`.
@@ -358,6 +372,8 @@ impl AlarmKind {
             Self::LogIncident { .. }
             | Self::Irregularity { .. }
             | Self::NearLimit { .. }
+            | Self::PortalTrouble { .. }
+            | Self::CorrectionNotScheduled { .. }
             | Self::WildcardAddress { .. }
             | Self::OpenFiles { .. }
             | Self::DataRecovered { .. }

@@ -18,8 +18,10 @@ pub mod logs;
 pub mod machines;
 pub mod marks;
 pub mod monitoring;
+pub mod objections;
 pub mod overview;
 pub mod papers;
+pub mod portal;
 pub mod publications;
 pub mod registrations;
 pub mod results;
@@ -37,7 +39,7 @@ where
     V: approvals::Visitor + shares::Visitor + candidates::Visitor + changes::Visitor,
     V: accounts::Visitor + audit::Visitor + overview::Visitor + halls::Visitor,
     V: exams::Visitor + registrations::Visitor + venues::Visitor + cards::Visitor + closings::Visitor,
-    V: exam_results::Visitor + publications::Visitor,
+    V: exam_results::Visitor + publications::Visitor + portal::Visitor + objections::Visitor,
 {
     monitoring::Visitor::visit_all(visitor);
     overview::Visitor::visit_all(visitor);
@@ -59,6 +61,8 @@ where
     closings::Visitor::visit_all(visitor);
     exam_results::Visitor::visit_all(visitor);
     publications::Visitor::visit_all(visitor);
+    portal::Visitor::visit_all(visitor);
+    objections::Visitor::visit_all(visitor);
     logs::Visitor::visit_all(visitor);
     accounts::Visitor::visit_all(visitor);
     audit::Visitor::visit_all(visitor);

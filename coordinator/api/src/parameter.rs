@@ -77,6 +77,7 @@ numbers! {
     u16: "a whole number below 65536",
     u32: "a whole number",
     u64: "a whole number",
+    i64: "a whole number",
     CandidateId: "a candidate's number",
     SittingId: "a sitting's number",
     ItemNo: "an item's number",

@@ -27,6 +27,8 @@ pub enum Permission {
     Respond,
     /// Uploading and checking papers.
     Content,
+    /// Reading the objections to questions, without who made them.
+    Objections,
     /// Reading scripts and giving marks. A marker does so only under their own name.
     Marking,
     /// Reading rosters, answers, accounts and the audit log.
@@ -61,6 +63,7 @@ impl Permission {
             Self::Bundles | Self::Respond => &[District, Officer, Engineer],
             Self::Halls => &[District, Officer],
             Self::Content => &[Content, Officer],
+            Self::Objections => &[Content, Officer, Auditor],
             Self::Marking => &[Marker, Officer],
             Self::Records | Self::Results => &[Officer, Auditor],
             Self::Scoring | Self::Manage | Self::Officers => &[Officer],

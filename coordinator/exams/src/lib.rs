@@ -9,6 +9,7 @@ mod corrections;
 pub mod edition;
 mod hold;
 mod meaning;
+pub mod portal;
 mod registration;
 pub mod sheet;
 mod shift;

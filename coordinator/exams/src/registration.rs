@@ -191,18 +191,18 @@ impl Registration {
     /// Whether this cannot be the person who had that name and date of birth. Names are spelt in many ways and change by marriage, so
     /// only plain contradictions count.
     pub fn contradicts(&self, name: &str, date_of_birth: &str) -> bool {
-        let words = |name: &str| -> BTreeSet<String> {
-            let words = name.split(|letter: char| letter.is_whitespace() || matches!(letter, '.' | ','));
-            words
-                .filter(|word| !word.is_empty())
-                .map(str::to_lowercase)
-                .collect()
-        };
         let (own, other) = (words(&self.name), words(name));
         match (self.details.date_of_birth.as_str(), date_of_birth) {
             ("", _) | (_, "") => own.is_disjoint(&other),
             (own_date, other_date) => own_date != other_date && own != other,
         }
+    }
+
+    /// Whether that name and date of birth are plainly this person's: the same words in any order, or the same date. Records on the
+    /// portal go with a number, so it takes this much to keep the number of a closed exam.
+    pub fn confirms(&self, name: &str, date_of_birth: &str) -> bool {
+        words(&self.name) == words(name)
+            || (!date_of_birth.is_empty() && self.details.date_of_birth == date_of_birth)
     }
 
     /// Each field as text, for previews and the audit log. `district_name` words a district.
@@ -239,6 +239,14 @@ impl Registration {
             ("mother's name", details.mothers_name),
         ]
     }
+}
+
+fn words(name: &str) -> BTreeSet<String> {
+    let words = name.split(|letter: char| letter.is_whitespace() || matches!(letter, '.' | ','));
+    words
+        .filter(|word| !word.is_empty())
+        .map(str::to_lowercase)
+        .collect()
 }
 
 #[cfg(test)]
@@ -300,5 +308,7 @@ mod tests {
         assert!(!asha.contradicts("आशा काळे", "1980-01-31"));
         assert!(!asha.contradicts("Asha Suresh Kale", "1980-01-13"));
         assert!(asha.contradicts("KALE OM SURESH", "1991-05-02"));
+        assert!(asha.confirms("Asha Suresh Kale", "") && asha.confirms("Asha Patil", "1980-01-31"));
+        assert!(!asha.confirms("Om Kale", "") && !asha.confirms("Asha Kaale", "1980-01-13"));
     }
 }

@@ -27,6 +27,11 @@ impl Stage {
         self != Self::Provisional
     }
 
+    /// Whether those who qualify in it get a certificate.
+    pub fn is_final(self) -> bool {
+        matches!(self, Self::Final | Self::Correction)
+    }
+
     /// Why it cannot come after publications of these stages.
     pub fn refusal(self, mut earlier: impl Iterator<Item = Self>) -> Option<&'static str> {
         match (self, earlier.any(|one| one == Self::Final)) {

@@ -129,6 +129,11 @@ impl ClusterKey {
         exams::tlog::BoardKey::new(self.derived("pariksha board signing key v1"))
     }
 
+    /// The secret behind candidates' records and certificates. It is derived, so a restored centre opens the same objections.
+    pub(crate) fn portal_key(&self) -> portal_format::CentreKey {
+        portal_format::CentreKey::new(self.derived("pariksha portal key v1"))
+    }
+
     /// By this a node proves that an edition of an exam's sheets was signed.
     pub(crate) fn edition_mac(&self, exam: protocol::exam::ExamId, number: u32) -> Hash {
         Hash(

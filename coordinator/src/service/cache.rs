@@ -15,11 +15,14 @@ use ops_api::{
         overview::{Overview, Progress},
     },
 };
-use papers::{analysis::Analysis, normalise::Placed};
+use papers::{
+    analysis::{Analysis, ItemReport},
+    normalise::Placed,
+};
 use protocol::{
     exam::ExamId,
     hash::Hash,
-    ids::{CandidateId, PaperRef, SittingId},
+    ids::{CandidateId, KeyVersion, PaperRef, SittingId},
 };
 use state::{Reconciliation, ScoreSetKey, State};
 
@@ -31,6 +34,15 @@ const TICK_MS: u64 = 1_500;
 
 /// With more keys, current entries are evicted too.
 const ENTRIES_MAX: usize = 32;
+
+/// Who found a problem at a portal. Each replaces its own findings.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum PortalTask {
+    /// Every coordinator asks for the portal's status.
+    Watch,
+    /// The leader sends files and collects objections.
+    Sync,
+}
 
 #[derive(Default)]
 pub(crate) struct Caches {
@@ -47,9 +59,12 @@ pub(crate) struct Caches {
     pub(super) arrivals: Cache<ExamId, Arrivals>,
     pub(super) exceptions: Cache<Hash, ExceptionPreview>,
     pub(super) reviews: Cache<SittingId, Vec<ReviewRow>>,
+    pub(super) portal_problems: Mutex<BTreeMap<(String, PortalTask), Vec<String>>>,
     pub(super) reconciliation: Cache<SittingId, Reconciliation>,
     /// With how many candidates have each whole number of marks.
     pub(super) analysis: Cache<ScoreSetKey, (Analysis, BTreeMap<i64, u32>)>,
+    /// Beside the objections. An expert's answer ends `analysis`, and each next question would wait for it.
+    pub(super) objected_items: Cache<(SittingId, KeyVersion), Vec<ItemReport>>,
     /// Each place with the sitting that has its score.
     pub(super) ranking: Cache<Vec<ScoreSetKey>, Vec<(Placed, SittingId)>>,
 }

@@ -9,6 +9,7 @@ mod handler;
 mod inputs;
 mod lists;
 mod orders;
+mod portal_file;
 mod publish;
 mod recent;
 mod rules;
@@ -23,7 +24,9 @@ use state::publications::PublicationCommand;
 
 pub(crate) use self::sheets::ResultCaches;
 pub(super) use self::{
+    portal_file::write_portal_file,
     publish::require_current,
+    stored::asked_at,
     trials::{analysis, key_effects},
 };
 use super::{Service, ServiceError, blocking};

@@ -50,6 +50,7 @@ mod marks;
 mod pack;
 mod paged_table;
 pub mod plans;
+pub mod portal;
 pub mod publications;
 mod query;
 mod reconcile;
@@ -129,6 +130,8 @@ pub enum SubjectCommand {
     Departures(departures::DepartureCommand) = 9,
     /// Decides about an exam's result, or publishes it.
     Publications(publications::PublicationCommand) = 10,
+    /// What the portals show, and the objections that they take.
+    Portal(portal::PortalCommand) = 11,
 }
 
 impl SubjectCommand {
@@ -145,6 +148,7 @@ impl SubjectCommand {
             Self::Shares(command) => command,
             Self::Departures(command) => command,
             Self::Publications(command) => command,
+            Self::Portal(command) => command,
         }
     }
 }
@@ -161,6 +165,7 @@ tables::tables! {
         access: access::AccessRecords = access::AccessRecords::new(),
         shares: shares::Shares = shares::Shares::new(),
         publications: publications::Publications = publications::Publications::new(),
+        portal: portal::Portals = portal::Portals::new(),
     }
 }
 
@@ -177,6 +182,7 @@ const GOLDEN: &[fn() -> tests::Golden] = &[
     shares::golden,
     departures::golden,
     publications::golden,
+    portal::golden,
 ];
 
 #[cfg(test)]

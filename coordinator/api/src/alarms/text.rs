@@ -47,6 +47,8 @@ impl Alarm {
             }
             Kind::ClosingLost { exam: Some(exam), edition } => format!("the centre was put back from a copy that lacks edition {edition} of the answer sheets of exam {exam}"),
             Kind::ClosingLost { exam: None, edition } => format!("the centre was put back from a copy that lacks a closed exam, and edition {edition} of its answer sheets"),
+            Kind::PortalTrouble { url, problems } => format!("portal {url}: {}", problems.join(". Also, ")),
+            Kind::CorrectionNotScheduled { exam, publication } => format!("publication {publication} corrects the result of exam {exam}, but the portal still shows the old one"),
             Kind::WildcardAddress { address } => format!("{place} is registered at {address}, where no other machine finds it"),
             Kind::OpenFiles { open, max } => format!("{place}: {open} of {max} files that this process may open are open"),
             Kind::DataRecovered { text } => text.clone(),
@@ -90,7 +92,7 @@ impl Alarm {
     pub(super) fn remedy(&self) -> &'static str {
         let is_node = self.place.node.is_some();
         match &self.kind {
-            Kind::LogIncident { .. } | Kind::NodeIncident { .. } | Kind::Irregularity { .. } | Kind::DataRecovered { .. } | Kind::NoLeader { .. } | Kind::CoordinatorSilent { .. } | Kind::Unknown(_) => "",
+            Kind::LogIncident { .. } | Kind::NodeIncident { .. } | Kind::Irregularity { .. } | Kind::DataRecovered { .. } | Kind::NoLeader { .. } | Kind::CoordinatorSilent { .. } | Kind::PortalTrouble { .. } | Kind::Unknown(_) => "",
             Kind::UnseenIncidents { omitted: 0 } => ", mark them as seen",
             Kind::UnseenIncidents { .. } => ". Look at all of them, and mark them as seen",
             Kind::NearLimit { .. } if is_node => ". When nobody sits there, remove the node and join it anew",
@@ -98,6 +100,7 @@ impl Alarm {
             Kind::SittingsLost { .. } => ". Take each back, which plans it again as it was",
             Kind::ClosingLost { exam: Some(_), .. } => ". Take back its lost sittings, if any, and then the closing from the board's copy of the sheets",
             Kind::ClosingLost { exam: None, .. } => ". Create the exam under its old name, take back its sittings, and then the closing from the board's copy of the sheets",
+            Kind::CorrectionNotScheduled { .. } => ". Put it on the portal",
             Kind::WildcardAddress { .. } if is_node => ": have the district register the node's real address",
             Kind::WildcardAddress { .. } => ": set link.advertise in its coordinator.toml, and restart it",
             Kind::OpenFiles { .. } => ": raise the limit (LimitNOFILE of its service, or `ulimit -Hn`) and restart it",

@@ -128,7 +128,7 @@ impl Manifest {
     }
 
     /// Parses a manifest that the path shows as leaf 0 under the file's signed root.
-    pub(crate) fn proved(file: &ProofFile, line: &[u8], path: &[Hash]) -> Result<(Self, Checkpoint), Error> {
+    pub fn proved(file: &ProofFile, line: &[u8], path: &[Hash]) -> Result<(Self, Checkpoint), Error> {
         let manifest = Self::parse(line)?;
         let signed = file.signed_by(&manifest.key)?;
         let is_own = signed.origin == manifest.origin() && signed.size == u64::from(manifest.candidates) + 1;

@@ -25,8 +25,12 @@ const READINGS: &[(Spec, &str)] = &[
     (op::exams::ExportExam::SPEC, "list of an exam"),
     (op::logs::CheckReceipt::SPEC, "receipt"),
     (op::logs::ExportFrames::SPEC, "frames"),
+    (op::objections::ExportEvidence::SPEC, "evidence of an objection"),
+    (op::objections::ListObjections::SPEC, "objections"),
+    (op::objections::OpenEvidence::SPEC, "evidence of an objection"),
     (op::overview::ListTroubled::SPEC, "disturbed candidates"),
     (op::papers::PreviewKey::SPEC, "marks that a key would change"),
+    (op::portal::ExportPortalFile::SPEC, "file for a portal"),
     (
         op::publications::ExportCandidateFile::SPEC,
         "one candidate's file",

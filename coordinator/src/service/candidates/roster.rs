@@ -309,11 +309,13 @@ fn check_not_anothers(state: &state::State, wanted: &Candidate) -> Result<(), (&
     let is_known = state
         .roster_entry(id)
         .is_some_and(|held| held.name == wanted.name);
-    if is_known || registrations.any(|one| !one.contradicts(&wanted.name, "")) {
+    let may_be_theirs = state.other_holder(id, &wanted.name, "").is_none()
+        && registrations.any(|one| !one.contradicts(&wanted.name, ""));
+    if is_known || may_be_theirs {
         return Ok(());
     }
     let problem = format!(
-        "{id} is the number of {} in an exam, and stays theirs; give this person another number",
+        "{id} is the number of {} in an exam, and stays theirs; give this person another number, or write the name as the exam has it",
         first.name
     );
     Err(("number", problem))

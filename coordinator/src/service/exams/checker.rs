@@ -209,6 +209,20 @@ impl<'a> Checker<'a> {
         held: Option<&Registration>,
         new: &Registration,
     ) -> Result<Option<String>, Fault> {
+        // In a closed exam, only two officers' exception changes a name.
+        let is_open = self.state.editions(self.exam).next().is_none();
+        if is_open
+            && held.is_none_or(|held| held.name != new.name)
+            && let Some(name) = self.state.other_holder(id, &new.name, &new.details.date_of_birth)
+        {
+            return Err((
+                "name",
+                format!(
+                    "this application or number is that of {name}, candidate {id}, in a closed exam. If this is somebody else, give them \
+                     another; if it is the same person, give the name or the date of birth as that exam has it"
+                ),
+            ));
+        }
         if let Some(held) =
             held.filter(|held| held.application.is_empty() || held.application == new.application)
         {

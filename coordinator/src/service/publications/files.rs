@@ -125,7 +125,7 @@ fn sign(
 }
 
 /// Never a tree with another root than the published one. Blocks.
-fn tree(
+pub(super) fn tree(
     service: &Service,
     exam: ExamId,
     row: &publications::Publication,

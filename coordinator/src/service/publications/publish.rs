@@ -17,7 +17,9 @@ use state::{
 };
 
 use super::{difference, handler::act, handler::on_exam, inputs, sheets::Sheets, stored, view::View};
-use crate::service::{APPLIED_WITHIN, Caller, Handler, Service, ServiceError, approvals, blocking, lookup};
+use crate::service::{
+    APPLIED_WITHIN, Caller, Handler, Service, ServiceError, approvals, blocking, lookup, objections,
+};
 
 const OUTDATED: &str = "the sheets, key, marks, rules or orders have changed since this publication was asked for; reject it, and ask again";
 
@@ -218,6 +220,7 @@ fn preview(
     summary
         .warnings
         .extend(service.centre.read(|state| warnings(state, view)));
+    summary.warnings.extend(objections::warnings(service, exam)?);
     Ok(PublicationPreview {
         number,
         stage,

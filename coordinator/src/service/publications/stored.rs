@@ -23,6 +23,11 @@ pub(super) struct Brief {
     pub(super) counts: Counts,
 }
 
+/// When the first officer asked for a publication, as its manifest has it.
+pub(in crate::service) fn asked_at(row: &publications::Publication) -> i64 {
+    serde_json::from_str::<Brief>(&row.summary).unwrap_or_default().at
+}
+
 /// The row of the publication with this number.
 pub(super) fn row(
     service: &Service,

@@ -14,6 +14,7 @@ use crate::{
         Service,
         certificates::{self, web},
         districts::place::node_place,
+        portal,
     },
 };
 
@@ -42,6 +43,7 @@ pub(super) fn of_centre(service: &Service, answered: &[CoordinatorId]) -> Vec<Al
     alarms.extend(service.clock.doubts().iter().map(ClockDoubt::alarm));
     alarms.extend(certificates::alarms(service));
     alarms.extend(web::alarms(service));
+    alarms.extend(portal::alarms(service));
     if !is_upgrade_finished(service) {
         alarms.push(Alarm::new(AlarmKind::UpgradeUnfinished, Place::CENTRE));
     }

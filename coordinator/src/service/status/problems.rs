@@ -134,10 +134,16 @@ fn id(alarm: &Alarm) -> String {
         .sitting
         .as_ref()
         .map(|named| format!(", sitting {}", named.id));
+    let subject = match &alarm.kind {
+        AlarmKind::PortalTrouble { url: name, .. } | AlarmKind::CorrectionNotScheduled { exam: name, .. } => {
+            Some(format!(", {name:.60}"))
+        }
+        _ => sitting,
+    };
     format!(
         "{}: {}{}",
         alarm.place,
         kind.replace('-', " "),
-        sitting.unwrap_or_default()
+        subject.unwrap_or_default()
     )
 }

@@ -60,7 +60,7 @@ impl State {
         self.roster_history.save(&past, overwritten, changes);
         for candidate in candidates {
             self.removals.end(candidate.id, stamped.at, changes);
-            self.share_code(candidate.id, candidate.code_hash, changes);
+            self.share_code(candidate.id, candidate.code_hash, stamped.at, changes);
         }
         Ok(outcome)
     }

@@ -198,8 +198,8 @@ impl Rules for ExamCommand {
                 next.put(changes, (), CandidateId(first.0 + count));
                 return Ok(Outcome::Numbers(first));
             }
-            Self::Register(exam, entries) => return state.register(*exam, entries, changes),
-            Self::Correct(exam, entry) => return correct(state, *exam, entry, changes),
+            Self::Register(exam, entries) => return state.register(*exam, entries, at, changes),
+            Self::Correct(exam, entry) => return correct(state, *exam, entry, at, changes),
             Self::Remove(exam, id, reason) => {
                 let held = row(state, *exam, *id)?.clone();
                 let removed = held.removed.unwrap_or_else(|| {
@@ -340,10 +340,11 @@ fn correct(
     state: &mut State,
     exam: ExamId,
     entry: &Entry,
+    at: Instant,
     changes: &mut Changes,
 ) -> Result<Outcome, Rejection> {
     let before = row(state, exam, entry.id)?.registration.clone();
-    let outcome = state.register(exam, std::slice::from_ref(entry), changes)?;
+    let outcome = state.register(exam, std::slice::from_ref(entry), at, changes)?;
     let mut corrections = state.corrections(exam, entry.id).cloned().unwrap_or_default();
     corrections.note(&before, &row(state, exam, entry.id)?.registration);
     state

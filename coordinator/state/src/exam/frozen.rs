@@ -63,6 +63,18 @@ impl State {
         }
     }
 
+    /// The name that a number has in a closed exam, unless this name and date of birth are plainly the same person's. Somebody else
+    /// must not get the number: its access code opens that exam's records.
+    pub fn other_holder(&self, id: CandidateId, name: &str, date_of_birth: &str) -> Option<&str> {
+        let closed = self
+            .exams_of(id)
+            .iter()
+            .filter(|exam| self.editions(**exam).next().is_some());
+        let mut held = closed.filter_map(|exam| Some(&self.registered(*exam, id)?.registration));
+        let first = held.clone().next()?;
+        (!held.any(|one| one.confirms(name, date_of_birth))).then_some(first.name.as_str())
+    }
+
     pub(crate) fn check_not_frozen(&self, command: &ExamCommand) -> Result<(), Rejection> {
         let Some((exam, last)) = command
             .registrations_of()

@@ -10,6 +10,7 @@ use protocol::{
     hash::Hash,
     ids::{CandidateId, DistrictId, Revision},
     roster::Candidate,
+    time::Instant,
 };
 
 use super::{RegistrationRow, Removed};
@@ -71,8 +72,8 @@ impl State {
     /// Gives somebody another access code in all their exams. Does nothing for those who are in none.
     pub(super) fn set_code(
         &mut self,
-        id: CandidateId,
-        code_hash: Hash,
+        (id, code_hash): (CandidateId, Hash),
+        at: Instant,
         touched: &mut Touched,
         changes: &mut Changes,
     ) {
@@ -93,13 +94,22 @@ impl State {
                 .for_each(|row| touched.add(*exam, row));
         }
         person.code_hash = code_hash;
-        exams.people.put(changes, id, person);
+        exams.people.put(changes, id, person.clone());
+        for exam in person.exams {
+            self.note_new_code(exam, at, changes);
+        }
     }
 
     /// The roster has given a candidate this code, which is then also that of their exams.
-    pub(crate) fn share_code(&mut self, id: CandidateId, code_hash: Hash, changes: &mut Changes) {
+    pub(crate) fn share_code(
+        &mut self,
+        id: CandidateId,
+        code_hash: Hash,
+        at: Instant,
+        changes: &mut Changes,
+    ) {
         let mut touched = Touched::default();
-        self.set_code(id, code_hash, &mut touched, changes);
+        self.set_code((id, code_hash), at, &mut touched, changes);
         if !touched.0.is_empty() {
             self.send_entrants(touched, changes);
         }

@@ -3,7 +3,9 @@
 use std::collections::BTreeSet;
 
 use exams::{Patch, Registration};
-use protocol::{exam::ExamId, hall::Seat, ids::CandidateId, limits::ROSTER_PAGE_MAX, needs::Need};
+use protocol::{
+    exam::ExamId, hall::Seat, ids::CandidateId, limits::ROSTER_PAGE_MAX, needs::Need, time::Instant,
+};
 
 use super::{DrawnSeat, Entry, PersonRow, Slot, Timetable, application_key, pages::Touched};
 use crate::{
@@ -172,6 +174,7 @@ impl State {
         &mut self,
         exam: ExamId,
         entries: &[Entry],
+        at: Instant,
         changes: &mut Changes,
     ) -> Result<Outcome, Rejection> {
         let all = self.check_entries(exam, entries)?;
@@ -185,7 +188,7 @@ impl State {
             }
             let (is_new, removed) = (held.is_none(), held.and_then(|row| row.removed.clone()));
             *if is_new { &mut added } else { &mut changed } += 1;
-            self.set_code(id, code_hash, &mut touched, changes);
+            self.set_code((id, code_hash), at, &mut touched, changes);
             self.registry.set_code(id, code_hash, changes);
             if is_new {
                 let exams = [self.exams_of(id), &[exam]].concat();

@@ -7,7 +7,8 @@ use protocol::{
         decode_large,
         golden::{bytes, check_variants},
     },
-    exam::batch_of,
+    exam::{ExamId, batch_of},
+    time::Instant,
 };
 
 use super::{
@@ -16,6 +17,7 @@ use super::{
 };
 use crate::{
     Act, Command, GOLDEN, LEVEL, NewSitting, State, SubjectCommand,
+    effects::Changes,
     exam::{ExamCommand, ExamSettings, GOLDEN_SITTING},
     incidents::IncidentCommand,
 };
@@ -60,6 +62,10 @@ fn subjects_write_their_golden_audit_entries_and_rows() {
         if matches!(golden.commands[0].1, SubjectCommand::Closing(_)) {
             plan_past_sitting(&mut state);
         }
+        if matches!(golden.commands[0].1, SubjectCommand::Portal(_)) {
+            // Commands of other subjects write this table.
+            state.note_new_code(ExamId::of("e"), Instant(120), &mut Changes::default());
+        }
         for (_, command, expected) in golden.commands {
             assert_eq!(apply(&mut state, command), expected);
         }
@@ -74,11 +80,9 @@ fn subjects_write_their_golden_audit_entries_and_rows() {
 /// The state after all older commands, with a sitting of the exam `g` on a sealed paper.
 fn with_an_exam() -> State {
     let mut state = level_eight::apply_all();
-    state
-        .registry
-        .count(&mut crate::effects::Changes::default(), |counters| {
-            counters.sitting.0 = GOLDEN_SITTING.0 - 1;
-        });
+    state.registry.count(&mut Changes::default(), |counters| {
+        counters.sitting.0 = GOLDEN_SITTING.0 - 1;
+    });
     let paper = state.next_paper(None).unwrap();
     let settings = ExamSettings {
         title: "t".into(),

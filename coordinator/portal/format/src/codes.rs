@@ -1,0 +1,75 @@
+//! An exam's record keys, each wrapped under its candidate's access code. The file has no hash of a code, and no check value: only a
+//! record shows whether a code was right.
+
+use std::io::Write;
+
+use exams::tlog::BoardKey;
+use protocol::{
+    hash::Hash,
+    ids::CandidateId,
+    roster::{access_code_hash, normal_access_code},
+};
+
+use crate::{
+    CentreKey, Error, ExamFile, FileName, PortalKeys, RecordKey,
+    signed_file::{Revision, SignedFile, Writer},
+    table::{self, Table},
+};
+
+const TABLE: &str = "codes";
+
+/// An open file of this kind.
+#[derive(Debug)]
+pub struct Codes {
+    file: SignedFile,
+    table: Table,
+}
+
+/// Writes the whole file from the hash of each candidate's access code.
+pub fn write(
+    out: impl Write,
+    (exam, revision): (&str, Revision),
+    (centre, portal, board): (&CentreKey, &PortalKeys, &BoardKey),
+    hashes: impl Iterator<Item = (CandidateId, Hash)>,
+) -> Result<(), Error> {
+    let mut writer = Writer::new(out);
+    let row = |(id, hash): (CandidateId, Hash)| {
+        Ok((
+            id.0,
+            portal.mask(exam, hash, centre.record_key(exam, id).0).to_vec(),
+        ))
+    };
+    table::write(&mut writer, TABLE, hashes.map(row))?;
+    writer.finish(FileName::Exam(exam.into(), ExamFile::Codes), revision, board)
+}
+
+impl Codes {
+    /// Fails for a file of another kind.
+    pub fn open(file: SignedFile) -> Result<Self, Error> {
+        let table = Table::open(&file, TABLE)?;
+        Ok(Self { file, table })
+    }
+
+    /// What it was opened from.
+    pub fn file(&self) -> &SignedFile {
+        &self.file
+    }
+
+    /// The key that a typed code gives. **It is right only if it opens a record.** `None` if the exam lacks the number, or no code looks so.
+    pub fn record_key(
+        &self,
+        keys: &PortalKeys,
+        candidate: CandidateId,
+        typed: &str,
+    ) -> Result<Option<RecordKey>, Error> {
+        let Some((code, wrapped)) = normal_access_code(typed).zip(self.table.get(&self.file, candidate.0)?)
+        else {
+            return Ok(None);
+        };
+        let wrapped = wrapped
+            .try_into()
+            .map_err(|_| Error::damaged("a key has the wrong length"))?;
+        let hash = access_code_hash(&keys.code_key, candidate, &code);
+        Ok(Some(RecordKey(keys.mask(self.file.exam(), hash, wrapped))))
+    }
+}

@@ -1,0 +1,179 @@
+//! Makes a portal's file of a publication. It holds one record at a time, and the index.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    io::Write,
+};
+
+use exams::{
+    Hold,
+    tlog::{BoardKey, Tree},
+};
+use flate2::{Compression, write::GzEncoder};
+use protocol::{
+    hash::Hash,
+    ids::{CandidateId, DistrictId, SittingId},
+    paper::Paper,
+};
+use results::{Order, Results, Status, Table, publication::Publication, summary::Summary};
+
+use super::{CERTIFICATES, HEAD, Head, KEYS, RECORDS, Record, SittingOrder, context, paper_section};
+use crate::{
+    CentreKey, Error, ExamFile, FileName, PortalKeys, certificate::CertificateId, signed_file::Writer, table,
+    tree,
+};
+
+/// A publication with all that follows from it.
+pub struct Source<'a> {
+    /// As two officers approved it.
+    pub publication: &'a Publication,
+    /// Its tree.
+    pub tree: &'a Tree,
+    /// Its sheets.
+    pub table: &'a Table,
+    /// What its inputs make of those.
+    pub results: &'a Results,
+    /// The names of the districts.
+    pub districts: &'a BTreeMap<DistrictId, String>,
+    /// Each paper that it has a key of.
+    pub papers: &'a [Paper],
+    /// The secret of each of its sittings' order.
+    pub order_secrets: &'a BTreeMap<SittingId, Hash>,
+    /// Those whom it or an earlier final result declares qualified. Empty unless it is the final result or a correction.
+    pub certified: &'a BTreeSet<CandidateId>,
+    /// The stored lines of a candidate's sheet and name.
+    pub lines: &'a dyn Fn(CandidateId) -> Option<[String; 2]>,
+}
+
+/// Writes the whole file. The same source always gives the same records.
+pub fn write(
+    out: impl Write,
+    source: &Source<'_>,
+    (centre, portal, board): (&CentreKey, &PortalKeys, &BoardKey),
+) -> Result<(), Error> {
+    let Publication { manifest, inputs, .. } = source.publication;
+    let (exam, context) = (manifest.exam.as_str(), context(source.tree.root()));
+    let mut writer = Writer::new(out);
+    writer.json(HEAD, &source.head(board)?)?;
+    writer.json(KEYS, &inputs.keys.iter().map(|one| &one.line).collect::<Vec<_>>())?;
+    for paper in source.papers {
+        let mut packer = GzEncoder::new(Vec::new(), Compression::best());
+        packer.write_all(&serde_json::to_vec(paper).map_err(Error::damaged)?)?;
+        writer.write(&packer.finish()?)?;
+        writer.end_section(&paper_section(&paper.paper.to_string()));
+    }
+    tree::write(&mut writer, source.tree.leaves())?;
+
+    let (entries, orders) = (source.table.entries(), inputs.decisions.standing_orders());
+    let records = entries.iter().enumerate().map(|(place, entry)| {
+        let record = source.record(place, &orders, centre)?;
+        Ok((
+            entry.candidate.0,
+            centre
+                .record_key(exam, entry.candidate)
+                .seal_json(&context, &record)?,
+        ))
+    });
+    table::write(&mut writer, RECORDS, records)?;
+
+    // In the order of their serials, so that their places do not show whose they are.
+    let places = source
+        .certified
+        .iter()
+        .filter_map(|id| Some((*id, source.table.place_of(*id)?)));
+    let mut certified: Vec<_> = places
+        .map(|(id, place)| (CertificateId::new(centre, exam, id), place))
+        .collect();
+    certified.sort_by_key(|(id, _)| id.serial);
+    let certificates = certified.iter().map(|(id, place)| {
+        Ok((
+            id.serial,
+            id.key(portal)
+                .seal_json(&context, &source.record(*place, &orders, centre)?)?,
+        ))
+    });
+    table::write(&mut writer, CERTIFICATES, certificates)?;
+    let name = FileName::Exam(exam.into(), ExamFile::Publication(manifest.heading.number));
+    writer.finish(name, manifest.heading.at.0, board)
+}
+
+impl Source<'_> {
+    fn has_results(&self) -> bool {
+        self.publication.manifest.heading.stage.has_results()
+    }
+
+    fn head(&self, board: &BoardKey) -> Result<Head, Error> {
+        let inputs = &self.publication.inputs;
+        let summary = || Summary::new(self.table, self.results, &inputs.current_rules(), self.districts);
+        let summary = self.has_results().then(summary).unwrap_or_default();
+        let sittings = inputs.decisions.sittings.iter().filter_map(|(id, facts)| {
+            let (paper, order_secret) = (facts.paper.clone(), *self.order_secrets.get(id)?);
+            Some((*id, SittingOrder { paper, order_secret }))
+        });
+        Ok(Head {
+            proof: self
+                .publication
+                .sign(self.tree, board)
+                .map_err(Error::damaged)?
+                .to_string(),
+            sittings: sittings.collect(),
+            districts: summary.districts,
+            pass_marks: summary.pass_marks,
+        })
+    }
+
+    fn record(
+        &self,
+        place: usize,
+        orders: &BTreeMap<CandidateId, &Order>,
+        centre: &CentreKey,
+    ) -> Result<Record, Error> {
+        let Publication { manifest, inputs, .. } = self.publication;
+        let (entry, row) = (&self.table.entries()[place], &self.results.rows[place]);
+        let id = entry.candidate;
+        let [sheet, name] =
+            (self.lines)(id).ok_or_else(|| Error::damaged(format!("candidate {id} has no sheet")))?;
+        let is_declared = self.has_results() && row.is_declared();
+        let attempt = inputs
+            .decisions
+            .counting(entry)
+            .filter(|_| is_declared || !self.has_results());
+        let reason = match row.status {
+            Status::Cancelled => inputs.decisions.why_cancelled(entry),
+            Status::Withheld | Status::Disqualified if self.has_results() => orders
+                .get(&id)
+                .filter(|order| order.kind != Hold::Reinstate)
+                .map(|order| order.reason.as_str()),
+            _ => None,
+        };
+        let sections = row
+            .score
+            .iter()
+            .filter(|_| is_declared)
+            .flat_map(|score| &score.sections);
+        let missed = sections.filter(|one| one.missed.is_some());
+        Ok(Record {
+            index: place as u64 + 1,
+            leaf: String::from_utf8_lossy(&self.tree.leaves()[place + 1]).into_owned(),
+            sheet,
+            name,
+            sitting: attempt.map(|one| one.sitting),
+            marks: attempt
+                .map(|one| inputs.marks_of(id, one.sitting).to_vec())
+                .unwrap_or_default(),
+            total: row
+                .score
+                .as_ref()
+                .filter(|_| !self.has_results())
+                .map(|score| score.marks),
+            reason: reason.unwrap_or_default().to_owned(),
+            missed_sections: missed
+                .map(|one| self.results.sections[usize::from(one.section)].clone())
+                .collect(),
+            certificate: self
+                .certified
+                .contains(&id)
+                .then(|| CertificateId::new(centre, &manifest.exam, id)),
+        })
+    }
+}

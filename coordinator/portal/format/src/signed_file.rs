@@ -1,0 +1,236 @@
+//! A file of named sections that the board's key has signed. It is written in one pass, and read by position.
+//!
+//! ```text
+//! the sections | the trailer as a line of JSON | a signed note over that line | u32: bytes of line and note | "PKP" | format
+//! ```
+
+use std::{
+    collections::BTreeMap,
+    fs::File,
+    io::{self, Write},
+    os::unix::fs::FileExt as _,
+};
+
+use exams::tlog::{self, BoardKey, Checkpoint};
+use protocol::hash::Hash;
+use serde::{Deserialize, Serialize, de::DeserializeOwned};
+
+use crate::{Error, FileName};
+
+/// Of one file. A publication of a million candidates takes about a quarter of it.
+pub const FILE_BYTES_MAX: u64 = 8 << 30;
+
+const MAGIC: [u8; 3] = *b"PKP";
+const FORMAT: u8 = 1;
+const FOOTER_BYTES: u64 = 8;
+const TRAILER_BYTES_MAX: u64 = 256 * 1024;
+/// Of what is read into memory at once.
+const READ_BYTES_MAX: u64 = 256 << 20;
+const CHUNK_BYTES: u64 = 1 << 20;
+
+/// When a file's content last changed at the centre, in milliseconds since 1970. A portal never goes back to a lower one.
+pub type Revision = i64;
+
+/// Where a section lies in its file.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Span {
+    /// From the start of the file.
+    pub offset: u64,
+    /// Its length.
+    pub bytes: u64,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+struct Trailer {
+    name: FileName,
+    revision: Revision,
+    /// Of all that stands before the trailer.
+    bytes: u64,
+    blake3: Hash,
+    sections: BTreeMap<String, Span>,
+}
+
+pub(crate) struct Writer<W> {
+    out: W,
+    hasher: blake3::Hasher,
+    sections: BTreeMap<String, Span>,
+    section_start: u64,
+}
+
+/// An open file whose trailer has the board's signature. Only [`Self::check_whole`] reads the sections against it.
+#[derive(Debug)]
+pub struct SignedFile {
+    file: File,
+    trailer: Trailer,
+}
+
+impl Trailer {
+    fn checkpoint(&self, line: &[u8]) -> Checkpoint {
+        Checkpoint {
+            origin: format!("pariksha-portal/{}", self.name),
+            size: 1,
+            // The root of an RFC 6962 tree with this one leaf.
+            root: crate::tree::leaf_hash(line),
+        }
+    }
+}
+
+impl<W: Write> Writer<W> {
+    pub(crate) fn new(out: W) -> Self {
+        Self {
+            out,
+            hasher: blake3::Hasher::new(),
+            sections: BTreeMap::new(),
+            section_start: 0,
+        }
+    }
+
+    pub(crate) fn position(&self) -> u64 {
+        self.hasher.count()
+    }
+
+    pub(crate) fn write(&mut self, bytes: &[u8]) -> io::Result<()> {
+        self.hasher.update(bytes);
+        self.out.write_all(bytes)
+    }
+
+    /// Names all that was written since the last section.
+    pub(crate) fn end_section(&mut self, name: &str) {
+        let (offset, end) = (self.section_start, self.position());
+        self.section_start = end;
+        self.sections.insert(
+            name.into(),
+            Span {
+                offset,
+                bytes: end - offset,
+            },
+        );
+    }
+
+    pub(crate) fn json(&mut self, name: &str, value: &impl Serialize) -> Result<(), Error> {
+        self.write(&serde_json::to_vec(value).map_err(Error::damaged)?)?;
+        self.end_section(name);
+        Ok(())
+    }
+
+    pub(crate) fn finish(mut self, name: FileName, revision: Revision, key: &BoardKey) -> Result<(), Error> {
+        let trailer = Trailer {
+            name,
+            revision,
+            bytes: self.position(),
+            blake3: Hash(self.hasher.finalize().into()),
+            sections: self.sections,
+        };
+        let line = serde_json::to_string(&trailer).map_err(Error::damaged)?;
+        let note = key
+            .sign(&trailer.checkpoint(line.as_bytes()))
+            .map_err(Error::damaged)?;
+        let text = format!("{line}\n{note}");
+        for part in [
+            text.as_bytes(),
+            &(text.len() as u32).to_be_bytes(),
+            &MAGIC,
+            &[FORMAT],
+        ] {
+            self.out.write_all(part)?;
+        }
+        Ok(self.out.flush()?)
+    }
+}
+
+impl SignedFile {
+    /// `board_key` is a C2SP verifier key.
+    pub fn open(file: File, board_key: &str) -> Result<Self, Error> {
+        let cut_short = || Error::damaged("its end is missing");
+        let end = file
+            .metadata()?
+            .len()
+            .checked_sub(FOOTER_BYTES)
+            .ok_or_else(cut_short)?;
+        let mut footer = [0; FOOTER_BYTES as usize];
+        file.read_exact_at(&mut footer, end)?;
+        let [length @ .., p, k, q, format] = footer;
+        let length = u64::from(u32::from_be_bytes(length));
+        if [p, k, q] != MAGIC || length > end.min(TRAILER_BYTES_MAX) {
+            return Err(cut_short());
+        }
+        if format != FORMAT {
+            return Err(Error::Format(format));
+        }
+        let mut text = vec![0; length as usize];
+        file.read_exact_at(&mut text, end - length)?;
+        let text = String::from_utf8(text).map_err(Error::damaged)?;
+        let (line, note) = text.split_once('\n').ok_or_else(cut_short)?;
+        let trailer: Trailer = serde_json::from_str(line).map_err(Error::damaged)?;
+        let is_signed = tlog::signers(note, &[board_key]).is_ok_and(|signers| !signers.is_empty());
+        if !is_signed || Checkpoint::parse(note) != Ok(trailer.checkpoint(line.as_bytes())) {
+            return Err(Error::Signature);
+        }
+        if trailer.bytes != end - length {
+            return Err(Error::damaged("it does not have the length that was signed"));
+        }
+        Ok(Self { file, trailer })
+    }
+
+    /// The name that was signed, whatever the file is called on a disk.
+    pub fn name(&self) -> &FileName {
+        &self.trailer.name
+    }
+
+    /// Tells two versions of one name apart.
+    pub fn revision(&self) -> Revision {
+        self.trailer.revision
+    }
+
+    /// Reads every byte, a chunk at a time, and compares the hash with the signed one.
+    pub fn check_whole(&self) -> Result<(), Error> {
+        let mut hasher = blake3::Hasher::new();
+        for chunk in self.chunks(Span {
+            offset: 0,
+            bytes: self.trailer.bytes,
+        }) {
+            hasher.update(&chunk?);
+        }
+        if hasher.finalize() == self.trailer.blake3.0 {
+            return Ok(());
+        }
+        Err(Error::damaged("its content is not what was signed"))
+    }
+
+    /// Some bytes of the file.
+    pub fn read(&self, span: Span) -> Result<Vec<u8>, Error> {
+        if span.bytes > READ_BYTES_MAX || span.offset.saturating_add(span.bytes) > self.trailer.bytes {
+            return Err(Error::damaged("a place in it is out of bounds"));
+        }
+        let mut bytes = vec![0; span.bytes as usize];
+        self.file.read_exact_at(&mut bytes, span.offset)?;
+        Ok(bytes)
+    }
+
+    /// Each chunk but the last has 1 MiB.
+    pub(crate) fn chunks(&self, span: Span) -> impl Iterator<Item = Result<Vec<u8>, Error>> {
+        (0..span.bytes).step_by(CHUNK_BYTES as usize).map(move |from| {
+            self.read(Span {
+                offset: span.offset + from,
+                bytes: CHUNK_BYTES.min(span.bytes - from),
+            })
+        })
+    }
+
+    pub(crate) fn section(&self, name: &str) -> Result<Span, Error> {
+        let found = self.trailer.sections.get(name).copied();
+        found.ok_or_else(|| Error::damaged(format!("it has no section {name}")))
+    }
+
+    pub(crate) fn json<T: DeserializeOwned>(&self, name: &str) -> Result<T, Error> {
+        serde_json::from_slice(&self.read(self.section(name)?)?).map_err(Error::damaged)
+    }
+
+    /// The short name of the exam that it belongs to.
+    pub(crate) fn exam(&self) -> &str {
+        match self.name() {
+            FileName::Board => "",
+            FileName::Exam(exam, _) => exam,
+        }
+    }
+}

@@ -1,0 +1,141 @@
+//! Inviting, listing and removing portals.
+
+use std::net::IpAddr;
+
+use ops_api::operations::{
+    accounts::Secret,
+    portal::{InvitePortal, ListPortals, PortalInvitation, PortalRow, RemovePortal},
+};
+use portal_format::Invitation;
+use protocol::hash::Hash;
+use state::{
+    State,
+    portal::{Portal, PortalCommand},
+};
+
+use super::{alarms, client::Client, files, status};
+use crate::service::{Caller, Handler, Service, ServiceError, cache::PortalTask, objections::command};
+
+impl Handler for ListPortals {
+    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+        let portals = service.centre.read(State::portal_board).portals;
+        Ok(futures::future::join_all(portals.iter().map(|one| ask(&service, one))).await)
+    }
+}
+
+impl Handler for InvitePortal {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
+        let (url, held) = (
+            normal_url(&self.body.url)?,
+            service.centre.read(State::portal_board).portals,
+        );
+        let as_it_is = || held.is_empty() || held.iter().any(|one| one.url == url && one.takes_objections);
+        let new = Portal {
+            takes_objections: self.body.takes_objections.unwrap_or_else(as_it_is),
+            url: url.clone(),
+            ca_certificate: self.body.ca_certificate.trim().to_owned(),
+            is_offline: self.body.is_offline,
+        };
+        if new.ca_certificate.contains("PRIVATE KEY") {
+            return Err(ServiceError::bad_request(
+                "this file has a private key; give only the CA's certificate",
+            ));
+        }
+        if !new.is_offline {
+            Client::new(&service, &new)?;
+        }
+        service
+            .propose(&caller, command(PortalCommand::SetPortal(new.clone())))
+            .await?;
+        service
+            .wait_until_applied(|state| state.portal_board().portals.contains(&new).then_some(()))
+            .await?;
+        let invitation = Invitation {
+            url: url.clone(),
+            board_key: service.cluster_key.board_key().public(),
+            token_hash: Hash::blake3(service.cluster_key.portal_key().token(&url).as_bytes()),
+            keys: files::portal_keys(&service)?,
+        };
+        Ok(PortalInvitation {
+            url,
+            invitation: Secret(invitation.to_string()),
+            takes_objections: new.takes_objections,
+        })
+    }
+}
+
+impl Handler for RemovePortal {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
+        let url = normal_url(&self.body.url)?;
+        service
+            .propose(&caller, command(PortalCommand::RemovePortal(url.clone())))
+            .await?;
+        service
+            .wait_until_applied(|state| {
+                state
+                    .portal_board()
+                    .portals
+                    .iter()
+                    .all(|one| one.url != url)
+                    .then_some(())
+            })
+            .await
+    }
+}
+
+async fn ask(service: &Service, portal: &Portal) -> PortalRow {
+    if portal.is_offline {
+        return status::silent_row(portal, None);
+    }
+    let mut row = status::ask(service, portal, Client::new(service, portal).as_ref()).await;
+    if row.problems.is_empty() && !row.is_current {
+        row.problems = alarms::found(service, &portal.url, PortalTask::Sync);
+    }
+    row
+}
+
+/// Scheme, host and port. Candidates type their access code there, so only loopback may go without TLS.
+fn normal_url(text: &str) -> Result<String, ServiceError> {
+    let refused = |why| {
+        ServiceError::bad_request(format!(
+            "a portal's address {why}, as in https://results.example.org"
+        ))
+    };
+    let url = reqwest::Url::parse(text.trim()).map_err(|_| refused("is a whole URL"))?;
+    let host = url.host_str().unwrap_or_default().trim_matches(['[', ']']);
+    let is_loopback =
+        host == "localhost" || host.parse::<IpAddr>().is_ok_and(|address| address.is_loopback());
+    if url.scheme() != "https" && !(url.scheme() == "http" && is_loopback) {
+        return Err(refused("begins with https://"));
+    }
+    let origin = url.origin().ascii_serialization();
+    if url.as_str().trim_end_matches('/') != origin {
+        return Err(refused("has only a name and perhaps a port"));
+    }
+    Ok(origin)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_address_is_an_origin_with_tls_unless_it_is_loopback() {
+        for (typed, normal) in [
+            (" HTTPS://Results.Example.org:443/", "https://results.example.org"),
+            ("http://127.0.0.1:7600", "http://127.0.0.1:7600"),
+            ("http://[::1]:7600/", "http://[::1]:7600"),
+        ] {
+            assert_eq!(normal_url(typed).unwrap(), normal);
+        }
+        for typed in [
+            "results.example.org",
+            "http://results.example.org",
+            "https://example.org/results",
+            "https://a:b@example.org",
+            "https://example.org/#x",
+        ] {
+            assert!(normal_url(typed).is_err(), "{typed}");
+        }
+    }
+}

@@ -25,7 +25,7 @@ use crate::{
     welcome,
 };
 
-/// Pariksha on one machine: three coordinators, six nodes in five districts, a WAN that can be cut.
+/// Pariksha on one machine: three coordinators, six nodes in five districts, a portal, a WAN that can be cut.
 ///
 /// Without a command it starts the whole system and stays until Ctrl-C. The other commands act on the running system
 /// from another terminal.
@@ -33,7 +33,7 @@ use crate::{
 #[command(
     name = "pariksha",
     version,
-    after_help = "as-node, as-coordinator and as-ctl run pariksha-node, pariksha-coordinator and parikshactl themselves:\n  \
+    after_help = "as-node, as-coordinator, as-portal and as-ctl run pariksha-node, pariksha-coordinator, pariksha-portal and parikshactl themselves:\n  \
                   pariksha as-node status --data data/local/mumbai-1"
 )]
 struct Arguments {
@@ -59,9 +59,12 @@ struct Up {
     /// Let this many simulated teachers sit the sample exam, so that something can be watched.
     #[arg(long, default_value_t = 0, value_parser = clap::value_parser!(u32).range(0..=5000))]
     candidates: u32,
-    /// Start without the sample roster, papers, sittings and officers.
+    /// Start without the sample roster, papers, sittings, officers and portal.
     #[arg(long)]
     empty: bool,
+    /// For tests: a new sample has no portal, and no published exams.
+    #[arg(long, hide = true)]
+    no_portal: bool,
     /// For tests: only so many coordinators. Must be given again at each start.
     #[arg(long, hide = true, requires = "empty", value_parser = clap::value_parser!(u16).range(1..=i64::from(COORDINATORS)))]
     coordinators: Option<u16>,
@@ -78,12 +81,12 @@ enum Verb {
     Wan(LineArguments),
     /// Spoil or heal the link between the nodes of a district: `peer cut mumbai`.
     Peer(LineArguments),
-    /// kill -9 a node or coordinator, as a power cut would.
+    /// kill -9 a node, a coordinator or the portal, as a power cut would.
     Kill {
-        /// E.g. `mumbai-1` or `coordinator-2`.
+        /// E.g. `mumbai-1`, `coordinator-2` or `portal`.
         name: String,
     },
-    /// Start a killed node or coordinator again.
+    /// Start a killed node, coordinator or portal again.
     Start {
         /// E.g. `mumbai-1`.
         name: String,
@@ -95,7 +98,7 @@ enum Verb {
     },
     /// Print new links that sign the sample's officers in to the console.
     Console,
-    /// Show districts, nodes, coordinators and lines.
+    /// Show districts, nodes, coordinators, lines and the portal.
     Status {
         /// Print JSON instead of tables.
         #[arg(long)]
@@ -134,6 +137,14 @@ enum Action {
 }
 
 impl Up {
+    fn extent(&self) -> seed::Extent {
+        if self.no_portal {
+            seed::Extent::WithoutPortal
+        } else {
+            seed::Extent::Whole
+        }
+    }
+
     fn topology(&self) -> Topology {
         let whole = Topology::default();
         Topology {
@@ -269,6 +280,7 @@ async fn up(mut plan: Plan, options: &Up) -> anyhow::Result<()> {
         if options.candidates > 0 {
             simulation::start(&system.plan, options.candidates as usize, &system.tasks);
         }
+        seed::published::start(&system.plan, &system.tasks);
         commands::serve(&mut system, &stop).await;
     }
     daemon::telemetry::say(format_args!("stopping"));
@@ -286,12 +298,13 @@ async fn start(system: &mut System, options: &Up) -> anyhow::Result<()> {
         }
     };
     setup::cluster(system, &say).await?;
-    if !options.empty && seed::with_sample(system, &say).await? && options.candidates == 0 {
+    if !options.empty && seed::with_sample(system, options.extent(), &say).await? && options.candidates == 0 {
         simulation::start_background(&system.plan, &system.tasks)?;
     }
     if options.candidates > 0 {
         seed::with_candidates(system, options.candidates as usize, &say).await?;
     }
+    setup::portal(system, &say).await?;
     say("waiting for every node to be ready");
     system.wait_until_ready().await?;
     let sittings = system.ask(&["sitting", "list"]).await?;

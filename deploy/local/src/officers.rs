@@ -48,9 +48,17 @@ pub(crate) async fn activate(plan: &Plan, name: &str, invitation: &str) -> Resul
 pub(crate) async fn both(plan: &Plan, command: &[&str]) -> Result<()> {
     for name in NAMES {
         session(plan, name).await?;
-        succeeded(&ctl(plan, name, command, "").await?)?;
+        approved(succeeded(&ctl(plan, name, command, "").await?))?;
     }
     Ok(())
+}
+
+/// An approval that an interrupted start has given is as good as a new one.
+pub(crate) fn approved(outcome: Result<()>) -> Result<()> {
+    match outcome {
+        Err(refusal) if refusal.to_string().contains("has approved this already") => Ok(()),
+        other => other,
+    }
 }
 
 /// Where the console is, and a link for each sample officer. Each has a coordinator of their own, so one browser can be both.

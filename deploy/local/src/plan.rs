@@ -17,6 +17,9 @@ pub const DISTRICTS: [(&str, &[&str]); 5] = [
     ("aurangabad", &["aurangabad-1"]),
 ];
 
+/// The name of the portal's process.
+pub const PORTAL: &str = "portal";
+
 /// The first of the ports when none is given.
 pub const PORT_BASE: u16 = 7400;
 
@@ -84,6 +87,17 @@ pub struct NodePlan {
     pub operator: SocketAddr,
 }
 
+/// The directory and ports of the sample's portal.
+#[derive(Debug, Clone)]
+pub struct PortalPlan {
+    /// Its data directory.
+    pub data: PathBuf,
+    /// Plain HTTP, for candidates and the centre.
+    pub plain: SocketAddr,
+    /// Its `/metrics`.
+    pub metrics: SocketAddr,
+}
+
 /// Names a line that can be cut or slowed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum LineName {
@@ -112,6 +126,13 @@ impl Default for Topology {
             coordinators: COORDINATORS,
             districts: DISTRICTS.iter().map(|(name, _)| (*name).to_owned()).collect(),
         }
+    }
+}
+
+impl PortalPlan {
+    /// The address under which it is invited.
+    pub fn url(&self) -> String {
+        format!("http://{}", self.plain)
     }
 }
 
@@ -171,6 +192,15 @@ impl Plan {
             .collect()
     }
 
+    /// Where the portal is, if the system has one.
+    pub fn portal(&self) -> PortalPlan {
+        PortalPlan {
+            data: self.data.join(PORTAL),
+            plain: self.at(17),
+            metrics: self.at(18),
+        }
+    }
+
     /// The relays on a node's ways to the coordinators.
     pub fn relays(&self, node: &NodePlan) -> Vec<RelayPlan> {
         self.coordinators()
@@ -224,6 +254,11 @@ impl Plan {
         self.data.join("access-codes.csv")
     }
 
+    /// The sign-ins of the sample's published exams. A system has a portal if it has this file.
+    pub fn portal_codes(&self) -> PathBuf {
+        self.data.join("portal-codes.csv")
+    }
+
     /// Where a process writes its log.
     pub fn log_of(&self, name: &str) -> PathBuf {
         self.data.join(format!("{name}.log"))
@@ -275,6 +310,12 @@ impl Plan {
                     .map(|relay| (relay.listen, Transport::Udp, format!("{} (WAN relay)", node.name))),
             );
         }
+        all.push((self.portal().plain, Transport::Tcp, PORTAL.to_owned()));
+        all.push((
+            self.portal().metrics,
+            Transport::Tcp,
+            format!("{PORTAL} (metrics)"),
+        ));
         all
     }
 

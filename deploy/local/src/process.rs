@@ -22,7 +22,7 @@ const STOP_GRACE: Duration = Duration::from_secs(15);
 pub struct Job {
     /// The name that commands use, such as `mumbai-1`.
     pub name: String,
-    /// Which of the three programs the child acts as.
+    /// Which of the programs the child acts as.
     pub role: Role,
     /// With which arguments.
     pub arguments: Vec<OsString>,

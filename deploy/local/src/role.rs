@@ -18,6 +18,8 @@ pub enum Role {
     Node,
     /// Acts as `pariksha-coordinator`, a member of the centre.
     Coordinator,
+    /// Acts as `pariksha-portal`, where candidates see their answers and results.
+    Portal,
     /// Acts as `parikshactl`, the operators' command line.
     Ctl,
 }
@@ -34,6 +36,7 @@ impl Role {
         match self {
             Self::Node => "as-node",
             Self::Coordinator => "as-coordinator",
+            Self::Portal => "as-portal",
             Self::Ctl => "as-ctl",
         }
     }
@@ -57,7 +60,7 @@ impl Role {
     }
 
     fn of_argument(argument: &OsString) -> Option<Self> {
-        [Self::Node, Self::Coordinator, Self::Ctl]
+        [Self::Node, Self::Coordinator, Self::Portal, Self::Ctl]
             .into_iter()
             .find(|role| argument == role.argument())
     }
@@ -67,7 +70,7 @@ impl Role {
         let Some(data) = data else { return arguments };
         let (place, flag, value) = match self {
             Self::Ctl => (0, "--context", Plan::of_directory(&data, 0).ops_context()),
-            Self::Node | Self::Coordinator => (end_of_flags(&arguments), "--data", data),
+            Self::Node | Self::Coordinator | Self::Portal => (end_of_flags(&arguments), "--data", data),
         };
         arguments.splice(place..place, [flag.into(), value.into()]);
         arguments
@@ -81,12 +84,14 @@ impl Role {
         let name = match self {
             Self::Node => "pariksha-node",
             Self::Coordinator => "pariksha-coordinator",
+            Self::Portal => "pariksha-portal",
             Self::Ctl => "parikshactl",
         };
         let arguments: Vec<OsString> = std::iter::once(name.into()).chain(arguments).collect();
         match self {
             Self::Node => node::cli::main_from(arguments),
             Self::Coordinator => coordinator::cli::main_from(arguments, page::plain),
+            Self::Portal => portal::cli::main_from(arguments),
             Self::Ctl => ctl::main_from(arguments, page::plain),
         }
     }

@@ -2,6 +2,7 @@
 //! district, and a paper of thirty items written for this purpose.
 
 pub(crate) mod essays;
+pub(crate) mod published;
 
 use std::{fmt::Write, ops::RangeInclusive};
 

@@ -1,7 +1,8 @@
 //! Brings the sample into an empty system, by the same commands that a person would use: a roster with three sittings, two
-//! exams, two officers. A system that holds anything else is left as it is.
+//! exams, two officers, and what the portal shows. A system that holds anything else is left as it is.
 
 mod exams;
+pub(crate) mod published;
 
 use std::{fs, path::PathBuf, time::Duration};
 
@@ -44,6 +45,15 @@ const SITTINGS: [(&str, &str); 3] = [
     ),
 ];
 
+/// How much of the sample a new system gets.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Extent {
+    /// What a newcomer gets.
+    Whole,
+    /// Nothing is left to add in the background, so a test knows the numbers of its own papers and sittings.
+    WithoutPortal,
+}
+
 /// What a centre has that decides whether the sample belongs there.
 struct Found {
     papers: Value,
@@ -84,7 +94,7 @@ async fn most_in_a_district(system: &mut System, counts: &[&str]) -> anyhow::Res
 }
 
 /// Fills an empty system, and says whether it opened a sitting. Goes on where an earlier start was interrupted.
-pub async fn with_sample(system: &mut System, say: &dyn Fn(&str)) -> anyhow::Result<bool> {
+pub async fn with_sample(system: &mut System, extent: Extent, say: &dyn Fn(&str)) -> anyhow::Result<bool> {
     let (unfinished, sittings) = (
         system.plan.data.join("sample.unfinished"),
         system.ask(&["sitting", "list"]).await?,
@@ -129,6 +139,9 @@ pub async fn with_sample(system: &mut System, say: &dyn Fn(&str)) -> anyhow::Res
     say("making the sample's accounts");
     add_people(system).await?;
     score_essay_sitting(system).await?;
+    if extent == Extent::Whole {
+        published::prepare(&system.plan)?;
+    }
     fs::remove_file(unfinished)?;
     Ok(true)
 }
@@ -229,14 +242,17 @@ async fn add_people(system: &mut System) -> anyhow::Result<()> {
     Ok(())
 }
 
+/// By what `sitting show` gives.
+fn have_all_handed_in(sitting: &Value) -> bool {
+    rows(&sitting["districts"])
+        .iter()
+        .all(|row| row["counts"]["handed_in"] == row["counts"]["expected"])
+}
+
 /// Waits a little for the hand-ins. After an interrupted start some never come.
 async fn score_essay_sitting(system: &mut System) -> anyhow::Result<()> {
     for _ in 0..HAND_IN_POLLS_MAX {
-        let sitting = system.ask(&["sitting", "show", "2"]).await?;
-        if rows(&sitting["districts"])
-            .iter()
-            .all(|row| row["counts"]["handed_in"] == row["counts"]["expected"])
-        {
+        if have_all_handed_in(&system.ask(&["sitting", "show", "2"]).await?) {
             break;
         }
         tokio::time::sleep(Duration::from_millis(250)).await;
@@ -258,7 +274,12 @@ pub async fn with_candidates(system: &mut System, teachers: usize, say: &dyn Fn(
     } else {
         0
     };
-    let are_alone = most_in_a_district(system, &["registered"]).await? as usize == there + applicants;
+    let registered = most_in_a_district(system, &["registered"]).await? as usize;
+    // Those of the published exams are registered in the background, so they may be yet to come.
+    let published = usize::from(system.plan.portal_codes().exists()) * sample::published::PER_DISTRICT;
+    let are_alone = [0, published]
+        .iter()
+        .any(|more| registered == there + applicants + more);
     if there > 0 && needed > there && (are_alone || new_codes(system).exists()) {
         say("registering more candidates for the simulated teachers");
         register(system, there + 1, needed).await?;

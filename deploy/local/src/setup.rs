@@ -283,6 +283,29 @@ async fn join_node(system: &mut System, node: &NodePlan) -> anyhow::Result<()> {
     make(Role::Node, &node.data, "join", flags).await
 }
 
+/// Starts the sample's portal, if the system has one. One that is new, or has lost its disk, is invited and set up first.
+pub async fn portal(system: &mut System, say: &dyn Fn(&str)) -> anyhow::Result<()> {
+    if !system.plan.portal_codes().exists() {
+        return Ok(());
+    }
+    let portal = system.plan.portal();
+    if !portal.data.join("portal.toml").exists() {
+        say("inviting the portal");
+        let invited = system.ask(&["portal", "invite", &portal.url()]).await?;
+        let flags = vec![
+            "--invitation".into(),
+            text_of(&invited, "invitation")?.into(),
+            "--behind-proxy".into(),
+            "--listen".into(),
+            portal.plain.to_string().into(),
+            "--metrics-listen".into(),
+            portal.metrics.to_string().into(),
+        ];
+        make(Role::Portal, &portal.data, "setup", flags).await?;
+    }
+    system.start_portal()
+}
+
 /// A node that lost its disk joins under a new name: the centre still has what the former one sent.
 fn free_name(listed: &Value, name: &str) -> String {
     let is_taken = |name: &str| {

@@ -1,6 +1,7 @@
 //! Simulated teachers who sit the sample exam at a human pace, so that something can be watched and cut while it runs.
 
 mod hall;
+pub(crate) mod scripted;
 
 use std::{
     sync::{

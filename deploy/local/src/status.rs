@@ -12,7 +12,7 @@ use crate::{
     control::{self, Answer, Command},
     ctl::Ctl,
     line::Conditions,
-    plan::Plan,
+    plan::{PORTAL, Plan},
     process::ProcessState,
 };
 
@@ -54,6 +54,9 @@ pub async fn show(plan: &Plan, as_json: bool) -> anyhow::Result<()> {
         .filter(|(name, _)| name.starts_with("coordinator"));
     for (name, life) in coordinators {
         writeln!(text, "{name}: {}", life_words(life))?;
+    }
+    if let Some(life) = processes.get(PORTAL) {
+        writeln!(text, "{PORTAL}: {}, at {}", life_words(life), plan.portal().url())?;
     }
     Ok(stdout::bytes(text.as_bytes())?)
 }

@@ -10,7 +10,7 @@ use tokio::sync::mpsc;
 use crate::{
     control::{self, Asked},
     ctl::Ctl,
-    plan::Plan,
+    plan::{PORTAL, Plan},
     ports, preflight,
     process::{Job, ProcessState, Processes},
     relay::{self, Lines},
@@ -77,6 +77,11 @@ impl System {
         self.start_role(name, Role::Node, Vec::new())
     }
 
+    /// Starts the portal, which has been set up.
+    pub fn start_portal(&mut self) -> anyhow::Result<()> {
+        self.start_role(PORTAL, Role::Portal, Vec::new())
+    }
+
     fn start_role(&mut self, name: &str, role: Role, flags: Vec<OsString>) -> anyhow::Result<()> {
         let data = self.plan.data.join(name);
         let run = ["run".into(), "--data".into(), data.into()];
@@ -118,15 +123,21 @@ impl System {
         )
     }
 
-    /// Waits until every node says that it is ready.
+    /// Waits until every node says that it is ready, and the portal if it runs.
     pub async fn wait_until_ready(&mut self) -> anyhow::Result<()> {
         let http = reqwest::Client::builder()
             .tls_certs_only([])
             .no_proxy()
             .timeout(READY_TIMEOUT)
             .build()?;
-        for node in self.plan.nodes() {
-            let url = format!("http://{}/readyz", node.operator);
+        let nodes = self.plan.nodes().into_iter();
+        let mut all: Vec<_> = nodes
+            .map(|node| (node.name, format!("http://{}/readyz", node.operator)))
+            .collect();
+        if self.processes.life(PORTAL) != ProcessState::Stopped {
+            all.push((PORTAL.to_owned(), format!("{}/healthz", self.plan.portal().url())));
+        }
+        for (name, url) in all {
             for tries in 0.. {
                 let last = match http.get(&url).send().await {
                     Ok(answer) if answer.status().is_success() => break,
@@ -135,8 +146,8 @@ impl System {
                 };
                 self.none_has_ended()?;
                 if tries == READY_POLLS_MAX {
-                    let log = self.plan.log_of(&node.name);
-                    bail!("{} is not ready: {last}; its log is {}", node.name, log.display());
+                    let log = self.plan.log_of(&name);
+                    bail!("{name} is not ready: {last}; its log is {}", log.display());
                 }
                 tokio::time::sleep(ASK_PAUSE).await;
             }

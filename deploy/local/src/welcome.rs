@@ -7,14 +7,14 @@ use serde_json::Value;
 use crate::{
     invocation::to_type,
     plan::{DISTRICTS, Plan},
-    sample::FIRST_HALL,
+    sample::{FIRST_HALL, published},
     sign_ins::{self, of_district},
 };
 
 /// Commands to try, and what they show.
 const TO_TRY: [(&str, &str); 10] = [
     ("console", "new links that sign the sample's officers in"),
-    ("status", "districts, nodes, coordinators, lines"),
+    ("status", "districts, nodes, coordinators, lines, portal"),
     ("wan cut mumbai", "candidates of Mumbai must notice nothing"),
     (
         "wan heal mumbai",
@@ -65,6 +65,7 @@ pub(crate) fn words(plan: &Plan, staff: &str, sittings: &Value, now_ms: i64) -> 
             one.access_code
         )?;
     }
+    text += &portal(plan)?;
     writeln!(text, "\nTry next, in another terminal:\n")?;
     let width = TO_TRY
         .iter()
@@ -83,6 +84,41 @@ pub(crate) fn words(plan: &Plan, staff: &str, sittings: &Value, now_ms: i64) -> 
         "\nLogs and data are in {}. Ctrl-C stops everything; a second start goes on.",
         plan.data.display()
     )?;
+    Ok(text)
+}
+
+/// Where the portal is, and a sign-in for each of its exams. Empty if the system has none.
+fn portal(plan: &Plan) -> anyhow::Result<String> {
+    let (mut text, sign_ins) = (String::new(), sign_ins::read(&plan.portal_codes())?);
+    if sign_ins.is_empty() {
+        return Ok(text);
+    }
+    writeln!(
+        text,
+        "\nAfter an exam, candidates sign in to the portal at {}\n",
+        plan.portal().url()
+    )?;
+    writeln!(text, "  {:<26}  candidate number  access code", "to see")?;
+    for exam in &published::EXAMS {
+        if let Some(one) = sign_ins
+            .iter()
+            .find(|one| one.candidate == exam.first_candidate())
+        {
+            writeln!(
+                text,
+                "  {:<26}  {:<16}  {}",
+                exam.to_see,
+                one.candidate.to_string(),
+                one.access_code
+            )?;
+        }
+    }
+    if published::unfinished(plan).exists() {
+        writeln!(
+            text,
+            "\nTheir exams are being sat and published now. These sign-ins work in about half a minute: a line here will say so."
+        )?;
+    }
     Ok(text)
 }
 

@@ -23,6 +23,7 @@ pub struct Builder<'a> {
     topology: Topology,
     settings: Vec<(String, String)>,
     has_sample: bool,
+    has_portal: bool,
     program: Option<PathBuf>,
     prepare: Option<Prepare<'a>>,
 }
@@ -49,10 +50,16 @@ impl<'a> Builder<'a> {
         self
     }
 
-    /// With the sample that a newcomer gets. Only the whole cluster can have it.
+    /// With the sample that a newcomer gets, but for its portal. Only the whole cluster can have it.
     pub fn sample(mut self) -> Self {
         self.has_sample = true;
         self
+    }
+
+    /// With all of the sample. The portal's exams are still being published when the start returns.
+    pub fn sample_with_portal(mut self) -> Self {
+        self.has_portal = true;
+        self.sample()
     }
 
     /// Runs another version's program. Releases up to 0.4.1 can only start the whole cluster.
@@ -80,6 +87,8 @@ impl<'a> Builder<'a> {
             let mut arguments = vec!["--port-base", &port_base];
             if !self.has_sample {
                 arguments.push("--empty");
+            } else if !self.has_portal {
+                arguments.push("--no-portal");
             }
             let mut child = spawn(&program, &plan, &arguments, &self.settings)?;
             match wait_until_up(&mut child, &plan).await {

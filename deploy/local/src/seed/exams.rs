@@ -11,6 +11,8 @@ use crate::{plan::DISTRICTS, sample, system::System};
 /// Applicants in each district.
 pub(super) const PER_DISTRICT: usize = 12;
 
+pub(super) const BOARD: &str = "Sample Council of Examination";
+
 /// Above the numbers of the sample's roster, which grows with the simulated teachers.
 const FIRST_NUMBER: usize = 800_001;
 
@@ -63,15 +65,7 @@ pub(super) async fn add(system: &mut System) -> anyhow::Result<()> {
     let known = |name: &str| rows(&known).iter().find(|exam| exam["name"] == name);
     for (name, title, ..) in EXAMS.into_iter().filter(|(name, ..)| known(name).is_none()) {
         system
-            .ask(&[
-                "exam",
-                "create",
-                name,
-                "--title",
-                title,
-                "--board",
-                "Sample Council of Examination",
-            ])
+            .ask(&["exam", "create", name, "--title", title, "--board", BOARD])
             .await?;
     }
     let [list, halls] =

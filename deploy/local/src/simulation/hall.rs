@@ -58,7 +58,7 @@ fn in_turn(all: &[SignIn]) -> Vec<SignIn> {
 }
 
 /// The nodes of a district, each teacher beginning at another.
-fn urls(plan: &Plan, district: &str, index: usize) -> Vec<String> {
+pub(super) fn urls(plan: &Plan, district: &str, index: usize) -> Vec<String> {
     let nodes: Vec<NodePlan> = plan
         .nodes()
         .into_iter()

@@ -1,0 +1,154 @@
+//! The two exams that the portal shows: who sat them, and what they answered. One has a final result, the other takes objections.
+//!
+//! They have different candidates, because the centre lets nobody sit two exams within the same hours.
+
+use std::{fmt::Write, path::PathBuf};
+
+use protocol::{
+    ids::{CandidateId, ItemNo, OptionId},
+    response::Response,
+    roster::access_code,
+};
+
+use crate::plan::{DISTRICTS, Plan};
+
+/// One of those exams.
+pub(crate) struct Exam {
+    pub(crate) name: &'static str,
+    pub(crate) title: &'static str,
+    /// What its first candidate finds on the portal.
+    pub(crate) to_see: &'static str,
+    /// Its candidates have the numbers that follow.
+    numbers_after: u32,
+}
+
+/// The first has its final result, and the second its provisional key.
+pub(crate) const EXAMS: [Exam; 2] = [
+    Exam {
+        name: "spring",
+        title: "Sample TET, spring",
+        to_see: "a result and a certificate",
+        numbers_after: 810_000,
+    },
+    Exam {
+        name: "autumn",
+        title: "Sample TET, autumn",
+        to_see: "a key to object to",
+        numbers_after: 820_000,
+    },
+];
+
+/// 18 of the paper's 30 marks.
+pub(crate) const RULES: &str = "pass = \"60%\"\nrounding = \"exact\"\n";
+
+/// Its key is wrong on purpose: it names the Krishna, and the Godavari is right.
+pub(crate) const DISPUTED: ItemNo = ItemNo(8);
+pub(crate) const RIGHT_OPTION: (&str, OptionId) = ("B", OptionId(2));
+
+/// How many questions each candidate knows, from the paper's first on. The first candidate passes only once the key is corrected.
+const KNOWN: [u16; 12] = [19, 27, 12, 22, 16, 30, 21, 9, 25, 19, 14, 23];
+
+/// Places in [`DISTRICTS`]. Mumbai is left out, because newcomers cut its line.
+const PLACES: [usize; 2] = [1, 2];
+
+/// The candidates of both exams in a district that has any.
+pub(crate) const PER_DISTRICT: usize = EXAMS.len() * KNOWN.len() / PLACES.len();
+
+#[derive(serde::Deserialize)]
+struct Row {
+    item: u16,
+    kind: String,
+    key: String,
+}
+
+// === impl Exam ===
+
+impl Exam {
+    /// The one whose sign-in is printed.
+    pub(crate) fn first_candidate(&self) -> CandidateId {
+        CandidateId(self.numbers_after + 1)
+    }
+
+    /// Each candidate, with how many questions they know.
+    pub(crate) fn candidates(&self) -> impl Iterator<Item = (CandidateId, u16)> + use<> {
+        (self.first_candidate().0..).map(CandidateId).zip(KNOWN)
+    }
+}
+
+/// The file that is there until both exams are on the portal.
+pub(crate) fn unfinished(plan: &Plan) -> PathBuf {
+    plan.data.join("publications.unfinished")
+}
+
+/// The sample paper with the wrong key.
+pub(crate) fn paper() -> String {
+    let row = |key| format!("\n{DISPUTED},Aptitude,choice,1,0.25,{key},");
+    super::PAPER.replacen(&row(RIGHT_OPTION.0), &row("A"), 1)
+}
+
+/// The list for `roster import`, with new access codes.
+pub(crate) fn applicants() -> String {
+    let mut csv = String::from("number,application,name,district,exam,medium,category,access_code\n");
+    let all = EXAMS
+        .iter()
+        .flat_map(|exam| exam.candidates().map(|(number, _)| (exam.name, number)));
+    for (index, (exam, number)) in all.enumerate() {
+        let place = PLACES[index % PLACES.len()];
+        let (name, district) = (super::name(place, 75 + index / PLACES.len()), DISTRICTS[place].0);
+        let (medium, category) = (
+            ["en", "mr", "hi"][index % 3],
+            ["OPEN", "OBC", "SC", "ST"][index % 4],
+        );
+        let code = access_code(rand::random());
+        // Writing to a string cannot fail.
+        let _ = writeln!(
+            csv,
+            "{number},TET{number},{name},{district},{exam},{medium},{category},{code}"
+        );
+    }
+    csv
+}
+
+/// Right answers to the first `known` questions. Of the rest, every other one is wrong and the others are left out.
+pub(crate) fn answers(known: u16) -> Vec<(ItemNo, Response)> {
+    let rows = csv::Reader::from_reader(super::PAPER.as_bytes()).into_deserialize::<Row>();
+    let answered = rows
+        .flatten()
+        .filter(|row| row.item <= known || row.item % 2 == 1);
+    answered
+        .map(|row| {
+            (
+                ItemNo(row.item),
+                if row.item <= known {
+                    right(&row)
+                } else {
+                    wrong(&row)
+                },
+            )
+        })
+        .collect()
+}
+
+fn options(key: &str) -> impl Iterator<Item = u8> {
+    key.bytes()
+        .filter(u8::is_ascii_uppercase)
+        .map(|letter| letter - b'A' + 1)
+}
+
+fn right(row: &Row) -> Response {
+    let mut options = options(&row.key).map(OptionId);
+    match row.kind.as_str() {
+        "choices" => Response::Choices(options.collect()),
+        "choice" => Response::Choice(options.next().unwrap_or(OptionId(1))),
+        _ => Response::Number(row.key.split("..").next().unwrap_or_default().to_owned()),
+    }
+}
+
+fn wrong(row: &Row) -> Response {
+    let other = OptionId(options(&row.key).next().unwrap_or(0) % 4 + 1);
+    match row.kind.as_str() {
+        "choices" => Response::Choices([other].into()),
+        "choice" => Response::Choice(other),
+        _ => Response::Number("7".to_owned()),
+    }
+}

@@ -1,0 +1,318 @@
+//! Takes the portal's two exams from their lists to their publications, while the system is already in use. Each step first asks the
+//! centre whether it was done, so the next start goes on where one was interrupted.
+
+use std::{fs, path::PathBuf, time::Duration};
+
+use anyhow::{Context, Result, bail, ensure};
+use daemon::{Tasks, stdout};
+use protocol::{ids::SittingId, response::Response};
+use serde_json::{Value, json};
+
+use super::rows;
+use crate::{
+    ctl::Ctl,
+    officers,
+    plan::Plan,
+    sample::published::{self, DISPUTED, EXAMS, Exam, RIGHT_OPTION},
+    sign_ins::{self, SignIn},
+    simulation::scripted,
+    teacher::Client,
+};
+
+/// The officers who close and publish. The other two would need a fresh code for each act, and an app shows one in 30 seconds.
+const DEPUTIES: [&str; 2] = ["Deputy controller", "Deputy secretary"];
+
+/// Two minutes, for a node to deliver what was handed in.
+const DELIVERY_POLLS_MAX: usize = 480;
+const DELIVERY_PAUSE: Duration = Duration::from_millis(250);
+
+/// How long a provisional key takes objections.
+const OBJECTIONS_UNTIL: &str = "+30d";
+
+const OBJECTION: &str = "The Godavari rises near Trimbakeshwar. The Krishna rises at Mahabaleshwar.";
+const ANSWER: &str = "You are right: it is the Godavari. The key is corrected.";
+const NOTICE: [&str; 6] = [
+    "--en",
+    "The spring exam's result is declared. You can object to the autumn exam's key.",
+    "--mr",
+    "वसंत परीक्षेचा निकाल जाहीर झाला आहे. शरद परीक्षेच्या उत्तरसूचीवर आक्षेप नोंदवता येईल.",
+    "--hi",
+    "वसंत परीक्षा का परिणाम घोषित हो गया है। शरद परीक्षा की उत्तर कुंजी पर आपत्ति दर्ज की जा सकती है।",
+];
+
+/// The sample's board at work.
+struct Board {
+    plan: Plan,
+    ctl: Ctl,
+    sign_ins: Vec<SignIn>,
+}
+
+/// Gives the system a portal, and writes the list with its sign-ins, so that the welcome can print them.
+pub(super) fn prepare(plan: &Plan) -> Result<()> {
+    fs::write(published::unfinished(plan), "")?;
+    fs::write(plan.portal_codes(), published::applicants()).context("the portal's sign-ins cannot be written")
+}
+
+/// Does what is left in the background, and says when that is over.
+pub(crate) fn start(plan: &Plan, tasks: &Tasks) {
+    if !published::unfinished(plan).exists() {
+        return;
+    }
+    let (plan, stop) = (plan.clone(), tasks.child_token());
+    tasks.spawn_brief("sample-publications", async move {
+        let words = match stop.run_until_cancelled(Box::pin(run(plan))).await {
+            Some(Ok(())) => "The sample's exams are published: the portal's sign-ins work now.".to_owned(),
+            // Ctrl-C also ends the command that was running.
+            Some(Err(error)) if !stop.is_cancelled() => {
+                format!("The portal lacks a part of the sample, and the next start tries again: {error:#}")
+            }
+            Some(Err(_)) | None => return,
+        };
+        let _ = stdout::line(words);
+    });
+}
+
+async fn run(plan: Plan) -> Result<()> {
+    let board = Board {
+        ctl: Ctl::new(plan.ops_context()),
+        sign_ins: sign_ins::read(&plan.portal_codes())?,
+        plan,
+    };
+    board.register().await?;
+    board.appoint_deputies().await?;
+    for exam in &EXAMS {
+        board.hold(exam).await?;
+        board
+            .publish(exam, 1, "provisional", &["--objections-until", OBJECTIONS_UNTIL])
+            .await?;
+    }
+    board.uphold_an_objection(&EXAMS[0]).await?;
+    board.publish(&EXAMS[0], 2, "final", &[]).await?;
+    if rows(&board.ask(&["notice", "list"]).await?).is_empty() {
+        board.ask(&[&["notice", "post"], &NOTICE[..]].concat()).await?;
+    }
+    board.wait_for_portal().await?;
+    Ok(fs::remove_file(published::unfinished(&board.plan))?)
+}
+
+// === impl Board ===
+
+impl Board {
+    async fn ask(&self, command: &[&str]) -> Result<Value> {
+        self.ctl.ask_now(command).await
+    }
+
+    /// The row of `SUBJECT list` that has this value.
+    async fn find(&self, subject: &str, field: &str, value: &str) -> Result<Option<Value>> {
+        let list = self.ask(&[subject, "list"]).await?;
+        Ok(rows(&list).iter().find(|row| row[field] == value).cloned())
+    }
+
+    fn write(&self, name: &str, content: &str) -> Result<String> {
+        let file = self.plan.data.join(name);
+        fs::write(&file, content).with_context(|| format!("{} cannot be written", file.display()))?;
+        Ok(file.to_string_lossy().into_owned())
+    }
+
+    fn secret_of(&self, deputy: &str) -> PathBuf {
+        self.plan
+            .data
+            .join(deputy.to_lowercase().replace(' ', "-"))
+            .with_extension("secret")
+    }
+
+    async fn deputies(&self, command: &[&str]) -> Result<()> {
+        for deputy in DEPUTIES {
+            let secret = self.secret_of(deputy);
+            let approval = self
+                .ask(&[command, &["--officer-token", &secret.to_string_lossy()]].concat())
+                .await;
+            officers::approved(approval.map(drop))?;
+        }
+        Ok(())
+    }
+
+    async fn wait_for_portal(&self) -> Result<()> {
+        self.ask(&["portal", "status", "--wait"]).await.map(drop)
+    }
+
+    async fn appoint_deputies(&self) -> Result<()> {
+        for deputy in DEPUTIES {
+            if self.find("officer", "name", deputy).await?.is_none() {
+                let secret = self.secret_of(deputy);
+                let _ = fs::remove_file(&secret);
+                let made = self
+                    .ask(&["officer", "secret", &secret.to_string_lossy()])
+                    .await?;
+                let hash = made["secret_hash"].as_str().context("a secret has no hash")?;
+                officers::both(&self.plan, &["officer", "add", deputy, "--secret-hash", hash]).await?;
+            }
+        }
+        Ok(())
+    }
+
+    async fn register(&self) -> Result<()> {
+        let mut is_registered = true;
+        for Exam { name, title, .. } in &EXAMS {
+            let known = self.find("exam", "name", name).await?;
+            if known.is_none() {
+                self.ask(&[
+                    "exam",
+                    "create",
+                    name,
+                    "--title",
+                    title,
+                    "--board",
+                    super::exams::BOARD,
+                ])
+                .await?;
+            }
+            is_registered &= known.is_some_and(|row| row["registered"] != 0);
+        }
+        if !is_registered {
+            let list = self.plan.portal_codes();
+            self.ask(&[
+                "roster",
+                "import",
+                &list.to_string_lossy(),
+                "--exam",
+                EXAMS[0].name,
+                "--exam",
+                EXAMS[1].name,
+            ])
+            .await?;
+        }
+        Ok(())
+    }
+
+    /// The row of the exam's paper.
+    async fn paper(&self, exam: &Exam) -> Result<Value> {
+        if let Some(row) = self.find("paper", "title", exam.title).await? {
+            return Ok(row);
+        }
+        let file = self.write("disputed-paper.csv", &published::paper())?;
+        self.ask(&["paper", "import", &file, "--title", exam.title]).await
+    }
+
+    /// From the paper to the closing.
+    async fn hold(&self, exam: &Exam) -> Result<()> {
+        let paper = self.paper(exam).await?;
+        let name = paper["paper"].as_str().context("a paper has no name")?;
+        let sitting = if let Some(row) = self.find("sitting", "exam", exam.name).await? {
+            row
+        } else {
+            let create = [
+                "sitting", "create", "--exam", exam.name, "--paper", name, "--title", "Morning",
+            ];
+            self.ask(
+                &[
+                    &create[..],
+                    &["--opens", "now", "--closes", "+2h", "--duration", "60m"],
+                ]
+                .concat(),
+            )
+            .await?
+        };
+        if sitting["is_closed"] == true {
+            return Ok(());
+        }
+        if paper["released"] != true {
+            officers::both(&self.plan, &["paper", "release", name]).await?;
+        }
+        let sitting: SittingId = serde_json::from_value(sitting["id"].clone())?;
+        let teachers = exam.candidates().zip(self.sign_ins_of(exam));
+        let teachers = teachers
+            .map(|((_, known), who)| scripted::sit(&self.plan, who, sitting, published::answers(known)));
+        futures::future::try_join_all(teachers).await?;
+        if rows(&self.ask(&["exam", "rules", exam.name]).await?).is_empty() {
+            let rules = self.write("sample-rules.toml", published::RULES)?;
+            officers::both(&self.plan, &["exam", "rules", exam.name, &rules]).await?;
+        }
+        self.wait_for_hand_ins(sitting).await?;
+        self.deputies(&["exam", "close", exam.name]).await
+    }
+
+    fn sign_ins_of(&self, exam: &Exam) -> impl Iterator<Item = &SignIn> {
+        let first = exam.first_candidate();
+        self.sign_ins.iter().skip_while(move |one| one.candidate != first)
+    }
+
+    async fn wait_for_hand_ins(&self, sitting: SittingId) -> Result<()> {
+        for _ in 0..DELIVERY_POLLS_MAX {
+            if super::have_all_handed_in(&self.ask(&["sitting", "show", &sitting.to_string()]).await?) {
+                return Ok(());
+            }
+            tokio::time::sleep(DELIVERY_PAUSE).await;
+        }
+        bail!("not all simulated teachers have handed in sitting {sitting}")
+    }
+
+    /// Makes the publication with this number, and puts it on the portal.
+    async fn publish(&self, exam: &Exam, number: usize, stage: &str, timing: &[&str]) -> Result<()> {
+        let schedule = self.ask(&["portal", "schedule", exam.name]).await?;
+        let known = rows(&schedule).get(number - 1);
+        if known.is_none() {
+            self.deputies(&["exam", "publish", exam.name, "--stage", stage])
+                .await?;
+        }
+        if known.is_none_or(|row| row["live_at"].is_null()) {
+            self.ask(&[&["portal", "schedule", exam.name, &number.to_string()], timing].concat())
+                .await?;
+        }
+        Ok(())
+    }
+
+    /// The first candidate objects on the portal, and the board corrects the key.
+    async fn uphold_an_objection(&self, exam: &Exam) -> Result<()> {
+        let paper = self.paper(exam).await?;
+        if paper["key_version"] != 1 {
+            return Ok(());
+        }
+        let name = paper["paper"].as_str().context("a paper has no name")?;
+        self.wait_for_portal().await?;
+        self.object(exam).await?;
+        self.wait_for_portal().await?;
+        let question = format!("{name}:{DISPUTED}");
+        self.ask(&[
+            "objection",
+            "answer",
+            exam.name,
+            "1",
+            "--question",
+            &question,
+            "--text",
+            ANSWER,
+            "--key",
+            RIGHT_OPTION.0,
+        ])
+        .await?;
+        officers::both(&self.plan, &["objection", "correct", exam.name, "1", name]).await
+    }
+
+    async fn object(&self, exam: &Exam) -> Result<()> {
+        let who = self
+            .sign_ins_of(exam)
+            .next()
+            .context("the list lacks the first candidate")?;
+        let proposed = Response::Choice(RIGHT_OPTION.1);
+        let objection =
+            json!({ "ground": "wrong-key", "proposed": proposed, "text": OBJECTION, "evidence": "none" });
+        let url = format!(
+            "{}/api/v1/me/{}/objections/1/{DISPUTED}",
+            self.plan.portal().url(),
+            exam.name
+        );
+        let sign_in = format!("Candidate {} {}", who.candidate, who.access_code.replace('-', ""));
+        let request = Client::http(None)?
+            .put(url)
+            .header("Authorization", sign_in)
+            .json(&objection);
+        let reply = request.send().await?;
+        ensure!(
+            reply.status().is_success(),
+            "the portal refused an objection: {}",
+            reply.text().await?
+        );
+        Ok(())
+    }
+}

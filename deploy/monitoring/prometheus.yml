@@ -14,3 +14,7 @@ scrape_configs:
     authorization: { credentials_file: pariksha.token }
     static_configs:
       - targets: ["centre-1.example.org:7500", "centre-2.example.org:7500", "centre-3.example.org:7500"]
+  # Portals are listed in a file of their own, so that a centre without one gets no alarm.
+  - job_name: pariksha-portal
+    file_sd_configs:
+      - files: [portals.yml]

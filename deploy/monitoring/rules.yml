@@ -1,4 +1,4 @@
-# Prometheus rules for a centre. docs/operating/monitor.md says what to do for each; tests/installed causes each.
+# Prometheus rules for a centre and its portals. docs/operating/monitor.md says what to do for each; tests/installed causes each.
 groups:
   - name: pariksha
     rules:
@@ -86,3 +86,40 @@ groups:
         annotations:
           summary: "parikshactl status lists {{ $value }} alarms."
           runbook: docs/operating/monitor.md#parikshacentrehasalarms
+  - name: pariksha-portal
+    rules:
+      - alert: ParikshaPortalDown
+        expr: up{job="pariksha-portal"} == 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "The portal {{ $labels.instance }} does not answer."
+          runbook: docs/operating/monitor.md#parikshaportaldown
+      - alert: ParikshaPortalDiskLow
+        expr: pariksha_portal_disk_free_bytes < 2 * 1024 ^ 3 or pariksha_portal_disk_full == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The portal {{ $labels.instance }} is running out of disk."
+          runbook: docs/operating/monitor.md#parikshaportaldisklow
+      - alert: ParikshaPortalStorageFails
+        expr: increase(pariksha_portal_storage_errors_total[10m]) > 0 or pariksha_portal_files_damaged > 0
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "The portal {{ $labels.instance }} cannot store objections, or has a damaged file."
+          runbook: docs/operating/monitor.md#parikshaportalstoragefails
+      - alert: ParikshaPortalOverloaded
+        expr: rate(pariksha_portal_shed_total[1m]) > 0
+        for: 3m
+        labels: { severity: warning }
+        annotations:
+          summary: "The portal {{ $labels.instance }} turns visitors away."
+          runbook: docs/operating/monitor.md#parikshaportaloverloaded
+      - alert: ParikshaPortalCertificateEnds
+        expr: pariksha_portal_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: "The certificate of the portal {{ $labels.instance }} ends within 14 days."
+          runbook: docs/operating/monitor.md#parikshaportalcertificateends

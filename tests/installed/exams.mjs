@@ -21,7 +21,7 @@ function post(node, path, body, token) {
   });
 }
 
-class Candidate {
+export class Candidate {
   /** By sitting, what was confirmed. */
   told = new Map();
 

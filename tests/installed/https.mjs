@@ -105,7 +105,7 @@ export async function byOtherWays() {
   const own = machines["pune-2"];
   const bring = async (host) => {
     await sh(`cd ${own.root}/home/it; openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=${host} -addext subjectAltName=DNS:${host} -keyout key.pem -out chain.pem`);
-    await own.follow("sudo install -D");
+    await own.follow("sudo install -D -o");
     return `${own.root}/home/it/chain.pem`;
   };
   await bring(hostOf("pune-2"));

@@ -154,7 +154,7 @@ export async function capacity() {
 export async function monitoring() {
   // What Debian's package of Prometheus would bring.
   await desk().do("sudo useradd prometheus && sudo mkdir /etc/prometheus");
-  for (const words of ["sudo install -m 644", "sudo parikshactl ca show", "sudo parikshactl token add", "sudo chown"]) await desk().do(fromGuide(words));
+  for (const words of ["sudo install -m 644", "sudo parikshactl ca show", "sudo parikshactl token add", "sudo chown prometheus"]) await desk().do(fromGuide(words));
   await monitor(desk());
   await allQuiet();
   await fires("ParikshaAlive");

@@ -7,6 +7,7 @@ import * as https from "./https.mjs";
 import { theImage } from "./image.mjs";
 import * as install from "./install.mjs";
 import { begin, neverFired } from "./outside.mjs";
+import * as portal from "./portal.mjs";
 import * as recover from "./recover.mjs";
 import * as upgrade from "./upgrade.mjs";
 
@@ -24,6 +25,7 @@ const life = [
   recover.nodesAndLines, recover.disksAndTheWatchdog, recover.bundlesAndTheDashboard, recover.anExamWithoutALine,
   recover.aClockAtTheCentre, recover.aSlowLineAtTheCentre,
   recover.aNodeIsStolen, recover.coordinatorsAreLost, recover.allAreLost, recover.aDiskIsCopied,
+  portal.portalWithHttps, portal.portalShowsAResult, portal.portalBehindNginx, portal.portalWithoutALine, portal.portalAlarms, portal.portalIsLost,
   upgrade.fromReleasedPackages, upgrade.fromAnInstallationByHand, theImage, allWasTried,
 ];
 

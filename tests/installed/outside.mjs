@@ -15,7 +15,7 @@ export async function begin() {
       -keyout ${WORK}/acme.key -out ${WORK}/acme.crt`);
   hallAsks([OUTSIDE]);
   serve(`exec pebble-challtestsrv -dns01 ${OUTSIDE}:53 -management ${OUTSIDE}:8055 -http01 '' -https01 '' -tlsalpn01 '' -defaultIPv4 '' -defaultIPv6 ''`);
-  const pebble = { listenAddress: `${OUTSIDE}:14000`, managementListenAddress: `${OUTSIDE}:15000`, certificate: "acme.crt", privateKey: "acme.key" };
+  const pebble = { listenAddress: `${OUTSIDE}:14000`, managementListenAddress: `${OUTSIDE}:15000`, certificate: "acme.crt", privateKey: "acme.key", httpPort: 80 };
   writeFileSync(`${WORK}/pebble.json`, JSON.stringify({ pebble }));
   serve(`cd ${WORK}; PEBBLE_VA_NOSLEEP=1 PEBBLE_WFE_NONCEREJECT=0 exec pebble -config pebble.json -dnsserver ${OUTSIDE}:53`);
 }
@@ -40,6 +40,9 @@ export async function monitor(machine) {
   await sh(`cp -r ${machine.root}/etc/prometheus ${WORK}/; cd ${WORK}/prometheus; sed -i '/^ *for:/d' rules.yml; sed -i 's/15s/5s/' prometheus.yml`);
   serve(`cd ${WORK}/prometheus; exec prometheus --config.file=prometheus.yml --storage.tsdb.path=data --web.listen-address=127.0.0.1:9090`);
 }
+
+/** Prometheus gets the list of portals that the guide made on a machine. */
+export const monitorPortals = (machine) => sh(`cp ${machine.root}/etc/prometheus/portals.yml ${WORK}/prometheus/`);
 
 export async function query(expression) {
   const answer = await fetch(`http://127.0.0.1:9090/api/v1/query?${new URLSearchParams({ query: expression })}`);

@@ -4,6 +4,7 @@ mod board;
 mod editions;
 mod hall;
 mod mediums;
+mod objections;
 mod properties;
 mod publications;
 

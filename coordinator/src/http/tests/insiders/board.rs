@@ -187,7 +187,13 @@ impl Board {
     }
 
     /// `path` begins after the host.
-    pub(super) async fn ask(&self, who: &str, method: Method, path: &str, body: String) -> Reply {
+    pub(super) async fn bytes(
+        &self,
+        who: &str,
+        method: Method,
+        path: &str,
+        body: Vec<u8>,
+    ) -> Result<Vec<u8>, String> {
         let request = self
             .http
             .request(method, format!("{}{path}", self.cluster.context.urls[0]));
@@ -197,11 +203,16 @@ impl Board {
             .send()
             .await
             .unwrap();
-        let (status, text) = (response.status(), response.text().await.unwrap());
+        let (status, bytes) = (response.status(), response.bytes().await.unwrap());
         if !status.is_success() {
-            return Err(format!("{status}: {text}"));
+            return Err(format!("{status}: {}", String::from_utf8_lossy(&bytes)));
         }
-        Ok(serde_json::from_str(&text).unwrap_or(Value::String(text)))
+        Ok(bytes.into())
+    }
+
+    pub(super) async fn ask(&self, who: &str, method: Method, path: &str, body: String) -> Reply {
+        let bytes = self.bytes(who, method, path, body.into()).await?;
+        Ok(serde_json::from_slice(&bytes).unwrap_or_else(|_| String::from_utf8_lossy(&bytes).into()))
     }
 
     pub(super) async fn get(&self, who: &str, path: &str) -> Reply {
@@ -211,13 +222,13 @@ impl Board {
 
     /// A file as the auditor gets it, byte for byte.
     pub(super) async fn text(&self, path: &str) -> String {
-        let request = self
-            .http
-            .get(format!("{}/api/v1/{path}", self.cluster.context.urls[0]));
-        let response = request.bearer_auth(&self.tokens["auditor"]).send().await.unwrap();
-        let (status, text) = (response.status(), response.text().await.unwrap());
-        assert!(status.is_success(), "{text}");
-        text
+        let path = format!("/api/v1/{path}");
+        String::from_utf8(
+            self.bytes("auditor", Method::GET, &path, Vec::new())
+                .await
+                .unwrap(),
+        )
+        .unwrap()
     }
 
     pub(super) async fn send(&self, who: &str, path: &str, body: &str) -> Reply {

@@ -2,6 +2,8 @@
 //! delivered ([`paper_partly`]). What a package is made of is [`qti`]'s.
 
 #[cfg(test)]
+mod right_answer_tests;
+#[cfg(test)]
 mod tests;
 
 use std::collections::BTreeMap;

@@ -10,7 +10,7 @@ use super::*;
 
 const PNG: &[u8] = b"\x89PNG\r\n\x1a\nrest";
 
-fn zip(files: &[(&str, &[u8])]) -> Vec<u8> {
+pub(super) fn zip(files: &[(&str, &[u8])]) -> Vec<u8> {
     let mut zip = ZipWriter::new(Cursor::new(Vec::new()));
     for (path, content) in files {
         zip.start_file(*path, SimpleFileOptions::default()).unwrap();

@@ -44,6 +44,8 @@ pub(super) fn menu(cx: &Context) -> Vec<(&'static str, Text)> {
         (Permission::Content, "/papers", t("common.papers")),
         (Permission::Marking, "/marking", t("common.marking")),
         (Permission::Results, "/results", t("common.results")),
+        (Permission::Objections, "/objections", t("objections.objections")),
+        (Permission::Monitor, "/portal", t("portal.portal")),
         (Permission::Status, "/machines", t("common.machines")),
         (Permission::Records, "/people", t("common.people")),
     ];
@@ -62,6 +64,7 @@ pub(super) async fn wrap(cx: &Context, path: &str, page: &Page) -> Result<String
     requests.sort_by_key(|request| request.by == cx.name());
     let section = match path.split('/').nth(1).unwrap_or_default() {
         "applications" | "venues" => "/exams".into(),
+        "exams" if path.split('/').nth(3) == Some("objections") => "/objections".into(),
         "exams"
             if path
                 .split('/')

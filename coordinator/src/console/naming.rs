@@ -1,7 +1,8 @@
-//! What the console calls the statuses, orders and stages of an exam's result. The pages of results and of requests share these words.
+//! What the console calls the statuses, orders and stages of an exam's result, and the grounds of objections. Several pages share these words.
 
 use ops_api::operations::{
     exam_results::{Counts, Hold, Status},
+    objections::Ground,
     publications::Stage,
 };
 
@@ -44,6 +45,23 @@ impl Named for Stage {
             Self::Interim => t("publications.interim"),
             Self::Final => t("publications.final"),
             Self::Correction => t("publications.correction"),
+        }
+    }
+}
+
+impl Named for Ground {
+    fn name(self) -> Text {
+        match self {
+            Self::Other => t("objections.ground_other"),
+            Self::WrongKey => t("objections.ground_wrong_key"),
+            Self::SeveralRight => t("objections.ground_several_right"),
+            Self::NoneRight => t("objections.ground_none_right"),
+            Self::Unclear => t("objections.ground_unclear"),
+            Self::Translation => t("objections.ground_translation"),
+            Self::OutOfSyllabus => t("objections.ground_out_of_syllabus"),
+            Self::Marks => t("objections.ground_marks"),
+            Self::Details => t("objections.ground_details"),
+            Self::Status => t("objections.ground_status"),
         }
     }
 }

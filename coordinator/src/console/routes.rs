@@ -8,7 +8,8 @@ use super::{
     dispatch::{Route, Site},
     pages::{
         applications, candidates, cards, changes, closings, exam_results, exams, halls, machines, marking,
-        papers, people, publications, requests, results, roster, sign_in, sittings, today, venues,
+        objections, papers, people, portal, publications, requests, results, roster, sign_in, sittings,
+        today, venues,
     },
 };
 
@@ -33,6 +34,7 @@ pub(super) fn all(site: &Site) -> Vec<Route> {
         the_day_and_after(),
         the_closing(),
         the_result(),
+        the_portal(),
     ]
     .concat();
     // A link must never sign anybody in over a network.
@@ -176,5 +178,28 @@ fn the_result() -> Vec<Route> {
         Get "/exams/{exam}/publications/{number}/set", publications::ExportPublication => publications::auditors_set;
         Get "/exams/{exam}/publications/{number}/proof", publications::ExportPublication => publications::proof;
         Get "/exams/{exam}/publications/{number}/candidate", publications::ExportCandidateFile => publications::candidates_file;
+    }
+}
+
+fn the_portal() -> Vec<Route> {
+    routes! {
+        Get "/portal", portal::ListPortals => portal::page;
+        Get "/portal/waiting", portal::GetSchedule => portal::schedule::waiting;
+        Upload "/portal/invite", portal::InvitePortal => portal::invite;
+        Post "/portal/remove", portal::RemovePortal => portal::remove;
+        Post "/portal/notices", portal::PostNotice => portal::post_notice;
+        Post "/portal/notices/{id}/remove", portal::RemoveNotice => portal::remove_notice;
+        Get "/exams/{exam}/publications/{number}/schedule", portal::SchedulePublication => portal::schedule::page;
+        Post "/exams/{exam}/publications/{number}/schedule", portal::SchedulePublication => portal::schedule::set;
+        Get "/objections", portal::GetSchedule => objections::of_all_exams;
+        Get "/exams/{exam}/objections", portal::GetSchedule => objections::of_exam;
+        Get "/exams/{exam}/objections/{number}/questions", objections::ListObjectedQuestions => objections::questions::page;
+        Get "/exams/{exam}/objections/{number}/questions/list", objections::ListObjectedQuestions => objections::questions::list;
+        Get "/exams/{exam}/objections/{number}/questions/{paper}/{item}", objections::ListQuestionObjections => objections::questions::question;
+        Post "/exams/{exam}/objections/{number}/questions/{paper}/{item}", objections::AnswerQuestion => objections::questions::answer;
+        Post "/exams/{exam}/objections/{number}/corrections/{paper}", papers::CorrectKey => objections::questions::correct;
+        Get "/exams/{exam}/objections/{number}/evidence/{id}", objections::ExportEvidence => objections::evidence;
+        Get "/exams/{exam}/objections/{number}/results", objections::ListObjections => objections::to_results;
+        Post "/exams/{exam}/objections/{number}/results/{candidate}", objections::AnswerResultObjection => objections::answer_result;
     }
 }

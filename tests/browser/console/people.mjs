@@ -2,16 +2,24 @@
 import assert from "node:assert/strict";
 import { createHmac } from "node:crypto";
 import { readFileSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
 import { Desk, MARKUP } from "./desk.mjs";
 import { both, ctl, path } from "./system.mjs";
 
 export const PASSWORD = "four unrelated words here";
+const CODE_MS = 30_000;
 const ALL = "viewer district content marker officer engineer auditor metrics";
 const WATCHERS = "viewer district officer engineer auditor";
 
 /** Who may use an address. The first pattern that fits counts. */
 const ALLOWED = [
   [/ \/(live|me|me\/shares.*|sign-in.*|sign-out|activate|\{\*unknown\})?$/u, ALL],
+  [/portal\/(invite|remove)/u, "officer engineer"],
+  [/ \/portal$/u, "viewer officer engineer auditor"],
+  [/schedule$/u, "officer"],
+  [/^Post .*objections.*questions/u, "content officer"],
+  [/^Get .*objections.*results/u, "officer auditor"],
+  [/^Get .*(objections|waiting)/u, "content officer auditor"],
   [/hall-sheets/u, "district officer"],
   [/claim|bundle/u, "district officer engineer"],
   [/seen|districts|answers/u, "officer engineer"],
@@ -30,9 +38,20 @@ const may = (role, request) => ALLOWED.find(([pattern]) => pattern.test(request)
 /** RFC 6238, as an authenticator app computes it. */
 export function totp(key, stepsAhead) {
   const bits = [...key].map((sign) => "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567".indexOf(sign).toString(2).padStart(5, "0")).join("");
-  const step = Buffer.from((Math.floor(Date.now() / 30_000) + stepsAhead).toString(16).padStart(16, "0"), "hex");
+  const step = Buffer.from((Math.floor(Date.now() / CODE_MS) + stepsAhead).toString(16).padStart(16, "0"), "hex");
   const mac = createHmac("sha1", Buffer.from(bits.match(/.{8}/gu).map((byte) => parseInt(byte, 2)))).update(step).digest();
   return String((mac.readUInt32BE(mac[19] & 15) & 0x7fffffff) % 1e6).padStart(6, "0");
+}
+
+const codeStep = () => Math.floor(Date.now() / CODE_MS);
+
+/** Each code works once, and the next one is accepted early. */
+export async function giveCode(officer) {
+  while (codeStep() < officer.step) await sleep(250);
+  const ahead = Math.max(0, officer.step + 1 - codeStep());
+  const code = totp(officer.key, ahead);
+  officer.step = codeStep() + ahead;
+  await officer.fill({ "The six digits": code });
 }
 
 async function atActivation(device, name, invitation) {
@@ -52,7 +71,7 @@ export async function firstOfficers(device) {
     desk.key = await desk.page.locator("code").innerText();
     await desk.fill({ "The six digits": totp(desk.key, 0) });
     await desk.follow("Activate");
-    desks.push(desk);
+    desks.push(Object.assign(desk, { step: codeStep() }));
   }
   return desks;
 }
@@ -103,7 +122,7 @@ export async function eachRoleTriesWhatItMayNot(device, desks) {
       desk = await atActivation(device, role, (await ctl("--token-file", path("controller.token"), "account", "invitation", role)).code);
       await desk.follow("Activate");
     }
-    const sections = ["today", "exams", "sittings", "candidates", "papers", "marking", "results", "machines", "people"];
+    const sections = ["today", "exams", "sittings", "candidates", "papers", "marking", "results", "objections", "portal", "machines", "people"];
     const menu = await desk.page.locator("#bar nav a").allInnerTexts();
     assert.deepEqual(menu.map((name) => name.toLowerCase()), sections.filter((section) => may(role, `Get /${section}`)));
     for (const section of sections) assert.equal((await desk.page.request.get(`/${section}`)).status(), may(role, `Get /${section}`) ? 200 : 403, `${role}: ${section}`);

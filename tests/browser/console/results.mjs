@@ -11,11 +11,11 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { FULL } from "../full.mjs";
 import { withDevices } from "../page.mjs";
 import { MARKUP, findings } from "./desk.mjs";
-import { firstOfficers, totp } from "./people.mjs";
+import { firstOfficers, giveCode } from "./people.mjs";
 import { reckon } from "./reckoning.mjs";
 import { Candidate, DISTRICTS, ctl, eventually, file, inIndia, local, nodeOf, path, workbook } from "./system.mjs";
 
-const [MINUTE, CODE_MS] = [60_000, 30_000];
+const MINUTE = 60_000;
 const [PEOPLE, QUESTIONS] = [40, 20];
 const CATEGORIES = ["OPEN", "SC", "OPEN", "OBC", "ST", "OPEN", "EWS"];
 const ROUNDINGS = { "marks-down": "Yes: the marks needed are rounded down", exact: "No: nothing is rounded" };
@@ -80,17 +80,6 @@ function sit(people, sitting, paper) {
     await candidate.handIn();
     person.attempts.push({ paper, answers });
   }));
-}
-
-const codeStep = () => Math.floor(Date.now() / CODE_MS);
-
-/** Each code works once, and the next one is accepted early. */
-async function giveCode(officer) {
-  while (codeStep() < officer.step) await sleep(250);
-  const ahead = Math.max(0, officer.step + 1 - codeStep());
-  const code = totp(officer.key, ahead);
-  officer.step = codeStep() + ahead;
-  await officer.fill({ "The six digits": code });
 }
 
 /** From a preview to the approval. The second officer must read the same words. */
@@ -291,7 +280,7 @@ test("two officers declare the results of two exams, and another program comes t
   for (const name of DISTRICTS) await ctl("district", "rename", name.toLowerCase(), name);
   for (const [index, exam] of EXAMS.entries()) await anExam(exam, index);
   for (const { people, absent, sitting, paper } of EXAMS.toReversed()) await sit(people.slice(0, PEOPLE - absent), sitting, paper);
-  const officers = (await firstOfficers(device)).map((officer) => Object.assign(officer, { step: codeStep() }));
+  const officers = await firstOfficers(device);
   await theCycle(officers, EXAMS[0]);
   await theRules(officers, EXAMS[1], "once the exam is closed");
   await theCycle(officers, EXAMS[1]);

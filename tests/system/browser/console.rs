@@ -13,7 +13,7 @@ async fn run(script: &str) -> Result<()> {
     run_in(&Cluster::whole().sample().start().await?, script, &[]).await
 }
 
-async fn run_in(cluster: &Cluster, script: &str, files: &[(&str, &Path)]) -> Result<()> {
+pub(super) async fn run_in(cluster: &Cluster, script: &str, files: &[(&str, &Path)]) -> Result<()> {
     let ran = tokio::process::Command::new("node")
         .args(["--test-reporter=spec", script])
         .current_dir(workspace().join("tests/browser/console"))

@@ -235,15 +235,7 @@ async fn new_code(cx: &Context, candidate: CandidateId) -> Outcome {
             sitting: None,
         })
         .await?;
-    let outdates_card = if is_registered(&record) {
-        let body = Correction {
-            access_code,
-            ..Correction::default()
-        };
-        cx.call(CorrectRegistration { candidate, body })
-            .await?
-            .outdates_card
-    } else {
+    let outdates_card = if record.registrations.is_empty() {
         let candidates = vec![RosterEntry {
             number: candidate.0,
             access_code,
@@ -254,6 +246,14 @@ async fn new_code(cx: &Context, candidate: CandidateId) -> Outcome {
         })
         .await?;
         false
+    } else {
+        let body = Correction {
+            access_code,
+            ..Correction::default()
+        };
+        cx.call(CorrectRegistration { candidate, body })
+            .await?
+            .outdates_card
     };
     let code = export::cards::in_groups(&code.replace('-', ""));
     Reply::fragment(&NewCode { code, outdates_card })

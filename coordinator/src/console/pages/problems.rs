@@ -1,7 +1,7 @@
 //! A problem in the board's words: what candidates suffer, whom to call, and the next step.
 
 use ops_api::{
-    AlarmKind as Kind, Severity,
+    Alarm, AlarmKind as Kind, Severity,
     operations::{
         accounts::Profile,
         overview::{Overview, Problem},
@@ -33,8 +33,8 @@ pub(super) fn all<'a>(cx: &Context, overview: &'a Overview) -> Vec<ProblemView<'
             _ if alarm.severity == Severity::Critical => "act",
             _ => "look",
         };
-        let step =
-            step(problem, overview, district.unwrap_or_default()).filter(|_| cx.may(Permission::Officers));
+        let step = portal_step(&alarm.kind).or_else(|| step(problem, overview, district.unwrap_or_default()));
+        let step = step.filter(|_| cx.may(Permission::Officers));
         ProblemView {
             problem,
             mark,
@@ -128,23 +128,43 @@ fn words(problem: &Problem, overview: &Overview) -> (String, String) {
             t("problems.coordinator_does_not_answer").with("coordinator", &alarm.place),
             t("problems.centre_works_while_most"),
         ),
-        Kind::NodeNotReady { reasons } => {
-            return (
-                t("problems.node_is_not_ready").with("node", &alarm.place).into(),
-                reasons.join("; ").sentence(),
-            );
-        }
-        // The engineer needs the alarm's own words.
-        _ => {
-            return (
-                t("problems.place_needs_engineer")
-                    .with("place", &alarm.place)
-                    .into(),
-                alarm.to_string().sentence(),
-            );
-        }
+        Kind::CorrectionNotScheduled { exam, .. } => (
+            t("problems.correction_is_not_on_portal").with("exam", exam),
+            t("portal.correction_is_not_seen"),
+        ),
+        _ => return quoted(alarm),
     };
     (title.into(), advice.into())
+}
+
+/// The engineer needs the alarm's own words.
+fn quoted(alarm: &Alarm) -> (String, String) {
+    let (title, advice) = match &alarm.kind {
+        Kind::NodeNotReady { reasons } => (
+            t("problems.node_is_not_ready").with("node", &alarm.place),
+            reasons.join("; "),
+        ),
+        Kind::PortalTrouble { url, problems } => (
+            t("problems.portal_has_problem").with("url", url),
+            problems.join("; "),
+        ),
+        _ => (
+            t("problems.place_needs_engineer").with("place", &alarm.place),
+            alarm.to_string(),
+        ),
+    };
+    (title.into(), advice.sentence())
+}
+
+fn portal_step(kind: &Kind) -> Option<(String, Text)> {
+    match kind {
+        Kind::PortalTrouble { .. } => Some(("/portal".into(), t("common.details"))),
+        Kind::CorrectionNotScheduled { exam, publication } => Some((
+            format!("/exams/{exam}/publications/{publication}/schedule"),
+            t("problems.schedule_it"),
+        )),
+        _ => None,
+    }
 }
 
 fn step(problem: &Problem, overview: &Overview, district: &str) -> Option<(String, Text)> {

@@ -3,6 +3,7 @@
 use ops_api::operations::{
     closings::ExportClosing,
     exams::ExamRow,
+    portal::PortalRow,
     publications::{
         ExportCandidateFile, ExportPublication, ListPublications, NewPublication, PreviewPublication,
         PublicationPreview, PublicationRow, Publish, Stage,
@@ -13,7 +14,8 @@ use results::publication::names;
 use super::{
     closings::{confirmation, in_groups},
     exam_results::publication,
-    exams::{self, has_closing},
+    exams::has_closing,
+    portal::schedule::{self, Schedule, closing, delivery, is_live},
 };
 use crate::console::{
     archive,
@@ -29,6 +31,8 @@ struct Publications<'a> {
     exam: &'a ExamRow,
     /// The newest first.
     rows: Vec<PublicationRow>,
+    schedule: &'a Schedule,
+    portals: Vec<PortalRow>,
 }
 
 #[derive(Template)]
@@ -40,7 +44,8 @@ struct Preview<'a> {
 }
 
 pub(crate) async fn page(cx: Context) -> Outcome {
-    let exam = &exams::named(&cx).await?;
+    let schedule = &Schedule::named(&cx).await?;
+    let (exam, portals) = (&schedule.exam, schedule::portals(&cx, schedule).await?);
     let mut rows = cx
         .call(ListPublications {
             exam: exam.name.clone(),
@@ -48,7 +53,16 @@ pub(crate) async fn page(cx: Context) -> Outcome {
         .await?;
     rows.reverse();
     let title = t("publications.of_title").with("title", &exam.title);
-    Reply::page(title, &Publications { cx: &cx, exam, rows })
+    Reply::page(
+        title,
+        &Publications {
+            cx: &cx,
+            exam,
+            rows,
+            schedule,
+            portals,
+        },
+    )
 }
 
 /// The preview has a form of its own, so that Enter after the code asks the second officer.

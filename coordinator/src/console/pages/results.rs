@@ -132,7 +132,7 @@ pub(super) fn open_exam(sitting: &SittingRow) -> Option<&str> {
 }
 
 /// A statistic between -1 and 1 in whole hundredths.
-fn hundredths(value: &str) -> i32 {
+pub(super) fn hundredths(value: &str) -> i32 {
     (value.parse::<f64>().unwrap_or_default() * 100.0).round() as i32
 }
 
@@ -381,6 +381,20 @@ pub(super) fn key_is_corrected(exam: Option<String>, to: &str) -> Reply {
     }
 }
 
+/// What a correction would do, with each sitting under its label.
+pub(super) async fn preview_key(
+    cx: &Context,
+    paper: String,
+    body: Upload,
+) -> Result<KeyPreview, ServiceError> {
+    let mut preview = cx.call(PreviewKey { paper, body }).await?;
+    let sittings = cx.call(ListSittings {}).await?;
+    for effect in &mut preview.sittings {
+        super::labels::relabel(&mut effect.title, effect.sitting.0, &sittings);
+    }
+    Ok(preview)
+}
+
 pub(crate) async fn correct_key(cx: Context) -> Outcome {
     let (form, SittingRow { id, paper, exam, .. }) = (&cx.form, sitting(&cx).await?);
     let body = match form.text("how").as_str() {
@@ -402,17 +416,13 @@ pub(crate) async fn correct_key(cx: Context) -> Outcome {
         }
     };
     if !form.has("confirmed") {
-        let mut preview = cx.call(PreviewKey { paper, body }).await.map_err(|error| {
+        let preview = preview_key(&cx, paper, body).await.map_err(|error| {
             if form.has("item") {
                 error.without_lines()
             } else {
                 error
             }
         })?;
-        let sittings = cx.call(ListSittings {}).await?;
-        for effect in &mut preview.sittings {
-            super::labels::relabel(&mut effect.title, effect.sitting.0, &sittings);
-        }
         return Reply::fragment(&KeyEffects { preview });
     }
     let to = format!("/results/{id}/score");

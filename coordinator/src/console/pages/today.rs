@@ -187,6 +187,9 @@ fn headline(overview: &Overview, problems: &[ProblemView<'_>], irregularities: u
         Some(first) if first.problem.alarm.place.sitting.is_some() => {
             t("today.count_problems_approve_paper").count(count.grouped())
         }
+        Some(first) if matches!(first.problem.alarm.kind, AlarmKind::CorrectionNotScheduled { .. }) => {
+            t("today.count_problems_schedule").count(count.grouped())
+        }
         Some(_) => t("today.count_problems_call_engineer").count(count.grouped()),
     }
 }

@@ -40,6 +40,17 @@ impl<K: Eq + Hash> RateLimiter<K> {
         has_room
     }
 
+    /// How many calls of `key` lie within the window. It counts none, and remembers no new key.
+    pub fn count(&self, key: &K, now_ms: u64) -> usize {
+        let is_recent = |at: &&u64| now_ms.saturating_sub(**at) < self.window_ms;
+        self.lock()
+            .get(key)
+            .into_iter()
+            .flatten()
+            .filter(is_recent)
+            .count()
+    }
+
     /// Takes the key's latest call back, where only failures are to count.
     pub fn release(&self, key: &K) {
         self.lock().get_mut(key).and_then(Vec::pop);

@@ -1,0 +1,129 @@
+//! The command line of `pariksha-portal`. stdout is for data, stderr for the rest; exit codes are in `--help`.
+
+mod doctor;
+mod place;
+mod run;
+mod setup;
+mod stick;
+
+use std::{ffi::OsString, path::PathBuf, process::ExitCode};
+
+use anyhow::Result;
+use clap::{CommandFactory as _, Parser, Subcommand};
+use clap_complete::Shell;
+use daemon::{stdout, telemetry};
+
+use self::place::{PACKAGE, Place};
+use crate::{data::DataDirectory, settings::DATA_VARIABLE};
+
+/// The portal of Pariksha: candidates see their answers, object, and get their result and certificate.
+#[derive(Parser)]
+#[command(
+    name = "pariksha-portal",
+    version,
+    after_help = "Exit codes: 0 done, 1 failed, 2 wrong usage.\n\
+                  Every setting of portal.toml is also an environment variable: PARIKSHA_PORTAL_HTTP__ADDRESS is http.address."
+)]
+struct Arguments {
+    /// The data directory. It also has the settings, in portal.toml.
+    #[arg(long, global = true, value_name = "DIR", env = DATA_VARIABLE, default_value = PACKAGE.data)]
+    data: PathBuf,
+    #[command(subcommand)]
+    command: Command,
+}
+
+#[derive(Subcommand)]
+enum Command {
+    /// Make this machine a portal, with the invitation from `parikshactl portal invite`, and start the service.
+    Setup(setup::Setup),
+    /// Run the portal until SIGTERM or Ctrl-C.
+    Run,
+    /// Look at this machine, the certificate and every byte of the files, and name a remedy for what is not in order.
+    Doctor {
+        /// Print the findings as JSON.
+        #[arg(long)]
+        json: bool,
+    },
+    /// Take the files of `parikshactl portal export` from a stick. A running portal shows them within seconds.
+    Import {
+        /// The folder on the stick.
+        #[arg(value_name = "DIR")]
+        folder: PathBuf,
+    },
+    /// Copy the encrypted objections and their evidence to a stick, for `parikshactl portal collect`.
+    Export {
+        /// The folder on the stick.
+        #[arg(value_name = "DIR")]
+        folder: PathBuf,
+    },
+    /// Look at the configuration.
+    #[command(subcommand)]
+    Config(ConfigCommand),
+    /// Write a shell's completion script to stdout.
+    Completion {
+        /// For which shell.
+        shell: Shell,
+    },
+}
+
+#[derive(Debug, Subcommand)]
+enum ConfigCommand {
+    /// Show every setting, its value and where that came from.
+    Show,
+}
+
+/// Runs the command line and says how it ended.
+pub fn main_from(arguments: impl IntoIterator<Item = OsString>) -> ExitCode {
+    let arguments = match Arguments::try_parse_from(arguments) {
+        Ok(arguments) => arguments,
+        Err(error) => {
+            // Help and version come this way too; nobody is left to tell if the terminal is gone.
+            let _ = error.print();
+            return u8::try_from(error.exit_code()).map_or(ExitCode::FAILURE, ExitCode::from);
+        }
+    };
+    let done = dispatch(&Place(DataDirectory(arguments.data)), arguments.command);
+    telemetry::flush();
+    match done {
+        Ok(()) => ExitCode::SUCCESS,
+        Err(error) => {
+            telemetry::say(format_args!("pariksha-portal: {error:#}"));
+            ExitCode::FAILURE
+        }
+    }
+}
+
+fn dispatch(place: &Place, command: Command) -> Result<()> {
+    match command {
+        Command::Setup(flags) => setup::run(place, &flags),
+        Command::Run => run::run(place),
+        Command::Doctor { json } => {
+            let findings = doctor::examine(place)?;
+            stdout::line(findings.shown(json))?;
+            anyhow::ensure!(findings.are_sound(), "something must be mended");
+            Ok(())
+        }
+        Command::Import { folder } => stick::import(place, &folder),
+        Command::Export { folder } => stick::export(place, &folder),
+        Command::Config(ConfigCommand::Show) => {
+            // What cannot be loaded is said first: a wrong value is why people look here.
+            place.settings()?;
+            Ok(place.layers()?.show()?.into_iter().try_for_each(stdout::line)?)
+        }
+        Command::Completion { shell } => {
+            let mut script = Vec::new();
+            clap_complete::generate(shell, &mut Arguments::command(), PACKAGE.name, &mut script);
+            Ok(stdout::bytes(&script)?)
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_command_line_is_consistent() {
+        Arguments::command().debug_assert();
+    }
+}

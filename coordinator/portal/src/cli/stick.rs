@@ -1,0 +1,111 @@
+//! `import` and `export`: what the centre does over the line, by a folder on a stick. Both can run beside the portal.
+
+use std::{
+    collections::BTreeSet,
+    fs::{self, File},
+    io,
+    path::Path,
+};
+
+use anyhow::{Context as _, Result, ensure};
+use daemon::{Clock as _, SystemClock, stdout, telemetry::say};
+use portal_format::{
+    FileName,
+    objections::{evidence_folder, lists_folder},
+};
+use protocol::time::Instant;
+
+use super::place::Place;
+use crate::{
+    data::{each_name, if_present},
+    disk::Disk,
+    library::{Installed, Library},
+    objections::exams_in,
+};
+
+/// A refused file keeps no other out.
+pub(super) fn import(place: &Place, folder: &Path) -> Result<()> {
+    let (invitation, settings) = (place.invitation()?, place.settings()?);
+    let mut names = BTreeSet::new();
+    let listed = each_name(folder, |name| {
+        names.extend(name.parse::<FileName>().ok());
+        Ok(())
+    });
+    listed.with_context(|| format!("{} cannot be read", folder.display()))?;
+    ensure!(
+        !names.is_empty(),
+        "{} has no files of a portal; `parikshactl portal export` writes them",
+        folder.display()
+    );
+    let (library, disk) = (
+        Library::open(&place.0, &invitation.board_key)?,
+        Disk::new(&place.0, &settings.disk),
+    );
+    let mut refused = 0;
+    for name in &names {
+        match library.import(
+            &folder.join(name.to_string()),
+            name,
+            &disk,
+            Instant(SystemClock.wall_ms()),
+        ) {
+            Ok(Installed::Now) => stdout::line(format_args!("{name}: taken"))?,
+            Ok(Installed::Before) => stdout::line(format_args!("{name}: the portal has it already"))?,
+            Err(why) => {
+                say(format_args!("{name}: refused, because {why}"));
+                refused += 1;
+            }
+        }
+    }
+    ensure!(
+        refused == 0,
+        "{refused} of {} files were refused, and have changed nothing",
+        names.len()
+    );
+    Ok(())
+}
+
+/// The portal keeps all that it exports.
+pub(super) fn export(place: &Place, folder: &Path) -> Result<()> {
+    place.invitation()?;
+    let unwritable = || format!("{} cannot be written; the export is not whole", folder.display());
+    fs::create_dir_all(lists_folder(folder)).with_context(unwritable)?;
+    ensure!(
+        folder.canonicalize()? != place.path().canonicalize()?,
+        "that is the portal's own folder; name one on a stick"
+    );
+    // Lists first: evidence is on the disk before the list that names it.
+    let lists = copy_exams(&lists_folder(place.path()), &lists_folder(folder)).with_context(unwritable)?;
+    let files =
+        copy_exams(&evidence_folder(place.path()), &evidence_folder(folder)).with_context(unwritable)?;
+    // One sync for all, because a stick takes long for each.
+    rustix::fs::syncfs(File::open(folder)?).with_context(unwritable)?;
+    let folder = folder.display();
+    stdout::line(format_args!(
+        "Candidates with objections: {lists}. Files of evidence: {files}."
+    ))?;
+    Ok(stdout::line(format_args!(
+        "At the centre, type: parikshactl portal collect {folder}"
+    ))?)
+}
+
+/// Gives the number of files. Names with a dot are half-written or set aside.
+fn copy_exams(from: &Path, to: &Path) -> io::Result<usize> {
+    let mut copied = 0;
+    for exam in exams_in(from)? {
+        let (from, to) = (from.join(&exam), to.join(&exam));
+        fs::create_dir_all(&to)?;
+        each_name(&from, |name| {
+            if !name.contains('.')
+                && let Some(bytes) = if_present(fs::read(from.join(name)))?
+            {
+                let part = to.join(format!(".{name}.part"));
+                fs::write(&part, bytes)?;
+                fs::rename(part, to.join(name))?;
+                copied += 1;
+            }
+            Ok(())
+        })?;
+    }
+    Ok(copied)
+}

@@ -1,0 +1,70 @@
+//! The data directory: what lies where, and whose it is. [`portal_format::objections`] names the folders of objections and evidence.
+
+use std::{
+    fs::{self, DirBuilder},
+    io::{self, ErrorKind},
+    os::unix::fs::{DirBuilderExt as _, MetadataExt as _, lchown},
+    path::{Path, PathBuf},
+};
+
+use store::whole_file;
+
+#[derive(Debug, Clone)]
+pub(crate) struct DataDirectory(pub(crate) PathBuf);
+
+impl DataDirectory {
+    pub(crate) fn settings(&self) -> PathBuf {
+        self.0.join("portal.toml")
+    }
+
+    pub(crate) fn invitation(&self) -> PathBuf {
+        self.0.join("invitation")
+    }
+
+    /// The signed files that passed their checks.
+    pub(crate) fn files(&self) -> PathBuf {
+        self.0.join("files")
+    }
+
+    /// Those that are still arriving.
+    pub(crate) fn uploads(&self) -> PathBuf {
+        self.0.join("uploads")
+    }
+
+    /// Gives what root has written to the directory's owner. The service could not read it otherwise.
+    pub(crate) fn hand_back(&self, path: &Path) -> io::Result<()> {
+        let owner = fs::metadata(&self.0)?;
+        if rustix::process::geteuid().is_root() && owner.uid() != 0 {
+            lchown(path, Some(owner.uid()), Some(owner.gid()))?;
+        }
+        Ok(())
+    }
+
+    /// Makes a folder and its name durable. The name is synced even if it exists: a killed process may have left it unsynced.
+    pub(crate) fn create_folder(&self, folder: &Path) -> io::Result<()> {
+        DirBuilder::new().recursive(true).mode(0o700).create(folder)?;
+        for made in folder.ancestors().take_while(|one| *one != self.0) {
+            self.hand_back(made)?;
+            whole_file::sync_parent(made)?;
+        }
+        Ok(())
+    }
+}
+
+/// Turns "there is no such file" into `None`.
+pub(crate) fn if_present<T>(result: io::Result<T>) -> io::Result<Option<T>> {
+    match result {
+        Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
+        other => other.map(Some),
+    }
+}
+
+/// Calls `visit` with each name in a folder, which may be missing.
+pub(crate) fn each_name(folder: &Path, mut visit: impl FnMut(&str) -> io::Result<()>) -> io::Result<()> {
+    for entry in if_present(fs::read_dir(folder))?.into_iter().flatten() {
+        if let Some(name) = entry?.file_name().to_str() {
+            visit(name)?;
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,138 @@
+//! The portal over HTTP: it decodes a request, calls [`Portal`] on a blocking thread, and encodes the reply. It has no rules of its own.
+//!
+//! | module | does |
+//! |---|---|
+//! | [`listener`], [`admission`], [`tls`] | connections, and who gets one |
+//! | [`route`], [`body`] | decode |
+//! | [`visitors`], [`centre`], [`static_files`], [`operators`] | the handlers |
+//! | [`reply`], [`refusal`] | encode; only the latter picks an error's status |
+
+mod admission;
+mod body;
+mod centre;
+mod listener;
+mod operators;
+mod quota;
+mod refusal;
+mod reply;
+mod route;
+mod static_files;
+mod tls;
+mod visitors;
+mod workers;
+
+use std::{net::IpAddr, sync::Arc};
+
+use hyper::{
+    Request,
+    body::Incoming,
+    header::{self, HeaderMap, HeaderValue},
+    http::request::Parts,
+};
+
+pub(crate) use self::{admission::Admission, listener::Listener, operators::OperatorsSite, tls::Tls};
+use self::{
+    admission::Seat,
+    body::{Bodies, RequestBody},
+    listener::{Peer, Site},
+    reply::{Encoded, Reply},
+    route::Route,
+    static_files::StaticFiles,
+    workers::Workers,
+};
+use crate::{cache::Cache, service::Portal, settings::HttpSettings};
+
+/// What candidates, schools and the centre reach.
+pub(crate) struct PublicSite {
+    portal: Arc<Portal>,
+    admission: Arc<Admission>,
+    is_behind_proxy: bool,
+    files: StaticFiles,
+    /// Every visitor asks for it, so it is encoded once.
+    board: Cache<(u64, usize), Encoded>,
+    bodies: Bodies,
+    /// Three pools, so that a slow disk's syncs hold up no reader, and a crowd does not hold up the centre.
+    readers: Workers,
+    writers: Workers,
+    centre: Workers,
+}
+
+impl PublicSite {
+    pub(crate) fn new(portal: Arc<Portal>, admission: Arc<Admission>, settings: &HttpSettings) -> Self {
+        Self {
+            files: StaticFiles::new(&portal.invitation.url),
+            portal,
+            admission,
+            is_behind_proxy: settings.behind_proxy,
+            board: Cache::new(0),
+            bodies: Bodies::new(),
+            readers: Workers::for_reading(),
+            writers: Workers::for_writing(),
+            centre: Workers::for_the_centre(),
+        }
+    }
+
+    async fn dispatch(&self, route: Route, head: &Parts, body: &mut RequestBody, peer: Peer) -> Reply {
+        match route {
+            Route::Health => reply::text("ok\n"),
+            Route::Centre(route) => centre::respond(self, route, head, body, peer).await,
+            Route::Page | Route::Api(_) if peer.seat == Seat::Overflow => {
+                self.portal.metrics.shed.inc();
+                match route {
+                    Route::Page => refusal::busy_page(self.files.busy(&head.headers)),
+                    _ => refusal::of(&refusal::busy()),
+                }
+            }
+            Route::Page => self.files.respond(head).unwrap_or_else(|| refusal::no_page(head)),
+            Route::Api(route) => {
+                let address = self.forwarded_for(&head.headers).unwrap_or(peer.address);
+                let done = visitors::respond(self, route, head, body, address).await;
+                done.unwrap_or_else(|error| refusal::to_visitor(&self.portal, error))
+            }
+        }
+    }
+
+    /// The proxy appends its own peer. All entries before that are the client's words.
+    fn forwarded_for(&self, headers: &HeaderMap) -> Option<IpAddr> {
+        let last = headers
+            .get_all("x-forwarded-for")
+            .iter()
+            .next_back()
+            .filter(|_| self.is_behind_proxy)?;
+        let hop = last.as_bytes().rsplit(|byte| *byte == b',').next()?;
+        let hop = str::from_utf8(hop).ok()?.trim();
+        let with_port = || hop.parse::<std::net::SocketAddr>().ok().map(|one| one.ip());
+        hop.parse().ok().or_else(with_port)
+    }
+}
+
+impl Site for PublicSite {
+    async fn respond(&self, request: Request<Incoming>, peer: Peer) -> Reply {
+        let (began_us, (head, body)) = (self.portal.clock.monotonic_us(), request.into_parts());
+        let (route, mut body) = (
+            Route::parse(&head.method, head.uri.path()),
+            RequestBody::new(body),
+        );
+        let name = route.name();
+        let mut reply = self.dispatch(route, &head, &mut body, peer).await;
+        let headers = reply.headers_mut();
+        // What may be kept says so itself.
+        headers
+            .entry(header::CACHE_CONTROL)
+            .or_insert(const { HeaderValue::from_static("no-store") });
+        headers.insert(
+            header::X_CONTENT_TYPE_OPTIONS,
+            const { HeaderValue::from_static("nosniff") },
+        );
+
+        let (metrics, status) = (&self.portal.metrics, reply.status());
+        let seconds = self.portal.clock.monotonic_us().saturating_sub(began_us) as f64 / 1e6;
+        metrics.seconds.get_or_create(&[("route", name)]).observe(seconds);
+        metrics
+            .requests
+            .get_or_create(&[("route", name.into()), ("status", status.as_str().into())])
+            .inc();
+        body.drain(&head).await;
+        reply
+    }
+}

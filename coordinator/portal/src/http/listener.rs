@@ -1,0 +1,192 @@
+//! A socket with its connections: TLS or plain, HTTP/1.1, each bounded in time, and an end in order.
+
+use std::{
+    convert::Infallible,
+    io,
+    net::{IpAddr, SocketAddr},
+    pin::pin,
+    sync::{
+        Arc,
+        atomic::{AtomicU64, Ordering},
+    },
+    time::Duration,
+};
+
+use daemon::CancellationToken;
+use hyper::{Request, body::Incoming, server::conn::http1, service::service_fn};
+use hyper_util::rt::{TokioIo, TokioTimer};
+use link::https::InUse;
+use socket2::SockRef;
+use tokio::{
+    io::{AsyncRead, AsyncWrite},
+    net::{TcpListener, TcpStream},
+    task::JoinSet,
+    time::{sleep, timeout},
+};
+use tokio_rustls::TlsAcceptor;
+
+use super::{
+    admission::{Admission, Seat},
+    reply::Reply,
+};
+
+/// Connections that wait in the kernel. A result's first second brings thousands.
+const BACKLOG: i32 = 4096;
+const HEADER_BYTES_MAX: usize = 32 * 1024;
+/// The kernel ends a connection whose client takes nothing for so long.
+const WRITE_WITHIN: Duration = Duration::from_secs(30);
+/// For the handshake, and again for the head, of a connection that will only be turned away.
+const OVERFLOW_WITHIN: Duration = Duration::from_secs(3);
+/// In a crowd, a connection is closed after it has begun no request for this long.
+const IDLE_IN_A_CROWD: Duration = Duration::from_secs(1);
+/// A connection takes no further request after about this many of those periods.
+const PERIODS_MAX: u32 = 300;
+/// For the request that is under way then. The check of a large upload takes minutes on a slow disk.
+const LAST_REQUEST_WITHIN: Duration = Duration::from_mins(15);
+/// For requests that are under way when the portal stops.
+const DRAIN_WITHIN: Duration = Duration::from_secs(5);
+/// After a failed accept: the system is out of file handles or the like.
+const ACCEPT_PAUSE: Duration = Duration::from_millis(100);
+
+/// What a listener serves.
+pub(crate) trait Site: Send + Sync + 'static {
+    fn respond(&self, request: Request<Incoming>, peer: Peer) -> impl Future<Output = Reply> + Send;
+}
+
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Peer {
+    pub(super) address: IpAddr,
+    pub(super) seat: Seat,
+}
+
+pub(crate) struct Listener {
+    socket: TcpListener,
+    tls: Option<InUse>,
+    idle: Duration,
+}
+
+/// What a listener's connections share.
+struct Shared<S> {
+    site: S,
+    admission: Arc<Admission>,
+    tls: Option<InUse>,
+    idle: Duration,
+    stop: CancellationToken,
+}
+
+impl Listener {
+    /// Without `tls` it serves plain HTTP. Must be called within a tokio runtime.
+    pub(crate) fn bind(address: SocketAddr, tls: Option<InUse>, idle: Duration) -> io::Result<Self> {
+        let socket = link::socket::listen(address)?;
+        let options = SockRef::from(&socket);
+        options.listen(BACKLOG)?;
+        // Accepted sockets inherit both.
+        options.set_tcp_nodelay(true)?;
+        if let Err(error) = options.set_tcp_user_timeout(Some(WRITE_WITHIN)) {
+            tracing::warn!(%error, "clients that stop reading will keep their connections for longer");
+        }
+        Ok(Self { socket, tls, idle })
+    }
+
+    /// With the real port.
+    pub(crate) fn address(&self) -> io::Result<SocketAddr> {
+        self.socket.local_addr()
+    }
+
+    /// Serves until the token is cancelled, then lets requests under way finish.
+    pub(crate) async fn serve(self, site: impl Site, admission: Arc<Admission>, stop: CancellationToken) {
+        let Self { socket, tls, idle } = self;
+        let (shared, mut connections) = (
+            Arc::new(Shared {
+                site,
+                admission,
+                tls,
+                idle,
+                stop,
+            }),
+            JoinSet::new(),
+        );
+        while let Some(accepted) = shared.stop.run_until_cancelled(socket.accept()).await {
+            while connections.try_join_next().is_some() {}
+            let (stream, address) = match accepted {
+                Ok((stream, from)) => (stream, from.ip().to_canonical()),
+                Err(error) => {
+                    tracing::warn!(%error, "a connection could not be accepted");
+                    sleep(ACCEPT_PAUSE).await;
+                    continue;
+                }
+            };
+            if let Some((seat, ticket)) = shared.admission.admit(address) {
+                let shared = shared.clone();
+                connections.spawn(async move {
+                    shared.accept(stream, Peer { address, seat }).await;
+                    drop(ticket);
+                });
+            }
+        }
+        drop(socket);
+        // Those that do not end in time are aborted with the set.
+        let _ = timeout(DRAIN_WITHIN, async {
+            while connections.join_next().await.is_some() {}
+        })
+        .await;
+    }
+}
+
+impl<S: Site> Shared<S> {
+    async fn accept(&self, stream: TcpStream, peer: Peer) {
+        let Some(tls) = &self.tls else {
+            return Box::pin(self.serve(stream, peer)).await;
+        };
+        let handshake = Box::pin(timeout(
+            self.patience(peer),
+            TlsAcceptor::from(tls.now()).accept(stream),
+        ));
+        if let Some(Ok(Ok(stream))) = self.stop.run_until_cancelled(handshake).await {
+            Box::pin(self.serve(stream, peer)).await;
+        }
+    }
+
+    async fn serve(&self, stream: impl AsyncRead + AsyncWrite + Unpin + Send, peer: Peer) {
+        let requests = AtomicU64::new(0);
+        let service = service_fn(|request| {
+            requests.fetch_add(1, Ordering::Relaxed);
+            async move { Ok::<_, Infallible>(self.site.respond(request, peer).await) }
+        });
+        let mut connection = pin!(
+            http1::Builder::new()
+                .timer(TokioTimer::new())
+                .header_read_timeout(self.patience(peer))
+                .keep_alive(peer.seat == Seat::Regular)
+                .max_buf_size(HEADER_BYTES_MAX)
+                .serve_connection(TokioIo::new(stream), service)
+        );
+        // A connection that ends badly is the client's matter, and too common to log.
+        tokio::select! {
+            biased;
+            _ = connection.as_mut() => return,
+            _ = self.stop.run_until_cancelled(self.until_retired(&requests, peer)) => {}
+        }
+        connection.as_mut().graceful_shutdown();
+        let _ = timeout(LAST_REQUEST_WITHIN, connection).await;
+    }
+
+    /// Returns when the connection is old, or is idle while others need its seat.
+    async fn until_retired(&self, requests: &AtomicU64, peer: Peer) {
+        let mut seen = 0;
+        for _ in 0..PERIODS_MAX {
+            sleep(IDLE_IN_A_CROWD).await;
+            let before = std::mem::replace(&mut seen, requests.load(Ordering::Relaxed));
+            if before > 0 && before == seen && self.admission.is_crowded(peer.address) {
+                return;
+            }
+        }
+    }
+
+    fn patience(&self, peer: Peer) -> Duration {
+        match peer.seat {
+            Seat::Regular => self.idle,
+            Seat::Overflow => self.idle.min(OVERFLOW_WITHIN),
+        }
+    }
+}

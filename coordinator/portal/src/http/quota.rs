@@ -1,0 +1,94 @@
+//! A bound on how much is in use at once, in all and for each key.
+
+use std::{
+    collections::HashMap,
+    hash::Hash,
+    sync::{Arc, Mutex},
+};
+
+use crate::lock::lock;
+
+pub(super) struct Quota<K> {
+    total_max: usize,
+    each_max: usize,
+    used: Arc<Mutex<Used<K>>>,
+}
+
+struct Used<K> {
+    total: usize,
+    /// Only the keys that have something.
+    each: HashMap<K, usize>,
+}
+
+/// Gives its amount back when it is dropped.
+pub(super) struct Ticket<K: Eq + Hash> {
+    key: K,
+    amount: usize,
+    used: Arc<Mutex<Used<K>>>,
+}
+
+impl<K: Eq + Hash + Copy> Quota<K> {
+    pub(super) fn new(total_max: usize, each_max: usize) -> Self {
+        let used = Used {
+            total: 0,
+            each: HashMap::new(),
+        };
+        Self {
+            total_max,
+            each_max,
+            used: Arc::new(Mutex::new(used)),
+        }
+    }
+
+    pub(super) fn try_take(&self, key: K, amount: usize) -> Option<Ticket<K>> {
+        let mut used = lock(&self.used);
+        let own = used.each.get(&key).copied().unwrap_or_default() + amount;
+        if used.total + amount > self.total_max || own > self.each_max {
+            return None;
+        }
+        used.total += amount;
+        used.each.insert(key, own);
+        Some(Ticket {
+            key,
+            amount,
+            used: self.used.clone(),
+        })
+    }
+
+    pub(super) fn used(&self) -> usize {
+        lock(&self.used).total
+    }
+
+    /// Whether more than half of either bound is in use.
+    pub(super) fn is_tight(&self, key: K) -> bool {
+        let used = lock(&self.used);
+        used.total > self.total_max / 2 || used.each.get(&key).is_some_and(|own| *own > self.each_max / 2)
+    }
+}
+
+impl<K: Eq + Hash> Drop for Ticket<K> {
+    fn drop(&mut self) {
+        let mut used = lock(&self.used);
+        used.total -= self.amount;
+        match used.each.get_mut(&self.key) {
+            Some(own) if *own > self.amount => *own -= self.amount,
+            Some(_) | None => drop(used.each.remove(&self.key)),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn one_key_cannot_take_all_and_a_dropped_ticket_makes_room() {
+        let quota = Quota::new(5, 3);
+        let first = quota.try_take('a', 3);
+        assert!(first.is_some() && quota.try_take('a', 1).is_none() && quota.try_take('b', 3).is_none());
+        let second = quota.try_take('b', 2);
+        assert!(second.is_some() && quota.try_take('c', 1).is_none());
+        drop((first, second));
+        assert!(quota.used() == 0 && lock(&quota.used).each.is_empty());
+    }
+}

@@ -1,0 +1,136 @@
+//! Replies' bodies and their codings.
+
+use std::io::Write as _;
+
+use bytes::Bytes;
+use flate2::{Compression, write::GzEncoder};
+use http_body_util::Full;
+use hyper::{
+    Response, StatusCode,
+    header::{self, HeaderMap, HeaderName, HeaderValue},
+};
+use serde::Serialize;
+
+use crate::library::Coding;
+
+pub(super) const JSON: &str = "application/json";
+pub(super) const TEXT: &str = "text/plain; charset=utf-8";
+
+/// Less fits into the first packets anyway, and is not worth the processor's time on result day.
+const COMPRESSED_FROM_BYTES: usize = 4096;
+
+pub(super) type Reply = Response<Full<Bytes>>;
+
+/// JSON that is sent many times.
+#[derive(Clone)]
+pub(super) struct Encoded {
+    plain: Bytes,
+    gzip: Option<Bytes>,
+}
+
+impl Encoded {
+    pub(super) fn new(value: &impl Serialize) -> Self {
+        let plain = to_json(value);
+        Self {
+            gzip: gzip(&plain, Compression::best()),
+            plain: plain.into(),
+        }
+    }
+
+    pub(super) fn reply(self, coding: Coding) -> Reply {
+        match self.gzip.filter(|_| coding == Coding::Gzip) {
+            Some(packed) => coded_json(packed, Coding::Gzip),
+            None => of(JSON, self.plain),
+        }
+    }
+}
+
+pub(super) fn of(content_type: &'static str, body: impl Into<Bytes>) -> Reply {
+    with(
+        Response::new(Full::new(body.into())),
+        header::CONTENT_TYPE,
+        content_type,
+    )
+}
+
+pub(super) fn with(mut reply: Reply, name: HeaderName, value: &'static str) -> Reply {
+    reply.headers_mut().insert(name, HeaderValue::from_static(value));
+    reply
+}
+
+pub(super) fn with_status(mut reply: Reply, status: StatusCode) -> Reply {
+    *reply.status_mut() = status;
+    reply
+}
+
+pub(super) fn empty(status: StatusCode) -> Reply {
+    with_status(Reply::default(), status)
+}
+
+pub(super) fn text(text: impl Into<Bytes>) -> Reply {
+    of(TEXT, text)
+}
+
+/// `name` is made of an exam's short name and numbers.
+pub(super) fn download(name: &str, content: String) -> Reply {
+    let mut reply = text(content);
+    if let Ok(value) = format!("attachment; filename=\"{name}\"").try_into() {
+        reply.headers_mut().insert(header::CONTENT_DISPOSITION, value);
+    }
+    reply
+}
+
+pub(super) fn json(value: &impl Serialize, coding: Coding) -> Reply {
+    let plain = to_json(value);
+    match (coding == Coding::Gzip)
+        .then(|| gzip(&plain, Compression::new(2)))
+        .flatten()
+    {
+        Some(packed) => coded_json(packed, Coding::Gzip),
+        None => of(JSON, plain),
+    }
+}
+
+/// `body` is in this coding already.
+pub(super) fn coded_json(body: Bytes, coding: Coding) -> Reply {
+    match coding {
+        Coding::Plain => of(JSON, body),
+        Coding::Gzip => with(of(JSON, body), header::CONTENT_ENCODING, "gzip"),
+    }
+}
+
+/// The best coding of JSON that the client takes.
+pub(super) fn coding(headers: &HeaderMap) -> Coding {
+    if accepts(headers, "gzip") {
+        Coding::Gzip
+    } else {
+        Coding::Plain
+    }
+}
+
+pub(super) fn accepts(headers: &HeaderMap, coding: &str) -> bool {
+    let list = headers
+        .get(header::ACCEPT_ENCODING)
+        .and_then(|value| value.to_str().ok());
+    list.unwrap_or_default().split(',').any(|one| {
+        let (name, weight) = one.split_once(';').unwrap_or((one, ""));
+        let weight = weight
+            .trim()
+            .strip_prefix("q=")
+            .and_then(|weight| weight.parse::<f32>().ok());
+        name.trim() == coding && weight.is_none_or(|weight| weight > 0.0)
+    })
+}
+
+fn to_json(value: &impl Serialize) -> Vec<u8> {
+    serde_json::to_vec(value).expect("the API's maps have texts and numbers as keys")
+}
+
+fn gzip(plain: &[u8], level: Compression) -> Option<Bytes> {
+    if plain.len() < COMPRESSED_FROM_BYTES {
+        return None;
+    }
+    let mut packer = GzEncoder::new(Vec::new(), level);
+    packer.write_all(plain).ok()?;
+    packer.finish().ok().map(Bytes::from)
+}

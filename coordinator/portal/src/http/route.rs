@@ -1,0 +1,171 @@
+//! Which operation a method and a path mean. [`crate::api`] and [`portal_format::wire`] list them.
+//!
+//! No name in a path needs percent-encoding, so none is decoded.
+
+use hyper::{Method, Uri};
+use portal_format::{FileName, is_exam_name, wire};
+use protocol::{hash::Hash, ids::CandidateId};
+
+use crate::service::Subject;
+
+/// More than any route has.
+const SEGMENTS_MAX: usize = 8;
+
+pub(super) enum Route {
+    Health,
+    /// A file of the page, or nothing.
+    Page,
+    /// `None` if there is no such operation.
+    Api(Option<ApiRoute>),
+    Centre(Option<CentreRoute>),
+}
+
+pub(super) enum ApiRoute {
+    Board,
+    /// With the exam and the publication's number.
+    Publication(String, u32, PublicationPart),
+    Check,
+    SignIn,
+    /// With the exam.
+    Mine(String, MyPart),
+    Object(Subject),
+    Withdraw(Subject),
+}
+
+pub(super) enum PublicationPart {
+    Summary,
+    Proof,
+    Paper(String),
+    Keys(String),
+}
+
+#[derive(Clone, Copy)]
+pub(super) enum MyPart {
+    Sheet,
+    Proof,
+    Certificate,
+}
+
+pub(super) enum CentreRoute {
+    Status,
+    Chunk(FileName),
+    Install(FileName),
+    Objections(String),
+    Evidence(String, CandidateId, Hash),
+}
+
+impl Route {
+    pub(super) fn parse(method: &Method, path: &str) -> Self {
+        let method = if method == Method::HEAD {
+            "GET"
+        } else {
+            method.as_str()
+        };
+        let below = |prefix: &str| {
+            let rest = path.strip_prefix(prefix)?.strip_prefix('/')?;
+            Some(rest.splitn(SEGMENTS_MAX, '/').collect::<Vec<_>>())
+        };
+        if let Some(segments) = below("/api") {
+            Self::Api(
+                segments
+                    .strip_prefix(&["v1"])
+                    .and_then(|rest| ApiRoute::parse(method, rest)),
+            )
+        } else if let Some(segments) = below(wire::PREFIX) {
+            Self::Centre(CentreRoute::parse(method, &segments))
+        } else if (method, path) == ("GET", "/healthz") {
+            Self::Health
+        } else {
+            Self::Page
+        }
+    }
+
+    /// Its label in the metrics.
+    pub(super) fn name(&self) -> &'static str {
+        match self {
+            Self::Health => "health",
+            Self::Page => "page",
+            Self::Api(None) | Self::Centre(None) => "unknown",
+            Self::Api(Some(route)) => match route {
+                ApiRoute::Board => "board",
+                ApiRoute::Publication(.., PublicationPart::Summary) => "publication",
+                ApiRoute::Publication(.., PublicationPart::Proof) => "publication-proof",
+                ApiRoute::Publication(.., PublicationPart::Paper(_)) => "paper",
+                ApiRoute::Publication(.., PublicationPart::Keys(_)) => "keys",
+                ApiRoute::Check => "certificate-check",
+                ApiRoute::SignIn => "me",
+                ApiRoute::Mine(_, MyPart::Sheet) => "sheet",
+                ApiRoute::Mine(_, MyPart::Proof) => "proof",
+                ApiRoute::Mine(_, MyPart::Certificate) => "certificate",
+                ApiRoute::Object(_) => "object",
+                ApiRoute::Withdraw(_) => "withdraw",
+            },
+            Self::Centre(Some(route)) => match route {
+                CentreRoute::Status => "centre-status",
+                CentreRoute::Chunk(_) => "centre-chunk",
+                CentreRoute::Install(_) => "centre-install",
+                CentreRoute::Objections(_) => "centre-objections",
+                CentreRoute::Evidence(..) => "centre-evidence",
+            },
+        }
+    }
+}
+
+impl ApiRoute {
+    fn parse(method: &str, segments: &[&str]) -> Option<Self> {
+        let subject = |exam: &str, number: &str, item: &str| {
+            let (publication, item) = (number.parse().ok()?, item.parse().ok()?);
+            Some(Subject {
+                exam: exam.into(),
+                publication,
+                item,
+            })
+        };
+        Some(match (method, segments) {
+            ("GET", &["board"]) => Self::Board,
+            ("GET", &["exams", exam, number, ref part @ ..]) => {
+                let part = match *part {
+                    [] => PublicationPart::Summary,
+                    ["proof"] => PublicationPart::Proof,
+                    ["papers", paper] => PublicationPart::Paper(paper.into()),
+                    ["keys", paper] => PublicationPart::Keys(paper.into()),
+                    _ => return None,
+                };
+                Self::Publication(exam.into(), number.parse().ok()?, part)
+            }
+            ("POST", &["certificates", "check"]) => Self::Check,
+            ("GET", &["me"]) => Self::SignIn,
+            ("GET", &["me", exam, "sheet"]) => Self::Mine(exam.into(), MyPart::Sheet),
+            ("GET", &["me", exam, "proof"]) => Self::Mine(exam.into(), MyPart::Proof),
+            ("GET", &["me", exam, "certificate"]) => Self::Mine(exam.into(), MyPart::Certificate),
+            ("PUT", &["me", exam, "objections", number, item]) => Self::Object(subject(exam, number, item)?),
+            ("DELETE", &["me", exam, "objections", number, item]) => {
+                Self::Withdraw(subject(exam, number, item)?)
+            }
+            _ => return None,
+        })
+    }
+}
+
+impl CentreRoute {
+    fn parse(method: &str, segments: &[&str]) -> Option<Self> {
+        Some(match (method, segments) {
+            ("GET", &["status"]) => Self::Status,
+            ("PUT", &["files", name]) => Self::Chunk(name.parse().ok()?),
+            ("POST", &["files", name]) => Self::Install(name.parse().ok()?),
+            ("GET", &["objections", exam]) if is_exam_name(exam) => Self::Objections(exam.into()),
+            ("GET", &["evidence", exam, candidate, id]) if is_exam_name(exam) => {
+                Self::Evidence(exam.into(), candidate.parse().ok()?, id.parse().ok()?)
+            }
+            _ => return None,
+        })
+    }
+}
+
+/// One parameter of the query, unless it is empty.
+pub(super) fn parameter<'a>(uri: &'a Uri, name: &str) -> Option<&'a str> {
+    let mut pairs = uri.query()?.split('&').filter_map(|pair| pair.split_once('='));
+    pairs
+        .find(|(key, value)| *key == name && !value.is_empty())
+        .map(|(_, value)| value)
+}

@@ -1,0 +1,117 @@
+//! The page's files, which were compressed when the program was built. Only the document is ever asked for again.
+
+use std::{collections::HashMap, sync::LazyLock};
+
+use hyper::{
+    Method, StatusCode,
+    header::{self, HeaderMap, HeaderName, HeaderValue},
+    http::request::Parts,
+};
+use page::{
+    File,
+    portal::{CONTENT_SECURITY_POLICY, FILES, VERSION},
+};
+use protocol::hash::Hash;
+
+use super::reply::{self, Reply};
+use crate::certificate_files::host_of;
+
+const INDEX: &str = "index.html";
+const BUSY: &str = "busy.html";
+const FOR_EVER: &str = "public, max-age=31536000, immutable";
+
+static BY_NAME: LazyLock<HashMap<&str, &File>> =
+    LazyLock::new(|| FILES.iter().map(|file| (file.name, file)).collect());
+
+pub(super) struct StaticFiles {
+    /// Weak, because the codings share it.
+    index_tag: HeaderValue,
+    document_headers: HeaderMap,
+}
+
+impl StaticFiles {
+    /// `url` is the portal's own.
+    pub(super) fn new(url: &str) -> Self {
+        // A browser would apply it to every port of `localhost`.
+        let is_pinned = url.starts_with("https://") && host_of(url) != "localhost";
+        let pin = is_pinned.then_some((header::STRICT_TRANSPORT_SECURITY, "max-age=31536000"));
+        let headers = [
+            (header::CONTENT_SECURITY_POLICY, CONTENT_SECURITY_POLICY),
+            (header::REFERRER_POLICY, "no-referrer"),
+            (
+                HeaderName::from_static("cross-origin-opener-policy"),
+                "same-origin",
+            ),
+        ];
+        let headers = headers
+            .into_iter()
+            .chain(pin)
+            .map(|(name, value)| (name, HeaderValue::from_static(value)));
+        let hash = Hash::blake3(BY_NAME.get(INDEX).map_or(&[], |file| file.plain)).to_string();
+        Self {
+            index_tag: format!("W/\"{}\"", &hash[..16])
+                .try_into()
+                .expect("a header takes hexadecimal digits"),
+            document_headers: headers.collect(),
+        }
+    }
+
+    /// `None` if there is no such file, or the method is not one for reading.
+    pub(super) fn respond(&self, head: &Parts) -> Option<Reply> {
+        let is_read = head.method == Method::GET || head.method == Method::HEAD;
+        let path = head.uri.path().strip_prefix('/').filter(|_| is_read)?;
+        if !path.is_empty() {
+            let name = path.strip_prefix(VERSION)?.strip_prefix('/');
+            let file = BY_NAME.get(name.filter(|name| ![INDEX, BUSY].contains(name))?)?;
+            return Some(reply::with(
+                encoded(file, &head.headers),
+                header::CACHE_CONTROL,
+                FOR_EVER,
+            ));
+        }
+        let mut reply = if head.headers.get(header::IF_NONE_MATCH) == Some(&self.index_tag) {
+            reply::empty(StatusCode::NOT_MODIFIED)
+        } else {
+            self.document(INDEX, &head.headers)
+        };
+        reply.headers_mut().insert(header::ETAG, self.index_tag.clone());
+        Some(reply::with(reply, header::CACHE_CONTROL, "no-cache"))
+    }
+
+    pub(super) fn busy(&self, headers: &HeaderMap) -> Reply {
+        self.document(BUSY, headers)
+    }
+
+    fn document(&self, name: &str, headers: &HeaderMap) -> Reply {
+        let mut reply = BY_NAME
+            .get(name)
+            .map(|file| encoded(file, headers))
+            .unwrap_or_default();
+        reply.headers_mut().extend(self.document_headers.clone());
+        reply
+    }
+}
+
+fn encoded(file: &File, headers: &HeaderMap) -> Reply {
+    let content_type = match file.name.rsplit('.').next() {
+        Some("html") => "text/html; charset=utf-8",
+        Some("css") => "text/css; charset=utf-8",
+        Some("js") => "text/javascript; charset=utf-8",
+        Some("json" | "map") => reply::JSON,
+        Some("svg") => "image/svg+xml",
+        Some(_) | None => "application/octet-stream",
+    };
+    let packed = |(coding, body): (&'static str, Option<&'static [u8]>)| {
+        let body = body.filter(|_| reply::accepts(headers, coding))?;
+        Some(reply::with(
+            reply::of(content_type, body),
+            header::CONTENT_ENCODING,
+            coding,
+        ))
+    };
+    let packed = [("br", file.brotli), ("gzip", file.gzip)]
+        .into_iter()
+        .find_map(packed);
+    let reply = packed.unwrap_or_else(|| reply::of(content_type, file.plain));
+    reply::with(reply, header::VARY, "Accept-Encoding")
+}

@@ -1,0 +1,179 @@
+//! The routes of [`crate::api`].
+
+use std::net::IpAddr;
+
+use hyper::{
+    StatusCode,
+    header::{self, HeaderMap},
+    http::request::Parts,
+};
+use protocol::roster::normal_access_code;
+use results::publication::names;
+
+use super::{
+    PublicSite,
+    body::{OBJECTION_BYTES_MAX, RequestBody},
+    reply::{self, Encoded, Reply},
+    route::{ApiRoute, MyPart, PublicationPart, parameter},
+    workers::Workers,
+};
+use crate::{
+    api::Refusal,
+    error::Error,
+    guessing::Visitor,
+    library::Coding,
+    service::{Credentials, Portal, Subject},
+    views::{SignedIn, Snapshot},
+};
+
+const CHECK_BYTES_MAX: usize = 2048;
+
+pub(super) async fn respond(
+    site: &PublicSite,
+    route: Option<ApiRoute>,
+    head: &Parts,
+    body: &mut RequestBody,
+    address: IpAddr,
+) -> Result<Reply, Error> {
+    let (headers, coding) = (&head.headers, reply::coding(&head.headers));
+    let stamp = headers
+        .get("pariksha-stamp")
+        .and_then(|value| value.to_str().ok()?.parse().ok());
+    let visitor = Visitor {
+        network: address.into(),
+        stamp,
+    };
+    match route.ok_or(Refusal::NotFound)? {
+        ApiRoute::Board => {
+            let snapshot = site.portal.snapshot();
+            let encode = || Ok::<_, Error>((Encoded::new(&snapshot.board()), 1));
+            Ok(site
+                .board
+                .get_or_load(snapshot.board_version(), encode)?
+                .reply(coding))
+        }
+        ApiRoute::Publication(exam, number, part) => {
+            let medium = parameter(&head.uri, "medium").unwrap_or_default().to_owned();
+            let read = move |portal: &Portal| {
+                publication(&portal.snapshot(), (&exam, number), &part, &medium, coding)
+            };
+            run(site, &site.readers, read).await
+        }
+        ApiRoute::Check => {
+            let query = serde_json::from_slice(&body.read(CHECK_BYTES_MAX).await?).map_err(Error::invalid)?;
+            let check =
+                move |portal: &Portal| Ok(reply::json(&portal.check_certificate(&visitor, &query)?, coding));
+            run(site, &site.readers, check).await
+        }
+        ApiRoute::SignIn => {
+            let credentials = credentials(headers, visitor)?;
+            run(site, &site.readers, move |portal| {
+                Ok(reply::json(&portal.my_exams(&credentials)?, coding))
+            })
+            .await
+        }
+        ApiRoute::Mine(exam, part) => {
+            let credentials = credentials(headers, visitor)?;
+            let read =
+                move |portal: &Portal| portal.in_exam(&credentials, &exam, |one| mine(one, part, coding));
+            run(site, &site.readers, read).await
+        }
+        ApiRoute::Object(subject) => object(site, credentials(headers, visitor)?, subject, body).await,
+        ApiRoute::Withdraw(subject) => {
+            let credentials = credentials(headers, visitor)?;
+            run(site, &site.writers, move |portal| {
+                portal.withdraw(&credentials, &subject)
+            })
+            .await?;
+            Ok(reply::empty(StatusCode::NO_CONTENT))
+        }
+    }
+}
+
+fn publication(
+    snapshot: &Snapshot,
+    (exam, number): (&str, u32),
+    part: &PublicationPart,
+    medium: &str,
+    coding: Coding,
+) -> Result<Reply, Error> {
+    let live = snapshot.live(exam, number)?;
+    Ok(match part {
+        PublicationPart::Summary => reply::json(&snapshot.publication(exam, number)?, coding),
+        PublicationPart::Proof => reply::download(names::PROOF, live.file.head.proof.clone()),
+        PublicationPart::Keys(paper) => reply::json(&snapshot.keys(live, paper, medium)?, coding),
+        PublicationPart::Paper(paper) => {
+            let reply = reply::coded_json(
+                snapshot.catalogue.contents.paper(live.file, paper, coding)?,
+                coding,
+            );
+            let reply = reply::with(reply, header::VARY, "Accept-Encoding");
+            reply::with(reply, header::CACHE_CONTROL, "public, max-age=3600")
+        }
+    })
+}
+
+fn mine(signed_in: &SignedIn<'_>, part: MyPart, coding: Coding) -> Result<Reply, Error> {
+    Ok(match part {
+        MyPart::Sheet => reply::json(&signed_in.my_sheet()?, coding),
+        MyPart::Certificate => reply::json(&signed_in.my_certificate()?, coding),
+        MyPart::Proof => {
+            let (number, proof) = signed_in.proof()?;
+            let name = format!(
+                "{}-{number}-{}.tlog-proof",
+                signed_in.exam.name, signed_in.candidate
+            );
+            reply::download(&name, proof.to_string())
+        }
+    })
+}
+
+/// Only somebody whose code opens a record gets memory for a body.
+async fn object(
+    site: &PublicSite,
+    credentials: Credentials,
+    subject: Subject,
+    body: &mut RequestBody,
+) -> Result<Reply, Error> {
+    let (shown, exam) = (credentials.clone(), subject.exam.clone());
+    run(site, &site.readers, move |portal| {
+        portal.in_exam(&shown, &exam, |_| Ok(()))
+    })
+    .await?;
+    let ticket = site.bodies.admit(credentials.candidate, body)?;
+    let json = body.read(OBJECTION_BYTES_MAX).await?;
+    let store = move |portal: &Portal| {
+        let _ticket = ticket;
+        let new = serde_json::from_slice(&json).map_err(Error::invalid)?;
+        drop(json);
+        Ok(reply::json(
+            &portal.object(&credentials, &subject, new)?,
+            Coding::Plain,
+        ))
+    };
+    run(site, &site.writers, store).await
+}
+
+async fn run<T: Send + 'static>(
+    site: &PublicSite,
+    workers: &Workers,
+    work: impl FnOnce(&Portal) -> Result<T, Error> + Send + 'static,
+) -> Result<T, Error> {
+    let portal = site.portal.clone();
+    workers.run(move || work(&portal)).await?
+}
+
+/// What cannot be a number and a code is no guess, and does not count as one.
+fn credentials(headers: &HeaderMap, visitor: Visitor) -> Result<Credentials, Refusal> {
+    let parse = || {
+        let value = headers.get(header::AUTHORIZATION)?.to_str().ok()?;
+        let (number, code) = value.strip_prefix("Candidate ")?.split_once(' ')?;
+        Some((number.parse().ok()?, normal_access_code(code)?))
+    };
+    let (candidate, code) = parse().ok_or(Refusal::SignIn)?;
+    Ok(Credentials {
+        visitor,
+        candidate,
+        code,
+    })
+}

@@ -1,0 +1,162 @@
+//! The signed files that this portal holds. The folder is the truth: [`Library::refresh`] reads what has changed in it, whoever changed
+//! it, and requests work on an immutable [`Catalogue`]. All calls but [`Library::catalogue`] block.
+
+mod catalogue;
+mod contents;
+mod install;
+mod opened;
+mod uploads;
+
+use std::{
+    collections::BTreeMap,
+    fs::{self, File},
+    io,
+    os::unix::fs::MetadataExt as _,
+    path::PathBuf,
+    sync::{Arc, Mutex},
+};
+
+use portal_format::FileName;
+use store::whole_file;
+
+use self::opened::Opened;
+pub(crate) use self::{
+    catalogue::{Catalogue, Exam, Live},
+    contents::Coding,
+    install::{InstallError, Installed},
+    uploads::Uploads,
+};
+use crate::{
+    data::{DataDirectory, each_name, if_present},
+    lock::lock,
+};
+
+pub(crate) struct Library {
+    data: DataDirectory,
+    board_key: String,
+    held: Mutex<BTreeMap<FileName, Held>>,
+    catalogue: Mutex<Arc<Catalogue>>,
+}
+
+struct Held {
+    version: Version,
+    opened: Result<Opened, portal_format::Error>,
+}
+
+/// Changes whenever a file is replaced, written to, given away or marked.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+struct Version {
+    inode: u64,
+    bytes: u64,
+    changed: (i64, i64),
+    is_marked: bool,
+}
+
+impl Library {
+    /// Checks each file's signed trailer, and not its content: that would take a minute at each start.
+    pub(crate) fn open(data: &DataDirectory, board_key: &str) -> io::Result<Self> {
+        let library = Self {
+            data: data.clone(),
+            board_key: board_key.into(),
+            held: Mutex::default(),
+            catalogue: Mutex::default(),
+        };
+        library.refresh()?;
+        Ok(library)
+    }
+
+    pub(crate) fn catalogue(&self) -> Arc<Catalogue> {
+        lock(&self.catalogue).clone()
+    }
+
+    pub(crate) fn refresh(&self) -> io::Result<()> {
+        let mut held = lock(&self.held);
+        let (versions, before) = (self.versions()?, held.len());
+        held.retain(|name, _| versions.contains_key(name));
+        let mut has_changed = held.len() != before;
+        for (name, version) in versions {
+            let known = held.get(&name).filter(|one| one.version == version);
+            // A failed read may have been a lack of file handles, so it is tried again.
+            if known.is_some_and(|one| !matches!(one.opened, Err(portal_format::Error::Io(_)))) {
+                continue;
+            }
+            let file = File::open(self.path(&name)).map_err(portal_format::Error::from);
+            let opened = file.and_then(|file| Opened::new(file, &name, &self.board_key));
+            match &opened {
+                Err(_) if known.is_some() => continue,
+                Err(error) => {
+                    tracing::error!(file = %name, %error, "a file cannot be used until the centre sends it again");
+                }
+                Ok(one) => tracing::info!(file = %name, revision = one.file().revision(), "a file is in use"),
+            }
+            held.insert(name, Held { version, opened });
+            has_changed = true;
+        }
+        if has_changed {
+            let mut catalogue = Catalogue::after(&self.catalogue());
+            for (name, one) in held.iter() {
+                catalogue.add(name, one.opened.as_ref().ok());
+                if one.version.is_marked {
+                    catalogue.distrust(name);
+                }
+            }
+            *lock(&self.catalogue) = Arc::new(catalogue);
+        }
+        Ok(())
+    }
+
+    /// Reads every byte of every file. A damaged one is marked, so that the centre sends it again. It is served meanwhile, because
+    /// each record in it has a check of its own.
+    pub(crate) fn check_all(&self) -> Vec<(FileName, Result<(), String>)> {
+        let opened = |(name, one): (&FileName, &Held)| {
+            (
+                name.clone(),
+                one.opened.as_ref().cloned().map_err(ToString::to_string),
+            )
+        };
+        let all: Vec<_> = lock(&self.held).iter().map(opened).collect();
+        let check = |(name, opened): (FileName, Result<Opened, String>)| {
+            let checked = opened.and_then(|one| {
+                one.check_whole().map_err(|why| match self.mark(&name) {
+                    Ok(()) => why.to_string(),
+                    Err(error) => format!("{why}. It cannot be marked as damaged: {error}"),
+                })
+            });
+            (name, checked)
+        };
+        all.into_iter().map(check).collect()
+    }
+
+    fn mark(&self, name: &FileName) -> io::Result<()> {
+        let mark = self.mark_path(name);
+        whole_file::replace(&mark, b"")?;
+        self.data.hand_back(&mark)
+    }
+
+    fn versions(&self) -> io::Result<BTreeMap<FileName, Version>> {
+        let mut versions = BTreeMap::new();
+        each_name(&self.data.files(), |name| {
+            if let Ok(name) = name.parse()
+                && let Some(file) = if_present(fs::metadata(self.path(&name)))?
+            {
+                let version = Version {
+                    inode: file.ino(),
+                    bytes: file.len(),
+                    changed: (file.ctime(), file.ctime_nsec()),
+                    is_marked: self.mark_path(&name).exists(),
+                };
+                versions.insert(name, version);
+            }
+            Ok(())
+        })?;
+        Ok(versions)
+    }
+
+    fn path(&self, name: &FileName) -> PathBuf {
+        self.data.files().join(name.to_string())
+    }
+
+    fn mark_path(&self, name: &FileName) -> PathBuf {
+        self.data.files().join(format!("{name}.damaged"))
+    }
+}

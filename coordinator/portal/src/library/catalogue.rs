@@ -1,0 +1,123 @@
+//! The held files by exam, and the rule for when a publication is shown. Views reach a publication only as a [`Live`].
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+};
+
+use exams::{Stage, portal::Timing};
+use portal_format::{
+    FileName, board::Board, codes::Codes, publication::PublicationFile, schedule::Schedule,
+    signed_file::Revision,
+};
+use protocol::time::Instant;
+
+use super::{contents::Contents, opened::Opened};
+
+/// All files at one moment.
+#[derive(Default)]
+pub(crate) struct Catalogue {
+    /// Differs between any two catalogues of one process.
+    pub(crate) generation: u64,
+    pub(crate) board: Arc<Board>,
+    pub(crate) exams: BTreeMap<String, Exam>,
+    /// Those that the centre need not send again.
+    pub(crate) sound: BTreeMap<FileName, Revision>,
+    /// Those that do not open, or that `doctor` has marked.
+    pub(crate) damaged: BTreeSet<FileName>,
+    /// It begins empty, so nothing outlives the damaged file that it was read from.
+    pub(crate) contents: Contents,
+}
+
+#[derive(Default)]
+pub(crate) struct Exam {
+    pub(crate) name: String,
+    pub(crate) codes: Option<Arc<Codes>>,
+    pub(crate) schedule: Option<Arc<Schedule>>,
+    pub(super) publications: BTreeMap<u32, Arc<PublicationFile>>,
+}
+
+/// A publication whose time has come.
+#[derive(Clone, Copy)]
+pub(crate) struct Live<'a> {
+    pub(crate) file: &'a PublicationFile,
+    /// Its objections close when a later one goes live, at the latest.
+    pub(crate) timing: Timing,
+}
+
+impl Catalogue {
+    /// An empty one.
+    pub(super) fn after(previous: &Self) -> Self {
+        Self {
+            generation: previous.generation + 1,
+            ..Self::default()
+        }
+    }
+
+    pub(super) fn add(&mut self, name: &FileName, opened: Option<&Opened>) {
+        let Some(opened) = opened else {
+            return self.distrust(name);
+        };
+        self.sound.insert(name.clone(), opened.file().revision());
+        match (opened.clone(), name) {
+            (Opened::Board(board, _), _) => self.board = board,
+            (Opened::Codes(one), FileName::Exam(exam, _)) => self.exam_mut(exam).codes = Some(one),
+            (Opened::Schedule(one), FileName::Exam(exam, _)) => self.exam_mut(exam).schedule = Some(one),
+            (Opened::Publication(one), FileName::Exam(exam, _)) => {
+                self.exam_mut(exam)
+                    .publications
+                    .insert(one.manifest.heading.number, one);
+            }
+            (_, FileName::Board) => {}
+        }
+    }
+
+    pub(super) fn distrust(&mut self, name: &FileName) {
+        self.sound.remove(name);
+        self.damaged.insert(name.clone());
+    }
+
+    fn exam_mut(&mut self, name: &str) -> &mut Exam {
+        self.exams.entry(name.into()).or_insert_with(|| Exam {
+            name: name.into(),
+            ..Exam::default()
+        })
+    }
+}
+
+impl Exam {
+    /// The newest first.
+    pub(crate) fn live(&self, now: Instant) -> impl DoubleEndedIterator<Item = Live<'_>> {
+        let due = move || self.scheduled().filter(move |(_, timing)| timing.live_at <= now);
+        due().map(move |(file, timing)| {
+            let number = file.manifest.heading.number;
+            let later = due().take_while(|(other, _)| other.manifest.heading.number > number);
+            let timing = timing.ended_by(later.map(|(_, next)| next.live_at).min());
+            Live { file, timing }
+        })
+    }
+
+    /// The title and the time of the publication that goes live next.
+    pub(crate) fn next(&self, now: Instant) -> Option<(&str, Instant)> {
+        let all = self
+            .scheduled()
+            .map(|(file, timing)| (file.manifest.title.as_str(), timing.live_at));
+        all.filter(|(_, at)| *at > now).min_by_key(|(_, at)| *at)
+    }
+
+    fn scheduled(&self) -> impl DoubleEndedIterator<Item = (&PublicationFile, Timing)> {
+        let schedule = self.schedule.as_ref().filter(|_| self.codes.is_some());
+        let rounds = schedule.into_iter().flat_map(|one| &one.rounds).rev();
+        rounds.filter_map(|(number, round)| Some((&**self.publications.get(number)?, round.timing)))
+    }
+}
+
+impl Live<'_> {
+    pub(crate) fn number(&self) -> u32 {
+        self.file.manifest.heading.number
+    }
+
+    pub(crate) fn stage(&self) -> Stage {
+        self.file.manifest.heading.stage
+    }
+}

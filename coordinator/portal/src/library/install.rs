@@ -1,0 +1,174 @@
+//! The one way into the library, for an upload and for a stick. A file that is refused changes nothing.
+//!
+//! It works under a lock on the folder, so `import` can run beside the server.
+
+use std::{
+    cmp::Ordering,
+    fs::{self, File},
+    io::{self, Read as _},
+    path::Path,
+};
+
+use portal_format::{FileName, signed_file::FILE_BYTES_MAX};
+use protocol::time::Instant;
+use store::whole_file;
+
+use super::{Library, catalogue::Exam, opened::Opened};
+use crate::{
+    data::if_present,
+    disk::{Claim, Disk},
+    lock::lock,
+};
+
+/// Where a stick's file is copied to before it is checked.
+const IMPORT_FILE: &str = "import.new";
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Installed {
+    Now,
+    /// The portal has a sound copy of it.
+    Before,
+}
+
+/// The text does not name the file.
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum InstallError {
+    #[error(transparent)]
+    File(#[from] portal_format::Error),
+    #[error("it is older than the one that this portal has")]
+    Older,
+    #[error("it does not fit publication {0}, which this portal has; a publication is never replaced")]
+    Inconsistent(u32),
+    #[error("it would take back publication {0}, which is live")]
+    TakesBack(u32),
+    #[error("it has more than {} GiB", FILE_BYTES_MAX >> 30)]
+    TooLarge,
+    #[error("the upload has {0} bytes so far; begin again at offset 0")]
+    Offset(u64),
+    #[error("it cannot be stored: {0}")]
+    Io(#[from] io::Error),
+}
+
+impl Library {
+    /// Takes a file that lies on the same file system, and moves it. The caller removes it if it is still there.
+    pub(crate) fn install(
+        &self,
+        staged: &Path,
+        name: &FileName,
+        now: Instant,
+    ) -> Result<Installed, InstallError> {
+        let _locked = self.lock_folder()?;
+        self.install_locked(staged, name, now)
+    }
+
+    /// Copies a file from anywhere, unless it is refused or held already.
+    pub(crate) fn import(
+        &self,
+        source: &Path,
+        name: &FileName,
+        disk: &Disk,
+        now: Instant,
+    ) -> Result<Installed, InstallError> {
+        let _locked = self.lock_folder()?;
+        if self.judge(source, name, now)? == Installed::Before {
+            if_present(fs::remove_file(self.mark_path(name)))?;
+            return Ok(Installed::Before);
+        }
+        let staged = self.data.files().join(IMPORT_FILE);
+        let copy = || {
+            let source = File::open(source)?;
+            let bytes = source.metadata()?.len();
+            disk.admit(Claim::File(bytes), bytes)?;
+            io::copy(&mut source.take(bytes), &mut File::create_new(&staged)?)?;
+            self.install_locked(&staged, name, now)
+        };
+        let installed = copy();
+        if_present(fs::remove_file(&staged))?;
+        installed
+    }
+
+    fn lock_folder(&self) -> io::Result<File> {
+        let files = self.data.files();
+        self.data.create_folder(&files)?;
+        let folder = File::open(&files)?;
+        folder.lock()?;
+        // An import that was killed has left it.
+        if_present(fs::remove_file(files.join(IMPORT_FILE)))?;
+        Ok(folder)
+    }
+
+    fn install_locked(
+        &self,
+        staged: &Path,
+        name: &FileName,
+        now: Instant,
+    ) -> Result<Installed, InstallError> {
+        let (installed, path) = (self.judge(staged, name, now)?, self.path(name));
+        if installed == Installed::Now {
+            self.data.hand_back(staged)?;
+            File::open(staged)?.sync_all()?;
+            fs::rename(staged, &path)?;
+        }
+        if_present(fs::remove_file(self.mark_path(name)))?;
+        whole_file::sync_parent(&path)?;
+        self.refresh()?;
+        Ok(installed)
+    }
+
+    /// What installing this file would do.
+    fn judge(&self, path: &Path, name: &FileName, now: Instant) -> Result<Installed, InstallError> {
+        let file = File::open(path)?;
+        if file.metadata()?.len() > FILE_BYTES_MAX {
+            return Err(InstallError::TooLarge);
+        }
+        let new = Opened::new(file, name, &self.board_key)?;
+        new.check_whole()?;
+        self.refresh()?;
+        let held = lock(&self.held)
+            .get(name)
+            .and_then(|one| one.opened.as_ref().ok().cloned());
+        let age = held
+            .as_ref()
+            .map(|held| new.file().revision().cmp(&held.file().revision()));
+        if age == Some(Ordering::Less) {
+            return Err(InstallError::Older);
+        }
+        if let FileName::Exam(exam, _) = name
+            && let Some(exam) = self.catalogue().exams.get(exam)
+        {
+            fits(&new, exam, now)?;
+        }
+        let is_held = age == Some(Ordering::Equal) && held.is_some_and(|held| held.check_whole().is_ok());
+        Ok(if is_held {
+            Installed::Before
+        } else {
+            Installed::Now
+        })
+    }
+}
+
+fn fits(new: &Opened, exam: &Exam, now: Instant) -> Result<(), InstallError> {
+    match new {
+        Opened::Publication(new) => match exam
+            .publications
+            .iter()
+            .find(|(_, held)| !new.is_consistent_with(held))
+        {
+            Some((number, _)) => Err(InstallError::Inconsistent(*number)),
+            None => Ok(()),
+        },
+        Opened::Schedule(new) => {
+            let stays = |number: &u32| {
+                new.rounds
+                    .get(number)
+                    .is_some_and(|round| round.timing.live_at <= now)
+            };
+            let lost = exam
+                .live(now)
+                .map(|live| live.number())
+                .find(|number| !stays(number));
+            lost.map_or(Ok(()), |number| Err(InstallError::TakesBack(number)))
+        }
+        Opened::Board(..) | Opened::Codes(_) => Ok(()),
+    }
+}

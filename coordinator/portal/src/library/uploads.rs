@@ -1,0 +1,148 @@
+//! Files that the centre is sending in chunks. None survives a restart, a refusal or a long silence: the centre begins again.
+
+use std::{
+    collections::BTreeMap,
+    fs::{self, File},
+    io::Write as _,
+    path::PathBuf,
+    sync::Mutex,
+};
+
+use portal_format::{FileName, signed_file::FILE_BYTES_MAX};
+use protocol::time::Instant;
+
+use super::{InstallError, Installed, Library};
+use crate::{
+    data::{DataDirectory, if_present},
+    disk::{Claim, Disk},
+    lock::lock,
+};
+
+/// The centre sends one at a time. A further one takes the place of the most silent.
+const UPLOADS_MAX: usize = 4;
+const SILENCE_MS_MAX: u64 = 10 * 60_000;
+const REFUSALS_MAX: usize = 100;
+
+pub(crate) struct Uploads {
+    data: DataDirectory,
+    disk: Disk,
+    /// Held during a check, so that no chunk changes what was checked.
+    open: Mutex<BTreeMap<FileName, Upload>>,
+    refused: Mutex<BTreeMap<FileName, String>>,
+}
+
+/// Removes its file when it is dropped.
+struct Upload {
+    path: PathBuf,
+    file: File,
+    bytes: u64,
+    touched_ms: u64,
+}
+
+impl Drop for Upload {
+    fn drop(&mut self) {
+        if let Err(error) = if_present(fs::remove_file(&self.path)) {
+            tracing::warn!(path = %self.path.display(), %error, "an upload cannot be removed");
+        }
+    }
+}
+
+impl Uploads {
+    /// Removes what an earlier process left.
+    pub(crate) fn new(data: &DataDirectory, disk: Disk) -> Self {
+        if let Err(error) = if_present(fs::remove_dir_all(data.uploads())) {
+            tracing::warn!(%error, "unfinished uploads cannot be removed");
+        }
+        Self {
+            data: data.clone(),
+            disk,
+            open: Mutex::default(),
+            refused: Mutex::default(),
+        }
+    }
+
+    pub(crate) fn write(
+        &self,
+        name: &FileName,
+        offset: u64,
+        chunk: &[u8],
+        now_ms: u64,
+    ) -> Result<(), InstallError> {
+        let mut open = lock(&self.open);
+        let so_far = open.get(name).map_or(0, |upload| upload.bytes);
+        if offset != 0 && offset != so_far {
+            return Err(InstallError::Offset(so_far));
+        }
+        let begun = open.remove(name).filter(|_| offset != 0);
+        if open.len() >= UPLOADS_MAX {
+            let earliest = open.values().map(|one| one.touched_ms).min();
+            open.retain(|_, one| Some(one.touched_ms) != earliest);
+        }
+        let append = || {
+            let bytes = offset + chunk.len() as u64;
+            if bytes > FILE_BYTES_MAX {
+                return Err(InstallError::TooLarge);
+            }
+            self.disk.admit(Claim::File(bytes), chunk.len() as u64)?;
+            let mut upload = begun.map_or_else(|| self.begin(name), Ok)?;
+            upload.file.write_all(chunk)?;
+            (upload.bytes, upload.touched_ms) = (bytes, now_ms);
+            Ok(upload)
+        };
+        let upload = append().inspect_err(|why| self.refuse(name, why))?;
+        open.insert(name.clone(), upload);
+        Ok(())
+    }
+
+    pub(crate) fn install(
+        &self,
+        name: &FileName,
+        library: &Library,
+        now: Instant,
+    ) -> Result<Installed, InstallError> {
+        let mut open = lock(&self.open);
+        let upload = open.remove(name).ok_or(InstallError::Offset(0))?;
+        // Through the handle that wrote it, which is the one that hears of a failed write.
+        let synced = upload.file.sync_all().map_err(InstallError::from);
+        let installed = synced.and_then(|()| library.install(&upload.path, name, now));
+        match &installed {
+            Ok(_) => drop(lock(&self.refused).remove(name)),
+            Err(why) => self.refuse(name, why),
+        }
+        installed
+    }
+
+    /// Why the last upload of each name was refused.
+    pub(crate) fn refused(&self) -> BTreeMap<FileName, String> {
+        lock(&self.refused).clone()
+    }
+
+    /// Never waits for a check that is under way.
+    pub(crate) fn drop_silent(&self, now_ms: u64) {
+        if let Ok(mut open) = self.open.try_lock() {
+            open.retain(|_, one| now_ms.saturating_sub(one.touched_ms) < SILENCE_MS_MAX);
+        }
+    }
+
+    fn begin(&self, name: &FileName) -> Result<Upload, InstallError> {
+        self.data.create_folder(&self.data.uploads())?;
+        let path = self.data.uploads().join(name.to_string());
+        Ok(Upload {
+            file: File::create(&path)?,
+            path,
+            bytes: 0,
+            touched_ms: 0,
+        })
+    }
+
+    fn refuse(&self, name: &FileName, why: &InstallError) {
+        let (mut refused, why) = (lock(&self.refused), why.to_string());
+        if refused.get(name) != Some(&why) {
+            tracing::error!(file = %name, why, "a file from the centre was refused");
+        }
+        if refused.len() >= REFUSALS_MAX {
+            refused.pop_first();
+        }
+        refused.insert(name.clone(), why);
+    }
+}

@@ -1,0 +1,251 @@
+//! The objections on this portal's disk: one encrypted list for each candidate and exam, and their evidence. All calls block.
+//!
+//! [`Objections::change`] returns only when the change would survive a power cut. It writes evidence before the list that names it, and
+//! removes evidence after the list that no longer does.
+
+mod changes;
+pub(crate) mod rules;
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    fs, io,
+    path::{Path, PathBuf},
+    sync::Mutex,
+};
+
+use exams::portal::Objection;
+use portal_format::{
+    RecordKey, is_exam_name,
+    objections::{LIST_BYTES_MAX, evidence_path, list_path, lists_folder},
+    wire::{PAGE_BYTES, Page, SealedList},
+};
+use protocol::{hash::Hash, ids::CandidateId};
+use store::whole_file;
+
+use self::changes::Changes;
+use crate::{
+    api::Refusal,
+    data::{DataDirectory, each_name, if_present},
+    disk::{Claim, Disk},
+    error::Error,
+    lock::lock,
+};
+
+/// Follows the number in the name of a list that did not open.
+pub(crate) const DAMAGED: &str = ".damaged-";
+
+const LOCKS: usize = 256;
+const LISTS_PER_PAGE_MAX: usize = 4096;
+
+pub(crate) struct Objections {
+    data: DataDirectory,
+    disk: Disk,
+    /// By the candidate's number.
+    locks: [Mutex<()>; LOCKS],
+    /// The folders whose names this process has synced.
+    durable: Mutex<BTreeSet<PathBuf>>,
+    changes: Changes,
+}
+
+/// Whose list it is. The exam's name is that of a signed file, so it is safe in a path.
+#[derive(Clone, Copy)]
+pub(crate) struct Owner<'a> {
+    pub(crate) exam: &'a str,
+    pub(crate) candidate: CandidateId,
+    pub(crate) key: &'a RecordKey,
+}
+
+impl Objections {
+    /// `epoch` must differ from that of every earlier process.
+    pub(crate) fn open(data: &DataDirectory, disk: Disk, epoch: u64) -> io::Result<Self> {
+        let exams = exams_in(&lists_folder(&data.0))?;
+        for exam in &exams {
+            // A killed process may have renamed a list without syncing. Its owner is about to see it.
+            if let Err(error) = whole_file::sync_parent(&list_path(&data.0, exam, CandidateId(0))) {
+                tracing::warn!(exam, %error, "the folder of objections cannot be synced");
+            }
+        }
+        Ok(Self {
+            data: data.clone(),
+            disk,
+            locks: [const { Mutex::new(()) }; LOCKS],
+            durable: Mutex::default(),
+            changes: Changes::new(epoch, exams),
+        })
+    }
+
+    /// The withdrawn ones too.
+    pub(crate) fn list(&self, owner: Owner<'_>) -> Result<Vec<Objection>, Error> {
+        let sealed = if_present(fs::read(self.list_path(owner)))?;
+        let opened = sealed.map(|sealed| owner.key.open_objections(&sealed));
+        Ok(opened.transpose()?.unwrap_or_default())
+    }
+
+    /// Applies a rule to the list. `file` is the content of the evidence that the rule may add.
+    pub(crate) fn change<T>(
+        &self,
+        owner: Owner<'_>,
+        file: Option<&[u8]>,
+        rule: impl FnOnce(&mut Vec<Objection>) -> Result<T, Refusal>,
+    ) -> Result<T, Error> {
+        let _locked = lock(&self.locks[owner.candidate.0 as usize % LOCKS]);
+        let path = self.list_path(owner);
+        let stored = if_present(fs::read(&path))?;
+        let opened = stored
+            .as_ref()
+            .and_then(|sealed| owner.key.open_objections(sealed).ok());
+        let damaged = stored.filter(|_| opened.is_none());
+        let before = opened.unwrap_or_default();
+        let mut after = before.clone();
+        let outcome = rule(&mut after)?;
+        if after == before {
+            // The request that stored it may have failed between its rename and its sync.
+            self.create_parent(&path)?;
+            whole_file::sync_parent(&path)?;
+            return Ok(outcome);
+        }
+        let sealed = owner.key.seal_objections(&after)?;
+        if sealed.len() > LIST_BYTES_MAX {
+            return Err(Refusal::TooMany.into());
+        }
+        self.disk.admit(Claim::List, sealed.len() as u64)?;
+        if let Some(damaged) = damaged {
+            self.set_aside(owner, &damaged)?;
+        }
+        let (had, has) = (evidence_of(&before), evidence_of(&after));
+        if let Some((id, file)) = has.difference(&had).next().zip(file) {
+            self.disk.admit(Claim::Evidence, file.len() as u64)?;
+            self.write(&self.evidence_path(owner, *id), &owner.key.seal_evidence(file)?)?;
+        }
+        let written = self.write(&path, &sealed);
+        // A failure may have come after the rename.
+        self.changes.note(owner.exam, owner.candidate);
+        match written {
+            Ok(()) => self.remove_evidence(owner, &(&had - &has)),
+            Err(_) if self.list(owner).is_ok_and(|list| list == before) => {
+                self.remove_evidence(owner, &(&has - &had));
+            }
+            Err(_) => {}
+        }
+        written?;
+        Ok(outcome)
+    }
+
+    /// For each exam that has objections.
+    pub(crate) fn cursors(&self) -> BTreeMap<String, String> {
+        self.changes.cursors()
+    }
+
+    /// A list that cannot be read fails the page: the centre would otherwise move its cursor past it.
+    pub(crate) fn page(
+        &self,
+        exam: &str,
+        since: Option<&str>,
+        after: Option<CandidateId>,
+    ) -> io::Result<Page> {
+        let changed = since.and_then(|cursor| self.changes.since(exam, cursor));
+        let candidates = changed.map_or_else(|| self.next_on_disk(exam, after), Ok)?;
+        let (mut page, mut bytes) = (Page::default(), 0);
+        for candidate in candidates.into_iter().filter(|one| Some(*one) > after) {
+            let read = if_present(fs::read(list_path(&self.data.0, exam, candidate)));
+            let named =
+                |error: io::Error| io::Error::other(format!("the objections of {candidate}: {error}"));
+            if let Some(sealed) = read.map_err(named)? {
+                bytes += sealed.len();
+                page.lists.push(SealedList::new(candidate, &sealed));
+            }
+            if bytes >= PAGE_BYTES {
+                break;
+            }
+        }
+        Ok(page)
+    }
+
+    /// As it is stored.
+    pub(crate) fn evidence(
+        &self,
+        exam: &str,
+        candidate: CandidateId,
+        id: Hash,
+    ) -> io::Result<Option<Vec<u8>>> {
+        if_present(fs::read(evidence_path(&self.data.0, exam, candidate, id)))
+    }
+
+    fn next_on_disk(&self, exam: &str, after: Option<CandidateId>) -> io::Result<BTreeSet<CandidateId>> {
+        let mut next = BTreeSet::new();
+        each_name(&lists_folder(&self.data.0).join(exam), |name| {
+            next.extend(name.parse::<CandidateId>().ok().filter(|one| Some(*one) > after));
+            if next.len() > LISTS_PER_PAGE_MAX {
+                next.pop_last();
+            }
+            Ok(())
+        })?;
+        Ok(next)
+    }
+
+    /// Keeps the bytes for an engineer, and lets the candidate object again. The centre keeps what it has collected.
+    fn set_aside(&self, owner: Owner<'_>, damaged: &[u8]) -> io::Result<()> {
+        let name = format!(
+            "{}{DAMAGED}{}",
+            owner.candidate,
+            &Hash::blake3(damaged).to_string()[..8]
+        );
+        let aside = self.list_path(owner).with_file_name(name);
+        self.write(&aside, damaged)?;
+        tracing::error!(path = %aside.display(), "a candidate's objections do not open, and were set aside; check the disk");
+        Ok(())
+    }
+
+    fn write(&self, path: &Path, bytes: &[u8]) -> io::Result<()> {
+        self.create_parent(path)?;
+        whole_file::replace(path, bytes).inspect_err(|_| {
+            // Half a file would only take room. The next write removes it if this cannot.
+            let _ = fs::remove_file(path.with_added_extension("new"));
+        })
+    }
+
+    fn create_parent(&self, path: &Path) -> io::Result<()> {
+        let mut durable = lock(&self.durable);
+        if let Some(folder) = path
+            .parent()
+            .filter(|one| !durable.contains(*one) || !one.is_dir())
+        {
+            self.data.create_folder(folder)?;
+            durable.insert(folder.into());
+        }
+        Ok(())
+    }
+
+    fn remove_evidence(&self, owner: Owner<'_>, ids: &BTreeSet<Hash>) {
+        for id in ids {
+            if let Err(error) = if_present(fs::remove_file(self.evidence_path(owner, *id))) {
+                tracing::warn!(%error, "evidence that is no longer needed cannot be removed");
+            }
+        }
+    }
+
+    fn list_path(&self, owner: Owner<'_>) -> PathBuf {
+        list_path(&self.data.0, owner.exam, owner.candidate)
+    }
+
+    fn evidence_path(&self, owner: Owner<'_>, id: Hash) -> PathBuf {
+        evidence_path(&self.data.0, owner.exam, owner.candidate, id)
+    }
+}
+
+/// The exams that have a folder in this one.
+pub(crate) fn exams_in(folder: &Path) -> io::Result<Vec<String>> {
+    let mut exams = Vec::new();
+    each_name(folder, |name| {
+        if is_exam_name(name) && folder.join(name).is_dir() {
+            exams.push(name.to_owned());
+        }
+        Ok(())
+    })?;
+    exams.sort();
+    Ok(exams)
+}
+
+fn evidence_of(list: &[Objection]) -> BTreeSet<Hash> {
+    list.iter().filter_map(|one| Some(one.evidence?.id)).collect()
+}

@@ -1,0 +1,246 @@
+//! What the portal can do, without HTTP. An operation is a blocking function from a caller and a request to a result or an error.
+
+mod objecting;
+
+use std::{cmp::Reverse, io, sync::Arc};
+
+use daemon::Clock;
+use portal_format::{Invitation, certificate::CertificateId, wire::Status};
+use protocol::{ids::CandidateId, time::Instant};
+
+pub(crate) use self::objecting::Subject;
+use crate::{
+    api::{CertificateCheck, CertificateQuery, MyExam, Refusal},
+    data::DataDirectory,
+    disk::Disk,
+    error::Error,
+    guessing::{Guess, Guessing, Visitor},
+    library::{Library, Uploads},
+    metrics::{Outcomes, PortalMetrics},
+    objections::{Objections, Owner},
+    settings::PortalSettings,
+    views::{SignedIn, Snapshot},
+};
+
+pub(crate) struct Portal {
+    pub(crate) invitation: Arc<Invitation>,
+    pub(crate) clock: Arc<dyn Clock>,
+    pub(crate) library: Library,
+    pub(crate) uploads: Uploads,
+    pub(crate) objections: Objections,
+    pub(crate) metrics: PortalMetrics,
+    disk: Disk,
+    guessing: Guessing,
+}
+
+/// What a request under `/me` brings. It cannot be printed.
+#[derive(Clone)]
+pub(crate) struct Credentials {
+    pub(crate) visitor: Visitor,
+    pub(crate) candidate: CandidateId,
+    /// In its normal form.
+    pub(crate) code: String,
+}
+
+impl Portal {
+    pub(crate) fn open(
+        data: &DataDirectory,
+        invitation: Invitation,
+        settings: &PortalSettings,
+        clock: Arc<dyn Clock>,
+    ) -> io::Result<Self> {
+        let disk = Disk::new(data, &settings.disk);
+        Ok(Self {
+            library: Library::open(data, &invitation.board_key)?,
+            uploads: Uploads::new(data, disk.clone()),
+            objections: Objections::open(data, disk.clone(), rand::random())?,
+            metrics: PortalMetrics::new(),
+            guessing: Guessing::new(&settings.guessing),
+            invitation: invitation.into(),
+            clock,
+            disk,
+        })
+    }
+
+    pub(crate) fn now(&self) -> Instant {
+        Instant(self.clock.wall_ms())
+    }
+
+    /// Does not block.
+    pub(crate) fn snapshot(&self) -> Snapshot {
+        Snapshot {
+            catalogue: self.library.catalogue(),
+            invitation: self.invitation.clone(),
+            now: self.now(),
+        }
+    }
+
+    /// The sign-in. One exam's damaged file keeps nobody from their other exams.
+    pub(crate) fn my_exams(&self, credentials: &Credentials) -> Result<Vec<MyExam>, Error> {
+        let snapshot = self.snapshot();
+        let look = || {
+            let (mut all, mut failure) = (Vec::new(), None);
+            for exam in snapshot.catalogue.exams.values() {
+                let signed_in = snapshot.sign_in(exam, credentials.candidate, &credentials.code);
+                match signed_in.and_then(|one| one.map(|one| self.my_exam(&one)).transpose()) {
+                    Ok(mine) => all.extend(mine),
+                    Err(error) => failure = Some(error),
+                }
+            }
+            all.sort_by_key(|one| Reverse(one.publication.live_at));
+            match failure {
+                Some(error) if all.is_empty() => return Err(error),
+                Some(error) => self.report(&error),
+                None => {}
+            }
+            Ok(Some(all).filter(|all| !all.is_empty()))
+        };
+        let all = self.as_candidate(credentials, look)?;
+        self.metrics.sign_ins.count("opened");
+        Ok(all)
+    }
+
+    /// Does something for a candidate whose code opens their record in this exam.
+    pub(crate) fn in_exam<T>(
+        &self,
+        credentials: &Credentials,
+        exam: &str,
+        then: impl FnOnce(&SignedIn<'_>) -> Result<T, Error>,
+    ) -> Result<T, Error> {
+        let snapshot = self.snapshot();
+        let look = || match snapshot.catalogue.exams.get(exam) {
+            Some(exam) => snapshot.sign_in(exam, credentials.candidate, &credentials.code),
+            None => Ok(None),
+        };
+        then(&self.as_candidate(credentials, look)?)
+    }
+
+    pub(crate) fn check_certificate(
+        &self,
+        visitor: &Visitor,
+        query: &CertificateQuery,
+    ) -> Result<CertificateCheck, Error> {
+        let id = CertificateId::parse(&query.number, &query.check_code).ok_or(Refusal::NotFound)?;
+        let (number, outcomes) = (id.number(), &self.metrics.certificate_checks);
+        let guess = Guess {
+            visitor,
+            number: &number,
+            code: &id.check_code,
+        };
+        let check = self
+            .guarded(&guess, outcomes, || self.snapshot().check(&id))?
+            .ok_or(Refusal::NotFound)?;
+        outcomes.count("opened");
+        Ok(check)
+    }
+
+    /// For the centre.
+    pub(crate) fn status(&self) -> Status {
+        Status {
+            version: env!("CARGO_PKG_VERSION").into(),
+            now: self.now().0,
+            files: self.library.catalogue().sound.clone(),
+            refused: self.uploads.refused(),
+            objections: self.objections.cursors(),
+            is_disk_full: self.disk.is_full(),
+        }
+    }
+
+    /// Notices what `import` and `doctor` did, and measures. Called once a second.
+    pub(crate) fn tend(&self) {
+        if let Err(error) = self.library.refresh() {
+            tracing::warn!(%error, "the folder of files cannot be read; the open ones stay in use");
+        }
+        self.uploads.drop_silent(self.clock.monotonic_ms());
+        let (metrics, Snapshot { catalogue, now, .. }) = (&self.metrics, self.snapshot());
+        metrics
+            .disk_free_bytes
+            .set(self.disk.free_bytes().unwrap_or_default() as i64);
+        let is_full = self.disk.is_full();
+        match (metrics.disk_full.set(is_full.into()), is_full) {
+            (0, true) => {
+                tracing::error!("the disk is nearly full, and objections are refused; make room on it");
+            }
+            (1, false) => tracing::info!("the disk has room again"),
+            _ => {}
+        }
+        metrics.files_damaged.set(catalogue.damaged.len() as i64);
+        for (name, exam) in &catalogue.exams {
+            let number = exam.live(now).next().map_or(0, |one| i64::from(one.number()));
+            if metrics
+                .live_publication
+                .get_or_create(&[("exam", name.clone())])
+                .set(number)
+                < number
+            {
+                tracing::info!(exam = name, number, "a publication is live");
+            }
+        }
+    }
+
+    /// Tells the operator of a failure that is not the visitor's doing.
+    pub(crate) fn report(&self, error: &Error) {
+        self.metrics.storage_errors.inc();
+        tracing::error!(%error, "a request met a fault of the disk or of a file");
+    }
+
+    /// A list that cannot be read does not keep anybody from their result.
+    fn my_exam(&self, signed_in: &SignedIn<'_>) -> Result<MyExam, Error> {
+        let objections = self.objections.list(owner(signed_in));
+        signed_in.my_exam(
+            objections
+                .inspect_err(|error| self.report(error))
+                .unwrap_or_default(),
+        )
+    }
+
+    fn as_candidate<T>(
+        &self,
+        credentials: &Credentials,
+        look: impl FnOnce() -> Result<Option<T>, Error>,
+    ) -> Result<T, Error> {
+        let Credentials {
+            visitor,
+            candidate,
+            code,
+        } = credentials;
+        let number = candidate.to_string();
+        let found = self.guarded(
+            &Guess {
+                visitor,
+                number: &number,
+                code,
+            },
+            &self.metrics.sign_ins,
+            look,
+        )?;
+        Ok(found.ok_or(Refusal::SignIn)?)
+    }
+
+    /// Every code that a visitor types is tried through this. `look` gives `None` for a wrong one.
+    fn guarded<T>(
+        &self,
+        guess: &Guess<'_>,
+        outcomes: &Outcomes,
+        look: impl FnOnce() -> Result<Option<T>, Error>,
+    ) -> Result<Option<T>, Error> {
+        let now_ms = self.clock.monotonic_ms();
+        self.guessing
+            .admit(guess, now_ms)
+            .inspect_err(|_| outcomes.count("throttled"))?;
+        let found = look()?;
+        if found.is_none() {
+            self.guessing.count_failure(guess, now_ms);
+            outcomes.count("refused");
+        }
+        Ok(found)
+    }
+}
+
+fn owner<'a>(signed_in: &'a SignedIn<'_>) -> Owner<'a> {
+    Owner {
+        exam: &signed_in.exam.name,
+        candidate: signed_in.candidate,
+        key: &signed_in.key,
+    }
+}

@@ -1,0 +1,83 @@
+//! What anybody sees.
+
+use std::cmp::Reverse;
+
+use super::{Snapshot, heading, key_of, key_view};
+use crate::{
+    api::{BoardView, ExamView, KeyView, PublicationView, Refusal},
+    error::Error,
+    library::{Exam, Live},
+};
+
+impl Snapshot {
+    /// Reads no file.
+    pub(crate) fn board(&self) -> BoardView {
+        let mut exams: Vec<_> = self
+            .catalogue
+            .exams
+            .values()
+            .filter_map(|one| self.exam(one))
+            .collect();
+        exams.sort_by_key(|one| {
+            Reverse(
+                one.next_at
+                    .or(one.publications.first().map(|newest| newest.live_at)),
+            )
+        });
+        BoardView {
+            name: self.catalogue.board.name.clone(),
+            key: self.invitation.board_key.clone(),
+            notices: self.catalogue.board.notices.clone(),
+            exams,
+        }
+    }
+
+    /// Two snapshots with the same version have the same [`Self::board`].
+    pub(crate) fn board_version(&self) -> (u64, usize) {
+        let live = self.catalogue.exams.values().flat_map(|exam| exam.live(self.now));
+        (self.catalogue.generation, live.count())
+    }
+
+    pub(crate) fn live(&self, exam: &str, number: u32) -> Result<Live<'_>, Refusal> {
+        let exam = self.catalogue.exams.get(exam).ok_or(Refusal::NotFound)?;
+        exam.live(self.now)
+            .find(|one| one.number() == number)
+            .ok_or(Refusal::NotFound)
+    }
+
+    pub(crate) fn publication(&self, exam: &str, number: u32) -> Result<PublicationView, Refusal> {
+        let live = self.live(exam, number)?;
+        let (head, manifest) = (&live.file.head, &live.file.manifest);
+        Ok(PublicationView {
+            title: manifest.title.clone(),
+            heading: heading(live),
+            root: live.file.root,
+            candidates: manifest.candidates,
+            counts: manifest.counts.clone(),
+            districts: head.districts.clone(),
+            pass_marks: head.pass_marks.clone(),
+            papers: manifest.papers.keys().cloned().collect(),
+        })
+    }
+
+    pub(crate) fn keys(&self, live: Live<'_>, paper: &str, medium: &str) -> Result<Vec<KeyView>, Error> {
+        let contents = &self.catalogue.contents;
+        let (questions, keys) = (contents.questions(live.file, paper)?, contents.keys(live.file)?);
+        let key = key_of(&keys, paper, medium).ok_or(Refusal::NotFound)?;
+        let view = |no| Some(key_view(questions.items.get(no)?, key.items.get(no)?));
+        Ok(questions.order.iter().filter_map(view).collect())
+    }
+
+    fn exam(&self, exam: &Exam) -> Option<ExamView> {
+        let (newest, next) = (exam.live(self.now).next(), exam.next(self.now));
+        let title = newest
+            .map(|one| one.file.manifest.title.as_str())
+            .or(next.map(|(title, _)| title))?;
+        Some(ExamView {
+            exam: exam.name.clone(),
+            title: title.into(),
+            publications: exam.live(self.now).map(heading).collect(),
+            next_at: next.map(|(_, at)| at),
+        })
+    }
+}

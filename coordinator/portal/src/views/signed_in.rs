@@ -1,0 +1,157 @@
+//! The sign-in: a number and a code whose key opens a live record. The portal has nothing else to compare a code with.
+
+use exams::{
+    sheet::{Identity, Sheet},
+    tlog::ProofFile,
+};
+use portal_format::{RecordKey, publication::Record};
+use protocol::ids::CandidateId;
+
+use super::Snapshot;
+use crate::{
+    api::{Objecting, Person},
+    error::Error,
+    library::{Exam, Live},
+};
+
+/// A candidate in one exam.
+pub(crate) struct SignedIn<'a> {
+    pub(crate) snapshot: &'a Snapshot,
+    pub(crate) exam: &'a Exam,
+    pub(crate) candidate: CandidateId,
+    pub(crate) key: RecordKey,
+    /// The newest live publication that has them.
+    pub(crate) newest: Declaration<'a>,
+}
+
+/// What one publication has of a candidate.
+#[derive(Clone)]
+pub(crate) struct Declaration<'a> {
+    pub(crate) live: Live<'a>,
+    pub(crate) record: Record,
+}
+
+impl Snapshot {
+    /// `None` for a wrong number or code, and before the exam's first live time.
+    pub(crate) fn sign_in<'a>(
+        &'a self,
+        exam: &'a Exam,
+        candidate: CandidateId,
+        code: &str,
+    ) -> Result<Option<SignedIn<'a>>, Error> {
+        let Some(codes) = &exam.codes else { return Ok(None) };
+        let Some(key) = codes.record_key(&self.invitation.keys, candidate, code)? else {
+            return Ok(None);
+        };
+        let newest = first_of(exam.live(self.now), &key, candidate, |_| true)?;
+        Ok(newest.map(|newest| SignedIn {
+            snapshot: self,
+            exam,
+            candidate,
+            key,
+            newest,
+        }))
+    }
+
+    /// The portal that takes objections, unless it is this one.
+    pub(super) fn other_objections_url(&self) -> Option<&str> {
+        let url = self.catalogue.board.objections_url.as_deref();
+        url.filter(|url| *url != self.invitation.url)
+    }
+}
+
+impl<'a> SignedIn<'a> {
+    pub(crate) fn objecting(&self) -> Objecting {
+        let (Declaration { live, record }, snapshot) = (&self.newest, self.snapshot);
+        let is_open = live
+            .timing
+            .objections_until
+            .is_some_and(|until| snapshot.now < until)
+            && (live.stage().has_results() || record.sitting.is_some())
+            && snapshot.catalogue.board.objections_url.is_some();
+        match (is_open, snapshot.other_objections_url()) {
+            (false, _) => Objecting::Closed,
+            (true, Some(_)) => Objecting::Elsewhere,
+            (true, None) => Objecting::Open,
+        }
+    }
+
+    /// Of the newest result, or else of the provisional key; with that publication's number.
+    pub(crate) fn proof(&self) -> Result<(u32, ProofFile), Error> {
+        let result = self.result()?;
+        let Declaration { live, record } = result.as_ref().unwrap_or(&self.newest);
+        let keys = self.snapshot.catalogue.contents.keys(live.file)?;
+        Ok((live.number(), live.file.candidate_file(record, &keys)?))
+    }
+
+    /// In the newest live publication with results.
+    pub(super) fn result(&self) -> Result<Option<Declaration<'a>>, Error> {
+        if self.newest.live.stage().has_results() {
+            return Ok(Some(self.newest.clone()));
+        }
+        let results = self
+            .earlier(self.newest.live)
+            .filter(|one| one.stage().has_results());
+        self.first_of(results, |_| true)
+    }
+
+    /// The live publications before one, the newest first.
+    pub(super) fn earlier(&self, than: Live<'a>) -> impl DoubleEndedIterator<Item = Live<'a>> {
+        self.exam
+            .live(self.snapshot.now)
+            .filter(move |one| one.number() < than.number())
+    }
+
+    /// In the first of these publications that has such a record of theirs.
+    pub(super) fn first_of(
+        &self,
+        all: impl Iterator<Item = Live<'a>>,
+        is_wanted: impl Fn(&Record) -> bool,
+    ) -> Result<Option<Declaration<'a>>, Error> {
+        first_of(all, &self.key, self.candidate, is_wanted)
+    }
+}
+
+impl<'a> Declaration<'a> {
+    pub(crate) fn sheet(&self) -> Result<Sheet, Error> {
+        serde_json::from_str(&self.record.sheet).map_err(|_| Error::Content("sheet"))
+    }
+
+    /// Of the attempt that they may read.
+    pub(crate) fn paper(&self) -> Option<&'a str> {
+        Some(&self.live.file.head.sittings.get(&self.record.sitting?)?.paper)
+    }
+
+    /// `sheet` is this record's.
+    pub(super) fn person(&self, sheet: &Sheet) -> Result<Person, Error> {
+        let identity: Identity =
+            serde_json::from_str(&self.record.name).map_err(|_| Error::Content("name"))?;
+        Ok(Person {
+            number: identity.candidate,
+            name: identity.name,
+            mothers_name: identity.mothers_name,
+            roll: if identity.roll.is_empty() {
+                identity.application
+            } else {
+                identity.roll
+            },
+            category: sheet.category.clone(),
+            has_disability: sheet.disability,
+            medium: sheet.medium.clone(),
+        })
+    }
+}
+
+fn first_of<'a>(
+    all: impl Iterator<Item = Live<'a>>,
+    key: &RecordKey,
+    candidate: CandidateId,
+    is_wanted: impl Fn(&Record) -> bool,
+) -> Result<Option<Declaration<'a>>, Error> {
+    for live in all {
+        if let Some(record) = live.file.record(key, candidate)?.filter(&is_wanted) {
+            return Ok(Some(Declaration { live, record }));
+        }
+    }
+    Ok(None)
+}

@@ -16,10 +16,9 @@ use http_body_util::{BodyExt, Full};
 use hyper::{Request, Response, body::Incoming, header, server::conn::http1, service::service_fn};
 use hyper_util::rt::TokioIo;
 use rustls_pki_types::{CertificateDer, PrivateKeyDer, pem::PemObject};
+use tests::cores::Cores;
 use tokio::{io::AsyncReadExt, net::TcpListener, task::JoinSet};
 use tokio_rustls::TlsAcceptor;
-
-use crate::cores::Cores;
 
 /// The child's arguments.
 #[derive(Debug, clap::Args)]

@@ -5,9 +5,9 @@ use std::time::Duration;
 
 use anyhow::{Context, Result, bail, ensure};
 
-use tests::cluster::eventually;
+use tests::{cluster::eventually, dialler::Connection};
 
-use crate::{Options, connection::Connection, fixture::Fixture, report::Report, usage};
+use crate::{Options, fixture::Fixture, report::Report, usage};
 
 /// Kilobytes a connection that the design allows.
 const AIM_KB: f64 = 24.0;
@@ -83,7 +83,7 @@ impl Connections {
         Ok(report)
     }
 
-    async fn one(&self, fixture: &Fixture, cores: crate::cores::Cores) -> Result<Grown> {
+    async fn one(&self, fixture: &Fixture, cores: tests::cores::Cores) -> Result<Grown> {
         let node = fixture.start(cores).await?;
         let pid = node.server.pid();
         // Memory for candidates is not memory for connections: all of it is taken before.
@@ -142,7 +142,7 @@ impl Connections {
     async fn open(
         &self,
         open: &mut Vec<Connection>,
-        dialler: &crate::connection::Dialler,
+        dialler: &tests::dialler::Dialler,
         tokens: &[String],
     ) -> Result<()> {
         for tokens in tokens.chunks(AT_ONCE) {

@@ -21,14 +21,14 @@ use rustix::process::Signal;
 use tests::{
     binary,
     cluster::{Cluster, eventually},
+    cores::Cores,
     crowd::{self, SignIn},
+    dialler::Dialler,
     exam::Exam,
 };
 use tokio::time::Instant;
 
 use crate::{
-    connection::Dialler,
-    cores::Cores,
     server::{Server, free_address},
     session::{self, Answers, Session},
 };

@@ -2,11 +2,11 @@
 //! cipher and core, turn by turn.
 
 use anyhow::{Result, ensure};
+use tests::dialler::Dialler;
 
 use crate::{
     Options,
     bare::BareServer,
-    connection::Dialler,
     fixture::Fixture,
     load::{self, Expect, Turn},
     logged,

@@ -3,13 +3,10 @@
 use std::time::Duration;
 
 use anyhow::{Result, bail, ensure};
+use tests::dialler::{Connection, Dialler};
 use tokio::time::Instant;
 
-use crate::{
-    connection::{Connection, Dialler},
-    session::Session,
-    usage::Processor,
-};
+use crate::{session::Session, usage::Processor};
 
 /// One connection with the candidates who share it, one after the other.
 pub(crate) struct Lane {

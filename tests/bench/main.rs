@@ -9,9 +9,7 @@
 mod backlog;
 mod bare;
 mod builds;
-mod connection;
 mod connections;
-mod cores;
 mod fixture;
 mod growth;
 mod http;
@@ -34,8 +32,8 @@ use std::{path::PathBuf, process::ExitCode, time::Duration};
 use anyhow::{Context, Result};
 use clap::{Parser, Subcommand};
 
-use cores::Cores;
 use report::Report;
+use tests::cores::Cores;
 
 /// Benches of Pariksha: ratios in one run on one machine; absolute figures are a record, never a promise.
 #[derive(Debug, Parser)]

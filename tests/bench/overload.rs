@@ -4,11 +4,11 @@
 use std::time::Duration;
 
 use anyhow::{Result, bail};
+use tests::dialler::{Connection, Dialler};
 use tokio::time::Instant;
 
 use crate::{
     Options,
-    connection::{Connection, Dialler},
     fixture::Fixture,
     load::{self, Expect, Turn},
     report::Report,

@@ -10,10 +10,10 @@ mod redis;
 use std::{path::Path, time::Duration};
 
 use anyhow::{Result, ensure};
+use tests::cores::Cores;
 
 use crate::{
     Options,
-    cores::Cores,
     fixture::{Fixture, Node},
     load::{self, Expect, Lane},
     logged,

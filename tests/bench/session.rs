@@ -9,9 +9,7 @@ use local::teacher::{Started, any_response};
 use protocol::ids::{CandidateId, ItemNo, SittingId};
 use rand::{SeedableRng, rngs::StdRng};
 use serde_json::json;
-use tests::{crowd::SignIn, exam::Exam};
-
-use crate::connection::Connection;
+use tests::{crowd::SignIn, dialler::Connection, exam::Exam};
 
 /// One candidate in their attempt.
 #[derive(Debug, Clone)]

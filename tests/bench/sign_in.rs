@@ -4,11 +4,11 @@
 use std::time::Duration;
 
 use anyhow::{Result, ensure};
+use tests::dialler::Dialler;
 use tokio::time::Instant;
 
 use crate::{
     Options,
-    connection::Dialler,
     fixture::Fixture,
     load::{self, Expect, Turn},
     report::Report,

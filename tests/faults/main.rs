@@ -9,6 +9,7 @@ mod clocks;
 mod disk;
 mod identity;
 mod network;
+mod portal;
 mod process;
 mod slow_lines;
 mod upgrade;

@@ -2,8 +2,8 @@
 //! commanded through its control socket and `parikshactl`. It ends with the test.
 
 mod builder;
-mod ports;
-mod process;
+pub(crate) mod ports;
+pub(crate) mod process;
 
 use std::{
     collections::BTreeMap,

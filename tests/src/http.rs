@@ -92,6 +92,11 @@ impl Answer {
     pub fn body(&self) -> &[u8] {
         &self.bytes[self.body_from..]
     }
+
+    /// The bytes of its header and body together.
+    pub fn size(&self) -> usize {
+        self.bytes.len()
+    }
 }
 
 // === impl Connection ===

@@ -1,10 +1,12 @@
 //! A real browser sits the exam at the page that a node serves, and the centre scores what was clicked.
 
 mod console;
+mod console_portal;
 mod exam;
 mod hall;
 mod look;
 mod order;
+mod portal;
 
 use std::{collections::BTreeMap, process::Stdio};
 

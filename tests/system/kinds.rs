@@ -26,7 +26,7 @@ use zip::{ZipWriter, write::SimpleFileOptions};
 use crate::browser;
 
 /// The kinds that the package in `tests/browser/kinds` has.
-const KINDS: &str = "choice,select,parts,text,order,match,associate,gaps,hottext,hotspot,slider";
+pub(crate) const KINDS: &str = "choice,select,parts,text,order,match,associate,gaps,hottext,hotspot,slider";
 
 #[tokio::test(flavor = "multi_thread")]
 async fn browser_answers_every_kind_with_the_keyboard_alone() -> anyhow::Result<()> {
@@ -118,7 +118,7 @@ async fn attempt_of(cluster: &Cluster, sitting: &str, candidate: CandidateId) ->
 }
 
 /// The package as a paper in English and Marathi. QTI has one language, so the other is added to the exported form.
-fn in_two_languages() -> anyhow::Result<Vec<u8>> {
+pub(crate) fn in_two_languages() -> anyhow::Result<Vec<u8>> {
     let source = import::paper::Source {
         name: "kinds.zip",
         bytes: &package()?,

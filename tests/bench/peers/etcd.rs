@@ -3,10 +3,9 @@
 use std::{net::SocketAddr, path::Path, process::Command, time::Duration};
 
 use anyhow::{Result, ensure};
+use tests::{cores::Cores, dialler::Dialler};
 
 use crate::{
-    connection::Dialler,
-    cores::Cores,
     load::{self, Expect, Lane},
     server::{Server, free_address},
     session::Session,

@@ -3,11 +3,10 @@
 use std::{net::SocketAddr, path::Path, process::Command, time::Duration};
 
 use anyhow::{Result, ensure};
+use tests::{cores::Cores, dialler::Dialler};
 
 use super::postgres::Database;
 use crate::{
-    connection::Dialler,
-    cores::Cores,
     fixture::Fixture,
     load::{self, Expect, Lane},
     server::Server,

@@ -4,16 +4,14 @@
 use std::{net::SocketAddr, path::Path, process::Command, time::Duration};
 
 use anyhow::{Context, Result, bail, ensure};
+use tests::cores::Cores;
 use tokio::{
     io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader},
     net::TcpStream,
     time::Instant,
 };
 
-use crate::{
-    cores::Cores,
-    server::{Server, free_address},
-};
+use crate::server::{Server, free_address};
 
 /// As large as an answer's record.
 const PAYLOAD: &str =

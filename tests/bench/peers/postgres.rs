@@ -10,8 +10,9 @@ use std::{
 };
 
 use anyhow::{Context, Result, ensure};
+use tests::cores::Cores;
 
-use crate::{cores::Cores, server::Server};
+use crate::server::Server;
 
 /// Where Debian puts the server's programs, one directory a version.
 const PROGRAMS: &str = "/usr/lib/postgresql";

@@ -5,11 +5,9 @@ use std::{path::Path, process::Command, rc::Rc, time::Duration};
 
 use anyhow::{Context, Result, ensure};
 use node::identity::join::{HTTPS_CERTIFICATE_FILE, HTTPS_KEY_FILE};
+use tests::cores::Cores;
 
-use crate::{
-    cores::Cores,
-    server::{Server, free_address},
-};
+use crate::server::{Server, free_address};
 
 /// Requests of the first turn, when its rate is not known.
 const REQUESTS_FIRST: u64 = 50_000;

@@ -6,10 +6,10 @@ use anyhow::{Context, Result, bail, ensure};
 use protocol::ids::LogId;
 use serde_json::Value;
 use store::frames::{FrameLog, Outcome};
-use tests::{binary, process};
+use tests::{binary, cores::Cores, process};
 
 use super::{history::WholeSitting, log_of};
-use crate::{cores::Cores, fixture::Fixture};
+use crate::fixture::Fixture;
 
 const CANDIDATES: u32 = 5_000;
 const ITEMS: u16 = 150;

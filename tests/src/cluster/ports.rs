@@ -12,13 +12,13 @@ const RANGES: u32 = 220;
 const RANGE_PORTS: u16 = PORTS + 10;
 
 /// A range that no other test takes, also while its cluster is stopped for a restart.
-pub(super) struct PortLease {
-    pub(super) first: u16,
+pub(crate) struct PortLease {
+    pub(crate) first: u16,
     _lock: TcpListener,
 }
 
 /// The ranges that no test has. Another program may still use one of their ports.
-pub(super) fn leases() -> impl Iterator<Item = PortLease> {
+pub(crate) fn leases() -> impl Iterator<Item = PortLease> {
     (0..RANGES).filter_map(|step| {
         let first = FIRST + ((std::process::id() + step) % RANGES) as u16 * RANGE_PORTS;
         let lock = TcpListener::bind((Ipv4Addr::LOCALHOST, first + RANGE_PORTS - 1)).ok()?;

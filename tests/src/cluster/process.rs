@@ -21,7 +21,7 @@ pub(super) const START_TIMEOUT: Duration = Duration::from_mins(3);
 
 /// Copies the logs to `target/test-logs/TEST`, over those of its last run. A test that fails by returning an error has dropped its
 /// cluster before anybody knows of it, so this is done for every test.
-pub(super) fn keep_logs(data: &Path) -> std::io::Result<()> {
+pub(crate) fn keep_logs(data: &Path) -> std::io::Result<()> {
     let thread = std::thread::current();
     // The thread of a test has the test's name.
     let Some(test) = thread.name().filter(|name| name.contains("::")) else {

@@ -9,18 +9,19 @@ use anyhow::{Context, Result, ensure};
 
 /// The two cores of a comparison.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Cores {
+pub struct Cores {
     /// Whoever is measured.
-    pub(crate) server: usize,
+    pub server: usize,
     /// The core that generates the load.
-    pub(crate) client: usize,
+    pub client: usize,
     /// Whether the measured one may use both: where the other only waits meanwhile.
-    pub(crate) is_shared: bool,
+    pub is_shared: bool,
 }
 
 impl Cores {
     /// The same with both cores for whoever is measured.
-    pub(crate) fn shared(self) -> Self {
+    #[must_use]
+    pub fn shared(self) -> Self {
         Self {
             is_shared: true,
             ..self
@@ -28,7 +29,7 @@ impl Cores {
     }
 
     /// A command that runs on the server's core, with its process id.
-    pub(crate) fn server_command(self, program: impl AsRef<OsStr>) -> Command {
+    pub fn server_command(self, program: impl AsRef<OsStr>) -> Command {
         let mut command = Command::new("taskset");
         let cores = if self.is_shared {
             format!("{},{}", self.server, self.client)
@@ -40,14 +41,14 @@ impl Cores {
     }
 
     /// A command that runs on the client's core, with its process id.
-    pub(crate) fn client_command(self, program: impl AsRef<OsStr>) -> Command {
+    pub fn client_command(self, program: impl AsRef<OsStr>) -> Command {
         let mut command = Command::new("taskset");
         command.args(["-c", &self.client.to_string()]).arg(program);
         command
     }
 
     /// Holds this process, all of its threads, on the client's core.
-    pub(crate) fn hold_client(self) -> Result<()> {
+    pub fn hold_client(self) -> Result<()> {
         ensure!(
             self.server != self.client,
             "server and client need a core each: --server-core and --client-core are both {}",

@@ -17,34 +17,36 @@ use rustls::{
     crypto::{CryptoProvider, aws_lc_rs},
 };
 use rustls_pki_types::{CertificateDer, ServerName, UnixTime, pem::PemObject};
-use tests::http;
 use tokio::{
     io::{AsyncRead, AsyncWrite},
     net::TcpSocket,
 };
 use tokio_rustls::TlsConnector;
 
+use crate::http;
+
 /// Loopback addresses that connections come from.
 const SOURCES: u32 = 200;
 
 /// How connections are made.
 #[derive(Clone)]
-pub(crate) struct Dialler {
+pub struct Dialler {
     address: SocketAddr,
     /// None for a server that does no TLS.
     tls: Option<TlsConnector>,
     dialled: Arc<AtomicU32>,
 }
 
-pub(crate) type Connection = http::Connection<Box<dyn Stream>>;
+/// What [`Dialler::dial`] gives.
+pub type Connection = http::Connection<Box<dyn Stream>>;
 
 /// TLS, or plain TCP.
-pub(crate) trait Stream: AsyncRead + AsyncWrite + Unpin {}
+pub trait Stream: AsyncRead + AsyncWrite + Unpin {}
 impl<S: AsyncRead + AsyncWrite + Unpin> Stream for S {}
 
 impl Dialler {
     /// Dials a server that shows the certificate in this file.
-    pub(crate) fn new(address: SocketAddr, certificate: &Path) -> Result<Self> {
+    pub fn new(address: SocketAddr, certificate: &Path) -> Result<Self> {
         let pem = std::fs::read(certificate)
             .with_context(|| format!("{} cannot be read", certificate.display()))?;
         let pinned = CertificateDer::from_pem_slice(&pem).context("the server's certificate is not PEM")?;
@@ -70,7 +72,7 @@ impl Dialler {
     }
 
     /// Dials a server that does no TLS.
-    pub(crate) fn plain(address: SocketAddr) -> Self {
+    pub fn plain(address: SocketAddr) -> Self {
         Self {
             address,
             tls: None,
@@ -79,7 +81,7 @@ impl Dialler {
     }
 
     /// A new connection, its handshake done.
-    pub(crate) async fn dial(&self) -> Result<Connection> {
+    pub async fn dial(&self) -> Result<Connection> {
         let socket = TcpSocket::new_v4()?;
         // An ended connection keeps its port for a minute: thousands of them a second need more addresses than one.
         let source = self.dialled.fetch_add(1, Ordering::Relaxed) % SOURCES + 1;

@@ -1,0 +1,84 @@
+//! The centre comes back from a backup that has the provisional key, but no objection, new code, notice or result.
+
+use anyhow::{Result, ensure};
+use serde_json::{Value, json};
+use tests::{
+    cluster::{Cluster, until},
+    portal::{
+        Portal,
+        sample::{Sample, ctl},
+    },
+};
+
+use super::{objected, shown, stick};
+use crate::{care, staff};
+
+pub(super) async fn the_portal_stays_ahead(
+    cluster: &mut Cluster,
+    portal: &mut Portal,
+    sample: &Sample,
+    backup: &str,
+) -> Result<()> {
+    let (before, collected) = (shown(portal, &sample.sign_ins).await?, objections(cluster).await?);
+    care::restore(cluster, backup).await?;
+    until_the_schedule_is(cluster, portal, "ahead").await?;
+    ensure!(
+        objections(cluster).await? == collected,
+        "the objections came back otherwise"
+    );
+    ensure!(objected(cluster).await? == json!([[3, 3], [1, 1]]));
+    ensure!(
+        shown(portal, &sample.sign_ins).await? == before,
+        "the restored centre changed the portal"
+    );
+
+    // The centre's schedule is the newer one now, and lacks the result that is live.
+    ctl(cluster, "portal schedule tet 1 --objections-until +9h").await?;
+    until_the_schedule_is(cluster, portal, "refused").await?;
+    staff::refused(
+        stick::carry(cluster, portal, "restored-stick").await,
+        "it would take back publication",
+    )?;
+    ensure!(
+        shown(portal, &sample.sign_ins).await? == before,
+        "a schedule took a result back"
+    );
+    ensure!(objections(cluster).await? == collected);
+    Ok(())
+}
+
+/// Those to the provisional key, without the board's answers.
+async fn objections(cluster: &Cluster) -> Result<Vec<String>> {
+    let page = ctl(cluster, "objection list tet 1 --by-candidate").await?;
+    let fields = [
+        "candidate",
+        "slip",
+        "question",
+        "text",
+        "proposed",
+        "evidence",
+        "at",
+    ];
+    let line = |row: &Value| json!(fields.map(|field| &row[field])).to_string();
+    let mut all: Vec<_> = staff::rows(&page["rows"]).map(line).collect();
+    all.sort();
+    Ok(all)
+}
+
+/// Also waits until all objections are collected.
+async fn until_the_schedule_is(cluster: &Cluster, portal: &Portal, state: &str) -> Result<()> {
+    until(&format!("the portal's schedule is {state}"), async || {
+        let output = cluster.ctl_output(&["portal", "status"]).await?;
+        let all: Value = serde_json::from_slice(&output.stdout)?;
+        let is_so = |file: &Value| file["file"]["name"] == "tet.schedule.portal" && file["state"] == state;
+        let is_settled = |row: &Value| {
+            row["url"] == portal.url
+                && row["uncollected"] == json!([])
+                && staff::rows(&row["files"]).any(is_so)
+        };
+        ensure!(staff::rows(&all).any(is_settled), "{all}");
+        ensure!(!output.status.success(), "nobody is told of it: {all}");
+        Ok(())
+    })
+    .await
+}

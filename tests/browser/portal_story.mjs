@@ -18,6 +18,13 @@ const [, , OM, RAVI, ILA] = PEOPLE;
 
 const cardOf = (page, item) => page.locator("article.asked", { has: page.locator(`fieldset[data-item="${item}"]`) });
 const heading = (page) => page.locator("main h1").innerText();
+const goes = (page, hash) => page.evaluate((to) => location.assign(to), hash);
+/** Changes the portal's next reply at an address into a case that the sample exam lacks. */
+const amends = (page, address, change) => page.route(address, async (route) => {
+  const json = await (await route.fetch()).json();
+  change(json);
+  await route.fulfill({ json });
+}, { times: 1 });
 
 for (const person of PEOPLE.slice(0, 2)) {
   const { medium } = person;
@@ -63,6 +70,12 @@ for (const person of PEOPLE.slice(0, 2)) {
     assert.equal(await page.locator("[data-slip]").innerText(), slip);
     assert.equal(await page.locator("[data-do=change]").count(), 0);
     await phone.looks("answered");
+
+    await goes(page, `#object/tet/${no}`);
+    await phone.shows("object.keyClosed");
+    await phone.looks("key-closed");
+    await phone.taps("object");
+    await page.locator("#ground-marks").waitFor();
   }));
 
   inStep("final", `in ${medium} she prints her certificate, and a school checks it`, async () => {
@@ -81,6 +94,7 @@ for (const person of PEOPLE.slice(0, 2)) {
       await school.taps("check");
       await school.shows("check.lead");
       await school.looks("check");
+      await checksInPart(school, number, code);
       await checks(school, number, "AAAA-AAAA-AAAA-AAAA", "unknown");
       assert.equal(await school.page.getByText(person.name).count(), 0);
       await checks(school, ` ${number.toLowerCase()} `, code.toLowerCase().replaceAll("-", " "), "stands");
@@ -88,6 +102,11 @@ for (const person of PEOPLE.slice(0, 2)) {
       await school.page.goto(address);
       await school.shows("checked.stands");
       await school.page.getByText(person.name).waitFor();
+      assert.equal(await school.page.locator("[data-former]").count(), 0);
+      await amends(school.page, "**/certificates/check", (check) => check.former_names.push("Asha Kale"));
+      await school.page.reload();
+      await school.page.locator("[data-former]", { hasText: `${school.say("check.renamed")} Asha Kale` }).waitFor();
+      await school.looks("check-renamed");
     });
   });
 
@@ -103,6 +122,9 @@ for (const person of PEOPLE.slice(0, 2)) {
     await phone.shows("yourCertificate.cancelled");
     assert.equal(await phone.page.locator("[data-do=certificate], .total").count(), 0);
     await phone.looks("disqualified");
+    await goes(phone.page, "#certificate/tet");
+    await phone.page.waitForURL("**/#exam/tet");
+    await phone.shows("yourCertificate.cancelled");
   }));
 }
 
@@ -169,7 +191,9 @@ inStep("final", "anybody reads the summary and the key, and a candidate's medium
   await phone.taps("public");
   await page.locator("[data-do=publication]").nth(2).waitFor();
   await phone.looks("public");
+  await amends(page, "**/exams/tet/3", ({ pass_marks: all }) => all.push({ ...all[0], max: "9" }));
   await phone.taps("publication");
+  await phone.shows("public.maxima");
   await phone.taps("districts");
   await phone.looks("publication");
   assert.match(await downloads(phone), /tlog-proof/u);
@@ -179,6 +203,27 @@ inStep("final", "anybody reads the summary and the key, and a candidate's medium
   await phone.looks("key");
   await page.selectOption("[data-do=view-in]", "ur");
   await key.getByText(WORDS.ur.right).waitFor();
+}));
+
+inStep("final", "a dropped question and a bonus name the candidate's answer once", () => onPhone("en", async (phone) => {
+  const { page } = phone;
+  const marked = new Map();
+  await amends(page, "**/me/tet/sheet", ({ questions }) => {
+    const answered = questions.filter(({ answers }) => answers[0]);
+    for (const [at, status] of ["dropped", "bonus"].entries()) {
+      answered[at].key.status = answered[at].verdict = status;
+      marked.set(status, answered[at].key.item);
+    }
+  });
+  await phone.opens();
+  await phone.signsIn(PEOPLE[0]);
+  await phone.taps("sheet");
+  await phone.shows("sheet.total");
+  for (const status of ["dropped", "bonus"]) {
+    const card = cardOf(page, marked.get(status));
+    await card.getByText(phone.say(`key.${status}`)).waitFor();
+    assert.equal(await card.getByText(phone.say("sheet.yours")).count(), 1);
+  }
 }));
 
 /** With her own digits, small letters and spaces; and at first with a wrong code. */
@@ -223,6 +268,7 @@ async function readsHerSheet(phone) {
 async function objects(phone, no) {
   const { page, language } = phone;
   const { right, text } = WORDS[language];
+  const stem = await cardOf(page, DISPUTED).locator(".stem").innerText();
   await phone.taps("object", cardOf(page, DISPUTED));
   await page.locator("#ground-wrong-key").tap();
   assert.equal(await heading(page), phone.say("object.question", { no }));
@@ -242,6 +288,7 @@ async function objects(phone, no) {
   await phone.submits();
   await phone.shows("slip.received");
   assert.equal(await page.locator(".slip .quoted").innerText(), text);
+  assert.equal(await page.locator(".slip [data-beginning]").innerText(), stem.trim());
   await page.locator(".slip [data-kind=words]", { hasText: right }).waitFor();
   await page.locator(".slip dt", { hasText: phone.say("slip.evidence") }).waitFor();
   await phone.looks("slip");
@@ -310,6 +357,16 @@ async function prints({ page }) {
   if (scanned.error) console.log("zbarimg is missing, so the QR code was not read");
   else assert.equal(scanned.stdout.trim(), address);
   return { number, code, address };
+}
+
+/** Something is missing, in an address and then in what is typed. That is no verdict on the certificate. */
+async function checksInPart(school, number, code) {
+  await goes(school.page, `#check/${number}/${code.slice(0, -1)}`);
+  await school.shows("check.codeNeeded");
+  await school.page.fill("#certificate", number.slice(0, -1));
+  await school.submits();
+  await school.shows("check.digitsNeeded");
+  assert.equal(await school.page.locator("[data-check]").count(), 0);
 }
 
 async function checks(school, number, code, status) {

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readFileSync, readdirSync } from "node:fs";
 import { test } from "node:test";
 import { qrPath } from "../portal/js/certificate/qr.js";
-import { countOf, dayOf, timeOf } from "../portal/js/format.js";
+import { countOf, dayOf, shortened, timeOf, trimmed } from "../portal/js/format.js";
 import { QUESTION_GROUNDS, RESULT_GROUNDS, faultOf, mediaTypeOf } from "../portal/js/objection/rules.js";
 import { canObject, objectionTo } from "../portal/js/objecting.js";
 import { hashOf, routeOf } from "../portal/js/routes.js";
@@ -121,4 +121,14 @@ test("a file is known by its first bytes", () => {
 
 test("a QR code's dark runs stand within its quiet zone", () => {
   assert.equal(qrPath(["110", "001"]), "M4 4h2v1h-2zM6 5h1v1h-1z");
+});
+
+test("a percentile loses only the zeros at its end", () => {
+  const all = ["100.0000000", "87.5000000", "99.9990010", "0.0000000", "100"];
+  assert.deepEqual(all.map(trimmed), ["100", "87.5", "99.999001", "0", "100"]);
+});
+
+test("a long text is cut between words, or else between characters", () => {
+  const all = ["one two", "one two three", "𝑥".repeat(12)];
+  assert.deepEqual(all.map((text) => shortened(text, 10)), ["one two", "one two…", `${"𝑥".repeat(10)}…`]);
 });

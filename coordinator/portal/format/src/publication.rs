@@ -11,11 +11,12 @@ use protocol::{
     ids::{CandidateId, SittingId},
 };
 use results::{
-    Mark, OutOf,
+    Mark, OutOf, Points,
     candidate_file::Extra,
     keys::KeyVersion,
     publication::{Leaf, Manifest},
-    summary::{Counts, PassMark},
+    rules::Percent,
+    summary::Counts,
 };
 use serde::{Deserialize, Serialize};
 
@@ -44,6 +45,19 @@ pub struct Head {
     pub districts: BTreeMap<String, Counts>,
     /// Empty for a provisional key, and without a pass mark.
     pub pass_marks: Vec<PassMark>,
+}
+
+/// What one group needs out of one maximum. How many reached it is left out, because that would show whether the withheld passed.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PassMark {
+    /// Whom the rule is for, in English.
+    pub group: String,
+    /// The rule's share.
+    pub pass: Percent,
+    /// It differs where questions were dropped for a medium.
+    pub max: Points,
+    /// The least total that passes.
+    pub needed: Points,
 }
 
 /// What gives each candidate the paper as they had it in the hall.

@@ -15,7 +15,7 @@
  * @typedef {{exam: string, title: string, publications: Heading[], next_at: number | null}} ExamView
  * @typedef {{name: string, key: string, notices: Notice[], exams: ExamView[]}} BoardView
  * @typedef {Partial<Record<Status, number>>} Counts
- * @typedef {{group: string, pass: string, max: string, needed: string, candidates: number, reached: number}} PassMark
+ * @typedef {{group: string, pass: string, max: string, needed: string}} PassMark
  * @typedef {{
  *   title: string, heading: Heading, root: string, candidates: number, counts: Counts, districts: Record<string, Counts>,
  *   pass_marks: PassMark[], papers: string[],
@@ -54,7 +54,7 @@
 
 /**
  * @typedef {{
- *   status: CertificateStatus, name: string, mothers_name: string, board: string, title: string, marks: OutOf | null,
+ *   status: CertificateStatus, name: string, former_names: string[], mothers_name: string, board: string, title: string, marks: OutOf | null,
  *   publication: Heading, root: string,
  * }} CertificateCheck
  * @typedef {{number: string, check_code: string, portal_url: string, qr: string[], check: CertificateCheck, person: Person}} MyCertificate

@@ -31,3 +31,21 @@ export const countOf = (count) => count.toLocaleString("en-IN");
  * @param {string} marks
  */
 export const marksOf = (marks) => marks.replace("-", "−");
+
+/**
+ * Without the zeros at its end.
+ * @param {string} decimal
+ */
+export const trimmed = (decimal) => (decimal.includes(".") ? decimal.replace(/\.?0*$/u, "") : decimal);
+
+/**
+ * The first words of a text that is longer than `most` characters.
+ * @param {string} text
+ * @param {number} most
+ */
+export function shortened(text, most) {
+  const signs = [...text];
+  if (signs.length <= most) return text;
+  const space = signs.lastIndexOf(" ", most);
+  return `${signs.slice(0, space > most / 2 ? space : most).join("")}…`;
+}

@@ -48,6 +48,7 @@ export async function showPublication(view, exam, number) {
     papers.map((paper) => way("key", ["key", exam, number, paper], say("public.keyOf", { paper }))),
     summaryOf(view, publication),
     passMarks.length > 0 && [h("h2", {}, say("public.passMarks")), passMarks.map((mark) => passMarkOf(view, mark))],
+    passMarks.some((one) => passMarks.some(({ group, max }) => group === one.group && max !== one.max)) && h("p", {}, say("public.maxima")),
     h("h2", {}, say("public.signed")), h("p", {}, say("public.signedLead")),
     h("div", { class: "long-facts" }, facts([[say("public.root"), code(root)], [say("public.boardKey"), code(board.key)]])),
     download(view, say("public.download"), `${exam}-publication-${number}.tlog-proof`, () => view.ask(`${path}/proof`, { isFile: true })),
@@ -79,8 +80,7 @@ function summaryOf({ say }, { candidates, counts, districts }) {
  * @param {View} view
  * @param {PassMark} mark
  */
-function passMarkOf({ say }, { group, pass, max, needed, candidates, reached }) {
+function passMarkOf({ say }, { group, pass, max, needed }) {
   return h("div", { class: "posted" }, h("b", {}, h("bdi", { lang: "en" }, group)),
-    h("div", {}, say("public.passMark", { needed, max, pass })),
-    h("p", { class: "hint" }, say("public.reached", { reached: countOf(reached), count: countOf(candidates) })));
+    h("div", {}, say("public.passMark", { needed, max, pass })));
 }

@@ -1,6 +1,6 @@
 // A candidate's declared result: its status in plain words, what to do about it, and the marks.
 import { h } from "../../js/dom.js";
-import { countOf, marksOf } from "./format.js";
+import { countOf, marksOf, trimmed } from "./format.js";
 import { facts, link, outOf, outcome, quoted, sectionMarks, stageLine, way } from "./pieces.js";
 
 /**
@@ -59,7 +59,7 @@ function detailsOf(view, { raw, equated, sections, rank, percentile }) {
   return [
     equated && h("p", {}, say("result.equatedWhy")),
     hasSections && [h("h3", {}, say("result.sections")), sectionMarks(view, sections, ({ name, titles }) => titles[language] ?? name)],
-    facts([[say("result.raw"), equated && outOf(raw)], [say("result.rank"), countOf(rank)], [say("result.percentile"), percentile]]),
+    facts([[say("result.raw"), equated && outOf(raw)], [say("result.rank"), countOf(rank)], [say("result.percentile"), trimmed(percentile)]]),
   ];
 }
 

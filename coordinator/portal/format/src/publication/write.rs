@@ -17,7 +17,9 @@ use protocol::{
 };
 use results::{Order, Results, Status, Table, publication::Publication, summary::Summary};
 
-use super::{CERTIFICATES, HEAD, Head, KEYS, RECORDS, Record, SittingOrder, context, paper_section};
+use super::{
+    CERTIFICATES, HEAD, Head, KEYS, PassMark, RECORDS, Record, SittingOrder, context, paper_section,
+};
 use crate::{
     CentreKey, Error, ExamFile, FileName, PortalKeys, certificate::CertificateId, signed_file::Writer, table,
     tree,
@@ -110,6 +112,12 @@ impl Source<'_> {
             let (paper, order_secret) = (facts.paper.clone(), *self.order_secrets.get(id)?);
             Some((*id, SittingOrder { paper, order_secret }))
         });
+        let pass_marks = summary.pass_marks.into_iter().map(|one| PassMark {
+            group: one.group,
+            pass: one.pass,
+            max: one.max,
+            needed: one.needed,
+        });
         Ok(Head {
             proof: self
                 .publication
@@ -118,7 +126,7 @@ impl Source<'_> {
                 .to_string(),
             sittings: sittings.collect(),
             districts: summary.districts,
-            pass_marks: summary.pass_marks,
+            pass_marks: pass_marks.collect(),
         })
     }
 

@@ -2,6 +2,7 @@
 import { button, byId, h } from "../../../js/dom.js";
 import { dayOf } from "../format.js";
 import { back, code, facts, outOf } from "../pieces.js";
+import { isRefused } from "../requests.js";
 import { QUIET_ZONE, qrPath } from "./qr.js";
 
 const SVG = "http://www.w3.org/2000/svg";
@@ -28,8 +29,15 @@ export async function showCertificate(view, name) {
   const { say, language } = view;
   // The portal refuses an exam that is not theirs like a wrong code.
   await view.exam(name);
-  /** @type {import("../api.js").MyCertificate} */
-  const { number, check_code: checkCode, portal_url: url, qr, check, person } = await view.askMine([name, "certificate"]);
+  /** @type {import("../api.js").MyCertificate | null} */
+  const held = await view.askMine([name, "certificate"]).catch((error) => (isRefused(error, "not-found") ? null : Promise.reject(error)));
+  if (!held) {
+    // The result says why there is none, and may have changed just now.
+    view.visit.forgetExams();
+    view.replace(["exam", name]);
+    return;
+  }
+  const { number, check_code: checkCode, portal_url: url, qr, check, person } = held;
   byId("top").classList.add("no-print");
   view.show(
     back(["exam", name], check.title),

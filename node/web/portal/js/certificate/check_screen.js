@@ -1,6 +1,6 @@
 // A school checks a certificate, by its QR code or by typing. The portal is asked each time, so that a cancellation shows at once.
 import { h } from "../../../js/dom.js";
-import { plainCode } from "../../../js/lobby/sign_in_screen.js";
+import { codeProblem, plainCode } from "../../../js/lobby/sign_in_screen.js";
 import { plainDigits } from "../../../js/question/response.js";
 import { timeOf } from "../format.js";
 import { code, complaint, facts, folded, link, outOf, outcome } from "../pieces.js";
@@ -15,6 +15,7 @@ import { hashOf } from "../routes.js";
 
 /** @type {Record<CertificateStatus, Tone>} */
 const TONES = { stands: "good", suspended: "warn", cancelled: "bad" };
+const WHOLE_NUMBER = /^[^/]+\/\d{10}$/u;
 
 /**
  * @param {View} view
@@ -22,11 +23,14 @@ const TONES = { stands: "good", suspended: "warn", cancelled: "bad" };
  */
 export async function showCheck(view, ...parts) {
   const { say } = view;
-  if (parts.length < 2) {
-    view.show(h("h1", {}, say("check.title")), h("p", { class: "lead" }, say("check.lead")), formOf(view, "", ""));
+  const [number, checkCode] = parts.length < 3 ? [parts.join("/"), ""] : [parts.slice(0, -1).join("/"), parts[parts.length - 1]];
+  if (!WHOLE_NUMBER.test(number) || codeProblem(plainCode(checkCode))) {
+    const form = formOf(view, number, checkCode);
+    view.show(h("h1", {}, say("check.title")), h("p", { class: "lead" }, say("check.lead")), form);
+    // An address that was cut off: the form says what is missing.
+    if (parts.length > 0 && !view.signal.aborted) form.dispatchEvent(new Event("submit", { cancelable: true }));
     return;
   }
-  const [number, checkCode] = [parts.slice(0, -1).join("/"), parts[parts.length - 1]];
   try {
     showFound(view, number, await view.ask("certificates/check", { method: "POST", body: { number, check_code: checkCode } }));
   } catch (error) {
@@ -41,10 +45,12 @@ export async function showCheck(view, ...parts) {
  * @param {string} number
  * @param {CertificateCheck} check
  */
-function showFound(view, number, { status, name, mothers_name: mother, board, title, marks, publication, root }) {
+function showFound(view, number, { status, name, former_names: former, mothers_name: mother, board, title, marks, publication, root }) {
   const { say, language } = view;
   view.show(
     h("div", { "data-check": status }, outcome(TONES[status], h("h1", {}, say(`checked.${status}`)), h("p", {}, say(`means.${status}`)))),
+    former.length > 0 && h("p", { class: "notice", "data-former": true },
+      say("check.renamed"), former.map((each, at) => [at > 0 ? " · " : " ", h("b", {}, h("bdi", {}, each))])),
     facts([
       [say("person.name"), h("b", {}, name)], [say("person.mother"), mother], [say("person.exam"), title],
       [say("check.result"), status === "stands" && say("status.qualified")], [say("check.marks"), marks && outOf(marks)],
@@ -74,7 +80,8 @@ function formOf(view, number, checkCode) {
     event.preventDefault();
     const typed = plainDigits(first.value.normalize("NFKC")).replace(/[\s\p{Cf}]/gu, "").replace(/\p{Pd}/gu, "-").split("/").filter(Boolean);
     if (typed.length < 2) return tell(say("check.numberNeeded"), first);
-    if (plainCode(second.value) === "") return tell(say("check.codeNeeded"), second);
+    if (!WHOLE_NUMBER.test(typed.join("/"))) return tell(say("check.digitsNeeded"), first);
+    if (codeProblem(plainCode(second.value))) return tell(say("check.codeNeeded"), second);
     const hash = hashOf(["check", ...typed, plainCode(second.value)]);
     return location.hash === hash ? view.shell.redraw() : location.assign(hash);
   };

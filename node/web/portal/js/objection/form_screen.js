@@ -3,7 +3,7 @@ import { h, setText } from "../../../js/dom.js";
 import { optionLine } from "../../../js/question/fields.js";
 import { charsOf } from "../../../js/question/kinds/responses.js";
 import { RESULT, canObject, closingOf, objectionTo } from "../objecting.js";
-import { back, complaint, guarded, outcome, quoted } from "../pieces.js";
+import { back, complaint, guarded, link, outcome, quoted } from "../pieces.js";
 import { Refused, isRefused } from "../requests.js";
 import { cardOf, controlOf } from "../sheet/card.js";
 import { sheetOf } from "../sheet/source.js";
@@ -38,6 +38,11 @@ export const draftName = ({ exam, publication }, item) => `draft ${exam} ${publi
 export async function showForm(view, name, no) {
   const { say } = view;
   const exam = await view.exam(name);
+  const isKeyRound = exam.publication.stage === "provisional";
+  if (no !== undefined && !isKeyRound) {
+    showKeyClosed(view, exam);
+    return;
+  }
   const asked = no === undefined ? undefined : await askedOf(view, exam, Number(no));
   const item = asked?.row.item.no ?? RESULT;
   const unsent = kept(draftName(exam, item))?.text ?? "";
@@ -47,7 +52,22 @@ export async function showForm(view, name, no) {
     canObject(exam, item)
       ? [asked && cardOf(asked.reader, asked.row), formOf(view, exam, asked)]
       : outcome("warn", h("h2", {}, say("object.notNow")), unsent && [h("p", {}, say("object.unsent")), quoted(unsent)]),
-    closingOf(view, exam),
+    (asked || !isKeyRound) && closingOf(view, exam),
+  );
+}
+
+/**
+ * A result has followed the key. A closing time is now that of objections to the result, so it stands under their heading.
+ * @param {View} view
+ * @param {MyExam} exam
+ */
+function showKeyClosed(view, exam) {
+  const { say } = view;
+  view.show(
+    back(["exam", exam.exam], exam.title),
+    outcome("warn", h("h1", {}, say("object.keyClosed"))),
+    exam.objecting !== "closed" && h("section", {}, h("h2", {}, say("object.result")), closingOf(view, exam),
+      canObject(exam, RESULT) && link("object", ["object", exam.exam], say("object.toResult"), { class: "button" })),
   );
 }
 

@@ -4,7 +4,7 @@ import { timeOf } from "../format.js";
 import { RESULT, canObject, closingOf } from "../objecting.js";
 import { back, badge, code, complaint, facts, folded, guarded, link, outcome, quoted } from "../pieces.js";
 import { Refused } from "../requests.js";
-import { answerWords } from "../sheet/answer_words.js";
+import { answerWords, beginningOf } from "../sheet/answer_words.js";
 import { stateOf } from "../sheet/sheet_screen.js";
 import { sheetOf } from "../sheet/source.js";
 import { keep } from "../storage.js";
@@ -34,7 +34,7 @@ async function placed(view, exam, objections) {
     const row = objection.paper === found?.sheet.paper ? found.rows.find(({ item }) => item.no === objection.item) : undefined;
     const title = row ? say("object.question", { no: row.no }) : say(objection.item === RESULT ? "object.result" : "object.otherPaper");
     const proposed = found && row && objection.proposed && h("div", { "data-kind": "words" }, answerWords(found.reader, row.item, objection.proposed));
-    return { objection, row, title, proposed };
+    return { objection, row, title, proposed, beginning: found && row && beginningOf(found.reader, row.item) };
   });
 }
 
@@ -67,7 +67,7 @@ export async function showSlip(view, name, publication, item) {
   const exam = await view.exam(name);
   const wanted = exam.objections.filter((one) => one.publication === Number(publication) && one.item === Number(item));
   if (wanted.length === 0) throw new Refused("not-found");
-  const [{ objection, row, title, proposed }] = await placed(view, exam, wanted);
+  const [{ objection, row, title, proposed, beginning }] = await placed(view, exam, wanted);
   const { answer, evidence } = objection;
   const isOpen = objection.publication === exam.publication.number && canObject(exam, objection.item);
   view.show(
@@ -79,7 +79,7 @@ export async function showSlip(view, name, publication, item) {
     h("section", { class: "slip" }, h("h2", {}, say("slip.title")), facts([
       [say("slip.number"), h("b", { "data-slip": true }, code(objection.slip))], [say("slip.at"), timeOf(objection.at, language)],
       [say("person.exam"), exam.title], [say("person.name"), exam.person.name], [say("candidateNumber"), String(exam.person.number)],
-      [say("slip.ground"), say(`ground.${objection.ground}`)], [say("slip.proposed"), proposed],
+      [say("slip.question"), beginning], [say("slip.ground"), say(`ground.${objection.ground}`)], [say("slip.proposed"), proposed],
       [say("slip.evidence"), evidence && fileWords(say, evidence.kind === "pdf", evidence.bytes)],
     ]), h("p", { class: "hint" }, say("form.text")), quoted(objection.text)),
     h("div", { class: "more no-print" },

@@ -4,6 +4,7 @@ import { paperText } from "../../../js/question/fields.js";
 import { contentBox } from "../../../js/question/kinds/content.js";
 import { oneLine } from "../../../js/question/kinds/one_line.js";
 import { voiceOf } from "../../../js/question/voice.js";
+import { shortened } from "../format.js";
 import { saidBy } from "./answer_parts.js";
 
 /**
@@ -14,6 +15,19 @@ import { saidBy } from "./answer_parts.js";
  * @import {Piece, Said} from "./answer_parts.js"
  * @import {Reader} from "./source.js"
  */
+
+const BEGINNING_CHARS_MAX = 120;
+
+/**
+ * A question's first words, as plain text.
+ * @param {Reader} reader
+ * @param {Item} item
+ */
+export function beginningOf({ paper, language }, { body, stem }) {
+  const { text, lang } = body && Object.keys(body).length > 0 ? paperText(paper, body, language) : paperText(paper, stem, language);
+  const line = shortened(oneLine(typeof text === "string" ? [text] : text, lang), BEGINNING_CHARS_MAX);
+  return line && h("bdi", { lang: voiceOf(lang, line), "data-beginning": true }, line);
+}
 
 /**
  * @param {Reader} reader

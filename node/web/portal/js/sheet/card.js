@@ -86,15 +86,18 @@ function tagsSayAll({ key: { status, right }, mine }) {
 /**
  * @param {Reader} reader
  * @param {Row} row
+ * @param {boolean} isList
  */
-function comparisonOf(reader, { item, key, mine }) {
+function comparisonOf(reader, { item, key, mine }, isList) {
   const { say } = reader;
   const answers = mine?.answers.length ? mine.answers : [null];
   const given = answers.map((answer, at) => [
     at > 0 && h("p", { class: "hint" }, say("sheet.otherDevice")), answer ? answerWords(reader, item, answer) : say("verdict.omitted"),
   ]);
+  // With no key to set it against, the tag at the option is enough.
+  const isTagged = isList && key.status !== "counts" && answers.length === 1 && answers[0] !== null;
   return h("div", { class: "compared", "data-kind": "words" },
-    mine && h("div", { "data-side": "mine" }, h("b", {}, say("sheet.yours")), h("div", {}, given)),
+    mine && !isTagged && h("div", { "data-side": "mine" }, h("b", {}, say("sheet.yours")), h("div", {}, given)),
     h("div", { "data-side": "key" }, h("b", {}, say("sheet.key")), h("div", {}, keyWords(reader, item, key))));
 }
 
@@ -134,5 +137,5 @@ export function cardOf(reader, row, { above, end } = {}) {
     h("p", { class: "hint" }, section && h("bdi", { lang: section.lang, "data-section": true }, section.text),
       hasMarks && [section && " · ", h("span", {}, marks)]),
     isRead && h("p", { class: "hint" }, say("sameText")),
-    element, offeredIn(reader, element), !(isList && tagsSayAll(row)) && comparisonOf(reader, row), changeOf(reader, row), end);
+    element, offeredIn(reader, element), !(isList && tagsSayAll(row)) && comparisonOf(reader, row, isList), changeOf(reader, row), end);
 }

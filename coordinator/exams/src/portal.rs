@@ -184,6 +184,18 @@ pub fn text_refusal(text: &str) -> Option<String> {
         .then(|| "the text has a control character; remove it".into())
 }
 
+impl Timing {
+    /// With the closing time that holds in fact: a publication takes no objections once a later one is live.
+    #[must_use]
+    pub fn ended_by(self, next_live_at: Option<Instant>) -> Self {
+        let end = |until: Instant| next_live_at.map_or(until, |next| until.min(next));
+        Self {
+            objections_until: self.objections_until.map(end),
+            ..self
+        }
+    }
+}
+
 impl Objection {
     /// A candidate has one objection for each of these. Their result counts as item 0.
     pub fn place(&self) -> (u32, ItemNo) {

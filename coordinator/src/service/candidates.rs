@@ -9,6 +9,7 @@ use ops_api::operations::candidates::{
     RestoreCandidate,
 };
 use ops_api::{Permission, operations::registrations::Removal};
+use portal_format::certificate::CertificateId;
 use protocol::{
     exam::ExamId,
     ids::{CandidateId, SittingId},
@@ -35,12 +36,16 @@ impl Handler for FindCandidates {
                 "give a number, a roll number or part of a name, in 1 to {SEARCH_CHARS_MAX} characters"
             )));
         }
-        blocking::run(move || {
-            find(
-                &service,
-                &Search::new(&self.text),
-                &caller.scope(Permission::Candidates),
-            )
+        let scope = caller.scope(Permission::Candidates);
+        let holder =
+            CertificateId::holder(&service.cluster_key.portal_key(), &self.text).filter(|(exam, id)| {
+                service
+                    .centre
+                    .read(|state| state.registered(ExamId::of(exam), *id).is_some())
+            });
+        blocking::run(move || match holder {
+            Some((_, id)) => find_among(&service, &Search::new(&id.to_string()), &scope, &[id]),
+            None => find(&service, &Search::new(&self.text), &scope),
         })
         .await
     }

@@ -22,12 +22,9 @@ pub(super) fn command(command: PortalCommand) -> Command {
 /// What officers should know of the objections before they publish again. Blocks.
 pub(super) fn warnings(service: &Service, exam: ExamId) -> Result<Vec<String>, ServiceError> {
     let (mut found, now) = (Vec::new(), service.now());
-    let timings: Vec<_> = service.centre.read(|state| state.timings(exam).collect());
-    for &(number, timing) in &timings {
-        let is_replaced = timings
-            .iter()
-            .any(|(other, one)| *other > number && one.live_at <= now);
-        if !is_replaced && timing.objections_until.is_some_and(|until| until > now) {
+    let timings: Vec<_> = service.centre.read(|state| state.timings_at(exam, now).collect());
+    for (number, timing) in timings {
+        if timing.objections_until.is_some_and(|until| until > now) {
             found.push(format!(
                 "publication {number} still takes objections, and stops when the next one goes live"
             ));
@@ -40,13 +37,19 @@ pub(super) fn warnings(service: &Service, exam: ExamId) -> Result<Vec<String>, S
             ));
         }
         for paper in round.answered_papers() {
-            let awaited = remedy::Keys::of(&round, &paper.to_string())?.awaited(&round);
-            if !awaited.is_empty() {
-                let items: Vec<_> = awaited.iter().map(|(item, _)| item.to_string()).collect();
-                found.push(format!(
-                    "objections to publication {number} were accepted, but the key of paper {paper} is not corrected for them: question {}",
-                    items.join(", ")
-                ));
+            let keys = remedy::Keys::of(&round, &paper.to_string())?;
+            let awaited: Vec<_> = keys.awaited(&round).into_iter().map(|(item, _)| item).collect();
+            for (items, verdict, key) in [
+                (awaited, "accepted", "is not corrected"),
+                (keys.rejected_but_changed(&round), "rejected", "was changed"),
+            ] {
+                let items: Vec<_> = items.iter().map(ToString::to_string).collect();
+                if !items.is_empty() {
+                    found.push(format!(
+                        "objections to publication {number} were {verdict}, but the key of paper {paper} {key} for them: question {}",
+                        items.join(", ")
+                    ));
+                }
             }
         }
     }

@@ -128,6 +128,15 @@ impl State {
         all.map(|((_, number), timing)| (number.0, *timing))
     }
 
+    /// The same with the closing times that hold in fact at this time: a later publication that is live has ended a round.
+    pub fn timings_at(&self, exam: ExamId, now: Instant) -> impl Iterator<Item = (u32, Timing)> {
+        self.timings(exam).map(move |(number, timing)| {
+            let later = self.timings(exam).filter(|(other, _)| *other > number);
+            let ended = later.map(|(_, one)| one.live_at).filter(|at| *at <= now).min();
+            (number, timing.ended_by(ended))
+        })
+    }
+
     /// Of an exam's timings and answers. `None` until one of its publications is scheduled.
     pub fn schedule_revision(&self, exam: ExamId) -> Option<Instant> {
         self.subjects.portal.schedule_revisions.get(&exam).copied()

@@ -16,7 +16,7 @@ use super::{
 use crate::operation::operations;
 
 operations! {
-    /// Finds candidates by number, roll number or part of a name. Removed ones are found too.
+    /// Finds candidates by number, roll number, certificate number or part of a name. Removed ones are found too.
     Get "/api/v1/candidates/search", Candidates,
     FindCandidates {
         /// At most 100 characters. A name may be in another script than the roster's.

@@ -1,5 +1,5 @@
 //! Candidates' objections to a provisional key or to their result, and the board's answers. `number` is that of the publication that was
-//! objected to. Withdrawn objections are in no list.
+//! objected to. Withdrawn objections are listed only among one candidate's.
 //!
 //! An answer changes no result. The accepted ones become one key correction, which two officers approve like any other.
 
@@ -35,6 +35,7 @@ operations! {
     } => ObjectionPage;
 
     /// Answers all objections to one question, or changes that answer. Candidates read it when the next publication goes live.
+    /// Refused if nobody has objected to the question.
     Post "/api/v1/exams/{exam}/objections/{number}/questions/{paper}/{item}", Content,
     AnswerQuestion { exam: String, number: u32, paper: String, item: u16 } with QuestionAnswer => GivenAnswer;
 
@@ -47,7 +48,7 @@ operations! {
     ListObjections {
         exam: String,
         number: u32,
-        /// Only this candidate's.
+        /// Only this candidate's, with the withdrawn ones.
         candidate: Option<CandidateId>,
         /// How many rows to leave out.
         skip: Option<u32>,
@@ -151,6 +152,12 @@ pub struct ObjectionRow {
     pub slip: Option<String>,
     /// The paper and the question's number there; null for an objection to the result.
     pub question: Option<(String, ItemNo)>,
+    /// The number that the question had on this candidate's screen and slip. Null in the list of one question.
+    pub shown_as: Option<u16>,
+    /// How the question begins, in the candidate's medium.
+    pub question_words: Option<String>,
+    /// Whether the candidate took it back, at `at`.
+    pub is_withdrawn: bool,
     /// The code of the candidate's medium.
     pub medium: String,
     /// What they say is wrong.

@@ -179,7 +179,7 @@ pub struct ScheduledPublication {
     pub stage: Stage,
     /// Null until an officer schedules it. No portal has it until then.
     pub live_at: Option<i64>,
-    /// Null if it takes no objections.
+    /// Null if it takes no objections. If a later publication went live before the closing time, it is that moment.
     pub objections_until: Option<i64>,
     /// How many are collected and not withdrawn.
     pub objections: u32,

@@ -51,6 +51,7 @@ fn objected(text: &str) -> ObjectedQuestion {
 
 fn page(text: &str, total: u32) -> ObjectionPage {
     from_json(&json!({"total": total, "rows": [{
+        "is_withdrawn": false,
         "candidate": 7, "slip": text, "question": [text, 17], "medium": text, "ground": "wrong-key", "proposed": text,
         "text": text, "evidence": {"id": Hash::ZERO, "kind": "pdf", "bytes": 9}, "at": 0,
         "answer": {"text": text, "is_accepted": false},

@@ -158,6 +158,7 @@ fn objection(row: &ObjectionRow) -> String {
             .iter()
             .map(|(paper, item)| format!("question {paper}:{item}")),
     );
+    facts.extend(row.shown_as.map(|number| format!("their number {number}")));
     facts.extend([medium(&row.medium), times::shown(row.at)]);
     let mut lines = vec![
         printable(&facts.join(", ")),
@@ -175,6 +176,16 @@ fn objection(row: &ObjectionRow) -> String {
     }));
     // In a question's list, its one answer stands above all objections.
     if row.candidate.is_some() {
+        lines.splice(
+            1..1,
+            row.question_words
+                .iter()
+                .map(|words| format!("  question: {}", printable(words))),
+        );
+    }
+    if row.is_withdrawn {
+        lines.push("  withdrawn by the candidate".to_owned());
+    } else if row.candidate.is_some() {
         lines.extend(
             row.answer
                 .as_ref()

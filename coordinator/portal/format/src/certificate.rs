@@ -24,30 +24,29 @@ pub struct CertificateId {
 impl CertificateId {
     /// The one that a candidate gets if they qualify.
     pub fn new(centre: &CentreKey, exam: &str, candidate: CandidateId) -> Self {
-        // A keyed permutation, so that no two candidates share a serial.
-        let (mut left, mut right) = ((candidate.0 >> 16) as u16, candidate.0 as u16);
-        for round in 0..FEISTEL_ROUNDS {
-            let [high, low, ..] =
-                centre.derive(&[b"serial", exam.as_bytes(), &[round], &right.to_be_bytes()]);
-            (left, right) = (right, left ^ u16::from_be_bytes([high, low]));
-        }
         let secret = centre.derive(&[b"check code", exam.as_bytes(), &candidate.0.to_be_bytes()]);
         Self {
             exam: exam.into(),
-            serial: u32::from(left) << 16 | u32::from(right),
+            serial: feistel(centre, exam, candidate.0, 0..FEISTEL_ROUNDS),
             check_code: access_code(std::array::from_fn(|place| secret[place])),
         }
     }
 
     /// From what somebody typed, in any case and with spaces. `None` if no certificate looks so.
     pub fn parse(number: &str, check_code: &str) -> Option<Self> {
-        let number = number.split_whitespace().collect::<String>().to_ascii_lowercase();
-        let (exam, serial) = number.split_once('/').filter(|(exam, _)| is_exam_name(exam))?;
+        let (exam, serial) = parse_number(number)?;
         Some(Self {
-            exam: exam.into(),
-            serial: serial.parse().ok()?,
+            exam,
+            serial,
             check_code: normal_access_code(check_code)?,
         })
+    }
+
+    /// The exam and the candidate that a typed number stands for. Any serial gives some number, so look whether the exam has it.
+    pub fn holder(centre: &CentreKey, number: &str) -> Option<(String, CandidateId)> {
+        let (exam, serial) = parse_number(number)?;
+        let swapped = feistel(centre, &exam, serial.rotate_left(16), (0..FEISTEL_ROUNDS).rev());
+        Some((exam, CandidateId(swapped.rotate_left(16))))
     }
 
     /// Such as `TET-1/0123456789`.
@@ -57,5 +56,38 @@ impl CertificateId {
 
     pub(crate) fn key(&self, keys: &PortalKeys) -> RecordKey {
         keys.certificate_key(&self.number(), &self.check_code.replace('-', ""))
+    }
+}
+
+fn parse_number(typed: &str) -> Option<(String, u32)> {
+    let number = typed.split_whitespace().collect::<String>().to_ascii_lowercase();
+    let (exam, serial) = number.split_once('/').filter(|(exam, _)| is_exam_name(exam))?;
+    Some((exam.into(), serial.parse().ok()?))
+}
+
+/// A keyed permutation, so that no two candidates share a serial. With the halves swapped and the rounds reversed, it is its own inverse.
+fn feistel(centre: &CentreKey, exam: &str, value: u32, rounds: impl Iterator<Item = u8>) -> u32 {
+    let (mut left, mut right) = ((value >> 16) as u16, value as u16);
+    for round in rounds {
+        let [high, low, ..] = centre.derive(&[b"serial", exam.as_bytes(), &[round], &right.to_be_bytes()]);
+        (left, right) = (right, left ^ u16::from_be_bytes([high, low]));
+    }
+    u32::from(left) << 16 | u32::from(right)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_centre_finds_a_certificates_holder_by_its_number() {
+        let centre = CentreKey::new([3; 32]);
+        for id in [1, 100_234, u32::MAX].map(CandidateId) {
+            let number = CertificateId::new(&centre, "tet-1", id).number();
+            assert_eq!(
+                CertificateId::holder(&centre, &number),
+                Some(("tet-1".into(), id))
+            );
+        }
     }
 }

@@ -7,12 +7,15 @@ use ops_api::operations::objections::{
     AnswerResultObjection, ListObjections, ListQuestionObjections, OBJECTIONS_PER_PAGE, ObjectionPage,
     ObjectionRow,
 };
-use papers::answer_key::response_words;
+use papers::{
+    analysis::ItemOrder,
+    answer_key::{question_words, response_words},
+};
 use protocol::ids::{CandidateId, ItemNo};
 use state::portal::PortalCommand;
 
-use super::{Round, command};
-use crate::service::{Caller, Handler, Service, ServiceError, lookup, papers::publish};
+use super::{Round, command, remedy::Keys};
+use crate::service::{Caller, Handler, Service, ServiceError, lookup};
 
 impl Handler for ListQuestionObjections {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
@@ -27,7 +30,7 @@ impl Handler for ListQuestionObjections {
             let ranked = own.map(|(id, one)| ((one.evidence.is_none(), one.at), id, ItemNo(self.item)));
             let mut page = page(round, ranked.collect(), self.skip)?;
             for row in &mut page.rows {
-                (row.candidate, row.slip) = (None, None);
+                (row.candidate, row.slip, row.shown_as) = (None, None, None);
             }
             Ok(page)
         })
@@ -43,7 +46,8 @@ impl Handler for ListObjections {
                 .map_or(Bound::Unbounded, |id| Bound::Included((id, ItemNo(0))));
             let own = round
                 .objections_from(from)
-                .take_while(|(id, _)| self.candidate.is_none_or(|only| only == *id));
+                .take_while(|(id, _)| self.candidate.is_none_or(|only| only == *id))
+                .filter(|(_, one)| self.candidate.is_some() || !one.is_withdrawn);
             let ranked = own.map(|(id, one)| (round.answer(id, &one).is_some(), id, one.place().1));
             page(round, ranked.collect(), self.skip)
         })
@@ -90,22 +94,11 @@ fn page(
             rest.next().map(|(_, one)| one.clone())
         });
         let Some(one) = found else { continue };
-        let paper = one
-            .question
-            .as_ref()
-            .and_then(|question| round.papers.get(&question.paper));
-        if let Some(paper) = paper.filter(|paper| !papers.contains_key(*paper)) {
-            papers.insert(*paper, publish::opened(&round.service, *paper)?);
+        let name = one.question.as_ref().map(|question| question.paper.clone());
+        if let Some(name) = name.clone().filter(|name| !papers.contains_key(name)) {
+            papers.insert(name.clone(), Keys::of(round, &name)?);
         }
-        let proposed = paper.zip(one.proposed.as_ref()).and_then(|(paper, response)| {
-            let paper = papers.get(paper)?;
-            Some(response_words(
-                paper.items.iter().find(|of| of.no == *item)?,
-                response,
-                &paper.languages,
-            ))
-        });
-        rows.push(row(round, *id, one, proposed));
+        rows.push(row(round, *id, one, name.and_then(|name| papers.get(&name))));
     }
     Ok(ObjectionPage {
         total: places.len() as u32,
@@ -113,17 +106,41 @@ fn page(
     })
 }
 
-fn row(round: &Round, id: CandidateId, one: Objection, proposed: Option<String>) -> ObjectionRow {
+/// `keys` are of the paper that it objects to.
+fn row(round: &Round, id: CandidateId, one: Objection, keys: Option<&Keys>) -> ObjectionRow {
+    let item = keys.and_then(|keys| Some((keys, keys.item(one.place().1).ok()?)));
+    let languages = |keys: &Keys| [std::slice::from_ref(&one.medium), &keys.paper.languages].concat();
+    let proposed = item.zip(one.proposed.as_ref());
     ObjectionRow {
         candidate: Some(id),
         slip: Some(one.slip(&round.name, id)),
-        answer: round.answer(id, &one),
+        answer: round.answer(id, &one).filter(|_| !one.is_withdrawn),
+        shown_as: item.and_then(|(keys, item)| shown_as(round, id, keys, item.no)),
+        question_words: item.map(|(keys, item)| question_words(item, &languages(keys))),
+        proposed: proposed
+            .map(|((keys, item), response)| response_words(item, response, &keys.paper.languages)),
+        is_withdrawn: one.is_withdrawn,
         question: one.question.map(|question| (question.paper, question.item)),
         medium: one.medium,
         ground: one.ground,
-        proposed,
         text: one.text,
         evidence: one.evidence,
         at: one.at.0,
     }
+}
+
+/// A question's number in the candidate's own order, in their last attempt on this paper.
+fn shown_as(round: &Round, id: CandidateId, keys: &Keys, item: ItemNo) -> Option<u16> {
+    let (secret, chosen) = round.service.centre.read(|state| {
+        let attempts = state.sheet(round.exam, id)?.sheet().ok()?.attempts;
+        attempts.into_iter().rev().find_map(|one| {
+            let sitting = state
+                .sitting(one.sitting)
+                .filter(|of| of.paper == keys.paper.paper)?;
+            Some((sitting.order_secret, one.electives))
+        })
+    })?;
+    let mut order = ItemOrder::of(&keys.paper, secret).of_candidate(id);
+    order.retain(|no| keys.published.common.electives.includes(&chosen, *no));
+    Some(order.iter().position(|no| *no == item)? as u16 + 1)
 }

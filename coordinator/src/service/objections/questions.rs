@@ -2,7 +2,7 @@
 
 use std::{cmp::Reverse, collections::BTreeMap, sync::Arc};
 
-use exams::portal::{Objection, QuestionAnswer};
+use exams::portal::{Objection, Question, QuestionAnswer};
 use ops_api::{
     Document,
     download::CSV,
@@ -73,6 +73,14 @@ impl Handler for AnswerQuestion {
         let (exam, keys) = Round::with(&service, (&self.exam, number), move |round| {
             let keys = Keys::of(round, &self.paper)?;
             keys.check(item, &own)?;
+            let question = Some(Question { paper: self.paper, item });
+            let is_answered = round.answers.contains_key(&(keys.paper.paper, item));
+            if !is_answered && round.objections().all(|(_, one)| one.question != question) {
+                return Err(ServiceError::not_found(format!(
+                    "nobody has objected to question {item} of this paper. A candidate's screen and slip have other numbers; take the \
+                     paper's from the list of objections"
+                )));
+            }
             Ok((round.exam, keys))
         })
         .await?;
@@ -172,6 +180,14 @@ fn largest_sitting(service: &Service, paper: PaperRef) -> Option<SittingId> {
 
 fn by_paper(round: &Round) -> Result<Vec<(PaperRef, KeyVersion, Vec<ObjectedQuestion>)>, ServiceError> {
     let mut papers = BTreeMap::<String, Tallies>::new();
+    // An answer still counts after all its objections were withdrawn.
+    for (paper, item) in round.answers.keys() {
+        papers
+            .entry(paper.to_string())
+            .or_default()
+            .entry(*item)
+            .or_default();
+    }
     for (_, mut one) in round.objections() {
         if let Some(question) = one.question.take() {
             let mediums = papers

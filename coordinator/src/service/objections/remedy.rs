@@ -169,6 +169,19 @@ impl Keys {
             .collect()
     }
 
+    /// This paper's questions whose objections were rejected, although its newest key differs from the one that was objected to.
+    pub(super) fn rejected_but_changed(&self, round: &Round) -> Vec<ItemNo> {
+        let rejected = round
+            .answers
+            .iter()
+            .filter(|((paper, _), one)| *paper == self.paper.paper && one.answer.remedy.is_none());
+        let has_changed = |no: &ItemNo| {
+            self.item(*no)
+                .is_ok_and(|item| !accepts_the_same(item, &self.published, &self.newest))
+        };
+        rejected.map(|((_, no), _)| *no).filter(has_changed).collect()
+    }
+
     /// A question that officers have dropped or made a bonus for all needs no other key.
     fn awaits_correction(&self, no: ItemNo, answer: &QuestionAnswer) -> bool {
         let mut keys = self.newest.mediums.values().chain([&self.newest.common]);

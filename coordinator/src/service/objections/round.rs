@@ -73,8 +73,10 @@ impl Round {
     /// Those that are not withdrawn, by candidate and item.
     pub(in crate::service) fn objections(&self) -> impl Iterator<Item = (CandidateId, Objection)> {
         self.objections_from(Bound::Unbounded)
+            .filter(|(_, one)| !one.is_withdrawn)
     }
 
+    /// With the withdrawn ones.
     pub(super) fn objections_from(
         &self,
         mut from: Bound<(CandidateId, ItemNo)>,
@@ -91,11 +93,9 @@ impl Round {
             Some(some)
         });
         chunks.flatten().filter(|(_, one)| {
-            !one.is_withdrawn
-                && one
-                    .question
-                    .as_ref()
-                    .is_none_or(|question| self.papers.contains_key(&question.paper))
+            one.question
+                .as_ref()
+                .is_none_or(|question| self.papers.contains_key(&question.paper))
         })
     }
 

@@ -1,5 +1,7 @@
 //! When publications go live on the portals.
 
+use std::collections::BTreeMap;
+
 use exams::portal::Timing;
 use ops_api::operations::portal::{GetSchedule, SchedulePublication, Scheduled, ScheduledPublication};
 use protocol::{exam::ExamId, time::Instant};
@@ -17,7 +19,8 @@ impl Handler for GetSchedule {
             let rows = state
                 .publications(exam)
                 .map(|one| (one.value.number, one.value.stage));
-            rows.map(|(number, stage)| (number, stage, timing(state, exam, number)))
+            let timings: BTreeMap<_, _> = state.timings_at(exam, service.now()).collect();
+            rows.map(|(number, stage)| (number, stage, timings.get(&number).copied()))
                 .collect()
         });
         let row = move |(number, stage, timing): (_, _, Option<Timing>)| {
@@ -97,7 +100,7 @@ fn warnings(state: &State, (exam, number): (ExamId, u32), new: Timing) -> Vec<St
     if is_provisional && new.objections_until.is_none() {
         found.push("this provisional key has no closing time, so it takes no objections".into());
     }
-    for (other, timing) in state.timings(exam) {
+    for (other, timing) in state.timings_at(exam, Instant(new.live_at.0 - 1)) {
         if other < number && timing.objections_until.is_some_and(|until| until > new.live_at) {
             found.push(format!("publication {other} takes no more objections once this one is live, although its closing time is later"));
         }

@@ -221,6 +221,10 @@ fn preview(
         .warnings
         .extend(service.centre.read(|state| warnings(state, view)));
     summary.warnings.extend(objections::warnings(service, exam)?);
+    summary
+        .warnings
+        .extend(difference::unmet_acceptances(service, view)?);
+    summary.warnings.extend(difference::named_in_note(view, &note));
     Ok(PublicationPreview {
         number,
         stage,

@@ -333,6 +333,18 @@ fn check_timing(
             "the closing time for objections must be after the publication goes live".into(),
         ));
     }
+    let is_replaced = state
+        .timings(exam)
+        .any(|(other, one)| other > number && one.live_at <= at);
+    let held_until = state
+        .timings(exam)
+        .find(|(of, _)| *of == number)
+        .and_then(|(_, held)| held.objections_until);
+    if is_replaced && new.objections_until > held_until.max(Some(at)) {
+        return Err(Rejection::NotPossible(format!(
+            "a later publication is live, so publication {number} takes no more objections"
+        )));
+    }
     let live = state
         .timings(exam)
         .find(|(of, held)| *of == number && held.live_at <= at);

@@ -1,5 +1,6 @@
 //! An exam whose provisional key takes objections. They come as on a stick, so no portal runs.
 
+mod help_desk;
 mod lists;
 mod portal_files;
 mod remedies;

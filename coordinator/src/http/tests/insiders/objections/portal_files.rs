@@ -181,6 +181,7 @@ async fn only_what_is_scheduled_leaves_the_centre_with_its_times_answers_and_not
         warnings.contains("only on a stick") && warnings.contains("publication 1 takes no more"),
         "{warnings}"
     );
+    board.import(vec![board.sealed(1, &[objection(1, "mr")])]).await;
     board.answer(1, Value::Null, &[]).await.unwrap();
     let held = Schedule::open(stick.file("tet.schedule").await).unwrap();
     assert_eq!(held.rounds[&2].timing.live_at.0, later);

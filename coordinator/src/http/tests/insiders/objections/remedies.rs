@@ -16,7 +16,7 @@ impl Board {
     }
 
     /// Two officers approve it. Returns the changes that they were shown.
-    async fn correct_key(&self) -> Value {
+    pub(super) async fn correct_key(&self) -> Value {
         let file = self.correction().await.unwrap();
         let shown = self.send("asha", "papers/1v1/key/preview", &file).await.unwrap();
         self.send("asha", "papers/1v1/key", &file).await.unwrap();
@@ -26,7 +26,7 @@ impl Board {
     }
 
     /// Those about objections, in the preview of the next publication.
-    async fn warnings(&self) -> Vec<String> {
+    pub(super) async fn warnings(&self) -> Vec<String> {
         let preview = self
             .post(
                 "asha",
@@ -148,6 +148,7 @@ async fn a_remedy_that_does_not_fit_or_changes_nothing_is_refused_and_not_stored
 async fn the_correction_means_the_right_question_where_each_section_is_numbered_anew() {
     let paper = "section,item,key,stem,a,b,c,d\nMaths,1,C,One?,a,b,c,d\nMarathi,1,A,Two?,e,f,g,h\nMarathi,2,D,Three?,i,j,k,l\n";
     let board = Board::with_provisional_key(paper).await;
+    board.import(vec![board.sealed(1, &[objection(2, "mr")])]).await;
     assert_eq!(
         board.answer(2, json!({ "key": "B" }), &[]).await.unwrap()["new_key"],
         "f (1 marks)"

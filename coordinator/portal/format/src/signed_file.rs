@@ -11,7 +11,7 @@ use std::{
     os::unix::fs::FileExt as _,
 };
 
-use exams::tlog::{self, BoardKey, Checkpoint};
+use exams::tlog::{self, BoardKey, Checkpoint, Tree};
 use protocol::hash::Hash;
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 
@@ -69,8 +69,7 @@ impl Trailer {
         Checkpoint {
             origin: format!("pariksha-portal/{}", self.name),
             size: 1,
-            // The root of an RFC 6962 tree with this one leaf.
-            root: crate::tree::leaf_hash(line),
+            root: Tree::from_iter([line.to_vec()]).root(),
         }
     }
 }

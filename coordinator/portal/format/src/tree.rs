@@ -13,7 +13,7 @@ use crate::{
 const SECTION: &str = "tree";
 const HASH_BYTES: u64 = 32;
 
-pub(crate) fn leaf_hash(leaf: &[u8]) -> Hash {
+fn leaf_hash(leaf: &[u8]) -> Hash {
     Hash::sha256(&[&[0], leaf].concat())
 }
 

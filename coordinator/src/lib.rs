@@ -3,7 +3,7 @@
 //!
 //! One direction: [`cli`] builds [`app`], which builds [`raft`] (the `Centre`), the [`gateway`] for nodes and the `service` for people
 //! around it; [`http`] serves the service as the ops API, and [`console`] as pages.
-//! The gateway and the service read the state and propose commands; only `raft` names openraft.
+//! The gateway and the service read the state and propose commands; only `raft` names openraft. The service calls portals through `portal_client`.
 //! They share `keys` (the cluster's secrets), `scoring`, and [`sessions`] (what nodes last reported).
 
 pub mod app;
@@ -18,6 +18,7 @@ pub mod gateway;
 mod harness;
 pub mod http;
 mod keys;
+mod portal_client;
 mod query;
 pub mod raft;
 mod scoring;

@@ -335,17 +335,28 @@ async fn each_role_tries_each_operation(cluster: &Cluster, staff: &Staff<'_>) ->
                 .extend((is_admitted && !is_personal && spec.method != Method::Get).then_some(spec.name));
         }
     }
-    // Written out, so that a slip in the table of permissions shows.
+    println!("{} roles tried {} operations each", staff.len(), specs.len());
+    check_posts(&posts)
+}
+
+/// What each role may post is written out, so that a slip in the table of permissions shows.
+fn check_posts(posts: &BTreeMap<Role, Vec<&str>>) -> Result<()> {
     ensure!(
         [Role::Viewer, Role::Metrics]
             .iter()
             .all(|role| posts[role].is_empty()),
         "{posts:?}"
     );
-    assert_eq!(posts[&Role::Content], ["ImportPaper", "ComparePaper"]);
+    assert_eq!(
+        posts[&Role::Content],
+        ["ImportPaper", "ComparePaper", "AnswerQuestion", "OpenEvidence"]
+    );
     assert_eq!(posts[&Role::District], ["ClaimProblem", "MakeHallSheets"]);
     assert_eq!(posts[&Role::Marker], ["GiveMark", "ImportMarks"]);
-    assert_eq!(posts[&Role::Auditor], ["PlanCards", "ReadCards", "CheckReceipt"]);
+    assert_eq!(
+        posts[&Role::Auditor],
+        ["PlanCards", "ReadCards", "CheckReceipt", "OpenEvidence"]
+    );
     let shared: Vec<_> = posts[&Role::Engineer]
         .iter()
         .filter(|name| posts[&Role::Officer].contains(name))
@@ -353,9 +364,15 @@ async fn each_role_tries_each_operation(cluster: &Cluster, staff: &Staff<'_>) ->
         .collect();
     assert_eq!(
         shared,
-        ["AcknowledgeIncidents", "ClaimProblem", "AddDistrict", "ImportLog"]
+        [
+            "AcknowledgeIncidents",
+            "ClaimProblem",
+            "AddDistrict",
+            "InvitePortal",
+            "RemovePortal",
+            "ImportLog"
+        ]
     );
-    println!("{} roles tried {} operations each", staff.len(), specs.len());
     Ok(())
 }
 

@@ -10,6 +10,7 @@ use state::{Rejection, RejectionKind};
 
 use crate::{
     keys::{evidence::EvidenceError, paper_key::KeyError},
+    portal_client::PortalError,
     raft::{ProposeError, StateDiskError},
     scoring::scorer::ScoreError,
     sheets::SheetError,
@@ -236,6 +237,16 @@ impl From<ScoreError> for ServiceError {
             ScoreError::NoKey(_) | ScoreError::Key { .. } | ScoreError::Disk(_) | ScoreError::Failed(_) => {
                 Self::fault(error)
             }
+        }
+    }
+}
+
+impl From<PortalError> for ServiceError {
+    fn from(error: PortalError) -> Self {
+        match error {
+            PortalError::Invalid(why) => Self::bad_request(why),
+            PortalError::Failed(why) => Self::conflict(why),
+            PortalError::Read(_) => Self::fault(error),
         }
     }
 }

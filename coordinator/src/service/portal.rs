@@ -4,7 +4,6 @@
 //! status.
 
 mod alarms;
-mod client;
 mod evidence;
 mod files;
 mod notices;

@@ -8,8 +8,10 @@ use ops_api::{
 use protocol::{hash::Hash, ids::CandidateId};
 use state::State;
 
-use super::client::Client;
-use crate::service::{Caller, Handler, Service, ServiceError, lookup, objections::Round};
+use crate::{
+    portal_client::Client,
+    service::{Caller, Handler, Service, ServiceError, lookup, objections::Round},
+};
 
 /// A file that a collected objection names.
 struct Attached {
@@ -29,11 +31,11 @@ impl Handler for ExportEvidence {
         );
         for portal in portals.iter().filter(|one| !one.is_offline) {
             let fetch = async {
-                Client::new(&service, portal)?
-                    .evidence(&attached.exam, attached.candidate, attached.id)
-                    .await
+                let client = Client::new(&service.cluster_key, portal)?;
+                let sealed = client.evidence(&attached.exam, attached.candidate, attached.id);
+                attached.open(&service, &sealed.await?)
             };
-            match fetch.await.and_then(|sealed| attached.open(&service, &sealed)) {
+            match fetch.await {
                 Ok(file) => return Ok(file),
                 Err(error) => failure = error,
             }

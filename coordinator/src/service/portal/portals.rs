@@ -1,7 +1,5 @@
 //! Inviting, listing and removing portals.
 
-use std::net::IpAddr;
-
 use ops_api::operations::{
     accounts::Secret,
     portal::{InvitePortal, ListPortals, PortalInvitation, PortalRow, RemovePortal},
@@ -13,8 +11,11 @@ use state::{
     portal::{Portal, PortalCommand},
 };
 
-use super::{alarms, client::Client, files, status};
-use crate::service::{Caller, Handler, Service, ServiceError, cache::PortalTask, objections::command};
+use super::{alarms, files, status};
+use crate::{
+    portal_client::{Client, normal_url},
+    service::{Caller, Handler, Service, ServiceError, cache::PortalTask, objections::command},
+};
 
 impl Handler for ListPortals {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
@@ -42,7 +43,7 @@ impl Handler for InvitePortal {
             ));
         }
         if !new.is_offline {
-            Client::new(&service, &new)?;
+            Client::new(&service.cluster_key, &new)?;
         }
         service
             .propose(&caller, command(PortalCommand::SetPortal(new.clone())))
@@ -87,55 +88,14 @@ async fn ask(service: &Service, portal: &Portal) -> PortalRow {
     if portal.is_offline {
         return status::silent_row(portal, None);
     }
-    let mut row = status::ask(service, portal, Client::new(service, portal).as_ref()).await;
+    let mut row = status::ask(
+        service,
+        portal,
+        Client::new(&service.cluster_key, portal).as_ref(),
+    )
+    .await;
     if row.problems.is_empty() && !row.is_current {
         row.problems = alarms::found(service, &portal.url, PortalTask::Sync);
     }
     row
-}
-
-/// Scheme, host and port. Candidates type their access code there, so only loopback may go without TLS.
-fn normal_url(text: &str) -> Result<String, ServiceError> {
-    let refused = |why| {
-        ServiceError::bad_request(format!(
-            "a portal's address {why}, as in https://results.example.org"
-        ))
-    };
-    let url = reqwest::Url::parse(text.trim()).map_err(|_| refused("is a whole URL"))?;
-    let host = url.host_str().unwrap_or_default().trim_matches(['[', ']']);
-    let is_loopback =
-        host == "localhost" || host.parse::<IpAddr>().is_ok_and(|address| address.is_loopback());
-    if url.scheme() != "https" && !(url.scheme() == "http" && is_loopback) {
-        return Err(refused("begins with https://"));
-    }
-    let origin = url.origin().ascii_serialization();
-    if url.as_str().trim_end_matches('/') != origin {
-        return Err(refused("has only a name and perhaps a port"));
-    }
-    Ok(origin)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn an_address_is_an_origin_with_tls_unless_it_is_loopback() {
-        for (typed, normal) in [
-            (" HTTPS://Results.Example.org:443/", "https://results.example.org"),
-            ("http://127.0.0.1:7600", "http://127.0.0.1:7600"),
-            ("http://[::1]:7600/", "http://[::1]:7600"),
-        ] {
-            assert_eq!(normal_url(typed).unwrap(), normal);
-        }
-        for typed in [
-            "results.example.org",
-            "http://results.example.org",
-            "https://example.org/results",
-            "https://a:b@example.org",
-            "https://example.org/#x",
-        ] {
-            assert!(normal_url(typed).is_err(), "{typed}");
-        }
-    }
 }

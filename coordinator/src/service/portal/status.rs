@@ -7,11 +7,11 @@ use portal_format::{ExamFile, FileName, signed_file::Revision, wire::Status};
 use protocol::{exam::ExamId, time::Instant};
 use state::{State, portal::Portal};
 
-use super::{
-    client::{Client, quoted},
-    files,
+use super::files;
+use crate::{
+    portal_client::{Client, PortalError, quoted},
+    service::Service,
 };
-use crate::service::{Service, ServiceError};
 
 /// Publications go live and objections close by the portal's clock.
 const CLOCK_ERROR_MS_MAX: u64 = 60_000;
@@ -60,11 +60,11 @@ pub(super) fn silent_row(portal: &Portal, problem: Option<String>) -> PortalRow 
 pub(super) async fn ask(
     service: &Service,
     portal: &Portal,
-    client: Result<&Client, &ServiceError>,
+    client: Result<&Client, &PortalError>,
 ) -> PortalRow {
     let said = match client {
-        Ok(client) => client.status().await.map_err(|error| error.message),
-        Err(error) => Err(error.message.clone()),
+        Ok(client) => client.status().await.map_err(|error| error.to_string()),
+        Err(error) => Err(error.to_string()),
     };
     match said {
         Ok(said) => service

@@ -14,11 +14,14 @@ use state::{
 };
 use tokio::time::Instant;
 
-use super::{alarms, client::Client, files, status};
-use crate::service::{
-    Service, ServiceError,
-    cache::PortalTask,
-    objections::{collect, command},
+use super::{alarms, files, status};
+use crate::{
+    portal_client::Client,
+    service::{
+        Service, ServiceError,
+        cache::PortalTask,
+        objections::{collect, command},
+    },
 };
 
 const POLL_EVERY: Duration = Duration::from_secs(2);
@@ -87,7 +90,7 @@ impl PortalSync {
 }
 
 async fn watch(service: &Service, portal: &Portal) {
-    let client = Client::new(service, portal);
+    let client = Client::new(&service.cluster_key, portal);
     loop {
         let row = status::ask(service, portal, client.as_ref()).await;
         alarms::note(service, &portal.url, PortalTask::Watch, row.problems);
@@ -97,7 +100,7 @@ async fn watch(service: &Service, portal: &Portal) {
 
 async fn keep_current(service: &Service, portal: &Portal) {
     // `watch` reports why there is no client, and why there is no status.
-    let Ok(client) = Client::new(service, portal) else {
+    let Ok(client) = Client::new(&service.cluster_key, portal) else {
         return;
     };
     let mut syncer = Syncer {
@@ -162,13 +165,7 @@ impl Syncer {
             }
             let pause = retry.map_or(BACKOFF_MIN, |retry| BACKOFF_MAX.min(retry.pause * 2));
             let name = &file.0;
-            match async {
-                self.client
-                    .upload(name, files::make(&self.service, name.clone()).await?)
-                    .await
-            }
-            .await
-            {
+            match self.send(name).await {
                 Ok(()) => {
                     tracing::info!(portal = self.client.portal.url, %name, "a portal has a new file");
                     self.retries.remove(&file);
@@ -186,6 +183,11 @@ impl Syncer {
                 }
             }
         }
+    }
+
+    async fn send(&self, name: &FileName) -> Result<(), ServiceError> {
+        let file = files::make(&self.service, name.clone()).await?;
+        Ok(self.client.upload(name, file).await?)
     }
 
     /// `cursor` was read before the first page, so whatever changes meanwhile is collected the next time.

@@ -1,6 +1,6 @@
-//! The calls of [`portal_format::wire`].
+//! Calls a portal by the routes of [`portal_format::wire`], for the service. Every reply is bounded in size and time.
 
-use std::time::Duration;
+use std::{net::IpAddr, time::Duration};
 
 use portal_format::{
     FileName,
@@ -13,7 +13,7 @@ use serde::de::DeserializeOwned;
 use state::portal::Portal;
 use tokio::io::AsyncReadExt as _;
 
-use crate::service::{Service, ServiceError};
+use crate::keys::cluster_key::ClusterKey;
 
 const STATUS_TIMEOUT: Duration = Duration::from_secs(3);
 /// Of any other call. Checking a file of some gigabytes on a slow disk takes minutes.
@@ -23,16 +23,28 @@ const CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
 const REPLY_BYTES_MAX: usize = 2 * (PAGE_BYTES + LIST_BYTES_MAX);
 const REASON_CHARS_MAX: usize = 300;
 
-pub(super) struct Client {
+/// Why a portal cannot be called, or what went wrong with a call. Each text says what to do.
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum PortalError {
+    /// Its address or its CA's certificate cannot be used.
+    #[error("{0}")]
+    Invalid(String),
+    /// It did not answer, or refused.
+    #[error("{0}")]
+    Failed(String),
+    #[error("the file for the portal cannot be read: {0}")]
+    Read(#[from] std::io::Error),
+}
+
+pub(crate) struct Client {
     http: reqwest::Client,
-    pub(super) portal: Portal,
+    pub(crate) portal: Portal,
     token: String,
 }
 
 impl Client {
-    pub(super) fn new(service: &Service, portal: &Portal) -> Result<Self, ServiceError> {
-        let unusable =
-            |why: &str| ServiceError::bad_request(format!("the CA certificate cannot be used: {why}"));
+    pub(crate) fn new(cluster_key: &ClusterKey, portal: &Portal) -> Result<Self, PortalError> {
+        let unusable = |why: &str| PortalError::Invalid(format!("the CA certificate cannot be used: {why}"));
         let mut builder = reqwest::Client::builder()
             .no_proxy()
             .redirect(reqwest::redirect::Policy::none())
@@ -47,7 +59,7 @@ impl Client {
             builder = builder.tls_certs_only(roots);
         }
         let http = builder.build().map_err(|error| {
-            ServiceError::conflict(format!(
+            PortalError::Failed(format!(
                 "this coordinator cannot check the portal's certificate ({}); invite the portal with its CA's certificate",
                 causes(&error)
             ))
@@ -55,21 +67,21 @@ impl Client {
         Ok(Self {
             http,
             portal: portal.clone(),
-            token: service.cluster_key.portal_key().token(&portal.url),
+            token: cluster_key.portal_key().token(&portal.url),
         })
     }
 
-    pub(super) async fn status(&self) -> Result<Status, ServiceError> {
+    pub(crate) async fn status(&self) -> Result<Status, PortalError> {
         json(&send(self.request(Method::GET, "status").timeout(STATUS_TIMEOUT)).await?)
     }
 
     /// Returns once the portal has checked and installed it.
-    pub(super) async fn upload(&self, name: &FileName, file: std::fs::File) -> Result<(), ServiceError> {
+    pub(crate) async fn upload(&self, name: &FileName, file: std::fs::File) -> Result<(), PortalError> {
         let (mut file, mut offset) = (tokio::fs::File::from_std(file), 0);
         loop {
             let mut chunk = Vec::with_capacity(CHUNK_BYTES_MAX);
             let mut next = (&mut file).take(CHUNK_BYTES_MAX as u64);
-            let bytes = next.read_to_end(&mut chunk).await.map_err(ServiceError::fault)?;
+            let bytes = next.read_to_end(&mut chunk).await?;
             if bytes == 0 {
                 return send(
                     self.request(Method::POST, &format!("files/{name}"))
@@ -87,12 +99,12 @@ impl Client {
         }
     }
 
-    pub(super) async fn objections(
+    pub(crate) async fn objections(
         &self,
         exam: &str,
         since: Option<&str>,
         after: Option<CandidateId>,
-    ) -> Result<Page, ServiceError> {
+    ) -> Result<Page, PortalError> {
         let encoded = |text| percent_encoding::utf8_percent_encode(text, percent_encoding::NON_ALPHANUMERIC);
         let parameters = [
             since.map(|one| format!("since={}", encoded(one))),
@@ -102,12 +114,12 @@ impl Client {
         json(&send(self.request(Method::GET, &format!("objections/{exam}?{query}"))).await?)
     }
 
-    pub(super) async fn evidence(
+    pub(crate) async fn evidence(
         &self,
         exam: &str,
         candidate: CandidateId,
         id: Hash,
-    ) -> Result<Vec<u8>, ServiceError> {
+    ) -> Result<Vec<u8>, PortalError> {
         send(self.request(Method::GET, &format!("evidence/{exam}/{candidate}/{id}"))).await
     }
 
@@ -121,7 +133,7 @@ impl Client {
 }
 
 /// A portal's words on one short line, so that they can stand in a log or a terminal.
-pub(super) fn quoted(text: &str) -> String {
+pub(crate) fn quoted(text: &str) -> String {
     let words = text.split(|sign: char| sign.is_whitespace() || sign.is_control());
     let line = words
         .filter(|word| !word.is_empty())
@@ -130,9 +142,9 @@ pub(super) fn quoted(text: &str) -> String {
     line.chars().take(REASON_CHARS_MAX).collect()
 }
 
-async fn send(request: RequestBuilder) -> Result<Vec<u8>, ServiceError> {
+async fn send(request: RequestBuilder) -> Result<Vec<u8>, PortalError> {
     let unreachable = |error: reqwest::Error| {
-        ServiceError::conflict(format!(
+        PortalError::Failed(format!(
             "the portal does not answer ({}); have its engineer check it, and the way to it from the centre",
             causes(&error.without_url())
         ))
@@ -141,8 +153,8 @@ async fn send(request: RequestBuilder) -> Result<Vec<u8>, ServiceError> {
     let mut body = Vec::new();
     while let Some(chunk) = response.chunk().await.map_err(unreachable)? {
         if body.len() + chunk.len() > REPLY_BYTES_MAX {
-            return Err(ServiceError::conflict(
-                "the portal's reply is too long; check what answers at its address",
+            return Err(PortalError::Failed(
+                "the portal's reply is too long; check what answers at its address".into(),
             ));
         }
         body.extend_from_slice(&chunk);
@@ -150,20 +162,21 @@ async fn send(request: RequestBuilder) -> Result<Vec<u8>, ServiceError> {
     let why = || quoted(&String::from_utf8_lossy(&body));
     match response.status() {
         status if status.is_success() => Ok(body),
-        StatusCode::UNAUTHORIZED => Err(ServiceError::conflict(
-            "the portal does not know this centre; set it up with the invitation for this address",
+        StatusCode::UNAUTHORIZED => Err(PortalError::Failed(
+            "the portal does not know this centre; set it up with the invitation for this address".into(),
         )),
-        status => Err(ServiceError::conflict(format!(
+        status => Err(PortalError::Failed(format!(
             "the portal answered {status}: {}",
             why()
         ))),
     }
 }
 
-fn json<T: DeserializeOwned>(body: &[u8]) -> Result<T, ServiceError> {
+fn json<T: DeserializeOwned>(body: &[u8]) -> Result<T, PortalError> {
     serde_json::from_slice(body).map_err(|_| {
-        ServiceError::conflict(
-            "what answers at this address is no portal of this version; check the address and its proxy",
+        PortalError::Failed(
+            "what answers at this address is no portal of this version; check the address and its proxy"
+                .into(),
         )
     })
 }
@@ -175,4 +188,50 @@ fn causes(error: &reqwest::Error) -> String {
         .last()
         .map(|root| quoted(&root.to_string()))
         .unwrap_or_default()
+}
+
+/// Scheme, host and port. Candidates type their access code there, so only loopback may go without TLS.
+pub(crate) fn normal_url(text: &str) -> Result<String, PortalError> {
+    let refused = |why| {
+        PortalError::Invalid(format!(
+            "a portal's address {why}, as in https://results.example.org"
+        ))
+    };
+    let url = reqwest::Url::parse(text.trim()).map_err(|_| refused("is a whole URL"))?;
+    let host = url.host_str().unwrap_or_default().trim_matches(['[', ']']);
+    let is_loopback =
+        host == "localhost" || host.parse::<IpAddr>().is_ok_and(|address| address.is_loopback());
+    if url.scheme() != "https" && !(url.scheme() == "http" && is_loopback) {
+        return Err(refused("begins with https://"));
+    }
+    let origin = url.origin().ascii_serialization();
+    if url.as_str().trim_end_matches('/') != origin {
+        return Err(refused("has only a name and perhaps a port"));
+    }
+    Ok(origin)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_address_is_an_origin_with_tls_unless_it_is_loopback() {
+        for (typed, normal) in [
+            (" HTTPS://Results.Example.org:443/", "https://results.example.org"),
+            ("http://127.0.0.1:7600", "http://127.0.0.1:7600"),
+            ("http://[::1]:7600/", "http://[::1]:7600"),
+        ] {
+            assert_eq!(normal_url(typed).unwrap(), normal);
+        }
+        for typed in [
+            "results.example.org",
+            "http://results.example.org",
+            "https://example.org/results",
+            "https://a:b@example.org",
+            "https://example.org/#x",
+        ] {
+            assert!(normal_url(typed).is_err(), "{typed}");
+        }
+    }
 }

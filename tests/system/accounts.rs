@@ -355,7 +355,7 @@ fn check_posts(posts: &BTreeMap<Role, Vec<&str>>) -> Result<()> {
     assert_eq!(posts[&Role::Marker], ["GiveMark", "ImportMarks"]);
     assert_eq!(
         posts[&Role::Auditor],
-        ["PlanCards", "ReadCards", "CheckReceipt", "OpenEvidence"]
+        ["PlanCards", "ReadCards", "OpenEvidence", "CheckReceipt"]
     );
     let shared: Vec<_> = posts[&Role::Engineer]
         .iter()

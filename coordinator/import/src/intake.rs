@@ -5,6 +5,7 @@ mod document_set;
 pub mod format;
 pub mod paper;
 pub mod report;
+pub mod review;
 pub mod summary;
 pub mod survey;
 pub mod tagged;

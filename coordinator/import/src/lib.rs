@@ -32,11 +32,11 @@ pub mod roster;
 mod tables;
 mod text;
 
-pub use documents::template;
+pub use documents::{decisions, template};
 pub use exchange::{aiken, exported_paper, gift, moodle, package, qti12};
 pub use fault::{ERRORS_MAX, ImportErrors, RowError};
 pub use files::{beside, folder, text_file::TEXT_BYTES_MAX};
-pub use intake::{format, paper, report, summary, survey, tagged};
+pub use intake::{format, paper, report, review, summary, survey, tagged};
 pub use markup::{formula, sanitise};
 pub use options::Options;
 pub use question::{

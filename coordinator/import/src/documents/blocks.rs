@@ -1,11 +1,12 @@
 //! A document as its author sees it, whatever its file format: lines and tables. `word` and plain text produce blocks, and
-//! `document` finds the questions in them. Blocks know nothing of questions.
+//! `document` finds the questions in them. Of questions, blocks know only what the setter said.
 
 pub(crate) mod html;
 
 use std::{ops::Range, rc::Rc};
 
-use crate::draft::AttachedFile;
+use super::decisions::Decision;
+use crate::{draft::AttachedFile, fault::excerpt};
 
 /// Lines of one document: fifty for each question of the longest paper.
 pub(crate) const LINES_MAX: usize = 50_000;
@@ -40,6 +41,14 @@ pub(crate) struct Line {
     pub(crate) number: u64,
     /// Something in the line that candidates could not be shown, and what to do.
     pub(crate) loss: Option<Rc<str>>,
+    /// How far it is indented, in spaces.
+    pub(crate) indent: usize,
+    /// Its index among the lines that the setter is shown.
+    pub(crate) at: usize,
+    /// What the setter said that it is.
+    pub(crate) said: Option<Decision>,
+    /// Whether the setter said that its option is right.
+    pub(crate) is_right: bool,
 }
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -89,6 +98,8 @@ impl Style {
     pub(crate) const SUBSCRIPT: Self = Self(16);
     pub(crate) const COLOUR: Self = Self(32);
     pub(crate) const HIGHLIGHT: Self = Self(64);
+    /// No format of a text: an option had a tick.
+    pub(crate) const TICK: Self = Self(128);
 
     /// Whether any of these formats is set.
     pub(crate) fn has(self, other: Self) -> bool {
@@ -145,6 +156,7 @@ impl Line {
             self.push_span(&other.text[span.range.clone()], span.style, span.object.clone());
         }
         self.loss = self.loss.take().or_else(|| other.loss.clone());
+        self.at = self.at.max(other.at);
     }
 
     /// Records a loss; the first one is reported.
@@ -158,10 +170,11 @@ impl Line {
         let start = range.end - rest.len();
         let end = start + rest.trim_end_matches(is_blank).len();
         let mut part = Self {
-            role: self.role,
-            number: self.number,
+            text: String::new(),
+            spans: Vec::new(),
             loss: self.loss.clone(),
-            ..Self::default()
+            said: self.said.clone(),
+            ..*self
         };
         let first = self.spans.partition_point(|span| span.range.end <= start);
         for span in self.spans[first..]
@@ -207,7 +220,39 @@ impl Line {
     }
 }
 
+/// The width of the blanks that a text begins with, in spaces.
+pub(crate) fn indent_of(text: &str) -> usize {
+    let blanks = text.chars().take_while(|character| character.is_whitespace());
+    blanks.map(|blank| if blank == '\t' { 4 } else { 1 }).sum()
+}
+
 impl Block {
+    pub(crate) fn for_each_line(&mut self, change: &mut dyn FnMut(&mut Line)) {
+        match self {
+            Self::Line(line) => change(line),
+            Self::Table(rows) => {
+                for block in rows.iter_mut().flatten().flat_map(|cell| &mut cell.blocks) {
+                    block.for_each_line(change);
+                }
+            }
+        }
+    }
+
+    pub(crate) fn first_line(&self) -> Option<&Line> {
+        match self {
+            Self::Line(line) => Some(line),
+            Self::Table(rows) => rows
+                .iter()
+                .flatten()
+                .flat_map(|cell| &cell.blocks)
+                .find_map(Self::first_line),
+        }
+    }
+
+    pub(crate) fn said(&self) -> Option<&Decision> {
+        self.first_line()?.said.as_ref()
+    }
+
     pub(crate) fn as_line(&self) -> Option<&Line> {
         match self {
             Self::Line(line) => Some(line),
@@ -228,12 +273,25 @@ pub(crate) fn lines(blocks: &[Block]) -> Vec<&Line> {
     all
 }
 
+pub(crate) fn styles(blocks: &[Block]) -> Vec<Style> {
+    lines(blocks).iter().flat_map(|line| line.styles()).collect()
+}
+
 /// All text, with single spaces.
 pub(crate) fn text_of(blocks: &[Block]) -> String {
     let words = lines(blocks)
         .into_iter()
         .flat_map(|line| line.text.split_whitespace());
     words.collect::<Vec<_>>().join(" ")
+}
+
+/// The beginning of the text for a message, with what candidates could not be shown of it.
+pub(crate) fn quoted(blocks: &[Block]) -> String {
+    let text = excerpt(&text_of(blocks)).replace(OBJECT, "[picture or formula]");
+    match lines(blocks).iter().find_map(|line| line.loss.as_deref()) {
+        Some(loss) => format!("`{text}` ({loss})"),
+        None => format!("`{text}`"),
+    }
 }
 
 /// Checks a document's next line against the bounds.
@@ -243,7 +301,7 @@ pub(crate) fn check_room(lines_before: usize, text: &str) -> Result<(), String> 
     } else if text.len() > LINE_BYTES_MAX {
         Err(format!(
             "the paragraph `{}` has more than {LINE_BYTES_MAX} bytes; shorten it",
-            crate::fault::excerpt(text)
+            excerpt(text)
         ))
     } else {
         Ok(())
@@ -255,6 +313,7 @@ pub(crate) fn of_text(text: &str) -> Result<Vec<Block>, String> {
     let mut blocks = Vec::new();
     let mut role = Role::AfterBlank;
     for (number, text) in (1..).zip(text.lines()) {
+        let indent = indent_of(text);
         let mut text = text.trim_matches(is_blank);
         if text.is_empty() {
             role = Role::AfterBlank;
@@ -269,6 +328,7 @@ pub(crate) fn of_text(text: &str) -> Result<Vec<Block>, String> {
         blocks.push(Block::Line(Line {
             role: std::mem::take(&mut role),
             number,
+            indent,
             ..Line::plain(text)
         }));
     }

@@ -1,32 +1,47 @@
 //! Question papers as teachers type them, in Word or as plain text; docs/guides/word.md lists the layouts. A file becomes
-//! [`blocks`], `outline` and `sections` find its questions, `options` and `question` read each, and `join` makes drafts of the files
-//! of all languages. What could be read in two ways is refused, and text that is left out is named.
+//! [`blocks`], `source` applies the setter's decisions to them, `outline` and `sections` give each line a role, `options`, `key` and
+//! `question` read each question from its own lines, and `join` makes drafts of the files of all languages. Three rules hold:
+//!
+//! 1. What could be read in two ways is refused, and costs only the question that has it.
+//! 2. Lines around a key that belong to no question are left out and named (`strays`).
+//! 3. What the setter decided of a line holds, whatever the line looks like.
 
 mod file_name;
 mod join;
+mod key;
 mod key_list;
 mod kinds;
 mod labels;
+mod note;
 mod options;
 mod outline;
 mod question;
 mod sections;
+mod shape;
+mod source;
+mod strays;
 mod tables;
 #[cfg(test)]
 mod tests;
 mod words;
 
+use std::collections::BTreeSet;
+
 use protocol::limits::LANGUAGES_MAX;
 
 pub(crate) use self::{
     file_name::language_of,
-    join::{Joined, Note, Place},
+    join::{Joined, Origin},
+    note::{Note, Place},
+    source::Source,
 };
-use self::{join::Version, key_list::KeyList, sections::Document};
+use self::{join::Version, key_list::KeyList, sections::Document, source::Met};
 use crate::{
     Options, aiken,
+    check::FINDINGS_MAX,
     documents::{
         blocks::{self, Block, Line},
+        decisions::{Decisions, LineId, Role},
         word,
     },
     drafts::DRAFTS_MAX,
@@ -66,31 +81,51 @@ enum Content {
     Keys(KeyList),
 }
 
-/// What the files of a paper may still take.
-struct Budget {
+/// What the files of a paper share: the decisions, and what they may still take.
+pub(crate) struct Reading<'a> {
+    /// `None` where nobody decides or reviews, so that lines need no ids.
+    decisions: Option<&'a Decisions>,
+    /// One for each file that was read, even if the paper was then refused as a whole.
+    pub(crate) sources: Vec<Source>,
+    met: Met,
     unpacked_bytes: usize,
     lines: usize,
     text_bytes: usize,
 }
 
-impl Budget {
-    fn new(unpacked_bytes: usize) -> Self {
+impl<'a> Reading<'a> {
+    /// The files may unpack to so many bytes together.
+    pub(crate) fn new(unpacked_bytes: usize, decisions: Option<&'a Decisions>) -> Self {
         Self {
+            decisions,
+            sources: Vec::new(),
+            met: Met::new(),
             unpacked_bytes,
             lines: ALL_LINES_MAX,
             text_bytes: ALL_TEXT_BYTES_MAX,
         }
     }
+
+    /// The lines whose decisions were not applied: they are not in the files, or begin no question.
+    pub(crate) fn stale(&self) -> BTreeSet<LineId> {
+        let mut stale: BTreeSet<LineId> = self
+            .decisions
+            .iter()
+            .flat_map(|decisions| decisions.lines())
+            .collect();
+        for line in self.sources.iter().flat_map(Source::fitting) {
+            stale.remove(&line);
+        }
+        stale
+    }
 }
 
 impl File<'_> {
-    fn read(self, budget: &mut Budget, warnings: &mut Vec<String>) -> Result<Content, String> {
+    fn read(self, budget: &mut Reading<'_>, warnings: &mut Vec<String>) -> Result<Content, String> {
         let blocks = match self.container {
             Container::Word => {
                 let content = word::read(self.bytes, &mut budget.unpacked_bytes)?;
-                if content.has_tracked_changes {
-                    warnings.push("it has tracked changes, and was read as if all were accepted; accept or reject them (Review) to be sure".to_owned());
-                }
+                warnings.extend(content.warnings);
                 content.blocks
             }
             Container::Text => blocks::of_text(&text_file::text(self.bytes).map_err(|refusal| refusal.why)?)?,
@@ -108,10 +143,18 @@ impl File<'_> {
             )
         })?;
         let loss = lines.iter().find_map(|line| line.loss.clone());
-        if let Some(keys) = KeyList::of_file(&blocks) {
-            return Ok(Content::Keys(keys));
+        let is_key = KeyList::is_file(&blocks);
+        let blocks = if is_key { blocks } else { tables::flatten(blocks) };
+        let (mut source, blocks) = Source::new(blocks, budget.decisions, &mut budget.met);
+        if is_key {
+            source.set(&blocks, Role::KeyList);
+            budget.sources.push(source);
+            let mut keys = KeyList::default();
+            return keys.read(&blocks).map(|()| Content::Keys(keys));
         }
-        let mut document = Document::read(&tables::flatten(blocks))?;
+        let document = Document::read(&blocks, &mut source);
+        budget.sources.push(source);
+        let document = document?;
         if document.sections.is_empty() {
             let form = "write each like `1. Which river?`, then its options `(a) Tapi` and `(b) Godavari`, then `Ans: b`";
             return Err(format!(
@@ -119,13 +162,12 @@ impl File<'_> {
                 loss.as_deref().unwrap_or(form)
             ));
         }
-        warnings.append(&mut document.warnings);
         Ok(Content::Questions(document))
     }
 
     fn read_alone(self) -> Option<Content> {
         self.read(
-            &mut Budget::new(qti::archive::ArchiveLimits::default().bytes),
+            &mut Reading::new(qti::archive::ArchiveLimits::default().bytes, None),
             &mut Vec::new(),
         )
         .ok()
@@ -176,9 +218,10 @@ pub(crate) fn is_paper(head: &str) -> bool {
                 || document.questions().any(|question| !question.keys.is_empty());
             let with_options = document
                 .questions()
-                .filter(|question| question.split.is_some())
+                .filter(|question| question.is_complete())
                 .count();
-            with_options * 2 >= document.questions().count()
+            (with_options * 2 >= document.questions().count()
+                || with_options > 0 && !document.keys.entries.is_empty())
                 && (has_keys || !is_gift && (with_options > 2 || head.contains(['?', '؟'])))
         }
         None => false,
@@ -213,11 +256,11 @@ pub(crate) fn is_beyond_aiken(bytes: &[u8]) -> bool {
         }
 }
 
-/// Reads and joins a paper's files, which may unpack to so many bytes together. `language` is that of a file whose name says none,
+/// Reads and joins a paper's files. `language` is that of a file whose name says none,
 /// and the paper's main language if a file has it.
 pub(crate) fn read(
     files: &[File<'_>],
-    unpacked_bytes: usize,
+    reading: &mut Reading<'_>,
     language: &str,
     options: &Options,
 ) -> Result<Joined, Note> {
@@ -227,28 +270,40 @@ pub(crate) fn read(
             format!("a paper is made of at most {FILES_MAX} documents; give each paper a folder of its own"),
         ));
     }
-    let mut budget = Budget::new(unpacked_bytes);
-    let (mut versions, mut key_files, mut notes) = (Vec::<Version>::new(), Vec::new(), Vec::new());
+    let (mut versions, mut key_files, mut joined) = (Vec::<Version>::new(), Vec::new(), Joined::default());
     for (index, file) in files.iter().enumerate() {
         let note = |text| Note::of_file(index, text);
-        let mut warnings = Vec::new();
-        match file.read(&mut budget, &mut warnings).map_err(note)? {
+        let (mut warnings, mut own) = (Vec::new(), Vec::new());
+        match file.read(reading, &mut warnings).map_err(note)? {
             Content::Keys(keys) => key_files.push((index, keys)),
             Content::Questions(mut document) => {
                 let language = language_of(file.name).unwrap_or(language).to_owned();
                 check_language(&versions, &language).map_err(note)?;
                 warnings.extend(check_script(&document, &language));
+                own = std::mem::take(&mut document.warnings);
+                joined.errors.extend(
+                    document
+                        .errors
+                        .drain(..)
+                        .take(FINDINGS_MAX)
+                        .map(|note| note.in_file(index)),
+                );
                 let keys = std::mem::take(&mut document.keys);
-                document.take_keys(&keys).map_err(note)?;
+                joined.surplus(document.take_keys(&keys), index, &keys);
                 versions.push(Version {
                     file: index,
                     name: file.name.to_owned(),
                     language,
+                    emphasis: document.emphasis(),
                     document,
                 });
             }
         }
-        notes.extend(warnings.into_iter().take(crate::check::FINDINGS_MAX).map(note));
+        // The warnings for many lines at once come last.
+        let own = own
+            .drain(own.len().saturating_sub(FINDINGS_MAX)..)
+            .map(|note| note.in_file(index));
+        joined.warnings.extend(warnings.into_iter().map(note).chain(own));
     }
     if versions.is_empty() {
         return Err(Note::of_file(0, ONLY_KEYS.to_owned()));
@@ -260,16 +315,15 @@ pub(crate) fn read(
             .iter_mut()
             .find(|version| language_of(files[index].name) == Some(&version.language))
         {
-            Some(version) => version
-                .document
-                .take_keys(&keys)
-                .map_err(|why| Note::of_file(index, why))?,
+            Some(version) => joined.surplus(version.document.take_keys(&keys), index, &keys),
             None => common.push((index, keys)),
         }
     }
-    let mut joined = join::join(&versions, &common, options)?;
-    joined.warnings.splice(..0, notes);
-    Ok(joined)
+    let stale = reading.stale().len();
+    joined.errors.extend((stale > 0).then(|| Note::of_file(0, format!(
+        "the decisions for {stale} lines do not fit: their questions were changed, or they are of another paper; open the paper with them in the console, and decide again"
+    ))));
+    join::join(&versions, &common, options, joined)
 }
 
 fn check_language(earlier: &[Version], language: &str) -> Result<(), String> {

@@ -3,6 +3,7 @@
 
 mod body;
 mod equation;
+mod fonts;
 mod lists;
 mod parts;
 mod pictures;
@@ -11,7 +12,7 @@ pub(crate) mod writer;
 
 use qti::archive::{Archive, ArchiveError, ArchiveLimits};
 
-use self::{body::Reader, lists::Lists, parts::Parts, pictures::Pictures, styles::Styles};
+use self::{body::Reader, fonts::Fonts, lists::Lists, parts::Parts, pictures::Pictures, styles::Styles};
 use crate::{
     documents::blocks::Block,
     fault::Problem,
@@ -21,7 +22,7 @@ use crate::{
 /// The content of a document.
 pub(crate) struct Content {
     pub(crate) blocks: Vec<Block>,
-    pub(crate) has_tracked_changes: bool,
+    pub(crate) warnings: Vec<String>,
 }
 
 /// What to say of a document in a format that is not read.
@@ -62,15 +63,30 @@ pub(crate) fn read(bytes: &[u8], bytes_left: &mut usize) -> Result<Content, Stri
     }
     let parts = Parts::open(&archive)?;
     let styles = Styles::read(parts.related("styles")?.as_ref());
-    let lists = Lists::read(parts.related("numbering")?.as_ref());
+    let numbering = parts.related("numbering")?;
     let document = parts.document()?;
     let body = document.first("body").ok_or(parts::NOT_WORD)?;
-    let mut reader = Reader::new(&styles, lists, Pictures::new(&parts));
-    let blocks = reader.body(body)?;
+    let read = |fonts: &mut Fonts| {
+        Reader::new(
+            &styles,
+            Lists::read(numbering.as_ref()),
+            Pictures::new(&parts),
+            fonts,
+        )
+        .body(body)
+    };
+    let mut fonts = Fonts::default();
+    let mut blocks = read(&mut fonts)?;
+    if fonts.trust_english() {
+        blocks = read(&mut fonts)?;
+    }
+    let mut warnings = Vec::new();
     let is_change = |name: &str| matches!(name, "ins" | "del" | "moveFrom" | "moveTo");
-    let has_tracked_changes = parts::descendants(body).any(|element| is_change(&element.name));
-    Ok(Content {
-        blocks,
-        has_tracked_changes,
-    })
+    if parts::descendants(body).any(|element| is_change(&element.name)) {
+        warnings.push("it has tracked changes, and was read as if all were accepted; accept or reject them (Review) to be sure".to_owned());
+    }
+    warnings.extend(fonts.trusted.iter().map(|font| {
+        format!("the font {font} is not known; its text is English, and was read as it was typed")
+    }));
+    Ok(Content { blocks, warnings })
 }

@@ -9,10 +9,17 @@ use qti::archive::{Archive, ArchiveLimits};
 use crate::{
     ImportErrors, Options, RowError,
     check::{self, Finding, Severity},
-    documents::document::{self, Container, FILES_MAX, File, Joined, Note, Place, language_of},
+    decisions::Decisions,
+    documents::document::{
+        self, Container, FILES_MAX, File, Joined, Note, Origin, Place, Reading, language_of,
+    },
     format::{Format, Recognised, recognise},
     question::questions::{PartlyImported, Questions},
 };
+
+/// Why decisions are refused with a file of another format.
+pub(crate) const NO_DOCUMENT: &str =
+    "decisions apply only to a paper in Word or plain text; leave them out for this file";
 
 pub(crate) struct DocumentSet<'a> {
     pub(crate) files: Vec<(File<'a>, Format)>,
@@ -99,9 +106,31 @@ impl<'a> DocumentSet<'a> {
         languages.len() > 1 && languages.iter().all(|language| *language == languages[0])
     }
 
-    pub(crate) fn read(&self, language: &str, options: &Options) -> Result<Joined, Note> {
+    pub(crate) fn reading<'b>(&self, decisions: Option<&'b Decisions>) -> Reading<'b> {
+        Reading::new(self.unpacked_bytes, decisions)
+    }
+
+    pub(crate) fn read(
+        &self,
+        language: &str,
+        options: &Options,
+        decisions: &Decisions,
+    ) -> Result<Joined, Note> {
+        self.read_into(
+            &mut self.reading(Some(decisions).filter(|decisions| !decisions.is_empty())),
+            language,
+            options,
+        )
+    }
+
+    pub(crate) fn read_into(
+        &self,
+        reading: &mut Reading<'_>,
+        language: &str,
+        options: &Options,
+    ) -> Result<Joined, Note> {
         let files: Vec<File<'_>> = self.files.iter().map(|(file, _)| *file).collect();
-        let mut joined = document::read(&files, self.unpacked_bytes, language, options)?;
+        let mut joined = document::read(&files, reading, language, options)?;
         for path in &self.unread {
             if let Some(code) =
                 language_of(path).filter(|code| joined.languages.iter().all(|own| own != code))
@@ -134,67 +163,90 @@ impl<'a> DocumentSet<'a> {
         title: &str,
         language: &str,
         options: &Options,
+        decisions: &Decisions,
     ) -> Result<PartlyImported, ImportErrors> {
-        let joined = self.read(language, options).map_err(|note| ImportErrors {
-            errors: vec![self.error(note)],
-            more: 0,
-        })?;
-        let mut questions = Questions::default();
-        let mut findings = check::of_documents(&joined.drafts);
-        findings.retain(applies);
-        for finding in findings {
-            if finding.severity == Severity::Blocks {
-                questions.left_out.insert(finding.line);
-                questions.errors.errors.push(finding.into());
-            } else {
-                questions.warnings.errors.push(finding.into());
-            }
-        }
-        // Corrections of the key name a question by the document's number.
-        let numbers = || joined.origins.iter().map(|origin| usize::from(origin.number));
-        let keeps_numbers = numbers().is_sorted_by(|one, next| one < next)
-            && numbers().all(|number| (1..=ITEMS_MAX).contains(&number));
-        for draft in &joined.drafts {
-            let Some(origin) = joined.origin(draft.line) else {
-                continue;
-            };
-            let no = ItemNo(if keeps_numbers {
-                origin.number
-            } else {
-                u16::try_from(draft.line).unwrap_or(u16::MAX)
-            });
-            let Some(section) = questions.take(draft, no).map(|item| item.section.clone()) else {
-                continue;
-            };
-            if !keeps_numbers {
-                questions.layout.numbers.insert(no, origin.number.to_string());
-            }
-            if !section.is_empty() {
-                questions
-                    .section_names
-                    .entry(section)
-                    .or_default()
-                    .extend(origin.section_names.clone());
-            }
-        }
+        let joined = self
+            .read(language, options, decisions)
+            .map_err(|note| ImportErrors {
+                errors: vec![self.error(note)],
+                more: 0,
+            })?;
+        let mut questions = questions(&joined);
         for (list, own) in [
             (&mut questions.errors, &joined.errors),
             (&mut questions.warnings, &joined.warnings),
         ] {
-            let later = list
-                .errors
-                .iter()
-                .map(|error| located(&joined, error.line, &error.problem));
-            list.errors = own
-                .iter()
-                .cloned()
-                .chain(later)
+            list.errors = notes(&joined, own, list)
                 .take(crate::ERRORS_MAX)
                 .map(|note| self.error(note))
                 .collect();
         }
         questions.into_paper(title, joined.languages, &BTreeMap::new())
     }
+}
+
+/// Whether items can have the document's numbers, by which corrections of the key name them.
+pub(crate) fn keeps_numbers(joined: &Joined) -> bool {
+    let numbers = || joined.origins.iter().map(|origin| usize::from(origin.number));
+    numbers().is_sorted_by(|one, next| one < next)
+        && numbers().all(|number| (1..=ITEMS_MAX).contains(&number))
+}
+
+pub(crate) fn item_no(origin: &Origin, line: u64, keeps_numbers: bool) -> ItemNo {
+    ItemNo(if keeps_numbers {
+        origin.number
+    } else {
+        u16::try_from(line).unwrap_or(u16::MAX)
+    })
+}
+
+/// Checks the drafts and makes items of them. The errors and warnings name drafts by their lines.
+pub(crate) fn questions(joined: &Joined) -> Questions {
+    let mut questions = Questions::default();
+    let mut findings = check::of_documents(&joined.drafts);
+    findings.retain(applies);
+    for finding in findings {
+        if finding.severity == Severity::Blocks {
+            questions.left_out.insert(finding.line);
+            questions.errors.errors.push(finding.into());
+        } else {
+            questions.warnings.errors.push(finding.into());
+        }
+    }
+    let keeps_numbers = keeps_numbers(joined);
+    for draft in &joined.drafts {
+        let Some(origin) = joined.origin(draft.line) else {
+            continue;
+        };
+        let no = item_no(origin, draft.line, keeps_numbers);
+        let Some(section) = questions.take(draft, no).map(|item| item.section.clone()) else {
+            continue;
+        };
+        if !keeps_numbers {
+            questions.layout.numbers.insert(no, origin.number.to_string());
+        }
+        if !section.is_empty() {
+            questions
+                .section_names
+                .entry(section)
+                .or_default()
+                .extend(origin.section_names.clone());
+        }
+    }
+    questions
+}
+
+/// The reader's own notes, then the later ones about its drafts.
+pub(crate) fn notes<'a>(
+    joined: &'a Joined,
+    own: &'a [Note],
+    later: &'a ImportErrors,
+) -> impl Iterator<Item = Note> {
+    let later = later
+        .errors
+        .iter()
+        .map(|error| located(joined, error.line, &error.problem));
+    own.iter().cloned().chain(later)
 }
 
 /// Whether a finding makes sense for a document, which says itself how far a passage reaches.

@@ -10,7 +10,7 @@ use qti::{
 };
 
 use super::{
-    document_set::DocumentSet,
+    document_set::{DocumentSet, NO_DOCUMENT},
     format::{Format, HEAD_BYTES, Recognised, recognise},
     report::drafts_of,
 };
@@ -18,6 +18,7 @@ use crate::{
     beside::{self, Beside, held_beside},
     check::{self, Severity},
     csv::{self, Imported, PartlyImported},
+    decisions::Decisions,
     drafts::{Drafts, Refusal},
     exported_paper,
     fault::{ImportErrors, Problem, RowError},
@@ -62,6 +63,16 @@ pub fn read_with_options(
     beside: Beside<'_>,
     options: &Options,
 ) -> Result<PartlyImported, ImportErrors> {
+    read_with_decisions(source, beside, options, &Decisions::default())
+}
+
+/// As [`read_with_options`], with what the setter decided about the lines of a document. A decision that does not fit is an error.
+pub fn read_with_decisions(
+    source: Source<'_>,
+    beside: Beside<'_>,
+    options: &Options,
+    decisions: &Decisions,
+) -> Result<PartlyImported, ImportErrors> {
     let format = format_of(&source)?;
     if source.bytes.len() > format.bytes_max() {
         return Err(whole(&format!(
@@ -79,7 +90,9 @@ pub fn read_with_options(
             source.bytes,
             format,
         )
-        .paper(source.title, source.language, options),
+        .paper(source.title, source.language, options, decisions),
+        Format::Package => of_package(&source, options, decisions),
+        _ if !decisions.is_empty() => Err(whole(NO_DOCUMENT)),
         Format::Csv | Format::Xlsx => csv::paper_beside(
             source.bytes,
             source.title,
@@ -95,7 +108,6 @@ pub fn read_with_options(
             of_drafts(read, &source)
         }
         Format::QtiItem => of_qti(&Package::single(source.name, source.bytes), &source),
-        Format::Package => of_package(&source, options),
         Format::Exported => Ok(PartlyImported {
             imported: exported_paper::paper(source.bytes, source.title)?,
             errors: ImportErrors::default(),
@@ -106,7 +118,7 @@ pub fn read_with_options(
     }
 }
 
-fn format_of(source: &Source<'_>) -> Result<Format, ImportErrors> {
+pub(super) fn format_of(source: &Source<'_>) -> Result<Format, ImportErrors> {
     if let Some(format) = source.format {
         return Ok(format);
     }
@@ -161,11 +173,18 @@ fn of_drafts(read: Result<Drafts, Refusal>, source: &Source<'_>) -> Result<Partl
 }
 
 /// A QTI package; or one file of another format with the pictures that it shows.
-fn of_package(source: &Source<'_>, options: &Options) -> Result<PartlyImported, ImportErrors> {
+fn of_package(
+    source: &Source<'_>,
+    options: &Options,
+    decisions: &Decisions,
+) -> Result<PartlyImported, ImportErrors> {
     let archive = Archive::open(source.bytes, ArchiveLimits::default())
         .map_err(|error| ImportErrors::only(0, &Problem::Archive(error)))?;
     if let Some(set) = DocumentSet::of_archive(&archive) {
-        return set.paper(source.title, source.language, options);
+        return set.paper(source.title, source.language, options, decisions);
+    }
+    if !decisions.is_empty() {
+        return Err(whole(NO_DOCUMENT));
     }
     let mut found: Vec<(&str, Format)> = archive
         .files()

@@ -3,6 +3,7 @@
 
 pub mod files;
 mod of_documents;
+mod of_exported;
 mod of_qti;
 
 use std::collections::BTreeMap;
@@ -15,7 +16,7 @@ use qti::{
 use serde::Serialize;
 
 use super::{
-    document_set::DocumentSet,
+    document_set::{DocumentSet, NO_DOCUMENT},
     format::{Format, Recognised, recognise},
 };
 use crate::{
@@ -23,9 +24,9 @@ use crate::{
     beside::{self, Beside, held_beside},
     check::{self, Finding, Severity},
     csv,
+    decisions::Decisions,
     draft::{Draft, Passage, Seen, delivered},
     drafts::{Drafts, REFUSALS_MAX, Reason, Refusal, refused_file, refused_question},
-    exported_paper,
     fault::{ImportErrors, RowError},
     gift, moodle,
     options::Options,
@@ -108,7 +109,14 @@ pub fn report(format: Format, bytes: &[u8], language: &str) -> FileReport {
 
 /// The same for a file beside which others lie, such as its pictures.
 pub fn report_beside(format: Format, bytes: &[u8], language: &str, beside: Beside<'_>) -> FileReport {
-    report_with_options(format, bytes, language, beside, &Options::default())
+    report_with_options(
+        format,
+        bytes,
+        language,
+        beside,
+        &Options::default(),
+        &Decisions::default(),
+    )
 }
 
 fn report_with_options(
@@ -117,16 +125,21 @@ fn report_with_options(
     language: &str,
     beside: Beside<'_>,
     options: &Options,
+    decisions: &Decisions,
 ) -> FileReport {
     let format = format.refined(bytes);
     let drafts = match format {
         _ if format.is_document() => {
-            let mut reports =
-                of_documents::reports(&DocumentSet::single("", bytes, format), language, options);
+            let mut reports = of_documents::reports(
+                &DocumentSet::single("", bytes, format),
+                language,
+                options,
+                decisions,
+            );
             return reports.swap_remove(0);
         }
-
-        Format::Exported => return exported(bytes),
+        _ if !decisions.is_empty() => Err(refused_file(&Reason::Message(NO_DOCUMENT.to_owned()))),
+        Format::Exported => return of_exported::report(bytes),
         Format::QtiItem | Format::QtiTest | Format::QtiManifest | Format::QtiPart => {
             return of_qti::report(format, bytes, language);
         }
@@ -186,30 +199,6 @@ fn remark_on_fonts(mut read: Drafts) -> Drafts {
     read
 }
 
-/// A paper that a centre gave back.
-fn exported(bytes: &[u8]) -> FileReport {
-    let format = Some(Format::Exported);
-    let imported = match exported_paper::paper(bytes, "checked") {
-        Ok(imported) => imported,
-        Err(errors) => {
-            let mut report = FileReport::empty(format, Outcome::Refused);
-            report.refused = errors.errors.into_iter().map(Refusal::from).collect();
-            return report;
-        }
-    };
-    let mut report = FileReport::empty(format, Outcome::Imported);
-    report.items = imported.paper.items.len();
-    report.deliverable = report.items;
-    report.findings = exported_paper::findings(&imported.paper, &imported.key);
-    for item in imported.paper.outline().items.values() {
-        *report
-            .interactions
-            .entry(item.kind.name().to_owned())
-            .or_default() += 1;
-    }
-    report
-}
-
 /// Whether a [packed](crate::folder::packed) folder holds the documents of one paper, which must be checked together.
 pub fn is_one_paper(folder: &[u8]) -> bool {
     let archive = Archive::open(folder, ArchiveLimits::default());
@@ -218,20 +207,21 @@ pub fn is_one_paper(folder: &[u8]) -> bool {
 
 /// Opens an archive and reads what is in it: a report for each file, by its path in the archive.
 pub fn package(bytes: &[u8], language: &str) -> Result<Vec<(String, FileReport)>, Refusal> {
-    package_with_options(bytes, language, &Options::default())
+    package_with_options(bytes, language, &Options::default(), &Decisions::default())
 }
 
 fn package_with_options(
     bytes: &[u8],
     language: &str,
     options: &Options,
+    decisions: &Decisions,
 ) -> Result<Vec<(String, FileReport)>, Refusal> {
     let refused = |error: ArchiveError| refused_file(&Reason::Message(error.to_string()));
     let archive = Archive::open(bytes, ArchiveLimits::default()).map_err(refused)?;
     let mut documents = BTreeMap::new();
     if let Some(set) = DocumentSet::of_archive(&archive) {
         let names = set.files.iter().map(|(file, _)| file.name);
-        documents.extend(names.zip(of_documents::reports(&set, language, options)));
+        documents.extend(names.zip(of_documents::reports(&set, language, options, decisions)));
     }
     let read = |(path, content): (&str, &[u8])| {
         if let Some(report) = documents.get(path) {
@@ -253,7 +243,7 @@ fn package_with_options(
             }
             Recognised::Questions(format) => {
                 let read = |name: &str| beside(name).map(<[u8]>::to_vec);
-                report_with_options(format, content, language, &read, options)
+                report_with_options(format, content, language, &read, options, decisions)
             }
             other => FileReport::skipped(other),
         };

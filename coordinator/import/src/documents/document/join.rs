@@ -1,50 +1,27 @@
 //! Joins the documents of a paper's languages: sections by position, because headings are translated, and questions by number.
 
+mod row;
+
 use std::collections::BTreeMap;
 
 use protocol::paper::Text;
 
+pub(super) use self::row::Version;
+use self::row::{Group, Member, Row, described};
 use super::{
     key_list::KeyList,
     kinds::Heading,
-    question::Question,
-    sections::{Document, Section},
+    note::{Note, Place},
 };
 use crate::{
     Options,
-    draft::{Draft, DraftOption, Fraction, Interaction, Passage, Passages, option_name},
+    documents::blocks::text_of,
+    draft::Draft,
     drafts::{DRAFTS_MAX, Reason},
 };
 
 /// Bytes of all texts, in which a passage counts for each of its questions.
 const TEXT_BYTES_MAX: usize = 32 * 1024 * 1024;
-
-/// The document of one language.
-pub(super) struct Version {
-    /// Its index among the paper's files.
-    pub(super) file: usize,
-    pub(super) name: String,
-    pub(super) language: String,
-    pub(super) document: Document,
-}
-
-/// Where something is, as its author would look for it.
-#[derive(Debug, Clone, Default)]
-pub(crate) struct Place {
-    /// The index of the file.
-    pub(crate) file: usize,
-    /// The line of a text file, or 0.
-    pub(crate) line: u64,
-    /// The section and the question; empty for the whole file.
-    pub(crate) within: String,
-}
-
-/// An error or a warning.
-#[derive(Debug, Clone)]
-pub(crate) struct Note {
-    pub(crate) place: Place,
-    pub(crate) text: String,
-}
 
 /// The questions of all files. A draft's `line` counts the questions from 1, refused ones too, and so indexes `origins`.
 #[derive(Default)]
@@ -62,79 +39,36 @@ pub(crate) struct Origin {
     pub(crate) number: u16,
     /// The name of its section in the other languages.
     pub(crate) section_names: Text,
-}
-
-/// A section in each language that has it; never empty.
-type Group<'a> = Vec<(&'a Version, &'a Section)>;
-
-/// A question in each language that has it; never empty.
-struct Row<'a> {
-    group: usize,
-    number: u16,
-    members: Vec<Member<'a>>,
-    /// From the files of keys.
-    keys: Vec<&'a str>,
-}
-
-struct Member<'a> {
-    version: &'a Version,
-    heading: &'a Heading,
-    question: &'a Question,
+    /// In each language its file, and the index of its first line there.
+    pub(crate) starts: Vec<(usize, usize)>,
+    /// As they were read in the main language.
+    pub(crate) options: Vec<String>,
+    pub(crate) key: Option<String>,
+    pub(crate) is_left_out: bool,
 }
 
 impl Joined {
+    /// Keys without a question may be a sign that one was lost, so they block unless the setter has looked at their list.
+    pub(super) fn surplus(&mut self, note: Option<Note>, file: usize, list: &KeyList) {
+        let notes = if list.is_confirmed {
+            &mut self.warnings
+        } else {
+            &mut self.errors
+        };
+        notes.extend(note.map(|note| note.in_file(file)));
+    }
+
     pub(crate) fn origin(&self, line: u64) -> Option<&Origin> {
         self.origins.get(usize::try_from(line).ok()?.checked_sub(1)?)
     }
 }
 
-impl Note {
-    pub(super) fn of_file(file: usize, text: String) -> Self {
-        Self {
-            place: Place {
-                file,
-                ..Place::default()
-            },
-            text,
-        }
-    }
-}
-
-fn described(heading: &Heading) -> String {
-    match &heading.elective {
-        Some(elective) => format!("`{}` [elective: {elective}]", heading.name),
-        None if heading.name.is_empty() => "one without a heading".to_owned(),
-        None => format!("`{}`", heading.name),
-    }
-}
-
-impl Member<'_> {
-    fn place(&self) -> Place {
-        let section = if self.heading.name.is_empty() {
-            String::new()
-        } else {
-            format!("section {}, ", described(self.heading))
-        };
-        Place {
-            file: self.version.file,
-            line: self.question.line,
-            within: format!("{section}question {}", self.question.number),
-        }
-    }
-
-    fn note(&self, text: String) -> Note {
-        Note {
-            place: self.place(),
-            text,
-        }
-    }
-}
-
-/// The first version is the paper's main language. `key_files` apply to the joined paper.
+/// The first version is the paper's main language. `key_files` apply to the joined paper. `joined` holds the notes on the files.
 pub(super) fn join(
     versions: &[Version],
     key_files: &[(usize, KeyList)],
     options: &Options,
+    mut joined: Joined,
 ) -> Result<Joined, Note> {
     let groups = groups(versions)?;
     let mut rows: Vec<Row<'_>> = groups
@@ -151,54 +85,81 @@ pub(super) fn join(
         .collect();
     let numbers: Vec<(usize, u16)> = rows.iter().map(|row| (row.group, row.number)).collect();
     for (file, list) in key_files {
-        for (index, key) in list
-            .assign(&names, &numbers)
-            .map_err(|why| Note::of_file(*file, why))?
-        {
+        let (assigned, surplus) = list.assign(&names, &numbers);
+        joined.surplus(surplus, *file, list);
+        for (index, key) in assigned {
             rows[index].keys.push(key);
         }
     }
-    let mut joined = Joined {
-        languages: versions.iter().map(|version| version.language.clone()).collect(),
-        ..Joined::default()
-    };
+    joined.languages = versions.iter().map(|version| version.language.clone()).collect();
     let mut bytes = 0;
-    for (line, row) in (1..).zip(&rows) {
+    for (index, row) in rows.iter_mut().enumerate() {
+        row.members.iter_mut().for_each(|member| member.index = index);
         let group = &groups[row.group];
-        let translated = group
-            .iter()
-            .skip(1)
-            .filter(|(_, section)| !section.heading.name.is_empty());
-        joined.origins.push(Origin {
-            place: row.members[0].place(),
-            number: row.number,
-            section_names: translated
-                .map(|(version, section)| (version.language.clone(), section.heading.name.clone()))
-                .collect(),
-        });
-        match row
-            .compare(group)
-            .and_then(|()| row.draft(line, &mut joined, options))
-        {
-            Ok(draft) => {
-                bytes += draft
-                    .shown()
-                    .iter()
-                    .flat_map(|(_, texts)| texts.values())
-                    .map(|text| text.written().len())
-                    .sum::<usize>();
-                joined.drafts.push(draft);
+        let origin = origin(row, group, options);
+        if origin.is_left_out {
+            joined
+                .warnings
+                .push(row.members[0].note("it is left out, as was decided".to_owned()));
+        } else {
+            match row
+                .compare(group)
+                .and_then(|()| row.draft(&joined.languages, &mut joined.warnings, options))
+            {
+                Ok(draft) => {
+                    let shown = draft.shown();
+                    bytes += shown
+                        .iter()
+                        .flat_map(|(_, texts)| texts.values())
+                        .map(|text| text.written().len())
+                        .sum::<usize>();
+                    joined.drafts.push(draft);
+                }
+                Err(note) => joined.errors.push(note),
             }
-            Err(note) => joined.errors.push(note),
         }
+        joined.origins.push(origin);
         if bytes > TEXT_BYTES_MAX {
-            return Err(row.members[0].note(format!(
-                "the questions up to here have more than {} MiB of text with their passages; split the paper",
-                TEXT_BYTES_MAX >> 20
-            )));
+            return Err(Note::of_file(
+                0,
+                format!(
+                    "the questions have more than {} MiB of text with their passages; split the paper",
+                    TEXT_BYTES_MAX >> 20
+                ),
+            ));
         }
     }
     Ok(joined)
+}
+
+fn origin(row: &Row<'_>, group: &Group<'_>, options: &Options) -> Origin {
+    let translated = group
+        .iter()
+        .skip(1)
+        .filter(|(_, section)| !section.heading.name.is_empty());
+    let read = row.members[0]
+        .question
+        .split
+        .iter()
+        .flat_map(|split| &split.options);
+    Origin {
+        place: row.members[0].place(),
+        number: row.number,
+        section_names: translated
+            .map(|(version, section)| (version.language.clone(), section.heading.name.clone()))
+            .collect(),
+        starts: row
+            .members
+            .iter()
+            .map(|member| (member.version.file, member.question.at))
+            .collect(),
+        options: read.map(|option| text_of(&option.blocks)).collect(),
+        key: row
+            .key(options)
+            .ok()
+            .map(|key| key.to_string().replace("option ", "")),
+        is_left_out: row.members.iter().any(|member| member.question.is_left_out),
+    }
 }
 
 /// The paper's sections. One of a single language follows the common section that it follows in its file. Every file's first such
@@ -251,172 +212,37 @@ fn groups(versions: &[Version]) -> Result<Vec<Group<'_>>, Note> {
     Ok(groups.into_values().collect())
 }
 
-fn rows<'a>(index: usize, group: &Group<'a>) -> impl Iterator<Item = Row<'a>> + use<'a> {
-    // By number and by its occurrence, so that a number that stands twice loses no question.
-    let mut rows: BTreeMap<(usize, u16), Vec<Member<'_>>> = BTreeMap::new();
+/// In the order of the first file that has them.
+fn rows<'a>(index: usize, group: &Group<'a>) -> Vec<Row<'a>> {
+    let mut rows: Vec<Row<'_>> = Vec::new();
+    // By how often the numbers began again, by number and by its occurrence, so that a number that stands twice loses no question.
+    let mut places: BTreeMap<(usize, u16, usize), usize> = BTreeMap::new();
     for (version, section) in group {
-        let mut seen: BTreeMap<u16, usize> = BTreeMap::new();
-        for question in &section.questions {
+        let mut seen: BTreeMap<(usize, u16), usize> = BTreeMap::new();
+        let mut run = 0;
+        for (place, question) in section.questions.iter().enumerate() {
+            let number = question.number;
+            run += usize::from(place > 0 && number == 1 && section.questions[place - 1].number > 1);
             let occurrence = *seen
-                .entry(question.number)
+                .entry((run, number))
                 .and_modify(|count| *count += 1)
                 .or_default();
-            rows.entry((occurrence, question.number))
-                .or_default()
-                .push(Member {
-                    version,
-                    heading: &section.heading,
-                    question,
+            let row = *places.entry((run, number, occurrence)).or_insert_with(|| {
+                rows.push(Row {
+                    group: index,
+                    number,
+                    members: Vec::new(),
+                    keys: Vec::new(),
                 });
+                rows.len() - 1
+            });
+            rows[row].members.push(Member {
+                version,
+                heading: &section.heading,
+                question,
+                index: 0,
+            });
         }
     }
-    rows.into_iter().map(move |((_, number), members)| Row {
-        group: index,
-        number,
-        members,
-        keys: Vec::new(),
-    })
-}
-
-impl Row<'_> {
-    /// Refuses a question that is not the same in all files. Numbers and pictures within its texts are left to `check`.
-    fn compare(&self, group: &Group<'_>) -> Result<(), Note> {
-        let shape = |member: &Member<'_>| {
-            let question = member.question;
-            Ok([
-                format!(
-                    "{} options",
-                    question.parts().map_err(|why| member.note(why))?.options.len()
-                ),
-                format!("{} marks", question.marks().map_err(|why| member.note(why))?),
-                if question.passage.is_some() {
-                    "a passage"
-                } else {
-                    "no passage"
-                }
-                .to_owned(),
-            ])
-        };
-        let first = &self.members[0];
-        let expected = shape(first)?;
-        for member in &self.members[1..] {
-            if let Some((here, there)) = shape(member)?
-                .iter()
-                .zip(&expected)
-                .find(|(here, there)| here != there)
-            {
-                return Err(member.note(format!(
-                    "it has {here} here but {there} in `{}`; make them the same",
-                    first.version.name
-                )));
-            }
-        }
-        match group.iter().find(|(version, _)| self.members.iter().all(|member| member.version.file != version.file)) {
-            Some((version, section)) => Err(first.note(format!(
-                "it is missing in `{}`, where the section has {} questions; give each file the same questions under the same numbers",
-                version.name, section.questions.len()
-            ))),
-            None => Ok(()),
-        }
-    }
-
-    fn key(&self, options: &Options) -> Result<usize, Note> {
-        let first = &self.members[0];
-        let mut found: Option<(usize, String)> = None;
-        for key in &self.keys {
-            // The key may be written with the labels of any language.
-            let read = |member: &Member<'_>| member.question.parts()?.place_of(key);
-            let place = self
-                .members
-                .iter()
-                .find_map(|member| read(member).ok())
-                .map_or_else(|| read(first), Ok)
-                .map_err(|why| first.note(why))?;
-            if found
-                .replace((place, "the file of keys".to_owned()))
-                .is_some_and(|(other, _)| other != place)
-            {
-                return Err(first.note("the files of keys give it different keys; correct one".to_owned()));
-            }
-        }
-        for member in &self.members {
-            let Some(own) = member.question.key(options).map_err(|why| member.note(why))? else {
-                continue;
-            };
-            let (key, source) = found.get_or_insert_with(|| (own, format!("`{}`", member.version.name)));
-            if *key != own {
-                return Err(member.note(format!(
-                    "its key is {} here but {} in {source}; correct one",
-                    option_name(own),
-                    option_name(*key)
-                )));
-            }
-        }
-        found.map(|(key, _)| key).ok_or_else(|| {
-            let is_emphasised = first
-                .question
-                .parts()
-                .is_ok_and(|split| split.emphasised().next().is_some());
-            let advice = if is_emphasised {
-                "if the bold or coloured option is the right one, ask for that with --key-from-emphasis"
-            } else if options.key_from_emphasis {
-                "make exactly one whole option bold, or write `Ans: b` below the options"
-            } else {
-                "write `Ans: b` below its options, or add it to the list below a line `Answer key`"
-            };
-            first.note(format!("it has no key; {advice}"))
-        })
-    }
-
-    fn draft(&self, line: u64, joined: &mut Joined, options: &Options) -> Result<Draft, Note> {
-        let (first, key) = (&self.members[0], self.key(options)?);
-        let mut draft = Draft::new(line, Passages::new(), Interaction::Description);
-        let mut choices: Vec<Passages> = Vec::new();
-        for member in &self.members {
-            let mut warnings = member.question.warnings.clone();
-            let texts = member
-                .question
-                .texts(key, options, &mut warnings)
-                .map_err(|why| member.note(why))?;
-            warnings.dedup();
-            joined
-                .warnings
-                .extend(warnings.into_iter().map(|text| member.note(text)));
-            // As in tables, what everybody reads in one language stands in each.
-            let languages = if member.heading.is_only {
-                &joined.languages[..]
-            } else {
-                std::slice::from_ref(&member.version.language)
-            };
-            let in_each = |text: Passage| {
-                languages
-                    .iter()
-                    .map(move |language| (language.clone(), text.clone()))
-            };
-            draft.stem.extend(in_each(texts.stem));
-            draft.about.extend(texts.about.into_iter().flat_map(in_each));
-            choices.resize(texts.options.len(), Passages::new());
-            for (choice, text) in choices.iter_mut().zip(texts.options) {
-                choice.extend(in_each(text));
-            }
-            draft.files.extend(texts.files);
-        }
-        draft.files.sort_by(|one, other| one.name.cmp(&other.name));
-        draft.files.dedup_by(|one, other| one.name == other.name);
-        draft.files.shrink_to_fit();
-        let option = |(place, text)| DraftOption {
-            text,
-            fraction: if place == key {
-                Fraction::ALL
-            } else {
-                Fraction::NONE
-            },
-            feedback: None,
-        };
-        draft.interaction = Interaction::Choice(choices.into_iter().enumerate().map(option).collect());
-        draft.marks = first.question.marks().map_err(|why| first.note(why))?;
-        draft.category = Some(first.heading.name.clone()).filter(|name| !name.is_empty());
-        draft.elective.clone_from(&first.heading.elective);
-        Ok(draft)
-    }
+    rows
 }

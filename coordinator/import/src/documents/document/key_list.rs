@@ -5,11 +5,16 @@ use std::collections::BTreeMap;
 use super::{
     kinds::{Heading, Kind, key_in, lone_name},
     labels::{Label, Name, name_at},
+    note::Note,
     tables::is_number_header,
     words::{self, after_word, is_separator},
 };
 use crate::{
-    documents::blocks::{Block, lines, text_of},
+    digits::digit,
+    documents::{
+        blocks::{Block, Line, Style, is_blank, lines, text_of},
+        decisions::Decision,
+    },
     drafts::DRAFTS_MAX,
     fault::excerpt,
 };
@@ -22,13 +27,26 @@ pub(super) struct Entry {
     /// The line above it, as an index of [`KeyList::headings`].
     heading: Option<usize>,
     number: u16,
-    key: String,
+    key: Written,
+    /// The index of its line.
+    at: usize,
+}
+
+/// A key as it is written, or why it cannot be taken.
+pub(super) type Written = Result<String, String>;
+
+/// A line, or a row of a table with tabs between its cells.
+struct Row<'a> {
+    text: String,
+    lines: Vec<&'a Line>,
 }
 
 #[derive(Default)]
 pub(super) struct KeyList {
     headings: Vec<Heading>,
     bytes: usize,
+    /// Whether the setter said that this is the list, so that keys without a question do not block.
+    pub(super) is_confirmed: bool,
     pub(super) entries: Vec<Entry>,
 }
 
@@ -36,18 +54,54 @@ pub(super) struct KeyList {
 fn names(mut text: &str) -> Option<Vec<(Name, &str)>> {
     let mut found = Vec::new();
     loop {
+        let before = text;
         text = text.trim_start_matches(|character| is_separator(character) || "()[],;|،".contains(character));
         if text.is_empty() {
             return Some(found);
         }
+        let gap = &before[..before.len() - text.len()];
+        let word = &text[..text.len() - text.trim_start_matches(words::is_letter).len()];
         let fillers = [words::QUESTION, words::NUMBER, words::ANSWER, words::OPTION];
         if let Some(rest) = fillers.iter().find_map(|list| after_word(text, list)) {
             text = rest;
-        } else {
-            let (name, rest) = name_at(text).filter(|_| found.len() < 2 * protocol::limits::ITEMS_MAX)?;
-            found.push((name, &text[..text.len() - rest.len()]));
-            text = rest;
+            continue;
         }
+        let truth = || words::truth(word).map(|_| (Name::Letter("t"), &text[word.len()..]));
+        let (name, mut rest) = name_at(text)
+            .or_else(truth)
+            .filter(|_| found.len() < 2 * protocol::limits::ITEMS_MAX)?;
+        if name.number().is_some() {
+            // In `3. -2.5` the sign and the decimals belong to the key.
+            let unsigned = gap
+                .strip_suffix(['-', '–', '.'])
+                .filter(|gap| gap.ends_with(is_blank));
+            text = unsigned.map_or(text, |gap| &before[gap.len()..]);
+            let is_digit = |character| digit(character).is_some();
+            let decimals = rest.strip_prefix('.').filter(|rest| rest.starts_with(is_digit));
+            if let Some(decimals) = decimals.filter(|_| found.len() % 2 == 1 && gap.contains(is_blank)) {
+                rest = decimals.trim_start_matches(is_digit);
+            }
+        }
+        found.push((name, &text[..text.len() - rest.len()]));
+        text = rest;
+    }
+}
+
+/// A key that stands in these lines. Without its format, 10² would be 102.
+pub(super) fn written(key: &str, lines: &[&Line]) -> Written {
+    let is_raised = |line: &&Line| {
+        line.styles()
+            .any(|style| style.has(Style::SUPERSCRIPT.with(Style::SUBSCRIPT)))
+    };
+    match lines.iter().find_map(|line| line.loss.as_deref()) {
+        Some(loss) => Err(format!("in its key, {loss}")),
+        None if key.chars().count() > 1
+            && !key.contains(char::is_alphabetic)
+            && lines.iter().any(is_raised) =>
+        {
+            Err("its key has a power or an index; write the option's label, or the number in full".to_owned())
+        }
+        None => Ok(key.to_owned()),
     }
 }
 
@@ -88,41 +142,44 @@ fn single(text: &str) -> Option<(u16, &str)> {
     Some((name.number()?, key_in(rest).unwrap_or(rest)))
 }
 
-/// Each line, and each row of a table with tabs between its cells.
-fn rows(blocks: &[Block]) -> Vec<String> {
-    let of_block = |block: &Block| match block {
-        Block::Line(line) if Kind::of(block) == Kind::KeyHeading => {
-            vec![
-                after_word(&line.text, words::KEY_HEADING)
-                    .unwrap_or_default()
-                    .trim_start_matches(is_separator)
-                    .to_owned(),
-            ]
+fn rows(blocks: &[Block]) -> Vec<Row<'_>> {
+    let mut all = Vec::new();
+    for block in blocks {
+        match block {
+            Block::Line(line) => {
+                let rest = after_word(&line.text, words::KEY_HEADING)
+                    .filter(|_| Kind::of(block) == Kind::KeyHeading);
+                let text = rest.map_or(line.text.as_str(), |rest| rest.trim_start_matches(is_separator));
+                all.push(Row {
+                    text: text.to_owned(),
+                    lines: vec![line],
+                });
+            }
+            Block::Table(rows) => all.extend(rows.iter().map(|row| {
+                Row {
+                    text: row
+                        .iter()
+                        .map(|cell| text_of(&cell.blocks))
+                        .collect::<Vec<_>>()
+                        .join("\t"),
+                    lines: row.iter().flat_map(|cell| lines(&cell.blocks)).collect(),
+                }
+            })),
         }
-        Block::Line(line) => vec![line.text.clone()],
-        Block::Table(rows) => rows
-            .iter()
-            .map(|row| {
-                row.iter()
-                    .map(|cell| text_of(&cell.blocks))
-                    .collect::<Vec<_>>()
-                    .join("\t")
-            })
-            .collect(),
-    };
-    blocks.iter().flat_map(of_block).collect()
+    }
+    all
 }
 
 /// Whether a block holds nothing but numbers and labels.
 pub(super) fn is_bare(block: &Block) -> bool {
     let rows = rows(std::slice::from_ref(block));
     rows.iter()
-        .all(|row| names(row).is_some() || row.split('\t').any(is_number_header))
+        .all(|row| names(&row.text).is_some() || row.text.split('\t').any(is_number_header))
 }
 
 impl KeyList {
-    /// The keys of a file that holds no questions: all its numbers are followed by labels, and it has no options.
-    pub(super) fn of_file(blocks: &[Block]) -> Option<Self> {
+    /// Whether a file holds keys and no questions: all its numbers are followed by labels, and it has no options.
+    pub(super) fn is_file(blocks: &[Block]) -> bool {
         let is_of_question = |block: &Block| match Kind::of(block) {
             Kind::Labelled(label) => label.name.number().is_none() && !is_bare(block),
             kind => {
@@ -133,36 +190,35 @@ impl KeyList {
                         .is_some()
             }
         };
-        if blocks.iter().any(is_of_question) {
-            return None;
-        }
         let mut list = Self::default();
-        list.read(blocks).ok()?;
+        if blocks.iter().any(is_of_question) || list.read(blocks).is_err() {
+            return false;
+        }
         let is_label = |entry: &&Entry| {
-            Label::at(&entry.key).is_some()
-                || entry.key.split(['\t', ',']).next().and_then(lone_name).is_some()
+            entry.key.as_ref().is_ok_and(|key| {
+                Label::at(key).is_some()
+                    || words::truth(key).is_some()
+                    || key.split(['\t', ',']).next().and_then(lone_name).is_some()
+            })
         };
         // A few may be mistyped, which their questions will say.
-        (list.entries.iter().filter(is_label).count() * 10 > list.entries.len() * 9).then_some(list)
+        list.entries.iter().filter(is_label).count() * 10 > list.entries.len() * 9
     }
 
     /// Adds the keys in these blocks. Other lines are taken for headings; a key that is missed leaves its question refused.
     pub(super) fn read(&mut self, blocks: &[Block]) -> Result<(), String> {
-        if let Some(loss) = lines(blocks)
+        self.is_confirmed |= blocks
             .iter()
-            .filter(|line| !line.text.is_empty())
-            .find_map(|line| line.loss.as_deref())
-        {
-            return Err(format!("in the answer key, {loss}"));
-        }
+            .any(|block| block.said() == Some(&Decision::KeyList));
         let rows = rows(blocks);
-        self.bytes += rows.iter().map(String::len).sum::<usize>();
+        self.bytes += rows.iter().map(|row| row.text.len()).sum::<usize>();
         if self.bytes > LIST_BYTES_MAX {
             return Err("the answer key is too long; take the explanations out of it".to_owned());
         }
-        let mut rows = rows.iter().map(|row| row.trim()).peekable();
+        let mut rows = rows.iter().peekable();
         let (mut heading, mut runs_down) = (None, false);
-        while let Some(mut row) = rows.next() {
+        while let Some(mut source) = rows.next() {
+            let mut row = source.text.trim();
             runs_down |= row
                 .split('\t')
                 .skip(1)
@@ -170,9 +226,9 @@ impl KeyList {
             let mut found = rows
                 .peek()
                 .filter(|_| !runs_down)
-                .and_then(|lower| across(row, lower));
+                .and_then(|lower| across(row, lower.text.trim()));
             if found.is_some() {
-                rows.next();
+                source = rows.next().unwrap_or(source);
             } else {
                 found = pairs(row).or_else(|| Some(vec![single(row)?]));
             }
@@ -193,7 +249,8 @@ impl KeyList {
             self.entries.extend(entries.map(|(number, key)| Entry {
                 heading,
                 number,
-                key: key.to_owned(),
+                key: written(key, &source.lines),
+                at: source.lines.first().map_or(0, |line| line.at),
             }));
             if self.entries.len() > DRAFTS_MAX {
                 return Err(format!(
@@ -206,11 +263,12 @@ impl KeyList {
 
     /// Gives each key to a question, by its index in `questions`: their sections and numbers. A number that several questions have
     /// is settled by the heading above the key, else by order. `names` has the headings of each section in all languages.
+    /// The note is about keys that have no question.
     pub(super) fn assign(
         &self,
         names: &[Vec<&Heading>],
         questions: &[(usize, u16)],
-    ) -> Result<Vec<(usize, &str)>, String> {
+    ) -> (Vec<(usize, Written)>, Option<Note>) {
         let mut by_number: BTreeMap<u16, (Vec<usize>, Vec<&Entry>)> = BTreeMap::new();
         for (index, (_, number)) in questions.iter().enumerate() {
             by_number.entry(*number).or_default().0.push(index);
@@ -219,9 +277,13 @@ impl KeyList {
             by_number.entry(entry.number).or_default().1.push(entry);
         }
         let mut sections = BTreeMap::new();
-        let mut assigned = Vec::new();
-        for (number, (mut open, entries)) in by_number {
-            let mut unnamed = Vec::new();
+        let (mut assigned, mut surplus) = (Vec::new(), Vec::new());
+        for (number, (all, entries)) in by_number {
+            if all.is_empty() {
+                surplus.extend(entries);
+                continue;
+            }
+            let (mut open, mut unnamed) = (all.clone(), Vec::new());
             for entry in entries {
                 let section = entry.heading.and_then(|at| {
                     *sections
@@ -229,21 +291,31 @@ impl KeyList {
                         .or_insert_with(|| section_named(&self.headings[at], names))
                 });
                 match open.iter().position(|index| Some(questions[*index].0) == section) {
-                    Some(at) => assigned.push((open.remove(at), entry.key.as_str())),
-                    None => unnamed.push(entry.key.as_str()),
+                    Some(at) => assigned.push((open.remove(at), entry.key.clone())),
+                    None => unnamed.push(entry.key.clone()),
                 }
             }
-            if let Some(key) = unnamed.first().filter(|_| unnamed.len() != open.len()) {
-                return Err(format!(
-                    "the answer key does not fit the questions at `{number}. {}` (keys with this number: {}, questions: {}); give each question one key, and repeat the sections' headings where numbers begin again",
-                    excerpt(key),
-                    unnamed.len(),
-                    open.len()
-                ));
+            if !unnamed.is_empty() && unnamed.len() != open.len() {
+                let why = format!(
+                    "the answer key does not fit the questions with the number {number} (keys: {}, questions: {}); give each question one key, and repeat the sections' headings where numbers begin again",
+                    unnamed.len() + all.len() - open.len(),
+                    all.len()
+                );
+                open = if open.is_empty() { all } else { open };
+                unnamed = vec![Err(why); open.len()];
             }
             assigned.extend(open.into_iter().zip(unnamed));
         }
-        Ok(assigned)
+        let note = surplus.first().map(|first| {
+            let text = format!(
+                "the answer key has `{}. {}`, but no question has that number (keys without a question: {}); add the question, delete the key, or say in the console that this is the list of keys",
+                first.number,
+                excerpt(first.key.as_deref().unwrap_or_default()),
+                surplus.len()
+            );
+            Note::of_lines(surplus.iter().map(|entry| entry.at).collect(), text)
+        });
+        (assigned, note)
     }
 }
 

@@ -5,7 +5,10 @@ use super::{
     words::{self, after_word, has_caption, is_colon, is_separator},
 };
 use crate::{
-    documents::blocks::{Block, Line, OBJECT, Role, Style, is_blank},
+    documents::{
+        blocks::{Block, Line, OBJECT, Role, Style, is_blank},
+        decisions::Decision,
+    },
     question::limits::SECTION_CHARS_MAX,
 };
 
@@ -39,13 +42,29 @@ pub(super) struct Heading {
     pub(super) name: String,
     pub(super) elective: Option<String>,
     pub(super) is_only: bool,
+    /// Why its questions are refused.
+    pub(super) fault: Option<String>,
 }
 
 impl Kind {
     pub(super) fn of(block: &Block) -> Self {
-        let Block::Line(line) = block else {
-            return Self::Table;
-        };
+        match (block.said(), block) {
+            (Some(Decision::Key), _) => Self::Key,
+            (Some(Decision::Heading), _) => Self::Heading(UNSTYLED),
+            (Some(Decision::Passage), _) => Self::Passage,
+            (Some(Decision::Explanation), _) => Self::Remark,
+            (Some(Decision::KeyList), _) => Self::KeyHeading,
+            (_, Block::Table(_)) => Self::Table,
+            (Some(Decision::Question), Block::Line(line)) => {
+                let label = Label::of_line(&line.text).filter(|label| label.name.number().is_some());
+                label.map_or(Self::Text, Self::Labelled)
+            }
+            (Some(_), _) => Self::Text,
+            (None, Block::Line(line)) => Self::of_line(line),
+        }
+    }
+
+    pub(super) fn of_line(line: &Line) -> Self {
         let text = line.text.as_str();
         let label = Label::of_line(text);
         let has_word = label.is_some_and(|label| label.punctuation == Punctuation::QuestionWord);

@@ -99,6 +99,15 @@ impl Name {
         }
     }
 
+    /// Whether it comes right after the other in some sequence.
+    pub(super) fn follows(self, other: Self) -> bool {
+        Sequence::all().any(|sequence| {
+            sequence
+                .place(other)
+                .is_some_and(|place| sequence.place(self) == Some(place + 1))
+        })
+    }
+
     /// The sequences that begin with this name.
     pub(super) fn begins(self) -> impl Iterator<Item = Sequence> {
         Sequence::all().filter(move |sequence| match (sequence, self) {
@@ -109,6 +118,8 @@ impl Name {
 }
 
 impl Sequence {
+    pub(super) const LATIN: Self = Self::Letters(ALPHABETS[0]);
+
     pub(super) fn all() -> impl Iterator<Item = Self> {
         [Self::Numbers].into_iter().chain(ALPHABETS.map(Self::Letters))
     }
@@ -232,4 +243,12 @@ pub(super) fn within(text: &str) -> impl Iterator<Item = (usize, Label)> {
             Some((at, label?))
         })
         .take(LINE_LABELS_MAX)
+}
+
+/// A number without a full stop before what reads as a sentence, as in `2 Who`, and that sentence.
+pub(super) fn number_before_sentence(text: &str) -> Option<(u16, &str)> {
+    let (name, rest) = name_at(text)?;
+    let rest = rest.trim_start_matches(words::is_separator);
+    let is_sentence = rest.starts_with(|first: char| first.is_alphabetic() && !first.is_lowercase());
+    Some((name.number().filter(|_| is_sentence)?, rest))
 }

@@ -1,5 +1,7 @@
 //! Splits a question into its text and its options. The options are its last list; lists above that are statements.
 
+mod decided;
+
 use std::collections::BTreeMap;
 
 use super::{
@@ -7,11 +9,13 @@ use super::{
     tables,
 };
 use crate::{
-    documents::blocks::{Block, Line, is_blank, lines, text_of},
+    documents::{
+        blocks::{Block, Line, is_blank, lines, quoted, text_of},
+        decisions::Decision,
+    },
     fault::excerpt,
 };
 
-const NO_OPTIONS: &str = "it has no options; write them below it as (a), (b) and so on, and the key below them. Other kinds of questions need a spreadsheet";
 /// Lists that are tried as the options, from the last. `(क)` and `(i)` begin one list and continue another.
 const TRIES_MAX: usize = 4;
 /// More than a question and its options can show.
@@ -19,6 +23,7 @@ const QUESTION_BYTES_MAX: usize = 256 * 1024;
 
 pub(super) struct Split {
     pub(super) stem: Vec<Block>,
+    /// None if the question asks for a number, or whether it is true.
     pub(super) options: Vec<Choice>,
     pub(super) sequence: Sequence,
     /// What stands below the last option.
@@ -28,6 +33,8 @@ pub(super) struct Split {
 pub(super) struct Choice {
     pub(super) label: Line,
     pub(super) blocks: Vec<Block>,
+    /// Whether a tick was taken off it.
+    pub(super) is_ticked: bool,
 }
 
 /// Where a label stands: the block, and its bytes there.
@@ -39,7 +46,39 @@ struct Position {
 }
 
 fn label_of(block: &Block) -> Option<Label> {
-    Label::at(&block.as_line()?.text)
+    Label::at(&block.as_line().filter(|_| !is_continued(block))?.text)
+}
+
+fn is_continued(block: &Block) -> bool {
+    block.said() == Some(&Decision::Continues)
+}
+
+impl Split {
+    pub(super) fn without_options(mut stem: Vec<Block>) -> Self {
+        stem.retain(|block| block.as_line().is_none_or(|line| !line.is_empty()));
+        Self {
+            stem,
+            options: Vec::new(),
+            sequence: Sequence::LATIN,
+            rest: Vec::new(),
+        }
+    }
+
+    /// The positions count from `start`.
+    fn at(
+        mut body: Vec<Block>,
+        start: usize,
+        sequence: Sequence,
+        positions: &[Position],
+    ) -> Result<Self, String> {
+        let (options, rest) = cut(&body.split_off(start), positions)?;
+        Ok(Self {
+            options,
+            sequence,
+            rest,
+            ..Self::without_options(body)
+        })
+    }
 }
 
 /// The first block is the rest of the line with the question's number.
@@ -48,6 +87,9 @@ pub(super) fn split(mut body: Vec<Block>) -> Result<Split, String> {
         return Err("it is too long; shorten it, or number the questions below it".to_owned());
     }
     open_last_tables(&mut body);
+    if let Some((start, sequence, positions)) = decided::options(&body) {
+        return Split::at(body, start, sequence, &positions);
+    }
     if !body.iter().skip(1).filter_map(label_of).any(Label::is_first) {
         break_before_options(&mut body);
     }
@@ -84,16 +126,18 @@ pub(super) fn split(mut body: Vec<Block>) -> Result<Split, String> {
         {
             return Err("it has two lists with the same labels; number the next question, put a heading where numbers begin again, or label the statements differently".to_owned());
         }
-        let (options, rest) = cut(&body.split_off(*start), &positions)?;
-        body.retain(|block| block.as_line().is_none_or(|line| !line.is_empty()));
-        return Ok(Split {
-            stem: body,
-            options,
-            sequence,
-            rest,
-        });
+        return Split::at(body, *start, sequence, &positions);
     }
-    Err(fault.unwrap_or_else(|| NO_OPTIONS.to_owned()))
+    let astray = body.iter().skip(1).find(|block| label_of(block).is_some());
+    let astray = astray.map(|block| {
+        format!(
+            "its options begin at {}, and the first is missing or has no label; label them in order",
+            quoted(std::slice::from_ref(block))
+        )
+    });
+    fault
+        .or(astray)
+        .map_or_else(|| Ok(Split::without_options(body)), Err)
 }
 
 /// Opens tables from the end until one holds the first option, unless a list begins below them.
@@ -102,8 +146,8 @@ fn open_last_tables(body: &mut Vec<Block>) {
     let mut tail = Vec::new();
     while let Some(block) = body.pop() {
         let opened = match &block {
-            Block::Table(rows) => tables::options(rows),
-            Block::Line(_) => None,
+            Block::Table(rows) if !is_continued(&block) => tables::options(rows),
+            _ => None,
         };
         let blocks = opened.unwrap_or_else(|| vec![block]);
         let is_done = blocks.iter().any(begins_list);
@@ -138,7 +182,7 @@ pub(super) fn inline_start(text: &str) -> Option<usize> {
 
 fn break_before_options(body: &mut Vec<Block>) {
     let found = body.iter().enumerate().rev().find_map(|(place, block)| {
-        let line = block.as_line()?;
+        let line = block.as_line().filter(|_| !is_continued(block))?;
         let at = inline_start(&line.text)?;
         Some((place, [line.slice(0..at), line.after(at)]))
     });
@@ -173,7 +217,7 @@ fn candidates(blocks: &[Block], first: Label, sequence: Sequence) -> Vec<Candida
         .enumerate()
         .filter_map(|(at, block)| Some((at, block.as_line()?)))
     {
-        let Some(own) = Label::at(&line.text).filter(|own| sequence.place(own.name).is_some()) else {
+        let Some(own) = label_of(&blocks[block]).filter(|own| sequence.place(own.name).is_some()) else {
             continue;
         };
         let more = labels::within(&line.text).filter(|(_, label)| label.is_like(first));
@@ -277,7 +321,9 @@ fn cut(blocks: &[Block], positions: &[Position]) -> Result<(Vec<Choice>, Vec<Blo
             let (taken, left) = below.split_at(usize::from(own.is_empty()).min(below.len()));
             (below, rest) = (taken, left.to_vec());
         }
-        if at.start > 0 && !below.is_empty() || below.iter().any(|block| label_of(block).is_some()) {
+        if at.start > 0 && !below.iter().all(is_continued)
+            || below.iter().any(|block| label_of(block).is_some())
+        {
             return Err(format!(
                 "`{}` stands between its options; join it to its option's line, or move it above them",
                 excerpt(&text_of(below))
@@ -287,6 +333,7 @@ fn cut(blocks: &[Block], positions: &[Position]) -> Result<(Vec<Choice>, Vec<Blo
         options.push(Choice {
             label: line.slice(at.start..at.end),
             blocks: own,
+            is_ticked: false,
         });
     }
     Ok((options, rest))

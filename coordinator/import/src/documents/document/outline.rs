@@ -1,21 +1,25 @@
 //! Cuts a document into questions, lists of keys, and what stands between them. The hard part is a number: `2.` may begin a
 //! question, an option, a statement, an instruction, or a step of an explanation.
 
+mod headings;
+mod key_lists;
+mod unnumbered;
+
 use std::{cell::OnceCell, ops::Range};
 
 use super::{
-    key_list::{self, KeyList},
+    key_list,
     kinds::{Kind, UNSTYLED, has_marker},
     labels::{self, Label, Name, Punctuation},
     options, tables, words,
 };
-use crate::documents::blocks::{Block, Role};
+use crate::documents::{blocks::Block, decisions::Decision};
 
 /// Blocks that are looked ahead to tell what a line is.
 const LOOKAHEAD: usize = 100;
 
 pub(super) enum Piece {
-    /// From its number up to, not including, its key. There is no label in a document without numbers.
+    /// From its number up to, not including, its key. The label is that number, if it has one.
     Question(Option<Label>, Range<usize>),
     Keys(Range<usize>),
     /// One block outside of any question.
@@ -45,6 +49,8 @@ fn continues(label: Label, before: Label) -> bool {
 impl<'a> Outline<'a> {
     pub(super) fn new(blocks: &'a [Block]) -> Self {
         let holds_options = |block: &Block| match block {
+            _ if block.said() == Some(&Decision::Option) => true,
+            _ if block.said().is_some_and(|said| *said != Decision::Question) => false,
             Block::Line(line) => options::inline_start(&line.text).is_some(),
             Block::Table(rows) => tables::options(rows).is_some(),
         };
@@ -54,24 +60,7 @@ impl<'a> Outline<'a> {
             last_labels: vec![OnceCell::new(); blocks.len()],
             holds_options: blocks.iter().map(holds_options).collect(),
         };
-        for at in (0..blocks.len()).rev() {
-            // `Solutions` may be a chapter of chemistry.
-            if let (Kind::KeyHeading, Some(Role::Heading(level))) =
-                (outline.kinds[at], blocks[at].as_line().map(|line| line.role))
-                && outline
-                    .next_label(at)
-                    .is_some_and(|(next, _)| next == at + 1 && outline.is_question(next))
-            {
-                outline.kinds[at] = Kind::Heading(level);
-            }
-            // Some people set their questions in a Heading style.
-            let has_options = matches!(outline.kinds.get(at + 1), Some(Kind::Labelled(next)) if next.is_first() && next.name.number().is_none());
-            if let (Kind::Heading(_), true, Some(label)) =
-                (outline.kinds[at], has_options, Label::at(outline.text(at)))
-            {
-                outline.kinds[at] = Kind::Labelled(label);
-            }
-        }
+        outline.check_headings();
         outline
     }
 
@@ -79,15 +68,26 @@ impl<'a> Outline<'a> {
         self.blocks[at].as_line().map_or("", |line| &line.text)
     }
 
+    pub(super) fn is_said(&self, at: usize, decision: &Decision) -> bool {
+        self.blocks[at].said() == Some(decision)
+    }
+
+    /// Whether the setter said that something new begins here.
+    fn is_boundary(&self, at: usize) -> bool {
+        self.blocks[at]
+            .said()
+            .is_some_and(|said| !matches!(said, Decision::Option | Decision::Continues))
+    }
+
     pub(super) fn pieces(&self) -> Vec<Piece> {
         let numbered = self.numbered();
         let questions = numbered
             .iter()
-            .filter(|piece| matches!(piece, Piece::Question(..)))
+            .filter(|piece| matches!(piece, Piece::Question(Some(_), _)))
             .count();
         let keys = self.kinds.iter().filter(|kind| **kind == Kind::Key).count();
         // Numbered options look like questions, but a question's key does not stand right below its number.
-        let is_real = |piece: &Piece| matches!(piece, Piece::Question(_, range) if range.len() > 1 || self.holds_options[range.start]);
+        let is_real = |piece: &Piece| matches!(piece, Piece::Question(Some(_), range) if range.len() > 1 || self.holds_options[range.start] || self.is_above_typed_key(range.start));
         if keys > questions * 2 || keys > 0 && !numbered.iter().any(is_real) {
             self.unnumbered()
         } else {
@@ -95,61 +95,58 @@ impl<'a> Outline<'a> {
         }
     }
 
-    /// Without numbers, each question ends at its key.
-    fn unnumbered(&self) -> Vec<Piece> {
-        let mut pieces = Vec::new();
-        let mut at = 0;
-        while at < self.kinds.len() {
-            let is_outside = matches!(
-                self.kinds[at],
-                Kind::Key | Kind::Remark | Kind::Marks | Kind::Heading(_) | Kind::Title | Kind::Rule
-            );
-            if is_outside || words::has_caption(self.text(at), words::REMARK_AFTER_KEY) {
-                pieces.push(Piece::Between(at));
-                at += 1;
-            } else {
-                let length = self.kinds[at..]
-                    .iter()
-                    .take_while(|kind| !matches!(kind, Kind::Key | Kind::Remark | Kind::Heading(_)))
-                    .count();
-                pieces.push(Piece::Question(None, at..at + length));
-                at += length;
-            }
-        }
-        pieces
-    }
-
     fn numbered(&self) -> Vec<Piece> {
         let mut pieces = Vec::new();
         // The last question's label, and the last number since then that began no question.
         let (mut last, mut passed): (Option<Label>, Option<Label>) = (None, None);
-        let mut at = 0;
+        // Where the passed numbers began, as indices of a block and a piece; and the block that turned out to be a question.
+        let (mut run, mut missed) = ((0, 0), None);
+        let (mut at, mut awaits_key) = (0, false);
         let end = self.trailing_keys().unwrap_or(self.kinds.len());
         while at < end {
+            let is_said = self.is_said(at, &Decision::Question);
             let mut next = at + 1;
             match self.kinds[at] {
                 Kind::Labelled(label) if label.name.number().is_some() => {
                     let is_in_list = passed.is_some_and(|passed| continues(label, passed));
-                    let is_due = !is_in_list && last.is_some_and(|last| continues(label, last));
-                    let is_foreign = last.is_some_and(|last| !label.is_like(last) && is_in_list);
-                    let is_instruction = last.is_none() && is_in_list && self.is_instruction(at);
-                    if label.punctuation == Punctuation::QuestionWord
-                        || is_due
-                        || !is_foreign && !is_instruction && self.has_options(at, label, passed)
-                    {
-                        next = self.question_end(at, label, end);
-                        pieces.push(Piece::Question(Some(label), at..next));
-                        (last, passed) = (Some(label), None);
-                    } else {
+                    let is_next = last.is_some_and(|last| follows(label, last));
+                    if !is_said && missed != Some(at) && !self.begins_question(at, label, last, passed) {
+                        run = if is_in_list && !is_next {
+                            run
+                        } else {
+                            (at, pieces.len())
+                        };
                         passed = Some(label);
                         pieces.push(Piece::Between(at));
+                    } else if is_in_list && !is_next && !is_said && missed < Some(run.0) {
+                        // The numbers that lead up to this one are questions without options.
+                        pieces.truncate(run.1);
+                        (next, missed, passed) = (run.0, Some(run.0), None);
+                    } else {
+                        next = self.question_end(at, label, end);
+                        pieces.push(Piece::Question(Some(label), at..next));
+                        (last, passed, awaits_key) = (Some(label), None, true);
                     }
                 }
-                Kind::KeyHeading if last.is_some() => {
+                Kind::KeyHeading if last.is_some() || self.is_boundary(at) => {
                     next = self.keys_end(at);
                     pieces.push(Piece::Keys(at..next));
                 }
-                _ => pieces.push(Piece::Between(at)),
+                _ if is_said || self.has_lost_its_number(at, last, awaits_key) => {
+                    let own = unnumbered::after(last);
+                    next = self.question_end(at, own, end);
+                    pieces.push(Piece::Question(None, at..next));
+                    (passed, awaits_key) = (None, true);
+                    last = if self.is_before_gap(at, last) {
+                        Some(own)
+                    } else {
+                        last
+                    };
+                }
+                kind => {
+                    awaits_key &= kind != Kind::Key;
+                    pieces.push(Piece::Between(at));
+                }
             }
             at = next;
         }
@@ -157,46 +154,30 @@ impl<'a> Outline<'a> {
         pieces
     }
 
-    /// Where a list of keys without a heading begins: a bare list from 1 at the end, directly below the last question's options.
-    fn trailing_keys(&self) -> Option<usize> {
-        if self
-            .kinds
-            .iter()
-            .any(|kind| matches!(kind, Kind::Key | Kind::KeyHeading))
-        {
-            return None;
-        }
-        let bare = (0..self.blocks.len())
-            .rev()
-            .take_while(|at| key_list::is_bare(&self.blocks[*at]));
-        let mut starts = bare.filter(|at| {
-            self.kinds[*at] == Kind::Table
-                || labels::name_at(self.text(*at)).is_some_and(|(name, _)| name == Name::Number(1))
-        });
-        let start = starts.next()?;
-        let above = (0..start)
-            .rev()
-            .find(|at| matches!(self.kinds[*at], Kind::Labelled(_) | Kind::Table))?;
-        let is_option = match self.kinds[above] {
-            Kind::Labelled(label) => {
-                label.name.number().is_none() || label.punctuation == Punctuation::Brackets
-            }
-            _ => self.holds_options[above],
+    fn begins_question(&self, at: usize, label: Label, last: Option<Label>, passed: Option<Label>) -> bool {
+        let is_in_list = passed.is_some_and(|passed| continues(label, passed));
+        let is_due = !is_in_list && last.is_some_and(|last| continues(label, last));
+        let is_foreign = last.is_some_and(|last| !label.is_like(last) && is_in_list);
+        let is_instruction = last.is_none() && is_in_list && self.is_instruction(at);
+        // The first question may have lost its first option.
+        let is_second = |(next, second): (usize, Label)| {
+            second.name == Name::Number(2)
+                && !second.is_like(label)
+                && self
+                    .next_label(next)
+                    .is_some_and(|(third, own)| continues(own, second) && third == next + 1)
         };
-        let mut list = KeyList::default();
-        list.read(&self.blocks[start..]).ok()?;
-        // Options `1) A  2) B` below statements look the same, so the list must end with the last question's number.
-        let last = self.kinds[..above].iter().rev().find_map(|kind| match kind {
-            Kind::Labelled(label) if label.punctuation != Punctuation::Brackets => label.name.number(),
-            _ => None,
-        });
-        (is_option && list.entries.len() == usize::from(last?)).then_some(start)
+        label.punctuation == Punctuation::QuestionWord
+            || is_due
+            || last.is_none() && label.is_first() && self.next_label(at).is_some_and(is_second)
+            || !is_foreign && !is_instruction && self.has_options(at, label, passed)
     }
 
     fn ahead(&self, at: usize) -> impl Iterator<Item = (usize, Kind)> {
         (at + 1..)
             .zip(self.kinds[at + 1..].iter().copied())
             .take(LOOKAHEAD)
+            .take_while(|(next, _)| !self.is_said(*next, &Decision::Question))
     }
 
     /// The next label, unless a key or a heading comes first.
@@ -261,11 +242,6 @@ impl<'a> Outline<'a> {
             && self.ahead(at).find_map(verdict) == Some(true)
     }
 
-    /// Whether the line after this one begins a list.
-    pub(super) fn is_above_list(&self, at: usize) -> bool {
-        matches!(self.kinds.get(at + 1), Some(Kind::Labelled(label)) if label.is_first())
-    }
-
     fn is_asking(&self, at: usize) -> bool {
         self.text(at).ends_with(['?', '؟'])
     }
@@ -282,11 +258,18 @@ impl<'a> Outline<'a> {
 
     fn question_end(&self, start: usize, own: Label, end: usize) -> usize {
         let mut has_list = self.holds_options[start];
-        let mut inner: Option<Label> = None;
+        // The last label within the question, and the first of its last list.
+        let (mut inner, mut first): (Option<Label>, Option<Label>) = (None, None);
         for at in start + 1..end {
-            let is_below_options =
-                || has_list && self.next_label(at).is_none_or(|_| self.is_above_question(at));
+            let is_below_options = || match self.next_label(at) {
+                next if has_list => next.is_none() || self.is_above_question(at),
+                next => {
+                    next.is_some_and(|(_, next)| continues(next, own))
+                        && !self.holds_options[at..].iter().take(2).any(|holds| *holds)
+                }
+            };
             let ends = match self.kinds[at] {
+                _ if self.is_boundary(at) => true,
                 Kind::Heading(..UNSTYLED) | Kind::Title | Kind::Key => true,
                 Kind::Heading(_) => {
                     has_marker(self.text(at))
@@ -296,20 +279,30 @@ impl<'a> Outline<'a> {
                                 .next_label(at)
                                 .is_none_or(|(_, next)| next.name.number().is_some())
                 }
-                Kind::KeyHeading | Kind::Remark => has_list,
+                Kind::KeyHeading => {
+                    has_list || self.blocks[at..].iter().take(2).skip(1).any(key_list::is_bare)
+                }
+                Kind::Remark => has_list || is_below_options(),
+                Kind::Prominent if has_list && self.may_end_option(at) => false,
                 Kind::Passage => {
                     is_below_options() || has_list && words::question_range(self.text(at)).is_some()
                 }
                 Kind::Prominent | Kind::Instructions | Kind::Rule | Kind::Marks => {
-                    is_below_options() && !self.is_option_text(at)
+                    is_below_options() && !self.is_below_bare_label(at)
                 }
                 Kind::Labelled(label) => {
                     let ends = self.is_next_question(at, label, own, inner);
                     inner = Some(self.last_on_line(at, label));
+                    first = if label.is_first() && first.is_none_or(|first| !first.is_like(label)) {
+                        Some(label)
+                    } else {
+                        first
+                    };
                     has_list = true;
                     ends
                 }
-                Kind::Text | Kind::Table => false,
+                Kind::Text => first.is_some_and(|first| self.begins_again(at, own, first)),
+                Kind::Table => false,
             };
             if ends {
                 return at;
@@ -319,8 +312,8 @@ impl<'a> Outline<'a> {
         end
     }
 
-    /// Whether a line is the text of an option whose label stands alone above it.
-    fn is_option_text(&self, at: usize) -> bool {
+    /// Whether a line is the text of an option or a question whose label stands alone above it.
+    fn is_below_bare_label(&self, at: usize) -> bool {
         matches!(self.kinds[at - 1], Kind::Labelled(label) if label.length == self.text(at - 1).len())
     }
 
@@ -341,6 +334,10 @@ impl<'a> Outline<'a> {
                     .next_label(at)
                     .is_some_and(|(_, next)| next.is_first() && next.is_like(label));
         }
+        if inner.is_some_and(|inner| label.is_like(inner)) && !label.is_like(own) {
+            // An option is missing or stands twice.
+            return false;
+        }
         continues(label, own)
             || (follows(label, own) || label.is_like(own) && inner.is_some())
                 && self.has_options(at, label, None)
@@ -349,6 +346,7 @@ impl<'a> Outline<'a> {
     /// Whether a line begins a question rather than an entry of a list of keys.
     fn is_question(&self, at: usize) -> bool {
         match self.kinds[at] {
+            _ if self.is_said(at, &Decision::Question) => true,
             Kind::Labelled(label) => {
                 let rest = self.text(at)[label.length..].trim();
                 let is_entry =
@@ -357,18 +355,5 @@ impl<'a> Outline<'a> {
             }
             _ => false,
         }
-    }
-
-    /// A list of keys lasts until the next question, or the headings and passage above that.
-    fn keys_end(&self, start: usize) -> usize {
-        let Some(question) = (start + 1..self.kinds.len()).find(|at| self.is_question(*at)) else {
-            return self.kinds.len();
-        };
-        let opens = |at: &usize| matches!(self.kinds[*at], Kind::Heading(_) | Kind::Passage);
-        let end = (start + 2..question).find(opens).unwrap_or(question);
-        let is_entry = |at: &usize| {
-            matches!(self.kinds[*at], Kind::Labelled(_) | Kind::Table) || key_list::is_bare(&self.blocks[*at])
-        };
-        (start + 1..end).rfind(is_entry).unwrap_or(start) + 1
     }
 }

@@ -1,35 +1,52 @@
-//! One question in one language: which option its keys mean, and what candidates see of it.
+//! One question in one language, and what candidates see of it.
 
-use std::{collections::BTreeSet, rc::Rc};
+use std::rc::Rc;
 
 use qti::marks::Marks;
 
 use super::{
-    kinds::{key_in, lone_name},
-    labels::{Label, Name, Sequence, name_at},
+    key::Answer,
+    key_list::Written,
+    kinds::key_in,
+    labels::Label,
     options::{Choice, Split},
     words::{self, after_word},
 };
 use crate::{
-    Options, digits,
-    documents::blocks::{Block, Line, OBJECT, Style, html, lines, text_of},
+    Options,
+    documents::{
+        blocks::{Block, Line, Style, html, lines, styles, text_of},
+        decisions::Decision,
+    },
     draft::{AttachedFile, Passage, option_name},
     fault::excerpt,
     markup::raw_text::Topic,
 };
 
 pub(super) const FLOATING: &str = "a picture floats beside its options or key, so its place is not known; set it `In Line with Text` (Wrap Text) where it belongs";
-/// The formats by which people mark the right option.
-const EMPHASES: [Style; 4] = [Style::BOLD, Style::COLOUR, Style::HIGHLIGHT, Style::UNDERLINE];
+/// Spaces of indentation that are kept.
+const INDENT_MAX: usize = 40;
 
+#[derive(Default)]
 pub(super) struct Question {
     pub(super) number: u16,
     /// Its line in a text file; 0 in Word.
     pub(super) line: u64,
+    /// The index of its first line in the source.
+    pub(super) at: usize,
     pub(super) split: Option<Split>,
     pub(super) passage: Option<Rc<Stimulus>>,
     /// As they are written, below it and in lists. All must agree.
-    pub(super) keys: Vec<String>,
+    pub(super) keys: Vec<Written>,
+    /// How many lines below it state a key.
+    pub(super) key_lines: usize,
+    /// The key that the setter gave, which overrides all others.
+    pub(super) decided: Option<Result<Answer, String>>,
+    /// What stands between its key and the next question, heading, passage or explanation.
+    pub(super) below_key: Vec<Block>,
+    /// Whether it lacks the number that others have.
+    pub(super) is_unnumbered: bool,
+    pub(super) is_left_out: bool,
     pub(super) marks: Option<String>,
     pub(super) fault: Option<String>,
     pub(super) warnings: Vec<String>,
@@ -64,33 +81,43 @@ fn floats(blocks: &[Block]) -> bool {
         .any(|picture| picture.is_floating)
 }
 
-fn styles(blocks: &[Block]) -> Vec<Style> {
-    lines(blocks).iter().flat_map(|line| line.styles()).collect()
+/// Keeps the indentation of code. Lines with a label are indented for the look only, and the first line follows one.
+fn indented(blocks: &[Block]) -> Vec<Block> {
+    let is_free = |line: &&Line| Label::at(&line.text).is_none();
+    let below = || blocks.iter().skip(1).filter_map(Block::as_line).filter(is_free);
+    let opens = |line: &&Line| line.text.starts_with(char::is_lowercase) && line.text.ends_with([':', '{']);
+    let first = blocks.first().and_then(Block::as_line).filter(opens);
+    let margin = below().chain(first).map(|line| line.indent).min().unwrap_or(0);
+    let indent = |(place, block): (usize, &Block)| match block.as_line().filter(is_free) {
+        Some(line) if place > 0 && line.indent > margin + 1 => {
+            let mut shown = Line::plain(&"\u{a0}".repeat((line.indent - margin).min(INDENT_MAX)));
+            shown.append(line);
+            Block::Line(shown)
+        }
+        _ => block.clone(),
+    };
+    blocks.iter().enumerate().map(indent).collect()
 }
 
 impl Stimulus {
     pub(super) fn of(blocks: &[Block]) -> Self {
         Self {
-            text: html::passage(blocks, Style::default()),
+            text: html::passage(&indented(blocks), Style::default()),
             files: files(blocks),
         }
     }
 }
 
 impl Question {
-    pub(super) fn new(number: u16, line: u64, split: Result<Split, String>) -> Self {
+    pub(super) fn new(split: Result<Split, String>) -> Self {
         let fault = split.as_ref().err().cloned();
         let mut split = split.ok();
         let marks = split.as_mut().and_then(|split| take_marks(&mut split.stem));
         Self {
-            number,
-            line,
             split,
-            passage: None,
-            keys: Vec::new(),
             marks,
             fault,
-            warnings: Vec::new(),
+            ..Self::default()
         }
     }
 
@@ -106,6 +133,14 @@ impl Question {
             .ok_or_else(|| self.fault.clone().unwrap_or_default())
     }
 
+    /// Whether it has options, or a key that needs none.
+    pub(super) fn is_complete(&self) -> bool {
+        let is_typed = |key: &Written| key.as_deref().is_ok_and(|key| Answer::typed(key).is_some());
+        self.split
+            .as_ref()
+            .is_some_and(|split| !split.options.is_empty() || self.keys.iter().any(is_typed))
+    }
+
     pub(super) fn marks(&self) -> Result<Marks, String> {
         self.marks
             .as_deref()
@@ -113,58 +148,70 @@ impl Question {
             .map_err(|why| why.to_string())
     }
 
-    /// The right option, if this file says it.
-    pub(super) fn key(&self, options: &Options) -> Result<Option<usize>, String> {
+    /// The key, if this file says it.
+    pub(super) fn key(&self, options: &Options) -> Result<Option<Answer>, String> {
         let split = self.parts()?;
-        let mut places: BTreeSet<usize> = self
-            .keys
-            .iter()
-            .map(|key| split.place_of(key))
-            .collect::<Result<_, _>>()?;
-        if options.key_from_emphasis {
-            places.extend(split.emphasised().map(|(place, _)| place));
+        if self.key_lines > 1 {
+            return Err(
+                "two keys stand below it; delete one, or number the question between them".to_owned(),
+            );
         }
-        match (places.pop_first(), places.pop_first()) {
-            (Some(one), Some(other)) => Err(format!(
-                "both {} and {} are given as its key; correct one",
-                option_name(one),
-                option_name(other)
+        let written = self.keys.iter().map(|key| split.answer(&key.clone()?));
+        let mut answers: Vec<Answer> = written.collect::<Result<_, _>>()?;
+        if options.key_from_emphasis {
+            let marked = split.marked();
+            if answers.is_empty() && marked.iter().any(|(_, places)| places.len() > 1) {
+                return Err("several of its options are marked alike, and only one can be right; mark one, or write `Ans: b` below them".to_owned());
+            }
+            answers.extend(split.emphasised().map(|(place, _)| Answer::Option(place)));
+        }
+        answers.sort();
+        answers.dedup();
+        match answers.as_slice() {
+            [one, other, ..] => Err(format!(
+                "both {one} and {other} are given as its key; correct one"
             )),
-            (place, _) => Ok(place),
+            _ => Ok(answers.pop()),
         }
     }
 
     /// The texts without any emphasis that would give the key away.
     pub(super) fn texts(
         &self,
-        key: usize,
+        key: &Answer,
+        is_decided: bool,
         options: &Options,
         warnings: &mut Vec<String>,
     ) -> Result<Texts, String> {
         let split = self.parts()?;
         split.check()?;
         let mut hidden = Style::default();
-        for (place, style) in split.emphasised() {
-            if place != key {
-                warnings.push(format!(
-                    "{} alone is emphasised, but the key is {}; check the key",
-                    option_name(place),
-                    option_name(key)
+        for (style, places) in split.marked() {
+            let is_key = matches!(places.as_slice(), [place] if Answer::Option(*place) == *key);
+            if is_key || is_decided {
+                hidden = hidden.with(style);
+                if !is_decided && !options.key_from_emphasis {
+                    warnings.push(
+                        "the right option alone is emphasised; candidates see it like the others".to_owned(),
+                    );
+                }
+            } else if style == Style::TICK {
+                return Err(format!(
+                    "its key is {key}, but another option has a tick; correct one"
                 ));
-                continue;
-            }
-            hidden = hidden.with(style);
-            if !options.key_from_emphasis {
-                warnings.push(
-                    "the right option alone is emphasised; candidates see it like the others".to_owned(),
-                );
+            } else if let [place] = places.as_slice() {
+                warnings.push(format!(
+                    "{} alone is emphasised, but the key is {key}; check the key",
+                    option_name(*place)
+                ));
             }
         }
         let visible = Style::BOLD
             .with(Style::ITALIC)
             .with(Style::UNDERLINE)
             .without(hidden);
-        if split.only(|option| styles(&option.blocks).iter().any(|style| style.has(visible))) == Some(key) {
+        let formatted = split.only(|option| styles(&option.blocks).iter().any(|style| style.has(visible)));
+        if formatted.map(Answer::Option).as_ref() == Some(key) {
             warnings.push("only the right option has bold, italic or underlined words, and candidates see them; check that they do not give it away".to_owned());
         }
         warnings.extend(solution_warning(&split.stem));
@@ -192,7 +239,7 @@ impl Question {
             .transpose();
         let mut texts = Texts {
             about: about.map_err(|why| format!("its passage: {why}"))?,
-            stem: html::passage(&split.stem, Style::default())?,
+            stem: html::passage(&indented(&split.stem), Style::default())?,
             options: Vec::new(),
             files: files(&split.stem),
         };
@@ -200,7 +247,9 @@ impl Question {
             .files
             .extend(self.passage.iter().flat_map(|passage| passage.files.clone()));
         for option in &split.options {
-            texts.options.push(html::passage(&option.blocks, hidden)?);
+            texts
+                .options
+                .push(html::passage(&indented(&option.blocks), hidden)?);
             texts.files.extend(files(&option.blocks));
         }
         Ok(texts)
@@ -234,38 +283,7 @@ fn take_marks(stem: &mut Vec<Block>) -> Option<String> {
     marks
 }
 
-fn comparable(text: &str) -> String {
-    let words: Vec<&str> = text
-        .trim_end_matches(['.', '।', '۔'])
-        .split_whitespace()
-        .collect();
-    digits::plain(&words.join(" ")).to_lowercase()
-}
-
 impl Split {
-    /// The place of the one option that is so.
-    fn only(&self, is_so: impl Fn(&Choice) -> bool) -> Option<usize> {
-        let mut found = (0..self.options.len()).filter(|place| is_so(&self.options[*place]));
-        found.next().filter(|_| found.next().is_none())
-    }
-
-    /// For each emphasis, the one option that has it in all of its text, or else in its label.
-    pub(super) fn emphasised(&self) -> impl Iterator<Item = (usize, Style)> {
-        EMPHASES.into_iter().filter_map(|style| {
-            let has_some = |option: &Choice| styles(&option.blocks).iter().any(|own| own.has(style));
-            let has_all = |place: &usize| {
-                styles(&self.options[*place].blocks)
-                    .iter()
-                    .all(|own| own.has(style))
-            };
-            let by_label = || {
-                self.only(|option| option.label.is_all(style) || has_some(option))
-                    .filter(|place| self.options[*place].label.is_all(style))
-            };
-            Some((self.only(has_some).filter(has_all).or_else(by_label)?, style))
-        })
-    }
-
     /// Refuses what would show a key or markup to candidates.
     fn check(&self) -> Result<(), String> {
         let stem = text_of(&self.stem);
@@ -277,7 +295,11 @@ impl Split {
                 || after_word(&line.text, words::EXPLANATION)
                     .is_some_and(|rest| rest.starts_with(words::is_colon))
         };
-        if let Some(line) = lines(&self.stem).iter().find(is_note) {
+        if let Some(line) = lines(&self.stem)
+            .iter()
+            .filter(|line| line.said != Some(Decision::Continues))
+            .find(is_note)
+        {
             return Err(format!(
                 "`{}` holds a key or an explanation that candidates would see; move that below the options",
                 excerpt(&line.text)
@@ -291,102 +313,30 @@ impl Split {
                 return Err(FLOATING.to_owned());
             }
         }
-        let is_ticked = |option: &Choice| {
-            let text = text_of(&option.blocks).to_lowercase();
+        let has_note = |option: &Choice| {
+            let text = text_of(&option.blocks);
             let mut words = text.match_indices([' ', '(', '[']).map(|(at, _)| &text[at + 1..]);
             let is_note = |rest| {
                 [words::ANSWER, words::REMARK]
                     .iter()
                     .any(|list| after_word(rest, list).is_some_and(|rest| rest.starts_with(':')))
             };
-            let has_sign = text.contains(['✓', '✔', '☑', '✅'])
-                || text.ends_with(['*', '√'])
-                || text.ends_with("(correct)")
-                || text.ends_with("(ans)");
-            has_sign && text.contains(char::is_alphanumeric) || words.any(is_note)
+            text.contains(words::TICKS) && text.contains(char::is_alphanumeric) || words.any(is_note)
         };
-        match self.only(is_ticked) {
-            Some(place) => Err(format!(
+        let is_doubted = |place: &usize| self.options[*place].label.said != Some(Decision::Option);
+        match (
+            self.only(has_note).filter(is_doubted),
+            self.starred().filter(is_doubted),
+        ) {
+            (Some(place), _) => Err(format!(
                 "{} has a tick or a note that candidates would see; delete it, and write `Ans:` or `Explanation:` on a line below the options",
                 option_name(place)
             )),
-            None => Ok(()),
+            (_, Some(place)) => Err(format!(
+                "{} alone ends with `*` or `√`, which may mark the key; delete the sign, or say in the console that the line is the key (the sign goes) or an option (it stays)",
+                option_name(place)
+            )),
+            (None, None) => Ok(()),
         }
     }
-
-    /// The option that a written key means: by its label, its text, or both.
-    pub(super) fn place_of(&self, key: &str) -> Result<usize, String> {
-        let by_text = |text: &str| {
-            let text = comparable(text);
-            self.only(|option| !text.contains(OBJECT) && comparable(&text_of(&option.blocks)) == text)
-        };
-        let unknown = || {
-            format!(
-                "the key `{}` is not one of its options; write the label of the one that is right",
-                excerpt(key)
-            )
-        };
-        let ambiguous = |one, other| {
-            format!(
-                "the key `{}` can mean {} or {}; write only the label, as it stands before the option",
-                excerpt(key),
-                option_name(one),
-                option_name(other)
-            )
-        };
-        let (name, text) = match (lone_name(key), by_text(key)) {
-            (Some(name), _) => (name, None),
-            (None, Some(place)) => return Ok(place),
-            (None, None) => labelled_text(key)
-                .map(|(name, text)| (name, Some(text)))
-                .ok_or_else(unknown)?,
-        };
-        let exists = |place: &usize| *place < self.options.len();
-        let own = self.sequence.place(name);
-        // `2` or `ब` for the option (b). With numbers as options, a number that is none of them may be a slip.
-        let foreign = || {
-            let is_numeric = |option: &Choice| {
-                text_of(&option.blocks).starts_with(|first| first == OBJECT || digits::digit(first).is_some())
-            };
-            let places: BTreeSet<usize> = Sequence::all()
-                .filter_map(|sequence| sequence.place(name))
-                .filter(exists)
-                .collect();
-            let is_clear = places.len() == 1
-                && (name.number().is_none()
-                    || by_text(key).is_some()
-                    || !self.options.iter().any(is_numeric));
-            places.first().copied().filter(|_| is_clear)
-        };
-        let by_label = own.or_else(foreign).filter(exists);
-        let named = text
-            .or(own.is_none_or(|place| !exists(&place)).then_some(key))
-            .and_then(by_text);
-        match (by_label, named) {
-            (Some(one), Some(other)) if one != other => Err(ambiguous(one, other)),
-            (Some(_), None) if text.is_some_and(names_another) => Err(unknown()),
-            (one, other) => one.or(other).ok_or_else(unknown),
-        }
-    }
-}
-
-/// `(b) Godavari`, `b - Godavari` or `b (Godavari)`.
-fn labelled_text(key: &str) -> Option<(Name, &str)> {
-    let key = after_word(key, words::OPTION).unwrap_or(key);
-    if let Some(label) = Label::at(key) {
-        return Some((label.name, key[label.length..].trim()));
-    }
-    let (name, rest) = name_at(key)?;
-    let text = ["\t", " - ", " – ", ": ", " ("]
-        .iter()
-        .find_map(|mark| rest.strip_prefix(mark))?;
-    Some((name, text.trim_end_matches(')').trim()))
-}
-
-/// Whether what follows a key's label is a second one: `(a) and (c)`.
-fn names_another(text: &str) -> bool {
-    let text = text.trim_start_matches([',', ';', '/', '&', '،', ' ']);
-    after_word(text, words::AND_OR).is_some()
-        || Label::at(text).is_some()
-        || text.split(['\t', ',']).next().and_then(lone_name).is_some()
 }

@@ -3,9 +3,9 @@
 use super::{
     kinds::{Kind, key_in, lone_name},
     labels::{self, Label, Name, Punctuation},
-    words::{self, after_word},
+    words::{self, TICKS, after_word},
 };
-use crate::documents::blocks::{Block, Cell, Line, Row, Style, is_blank, text_of};
+use crate::documents::blocks::{Block, Cell, Line, OBJECT, Row, Style, is_blank, text_of};
 
 /// How far from a line's end a key is looked for, in characters.
 const KEY_REACH: usize = 30;
@@ -16,8 +16,11 @@ pub(super) fn flatten(blocks: Vec<Block>) -> Vec<Block> {
     for block in blocks {
         match block {
             Block::Line(line) => flat.extend(split_key(line).into_iter().map(Block::Line)),
-            Block::Table(rows) => {
-                if let Some(captions) = rows.first().and_then(|header| captions(header)) {
+            Block::Table(mut rows) => {
+                if let Some(heading) = key_heading(&rows) {
+                    rows.remove(0);
+                    flat.extend([heading, Block::Table(rows)]);
+                } else if let Some(captions) = rows.first().and_then(|header| captions(header)) {
                     flat.extend(by_columns(rows, &captions));
                 } else if rows.iter().flatten().count() == 1 || holds_questions(&rows) {
                     let body = rows.into_iter().skip_while(|row| is_header(row));
@@ -31,21 +34,49 @@ pub(super) fn flatten(blocks: Vec<Block>) -> Vec<Block> {
     flat
 }
 
-fn split_key(mut line: Line) -> Vec<Line> {
-    // A bullet before a typed label or a key says nothing.
-    if let Some(rest) = line
-        .text
-        .strip_prefix("• ")
-        .filter(|rest| Label::at(rest).is_some() || key_in(rest).is_some())
-    {
-        line = line.after(line.text.len() - rest.len());
+/// The first row of a table, if it only says that keys follow.
+fn key_heading(rows: &[Row]) -> Option<Block> {
+    let mut blocks = rows
+        .first()
+        .filter(|_| rows.len() > 1)?
+        .iter()
+        .flat_map(|cell| &cell.blocks);
+    let first = blocks
+        .next()
+        .filter(|first| Kind::of(first) == Kind::KeyHeading)?;
+    blocks.next().is_none().then(|| first.clone())
+}
+
+/// A bullet before a label says nothing, nor does any sign before a key or an explanation. A tick before a label moves behind it.
+fn without_sign(line: Line) -> Line {
+    let is_sign = |sign: char| !sign.is_alphanumeric() && !['(', '[', OBJECT].contains(&sign);
+    let rest = line.text.trim_start_matches(is_sign);
+    let start = line.text.len() - rest.len();
+    let signs = &line.text[..start];
+    match Label::at(rest) {
+        _ if start == 0 => line,
+        Some(_) if signs == "• " => line.after(start),
+        Some(label) if signs.contains(TICKS) => {
+            let mut moved = line.slice(start..start + label.length);
+            moved.push(" ✓ ", Style::default());
+            moved.append(&line.after(start + label.length));
+            moved
+        }
+        None if key_in(rest).is_some() || words::has_caption(rest, words::EXPLANATION) => line.after(start),
+        _ => line,
     }
+}
+
+fn split_key(line: Line) -> Vec<Line> {
+    let line = without_sign(line);
     let text = line.text.as_str();
     let is_key = |at: &usize| {
         let (before, rest) = text.split_at(*at);
         let is_marked = rest.contains(words::is_colon)
             || after_word(rest.trim_start_matches(['(', '[']), "ans").is_some();
-        before.ends_with(is_blank) && is_marked && key_in(rest).and_then(lone_name).is_some()
+        before.ends_with(is_blank)
+            && is_marked
+            && key_in(rest).is_some_and(|key| lone_name(key).is_some() || words::truth(key).is_some())
     };
     let start = text
         .char_indices()
@@ -56,8 +87,10 @@ fn split_key(mut line: Line) -> Vec<Line> {
         .min();
     // `1. Ans: b` is an entry of a list of keys.
     let own = Label::of_line(text).map_or(text, |label| text[label.length..].trim_start());
+    // In `Your answer: b` the first word belongs to the caption.
+    let is_caption = |at: usize| text[..at].trim_end().chars().all(words::is_letter);
     match start {
-        Some(at) if key_in(own).is_none() => vec![line.slice(0..at), line.after(at)],
+        Some(at) if key_in(own).is_none() && !is_caption(at) => vec![line.slice(0..at), line.after(at)],
         _ => vec![line],
     }
 }
@@ -187,7 +220,7 @@ fn holds_questions(rows: &[Row]) -> bool {
     let mut has_key = false;
     for row in rows {
         for line in crate::documents::blocks::lines(&cells_as_lines(row.clone())) {
-            match Kind::of(&Block::Line(line.clone())) {
+            match Kind::of_line(line) {
                 // A number or letter with a short text is more likely a cell of data.
                 Kind::Labelled(label)
                     if label.name.number().is_none()

@@ -1,8 +1,11 @@
 //! Documents are tested through the import, by what a candidate would get.
 
+mod decisions;
+mod flaws;
 mod generated;
 mod languages;
 mod layouts;
+mod real_shapes;
 mod word_files;
 
 use papers::answer_key::Key;
@@ -14,15 +17,19 @@ use crate::{
     paper::{Source, read_with_options},
 };
 
-fn import_with(name: &str, bytes: &[u8], options: &Options) -> Result<Imported, String> {
-    let source = Source {
+fn source<'a>(name: &'a str, bytes: &'a [u8]) -> Source<'a> {
+    Source {
         name,
         bytes,
         format: None,
         language: "en",
         title: "T",
-    };
-    let read = read_with_options(source, &|_| None, options).and_then(crate::csv::PartlyImported::whole);
+    }
+}
+
+fn import_with(name: &str, bytes: &[u8], options: &Options) -> Result<Imported, String> {
+    let read = read_with_options(source(name, bytes), &|_| None, options)
+        .and_then(crate::csv::PartlyImported::whole);
     read.map_err(|errors| errors.to_string())
 }
 
@@ -44,7 +51,7 @@ fn zip(files: &[(&str, Vec<u8>)]) -> Vec<u8> {
     .unwrap()
 }
 
-/// A paper as `Section: {passage} stem|wrong|*right`, with ` // ` between questions; or its errors.
+/// A paper as `Section: {passage} stem|wrong|*right` or `stem=number`, with ` // ` between questions; or its errors.
 fn shown(read: Result<Imported, String>) -> String {
     let Imported { paper, key, .. } = match read {
         Ok(imported) => imported,
@@ -64,6 +71,9 @@ fn shown(read: Result<Imported, String>) -> String {
             )
         }));
         text.push_str(&item.stem[language]);
+        if let Key::Number { from: number, .. } = &key.items[&item.no].key {
+            text.extend(["=", &number.to_string()]);
+        }
         for option in item.kind.options() {
             text.push_str(if key.items[&item.no].key == Key::Choice(option.id) {
                 "|*"

@@ -39,8 +39,20 @@ pub(super) const SECTION: &str =
     "section|part|विभाग|भाग|खंड|खण्ड|حصہ|سیکشن|حصو|ڀاڱو|বিভাগ|વિભાગ|ભાગ|ವಿಭಾಗ|ಭಾಗ|విభాగం|భాగం";
 pub(super) const MARKS: &str = "marks|mark|गुण|अंक|نمبر|نمبرات|مارکس|مارڪون|নম্বর|ગુણ|ಅಂಕಗಳು|ಅಂಕ|మార్కులు|మార్కు";
 pub(super) const AND_OR: &str = "and|or|आणि|व|किंवा|और|या|اور|یا";
+/// Found anywhere in a line that names the exam in which a question was asked.
+pub(super) const EXAM: &str =
+    "exam|examination|board|परीक्षा|पूर्व|मुख्य|बोर्ड|टीईटी|सीटीईटी|एमपीएससी|भरती|भर्ती|امتحان|بورڈ";
+/// Found anywhere in a line that closes a paper.
+pub(super) const CLOSING: &str =
+    "the end|end of|the best|luck|thank you|समाप्त|शुभेच्छा|शुभकामनाएँ|शुभकामनाएं|धन्यवाद|ختم شد";
+/// Found anywhere in a line that tells candidates what to do.
+pub(super) const DIRECTIONS: &str = "choose|select|fill|find|match|solve|identify|read|study|following|below|questions|निवडा|ओळखा|सोडवा|वाचा|भरा|खालील|पुढील|\
+    चुनिए|चुनें|कीजिए|पढ़िए|निम्नलिखित|नीचे|کیجیے|کریں|ذیل";
+const TRUE: &str = "t|true|बरोबर|खरे|सत्य|सही|صحیح|درست|صحيح|সত্য|સાચું|ಸರಿ|ఒప్పు";
+const FALSE: &str = "f|false|चूक|खोटे|असत्य|गलत|ग़लत|غلط|মিথ্যা|ખોટું|ತಪ್ಪು|తప్పు";
+pub(super) const TICKS: [char; 4] = ['✓', '✔', '☑', '✅'];
 const UP_TO: &str = "to|and|ते|से|आणि|व|और|تا|سے|اور|کان|থেকে|થી|ರಿಂದ|నుండి";
-/// How far into a line a range of questions is looked for, in characters.
+/// How far into a line a word or a range of questions is looked for, in characters.
 const RANGE_REACH: usize = 200;
 
 /// Whether a character belongs to a word. The virama and nukta of Indian scripts do.
@@ -69,9 +81,35 @@ pub(super) fn is_separator(character: char) -> bool {
     is_blank(character) || is_colon(character) || ".-–—=→۔।".contains(character)
 }
 
-/// Whether a line begins with one of these words as a caption: `Explanation:`, `Sol.`, or the word alone.
+/// Whether a line begins with one of these words as a caption: `Explanation:`, `Sol.`, `Hint/Solution:`, or the word alone.
 pub(super) fn has_caption(text: &str, words: &str) -> bool {
-    after_word(text, words).is_some_and(|rest| rest.chars().next().is_none_or(is_separator))
+    after_word(text, words).is_some_and(|rest| {
+        let second = rest.strip_prefix(['/', '&']).map(str::trim_start);
+        let is_pair = second.is_some_and(|second| {
+            second
+                .trim_start_matches(is_letter)
+                .trim_start()
+                .starts_with(is_colon)
+        });
+        is_pair || rest.chars().next().is_none_or(is_separator)
+    })
+}
+
+/// Whether one of these words stands anywhere in a text.
+pub(super) fn mentions(text: &str, words: &str) -> bool {
+    let mut starts = text
+        .char_indices()
+        .take(RANGE_REACH)
+        .filter(|(at, _)| !text[..*at].ends_with(is_letter));
+    starts.any(|(at, _)| after_word(&text[at..], words).is_some())
+}
+
+/// What a key such as `T` or `चूक` says, if that is all of the text.
+pub(super) fn truth(text: &str) -> Option<bool> {
+    let text = text.trim_matches(|character| is_separator(character) || "()[]".contains(character));
+    [(TRUE, true), (FALSE, false)]
+        .into_iter()
+        .find_map(|(words, truth)| (after_word(text, words) == Some("")).then_some(truth))
 }
 
 /// The number after a word for question, and what follows it.

@@ -6,13 +6,14 @@ use qti::xml::Element;
 
 use super::{
     equation,
+    fonts::Fonts,
     lists::Lists,
     parts::{attribute, number, value},
     pictures::Pictures,
     styles::{Properties, Styles, is_shaded},
 };
 use crate::{
-    documents::blocks::{Block, Cell, Line, Object, Row, Style, check_room},
+    documents::blocks::{Block, Cell, Line, Object, Row, Style, check_room, indent_of},
     fault::excerpt,
 };
 
@@ -54,6 +55,8 @@ const DRAWN_FIELDS: [&str; 7] = [
 ];
 /// Tables within each other.
 const TABLE_DEPTH_MAX: usize = 5;
+/// A tab stop of 720 counts as four spaces.
+const TWIPS_PER_SPACE: usize = 180;
 /// Word's own limit.
 const COLUMNS_MAX: usize = 63;
 
@@ -61,6 +64,7 @@ pub(super) struct Reader<'a> {
     styles: &'a Styles,
     lists: Lists,
     pictures: Pictures<'a>,
+    fonts: &'a mut Fonts,
     /// The finished lines of the current paragraph, and its last one.
     broken: Vec<Line>,
     line: Line,
@@ -114,11 +118,17 @@ fn unknown(name: &str) -> String {
 }
 
 impl<'a> Reader<'a> {
-    pub(super) fn new(styles: &'a Styles, lists: Lists, pictures: Pictures<'a>) -> Self {
+    pub(super) fn new(
+        styles: &'a Styles,
+        lists: Lists,
+        pictures: Pictures<'a>,
+        fonts: &'a mut Fonts,
+    ) -> Self {
         Self {
             styles,
             lists,
             pictures,
+            fonts,
             broken: Vec::new(),
             line: Line::default(),
             floating: Line::default(),
@@ -243,6 +253,7 @@ impl<'a> Reader<'a> {
             label.append(&part);
             let mut line = std::mem::take(&mut label).after(0);
             line.role = properties.role.unwrap_or_default();
+            line.indent = indent_of(&part.text) + properties.indent.unwrap_or(0) / TWIPS_PER_SPACE;
             if !line.is_empty() {
                 self.lines_read += 1;
                 blocks.push(Block::Line(line));
@@ -312,7 +323,10 @@ impl<'a> Reader<'a> {
             // Underlined space is a blank to be filled in, which HTML would collapse.
             return self.line.push("_____", style.without(Style::UNDERLINE));
         }
-        let drawn = properties.draw(text).inspect_err(|why| self.line.lose(why));
+        let drawn = self
+            .fonts
+            .draw(text, properties)
+            .inspect_err(|why| self.line.lose(why));
         self.line.push(drawn.as_deref().unwrap_or(text), style);
     }
 

@@ -25,7 +25,9 @@ pub(super) struct Properties {
     shift: Option<i32>,
     colour: Option<[u8; 3]>,
     pub(super) is_shaded: Option<bool>,
-    font: Option<Rc<str>>,
+    pub(super) font: Option<Rc<str>>,
+    /// Of a paragraph, in twentieths of a point.
+    pub(super) indent: Option<usize>,
     pub(super) role: Option<Role>,
     pub(super) list: Option<u32>,
     pub(super) level: Option<usize>,
@@ -97,6 +99,11 @@ impl Properties {
             list: list.and_then(|list| number(list, "numId")),
             level: list.and_then(|list| number(list, "ilvl")),
             is_shaded: is_shaded(paragraph),
+            indent: paragraph.first("ind").map(|indent| {
+                let parts =
+                    ["left", "start", "firstLine"].map(|name| attribute(indent, name)?.parse::<u16>().ok());
+                parts.into_iter().flatten().map(usize::from).sum()
+            }),
             ..Self::default()
         }
     }
@@ -112,6 +119,7 @@ impl Properties {
             is_shaded: self.is_shaded.or(base.is_shaded),
             font: self.font.or_else(|| base.font.clone()),
             role: self.role.or(base.role),
+            indent: self.indent.or(base.indent),
             list: self.list.or(base.list),
             level: self.level.or(base.level),
         }

@@ -11,6 +11,7 @@ use super::{FileReport, Outcome, package_with_options, report_with_options};
 use crate::{
     ImportErrors, Options,
     beside::Beside,
+    decisions::Decisions,
     documents::document::ONLY_KEYS,
     format::{Format, HEAD_BYTES, Recognised, recognise},
 };
@@ -83,11 +84,32 @@ pub fn check(
 /// As [`check`], with what the person says about the file.
 pub fn check_with_options(
     path: &Path,
+    file: impl Read,
+    length: u64,
+    language: &str,
+    siblings: Siblings<'_>,
+    options: &Options,
+) -> io::Result<Vec<CheckedFile>> {
+    check_with_decisions(
+        path,
+        file,
+        length,
+        language,
+        siblings,
+        options,
+        &Decisions::default(),
+    )
+}
+
+/// As [`check_with_options`], with what the setter decided about the lines of a document.
+pub fn check_with_decisions(
+    path: &Path,
     mut file: impl Read,
     length: u64,
     language: &str,
     siblings: Siblings<'_>,
     options: &Options,
+    decisions: &Decisions,
 ) -> io::Result<Vec<CheckedFile>> {
     let at = |path, report| CheckedFile { path, report };
     let alone = |report| Ok(vec![at(path.to_owned(), report)]);
@@ -107,12 +129,12 @@ pub fn check_with_options(
     if format != Format::Package {
         let format = format.refined(&bytes);
         let language = format.language_of(&name).unwrap_or(language);
-        let mut report = report_with_options(format, &bytes, language, siblings.read, options);
+        let mut report = report_with_options(format, &bytes, language, siblings.read, options, decisions);
         report.check_references(siblings.exists);
         return alone(report);
     }
     let within = |(name, report)| at(path.join(name), report);
-    match package_with_options(&bytes, language, options) {
+    match package_with_options(&bytes, language, options, decisions) {
         Err(refusal) => alone(FileReport::refused(Some(format), refusal)),
         Ok(inner) => Ok(inner.into_iter().map(within).collect()),
     }

@@ -4,6 +4,7 @@ use super::{FileReport, Outcome};
 use crate::{
     Options,
     check::{self, Finding, Severity},
+    decisions::Decisions,
     documents::document::{Joined, Note},
     draft::Seen,
     drafts::{REFUSALS_MAX, Refusal},
@@ -38,14 +39,19 @@ fn finding(severity: Severity, Note { place, text }: Note) -> Finding {
 }
 
 /// One report for each file of the set, in its order.
-pub(super) fn reports(set: &DocumentSet<'_>, language: &str, options: &Options) -> Vec<FileReport> {
+pub(super) fn reports(
+    set: &DocumentSet<'_>,
+    language: &str,
+    options: &Options,
+    decisions: &Decisions,
+) -> Vec<FileReport> {
     let empty = |outcome| -> Vec<FileReport> {
         set.files
             .iter()
             .map(|(_, format)| FileReport::empty(Some(*format), outcome))
             .collect()
     };
-    let (joined, mut reports) = match set.read(language, options) {
+    let (joined, mut reports) = match set.read(language, options, decisions) {
         Ok(joined) => (joined, empty(Outcome::Imported)),
         Err(note) => (
             Joined {

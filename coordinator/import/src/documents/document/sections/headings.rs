@@ -3,18 +3,46 @@
 use super::{Reader, State};
 use crate::{
     documents::{
-        blocks::Line,
+        blocks::{Line, Style},
+        decisions::Role,
         document::{
             kinds::{Heading, Kind, UNSTYLED},
+            shape::first_word,
             words::{self, after_word},
         },
     },
     fault::excerpt,
+    question::limits::SECTION_CHARS_MAX,
 };
+
+/// Words of a heading that only its format tells from the end of an explanation.
+const NAME_WORDS_MAX: usize = 4;
+
+/// Whether a line is formatted like a heading above it, and either begins like it or is a mere name.
+fn is_like(line: &Line, heading: &Line) -> bool {
+    let is_capitals =
+        |line: &Line| line.text.contains(char::is_uppercase) && !line.text.contains(char::is_lowercase);
+    let is_name = line.text.split_whitespace().nth(NAME_WORDS_MAX).is_none()
+        && line
+            .text
+            .chars()
+            .all(|one| words::is_letter(one) || " &".contains(one))
+        && !words::mentions(&line.text, words::ANSWER)
+        && !words::mentions(&line.text, words::OPTION);
+    line.styles().next() == heading.styles().next()
+        && is_capitals(line) == is_capitals(heading)
+        && (first_word(&line.text) == first_word(&heading.text)
+            || is_name && (line.is_all(Style::BOLD) || is_capitals(line)))
+}
 
 impl Reader<'_> {
     /// Whether a prominent line is a heading. Within an explanation it takes more, because candidates see a section's name.
-    pub(super) fn is_heading(&self, at: usize) -> bool {
+    pub(super) fn is_heading(&self, at: usize, line: &Line) -> bool {
+        let is_last = matches!(
+            self.outline.kinds.get(at + 1),
+            Some(Kind::Labelled(_) | Kind::Passage | Kind::Instructions)
+        ) && at > 0
+            && !self.outline.text(at - 1).ends_with(words::is_colon);
         let restarts = matches!(self.outline.kinds.get(at + 1), Some(Kind::Labelled(next)) if next.name.number() == Some(1));
         let is_particular =
             after_word(self.outline.text(at), words::PARTICULARS).is_some() && self.count == 0;
@@ -23,16 +51,28 @@ impl Reader<'_> {
             && match self.state {
                 State::Preamble | State::BelowQuestion => true,
                 State::BelowHeading => self.pending.is_empty() || self.count == 0,
-                State::Remark => restarts,
+                State::Remark => {
+                    restarts || is_last && self.assumed.last().is_some_and(|heading| is_like(line, heading))
+                }
                 State::Passage => false,
             }
     }
 
-    pub(super) fn heading(&mut self, level: u8, line: &Line) -> Result<(), String> {
+    /// A flaw of its name costs the first question below it. One of its marker costs all, which would reach the wrong candidates.
+    pub(super) fn heading(&mut self, mut level: u8, line: &Line) {
+        self.source.roles[line.at] = Role::Heading;
         let refused = |why: &str| format!("the heading `{}`: {why}", excerpt(&line.text));
-        let mut heading = Heading::read(&line.text).map_err(|why| refused(&why))?;
+        let mut heading = Heading::read(&line.text).unwrap_or_else(|why| Heading {
+            name: excerpt(&line.text),
+            fault: Some(refused(&why)),
+            ..Heading::default()
+        });
         if let Some(loss) = &line.loss {
             self.fault = Some(refused(loss));
+        }
+        if line.said.is_some() && self.state != State::BelowHeading {
+            // It ends the section above, and inherits none of its markers.
+            level = self.headings.last().map_or(level, |(above, _)| *above);
         }
         let is_second_line =
             level == UNSTYLED && self.state == State::BelowHeading && self.pending.is_empty();
@@ -52,32 +92,27 @@ impl Reader<'_> {
         if let Some((_, above)) = first_line.as_ref().or(self.headings.last()) {
             heading.elective = heading.elective.or_else(|| above.elective.clone());
             heading.is_only |= above.is_only;
+            heading.fault = heading.fault.or_else(|| above.fault.clone());
             if heading.name.is_empty() {
                 heading.name.clone_from(&above.name);
             } else if first_line.is_some() {
                 heading.name = format!("{}: {}", above.name, heading.name);
             }
         }
-        if heading
-            .name
-            .chars()
-            .nth(crate::question::limits::SECTION_CHARS_MAX)
-            .is_some()
-        {
-            return Err(refused(
-                "it is too long for a section's name; shorten it, or give it the style Normal",
-            ));
+        if let Some((end, _)) = heading.name.char_indices().nth(SECTION_CHARS_MAX) {
+            heading.name.truncate(end);
+            let why = "it is too long for a section's name; shorten it, give it the style Normal, or say in the console what it is";
+            self.fault = self
+                .fault
+                .take()
+                .or_else(|| line.said.is_none().then(|| refused(why)));
         }
         self.headings.push((level, heading));
         self.is_new_section = true;
         // A passage may have a title between its directions and its text.
         if self.state != State::Passage || self.range.is_none() {
-            if self.state != State::BelowQuestion {
-                self.skip_pending();
-            }
             self.enter(State::BelowHeading);
             (self.passage, self.range) = (None, None);
         }
-        Ok(())
     }
 }

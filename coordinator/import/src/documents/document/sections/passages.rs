@@ -2,11 +2,13 @@
 
 use std::rc::Rc;
 
-use super::{Reader, State, quoted};
+use super::{Reader, State};
 use crate::{
     documents::{
-        blocks::{Block, Line},
+        blocks::{Block, Line, quoted},
+        decisions::Role,
         document::{
+            note::Note,
             question::{Question, Stimulus},
             words::{self, after_word},
         },
@@ -26,16 +28,22 @@ impl Reader<'_> {
         }
     }
 
-    pub(super) fn begin_passage(&mut self, line: &Line) {
+    pub(super) fn begin_passage(&mut self, block: &Block) {
+        self.source.set(std::slice::from_ref(block), Role::Passage);
         if self.state != State::Passage {
             if self.state != State::BelowHeading || self.count == 0 {
                 self.enter(State::Passage);
             }
             (self.state, self.range) = (State::Passage, None);
         }
+        let Block::Line(line) = block else {
+            return self.pending.push(block.clone());
+        };
         let mut shown = line.clone();
         if let Some((range, bytes)) = words::question_range(&line.text) {
-            self.range = Some(range);
+            // Numbers that do not fit were the setter's reason to decide.
+            let is_due = [1, self.numbers[0].saturating_add(1)].contains(range.start());
+            self.range = Some(range).filter(|_| is_due || line.said.is_none());
             // Candidates get the questions under other numbers.
             if line.text[..bytes.start].ends_with(['(', '['])
                 && line.text[bytes.end..].starts_with([')', ']'])
@@ -48,10 +56,10 @@ impl Reader<'_> {
             } else if bytes.start == 0 && line.text[bytes.end..].starts_with([':', ')']) {
                 shown = line.after(bytes.end + 1);
             } else {
-                self.document.warnings.push(format!(
+                self.document.warnings.push(Note::of_lines(vec![line.at], format!(
                     "a passage says `{}`, but candidates may see other numbers; write the numbers in brackets, which are not shown: `Passage (Q. 5-8):`",
                     excerpt(&line.text[bytes])
-                ));
+                )));
             }
         }
         if let Some(rest) = after_word(&shown.text, words::PASSAGE)
@@ -63,9 +71,16 @@ impl Reader<'_> {
             .extend((!shown.is_empty()).then_some(Block::Line(shown)));
     }
 
+    /// Text right above a question that shows no passage is left out.
+    pub(super) fn end_passage(&mut self) {
+        self.flush();
+        (self.passage, self.range) = (None, None);
+    }
+
     pub(super) fn attach_passage(&mut self, question: &mut Question) {
         if matches!(self.state, State::Passage | State::BelowHeading) && !self.pending.is_empty() {
             let blocks = std::mem::take(&mut self.pending);
+            self.source.set(&blocks, Role::Passage);
             match &self.range {
                 Some(range) if *range.start() != question.number => {
                     question.refuse(format!("the passage above it is for questions {} to {}; correct these numbers, or move the passage", range.start(), range.end()));

@@ -1,0 +1,302 @@
+//! One question in all languages: they are compared, their key is found, and they become a draft.
+
+use crate::{
+    Options,
+    documents::blocks::Style,
+    documents::document::{
+        key::{Answer, NO_OPTIONS},
+        key_list::Written,
+        kinds::Heading,
+        note::{Note, Place},
+        options::Split,
+        question::Question,
+        sections::{Document, Section},
+    },
+    draft::{AcceptedNumber, Draft, DraftOption, Fraction, Interaction, NumberRange, Passage, Passages},
+};
+
+/// The document of one language.
+pub(crate) struct Version {
+    /// Its index among the paper's files.
+    pub(crate) file: usize,
+    pub(crate) name: String,
+    pub(crate) language: String,
+    pub(in crate::documents::document) document: Document,
+    /// How most of its questions mark one option.
+    pub(crate) emphasis: Option<Style>,
+}
+
+/// A section in each language that has it; never empty.
+pub(super) type Group<'a> = Vec<(&'a Version, &'a Section)>;
+
+/// A question in each language that has it; never empty.
+pub(super) struct Row<'a> {
+    pub(super) group: usize,
+    pub(super) number: u16,
+    pub(super) members: Vec<Member<'a>>,
+    /// From the files of keys.
+    pub(super) keys: Vec<Written>,
+}
+
+pub(super) struct Member<'a> {
+    pub(super) version: &'a Version,
+    pub(super) heading: &'a Heading,
+    pub(super) question: &'a Question,
+    /// That of its row in the paper.
+    pub(super) index: usize,
+}
+
+pub(super) fn described(heading: &Heading) -> String {
+    match &heading.elective {
+        Some(elective) => format!("`{}` [elective: {elective}]", heading.name),
+        None if heading.name.is_empty() => "one without a heading".to_owned(),
+        None => format!("`{}`", heading.name),
+    }
+}
+
+impl Member<'_> {
+    pub(super) fn place(&self) -> Place {
+        let section = if self.heading.name.is_empty() {
+            String::new()
+        } else {
+            format!("section {}, ", described(self.heading))
+        };
+        Place {
+            file: self.version.file,
+            line: self.question.line,
+            within: format!("{section}question {}", self.question.number),
+            question: Some(self.index),
+            lines: Vec::new(),
+        }
+    }
+
+    pub(super) fn note(&self, text: String) -> Note {
+        Note {
+            place: self.place(),
+            text,
+        }
+    }
+}
+
+impl Row<'_> {
+    /// Refuses a question that is not the same in all files. Numbers and pictures within its texts are left to `check`.
+    pub(super) fn compare(&self, group: &Group<'_>) -> Result<(), Note> {
+        let shape = |member: &Member<'_>| {
+            let question = member.question;
+            Ok([
+                format!(
+                    "{} options",
+                    question.parts().map_err(|why| member.note(why))?.options.len()
+                ),
+                format!("{} marks", question.marks().map_err(|why| member.note(why))?),
+                if question.passage.is_some() {
+                    "a passage"
+                } else {
+                    "no passage"
+                }
+                .to_owned(),
+            ])
+        };
+        let first = &self.members[0];
+        let expected = shape(first)?;
+        for member in &self.members[1..] {
+            if let Some((here, there)) = shape(member)?
+                .iter()
+                .zip(&expected)
+                .find(|(here, there)| here != there)
+            {
+                return Err(member.note(format!(
+                    "it has {here} here but {there} in `{}`; make them the same",
+                    first.version.name
+                )));
+            }
+        }
+        match group.iter().find(|(version, _)| self.members.iter().all(|member| member.version.file != version.file)) {
+            Some((version, section)) => Err(first.note(format!(
+                "it is missing in `{}`, where the section has {} questions; give each file the same questions under the same numbers",
+                version.name, section.questions.len()
+            ))),
+            None => Ok(()),
+        }
+    }
+
+    /// The key that the setter gave in any language.
+    fn decided(&self) -> Result<Option<Answer>, Note> {
+        let mut found = None;
+        for member in &self.members {
+            let Some(own) = member.question.decided.clone() else {
+                continue;
+            };
+            let own = own.map_err(|why| member.note(why))?;
+            let key = found.get_or_insert_with(|| own.clone());
+            if *key != own {
+                return Err(member.note(format!(
+                    "both {key} and {own} were decided as its key; take one back"
+                )));
+            }
+        }
+        Ok(found)
+    }
+
+    pub(super) fn key(&self, options: &Options) -> Result<Answer, Note> {
+        if let Some(decided) = self.decided()? {
+            return Ok(decided);
+        }
+        let first = &self.members[0];
+        let mut found: Option<(Answer, String)> = None;
+        for key in &self.keys {
+            // The key may be written with the labels of any language.
+            let read = |member: &Member<'_>| member.question.parts()?.answer(&key.clone()?);
+            let answer = self.members.iter().find_map(|member| read(member).ok());
+            let answer = answer
+                .map_or_else(|| read(first), Ok)
+                .map_err(|why| first.note(why))?;
+            if found
+                .replace((answer.clone(), "the file of keys".to_owned()))
+                .is_some_and(|(other, _)| other != answer)
+            {
+                return Err(first.note("the files of keys give it different keys; correct one".to_owned()));
+            }
+        }
+        for member in &self.members {
+            let Some(own) = member.question.key(options).map_err(|why| member.note(why))? else {
+                continue;
+            };
+            let (key, source) =
+                found.get_or_insert_with(|| (own.clone(), format!("`{}`", member.version.name)));
+            if *key != own {
+                return Err(member.note(format!(
+                    "its key is {own} here but {key} in {source}; correct one"
+                )));
+            }
+        }
+        found.map(|(key, _)| key).ok_or_else(|| {
+            let advice = match &first.question.split {
+                Some(split) if split.options.is_empty() => return first.note(NO_OPTIONS.to_owned()),
+                Some(split) if split.emphasised().next().is_some() => {
+                    "if the ticked, bold or coloured option is the right one, ask for that with --key-from-emphasis"
+                }
+                _ if options.key_from_emphasis => "make exactly one whole option bold, or write `Ans: b` below the options",
+                _ => "write `Ans: b` below its options, or add it to the list below a line `Answer key`",
+            };
+            first.note(format!("it has no key; {advice}"))
+        })
+    }
+
+    /// What to look at in one language, beside what its texts give away.
+    fn warnings(&self, member: &Member<'_>, key: &Answer, options: &Options) -> Vec<String> {
+        let question = member.question;
+        let mut warnings = question.warnings.clone();
+        if key.is_small_number()
+            && self
+                .members
+                .iter()
+                .all(|member| member.question.decided.is_none())
+        {
+            warnings.push(format!("it has no options, so candidates type a number, and {key} is right; check that no options were lost"));
+        }
+        let written = |member: &Member<'_>| member.question.key(options).ok().flatten();
+        let is_agreed = || {
+            self.members
+                .iter()
+                .any(|other| written(other).as_ref() == Some(key))
+        };
+        if let Some(own) = written(member).filter(|own| own != key && is_agreed()) {
+            warnings.push(format!("its key is {own} here, and {key} was decided; check that all languages have the options in one order"));
+        }
+        let mut emphases = question
+            .split
+            .iter()
+            .flat_map(Split::emphasised)
+            .map(|(_, style)| style)
+            .peekable();
+        let is_by_emphasis = options.key_from_emphasis
+            && question.keys.is_empty()
+            && question.decided.is_none()
+            && emphases.peek().is_some();
+        if is_by_emphasis
+            && member
+                .version
+                .emphasis
+                .is_some_and(|usual| emphases.all(|own| own != usual))
+        {
+            warnings.push(format!(
+                "{key} is taken as its key, but is not marked as most keys of the file are; check it"
+            ));
+        }
+        warnings
+    }
+
+    pub(super) fn draft(
+        &self,
+        all_languages: &[String],
+        notes: &mut Vec<Note>,
+        options: &Options,
+    ) -> Result<Draft, Note> {
+        let (first, key) = (&self.members[0], self.key(options)?);
+        let (line, is_decided) = (first.index as u64 + 1, self.decided()?.is_some());
+        let mut draft = Draft::new(line, Passages::new(), Interaction::Description);
+        let mut choices: Vec<Passages> = Vec::new();
+        for member in &self.members {
+            let mut warnings = self.warnings(member, &key, options);
+            let texts = member
+                .question
+                .texts(&key, is_decided, options, &mut warnings)
+                .map_err(|why| member.note(why))?;
+            warnings.dedup();
+            notes.extend(warnings.into_iter().map(|text| member.note(text)));
+            // As in tables, what everybody reads in one language stands in each.
+            let languages = if member.heading.is_only {
+                all_languages
+            } else {
+                std::slice::from_ref(&member.version.language)
+            };
+            let in_each = |text: Passage| {
+                languages
+                    .iter()
+                    .map(move |language| (language.clone(), text.clone()))
+            };
+            draft.stem.extend(in_each(texts.stem));
+            draft.about.extend(texts.about.into_iter().flat_map(in_each));
+            choices.resize(texts.options.len(), Passages::new());
+            for (choice, text) in choices.iter_mut().zip(texts.options) {
+                choice.extend(in_each(text));
+            }
+            draft.files.extend(texts.files);
+        }
+        draft.files.sort_by(|one, other| one.name.cmp(&other.name));
+        draft.files.dedup_by(|one, other| one.name == other.name);
+        draft.files.shrink_to_fit();
+        draft.interaction = interaction(key, choices);
+        draft.marks = first.question.marks().map_err(|why| first.note(why))?;
+        draft.category = Some(first.heading.name.clone()).filter(|name| !name.is_empty());
+        draft.elective.clone_from(&first.heading.elective);
+        Ok(draft)
+    }
+}
+
+fn interaction(key: Answer, choices: Vec<Passages>) -> Interaction {
+    match key {
+        Answer::Option(right) => {
+            let option = |(place, text)| DraftOption {
+                text,
+                fraction: if place == right {
+                    Fraction::ALL
+                } else {
+                    Fraction::NONE
+                },
+                feedback: None,
+            };
+            Interaction::Choice(choices.into_iter().enumerate().map(option).collect())
+        }
+        Answer::Truth(is_true) => Interaction::TrueFalse {
+            is_true,
+            feedback: [None, None],
+        },
+        Answer::Number(number) => Interaction::Number(vec![AcceptedNumber {
+            range: NumberRange::Exactly(number),
+            fraction: Fraction::ALL,
+            feedback: None,
+        }]),
+    }
+}

@@ -1,0 +1,318 @@
+//! What a key means: an option by its label, its text or its emphasis; or, without options, a number, true or false.
+
+use std::{collections::BTreeSet, fmt};
+
+use qti::number::Number;
+
+use super::{
+    kinds::lone_name,
+    labels::{self, Label, Name, Sequence, name_at},
+    options::{Choice, Split},
+    words::{self, TICKS, after_word},
+};
+use crate::{
+    digits,
+    documents::blocks::{Block, Line, OBJECT, Style, is_blank, styles, text_of},
+    draft::option_name,
+    fault::excerpt,
+};
+
+pub(super) const NO_OPTIONS: &str = "it has no options; write them below it as (a), (b) and so on, and the key below them. Without options the key is a number, `True` or `False`";
+/// The ways in which people mark the right option.
+pub(super) const EMPHASES: [Style; 5] = [
+    Style::BOLD,
+    Style::COLOUR,
+    Style::HIGHLIGHT,
+    Style::UNDERLINE,
+    Style::TICK,
+];
+const CROSSES: [char; 3] = ['❌', '✗', '✘'];
+const TICK_WORDS: [&str; 3] = ["(correct)", "(Correct)", "(ans)"];
+/// No question has more numbered options, so a greater key is a number.
+const LABEL_MAX: u16 = 6;
+
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Answer {
+    /// By its place, from 0.
+    Option(usize),
+    Truth(bool),
+    Number(Number),
+}
+
+impl Answer {
+    /// Whether it is a number that might have meant an option.
+    pub(super) fn is_small_number(&self) -> bool {
+        matches!(self, Self::Number(number) if number.to_string().parse().is_ok_and(|number: u16| (1..=LABEL_MAX).contains(&number)))
+    }
+
+    /// The key of a question without options.
+    pub(super) fn typed(key: &str) -> Option<Self> {
+        let number = || {
+            digits::plain(key.trim_end_matches(['.', '।', '۔']))
+                .parse()
+                .ok()
+                .map(Self::Number)
+        };
+        words::truth(key).map(Self::Truth).or_else(number)
+    }
+}
+
+impl fmt::Display for Answer {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Option(place) => f.write_str(&option_name(*place)),
+            Self::Truth(truth) => truth.fmt(f),
+            Self::Number(number) => number.fmt(f),
+        }
+    }
+}
+
+fn comparable(text: &str) -> String {
+    let words: Vec<&str> = text
+        .trim_end_matches(['.', '।', '۔'])
+        .split_whitespace()
+        .collect();
+    digits::plain(&words.join(" ")).to_lowercase()
+}
+
+/// Takes these signs off both ends of an option's lines, unless nothing else is there. Says whether there were any.
+fn take_signs(option: &mut Choice, signs: &[char], ends: &[&str]) -> bool {
+    let is_sign = |one| signs.contains(&one) || is_blank(one) || one == '\u{fe0f}';
+    let mut is_found = false;
+    for block in &mut option.blocks {
+        let Block::Line(line) = block else { continue };
+        let end = ends
+            .iter()
+            .find_map(|end| line.text.strip_suffix(end))
+            .unwrap_or(&line.text)
+            .trim_end_matches(is_sign);
+        let inner = end.trim_start_matches(is_sign);
+        if inner.len() < line.text.len() && inner.contains(|one: char| one.is_alphanumeric() || one == OBJECT)
+        {
+            *line = line.slice(end.len() - inner.len()..end.len());
+            is_found = true;
+        }
+    }
+    is_found
+}
+
+impl Split {
+    /// The place of the one option that is so.
+    pub(super) fn only(&self, is_so: impl Fn(&Choice) -> bool) -> Option<usize> {
+        let mut found = (0..self.options.len()).filter(|place| is_so(&self.options[*place]));
+        found.next().filter(|_| found.next().is_none())
+    }
+
+    /// Takes ticks off the options, and the crosses beside them. Where all options have one, they are part of the text.
+    pub(super) fn take_ticks(&mut self) {
+        if let Some(place) = self.starred().filter(|place| self.options[*place].label.is_right) {
+            take_signs(&mut self.options[place], &[], &["*", "√"]);
+        }
+        if self
+            .options
+            .iter()
+            .all(|option| text_of(&option.blocks).contains(TICKS))
+        {
+            return;
+        }
+        for option in &mut self.options {
+            option.is_ticked = take_signs(option, &TICKS, &TICK_WORDS);
+        }
+        if self.options.iter().any(|option| option.is_ticked) {
+            for option in &mut self.options {
+                take_signs(option, &CROSSES, &[]);
+            }
+        }
+    }
+
+    /// The one option that ends with a sign that may be a tick. In `notes.*` it is none, unless the other options end with a stop too.
+    pub(super) fn starred(&self) -> Option<usize> {
+        let is_usual_end = |end| {
+            self.options
+                .iter()
+                .any(|option| text_of(&option.blocks).ends_with(end))
+        };
+        self.only(|option| {
+            let text = text_of(&option.blocks);
+            let before = text
+                .strip_suffix(['*', '√'])
+                .filter(|text| text.contains(char::is_alphanumeric));
+            before
+                .and_then(|text| text.chars().next_back())
+                .is_some_and(|end| !"./\\_".contains(end) || is_usual_end(end))
+        })
+    }
+
+    /// Each emphasis that sets options apart, with their places: they have it in all of their text or in their label, and the others nowhere.
+    pub(super) fn marked(&self) -> Vec<(Style, Vec<usize>)> {
+        let places = |is_so: &dyn Fn(&Choice) -> bool| -> Vec<usize> {
+            (0..self.options.len())
+                .filter(|place| is_so(&self.options[*place]))
+                .collect()
+        };
+        let of_style = |style: Style| {
+            let in_text = |option: &Choice| styles(&option.blocks).iter().any(|own| own.has(style));
+            let is_whole =
+                |option: &Choice| in_text(option) && styles(&option.blocks).iter().all(|own| own.has(style));
+            let in_label =
+                |option: &Choice| option.label.is_all(style) || style == Style::TICK && option.is_ticked;
+            let ways = [
+                (places(&is_whole), places(&in_text)),
+                (
+                    places(&in_label),
+                    places(&|option| in_label(option) || in_text(option)),
+                ),
+            ];
+            let is_apart = |(own, any): &(Vec<usize>, Vec<usize>)| {
+                own == any && (1..self.options.len()).contains(&own.len())
+            };
+            ways.into_iter().find(is_apart).map(|(own, _)| (style, own))
+        };
+        EMPHASES.into_iter().filter_map(of_style).collect()
+    }
+
+    /// For each emphasis, the one option that has it.
+    pub(super) fn emphasised(&self) -> impl Iterator<Item = (usize, Style)> {
+        let marked = self.marked().into_iter().filter(|(_, places)| places.len() == 1);
+        marked.map(|(style, places)| (places[0], style))
+    }
+
+    pub(super) fn answer(&self, key: &str) -> Result<Answer, String> {
+        if !self.options.is_empty() {
+            return self.place_of(key).map(Answer::Option);
+        }
+        let answer =
+            Answer::typed(key).ok_or_else(|| format!("its key is `{}`, but {NO_OPTIONS}", excerpt(key)))?;
+        if self.may_have_lost_options(key) {
+            return Err(format!(
+                "it has no options, and its key `{}` may mean one that was lost or is not labelled; label the options, or say in the console that this is the answer",
+                excerpt(key)
+            ));
+        }
+        Ok(answer)
+    }
+
+    /// Whether a key of a question without options could mean an option, or a text.
+    fn may_have_lost_options(&self, key: &str) -> bool {
+        let stem = text_of(&self.stem);
+        let repeats = |line: &Line| {
+            line.text
+                .split_whitespace()
+                .any(|word| comparable(word) == comparable(key))
+        };
+        let has_more = self.stem.len() > 1 || stem.contains(OBJECT) || labels::within(&stem).next().is_some();
+        let is_label = match lone_name(key) {
+            Some(Name::Number(1..=LABEL_MAX)) => has_more || self.sequence == Sequence::Numbers,
+            // The symbol of fluorine is F.
+            Some(Name::Letter(_)) => {
+                (stem.contains(['?', '؟']) || stem.contains("__")) && !words::mentions(&stem, "true|false")
+            }
+            _ => false,
+        };
+        is_label || self.stem.iter().skip(1).filter_map(Block::as_line).any(repeats)
+    }
+
+    /// Whether another option has the label of this place, or the option here has another. Only decisions let that through.
+    fn is_mislabelled(&self, place: usize) -> bool {
+        self.options.iter().enumerate().any(|(own, option)| {
+            let written = Label::at(&option.label.text).and_then(|label| self.sequence.place(label.name));
+            written.is_some_and(|written| (written == place) != (own == place))
+        })
+    }
+
+    /// The option that a written key means: by its label, its text, or both.
+    fn place_of(&self, key: &str) -> Result<usize, String> {
+        let by_text = |text: &str| {
+            let text = comparable(text);
+            let same =
+                self.only(|option| !text.contains(OBJECT) && comparable(&text_of(&option.blocks)) == text);
+            same.or_else(|| {
+                let truth = words::truth(&text).filter(|_| self.options.len() == 2)?;
+                self.only(|option| words::truth(&text_of(&option.blocks)) == Some(truth))
+            })
+        };
+        let unknown = || {
+            format!(
+                "the key `{}` is not one of its options; write the label of the one that is right",
+                excerpt(key)
+            )
+        };
+        let ambiguous = |one, other| {
+            format!(
+                "the key `{}` can mean {} or {}; write only the label, as it stands before the option",
+                excerpt(key),
+                option_name(one),
+                option_name(other)
+            )
+        };
+        let (name, text) = match (lone_name(key), by_text(key)) {
+            (Some(name), _) => (name, None),
+            (None, Some(place)) => return Ok(place),
+            (None, None) => labelled_text(key)
+                .map(|(name, text)| (name, Some(text)))
+                .ok_or_else(unknown)?,
+        };
+        let exists = |place: &usize| *place < self.options.len();
+        let own = self.sequence.place(name);
+        // `2` or `ब` for the option (b). With numbers as options, a number that is none of them may be a slip.
+        let foreign = || {
+            let is_numeric = |option: &Choice| {
+                text_of(&option.blocks).starts_with(|first| first == OBJECT || digits::digit(first).is_some())
+            };
+            let places: BTreeSet<usize> = Sequence::all()
+                .filter_map(|sequence| sequence.place(name))
+                .filter(exists)
+                .collect();
+            let is_clear = places.len() == 1
+                && (name.number().is_none()
+                    || by_text(key).is_some()
+                    || !self.options.iter().any(is_numeric));
+            places.first().copied().filter(|_| is_clear)
+        };
+        let by_label = own.or_else(foreign).filter(exists);
+        if by_label.is_some_and(|place| self.is_mislabelled(place)) {
+            return Err(format!(
+                "its options are not labelled in order, so the key `{}` is not clear; say which option is right",
+                excerpt(key)
+            ));
+        }
+        let named = text
+            .or(own.is_none_or(|place| !exists(&place)).then_some(key))
+            .and_then(by_text);
+        match (by_label, named) {
+            (Some(one), Some(other)) if one != other => Err(ambiguous(one, other)),
+            (Some(_), None) if text.is_some_and(names_another) => Err(unknown()),
+            (one, other) => one.or(other).ok_or_else(unknown),
+        }
+    }
+}
+
+/// `(b) Godavari`, `b - Godavari` or `b (Godavari)`.
+fn labelled_text(key: &str) -> Option<(Name, &str)> {
+    let key = after_word(key, words::OPTION).unwrap_or(key);
+    if let Some(label) = Label::at(key) {
+        return Some((label.name, key[label.length..].trim()));
+    }
+    let (name, rest) = name_at(key)?;
+    let text = ["\t", " - ", " – ", ": ", " ("]
+        .iter()
+        .find_map(|mark| rest.strip_prefix(mark))?;
+    Some((name, text.trim_end_matches(')').trim()))
+}
+
+/// Whether what follows a key's label is a second one: `(a) and (c)`.
+fn names_another(text: &str) -> bool {
+    let text = text.trim_start_matches([',', ';', '/', '&', '،', ' ']);
+    after_word(text, words::AND_OR).is_some()
+        || Label::at(text).is_some()
+        || text.split(['\t', ',']).next().and_then(lone_name).is_some()
+}
+
+/// The key in a line of which the setter said that it states one: the only label in it, else what follows its colon.
+pub(super) fn stated(text: &str) -> &str {
+    let text = text.rsplit(words::is_colon).next().unwrap_or(text).trim();
+    let mut short = text
+        .split(is_blank)
+        .filter(|word| lone_name(word).is_some() || Answer::typed(word).is_some());
+    short.next().filter(|_| short.next().is_none()).unwrap_or(text)
+}

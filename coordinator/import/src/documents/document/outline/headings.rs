@@ -1,0 +1,85 @@
+//! Lines that look like headings, and are none where they stand.
+
+use std::collections::BTreeMap;
+
+use super::Outline;
+use crate::documents::{
+    blocks::{Line, Role, Style},
+    document::{
+        kinds::{Kind, UNSTYLED, has_marker},
+        labels::{Label, Name},
+        shape::Shape,
+    },
+};
+
+impl Outline<'_> {
+    pub(super) fn check_headings(&mut self) {
+        let blocks = self.blocks;
+        let keys = self.kinds.iter().filter(|kind| **kind == Kind::Key).count();
+        let mut notes: BTreeMap<Shape, usize> = BTreeMap::new();
+        let below_keys = (1..blocks.len()).filter(|at| self.kinds[at - 1] == Kind::Key);
+        for shape in below_keys
+            .filter_map(|at| Shape::of(&blocks[at]))
+            .filter(Shape::is_note)
+        {
+            *notes.entry(shape).or_default() += 1;
+        }
+        for at in (0..blocks.len()).rev().filter(|at| blocks[*at].said().is_none()) {
+            let is_usual = || {
+                Shape::of(&blocks[at])
+                    .and_then(|shape| notes.get(&shape))
+                    .is_some_and(|count| *count > 2.max(keys / 2))
+            };
+            let is_above_question = || {
+                self.next_label(at)
+                    .is_some_and(|(next, _)| next == at + 1 && self.is_question(next))
+            };
+            self.kinds[at] = match (self.kinds[at], blocks[at].as_line().map(|line| line.role)) {
+                // No heading stands above a key, or below most keys.
+                (Kind::Prominent, _) if self.kinds.get(at + 1) == Some(&Kind::Key) || is_usual() => {
+                    Kind::Text
+                }
+                // `Solutions` may be a chapter of chemistry.
+                (Kind::KeyHeading, Some(Role::Heading(level))) if is_above_question() => Kind::Heading(level),
+                (kind @ Kind::Heading(..UNSTYLED), _) if !has_marker(self.text(at)) => {
+                    self.question_in_style(at).unwrap_or(kind)
+                }
+                (kind, _) => kind,
+            };
+        }
+    }
+
+    /// Some people set their questions in a Heading style.
+    fn question_in_style(&self, at: usize) -> Option<Kind> {
+        if at > 0 && self.is_below_bare_label(at) {
+            return Some(Kind::Text);
+        }
+        let is_lettered =
+            matches!(self.kinds.get(at + 1), Some(Kind::Labelled(next)) if next.name.number().is_none());
+        let is_above_key = self
+            .numbered_options(at)
+            .is_some_and(|end| self.kinds[end] == Kind::Key);
+        match Label::at(self.text(at)) {
+            _ if !self.is_above_options(at) => None,
+            Some(label) if is_lettered || is_above_key || self.is_asking(at) => Some(Kind::Labelled(label)),
+            _ => self.is_asking(at).then_some(Kind::Text),
+        }
+    }
+
+    /// Whether a prominent line below the last option may be its second line: it goes on in small letters, or in that option's bold.
+    pub(super) fn may_end_option(&self, at: usize) -> bool {
+        let is_bold = |line: &Line| line.styles().last().is_some_and(|style| style.has(Style::BOLD));
+        let ends_bold = |at: usize| self.blocks[at].as_line().is_some_and(is_bold);
+        let is_all_bold = |at: usize| {
+            self.blocks[at]
+                .as_line()
+                .is_some_and(|line| line.is_all(Style::BOLD))
+        };
+        let stands_out =
+            ends_bold(at) && ends_bold(at - 1) && !(at > 1 && is_all_bold(at - 1) && is_all_bold(at - 2));
+        let restarts = self
+            .next_label(at)
+            .is_some_and(|(_, next)| next.name == Name::Number(1));
+        !restarts && (stands_out || self.text(at).starts_with(char::is_lowercase))
+    }
+}

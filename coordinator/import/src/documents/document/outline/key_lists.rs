@@ -1,0 +1,59 @@
+//! Where lists of keys begin and end.
+
+use super::Outline;
+use crate::documents::document::{
+    key_list::{self, KeyList},
+    kinds::Kind,
+    labels::{self, Name, Punctuation},
+};
+
+impl Outline<'_> {
+    /// Where a list of keys without a heading begins: a bare list from 1 at the end, directly below the last question's options.
+    pub(super) fn trailing_keys(&self) -> Option<usize> {
+        if self
+            .kinds
+            .iter()
+            .any(|kind| matches!(kind, Kind::Key | Kind::KeyHeading))
+        {
+            return None;
+        }
+        let bare = (0..self.blocks.len())
+            .rev()
+            .take_while(|at| key_list::is_bare(&self.blocks[*at]));
+        let mut starts = bare.filter(|at| {
+            self.kinds[*at] == Kind::Table
+                || labels::name_at(self.text(*at)).is_some_and(|(name, _)| name == Name::Number(1))
+        });
+        let start = starts.next()?;
+        let above = (0..start)
+            .rev()
+            .find(|at| matches!(self.kinds[*at], Kind::Labelled(_) | Kind::Table))?;
+        let is_option = match self.kinds[above] {
+            Kind::Labelled(label) => {
+                label.name.number().is_none() || label.punctuation == Punctuation::Brackets
+            }
+            _ => self.holds_options[above],
+        };
+        let mut list = KeyList::default();
+        list.read(&self.blocks[start..]).ok()?;
+        // Options `1) A  2) B` below statements look the same, so the list must end with the last question's number.
+        let last = self.kinds[..above].iter().rev().find_map(|kind| match kind {
+            Kind::Labelled(label) if label.punctuation != Punctuation::Brackets => label.name.number(),
+            _ => None,
+        });
+        (is_option && list.entries.len() == usize::from(last?)).then_some(start)
+    }
+
+    /// A list of keys lasts until the next question, or the headings and passage above that.
+    pub(super) fn keys_end(&self, start: usize) -> usize {
+        let Some(question) = (start + 1..self.kinds.len()).find(|at| self.is_question(*at)) else {
+            return self.kinds.len();
+        };
+        let opens = |at: &usize| matches!(self.kinds[*at], Kind::Heading(_) | Kind::Passage);
+        let end = (start + 2..question).find(opens).unwrap_or(question);
+        let is_entry = |at: &usize| {
+            matches!(self.kinds[*at], Kind::Labelled(_) | Kind::Table) || key_list::is_bare(&self.blocks[*at])
+        };
+        (start + 1..end).rfind(is_entry).unwrap_or(start) + 1
+    }
+}

@@ -1,0 +1,271 @@
+//! Lines around a key. The rest of the last option is joined to it, and what belongs to no question is left out with a warning.
+//! Whatever might be an option, a key, a passage or a question refuses the question above it, and the setter says what it is.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::{
+    kinds::{Kind, lone_name},
+    labels::{Label, name_at},
+    note::Note,
+    options::Split,
+    question::Question,
+    shape::Shape,
+    source::Source,
+    words,
+};
+use crate::documents::{
+    blocks::{Block, OBJECT, lines, quoted, text_of},
+    decisions::{Decision, Role},
+};
+
+/// Words of a note, and of all prose below a key. More may be a passage.
+const WORDS_MAX: usize = 20;
+/// Lines of prose below a key. More may be a poem.
+const PROSE_LINES_MAX: usize = 2;
+/// Kinds of lines that the warning quotes.
+const QUOTED_MAX: usize = 10;
+
+/// What the whole document says about such lines.
+struct Habits {
+    /// How many questions have a line of each shape.
+    shapes: BTreeMap<Shape, usize>,
+    /// Whether most keys have prose below them, which is then an explanation.
+    explains: bool,
+}
+
+enum Verdict {
+    /// One of many, which share a warning.
+    Usual,
+    /// Left out with a warning of its own.
+    Single,
+    /// What else it may be.
+    Unclear(&'static str),
+}
+
+fn text(block: &Block) -> &str {
+    block.as_line().map_or("", |line| &line.text)
+}
+
+fn is_note(block: &Block) -> bool {
+    Shape::of(block).is_some_and(|shape| shape.is_note())
+        && text(block).split_whitespace().nth(WORDS_MAX).is_none()
+}
+
+/// The shapes of the options' lines.
+fn shapes(split: &Split) -> BTreeSet<Option<Shape>> {
+    split
+        .options
+        .iter()
+        .flat_map(|option| &option.blocks)
+        .map(Shape::of)
+        .collect()
+}
+
+/// What a line may be, wherever it stands.
+fn content(block: &Block, split: &Split) -> Option<&'static str> {
+    let text = text(block);
+    let mut tokens = text.split(words::is_separator).filter(|token| !token.is_empty());
+    let named = words::after_word(text, words::OPTION).unwrap_or(text);
+    let is_next_label = name_at(named.trim_start_matches(['(', '[']))
+        .is_some_and(|(name, _)| split.sequence.place(name) == Some(split.options.len()));
+    let is_key = tokens
+        .next_back()
+        .is_some_and(|last| lone_name(last).is_some() || words::truth(last).is_some())
+        && (tokens.clone().next().is_none()
+            || words::mentions(text, words::ANSWER)
+            || words::mentions(text, words::OPTION)
+            || words::after_word(text, words::AND_OR).is_some());
+    if Label::of_line(text).is_some() || is_next_label && !split.options.is_empty() {
+        Some("an option or a question")
+    } else if is_key {
+        Some("a key")
+    } else if text.contains(['?', '؟']) || text.contains("___") {
+        Some("a question")
+    } else if block
+        .as_line()
+        .is_none_or(|line| line.loss.is_some() || text.contains(OBJECT))
+    {
+        Some("part of a question")
+    } else {
+        None
+    }
+}
+
+impl Habits {
+    fn of(questions: &[&mut Question]) -> Self {
+        let (mut shapes, mut explained) = (BTreeMap::new(), 0);
+        for question in questions {
+            let rest = question.split.iter().flat_map(|split| &split.rest);
+            let own: BTreeSet<Shape> = rest.chain(&question.below_key).filter_map(Shape::of).collect();
+            for shape in own {
+                *shapes.entry(shape).or_default() += 1;
+            }
+            explained += usize::from(!question.below_key.iter().all(is_note));
+        }
+        let explains = explained > 2 && explained * 2 > questions.len();
+        Self { shapes, explains }
+    }
+
+    fn is_usual(&self, block: &Block) -> bool {
+        is_note(block)
+            && Shape::of(block)
+                .and_then(|shape| self.shapes.get(&shape))
+                .is_some_and(|count| *count > 1)
+    }
+
+    /// Above the key only a note is left out, and only one that other questions have too and that no option resembles.
+    fn above_key(
+        &self,
+        block: &Block,
+        split: &Split,
+        own: &BTreeSet<Option<Shape>>,
+        is_end: bool,
+    ) -> Verdict {
+        let is_closing = Kind::of(block) == Kind::Prominent || words::mentions(text(block), words::CLOSING);
+        match content(block, split) {
+            Some(what) => Verdict::Unclear(what),
+            None if self.is_usual(block) && !own.contains(&Shape::of(block)) => Verdict::Usual,
+            None if is_end && is_closing => Verdict::Single,
+            None => Verdict::Unclear("the rest of the last option, or another option"),
+        }
+    }
+
+    fn below_key(&self, block: &Block, split: &Split, is_long: bool, is_end: bool) -> Verdict {
+        let introduces =
+            text(block).ends_with(words::is_colon) || words::mentions(text(block), words::DIRECTIONS);
+        match content(block, split) {
+            Some(what) => Verdict::Unclear(what),
+            None if introduces && !is_end && !self.is_usual(block) => {
+                Verdict::Unclear("meant for the questions below")
+            }
+            None if is_note(block) || self.explains => Verdict::Usual,
+            None if is_long && !is_end => Verdict::Unclear("a passage or an explanation"),
+            None => Verdict::Single,
+        }
+    }
+
+    /// Joins to the last option what the setter says, and what runs on as the other options do or as a sentence does.
+    fn join(&self, split: &mut Split, source: &mut Source, warnings: &mut Vec<String>) {
+        let Some((last, others)) = split.options.split_last() else {
+            // Without options, a usual note ends up in the question's text.
+            let notes = split
+                .stem
+                .iter()
+                .skip(1)
+                .rev()
+                .take_while(|block| self.is_usual(block))
+                .count();
+            let notes = split.stem.split_off(split.stem.len() - notes);
+            split.rest.splice(..0, notes);
+            return;
+        };
+        let own = shapes(split);
+        let is_prose = |block: &&Block| {
+            (!is_note(block) || own.contains(&Shape::of(block))) && content(block, split).is_none()
+        };
+        let prose = split.rest.iter().take_while(is_prose).count();
+        let wraps = others.iter().filter(|option| option.blocks.len() > prose).count() * 2 > others.len();
+        let sentence = text_of(&last.blocks);
+        let runs_on = prose == 1
+            && text(&split.rest[0]).starts_with(char::is_lowercase)
+            && !sentence.ends_with(['.', '!', '?'])
+            && split
+                .options
+                .iter()
+                .all(|option| text_of(&option.blocks).starts_with(char::is_uppercase));
+        let count = match split
+            .rest
+            .iter()
+            .rposition(|block| block.said() == Some(&Decision::Continues))
+        {
+            Some(said) => said + 1,
+            None if wraps => prose,
+            None if runs_on => {
+                warnings.push(format!(
+                    "{} was joined to its last option; check that it belongs there",
+                    quoted(&split.rest[..1])
+                ));
+                1
+            }
+            None => 0,
+        };
+        source.set(&split.rest[..count], Role::Option);
+        if let Some(last) = split.options.last_mut() {
+            last.blocks.extend(split.rest.drain(..count));
+        }
+    }
+}
+
+/// Deals with these lines of all questions of a document. Returns the one warning for the usual ones.
+pub(super) fn settle(questions: &mut [&mut Question], source: &mut Source) -> Option<Note> {
+    let habits = Habits::of(questions);
+    let mut left_out: BTreeMap<Option<Shape>, Vec<Block>> = BTreeMap::new();
+    let count = questions.len();
+    for (number, question) in (1..).zip(questions) {
+        let Some(split) = &mut question.split else {
+            continue;
+        };
+        habits.join(split, source, &mut question.warnings);
+        let (above, below) = (
+            std::mem::take(&mut split.rest),
+            std::mem::take(&mut question.below_key),
+        );
+        let prose: Vec<Block> = below.iter().filter(|block| !is_note(block)).cloned().collect();
+        let is_long = prose.len() > PROSE_LINES_MAX || text_of(&prose).split(' ').nth(WORDS_MAX).is_some();
+        let (is_end, own) = (number == count, shapes(split));
+        let above = above.iter().map(|block| {
+            (
+                block,
+                "options",
+                habits.above_key(block, split, &own, is_end && question.key_lines == 0),
+            )
+        });
+        let below = below
+            .iter()
+            .map(|block| (block, "key", habits.below_key(block, split, is_long, is_end)));
+        for (block, part, verdict) in above.chain(below) {
+            let own = std::slice::from_ref(block);
+            source.set(own, Role::LeftOut);
+            match verdict {
+                Verdict::Usual => left_out
+                    .entry(Shape::of(block).filter(Shape::is_note))
+                    .or_default()
+                    .push(block.clone()),
+                Verdict::Single if question.warnings.len() > QUOTED_MAX => {}
+                Verdict::Single => question.warnings.push(format!(
+                    "{} below its {part} is left out; if questions need it, begin it with `Passage`",
+                    quoted(own)
+                )),
+                Verdict::Unclear(what) => {
+                    source.set(own, Role::Unclear);
+                    question.fault.get_or_insert_with(|| format!(
+                        "{} stands below its {part} and may be {what}; say in the console what it is, or label it, join it to its line, begin it with `Passage` or `Explanation:`, or delete it",
+                        quoted(own)
+                    ));
+                }
+            }
+        }
+    }
+    warning(left_out.into_values().collect())
+}
+
+fn warning(mut kinds: Vec<Vec<Block>>) -> Option<Note> {
+    // The rare ones are those to look at.
+    kinds.sort_by_key(Vec::len);
+    let named = kinds.iter().take(QUOTED_MAX).map(|alike| match alike.len() - 1 {
+        0 => quoted(alike),
+        more => format!("{} and {more} like it", quoted(&alike[..1])),
+    });
+    let more = (kinds.len() > QUOTED_MAX).then(|| format!("{} other kinds", kinds.len() - QUOTED_MAX));
+    let named: Vec<String> = named.chain(more).collect();
+    let text = format!(
+        "lines around the keys belong to no question and are left out: {}",
+        named.join("; ")
+    );
+    let places: Vec<usize> = kinds
+        .iter()
+        .flat_map(|alike| lines(alike))
+        .map(|line| line.at)
+        .collect();
+    (!places.is_empty()).then(|| Note::of_lines(places, text))
+}

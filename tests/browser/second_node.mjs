@@ -1,9 +1,10 @@
-// The first node dies, in halls where the way to the second is not a matter of course: the browser warned of a certificate, or the page
-// was opened under a name that the directory does not have. The browser's own warning is clicked away, as a person does.
+// The first node dies, in halls where the way to the second is not a matter of course: the browser warned of a certificate or
+// forbids the local network, or the page was opened under a name that the directory does not have. The browser's own warning is clicked
+// away, as a person does.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { FULL } from "./full.mjs";
-import { addressOf, killNode, servesHttps, somebodyAt, startNode, tell } from "./hall.mjs";
+import { addressOf, killNode, portOf, servesHttps, somebodyAt, startNode, tell } from "./hall.mjs";
 import { MOUSE } from "./hands.mjs";
 import { WHOLE, telling, withBrowser } from "./page.mjs";
 import { Person } from "./person.mjs";
@@ -22,9 +23,9 @@ async function areKnown(urls) {
   await eventually("the nodes learn their addresses", async () => (await Promise.all(NODES.map(knows))).every(Boolean));
 }
 
-async function checks({ page }, judged) {
+async function checks({ page }, judged, hasText = "") {
   await page.locator("[data-do=check]").click();
-  await page.locator(`[data-check=checkOthers][data-judged=${judged}]`).waitFor();
+  await page.locator(`[data-check=checkOthers][data-judged=${judged}]`, { hasText }).waitFor();
   await page.locator("[data-do=back]").click();
 }
 
@@ -54,6 +55,21 @@ async function reloadsOffline({ page }) {
   await page.unroute("**/api/**");
   await page.locator(".standing[data-mood=begin]").waitFor();
 }
+
+// Chromium's own switch says which address counts as public. Without a window, it answers its question with No.
+test("the check finds that the browser keeps a public node's page from the private node, and the permission helps", async () => {
+  const spaces = `--ip-address-space-overrides=127.0.0.1:${portOf(NODES[0])}=public,127.0.0.1:${portOf(NODES[1])}=local`;
+  await withBrowser([spaces, "--host-resolver-rules=MAP localhost 127.0.0.1"], async ({ device }) => {
+    const context = await device();
+    const page = await context.newPage();
+    await page.goto(addressOf(NODES[0]));
+    await telling(page, async () => {
+      await checks({ page }, "problem", "allow “Local network”");
+      await context.grantPermissions(["local-network-access"]);
+      await checks({ page }, "ok");
+    });
+  }, WHOLE);
+});
 
 test("after a certificate warning, and under another name, the exam goes on at the second node", async () => {
   const urls = await Promise.all(NODES.map(servesHttps));

@@ -3,6 +3,7 @@
 
 mod address;
 mod hall;
+mod local_network;
 mod names;
 
 use std::net::SocketAddr;

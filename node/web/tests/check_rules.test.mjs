@@ -20,6 +20,7 @@ const OTHERS = [
   [{ roundTripMs: null }, "problem"], [{ roundTripMs: 3_000 }, "note"], [{ lacksDevanagari: true }, "problem"],
   [{ fonts: { own: "", others: "Urdu" } }, "note"], [{ fonts: { own: "Urdu", others: "Urdu" } }, "problem"],
   [{ screen: { width: 300, height: 600 } }, "note"],
+  ...[false, true].map((isForbidden) => [{ others: { count: 1, missing: ["https://10.0.0.8"], isForbidden } }, "problem"]),
 ];
 
 test("a good device has nothing to note", () => {

@@ -71,11 +71,15 @@ async fn elsewhere(lost: IpAddr, diagnostics: &Diagnostics, own: &NodeEntry) -> 
     )
 }
 
+/// `None` if the URL has a name instead.
+pub(super) fn address_in(url: &str) -> Option<IpAddr> {
+    let url = reqwest::Url::parse(url).ok()?;
+    url.host_str()?.trim_matches(['[', ']']).parse().ok()
+}
+
 /// The address in a URL, if it has one and that is not this machine's.
 fn lost_address_in(url: &str) -> Option<IpAddr> {
-    let url = reqwest::Url::parse(url).ok()?;
-    let address = url.host_str()?.trim_matches(['[', ']']).parse().ok()?;
-    (!machine::is_here(address)).then_some(address)
+    address_in(url).filter(|address| !machine::is_here(*address))
 }
 
 async fn move_command(diagnostics: &Diagnostics, url: &str) -> String {

@@ -9,7 +9,7 @@ use protocol::{
 };
 use upkeep::{Finding, Verdict, block_on};
 
-use super::{address, names};
+use super::{address, local_network, names};
 use crate::{
     admin::Diagnostics,
     app::config::NodeSettings,
@@ -42,15 +42,20 @@ pub(super) fn findings(
     ];
     // The others look for this node where it is not: what they see says nothing.
     let is_elsewhere = findings[0].verdict == Verdict::Fault;
+    let peers: Vec<&NodeEntry> = diagnostics.others.iter().map(|(peer, _)| peer).collect();
     if settings.names.answer && !is_elsewhere {
-        let peers: Vec<&NodeEntry> = diagnostics.others.iter().map(|(peer, _)| peer).collect();
         findings.push(block_on(names::finding(&settings.names, own, &peers))?);
+    }
+    if !peers.is_empty() {
+        let nodes = [&[own], &peers[..]].concat();
+        findings.extend(block_on(local_network::finding(&settings.names, &nodes))?);
     }
     for (peer, seen) in diagnostics.others.iter().filter(|_| !is_elsewhere) {
         findings.extend(other(own, peer, seen.as_ref(), status));
     }
     if diagnostics.others.is_empty() {
-        let message = "This district has no second node, so each answer is on one disk at first. On the second machine:";
+        let message =
+            "There is no second node here, so each answer is on one disk at first. On the second machine:";
         findings.push(Finding::warning(
             "other node",
             message,

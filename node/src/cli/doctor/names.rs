@@ -31,8 +31,7 @@ pub(super) async fn finding(settings: &Settings, own: &NodeEntry, peers: &[&Node
         return Finding::warning(SUBJECT, message, remedy);
     };
     if view.names.is_empty() {
-        let message =
-            "names.answer is set, but no node of this district has a host name. Ask the centre for one.";
+        let message = "names.answer is set, but no node here has a host name. Ask the centre for one.";
         return Finding::warning(
             SUBJECT,
             message,

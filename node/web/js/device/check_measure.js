@@ -114,5 +114,16 @@ async function otherNodes({ client }) {
   if (!told) return null;
   const others = new Client(new DistrictClock());
   others.setNodes(told.nodes.slice(1).map(({ url }) => url));
-  return { count: others.nodes.length, missing: await unreached(others.each()) };
+  const missing = await unreached(others.each());
+  return { count: others.nodes.length, missing, isForbidden: missing.length > 0 && await forbidsLocalNetwork() };
+}
+
+/**
+ * Chromium lets a page from a public address call a private one only with this permission, which a failed try has just asked for.
+ * Other browsers, and Chromium before 145, reject the name.
+ */
+async function forbidsLocalNetwork() {
+  const name = /** @type {PermissionName} */ ("local-network");
+  const permission = isSecureContext ? await navigator.permissions?.query({ name }).catch(() => null) : null;
+  return permission?.state === "denied";
 }

@@ -20,7 +20,8 @@
  * @property {number | null} roomBytes null where the browser does not say.
  * @property {number | null} clockOffMs How far the device's own clock is off; null before district time is known.
  * @property {number | null} roundTripMs null where the district did not answer.
- * @property {{count: number, missing: string[]} | null} others The district's other nodes.
+ * @property {{count: number, missing: string[], isForbidden: boolean} | null} others The district's other nodes, and whether the browser keeps
+ *   the page from the local network.
  * @property {boolean} lacksDevanagari
  * @property {{own: string, others: string}} fonts The names of mediums without a font: the candidate's, and all.
  * @property {{width: number, height: number}} screen
@@ -70,7 +71,8 @@ const JUDGES = [
   },
   ({ others }) => {
     if (!others?.count) return false;
-    return others.missing.length === 0 ? ok("checkOthers", "othersOk") : { ...problem("checkOthers", "othersBad"), addresses: others.missing };
+    if (others.missing.length === 0) return ok("checkOthers", "othersOk");
+    return { ...problem("checkOthers", others.isForbidden ? "othersForbidden" : "othersBad"), addresses: others.missing };
   },
   ({ clockOffMs: off }) => {
     if (off === null) return note("checkClock", "clockUnknown");

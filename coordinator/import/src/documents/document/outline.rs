@@ -330,9 +330,9 @@ impl<'a> Outline<'a> {
             // After the options 1. to 4. of question 4, `5.` is a question if its own options follow.
             let is_contested = continues(label, own) && label.name != Name::Number(2);
             return is_contested
-                && self
-                    .next_label(at)
-                    .is_some_and(|(_, next)| next.is_first() && next.is_like(label));
+                && self.next_label(at).is_some_and(|(below, next)| {
+                    next.is_first() && next.is_like(label) && !self.kinds[at..below].contains(&Kind::Remark)
+                });
         }
         if inner.is_some_and(|inner| label.is_like(inner)) && !label.is_like(own) {
             // An option is missing or stands twice.

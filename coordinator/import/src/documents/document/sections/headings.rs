@@ -3,7 +3,7 @@
 use super::{Reader, State};
 use crate::{
     documents::{
-        blocks::{Line, Style},
+        blocks::{Line, Style, text_of},
         decisions::Role,
         document::{
             kinds::{Heading, Kind, UNSTYLED},
@@ -15,14 +15,16 @@ use crate::{
     question::limits::SECTION_CHARS_MAX,
 };
 
-/// Words of a heading that only its format tells from the end of an explanation.
-const NAME_WORDS_MAX: usize = 4;
+/// Words of a heading that only its format tells from the end of an explanation, in a script without capitals.
+const NAME_WORDS_MAX: usize = 2;
 
 /// Whether a line is formatted like a heading above it, and either begins like it or is a mere name.
 fn is_like(line: &Line, heading: &Line) -> bool {
     let is_capitals =
         |line: &Line| line.text.contains(char::is_uppercase) && !line.text.contains(char::is_lowercase);
-    let is_name = line.text.split_whitespace().nth(NAME_WORDS_MAX).is_none()
+    let is_titled = |word: &str| word.starts_with(char::is_uppercase) || ["and", "of", "&"].contains(&word);
+    let parts = || line.text.split_whitespace();
+    let is_name = (parts().nth(NAME_WORDS_MAX).is_none() && !line.text.is_ascii() || parts().all(is_titled))
         && line
             .text
             .chars()
@@ -43,6 +45,15 @@ impl Reader<'_> {
             Some(Kind::Labelled(_) | Kind::Passage | Kind::Instructions)
         ) && at > 0
             && !self.outline.text(at - 1).ends_with(words::is_colon);
+        // An explanation may end with the right option's words.
+        let above = self
+            .document
+            .sections
+            .last()
+            .and_then(|section| section.questions.last()?.split.as_ref());
+        let mut options = above.iter().flat_map(|split| &split.options);
+        let is_last =
+            is_last && !options.any(|option| text_of(&option.blocks).eq_ignore_ascii_case(&line.text));
         let restarts = matches!(self.outline.kinds.get(at + 1), Some(Kind::Labelled(next)) if next.name.number() == Some(1));
         let is_particular =
             after_word(self.outline.text(at), words::PARTICULARS).is_some() && self.count == 0;

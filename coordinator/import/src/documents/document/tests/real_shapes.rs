@@ -161,8 +161,8 @@ fn a_bold_line_is_a_heading_only_where_it_can_be_nothing_else() {
             "Physics: Which?|*x|y // Chemistry: Who?|*x|y",
         ),
         (
-            "*Physics¶1. Which?¶(a) x (b) y¶Ans: a¶Hint: So.¶*Hence option a¶2. Who?¶(a) x (b) y¶Ans: a",
-            "Physics: Which?|*x|y // Physics: Who?|*x|y",
+            "*Physics¶1. Which?¶(a) x (b) y¶Ans: a¶Hint: So.¶*Hence it is so¶2. Who?¶(a) Tapi (b) y¶Ans: a¶Hint: So.¶*Tapi¶3. Why?¶(a) x (b) y¶Ans: a",
+            "Physics: Which?|*x|y // Physics: Who?|*Tapi|y // Physics: Why?|*x|y",
         ),
         (
             "1. Which?¶(a) x (b) y¶*CTET 2014¶Ans: a¶2. Who?¶(a) x (b) y¶*MH TET 2019¶Ans: a",

@@ -1,18 +1,36 @@
 //! Halls, seats, and the code by which an invigilator signs in. The centre prints a code and a node checks it, each by itself, so that it
-//! works without a line. What staff do in a hall is an [`Entry`].
+//! works without a line. What staff do in a hall is a [`FullEntry`].
 
+mod correction;
+mod door;
 mod entry;
+mod full_entry;
+mod placement;
+mod time_parts;
 
-use std::fmt;
+use std::{collections::BTreeMap, fmt};
 
 use serde::{Deserialize, Serialize};
 
-pub use self::entry::{Act, Entry, EntryId, IncidentKind, NAME_CHARS_MAX, hall_key, is_present, silent_ms};
+pub use self::{
+    correction::Correction,
+    door::{DoorCase, Progress},
+    entry::{Act, Entry, EntryId, IncidentKind, NAME_CHARS_MAX, hall_key, is_present, silent_ms},
+    full_entry::{
+        Deed, FullEntry, Report, TEXT_CHARS_MAX, TooLong, WITNESS_CHARS_MAX, WITNESSES_MAX,
+        standing_incidents,
+    },
+    placement::corrected,
+    time_parts::TimeParts,
+};
 use crate::{hash::Hash, ids::CandidateId, time::Instant};
 
 /// Asia/Kolkata has been at UTC+05:30, without summer time, since 1945.
 const INDIA_MS: i64 = 19_800_000;
 const DAY_MS: i64 = 86_400_000;
+
+/// A node also accepts the codes of so many generations after the last that it knows, so that a new code can come by telephone.
+pub const GENERATIONS_AHEAD: u32 = 3;
 
 /// A room in a district. The default holds everybody for whom the roster names neither an exam centre nor a hall.
 #[derive(Debug, Clone, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -46,10 +64,26 @@ pub struct SeatsPage {
     pub candidates: Vec<(CandidateId, Seat)>,
 }
 
+/// How often the board has replaced the codes of a district's halls.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct HallCodes {
+    /// A hall and day that is not named has generation 0.
+    pub generations: BTreeMap<(HallId, Day), u32>,
+}
+
 /// Days since 1970-01-01 in India.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct Day(pub i64);
+
+impl FromIterator<((HallId, Day), u32)> for HallCodes {
+    fn from_iter<I: IntoIterator<Item = ((HallId, Day), u32)>>(generations: I) -> Self {
+        Self {
+            generations: generations.into_iter().collect(),
+        }
+    }
+}
 
 impl Day {
     /// The day that an instant lies in.
@@ -98,11 +132,17 @@ impl HallId {
     /// Twelve digits, such as `4729-1806-3355`. A guess is tried against all halls of a district, so eight would be too few.
     /// `district_key` is the key of [telephone codes](crate::telephone).
     pub fn code(self, district_key: &Hash, day: Day) -> String {
-        let mut mac = [0; 8];
+        self.code_of_generation(district_key, day, 0)
+    }
+
+    /// The code after it was replaced so many times. Generation 0 is [`Self::code`].
+    pub fn code_of_generation(self, district_key: &Hash, day: Day, generation: u32) -> String {
+        let (mut mac, bytes) = ([0; 8], generation.to_be_bytes());
         blake3::Hasher::new_derive_key("pariksha 2026-12 hall code v1")
             .update(district_key.as_bytes())
             .update(&self.0)
             .update(&day.0.to_be_bytes())
+            .update(if generation == 0 { &[] } else { &bytes })
             .finalize_xof()
             .fill(&mut mac);
         let group = |place| format!("{:04}", u64::from_be_bytes(mac) / 10u64.pow(place) % 10_000);
@@ -123,6 +163,12 @@ mod tests {
         let printed = code(1, "ab", "c", 20_800);
         assert_eq!(printed, "4315-8868-5072");
         for other in [
+            Hall {
+                centre: "ab".into(),
+                name: "c".into(),
+            }
+            .id()
+            .code_of_generation(&Hash([1; 32]), Day(20_800), 1),
             code(2, "ab", "c", 20_800),
             code(1, "a", "bc", 20_800),
             code(1, "ab", "c", 20_801),

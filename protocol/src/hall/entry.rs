@@ -118,6 +118,11 @@ impl EntryId {
         Self::derived(&self.0)
     }
 
+    /// The reverse of [`Self::record_id`]; `None` for the id of another kind of note.
+    pub fn of_record(id: GrantId) -> Option<Self> {
+        Some(Self(id.0.to_be_bytes().strip_prefix(&PREFIX)?.try_into().ok()?))
+    }
+
     /// Under which the log and the merge know it.
     pub fn record_id(self) -> GrantId {
         GrantId(
@@ -142,7 +147,7 @@ impl fmt::Display for EntryId {
 }
 
 impl Entry {
-    /// Its record. A reason is cut to what a note holds.
+    /// Its record. A reason is cut to what a note holds; [`super::FullEntry::events`] cuts nothing.
     pub fn event(mut self, id: EntryId) -> Event {
         loop {
             let note = serde_json::to_string(&self).expect("an entry has no map with keys that JSON lacks");
@@ -168,8 +173,7 @@ impl Entry {
 
     /// `None` for any other note, and for an act of a later version.
     pub fn parse(id: GrantId, note: &str) -> Option<(EntryId, Self)> {
-        let id = id.0.to_be_bytes().strip_prefix(&PREFIX)?.try_into().ok()?;
-        Some((EntryId(id), serde_json::from_str(note).ok()?))
+        Some((EntryId::of_record(id)?, serde_json::from_str(note).ok()?))
     }
 
     /// The entries of an attempt, the oldest first.

@@ -1,0 +1,41 @@
+//! What an invigilator corrects of a registration, for one sitting.
+
+use std::fmt;
+
+use serde::{Deserialize, Serialize};
+
+use super::Seat;
+use crate::choices::{self, Electives};
+
+/// The new values. The default changes nothing.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Correction {
+    /// A language's code.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub medium: Option<String>,
+    /// All of them, not only those that changed.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub electives: Option<Electives>,
+    /// The room and the seat in it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub place: Option<Seat>,
+}
+
+impl fmt::Display for Correction {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let place = |place: &Seat| match (place.hall.to_string(), &place.label) {
+            (hall, label) if hall.is_empty() => format!("seat {label}"),
+            (hall, label) if label.is_empty() => format!("place {hall}"),
+            (hall, label) => format!("place {hall}, seat {label}"),
+        };
+        let subjects = |electives| format!("subjects {}", choices::listed(electives));
+        let fields = [
+            self.medium.as_ref().map(|medium| format!("medium {medium}")),
+            self.electives.as_ref().map(subjects),
+            self.place.as_ref().map(place),
+        ];
+        let fields: Vec<_> = fields.into_iter().flatten().collect();
+        write!(f, "corrected in the hall: {}", fields.join("; "))
+    }
+}

@@ -1,0 +1,165 @@
+//! A candidate's time by its parts. The hall page, the node's commands and the console all show this.
+
+use std::fmt;
+
+use serde::{Deserialize, Serialize};
+
+use crate::{amendment::BoardTime, deadline, ids::GrantId, merge::MergedAttempt, sitting::Sitting};
+
+/// In milliseconds. For a begun attempt, [`Self::total_ms`] is the time from its start to its deadline.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct TimeParts {
+    /// The sitting's.
+    pub duration_ms: u32,
+    /// For a disability, by the roster or the registration.
+    pub roster_ms: u32,
+    /// For a disability, given in the hall beyond that.
+    pub entitled_ms: u32,
+    /// Given in the hall for lost time, or with a reopening.
+    pub lost_ms: u32,
+    /// Added by the board.
+    pub board_ms: u32,
+    /// **Taken off**: they began so late that the planned close cuts their time short.
+    pub cut_ms: u32,
+    /// What the board's late start gives back of that.
+    pub late_start_ms: u32,
+}
+
+/// A length of time for people, such as `5 min` or `1 min 30 s`.
+pub(super) struct Span(pub(super) u32);
+
+impl TimeParts {
+    /// `sitting` is [amended](crate::amendment::Amendment::apply), and `extra_permille` is what the candidate's list says now. Somebody who
+    /// has not begun has what a timely start gives.
+    pub fn of(
+        sitting: &Sitting,
+        board: BoardTime,
+        extra_permille: u16,
+        attempt: Option<&MergedAttempt>,
+    ) -> Self {
+        let unsigned = |ms: i64| u32::try_from(ms.max(0)).unwrap_or(u32::MAX);
+        let duration_ms = sitting.duration_ms;
+        let due_ms = unsigned(i64::from(duration_ms) * i64::from(extra_permille) / 1000);
+        let Some((attempt, start)) = attempt.and_then(|attempt| Some((attempt, attempt.started?))) else {
+            return Self {
+                duration_ms,
+                roster_ms: due_ms,
+                board_ms: board.more_ms,
+                ..Self::default()
+            };
+        };
+        let plain = deadline::at_start(&board.without_late_start(sitting), start.at, 0);
+        let at_start_ms = unsigned(start.deadline.since_ms(plain));
+        let entitled_ms = at_start_ms.saturating_add(attempt.entitled_ms());
+        // The roster's later word and the hall's share one grant.
+        let roster_ms = due_ms.clamp(at_start_ms, entitled_ms);
+        let began_with_ms = start.deadline.since_ms(start.at) - i64::from(at_start_ms);
+        Self {
+            duration_ms,
+            roster_ms,
+            entitled_ms: entitled_ms - roster_ms,
+            lost_ms: attempt.extra_time_ms(),
+            board_ms: attempt.granted_ms(GrantId::BOARD_TIME),
+            cut_ms: unsigned(i64::from(duration_ms) - began_with_ms),
+            late_start_ms: attempt.granted_ms(GrantId::LATE_START),
+        }
+    }
+
+    /// The sum of the parts.
+    pub fn total_ms(&self) -> u32 {
+        let parts = self.additions().map(|(ms, _)| ms).into_iter();
+        parts
+            .fold(self.duration_ms, u32::saturating_add)
+            .saturating_sub(self.cut_ms)
+    }
+
+    fn additions(&self) -> [(u32, &'static str); 5] {
+        [
+            (self.roster_ms, "by the roster"),
+            (self.entitled_ms, "for a disability, given in the hall"),
+            (self.lost_ms, "for lost time"),
+            (self.board_ms, "from the board"),
+            (self.late_start_ms, "for the late start"),
+        ]
+    }
+}
+
+/// Such as `68 min = 60 min + 7 min by the roster + 1 min for lost time`, or `60 min` alone.
+impl fmt::Display for TimeParts {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        Span(self.total_ms()).fmt(f)?;
+        if self.cut_ms == 0 && self.additions().iter().all(|(ms, _)| *ms == 0) {
+            return Ok(());
+        }
+        write!(f, " = {}", Span(self.duration_ms))?;
+        for (ms, what) in self.additions().into_iter().filter(|(ms, _)| *ms > 0) {
+            write!(f, " + {} {what}", Span(ms))?;
+        }
+        if self.cut_ms > 0 {
+            write!(f, " - {} for beginning late", Span(self.cut_ms))?;
+        }
+        Ok(())
+    }
+}
+
+impl fmt::Display for Span {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let seconds = self.0.saturating_add(500) / 1000;
+        match (seconds / 60, seconds % 60) {
+            (minutes, 0) => write!(f, "{minutes} min"),
+            (0, seconds) => write!(f, "{seconds} s"),
+            (minutes, seconds) => write!(f, "{minutes} min {seconds} s"),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{merge::Start, time::Instant};
+
+    const MINUTE: u32 = 60_000;
+
+    #[test]
+    fn the_parts_add_up_to_the_deadline() {
+        let sitting = Sitting {
+            duration_ms: 70 * MINUTE,
+            opens: Instant(0),
+            closes: Instant((75 * MINUTE).into()),
+            ..Sitting::sample()
+        };
+        let parts = |began_minute: u32, permille: [u16; 2], grants: &[(GrantId, u32)]| {
+            let at = Instant((began_minute * MINUTE).into());
+            let attempt = MergedAttempt {
+                started: Some(Start {
+                    at,
+                    deadline: deadline::at_start(&sitting, at, permille[0]),
+                    paper: sitting.paper,
+                }),
+                extensions: grants.iter().map(|(id, n)| (*id, n * MINUTE)).collect(),
+                ..MergedAttempt::default()
+            };
+            let parts = TimeParts::of(&sitting, BoardTime::default(), permille[1], Some(&attempt));
+            assert_eq!(Some(at.plus_ms(parts.total_ms().into())), attempt.deadline());
+            parts.to_string()
+        };
+        assert_eq!(parts(0, [0, 0], &[]), "70 min");
+        assert_eq!(
+            parts(
+                0,
+                [100, 100],
+                &[(GrantId::ENTITLED_TIME, 4), (GrantId::EXTRA_TIME, 1)]
+            ),
+            "82 min = 70 min + 7 min by the roster + 4 min for a disability, given in the hall + 1 min for lost time"
+        );
+        assert_eq!(
+            parts(
+                15,
+                [0, 100],
+                &[(GrantId::ENTITLED_TIME, 7), (GrantId::BOARD_TIME, 2)]
+            ),
+            "69 min = 70 min + 7 min by the roster + 2 min from the board - 10 min for beginning late"
+        );
+    }
+}

@@ -11,6 +11,7 @@ pub mod entitled;
 pub mod expiry;
 pub mod handle;
 pub mod ordered;
+pub mod placement;
 pub mod presence;
 pub mod restart_blockers;
 pub mod rules;
@@ -22,9 +23,7 @@ pub mod tokens;
 use serde::{Deserialize, Serialize};
 
 pub use completion::Completion;
-pub use handle::{
-    Attempts, Author, DeviceNumber, Extension, Failure, HandedIn, NO_SEQUENCE, NotUnlocked, Saved,
-};
+pub use handle::{Attempts, Author, DeviceNumber, Failure, HandedIn, NO_SEQUENCE, NotUnlocked, Saved};
 pub use table::AttemptTable;
 
 /// The `[attempts]` part of the configuration.

@@ -35,14 +35,16 @@ use tokio::sync::oneshot;
 
 pub use caller::{Caller, Invigilator};
 pub use confirm_clock::{ConfirmClockForm, ConfirmedClock};
-pub use error::Error;
-pub use extend::{CANDIDATES_MAX, ExtendForm, ExtendReply, ExtendedAttempt, MINUTES_MAX, NotExtended};
+pub use error::{CorrectionRefusal, Error};
+pub use extend::{CANDIDATES_MAX, ExtendForm, ExtendReply, ExtendedAttempt, Gain, NotExtended};
 pub use needs::{Presence, WithNeeds};
 pub use open_paper::{OpenPaperForm, OpenPaperReply};
 pub use reopen::{ReopenForm, ReopenedAttempt};
 pub use status::{Certificates, Report};
 pub use telephone::{CodeEntered, CodeForm};
 pub use unlock::{UnlockForm, UnlockReply, UnlockedAttempt};
+
+pub use crate::attempts::rules::MINUTES_MAX;
 
 use answers_file::{Imported, Importer};
 
@@ -144,6 +146,8 @@ struct Shared {
     wrong_codes: RateLimiter<IpAddr>,
     was_not_ready: AtomicBool,
     unfinished: Mutex<hall::Unfinished>,
+    /// Held from the check that a seat is free until its entry is written.
+    seating: tokio::sync::Mutex<()>,
     scanner: Arc<tokio::sync::Mutex<()>>,
     doctor: OnceLock<hall::Doctor>,
     /// The last ones, with their monotonic time.
@@ -160,6 +164,7 @@ impl Service {
                 wrong_codes: RateLimiter::new(60_000),
                 was_not_ready: AtomicBool::default(),
                 unfinished: Mutex::default(),
+                seating: tokio::sync::Mutex::default(),
                 scanner: Arc::default(),
                 doctor: OnceLock::new(),
                 findings: Arc::default(),

@@ -131,6 +131,16 @@ async fn nobody_stands_in_the_way_of_others(
     Ok(())
 }
 
+/// One has two minutes, and the other three.
+async fn what_is_added_comes_on_top(cluster: &Cluster, node: &NodePlan, whom: &[&str]) -> anyhow::Result<()> {
+    let words = ["extend", "--add", "1", "--why", "a second cut"];
+    let said = printed(&cluster.attempt(node, &[&words, whom].concat()).await?)?;
+    ensure!(said.matches("1 minutes added").count() == 2, "{said}");
+    ensure!(said.contains("5 s + 3 min for lost time"), "{said}");
+    ensure!(said.contains("5 s + 4 min for lost time"), "{said}");
+    Ok(())
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn more_time_reaches_candidates_before_and_after_the_deadline_handed_them_in() -> anyhow::Result<()> {
     let cluster = Cluster::builder().settings(&PATIENT_PEERS).start().await?;
@@ -169,6 +179,7 @@ async fn more_time_reaches_candidates_before_and_after_the_deadline_handed_them_
         all.lines().count() == 2 && all.matches("as before").count() == 2,
         "{all}"
     );
+    what_is_added_comes_on_top(&cluster, &nodes[0], &everybody).await?;
 
     one.hands_in().await?;
     other.hands_in().await?;

@@ -85,8 +85,10 @@ fn reply(outcome: Result<impl serde::Serialize, Error>) -> Response {
 
 fn status_of(error: &Error) -> StatusCode {
     match error {
-        Error::WrongCode | Error::SignedOut | Error::OtherHall | Error::OtherDay => StatusCode::FORBIDDEN,
-        Error::Invalid(_) | Error::Photo(_) | Error::Bundle(_) => StatusCode::BAD_REQUEST,
+        Error::WrongCode | Error::CodeReplaced | Error::SignedOut | Error::OtherHall | Error::OtherDay => {
+            StatusCode::FORBIDDEN
+        }
+        Error::Invalid(_) | Error::TooLong(_) | Error::Photo(_) | Error::Bundle(_) => StatusCode::BAD_REQUEST,
         Error::RateLimited(_) => StatusCode::TOO_MANY_REQUESTS,
         Error::NoCandidate(_)
         | Error::NoSitting(..)
@@ -95,6 +97,7 @@ fn status_of(error: &Error) -> StatusCode {
         Error::NoneOpen(..)
         | Error::NotUnlocked(..)
         | Error::NotReopened(..)
+        | Error::NotCorrected(_)
         | Error::Closed(_)
         | Error::NobodyToExtend
         | Error::ClockWasSet

@@ -15,7 +15,7 @@ use protocol::{
 use crate::{attempts::AttemptTable, feed::Catalogue};
 
 /// No exam runs for longer after its sitting has closed.
-const OVERRUN_MS: i64 = 24 * 3_600_000;
+pub const OVERRUN_MS: i64 = 24 * 3_600_000;
 
 /// A candidate of this node: one of any list, or one who left them and has begun an exam here.
 pub fn candidate<'a>(

@@ -61,8 +61,8 @@ async fn give(attempts: &Attempts, catalogue: &Catalogue, key: AttemptKey) {
         return;
     };
     match attempts.extend(key, &more).await {
-        Ok(extension) => tracing::info!(
-            candidate = %key.candidate, sitting = %key.sitting, until = %extension.deadline,
+        Ok(deadline) => tracing::info!(
+            candidate = %key.candidate, sitting = %key.sitting, until = %deadline,
             "the roster gives this candidate more time; the open exam has it"
         ),
         Err(error) => {

@@ -40,7 +40,6 @@ use crate::{
 
 pub use self::{
     entries::Author,
-    extend::Extension,
     unlock::{DeviceNumber, NotUnlocked},
 };
 

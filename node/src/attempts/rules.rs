@@ -6,13 +6,15 @@ mod extend;
 mod handed_in;
 mod reopen;
 mod save;
+mod staff_time;
 mod start;
 mod submit;
 
 pub use carried::compare_answers;
-pub use extend::{ExtendRefusal, MoreTime, decide_board_time, decide_extension, due_by_roster};
+pub use extend::{ExtendRefusal, MINUTES_MAX, MoreTime, decide_board_time, decide_extension, due_by_roster};
 pub use reopen::{ReopenRefusal, decide_reopening, is_order_due, undo_what_is_ahead};
 pub use save::{AnswerRefusal, AnswerRequest, Decision, SaveRefusal, Sender, Verdict, decide_answers};
+pub use staff_time::{Amount, Extension, TimeDecision, TimeRequest, decide_time};
 pub use start::{Elsewhere, ReleaseState, StartRefusal, StartRequest, decide_start, sees_questions};
 pub use submit::{
     SubmitOutcome, SubmitRefusal, SubmitRequest, decide_expiry, decide_staff_submit, decide_submit,

@@ -1,6 +1,7 @@
 //! The table of attempts: every attempt that this node has heard of, in memory, a fold over its own log and the copies
 //! of its peers' logs. Written only by [`AttemptTable::absorb`], with frames that are on this disk; read by everybody.
 
+mod halls;
 mod tally;
 #[cfg(test)]
 mod tests;
@@ -24,7 +25,10 @@ use protocol::{
     wire::centre::Counts,
 };
 
-use self::tally::{Contribution, Tally};
+use self::{
+    halls::HallIndex,
+    tally::{Contribution, Tally},
+};
 use super::{
     completion::{Completion, completion},
     presence::Presence,
@@ -83,6 +87,8 @@ struct Shared {
     unreadable: AtomicU64,
     /// Locked after an attempt, never before.
     tally: Mutex<Tally>,
+    /// The same.
+    halls: RwLock<HallIndex>,
 }
 
 /// The frames of a log that the centre may lack: 4 bytes a frame, and frames that were delivered are forgotten.
@@ -160,6 +166,7 @@ impl AttemptTable {
                 ends: Mutex::default(),
                 unreadable: AtomicU64::new(0),
                 tally: Mutex::default(),
+                halls: RwLock::default(),
             }),
         }
     }
@@ -223,8 +230,10 @@ impl AttemptTable {
         if after != before {
             self.tally().replace(record.attempt, before, after);
         }
-        if matches!(record.event, Event::Submitted(_)) {
-            state.note_frame(place, frame);
+        match record.event {
+            Event::Submitted(_) => state.note_frame(place, frame),
+            Event::Incident { id, .. } => self.index_note(&state, id),
+            _ => {}
         }
     }
 
@@ -236,6 +245,7 @@ impl AttemptTable {
         self.shared.acknowledged.store(0, Ordering::Relaxed);
         self.ends().clear();
         *self.tally() = Tally::default();
+        self.change_index(|index| *index = HallIndex::default());
         self.shared.unreadable.store(0, Ordering::Relaxed);
     }
 

@@ -40,8 +40,8 @@ use crate::service::{
     hall::{PIXELS_MAX, SignInForm},
 };
 
-/// Of a body that is no file: 2,000 candidates' numbers fit.
-const BODY_BYTES_MAX: usize = 32 * 1024;
+/// Of a body that is no file: 2,000 candidates' numbers fit, and so does the longest report.
+const BODY_BYTES_MAX: usize = 128 * 1024;
 /// A stick may be slow. One that gives nothing for so long must not keep other imports waiting.
 const SILENCE_MAX: Duration = Duration::from_mins(1);
 
@@ -97,6 +97,7 @@ fn in_the_hall() -> Router<Service> {
         .route("/findings", get(async |call: Call| call.service.findings(&call.who).await.map(Json)))
         .route("/ready/{exam}", post(async |call: Call, Path(exam)| call.service.report_ready(&call.who, exam).await.map(Json)))
         .route("/record", post(async |call: Call, Json(form)| call.service.record(&call.who, form).await.map(Json)))
+        .route("/correct", post(async |call: Call, Json(form)| call.service.correct(&call.who, form).await.map(Json)))
         .route("/hand-in", post(async |call: Call, Json(key)| call.service.hand_in(&call.who, key).await.map(Json)))
         .route("/spare-code", post(async |call: Call, Json(key)| call.service.give_code(&call.who, key).await.map(Json)))
         .route("/unlock", post(async |call: Call, Json(form)| call.service.unlock(&call.who.caller(), &form).await.map(Json)))

@@ -3,15 +3,11 @@
 use protocol::{
     hall::{Act, Day, EntryId, HallId, hall_key},
     ids::{CandidateId, SittingId},
-    sitting::Sitting,
 };
 use serde::{Deserialize, Serialize};
 
 use super::{Error, Service};
-use crate::attempts::Author;
-
-/// An exam of one evening may run so far into the next day.
-pub(super) const NIGHT_MS: i64 = 5 * 3_600_000;
+use crate::attempts::{Author, placement};
 
 /// The adapter that makes one has authenticated them.
 #[derive(Debug, Clone)]
@@ -35,6 +31,9 @@ pub(super) struct Session {
     pub(super) name: String,
     pub(super) hall: HallId,
     pub(super) day: Day,
+    /// Of the code that it began with.
+    #[serde(default)]
+    pub(super) generation: u32,
     /// The entry of the sign-in, and the sitting that has it. A hall for which nothing was ever planned has none.
     pub(super) id: EntryId,
     pub(super) sitting: Option<SittingId>,
@@ -48,8 +47,9 @@ impl Invigilator {
         }
     }
 
-    pub(super) fn has_day_of(&self, sitting: &Sitting) -> bool {
-        days_of(sitting).contains(&self.session.day)
+    /// The hall and the day of their code.
+    pub(super) fn scope(&self) -> (HallId, Day) {
+        (self.session.hall, self.session.day)
     }
 
     /// For the operations that commands have too.
@@ -74,11 +74,6 @@ impl Caller {
     }
 }
 
-/// The days on which a sitting may be sat.
-pub(super) fn days_of(sitting: &Sitting) -> std::ops::RangeInclusive<Day> {
-    Day::of(sitting.opens)..=Day::of(sitting.closes.plus_ms(sitting.duration_ms.into()))
-}
-
 impl Service {
     /// An invigilator must name the sitting and each candidate.
     pub(super) fn authorize(
@@ -90,23 +85,31 @@ impl Service {
         let Caller::Invigilator(who) = caller else {
             return Ok(());
         };
-        let catalogue = self.deps.feed.catalogue();
-        let is_here = |id: &CandidateId| match sitting.filter(|id| catalogue.sittings.contains_key(id)) {
-            Some(sitting) => catalogue
-                .members(who.session.hall, sitting)
-                .binary_search(id)
-                .is_ok(),
-            None => catalogue.is_in_hall(who.session.hall, *id),
+        let (catalogue, table) = (&*self.deps.feed.catalogue(), self.deps.attempts.table());
+        let (hall, sitting) = (
+            who.session.hall,
+            sitting.and_then(|id| catalogue.sittings.get(&id)),
+        );
+        let members = sitting.map(|sitting| placement::members(catalogue, table, hall, sitting));
+        let is_here = |id: &CandidateId| match &members {
+            Some(members) => members.binary_search(id).is_ok(),
+            None => placement::is_in_hall(catalogue, table, hall, *id),
         };
         if candidates.is_empty() || !candidates.iter().all(is_here) {
             return Err(Error::OtherHall);
         }
-        let sitting = sitting.and_then(|id| catalogue.sittings.get(&id));
-
         sitting
-            .filter(|sitting| who.has_day_of(sitting))
+            .filter(|sitting| self.is_in_scope(catalogue, who.scope(), sitting))
             .map(drop)
             .ok_or(Error::OtherDay)
+    }
+
+    /// The same for all of the caller's hall in a sitting.
+    pub(super) fn authorize_hall(&self, who: &Invigilator, sitting: SittingId) -> Result<(), Error> {
+        let (catalogue, table) = (self.deps.feed.catalogue(), self.deps.attempts.table());
+        let known = catalogue.sittings.get(&sitting).ok_or(Error::OtherDay)?;
+        let members = placement::members(&catalogue, table, who.session.hall, known);
+        self.authorize(&who.caller(), Some(sitting), &members)
     }
 
     /// Writes down who did something that concerns the whole node. It is done already, so a failure is only logged.

@@ -21,9 +21,13 @@ pub enum Error {
     #[error("{0}")]
     Invalid(String),
     #[error("{0}")]
+    TooLong(String),
+    #[error(transparent)]
+    NotCorrected(#[from] CorrectionRefusal),
+    #[error("{0}")]
     RateLimited(&'static str),
     #[error(
-        "there is no candidate {0} at this node: is the number right, and is this a node of their district?"
+        "there is no candidate {0} at this node: is the number right, and is this a node of their exam centre or district?"
     )]
     NoCandidate(CandidateId),
     #[error("candidate {0} ({1}) has no sitting {2}")]
@@ -44,8 +48,10 @@ pub enum Error {
     ClockWasSet,
     #[error("this machine's clock is behind: this node knows that it was {} in India already", in_india(*.0))]
     ClockIsBehind(Instant),
-    #[error("this is not today's code of a hall in this district")]
+    #[error("this is not today's code of a hall that this node serves")]
     WrongCode,
+    #[error("the board has replaced this code; ask them for the new one")]
+    CodeReplaced,
     #[error("this sign-in has ended; sign in again")]
     SignedOut,
     #[error("this candidate is not in your hall")]
@@ -54,7 +60,7 @@ pub enum Error {
     OtherDay,
     #[error("this node does not know the time; confirm its clock first")]
     ClockUnconfirmed,
-    #[error("this node has no data of its district yet; it needs the line once, or a bundle")]
+    #[error("this node has no data from the centre yet; it needs the line once, or a bundle")]
     NoHalls,
     /// Somebody must look after the node.
     #[error("{0}")]
@@ -75,6 +81,28 @@ pub enum Error {
     AnswersFile(#[from] ImportError),
     #[error(transparent)]
     Log(#[from] AppendError),
+}
+
+/// Why a candidate's medium, subjects, room or seat stay as they are.
+#[derive(Debug, thiserror::Error)]
+pub enum CorrectionRefusal {
+    /// Has the seat, and the name of the person who needs it.
+    #[error("seat {0} is taken by {1}")]
+    SeatTaken(String, String),
+    /// Names what was asked for.
+    #[error("this cannot be chosen: {0}")]
+    NotOffered(String),
+    /// Their questions are fixed.
+    #[error(
+        "the candidate has begun, so medium and subjects stay as they are; write an incident for the board"
+    )]
+    Begun,
+    /// They need no seat any more.
+    #[error("the candidate's exam is over")]
+    Over,
+    /// An entry would say nothing.
+    #[error("the candidate has all of this already")]
+    NoChange,
 }
 
 fn in_india(at: Instant) -> String {

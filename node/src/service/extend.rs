@@ -1,30 +1,33 @@
-//! Extensions: an invigilator gives candidates more time than planned, for example after a power cut. Each attempt's records
-//! say how much, and one note says why.
+//! Extensions: an invigilator gives candidates more time than planned, for example after a power cut. The reply says who gained what,
+//! and who gained nothing and why. Each attempt gets an entry, and one note tells the centre.
 
-use std::{cmp::Reverse, collections::BTreeSet};
+use std::{
+    cmp::Reverse,
+    collections::{BTreeMap, BTreeSet},
+    ops::Not,
+};
 
 use futures::StreamExt;
 use protocol::{
-    hall::Act,
+    hall::{Act, TimeParts},
     ids::{AttemptKey, CandidateId, SittingId},
+    roster::Candidate,
+    sitting::Sitting,
     time::Instant,
 };
 use serde::{Deserialize, Serialize};
 
 use super::{
     Caller, Error, Operation, Service,
-    lookup::{exams_of, none_open},
+    lookup::{check_texts, exams_of, none_open},
 };
 use crate::{
     attempts::{
-        AttemptTable, Extension, Failure, eligibility,
-        rules::{ExtendRefusal, MoreTime},
+        Author, Failure, eligibility,
+        rules::{Amount, ExtendRefusal, Extension, MINUTES_MAX, TimeRequest},
     },
     feed::Catalogue,
 };
-
-/// No exam is made longer by more.
-pub const MINUTES_MAX: u16 = 240;
 
 /// Candidates that are named in one request.
 pub const CANDIDATES_MAX: usize = 2_000;
@@ -33,7 +36,7 @@ pub const CANDIDATES_MAX: usize = 2_000;
 const AT_ONCE: usize = 64;
 
 /// Who gets more time, and how much.
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Default, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ExtendForm {
     /// The candidates; everybody whose exam is open in the sitting where none is named.
@@ -41,13 +44,23 @@ pub struct ExtendForm {
     /// In which sitting; in the one that each began last where none is named.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub sitting: Option<SittingId>,
-    /// How much more than planned, in all, in minutes.
+    /// What to `add`; or else how much of this kind they shall have in all.
     pub minutes: u16,
+    /// Whether the minutes come on top of what each has.
+    #[serde(default, skip_serializing_if = "Not::not")]
+    pub add: bool,
+    /// [`Gain::had_ms`] of a preview. With it, a node that has heard more or less than the preview's adds nothing twice.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub had: BTreeMap<CandidateId, u32>,
     /// Whether it is what the candidates are entitled to, for a disability, and not what was lost. The two add up.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[serde(default, skip_serializing_if = "Not::not")]
     pub entitled: bool,
-    /// The reason, for the record.
+    /// The reason, for the record. A preview needs none.
+    #[serde(default)]
     pub why: String,
+    /// Whether only to say what would happen.
+    #[serde(default, skip_serializing_if = "Not::not")]
+    pub preview: bool,
 }
 
 /// What became of it.
@@ -81,6 +94,20 @@ pub struct ExtendedAttempt {
     pub lost: u32,
     /// Whether that was so before.
     pub already: bool,
+    /// `None` in the reply of a node of version 0.4.
+    #[serde(flatten)]
+    pub gain: Option<Gain>,
+}
+
+/// What a request did to one candidate's time.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Gain {
+    /// Now, or at the request's first try. It is 0 only for a total that the candidate had.
+    pub added_ms: u32,
+    /// What staff had granted of this kind before.
+    pub had_ms: u32,
+    /// All their time afterwards.
+    pub time: TimeParts,
 }
 
 /// A candidate whose time is as it was.
@@ -90,29 +117,36 @@ pub struct NotExtended {
     pub candidate: CandidateId,
     /// The reason, as a sentence for the invigilator.
     pub why: String,
+    /// The reason as one word, for which the hall page has a text.
+    #[serde(default)]
+    pub kind: String,
 }
 
-/// The same, with what tells whether it is a failure where everybody is meant.
-struct Refused {
-    what: NotExtended,
-    by: Option<ExtendRefusal>,
-}
+const NOT_BEGUN: &str = "not-begun";
+const HANDED_IN: &str = "handed-in";
 
 impl Service {
     /// Grants more time. Candidates who cannot get it are listed in the result; they do not fail the others.
     pub async fn extend(&self, caller: &Caller, form: ExtendForm) -> Result<ExtendReply, Error> {
-        check(&form).map_err(Error::Invalid)?;
+        check(&form)?;
         self.authorize(caller, form.sitting, &form.candidates)?;
-        self.admit(caller, Operation::Extend)?;
+        let operation = if form.preview {
+            Operation::Record
+        } else {
+            Operation::Extend
+        };
+        self.admit(caller, operation)?;
         if let Some(sitting) = form.sitting
             && self.deps.feed.catalogue().is_closed(sitting)
         {
             return Err(Error::Closed(sitting));
         }
-        let (service, caller) = (self.clone(), caller.clone());
+        let (service, author) = (self.clone(), caller.author());
         let granted = self.run_to_completion("extension", async move {
-            let answer = grant(&service, &caller, &form).await;
-            note(&service, &form, &answer).await;
+            let answer = service.grant_all(&author, &form).await;
+            if !form.preview {
+                note(&service, &form, &answer).await;
+            }
             answer
         });
         let answer = granted.await.ok_or(Error::Stopping)?;
@@ -121,137 +155,155 @@ impl Service {
         }
         Ok(answer)
     }
-}
 
-async fn grant(service: &Service, caller: &Caller, form: &ExtendForm) -> ExtendReply {
-    let (catalogue, attempts) = (service.deps.feed.catalogue(), &service.deps.attempts);
-    let everybody = form.candidates.is_empty();
-    let asked: BTreeSet<CandidateId> = if everybody {
-        let sitting = form.sitting.and_then(|sitting| catalogue.sittings.get(&sitting));
-        let theirs = sitting.map(|sitting| eligibility::candidates_of(&catalogue, attempts.table(), sitting));
-        theirs.into_iter().flatten().collect()
-    } else {
-        form.candidates.iter().copied().collect()
-    };
-    let author = &caller.author();
-    let extend = |key, more| async move {
-        let extension = attempts.extend(key, &more).await?;
-        // The page's first try may have given the time at a node that died before it wrote who did.
-        if !extension.already || caller.hall().is_some() {
-            let act = Act::MoreTime {
-                minutes: form.minutes,
-                entitled: form.entitled,
-                why: form.why.trim().into(),
-            };
-            attempts.write_entry(key, author, act).await?;
+    async fn grant_all(&self, author: &Author, form: &ExtendForm) -> ExtendReply {
+        let (catalogue, table) = (&*self.deps.feed.catalogue(), self.deps.attempts.table());
+        let everybody = form.candidates.is_empty();
+        let asked: BTreeSet<CandidateId> = if everybody {
+            let sitting = form.sitting.and_then(|sitting| catalogue.sittings.get(&sitting));
+            let theirs = sitting.map(|sitting| eligibility::candidates_of(catalogue, table, sitting));
+            theirs.into_iter().flatten().collect()
+        } else {
+            form.candidates.iter().copied().collect()
+        };
+        let each = asked
+            .into_iter()
+            .map(|candidate| self.grant(catalogue, author, form, candidate));
+        let outcomes: Vec<_> = futures::stream::iter(each).buffered(AT_ONCE).collect().await;
+        let mut answer = ExtendReply {
+            extended: Vec::new(),
+            refused: Vec::new(),
+            not_begun: 0,
+        };
+        for outcome in outcomes {
+            match outcome {
+                Ok(extended) => answer.extended.push(extended),
+                Err(refused) if everybody && refused.kind == NOT_BEGUN => answer.not_begun += 1,
+                Err(refused) if everybody && refused.kind == HANDED_IN => {}
+                Err(refused) => answer.refused.push(refused),
+            }
         }
-        Ok(extension)
-    };
-    let each = asked
-        .into_iter()
-        .map(|candidate| extended(&catalogue, attempts.table(), form, candidate, extend));
-    let outcomes: Vec<_> = futures::stream::iter(each).buffered(AT_ONCE).collect().await;
-    let mut answer = ExtendReply {
-        extended: Vec::new(),
-        refused: Vec::new(),
-        not_begun: 0,
-    };
-    for outcome in outcomes {
-        match outcome {
-            Ok(extended) => answer.extended.push(extended),
-            Err(refused) => match refused.by {
-                Some(ExtendRefusal::NotBegun) if everybody => answer.not_begun += 1,
-                Some(ExtendRefusal::HandedIn) if everybody => {}
-                _ => answer.refused.push(refused.what),
-            },
-        }
+        answer
     }
-    answer
-}
 
-fn check(form: &ExtendForm) -> Result<(), String> {
-    if !(1..=MINUTES_MAX).contains(&form.minutes) {
-        return Err(format!("grant 1 to {MINUTES_MAX} minutes"));
-    }
-    if form.candidates.len() > CANDIDATES_MAX {
-        return Err(format!("name at most {CANDIDATES_MAX} candidates at once"));
-    }
-    if form.candidates.is_empty() && form.sitting.is_none() {
-        return Err("name the candidates, or the sitting in which everybody gets the time".into());
-    }
-    if form.why.trim().is_empty() {
-        return Err("say why: it is kept with the exam".into());
-    }
-    Ok(())
-}
-
-/// Extends the exam that a candidate began last, of those that are meant; `extend` does it with one attempt.
-async fn extended<F>(
-    catalogue: &Catalogue,
-    table: &AttemptTable,
-    form: &ExtendForm,
-    candidate: CandidateId,
-    extend: impl Fn(AttemptKey, MoreTime) -> F,
-) -> Result<ExtendedAttempt, Refused>
-where
-    F: Future<Output = Result<Extension, Failure<ExtendRefusal>>>,
-{
-    let refused = |why: String, by| Refused {
-        what: NotExtended { candidate, why },
-        by,
-    };
-    let found = exams_of(catalogue, table, candidate, form.sitting);
-    let (who, mut sittings) = found.map_err(|refusal| refused(refusal.to_string(), None))?;
-    sittings.sort_by_key(|sitting| Reverse((sitting.opens, sitting.id)));
-    let mut not_begun = Vec::new();
-    for sitting in sittings {
-        let key = AttemptKey {
+    /// Extends the exam that a candidate began last, of those that are meant, and none before it.
+    async fn grant(
+        &self,
+        catalogue: &Catalogue,
+        author: &Author,
+        form: &ExtendForm,
+        candidate: CandidateId,
+    ) -> Result<ExtendedAttempt, NotExtended> {
+        let attempts = &self.deps.attempts;
+        let refused = |kind: &str, why: String| NotExtended {
+            candidate,
+            why,
+            kind: kind.into(),
+        };
+        let found = exams_of(catalogue, attempts.table(), candidate, form.sitting);
+        let (who, mut sittings) = found.map_err(|refusal| refused("other", refusal.to_string()))?;
+        sittings.sort_by_key(|sitting| Reverse((sitting.opens, sitting.id)));
+        let key = |sitting: &Sitting| AttemptKey {
             sitting: sitting.id,
             candidate,
         };
-        if catalogue.is_closed(sitting.id) && table.has_begun(key) {
-            return Err(refused(Error::Closed(sitting.id).to_string(), None));
-        }
-        let extra_ms = u32::from(form.minutes) * 60_000;
-        let more = if form.entitled {
-            MoreTime::Entitled(
-                extra_ms,
-                Box::new(catalogue.amendment(sitting.id).time.without_late_start(sitting)),
-            )
-        } else {
-            MoreTime::Lost(extra_ms)
+        let Some(sitting) = sittings.iter().find(|one| attempts.table().has_begun(key(one))) else {
+            let each = |one: &&Sitting| format!("sitting {}: {}", one.id, ExtendRefusal::NotBegun);
+            let why = sittings.iter().map(each).collect::<Vec<_>>().join("; ");
+            return Err(refused(NOT_BEGUN, none_open(who, why).to_string()));
         };
-        match extend(key, more).await {
-            Ok(extension) => {
-                return Ok(ExtendedAttempt {
-                    candidate,
-                    name: who.name.clone(),
-                    roll: who.roll.clone(),
-                    sitting: sitting.id,
-                    deadline: extension.deadline,
-                    minutes: extension.extra_ms / 60_000,
-                    lost: extension.lost_ms / 60_000,
-                    already: extension.already,
-                });
-            }
-            Err(Failure::Refused(why @ ExtendRefusal::NotBegun)) => {
-                not_begun.push(format!("sitting {}: {why}", sitting.id));
-            }
-            // This is the one that is meant, and none before it.
-            Err(failure) => {
-                let by = match &failure {
-                    Failure::Refused(why) => Some(*why),
-                    Failure::Log(_) => None,
-                };
-                return Err(refused(format!("sitting {}: {failure}", sitting.id), by));
-            }
+        if catalogue.is_closed(sitting.id) {
+            return Err(refused("closed", Error::Closed(sitting.id).to_string()));
         }
+        let request = request(catalogue, form, sitting, who);
+        let outcome = if form.preview {
+            let preview = attempts.preview_time(key(sitting), &request, author);
+            preview.map_err(Failure::Refused)
+        } else {
+            attempts.give_time(key(sitting), &request, author).await
+        };
+        outcome
+            .map(|extension| ExtendedAttempt::of(who, sitting.id, extension))
+            .map_err(|failure| refused(kind_of(&failure), format!("sitting {}: {failure}", sitting.id)))
     }
-    let why = none_open(who, not_begun.join("; ")).to_string();
-    Err(refused(why, Some(ExtendRefusal::NotBegun)))
 }
 
-/// Why there was more time stays in the log and reaches the centre with it.
+impl ExtendedAttempt {
+    fn of(who: &Candidate, sitting: SittingId, extension: Extension) -> Self {
+        Self {
+            candidate: who.id,
+            name: who.name.clone(),
+            roll: who.roll.clone(),
+            sitting,
+            deadline: extension.deadline,
+            minutes: extension.extra_ms / 60_000,
+            lost: extension.time.lost_ms / 60_000,
+            already: extension.already,
+            gain: Some(Gain {
+                added_ms: extension.added_ms,
+                had_ms: extension.had_ms,
+                time: extension.time,
+            }),
+        }
+    }
+}
+
+fn check(form: &ExtendForm) -> Result<(), Error> {
+    let invalid = |what: String| Err(Error::Invalid(what));
+    if !(1..=MINUTES_MAX).contains(&form.minutes) {
+        return invalid(format!("grant 1 to {MINUTES_MAX} minutes"));
+    }
+    if form.candidates.len() > CANDIDATES_MAX {
+        return invalid(format!("name at most {CANDIDATES_MAX} candidates at once"));
+    }
+    if form.candidates.is_empty() && form.sitting.is_none() {
+        return invalid("name the candidates, or the sitting in which everybody gets the time".into());
+    }
+    if form.why.trim().is_empty() && !form.preview {
+        return invalid("say why: it is kept with the exam".into());
+    }
+    let act = Act::MoreTime {
+        minutes: form.minutes,
+        entitled: form.entitled,
+        why: form.why.trim().into(),
+    };
+    let named = Some(form.candidates.len()).filter(|count| *count > 0);
+    check_texts(&act.into(), named.unwrap_or(usize::MAX))
+}
+
+fn request<'a>(
+    catalogue: &Catalogue,
+    form: &'a ExtendForm,
+    sitting: &'a Sitting,
+    who: &Candidate,
+) -> TimeRequest<'a> {
+    let (ms, had_ms) = (u32::from(form.minutes) * 60_000, form.had.get(&who.id).copied());
+    TimeRequest {
+        sitting,
+        board: catalogue.amendment(sitting.id).time,
+        extra_permille: catalogue.listing(sitting.exam(), who).candidate.extra_permille,
+        entitled: form.entitled,
+        amount: if form.add {
+            Amount::Added { ms, had_ms }
+        } else {
+            Amount::Total(ms)
+        },
+        why: form.why.trim(),
+    }
+}
+
+fn kind_of(failure: &Failure<ExtendRefusal>) -> &'static str {
+    match failure {
+        Failure::Refused(ExtendRefusal::NotBegun) => NOT_BEGUN,
+        Failure::Refused(ExtendRefusal::HandedIn) => HANDED_IN,
+        Failure::Refused(ExtendRefusal::StillOver { .. } | ExtendRefusal::Over { .. }) => "over",
+        Failure::Refused(ExtendRefusal::Changed) => "changed",
+        Failure::Refused(ExtendRefusal::TooMuch) => "too-much",
+        Failure::Log(_) => "other",
+    }
+}
+
+/// Tells the centre that there was more time. A note is short; each candidate's entry has the whole reason.
 async fn note(service: &Service, form: &ExtendForm, answer: &ExtendReply) {
     let fresh = answer.extended.iter().filter(|extended| !extended.already);
     let candidates: Vec<String> = fresh.map(|extended| extended.candidate.to_string()).collect();
@@ -260,105 +312,21 @@ async fn note(service: &Service, form: &ExtendForm, answer: &ExtendReply) {
     }
     let (minutes, count, why) = (form.minutes, candidates.len(), form.why.trim());
     tracing::warn!(minutes, candidates = count, "more time was granted");
-    let what = if form.entitled {
-        " that they are entitled to"
+    let kind = if form.entitled {
+        "a disability"
     } else {
-        ""
+        "lost time"
+    };
+    let what = if form.add {
+        format!("{minutes} minutes were added for {kind}")
+    } else {
+        format!("the minutes for {kind} were raised to {minutes} in all")
     };
     let note = format!(
-        "{minutes} minutes more than planned{what} were granted at this node, because: {why}; to {count} candidates: {}",
+        "{what} at this node, for {count} candidates, because: {why}; their numbers: {}",
         candidates.join(", ")
     );
     if let Err(error) = service.deps.attempts.note_incident(&note, rand::random()).await {
         tracing::error!(%error, "why there was more time could not be noted in the log");
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use std::sync::Arc;
-
-    use protocol::{
-        hash::Hash,
-        ids::{DistrictId, NodeId, PaperId, PaperRef, PaperVersion},
-        roster::Candidate,
-        sitting::Sitting,
-    };
-
-    use super::*;
-
-    const WHO: CandidateId = CandidateId(5);
-
-    /// Three sittings of one day, in their order.
-    fn day() -> Catalogue {
-        let sitting = |id: u32| {
-            let sitting = Sitting {
-                id: SittingId(id),
-                title: String::new(),
-                paper: PaperRef {
-                    paper: PaperId(1),
-                    version: PaperVersion(1),
-                },
-                opens: Instant(id.into()),
-                closes: Instant(9),
-                duration_ms: 1,
-                districts: vec![DistrictId(1)],
-                batch: String::new(),
-                order_secret: Hash::ZERO,
-            };
-            (sitting.id, sitting)
-        };
-        let candidate = Candidate {
-            id: WHO,
-            district: DistrictId(1),
-            name: "Kolhapur Satara".into(),
-            roll: "M-1".into(),
-            batch: String::new(),
-            extra_permille: 0,
-            code_hash: Hash::ZERO,
-        };
-        Catalogue {
-            candidates: Arc::new([(WHO, candidate)].into()),
-            sittings: [sitting(1), sitting(2), sitting(3)].into(),
-            ..Catalogue::default()
-        }
-    }
-
-    /// Gives five minutes where the second sitting stands as told; the third was not begun, the first could go on.
-    async fn ask(second: Result<(), ExtendRefusal>) -> Result<SittingId, String> {
-        let extend = |key: AttemptKey, more| {
-            let refused = match key.sitting {
-                SittingId(3) => Err(ExtendRefusal::NotBegun),
-                SittingId(2) => second,
-                _ => Ok(()),
-            };
-            let MoreTime::Lost(extra_ms) = more else {
-                panic!("nobody is entitled to it");
-            };
-            let extended = refused.map(|()| Extension {
-                deadline: Instant(7),
-                extra_ms,
-                lost_ms: 0,
-                already: false,
-            });
-            std::future::ready(extended.map_err(Failure::Refused))
-        };
-        let form = ExtendForm {
-            candidates: vec![WHO],
-            sitting: None,
-            minutes: 5,
-            entitled: false,
-            why: "a cut".into(),
-        };
-        let answer = extended(&day(), &AttemptTable::new(NodeId(1)), &form, WHO, extend).await;
-        answer.map(|one| one.sitting).map_err(|refused| refused.what.why)
-    }
-
-    #[tokio::test]
-    async fn the_exam_that_was_begun_last_is_meant_and_none_before_it() {
-        assert_eq!(ask(Ok(())).await, Ok(SittingId(2)));
-        let why = ask(Err(ExtendRefusal::HandedIn)).await.unwrap_err();
-        assert_eq!(why, "sitting 2: the candidate has submitted it");
-        assert_eq!(ask(Err(ExtendRefusal::NotBegun)).await, Ok(SittingId(1)));
     }
 }

@@ -1,7 +1,9 @@
 //! The operations that only the hall page has. Each takes an [`super::Invigilator`].
 
 mod actions;
+mod correct;
 mod day_end;
+mod days;
 mod scan;
 mod seat;
 mod servers;
@@ -9,6 +11,7 @@ mod session;
 mod view;
 
 pub use actions::RecordForm;
+pub use correct::CorrectForm;
 pub(super) use day_end::Unfinished;
 pub use scan::PIXELS_MAX;
 pub use servers::Doctor;

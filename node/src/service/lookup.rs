@@ -1,6 +1,7 @@
-//! Finds the candidate and the sittings that an invigilator's request refers to.
+//! Finds the candidate and the sittings that an invigilator's request refers to, and checks the length of its texts.
 
 use protocol::{
+    hall::Deed,
     ids::{CandidateId, SittingId},
     roster::Candidate,
     sitting::Sitting,
@@ -11,6 +12,22 @@ use crate::{
     attempts::{AttemptTable, eligibility},
     feed::Catalogue,
 };
+
+/// An entry is stored with each of its candidates, so one for more than so many,
+const MANY: usize = 100;
+/// has at most so many characters of text.
+const FOR_MANY_CHARS_MAX: usize = 1_000;
+
+/// Refuses what is too long for an entry about so many candidates. Nothing is ever cut.
+pub(super) fn check_texts(deed: &Deed, candidates: usize) -> Result<(), Error> {
+    let chars = deed.check().map_err(|error| Error::TooLong(error.to_string()))?;
+    if candidates > MANY && chars > FOR_MANY_CHARS_MAX {
+        return Err(Error::TooLong(format!(
+            "a text about more than {MANY} candidates has at most {FOR_MANY_CHARS_MAX} characters; shorten it"
+        )));
+    }
+    Ok(())
+}
 
 /// A candidate, and the sitting that is named, or all that they have.
 pub(super) fn exams_of<'a>(

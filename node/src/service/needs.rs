@@ -15,7 +15,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{Caller, Service};
 use crate::{
-    attempts::{AttemptTable, eligibility},
+    attempts::{AttemptTable, eligibility, placement},
     feed::Catalogue,
 };
 
@@ -65,7 +65,7 @@ impl Service {
             if !needs.is_empty()
                 && caller
                     .hall()
-                    .is_none_or(|hall| catalogue.is_in_hall(hall, one.id))
+                    .is_none_or(|hall| placement::is_in_hall(&catalogue, attempts.table(), hall, one.id))
             {
                 all.push(WithNeeds {
                     candidate: one.id,

@@ -9,8 +9,14 @@ use protocol::{
 };
 use serde::{Deserialize, Serialize};
 
-use super::{Caller, Error, MINUTES_MAX, Operation, Service, lookup::exams_of};
-use crate::attempts::{Failure, rules::ReopenRefusal};
+use super::{
+    Caller, Error, Operation, Service,
+    lookup::{check_texts, exams_of},
+};
+use crate::attempts::{
+    Failure,
+    rules::{MINUTES_MAX, ReopenRefusal},
+};
 
 /// Which exam is to be opened again.
 #[derive(Debug, Serialize, Deserialize)]
@@ -54,6 +60,9 @@ impl Service {
         if form.minutes > MINUTES_MAX {
             return Err(Error::Invalid(format!("give {MINUTES_MAX} minutes at most")));
         }
+        let why = form.why.trim();
+        let deed = Act::Reopened { why: why.into() }.into();
+        check_texts(&deed, 1)?;
         self.authorize(caller, form.sitting, &[form.candidate])?;
         self.admit(caller, Operation::Reopen)?;
         let (catalogue, attempts) = (self.deps.feed.catalogue(), &self.deps.attempts);
@@ -79,11 +88,7 @@ impl Service {
             Failure::Refused(why) => refused(why),
             Failure::Log(error) => Error::Log(error),
         })?;
-        let why = form.why.trim();
-        if attempts
-            .write_entry(key(sitting.id), &author, Act::Reopened { why: why.into() })
-            .await?
-        {
+        if attempts.write_entry(key(sitting.id), &author, deed).await? {
             attempts
                 .note_reopening(key(sitting.id), "in the hall", why, id)
                 .await;

@@ -1,7 +1,7 @@
 //! Writes what staff do in a hall, and notes that a candidate's page is there.
 
 use protocol::{
-    hall::{Act, Entry, EntryId},
+    hall::{Act, Deed, EntryId, FullEntry},
     ids::{AttemptKey, DeviceTag},
     record::Event,
     time::Instant,
@@ -34,31 +34,33 @@ impl Author {
         }
     }
 
-    /// A correction is dated after what it corrects, also if another node's clock dated that.
-    pub(super) fn event(&self, state: &AttemptState, act: Act, now: Instant) -> Option<Event> {
-        let after_last = state.entries.last().map(|(_, last)| last.at.plus_ms(1));
+    /// The entry's records; none for a repeat. A correction is dated after what it corrects, also if another node's clock dated that.
+    pub(super) fn events(&self, state: &AttemptState, deed: impl Into<Deed>, now: Instant) -> Vec<Event> {
+        if state.has_entry(self.request) {
+            return Vec::new();
+        }
+        let earlier = FullEntry::all_in(&state.merged.incidents);
+        let after_last = earlier.last().map(|(_, last)| last.at.plus_ms(1));
         let at = after_last
             .filter(|at| (now..now.plus_ms(SKEW_MS)).contains(at))
             .unwrap_or(now);
-        (!state.has_entry(self.request)).then(|| {
-            Entry {
-                at,
-                by: self.name.clone(),
-                act,
-            }
-            .event(self.request)
-        })
+        FullEntry::new(at, self.name.clone(), deed).events(self.request)
     }
 }
 
 impl Attempts {
     /// Durable when it returns. Says whether the entry is new.
-    pub async fn write_entry(&self, key: AttemptKey, author: &Author, act: Act) -> Result<bool, AppendError> {
+    pub async fn write_entry(
+        &self,
+        key: AttemptKey,
+        author: &Author,
+        deed: impl Into<Deed>,
+    ) -> Result<bool, AppendError> {
         let mut is_new = false;
         self.complete(key, |state, now| {
-            let event = author.event(state, act, now);
-            is_new = event.is_some();
-            Vec::from_iter(event)
+            let events = author.events(state, deed, now);
+            is_new = !events.is_empty();
+            events
         })
         .await?;
         Ok(is_new)
@@ -68,9 +70,9 @@ impl Attempts {
     pub async fn submit_for(&self, key: AttemptKey, author: &Author) -> Result<(), AppendError> {
         let id = u128::from(author.request.record_id().0).to_be_bytes();
         self.complete(key, |state, now| {
-            let both = decide_staff_submit(state, id, now).zip(author.event(state, Act::HandedIn, now));
-            both.map(|(events, entry)| events.into_iter().chain([entry]).collect())
-                .unwrap_or_default()
+            let events = decide_staff_submit(state, id, now).filter(|_| !state.has_entry(author.request));
+            let entry = || author.events(state, Act::HandedIn, now);
+            events.map_or_else(Vec::new, |events| events.into_iter().chain(entry()).collect())
         })
         .await
     }

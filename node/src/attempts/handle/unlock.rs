@@ -79,21 +79,22 @@ impl Attempts {
             .ok_or(Failure::Refused(NotUnlocked::NotBegun))?;
         let (slot, turn) = self.turn_of(key).await;
         let when = self.when();
-        let event = slot.with_presence(|state, presence| {
+        let events = slot.with_presence(|state, presence| {
             let from = state.merged.epoch().ok_or(NotUnlocked::NotBegun)?;
             match completion(state, when.at) {
-                _ if state.has_entry(author.request) => Ok(None),
+                _ if state.has_entry(author.request) => Ok(Vec::new()),
                 Completion::Since(_) if is_closed_by_person(&state.merged) => Err(NotUnlocked::HandedIn),
                 // Where its answers came here before its start did, whoever gave them holds it.
                 Completion::Since(_) if state.merged.started.is_some() => Err(NotUnlocked::Completion),
                 Completion::Since(_) | Completion::Open => {
                     let device = chosen(&presence.waiting(state, when.at), number)?;
-                    Ok(author.event(state, Act::Unlocked { from, device }, when.at))
+                    Ok(author.events(state, Act::Unlocked { from, device }, when.at))
                 }
             }
         });
-        if let Some(event) = event.map_err(Failure::Refused)? {
-            self.append(key, when, vec![event], turn).await?;
+        let events = events.map_err(Failure::Refused)?;
+        if !events.is_empty() {
+            self.append(key, when, events, turn).await?;
         }
         Ok(when.at.plus_ms(UNLOCKED_MS))
     }

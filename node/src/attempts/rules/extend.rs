@@ -9,6 +9,9 @@ use protocol::{
 use super::is_closed_by_person;
 use crate::attempts::state::AttemptState;
 
+/// Staff give no more of one kind of time.
+pub const MINUTES_MAX: u16 = 240;
+
 /// More time, and what for. Either is the whole of its kind: the same again adds nothing.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum MoreTime {
@@ -34,6 +37,18 @@ pub enum ExtendRefusal {
         /// Minutes since the planned end, the one that runs included.
         ago_minutes: i64,
     },
+    /// Also with what is added.
+    #[error("it ended {ago_minutes} minutes ago: add more than that")]
+    Over {
+        /// Minutes since its deadline, the one that runs included.
+        ago_minutes: i64,
+    },
+    /// Somebody else gave time after the caller had looked.
+    #[error("the candidate has got more time meanwhile: look again before you add to it")]
+    Changed,
+    /// The total would pass [`MINUTES_MAX`].
+    #[error("that would be more than {MINUTES_MAX} minutes of this kind in all")]
+    TooMuch,
 }
 
 /// The event by which an attempt has this much more than planned; `None` where it has that much or more already. What its

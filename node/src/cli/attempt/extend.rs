@@ -26,11 +26,13 @@ pub(in crate::cli) struct Extend {
     /// In which sitting, if not in the one that the candidate began last.
     #[arg(long, value_name = "N")]
     sitting: Option<u32>,
-    /// How many minutes were lost, in all: after a second cut, name the sum of both. What is for a disability counts apart.
-    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=i64::from(MINUTES_MAX)))]
-    minutes: u16,
-    /// It is what the candidates are entitled to, for a disability, and not what was lost: the two add up. Here the minutes count
-    /// from the planned duration, with those of the roster.
+    /// How many minutes to add to what each candidate has. Given twice, it adds twice.
+    #[arg(long, value_name = "N", value_parser = minutes(), required_unless_present = "minutes", conflicts_with = "minutes")]
+    add: Option<u16>,
+    /// How many minutes each shall have in all, instead of --add. Who has as much gets nothing, so it is safe to repeat at any node.
+    #[arg(long, value_name = "N", value_parser = minutes())]
+    minutes: Option<u16>,
+    /// It is for a disability, and not for lost time: the two add up. Here --minutes includes those of the roster.
     #[arg(long)]
     entitled: bool,
     /// The reason, for the record: it is kept in the node's log and shown at the centre.
@@ -38,24 +40,30 @@ pub(in crate::cli) struct Extend {
     why: String,
 }
 
+fn minutes() -> clap::builder::RangedI64ValueParser<u16> {
+    clap::value_parser!(u16).range(1..=i64::from(MINUTES_MAX))
+}
+
 pub(super) fn run(flags: &Extend) -> Result<(), Failure> {
     let form = ExtendForm {
         candidates: flags.candidates.iter().copied().map(CandidateId).collect(),
         sitting: flags.sitting.map(SittingId),
-        minutes: flags.minutes,
+        minutes: flags.add.or(flags.minutes).unwrap_or_default(),
+        add: flags.add.is_some(),
         entitled: flags.entitled,
         why: flags.why.clone(),
+        ..ExtendForm::default()
     };
     let answer: ExtendReply = flags.here.ask("/attempts/extend", &form, ANSWER_MAX)?;
     if flags.here.json {
         stdout::line(serde_json::to_string_pretty(&answer)?)?;
     } else {
-        print_result(flags, &answer)?;
+        print_result(&answer)?;
     }
     if answer.not_begun > 0 {
         daemon::telemetry::say(format_args!(
             "pariksha-node: {} others have not begun, as far as this node has heard; while nodes are cut off from each other, give \
-             the command at each",
+             the command at each, with --minutes",
             answer.not_begun
         ));
     }
@@ -69,32 +77,36 @@ pub(super) fn run(flags: &Extend) -> Result<(), Failure> {
     })
 }
 
-fn print_result(flags: &Extend, answer: &ExtendReply) -> anyhow::Result<()> {
+/// Such as `candidate 7 (…), sitting 1: 5 minutes added; 15 minutes more than planned, until 12:15; 75 min = 60 min + 15 min for lost time`.
+fn describe(one: &ExtendedAttempt) -> anyhow::Result<String> {
+    let added = match one.gain.map(|gain| gain.added_ms / 1000) {
+        _ if one.already => "NOTHING added; ".into(),
+        Some(seconds) if seconds.is_multiple_of(60) => format!("{} minutes added; ", seconds / 60),
+        Some(seconds) => format!("{seconds} seconds added; "),
+        None => String::new(),
+    };
+    let parts = one.gain.map(|gain| format!("; {}", gain.time));
+    Ok(format!(
+        "candidate {} ({}, roll {}), sitting {}: {added}{} minutes more than planned{}, until {}{}",
+        one.candidate,
+        one.name,
+        one.roll,
+        one.sitting,
+        one.minutes,
+        if one.already { ", as before" } else { "" },
+        clock(one.deadline)?,
+        parts.unwrap_or_default()
+    ))
+}
+
+fn print_result(answer: &ExtendReply) -> anyhow::Result<()> {
     for one in &answer.extended {
-        let ExtendedAttempt {
-            candidate,
-            name,
-            roll,
-            sitting,
-            deadline,
-            minutes,
-            lost,
-            already,
-        } = one;
-        let before = if *already { ", as before" } else { "" };
-        let parts = match minutes.saturating_sub(*lost) {
-            0 => String::new(),
-            entitled => format!(" ({lost} that were lost, {entitled} for a disability)"),
-        };
-        stdout::line(format_args!(
-            "candidate {candidate} ({name}, roll {roll}), sitting {sitting}: {minutes} minutes more than planned{parts}{before}, until {}",
-            clock(*deadline)?
-        ))?;
+        stdout::line(describe(one)?)?;
     }
-    if !flags.entitled && answer.extended.iter().any(|one| one.already) {
+    let unchanged = answer.extended.iter().filter(|one| one.already).count();
+    if unchanged > 0 {
         daemon::telemetry::say(format_args!(
-            "pariksha-node: who had as much before has not got more. Were minutes lost a second time? Name the sum of both. Is it \
-             for a disability? Give it with --entitled: that adds up with what was lost"
+            "pariksha-node: {unchanged} had as much before and got nothing, because --minutes is a total. To give them more, use --add"
         ));
     }
     for one in &answer.refused {

@@ -11,7 +11,7 @@ use crate::{
     attempts::{amended::CodeRefusal, rules::ReopenRefusal},
     feed::UnlockError,
     photos::PhotoError,
-    service::{Error, answers_file::ImportError},
+    service::{CorrectionRefusal, Error, answers_file::ImportError},
 };
 
 impl IntoResponse for Error {
@@ -19,6 +19,7 @@ impl IntoResponse for Error {
         let (refused, elsewhere) = (StatusCode::CONFLICT, StatusCode::SERVICE_UNAVAILABLE);
         let (status, kind) = match &self {
             Self::WrongCode => (StatusCode::UNAUTHORIZED, "wrong-code"),
+            Self::CodeReplaced => (StatusCode::UNAUTHORIZED, "code-replaced"),
             Self::SignedOut => (StatusCode::UNAUTHORIZED, "signed-out"),
             Self::OtherHall | Self::NoCandidate(_) | Self::NoSitting(..) => {
                 (StatusCode::FORBIDDEN, "other-hall")
@@ -35,10 +36,16 @@ impl IntoResponse for Error {
             | Self::NobodyToExtend
             | Self::NotUnlocked(..)
             | Self::ClockWasSet
+            | Self::NotCorrected(CorrectionRefusal::Over)
             | Self::NotReopened(_, _, ReopenRefusal::IsOpen | ReopenRefusal::NotBegun) => {
                 (refused, "changed")
             }
             Self::NotReopened(_, _, ReopenRefusal::NoTimeLeft) => (refused, "no-time-left"),
+            Self::NotCorrected(CorrectionRefusal::SeatTaken(..)) => (refused, "seat-taken"),
+            Self::NotCorrected(CorrectionRefusal::NotOffered(_)) => (refused, "not-offered"),
+            Self::NotCorrected(CorrectionRefusal::Begun) => (refused, "begun"),
+            Self::NotCorrected(CorrectionRefusal::NoChange) => (refused, "no-change"),
+            Self::TooLong(_) => (refused, "too-long"),
             Self::Closed(_) => (refused, "closed"),
             Self::Code(CodeRefusal::Wrong) => (refused, "wrong-telephone"),
             Self::Code(_) | Self::Paper(UnlockError::Unknown(_) | UnlockError::NoCheck(_)) => {
@@ -53,6 +60,11 @@ impl IntoResponse for Error {
             | Self::Photo(_)
             | Self::Bundle(_) => (refused, "other"),
         };
-        (status, Json(json!({ "kind": kind, "detail": self.to_string() }))).into_response()
+        let detail = match self {
+            // The page puts it into its own sentence.
+            Self::NotCorrected(CorrectionRefusal::SeatTaken(_, name)) => name,
+            other => other.to_string(),
+        };
+        (status, Json(json!({ "kind": kind, "detail": detail }))).into_response()
     }
 }

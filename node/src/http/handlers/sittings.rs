@@ -11,6 +11,7 @@ use axum::{
 };
 use protocol::{
     amendment::Amendment,
+    choices::Choices,
     deadline,
     feed::PaperNotice,
     ids::{AttemptKey, CandidateId, SittingId},
@@ -20,7 +21,7 @@ use protocol::{
 };
 
 use crate::{
-    attempts::{eligibility::is_theirs, state::AttemptState},
+    attempts::{eligibility::is_theirs, placement::Placement, state::AttemptState},
     disk_work::disk_work,
     feed::{Catalogue, Listing},
     http::{
@@ -43,6 +44,8 @@ pub(super) struct Lobby<'a> {
     sittings: Vec<LobbyEntry<'a>>,
     /// As the list of the sitting that they sit, or will sit next, has them. Medium and electives may differ between exams.
     listing: Listing<'a>,
+    /// For that sitting, with the hall's corrections.
+    choices: Choices,
     now: Instant,
     is_time_known: bool,
 }
@@ -125,15 +128,21 @@ impl<'a> Lobby<'a> {
         let current = [SittingState::Started, SittingState::Open, SittingState::Waiting]
             .into_iter()
             .find_map(first);
-        let exam = match current.or(sittings.last()) {
-            Some(entry) => entry.sitting.exam(),
+        let current = current.or(sittings.last()).map(|entry| entry.sitting);
+        let exam = match current {
+            Some(sitting) => sitting.exam(),
             None => catalogue
                 .lists()
                 .find(|exam| catalogue.is_listed(*exam, candidate.id))
                 .flatten(),
         };
+        let listing = catalogue.listing(exam, candidate);
         Self {
-            listing: catalogue.listing(exam, candidate),
+            choices: current.map_or_else(
+                || listing.choices.clone(),
+                |sitting| Placement::of(catalogue, backend.attempts().table(), sitting, candidate).choices,
+            ),
+            listing,
             sittings,
             now,
             is_time_known: !backend.attempts().is_time_in_question(),
@@ -142,9 +151,7 @@ impl<'a> Lobby<'a> {
 
     /// What the page shows of the candidate.
     pub(super) fn candidate_form(&self, photo: bool) -> CandidateForm {
-        let Listing {
-            candidate, choices, ..
-        } = self.listing;
+        let (candidate, choices) = (self.listing.candidate, &self.choices);
         CandidateForm {
             id: candidate.id,
             name: candidate.name.clone(),
@@ -177,10 +184,11 @@ impl<'a> Lobby<'a> {
         look_again_ms(waits, self.now, rand::random())
     }
 
-    /// Another whenever the list has changed: by the feed, by the candidate's own doing, or by the time.
+    /// Another whenever the list has changed: by the feed, by the candidate's own doing, by the hall, or by the time.
     fn tag(&self, catalogue: &Catalogue) -> HeaderValue {
         let mut hasher = DefaultHasher::new();
         (catalogue.cache_key(), self.is_time_known).hash(&mut hasher);
+        (&self.choices.medium, &self.choices.electives).hash(&mut hasher);
         for entry in &self.sittings {
             (entry.sitting.id, entry.state, entry.deadline, entry.is_released).hash(&mut hasher);
             entry.sealed.is_some().hash(&mut hasher);

@@ -24,6 +24,7 @@ use super::existing_submission_form;
 use crate::{
     attempts::{
         DeviceNumber, Failure,
+        placement::Placement,
         rules::{Elsewhere, ReleaseState, StartRefusal, StartRequest, sees_questions},
         state::AttemptState,
         tokens::{Device, DeviceProof, Keys},
@@ -58,14 +59,12 @@ pub async fn start(
     let Device { claims, stay } = device(token_keys(&catalogue)?, key, &claims, &form);
     // What was begun elsewhere goes on, whatever this node has not heard of the others.
     if stay.is_none() {
-        time_is_known(&backend, key)?;
-        if let Some(other) = other_open(&backend, &catalogue, candidate, sitting.id) {
-            return Err(Problem::other_exam_open(other));
-        }
+        may_begin(&backend, &catalogue, candidate, key)?;
     }
     let offered = catalogue.electives.get(&sitting.paper);
     let listing = catalogue.listing(sitting.exam(), candidate);
-    let electives = offered.map(|offered| electives(offered, &listing.choices.electives, stay));
+    let choices = Placement::of(&catalogue, backend.attempts().table(), sitting, candidate).choices;
+    let electives = offered.map(|offered| electives(offered, &choices.electives, stay));
     let release = catalogue.releases.get(&sitting.paper);
     let request = StartRequest {
         sitting,
@@ -99,6 +98,7 @@ pub async fn start(
         deadline,
         server_time: now,
         paper: started.paper,
+        medium: choices.medium,
         key: release.map(|key| STANDARD.encode(key)).unwrap_or_default(),
         file_key: Some(STANDARD.encode(answers_file::key(&district.token_key, key))),
         order: own_items(sitting, &notice.outline, offered, &state),
@@ -146,6 +146,18 @@ fn not_stopped(
         Some(reason) if !backend.attempts().table().has_begun(key) => Err(Problem::cancelled(reason)),
         Some(_) | None => Ok(()),
     }
+}
+
+/// Nobody sits two exams at once.
+fn may_begin(
+    backend: &Backend,
+    catalogue: &Catalogue,
+    candidate: &Candidate,
+    key: AttemptKey,
+) -> Result<(), Problem> {
+    time_is_known(backend, key)?;
+    other_open(backend, catalogue, candidate, key.sitting)
+        .map_or(Ok(()), |other| Err(Problem::other_exam_open(other)))
 }
 
 /// Without the time nobody can say when an exam ends that begins now. What was begun goes on.

@@ -45,8 +45,8 @@ fn more_time() -> ExtendForm {
         candidates: vec![KEY.candidate],
         sitting: Some(KEY.sitting),
         minutes: 10,
-        entitled: false,
         why: "a power cut".into(),
+        ..ExtendForm::default()
     }
 }
 

@@ -2,7 +2,7 @@
 
 use futures::{StreamExt, TryStreamExt, stream};
 use protocol::{
-    hall::{Act, EntryId, hall_key},
+    hall::{Act, Deed, EntryId, IncidentKind, hall_key},
     ids::{AttemptKey, CandidateId, SittingId},
     time::Instant,
 };
@@ -10,15 +10,15 @@ use serde::{Deserialize, Serialize};
 
 use super::session::district_key;
 use crate::{
-    attempts::spare_code,
+    attempts::{spare_code, state::AttemptState},
     service::{
         CANDIDATES_MAX, Error, Invigilator, Operation, Service,
-        lookup::{exams_of, none_open},
+        lookup::{check_texts, exams_of, none_open},
     },
 };
 
 const SEAT_CHARS_MAX: usize = 12;
-/// With so many entries about one candidate in one exam, nothing more is written down. They can still be helped.
+/// With so many entries and parts of entries about one candidate in one exam, nothing more is written down. They can still be helped.
 const ENTRIES_MAX: usize = 200;
 /// Entries that wait for the disk at once: they share its syncs.
 const AT_ONCE: usize = 64;
@@ -29,7 +29,7 @@ pub struct RecordForm {
     sitting: SittingId,
     candidates: Vec<CandidateId>,
     #[serde(flatten)]
-    act: Act,
+    deed: Deed,
 }
 
 /// The entry, and the reference that the candidate gets.
@@ -40,49 +40,71 @@ pub struct Written {
     at: Instant,
 }
 
+impl Written {
+    pub(super) fn of(who: &Invigilator, at: Instant) -> Self {
+        Self {
+            id: who.request,
+            reference: who.request.to_string(),
+            at,
+        }
+    }
+}
+
 impl Service {
     /// Attendance, an incident, or another entry that changes nothing about an exam.
     pub async fn record(&self, who: &Invigilator, form: RecordForm) -> Result<Written, Error> {
-        let original = self.deps.feed.catalogue().original_of(form.sitting);
-        let sitting = match &form.act {
-            Act::Present | Act::Absent | Act::Incident { .. } | Act::CrossedOut { .. } => original,
-            Act::Reseated { seat } if (1..=SEAT_CHARS_MAX).contains(&seat.chars().count()) => original,
-            Act::ComputerChecked => form.sitting,
-            _ => {
-                return Err(Error::Invalid(format!(
-                    "this cannot be written down; a seat has 1 to {SEAT_CHARS_MAX} characters"
-                )));
+        let RecordForm {
+            sitting,
+            candidates,
+            mut deed,
+        } = form;
+        let catalogue = self.deps.feed.catalogue();
+        let stands_with = match &mut deed {
+            Deed::Act(Act::ComputerChecked) => sitting,
+            Deed::Act(Act::Present | Act::Absent | Act::CrossedOut { .. })
+            | Deed::Incident { report: None, .. } => catalogue.original_of(sitting),
+            Deed::Incident {
+                kind: IncidentKind::Conduct,
+                text,
+                ..
+            } if !text.trim().is_empty() => catalogue.original_of(sitting),
+            Deed::Incident { .. } => {
+                return Err(Error::Invalid(
+                    "a report of unfair means is about conduct, and says what happened".into(),
+                ));
             }
+            Deed::Act(Act::Reseated { seat }) if candidates.len() <= 1 => {
+                *seat = seat_label(seat)?;
+                catalogue.original_of(sitting)
+            }
+            _ => return Err(Error::Invalid("this cannot be written down".into())),
         };
-        self.admit_entry(who, form.sitting, &form.candidates)?;
+        self.admit_entry(who, sitting, &candidates)?;
+        check_texts(&deed, candidates.len())?;
+        let key = |candidate| AttemptKey {
+            sitting: stands_with,
+            candidate,
+        };
+        let keys: Vec<_> = candidates.into_iter().map(key).collect();
+        self.has_room_for_entries(&keys)?;
+        let _turn = match (&deed, keys.first()) {
+            (Deed::Act(Act::Reseated { seat }), Some(key)) => {
+                let turn = self.shared.seating.lock().await;
+                self.may_move(&catalogue, *key, who.session.hall, seat)?;
+                Some(turn)
+            }
+            _ => None,
+        };
         let (attempts, author) = (&self.deps.attempts, who.author());
-        let keys: Vec<_> = form
-            .candidates
-            .iter()
-            .map(|&candidate| AttemptKey { sitting, candidate })
-            .collect();
-        if keys
-            .iter()
-            .filter_map(|key| attempts.table().get(*key))
-            .any(|slot| slot.read(|state| state.entries.len() >= ENTRIES_MAX))
-        {
-            return Err(Error::Invalid(format!(
-                "{ENTRIES_MAX} entries are written about one candidate already; write this one on paper"
-            )));
-        }
-        let written = stream::iter(keys).map(|key| attempts.write_entry(key, &author, form.act.clone()));
+        let written = stream::iter(keys).map(|key| attempts.write_entry(key, &author, deed.clone()));
         written.buffer_unordered(AT_ONCE).try_collect::<Vec<_>>().await?;
-        Ok(Written {
-            id: who.request,
-            reference: who.request.to_string(),
-            at: self.deps.time.now(),
-        })
+        Ok(Written::of(who, self.deps.time.now()))
     }
 
     /// Tells the board that the exam can begin in this hall.
     pub async fn report_ready(&self, who: &Invigilator, sitting: SittingId) -> Result<(), Error> {
         let (catalogue, hall) = (self.deps.feed.catalogue(), who.session.hall);
-        self.authorize(&who.caller(), Some(sitting), catalogue.members(hall, sitting))?;
+        self.authorize_hall(who, sitting)?;
         self.admit(&who.caller(), Operation::SignIn)?;
         self.deps
             .attempts
@@ -123,7 +145,21 @@ impl Service {
         Ok(spare_code::of(&district_key, key.candidate, who.request))
     }
 
-    fn admit_entry(
+    pub(super) fn has_room_for_entries(&self, keys: &[AttemptKey]) -> Result<(), Error> {
+        let is_full = |state: &AttemptState| {
+            let ids = state.merged.incidents.keys();
+            ids.filter_map(|id| EntryId::of_record(*id)).count() >= ENTRIES_MAX
+        };
+        let mut slots = keys.iter().filter_map(|key| self.deps.attempts.table().get(*key));
+        if slots.any(|slot| slot.read(is_full)) {
+            return Err(Error::Invalid(format!(
+                "as much as {ENTRIES_MAX} entries is written about one candidate already; write this one on paper"
+            )));
+        }
+        Ok(())
+    }
+
+    pub(super) fn admit_entry(
         &self,
         who: &Invigilator,
         sitting: SittingId,
@@ -141,4 +177,15 @@ impl Service {
         }
         self.admit(&who.caller(), Operation::Record)
     }
+}
+
+/// A seat's label as it is stored.
+pub(super) fn seat_label(typed: &str) -> Result<String, Error> {
+    let label = typed.trim();
+    if !(1..=SEAT_CHARS_MAX).contains(&label.chars().count()) || label.contains(char::is_control) {
+        return Err(Error::Invalid(format!(
+            "name the seat, in 1 to {SEAT_CHARS_MAX} characters"
+        )));
+    }
+    Ok(label.into())
 }

@@ -6,8 +6,8 @@ use protocol::hall::{Day, HallId};
 use serde::Serialize;
 
 use super::{
+    days::{MARGIN_MS, days_of, may_be_on, originals},
     seat::{Exam, SeatState, SeatView},
-    view::originals,
 };
 use crate::{
     feed::Catalogue,
@@ -93,10 +93,13 @@ impl Service {
 
     fn remaining(&self, catalogue: &Catalogue, who: &Invigilator) -> BTreeMap<HallId, Remaining> {
         let mut halls = BTreeMap::<HallId, Remaining>::new();
-        for sitting in originals(catalogue).filter(|one| who.has_day_of(one)) {
+        let now = self.deps.time.now();
+        let is_of_day = |sitting| days_of(catalogue, sitting).contains(&who.session.day);
+        for sitting in originals(catalogue).filter(|one| is_of_day(*one) || may_be_on(one, now)) {
             let exam = Exam::new(self, catalogue, sitting);
-            for seat in exam.all_seats() {
-                let hall = exam.hall_of(seat.candidate);
+            let counts = |seat: &SeatView| is_of_day(sitting) || now.since_ms(exam.end_of(seat)) < MARGIN_MS;
+            for seat in exam.all_seats().filter(counts) {
+                let hall = seat.hall.id();
                 match seat.state {
                     // Somebody who was removed may be in no hall that could check their computer.
                     SeatState::Unreceived if catalogue.is_listed(sitting.exam(), seat.candidate) => {

@@ -1,7 +1,10 @@
 //! How one candidate stands in one exam, from the log's records and from what the nodes have heard of their page.
 
+use std::{cell::LazyCell, sync::Arc};
+
 use protocol::{
-    hall::{Act, Hall, HallId, is_present, silent_ms},
+    choices::{self, Electives},
+    hall::{Act, DoorCase, Hall, HallId, Progress, TimeParts, is_present, silent_ms},
     ids::{AttemptKey, CandidateId, SittingId},
     needs::Needs,
     record::SubmittedBy,
@@ -13,9 +16,11 @@ use serde::Serialize;
 use crate::{
     attempts::{
         eligibility,
+        placement::{self, Placement},
         presence::{Presence, SILENT_AFTER_MS},
         rules::is_closed_by_person,
         state::AttemptState,
+        table::Slot,
     },
     feed::Catalogue,
     service::Service,
@@ -32,10 +37,17 @@ const HANDED_IN_WITHIN_MS: i64 = 2 * 60_000;
 #[derive(Debug, Clone, Default, Hash, Serialize)]
 pub(super) struct SeatView {
     pub(super) candidate: CandidateId,
-    name: String,
+    pub(super) name: String,
     roll: String,
-    seat: String,
+    #[serde(skip)]
+    pub(super) hall: Hall,
+    pub(super) seat: String,
     needs: Needs,
+    medium: String,
+    /// Of those that the paper offers; after the start, those that they began with.
+    electives: Electives,
+    /// The original sitting. One person can be in the room for two.
+    exam: SittingId,
     /// The original or the reserve that they sit.
     pub(super) sitting: SittingId,
     pub(super) state: SeatState,
@@ -46,14 +58,30 @@ pub(super) struct SeatView {
     present: Option<bool>,
     /// When `present` was written.
     marked: Option<Instant>,
+    /// They began, and nobody checked them at the door. It stands beside any state.
+    pub(super) unchecked: Option<DoorCase>,
+    #[serde(flatten)]
+    pub(super) written: Remarks,
+    /// Whether the seat is free for somebody else.
+    pub(super) done: bool,
     pub(super) deadline: Option<Instant>,
+    time: TimeParts,
     /// The recorded silences, and the time that was given for such trouble.
     silent_ms: i64,
     given_ms: u32,
     /// Whether it has begun, no person has handed it in, and it is not `closed`. More time also opens what the deadline ended.
     extendable: bool,
     /// Whether the board has closed the exam.
-    closed: bool,
+    pub(super) closed: bool,
+}
+
+/// What the hall has written about a candidate.
+#[derive(Debug, Clone, Default, Hash, Serialize)]
+pub(super) struct Remarks {
+    /// Whether their choices or their place differ from the registration.
+    corrected: bool,
+    /// Whether an incident about them stands that was written since the close. An earlier one cannot say why they never began.
+    pub(super) noted: bool,
 }
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Hash, Serialize)]
@@ -66,6 +94,8 @@ pub(super) enum SeatState {
     /// Present for a while, and not signed in.
     SigningIn,
     Ready,
+    /// Present, and the sitting closed before they began.
+    NotBegun,
     Sitting,
     Silent,
     Unsent,
@@ -82,7 +112,7 @@ pub(super) struct Exam<'a> {
     papers: Vec<&'a Sitting>,
     catalogue: &'a Catalogue,
     service: &'a Service,
-    now: Instant,
+    pub(super) now: Instant,
     /// Whether pages have had the time to be heard since this node started.
     is_settled: bool,
 }
@@ -119,7 +149,8 @@ impl<'a> Exam<'a> {
     /// Whether this candidate sits, or may still begin.
     pub(super) fn is_unfinished(&self, seat: &SeatView) -> bool {
         use SeatState::{
-            Absent, Asks, Expected, HandedIn, Present, Ready, SigningIn, Silent, Sitting, Unreceived, Unsent,
+            Absent, Asks, Expected, HandedIn, NotBegun, Present, Ready, SigningIn, Silent, Sitting,
+            Unreceived, Unsent,
         };
         let is_on = self
             .catalogue
@@ -128,7 +159,7 @@ impl<'a> Exam<'a> {
         match seat.state {
             Expected | Present | SigningIn | Ready => is_on && self.now < self.original.closes,
             Sitting | Silent | Unsent | Asks => is_on,
-            Absent | HandedIn | Unreceived => false,
+            Absent | NotBegun | HandedIn | Unreceived => false,
         }
     }
 
@@ -143,18 +174,45 @@ impl<'a> Exam<'a> {
         ids.into_iter().filter_map(|id| self.seat(id))
     }
 
-    /// The seats of one hall, by candidate.
+    /// The seats of one hall, by candidate. Only these say who is `unchecked`.
     pub(super) fn seats_in(&self, hall: HallId) -> impl Iterator<Item = SeatView> {
-        self.catalogue
-            .members(hall, self.original.id)
-            .iter()
-            .filter_map(|id| self.seat(*id))
+        let takes_attendance = LazyCell::new(move || {
+            let mut slots = self.slots_in(hall, self.original.id);
+            slots.any(|slot| slot.read(|state| is_present(&state.entries).is_some()))
+        });
+        let seats = self.members(hall).filter_map(|id| self.seat(id));
+        seats.map(move |mut seat| {
+            if seat.deadline.is_some() {
+                seat.unchecked = DoorCase::of(seat.present, Progress::Begun, || *takes_attendance);
+            }
+            seat
+        })
     }
 
-    pub(super) fn hall_of(&self, candidate: CandidateId) -> HallId {
-        let person = eligibility::candidate(self.catalogue, self.service.deps.attempts.table(), candidate);
-        let seat = person.and_then(|person| self.catalogue.listing(self.original.exam(), person).seat);
-        seat.map_or(&Hall::default(), |seat| &seat.hall).id()
+    /// Until when this candidate sits, or could sit if they began at the last moment.
+    pub(super) fn end_of(&self, seat: &SeatView) -> Instant {
+        let extra_ms = seat.time.roster_ms + seat.time.board_ms;
+        seat.deadline
+            .unwrap_or(self.original.closes.plus_ms(extra_ms.into()))
+    }
+
+    /// The close, or the last deadline in a hall if that is later.
+    pub(super) fn ends_in(&self, hall: HallId) -> Instant {
+        let slots = self.papers.iter().flat_map(|one| self.slots_in(hall, one.id));
+        let deadlines = slots.filter_map(|slot| slot.read(|state| state.merged.deadline()));
+        deadlines.fold(self.original.closes, Instant::max)
+    }
+
+    fn members(&self, hall: HallId) -> impl Iterator<Item = CandidateId> {
+        let table = self.service.deps.attempts.table();
+        let members = placement::members(self.catalogue, table, hall, self.original);
+        members.into_owned().into_iter()
+    }
+
+    fn slots_in(&self, hall: HallId, sitting: SittingId) -> impl Iterator<Item = Arc<Slot>> {
+        let table = self.service.deps.attempts.table();
+        self.members(hall)
+            .filter_map(move |candidate| table.get(AttemptKey { sitting, candidate }))
     }
 
     /// `None` if the exam is not theirs.
@@ -168,37 +226,70 @@ impl<'a> Exam<'a> {
             return None;
         }
         let person = eligibility::candidate(catalogue, table, candidate)?;
-        let sitting = self
+        let sitting = *self
             .papers
             .iter()
-            .rfind(|one| eligibility::is_theirs(catalogue, table, one, person))?
-            .id;
+            .rfind(|one| eligibility::is_theirs(catalogue, table, one, person))?;
         let listing = catalogue.listing(self.original.exam(), person);
+        let placed = Placement::of(catalogue, table, self.original, person);
+        let (board, offered) = (
+            catalogue.amendment(sitting.id).time,
+            catalogue.electives.get(&sitting.paper),
+        );
+        let extra_permille = listing.candidate.extra_permille;
         let mut view = SeatView {
             candidate,
             name: listing.candidate.name.clone(),
             roll: listing.candidate.roll.clone(),
-            seat: listing.seat.map(|seat| seat.label.clone()).unwrap_or_default(),
+            hall: placed.seat.hall,
+            seat: placed.seat.label,
             needs: listing.needs(),
-            sitting,
-            closed: catalogue.is_closed(sitting),
+            medium: placed.choices.medium,
+            electives: offered.map_or_else(Electives::new, |items| {
+                items.unmask(items.mask(&placed.choices.electives))
+            }),
+            written: Remarks {
+                corrected: placed.is_corrected,
+                noted: false,
+            },
+            exam: self.original.id,
+            sitting: sitting.id,
+            time: TimeParts::of(sitting, board, extra_permille, None),
+            closed: catalogue.is_closed(sitting.id),
             ..SeatView::default()
         };
         let slot = |sitting| table.get(AttemptKey { sitting, candidate });
         if let Some(slot) = slot(self.original.id) {
             slot.read(|state| self.before_the_start(&mut view, state));
         }
-        if let Some(slot) = slot(sitting) {
-            slot.with_presence(|state, presence| self.after_the_start(&mut view, state, presence));
+        if let Some(slot) = slot(sitting.id) {
+            slot.with_presence(|state, presence| {
+                self.after_the_start(&mut view, state, presence);
+                if state.merged.started.is_some() {
+                    view.time = TimeParts::of(sitting, board, extra_permille, Some(&state.merged));
+                    view.electives = choices::fixed(&state.merged);
+                }
+            });
         }
+        if view.deadline.is_none() && self.now >= sitting.closes && catalogue.stopped(sitting).is_none() {
+            view.state = match DoorCase::of(view.present, Progress::Missed, || true) {
+                Some(_) => SeatState::NotBegun,
+                None if view.present.is_some() => SeatState::Absent,
+                None => SeatState::Expected,
+            };
+        }
+        view.done = !self.is_unfinished(&view) && view.state != SeatState::Unreceived;
         Some(view)
     }
 
     fn before_the_start(&self, view: &mut SeatView, state: &AttemptState) {
-        for (_, entry) in &state.entries {
+        for (id, entry) in &state.entries {
             match &entry.act {
                 Act::Present | Act::Absent => view.marked = Some(entry.at),
-                Act::Reseated { seat } => view.seat.clone_from(seat),
+                Act::Incident { .. } if entry.at >= self.original.closes => {
+                    let crossed_out = Act::CrossedOut { entry: *id };
+                    view.written.noted |= state.entries.iter().all(|(_, other)| other.act != crossed_out);
+                }
                 _ => {}
             }
         }

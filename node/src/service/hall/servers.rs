@@ -8,6 +8,7 @@ use protocol::ids::{CandidateId, Sequence};
 use upkeep::Findings;
 
 use crate::{
+    attempts::placement::is_in_hall,
     disk_work::disk_work,
     feed::bundles::Imported,
     photos::{Photo, PhotoError},
@@ -47,7 +48,13 @@ impl Service {
 
     /// The photo of somebody in the caller's hall.
     pub async fn photo(&self, who: &Invigilator, candidate: CandidateId) -> Result<Option<Photo>, Error> {
-        if !self.deps.feed.catalogue().is_in_hall(who.session.hall, candidate) {
+        let catalogue = self.deps.feed.catalogue();
+        if !is_in_hall(
+            &catalogue,
+            self.deps.attempts.table(),
+            who.session.hall,
+            candidate,
+        ) {
             return Err(Error::OtherHall);
         }
         let photos = self.deps.photos.clone();
@@ -71,7 +78,12 @@ impl Service {
         }
         let (photo, is_own) = (
             Photo::of(bytes)?,
-            catalogue.is_in_hall(who.session.hall, candidate),
+            is_in_hall(
+                &catalogue,
+                self.deps.attempts.table(),
+                who.session.hall,
+                candidate,
+            ),
         );
         disk_work(move || match photos.get(candidate) {
             Some(held) if held == photo => Ok(()),

@@ -1,10 +1,12 @@
 //! Signing in with the hall's code of the day. The token is good at every node of the district, so no node keeps a session.
+//!
+//! The board replaces a code by raising its generation. A node learns of that from the feed, or from a sign-in with the new code.
 
 use std::{collections::BTreeSet, net::IpAddr};
 
 use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
 use protocol::{
-    hall::{Act, Day, EntryId, HallId, NAME_CHARS_MAX, hall_key},
+    hall::{Act, Day, Deed, EntryId, GENERATIONS_AHEAD, HallId, NAME_CHARS_MAX, hall_key},
     hash::Hash,
 };
 use serde::Deserialize;
@@ -12,10 +14,7 @@ use serde::Deserialize;
 use crate::{
     feed::Catalogue,
     log::AppendError,
-    service::{
-        Error, Invigilator, Operation, Service,
-        caller::{NIGHT_MS, Session},
-    },
+    service::{Error, Invigilator, Operation, Service, caller::Session},
 };
 
 /// A minute, from one address. The right code is refused too after that, or guessing would go on.
@@ -48,10 +47,14 @@ impl Service {
         {
             return Err(Error::RateLimited("too many wrong codes; wait a minute"));
         }
-        let Some((hall, day)) = self.hall_of(&catalogue, &key, &form.code) else {
+        let Some((hall, day, generation)) = self.hall_of(&catalogue, &key, &form.code) else {
             tracing::warn!(%from, "a wrong hall code was tried");
             return Err(Error::WrongCode);
         };
+        if generation < self.generation(&catalogue, hall, day) {
+            tracing::warn!(%from, "a replaced hall code was tried");
+            return Err(Error::CodeReplaced);
+        }
         self.shared.wrong_codes.release(&from);
         let sitting = self
             .exams_of_hall(&catalogue, hall, day)
@@ -62,13 +65,17 @@ impl Service {
                 name,
                 hall,
                 day,
+                generation,
                 id: request,
                 sitting,
             },
             request,
         };
         self.admit(&who.caller(), Operation::SignIn)?;
-        self.note_session(&who, Act::SignedIn { hall }).await?;
+        if generation > self.deps.attempts.table().generation(hall, day) {
+            self.end_lower_codes(&who).await?;
+        }
+        self.note_session(&who, Act::SignedIn { hall }.into()).await?;
         tracing::info!(%from, name = who.session.name, "an invigilator signed in");
         let claims =
             URL_SAFE_NO_PAD.encode(serde_json::to_vec(&who.session).expect("a session is plain data"));
@@ -85,7 +92,8 @@ impl Service {
             &who,
             Act::SignedOut {
                 hall: who.session.hall,
-            },
+            }
+            .into(),
         )
         .await
     }
@@ -102,22 +110,51 @@ impl Service {
 
     /// The same for confirming the clock, which a token of any day may do while that is needed.
     pub fn clock_witness(&self, token: &str, request: EntryId) -> Result<Invigilator, Error> {
-        let key = district_key(&self.deps.feed.catalogue())?;
-        let session = open(&key, token).ok_or(Error::SignedOut)?;
-        let valid = session.day.begins()..Day(session.day.0 + 1).begins().plus_ms(NIGHT_MS);
+        let catalogue = self.deps.feed.catalogue();
+        let session = open(&district_key(&catalogue)?, token).ok_or(Error::SignedOut)?;
+        let (hall, day) = (session.hall, session.day);
         let entries = session
             .sitting
             .and_then(|sitting| self.deps.attempts.table().get(hall_key(sitting)));
         let has_ended = entries.is_some_and(|slot| slot.read(|state| state.has_entry(session.id.ending())));
-        if has_ended || !(self.deps.time.is_in_question() || valid.contains(&self.deps.time.now())) {
+        if has_ended || !(self.deps.time.is_in_question() || self.holds(&catalogue, hall, day)) {
             return Err(Error::SignedOut);
+        }
+        if session.generation < self.generation(&catalogue, hall, day) {
+            return Err(Error::CodeReplaced);
         }
         Ok(Invigilator { session, request })
     }
 
-    fn hall_of(&self, catalogue: &Catalogue, key: &Hash, typed: &str) -> Option<(HallId, Day)> {
-        let mut days = BTreeSet::from([Day::of(self.deps.time.now())]);
-        if self.deps.time.is_in_question() {
+    /// Codes of lower generations are ended.
+    fn generation(&self, catalogue: &Catalogue, hall: HallId, day: Day) -> u32 {
+        let told = catalogue.hall_codes.generations.get(&(hall, day)).copied();
+        told.unwrap_or_default()
+            .max(self.deps.attempts.table().generation(hall, day))
+    }
+
+    /// The entry tells the district's other nodes.
+    async fn end_lower_codes(&self, who: &Invigilator) -> Result<(), Error> {
+        let ((hall, day), generation) = (who.scope(), who.session.generation);
+        let author = Invigilator {
+            request: EntryId::derived(format!("{} replaced", who.request.record_id().0).as_bytes()),
+            ..who.clone()
+        };
+        let deed = Deed::CodeReplaced {
+            hall,
+            day,
+            generation,
+        };
+        self.note_session(&author, deed).await?;
+        self.deps.attempts.table().raise_generation(hall, day, generation);
+        Ok(())
+    }
+
+    /// The hall, day and generation of a code whose day is not over. It may be one of the last that were replaced.
+    fn hall_of(&self, catalogue: &Catalogue, key: &Hash, typed: &str) -> Option<(HallId, Day, u32)> {
+        let (today, is_in_question) = (Day::of(self.deps.time.now()), self.deps.time.is_in_question());
+        let mut days = BTreeSet::from([Day(today.0 - 1), today]);
+        if is_in_question {
             days.extend(
                 catalogue
                     .sittings
@@ -128,21 +165,25 @@ impl Service {
         // Hashes are compared in constant time.
         let hashed = |code: &str| blake3::hash(code.replace(['-', ' '], "").as_bytes());
         let typed = hashed(typed);
-        let mut all = catalogue
-            .halls()
-            .keys()
-            .flat_map(|hall| days.iter().map(|day| (*hall, *day)));
-        all.find(|(hall, day)| hashed(&hall.code(key, *day)) == typed)
+        let halls = catalogue.halls().keys();
+        let scopes = halls.flat_map(|hall| days.iter().map(|day| (*hall, *day)));
+        let mut all = scopes.flat_map(|(hall, day)| {
+            let known = self.generation(catalogue, hall, day);
+            (known.saturating_sub(GENERATIONS_AHEAD)..=known.saturating_add(GENERATIONS_AHEAD))
+                .map(move |generation| (hall, day, generation))
+        });
+        all.find(|(hall, day, generation)| hashed(&hall.code_of_generation(key, *day, *generation)) == typed)
+            .filter(|(hall, day, _)| is_in_question || self.holds(catalogue, *hall, *day))
     }
 
-    async fn note_session(&self, who: &Invigilator, act: Act) -> Result<(), Error> {
+    async fn note_session(&self, who: &Invigilator, deed: Deed) -> Result<(), Error> {
         let Some(sitting) = who.session.sitting else {
             return Ok(());
         };
         match self
             .deps
             .attempts
-            .write_entry(hall_key(sitting), &who.author(), act)
+            .write_entry(hall_key(sitting), &who.author(), deed)
             .await
         {
             // The page is where people learn that the disk is full.

@@ -1,4 +1,4 @@
-//! What the hall page reads: the hall at a glance, one candidate, and the hall's entries.
+//! What the hall page reads: the room at a glance, one candidate, and the hall's entries.
 
 use std::{
     collections::BTreeSet,
@@ -6,7 +6,7 @@ use std::{
 };
 
 use protocol::{
-    hall::{Act, Day, Entry, EntryId, HallId, hall_key},
+    hall::{Act, Day, EntryId, FullEntry, HallId, hall_key},
     ids::{AttemptKey, CandidateId, SittingId},
     merge::LatePolicy,
     sitting::Sitting,
@@ -14,17 +14,19 @@ use protocol::{
 };
 use serde::Serialize;
 
-use super::seat::{Exam, SeatView};
+use super::{
+    correct::Offer,
+    days::{MARGIN_MS, is_due, originals},
+    seat::{Exam, SeatState, SeatView},
+};
 use crate::{
     attempts::DeviceNumber,
     feed::Catalogue,
-    service::{Error, Invigilator, Service, caller::days_of},
+    service::{Error, Invigilator, Service},
 };
 
 /// Another node reports every two seconds.
 const PEER_SILENT_AFTER_MS: i64 = 8_000;
-/// The hall's next exam takes the place of a finished one this long before it opens.
-const NEXT_WITHIN_MS: i64 = 2 * 3_600_000;
 
 #[derive(Debug, Serialize)]
 pub struct HallView {
@@ -40,9 +42,11 @@ pub struct HallView {
     /// Since when the line to the centre is cut.
     cut: Option<Instant>,
     exams: Vec<ExamView>,
-    /// The exam that `seats` is about.
+    /// The exams that `seats` is about, the earliest first.
+    room: Vec<SittingId>,
+    /// The one that was asked for, or else `current`.
     exam: Option<SittingId>,
-    /// The one that is on.
+    /// The earliest that is being sat, or else the next.
     current: Option<SittingId>,
     tag: String,
     /// Left out if the page has those of this `tag`.
@@ -65,6 +69,7 @@ struct ExamView {
     title: String,
     opens: Instant,
     closes: Instant,
+    duration_ms: u32,
     /// On other days nothing can be done in it.
     today: bool,
     paper: String,
@@ -81,6 +86,8 @@ pub struct CandidateDetail {
     /// The numbers that the waiting devices show.
     waiting: Vec<DeviceNumber>,
     entries: Vec<EntryView>,
+    #[serde(flatten)]
+    offer: Offer,
 }
 
 #[derive(Debug, Serialize)]
@@ -89,37 +96,29 @@ pub struct EntryView {
     reference: String,
     candidate: CandidateId,
     #[serde(flatten)]
-    entry: Entry,
+    entry: FullEntry,
 }
 
 pub(super) struct Exams<'a> {
     /// Those of the day, the earliest first. On a day without any: the nearest one.
     all: Vec<&'a Sitting>,
+    /// Those of them that are on, and `current`.
+    room: Vec<&'a Sitting>,
     pub(super) current: Option<&'a Sitting>,
 }
 
-/// The sittings that are no drills and no reserves.
-pub(super) fn originals(catalogue: &Catalogue) -> impl Iterator<Item = &Sitting> {
-    catalogue
-        .sittings
-        .values()
-        .filter(|one| !one.id.is_drill() && catalogue.original_of(one.id) == one.id)
-}
-
 impl Service {
-    /// The hall in the exam that is `wanted`, or else in the one that is on.
+    /// Everybody who sits, waits or is due in the hall, whatever their sitting; or those of the exam that is `wanted`.
     pub fn hall_view(&self, who: &Invigilator, wanted: Option<SittingId>, known: &str) -> HallView {
         let (catalogue, hall) = (&*self.deps.feed.catalogue(), who.session.hall);
         let exams = self.exams_of_hall(catalogue, hall, who.session.day);
-        let exam = exams
-            .all
-            .iter()
-            .copied()
-            .find(|one| Some(one.id) == wanted.map(|id| catalogue.original_of(id)))
-            .or(exams.current);
-        let seats: Vec<_> = exam.map_or_else(Vec::new, |exam| {
-            Exam::new(self, catalogue, exam).seats_in(hall).collect()
-        });
+        let wanted = wanted.map(|id| catalogue.original_of(id));
+        let wanted = exams.all.iter().copied().find(|one| Some(one.id) == wanted);
+        let room = wanted.map_or_else(|| exams.room.clone(), |one| vec![one]);
+        let mut seats = Vec::new();
+        for sitting in &room {
+            seats.extend(Exam::new(self, catalogue, sitting).seats_in(hall));
+        }
         let tag = format!(
             "{:x}",
             BuildHasherDefault::<DefaultHasher>::default().hash_one(&seats)
@@ -144,7 +143,8 @@ impl Service {
                 .iter()
                 .map(|one| self.exam_view(catalogue, who, one))
                 .collect(),
-            exam: exam.map(|exam| exam.id),
+            room: room.iter().map(|exam| exam.id).collect(),
+            exam: wanted.or(exams.current).map(|exam| exam.id),
             current: exams.current.map(|exam| exam.id),
             seats: (tag != known).then_some(seats),
             tag,
@@ -156,6 +156,7 @@ impl Service {
         self.authorize(&who.caller(), Some(key.sitting), &[key.candidate])?;
         let mut detail = CandidateDetail {
             entries: self.entries(key),
+            offer: Offer::of(&self.deps.feed.catalogue(), who.session.hall, key.sitting),
             ..CandidateDetail::default()
         };
         let now = self.deps.time.now();
@@ -176,14 +177,10 @@ impl Service {
     /// All that was written about the hall's candidates in an exam, for the sheets.
     pub fn hall_entries(&self, who: &Invigilator, sitting: SittingId) -> Result<Vec<EntryView>, Error> {
         let catalogue = self.deps.feed.catalogue();
-        let members = catalogue.members(who.session.hall, sitting);
-        self.authorize(&who.caller(), Some(sitting), members)?;
-        let exam = Exam::new(
-            self,
-            &catalogue,
-            catalogue.sittings.get(&sitting).ok_or(Error::OtherDay)?,
-        );
-        let seats = members.iter().filter_map(|id| exam.seat(*id));
+        self.authorize_hall(who, sitting)?;
+        let original = catalogue.sittings.get(&catalogue.original_of(sitting));
+        let exam = Exam::new(self, &catalogue, original.ok_or(Error::OtherDay)?);
+        let seats = exam.seats_in(who.session.hall);
         Ok(seats
             .flat_map(
                 |SeatView {
@@ -198,7 +195,7 @@ impl Service {
         let slots = sittings
             .into_iter()
             .filter_map(|sitting| self.deps.attempts.table().get(AttemptKey { sitting, candidate }));
-        let all = slots.flat_map(|slot| slot.read(|state| state.entries.clone()));
+        let all = slots.flat_map(|slot| slot.read(|state| FullEntry::all_in(&state.merged.incidents)));
         let mut all: Vec<_> = all
             .map(|(id, entry)| EntryView {
                 id,
@@ -218,23 +215,31 @@ impl Service {
         };
         let now = self.deps.time.now();
         let (mut all, mut others): (Vec<_>, Vec<_>) =
-            originals(catalogue).partition(|one| days_of(one).contains(&day));
+            originals(catalogue).partition(|one| self.is_in_scope(catalogue, (hall, day), one));
         all.retain(|one| any(*one, |_, _| true));
         all.sort_by_key(|one| (one.opens, one.id));
         if all.is_empty() {
             others.sort_by_key(|one| one.opens.since_ms(now).abs());
             all.extend(others.into_iter().find(|one| any(*one, |_, _| true)));
         }
-        let mut near = all
-            .iter()
-            .copied()
-            .filter(|one| one.opens.since_ms(now) < NEXT_WITHIN_MS);
-        let first = |is_so| near.clone().find(|one| all.len() == 1 || any(*one, is_so));
+        let mut due = all.iter().copied().filter(|one| is_due(one, now));
+        let mut room: Vec<_> = due
+            .clone()
+            .filter(|one| all.len() == 1 || any(*one, keeps_exam_on))
+            .collect();
+        let first = |is_so| {
+            room.iter()
+                .copied()
+                .find(|one| all.len() == 1 || any(*one, is_so))
+        };
         let current = first(|exam, seat| seat.deadline.is_some() && exam.is_unfinished(seat))
             .or_else(|| first(Exam::is_unfinished))
-            .or_else(|| near.next_back())
+            .or_else(|| due.next_back())
             .or(all.first().copied());
-        Exams { all, current }
+        room.extend(current);
+        room.sort_by_key(|one| (one.opens, one.id));
+        room.dedup_by_key(|one| one.id);
+        Exams { all, room, current }
     }
 
     fn exam_view(&self, catalogue: &Catalogue, who: &Invigilator, original: &Sitting) -> ExamView {
@@ -257,7 +262,8 @@ impl Service {
             },
             opens: original.opens,
             closes: original.closes,
-            today: who.has_day_of(original),
+            duration_ms: original.duration_ms,
+            today: self.is_in_scope(catalogue, who.scope(), original),
             paper: sitting.paper.to_string(),
             state: match catalogue.stopped(sitting) {
                 Some(_) => "stopped",
@@ -286,4 +292,10 @@ impl Service {
         })
         .collect()
     }
+}
+
+/// What the door left open stays in view until the people have long gone. The board's list keeps it after that.
+fn keeps_exam_on(exam: &Exam<'_>, seat: &SeatView) -> bool {
+    let is_open_case = seat.unchecked.is_some() || (seat.state == SeatState::NotBegun && !seat.written.noted);
+    !seat.done || (is_open_case && exam.now.since_ms(exam.end_of(seat)) < MARGIN_MS)
 }

@@ -26,7 +26,7 @@ import { Submission } from "./submission.js";
  * @property {import("../device/storage.js").Storage} storage
  * @property {import("../district/client.js").Client} client
  * @property {import("../district/timer.js").DistrictClock} clock
- * @property {{token: string, candidate: {id: number}}} session
+ * @property {{token: string, candidate: {id: number, medium?: string}}} session
  */
 
 /** How long time that was added is told. */
@@ -173,6 +173,7 @@ export class Attempt extends EventTarget {
       fileKey: told.file_key ?? record.fileKey, nodeNext: told.next_seq, withdrawn: null, provedDeadline: told.deadline,
       tokens: { ...record.tokens, [told.epoch.number]: told.token }, begin: null, board: joinBoard(record.board, told.board),
     });
+    if (told.medium) this.session.candidate.medium = told.medium;
     // An attempt that was reopened, or taken over from a device that handed it in, is handed in under a new identity.
     if (isReopened) record.submitted = null;
     if (isAnew) Object.assign(record, { submission: null, sealedAt: null });

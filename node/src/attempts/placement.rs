@@ -1,0 +1,86 @@
+//! Where a candidate sits and what they chose, after the hall's corrections. The catalogue alone says only what was registered, so
+//! the start, the lobby and the hall page ask here.
+
+use std::borrow::Cow;
+
+use protocol::{
+    choices::Choices,
+    hall::{HallId, Seat, corrected},
+    ids::{AttemptKey, CandidateId},
+    roster::Candidate,
+    sitting::Sitting,
+};
+
+use super::{AttemptTable, eligibility};
+use crate::feed::Catalogue;
+
+/// One candidate in one sitting.
+#[derive(Debug)]
+pub struct Placement {
+    /// The default for somebody who has none.
+    pub seat: Seat,
+    /// What a new attempt begins with.
+    pub choices: Choices,
+    /// Whether either differs from the registration.
+    pub is_corrected: bool,
+}
+
+impl Placement {
+    /// `sitting` may be a reserve, which shares its original's corrections.
+    pub fn of(catalogue: &Catalogue, table: &AttemptTable, sitting: &Sitting, person: &Candidate) -> Self {
+        let listing = catalogue.listing(sitting.exam(), person);
+        let entries = table.corrections(AttemptKey {
+            sitting: catalogue.original_of(sitting.id),
+            candidate: person.id,
+        });
+        let registered = listing.seat.cloned().unwrap_or_default();
+        let (seat, choices) = corrected(registered.clone(), listing.choices.clone(), &entries);
+        Self {
+            is_corrected: seat != registered || choices != *listing.choices,
+            seat,
+            choices,
+        }
+    }
+}
+
+/// The hall of a candidate in a sitting; `None` for somebody whom this node does not know.
+pub fn hall_of(
+    catalogue: &Catalogue,
+    table: &AttemptTable,
+    sitting: &Sitting,
+    candidate: CandidateId,
+) -> Option<HallId> {
+    let person = eligibility::candidate(catalogue, table, candidate)?;
+    Some(Placement::of(catalogue, table, sitting, person).seat.hall.id())
+}
+
+/// [`Catalogue::members`] with those who were moved in, and without those who were moved out. In ascending order.
+pub fn members<'a>(
+    catalogue: &'a Catalogue,
+    table: &AttemptTable,
+    hall: HallId,
+    sitting: &Sitting,
+) -> Cow<'a, [CandidateId]> {
+    let mut members = Cow::from(catalogue.members(hall, sitting.id));
+    for candidate in table.corrected_in(catalogue.original_of(sitting.id)) {
+        let is_here = hall_of(catalogue, table, sitting, candidate) == Some(hall);
+        match members.binary_search(&candidate) {
+            Ok(place) if !is_here => drop(members.to_mut().remove(place)),
+            Err(place) if is_here => members.to_mut().insert(place, candidate),
+            Ok(_) | Err(_) => {}
+        }
+    }
+    members
+}
+
+/// Whether a list or a correction puts the candidate into this hall, so that its invigilators may see them.
+pub fn is_in_hall(catalogue: &Catalogue, table: &AttemptTable, hall: HallId, candidate: CandidateId) -> bool {
+    let was_moved_in = |sitting: &Sitting| {
+        let key = AttemptKey {
+            sitting: sitting.id,
+            candidate,
+        };
+        !table.corrections(key).is_empty() && hall_of(catalogue, table, sitting, candidate) == Some(hall)
+    };
+    catalogue.is_in_hall(hall, candidate) || catalogue.sittings.values().any(was_moved_in)
+}

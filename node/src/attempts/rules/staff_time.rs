@@ -1,0 +1,206 @@
+//! Time that staff give. They say what to add, or a total; either way the record is a total, so a request that two nodes take while
+//! they cannot hear each other counts once.
+
+use protocol::{
+    amendment::BoardTime,
+    hall::{Act, Deed, EntryId, FullEntry, TimeParts},
+    ids::GrantId,
+    merge::MergedAttempt,
+    record::Event,
+    sitting::Sitting,
+    time::Instant,
+};
+
+use super::{
+    extend::{ExtendRefusal, MINUTES_MAX, MoreTime, decide_extension},
+    is_closed_by_person,
+    reopen::undo_what_is_ahead,
+};
+use crate::attempts::state::AttemptState;
+
+const MINUTE_MS: u32 = 60_000;
+
+/// What staff ask for one attempt.
+#[derive(Debug, Clone, Copy)]
+pub struct TimeRequest<'a> {
+    /// With the window that it has now.
+    pub sitting: &'a Sitting,
+    /// What the board has added to it.
+    pub board: BoardTime,
+    /// The candidate's extra time in thousandths, as their list says now.
+    pub extra_permille: u16,
+    /// For a disability, and not for lost time.
+    pub entitled: bool,
+    /// How much.
+    pub amount: Amount,
+    /// The reason, for the entry.
+    pub why: &'a str,
+}
+
+/// How staff say it.
+#[derive(Debug, Clone, Copy)]
+pub enum Amount {
+    /// So many milliseconds of this kind in all. An entitlement includes the roster's.
+    Total(u32),
+    /// On top of what the candidate has.
+    Added {
+        /// How many milliseconds.
+        ms: u32,
+        /// The grant that staff saw. It makes the total the same at every node, whatever each has heard.
+        had_ms: Option<u32>,
+    },
+}
+
+/// What an attempt has after a request.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Extension {
+    /// When it ends.
+    pub deadline: Instant,
+    /// All its time.
+    pub time: TimeParts,
+    /// Both of the hall's grants, in milliseconds.
+    pub extra_ms: u32,
+    /// The grant of this kind before the request.
+    pub had_ms: u32,
+    /// What the request gave, now or at its first try.
+    pub added_ms: u32,
+    /// Whether the attempt had that before.
+    pub already: bool,
+}
+
+/// What to write, and what to report.
+#[derive(Debug)]
+pub struct TimeDecision {
+    /// The grant, and what it opens again.
+    pub events: Vec<Event>,
+    /// `None` where nothing is gained, or the entry stands already.
+    pub entry: Option<Deed>,
+    /// How the attempt stands afterwards.
+    pub extension: Extension,
+}
+
+/// `id` is the request's entry. If the attempt has it, the request is a repeat and adds nothing.
+pub fn decide_time(
+    state: &AttemptState,
+    request: &TimeRequest<'_>,
+    id: EntryId,
+    now: Instant,
+) -> Result<TimeDecision, ExtendRefusal> {
+    let granted_ms = state.merged.granted_ms(request.grant());
+    let is_repeat = state.has_entry(id);
+    let (total_ms, added_ms) = match FullEntry::read(&state.merged.incidents, id).map(|entry| entry.deed) {
+        Some(Deed::TimeAdded { added_ms, .. }) => (granted_ms, added_ms),
+        Some(_) if matches!(request.amount, Amount::Total(_)) => (granted_ms, 0),
+        _ if is_repeat => return Err(ExtendRefusal::Changed),
+        _ => request.total_and_gain(state, now)?,
+    };
+    let (mut events, mut after) = (Vec::new(), state.merged.clone());
+    if total_ms > granted_ms {
+        after.extensions.insert(request.grant(), total_ms);
+        events.push(Event::Extended {
+            id: request.grant(),
+            extra_ms: total_ms,
+        });
+    }
+    // People say that time was lost; an entitlement opens nothing again.
+    if !request.entitled && !is_repeat {
+        events.extend(undo_what_is_ahead(state, now));
+    }
+    Ok(TimeDecision {
+        entry: (added_ms > 0 && !is_repeat).then(|| Deed::TimeAdded {
+            minutes: request.minutes_in_all(&after),
+            entitled: request.entitled,
+            why: request.why.into(),
+            added_ms,
+        }),
+        extension: Extension {
+            deadline: after.deadline().ok_or(ExtendRefusal::NotBegun)?,
+            time: request.parts(&after),
+            extra_ms: after.extra_time_ms() + after.entitled_ms(),
+            had_ms: total_ms.saturating_sub(added_ms),
+            added_ms,
+            already: events.is_empty(),
+        },
+        events,
+    })
+}
+
+impl TimeRequest<'_> {
+    fn grant(&self) -> GrantId {
+        if self.entitled {
+            GrantId::ENTITLED_TIME
+        } else {
+            GrantId::EXTRA_TIME
+        }
+    }
+
+    fn parts(&self, attempt: &MergedAttempt) -> TimeParts {
+        TimeParts::of(self.sitting, self.board, self.extra_permille, Some(attempt))
+    }
+
+    fn minutes_in_all(&self, attempt: &MergedAttempt) -> u16 {
+        let parts = self.parts(attempt);
+        let ms = if self.entitled {
+            parts.roster_ms + parts.entitled_ms
+        } else {
+            parts.lost_ms
+        };
+        u16::try_from(ms / MINUTE_MS).unwrap_or(u16::MAX)
+    }
+
+    fn total_and_gain(&self, state: &AttemptState, now: Instant) -> Result<(u32, u32), ExtendRefusal> {
+        let granted_ms = state.merged.granted_ms(self.grant());
+        let more = match self.amount {
+            Amount::Added { ms, had_ms } => {
+                let total_ms = self.total_after(state, had_ms.unwrap_or(granted_ms), ms, now)?;
+                return Ok((total_ms, ms));
+            }
+            Amount::Total(ms) if self.entitled => {
+                MoreTime::Entitled(ms, Box::new(self.board.without_late_start(self.sitting)))
+            }
+            Amount::Total(ms) => MoreTime::Lost(ms),
+        };
+        Ok(match decide_extension(state, &more, now)? {
+            Some(Event::Extended { extra_ms, .. }) => (extra_ms, extra_ms - granted_ms),
+            _ => (granted_ms, 0),
+        })
+    }
+
+    fn total_after(
+        &self,
+        state: &AttemptState,
+        had_ms: u32,
+        added_ms: u32,
+        now: Instant,
+    ) -> Result<u32, ExtendRefusal> {
+        let ends = state.merged.deadline().ok_or(ExtendRefusal::NotBegun)?;
+        if is_closed_by_person(&state.merged) {
+            return Err(ExtendRefusal::HandedIn);
+        }
+        let (granted_ms, total_ms) = (
+            state.merged.granted_ms(self.grant()),
+            had_ms.saturating_add(added_ms),
+        );
+        // The first try may have reached a node that died. The candidate's token then brings the grant here, without its entry.
+        let is_own = granted_ms == total_ms && !self.has_entry_for_grant(state);
+        if granted_ms > had_ms && !is_own {
+            return Err(ExtendRefusal::Changed);
+        }
+        if total_ms > u32::from(MINUTES_MAX) * MINUTE_MS {
+            return Err(ExtendRefusal::TooMuch);
+        }
+        if now >= ends.plus_ms((total_ms - granted_ms).into()) {
+            let ago_minutes = now.since_ms(ends) / i64::from(MINUTE_MS) + 1;
+            return Err(ExtendRefusal::Over { ago_minutes });
+        }
+        Ok(total_ms)
+    }
+
+    fn has_entry_for_grant(&self, state: &AttemptState) -> bool {
+        let held = (self.minutes_in_all(&state.merged), self.entitled);
+        let mut acts = state.entries.iter().map(|(_, entry)| &entry.act);
+        acts.any(
+            |act| matches!(act, Act::MoreTime { minutes, entitled, .. } if (*minutes, *entitled) == held),
+        )
+    }
+}

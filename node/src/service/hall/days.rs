@@ -1,0 +1,76 @@
+//! Which sittings a hall's code is for, and how long it holds. An evening's sitting belongs to its day until it has ended.
+
+use std::ops::RangeInclusive;
+
+use protocol::{
+    hall::{Day, HallId},
+    sitting::Sitting,
+    time::Instant,
+};
+
+use super::seat::Exam;
+use crate::{attempts::eligibility::OVERRUN_MS, feed::Catalogue, service::Service};
+
+/// A sitting is due in its hall this long before it opens.
+const DUE_WITHIN_MS: i64 = 2 * 3_600_000;
+/// After the last deadline, staff have so long to collect answers, write reports and end the day.
+pub(super) const MARGIN_MS: i64 = 2 * 3_600_000;
+/// A sitting that is still open so far into the next day is no evening's. That day has a code of its own for it.
+const NIGHT_MS: i64 = 5 * 3_600_000;
+
+/// The sittings that are no drills and no reserves.
+pub(super) fn originals(catalogue: &Catalogue) -> impl Iterator<Item = &Sitting> {
+    catalogue
+        .sittings
+        .values()
+        .filter(|one| !one.id.is_drill() && catalogue.original_of(one.id) == one.id)
+}
+
+/// The days on which a sitting may be sat. A late start does not take it from the day whose code was printed for it.
+pub(super) fn days_of(catalogue: &Catalogue, sitting: &Sitting) -> RangeInclusive<Day> {
+    let late_ms = i64::from(catalogue.amendment(sitting.id).opens_late_ms);
+    Day::of(sitting.opens.plus_ms(-late_ms))..=Day::of(sitting.closes.plus_ms(sitting.duration_ms.into()))
+}
+
+/// Whether a sitting has opened, or will soon.
+pub(super) fn is_due(sitting: &Sitting, now: Instant) -> bool {
+    sitting.opens.since_ms(now) < DUE_WITHIN_MS
+}
+
+/// False where nobody can be sitting it or waiting for it. It looks at no candidate.
+pub(super) fn may_be_on(sitting: &Sitting, now: Instant) -> bool {
+    is_due(sitting, now) && now.since_ms(sitting.closes) < OVERRUN_MS
+}
+
+impl Service {
+    /// Whether a day's code acts in a sitting: one of that day, or one of any day that is on in the hall now.
+    pub(in crate::service) fn is_in_scope(
+        &self,
+        catalogue: &Catalogue,
+        (hall, day): (HallId, Day),
+        sitting: &Sitting,
+    ) -> bool {
+        days_of(catalogue, sitting).contains(&day) || self.is_on(catalogue, hall, sitting)
+    }
+
+    /// A code and its sessions hold on their day, and after midnight while one of that day's sittings is on in the hall.
+    pub(super) fn holds(&self, catalogue: &Catalogue, hall: HallId, day: Day) -> bool {
+        let (now, next) = (self.deps.time.now(), Day(day.0 + 1));
+        let morning = next.begins().plus_ms(NIGHT_MS);
+        let goes_on = |sitting: &Sitting| {
+            days_of(catalogue, sitting).contains(&day)
+                && sitting.closes.min(now) < morning
+                && self.is_on(catalogue, hall, sitting)
+        };
+        Day::of(now) == day || (Day::of(now) == next && originals(catalogue).any(goes_on))
+    }
+
+    fn is_on(&self, catalogue: &Catalogue, hall: HallId, sitting: &Sitting) -> bool {
+        let now = self.deps.time.now();
+        let original = catalogue.sittings.get(&catalogue.original_of(sitting.id));
+        original.filter(|one| may_be_on(one, now)).is_some_and(|one| {
+            let exam = Exam::new(self, catalogue, one);
+            now.since_ms(exam.ends_in(hall)) < MARGIN_MS && exam.seats_in(hall).next().is_some()
+        })
+    }
+}

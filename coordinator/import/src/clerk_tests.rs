@@ -2,6 +2,7 @@
 
 mod keys_and_marks;
 mod questions;
+mod real_shapes;
 mod rosters;
 mod rules;
 mod setters;

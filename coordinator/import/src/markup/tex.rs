@@ -84,7 +84,8 @@ fn is_formula(before: &str, inside: &str, after: &str) -> bool {
         return true;
     }
     let bare = inside.trim();
-    if has_prose(inside) || !bare.contains(char::is_alphanumeric) || bare.contains(['#', '@', '&', '\n']) {
+    let is_code = is_name(bare) || bare.contains(['#', '@', '&', '\n']);
+    if has_prose(inside) || !bare.contains(char::is_alphanumeric) || is_code {
         return false;
     }
     // `H$_2$O`, `$n$th`
@@ -102,6 +103,27 @@ fn is_formula(before: &str, inside: &str, after: &str) -> bool {
     }
     let is_spaced = inside.starts_with(' ') && inside.ends_with(' ');
     is_whole && is_spaced && bare.contains(['=', '_', '+', '<', '>']) && !has_operands(before, after)
+}
+
+/// Whether a text is a name as programs have them: `total`, `my_sum2`. Products and points have no vowel, or follow the alphabet:
+/// `lbh`, `abc`, `ABCDE`. Behind a single letter, a word is an index: `v_final`.
+fn is_name(text: &str) -> bool {
+    let is_spoken = |word: &str| {
+        let lower = word.to_ascii_lowercase();
+        let is_small = word.bytes().skip(1).all(|byte| byte.is_ascii_lowercase());
+        word.len() >= if is_small { 3 } else { 5 }
+            && lower.contains(['a', 'e', 'i', 'o', 'u'])
+            && !lower.bytes().is_sorted()
+            && !FUNCTIONS
+                .iter()
+                .any(|name| lower.strip_prefix(name).is_some_and(|rest| rest.len() < 2))
+    };
+    text.bytes()
+        .all(|byte| byte.is_ascii_alphanumeric() || byte == b'_')
+        && text.find('_') != Some(1)
+        && text
+            .split(|letter: char| !letter.is_ascii_alphabetic())
+            .any(is_spoken)
 }
 
 /// With spaces the sign is more often an operator or a currency: `a $ b = b $ a`, `$ 5 + x = y + $ 2`.
@@ -144,6 +166,13 @@ mod tests {
             "Solve $ 2x = 6 $ now.",
             "What is $H_2O$?",
             "H$_2$O",
+            "$abc$",
+            "$lbh$",
+            "$ABCDE$",
+            "$AOB$",
+            "$NaCl$",
+            "$sinx$",
+            "$v_final$",
             "the $n$th term",
             "$x$ ची किंमत किती?",
             "$$a + b$$",
@@ -185,6 +214,9 @@ mod tests {
             "=SUM($A$1:$B$2)",
             "echo $a.$b;",
             "$$$",
+            "$total$",
+            "Is $Name$ or $my_sum2$ valid?",
+            "$TOTAL$",
             "2^3",
             "grep '\\(a\\)'",
             "\\d{3}",

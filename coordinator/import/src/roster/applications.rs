@@ -246,12 +246,17 @@ impl Applications {
     /// Takes all rows but the first.
     fn take_rows(&mut self, table: &mut Table, columns: &Columns, errors: &mut ImportErrors) {
         columns.prepare(table);
-        for row in &table.rows[1..] {
+        let last = table.rows.iter().rposition(|row| columns.names_somebody(row));
+        for (place, row) in table.rows.iter().enumerate().skip(1) {
             if !row.check(errors, |place| columns.name_at(place)) {
                 continue;
             }
             let mut faults = Faults::new();
             let cells = columns.cells(row, &mut faults);
+            // Signatures and sums below the list.
+            if Some(place) > last && matches!(faults[..], [(_, Problem::BelowTheTable)]) {
+                continue;
+            }
             for (column, problem) in &faults {
                 errors.add(row.line, column, problem);
             }

@@ -31,7 +31,7 @@ pub(super) const SYNONYMS: &[Synonyms] = &[
     ),
     (
         "application",
-        "app appl registration reg regn regd enrolment enrollment form admitcard hallticket अर्ज नोंदणी आवेदन पंजीकरण पंजीयन प्रवेशपत्र",
+        "app appl registration register reg regn regd enrolment enrollment form admitcard hallticket अर्ज नोंदणी आवेदन पंजीकरण पंजीयन प्रवेशपत्र",
     ),
     ("serial", "index"),
     ("full", "complete पूर्ण संपूर्ण पूरा"),

@@ -5,15 +5,24 @@ mod phrases;
 
 use qti::typed::comparable;
 
-use self::phrases::{ABOVE, ALONE, BESIDE, LETTERS, NUMBER, NUMBERED, ONLY, QUESTIONS};
+use self::phrases::{BESIDE, LETTERS, NUMBER, NUMBERED, ONLY, POINTING, QUESTIONS};
 
-/// Whether an option only makes sense below the others.
-pub(crate) fn is_about_others(option: &str) -> bool {
+/// Whether an option may refer to others: it has a word such as `above`, `these`, `all` or `none`, or names labels as in `A and C` or
+/// `only 2`. This errs towards yes, because a kept order harms nobody and a shuffled `All above` has no right answer.
+pub(crate) fn may_refer_to_others(option: &str) -> bool {
     let text = comparable(option).to_lowercase();
-    let named = named(option);
-    ABOVE.occur_in(&text)
-        || ALONE.has(text.trim().trim_end_matches(['.', '।']))
-        || !named.is_empty() && named.iter().all(|word| is_number(word) || is_letter(word))
+    let text = text.replace([',', '&', '\u{60c}'], " and ");
+    let is_sign = |letter: char| letter.is_whitespace() || "()[].:;!?'\"-–।۔".contains(letter);
+    let words: Vec<&str> = text.split(is_sign).filter(|word| !word.is_empty()).collect();
+    let is_label = |word: &str| {
+        is_letter(word)
+            || matches!(word, "i" | "ii" | "iii" | "iv")
+            || (is_number(word) && word.chars().count() == 1)
+    };
+    let is_singled_out =
+        |pair: &[&str]| pair.iter().any(|word| ONLY.has(word)) && pair.iter().any(|word| is_label(word));
+    let are_joined = |three: &[&str]| is_label(three[0]) && BESIDE.has(three[1]) && is_label(three[2]);
+    POINTING.are_among(&words) || words.windows(2).any(is_singled_out) || words.windows(3).any(are_joined)
 }
 
 /// Whether an option is made of others' letters: `Both A and B`, `(a) & (c) only`. Candidates see no letters.
@@ -83,7 +92,7 @@ mod tests {
             ["వీటిలో ఏదీ కాదు", "పైవన్నీ", "ఎ మరియు బి రెండూ", "గోదావరి"],
         ] {
             assert_eq!(
-                [none, all, both, river].map(is_about_others),
+                [none, all, both, river].map(may_refer_to_others),
                 [true, true, true, false],
                 "{river}"
             );
@@ -112,21 +121,52 @@ mod tests {
             "Either of them",
             "सर्व पर्याय बरोबर",
             "केवल क",
+            "All of above",
+            "None Of Above",
+            "All above",
+            "Above all",
+            "None-of-these",
+            "Any of the foregoing",
+            "More than one of the above-mentioned",
+            "A and C are correct",
+            "Only (b) is true",
+            "(a)&(c)",
+            "(i) and (ii)",
+            "यापैकी कोणतेही नाही",
+            "या पैकी नाही",
+            "वरिल सर्व",
+            "अ किंवा ब",
+            "इनमे से कोई नही",
+            "ऊपर के सभी",
+            "کوئی بھی درست نہیں",
+            "সবকটিই ঠিক",
+            "બધાં જ",
+            "ಎಲ್ಲಾ ಸರಿ",
+            "అన్నీ సరైనవే",
         ] {
-            assert!(is_about_others(option), "{option}");
+            assert!(may_refer_to_others(option), "{option}");
         }
         for option in [
             "Tapi",
             "A",
-            "Invalid when A and B are true",
-            "Vitamin A and D",
-            "(i) and (ii)",
+            "A cat and a dog",
+            "Vitamin D",
+            "Rs 1,000",
+            "Between 1942 and 1947",
             "a b c d e f g",
             "12 13",
-            "All rivers",
+            "A tall wall",
+            "Nonetheless",
+            "सर्वनाम",
+            "पर्यायवाची शब्द",
+            "সবুজ",
         ] {
-            assert!(!is_about_others(option), "{option}");
+            assert!(!may_refer_to_others(option), "{option}");
         }
+    }
+
+    #[test]
+    fn letters_alone_and_other_questions_are_found() {
         assert!(names_letters("Only A") && names_letters("फक्त अ") && names_letters("A & C"));
         assert!(!names_letters("A") && !names_letters("Only 3"));
         for stem in [

@@ -29,7 +29,7 @@ use crate::{
     question::limits::{
         OPTION_CHARS_MAX, PICTURES_BYTES_MAX, SECTION_CHARS_MAX, SHORT_TEXT_CHARS_MAX, STEM_CHARS_MAX,
     },
-    text::order::is_about_others,
+    text::order::may_refer_to_others,
 };
 
 /// Lines that a field for a long text shows.
@@ -179,7 +179,12 @@ pub(crate) fn delivered(draft: &Draft, no: ItemNo, seen: &mut Seen) -> Result<De
     }
     let key = ItemKey::new(key, draft.marks, penalty);
     let mut options = kind.options().iter().flat_map(|option| option.text.values());
-    let is_fixed = draft.is_fixed || options.any(|text| is_about_others(text));
+    // Where the order is what is asked, the file's may be the solution.
+    let is_chosen = matches!(
+        draft.interaction,
+        Interaction::Choice(_) | Interaction::Choices(..)
+    );
+    let is_fixed = draft.is_fixed || (is_chosen && options.any(|text| may_refer_to_others(text)));
     let item = Item {
         section: section_of(draft.category.as_deref().unwrap_or_default()),
         body: stem.body,

@@ -18,7 +18,7 @@ const LETTERS: [&str; 5] = [
 /// What LibreOffice and Word make of `(c)` and `(r)` while one types.
 const SIGNS: [(char, &str); 2] = [('©', "(c)"), ('®', "(r)")];
 
-/// The options without their letters, where each begins with its own: `(a) Tapi`, `b) Mula`, `C. Godavari`.
+/// The options without their letters, where each begins with its own: `(a) Tapi`, `b) Mula`, `C.Godavari`.
 pub(super) fn without_letters<'a>(options: &[impl AsRef<str> + 'a]) -> Option<Vec<String>> {
     let all = |letters: &&str| -> Option<Vec<String>> {
         let pairs = options.iter().zip(letters.chars());
@@ -28,6 +28,14 @@ pub(super) fn without_letters<'a>(options: &[impl AsRef<str> + 'a]) -> Option<Ve
         (options.len() > 1 && texts.len() == options.len()).then_some(texts)
     };
     LETTERS.iter().find_map(all)
+}
+
+/// Whether some of the options begin with their own letters.
+pub(super) fn has_some_letters(options: &[String]) -> bool {
+    let mut pairs = LETTERS
+        .iter()
+        .flat_map(|letters| options.iter().zip(letters.chars()));
+    pairs.any(|(text, letter)| after_letter(text, letter).is_some())
 }
 
 fn after_letter(text: &str, letter: char) -> Option<String> {
@@ -41,17 +49,19 @@ fn after_letter(text: &str, letter: char) -> Option<String> {
     let lower = text.to_lowercase();
     // A letter whose small form has another length is none of these.
     let rest = lower
-        .strip_prefix('(')
+        .strip_prefix(['(', '['])
         .unwrap_or(&lower)
         .strip_prefix(|first| digits::digit(first).unwrap_or(first) == letter)?
-        .strip_prefix([')', '.'])?;
+        .strip_prefix([')', ']', '.'])?;
     let rest = text.get(text.len().checked_sub(rest.len())?..)?;
     // `1.5` is a number, not an option with a number before it.
-    let is_apart = text.contains(')') || rest.starts_with(char::is_whitespace);
+    let is_decimal = letter.is_ascii_digit()
+        && text[..text.len() - rest.len()].ends_with('.')
+        && rest.starts_with(char::is_numeric);
     let rest = rest.trim();
     // `A. P. J. Abdul Kalam` is a person.
     let is_initial = matches!(rest.as_bytes(), [b'A'..=b'Z', b'.', ..]);
-    (is_apart && !is_initial && !rest.is_empty()).then(|| rest.to_owned())
+    (!is_decimal && !is_initial && !rest.is_empty()).then(|| rest.to_owned())
 }
 
 /// A key that names options by numbers or by the letters of a paper in Hindi or Marathi, with Latin letters: `2` is `B`.
@@ -105,6 +115,15 @@ mod tests {
         );
         assert_eq!(without(&["१) तापी", "२) मुळा"]).unwrap(), ["तापी", "मुळा"]);
         for options in [
+            ["A.Tapi", "B. Mula"],
+            ["1.Tapi", "2.Mula"],
+            ["[a]Tapi", "[b] Mula"],
+        ] {
+            assert_eq!(without(&options).unwrap(), ["Tapi", "Mula"]);
+        }
+        assert_eq!(without(&["A.15", "B.2.5"]).unwrap(), ["15", "2.5"]);
+        for options in [
+            ["A.D.", "B.C."],
             ["1.5", "2.5"],
             ["A. P. J. Kalam", "C. V. Raman"],
             ["A. P. J. Kalam", "B. R. Ambedkar"],

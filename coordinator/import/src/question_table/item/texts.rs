@@ -181,7 +181,15 @@ impl<'a> Reading<'a> {
             self.fault(&name(option), &Problem::DateInstead(held[option].clone()));
         }
         if columns.are_options_lettered {
-            held = option::without_letters(&held).unwrap_or(held);
+            match option::without_letters(&held) {
+                Some(bare) => held = bare,
+                None if option::has_some_letters(&held) => {
+                    let problem = "only some options begin with their letter, so candidates see these letters; \
+                                   give each option its own, or none";
+                    self.doubt(&name(0), &Problem::Message(problem.to_owned()));
+                }
+                None => {}
+            }
         }
         for (option, (passages, text)) in options.iter_mut().zip(held).enumerate() {
             let passage = self.passage(&name(option), places[option], text, &pictures[option]);

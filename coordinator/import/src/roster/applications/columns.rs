@@ -139,6 +139,15 @@ impl Columns {
         }
     }
 
+    /// Whether a row has a name or a number where people have theirs.
+    pub(super) fn names_somebody(&self, row: &Row) -> bool {
+        let mut naming = KIND.keys.iter().chain(&["name", "first_name", "last_name"]);
+        naming.any(|name| {
+            self.place_of(name)
+                .is_some_and(|place| !row.cell(place).is_empty())
+        })
+    }
+
     /// A cell for each column that is read. They count only if nothing is added to `faults`.
     pub(super) fn cells(&self, row: &Row, faults: &mut Faults) -> Vec<String> {
         let keys = || {

@@ -91,7 +91,10 @@ const MORE_SYNONYMS: &[Synonyms] = &[
     ("gender", "sex लिंग"),
     ("category", "प्रवर्ग संवर्ग श्रेणी"),
     ("caste", "जात जाति reservation social आरक्षण"),
-    ("personal", "tongue home native residence type percentage"),
+    (
+        "personal",
+        "tongue home native residence type percentage section class standard std semester",
+    ),
 ];
 
 const RULES: &[Rule] = &[

@@ -24,46 +24,38 @@ impl Phrases {
         self.0.iter().any(|phrase| phrase == text)
     }
 
+    /// Whether one stands among these words, and not inside one of them.
+    pub(super) fn are_among(&self, words: &[&str]) -> bool {
+        let text = format!(" {} ", words.join(" "));
+        self.0.iter().any(|phrase| {
+            let (start, end) = phrase
+                .strip_suffix('*')
+                .map_or((&**phrase, " "), |start| (start, ""));
+            let mut places = text.match_indices(start).map(|(at, _)| at);
+            places.any(|at| text[..at].ends_with(' ') && text[at + start.len()..].starts_with(end))
+        })
+    }
+
     pub(super) fn occur_in(&self, text: &str) -> bool {
         self.0.iter().any(|phrase| text.contains(phrase))
     }
 }
 
-/// What says in an option that others stand above it.
-pub(super) static ABOVE: LazyLock<Phrases> = LazyLock::new(|| {
+/// Words that point at other options, or take them together. A `*` stands for any ending.
+pub(super) static POINTING: LazyLock<Phrases> = LazyLock::new(|| {
     Phrases::of(&[
-        "of the above|of these|all the above|none of the options|of the other options|first option",
-        "second option|third option|last option|first two|last two|all three|all four|all the three",
-        "all the four|each of them|the above three|no option is|neither of|any of the three",
-        "none of the three|none of the four|either of them|options are correct",
-        "वरीलपैकी|वरील सर्व|वरील दोन्ही|यापैकी नाही|यांपैकी नाही|यापैकी एकही|यांपैकी एकही|यापैकी सर्व",
-        "यांपैकी सर्व|उपरोक्त|उपर्युक्त|इनमें से कोई|इनमें से सभी|ये सभी|तिन्ही|पर्याय बरोबर",
-        "पर्याय योग्य|विकल्प सही|तीनही|चारही",
-        "ان میں سے کوئی|ان میں کوئی|مندرجہ بالا|درج بالا|مذکورہ بالا|یہ سبھی|یہ تمام|اوپر کے تمام",
-        "تینوں",
-        "انهن مان ڪو|هنن مان ڪو|انھن مان ڪو|مٿين مان|مٿيان سڀ|مٿيون سڀ|مٿيان ٻئي|اهي سڀ|इन्हनि मां को",
-        "मथियां सभ",
-        "কোনটিই ন|কোনোটিই ন|কোনটি নয়|কোনোটি নয়|উপরের সব|ওপরের সব|উপরের কোন|ওপরের কোন|উপরোক্ত",
-        "উপরিউক্ত",
-        "આમાંથી કોઈ|આમાંથી એક|આ પૈકી|ઉપરોક્ત|ઉપર્યુક્ત|ઉપરના તમામ|ઉપરના બધા|ઉપરનામાંથી|આપેલ તમામ",
-        "આપેલ પૈકી",
-        "ಯಾವುದೂ ಅಲ್ಲ|ಯಾವುದೂ ಇಲ್ಲ|ಮೇಲಿನ ಎಲ್ಲ|ಮೇಲಿನ ಯಾವು|ಮೇಲಿನ ಎರಡೂ|ಇವೆಲ್ಲವೂ",
-        "ఏదీ కాదు|ఏదీకాదు|ఏవీ కావు|ఏవీకావు|పైవన్నీ|పైవన్ని|పైవేవీ|పైవాటిలో|పై వాటిలో|పై రెండూ|ఇవన్నీ",
-    ])
-});
-
-/// Options that say no more than which of the others are right.
-pub(super) static ALONE: LazyLock<Phrases> = LazyLock::new(|| {
-    Phrases::of(&[
-        "both|none|all|neither|both of them|all of them|none of them|both are correct|all are correct",
-        "none is correct",
-        "दोन्ही|सर्व|एकही नाही|दोनों|सभी|कोई नहीं|कोई भी नहीं",
-        "دونوں|سبھی|تمام|سب|یہ سب|کوئی نہیں|کوئی بھی نہیں",
-        "ٻئي|سڀ|سڀئي|ڪوبه نه|ڪو به نه",
-        "উভয়|উভয়ই|সবগুলি|সবগুলো|সবকটি",
-        "બંને|બન્ને|બધા|તમામ|કોઈ નહીં|એક પણ નહીં|એકપણ નહીં",
-        "ಎರಡೂ|ಎಲ್ಲವೂ",
-        "రెండూ|అన్నీ",
+        "above*|afore*|foregoing|preceding|these|of them|of those|others|any other|option|options|choices",
+        "alternatives|answers|all|none|both|neither|either|nota|first two|last two|the three|the four",
+        "वरील*|वरिल*|यापैकी*|यांपैकी*|पैकी|यातील|यांतील|उपरोक्त*|उपर्युक्त*|पर्याय|पर्याया*|सर्व|सर्वच|सगळे*",
+        "दोन्ही*|तिन्ही*|तीनही|चारही|एकही|कोणतेही|कोणताही|कोणतीही",
+        "ऊपर|इनमे*|इन में|विकल्प*|सभी|सब|सारे|दोनो*|तीनो*|चारो*|कोई",
+        "بالا|اوپر|ان میں|مذکورہ|مندرجہ*|تمام|سب|سبھی|دونوں|تینوں|چاروں|کوئی",
+        "مٿي*|انهن|انھن|هنن|سڀ*|ٻئي|ٻنهي|ٽئي|ڪوبه|ڪابه|ڪو به|ڪا به|इन्हनि|मथियां|सभ|सभई",
+        "উপরের|ওপরের|উপরোক্ত*|উপরিউক্ত*|উপর্যুক্ত*|সব|সবই|সবগু*|সবক*|সকল|উভয়*|দুটিই|দুটোই|কোনটি*|কোনোটি*",
+        "কোনটা*|কোনোটা*|একটিও",
+        "ઉપર*|આમાંથી|પૈકી*|આપેલ*|વિકલ્પ*|તમામ|બધા*|બધી|બધું|બંને|બન્ને|કોઈ*|એકપણ|એક પણ",
+        "ಮೇಲಿನ*|ಇವು*|ಇವೆಲ್ಲ*|ಇವೆರಡ*|ಎಲ್ಲ*|ಎರಡೂ|ಮೂರೂ|ಯಾವುದೂ",
+        "పై|పైవ*|పైన*|వీటి*|ఇవన్న*|ఇవేవ*|అన్నీ|అన్ని*|రెండూ|మూడూ|ఏదీ*|ఏవీ*",
     ])
 });
 
@@ -71,7 +63,7 @@ pub(super) static ALONE: LazyLock<Phrases> = LazyLock::new(|| {
 pub(super) static BESIDE: LazyLock<Phrases> = LazyLock::new(|| {
     Phrases::of(&[
         "both|only|either|neither|option|options|and|or|nor|&",
-        "और|या|तथा|दोनों|विकल्प|आणि|व|दोन्ही|पर्याय|फक्त|केवल",
+        "और|या|तथा|एवं|अथवा|दोनों|विकल्प|आणि|व|किंवा|दोन्ही|पर्याय|फक्त|केवल",
         "اور|یا|دونوں|صرف",
         "۽|ٻئي|فقط|رڳو",
         "এবং|ও|বা|অথবা|উভয়|উভয়ই|শুধু|কেবল",

@@ -319,6 +319,8 @@ async fn a_correction_suspends_a_certificate(
     .await?;
     let number = sample::publish(cluster, "tet", "correction --note Documents").await?;
     until_alarm(cluster, "correction-not-scheduled", 1).await?;
+    sample::show(cluster, "tet", number, "--at +48h").await?;
+    until_alarm(cluster, "correction-not-scheduled", 1).await?;
     sample::show(cluster, "tet", number, "").await?;
     until_alarm(cluster, "correction-not-scheduled", 0).await?;
     let check = portal.check(&certificate.number, &certificate.check_code).await?;

@@ -60,7 +60,7 @@ pub struct NewPortal {
     /// Where candidates and the centre reach it, such as `https://results.example.org`. Certificates print it, so it must last. Only a
     /// loopback address may have `http`.
     pub url: String,
-    /// The CA of its certificate as PEM, if the coordinators' systems do not trust that.
+    /// The CA of its certificate as PEM, if the coordinators' systems do not trust that. Left out, a known portal keeps its CA.
     #[serde(default)]
     pub ca_certificate: String,
     /// Whether it gets its files on a stick. The centre then never calls it.

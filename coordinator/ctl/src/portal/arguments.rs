@@ -48,7 +48,7 @@ pub(crate) enum PortalCommand {
 pub(crate) struct InviteOptions {
     /// Where candidates and the centre reach it, such as `https://results.example.org`. Certificates print it, so it must last
     pub(super) url: String,
-    /// The CA of its certificate as PEM, if the coordinators' systems do not trust that
+    /// The CA of its certificate as PEM, if the coordinators' systems do not trust that; a known portal keeps its CA
     #[arg(long, value_name = "FILE")]
     pub(super) ca: Option<PathBuf>,
     /// It gets its files on a stick, and the centre never calls it

@@ -7,12 +7,16 @@ use std::{
 
 use exams::Stage;
 use ops_api::{Alarm, AlarmKind, Place};
+use protocol::time::Instant;
 use state::State;
 
 use crate::service::{Service, cache::PortalTask};
 
 /// A restored centre can have a problem with every file of a portal.
 const PROBLEMS_NAMED_MAX: usize = 3;
+
+/// A correction that goes live later than this counts as not scheduled: a far date must not silence the alarm.
+const CORRECTION_WITHIN_MS: i64 = 24 * 3_600_000;
 
 pub(in crate::service) fn alarms(service: &Service) -> Vec<Alarm> {
     let portals = service.centre.read(State::portal_board).portals;
@@ -29,7 +33,8 @@ pub(in crate::service) fn alarms(service: &Service) -> Vec<Alarm> {
             problems,
         })
     });
-    let kinds = troubled.chain(service.centre.read(unscheduled_corrections));
+    let now = service.now();
+    let kinds = troubled.chain(service.centre.read(|state| unscheduled_corrections(state, now)));
     kinds.map(|kind| Alarm::new(kind, Place::CENTRE)).collect()
 }
 
@@ -75,14 +80,17 @@ fn all(service: &Service) -> MutexGuard<'_, BTreeMap<(String, PortalTask), Vec<S
         .unwrap_or_else(PoisonError::into_inner)
 }
 
-fn unscheduled_corrections(state: &State) -> Vec<AlarmKind> {
+fn unscheduled_corrections(state: &State, now: Instant) -> Vec<AlarmKind> {
     let of_exam = |exam: &state::exam::Exam| {
         let newest = &state
             .publications(exam.id())
             .rfind(|one| one.value.stage == Stage::Correction)?
             .value;
-        let (scheduled, _) = state.timings(exam.id()).last()?;
-        (scheduled < newest.number).then(|| AlarmKind::CorrectionNotScheduled {
+        state.timings(exam.id()).next()?;
+        let is_due = state.timings(exam.id()).any(|(number, timing)| {
+            number >= newest.number && timing.live_at.since_ms(now) <= CORRECTION_WITHIN_MS
+        });
+        (!is_due).then(|| AlarmKind::CorrectionNotScheduled {
             exam: exam.name.clone(),
             publication: newest.number,
         })

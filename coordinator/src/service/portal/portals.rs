@@ -31,10 +31,15 @@ impl Handler for InvitePortal {
             service.centre.read(State::portal_board).portals,
         );
         let as_it_is = || held.is_empty() || held.iter().any(|one| one.url == url && one.takes_objections);
+        let held_ca = held.iter().find(|one| one.url == url);
+        let ca_certificate = match self.body.ca_certificate.trim() {
+            "" => held_ca.map_or("", |one| &one.ca_certificate),
+            given => given,
+        };
         let new = Portal {
             takes_objections: self.body.takes_objections.unwrap_or_else(as_it_is),
             url: url.clone(),
-            ca_certificate: self.body.ca_certificate.trim().to_owned(),
+            ca_certificate: ca_certificate.to_owned(),
             is_offline: self.body.is_offline,
         };
         if new.ca_certificate.contains("PRIVATE KEY") {

@@ -3,6 +3,7 @@
 //! Whoever leads does it. The sheets depend only on the frozen registrations and on the logs up to their heads, and the salts are derived,
 //! so a new leader computes the same ones and writes only those that are missing.
 
+mod corrections;
 mod draft;
 mod signing;
 

@@ -291,12 +291,16 @@ fn exam(exam: &CandidateExam, current_name: &str) -> String {
     }));
     if let Some(deadline) = exam.deadline {
         fields.push(("time ends", times::shown(deadline)));
-        fields
-            .extend((exam.more_time_ms > 0).then(|| ("more time", times::length(exam.more_time_ms as i64))));
+        // A centre before 0.5.0 gives only the sum.
+        let sum = (exam.time.is_none() && exam.more_time_ms > 0).then_some(exam.more_time_ms as i64);
+        fields.extend(sum.map(|ms| ("more time", times::length(ms))));
         fields.push(("answered", exam.answered.to_string()));
         fields.extend((exam.late > 0).then(|| ("late answers", exam.late.to_string())));
         fields.push(("computers", exam.devices.to_string()));
     }
+    fields.extend(exam.time.map(|time| ("time", time.to_string())));
+    fields.extend(exam.door.map(|door| ("attendance", door.to_string())));
+    fields.extend(exam.corrected.iter().map(|change| ("corrected", change.clone())));
     fields.extend((exam.name != current_name).then(|| ("name then", exam.name.clone())));
     fields.extend(exam.hall_entries.iter().map(|entry| {
         (

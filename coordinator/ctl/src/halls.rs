@@ -1,16 +1,21 @@
-//! `parikshactl hall`: the codes by which invigilators sign in.
+//! `parikshactl hall`: the codes by which invigilators sign in, and the attendance that they took.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use clap::Subcommand;
 use export::hall_sheets;
-use ops_api::operations::halls::{HallSheet, MakeHallSheets};
+use ops_api::operations::halls::{
+    Attendance, AttendanceRow, ExportAttendance, GetAttendance, HallSheet, HallSheets, MakeHallSheets,
+    NewHallCode, ReplaceHallCode,
+};
+use protocol::ids::SittingId;
 
 use super::{
     client::Client,
+    exams,
     failure::Failure,
     files::NewFile,
-    output::{Output, table},
+    output::{Output, printable, table},
     times,
 };
 
@@ -18,8 +23,8 @@ use super::{
 pub(super) enum HallCommand {
     /// Lists each hall's code of the day, or writes pages to print
     ///
-    /// Without --day, it covers each hall's next seven days with an exam, from today. A code stays the same until the roster
-    /// renames its hall or centre.
+    /// Without --day, it covers each hall's next seven days with an exam, from today. A code stays the same until it is replaced, or
+    /// the roster renames its hall or centre.
     Sheet {
         /// Only this district
         #[arg(long)]
@@ -31,20 +36,122 @@ pub(super) enum HallCommand {
         #[arg(long, value_name = "FILE.html")]
         out: Option<PathBuf>,
     },
+    /// Ends a hall's code of a day, and prints the new one
+    ///
+    /// Whoever signed in with the old code is signed out. In a district without a line that happens when somebody signs in with the new
+    /// one, so read it out by telephone.
+    ReplaceCode {
+        /// The hall's district
+        #[arg(long)]
+        district: String,
+        /// As its sheet has it, such as "Modern College, Hall 3"; "" for the candidates without a hall
+        #[arg(long)]
+        hall: String,
+        /// The day on its sheet [default: today]
+        #[arg(long, value_name = "YYYY-MM-DD")]
+        day: Option<String>,
+        /// Why, for the audit log
+        #[arg(long)]
+        reason: String,
+        /// Writes its new sheet, to print from a browser
+        #[arg(long, value_name = "FILE.html")]
+        out: Option<PathBuf>,
+    },
+    /// Lists who began without being marked present, and what the halls corrected at the door
+    Attendance {
+        /// Its number, as `sitting list` shows it
+        sitting: SittingId,
+        /// Writes every candidate's mark, seat and time instead, as CSV or as a workbook (.xlsx)
+        #[arg(long, value_name = "FILE")]
+        out: Option<PathBuf>,
+    },
 }
 
 pub(super) async fn run(command: HallCommand, client: &Client, output: &Output) -> Result<(), Failure> {
-    let HallCommand::Sheet { district, day, out } = command;
-    let day = day.map(|day| if day == "today" { times::today() } else { day });
-    let made = client.call(MakeHallSheets { district, day }).await?;
+    let date = |day: Option<String>| day.map(|day| if day == "today" { times::today() } else { day });
+    match command {
+        HallCommand::Sheet { district, day, out } => {
+            let made = client
+                .call(MakeHallSheets {
+                    district,
+                    day: date(day),
+                })
+                .await?;
+            show_sheets(&made, out.as_deref(), output)
+        }
+        HallCommand::ReplaceCode {
+            district,
+            hall,
+            day,
+            reason,
+            out,
+        } => {
+            let body = NewHallCode {
+                hall,
+                day: date(day),
+                reason,
+            };
+            let made = client.call(ReplaceHallCode { district, body }).await?;
+            show_sheets(&made, out.as_deref(), output)
+        }
+        HallCommand::Attendance { sitting, out: None } => {
+            output.show(&client.call(GetAttendance { sitting }).await?, attendance)
+        }
+        HallCommand::Attendance {
+            sitting,
+            out: Some(path),
+        } => {
+            exams::download(ExportAttendance { sitting }, &path, client).await?;
+            output.show(&serde_json::json!({ "file": path.to_string_lossy() }), |_| {
+                format!("the attendance is in {}", path.display())
+            })
+        }
+    }
+}
+
+fn attendance(found: &Attendance) -> String {
+    let row = |one: &AttendanceRow, what: String| {
+        let cells = [
+            &one.number.to_string(),
+            &one.name,
+            &one.district,
+            &one.hall,
+            &one.seat,
+            &what,
+        ];
+        cells.map(|cell| printable(cell)).to_vec()
+    };
+    let unchecked = found
+        .unchecked
+        .iter()
+        .map(|one| row(one, one.door.map(|door| door.to_string()).unwrap_or_default()));
+    let corrected = found
+        .corrected
+        .iter()
+        .map(|one| row(&one.candidate, format!("corrected: {}", one.changes.join("; "))));
+    let rows: Vec<_> = unchecked.chain(corrected).collect();
+    let counts = format!(
+        "{} began without being marked present, {} were corrected at the door; --out writes everybody",
+        found.unchecked_count, found.corrected_count
+    );
+    if rows.is_empty() {
+        return counts;
+    }
+    format!(
+        "{}\n{counts}",
+        table(&["number", "name", "district", "hall", "seat", "what"], rows)
+    )
+}
+
+fn show_sheets(made: &HallSheets, out: Option<&Path>, output: &Output) -> Result<(), Failure> {
     for warning in &made.warnings {
         output.warn(warning);
     }
-    if let Some(path) = out.as_ref().filter(|_| !made.sheets.is_empty()) {
+    if let Some(path) = out.filter(|_| !made.sheets.is_empty()) {
         NewFile::replacing(path, hall_sheets::BEGINNING)?
             .save(hall_sheets::document(&made.sheets).as_bytes())?;
     }
-    output.show(&made.sheets, |sheets| match &out {
+    output.show(&made.sheets, |sheets| match out {
         _ if sheets.is_empty() => {
             "There are no sheets. Import a roster, and plan a sitting or name a --day.".to_owned()
         }

@@ -1,7 +1,9 @@
-//! What the console calls the statuses, orders and stages of an exam's result, and the grounds of objections. Several pages share these words.
+//! What the console calls the statuses, orders and stages of an exam's result, the grounds of objections, and the halls' cases. Several pages share these words.
 
 use ops_api::operations::{
+    cases::CaseKind,
     exam_results::{Counts, Hold, Status},
+    halls::Door,
     objections::Ground,
     publications::Stage,
 };
@@ -11,6 +13,32 @@ use super::texts::{Text, t};
 pub(super) trait Named: Copy {
     /// Begins with a capital.
     fn name(self) -> Text;
+}
+
+impl Named for CaseKind {
+    fn name(self) -> Text {
+        match self {
+            Self::UnfairMeans => t("cases.unfair_means"),
+            Self::Conduct => t("cases.conduct"),
+            Self::Illness => t("cases.illness"),
+            Self::Power => t("cases.power"),
+            Self::Network => t("cases.network"),
+            Self::Computer => t("cases.computer"),
+            Self::SatTwice => t("cases.sat_twice"),
+            Self::NotBegun => t("cases.not_begun"),
+            Self::Unknown => t("cases.other"),
+        }
+    }
+}
+
+impl Named for Door {
+    fn name(self) -> Text {
+        match self {
+            Self::BegunAbsent => t("halls.begun_absent"),
+            Self::BegunUnmarked | Self::Unknown => t("halls.begun_unmarked"),
+            Self::NotBegun => t("halls.present_not_begun"),
+        }
+    }
 }
 
 impl Named for Status {
@@ -78,6 +106,7 @@ pub(super) fn compared(before: &Counts, after: &Counts) -> Vec<(Status, u32, u32
 /// The part of an exam's address and the label of the link at which a blocker or a warning is mended.
 pub(super) fn remedy(finding: &str) -> Option<(&'static str, Text)> {
     let by_word = [
+        ("open case", "cases", t("cases.see_them")),
         (
             "finish the marking",
             "result#papers",

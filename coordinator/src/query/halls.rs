@@ -1,8 +1,12 @@
 //! Who sits in which hall, and the halls' entries as the board reads them.
 
+use std::collections::BTreeMap;
+
+use ops_api::operations::halls::{Door, HallEntry};
 use protocol::{
+    choices::{self, Choices},
     exam::ExamId,
-    hall::{Act, Entry, EntryId, Hall},
+    hall::{self, Deed, DoorCase, Entry, EntryId, FullEntry, Hall, Seat},
     ids::{AttemptKey, CandidateId, DistrictId, SittingId},
     merge::MergedAttempt,
 };
@@ -25,28 +29,131 @@ pub(crate) fn hall_of(state: &State, exam: Option<ExamId>, id: CandidateId, dist
     seat.map(|seat| seat.hall.clone()).unwrap_or_default()
 }
 
-/// A candidate's entries in a sitting and, if that is a reserve, in its original. The oldest comes first.
-pub(crate) fn entries(state: &State, sitting: SittingId, candidate: CandidateId) -> Vec<(EntryId, Entry)> {
+/// What the halls corrected in one sitting.
+pub(crate) struct Corrections {
+    exam: Option<ExamId>,
+    /// Each candidate's entries, the oldest first.
+    entries: BTreeMap<CandidateId, Vec<(EntryId, FullEntry)>>,
+}
+
+impl Corrections {
+    pub(crate) fn of(state: &State, original: SittingId) -> Self {
+        let mut entries = BTreeMap::<_, Vec<_>>::new();
+        for one in state.door_corrections(original) {
+            entries.entry(one.candidate).or_default().push(one.entry);
+        }
+        let exam = state.sitting(original).and_then(protocol::sitting::Sitting::exam);
+        Self { exam, entries }
+    }
+
+    pub(crate) fn has(&self, id: CandidateId) -> bool {
+        self.entries.contains_key(&id)
+    }
+
+    pub(crate) fn entries(&self, id: CandidateId) -> Vec<HallEntry> {
+        self.entries.get(&id).into_iter().flatten().map(shown).collect()
+    }
+
+    /// Their seat in this district and their choices, as they hold in the sitting.
+    pub(crate) fn apply(&self, state: &State, id: CandidateId, district: DistrictId) -> (Seat, Choices) {
+        let (seat, chosen) = self.registered(state, id, district);
+        hall::corrected(seat, chosen, self.entries.get(&id).map_or(&[], Vec::as_slice))
+    }
+
+    /// How that differs from their registration, such as `medium ur instead of mr`.
+    pub(crate) fn changes(&self, state: &State, id: CandidateId, district: DistrictId) -> Vec<String> {
+        if !self.has(id) {
+            return Vec::new();
+        }
+        let fields = |(seat, chosen): (Seat, Choices)| {
+            let values = [
+                chosen.medium,
+                choices::listed(&chosen.electives),
+                seat.hall.name,
+                seat.label,
+            ];
+            values.map(|value| if value.is_empty() { "none".into() } else { value })
+        };
+        let [old, new] = [
+            self.registered(state, id, district),
+            self.apply(state, id, district),
+        ]
+        .map(fields);
+        let all = ["medium", "electives", "hall", "seat"]
+            .into_iter()
+            .zip(old.into_iter().zip(new));
+        all.filter(|(_, (old, new))| old != new)
+            .map(|(field, (old, new))| format!("{field} {new} instead of {old}"))
+            .collect()
+    }
+
+    fn registered(&self, state: &State, id: CandidateId, district: DistrictId) -> (Seat, Choices) {
+        let Some(exam) = self.exam else {
+            return (
+                state.seat(id, district).cloned().unwrap_or_default(),
+                state.choices(id).clone(),
+            );
+        };
+        let one = state.registered(exam, id).map(|row| &row.registration);
+        one.map(|one| (one.seat.clone(), one.choices.clone()))
+            .unwrap_or_default()
+    }
+}
+
+/// A candidate's attempts in a sitting and, if that is a reserve, in its original.
+fn attempts(
+    state: &State,
+    sitting: SittingId,
+    candidate: CandidateId,
+) -> impl Iterator<Item = &MergedAttempt> {
     let original = state
         .original_of(sitting)
         .ok()
         .map(|one| one.id)
         .filter(|id| *id != sitting);
-    let attempts = original
-        .into_iter()
-        .chain([sitting])
-        .filter_map(|sitting| state.progress(AttemptKey { sitting, candidate }));
-    let mut all: Vec<_> = attempts.flat_map(Entry::all_of).collect();
+    let sittings = original.into_iter().chain([sitting]);
+    sittings.filter_map(move |sitting| state.progress(AttemptKey { sitting, candidate }))
+}
+
+/// Their entries there with whole texts, the oldest first.
+pub(crate) fn entries(state: &State, sitting: SittingId, candidate: CandidateId) -> Vec<HallEntry> {
+    let all = attempts(state, sitting, candidate).flat_map(|attempt| FullEntry::all_in(&attempt.incidents));
+    let mut all: Vec<_> = all.collect();
     all.sort_by_key(|(id, entry)| (entry.at, *id));
-    all
+    all.iter().map(shown).collect()
+}
+
+/// For how long in all their computer was silent there.
+pub(crate) fn silent_ms(state: &State, sitting: SittingId, candidate: CandidateId) -> i64 {
+    let mut all: Vec<_> = attempts(state, sitting, candidate)
+        .flat_map(Entry::all_of)
+        .collect();
+    all.sort_by_key(|(id, entry)| (entry.at, *id));
+    hall::silent_ms(&all)
+}
+
+fn shown((id, entry): &(EntryId, FullEntry)) -> HallEntry {
+    HallEntry {
+        at: entry.at.0,
+        what: describe(*id, entry),
+    }
 }
 
 /// An incident ends with the reference on the candidate's slip.
-pub(crate) fn describe(id: EntryId, entry: &Entry) -> String {
-    if matches!(entry.act, Act::Incident { .. }) {
+pub(crate) fn describe(id: EntryId, entry: &FullEntry) -> String {
+    if matches!(entry.deed, Deed::Incident { .. }) {
         format!("{entry} (reference {id})")
     } else {
         entry.to_string()
+    }
+}
+
+pub(crate) fn door(case: DoorCase) -> Door {
+    match case {
+        DoorCase::BegunAbsent => Door::BegunAbsent,
+        DoorCase::BegunUnmarked => Door::BegunUnmarked,
+        DoorCase::NotBegun => Door::NotBegun,
+        _ => Door::Unknown,
     }
 }
 
@@ -54,7 +161,10 @@ pub(crate) fn describe(id: EntryId, entry: &Entry) -> String {
 pub(crate) fn has_only_entries(attempt: &MergedAttempt) -> bool {
     attempt.started.is_none()
         && !attempt.incidents.is_empty()
-        && Entry::all_of(attempt).len() == attempt.incidents.len()
+        && attempt
+            .incidents
+            .iter()
+            .all(|(id, note)| FullEntry::owns(*id, note))
         && *attempt
             == MergedAttempt {
                 incidents: attempt.incidents.clone(),

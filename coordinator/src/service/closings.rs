@@ -57,13 +57,7 @@ impl Handler for PreviewClosing {
 
 pub(super) async fn preview(service: &Service, exam: ExamId) -> Result<ClosingPreview, ServiceError> {
     let sittings = unclosed(service, exam);
-    let districts = service.centre.read(|state| {
-        state
-            .unclosed_sittings(exam)
-            .flat_map(|one| one.districts.clone())
-            .collect()
-    });
-    let nodes = reconciliation::missing_nodes(service, &districts).await;
+    let nodes = reconciliation::missing_nodes(service, &sittings).await;
     let refusal = match conditions::require_over(service, exam, sittings.clone()).await {
         Ok(()) => None,
         Err(error) if error.kind == ErrorKind::Conflict => Some(error.message),
@@ -85,6 +79,7 @@ pub(super) async fn preview(service: &Service, exam: ExamId) -> Result<ClosingPr
             .filter(|one| sittings.contains(&one.sitting));
         ClosingPreview {
             refusal,
+            cases: super::cases::warning(state, exam, service.now()),
             irregularities: own
                 .map(|one| format!("sitting {}: {}", one.sitting, one.text()))
                 .chain(found.irregularities.clone())

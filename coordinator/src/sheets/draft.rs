@@ -26,7 +26,7 @@ use state::{
     closing::{SheetPart, StoredSheet},
 };
 
-use super::{SHEETS_AT_ONCE, SheetError, Sheets};
+use super::{SHEETS_AT_ONCE, SheetError, Sheets, corrections::NewCorrections};
 
 /// Attempts that are unpacked under one lock of the state.
 const READ_AT_ONCE: usize = 32;
@@ -42,6 +42,7 @@ pub(crate) struct Draft {
     /// Whose sheets it may change, in ascending order.
     pub(crate) candidates: Vec<CandidateId>,
     attempts: BTreeMap<SittingId, Attempts>,
+    corrections: NewCorrections,
 }
 
 impl Sheets {
@@ -52,7 +53,11 @@ impl Sheets {
             .as_ref()
             .map(|exception| exception.scope.clone());
         let mut attempts = BTreeMap::new();
-        for (sitting, basis) in self.bases(exam, Some(&edition)) {
+        let [before, bases] = [None, Some(&edition)].map(|next| self.bases(exam, next));
+        let corrections = self
+            .centre
+            .read(|state| NewCorrections::of(state, [&before, &bases]));
+        for (sitting, basis) in bases {
             let in_memory = match &scope {
                 None if edition.sittings.contains(&sitting) => self.attempts_now(sitting).await?,
                 None | Some(Scope::Details(_)) => continue,
@@ -86,6 +91,7 @@ impl Sheets {
             edition,
             candidates: candidates.into_iter().collect(),
             attempts,
+            corrections,
         })
     }
 
@@ -219,6 +225,13 @@ impl Sheets {
             // Only those who sat a resit have another seat.
             if draft.edition.exception.is_some() || !draft.attempts.values().any(has_sat) {
                 (sheet.district, sheet.seat) = (before.district, before.seat.clone());
+                // The hall may have corrected it, which the registration does not show.
+                if !matches!(
+                    draft.edition.exception.as_ref().map(|one| &one.scope),
+                    Some(Scope::Details(_))
+                ) {
+                    sheet.medium.clone_from(&before.medium);
+                }
             }
         }
         for (sitting, attempts) in &draft.attempts {
@@ -226,6 +239,8 @@ impl Sheets {
                 sheet.set_attempt(*sitting, attempt.clone());
             }
         }
+        self.centre
+            .read(|state| draft.corrections.apply(state, &mut sheet));
         // A hall's own entries are kept under a number that nobody has.
         let is_nobody = row.is_none() && sheet.attempts.is_empty();
         Ok((!is_nobody && before.as_ref() != Some(&sheet)).then_some((before, sheet, identity)))

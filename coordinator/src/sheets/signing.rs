@@ -71,6 +71,7 @@ impl Sheets {
     }
 
     /// The root does not cover the names, and results take them from the registrations. So both must be what the sheet's hash says.
+    /// The medium may differ from the registration's, because a hall can correct it.
     fn checked(&self, exam: ExamId, number: u32, id: CandidateId) -> Result<(Vec<u8>, Sheet), String> {
         let (stored, registered) = self.centre.read(|state| {
             (
@@ -97,7 +98,6 @@ impl Sheets {
                 one.category.clone(),
                 one.disability,
                 one.date_of_birth.clone(),
-                one.medium.clone(),
             )
         };
         if named != identity || facts(&expected) != facts(&sheet) {

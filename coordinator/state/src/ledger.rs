@@ -12,6 +12,7 @@ pub use forks::Fork;
 use protocol::{
     frame::Frame,
     ids::{LogId, Sequence},
+    record::Record,
     watermark::Watermark,
 };
 
@@ -72,15 +73,23 @@ impl Ledger {
                 held,
             });
         }
-        self.fold(frame, attempts);
+        self.fold(frame, attempts, |_, _| {});
         Ok(())
     }
 
-    /// Merges a frame's records and notes the frame. Returns how many records could not be read.
-    pub(crate) fn fold(&mut self, frame: &Frame, attempts: &mut Attempts) -> u64 {
+    /// Merges and shows a frame's records, and notes the frame. Returns how many records could not be read.
+    pub(crate) fn fold(
+        &mut self,
+        frame: &Frame,
+        attempts: &mut Attempts,
+        mut show: impl FnMut(Sequence, &Record),
+    ) -> u64 {
         let log = frame.log();
         let folded = self.folded.entry(log).or_default();
-        folded.add(frame, |record| attempts.apply(log.node, record))
+        folded.add(frame, |sequence, record| {
+            attempts.apply(log.node, record);
+            show(sequence, record);
+        })
     }
 
     /// Whether exactly this frame is held.

@@ -10,6 +10,7 @@ import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { FULL } from "../full.mjs";
 import { withDevices } from "../page.mjs";
+import { afterTheClosing, afterTheOrders, beforeTheClosing, inTheHall } from "./cases.mjs";
 import { MARKUP, findings } from "./desk.mjs";
 import { firstOfficers, giveCode } from "./people.mjs";
 import { reckon } from "./reckoning.mjs";
@@ -255,7 +256,9 @@ async function theAuditor(officer, exam, number) {
 
 async function theCycle(officers, exam) {
   const [first, second] = officers;
+  if (exam === EXAMS[0]) await beforeTheClosing(officers, exam);
   await close(officers, exam, 1);
+  if (exam === EXAMS[0]) await afterTheClosing(officers, exam);
   await publish(officers, exam, "Provisional key");
   await theCorrections(officers, exam);
   if (exam === EXAMS[0]) await theRules(officers, exam, "Reach it");
@@ -264,6 +267,7 @@ async function theCycle(officers, exam) {
   await order(officers, exam, "Reinstate", exam.people.slice(10, 25));
   await order(officers, exam, "Disqualify", [exam.people[7]]);
   await look(second, exam, "orders");
+  if (exam === EXAMS[0]) await afterTheOrders(officers, exam);
   if (exam.isWhole) await theResit(officers, exam);
   const [final, expected] = [await publish(officers, exam, "Final result", interim ? [`Compared with publication ${interim[0]}`] : []), reckoned(exam)];
   for (const status of ["qualified", "not-qualified"]) assert.ok(expected.some((row) => row.status === status), status);
@@ -279,6 +283,7 @@ async function theCycle(officers, exam) {
 test("two officers declare the results of two exams, and another program comes to the same lists", () => withDevices(async ({ device }) => {
   for (const name of DISTRICTS) await ctl("district", "rename", name.toLowerCase(), name);
   for (const [index, exam] of EXAMS.entries()) await anExam(exam, index);
+  await inTheHall(EXAMS[0]);
   for (const { people, absent, sitting, paper } of EXAMS.toReversed()) await sit(people.slice(0, PEOPLE - absent), sitting, paper);
   const officers = await firstOfficers(device);
   await theCycle(officers, EXAMS[0]);

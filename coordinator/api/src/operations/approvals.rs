@@ -48,6 +48,9 @@ pub struct PendingRequest {
     pub id: String,
     /// The act in words.
     pub what: String,
+    /// The ids of the cases that it dismisses.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub cases: Vec<String>,
     /// The officer who asked, or the engineer for the removal of a node.
     pub by: String,
     /// When they asked.

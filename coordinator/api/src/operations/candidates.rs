@@ -2,6 +2,7 @@
 
 use protocol::{
     choices::Electives,
+    hall::TimeParts,
     ids::{CandidateId, SittingId},
     needs::Needs,
     record::SubmittedBy,
@@ -11,6 +12,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{
     approvals::Reason,
+    halls::{Door, HallEntry},
     registrations::{RegistrationRow, Removal},
 };
 use crate::operation::operations;
@@ -154,15 +156,17 @@ pub struct CandidateExam {
     /// What was done or measured in the hall, the oldest first.
     #[serde(default)]
     pub hall_entries: Vec<HallEntry>,
-}
-
-/// One thing that happened to a candidate in the hall.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
-pub struct HallEntry {
-    /// By the clock of the node that recorded it.
-    pub at: i64,
-    /// In words, with the invigilator's name.
-    pub what: String,
+    /// Their time by its parts: `duration_ms`, plus `roster_ms`, `entitled_ms`, `lost_ms`, `board_ms` and `late_start_ms`, less `cut_ms`.
+    /// Null unless they began or still can.
+    #[serde(default)]
+    #[schemars(with = "Option<std::collections::BTreeMap<String, u32>>")]
+    pub time: Option<TimeParts>,
+    /// Null unless they began although marked absent, or were marked present and never began.
+    #[serde(default)]
+    pub door: Option<Door>,
+    /// How the hall's corrections make their medium, electives or seat differ from the registration. Answer sheet and result follow the hall.
+    #[serde(default)]
+    pub corrected: Vec<String>,
 }
 
 /// How far a candidate is in a sitting.

@@ -88,6 +88,9 @@ pub struct ClosingPreview {
     pub nodes: Vec<MissingNode>,
     /// What one person did alone that may bend a result, in English.
     pub irregularities: Vec<String>,
+    /// How many cases from the halls are open, in English; null if none is. They do not hold up the closing.
+    #[serde(default)]
+    pub cases: Option<String>,
 }
 
 /// A node that is not heard, or has not delivered everything.

@@ -54,6 +54,11 @@ pub(crate) fn closing(preview: &ClosingPreview) -> String {
         lines.push("everybody who began has handed in, and every node has delivered".to_owned());
     }
     lines.extend(
+        preview.cases.iter().map(|text| {
+            format!("{text}: `parikshactl case list`. Results can be withheld after the closing")
+        }),
+    );
+    lines.extend(
         preview
             .refusal
             .iter()

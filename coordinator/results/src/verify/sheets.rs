@@ -248,7 +248,7 @@ fn change(
             || own.into_iter().chain(original).any(|one| one.resit.contains(&id))
     };
     let is_resit = approved.exception.is_none() && approved.sittings.iter().all(is_named);
-    (!is_resit).then(|| format!("{lead}: {}", differences(before, after)))
+    (!is_resit || before.medium != after.medium).then(|| format!("{lead}: {}", differences(before, after)))
 }
 
 /// A later edition may change only what its scope admits.
@@ -275,6 +275,7 @@ fn check_admitted(report: &mut Report, edition: &Edition<'_>, before: Option<She
                 .any(|sitting| after.attempt(*sitting).is_some())
             {
                 (admitted.district, admitted.seat) = (after.district, after.seat.clone());
+                admitted.medium.clone_from(&after.medium);
             }
             for sitting in &approved.sittings {
                 admitted.set_attempt(*sitting, after.attempt(*sitting).cloned());
@@ -283,6 +284,8 @@ fn check_admitted(report: &mut Report, edition: &Edition<'_>, before: Option<She
         Some(scope) if scope.candidates().is_some_and(|named| !named.contains(&id)) => {}
         Some(Scope::Logs(_) | Scope::Attempts(_) | Scope::LateAnswers(_)) => {
             admitted.attempts.clone_from(&after.attempts);
+            // The admitted records may hold the hall's corrections.
+            (admitted.seat, admitted.medium) = (after.seat.clone(), after.medium.clone());
         }
         Some(Scope::Details(_)) => {
             (admitted.name_hash, admitted.disability) = (after.name_hash, after.disability);
@@ -324,6 +327,7 @@ fn differences(before: &Sheet, after: &Sheet) -> String {
             ("the disability", one.disability.to_string()),
             ("the date of birth", one.date_of_birth.clone()),
             ("the medium", one.medium.clone()),
+            ("the seat", one.seat.join(" ").trim().to_owned()),
             ("the district", one.district.to_string()),
             ("the name's hash", one.name_hash.to_string()),
             ("the removal", one.removed.to_string()),

@@ -31,7 +31,7 @@ use super::{
     exams::{has_closing, medium},
     labels, problems,
 };
-use crate::console::{form::unreadable, prelude::*};
+use crate::console::{form::unreadable, naming::Named, prelude::*};
 
 #[derive(Template)]
 #[template(path = "candidates/find.html")]
@@ -154,8 +154,7 @@ pub(crate) async fn page(cx: Context) -> Outcome {
         labels::relabel(&mut exam.title, exam.sitting.0, &overview.sittings);
     }
     let not_known = overview
-        .not_known
-        .get(&record.candidate.district)
+        .not_known_at(&record.candidate.district, &record.centre)
         .map(|since| problems::not_known(*since, overview.at));
     Reply::page(
         &record.candidate.name,

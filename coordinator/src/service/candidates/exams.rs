@@ -2,11 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use ops_api::operations::candidates::{CandidateExam, ExamEvent, ExamEventKind, ExamStatus, HallEntry};
+use ops_api::operations::candidates::{CandidateExam, ExamEvent, ExamEventKind, ExamStatus};
 use protocol::{
     choices,
-    hall::Entry,
-    ids::{CandidateId, GrantId, SittingId},
+    hall::{DoorCase, FullEntry, Progress, TimeParts},
+    ids::{AttemptKey, CandidateId, GrantId, SittingId},
     merge::{LatePolicy, MergedAttempt},
     sitting::Sitting,
     time::Instant,
@@ -54,7 +54,7 @@ fn sittings(state: &State, id: CandidateId) -> Vec<&Sitting> {
         let terms = terms(state, id, sitting);
         // A district without a line may have sat the paper that was replaced. Only the attempts tell, and they may be evicted.
         let is_possible = terms.is_selected() || state.attempts_of(sitting.id).is_none();
-        let selected = state.selected(sitting, terms.district).planned;
+        let selected = state.selected(sitting, terms.site).planned;
         is_possible
             && state.begun_on_any_paper(terms.original, id).is_none()
             && state.rostered_person(selected, id).is_some()
@@ -67,8 +67,9 @@ fn sittings(state: &State, id: CandidateId) -> Vec<&Sitting> {
 }
 
 fn terms<'a>(state: &'a State, id: CandidateId, sitting: &'a Sitting) -> Terms<'a> {
-    state.terms(
+    state.terms_for(
         sitting,
+        id,
         state
             .person(sitting.id, id)
             .map(|person| person.district)
@@ -84,21 +85,7 @@ fn exam(state: &State, id: CandidateId, sitting: &Sitting, now: Instant) -> Cand
         .extensions
         .iter()
         .filter(|(grant, _)| **grant != GrantId::LATE_START);
-    let status = if attempts.is_none() {
-        ExamStatus::Archived
-    } else if terms.is_cancelled() {
-        ExamStatus::Cancelled
-    } else if attempt.submission().is_some() {
-        ExamStatus::HandedIn
-    } else if attempt.started.is_some() {
-        ExamStatus::Open
-    } else if state.withdrawal(sitting.paper).is_some() {
-        ExamStatus::Withdrawn
-    } else if terms.closes() <= now {
-        ExamStatus::Absent
-    } else {
-        ExamStatus::NotBegun
-    };
+    let status = attempts.map_or(ExamStatus::Archived, |_| status(state, &terms, &attempt, now));
     let [in_time, with_late] =
         [LatePolicy::InTimeOnly, LatePolicy::CountLate].map(|policy| attempt.counting(policy));
     let late = attempt
@@ -110,7 +97,7 @@ fn exam(state: &State, id: CandidateId, sitting: &Sitting, now: Instant) -> Cand
     let notes: BTreeSet<String> = attempt
         .incidents
         .iter()
-        .filter(|(id, note)| **id != choices::NOTE_ID && Entry::parse(**id, note).is_none())
+        .filter(|(id, note)| **id != choices::NOTE_ID && !FullEntry::owns(**id, note))
         .map(|(_, note)| note.clone())
         .collect();
     CandidateExam {
@@ -132,14 +119,47 @@ fn exam(state: &State, id: CandidateId, sitting: &Sitting, now: Instant) -> Cand
         events: events(&attempt),
         notes: notes.into_iter().collect(),
         electives: choices::fixed(&attempt),
-        hall_entries: halls::entries(state, sitting.id, id)
-            .iter()
-            .map(|(id, entry)| HallEntry {
-                at: entry.at.0,
-                what: halls::describe(*id, entry),
-            })
-            .collect(),
+        hall_entries: halls::entries(state, sitting.id, id),
+        time: (attempt.started.is_some() || status == ExamStatus::NotBegun).then(|| {
+            let extra_permille = state
+                .entrant(sitting.exam(), id)
+                .map_or(0, |one| one.extra_permille);
+            let amended = terms.amendment.apply(sitting);
+            TimeParts::of(&amended, terms.amendment.time, extra_permille, Some(&attempt))
+        }),
+        door: door(state, terms.original, id, status).map(halls::door),
+        corrected: halls::Corrections::of(state, terms.original).changes(state, id, terms.district),
     }
+}
+
+fn status(state: &State, terms: &Terms<'_>, attempt: &MergedAttempt, now: Instant) -> ExamStatus {
+    if terms.is_cancelled() {
+        ExamStatus::Cancelled
+    } else if attempt.submission().is_some() {
+        ExamStatus::HandedIn
+    } else if attempt.started.is_some() {
+        ExamStatus::Open
+    } else if state.withdrawal(terms.planned.paper).is_some() {
+        ExamStatus::Withdrawn
+    } else if terms.closes() <= now {
+        ExamStatus::Absent
+    } else {
+        ExamStatus::NotBegun
+    }
+}
+
+/// Whether their hall takes attendance is a walk over the sitting, so a missing mark is left to the sitting's list.
+fn door(state: &State, sitting: SittingId, candidate: CandidateId, status: ExamStatus) -> Option<DoorCase> {
+    let progress = match status {
+        ExamStatus::Open | ExamStatus::HandedIn => Progress::Begun,
+        ExamStatus::Absent => Progress::Missed,
+        _ => Progress::Waiting,
+    };
+    DoorCase::of(
+        state.milestones(AttemptKey { sitting, candidate }).is_present,
+        progress,
+        || false,
+    )
 }
 
 fn events(attempt: &MergedAttempt) -> Vec<ExamEvent> {

@@ -164,6 +164,10 @@ async fn resolve(
                 .collect::<Result<_, _>>()
                 .map_err(ServiceError::bad_request)?;
             patches.sort_by_key(|(id, _)| *id);
+            for (id, patch) in &mut patches {
+                let corrected = service.centre.read(|state| corrected_medium(state, exam, *id));
+                patch.medium = patch.medium.take().or(corrected);
+            }
             Scope::Details(patches.iter().map(|(id, _)| *id).collect())
         }
     };
@@ -285,13 +289,20 @@ async fn compare(
     })
 }
 
+/// The sheet's medium, where the hall made it another than the registration's. A new sheet is made from the registration.
+fn corrected_medium(state: &State, exam: ExamId, id: CandidateId) -> Option<String> {
+    let medium = state.sheet(exam, id)?.sheet().ok()?.medium;
+    (medium != state.registered(exam, id)?.registration.choices.medium).then_some(medium)
+}
+
 fn other_details(state: &State, exam: ExamId, id: CandidateId, patch: &Patch) -> Vec<String> {
-    let Some(before) = state.registered(exam, id).map(|row| &row.registration) else {
+    let Some(mut before) = state.registered(exam, id).map(|row| row.registration.clone()) else {
         return Vec::new();
     };
+    before.choices.medium = corrected_medium(state, exam, id).unwrap_or(before.choices.medium);
     let after = exams::Registration {
         extra_permille: before.extra_permille,
-        ..patch.apply(before)
+        ..patch.apply(&before)
     };
     let fields = before
         .fields(|_| String::new())
@@ -326,5 +337,17 @@ fn other_attempts(before: Option<&Sheet>, after: &Sheet) -> Vec<String> {
         (old != new)
             .then(|| format!("sitting {sitting}: {added} answers are added, and {replaced} replaced{end}"))
     };
-    after.attempts.iter().filter_map(words).collect()
+    let facts = |one: &Sheet| {
+        [
+            ("medium", one.medium.clone()),
+            ("seat", one.seat.join(" ").trim().to_owned()),
+        ]
+    };
+    let corrected = before
+        .into_iter()
+        .flat_map(|before| facts(before).into_iter().zip(facts(after)));
+    let corrected = corrected
+        .filter(|(old, new)| old != new)
+        .map(|((field, old), (_, new))| format!("{field}: `{old}` becomes `{new}`"));
+    after.attempts.iter().filter_map(words).chain(corrected).collect()
 }

@@ -221,6 +221,10 @@ fn preview(
         .warnings
         .extend(service.centre.read(|state| warnings(state, view)));
     summary.warnings.extend(objections::warnings(service, exam)?);
+    let cases = service
+        .centre
+        .read(|state| crate::service::cases::warning(state, exam, service.now()));
+    summary.warnings.extend(cases);
     summary
         .warnings
         .extend(difference::unmet_acceptances(service, view)?);

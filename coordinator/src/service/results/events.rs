@@ -7,7 +7,7 @@ use ops_api::{Download, download::ChunkError, tables::EVENTS};
 use protocol::{
     epoch::Epoch,
     frame,
-    hall::{Act, Entry, HallId},
+    hall::{Act, Deed, EntryId, FullEntry, HallId},
     ids::{DeviceTag, GrantId, LogId, Sequence, SittingId},
     record::{Event, Record, SubmittedBy},
 };
@@ -157,13 +157,21 @@ fn write_event(csv: &mut Writer, event: &Event, halls: &HallNames) -> Result<(),
     summary.write(csv)
 }
 
-/// A hall's entry in words, and any other note as it is.
+/// A hall's entry in words. Any other note, and each part of a long entry, stands as it is.
 fn worded(id: GrantId, note: &str, halls: &HallNames) -> String {
-    let Some((id, entry)) = Entry::parse(id, note) else {
+    let read = |entry_id| {
+        Some((
+            entry_id,
+            FullEntry::read(&[(id, note.to_owned())].into(), entry_id)?,
+        ))
+    };
+    let Some((id, entry)) = EntryId::of_record(id).and_then(read) else {
         return note.to_owned();
     };
-    if let Act::SignedIn { hall } | Act::SignedOut { hall } | Act::Ready { hall } | Act::ForNode { hall, .. } =
-        &entry.act
+    if let Deed::Act(
+        Act::SignedIn { hall } | Act::SignedOut { hall } | Act::Ready { hall } | Act::ForNode { hall, .. },
+    )
+    | Deed::CodeReplaced { hall, .. } = &entry.deed
         && let Some(name) = halls.get(hall).filter(|name| !name.is_empty())
     {
         return format!("{entry} ({name})");

@@ -4,45 +4,91 @@ use std::collections::BTreeMap;
 
 use ops_api::operations::halls::HallReport;
 use protocol::{
-    hall::HallId,
+    hall::{DoorCase, Hall, HallId, Progress},
     ids::{DistrictId, SittingId},
 };
 use state::State;
 
-use crate::{query::district_name, service::progress::Sitter};
+use crate::{
+    query::{district_name, halls::Corrections},
+    service::progress::Sitter,
+};
 
-/// By the index in [`Sitter::hall`].
-#[derive(Default)]
-pub(super) struct HallTally(Vec<Option<((DistrictId, HallId), HallReport)>>);
+/// Counts each candidate in the hall that they were moved to, if they were.
+pub(super) struct HallTally {
+    pub(super) corrections: Corrections,
+    /// In the order of their first candidates.
+    halls: Vec<((DistrictId, HallId), HallReport)>,
+    places: BTreeMap<(DistrictId, HallId), usize>,
+    /// The same by the index in [`Sitter::hall`], which spares a hash for each candidate.
+    by_index: Vec<Option<usize>>,
+}
 
 impl HallTally {
-    pub(super) fn count(&mut self, sitter: &Sitter<'_>) {
-        let (index, hall) = sitter.hall;
-        if self.0.len() <= index {
-            self.0.resize(index + 1, None);
-        }
-        let (_, report) = self.0[index].get_or_insert_with(|| {
-            let report = HallReport {
-                name: hall.to_string(),
-                ready: None,
-                present: 0,
-                absent: 0,
-                not_marked: 0,
-            };
-            ((sitter.district, hall.id()), report)
-        });
-        match sitter.is_present {
-            Some(true) => report.present += 1,
-            Some(false) => report.absent += 1,
-            None => report.not_marked += 1,
+    pub(super) fn new(state: &State, original: SittingId) -> Self {
+        Self {
+            corrections: Corrections::of(state, original),
+            halls: Vec::new(),
+            places: BTreeMap::new(),
+            by_index: Vec::new(),
         }
     }
 
-    /// By district's name, in the order of the halls' first candidates.
+    /// Gives what stands for their hall in [`Self::takes_attendance`].
+    pub(super) fn count(&mut self, state: &State, sitter: &Sitter<'_>) -> usize {
+        let (index, hall) = sitter.hall;
+        let place = if self.corrections.has(sitter.id) {
+            let (seat, _) = self.corrections.apply(state, sitter.id, sitter.district);
+            self.place(sitter.district, &seat.hall)
+        } else {
+            self.by_index.resize(self.by_index.len().max(index + 1), None);
+            let place = self.by_index[index].unwrap_or_else(|| self.place(sitter.district, hall));
+            *self.by_index[index].insert(place)
+        };
+        let report = &mut self.halls[place].1;
+        let progress = if sitter.begun.is_some() {
+            Progress::Begun
+        } else {
+            Progress::Waiting
+        };
+        let door = DoorCase::of(sitter.is_present, progress, || true);
+        report.begun_unmarked += u32::from(door == Some(DoorCase::BegunUnmarked));
+        match sitter.is_present {
+            Some(true) => report.present += 1,
+            Some(false) if door.is_some() => report.begun_absent += 1,
+            Some(false) => report.absent += 1,
+            None => report.not_marked += 1,
+        }
+        place
+    }
+
+    fn place(&mut self, district: DistrictId, hall: &Hall) -> usize {
+        *self
+            .places
+            .entry((district, hall.id()))
+            .or_insert_with_key(|key| {
+                let report = HallReport {
+                    name: hall.to_string(),
+                    ..HallReport::default()
+                };
+                self.halls.push((*key, report));
+                self.halls.len() - 1
+            })
+    }
+
+    /// Whether anybody in that hall has a mark. Ask when all are counted.
+    pub(super) fn takes_attendance(&self, place: usize) -> bool {
+        has_marks(&self.halls[place].1)
+    }
+
+    /// By district's name.
     pub(super) fn finish(self, state: &State, original: SittingId) -> BTreeMap<String, Vec<HallReport>> {
         let (ready, mut districts) = (state.ready_halls(original), BTreeMap::<_, Vec<_>>::new());
-        for (key, mut report) in self.0.into_iter().flatten() {
+        for (key, mut report) in self.halls {
             report.ready = ready.get(&key).map(|(at, by)| (at.0, by.clone()));
+            if !has_marks(&report) {
+                report.begun_unmarked = 0;
+            }
             districts
                 .entry(district_name(state, key.0))
                 .or_default()
@@ -50,4 +96,8 @@ impl HallTally {
         }
         districts
     }
+}
+
+fn has_marks(report: &HallReport) -> bool {
+    report.present + report.absent + report.begun_absent > 0
 }

@@ -16,6 +16,7 @@ use protocol::{
 use crate::{
     alarm::AlarmKind,
     bounds::{FRAMES_PER_COMMAND_MAX, LOGS_PER_NODE_MAX, count_within, size},
+    cases,
     effects::{Changes, Delivery, Outcome},
     rejection::Rejection,
     state::State,
@@ -114,7 +115,15 @@ impl State {
 
     fn advance(&mut self, frame: &Frame, bringer: Courier<'_>, changes: &mut Changes) -> Watermark {
         let log = frame.log();
-        let unreadable = self.ledger.fold(frame, &mut self.attempts);
+        let (mut indexed, has_cases) = (Vec::new(), self.has_exams());
+        let unreadable = self.ledger.fold(frame, &mut self.attempts, |sequence, record| {
+            if has_cases && cases::is_indexed(record) {
+                indexed.push((sequence, record.clone()));
+            }
+        });
+        for (sequence, record) in indexed {
+            self.index_record((log, sequence), &record, bringer.at, changes);
+        }
         if unreadable > 0 {
             let detail = format!(
                 "{unreadable} records of log {log} from sequence {} cannot be read; they are kept, update the coordinators",

@@ -46,14 +46,18 @@ pub(crate) fn mark(hash: Hash) -> Mark {
 }
 
 /// Shows a frame's records and counts them; returns how many cannot be read.
-fn visit(frame: &Frame, answered: &mut BTreeMap<SittingId, u64>, mut show: impl FnMut(&Record)) -> u64 {
+fn visit(
+    frame: &Frame,
+    answered: &mut BTreeMap<SittingId, u64>,
+    mut show: impl FnMut(Sequence, &Record),
+) -> u64 {
     let mut read = 0;
-    frame.visit(|_, record| {
+    frame.visit(|sequence, record| {
         let Some(record) = record else { return };
         read += 1;
         let is_answer = matches!(record.event, Event::Answered { .. });
         *answered.entry(record.attempt.sitting).or_default() += u64::from(is_answer);
-        show(&record);
+        show(sequence, &record);
     });
     // A body whose lengths lie gives one entry for all that is left; each of those records is unreadable.
     u64::from(frame.count()) - read
@@ -64,7 +68,7 @@ impl EvictedPrefix {
     /// evicted, or it has unreadable records.
     pub fn add(&mut self, frame: &Frame, may_evict: impl Fn(SittingId) -> bool) -> bool {
         let mut all_may = true;
-        let unreadable = visit(frame, &mut self.answered, |record| {
+        let unreadable = visit(frame, &mut self.answered, |_, record| {
             let sitting = record.attempt.sitting;
             all_may &=
                 sitting != AttemptKey::OF_NO_CANDIDATE.sitting && (sitting.is_drill() || may_evict(sitting));
@@ -85,7 +89,7 @@ impl Folded {
     }
 
     /// Notes the next frame and shows its records. Returns how many cannot be read.
-    pub(crate) fn add(&mut self, frame: &Frame, show: impl FnMut(&Record)) -> u64 {
+    pub(crate) fn add(&mut self, frame: &Frame, show: impl FnMut(Sequence, &Record)) -> u64 {
         let unreadable = visit(frame, &mut self.answered, show);
         self.unreadable += unreadable;
         self.marks.push((frame.last().0, mark(frame.hash())));

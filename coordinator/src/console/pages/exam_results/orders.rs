@@ -11,7 +11,10 @@ use ops_api::{
 use crate::console::{
     form::unreadable,
     naming::Named,
-    pages::exams::{self, has_closing},
+    pages::{
+        cases::Prefill,
+        exams::{self, has_closing},
+    },
     prelude::*,
 };
 
@@ -25,6 +28,7 @@ struct OrdersPage<'a> {
     exam: &'a ExamRow,
     /// The newest first.
     orders: Vec<OrderRow>,
+    prefill: Prefill,
 }
 
 #[derive(Template)]
@@ -48,6 +52,7 @@ pub(crate) async fn page(cx: Context) -> Outcome {
             cx: &cx,
             exam,
             orders,
+            prefill: Prefill::of(&cx).await?,
         },
     )
 }

@@ -78,7 +78,7 @@ impl Board {
     }
 
     /// Against the closing and the publication before it.
-    async fn verified(&self, number: u32) -> Report {
+    pub(super) async fn verified(&self, number: u32) -> Report {
         let set = self.audit_set(number).await;
         let evidence = Evidence {
             closing: vec![set.editions[0].clone()],

@@ -1,9 +1,12 @@
 //! The feed: everything a node learns from the centre, as documents with a revision. A document replaces the one with
 //! the same [`Document::key`]; a node asks for what is newer than the revision it has.
 
+mod retired;
+
 use numbered::numbered;
 use serde::{Deserialize, Serialize};
 
+pub use self::retired::Retired;
 use crate::{
     amendment::{Replacement, SittingAmendment},
     checkpoint::PublicKey,
@@ -11,7 +14,7 @@ use crate::{
     codec,
     exam::{EditionNotice, EntrantsPage, ExamId, SignedEdition},
     gate::SittingGate,
-    hall::SeatsPage,
+    hall::{HallCodes, SeatsPage},
     hash::Hash,
     ids::{
         AttemptKey, CandidateId, CoordinatorId, DistrictId, GrantId, NodeId, PaperRef, Revision, SittingId,
@@ -19,6 +22,7 @@ use crate::{
     needs::Needs,
     outline::Outline,
     roster::Candidate,
+    site::SiteInfo,
     sitting::Sitting,
     time::Instant,
 };
@@ -140,6 +144,12 @@ pub enum Document {
     ExamTitle(ExamId, String) = 21,
     /// A signed edition of an exam's answer sheets, with the sittings that it closes.
     Edition(EditionNotice) = 22,
+    /// Which of the district's hall codes were replaced.
+    HallCodes(HallCodes) = 23,
+    /// The site that the node serves.
+    Site(SiteInfo) = 24,
+    /// What the nodes need no more.
+    Retired(Retired) = 25,
 }
 
 /// What tells documents apart: a newer one with the same key replaces the older.
@@ -190,6 +200,12 @@ pub enum DocumentKey {
     ExamTitle(ExamId) = 19,
     /// A signed edition of an exam's answer sheets.
     Edition(SignedEdition) = 20,
+    /// The replaced hall codes.
+    HallCodes = 21,
+    /// The site's document.
+    Site = 22,
+    /// The list of what was retired.
+    Retired = 23,
 }
 
 impl Document {
@@ -217,6 +233,9 @@ impl Document {
             Self::Entrants(page) => DocumentKey::Entrants(page.exam, page.page),
             Self::ExamTitle(exam, _) => DocumentKey::ExamTitle(*exam),
             Self::Edition(notice) => DocumentKey::Edition(notice.edition),
+            Self::HallCodes(_) => DocumentKey::HallCodes,
+            Self::Site(_) => DocumentKey::Site,
+            Self::Retired(_) => DocumentKey::Retired,
         }
     }
 
@@ -240,7 +259,12 @@ impl Document {
             Self::WebCertificates(_) => WEB_SINCE,
             Self::Amendment(_) | Self::Replacement(..) | Self::TelephoneKey(_) => AMENDMENTS_SINCE,
             Self::Seats(_) | Self::Choices(_) | Self::ElectivePaper(..) => HALLS_SINCE,
-            Self::Entrants(_) | Self::ExamTitle(..) | Self::Edition(_) => EXAMS_SINCE,
+            Self::Entrants(_)
+            | Self::ExamTitle(..)
+            | Self::Edition(_)
+            | Self::HallCodes(_)
+            | Self::Site(_)
+            | Self::Retired(_) => EXAMS_SINCE,
         }
     }
 }
@@ -252,7 +276,7 @@ pub struct District {
     pub id: DistrictId,
     /// The name that rosters and commands use for the district.
     pub name: String,
-    /// The key under which candidates' tokens are sealed, the same in the whole state.
+    /// The key under which candidates' tokens are sealed. Each [site](crate::site) has its own once the upgrade to 0.5 is finished.
     pub token_key: Hash,
     /// The key under which access codes are hashed.
     pub code_key: Hash,
@@ -283,7 +307,7 @@ impl std::fmt::Debug for FormerTokenKey {
 /// Nodes and coordinators.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Directory {
-    /// All nodes of the state.
+    /// The nodes of the reader's site; all nodes of the state until the upgrade to 0.5 is finished.
     pub nodes: Vec<NodeEntry>,
     /// The coordinators that a node may dial.
     pub coordinators: Vec<CoordinatorEntry>,

@@ -4,7 +4,7 @@
 //! | between | opened by | first message | then |
 //! |---|---|---|---|
 //! | node, coordinator | node | [`centre::Open`] | by its kind |
-//! | node, node of the same district | either | [`peer::Open`] | by its kind |
+//! | node, node of the same site | either | [`peer::Open`] | by its kind |
 //! | coordinator, coordinator | either | the coordinators' own messages (`coordinator/raft`) | |
 //! | newcomer, coordinator | newcomer, without certificate | [`join::JoinRequest`] | [`join::JoinAnswer`] |
 //! | member, coordinator | member, without showing its certificate | [`renewal::RenewalRequest`] | [`renewal::RenewalAnswer`] |
@@ -15,5 +15,7 @@ pub mod chain;
 pub mod invitation;
 pub mod join;
 pub mod peer;
+pub mod preparation;
 pub mod probe;
 pub mod renewal;
+pub mod whereabouts;

@@ -94,7 +94,34 @@ fn of_halls() -> Vec<(&'static str, Document)> {
             "160902 0bx32 0104 03x32",
             Document::Edition(EditionNotice::new(edition(), [&sitting()])),
         ),
+        ("1701 0c 306130623063306430653066 06 02", hall_codes()),
     ]
+}
+
+fn of_sites() -> Vec<(&'static str, Document)> {
+    vec![
+        ("18 010105 0176 03x32", Document::Site(site())),
+        (
+            "19 0104 010301",
+            Document::Retired(crate::feed::Retired {
+                sittings: [SittingId(4)].into(),
+                papers: [PAPER].into(),
+            }),
+        ),
+    ]
+}
+
+pub(super) fn site() -> crate::site::SiteInfo {
+    let site = crate::site::Site {
+        district: crate::ids::DistrictId(1),
+        venue: Some(crate::site::VenueId(5)),
+    };
+    crate::site::SiteInfo::new(site, "v".into(), Hash([3; 32]))
+}
+
+fn hall_codes() -> Document {
+    let hall = serde_json::from_str(r#""0a0b0c0d0e0f""#).unwrap();
+    Document::HallCodes([((hall, crate::hall::Day(3)), 2)].into_iter().collect())
 }
 
 fn edition() -> SignedEdition {
@@ -260,7 +287,7 @@ fn documents() {
             Document::WebCertificates(vec![(NodeId(5), "x".into())]),
         ),
     ];
-    check_variants(&[first, of_the_board(), of_halls()].concat());
+    check_variants(&[first, of_the_board(), of_halls(), of_sites()].concat());
 }
 
 #[test]
@@ -288,6 +315,9 @@ fn keys_of_documents() {
         ("120902", DocumentKey::Entrants(ExamId(9), 2)),
         ("1309", DocumentKey::ExamTitle(ExamId(9))),
         ("140902 0bx32", DocumentKey::Edition(edition())),
+        ("15", DocumentKey::HallCodes),
+        ("16", DocumentKey::Site),
+        ("17", DocumentKey::Retired),
     ]);
 }
 

@@ -10,10 +10,17 @@ use crate::{
     feed::{Document, DocumentKey, FeedEntry, HeldDocument, NodeEntry, RosterPage},
     frame::{EncodedRecord, FrameBuilder},
     hash::Hash,
-    ids::{CoordinatorId, DeviceTag, NodeId, Revision, Sequence, SittingId},
+    ids::{CandidateId, CoordinatorId, DeviceTag, NodeId, Revision, Sequence, SittingId},
     record::{Event, Record},
     time::{Instant, When},
-    wire::{centre, chain::Chain, join, peer, probe, renewal},
+    wire::{
+        centre,
+        chain::Chain,
+        join, peer,
+        preparation::{DrillOutcome, Preparation},
+        probe, renewal,
+        whereabouts::Whereabouts,
+    },
 };
 
 fn certificates() -> renewal::CertificatesInUse {
@@ -168,6 +175,13 @@ fn nodes_of_a_district() {
                 since: Some(Instant(2)),
             },
         ),
+        (
+            "07 01x32 09",
+            peer::Open::Paper {
+                hash: Hash([1; 32]),
+                offset: 9,
+            },
+        ),
     ]);
     check_variants(&[
         ("00", peer::BundleAnswer::Wanted),
@@ -201,9 +215,8 @@ fn nodes_of_a_district() {
     )]);
 }
 
-#[test]
-fn streams_to_the_centre() {
-    let introduction = centre::Introduction {
+fn introduction() -> centre::Introduction {
+    centre::Introduction {
         entry: NodeEntry {
             id: NodeId(5),
             name: "pune-1".into(),
@@ -213,7 +226,60 @@ fn streams_to_the_centre() {
             signing_key: [2; 32],
         },
         word: word(),
+    }
+}
+
+fn of_sites() -> Vec<(&'static str, centre::Open)> {
+    vec![
+        (
+            "0c050670756e652d31060e3132372e302e302e313a373431311668747470733a2f2f3132372e302e302e313a383434 \
+             33 02x32 01x32 0506 02x32 40 03x64 010105 0176 03x32",
+            centre::Open::IntroduceAt(Box::new((introduction(), super::feed::site()))),
+        ),
+        (
+            "0d07 01x32",
+            centre::Open::Whereabouts {
+                candidate: CandidateId(7),
+                code_hash: Hash([1; 32]),
+            },
+        ),
+    ]
+}
+
+fn preparation() -> (&'static str, centre::Up) {
+    let preparation = Preparation {
+        rosters: vec![(SittingId(7), Hash([9; 32]))],
+        web_certificate_ends: Some(Instant(1)),
+        has_right_time: true,
+        drill: Some(DrillOutcome::new(Instant(2), vec![NodeId(5)], Some("x"), false)),
     };
+    (
+        "06 0107 09x32 0102 01 01 04 0105 010178 00",
+        centre::Up::Preparation(preparation),
+    )
+}
+
+#[test]
+fn papers_on_the_lan_and_whereabouts() {
+    check_variants(&[
+        ("000178", peer::PaperAnswer::Chunk(Bytes::from_static(b"x"))),
+        ("01", peer::PaperAnswer::End),
+        ("02", peer::PaperAnswer::Coming),
+        ("03", peer::PaperAnswer::Lacking),
+    ]);
+    let [district, venue, address, hall, seat] = ["a", "b", "c", "d", "e"].map(String::from);
+    let whereabouts = Whereabouts {
+        district,
+        venue,
+        address,
+        hall,
+        seat,
+    };
+    check(&[("01 0161 0162 0163 0164 0165", Some(whereabouts))]);
+}
+
+#[test]
+fn streams_to_the_centre() {
     let held = HeldDocument {
         key: DocumentKey::Directory,
         revision: Revision(300),
@@ -225,7 +291,7 @@ fn streams_to_the_centre() {
         https_names: vec![],
         https_csr: Some("csr".into()),
     };
-    check_variants(&[
+    let first = vec![
         ("00", centre::Open::Ship),
         ("01fb2c01", centre::Open::Feed { after: Revision(300) }),
         (
@@ -248,7 +314,7 @@ fn streams_to_the_centre() {
         (
             "06050670756e652d31060e3132372e302e302e313a373431311668747470733a2f2f3132372e302e302e313a383434 \
              33 02x32 01x32 0506 02x32 40 03x64",
-            centre::Open::Introduce(Box::new(introduction)),
+            centre::Open::Introduce(Box::new(introduction())),
         ),
         (
             "0704613a3132036c3a33000103637372",
@@ -261,7 +327,8 @@ fn streams_to_the_centre() {
         ("090204 03x32 00", centre::Open::Certificates(certificates())),
         ("0a03637372", centre::Open::WebRequest("csr".into())),
         lost_change(),
-    ]);
+    ];
+    check_variants(&[first, of_sites()].concat());
     let moved = centre::MoveAnswer::Moved {
         https_certificate: None,
         ca_certificate: "ca".into(),
@@ -324,6 +391,7 @@ fn what_goes_up() {
                 }),
             }),
         ),
+        preparation(),
     ]);
 }
 

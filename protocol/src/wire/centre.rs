@@ -11,11 +11,12 @@ use crate::{
     cluster::SignedEndorsement,
     feed::{DocumentKey, FeedEntry, HeldDocument, NodeEntry},
     hash::Hash,
-    ids::{LogId, Revision, Sequence, SittingId},
+    ids::{CandidateId, LogId, Revision, Sequence, SittingId},
+    site::SiteInfo,
     sitting::Sitting,
     time::Instant,
     watermark::Watermark,
-    wire::{chain::Chain, renewal::CertificatesInUse},
+    wire::{chain::Chain, preparation::Preparation, renewal::CertificatesInUse},
 };
 
 pub use crate::feed::{AUTHORITIES_SINCE, FORMER_KEYS_SINCE, GATES_SINCE, WEB_SINCE};
@@ -68,6 +69,16 @@ pub enum Open {
     /// A change that the node holds and the centre's feed lacks; answered by a `bool`, whether the centre has dealt with it. Since
     /// [`crate::feed::AMENDMENTS_SINCE`].
     LostChange(Box<LostChange>) = 11,
+    /// In place of [`Self::Introduce`], from a node that knows its site. This and what follows since [`crate::feed::EXAMS_SINCE`].
+    IntroduceAt(Box<(Introduction, SiteInfo)>) = 12,
+    /// Somebody could not sign in here. Answered by an `Option` of their [`super::whereabouts::Whereabouts`], which is `None` unless the
+    /// code is right and another site serves them.
+    Whereabouts {
+        /// The number that they typed.
+        candidate: CandidateId,
+        /// [`crate::roster::access_code_hash`] of the code that they typed.
+        code_hash: Hash,
+    } = 13,
 }
 
 /// Sittings in one [`Open::Lost`].
@@ -136,6 +147,8 @@ pub enum Up {
     NotReady(Vec<String>) = 4,
     /// What the centre cannot see by itself. Sent when it changes and when a stream begins, since [`HEALTH_SINCE`]; not answered.
     Health(Health) = 5,
+    /// Sent like [`Self::Health`], since [`crate::feed::EXAMS_SINCE`].
+    Preparation(Preparation) = 6,
 }
 
 /// The version of the protocol between members since which a node sends [`Up::Health`], and coordinators pass it on to each other.

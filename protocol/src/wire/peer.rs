@@ -1,4 +1,4 @@
-//! Nodes of one district: each copies the other's logs continuously.
+//! Nodes of one site: each copies the other's logs continuously.
 
 use bytes::Bytes;
 use numbered::numbered;
@@ -46,6 +46,29 @@ pub enum Open {
         /// By the other side's time; `None` asks for all that it knows.
         since: Option<Instant>,
     } = 6,
+    /// Asks for what the other side has of a sealed paper; answered by [`PaperAnswer`]s. Since [`crate::feed::EXAMS_SINCE`].
+    Paper {
+        /// BLAKE3 of the whole blob.
+        hash: Hash,
+        /// Where to begin.
+        offset: u64,
+    } = 7,
+}
+
+/// What a node sends of a sealed paper: any number of chunks, and then one of the others.
+///
+/// Part of the wire protocol: any release may add variants.
+#[numbered]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum PaperAnswer {
+    /// The next bytes, at most [`crate::limits::BLOB_CHUNK_BYTES`].
+    Chunk(Bytes) = 0,
+    /// That was the whole paper.
+    End = 1,
+    /// It lacks the rest, and fetches it from the centre: the opener is to ask again.
+    Coming = 2,
+    /// It lacks the rest, and leaves fetching it to the opener.
+    Lacking = 3,
 }
 
 /// What a node knows for the hall page beyond its log.

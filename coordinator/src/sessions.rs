@@ -13,7 +13,10 @@ use protocol::{
     checkpoint::Checkpoint,
     ids::NodeId,
     time::Instant,
-    wire::centre::{Counts, HEALTH_SITTINGS_MAX, Health, REASON_BYTES_MAX, REASONS_MAX, Report},
+    wire::{
+        centre::{Counts, HEALTH_SITTINGS_MAX, Health, REASON_BYTES_MAX, REASONS_MAX, Report},
+        preparation::{DrillOutcome, Preparation},
+    },
 };
 use serde::{Deserialize, Serialize};
 
@@ -61,11 +64,24 @@ pub struct NodeHealth {
     pub health: Option<Health>,
 }
 
+/// What a node last said of how it is prepared. The latest counts, as with [`NodeReasons`].
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct NodePreparation {
+    /// The node that said it.
+    pub node: NodeId,
+    /// When it said so.
+    pub told: Instant,
+    /// None where it linked with a program that does not say it.
+    pub preparation: Option<Preparation>,
+}
+
 /// The last words of all nodes, whichever coordinator heard them.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct SessionSnapshot {
     pub(crate) sessions: Vec<NodeSession>,
     pub(crate) health: Vec<NodeHealth>,
+    #[serde(default)]
+    pub(crate) preparations: Vec<NodePreparation>,
 }
 
 /// All sessions of this coordinator. Clones are the same book. Bounded by the number of registered nodes: only they link.
@@ -77,6 +93,8 @@ pub struct Sessions {
     not_ready: Arc<Mutex<BTreeMap<NodeId, NodeReasons>>>,
     /// Also what other coordinators were told.
     health: Arc<Mutex<BTreeMap<NodeId, NodeHealth>>>,
+    /// Likewise.
+    preparations: Arc<Mutex<BTreeMap<NodeId, NodePreparation>>>,
     /// Sessions from before this coordinator's start, and of the others. They have no links.
     remembered: Arc<Mutex<BTreeMap<NodeId, NodeSession>>>,
 }
@@ -178,6 +196,27 @@ impl Sessions {
         locked(&self.health).values().cloned().collect()
     }
 
+    /// A node said how it is prepared, or linked with a program that cannot; bounded, whatever it sends.
+    pub fn set_preparation(&self, node: NodeId, mut preparation: Option<Preparation>, told: Instant) {
+        if let Some(said) = &mut preparation {
+            said.rosters.truncate(HEALTH_SITTINGS_MAX);
+            said.drill = said.drill.take().map(DrillOutcome::bounded);
+        }
+        locked(&self.preparations).insert(
+            node,
+            NodePreparation {
+                node,
+                told,
+                preparation,
+            },
+        );
+    }
+
+    /// The last preparation of each node, linked or not.
+    pub fn preparations(&self) -> Vec<NodePreparation> {
+        locked(&self.preparations).values().cloned().collect()
+    }
+
     /// All sessions, by node; before them those that are remembered, and what nodes said last of other logs. [`freshest`] makes
     /// one of each node's.
     pub fn list(&self) -> Vec<NodeSession> {
@@ -201,8 +240,14 @@ impl Sessions {
         let mut health = locked(&self.health);
         let said = std::mem::take(&mut *health).into_values().chain(snapshot.health);
         *health = latest_health(said.filter(|one| is_valid(one.node, one.told)));
+        let mut preparations = locked(&self.preparations);
+        let said = std::mem::take(&mut *preparations)
+            .into_values()
+            .chain(snapshot.preparations);
+        *preparations = latest_preparations(said.filter(|one| is_valid(one.node, one.told)));
         SessionSnapshot {
             sessions: sessions.into_values().collect(),
+            preparations: preparations.values().cloned().collect(),
             health: health.values().cloned().collect(),
         }
     }
@@ -262,6 +307,15 @@ pub fn latest_health(said: impl IntoIterator<Item = NodeHealth>) -> BTreeMap<Nod
     said.into_iter().map(|one| (one.node, one)).collect()
 }
 
+/// As [`latest_health`].
+pub fn latest_preparations(
+    said: impl IntoIterator<Item = NodePreparation>,
+) -> BTreeMap<NodeId, NodePreparation> {
+    let mut said: Vec<NodePreparation> = said.into_iter().collect();
+    said.sort_by_key(|one| one.told);
+    said.into_iter().map(|one| (one.node, one)).collect()
+}
+
 #[cfg(test)]
 mod tests {
     use protocol::{
@@ -308,6 +362,11 @@ mod tests {
                 since: Instant(at),
                 health: None,
             }],
+            preparations: vec![NodePreparation {
+                node,
+                told: Instant(at),
+                preparation: None,
+            }],
         };
         let sessions = Sessions::default();
         for (at, kept) in [(50, 50), (70, 70), (60, 70), (9_000, 70)] {
@@ -315,6 +374,7 @@ mod tests {
             let known = &freshest(sessions.list())[&node];
             assert_eq!((known.last_heard, known.links), (Instant(kept), 0));
             assert_eq!(sessions.health()[0].told, Instant(kept));
+            assert_eq!(sessions.preparations()[0].told, Instant(kept));
         }
         assert_eq!(
             sessions.remember(SessionSnapshot::default(), |_, _| false),

@@ -1,4 +1,4 @@
-//! `parikshactl district bundle`: a district's feed as a file. The file gets its name only after it was read back and its signatures were
+//! `parikshactl district bundle`: the feed of a district or venue as a file. The file gets its name only after it was read back and its signatures were
 //! checked, because the next chance to notice is a day's journey away.
 
 use std::{
@@ -34,13 +34,18 @@ struct Bundle {
     contents: Contents,
 }
 
-pub(super) async fn run(district: &str, out: &Path, client: &Client, output: &Output) -> Result<(), Failure> {
+pub(super) async fn run(
+    asked: GetBundle,
+    out: &Path,
+    client: &Client,
+    output: &Output,
+) -> Result<(), Failure> {
     let cluster = client.call(GetCluster {}).await?;
     let keys = cluster.public_key.parse::<ClusterKeys>();
     let keys = keys.map_err(|error| Failure::Other(format!("the centre's public key: {error}")))?;
     let mut file = NewFile::replacing(out, MAGIC)?;
     let fetched = output
-        .spin("making the bundle", fetch(district, &mut file, client))
+        .spin("making the bundle", fetch(asked, &mut file, client))
         .await;
     let checked = fetched.and_then(|()| {
         let failed = |error| Failure::NotProved(format!("{} was not written: {error}", out.display()));
@@ -60,12 +65,8 @@ pub(super) async fn run(district: &str, out: &Path, client: &Client, output: &Ou
     output.show(&bundle, words)
 }
 
-async fn fetch(district: &str, file: &mut NewFile<'_>, client: &Client) -> Result<(), Failure> {
-    let mut response = client
-        .download(GetBundle {
-            district: district.to_owned(),
-        })
-        .await?;
+async fn fetch(asked: GetBundle, file: &mut NewFile<'_>, client: &Client) -> Result<(), Failure> {
+    let mut response = client.download(asked).await?;
     let mut bytes = 0;
     while let Some(piece) = client::piece(&mut response).await? {
         bytes += piece.len() as u64;

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use clap::Subcommand;
 use ops_api::{
     DistrictName, DistrictRow,
-    operations::districts::{AddDistrict, ListDistricts, RenameDistrict},
+    operations::districts::{AddDistrict, GetBundle, ListDistricts, RenameDistrict},
 };
 
 use super::{
@@ -33,10 +33,13 @@ pub(super) enum DistrictCommand {
     List,
     /// Writes a district's roster, sittings and papers into a file, for `pariksha-node feed import` where there is no line
     ///
-    /// Only the nodes that the district has now can read the file. It holds a paper's key only if the paper is released.
+    /// Only the nodes that the district or exam centre has now can read the file. It holds a paper's key only if the paper is released.
     Bundle {
         /// The district's name
         district: String,
+        /// An exam centre of the district that has its own nodes; the district's bundle has nothing for those
+        #[arg(long, value_name = "NAME")]
+        venue: Option<String>,
         /// The file to write, e.g. pune.bundle
         #[arg(long, value_name = "FILE")]
         out: PathBuf,
@@ -53,7 +56,9 @@ pub(super) async fn run(command: DistrictCommand, client: &Client, output: &Outp
             let body = DistrictName { name };
             output.show(&client.call(RenameDistrict { district, body }).await?, line)
         }
-        DistrictCommand::Bundle { district, out } => bundle::run(&district, &out, client, output).await,
+        DistrictCommand::Bundle { district, venue, out } => {
+            bundle::run(GetBundle { district, venue }, &out, client, output).await
+        }
         DistrictCommand::List => output.show(&client.call(ListDistricts {}).await?, |rows| list(rows)),
     }
 }

@@ -72,12 +72,16 @@ impl SessionStore {
 
     async fn ask_others_soon(&self) -> SessionSnapshot {
         tokio::time::sleep(EVERY).await;
-        let (sessions, health) =
-            tokio::join!(self.centre.sessions_of_others(), self.centre.health_at_others());
+        let (sessions, health, preparations) = tokio::join!(
+            self.centre.sessions_of_others(),
+            self.centre.health_at_others(),
+            self.centre.preparations_at_others()
+        );
         let sessions = sessions.into_iter().filter_map(|(_, sessions)| sessions);
         SessionSnapshot {
             sessions: sessions.flatten().collect(),
             health,
+            preparations,
         }
     }
 

@@ -3,13 +3,15 @@
 
 use std::time::Duration;
 
+use exams::Venue;
 use link::{Connection, FramedStream};
 use protocol::{
     feed::NodeEntry,
     ids::NodeId,
+    site::SiteInfo,
     wire::centre::{HELD_SINCE, Introduction, Open},
 };
-use state::Command;
+use state::{Command, State, SubjectCommand, sites::SiteCommand};
 use tokio::time::{Instant, timeout_at};
 
 use super::{Gateway, access};
@@ -37,7 +39,7 @@ impl Gateway {
             return None;
         }
         let (deadline, mut waiting) = (Instant::now() + INTRODUCED_WITHIN, Vec::new());
-        let introduction = loop {
+        let (introduction, site) = loop {
             let mut stream = timeout_at(deadline, connection.accept_stream())
                 .await
                 .ok()?
@@ -47,11 +49,12 @@ impl Gateway {
                 .ok()?
                 .ok()?
             {
-                Open::Introduce(introduction) => break introduction,
+                Open::Introduce(introduction) => break (*introduction, None),
+                Open::IntroduceAt(shown) => break (shown.0, Some(shown.1)),
                 other => waiting.push((other, stream)),
             }
         };
-        match self.register_again(node, *introduction).await {
+        match self.register_again(node, introduction, site).await {
             Ok(()) => {
                 tracing::warn!(%node, "a node was taken back that joined after the copy from which the centre was put back");
                 Some(waiting)
@@ -63,7 +66,12 @@ impl Gateway {
         }
     }
 
-    async fn register_again(&self, node: NodeId, introduction: Introduction) -> Result<(), String> {
+    async fn register_again(
+        &self,
+        node: NodeId,
+        introduction: Introduction,
+        site: Option<SiteInfo>,
+    ) -> Result<(), String> {
         let inner = &self.inner;
         let keys = evidence::keys(&inner.centre, &inner.cluster_key).await;
         let keys = keys.map_err(|error| error.to_string())?;
@@ -78,10 +86,8 @@ impl Gateway {
             signing_key: word.endorsement.signing_key,
             ..introduction.entry
         };
-        let taken = inner
-            .centre
-            .propose("coordinator", Command::TakeBack { entry })
-            .await;
+        let command = inner.centre.read(|state| taking_back(state, entry, site))?;
+        let taken = inner.centre.propose("coordinator", command).await;
         taken.map_err(|error| error.to_string())?;
         let mut applied = inner.centre.applied();
         let known = async {
@@ -92,12 +98,30 @@ impl Gateway {
     }
 }
 
+/// The cluster's word names only the district. The site's own key proves the rest, so that a venue's node never gets the candidates of
+/// another site.
+fn taking_back(state: &State, entry: NodeEntry, shown: Option<SiteInfo>) -> Result<Command, String> {
+    let district = entry.district;
+    let is_proved = shown.as_ref().is_some_and(|info| {
+        info.site == Venue::site_named(district, &info.venue) && state.is_code_key(info.site, &info.code_key)
+    });
+    // Nodes of 0.4 have no such key.
+    let needs_proof = state.sites_in(district).any(|site| site.venue.is_some());
+    match shown.filter(|info| info.site.venue.is_some()) {
+        Some(info) if is_proved => Ok(Command::Subject(SubjectCommand::Sites(SiteCommand::TakeBack(
+            entry, info.venue,
+        )))),
+        None if is_proved || !needs_proof => Ok(Command::TakeBack { entry }),
+        Some(_) | None => Err("it does not prove which exam centre or district it serves".to_owned()),
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use std::sync::Arc;
 
     use daemon::{Metrics, SystemClock};
-    use protocol::ids::DistrictId;
+    use protocol::{hash::Hash, ids::DistrictId};
 
     use super::*;
     use crate::{
@@ -139,8 +163,8 @@ mod tests {
                 id: NodeId(node),
                 name: format!("pune-{node}"),
                 district: PUNE,
-                link_address: "127.0.0.1:9".into(),
-                candidate_url: "https://127.0.0.1:10".into(),
+                link_address: format!("127.0.0.1:{node}"),
+                candidate_url: format!("https://127.0.0.1:1{node}"),
                 signing_key: [0; 32],
             },
             word: evidence::endorse(&keys, &key, (NodeId(node), PUNE), [7; 32])
@@ -151,12 +175,43 @@ mod tests {
         let mut altered = introduction(40);
         altered.word.endorsement.signing_key = [8; 32];
         for refused in [introduction(41), altered] {
-            assert!(gateway.register_again(node, refused).await.is_err());
+            assert!(gateway.register_again(node, refused, None).await.is_err());
             assert_eq!(access::district_of(&centre, node), None);
         }
-        gateway.register_again(node, introduction(40)).await.unwrap();
+        gateway
+            .register_again(node, introduction(40), None)
+            .await
+            .unwrap();
         assert_eq!(access::district_of(&centre, node), Some(PUNE));
         assert_eq!(access::signing_key_of(&centre, node), Some([7; 32]));
+
+        let shown = |venue: &str, of: &str| {
+            let text = format!("pariksha access codes v1\n{}\n0", Venue::site_named(PUNE, of));
+            let code_key = Hash(blake3::keyed_hash(key.site_secret().as_bytes(), text.as_bytes()).into());
+            Some(SiteInfo::new(
+                Venue::site_named(PUNE, venue),
+                venue.into(),
+                code_key,
+            ))
+        };
+        cluster.until(|state| state.has_site_keys().then_some(())).await;
+        for (node, site, venue) in [
+            (41, shown("Modern College", "Other School"), None),
+            (
+                41,
+                shown("Modern College", "Modern College"),
+                Some("Modern College"),
+            ),
+            (42, None, None),
+            (42, shown("", "Modern College"), None),
+            (42, shown("", ""), Some("")),
+        ] {
+            let taken = gateway
+                .register_again(NodeId(node), introduction(node), site)
+                .await;
+            let expected = venue.map(|venue| Venue::site_named(PUNE, venue));
+            assert_eq!(access::site_of(&centre, NodeId(node)), expected, "{taken:?}");
+        }
         cluster.stop().await;
     }
 }

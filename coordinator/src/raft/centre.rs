@@ -37,7 +37,7 @@ use super::{
 use crate::{
     clock::ClockReading,
     raft::{local_member::LocalMember, state_disk::StateDiskError},
-    sessions::{NodeHealth, NodeReasons, NodeSession},
+    sessions::{NodeHealth, NodePreparation, NodeReasons, NodeSession},
 };
 
 /// How long another coordinator may be silent when it is asked for its sessions: status pages do not wait for the dead.
@@ -348,6 +348,18 @@ impl Centre {
             _ => Vec::new(),
         });
         health.collect()
+    }
+
+    /// The same of how the nodes are prepared.
+    pub async fn preparations_at_others(&self) -> Vec<NodePreparation> {
+        let answers = self
+            .ask_others(&PeerRequest::Preparations, protocol::feed::EXAMS_SINCE)
+            .await;
+        let said = answers.into_iter().flat_map(|answer| match answer {
+            PeerResponse::Preparations(said) => said,
+            _ => Vec::new(),
+        });
+        said.collect()
     }
 
     /// The answers of those that speak version `since` of the protocol or a later one.

@@ -12,7 +12,7 @@ use store::disk::Space;
 use super::types::{EntryId, SnapshotMeta, TypeConfig, Vote};
 use crate::{
     clock::ClockReading,
-    sessions::{NodeHealth, NodeReasons, NodeSession},
+    sessions::{NodeHealth, NodePreparation, NodeReasons, NodeSession},
 };
 
 /// Bytes of a snapshot that are taken in one message.
@@ -124,6 +124,8 @@ pub(super) enum PeerRequest {
     Places = 13,
     /// What nodes last said of their health. Since [`protocol::wire::centre::HEALTH_SINCE`].
     Health = 14,
+    /// What nodes last said of how they are prepared. Since [`protocol::feed::EXAMS_SINCE`].
+    Preparations = 15,
 }
 
 /// A change of the members, asked of the leader.
@@ -206,6 +208,8 @@ pub(super) enum PeerResponse {
     Places(Vec<(CoordinatorId, String)>) = 17,
     /// Of each node that it knows it of.
     Health(Vec<NodeHealth>) = 18,
+    /// Likewise.
+    Preparations(Vec<NodePreparation>) = 19,
 }
 
 /// The heartbeat beside a long transfer. It names no entry, so it fits every log and commits nothing.

@@ -118,6 +118,7 @@ async fn answer(
         PeerRequest::Sessions => PeerResponse::Sessions(visitors.sessions()),
         PeerRequest::Clock => PeerResponse::Clock(visitors.clock()),
         PeerRequest::Health => PeerResponse::Health(visitors.health()),
+        PeerRequest::Preparations => PeerResponse::Preparations(visitors.preparations()),
         PeerRequest::NotReady => PeerResponse::NotReady(visitors.not_ready()),
         PeerRequest::Admit {
             link_address,

@@ -7,7 +7,7 @@ use protocol::ids::NodeId;
 
 use crate::{
     clock::ClockReading,
-    sessions::{NodeHealth, NodeReasons, NodeSession},
+    sessions::{NodeHealth, NodePreparation, NodeReasons, NodeSession},
 };
 
 /// Who serves the peers that are not coordinators.
@@ -31,6 +31,11 @@ pub trait Visitors: Send + Sync + 'static {
 
     /// What nodes last said of their health, as far as this coordinator knows.
     fn health(&self) -> Vec<NodeHealth> {
+        Vec::new()
+    }
+
+    /// The same of how they are prepared.
+    fn preparations(&self) -> Vec<NodePreparation> {
         Vec::new()
     }
 }

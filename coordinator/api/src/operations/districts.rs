@@ -23,12 +23,14 @@ operations! {
         district: String,
     } with DistrictName => DistrictRow;
 
-    /// Gives a district's feed as a file. Only its current nodes can decrypt it, and it holds a paper's key only after the release.
+    /// Gives the feed of a district's own nodes, or of a venue's, as a file. Only its current nodes can decrypt it, and it holds a paper's key only after the release.
     /// Needs a node that has joined, and a majority of the coordinators.
     Get "/api/v1/districts/{district}/bundle", Bundles,
     GetBundle {
         /// Its name or number.
         district: String,
+        /// The name of a venue of that district that has its own nodes.
+        venue: Option<String>,
     } => Download as [BINARY];
 
     /// Lists the candidates, without access codes. A page has 5,000.

@@ -25,7 +25,7 @@ use crate::{
         message::{Change, Heartbeat, HeartbeatReply, PeerRequest, PeerResponse, SnapshotOffer},
         types::{Entry, EntryId, Membership, SnapshotMeta, TypeConfig, Vote},
     },
-    sessions::{NodeHealth, NodeReasons, NodeSession},
+    sessions::{NodeHealth, NodePreparation, NodeReasons, NodeSession},
 };
 
 /// A message that is compared as it is printed: not all of openraft's can be compared otherwise.
@@ -115,6 +115,14 @@ fn health() -> NodeHealth {
     }
 }
 
+fn preparation() -> NodePreparation {
+    NodePreparation {
+        node: NodeId(5),
+        told: Instant(7),
+        preparation: Some(protocol::wire::preparation::Preparation::default()),
+    }
+}
+
 fn session() -> NodeSession {
     let counts = Counts {
         signed_in: 1,
@@ -181,6 +189,7 @@ fn every_question() {
         ("0c", PeerRequest::ReadFrom),
         ("0d", PeerRequest::Places),
         ("0e", PeerRequest::Health),
+        ("0f", PeerRequest::Preparations),
     ];
     check_variants(&table.map(|(bytes, ask)| (bytes, Printed(ask))));
 }
@@ -259,6 +268,10 @@ fn every_answer() {
             PeerResponse::Places(vec![(CoordinatorId(4), "a:1".into())]),
         ),
         ("12 01 050e 06 01 000000", PeerResponse::Health(vec![health()])),
+        (
+            "13 01 050e 01 00000000",
+            PeerResponse::Preparations(vec![preparation()]),
+        ),
     ];
     check_variants(&table.map(|(bytes, answer)| (bytes, Printed(answer))));
 }

@@ -10,9 +10,10 @@ use protocol::{
 
 use super::*;
 use crate::{
-    SubjectCommand,
+    Act, NewResit, SubjectCommand,
     closing::{ClosingCommand, Signature},
     exam::{ExamCommand, ExamSettings},
+    retirement::{RETIRED_AFTER_MS, RetirementCommand},
 };
 
 const OF_THE_EXAM: SittingId = SittingId(2);
@@ -131,4 +132,60 @@ fn editions_are_lost_until_the_highest_that_nodes_know_is_signed() {
         world.apply(sign(number));
     }
     assert_eq!(world.state.lost_editions().count(), 0);
+}
+
+#[test]
+fn an_exam_is_retired_only_once_it_is_closed_and_a_resit_brings_its_candidates_back() {
+    let (mut world, late) = (world(), Instant(69_000_000 + RETIRED_AFTER_MS));
+    let review = |world: &mut World| {
+        let command = Command::Subject(SubjectCommand::Retirement(RetirementCommand::Review(PUNE)));
+        let by = "test".into();
+        world
+            .state
+            .apply(&Stamped {
+                at: late,
+                by,
+                command,
+            })
+            .outcome
+            .unwrap();
+    };
+    let entrants = |world: &World, after| -> usize {
+        let entries = world.state.feed(PUNE, after, 1000).into_iter();
+        let counts = entries.map(|entry| match entry.document {
+            Document::Entrants(page) => page.entrants.len(),
+            _ => 0,
+        });
+        counts.sum()
+    };
+    world.apply(exams::register("tet-1", &[(881, exams::in_district(PUNE))]));
+    assert!(!world.state.is_retirement_due(PUNE, late));
+    world.apply(begin(1));
+    world.apply(sign(1));
+    assert_eq!(entrants(&world, Revision(0)), 1);
+    review(&mut world);
+    assert_eq!(entrants(&world, Revision(0)), 0);
+    assert_eq!(
+        told(&world, PUNE, Revision(0)).len(),
+        1,
+        "a restored centre still hears of the closing"
+    );
+
+    let resit = NewResit {
+        original: OF_THE_EXAM,
+        title: "Resit".into(),
+        paper: world.publish(None, b"of the resit"),
+        opens: late,
+        closes: late.plus_ms(9_000_000),
+        candidates: [CandidateId(881)].into(),
+        reason: "court order".into(),
+    };
+    world.apply(Command::Decide {
+        act: Act::Resit(resit),
+        officer: None,
+    });
+    let before = world.state.revision();
+    assert!(world.state.lacks_retired(PUNE, late));
+    review(&mut world);
+    assert_eq!(entrants(&world, before), 1);
 }

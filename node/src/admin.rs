@@ -98,7 +98,8 @@ pub async fn start(settings: &Settings, deps: Deps, tasks: &Tasks) -> Result<Soc
         tracing::warn!(%address, "the operator port is open to other machines: anybody there can read the status");
     }
     let gauges = Gauges::register(&deps.metrics, deps.service.deps());
-    tasks.spawn_endless("readiness", report_readiness_loop(deps.service.clone()));
+    let reporting = report_readiness_loop(deps.service.clone(), deps.diagnostics.clone());
+    tasks.spawn_endless("readiness", reporting);
     let router = routes::router(address, Arc::new(Port { deps, gauges }));
     let shutdown = tasks.shutdown_token();
     tasks.spawn("operator-port", async move {
@@ -129,12 +130,13 @@ fn plain_text(status: StatusCode, sentence: &str) -> Response {
 }
 
 /// Keeps what the centre is told of this node's readiness true.
-async fn report_readiness_loop(service: Service) {
+async fn report_readiness_loop(service: Service, diagnostics: Option<DiagnosticsDeps>) {
     loop {
+        let drill = diagnostics.as_ref().and_then(|deps| deps.drills.outcome());
         service
             .deps()
             .ship
-            .set_readiness(service.not_ready(), service.health());
+            .set_readiness(service.not_ready(), service.health(), service.preparation(drill));
         tokio::time::sleep(REPORT_EVERY).await;
     }
 }

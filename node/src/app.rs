@@ -7,6 +7,7 @@
 //! endpoint.
 
 pub mod config;
+mod erasure;
 mod introduction;
 mod log_lifecycle;
 mod maintenance;
@@ -141,6 +142,7 @@ impl App {
             network: &network,
             served: http.tls(),
             known: (&feed, &attempts, &time),
+            on_disk: &on_disk,
             peer_requests,
         };
         watch_forks(attempts.log(), &network, &tasks);
@@ -338,7 +340,8 @@ fn backend_of(
         network.gossip.clone(),
         metrics,
         settings.http.clone(),
-    );
+    )
+    .with_uplink(network.uplink.clone());
     match &own.maker {
         Some(maker) => backend.endorsed(maker.credentials().endorsement.clone()),
         None => backend,

@@ -14,12 +14,15 @@ mod fetcher;
 mod follower;
 mod former_candidates;
 mod halls;
+mod held_keys;
 mod import;
 mod lapsed;
 mod listing;
 mod logging;
 mod paged;
+mod peer_papers;
 mod readiness;
+mod retirement;
 mod stored;
 #[cfg(test)]
 mod tests;
@@ -37,7 +40,6 @@ use protocol::{
     hash::Hash,
     ids::{PaperRef, Revision},
     shares::{self, Share, SharesError},
-    time::Instant,
     wire::peer::Drill,
 };
 use tokio::sync::watch;
@@ -46,12 +48,14 @@ pub use catalogue::Catalogue;
 pub use follower::{Settings, start};
 pub use import::{Age, Origin};
 pub use paged::Paged;
+pub use peer_papers::{LinkedPeers, PeerPapers};
 
 use amendments::Amendments;
 use as_of::AsOfFile;
 use blobs::Blobs;
 use document_file::{DocumentFile, Documents, keep_newer};
 use former_candidates::{Cause, FormerCandidates};
+use held_keys::HeldKeys;
 use lapsed::Lapsed;
 pub use listing::Listing;
 use logging::log_change;
@@ -84,6 +88,7 @@ struct Disk {
     file: DocumentFile,
     documents: Documents,
     former: FormerCandidates,
+    held_keys: HeldKeys,
     lapsed: Lapsed,
     amendments: Amendments,
     unlocked: Unlocked,
@@ -107,6 +112,7 @@ impl Disk {
             .unwrap_or_default();
         let mut catalogue = Catalogue::of(&self.documents, before, revision);
         self.former.join(&mut catalogue);
+        self.held_keys.join(&mut catalogue);
         self.lapsed.join(&mut catalogue);
         self.amendments.join(&mut catalogue);
         self.unlocked.join(&mut catalogue);
@@ -149,12 +155,12 @@ pub enum Unlocking {
 pub enum UnlockError {
     /// No sitting of this district has it.
     #[error(
-        "this node has no paper {0}; is it the right number, and the right district? Without a line, import a bundle first: pariksha-node feed import FILE"
+        "this node has no paper {0}; is it the right number, and is it sat here? Without a line, import a bundle first: pariksha-node feed import FILE"
     )]
     Unknown(PaperRef),
     /// Nothing to compare the key with.
     #[error(
-        "the centre has not sent the check value of paper {0}: these shares cannot be tried here; use another node of the district"
+        "the centre has not sent the check value of paper {0}: these shares cannot be tried here; use another node"
     )]
     NoCheck(PaperRef),
     /// It must not be sat any more.
@@ -188,6 +194,7 @@ impl Feed {
             file,
             documents,
             former,
+            held_keys: HeldKeys::open(&feed).map_err(failed)?,
             lapsed,
             amendments,
             unlocked,
@@ -290,6 +297,9 @@ impl Feed {
         disk.former
             .note(&before, &catalogue, Cause::Change)
             .map_err(failed("left"))?;
+        disk.held_keys
+            .note(&before, &catalogue)
+            .map_err(failed("token-keys"))?;
         let Disk { file, documents, .. } = &mut *disk;
         file.append(&fresh, documents).map_err(failed("documents"))?;
         self.publish(disk.catalogue(&catalogue));
@@ -338,6 +348,9 @@ impl Feed {
         disk.former
             .note(&self.catalogue(), &after, cause)
             .map_err(failed("left"))?;
+        disk.held_keys
+            .note(&self.catalogue(), &after)
+            .map_err(failed("token-keys"))?;
         disk.file.write_anew(&documents).map_err(failed("documents"))?;
         disk.documents = documents;
         self.publish(disk.catalogue(&after));
@@ -378,6 +391,7 @@ impl Feed {
             file,
             documents,
             former,
+            held_keys,
             lapsed,
             amendments,
             unlocked,
@@ -389,6 +403,7 @@ impl Feed {
             tracing::error!("somebody deleted what this node knows from the centre; it is written anew");
             file.write_anew(documents)?;
             former.write()?;
+            held_keys.write()?;
             lapsed.write()?;
             amendments.write()?;
             unlocked.write()?;
@@ -437,16 +452,6 @@ impl Feed {
         disk.unlocked.join(&mut catalogue);
         self.publish(catalogue);
         Ok(Unlocking::Done)
-    }
-
-    /// Why sittings that are not over cannot be served by this program with what is here.
-    pub fn not_ready(&self, program: &str, now: Instant) -> Vec<String> {
-        let mut readiness = self
-            .shared
-            .readiness
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner);
-        readiness.reasons(&self.catalogue(), program, now)
     }
 
     /// From where the feed is to be followed. A centre that sends gates is asked for everything once: an older program may

@@ -25,6 +25,7 @@ mod routes;
 mod stream;
 #[cfg(test)]
 mod tests;
+mod whereabouts;
 
 use std::{
     net::{IpAddr, Ipv4Addr, SocketAddr},

@@ -24,7 +24,7 @@ use protocol::{
     ids::{LogId, NodeId, Sequence},
     time::Instant,
     watermark::Watermark,
-    wire::centre::Health,
+    wire::{centre::Health, preparation::Preparation},
 };
 use serde::{Deserialize, Serialize};
 use store::frames::FrameReader;
@@ -94,8 +94,8 @@ pub struct WanStatus {
     pub backlog: Option<Backlog>,
 }
 
-/// Why the node is not ready, and its health.
-type Readiness = (Vec<String>, Health);
+/// Why the node is not ready, its health, and how it is prepared.
+type Readiness = (Vec<String>, Health, Preparation);
 
 /// What is known of deliveries. Clones are the same.
 #[derive(Debug, Clone)]
@@ -156,8 +156,8 @@ impl Ship {
     }
 
     /// Has the centre told why this node is not ready (nothing when it is), and its health. Told again on every new stream.
-    pub fn set_readiness(&self, reasons: Vec<String>, health: Health) {
-        let now = Some((reasons, health));
+    pub fn set_readiness(&self, reasons: Vec<String>, health: Health, preparation: Preparation) {
+        let now = Some((reasons, health, preparation));
         self.not_ready.send_if_modified(|current| {
             let is_new = *current != now;
             *current = now;

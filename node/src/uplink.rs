@@ -107,6 +107,12 @@ impl Uplink {
         }
     }
 
+    /// The connection, if there is one just now.
+    pub fn linked(&self) -> Option<Connection> {
+        let current = self.current.borrow().clone();
+        current.filter(|connection| connection.close_reason().is_none())
+    }
+
     /// Announces a transfer.
     pub fn transfer(&self) -> Transfer {
         Transfer {

@@ -120,7 +120,10 @@ impl Scene {
         let cut_off = cluster.file("cut.bundle", &bytes[..bytes.len() - 100])?;
         *bytes.last_mut().context("a byte")? ^= 1;
         let wrong = [
-            (self.bundle("pune", "pune.bundle").await?, "for the district pune"),
+            (
+                self.bundle("pune", "pune.bundle").await?,
+                "this bundle is for pune",
+            ),
             (too_early.to_owned(), "before this node joined"),
             (cut_off, "cut off"),
             (cluster.file("damaged.bundle", &bytes)?, "damaged"),

@@ -13,7 +13,10 @@ use link::Endpoint;
 use protocol::{
     feed::NodeEntry,
     time::Instant,
-    wire::peer::{Drill, Open, Seen},
+    wire::{
+        peer::{Drill, Open, Seen},
+        preparation::DrillOutcome,
+    },
 };
 use serde::{Deserialize, Serialize};
 use upkeep::{RestartBlocker, machine};
@@ -103,6 +106,22 @@ pub(super) async fn show(State(port): State<Arc<Port>>) -> Response {
         hindrances,
     })
     .into_response()
+}
+
+pub(super) async fn drill_outcome(
+    State(port): State<Arc<Port>>,
+    Json(outcome): Json<DrillOutcome>,
+) -> Response {
+    let Some(diagnostics) = &port.deps.diagnostics else {
+        return StatusCode::NOT_FOUND.into_response();
+    };
+    match diagnostics.drills.note(outcome).await {
+        Ok(()) => Json(()).into_response(),
+        Err(error) => plain_text(
+            StatusCode::INTERNAL_SERVER_ERROR,
+            &format!("it cannot be written: {error}"),
+        ),
+    }
 }
 
 /// Takes this node and the others to a stage. Answers why others did not follow.

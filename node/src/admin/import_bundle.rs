@@ -51,7 +51,9 @@ pub(super) async fn import(State(port): State<Arc<Port>>, body: Body) -> Respons
         Err(error) => {
             tracing::warn!(%error, "a bundle was not imported");
             let status = match error {
-                ImportError::File(_) => StatusCode::UNPROCESSABLE_ENTITY,
+                ImportError::File(_) | ImportError::OtherSite { .. } | ImportError::OtherNodes { .. } => {
+                    StatusCode::UNPROCESSABLE_ENTITY
+                }
                 ImportError::NoCredentials | ImportError::Removed => StatusCode::CONFLICT,
                 ImportError::NoRoom(_) => StatusCode::INSUFFICIENT_STORAGE,
                 ImportError::Disk(_) | ImportError::Feed(_) => StatusCode::INTERNAL_SERVER_ERROR,

@@ -97,6 +97,8 @@ pub(crate) fn routes() -> Vec<Route> {
             .time_max(Some(REMOTE_TIME_MAX)),
         post("/drill", Operator, diagnostics::drill, "Hold a drill for ten minutes, cut off from the centre, while nobody sits and no sitting opens within the hour")
             .body_bytes_max(LIST_BYTES_MAX).time_max(Some(REMOTE_TIME_MAX)),
+        post("/drill/outcome", Operator, diagnostics::drill_outcome, "Keep how a drill ended, and tell the centre")
+            .body_bytes_max(LIST_BYTES_MAX),
     ]
 }
 

@@ -100,6 +100,11 @@ impl DataDirectory {
         self.0.join("delivered.json")
     }
 
+    /// How the last drill ended that was led from here.
+    pub fn drill(&self) -> PathBuf {
+        self.0.join("drill.json")
+    }
+
     /// The directory of the photos that district IT imported.
     pub fn photos(&self) -> PathBuf {
         self.0.join("photos")

@@ -5,7 +5,9 @@ use daemon::Tasks;
 use link::{Connection, StreamError};
 use protocol::{
     cluster::SignedEndorsement,
+    feed::EXAMS_SINCE,
     ids::NodeId,
+    site::SiteInfo,
     wire::centre::{HELD_SINCE, Introduction, Open},
 };
 
@@ -24,10 +26,13 @@ pub(super) fn start(
         loop {
             let connection = uplink.connection().await;
             // Nobody can be told who this is before the first feed came, and then the centre knows it.
-            if let Some(entry) = feed.catalogue().node(node).cloned() {
+            let catalogue = feed.catalogue();
+            let (entry, site) = (catalogue.node(node).cloned(), catalogue.site.clone());
+            drop(catalogue);
+            if let Some(entry) = entry {
                 let word = word.clone();
                 let introduction = Introduction { entry, word };
-                if let Err(error) = introduce(&connection, introduction).await {
+                if let Err(error) = introduce(&connection, introduction, site).await {
                     tracing::debug!(%error, "the introduction did not get through");
                 }
             }
@@ -36,13 +41,20 @@ pub(super) fn start(
     });
 }
 
-async fn introduce(connection: &Connection, introduction: Introduction) -> Result<(), StreamError> {
-    if connection.protocol_version() < HELD_SINCE {
-        return Ok(());
-    }
+async fn introduce(
+    connection: &Connection,
+    introduction: Introduction,
+    site: Option<SiteInfo>,
+) -> Result<(), StreamError> {
+    let version = connection.protocol_version();
+    let open = match site {
+        Some(site) if version >= EXAMS_SINCE => Open::IntroduceAt(Box::new((introduction, site))),
+        // An older centre would take a venue's node for its district's, and send it the district's candidates.
+        Some(info) if info.site.venue.is_some() => return Ok(()),
+        _ if version < HELD_SINCE => return Ok(()),
+        _ => Open::Introduce(Box::new(introduction)),
+    };
     let mut stream = connection.open().await?;
-    stream
-        .send_message(&Open::Introduce(Box::new(introduction)))
-        .await?;
+    stream.send_message(&open).await?;
     stream.finish()
 }

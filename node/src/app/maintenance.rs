@@ -8,11 +8,14 @@ use link::{Endpoint, FramedStream, https::InUse};
 use protocol::{ids::NodeId, wire::peer::Open};
 use tokio::sync::mpsc;
 
-use super::network::{self, Network};
+use super::{
+    erasure::Erasure,
+    network::{self, Network},
+};
 use crate::{
     admin::DiagnosticsDeps,
     app::config::{DataDirectory, NodeSettings},
-    attempts::{Attempts, eligibility},
+    attempts::Attempts,
     clock::DistrictTime,
     dns,
     feed::{
@@ -25,6 +28,7 @@ use crate::{
         renewal::{self, CertificateFiles, Renewal},
         web_certificate::{self, WebCertificate},
     },
+    log::on_disk::LogsOnDisk,
     peers::{drill::Drills, requests},
     photos::Photos,
 };
@@ -35,6 +39,7 @@ pub(super) struct Maintenance<'a> {
     pub(super) network: &'a Network,
     pub(super) served: Option<InUse>,
     pub(super) known: (&'a Feed, &'a Attempts, &'a DistrictTime),
+    pub(super) on_disk: &'a LogsOnDisk,
     pub(super) peer_requests: mpsc::Receiver<(NodeId, Open, FramedStream)>,
 }
 
@@ -46,7 +51,6 @@ impl Maintenance<'_> {
         settings: &NodeSettings,
         tasks: &Tasks,
     ) -> Result<(Renewal, Relocator, DiagnosticsDeps, Option<WebCertificate>)> {
-        self.erase_former_candidates(data, settings, tasks);
         let ((feed, attempts, time), uplink) = (self.known, &self.network.uplink);
         let table = attempts.table();
         let files = CertificateFiles::new(data.identity(), self.endpoint.clone(), self.served.clone());
@@ -58,7 +62,7 @@ impl Maintenance<'_> {
             table: table.clone(),
             time: time.clone(),
         };
-        let web = self.served.map(|served| {
+        let web = self.served.clone().map(|served| {
             let deps = web_certificate::Deps {
                 certificate_file: settings.http.certificate_file.clone(),
                 key_file: settings.http.key_file.clone(),
@@ -71,21 +75,22 @@ impl Maintenance<'_> {
             WebCertificate::start(deps, uplink.clone(), tasks)
         });
         dns::start(&settings.names, table.own(), feed.clone(), tasks);
-        let drills = Drills::start(feed.clone(), table.clone(), time.clone(), uplink.clone(), tasks);
-        let bundles = Bundles::open(bundles::Deps {
-            data: data.0.clone(),
-            credentials: credentials::load(&data.identity())?,
-            signing_key: join::load_signing_key(&data.identity())?,
-            feed: feed.clone(),
-            time: time.clone(),
-            disk: attempts.log().disk().clone(),
-        });
+        let drills = Drills::start(
+            data.drill(),
+            feed.clone(),
+            table.clone(),
+            time.clone(),
+            uplink.clone(),
+            tasks,
+        );
+        let bundles = self.open_bundles(data)?;
+        self.start_erasure(data, settings, bundles.clone(), tasks);
         let exchange = Exchange::start(bundles, table.own(), self.endpoint.clone(), tasks);
         requests::start(
             self.peer_requests,
             feed.clone(),
             drills.clone(),
-            exchange.clone(),
+            (exchange.clone(), self.network.papers.clone()),
             self.network.presence.clone(),
             tasks,
         );
@@ -102,28 +107,31 @@ impl Maintenance<'_> {
         ))
     }
 
-    /// Deletes the names and photos of those who left the roster, once no exam here needs them.
-    fn erase_former_candidates(&self, data: &DataDirectory, settings: &NodeSettings, tasks: &Tasks) {
+    fn open_bundles(&self, data: &DataDirectory) -> Result<Bundles> {
         let (feed, attempts, time) = self.known;
-        let (feed, table, time) = (feed.clone(), attempts.table().clone(), time.clone());
-        let photos = Photos::at(data.photos());
-        let pause = Duration::from_millis(settings.retention.look_every_ms.max(1));
-        tasks.spawn_periodic("former-candidates", pause, move |is_last| {
-            if is_last || time.is_in_question() {
-                return;
-            }
-            let now = time.now();
-            let erased = feed.erase_former_candidates(
-                |catalogue, former| eligibility::is_needed(catalogue, &table, former, now),
-                |id| photos.remove(id),
-            );
-            match erased {
-                Ok(0) => {}
-                Ok(candidates) => {
-                    tracing::info!(candidates, "names and photos of former candidates were erased");
-                }
-                Err(error) => tracing::warn!(%error, "former candidates cannot be erased yet"),
-            }
-        });
+        Ok(Bundles::open(bundles::Deps {
+            data: data.0.clone(),
+            credentials: credentials::load(&data.identity())?,
+            signing_key: join::load_signing_key(&data.identity())?,
+            feed: feed.clone(),
+            time: time.clone(),
+            disk: attempts.log().disk().clone(),
+        }))
+    }
+
+    fn start_erasure(&self, data: &DataDirectory, settings: &NodeSettings, bundles: Bundles, tasks: &Tasks) {
+        let (feed, attempts, time) = self.known;
+        let erasure = Erasure {
+            feed: feed.clone(),
+            table: attempts.table().clone(),
+            time: time.clone(),
+            on_disk: self.on_disk.clone(),
+            photos: Photos::at(data.photos()),
+            bundles,
+        };
+        erasure.start(
+            Duration::from_millis(settings.retention.look_every_ms.max(1)),
+            tasks,
+        );
     }
 }

@@ -13,7 +13,7 @@ use crate::{
     attempts::Attempts,
     clock::DistrictTime,
     disk_work::disk_work,
-    feed::{self, Feed},
+    feed::{self, Feed, LinkedPeers, PeerPapers},
     identity::credentials,
     log::on_disk::LogsOnDisk,
     peers::{
@@ -38,6 +38,7 @@ const LINKED_PEERS_EVERY: Duration = Duration::from_millis(500);
 pub(super) struct Network {
     pub(super) gossip: Gossip,
     pub(super) peers: Peers,
+    pub(super) papers: PeerPapers,
     pub(super) presence: PresenceSync,
     pub(super) ship: Ship,
     pub(super) refetch: Refetch,
@@ -65,17 +66,9 @@ impl Network {
         } = storage;
         let known = coordinators(&settings.link, &feed);
         let uplink = uplink::start(&settings.link, known.clone(), endpoint.clone(), tasks);
-        feed::start(&settings.feed, feed.clone(), uplink.clone(), tasks);
         introduce(data, own, &feed, &uplink, tasks)?;
         let refetch = start_refetch(own, &on_disk, &uplink, pending, &attempts, tasks);
-        let deps = ship::Deps {
-            on_disk: on_disk.clone(),
-            uplink: uplink.clone(),
-            time: time.clone(),
-            reporter: reporter.clone(),
-            delivered_file: data.delivered(),
-        };
-        let ship = ship::start(settings.ship.clone(), deps, tasks);
+        let ship = start_ship(data, settings, (&on_disk, &time), &uplink, &reporter, tasks);
         let links = Links::default();
         let vitals = vitals_of(own.node, &attempts, &time, &feed, &ship);
         let gossip = start_gossip(data, &links, vitals, tasks)?;
@@ -102,6 +95,8 @@ impl Network {
             live_peers: progress.live_peers,
         };
         let peers = replication::start(settings.peers.clone(), deps, tasks);
+        let papers = PeerPapers::new(own.node, feed.clone(), uplink.clone(), dialled(&peers, &links));
+        feed::start(&settings.feed, papers.clone(), tasks);
         let presence = PresenceSync::new(attempts, delivered_by(ship.clone()), on_disk.clone());
         presence.start(feed.clone(), links.clone(), tasks);
         let deps = acceptor::Deps {
@@ -117,6 +112,7 @@ impl Network {
         Ok(Self {
             gossip,
             peers,
+            papers,
             presence,
             ship,
             refetch,
@@ -125,8 +121,37 @@ impl Network {
     }
 }
 
+/// A peer serves streams only on the link that this node dialled.
+fn dialled(peers: &Peers, links: &Links) -> LinkedPeers {
+    let (peers, links) = (peers.clone(), links.clone());
+    Arc::new(move || {
+        let connected = peers.views().into_iter().filter(|view| view.connected);
+        connected
+            .filter_map(|view| Some((view.node, links.get(view.node)?)))
+            .collect()
+    })
+}
+
 fn delivered_by(ship: Ship) -> Delivered {
     Arc::new(move |log| ship.watermark(log).sequence)
+}
+
+fn start_ship(
+    data: &DataDirectory,
+    settings: &NodeSettings,
+    (on_disk, time): (&LogsOnDisk, &DistrictTime),
+    uplink: &Uplink,
+    reporter: &Reporter,
+    tasks: &Tasks,
+) -> Ship {
+    let deps = ship::Deps {
+        on_disk: on_disk.clone(),
+        uplink: uplink.clone(),
+        time: time.clone(),
+        reporter: reporter.clone(),
+        delivered_file: data.delivered(),
+    };
+    ship::start(settings.ship.clone(), deps, tasks)
 }
 
 fn start_gossip(

@@ -35,7 +35,7 @@ pub enum CodeRefusal {
     NoKey,
     /// A wrong digit, another district, or a sitting that this node lacks.
     #[error(
-        "this code fits no exam of this district; read it back to the board, and say which district you are"
+        "this code fits no exam here; read it back to the board, and say which exam centre or district you are"
     )]
     Wrong,
     /// The reserve was not named before the line failed.

@@ -1,4 +1,4 @@
-//! `drill`: simulated candidates sit a practice exam at the district's real nodes, while the line is cut and this node is stopped. Prints a
+//! `drill`: simulated candidates sit a practice exam at the site's real nodes, while the line is cut and this node is stopped. Prints a
 //! sheet that says what passed. The nodes' part is [`crate::peers::drill`].
 
 mod class;
@@ -11,7 +11,10 @@ use protocol::{
     feed::NodeEntry,
     hash::Hash,
     ids::SittingId,
-    wire::peer::{Drill, DrillStage},
+    wire::{
+        peer::{Drill, DrillStage},
+        preparation::DrillOutcome,
+    },
 };
 use upkeep::{Package, within};
 
@@ -83,7 +86,14 @@ pub(super) fn run(Flags { here }: &Flags) -> Result<(), Failure> {
     run.all(&absent);
     // It ends by itself where this does not get through.
     let _ = run.go_to(DrillStage::Over);
-    let passed = run.steps.iter().all(|step| step.passed != Some(false));
+    let outcome = run.outcome();
+    if let Err(failure) = here.ask::<()>("/drill/outcome", &outcome, CARE_MAX) {
+        say(format_args!(
+            "The centre will not learn of this drill: {:#}",
+            failure.error
+        ));
+    }
+    let passed = outcome.failed.is_none();
     stdout::line(if here.json {
         serde_json::to_string_pretty(&serde_json::json!({ "passed": passed, "steps": run.steps }))?
     } else {
@@ -103,7 +113,7 @@ impl Run<'_> {
         }
         self.step("Each answer is on two disks", |run| {
             ensure!(absent.is_empty(), "{}", absent.join("; "));
-            ensure!(run.nodes.len() > 1, "this district has no second node");
+            ensure!(run.nodes.len() > 1, "there is no second node here");
             let (all, copied) = run.class.answer_some()?;
             ensure!(
                 copied == all,
@@ -136,6 +146,13 @@ impl Run<'_> {
             run.class.await_delivery()?;
             run.class.hand_in()
         });
+    }
+
+    fn outcome(&self) -> DrillOutcome {
+        let failed = self.steps.iter().find(|step| step.passed == Some(false));
+        let nodes = self.nodes.iter().map(|node| node.id).collect();
+        let is_whole = self.steps.iter().all(|step| step.passed.is_some());
+        DrillOutcome::new(self.drill.opens, nodes, failed.map(|step| step.what), is_whole)
     }
 
     fn step(&mut self, what: &'static str, step: impl FnOnce(&mut Self) -> Result<String>) -> bool {

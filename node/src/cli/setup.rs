@@ -66,6 +66,9 @@ pub(super) fn run(flags: &Setup) -> Result<(), Failure> {
         here.status()
             .is_ok_and(|status| status.ready && status.peers.iter().all(|peer| peer.connected))
     });
+    if let Some(venue) = here.status().ok().and_then(|status| status.venue) {
+        stdout::line(format_args!("This node serves the exam centre {venue}."))?;
+    }
     doctor::run(&here)
 }
 

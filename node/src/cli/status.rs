@@ -128,7 +128,10 @@ fn table(report: &Report) -> Table {
     let candidates = &report.candidates;
     let rows = [
         ("node", format!("{} ({})", report.node.name, report.node.id)),
-        ("district", district.to_owned()),
+        match &report.venue {
+            Some(venue) => ("exam centre", format!("{venue} ({district})")),
+            None => ("district", district.to_owned()),
+        },
         (
             "candidates",
             format!(

@@ -2,7 +2,7 @@
 //! documents, because a restored centre replaces those with older ones. Used by [`super::Feed`].
 
 use std::{
-    collections::BTreeMap,
+    collections::{BTreeMap, BTreeSet},
     io,
     path::{Path, PathBuf},
 };
@@ -57,6 +57,12 @@ impl Amendments {
             self.held = held;
         }
         Ok(())
+    }
+
+    /// Durable when it returns.
+    pub(super) fn forget(&mut self, sittings: &BTreeSet<SittingId>) -> io::Result<()> {
+        self.held.retain(|(sitting, _), _| !sittings.contains(sitting));
+        self.write()
     }
 
     /// Writes the file again, after somebody deleted it.

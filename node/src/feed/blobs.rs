@@ -4,7 +4,7 @@
 use std::{
     collections::{HashMap, HashSet, VecDeque},
     fs::{self, File, OpenOptions},
-    io::{self, Write},
+    io::{self, Read, Seek, SeekFrom, Write},
     path::{Path, PathBuf},
     sync::{Mutex, PoisonError},
 };
@@ -93,6 +93,34 @@ impl Blobs {
     /// How many bytes of a blob were fetched before.
     pub(super) fn fetched_bytes(&self, hash: Hash) -> u64 {
         fs::metadata(self.part(hash)).map_or(0, |metadata| metadata.len())
+    }
+
+    /// What is here of a blob from an offset on, and whether that is all. Only a whole one has had its hash checked.
+    pub(super) fn so_far(&self, hash: Hash, offset: u64) -> (Bytes, bool) {
+        if let Some(blob) = self.get(hash) {
+            return (blob.slice(offset.min(blob.len() as u64) as usize..), true);
+        }
+        let read = || -> io::Result<Vec<u8>> {
+            let (mut file, mut bytes) = (File::open(self.part(hash))?, Vec::new());
+            file.seek(SeekFrom::Start(offset))?;
+            file.take(BLOB_BYTES_MAX as u64).read_to_end(&mut bytes)?;
+            Ok(bytes)
+        };
+        (read().unwrap_or_default().into(), false)
+    }
+
+    /// Deletes a blob from memory and disk.
+    pub(super) fn remove(&self, hash: Hash) -> io::Result<()> {
+        let mut cache = self.lock();
+        cache.bytes -= cache.blobs.remove(&hash).map_or(0, |blob| blob.len());
+        cache.order.retain(|held| *held != hash);
+        cache.evicted.remove(&hash);
+        drop(cache);
+        self.discard(hash);
+        match fs::remove_file(self.path(hash)) {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),
+            removed => removed,
+        }
     }
 
     /// Adds the next bytes of a blob that is being fetched.

@@ -23,7 +23,7 @@ pub use exchange::{Delivery, Exchange, PeerDelivery};
 
 use crate::{
     clock::DistrictTime,
-    feed::{Feed, FeedError, Origin},
+    feed::{Catalogue, Feed, FeedError, Origin},
 };
 
 /// Imports bundles and keeps the latest. Clones are the same.
@@ -59,7 +59,7 @@ pub struct Deps {
 /// What came of an import.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Imported {
-    /// The district's name.
+    /// The name of its district or exam centre.
     pub district: String,
     /// When the centre made the bundle.
     pub made: Instant,
@@ -79,6 +79,26 @@ pub enum ImportError {
     /// The file itself.
     #[error(transparent)]
     File(#[from] BundleError),
+    /// It is that of other nodes.
+    #[error(
+        "this bundle is for {theirs}, and this node serves {own}; ask the centre for the bundle of {own}"
+    )]
+    OtherSite {
+        /// The district or exam centre that it was made for.
+        theirs: String,
+        /// This node's.
+        own: String,
+    },
+    /// The same, perhaps, at a node that does not know its site yet.
+    #[error(
+        "this bundle is for {theirs}: only {nodes} can read it. This node serves another place, or it was made before this node joined; ask the centre for a new bundle, and name this node"
+    )]
+    OtherNodes {
+        /// The district or exam centre that it was made for.
+        theirs: String,
+        /// The names of its recipients.
+        nodes: String,
+    },
     /// No signature can be checked.
     #[error(
         "this node joined before the centre had keys to sign with, so it cannot check a bundle; ask the centre to replace the node"
@@ -125,11 +145,34 @@ impl Bundles {
     fn admit(&self, beginning: &[u8]) -> Result<(Head, FileKey), ImportError> {
         let (deps, credentials) = (&self.shared.deps, self.credentials()?);
         let head = Head::parse(beginning, &credentials.cluster)?;
-        let key = head.key_for(&credentials.endorsement.endorsement, &deps.signing_key)?;
+        let key = head.key_for(&credentials.endorsement.endorsement, &deps.signing_key);
+        let key = key.map_err(|error| refusal(error, &head, &deps.feed.catalogue()))?;
         if deps.feed.catalogue().has_left {
             return Err(ImportError::Removed);
         }
         Ok((head, key))
+    }
+
+    /// Deletes the kept bundle if newer documents have come since: it has what the feed is about to erase. Blocks on the disk.
+    pub fn discard_outdated(&self) -> io::Result<()> {
+        let _turn = self
+            .shared
+            .importing
+            .try_lock()
+            .map_err(|_| io::Error::other("a bundle is being imported"))?;
+        let kept = self
+            .shared
+            .kept
+            .borrow()
+            .as_ref()
+            .map(|head| head.header.revision);
+        if kept.is_some_and(|kept| kept < self.shared.deps.feed.catalogue().revision) {
+            match std::fs::remove_file(self.kept_path()) {
+                Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(error),
+                _ => drop(self.shared.kept.send_replace(None)),
+            }
+        }
+        Ok(())
     }
 
     /// The file is stored, and then what it holds.
@@ -167,6 +210,19 @@ impl Bundles {
     /// That of the feed, which only the node's user may read.
     fn directory(&self) -> PathBuf {
         self.shared.deps.data.join("feed")
+    }
+}
+
+/// A head names its site only in words, and the sites of one district differ in nothing else there.
+fn refusal(error: BundleError, head: &Head, catalogue: &Catalogue) -> ImportError {
+    let theirs = head.header.district_name.clone();
+    match catalogue.site_name() {
+        Some(own) if own.to_lowercase() == theirs.to_lowercase() => error.into(),
+        Some(own) => ImportError::OtherSite { theirs, own },
+        None => ImportError::OtherNodes {
+            theirs,
+            nodes: head.header.recipient_names().join(", "),
+        },
     }
 }
 

@@ -12,11 +12,12 @@ use protocol::{
     exam::{Entrant, ExamId},
     feed::{Directory, District, Document, DocumentKey, FormerTokenKey, NodeEntry, PaperNotice, Reopening},
     gate::SittingGate,
-    hall::{Hall, HallId, Seat},
+    hall::{Hall, HallCodes, HallId, Seat},
     hash::Hash,
     ids::{CandidateId, NodeId, PaperRef, Revision, SittingId},
     needs::Needs,
     roster::Candidate,
+    site::SiteInfo,
     sitting::Sitting,
 };
 
@@ -27,6 +28,8 @@ use super::{document_file::Documents, paged::Paged, stored::Stored};
 pub struct Catalogue {
     /// The district and its keys; `None` until the first feed came.
     pub district: Option<District>,
+    /// The site that this node serves; `None` until the centre's upgrade to 0.5 is finished.
+    pub site: Option<SiteInfo>,
     /// The keys under which candidates' tokens were sealed before. Secrets: never logged.
     pub former_keys: Vec<FormerTokenKey>,
     /// Whether the centre has removed this node; then it knows no district.
@@ -59,6 +62,8 @@ pub struct Catalogue {
     pub replacements: BTreeMap<SittingId, Replacement>,
     /// Checks the board's telephone codes. A secret: never logged.
     pub telephone_key: Option<Hash>,
+    /// The hall codes that the centre says are replaced. The log may know of later ones.
+    pub hall_codes: HallCodes,
     /// Sealed papers that will be needed.
     pub papers: HashMap<PaperRef, PaperNotice>,
     /// Of the papers that have any.
@@ -114,6 +119,7 @@ impl Catalogue {
         for entry in documents.values().filter_map(Stored::unless_page) {
             match &entry.document {
                 Document::District(district) => catalogue.district = Some(district.clone()),
+                Document::Site(info) => catalogue.site = Some(info.clone()),
                 Document::FormerKeys(former) => catalogue.former_keys.clone_from(&former.keys),
                 Document::Directory(directory) => catalogue.directory = directory.clone(),
                 Document::Authorities(pem) => catalogue.authorities = Some(pem.clone()),
@@ -124,9 +130,11 @@ impl Catalogue {
                 | Document::Seats(_)
                 | Document::Choices(_)
                 | Document::Entrants(_)
+                | Document::Retired(_)
                 | Document::Amendment(_) => {}
                 Document::ExamTitle(exam, title) => drop(catalogue.exam_titles.insert(*exam, title.clone())),
                 Document::Edition(notice) => catalogue.closed.extend(&notice.sittings),
+                Document::HallCodes(codes) => catalogue.hall_codes = codes.clone(),
                 Document::TelephoneKey(key) => catalogue.telephone_key = Some(*key),
                 Document::Replacement(sitting, replacement) => {
                     catalogue.sittings.insert(sitting.id, sitting.clone());
@@ -221,12 +229,27 @@ impl Catalogue {
         }
     }
 
+    /// The name of the exam centre whose own node this is.
+    pub fn venue(&self) -> Option<&str> {
+        let info = self.site.as_ref()?;
+        info.site.venue.map(|_| info.venue.as_str())
+    }
+
+    /// What this node serves, as the centre writes it: `Pune`, or `Modern College (Pune)`.
+    pub fn site_name(&self) -> Option<String> {
+        let district = &self.district.as_ref()?.name;
+        Some(
+            self.venue()
+                .map_or_else(|| district.clone(), |venue| format!("{venue} ({district})")),
+        )
+    }
+
     /// A node's entry in the directory.
     pub fn node(&self, id: NodeId) -> Option<&NodeEntry> {
         self.directory.nodes.iter().find(|entry| entry.id == id)
     }
 
-    /// The other nodes of this node's district.
+    /// The other nodes of this node's site.
     pub fn peers_of(&self, own: NodeId) -> Vec<&NodeEntry> {
         let Some(district) = &self.district else {
             return Vec::new();

@@ -6,19 +6,26 @@ use std::time::Duration;
 use link::{Connection, StreamError};
 use protocol::{
     hash::Hash,
+    ids::NodeId,
     limits::BLOB_CHUNK_BYTES,
     wire::centre::{BlobAnswer, Open},
 };
-use tokio::time::timeout;
+use tokio::time::{Instant, sleep, timeout};
 
-use super::{Feed, blobs::BlobError};
-use crate::{disk_work::disk_work, uplink::Uplink};
+use super::{Feed, blobs::BlobError, peer_papers::PeerPapers};
+use crate::disk_work::disk_work;
 
 /// When the link moves nothing for so long, the stream is dead.
 const SILENCE_MAX: Duration = Duration::from_secs(10);
 
 /// Looked for again after so long even when nothing was announced: a blob may be found damaged when it is read.
 const LOOK_AGAIN: Duration = Duration::from_secs(30);
+
+/// How often the peers are asked while a paper is missing.
+const ASK_PEERS_EVERY: Duration = Duration::from_millis(250);
+
+/// A peer that says that it fetches, and has nothing new for so long, is not waited for. At 16 kbit/s a piece takes 2 s.
+const PATIENCE: Duration = Duration::from_secs(15);
 
 #[derive(Debug, thiserror::Error)]
 enum FetchError {
@@ -32,41 +39,74 @@ enum FetchError {
     Unknown,
     #[error("the centre sent a chunk of {0} bytes, more than was agreed")]
     ChunkTooLong(usize),
+    #[error("a peer has linked that may have it")]
+    NewPeer,
     #[error(transparent)]
     Blob(#[from] BlobError),
 }
 
-/// Fetches what is missing.
-pub(super) async fn fetch_loop(feed: Feed, uplink: Uplink, retry: Duration) {
-    let mut changes = feed.changes();
+/// Fetches what is missing, unless a peer has it or is fetching it.
+pub(super) async fn fetch_loop(papers: PeerPapers, retry: Duration) {
+    let (feed, mut changes) = (&papers.feed, papers.feed.changes());
+    let mut moved = Instant::now();
     loop {
         changes.borrow_and_update();
         if feed.missing_blobs().is_empty() {
             // Either a new announcement or the time to look again.
             let _ = timeout(LOOK_AGAIN, changes.changed()).await;
+            moved = Instant::now();
             continue;
         }
-        let connection = uplink.connection().await;
-        let mut all_came = true;
-        let transfer = uplink.transfer();
-        // Asked anew: a bundle may have brought them while the line was down.
-        for hash in feed.missing_blobs() {
-            match fetch(&feed, &connection, hash).await {
-                Ok(()) => tracing::info!(%hash, "a blob is on this disk"),
-                Err(error) => {
-                    all_came = false;
-                    tracing::warn!(%hash, %error, "a blob could not be fetched; it is tried again");
-                }
-            }
+        let (peers, lacked) = (papers.peers(), feed.missing_bytes());
+        let is_coming = papers.copy_from(&peers).await;
+        if !is_coming || feed.missing_bytes() < lacked {
+            moved = Instant::now();
         }
-        drop(transfer);
-        if !all_came {
-            tokio::time::sleep(retry).await;
+        if is_coming && moved.elapsed() < PATIENCE {
+            sleep(ASK_PEERS_EVERY).await;
+            continue;
+        }
+        // The peers' answers are stale by the time that a line comes back.
+        let Some(connection) = papers.uplink.linked() else {
+            let _ = timeout(ASK_PEERS_EVERY, papers.uplink.connection()).await;
+            continue;
+        };
+        let is_new = |(peer, _): &(NodeId, Connection)| peers.iter().all(|(asked, _)| asked != peer);
+        let has_new_peer = || papers.peers().iter().any(is_new);
+        if !fetch_missing(&papers, &connection, has_new_peer).await {
+            sleep(retry).await;
         }
     }
 }
 
-async fn fetch(feed: &Feed, connection: &Connection, hash: Hash) -> Result<(), FetchError> {
+/// Says whether nothing failed.
+async fn fetch_missing(
+    papers: &PeerPapers,
+    connection: &Connection,
+    has_new_peer: impl Fn() -> bool,
+) -> bool {
+    let (_transfer, mut is_fine) = (papers.uplink.transfer(), true);
+    papers.set_fetching(true);
+    for hash in papers.feed.missing_blobs() {
+        match fetch(&papers.feed, connection, hash, &has_new_peer).await {
+            Ok(()) => tracing::info!(%hash, "a blob is on this disk"),
+            Err(FetchError::NewPeer) => break,
+            Err(error) => {
+                is_fine = false;
+                tracing::warn!(%hash, %error, "a blob could not be fetched; it is tried again");
+            }
+        }
+    }
+    papers.set_fetching(false);
+    is_fine
+}
+
+async fn fetch(
+    feed: &Feed,
+    connection: &Connection,
+    hash: Hash,
+    has_new_peer: impl Fn() -> bool,
+) -> Result<(), FetchError> {
     let (mut send, mut recv) = connection.open().await.map_err(StreamError::from)?.split();
     let offset = feed.shared.blobs.fetched_bytes(hash);
     send.send_message(&Open::Blob { hash, offset }).await?;
@@ -88,6 +128,9 @@ async fn fetch(feed: &Feed, connection: &Connection, hash: Hash) -> Result<(), F
             Some(BlobAnswer::Chunk(chunk)) => {
                 let feed = feed.clone();
                 disk_work(move || feed.shared.blobs.append(hash, &chunk)).await?;
+                if has_new_peer() {
+                    return Err(FetchError::NewPeer);
+                }
             }
             Some(BlobAnswer::End) => {
                 let feed = feed.clone();

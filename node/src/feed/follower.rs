@@ -13,7 +13,7 @@ use protocol::{
 };
 use serde::{Deserialize, Serialize};
 
-use super::{Feed, FeedError, fetcher};
+use super::{Feed, FeedError, fetcher, peer_papers::PeerPapers};
 use crate::{disk_work::disk_work, uplink::Uplink};
 
 /// Documents that are made durable together.
@@ -52,10 +52,11 @@ pub(super) enum FollowError {
 }
 
 /// Starts the follower of documents and the fetcher of blobs.
-pub fn start(settings: &Settings, feed: Feed, uplink: Uplink, tasks: &Tasks) {
+pub fn start(settings: &Settings, papers: PeerPapers, tasks: &Tasks) {
+    let (feed, uplink) = (papers.feed.clone(), papers.uplink.clone());
     let retry = Duration::from_millis(settings.retry_ms);
     let shutdown = tasks.shutdown_token();
-    let fetching = fetcher::fetch_loop(feed.clone(), uplink.clone(), retry);
+    let fetching = fetcher::fetch_loop(papers, retry);
     tasks.spawn_endless("feed-blobs", fetching);
     tasks.spawn("feed-follower", async move {
         tokio::select! {

@@ -12,7 +12,7 @@ use std::{
 use bytes::Bytes;
 use protocol::{feed::DocumentKey, hash::Hash, ids::Revision, time::Instant};
 
-use super::{Disk, Feed, FeedError, Stored, as_of::AsOf};
+use super::{Disk, Feed, FeedError, Stored, as_of::AsOf, retirement};
 
 /// Times of the centre that are closer than this have no order: coordinators' clocks differ, and each may lag a little.
 const CLOSE_MS: i64 = 5_000;
@@ -119,11 +119,12 @@ impl Feed {
 }
 
 impl Disk {
-    /// The held documents that these lack, but for those that have lapsed before.
+    /// The held documents that these lack, but for those that have lapsed before or are retired.
     fn missing_from(&self, entries: &[Stored]) -> Vec<DocumentKey> {
         let listed: BTreeSet<DocumentKey> = entries.iter().map(Stored::key).collect();
         let held = self.documents.keys().copied();
-        held.filter(|key| !listed.contains(key) && !self.lapsed.contains(key))
+        let retired = retirement::among(entries).cloned().unwrap_or_default();
+        held.filter(|key| !listed.contains(key) && !self.lapsed.contains(key) && !retired.covers(*key))
             .collect()
     }
 }

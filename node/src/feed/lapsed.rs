@@ -11,7 +11,7 @@ use protocol::{
     codec,
     feed::DocumentKey::{
         self, Amendment, Authorities, Check, Choices, Directory, District, Edition, Entrants, ExamTitle,
-        FormerKeys, Gate, Needs, Paper, Release, Reopenings, Roster, Seats, Sitting, TelephoneKey,
+        FormerKeys, Gate, HallCodes, Needs, Paper, Release, Reopenings, Roster, Seats, Sitting, TelephoneKey,
         WebCertificates, Withdrawal,
     },
 };
@@ -95,10 +95,30 @@ impl Lapsed {
 /// Whether somebody who sits may need it. An edition is needed too: a closed exam stays closed, and the centre must hear of it.
 fn is_needed(key: &DocumentKey) -> bool {
     match key {
-        District | FormerKeys | Directory | Sitting(_) | Paper(_) | Release(_) | Check(_) | TelephoneKey
-        | ExamTitle(_) | Edition(_) => true,
+        District
+        | FormerKeys
+        | Directory
+        | Sitting(_)
+        | Paper(_)
+        | Release(_)
+        | Check(_)
+        | TelephoneKey
+        | ExamTitle(_)
+        | Edition(_)
+        | DocumentKey::Site => true,
         // Amendments have a file of their own.
-        Amendment(_) | Roster(_) | Needs(_) | Seats(_) | Choices(_) | Entrants(..) | Gate(_)
-        | Withdrawal(_) | Authorities | Reopenings | WebCertificates => false,
+        Amendment(_)
+        | Roster(_)
+        | Needs(_)
+        | Seats(_)
+        | Choices(_)
+        | Entrants(..)
+        | Gate(_)
+        | Withdrawal(_)
+        | Authorities
+        | Reopenings
+        | WebCertificates
+        | HallCodes
+        | DocumentKey::Retired => false,
     }
 }

@@ -42,6 +42,15 @@ pub(super) fn log_change(stored: &Stored) {
             let (edition, closes) = (notice.edition.number, notice.sittings.len());
             tracing::info!(revision, edition, closes, "answer sheets of an exam signed");
         }
+        Document::Site(info) => tracing::info!(revision, venue = %info.venue, "site known"),
+        Document::Retired(retired) => {
+            tracing::info!(
+                revision,
+                sittings = retired.sittings.len(),
+                "past sittings are retired"
+            );
+        }
+        Document::HallCodes(_) => tracing::info!(revision, "a hall's code was replaced"),
         Document::Seats(page) => tracing::info!(revision, page = page.page, "seats changed"),
         Document::Needs(page) => tracing::info!(revision, page = page.page, "needs changed"),
         Document::Reopenings(_) => tracing::info!(revision, "the centre wants an exam opened again"),

@@ -1,6 +1,7 @@
 //! The feed against a coordinator that speaks the protocol.
 
 mod editions;
+mod shared_line;
 mod years;
 
 use std::{sync::Arc, time::Duration};
@@ -14,6 +15,7 @@ use protocol::{
     outline::Outline,
     roster::Candidate,
     sitting::Sitting,
+    time::Instant,
 };
 
 use super::*;
@@ -43,7 +45,7 @@ pub(super) fn page(revision: u64, candidates: Vec<Candidate>) -> FeedEntry {
     }
 }
 
-fn announce(revision: u64, blob: &Bytes) -> FeedEntry {
+pub(super) fn announce(revision: u64, blob: &Bytes) -> FeedEntry {
     let notice = PaperNotice {
         paper: PAPER,
         blob: Hash::blake3(blob),
@@ -63,7 +65,8 @@ fn follow(cluster: &Cluster, feed: &Feed, coordinator: &Coordinator) -> Tasks {
     let tasks = tasks();
     let endpoint = cluster.endpoint(PeerName::Node(1), 0);
     let uplink = uplink_to(&[coordinator.address], endpoint, &tasks);
-    start(&Settings { retry_ms: 10 }, feed.clone(), uplink, &tasks);
+    let papers = PeerPapers::new(protocol::ids::NodeId(1), feed.clone(), uplink, Arc::new(Vec::new));
+    start(&Settings { retry_ms: 10 }, papers, &tasks);
     tasks
 }
 

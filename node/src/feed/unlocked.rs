@@ -3,7 +3,7 @@
 //! check value.
 
 use std::{
-    collections::BTreeMap,
+    collections::{BTreeMap, BTreeSet},
     io,
     path::{Path, PathBuf},
 };
@@ -47,6 +47,12 @@ impl Unlocked {
         write(&self.path, &keys)?;
         self.keys = keys;
         Ok(())
+    }
+
+    /// Deletes these papers' keys from the disk.
+    pub(super) fn forget(&mut self, papers: &BTreeSet<PaperRef>) -> io::Result<()> {
+        self.keys.retain(|paper, _| !papers.contains(paper));
+        self.write()
     }
 
     /// Makes all keys durable again.

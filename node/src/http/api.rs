@@ -42,7 +42,7 @@ fn without_token() -> [Route; 3] {
             .takes::<SignInForm>()
             .returns::<SignInReply>()
             .writes()
-            .problem(401, "`sign-in-refused`: number and code do not belong together."),
+            .problem(401, "`sign-in-refused`: number and code do not belong together, or `seated_at` says where the candidate sits."),
         Route::get("list_nodes", "/nodes", sign_in::district_nodes)
             .summary("List the district's nodes, this one first")
             .returns::<NodesReply>(),

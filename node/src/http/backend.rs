@@ -12,7 +12,10 @@ use protocol::{
     token::Claims,
 };
 
-use super::{Settings, admission::Admission, limiter::Limiter, metrics::HttpMetrics, problem::Problem};
+use super::{
+    Settings, admission::Admission, limiter::Limiter, metrics::HttpMetrics, problem::Problem,
+    whereabouts::SeatFinder,
+};
 use crate::{
     attempts::{
         Attempts, eligibility,
@@ -24,6 +27,7 @@ use crate::{
     photos::Photos,
     service::Service,
     ship::Ship,
+    uplink::Uplink,
 };
 
 /// The parts of the node behind the handlers. Clones are the same.
@@ -33,6 +37,7 @@ pub struct Backend {
     endorsement: Option<Arc<SignedEndorsement>>,
     photos: Option<Photos>,
     hall: Option<Service>,
+    seat_finder: Option<Arc<SeatFinder>>,
 }
 
 struct Deps {
@@ -75,6 +80,7 @@ impl Backend {
             endorsement: None,
             photos: None,
             hall: None,
+            seat_finder: None,
         }
     }
 
@@ -103,6 +109,19 @@ impl Backend {
             hall: Some(service),
             ..self
         }
+    }
+
+    /// The same with a way to ask the centre where somebody is seated.
+    #[must_use]
+    pub fn with_uplink(self, uplink: Uplink) -> Self {
+        Self {
+            seat_finder: Some(Arc::new(SeatFinder::new(uplink))),
+            ..self
+        }
+    }
+
+    pub(super) fn seat_finder(&self) -> Option<&SeatFinder> {
+        self.seat_finder.as_deref()
     }
 
     /// Only the router needs it, and each request clones what is left.

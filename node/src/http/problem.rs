@@ -3,6 +3,7 @@
 
 mod answer;
 mod paper;
+mod sign_in;
 
 use std::time::Duration;
 
@@ -140,18 +141,6 @@ impl Problem {
         )
     }
 
-    /// A number or code that is not right; never says which.
-    pub fn sign_in_refused() -> Self {
-        let detail = "this number and access code do not belong together; check both on the admit card, or ask the \
-                      invigilator";
-        Self::new(
-            "sign-in-refused",
-            "Number or access code is not right",
-            StatusCode::UNAUTHORIZED,
-            detail,
-        )
-    }
-
     /// The feed has not come yet.
     pub fn not_ready() -> Self {
         let detail =
@@ -181,8 +170,7 @@ impl Problem {
 
     /// More connections than this node takes.
     pub fn too_many_connections() -> Self {
-        let detail =
-            "more devices are connected to this node than it can serve; use another node of the district";
+        let detail = "more devices are connected to this node than it can serve; use another node";
         Self::new(
             "busy",
             "This node is busy",
@@ -194,7 +182,7 @@ impl Problem {
 
     /// A candidate of another district.
     pub fn not_registered() -> Self {
-        let detail = "this candidate is not registered in this district; use a node of their own district";
+        let detail = "this candidate is not registered here; use a node of the exam centre that their admit card names";
         Self::new(
             "not-registered",
             "Not registered here",

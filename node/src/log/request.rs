@@ -66,9 +66,7 @@ pub enum AppendError {
     #[error("this node has more answers to write than it can take just now; send it again in a moment")]
     Busy,
     /// The disk is nearly full.
-    #[error(
-        "this node's disk is nearly full ({free_bytes} bytes are left); use another node of the district"
-    )]
+    #[error("this node's disk is nearly full ({free_bytes} bytes are left); use another node")]
     DiskFull {
         /// What is left.
         free_bytes: u64,
@@ -77,7 +75,7 @@ pub enum AppendError {
     #[error("the request has more records than one commit can hold; send fewer at once")]
     TooLarge,
     /// The committer has stopped: the node is going down.
-    #[error("this node is stopping; use another node of the district or wait until it is back")]
+    #[error("this node is stopping; use another node or wait until it is back")]
     Stopped,
 }
 

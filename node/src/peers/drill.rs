@@ -1,10 +1,14 @@
 //! This node's part in a drill (`docs/decisions/0025`): it holds the drill's sitting, and does without the centre while it is told to.
 //! `pariksha-node drill` leads it. It begins only far from real exams, and ends by itself.
 
-use std::time::Duration;
+use std::{io, path::PathBuf, time::Duration};
 
 use daemon::Tasks;
-use protocol::wire::peer::{Drill, DrillStage};
+use protocol::wire::{
+    peer::{Drill, DrillStage},
+    preparation::DrillOutcome,
+};
+use store::whole_file;
 use tokio::sync::watch;
 use upkeep::restart_blocker::ForceLevel;
 
@@ -27,12 +31,25 @@ pub struct Drills {
     time: DistrictTime,
     uplink: Uplink,
     current: watch::Sender<Option<Drill>>,
+    outcome: watch::Sender<Option<DrillOutcome>>,
+    outcome_file: PathBuf,
 }
 
 impl Drills {
-    /// Starts the task that ends a drill whose leader went away.
-    pub fn start(feed: Feed, table: AttemptTable, time: DistrictTime, uplink: Uplink, tasks: &Tasks) -> Self {
+    /// Starts the task that ends a drill whose leader went away. Blocks on the disk.
+    pub fn start(
+        outcome_file: PathBuf,
+        feed: Feed,
+        table: AttemptTable,
+        time: DistrictTime,
+        uplink: Uplink,
+        tasks: &Tasks,
+    ) -> Self {
+        // Without a readable file there was no drill, and the board asks for another.
+        let kept = std::fs::read(&outcome_file).ok();
         let drills = Self {
+            outcome: watch::Sender::new(kept.and_then(|bytes| serde_json::from_slice(&bytes).ok())),
+            outcome_file,
             feed,
             table,
             time,
@@ -70,6 +87,20 @@ impl Drills {
             return Err(format!("no drill now: {why}"));
         }
         self.hold(Some(drill)).await;
+        Ok(())
+    }
+
+    /// How the last drill ended that was led from this node.
+    pub fn outcome(&self) -> Option<DrillOutcome> {
+        self.outcome.borrow().clone()
+    }
+
+    /// Keeps it over restarts, for the centre.
+    pub async fn note(&self, outcome: DrillOutcome) -> io::Result<()> {
+        let outcome = outcome.bounded();
+        let (path, bytes) = (self.outcome_file.clone(), serde_json::to_vec(&outcome)?);
+        disk_work(move || whole_file::replace(&path, &bytes)).await?;
+        self.outcome.send_replace(Some(outcome));
         Ok(())
     }
 

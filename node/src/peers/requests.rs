@@ -14,7 +14,7 @@ use serde::de::DeserializeOwned;
 use tokio::{net::TcpStream, sync::mpsc, time::timeout};
 
 use crate::{
-    feed::{Feed, bundles::Exchange},
+    feed::{Feed, PeerPapers, bundles::Exchange},
     peers::{drill::Drills, presence::PresenceSync},
     uplink::dial,
 };
@@ -67,14 +67,19 @@ pub fn start(
     mut peer_requests: mpsc::Receiver<(NodeId, Open, FramedStream)>,
     feed: Feed,
     drills: Drills,
-    exchange: Exchange,
+    (exchange, papers): (Exchange, PeerPapers),
     presence: PresenceSync,
     tasks: &Tasks,
 ) {
+    let owned = tasks.clone();
     tasks.spawn_endless("peer-requests", async move {
         while let Some((peer, open, stream)) = peer_requests.recv().await {
             if let Open::Bundle(head) = open {
                 exchange.answer(peer, head, stream);
+                continue;
+            }
+            if let Open::Paper { hash, offset } = open {
+                papers.answer(peer, (hash, offset), stream, &owned);
                 continue;
             }
             let answered = timeout(

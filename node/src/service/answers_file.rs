@@ -53,12 +53,12 @@ pub enum ImportError {
     #[error("this node has not heard from the centre yet; import the file at another node, or wait")]
     NotReady,
     /// Another district's, or one that is long over.
-    #[error("this node has no sitting {0}; import the file at a node of the candidate's district")]
+    #[error(
+        "this node has no sitting {0}; import the file at a node that serves the candidate's exam centre"
+    )]
     NoSitting(SittingId),
     /// Its paper is not known.
-    #[error(
-        "this node does not know paper {0} yet; import the file at another node of the district, or wait"
-    )]
+    #[error("this node does not know paper {0} yet; import the file at another node, or wait")]
     NoPaper(PaperRef),
     /// The log did not take it.
     #[error("{0}; import the file again, what was saved before is not saved twice")]

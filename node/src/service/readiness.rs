@@ -3,7 +3,10 @@
 use std::sync::atomic::Ordering;
 
 use daemon::machine::{files_alarm, open_files};
-use protocol::wire::centre::{HEALTH_SITTINGS_MAX, Health};
+use protocol::wire::{
+    centre::{HEALTH_SITTINGS_MAX, Health},
+    preparation::{CLOCK_OFF_MS_MAX, DrillOutcome, Preparation},
+};
 use store::disk::Disk;
 
 use super::Service;
@@ -58,6 +61,18 @@ impl Service {
     /// By the last look, which is taken every second: it costs too much for each hall to take its own.
     pub(super) fn was_not_ready(&self) -> bool {
         self.shared.was_not_ready.load(Ordering::Relaxed)
+    }
+
+    /// What the board's Readiness shows of this node.
+    pub fn preparation(&self, drill: Option<DrillOutcome>) -> Preparation {
+        let (deps, mut said) = (self.deps(), Preparation::default());
+        said.rosters = deps.feed.rosters(env!("CARGO_PKG_VERSION"), deps.time.now());
+        said.rosters.truncate(HEALTH_SITTINGS_MAX);
+        said.web_certificate_ends = deps.web.as_ref().and_then(|web| web.status().ends);
+        said.has_right_time =
+            deps.time.is_measured() && deps.time.offset_ms().unsigned_abs() < CLOCK_OFF_MS_MAX;
+        said.drill = drill;
+        said
     }
 
     /// What the centre is told beside the reasons.

@@ -19,6 +19,9 @@ pub struct Report {
     pub node: NodeReport,
     /// `None` until the first feed came.
     pub district: Option<DistrictReport>,
+    /// The exam centre whose own node this is; absent at a district's.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub venue: Option<String>,
     pub candidates: Candidates,
     /// Answers acknowledged from this node's log.
     pub acknowledged: u64,
@@ -207,6 +210,7 @@ impl Service {
                 id: it.id,
                 name: it.name.clone(),
             }),
+            venue: catalogue.venue().map(str::to_owned),
             candidates: Candidates {
                 known: catalogue.people_count(),
                 signed_in: counts.signed_in,

@@ -10,6 +10,7 @@ use std::{
 use daemon::{CancellationToken, Tasks};
 use link::{Carrier, Connection, PeerName, Silent, StreamError};
 use protocol::{
+    feed::EXAMS_SINCE,
     ids::{CoordinatorId, LogId, Sequence},
     limits::ENTRY_BYTES_MAX,
     time::ClockSample,
@@ -250,10 +251,13 @@ impl Shipper {
         let due = self.not_ready.has_changed().unwrap_or(false);
         let reasons = due.then(|| self.not_ready.borrow_and_update().clone()).flatten();
         match reasons {
-            Some((mut reasons, health)) => {
+            Some((mut reasons, health, preparation)) => {
                 reasons.truncate(REASONS_MAX);
                 if version >= HEALTH_SINCE {
                     session.send(&Up::Health(health)).await?;
+                }
+                if version >= EXAMS_SINCE {
+                    session.send(&Up::Preparation(preparation)).await?;
                 }
                 session.send(&Up::NotReady(reasons)).await
             }

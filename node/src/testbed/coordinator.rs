@@ -21,6 +21,7 @@ use protocol::{
     wire::{
         centre::{BlobAnswer, Down, FeedMessage, FramesAnswer, Open, Refusal, Up},
         peer::Logs,
+        whereabouts::Whereabouts,
     },
 };
 use tokio::task::JoinSet;
@@ -50,6 +51,10 @@ pub(crate) struct Contents {
     pub(crate) chunks_max: Option<usize>,
     /// Feeds end after so many documents that the node lacks.
     pub(crate) differences_max: Option<usize>,
+    /// How often it was asked where somebody is seated, and what it answers.
+    pub(crate) questions: usize,
+    pub(crate) whereabouts: Option<Whereabouts>,
+    pub(crate) ignores_questions: bool,
 }
 
 impl Contents {
@@ -153,10 +158,12 @@ async fn serve_link(connection: Connection, held: Arc<Mutex<Contents>>) {
                 Ok(Some(Open::Follow(documents))) => serve_follower(stream, documents, &held).await,
                 Ok(Some(Open::Blob { hash, offset })) => serve_blob(stream, hash, offset, &held).await,
                 Ok(Some(Open::Frames { log, from })) => serve_frames(stream, log, from, &held).await,
+                Ok(Some(Open::Whereabouts { .. })) => serve_question(stream, &held).await,
                 Ok(Some(Open::Logs)) => serve_logs(stream, &held).await,
                 Ok(
                     Some(
                         Open::Introduce(_)
+                        | Open::IntroduceAt(_)
                         | Open::Move(_)
                         | Open::Lost(_)
                         | Open::Certificates(_)
@@ -181,6 +188,19 @@ async fn serve_frames(mut stream: FramedStream, log: LogId, from: Sequence, held
     let frames = frames.map(|frame| frame.bytes().clone()).collect();
     let _ = stream.send_message(&FramesAnswer::Frames(frames)).await;
     let _ = stream.send_message(&FramesAnswer::End(end)).await;
+    let _ = stream.finish();
+}
+
+async fn serve_question(mut stream: FramedStream, held: &Mutex<Contents>) {
+    let (answer, is_ignored) = {
+        let mut held = held.lock().unwrap();
+        held.questions += 1;
+        (held.whereabouts.clone(), held.ignores_questions)
+    };
+    if is_ignored {
+        std::future::pending::<()>().await;
+    }
+    let _ = stream.send_message(&answer).await;
     let _ = stream.finish();
 }
 
@@ -216,7 +236,7 @@ async fn serve_ship(connection: &Connection, mut stream: FramedStream, held: &Mu
             let twice = held.repeat_answers;
             let answer = match message {
                 Up::Chain(_) => unreachable!("chains were turned into frames"),
-                Up::NotReady(_) | Up::Health(_) => continue,
+                Up::NotReady(_) | Up::Health(_) | Up::Preparation(_) => continue,
                 Up::Logs(logs) => {
                     Down::Watermarks(logs.iter().map(|log| (*log, held.watermark(log))).collect())
                 }

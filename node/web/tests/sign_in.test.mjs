@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { factsOf } from "../js/lobby/is_this_you_screen.js";
-import { codeProblem, plainCode, plainNumber } from "../js/lobby/sign_in_screen.js";
+import { codeProblem, plainCode, plainNumber, refusalWords } from "../js/lobby/sign_in_screen.js";
 
 test("an access code is taken however it was typed", () => {
   for (const typed of ["A2S4-ZNRL-B2AR-2YFA", "a2s4znrlb2ar2yfa", " a2s4 znrl\u00a0b2ar–2yfa ", "A२S४-ZNRL-B२AR-२YFA"]) {
@@ -30,4 +30,12 @@ test("a candidate is shown what the roster tells, and nothing that it does not",
   const names = (candidate) => factsOf(candidate).map(([name]) => name);
   assert.deepEqual(names({ id: 1, name: "Candidate One", roll: "MUM-0001", district: 1 }), ["fullName", "roll", "candidateNumber"]);
   assert.deepEqual(names({ id: 1, name: "Candidate One", roll: "", centre: "Hall 2" }), ["fullName", "candidateNumber", "centre"]);
+});
+
+test("a refusal names the candidate's own place, or else this one", () => {
+  const say = (name, values = {}) => `${name}(${Object.values(values)})`;
+  const at = { venue: "Modern College", address: "", district: "Pune", hall: "Lab 2", seat: "58" };
+  assert.equal(refusalWords(say, { seated_at: at }), "seatedElsewhere(Modern College · Pune) seatedAtSeat(Lab 2 · 58)");
+  assert.equal(refusalWords(say, { venue: "Other School" }), "refusedAtVenue(Other School)");
+  assert.equal(refusalWords(say, null), "refusedSignIn()");
 });

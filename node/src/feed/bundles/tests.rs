@@ -53,12 +53,16 @@ fn documents() -> Vec<FeedEntry> {
 }
 
 fn bundle_of(made: Instant) -> Vec<u8> {
+    bundle_for("Pune", documents(), made)
+}
+
+fn bundle_for(name: &str, entries: Vec<FeedEntry>, made: Instant) -> Vec<u8> {
     let snapshot = Snapshot {
         district: DistrictId(1),
-        district_name: "Pune".into(),
+        district_name: name.into(),
         made,
         revision: Revision(3),
-        entries: documents(),
+        entries,
         papers: vec![Bytes::from_static(&PAPER)],
     };
     let secrets = Secrets {
@@ -195,4 +199,39 @@ async fn a_node_that_never_had_the_time_asks_for_it_and_takes_none_before_its_bu
             assert_eq!(time.confirm().is_ok(), is_confirmed);
         }
     }
+}
+
+#[tokio::test]
+async fn the_bundle_of_a_venue_in_the_same_district_is_refused_by_name() {
+    let data = tempfile::tempdir().unwrap();
+    let (bundles, mut theirs) = (node(data.path(), 0), documents());
+    if let Document::Directory(directory) = &mut theirs[1].document {
+        directory.nodes.remove(0);
+    }
+    let file = bundle_for("Modern College (Pune)", theirs, Instant(1));
+    let refusal = async || import(&bundles, &file).await.unwrap_err().to_string();
+    assert!(
+        refusal()
+            .await
+            .contains("for Modern College (Pune): only pune-2 can read it")
+    );
+    import(&bundles, &bundle_of(Instant(1))).await.unwrap();
+    assert!(
+        refusal()
+            .await
+            .contains("for Modern College (Pune), and this node serves Pune")
+    );
+}
+
+#[tokio::test]
+async fn the_kept_bundle_is_discarded_only_once_newer_documents_have_come() {
+    let data = tempfile::tempdir().unwrap();
+    let bundles = node(data.path(), 0);
+    import(&bundles, &bundle_of(Instant(1))).await.unwrap();
+    bundles.discard_outdated().unwrap();
+    assert!(bundles.kept_path().exists());
+    let emptied = crate::feed::tests::page(4, Vec::new());
+    bundles.shared.deps.feed.store(vec![emptied]).unwrap();
+    bundles.discard_outdated().unwrap();
+    assert!(!bundles.kept_path().exists());
 }

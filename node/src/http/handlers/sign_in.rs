@@ -1,4 +1,4 @@
-//! `POST /api/v1/sign-in`: candidate number and access code against the roster; a token for every node of the state.
+//! `POST /api/v1/sign-in`: candidate number and access code against the roster; a token for every node of the site.
 
 use std::net::IpAddr;
 
@@ -9,7 +9,7 @@ use protocol::{
     feed::District,
     hash::Hash,
     ids::{AttemptKey, CandidateId, DeviceTag, DistrictId},
-    roster::{Candidate, is_access_code},
+    roster::{Candidate, access_code_hash, is_access_code, normal_access_code},
     sitting::Sitting,
     time::Instant,
     token::Claims,
@@ -24,6 +24,7 @@ use crate::{
         extract::{Anyone, JsonBody},
         forms::{NodeForm, NodesReply, SignInForm, SignInReply},
         problem::Problem,
+        whereabouts::Seated,
     },
 };
 
@@ -88,14 +89,40 @@ async fn whose<'a>(
     form: &SignInForm,
 ) -> Result<&'a Candidate, Problem> {
     let known = eligibility::candidate(catalogue, backend.attempts().table(), form.candidate);
-    let is_right = is_access_code(&district.code_key, known.unwrap_or(&NOBODY), &form.access_code)
+    let (one, typed) = (known.unwrap_or(&NOBODY), &form.access_code);
+    // Only an exam's entrants come with their hashes rehashed. Both are computed, so that the time tells nothing.
+    let is_entrant =
+        (catalogue.site.as_ref()).is_some_and(|site| site.is_access_code(&district.code_key, one, typed));
+    let is_right = (is_access_code(&district.code_key, one, typed) | is_entrant)
         || spare_code::redeem(backend.attempts(), catalogue, form.candidate, &form.access_code).await?;
     let Some(candidate) = known.filter(|_| is_right) else {
         backend.limiter().wrong_code(address, form.candidate)?;
-        return Err(Problem::sign_in_refused());
+        return Err(refusal(backend, catalogue, district, form).await);
     };
     backend.limiter().sign_in_from(address)?;
     Ok(candidate)
+}
+
+/// They may have come to the wrong exam centre.
+async fn refusal(
+    backend: &Backend,
+    catalogue: &Catalogue,
+    district: &District,
+    form: &SignInForm,
+) -> Problem {
+    let Some(code) = normal_access_code(&form.access_code) else {
+        return Problem::sign_in_refused();
+    };
+    let code_hash = access_code_hash(&district.code_key, form.candidate, &code);
+    let seated = match backend.seat_finder() {
+        Some(finder) => finder.find(form.candidate, code_hash).await,
+        None => Seated::Unknown,
+    };
+    match (seated, catalogue.venue()) {
+        (Seated::Elsewhere(whereabouts), _) => Problem::seated_elsewhere(whereabouts),
+        (Seated::Unknown, Some(venue)) => Problem::sign_in_refused_at(venue),
+        (Seated::Unknown, None) | (Seated::Nowhere, _) => Problem::sign_in_refused(),
+    }
 }
 
 /// The candidate's attempts of sittings that are on, or soon will be.

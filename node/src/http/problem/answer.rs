@@ -5,7 +5,7 @@ use axum::{
     http::{HeaderValue, StatusCode, header},
     response::{IntoResponse, Response},
 };
-use protocol::{hash::Hash, time::Instant};
+use protocol::{hash::Hash, time::Instant, wire::whereabouts::Whereabouts};
 use schemars::JsonSchema;
 use serde::Serialize;
 use serde_json::{Map, Value};
@@ -40,6 +40,12 @@ pub(in crate::http) struct Extensions {
     /// With `unlock-needed`: the four digits by which the invigilator tells this device from others that wait.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(in crate::http) device: Option<String>,
+    /// With `sign-in-refused`: number and code are right, and the candidate's nearest sitting is served elsewhere.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(in crate::http) seated_at: Option<Whereabouts>,
+    /// With `sign-in-refused`: the exam centre that this node serves, where the centre could not be asked for the candidate's.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(in crate::http) venue: Option<String>,
     /// With a refused start: when a person last opened the attempt again.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(in crate::http) reopened_at: Option<Instant>,

@@ -34,7 +34,7 @@ fn kept(epoch: u16, item: u16, seq: u32, response: Response) -> LocalResponse {
 }
 
 /// One option, several, a number: what fits the three items.
-fn three() -> Vec<LocalResponse> {
+pub(super) fn three() -> Vec<LocalResponse> {
     vec![
         kept(1, 1, 1, Response::Choice(OptionId(2))),
         kept(1, 2, 2, Response::Choices([OptionId(1), OptionId(3)].into())),
@@ -60,7 +60,7 @@ fn digest() -> Hash {
 }
 
 /// What the page would write after this start.
-fn file(started: &Value, responses: Vec<LocalResponse>) -> AnswersFile {
+pub(super) fn file(started: &Value, responses: Vec<LocalResponse>) -> AnswersFile {
     let epoch = u16::try_from(started["epoch"]["number"].as_u64().unwrap()).unwrap();
     AnswersFile {
         version: 1,
@@ -81,14 +81,14 @@ fn handed_in(file: AnswersFile) -> AnswersFile {
     }
 }
 
-fn sealed(started: &Value, file: &AnswersFile) -> Bytes {
+pub(super) fn sealed(started: &Value, file: &AnswersFile) -> Bytes {
     let key = STANDARD.decode(started["file_key"].as_str().unwrap()).unwrap();
     answers_file::seal(&key.try_into().unwrap(), KEY, [1; 12], file)
         .unwrap()
         .into()
 }
 
-async fn import(node: &Node, bytes: Bytes) -> Result<Imported, ImportError> {
+pub(super) async fn import(node: &Node, bytes: Bytes) -> Result<Imported, ImportError> {
     Importer::new(node.attempts.clone(), node.feed.clone())
         .import(bytes)
         .await

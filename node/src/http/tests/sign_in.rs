@@ -1,6 +1,11 @@
 //! Signing in: nobody is shut out by others' wrong codes, and nobody learns which candidate numbers there are.
 
-use protocol::hash::Hash;
+use protocol::{
+    feed::Document,
+    hash::Hash,
+    ids::DistrictId,
+    site::{Site, SiteInfo, VenueId},
+};
 use serde_json::{Value, json};
 
 use super::node::{Answer, CANDIDATE, CODE, Node, documents};
@@ -105,5 +110,29 @@ async fn a_receipt_that_somebody_made_up_does_not_tell_whether_a_candidate_hande
     assert_eq!(of_candidate["signature"], "invalid");
     made_up["receipt"]["attempt"]["candidate"] = json!(NOBODY);
     assert_eq!(of_candidate, check(&made_up).await);
+    node.stop().await;
+}
+
+#[tokio::test]
+async fn without_a_line_a_venues_node_names_itself_to_known_and_unknown_numbers_alike() {
+    let directory = tempfile::tempdir().unwrap();
+    let node = node(&directory).await;
+    assert_eq!(node.sign_in(NOBODY + 1, CODE).await.body.get("venue"), None);
+    let site = Site {
+        district: DistrictId(1),
+        venue: Some(VenueId(5)),
+    };
+    node.receive(Document::Site(SiteInfo::new(
+        site,
+        "Modern College".into(),
+        Hash::ZERO,
+    )));
+    let (real, invented) = (
+        node.sign_in(CANDIDATE, WRONG).await,
+        node.sign_in(NOBODY, WRONG).await,
+    );
+    assert_eq!(real.problem(401), "sign-in-refused");
+    assert_eq!(real.body["venue"], "Modern College");
+    assert_eq!(told(&real), told(&invented));
     node.stop().await;
 }

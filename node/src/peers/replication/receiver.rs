@@ -82,7 +82,13 @@ async fn serve_stream(
             stream.send_message(&Logs { logs: on_disk.logs() }).await?;
             Ok(stream.finish()?)
         }
-        Some(request @ (Open::Look | Open::Drill(_) | Open::Bundle(_) | Open::Presence { .. })) => {
+        Some(
+            request @ (Open::Look
+            | Open::Drill(_)
+            | Open::Bundle(_)
+            | Open::Presence { .. }
+            | Open::Paper { .. }),
+        ) => {
             // One that finds no room is refused by being dropped.
             let _ = peer_requests.try_send((peer, request, stream));
             Ok(())

@@ -30,6 +30,19 @@ export function plainNumber(/** @type {string} */ typed) {
 }
 
 /**
+ * Why a sign-in was refused: they are seated elsewhere, or may be, or have mistyped.
+ * @param {App["say"]} say
+ * @param {{seated_at?: Record<"venue" | "address" | "district" | "hall" | "seat", string>, venue?: string} | null} body
+ */
+export function refusalWords(say, body) {
+  const at = body?.seated_at;
+  if (!at) return body?.venue ? say("refusedAtVenue", { venue: body.venue }) : say("refusedSignIn");
+  // No word of the page stands among the names, which may run in the other direction.
+  const [place, seat] = [[at.venue, at.address, at.district], [at.hall, at.seat]].map((parts) => parts.filter(Boolean).join(" · "));
+  return say("seatedElsewhere", { place }) + (seat && ` ${say("seatedAtSeat", { seat })}`);
+}
+
+/**
  * Signs in, over a moment in which the node has too much to do, and at another where it does not answer. Gives up once all have been
  * asked.
  * @param {App} app
@@ -109,7 +122,7 @@ export function showSignIn(app, notice = "") {
     } catch (problem) {
       if (!(problem instanceof Problem)) return app.fault(problem);
       // What the network did is no fault of what was typed.
-      if (problem.slug === "sign-in-refused") tell(say("refusedSignIn"), code);
+      if (problem.slug === "sign-in-refused") tell(refusalWords(say, problem.body), problem.body?.seated_at ? undefined : code);
       else if (problem.slug === "too-many-requests") tell(say("tooManyTries"), code);
       else tell(app.explain(problem), undefined);
     } finally {

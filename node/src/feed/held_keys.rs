@@ -1,0 +1,76 @@
+//! Token keys that this node has used and the centre does not name: it was restored from a backup that is older than a change of keys.
+//! Whoever sits has a token under one of them, and so do their answers files. Kept beside the feed's documents.
+
+use std::{
+    io,
+    path::{Path, PathBuf},
+};
+
+use protocol::{codec, feed::FormerTokenKey, time::Instant};
+use store::whole_file;
+
+use super::Catalogue;
+
+/// The oldest yields. A token that no key opens is tried under each.
+const KEYS_MAX: usize = 16;
+
+/// No exam runs for longer after its sitting has closed.
+const AFTER_CLOSE_MS: i64 = 24 * 3_600_000;
+
+#[derive(Debug)]
+pub(super) struct HeldKeys {
+    path: PathBuf,
+    /// The oldest first.
+    keys: Vec<FormerTokenKey>,
+}
+
+impl HeldKeys {
+    /// A file that cannot be decoded is said and begun anew.
+    pub(super) fn open(directory: &Path) -> io::Result<Self> {
+        let path = directory.join("token-keys");
+        let keys = match std::fs::read(&path) {
+            Ok(bytes) => codec::decode(&bytes).unwrap_or_else(|error| {
+                tracing::error!(path = %path.display(), %error, "earlier keys of tokens cannot be read; who has such a token signs in again");
+                Vec::new()
+            }),
+            Err(error) if error.kind() == io::ErrorKind::NotFound => Vec::new(),
+            Err(error) => return Err(error),
+        };
+        Ok(Self { path, keys })
+    }
+
+    /// Keeps the keys of `before` where `now` has another without naming the one that it replaces. Durable when it returns.
+    pub(super) fn note(&mut self, before: &Catalogue, now: &Catalogue) -> io::Result<()> {
+        let Some((old, new)) = before.district.as_ref().zip(now.district.as_ref()) else {
+            return Ok(());
+        };
+        let is_named = |key| key == new.token_key || now.former_keys.iter().any(|former| former.key == key);
+        if is_named(old.token_key) {
+            return Ok(());
+        }
+        let last_close = before.sittings.values().map(|sitting| sitting.closes).max();
+        let replaced = FormerTokenKey {
+            key: old.token_key,
+            until: last_close.unwrap_or(Instant(0)).plus_ms(AFTER_CLOSE_MS),
+        };
+        // Those that were held before are among the former ones.
+        let all = before.former_keys.iter().copied().chain([replaced]);
+        self.keys = all.filter(|former| former.key != new.token_key).collect();
+        self.keys.drain(..self.keys.len().saturating_sub(KEYS_MAX));
+        self.write()
+    }
+
+    /// Replaces the file with what is in memory.
+    pub(super) fn write(&self) -> io::Result<()> {
+        whole_file::replace(&self.path, &codec::encode(&self.keys).map_err(io::Error::other)?)
+    }
+
+    /// Adds them to the former keys. Where the centre names one itself, its word counts.
+    pub(super) fn join(&self, catalogue: &mut Catalogue) {
+        for held in &self.keys {
+            if catalogue.former_keys.iter().all(|former| former.key != held.key) {
+                catalogue.former_keys.push(*held);
+            }
+        }
+    }
+}

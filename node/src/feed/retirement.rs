@@ -1,0 +1,188 @@
+//! Deletes the sittings and papers that the centre has [retired](Retired). The caller says which sittings the logs still have.
+
+use std::{collections::BTreeSet, io};
+
+use protocol::{
+    feed::{Document, DocumentKey, Retired},
+    sitting::Sitting,
+};
+
+use super::{Feed, Stored};
+
+impl Feed {
+    /// Says how many documents went. A paper stays as long as any of its sittings. Blocks on the disk.
+    pub fn forget_retired(&self, is_logged: impl Fn(&Sitting) -> bool) -> io::Result<usize> {
+        let disk = &mut *self.disk();
+        let (before, list) = (
+            self.catalogue(),
+            disk.documents.get(&DocumentKey::Retired).cloned(),
+        );
+        let Some((list, mut done)) = list.as_ref().zip(among(&list).cloned()) else {
+            return Ok(0);
+        };
+        // One that is newer than the list has come back, and the next list is on its way.
+        let is_older = |key: &DocumentKey| {
+            disk.documents
+                .get(key)
+                .is_some_and(|held| held.revision() < list.revision())
+        };
+        for sitting in before.sittings.values() {
+            let is_retired =
+                done.sittings.contains(&sitting.id) && is_older(&DocumentKey::Sitting(sitting.id));
+            if !is_retired || is_logged(sitting) {
+                done.sittings.remove(&sitting.id);
+                done.papers.remove(&sitting.paper);
+            }
+        }
+        let held = disk.documents.keys().copied();
+        let gone: BTreeSet<DocumentKey> = held.filter(|key| done.covers(*key) && is_older(key)).collect();
+        if gone.is_empty() {
+            return Ok(0);
+        }
+        // The documents go last, so that a crash leaves them for the next call.
+        disk.amendments.forget(&done.sittings)?;
+        disk.unlocked.forget(&done.papers)?;
+        let mut documents = disk.documents.clone();
+        documents.retain(|key, _| !gone.contains(key));
+        disk.file.write_anew(&documents)?;
+        disk.documents = documents;
+        self.publish(disk.catalogue(&before));
+        let now = self.catalogue();
+        for notice in before.papers.values() {
+            if now.papers.values().all(|staying| staying.blob != notice.blob) {
+                self.shared.blobs.remove(notice.blob)?;
+            }
+        }
+        Ok(gone.len())
+    }
+}
+
+/// The list among documents.
+pub(super) fn among<'a>(entries: impl IntoIterator<Item = &'a Stored>) -> Option<&'a Retired> {
+    entries
+        .into_iter()
+        .find_map(|entry| match &entry.unless_page()?.document {
+            Document::Retired(retired) => Some(retired),
+            _ => None,
+        })
+}
+
+#[cfg(test)]
+mod tests {
+    use bytes::Bytes;
+    use protocol::{
+        feed::{FeedEntry, Release},
+        hash::Hash,
+        ids::{DistrictId, Revision, SittingId},
+        time::Instant,
+    };
+
+    use super::*;
+    use crate::feed::{
+        Origin,
+        tests::{PAPER, announce, candidate, page},
+    };
+
+    const SEALED: Bytes = Bytes::from_static(b"sealed");
+
+    fn at(revision: u64, document: Document) -> FeedEntry {
+        FeedEntry {
+            revision: Revision(revision),
+            document,
+        }
+    }
+
+    fn sitting(id: u32) -> Document {
+        Document::Sitting(Sitting {
+            id: SittingId(id),
+            title: "Morning".into(),
+            paper: PAPER,
+            opens: Instant(0),
+            closes: Instant(1),
+            duration_ms: 1,
+            districts: vec![DistrictId(1)],
+            batch: String::new(),
+            order_secret: Hash::ZERO,
+        })
+    }
+
+    fn retired(revision: u64) -> FeedEntry {
+        let mut retired = Retired::default();
+        retired.sittings.insert(SittingId(1));
+        retired.papers.insert(PAPER);
+        at(revision, Document::Retired(retired))
+    }
+
+    fn after_an_exam(directory: &tempfile::TempDir) -> Feed {
+        let feed = Feed::open(directory.path()).unwrap();
+        let release = Document::Release(Release {
+            paper: PAPER,
+            key: [7; 32],
+        });
+        let roster = page(1, vec![candidate(1, "Asha Kale")]);
+        feed.store(vec![
+            roster,
+            announce(2, &SEALED),
+            at(3, sitting(1)),
+            at(4, release),
+        ])
+        .unwrap();
+        feed.import_paper(&SEALED).unwrap();
+        feed
+    }
+
+    fn is_on_disk(directory: &tempfile::TempDir, wanted: &[u8]) -> bool {
+        let files = ["feed", "blobs"].map(|name| std::fs::read_dir(directory.path().join(name)).unwrap());
+        let mut files = files
+            .into_iter()
+            .flatten()
+            .map(|file| std::fs::read(file.unwrap().path()).unwrap());
+        files.any(|bytes| bytes.windows(wanted.len()).any(|part| part == wanted))
+    }
+
+    #[test]
+    fn what_a_bundle_retires_stays_with_its_logs_and_then_leaves_the_disk() {
+        let directory = tempfile::tempdir().unwrap();
+        let feed = after_an_exam(&directory);
+        let origin = Origin {
+            made: Instant(9),
+            revision: Revision(9),
+        };
+        feed.import(origin, vec![page(9, Vec::new()), retired(9)], origin.made)
+            .unwrap();
+        assert!(feed.catalogue().lapsed.is_empty(), "it is no restored centre");
+        let traces = [&b"Asha Kale"[..], b"Morning", b"sealed", &[7; 32]];
+        assert_eq!(feed.forget_retired(|_| true).unwrap(), 0);
+        assert_eq!(traces.map(|trace| is_on_disk(&directory, trace)), [true; 4]);
+
+        assert_eq!(feed.forget_retired(|_| false).unwrap(), 3);
+        assert_eq!(feed.erase_former_candidates(|_, _| false, |_| Ok(())).unwrap(), 1);
+        feed.put_back().unwrap();
+        assert_eq!(traces.map(|trace| is_on_disk(&directory, trace)), [false; 4]);
+        assert!(feed.missing_blobs().is_empty() && feed.catalogue().sittings.is_empty());
+    }
+
+    #[test]
+    fn a_paper_that_is_used_again_stays_before_the_next_list_has_come() {
+        let directory = tempfile::tempdir().unwrap();
+        let feed = after_an_exam(&directory);
+        feed.store(vec![retired(9), at(10, sitting(2))]).unwrap();
+        assert_eq!(feed.forget_retired(|_| false).unwrap(), 1);
+        assert!(feed.catalogue().releases.contains_key(&PAPER) && feed.has_blob(Hash::blake3(&SEALED)));
+    }
+
+    #[test]
+    fn a_restored_centre_that_forgot_the_retirement_takes_it_back() {
+        let directory = tempfile::tempdir().unwrap();
+        let feed = after_an_exam(&directory);
+        feed.store(vec![retired(9)]).unwrap();
+        feed.forget_retired(|_| false).unwrap();
+        feed.set_right(
+            vec![announce(2, &SEALED), at(3, sitting(1))],
+            &[DocumentKey::Retired],
+        )
+        .unwrap();
+        assert_eq!(feed.forget_retired(|_| false).unwrap(), 0);
+        assert_eq!(feed.missing_blobs(), [Hash::blake3(&SEALED)]);
+    }
+}

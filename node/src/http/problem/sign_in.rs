@@ -1,0 +1,52 @@
+//! The refusals of a sign-in. All have one slug, so a client that knows only the first still stops at the others.
+
+use axum::http::StatusCode;
+use protocol::wire::whereabouts::Whereabouts;
+
+use super::{Extensions, Problem};
+
+impl Problem {
+    /// A number or code that is not right; never says which.
+    pub fn sign_in_refused() -> Self {
+        let detail = "this number and access code do not belong together; check both on the admit card, or ask the \
+                      invigilator";
+        Self::new(
+            "sign-in-refused",
+            "Number or access code is not right",
+            StatusCode::UNAUTHORIZED,
+            detail,
+        )
+    }
+
+    /// The same at a venue's own node, which cannot tell a wrong code from a candidate of another venue.
+    pub fn sign_in_refused_at(venue: &str) -> Self {
+        let detail = format!(
+            "nobody at {venue} has this number and access code; check both on the admit card, which also names the \
+             candidate's exam centre"
+        );
+        let more = Extensions {
+            venue: Some(venue.to_owned()),
+            ..Extensions::default()
+        };
+        Self {
+            detail,
+            ..Self::sign_in_refused()
+        }
+        .with(&more)
+    }
+
+    /// The right code at the wrong place.
+    pub fn seated_elsewhere(seated_at: Whereabouts) -> Self {
+        let more = Extensions {
+            seated_at: Some(seated_at),
+            ..Extensions::default()
+        };
+        Self {
+            title: "The exam is at another place",
+            detail: "this candidate is seated elsewhere, and can begin only there; `seated_at` says where"
+                .into(),
+            ..Self::sign_in_refused()
+        }
+        .with(&more)
+    }
+}

@@ -33,7 +33,7 @@ test("every screen has its picture", async () => {
   await line.close();
   writeFileSync(join(folder, "README.md"), index(names));
   const shown = setting("PARIKSHA_SCREENS_SHOWN");
-  for (const name of readdirSync(shown).filter((name) => /^(?!console-|portal-|hall\.).*\.webp$/u.test(name))) copyFileSync(join(folder, name), join(shown, name));
+  for (const name of readdirSync(shown).filter((name) => /^(?!console-|portal-|hall).*\.webp$/u.test(name))) copyFileSync(join(folder, name), join(shown, name));
 });
 
 /** What is seen without scrolling: as a candidate sees it. */

@@ -5,14 +5,16 @@ import { Refusal, call, remember, session } from "./client.js";
 import { dayEndScreen } from "./day_end.js";
 import { close, show } from "./dialog.js";
 import { h, inputOf, patch, redraw } from "./dom.js";
+import { drafts, dropDrafts } from "./drafts.js";
 import { hall, isStale, probe, refresh } from "./hall.js";
 import { noLineScreen } from "./no_line.js";
 import { button, forgetPhotos } from "./parts.js";
+import { reportScreen, reportedScreen } from "./report.js";
 import { seatsScreen } from "./seats.js";
 import { serversScreen } from "./servers.js";
-import { sheetScreen } from "./sheets.js";
+import { attendanceSheet, incidentsSheet } from "./sheets.js";
 import { clockScreen, signInScreen } from "./sign_in.js";
-import { LANGUAGES, clock, seconds, setLanguage, t } from "./texts.js";
+import { LANGUAGES, seconds, setLanguage, t } from "./texts.js";
 import { countOf, troubles } from "./troubles.js";
 
 /** @typedef {import("./hall.js").Screen} Screen */
@@ -20,23 +22,31 @@ import { countOf, troubles } from "./troubles.js";
 const POLL_MS = 3_000;
 const POLLS_PER_PROBE = 20;
 const TABS = { seats: seatsScreen, attendance: attendanceScreen, "day-end": dayEndScreen, "no-line": noLineScreen, servers: serversScreen };
-/** @type {Map<string, (argument: string) => Screen>} */
-const SCREENS = new Map(Object.entries({ ...TABS, candidate: candidateScreen, sheet: sheetScreen }));
+/** An address is `#screen/sitting/candidate/entry`, as far as the screen needs it. @type {Map<string, (exam: number, candidate: number, entry: string) => Screen>} */
+const SCREENS = new Map(Object.entries({ ...TABS, candidate: candidateScreen, report: reportScreen, reported: reportedScreen,
+  "attendance-sheet": attendanceSheet, "incidents-sheet": incidentsSheet }));
 
 /** Why the last poll failed. @type {Refusal | undefined} */
 let failure;
+/** Why the node ended the last session. @type {Refusal | undefined} */
+let ended;
 /** @type {Screen | undefined} */
 let screen;
 let shown = "";
 
 /** @returns {[string, () => Screen]} the screen's key, and what makes it */
 function wanted() {
-  if (!session.token) return ["sign-in", signInScreen];
+  if (!session.token) return ["sign-in", () => signInScreen(ended)];
   if (failure?.kind === "clock") return [`clock/${failure.node}`, () => clockScreen(failure?.node ?? "")];
   if (!hall.now) return ["waiting", () => ({ render: () => [h("h1", {}, t(failure ? "server.silent" : "loading"))] })];
-  const [name, argument] = location.hash.slice(1).split("/");
+  const { name, exam, candidate, entry } = address();
   const make = SCREENS.get(name);
-  return make ? [`${name}/${argument}/${hall.exam}`, () => make(argument)] : [`seats//${hall.exam}`, seatsScreen];
+  return make ? [`${name}/${exam}/${candidate}/${entry}`, () => make(exam, candidate, entry)] : ["seats/0/0/", () => seatsScreen(0)];
+}
+
+function address() {
+  const [name, exam, candidate, entry = ""] = location.hash.slice(1).split("/");
+  return { name, exam: Number(exam) || 0, candidate: Number(candidate) || 0, entry };
 }
 
 function draw() {
@@ -46,14 +56,12 @@ function draw() {
   const isInHall = SCREENS.has(name);
   document.title = [isInHall && hall.hall, "Pariksha"].filter(Boolean).join(" · ");
   patch(document.body.children[0], h("div", { id: "page" },
-    h("header", {}, h("b.brand", {}, "Pariksha परीक्षा"), isInHall && tabs(name), h("span.grow"), isInHall && freshness(), languages(), session.token && button(`${session.name} ▾`, signOut, "who")),
+    h(session.token ? "header.signed-in" : "header", {}, h("b.brand", {}, "Pariksha परीक्षा"), isInHall && tabs(name), h("span.grow"), isInHall && freshness(), languages(), session.token && button(`${session.name} ▾`, signOut, "who")),
     h(isInHall ? "main" : "main.narrow", { "data-key": key, tabindex: -1 },
       isInHall && isStale() && h("p.note.stale", { role: "alert" }, t("stale", { time: seconds(hall.now) })),
-      isInHall && name !== "candidate" && hall.exams.length > 1 && exams(),
-      isInHall && hall.current !== hall.exam && h("p.note.exams", {}, t("other-exam")),
       screen?.render())));
   if (!isNew) return;
-  // A dialog must not act on another exam than it was opened for.
+  // A dialog must not act on another person than it was opened for.
   close();
   left?.leave?.();
   document.querySelector("main")?.focus();
@@ -64,7 +72,7 @@ function draw() {
 /** @param {string} current */
 function tabs(current) {
   const count = countOf(troubles());
-  return h("nav", {}, Object.keys(TABS).map((name) => h("a", { href: `#${name}`, "aria-current": name === current.replace("candidate", "seats") && "page" },
+  return h("nav", {}, Object.keys(TABS).map((name) => h("a", { href: `#${name}`, "aria-current": name === current.replace(/candidate|report.*/u, "seats") && "page" },
     t(`tab.${name}`), name === "seats" && count > 0 && h("span.count", {}, count))));
 }
 
@@ -77,22 +85,26 @@ function freshness() {
 const languages = () => h("select", { "aria-label": "Language / भाषा", onchange: (/** @type {Event} */ event) => [setLanguage(inputOf(event).value), redraw()] },
   Object.entries(LANGUAGES).map(([value, name]) => h("option", { value, lang: value, selected: value === document.documentElement.lang }, name)));
 
-const exams = () => h("div.buttons.exams", {}, hall.exams.map(({ id, title, opens }) =>
-  h("button", { "aria-pressed": String(id === hall.exam), onclick: () => [(hall.wanted = id === hall.current ? "" : String(id)), poll()] }, `${clock(opens)} ${title}`)));
-
 const signOut = () => show(() => ({
   title: session.name,
-  body: [h("p", {}, t("sign-out.hint"))],
+  body: [h("p", {}, t("sign-out.hint")), drafts().length > 0 && h("p.note", {}, t("sign-out.drafts"))],
   confirm: t("sign-out"),
   // The servers may be switched off by now.
-  act: () => call("sign-out", {}).then(forget, forget),
+  act: () => call("sign-out", {}).then(leave, leave),
 }));
 
-function forget() {
-  remember({ token: "", name: "" });
-  Object.assign(hall, { now: 0, tag: "", wanted: "", seats: [] });
-  failure = undefined;
+/** The next person at this device finds nothing of the last. */
+function leave() {
+  forget(undefined);
+  dropDrafts();
   location.hash = "";
+}
+
+/** The screen's address and the drafts stay, so that the work goes on with a new code. @param {Refusal | undefined} why */
+function forget(why) {
+  remember({ token: "", name: why ? session.name : "" });
+  Object.assign(hall, { now: 0, tag: "", room: [], seats: [], aside: { exam: 0, tag: "", seats: [] } });
+  [failure, ended] = [undefined, why];
 }
 
 /** The view's own failure tells the invigilator. */
@@ -102,12 +114,12 @@ async function poll() {
   const { token } = session;
   if (!token) return;
   try {
-    await refresh();
+    await refresh(address().exam);
     failure = undefined;
   } catch (error) {
     if (!(error instanceof Refusal)) throw error;
     failure = error;
-    if (error.kind === "signed-out" && token === session.token) forget();
+    if (["signed-out", "code-replaced"].includes(error.kind) && token === session.token) forget(error);
   }
   redraw();
   await refreshScreen();
@@ -127,10 +139,7 @@ async function keepFiles() {
 
 addEventListener("redraw", draw);
 addEventListener("acted", poll);
-addEventListener("hashchange", ({ oldURL, newURL }) => {
-  // The end of the day also names candidates of the hall's other exams. Such a choice holds for that one screen.
-  const [before, after] = [oldURL, newURL].map((address) => /#candidate\/\d+\/(\d+)$/u.exec(address)?.[1]);
-  if (before || after) hall.wanted = after ?? "";
+addEventListener("hashchange", () => {
   forgetPhotos();
   redraw();
   poll();

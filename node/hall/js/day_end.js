@@ -2,9 +2,10 @@
 import { SLOW_MS, call } from "./client.js";
 import { tell } from "./dialog.js";
 import { h } from "./dom.js";
-import { exam, hall, labelOf } from "./hall.js";
+import { hall, isToday, labelOf, pathOf } from "./hall.js";
 import { giveUpComputers } from "./help.js";
-import { action, button, mark } from "./parts.js";
+import { action, adviceOf, button, lookOf, mark, stateOf } from "./parts.js";
+import { sheetLinks } from "./sheets.js";
 import { t } from "./texts.js";
 
 /** @typedef {{ state: string, sitting: number, expected: number, unreceived: import("./hall.js").Seat[], halls: string[], undelivered: number }} DayEnd */
@@ -28,7 +29,7 @@ export function dayEndScreen() {
           state === "safe-here" && Boolean(end?.undelivered) && action(t("export.do"), takeFile, "primary"),
           end && end.unreceived.length > 1 && button(t("checked.all"), () => giveUpComputers(end?.unreceived ?? [])),
           h("h2", {}, t("to-print")),
-          ["attendance", "incidents"].map((kind) => h("a.button", { href: `#sheet/${kind}` }, t(`sheet.${kind}`))))),
+          sheetLinks(["attendance", "incidents"], hall.exams))),
     ];
   };
   async function refresh() {
@@ -47,8 +48,9 @@ function reasons({ sitting, expected, unreceived, halls, undelivered }) {
   return [
     sitting > 0 && line("warn", t("end.sitting", { n: sitting }), "", "#seats"),
     expected > 0 && line("warn", t("end.expected", { n: expected }), t("end.expected.advice"), "#attendance"),
-    !expected && unmarked > 0 && exam()?.today && line("warn", t("next.attendance", { n: unmarked }), "", "#attendance"),
-    ...unreceived.map((seat) => line("warn", `${labelOf(seat)}, ${seat.name}: ${t("state.unreceived")}`, t("advice.unreceived"), `#candidate/${seat.candidate}/${seat.sitting}`)),
+    !expected && unmarked > 0 && isToday() && line("warn", t("next.attendance", { n: unmarked }), "", "#attendance"),
+    ...[...unreceived, ...hall.seats.filter((seat) => ["unchecked", "not-begun"].includes(lookOf(seat)))]
+      .map((seat) => line("warn", `${labelOf(seat)}, ${seat.name}: ${stateOf(seat)}`, adviceOf(seat), `#candidate/${pathOf(seat)}`)),
     halls.length > 0 && line("warn", t("end.halls"), halls.map((name) => name || t("end.no-hall")).join("; ")),
     ...silent.map((server) => line("warn", `${t("server", server)}: ${t("server.silent")}`, t("end.server"), "#servers")),
     undelivered > 0

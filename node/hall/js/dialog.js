@@ -11,14 +11,16 @@ import { t } from "./texts.js";
 const dialog = /** @type {HTMLDialogElement} */ (document.querySelector("dialog"));
 /** @type {() => Content} */
 let content;
-let [error, opened, isBusy] = ["", 0, false];
+/** Why the dialog's last action failed. @type {Refusal | undefined} */
+let error;
+let [opened, isBusy] = [0, false];
 
 export const close = () => dialog.close();
 
 /** `describe` is called for every redraw. @param {() => Content} describe */
 export function show(describe) {
   close();
-  [content, error, opened] = [describe, "", opened + 1];
+  [content, error, opened] = [describe, undefined, opened + 1];
   draw();
   dialog.showModal();
 }
@@ -38,12 +40,12 @@ export function explain(failure) {
 /** Does one thing at a time, so that a double tap counts once, and says why it failed. @param {() => Promise<unknown>} action */
 export async function run(action) {
   if (isBusy) return;
-  [isBusy, error] = [true, ""];
+  [isBusy, error] = [true, undefined];
   document.body.classList.add("busy");
   try {
     await action();
   } catch (failure) {
-    if (dialog.open) error = explain(failure);
+    if (dialog.open && failure instanceof Refusal) error = failure;
     else tell(t("not-done"), explain(failure));
   } finally {
     isBusy = false;
@@ -65,9 +67,9 @@ function draw() {
   patch(dialog.children[0], h("form", { "data-key": own, onsubmit },
     h("h2", { id: "dialog-title", tabindex: -1, autofocus: true }, title),
     h("div.stack", {}, body),
-    h("p.bad", { role: "alert" }, error),
-    h("div.buttons", {}, confirm && h("button.primary", {}, confirm),
-      h("button", { type: "button", onclick: close }, dismiss ?? t(act ? "cancel" : "close")), buttons)));
+    h("div.foot", {}, h("p.bad", { role: "alert" }, error && explain(error)),
+      h("div.actions", {}, confirm && h("button.primary", {}, confirm),
+        h("button", { type: "button", onclick: close }, dismiss ?? t(act ? "cancel" : "close")), buttons))));
 }
 
 addEventListener("redraw", () => dialog.open && draw());

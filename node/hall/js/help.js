@@ -1,10 +1,11 @@
 // The kinds of help for one candidate. Each says what it will do, and then what it did.
 import { SLOW_MS, call } from "./client.js";
+import { seatLabel } from "./correct.js";
 import { close, show, tell } from "./dialog.js";
 import { h } from "./dom.js";
 import { callFor, hall, keyOf, labelOf, now, seatOf } from "./hall.js";
 import { action, field, photo } from "./parts.js";
-import { clock, latinDigits, t } from "./texts.js";
+import { clock, t } from "./texts.js";
 
 /** @typedef {import("./hall.js").Seat} Seat */
 
@@ -13,16 +14,16 @@ const FREE_SEATS_MAX = 8;
 /** @param {Seat} seat @param {number} [device] */
 export async function allow(seat, device) {
   const { unlocked: [{ until }] } = await call("unlock", { ...keyOf(seat), device });
-  const move = (/** @type {string} */ to) => callFor("record", [seat], { act: "reseated", seat: latinDigits(to).trim().toUpperCase() });
+  const move = (/** @type {string} */ to) => call("correct", { ...keyOf(seat), seat: seatLabel(to) });
   const taken = new Set(hall.seats.filter((one) => one.state !== "absent").map((one) => one.seat));
-  const free = hall.seats.filter((one) => one.seat && !taken.has(one.seat)).slice(0, FREE_SEATS_MAX);
+  const free = [...new Set(hall.seats.map((one) => one.seat))].filter((label) => label && !taken.has(label)).slice(0, FREE_SEATS_MAX);
   show(() => ({
     title: t("allow.done"),
     body: [
       h("p", {}, t(device == null ? "allow.next" : "allow.goes-on", { time: clock(until) })),
       field(t("allow.seat"), { name: "seat", maxlength: 12 }),
       free.length > 0 && h("p.quiet", {}, t("allow.free")),
-      h("div.buttons", {}, free.map((one) => action(one.seat, () => move(one.seat).then(close)))),
+      h("div.buttons", {}, free.map((label) => action(label, () => move(label).then(close)))),
     ],
     confirm: t("allow.save"),
     dismiss: t("close"),
@@ -58,7 +59,7 @@ export const handIn = (seat, answered) => show(() => ({
   title: t("hand-in.title", seat),
   body: [h("p.note", {}, h("b", {}, t("hand-in.count", { n: answered() })), " ", t("hand-in.final")),
     hall.servers.some((server) => !server.answers) && h("b.bad", {}, t("hand-in.alone")),
-    unsentNote(seatOf(seat.candidate) ?? seat)],
+    unsentNote(seatOf(seat) ?? seat)],
   confirm: t("hand-in.yes"),
   async act() {
     const { reference, at } = await call("hand-in", keyOf(seat));
@@ -96,7 +97,7 @@ export async function bringAnswers([file]) {
   const result = await call("answers", file, { withinMs: SLOW_MS });
   const reasons = new Set([...result.refused, result.handed_in].flatMap(({ why }) => why ?? []));
   const isWhole = !reasons.size && !result.late && result.handed_in.state !== "otherwise";
-  tell(t("file.title", seatOf(result.candidate) ?? { name: result.candidate }),
+  tell(t("file.title", hall.seats.find((seat) => seat.candidate === result.candidate) ?? { name: result.candidate }),
     t("file.counts", { ...result, before: result.already + result.superseded }),
     isWhole ? "" : t("file.partly"), ...reasons);
 }

@@ -1,97 +1,117 @@
-// More time for one candidate, a row or the hall. The minutes are a total, so a colleague who gives the same adds nothing.
-import { show, tell } from "./dialog.js";
+// More time for one candidate, a row or the room. The invigilator says what to add. The node says who would gain, and then who did.
+import { newId } from "./client.js";
+import { explain, show } from "./dialog.js";
 import { h, inputOf, redraw } from "./dom.js";
-import { callFor, hall, labelOf, lostMs, rowOf, rows, seatOf } from "./hall.js";
-import { clock, minutes, t } from "./texts.js";
+import { group } from "./group.js";
+import { callFor, examOf, isWaiting, labelOf, lostMs, now, seatOf } from "./hall.js";
+import { button, choice, timeParts } from "./parts.js";
+import { clock, duration, minutes, t } from "./texts.js";
 
-/** @typedef {import("./hall.js").Seat} Seat */
+/**
+ * @typedef {import("./hall.js").Seat} Seat
+ * @typedef {{ seat: Seat, deadline: number, added_ms: number, had_ms: number, time: import("./hall.js").Time }} Gain
+ * @typedef {{ gains: Gain[], refused: { seat: Seat, kind: string, why: string }[] }} Outcome
+ */
 
 const MINUTES_MAX = 240;
 const UNMEASURED_MINUTES = 5;
+const LISTED_MAX = 600;
 
-/**
- * @param {string} legend
- * @param {string[][]} options values and labels
- * @param {string | undefined} chosen
- * @param {(value: string) => unknown} choose
- */
-export const choice = (legend, options, chosen, choose) => h("fieldset", {}, h("legend", {}, legend), options.map(([value, label]) =>
-  h("label.option", {}, h("input", { type: "radio", name: legend, required: true, checked: value === chosen, onchange: () => [choose(value), redraw()] }), label)));
-
-/** @param {string | undefined} row @param {(row: string) => unknown} choose */
-export const rowChoice = (row, choose) =>
-  choice(t(rows().some(Boolean) ? "who.rows" : "who"), [["", t("whole-hall")], ...rows().filter(Boolean).map((name) => [name, name])], row, choose);
-
-/** @param {string | undefined} row empty for the whole hall */
-export const inRow = (row) => hall.seats.filter((seat) => row === "" || rowOf(seat) === row);
-
-/** The silence that most of them had. @param {Seat[]} seats */
+/** The silence that most of them had, and have not got back. @param {Seat[]} seats */
 export const proposed = (seats) => Math.min(MINUTES_MAX, minutes(seats.map(lostMs).sort((one, other) => one - other)[seats.length >> 1] ?? 0));
 
-/** @param {{ candidate?: number, row?: string }} whose */
-export function moreTime({ candidate, row } = {}) {
-  const chosen = () => (candidate ? hall.seats.filter((seat) => seat.candidate === candidate) : inRow(row)).filter((seat) => seat.extendable);
+/** Those who wait to begin are among them, so that the node says that they get nothing. @param {Seat} seat */
+const isInTheExam = (seat) => !seat.closed && (seat.deadline !== null || (isWaiting(seat) && now() >= (examOf(seat.exam)?.opens ?? Infinity)));
+
+/** @param {{ seat?: Seat, row?: string }} whose */
+export function moreTime({ seat, row } = {}) {
   let [why, n, resets] = ["", 0, 0];
-  const set = (/** @type {number} */ value) => ([n, resets] = [Math.max(1, Math.min(MINUTES_MAX, value)), resets + 1]);
-  const propose = () => set(proposed(chosen()) || UNMEASURED_MINUTES);
+  /** What the node has said of the fields as they are. It stays while a request is repeated. @type {{ id: string, outcome?: Outcome, error?: string }} */
+  let preview = { id: "" };
+  const several = group(isInTheExam, () => propose(), row);
+  const chosen = () => (seat ? [seatOf(seat) ?? seat] : several.seats());
+  const body = () => ({ minutes: n, why, entitled: why === "entitled", add: true });
+  const look = () => {
+    const own = (preview = /** @type {typeof preview} */ ({ id: newId() }));
+    if (!Number.isInteger(n) || n < 1 || n > MINUTES_MAX) own.error = t("time.range", { n: MINUTES_MAX });
+    else extend(chosen(), () => ({ ...body(), preview: true })).then((outcome) => (own.outcome = outcome), (failure) => (own.error = explain(failure))).then(redraw);
+    redraw();
+  };
+  const set = (/** @type {number} */ value) => [([n, resets] = [Math.max(1, Math.min(MINUTES_MAX, Math.round(value))), resets + 1]), look()];
+  const propose = () => set(proposed(chosen().filter((one) => one.extendable)) || UNMEASURED_MINUTES);
   const step = (/** @type {number} */ by, /** @type {string} */ label) =>
-    h("button", { type: "button", "aria-label": label, onclick: () => [set(n + by), redraw()] }, by < 0 ? "−" : "+");
-  const oninput = (/** @type {Event} */ event) => [(n = Number(inputOf(event).value)), redraw()];
-  const reasons = ["power", "network", "computer", "other", ...(candidate ? ["entitled"] : [])];
+    h("button", { type: "button", "aria-label": label, onclick: () => set(n + by) }, by < 0 ? "−" : "+");
+  const oninput = (/** @type {Event} */ event) => [(n = Number(inputOf(event).value)), look()];
+  const reasons = ["power", "network", "computer", "other", ...(seat ? ["entitled"] : [])];
   propose();
   show(() => {
-    const [seats, total] = [chosen(), t("time.total")];
-    const given = why === "entitled" ? [] : seats.map(givenMinutes);
+    const [{ id, outcome, error }, silence] = [preview, proposed(chosen().filter((one) => one.extendable))];
     return {
-      title: candidate ? t("time.for", seatOf(candidate)) : t("time.several"),
+      title: seat ? t("time.for", seat) : t("time.several"),
       body: [
-        !candidate && rowChoice(row, (value) => [(row = value), propose()]),
-        given.some(Boolean) && h("b", {}, t("time.so-far", { n: span(given, String) })),
-        h("fieldset", {}, h("legend", {}, total), step(-1, t("time.less")),
-          h("input", { type: "number", min: 1, max: MINUTES_MAX, required: true, value: n, "aria-label": total, "data-key": resets, oninput }),
-          step(1, t("time.more")), proposed(seats) > 0 && h("span.quiet", {}, t("time.proposed", { n: proposed(seats) }))),
-        choice(t("why"), reasons.map((kind) => [kind, t(`kind.${kind}`)]), why, (value) => (why = value)),
-        (candidate || row != null) && h("p.note", {}, consequence(seats, Math.min(n, MINUTES_MAX), why)),
+        ...(seat ? [] : several.fields()),
+        h("fieldset", {}, h("legend", {}, t("time.add")), step(-1, t("time.less")),
+          h("input", { type: "number", min: 1, max: MINUTES_MAX, required: true, value: n, "aria-label": t("time.add"), "data-key": resets, oninput }),
+          step(1, t("time.more")), silence > 0 && h("span.quiet", {}, t("time.proposed", { n: silence }))),
+        choice(t("why"), reasons.map((kind) => [kind, t(`kind.${kind}`)]), why, (value) => [(why = value), look()]),
+        (seat || several.isChosen()) && h("div.note.stack", { "aria-live": "polite" },
+          outcome ? consequence(outcome, why) : [error ?? t("loading"), error && button(t("servers.again"), look)]),
       ],
-      confirm: confirmLabel(seats, n, why),
-      act: () => give(seats, { minutes: n, why, entitled: why === "entitled" }),
+      confirm: outcome?.gains.length ? t(seat ? "time.give" : "time.give-all", { n, all: outcome.gains.length }) : "",
+      act: async () => outcome && tellWhoGained(await give(outcome, body(), id)),
     };
   });
 }
 
-/** Candidates begin one by one, so their ends differ. @param {number[]} values */
-function span(values, format = clock) {
-  values.sort((one, other) => one - other);
-  return [...new Set([values[0], values[values.length - 1]].map(format))].join("–");
+/** @param {Seat[]} seats @param {(part: Seat[]) => object} body @param {string} [id] @returns {Promise<Outcome>} */
+async function extend(seats, body, id) {
+  const replies = await callFor("extend", seats, body, id);
+  const byKey = new Map(seats.map((seat) => [`${seat.sitting}/${seat.candidate}`, seat]));
+  const all = (/** @type {string} */ list) => replies
+    .flatMap((reply) => reply[list].map((/** @type {Seat} */ one) => ({ ...one, seat: byKey.get(`${reply.sitting}/${one.candidate}`) })))
+    .sort((one, other) => seats.indexOf(one.seat) - seats.indexOf(other.seat));
+  return { gains: all("extended"), refused: all("refused") };
 }
 
-/** Reopening can give part of a minute. Rounded down, so that any higher total adds time. @param {Seat} seat */
-export const givenMinutes = (seat) => Math.floor(seat.given_ms / 60_000);
-
-/** Empty if nobody would gain: the node accepts such a total, which would look like success. @param {Seat[]} seats @param {number} n @param {string} why */
-function confirmLabel(seats, n, why) {
-  const gains = seats.map((seat) => (why === "entitled" ? n : n - givenMinutes(seat))).filter((gain) => gain > 0);
-  if (!gains.length) return "";
-  return gains.every((gain) => gain === n) ? t("time.give", { n }) : t("time.add", { more: span(gains, String), n });
+/** With what each had at the preview, so that neither a second try nor a colleague adds it twice. @param {Outcome} preview @param {object} body @param {string} id */
+async function give({ gains, refused }, body, id) {
+  const had = new Map(gains.map(({ seat, had_ms: ms }) => [seat, ms]));
+  const given = await extend([...had.keys()], (part) => ({ ...body, had: Object.fromEntries(part.map((seat) => [seat.candidate, had.get(seat)])) }), id);
+  return { gains: given.gains, refused: [...given.refused, ...refused] };
 }
 
-/** @param {Seat[]} seats @param {number} total @param {string} why */
-function consequence(seats, total, why) {
-  if (!seats.length) return [t("time.nobody")];
-  if (why === "entitled") return [t("time.entitled")];
-  const gaining = seats.filter((seat) => seat.given_ms < total * 60_000);
-  if (!gaining.length) return [t("time.already")];
-  const before = span(gaining.map((seat) => seat.deadline ?? 0));
-  const time = span(gaining.map((seat) => (seat.deadline ?? 0) + total * 60_000 - seat.given_ms));
-  return [h("b", {}, t("time.will", { n: gaining.length, time, before })), " ", t("time.final"), " ", why === "network" && t("time.network")];
+/** Candidates begin one by one, so their ends differ. @param {Gain[]} gains */
+function until(gains) {
+  const ends = gains.map(({ deadline }) => deadline).sort((one, other) => one - other);
+  return [...new Set([ends[0], ends[ends.length - 1]].map(clock))].join("–");
 }
 
-/** @param {Seat[]} seats @param {object} body */
-async function give(seats, body) {
-  const replies = await callFor("extend", seats, body);
-  const ends = replies.flatMap((reply) => reply.extended).map((one) => one.deadline);
-  const refused = replies.flatMap((reply) => reply.refused).map(({ candidate, why }) =>
-    t("time.refused", { seat: seats.filter((seat) => seat.candidate === candidate).map(labelOf), why }));
-  if (!ends.length) tell(t("not-done"), ...refused);
-  else tell(t("time.given", { n: ends.length, time: span(ends) }), t("screens-follow"), ...refused);
+/** One line for each reason. @param {Outcome} outcome */
+function withNothing({ refused }) {
+  const reasonOf = (/** @type {Outcome["refused"][0]} */ { kind, why }) => t(`nothing.${kind}`, { why });
+  return [...new Set(refused.map(reasonOf))].map((reason) =>
+    h("p", {}, h("b.warn", {}, reason, ": "), refused.filter((one) => reasonOf(one) === reason).slice(0, LISTED_MAX).map(({ seat }) => labelOf(seat)).join(", ")));
+}
+
+/** @param {Outcome} outcome @param {string} why */
+function consequence(outcome, why) {
+  const { gains, refused } = outcome;
+  if (!gains.length) return refused.length ? withNothing(outcome) : [t("time.nobody")];
+  return [h("b", {}, t("time.will", { n: gains.length, time: until(gains) })), gains.length === 1 && timeParts(gains[0].time), ...withNothing(outcome),
+    h("p", {}, t("time.final"), " ", why === "network" && t("time.network"))];
+}
+
+/** @param {Outcome} outcome */
+function tellWhoGained(outcome) {
+  const { gains } = outcome;
+  show(() => ({
+    title: gains.length ? t("time.given", { n: gains.length, time: until(gains) }) : t("time.none"),
+    body: [
+      ...withNothing(outcome),
+      h("ul.lines.gains", {}, gains.slice(0, LISTED_MAX).map(({ seat, added_ms: ms, deadline }) =>
+        h("li", {}, h("b", {}, labelOf(seat)), " ", h("span.grow", {}, seat.name), " ", h("b.good", {}, `+ ${duration(ms)}`), " ", h("span", {}, clock(deadline))))),
+      gains.length === 1 && timeParts(gains[0].time),
+      gains.length > 0 && h("p", {}, t("screens-follow")),
+    ],
+  }));
 }

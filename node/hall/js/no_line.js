@@ -2,7 +2,7 @@
 import { SLOW_MS, addressOf, call, newId } from "./client.js";
 import { explain, show, tell } from "./dialog.js";
 import { h, redraw } from "./dom.js";
-import { exam, hall } from "./hall.js";
+import { hall, roomExams } from "./hall.js";
 import { button, field, fileButton, offer } from "./parts.js";
 import { clock, day, t } from "./texts.js";
 
@@ -11,7 +11,8 @@ export const noLineScreen = () => ({
   render: () => [
     h("div.ruled", {}, h("h1", {}, t(hall.cut ? "no-line.cut" : "no-line.up")), h("p", {}, t("no-line.hint"))),
     offer(t("telephone.title"), t("telephone.hint"), button(t("telephone.open"), telephone)),
-    offer(t("shares.title"), t("shares.hint", exam()), exam() && button(t("shares.open"), shares)),
+    ...[...new Set(roomExams().map(({ paper }) => paper))].map((paper) =>
+      offer(t("shares.title"), t("shares.hint", { paper }), button(t("shares.open"), () => shares(paper)))),
     offer(t("bundle.title"), t("bundle.hint"), fileButton(t("bundle.open"), bundle)),
   ],
 });
@@ -28,8 +29,8 @@ const telephone = () => show(() => ({
   },
 }));
 
-/** A paper's key does not travel between nodes, so each one gets the shares. */
-function shares() {
+/** A paper's key does not travel between nodes, so each one gets the shares. @param {string} paper */
+function shares(paper) {
   let count = 2;
   show(() => ({
     title: t("shares.title"),
@@ -39,7 +40,7 @@ function shares() {
     confirm: t("shares.yes"),
     async act(form) {
       const [body, id, lines] = [{ shares: form.getAll("share").filter(Boolean) }, newId(), /** @type {string[]} */ ([])];
-      const open = (node = "") => call(`shares/${exam()?.paper}`, body, { node, id });
+      const open = (node = "") => call(`shares/${paper}`, body, { node, id });
       await open();
       for (const server of hall.servers) {
         await open(addressOf(server)).catch((failure) => lines.push(`${t("shares.missed", server)} ${explain(failure)}`));

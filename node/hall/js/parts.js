@@ -2,8 +2,8 @@
 import { call, nodes } from "./client.js";
 import { run } from "./dialog.js";
 import { h, inputOf, redraw } from "./dom.js";
-import { exam, hall, isOpen, labelOf, now, rollOf } from "./hall.js";
-import { clock, countdown, day, minutes, t } from "./texts.js";
+import { examOf, hall, isOpen, isToday, isWaiting, labelOf, now, rollOf, roomExams, seatsOf } from "./hall.js";
+import { clock, countdown, day, duration, languageName, minutes, t } from "./texts.js";
 
 /**
  * @typedef {import("./hall.js").Seat} Seat
@@ -11,6 +11,10 @@ import { clock, countdown, day, minutes, t } from "./texts.js";
  */
 
 const RETRY_MS = 15_000;
+/** Somebody who has not begun is named at least so long before the close, */
+const WARN_BEFORE_MS = 15 * 60_000;
+/** and as soon as waiting costs them time, once the room has had so long to begin. */
+const BEGIN_TAKES_MS = 5 * 60_000;
 /** Blob addresses; empty where no node has a photo. @type {Map<number, string | undefined>} */
 const photos = new Map();
 
@@ -21,6 +25,17 @@ export const action = (label, act, kind = "") => button(label, () => run(act), k
 /** @param {string} label @param {Record<string, unknown>} attributes */
 export const field = (label, attributes, hint = "", tag = "input") =>
   h("label.field", {}, h("b", {}, label), hint && h("span.quiet", {}, hint), h(tag, { required: true, autocomplete: "off", spellcheck: "false", ...attributes }));
+/** It has no `maxlength`, which would cut what is pasted without a word. @param {string} label @param {Record<string, unknown>} attributes */
+export const textField = (label, attributes, hint = "", initial = "") =>
+  h("label.field", {}, h("b", {}, label), hint && h("span.quiet", {}, hint), h("textarea", { rows: 3, ...attributes }, initial));
+/**
+ * @param {string} legend
+ * @param {string[][]} options values and labels
+ * @param {string | undefined} chosen
+ * @param {(value: string) => unknown} choose
+ */
+export const choice = (legend, options, chosen, choose) => h("fieldset", {}, h("legend", {}, legend), options.map(([value, label]) =>
+  h("label.option", { "data-key": value }, h("input", { type: "radio", name: legend, required: true, checked: value === chosen, onchange: () => [choose(value), redraw()] }), label)));
 /** @param {string} title @param {string} text @param {Child[]} controls */
 export const offer = (title, text, ...controls) =>
   h("section.offer", { "data-key": title }, h("div", {}, h("h2", {}, title), h("p.quiet", {}, text)), h("div.buttons", {}, controls));
@@ -48,14 +63,44 @@ export function searchField(take) {
 
 /** @param {Seat} seat */
 const amountOf = (seat) => ({ n: seat.state === "unsent" ? seat.unsent : Math.max(1, minutes(now() - (seat.since ?? 0))) });
+
+/** The node's state, or what is more pressing than that. @param {Seat} seat */
+export function lookOf(seat) {
+  const { opens = Infinity, closes = 0, duration_ms: lasts = 0, state } = examOf(seat.exam) ?? {};
+  const warnFrom = Math.max(opens, Math.min(closes - WARN_BEFORE_MS, Math.max(opens + BEGIN_TAKES_MS, closes - lasts)));
+  if (isWaiting(seat) && !seat.done && state === "open" && now() >= warnFrom) return "closing";
+  if (seat.state === "not-begun" && seat.noted) return "reported";
+  return seat.unchecked && ["sitting", "handed-in"].includes(seat.state) ? "unchecked" : seat.state;
+}
+
 /** @param {Seat} seat */
-export const stateOf = (seat) => t(`state.${seat.state}`, amountOf(seat));
+const closeOf = (seat) => ({ time: clock(examOf(seat.exam)?.closes ?? 0) });
+/** @param {Seat} seat */
+export const stateOf = (seat) => t(`state.${lookOf(seat)}`, { ...amountOf(seat), ...closeOf(seat) });
+/** @param {Seat} seat */
+export const adviceOf = (seat) => t(`advice.${lookOf(seat)}`, closeOf(seat));
+/** @param {number} id */
+export const examName = (id) => `${clock(examOf(id)?.opens ?? 0)} ${examOf(id)?.title ?? ""}`;
+/** Says which sitting is meant, where the hall has several. @param {Seat} seat */
+export const whichExam = (seat) => (hall.room.length > 1 || !hall.room.includes(seat.exam) ? examName(seat.exam) : "");
+/** For a screen whose person is not in the hall, or whose sitting is still being fetched. @param {number} exam */
+export const nobody = (exam) => h("h1", {}, t(hall.room.includes(exam) || hall.aside.exam === exam ? "not-found" : "loading"));
+
+/** A candidate's time by its parts, wherever it is shown. @param {import("./hall.js").Time} time */
+export function timeParts({ duration_ms: planned, roster_ms: roster, entitled_ms: entitled, lost_ms: lost, board_ms: board, late_start_ms: late, cut_ms: cut }) {
+  const parts = Object.entries({ planned, roster, entitled, lost, board, late, cut: -cut }).filter(([, ms]) => ms);
+  const line = (/** @type {string} */ amount, /** @type {string} */ what) => h("li", {}, h("b", {}, amount), " ", what);
+  return h("ul.sum", {}, parts.map(([part, ms], index) => line(`${index ? `${ms < 0 ? "−" : "+"} ` : ""}${duration(Math.abs(ms))}`, t(`part.${part}`))),
+    parts.length > 1 && line(`= ${duration(parts.reduce((sum, [, ms]) => sum + ms, 0))}`, t("part.all")));
+}
 
 /** @param {Seat} seat */
 export function square(seat) {
   const length = t("minutes", amountOf(seat));
   const signs = { silent: length, "signing-in": length, asks: t("asks"), unsent: `${seat.unsent} ↑`, unreceived: "↑", "handed-in": "✓", absent: "✕", expected: "–", present: "…", ready: "○" };
-  return h(`span.seat.${seat.state}`, {}, h("b", {}, labelOf(seat)), " ", h("small", { "aria-hidden": "true" }, Reflect.get(signs, seat.state)));
+  const look = lookOf(seat);
+  const sign = Reflect.get({ ...signs, closing: "!", "not-begun": "!", reported: "!", unchecked: "?" }, look);
+  return h(`span.seat.${look}`, {}, h("b", {}, labelOf(seat)), " ", h("small", { "aria-hidden": "true" }, sign));
 }
 
 /** @param {Seat} seat */
@@ -86,15 +131,24 @@ export const particulars = (seat) => h("dl.particulars", {},
   fact(t("number"), seat.candidate),
   seat.roll && fact(t("roll"), rollOf(seat)),
   seat.seat && fact(t("seat"), seat.seat),
+  seat.medium && fact(t("medium"), languageName(seat.medium)),
+  seat.electives.length > 0 && fact(t("subjects"), seat.electives.join(", ")),
+  whichExam(seat) && fact(t("sitting"), whichExam(seat)),
   seat.needs.length > 0 && fact(t("needs"), seat.needs.map((need) => t(`need.${need}`)).join(", ")));
 
-/** The time until the start, or until most of the hall ends. */
+/** When most of a sitting end, and when the last of it does. @param {number} exam */
+function endsOf(exam) {
+  const ends = seatsOf(exam).filter(isOpen).map((seat) => seat.deadline ?? 0).sort((one, other) => one - other);
+  return ends.length ? [{ exam, most: ends[ends.length >> 1], last: ends[ends.length - 1] }] : [];
+}
+
+/** The time left in the sitting that ends first, or else until the next start. */
 export function timer() {
-  const ends = hall.seats.filter(isOpen).map((seat) => seat.deadline ?? 0).sort((one, other) => one - other);
-  const [most, last, opens] = [ends[ends.length >> 1], ends[ends.length - 1], exam()?.opens ?? 0];
+  const ends = hall.room.flatMap(endsOf).sort((one, other) => one.most - other.most);
   const shown = (/** @type {number} */ at, /** @type {Child[]} */ ...words) => h("p.timer", {}, h("b", {}, countdown(at - now())), h("span", {}, words));
-  if (!exam()?.today) return opens > 0 && h("p.timer", {}, `${day(opens)}, ${clock(opens)}`);
-  if (now() < opens) return shown(opens, t("timer.start", { time: clock(opens) }));
-  return ends.length > 0 && shown(most, t("timer.left", { time: clock(most) }), h("br"),
-    clock(last) !== clock(most) && t("timer.last", { time: clock(last) }));
+  const [first, next] = [roomExams()[0], examOf(hall.seats.find((seat) => !seat.done)?.exam ?? 0)];
+  if (!isToday()) return first && h("p.timer", {}, `${day(first.opens)}, ${clock(first.opens)}`);
+  if (!ends.length) return next && now() < next.opens && shown(next.opens, t("timer.start", { time: clock(next.opens) }));
+  const [{ exam, most, last }] = ends;
+  return shown(most, t("timer.left", { time: clock(most) }), ends.length > 1 && ` (${examOf(exam)?.title})`, h("br"), clock(last) !== clock(most) && t("timer.last", { time: clock(last) }));
 }

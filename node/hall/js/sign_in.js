@@ -1,12 +1,15 @@
 // The two screens before the hall: signing in, and confirming the time at a node that was off.
-import { call, remember } from "./client.js";
+import { call, remember, session } from "./client.js";
 import { explain, run, tell } from "./dialog.js";
 import { h } from "./dom.js";
 import { action, button, field } from "./parts.js";
 import { clock, day, latinDigits, t } from "./texts.js";
 
-/** @returns {import("./hall.js").Screen} */
-export function signInScreen() {
+/**
+ * @param {import("./client.js").Refusal | undefined} ended why the node signed the invigilator out
+ * @returns {import("./hall.js").Screen}
+ */
+export function signInScreen(ended) {
   /** @type {unknown} */
   let failure;
   const onsubmit = (/** @type {SubmitEvent} */ event) => {
@@ -17,8 +20,8 @@ export function signInScreen() {
   };
   const render = () => [h("form.stack", { onsubmit },
     h("h1", {}, t("sign-in.title")),
-    h("p.quiet", {}, t("sign-in.hint")),
-    field(t("sign-in.name"), { name: "name", maxlength: 60 }, t("sign-in.name.hint")),
+    ended ? h("p.note", { role: "alert" }, explain(ended)) : h("p.quiet", {}, t("sign-in.hint")),
+    field(t("sign-in.name"), { name: "name", maxlength: 60, value: session.name }, t("sign-in.name.hint")),
     field(t("sign-in.code"), { name: "code", inputmode: "numeric", class: "code" }, t("sign-in.code.hint")),
     h("p.bad", { role: "alert" }, Boolean(failure) && explain(failure)),
     h("button.primary", {}, t("sign-in")))];

@@ -31,6 +31,14 @@ export const clock = (ms) => seconds(ms).slice(0, 5);
 export const day = (ms) => new Date(ms).toLocaleDateString(`${root.lang}-IN-u-nu-latn`, { dateStyle: "long", timeZone: "Asia/Kolkata" });
 /** A minute that has begun counts. @param {number} ms */
 export const minutes = (ms) => Math.ceil(ms / 60_000);
+/** Such as 5 min, or 1 min 30 s. @param {number} ms */
+export function duration(ms) {
+  const all = Math.round(ms / 1_000);
+  const [n, rest] = [Math.floor(all / 60), all % 60];
+  return [(n || !rest) && t("minutes", { n }), rest && t("seconds", { n: rest })].filter(Boolean).join(" ");
+}
+/** @param {string} code */
+export const languageName = (code) => new Intl.DisplayNames(root.lang, { type: "language" }).of(code) ?? code;
 /** Such as 1:15:53. @param {number} ms */
 export const countdown = (ms) => `${Math.max(0, Math.floor(ms / 3_600_000))}:${new Date(Math.max(0, ms)).toISOString().slice(14, 19)}`;
 /** A Marathi keyboard types Devanagari digits. @param {string} text */

@@ -1,10 +1,10 @@
 // What needs a person, the most urgent first: who cannot write just now, then who may lose something.
 import { addressOf } from "./client.js";
-import { exam, hall, isOpen, isUnreached, now, rowOf, rows } from "./hall.js";
-import { stateOf } from "./parts.js";
+import { hall, isOpen, isUnreached, now, pathOf, roomExams, rowOf, rows } from "./hall.js";
+import { adviceOf, examName, lookOf, stateOf, whichExam } from "./parts.js";
 import { clock, t } from "./texts.js";
 
-/** @typedef {{ title: string, what: string, advice: string, tone: string, href?: string, row?: string, seats: import("./hall.js").Seat[] }} Trouble */
+/** @typedef {{ title: string, exam?: string, what: string, advice: string, tone: string, href?: string, row?: string, seats: import("./hall.js").Seat[] }} Trouble */
 
 /** So many silent computers, if they are most of a row or of the hall, have one cause. */
 const TOGETHER_MIN = 3;
@@ -13,9 +13,11 @@ const TOGETHER_MIN = 3;
 export function troubles() {
   const groups = silentGroups();
   const grouped = new Set(groups.flatMap(({ seats }) => seats));
-  const of = (/** @type {string} */ state, tone = "warn") => hall.seats.filter((seat) => seat.state === state && !grouped.has(seat)).map((seat) => (
-    { title: seat.name, what: stateOf(seat), advice: t(`advice.${state}`), tone, href: `#candidate/${seat.candidate}`, seats: [seat] }));
-  return [...ofPaper(), ...of("asks", "bad"), ...groups, ...of("silent", "bad"), ...of("unreceived"), ...of("unsent"), ...ofServers(), ...of("signing-in")];
+  const looks = hall.seats.map(lookOf);
+  const of = (/** @type {string} */ look, tone = "warn") => hall.seats.filter((seat, index) => looks[index] === look && !grouped.has(seat)).map((seat) => (
+    { title: seat.name, exam: whichExam(seat), what: stateOf(seat), advice: adviceOf(seat), tone, href: `#candidate/${pathOf(seat)}`, seats: [seat] }));
+  return [...roomExams().flatMap(ofPaper), ...of("asks", "bad"), ...groups, ...of("silent", "bad"), ...of("closing", "bad"), ...of("unreceived"),
+    ...of("unsent"), ...ofServers(), ...of("signing-in"), ...of("unchecked"), ...of("not-begun")];
 }
 
 /** @returns {Trouble[]} */
@@ -32,12 +34,15 @@ function silentGroups() {
   return whole.length && byRow.length !== 1 ? whole : byRow;
 }
 
-/** @returns {Trouble[]} */
-function ofPaper() {
-  const { state = "open", opens = 0, closes = 0 } = exam() ?? {};
+/**
+ * @param {import("./hall.js").Exam} exam
+ * @returns {Trouble[]}
+ */
+function ofPaper({ id, state, opens, closes }) {
   if (state === "open" || now() > closes || (state === "sealed" && now() < opens && !hall.cut)) return [];
   const href = state === "stopped" ? undefined : "#no-line";
-  return [{ title: t("paper"), what: t(`paper.${state}`), advice: t(`paper.${state}.advice`), tone: now() < opens ? "warn" : "bad", href, seats: [] }];
+  const exam = hall.room.length > 1 ? examName(id) : "";
+  return [{ title: t("paper"), exam, what: t(`paper.${state}`), advice: t(`paper.${state}.advice`), tone: now() < opens ? "warn" : "bad", href, seats: [] }];
 }
 
 /** @returns {Trouble[]} */

@@ -94,7 +94,7 @@ async function preparesTheServers(tablet) {
   const buffer = await tablet.page.locator(".plan .seat").first().screenshot();
   await tablet.tap("Servers");
   await tablet.choose("Choose photos…", [B6.candidate, D7.candidate, 200_001].map((number) => ({ name: `${number}.png`, mimeType: "image/png", buffer })));
-  await tablet.sees("mumbai-1: 2 of 3", "mumbai-2: 2 of 3", "200001.png: Nobody in this district has this number.");
+  await tablet.sees("mumbai-1: 2 of 3", "mumbai-2: 2 of 3", "200001.png: Nobody on this server has this number.");
   await tablet.tap("Close");
   for (const index of [0, 1]) await tablet.page.locator(".halves section").nth(index).getByText("certificate").first().waitFor();
   await tablet.look("servers");
@@ -140,7 +140,7 @@ async function takesAttendance(tablet) {
   await tablet.sees("58 of 60 are marked present.");
   await tablet.tap("Mark the rest absent…");
   await tablet.sees("2 candidates will be marked absent");
-  await tablet.tap("Mark absent", /^F3 .*Absent/u, "Yes, present", "Attendance sheet");
+  await tablet.tap("Mark absent", /^F3 .*Absent/u, "Yes, present", /^Attendance sheet/u);
   await tablet.page.locator("tr", { hasText: /F3.*Absent.*Present/u }).waitFor();
   await tablet.look("attendance-sheet");
   assert.equal((await tablet.page.pdf({ format: "A4" })).toString("latin1").match(/\/Type \/Page\b/gu).length, 2);
@@ -235,7 +235,7 @@ async function givesARowItsTime(tablet) {
   await tablet.tap("More time…", "E", "Network");
   await tablet.sees("10 candidates will have until", "Nothing came for about");
   await tablet.look("more-time");
-  await tablet.tap(/^Give ([2-9]|\d\d) minutes/u);
+  await tablet.tap(/^Add ([2-9]|\d\d) min for 10/u);
   await tablet.sees("10 candidates have until");
   await learns(day.E9.page.getByText(/time was extended/u));
   await tablet.tap("Close", "Incident…", "E", "Network");
@@ -247,10 +247,10 @@ async function givesARowItsTime(tablet) {
 async function handsInForSomebody(tablet) {
   await tablet.seat(C5);
   await tablet.sees(MARKUP);
-  await tablet.tap("Conduct", "Wrong, cross it out");
+  await tablet.tap("Conduct", "Write it down", "Wrong, cross it out");
   // The node writes this one and its reply is lost, so the page sends it to the other node too.
   await tablet.page.route("**/hall/api/record*", (route) => route.fetch().then(bothCopy).then(() => route.abort()), { times: 1 });
-  await tablet.tap("Illness");
+  await tablet.tap("Illness", "Write it down");
   await tablet.sees("Incident written down");
   await tablet.look("slip");
   await tablet.tap("Close");
@@ -271,13 +271,10 @@ async function handsInForSomebody(tablet) {
   await tablet.tap("Open it again", "Close");
   await atNode(NAMES[1], "attempt", "extend", A1.candidate, "--minutes", 3, "--why", "had a fit");
   await killNext(tablet);
-  await tablet.sees("Opened again", "3 min more, in all");
+  await tablet.sees("Opened again", "+ 3 min for lost time");
   await tablet.tap("More time…", "Computer");
-  await tablet.type("Minutes more than planned", "2");
-  await tablet.sees("Given so far: 3 min", "This adds nothing.");
-  assert.equal(await tablet.front.locator("button.primary").count(), 0);
-  await tablet.type("Minutes more than planned", "5");
-  await tablet.sees("Add 2 min, 5 in all");
+  await tablet.type("Minutes to add", "2");
+  await tablet.sees("+ 5 min for lost time", "Add 2 min");
   await tablet.look("more-time-again");
   await tablet.tap("Cancel");
   for (const name of NAMES) assert.doesNotMatch(readFileSync(path(`${name}.log`), "utf8"), /had a fit/u);
@@ -290,7 +287,7 @@ async function keepsOthersOut(_, device) {
   const key = { sitting: SITTING, candidate: B6.candidate };
   const [time, several] = [{ minutes: 5, why: "x" }, { sitting: SITTING, candidates: [B6.candidate] }];
   const aboutOurs = [[`candidate?${new URLSearchParams(key)}`], [`photos/${B6.candidate}`], [`photos/${B6.candidate}`, Buffer.from("ffd8ff", "hex")],
-    ["record", { ...several, act: "absent" }], ["hand-in", key], ["spare-code", key], ["unlock", key], ["reopen", { ...key, ...time }],
+    ["record", { ...several, act: "absent" }], ["hand-in", key], ["spare-code", key], ["unlock", key], ["correct", { ...key, seat: "G1" }], ["reopen", { ...key, ...time }],
     ["extend", { ...several, ...time }], ["extend", { ...several, ...time, candidates: [] }], ["answers", day.file.buffer]];
   const rest = [...["view", "entries/7", "day-end", "findings"].map((address) => [address]),
     ...["ready/7", "telephone", "shares/7v1", "clock", "sign-out", "scan", "bundle", "export"].map((address) => [address, {}])];
@@ -336,7 +333,7 @@ async function endsTheDay(tablet) {
   await local("wan", "heal", "mumbai");
   await tablet.sees("You may switch off.", "Print the sheets first");
   await tablet.look("end-done");
-  await tablet.tap("List of incidents");
+  await tablet.tap(/^List of incidents/u);
   await tablet.sees("Illness");
   await tablet.look("incident-sheet");
 }
@@ -353,7 +350,7 @@ async function theCentreHasEachRecordOnce(tablet, device) {
   }
   const counts = {};
   for (const { act } of entries.filter((entry) => entry.act !== "silence")) counts[act] = (counts[act] ?? 0) + 1;
-  assert.deepEqual(counts, { present: 59, absent: 2, "code-given": 1, "code-used": 1, unlocked: 3, reseated: 1, "more-time": 11, incident: 12, "crossed-out": 1, "answers-file": 1, "handed-in": 1, reopened: 1 });
+  assert.deepEqual(counts, { present: 59, absent: 2, "code-given": 1, "code-used": 1, unlocked: 3, corrected: 1, "more-time": 11, incident: 12, "crossed-out": 1, "answers-file": 1, "handed-in": 1, reopened: 1 });
   for (const text of ["signed in to the hall", "hall reported ready", "photos imported", "bundle imported", "opened at this node", "telephone code"]) {
     assert.equal(events.filter((row) => row.includes(text) && row.includes("by Meera Kale")).length, 1, text);
   }
@@ -374,17 +371,6 @@ async function theCentreHasEachRecordOnce(tablet, device) {
 const STEPS = [confirmsTheClock, signsIn, preparesTheServers, takesAttendance, helpsWithALostCard, beginsTheExam, replacesABrokenComputer,
   givesARowItsTime, handsInForSomebody, keepsOthersOut, endsTheDay, theCentreHasEachRecordOnce];
 
-async function walks(tablet, device) {
-  for (const step of STEPS) {
-    console.time(step.name);
-    await step(tablet, device).catch(async (error) => {
-      console.log(`${step.name} failed; the tablet shows: ${(await tablet.page.innerText("body")).replace(/\s+/gu, " ")}`, [...findings.values()].flat());
-      throw error;
-    });
-    console.timeEnd(step.name);
-  }
-}
-
 test("an invigilator runs a hall through a day without a line", async () => {
   await prepare();
   await withDevices(async ({ device }) => filmCard(await Desk.open(device, LINKS[0]), B6));
@@ -392,6 +378,6 @@ test("an invigilator runs a hall through a day without a line", async () => {
   const camera = ["--use-fake-device-for-media-stream", `--use-file-for-fake-video-capture=${path("card.mjpeg")}`];
   await withBrowser(camera, async (whole) => {
     const tablet = await Tablet.open(whole.device, NODES[0]);
-    await withDevices(({ device }) => walks(tablet, device));
+    await withDevices(({ device }) => tablet.walks(STEPS, device));
   }, WHOLE);
 });

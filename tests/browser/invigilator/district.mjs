@@ -11,7 +11,7 @@ export const [SITTING, SHORT, CODE] = [7, 8, "7K2M-9QXD-4HTB-6WRC"];
 const GIVEN = "Asha Imran Kavita Prakash Santosh Swati Rohini Nilesh Archana Hemant".split(" ");
 const FAMILY = "Patil Shaikh Mane Shinde Jadhav Wagh".split(" ");
 
-class Sitter extends Candidate {
+export class Sitter extends Candidate {
   async call(address, body) {
     try {
       const reply = await super.call(address, body);

@@ -1,26 +1,29 @@
-// An invigilator with a tablet: everything is done by touch.
+// An invigilator with a tablet or a phone: everything is done by touch.
 //
 // PARIKSHA_HALL_SCREENS   a folder for a picture of every screen that is looked at; the long form takes each in every language
+import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { inTurn } from "../full.mjs";
 import { bringAxe } from "../senses.mjs";
 import { PATIENCE_MS } from "../waiting.mjs";
 
-const SCREEN = { width: 1180, height: 820 };
 const RULES = { runOnly: ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa", "best-practice"], rules: { "target-size": { enabled: true } } };
 const PLAIN = ["en", "light"];
-const looks = inTurn([["hi", "dark"], ["mr", "light"], PLAIN]);
+const LOOKS = [["hi", "dark"], ["mr", "light"], PLAIN];
+const looks = inTurn(LOOKS);
 
 /** What was wrong with the screens that were looked at, by their names. */
 export const findings = new Map();
 
 export class Tablet {
+  static device = { viewport: { width: 1180, height: 820 }, permissions: ["camera"] };
+
   static async open(device, node) {
-    const page = await (await device({ viewport: SCREEN, hasTouch: true, permissions: ["camera"] })).newPage();
+    const page = await (await device({ ...this.device, hasTouch: true })).newPage();
     page.setDefaultTimeout(Number(process.env.PARIKSHA_PATIENCE_MS ?? PATIENCE_MS));
     await page.goto(`${node}/hall`);
     await page.getByLabel("Your name").waitFor();
-    return Object.assign(new Tablet(), { page });
+    return Object.assign(new this(), { page });
   }
 
   /** The dialog while it is open. */
@@ -42,13 +45,18 @@ export class Tablet {
     await this.front.getByLabel(label).fill(text);
   }
 
+  async pick(name, hasText) {
+    const menu = this.front.locator(`select[name=${name}]`);
+    await menu.selectOption(await menu.locator("option", { hasText }).getAttribute("value"));
+  }
+
   async choose(name, files) {
     const [chooser] = await Promise.all([this.page.waitForEvent("filechooser"), this.tap(name)]);
     await chooser.setFiles(files);
   }
 
   async sees(...texts) {
-    for (const text of texts) await this.front.getByText(text).first().waitFor();
+    for (const text of texts) await this.front.getByText(text).filter({ visible: true }).first().waitFor();
   }
 
   async signIn(name, code) {
@@ -57,16 +65,16 @@ export class Tablet {
     await this.tap("Sign in");
   }
 
-  async seat({ candidate }) {
+  async seat({ candidate, sitting = "" }) {
     await this.tap(/^Seats/u);
-    await this.page.locator(`.plan a[href="#candidate/${candidate}"]`).tap();
+    await this.page.locator(`.plan a[href$="${sitting}/${candidate}"]`).tap();
     await this.sees("Write down an incident");
   }
 
   async shows([language, colorScheme]) {
     await this.page.emulateMedia({ colorScheme });
     // A dialog covers the menu.
-    await this.page.locator("select").evaluate((menu, value) => Object.assign(menu, { value }).dispatchEvent(new Event("change")), language);
+    await this.page.locator("header select").evaluate((menu, value) => Object.assign(menu, { value }).dispatchEvent(new Event("change")), language);
   }
 
   /** Gives the screen to axe in the next language, or in the long form in each; Hindi is the one in the dark. */
@@ -82,11 +90,31 @@ export class Tablet {
     }
     await this.shows(PLAIN);
     if (await page.locator("u#x").count()) found.push("text became markup");
-    found.push(...(await this.front.innerText()).match(/\b(?:state|advice|act|kind|need|paper|end|error)\.[a-z]\S+|undefined|NaN/gu) ?? []);
+    found.push(...(await this.front.innerText()).match(/\b(?:state|advice|act|kind|need|paper|end|error|door|nothing|part|report|sheet)\.[a-z]\S+|undefined|NaN/gu) ?? []);
     await page.setViewportSize({ width: 320, height: 640 });
     if (await page.evaluate(() => document.documentElement.scrollWidth > innerWidth)) found.push("it scrolls sideways at 320 px");
-    await page.setViewportSize(SCREEN);
+    await page.setViewportSize(this.constructor.device.viewport);
     findings.set(name, found);
+  }
+
+  async walks(steps, device) {
+    for (const step of steps) {
+      console.time(step.name);
+      await step(this, device).catch(async (error) => {
+        console.log(`${step.name} failed; the page shows: ${(await this.page.innerText("body")).replace(/\s+/gu, " ")}`, [...findings.values()].flat());
+        throw error;
+      });
+      console.timeEnd(step.name);
+    }
+  }
+
+  /** On paper there is no control. */
+  async printed(name) {
+    await this.page.emulateMedia({ media: "print" });
+    assert.equal(await this.page.locator("button, nav, .unprinted").filter({ visible: true }).count(), 0);
+    await this.page.emulateMedia({ media: null });
+    const folder = process.env.PARIKSHA_HALL_SCREENS;
+    if (folder) await this.shows(LOOKS[1]).then(() => this.page.pdf({ format: "A4", path: `${folder}/${name}-mr.pdf` })).then(() => this.shows(PLAIN));
   }
 
   async picture(name) {
@@ -95,5 +123,36 @@ export class Tablet {
     const session = await this.page.context().newCDPSession(this.page);
     const { data } = await session.send("Page.captureScreenshot", { format: "webp", quality: 85 });
     writeFileSync(`${folder}/${name}.webp`, Buffer.from(data, "base64"));
+  }
+}
+
+/** In the page: what of these elements is cut off or covered, and which controls are too small for a finger. */
+function faultsOf(selectors) {
+  const front = document.querySelector("dialog[open]") ?? document.body;
+  const isWhole = (element) => {
+    const { left, right, top, bottom } = element.getBoundingClientRect();
+    return [top + 2, bottom - 2].every((y) => element.contains(document.elementFromPoint((left + right) / 2, y))) && left >= 0 && right <= innerWidth;
+  };
+  const controls = [...front.querySelectorAll("a, button, select, textarea, label.option, input:not(.unseen, .option *)")];
+  const isSmall = ({ offsetWidth: width, offsetHeight: height }) => width > 0 && Math.min(width, height) < 44;
+  return [
+    ...selectors.filter((selector) => !isWhole(front.querySelector(selector))).map((selector) => `${selector} is not in view`),
+    ...controls.filter(isSmall).map((control) => `too small: ${control.tagName} ${control.textContent}`),
+    ...(document.querySelector("header").offsetHeight > 56 ? ["the header is too high"] : []),
+  ];
+}
+
+export class Phone extends Tablet {
+  static device = { viewport: { width: 360, height: 740 }, isMobile: true, deviceScaleFactor: process.env.PARIKSHA_HALL_SCREENS ? 2 : 1 };
+
+  /** Without any scrolling, the first element of each selector is whole on the screen, in every language. Then it is looked at. */
+  async hasInView(name, ...selectors) {
+    for (const selector of selectors) await this.front.locator(selector).first().waitFor();
+    for (const look of LOOKS) {
+      await this.shows(look);
+      await this.picture(`${name}-${look[0]}`);
+      assert.deepEqual(await this.page.evaluate(faultsOf, selectors), [], `${name} in ${look[0]}`);
+    }
+    await this.look(name);
   }
 }

@@ -13,6 +13,15 @@ async fn run(script: &str) -> Result<()> {
     run_in(&Cluster::whole().sample().start().await?, script, &[]).await
 }
 
+/// The path of libfaketime, if it is installed.
+fn faketime() -> Option<String> {
+    let library = format!(
+        "/usr/lib/{}-linux-gnu/faketime/libfaketime.so.1",
+        std::env::consts::ARCH
+    );
+    Path::new(&library).exists().then_some(library)
+}
+
 pub(super) async fn run_in(cluster: &Cluster, script: &str, files: &[(&str, &Path)]) -> Result<()> {
     let ran = tokio::process::Command::new("node")
         .args(["--test-reporter=spec", script])
@@ -29,7 +38,14 @@ pub(super) async fn run_in(cluster: &Cluster, script: &str, files: &[(&str, &Pat
 
 #[tokio::test(flavor = "multi_thread")]
 async fn browser_runs_a_whole_exam_from_the_console() -> Result<()> {
-    run("day.mjs").await
+    if !super::is_ready() {
+        return Ok(());
+    }
+    let cluster = Cluster::whole().sample().start().await?;
+    let doubts = cluster.plan.data.join("doubts.docx");
+    let text = include_str!("../../browser/console/doubts.txt");
+    std::fs::write(&doubts, import::template::docx_of(text)?)?;
+    run_in(&cluster, "day.mjs", &[]).await
 }
 
 /// The cards need a node in each of the file's five districts. libfaketime spares the wait between the two sittings.
@@ -39,14 +55,10 @@ async fn browser_makes_two_exams_of_applications_and_somebody_sits_both() -> Res
     let (Some(applications), true) = (applications, super::is_ready()) else {
         return Ok(());
     };
-    let library = format!(
-        "/usr/lib/{}-linux-gnu/faketime/libfaketime.so.1",
-        std::env::consts::ARCH
-    );
-    if !Path::new(&library).exists() {
+    let Some(library) = faketime() else {
         println!("NOTICE: skipped, because libfaketime is not here (apt-get install libfaketime)");
         return Ok(());
-    }
+    };
     let machines = Cluster::whole()
         .coordinators(1)
         .settings(&[("PARIKSHA_LOCAL_FAKETIME", &library)]);
@@ -76,7 +88,19 @@ async fn browser_watches_forty_thousand_from_the_console() -> Result<()> {
     run("scale.mjs").await
 }
 
+/// On a tablet, and then in another room on a phone. Its last step moves a node's clock past midnight, so nothing can follow it.
 #[tokio::test(flavor = "multi_thread")]
 async fn browser_runs_a_day_from_the_hall_page() -> Result<()> {
-    run("../invigilator/day.mjs").await
+    if !super::is_ready() {
+        return Ok(());
+    }
+    let (mut machines, mut files) = (Cluster::whole().sample(), Vec::new());
+    let library = faketime();
+    if let Some(library) = &library {
+        machines = machines.settings(&[("PARIKSHA_LOCAL_FAKETIME", library)]);
+        files.push(("PARIKSHA_FAKETIME", Path::new(library)));
+    }
+    let cluster = machines.start().await?;
+    run_in(&cluster, "../invigilator/day.mjs", &[]).await?;
+    run_in(&cluster, "../invigilator/phone.mjs", &files).await
 }

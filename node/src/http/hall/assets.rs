@@ -18,8 +18,9 @@ const FILES: &[(&str, &str)] = files! {
     ".": ["hall.css", "sw.js"],
     "texts": ["en.json", "hi.json", "mr.json"],
     "js": [
-        "app.js", "attendance.js", "camera.js", "candidate.js", "client.js", "day_end.js", "dialog.js", "dom.js", "hall.js", "help.js",
-        "incidents.js", "more_time.js", "no_line.js", "parts.js", "seats.js", "servers.js", "sheets.js", "sign_in.js", "texts.js", "troubles.js"
+        "app.js", "attendance.js", "camera.js", "candidate.js", "client.js", "correct.js", "day_end.js", "dialog.js", "dom.js", "drafts.js",
+        "group.js", "hall.js", "help.js", "incidents.js", "more_time.js", "no_line.js", "parts.js", "report.js", "seats.js", "servers.js",
+        "sheets.js", "sign_in.js", "texts.js", "troubles.js"
     ]
 };
 

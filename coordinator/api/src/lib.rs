@@ -30,6 +30,7 @@ mod release;
 mod reopen;
 mod results;
 mod review;
+pub mod paper_file;
 pub mod roster_file;
 mod scores;
 mod status;
@@ -39,7 +40,7 @@ pub mod venue_file;
 mod warnings;
 mod web;
 
-pub use alarms::{Alarm, AlarmKind, CertificateCause, LogFault, Named, Place, Severity};
+pub use alarms::{Alarm, AlarmKind, CertificateCause, LogFault, Named, Place, Severity, venues::{TroubledVenue, VenueCause, first_names}};
 pub use certificates::{CA_HEADER, CaMachine, CaState, NodeRenewed, Trusted, ca_mark};
 pub use concerned::{Concerned, OnExam};
 pub use download::{Document, Download};
@@ -59,7 +60,7 @@ pub use operations::{
         RosterTaken,
     },
     logs::{ForkRow, FrameHex, LogRow},
-    machines::{JoinTokenMade, MakeNodeToken, NodeRow},
+    machines::{JoinTokenMade, MakeNodeToken, NodeInvitation, NodeRow, VenuesToInvite},
     monitoring::{HostStatus, Readiness},
     papers::{PaperCompared, PaperImported, PaperRow},
     sittings::{CreateSitting, PlanWarning, PlannedSitting, SittingRow},
@@ -82,7 +83,7 @@ pub use review::{
 pub use scores::{AnalysisRow, ChangedItem, ChangedRow, ScoreSetRow};
 pub use status::{
     CandidateCounts, CoordinatorRow, DistrictStatus, NodeStatus, SittingAttendance, SittingCounts, Status,
-    Wan,
+    VenueStatus, Wan,
 };
 pub use upgrade::{COORDINATORS_HEADER, REMOVED, UpgradeNode, UpgradeRow, UpgradeState};
 pub use warnings::{ScoreWarning, WARNINGS_HEADER, WarningKind};

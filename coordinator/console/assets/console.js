@@ -1,9 +1,13 @@
 // Starts what every page of the console has: its forms, the parts that load later, and the live updates.
 import { enhanceForms, loadPart, post, showMessage } from "./forms.js";
 import { stayLive } from "./live.js";
+import { enhanceSettling, guardDecisions } from "./settle.js";
 
 showMessage();
 enhanceForms();
+guardDecisions();
+const upload = document.getElementById("settled")?.closest("form");
+if (upload) enhanceSettling(upload);
 document.querySelectorAll("[data-load]").forEach(loadPart);
 if (document.getElementById("clock")) stayLive();
 

@@ -8,6 +8,8 @@
 //   data-keep                   a secret that is shown only once. Nothing takes it off the page.
 //   data-print                  a button that prints. With "now", the page is printed as soon as the button arrives.
 //   data-load="ADDRESS"         a part of the page that loads later.
+//
+// A form gets the events "beforeresult" and "result" around each new preview. Cancelling the second leaves the focus to the listener.
 import { askToSignIn, noteSignedIn } from "./session.js";
 
 const HEADERS = { "Pariksha-Console": "form" };
@@ -91,10 +93,12 @@ async function submit(form, button) {
   }
   if (!response.ok) return showError(form, parse(text));
   const result = resultOf(form);
+  form.dispatchEvent(new Event("beforeresult"));
   result.replaceChildren(...parse(text));
   // The preview is of what the form said a moment ago.
-  if (form.hasAttribute("data-edited") && result.querySelector("[name=confirmed], [name=step]")) result.replaceChildren();
+  if (form.hasAttribute("data-edited") && result.querySelector("[name=confirmed], [name=step], [name=decide]")) result.replaceChildren();
   showWhatApplies(form);
+  if (!form.dispatchEvent(new Event("result", { cancelable: true }))) return false;
   result.tabIndex = -1;
   (/** @type {HTMLElement | null} */ (result.querySelector("[autofocus]")) ?? result).focus();
   if (result.querySelector("[data-print=now]")) await Promise.allSettled(Array.from(result.querySelectorAll("img"), (image) => image.decode())).then(() => print());

@@ -78,9 +78,16 @@ fn together(path: &Path, input: &Input, flags: &PaperFlags) -> Result<Checked, F
         exists: &|_| false,
     };
     let (bytes, length) = (input.bytes.as_slice(), input.bytes.len() as u64);
-    let mut files =
-        report::files::check_with_options(path, bytes, length, &flags.language, siblings, &flags.options())
-            .map_err(|error| Failure::file(path, &error))?;
+    let mut files = report::files::check_with_decisions(
+        path,
+        bytes,
+        length,
+        &flags.language,
+        siblings,
+        &flags.options(),
+        &flags.decisions(),
+    )
+    .map_err(|error| Failure::file(path, &error))?;
     report::files::confirm(&mut files, path, || {
         input
             .import(flags, importable::TITLE, &|_| None)?
@@ -107,13 +114,14 @@ fn check(entry: Entry, flags: &PaperFlags) -> Result<Vec<CheckedFile>, Failure> 
     };
     File::open(&path)
         .and_then(|file| {
-            report::files::check_with_options(
+            report::files::check_with_decisions(
                 &path,
                 &file,
                 file.metadata()?.len(),
                 &flags.language,
                 siblings,
                 &flags.options(),
+                &flags.decisions(),
             )
         })
         .map_err(|error| Failure::file(&path, &error))

@@ -1,6 +1,12 @@
 //! Flags that all commands share which read a paper or a roster.
 
-use import::{Options, mapping::ColumnMapping};
+use std::io::Read;
+
+use import::{
+    Options,
+    decisions::{DECISIONS_BYTES_MAX, Decisions},
+    mapping::ColumnMapping,
+};
 
 #[derive(Debug, Default, clap::Args)]
 pub(crate) struct ColumnFlags {
@@ -17,8 +23,19 @@ pub(crate) struct PaperFlags {
     /// In a Word file, take each question's bold or coloured option as its key
     #[arg(long)]
     key_from_emphasis: bool,
+    /// What the setter decided about a Word file's doubts, as the console saved it
+    #[arg(long, value_name = "FILE", value_parser = read_decisions)]
+    decisions: Option<Decisions>,
     #[command(flatten)]
     columns: ColumnFlags,
+}
+
+fn read_decisions(path: &str) -> Result<Decisions, Box<dyn std::error::Error + Send + Sync>> {
+    let mut bytes = Vec::new();
+    let file = std::fs::File::open(path)?;
+    file.take(DECISIONS_BYTES_MAX as u64 + 1)
+        .read_to_end(&mut bytes)?;
+    Ok(String::from_utf8_lossy(&bytes).parse()?)
 }
 
 impl ColumnFlags {
@@ -33,6 +50,10 @@ impl PaperFlags {
             key_from_emphasis: self.key_from_emphasis,
             columns: self.columns.mapping(),
         }
+    }
+
+    pub(crate) fn decisions(&self) -> Decisions {
+        self.decisions.clone().unwrap_or_default()
     }
 
     /// The API's parameter `columns`.
@@ -52,6 +73,7 @@ impl Default for PaperFlags {
         Self {
             language: "en".to_owned(),
             key_from_emphasis: false,
+            decisions: None,
             columns: ColumnFlags::default(),
         }
     }

@@ -11,6 +11,7 @@ mod template;
 use ops_api::{
     PaperImported, PaperRow,
     operations::papers::{ImportPaper, ListPapers},
+    paper_file,
 };
 
 use arguments::KeyCommand;
@@ -139,16 +140,18 @@ async fn import(command: PaperCommand, client: &Client, output: &Output) -> Resu
             input::first(&files).display()
         ))
     })?;
+    let language = input.language(&flags).to_owned();
+    let (format, body) = paper_file::joined(Some(id), input.bytes.into(), &flags.decisions());
     let work = client.call(ImportPaper {
         title: Some(title),
         partial,
         version_of,
-        format: Some(id.to_owned()),
+        format,
         columns: flags.columns(),
         key_from_emphasis: flags.key_from_emphasis(),
-        language: Some(input.language(&flags).to_owned()),
+        language: Some(language),
         keep_order: keep_order.map(|order| order.name().to_owned()),
-        body: input.bytes.into(),
+        body,
     });
     let imported: PaperImported = output.spin("importing and sealing the paper", work).await?;
     let heading = format!("{} lines were left out:", imported.skipped.len());

@@ -126,14 +126,41 @@ fn question(item: &Item, key: Option<&AnswerKey>, writer: &Writer<'_>) -> String
         if item.marks == "1" { "mark" } else { "marks" },
         asked(item)
     );
+    html + &tables(&lines(writer.paper, item, key), writer) + "</article>"
+}
+
+/// A line of a question in one language.
+#[non_exhaustive]
+pub struct ShownLine {
+    /// Of an option; empty for the passage and the question itself.
+    pub letter: String,
+    /// A `<td>` with its language and direction. All text in it is escaped.
+    pub cell: String,
+}
+
+/// One question for another page to show: its lines in each language of the paper.
+pub fn shown(paper: &Paper, item: &Item) -> Vec<Vec<ShownLine>> {
+    let (writer, lines) = (Writer { paper }, lines(paper, item, None));
+    let in_language = |language: &String| {
+        let shown = lines.iter().map(|line| ShownLine {
+            letter: line.letter.clone(),
+            cell: writer.cell(language, line.text, line.body),
+        });
+        shown.collect()
+    };
+    paper.languages.iter().map(in_language).collect()
+}
+
+/// The passage, the question, and what can be chosen.
+fn lines<'a>(paper: &'a Paper, item: &'a Item, key: Option<&AnswerKey>) -> Vec<Line<'a>> {
+    static NOTHING: Text = Text::new();
     let about = item
         .stimulus
-        .and_then(|place| writer.paper.stimuli.get(usize::from(place)));
-    let nothing = Text::new();
+        .and_then(|place| paper.stimuli.get(usize::from(place)));
     let mut lines = Vec::new();
     lines.extend(about.map(|body| Line {
         letter: String::new(),
-        text: &nothing,
+        text: &NOTHING,
         body,
     }));
     lines.push(Line {
@@ -150,7 +177,7 @@ fn question(item: &Item, key: Option<&AnswerKey>, writer: &Writer<'_>) -> String
         answers.sort_by_cached_key(|line| (line.letter.parse().unwrap_or(u16::MAX), line.letter.clone()));
     }
     lines.extend(answers);
-    html + &tables(&lines, writer) + "</article>"
+    lines
 }
 
 /// A question's lines in all languages. Where these need several tables, each column names its language.

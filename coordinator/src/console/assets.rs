@@ -13,12 +13,14 @@ pub(super) async fn console(Path(name): Path<String>) -> Result<impl IntoRespons
             "text/css",
             concat!(
                 include_str!("../../console/assets/base.css"),
-                include_str!("../../console/assets/pages.css")
+                include_str!("../../console/assets/pages.css"),
+                include_str!("../../console/assets/settle.css")
             ),
         ),
         "console.js" => ("text/javascript", include_str!("../../console/assets/console.js")),
         "forms.js" => ("text/javascript", include_str!("../../console/assets/forms.js")),
         "session.js" => ("text/javascript", include_str!("../../console/assets/session.js")),
+        "settle.js" => ("text/javascript", include_str!("../../console/assets/settle.js")),
         "live.js" => ("text/javascript", include_str!("../../console/assets/live.js")),
         _ => return Err(StatusCode::NOT_FOUND),
     };

@@ -6,6 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { withDevices } from "../page.mjs";
 import { Desk, MARKUP, findings } from "./desk.mjs";
 import { PASSWORD, eachRoleTriesWhatItMayNot, invite } from "./people.mjs";
+import { aPaperIsSettled, signingOutForgetsDecisions } from "./settle.mjs";
 import { Candidate, DISTRICTS, LINKS, atNode, ctl, eventually, file, inIndia, local, nodeOf, path, workbook } from "./system.mjs";
 
 const TITLE = `TET ${MARKUP}`;
@@ -311,6 +312,7 @@ test("the board runs an exam from the roster to the results", () => withDevices(
   await twoDistrictsLosePower(officers);
   // What needs no sitting fills the time until this one closes.
   await aPaperInWord(officers[0]);
+  await aPaperIsSettled(officers[0]);
   const markers = [await invite(device, officers, "marker", 1), await invite(device, officers, "marker", 2), await invite(device, officers, "officer", 3)];
   const refusals = await eachRoleTriesWhatItMayNot(device, { marker: markers[0], officer: markers[2] });
   await theOtherChanges(officers);
@@ -319,6 +321,7 @@ test("the board runs an exam from the roster to the results", () => withDevices(
   await theMarking(markers);
   await theResults(officers);
   await oneCandidate(officers, codes);
+  await signingOutForgetsDecisions(officers[0]);
   await withoutALeader(device, officers[1]);
   console.log(`${refusals} requests were refused and audited; axe looked at ${findings.size} pages`);
 }));

@@ -23,6 +23,7 @@ operations! {
         /// The number of the paper of which this is a new version.
         version_of: Option<u32>,
         /// `csv`, `xlsx`, `docx`, `gift`, `aiken`, `moodle-xml`, `qti12`, `qti-item`, `package` or `exported`. Without it, CSV or a workbook.
+        /// With `+decisions` behind it, the body's first line is the setter's file of decisions, and the paper's file follows.
         format: Option<String>,
         /// For formats that name no language. Without it, `en`.
         language: Option<String>,

@@ -30,6 +30,10 @@ pub(super) fn run(
     out: &Path,
     output: &Output,
 ) -> Result<(), Failure> {
+    if !flags.decisions().is_empty() {
+        let why = "decisions are for papers in Word, which have no tags; leave out --decisions";
+        return Err(Failure::Usage(why.to_owned()));
+    }
     let input = input::read(folder, None)?;
     if input.format != Format::Package {
         return Err(Failure::Usage(format!(

@@ -12,7 +12,7 @@ use import::{
     csv::PartlyImported,
     folder::packed,
     format::{Format, HEAD_BYTES, Recognised, recognise},
-    paper::{Source, read_with_options},
+    paper::{Source, read_with_decisions},
 };
 use ops_api::UPLOAD_BYTES_MAX;
 
@@ -46,7 +46,7 @@ impl Input {
             language: self.language(flags),
             title,
         };
-        read_with_options(source, beside, &flags.options())
+        read_with_decisions(source, beside, &flags.options(), &flags.decisions())
     }
 
     /// The questions that a preview or a proof can show, and the errors of the others.

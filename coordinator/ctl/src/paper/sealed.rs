@@ -11,6 +11,7 @@ use import::{
 use ops_api::{
     PaperCompared, input_errors,
     operations::papers::{ComparePaper, ExportPaper},
+    paper_file,
 };
 
 use super::input;
@@ -49,15 +50,17 @@ pub(super) async fn compare(
     output: &Output,
 ) -> Result<(), Failure> {
     let input = input::read_all(files, format)?;
+    let language = input.language(&flags).to_owned();
+    let (format, body) = paper_file::joined(input.format.id(), input.bytes.into(), &flags.decisions());
     let work = client.call(ComparePaper {
         paper: paper.to_owned(),
         partial: false,
-        format: input.format.id().map(str::to_owned),
+        format,
         columns: flags.columns(),
         key_from_emphasis: flags.key_from_emphasis(),
-        language: Some(input.language(&flags).to_owned()),
+        language: Some(language),
         keep_order: keep_order.map(|order| order.name().to_owned()),
-        body: input.bytes.into(),
+        body,
     });
     let compared: PaperCompared = output.spin("comparing", work).await?;
     output.show(&compared, |compared| {

@@ -105,6 +105,12 @@ pub fn docx() -> std::io::Result<Vec<u8>> {
     document(&body.concat())
 }
 
+/// A Word document with a paragraph for each line, for tests of other crates. A line that begins with `# ` is a heading.
+#[doc(hidden)]
+pub fn docx_of(text: &str) -> std::io::Result<Vec<u8>> {
+    document(&paragraphs(text))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

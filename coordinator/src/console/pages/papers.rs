@@ -1,5 +1,7 @@
 //! Papers: checking a file, sealing it, and deciding when it opens. An unsealed paper stays in its author's browser, which sends it
-//! once for the check and once more for the seal.
+//! for each check and once more for the seal.
+
+mod settle;
 
 use std::collections::BTreeMap;
 
@@ -7,15 +9,16 @@ use base64::{Engine, engine::general_purpose::STANDARD};
 use bytes::Bytes;
 use import::{
     Options,
+    decisions::Decisions,
     folder::packed,
     format::{Format, HEAD_BYTES, Recognised, recognise},
-    paper::{Source, read_with_options},
+    paper::{Source, read_with_decisions},
+    review::review,
     summary::Summary,
     survey,
 };
 use ops_api::{
-    Download, InputError, MakeShares, PaperRow, ScheduleRequest, SittingRow, Upload, WithdrawRequest,
-    input_errors,
+    Download, InputError, MakeShares, PaperRow, ScheduleRequest, SittingRow, WithdrawRequest, input_errors,
     operations::{
         accounts::{AccountRow, ListAccounts},
         approvals::ListRequests,
@@ -26,9 +29,11 @@ use ops_api::{
         shares::{DealToAccounts, DealingRow, FetchShare, ListDealings, NewDealing, OwnShare},
         sittings::ListSittings,
     },
+    paper_file,
 };
 use protocol::language::Language;
 
+use self::settle::Settle;
 use super::{
     columns::{self, Step},
     summary::{self, Gate},
@@ -50,11 +55,16 @@ struct List {
 #[derive(Template)]
 #[template(path = "papers/checked.html")]
 struct Checked {
-    summary: Summary,
+    settle: Option<Settle>,
+    /// Of a paper that can be sealed.
+    summary: Option<Summary>,
+    /// Those that `settle` does not show; the same for the warnings.
     errors: Vec<InputError>,
     warnings: Vec<InputError>,
     /// The questions without their key, as Base64 of JSON.
-    paper: String,
+    paper: Option<String>,
+    /// Their file, to be sent again with the next decision or the seal; empty if there are none.
+    decisions: String,
     /// What the person said the columns are, to be sent again with the seal.
     columns: String,
 }
@@ -147,17 +157,19 @@ pub(crate) async fn upload(cx: Context) -> Outcome {
         key_from_emphasis: cx.form.has("emphasis"),
         columns: columns::mapping(&cx.form)?,
     };
+    let decisions = settle::decisions(&cx.form)?;
     if cx.form.has("confirmed") {
+        let (format, body) = paper_file::joined(format.id(), bytes, &decisions);
         let request = ImportPaper {
             title: Some(title),
             partial: false,
             version_of: None,
-            format: format.id().map(str::to_owned),
+            format,
             language: Some(language),
             keep_order: cx.form.get("order")?,
             columns: Some(options.columns.to_string()),
             key_from_emphasis: Some(options.key_from_emphasis),
-            body: Upload(bytes),
+            body,
         };
         let paper = cx.call(request).await?.row.paper;
         return Ok(Reply::done(
@@ -173,24 +185,58 @@ pub(crate) async fn upload(cx: Context) -> Outcome {
             language: &language,
             title: &title,
         };
-        let read = match read_with_options(source, &|_| None, &options) {
-            Ok(read) => read,
-            Err(errors) => {
-                let Some(columns) = survey::paper(format, &bytes, &options.columns) else {
-                    return Err(errors.into());
-                };
-                return Reply::fragment(&Step::of_paper(&cx.form, columns, input_errors(errors)));
-            }
-        };
-        Reply::fragment(&Checked {
-            summary: Summary::of(&read.imported, &title, format),
-            paper: STANDARD.encode(serde_json::to_vec(&read.imported.paper).map_err(ServiceError::fault)?),
-            columns: options.columns.to_string(),
-            errors: input_errors(read.errors),
-            warnings: read.imported.warnings.into_iter().map(InputError::from).collect(),
-        })
+        check(&cx.form, source, format, &options, &decisions)
     })
     .await?
+}
+
+/// Says what the file would be as a paper, and keeps nothing of it.
+fn check(
+    form: &Form,
+    source: Source<'_>,
+    format: Format,
+    options: &Options,
+    decisions: &Decisions,
+) -> Outcome {
+    let (imported, mut errors) = match read_with_decisions(source, &|_| None, options, decisions) {
+        Ok(read) => (Some(read.imported), read.errors),
+        Err(errors) => (None, errors),
+    };
+    let paper = imported.as_ref().map(|imported| &imported.paper);
+    let name = form.files().first().map_or("", |(name, _)| name);
+    let mut settle =
+        review(source, options, decisions).and_then(|review| Settle::of(review, paper, decisions, name));
+    if imported.is_none() && settle.is_none() {
+        let Some(columns) = survey::paper(format, source.bytes, &options.columns) else {
+            return Err(errors.into());
+        };
+        return Reply::fragment(&Step::of_paper(form, columns, input_errors(errors)));
+    }
+    let whole = imported.as_ref().filter(|_| errors.is_empty());
+    let summary = whole.map(|imported| Summary::of(imported, source.title, format));
+    let paper = paper
+        .map(serde_json::to_vec)
+        .transpose()
+        .map_err(ServiceError::fault)?;
+    let mut warnings = imported.map(|imported| imported.warnings).unwrap_or_default();
+    if let Some(settle) = &mut settle {
+        errors.errors.retain(|error| !settle.shows(error));
+        warnings.retain(|warning| !settle.shows(warning));
+        settle.other_errors = errors.errors.len();
+    }
+    Reply::fragment(&Checked {
+        settle,
+        summary,
+        errors: input_errors(errors),
+        warnings: warnings.into_iter().map(InputError::from).collect(),
+        paper: paper.map(|json| STANDARD.encode(json)),
+        decisions: if decisions.is_empty() {
+            String::new()
+        } else {
+            decisions.to_string()
+        },
+        columns: options.columns.to_string(),
+    })
 }
 
 pub(crate) async fn page(cx: Context) -> Outcome {

@@ -14,6 +14,7 @@ use import::{
 use ops_api::{
     InputError, PaperImported, input_errors,
     operations::papers::{ImportPaper, ListPapers},
+    paper_file,
 };
 use papers::seal;
 use protocol::{
@@ -98,15 +99,18 @@ impl Handler for ImportPaper {
 
 /// Reads a file as an import would; what was left out comes with it.
 pub(super) fn read_file(request: &ImportPaper) -> Result<(Imported, Vec<InputError>), ServiceError> {
-    let format = match request.format.as_deref() {
-        None | Some("") => Format::Csv,
-        Some(name) => name
+    let (format, bytes, decisions) =
+        paper_file::split(request.format.as_deref().unwrap_or_default(), &request.body.0)
+            .map_err(|error| ServiceError::bad_request(format!("decisions: {error}")))?;
+    let format = match format {
+        "" => Format::Csv,
+        name => name
             .parse()
             .map_err(|error| ServiceError::bad_request(format!("format: {error}")))?,
     };
     let source = Source {
         name: "",
-        bytes: &request.body.0,
+        bytes,
         format: Some(format),
         language: request.language.as_deref().unwrap_or("en"),
         title: request.title.as_deref().unwrap_or_default(),
@@ -123,7 +127,7 @@ pub(super) fn read_file(request: &ImportPaper) -> Result<(Imported, Vec<InputErr
         key_from_emphasis: request.key_from_emphasis.unwrap_or_default(),
         columns: columns.map_err(|error| ServiceError::bad_request(format!("columns: {error}")))?,
     };
-    let partly = paper::read_with_options(source, &|_| None, &options)?;
+    let partly = paper::read_with_decisions(source, &|_| None, &options, &decisions)?;
     let (mut imported, skipped) = if request.partial {
         (partly.imported, input_errors(partly.errors))
     } else {

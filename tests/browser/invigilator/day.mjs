@@ -57,7 +57,7 @@ async function confirmsTheClock(tablet) {
   const later = (await ctl("hall", "sheet", "--district", "mumbai")).findLast(({ hall }) => hall === "Hall 3").code;
   const { token } = (await ask(NODES[0], "", "../sign-in", { name: "Early", code: later })).value;
   assert.equal((await ask(NODES[0], token, "view")).value.kind, "clock");
-  await tablet.signIn("Meera Kale", later);
+  await tablet.signIn("Early", later);
   await tablet.sees("Yes, date and time are right");
   await tablet.look("clock");
   await tablet.tap("Yes, date and time are right");

@@ -17,6 +17,7 @@ export const findings = new Map();
 
 export class Tablet {
   static device = { viewport: { width: 1180, height: 820 }, permissions: ["camera"] };
+  static rules = RULES;
 
   static async open(device, node) {
     const page = await (await device({ ...this.device, hasTouch: true })).newPage();
@@ -85,7 +86,7 @@ export class Tablet {
     for (const [language, colorScheme] of looks()) {
       await this.shows([language, colorScheme]);
       const run = async (rules) => (await globalThis.axe.run({ ...rules, resultTypes: ["violations"] })).violations;
-      for (const { id, nodes } of await page.evaluate(run, RULES)) found.push(`${language}: ${id}: ${nodes[0].html.slice(0, 200)}`);
+      for (const { id, nodes } of await page.evaluate(run, this.constructor.rules)) found.push(`${language}: ${id}: ${nodes[0].html.slice(0, 200)}`);
       await this.picture(`${name}-${language}`);
     }
     await this.shows(PLAIN);
@@ -144,6 +145,8 @@ function faultsOf(selectors) {
 
 export class Phone extends Tablet {
   static device = { viewport: { width: 360, height: 740 }, isMobile: true, deviceScaleFactor: process.env.PARIKSHA_HALL_SCREENS ? 2 : 1 };
+  /** `faultsOf` measures targets, at 44 px. To axe, whatever is scrolling under the main buttons is too small. */
+  static rules = { ...RULES, rules: { "target-size": { enabled: false } } };
 
   /** Without any scrolling, the first element of each selector is whole on the screen, in every language. Then it is looked at. */
   async hasInView(name, ...selectors) {

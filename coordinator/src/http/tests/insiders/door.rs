@@ -29,6 +29,12 @@ fn corrected(medium: &str, place: Option<(&str, &str)>) -> Deed {
     Deed::Corrected(correction)
 }
 
+fn codes_in_feed(board: &Board, district: DistrictId) -> Option<Document> {
+    let feed = board.read(|state| state.feed(district, Revision(0), usize::MAX));
+    let mut documents = feed.into_iter().map(|one| one.document);
+    documents.find(|one| one.key() == DocumentKey::HallCodes)
+}
+
 fn on_sheets(board: &Board) -> Value {
     let sheets = board.sheets();
     sheets
@@ -227,29 +233,11 @@ async fn a_replaced_code_reaches_feed_and_sheets_and_a_nodes_later_one_is_follow
             .await;
     }
     assert_eq!(printed().await, hall.code_of_generation(&key, day, 3));
-    let codes = |district| {
-        let feed = board.read(|state| state.feed(district, Revision(0), usize::MAX));
-        feed.into_iter()
-            .map(|one| one.document)
-            .find(|one| one.key() == DocumentKey::HallCodes)
-    };
-    assert_eq!(
-        codes(MUMBAI),
-        Some(Document::HallCodes([((hall, day), 3)].into_iter().collect()))
-    );
-    assert_eq!(codes(DistrictId(2)), None);
-    let words = [
-        "hall",
-        "replace-code",
-        "--district",
-        "mumbai",
-        "--hall",
-        "",
-        "--day",
-        &date,
-        "--reason",
-        "Again",
-    ];
+    let replaced = Document::HallCodes([((hall, day), 3)].into_iter().collect());
+    assert_eq!(codes_in_feed(&board, MUMBAI), Some(replaced));
+    assert_eq!(codes_in_feed(&board, DistrictId(2)), None);
+    let line = format!("hall replace-code --district mumbai --hall= --day {date} --reason Again");
+    let words: Vec<_> = line.split(' ').collect();
     assert_eq!(board.cluster.ctl(&words).await, 0);
     assert_eq!(printed().await, hall.code_of_generation(&key, day, 4));
     board.stop().await;

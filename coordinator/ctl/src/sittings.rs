@@ -2,6 +2,7 @@
 
 mod change;
 mod resit;
+mod venues;
 pub(super) mod view;
 pub(super) mod warnings;
 
@@ -35,10 +36,13 @@ pub(super) enum SittingCommand {
     Change(change::ChangeOptions),
     /// Shows a message to everybody who sits, until the end; a second officer approves
     Notice(change::NoticeOptions),
-    /// Lists the codes to read out by telephone to districts without a line
+    /// Lists the codes to read out by telephone to districts and exam centres without a line
     Codes {
         /// Its number, as `sitting list` shows it
         sitting: SittingId,
+        /// Only where a node is not heard
+        #[arg(long)]
+        cut_off: bool,
     },
     /// Plans another exam for some candidates, which counts instead of their first; a second officer approves
     Resit(resit::ResitOptions),
@@ -124,10 +128,20 @@ pub(super) async fn run(command: SittingCommand, client: &Client, output: &Outpu
         ),
         SittingCommand::Change(options) => change::change(options, client, output).await,
         SittingCommand::Notice(options) => change::notice(options, client, output).await,
-        SittingCommand::Codes { sitting } => output
-            .show(&client.call(ListCodes { sitting }).await?, |codes| {
+        SittingCommand::Codes { sitting, cut_off } => output.show(
+            &client
+                .call(ListCodes {
+                    sitting,
+                    cut_off: cut_off.then_some(true),
+                })
+                .await?,
+            |codes| {
+                if cut_off && codes.is_empty() {
+                    return "no district or exam centre that is cut off has a telephone code".into();
+                }
                 view::codes(codes)
-            }),
+            },
+        ),
         SittingCommand::Resit(options) => resit::run(options, client, output).await,
         SittingCommand::Lost => {
             let rows = client.call(ListLostSittings {}).await?;

@@ -28,6 +28,11 @@ pub enum CardsError {
     /// The district of this name has no address.
     #[error("no node of {0} has joined yet, so that there is no address to sign in at")]
     NoAddress(String),
+    /// The venue of this name has nodes of its own, but they are only invited.
+    #[error(
+        "no node of {0} has joined yet, and the district's nodes do not serve its candidates; let one join, or make the cards of other exam centres first"
+    )]
+    NoVenueAddress(String),
     /// Candidates would send their codes in the clear.
     #[error("an address where candidates sign in begins with https://")]
     NotHttps,

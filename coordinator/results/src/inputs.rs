@@ -64,6 +64,43 @@ pub struct SittingFacts {
     pub resit: BTreeSet<CandidateId>,
     /// The districts in which it was cancelled, each with the reason.
     pub cancelled: BTreeMap<DistrictId, String>,
+    /// The venues at which it was cancelled by name, each with the reason.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub cancelled_at: Vec<(Place, String)>,
+    /// Those who began it at another place than their sheet names, where only one of the two is cancelled. A sheet has one seat, and
+    /// that may be a resit's.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub began_at: BTreeMap<CandidateId, Place>,
+}
+
+/// A district's number, and a venue's name after [`exams::fold`]. The name is empty for the district's own nodes.
+pub type Place = (DistrictId, String);
+
+impl SittingFacts {
+    /// Why it was cancelled at a venue, or else in that venue's district.
+    pub fn cancellation(&self, district: DistrictId, venue: &str) -> Option<&str> {
+        let own = self
+            .cancelled_at
+            .iter()
+            .find(|((of, name), _)| *of == district && name == venue);
+        own.map(|(_, why)| why)
+            .or_else(|| self.cancelled.get(&district))
+            .map(String::as_str)
+    }
+
+    /// Whether it has all that an earlier publication had.
+    pub(crate) fn continues(&self, earlier: &Self) -> bool {
+        (self.reserve_of, &self.resit) == (earlier.reserve_of, &earlier.resit)
+            && earlier
+                .cancelled
+                .iter()
+                .all(|(district, why)| self.cancelled.get(district) == Some(why))
+            && self.cancelled_at.starts_with(&earlier.cancelled_at)
+            && earlier
+                .began_at
+                .iter()
+                .all(|(id, place)| self.began_at.get(id) == Some(place))
+    }
 }
 
 /// Two officers withhold, disqualify or reinstate some candidates.
@@ -151,6 +188,10 @@ impl Inputs {
         for (id, published) in &previous.decisions.sittings {
             if let Some(own) = self.decisions.sittings.get_mut(id) {
                 own.cancelled.extend(published.cancelled.clone());
+                prepend(&mut own.cancelled_at, &published.cancelled_at, |one, other| {
+                    one.0 == other.0
+                });
+                own.began_at.extend(published.began_at.clone());
             }
         }
         let mut marks: BTreeMap<_, _> = self.marks.drain(..).map(|one| (one.place(), one)).collect();
@@ -208,13 +249,13 @@ impl Decisions {
         self.cancellation(last, entry)
     }
 
-    /// Why a sitting was cancelled in this candidate's district.
+    /// Why a sitting was cancelled where this candidate began it, or was to sit it.
     pub fn cancellation(&self, sitting: SittingId, entry: &Entry) -> Option<&str> {
-        self.sittings
-            .get(&sitting)?
-            .cancelled
-            .get(&entry.district)
-            .map(String::as_str)
+        let facts = self.sittings.get(&sitting)?;
+        match facts.began_at.get(&entry.candidate) {
+            Some((district, venue)) => facts.cancellation(*district, venue),
+            None => facts.cancellation(entry.district, &entry.venue),
+        }
     }
 }
 

@@ -23,7 +23,7 @@ mod table;
 mod tests;
 pub mod verify;
 
-pub use inputs::{Decisions, Inputs, Mark, Order, RulesVersion, Ruling, SittingFacts};
+pub use inputs::{Decisions, Inputs, Mark, Order, Place, RulesVersion, Ruling, SittingFacts};
 pub use outcome::{PaperGroup, Results, Row, Status, compute};
 pub use points::{OutOf, Points};
 pub use rules::Rules;

@@ -51,6 +51,7 @@ pub fn changes<'a>(
                 "sitting {id} is cancelled in district {district}: {reason}"
             ));
         }
+        lines.extend(of_venues(*id, facts, before));
     }
     for one in inputs
         .decisions
@@ -164,6 +165,36 @@ pub fn some_of(all: impl ExactSizeIterator<Item: Display>) -> String {
         0 | 2..=NAMED_MAX => format!("{count} candidates ({named})"),
         _ => format!("{count} candidates ({named} and {} more)", count - NAMED_MAX),
     }
+}
+
+/// What is new about single venues in a sitting.
+fn of_venues(
+    id: protocol::ids::SittingId,
+    facts: &crate::SittingFacts,
+    before: Option<&crate::SittingFacts>,
+) -> Vec<String> {
+    let cancelled = facts
+        .cancelled_at
+        .iter()
+        .skip(before.map_or(0, |before| before.cancelled_at.len()));
+    let cancelled = cancelled.map(|((district, venue), reason)| {
+        format!("sitting {id} is cancelled at {venue} in district {district}: {reason}")
+    });
+    let moved = facts
+        .began_at
+        .iter()
+        .filter(|(who, _)| before.is_none_or(|before| !before.began_at.contains_key(who)));
+    let moved = moved.map(|(who, (district, venue))| {
+        let venue = if venue.is_empty() {
+            "the district's nodes"
+        } else {
+            venue
+        };
+        format!(
+            "candidate {who} began sitting {id} at {venue} in district {district}, and has another seat since"
+        )
+    });
+    cancelled.chain(moved).collect()
 }
 
 /// The date in Indian time, such as `29 December 2026`.

@@ -35,6 +35,8 @@ pub struct Entry {
     pub sheet: Hash,
     /// 0 for none.
     pub district: DistrictId,
+    /// That of their seat, after [`exams::fold`].
+    pub venue: Arc<str>,
     /// The one that they were to attend.
     pub sitting: Option<SittingId>,
     /// In the board's own words.
@@ -76,6 +78,7 @@ struct Line<'a> {
     candidate: CandidateId,
     district: DistrictId,
     sitting: Option<SittingId>,
+    seat: (String, serde::de::IgnoredAny, serde::de::IgnoredAny),
     #[serde(borrow)]
     category: Cow<'a, str>,
     disability: bool,
@@ -154,6 +157,7 @@ impl TableBuilder {
             candidate: sheet.candidate,
             sheet: Hash::sha256(line),
             district: sheet.district,
+            venue: word(&exams::fold(&sheet.seat.0)),
             sitting: sheet.sitting,
             category: word(&sheet.category),
             disability: sheet.disability,

@@ -30,10 +30,21 @@ impl Counts {
             return;
         }
         // The row's own close is that of the last district, so the planned one is worked back from any change.
-        let planned = sitting.changed.first().map_or(sitting.closes, |other| {
-            other.closes - other.moved_ms - i64::from(other.late_ms)
-        });
-        let closes = terms.map_or(planned, |terms| terms.closes);
+        let planned = sitting
+            .changed
+            .iter()
+            .chain(&sitting.changed_venues)
+            .next()
+            .map_or(sitting.closes, |other| {
+                other.closes - other.moved_ms - i64::from(other.late_ms)
+            });
+        let venues = sitting
+            .changed_venues
+            .iter()
+            .filter(|terms| terms.district == district);
+        let closes = venues
+            .map(|terms| terms.closes)
+            .fold(terms.map_or(planned, |terms| terms.closes), i64::max);
         let is_closed = overview.at >= closes;
         let is_old = overview
             .not_known
@@ -41,15 +52,24 @@ impl Counts {
             .is_some_and(|since| counts.open > 0 || since.is_none_or(|since| since < closes));
         self.expected += counts.expected;
         self.handed_in += counts.handed_in;
-        if is_old {
-            self.not_known += counts.expected - counts.handed_in;
-        } else if is_closed {
-            self.sitting += counts.open;
-            self.absent += counts.not_begun;
+        let old = if is_old {
+            counts
         } else {
-            self.sitting += counts.open;
-            self.waiting += counts.waiting;
-            self.not_begun += counts.not_begun - counts.waiting;
+            old_part(overview, sitting, district)
+        };
+        // The two may have been counted a moment apart.
+        let (open, not_begun) = (
+            counts.open.saturating_sub(old.open),
+            counts.not_begun.saturating_sub(old.not_begun),
+        );
+        self.not_known += counts.expected - counts.handed_in - open - not_begun;
+        self.sitting += open;
+        if is_closed {
+            self.absent += not_begun;
+        } else {
+            let waiting = counts.waiting.saturating_sub(old.waiting).min(not_begun);
+            self.waiting += waiting;
+            self.not_begun += not_begun - waiting;
         }
     }
 
@@ -62,4 +82,13 @@ impl Counts {
             ("unknown", self.not_known),
         ])
     }
+}
+
+/// The counts of a district's exam centres that are not heard, while others there are.
+fn old_part(overview: &Overview, sitting: &SittingRow, district: &str) -> SittingCounts {
+    let found = overview.status.districts.iter().find(|one| one.name == district);
+    let mut rows = overview.old_counts.iter();
+    rows.find(|row| row.sitting == sitting.id && Some(row.district) == found.map(|one| one.id))
+        .map(|row| row.counts)
+        .unwrap_or_default()
 }

@@ -9,12 +9,14 @@ use protocol::{
     exam::{ExamId, SignedEdition},
     feed::{DocumentKey, HeldDocument},
     ids::NodeId,
+    site::Site,
     sitting::Sitting,
     wire::centre::LOST_MAX,
 };
 use state::{
     Command, State, SubjectCommand,
     closing::{ClosingCommand, EditionRow},
+    sites::SiteCommand,
 };
 
 use super::{Gateway, ServeError, access};
@@ -73,17 +75,14 @@ impl Gateway {
         mut stream: FramedStream,
     ) -> Result<(), ServeError> {
         let centre = &self.inner.centre;
-        let Some(district) = access::district_of(centre, node) else {
+        let Some(site) = access::site_of(centre, node) else {
             return Ok(());
         };
         let is_settled = match &change {
             // Its sitting was lost too, and comes on another stream.
             LostChange::Amendment(shown) if !centre.read(|state| state.has_number(shown.sitting)) => false,
-            _ if !centre.read(|state| state.lacks(district, &change)) => true,
-            _ => match centre
-                .propose("node", Command::NoteLostChange(district, change))
-                .await
-            {
+            _ if !centre.read(|state| state.lacks(site, &change)) => true,
+            _ => match centre.propose("node", note(site, change)).await {
                 Ok(_) => {
                     tracing::warn!(%node, "a node follows a change that the centre has lost; parikshactl sitting lost shows it");
                     true
@@ -121,6 +120,16 @@ impl Gateway {
                 tracing::warn!(%node, count, %error, "sittings that the centre has lost cannot be noted");
             }
         }
+    }
+}
+
+/// A reserve or a resit is the whole district's. A venue's amendment never is.
+fn note(site: Site, change: LostChange) -> Command {
+    match change {
+        LostChange::Amendment(shown) if site.venue.is_some() => {
+            Command::Subject(SubjectCommand::Sites(SiteCommand::NoteLostChange(site, shown)))
+        }
+        change => Command::NoteLostChange(site.district, change),
     }
 }
 

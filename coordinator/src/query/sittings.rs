@@ -32,15 +32,17 @@ pub(crate) fn sitting(state: &State, sitting: &Sitting) -> Option<SittingRow> {
 /// Those that the centre has lost, or lost a change of, as their nodes hold them.
 pub(crate) fn lost_sittings(state: &State) -> Vec<SittingRow> {
     let rows = state.lost_sittings().filter_map(|sitting| {
-        let held: Vec<_> = sitting
-            .districts
-            .iter()
-            .map(|district| state.with_lost(sitting, *district))
-            .collect();
-        let terms: Vec<_> = state
+        let sites = state
             .all_terms(sitting)
-            .zip(&held)
-            .map(|(terms, amendment)| Terms { amendment, ..terms })
+            .map(|terms| terms.site)
+            .chain(state.sites_with_lost(sitting));
+        let held: BTreeMap<_, _> = sites.map(|site| (site, state.with_lost(sitting, site))).collect();
+        let terms: Vec<_> = held
+            .iter()
+            .map(|(site, amendment)| Terms {
+                amendment,
+                ..state.terms(sitting, *site)
+            })
             .collect();
         row(state, sitting, &terms)
     });
@@ -55,6 +57,7 @@ pub(crate) fn district_terms(state: &State, terms: &Terms<'_>) -> DistrictTerms 
         .or_else(|| state.lost_sittings().find(|lost| lost.id == id));
     DistrictTerms {
         district: district_name(state, terms.district),
+        venue: state.venue_name(terms.site).map(str::to_owned),
         opens: terms.opens().0,
         closes: terms.closes().0,
         moved_ms: amendment.moved_ms(),
@@ -103,7 +106,9 @@ pub(crate) fn count(counts: &mut SittingCounts, begun: Option<Milestones>) {
 
 fn row(state: &State, sitting: &Sitting, terms: &[Terms<'_>]) -> Option<SittingRow> {
     let selected = terms.iter().filter(|terms| terms.is_selected());
-    let candidates = if terms.first()?.named.is_some() {
+    let (venues, districts): (Vec<&Terms<'_>>, Vec<&Terms<'_>>) =
+        terms.iter().partition(|terms| terms.site.venue.is_some());
+    let candidates = if terms.first()?.named.is_some() || !venues.is_empty() {
         selected.map(|terms| state.members(terms).len()).sum()
     } else {
         let selected: BTreeMap<DistrictId, &Terms<'_>> =
@@ -116,7 +121,12 @@ fn row(state: &State, sitting: &Sitting, terms: &[Terms<'_>]) -> Option<SittingR
         theirs.map(|cohort| cohort.size()).sum()
     };
     let replacement = state.replacement(sitting.id);
-    let changed = terms.iter().filter(|terms| terms.amendment != Amendment::NONE);
+    let changed = districts
+        .iter()
+        .filter(|terms| terms.amendment != Amendment::NONE);
+    let changed_venues = venues
+        .iter()
+        .filter(|terms| terms.amendment != state.terms(sitting, terms.district).amendment);
     Some(SittingRow {
         id: sitting.id.0,
         title: sitting.title.clone(),
@@ -124,7 +134,7 @@ fn row(state: &State, sitting: &Sitting, terms: &[Terms<'_>]) -> Option<SittingR
         opens: terms.iter().map(Terms::opens).min()?.0,
         closes: terms.iter().map(Terms::closes).max()?.0,
         duration_ms: sitting.duration_ms,
-        districts: terms
+        districts: districts
             .iter()
             .map(|terms| district_name(state, terms.district))
             .collect(),
@@ -144,5 +154,6 @@ fn row(state: &State, sitting: &Sitting, terms: &[Terms<'_>]) -> Option<SittingR
             .filter(|one| one.reserve_of().is_none())
             .map(Replacement::original),
         changed: changed.map(|terms| district_terms(state, terms)).collect(),
+        changed_venues: changed_venues.map(|terms| district_terms(state, terms)).collect(),
     })
 }

@@ -36,7 +36,7 @@ impl Handler for ReadCards {
                     .people
                     .iter()
                     .map(|person| reader.row(person.number, working_code(state, person)));
-                Ok(rows.collect())
+                rows.collect()
             })
         })
         .await?

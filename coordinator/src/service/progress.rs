@@ -6,6 +6,7 @@ use protocol::{
     hall::Hall,
     ids::{AttemptKey, CandidateId, DistrictId, SittingId},
     merge::MergedAttempt,
+    site::Site,
     sitting::Sitting,
 };
 use state::{Milestones, State};
@@ -22,6 +23,8 @@ use crate::{
 pub(super) struct Sitter<'a> {
     pub(super) id: CandidateId,
     pub(super) district: DistrictId,
+    /// Whose terms they have: the venue of their seat in an exam, whether or not it has nodes, and else the district.
+    pub(super) site: Site,
     /// The original or reserve that they began, and that attempt without its answers.
     pub(super) begun: Option<(SittingId, &'a MergedAttempt)>,
     /// The milestones of the attempt in `begun`.
@@ -57,6 +60,11 @@ pub(super) async fn visit(
         .sitters
         .get(original.id, version, everybody)
         .await?;
+    let sites: Vec<Site> = everybody
+        .halls
+        .iter()
+        .map(|(district, hall)| site_of(original, *district, hall))
+        .collect();
     for piece in everybody.people.chunks(CANDIDATES_AT_ONCE) {
         service.centre.read(|state| {
             let mut cursors: Vec<_> = sittings
@@ -84,6 +92,7 @@ pub(super) async fn visit(
                         Sitter {
                             id,
                             district,
+                            site: sites[index as usize],
                             begun,
                             milestones,
                             is_waiting,
@@ -97,6 +106,13 @@ pub(super) async fn visit(
         tokio::task::yield_now().await;
     }
     Ok(())
+}
+
+fn site_of(sitting: &Sitting, district: DistrictId, hall: &Hall) -> Site {
+    match sitting.exam() {
+        Some(_) => exams::Venue::site_named(district, &hall.centre),
+        None => district.into(),
+    }
 }
 
 async fn everybody(service: &Service, original: &Sitting, ids: &[CandidateId]) -> Seating {
@@ -113,7 +129,12 @@ async fn everybody(service: &Service, original: &Sitting, ids: &[CandidateId]) -
                     seating.halls.push(hall.clone());
                     seating.halls.len() as u32 - 1
                 });
-            let rostered = state.rostered_person(state.selected(original, district).planned, id);
+            let rostered = state.rostered_person(
+                state
+                    .selected(original, state.terms_for(original, id, district).site)
+                    .planned,
+                id,
+            );
             seating.people.push((id, index, rostered.is_some()));
         });
     }

@@ -60,7 +60,10 @@ impl Handler for GetRequest {
         let mut request = service.centre.read(|state| describe(state, &row));
         match row.act {
             Act::ChangeSitting(change) => {
-                request.preview = Some(preview::of_change(&service, &change).await?);
+                request.preview = Some(preview::of_change(&service, &change, &[].into()).await?);
+            }
+            Act::ChangeVenues(change, venues) => {
+                request.preview = Some(preview::of_change(&service, &change, &venues).await?);
             }
             Act::Resit(resit) => request.preview = Some(preview::of_resit(&service, &resit).await?),
             Act::CorrectKey(correction) => {
@@ -125,6 +128,7 @@ fn describe(state: &State, row: &ApprovalRow) -> PendingRequest {
         Act::DealShares { need, .. } => request.shares_needed = Some(*need),
         Act::AddOfficer { .. } | Act::AppointOfficer { .. } => request.what.insert_str(0, "adding "),
         Act::ChangeSitting(SittingChange { sitting, .. })
+        | Act::ChangeVenues(SittingChange { sitting, .. }, _)
         | Act::Resit(NewResit {
             original: sitting, ..
         }) => request.title = state.sitting(*sitting).map(|one| one.title.clone()),
@@ -132,6 +136,9 @@ fn describe(state: &State, row: &ApprovalRow) -> PendingRequest {
         Act::Subject(state::SubjectCommand::Publications(PublicationCommand::Publish(_, new))) => {
             let exam = request.exam.as_deref().unwrap_or_default();
             request.what = format!("the {} of exam {exam}, as publication {}", new.stage, new.number);
+        }
+        Act::Subject(state::SubjectCommand::Cases(state::cases::CaseCommand::Dismiss(ids, _))) => {
+            request.cases = ids.iter().map(ToString::to_string).collect();
         }
         Act::CorrectKey(correction) => {
             request.what = format!("correcting the answer key of paper {}", correction.paper);

@@ -2,6 +2,8 @@
 //!
 //! Submodules: what is doubtful in a plan, one sitting in detail, and its halls.
 
+mod hall_attendance;
+mod hall_codes;
 mod hall_reports;
 pub(super) mod hall_sheets;
 mod shared_seats;

@@ -3,10 +3,10 @@
 
 mod content;
 
-use std::fmt;
+use std::{collections::BTreeSet, fmt};
 
 use numbered::numbered;
-use protocol::{codec, hash::Hash, ids::PaperRef, role::Role, time::Instant};
+use protocol::{codec, hash::Hash, ids::PaperRef, role::Role, site::Site, time::Instant};
 use serde::{Deserialize, Serialize};
 
 pub use self::content::{AccessChange, Change, KeyCorrection, NewResit, Profile, SittingChange};
@@ -82,6 +82,8 @@ pub enum Act {
     CorrectKey(KeyCorrection) = 13,
     /// A subject's command, applied once two officers have approved it.
     Subject(SubjectCommand) = 14,
+    /// As [`Act::ChangeSitting`], at venues that have their own nodes. The change names no district.
+    ChangeVenues(SittingChange, BTreeSet<Site>) = 15,
 }
 
 /// What came of an act.
@@ -103,6 +105,25 @@ pub enum Decision {
 }
 
 impl Act {
+    /// The act that makes a change at these venues or, without any, in its districts.
+    pub fn of_change(change: SittingChange, venues: BTreeSet<Site>) -> Self {
+        if venues.is_empty() {
+            Self::ChangeSitting(change)
+        } else {
+            Self::ChangeVenues(change, venues)
+        }
+    }
+
+    /// The inverse of [`Self::of_change`].
+    pub fn change(&self) -> Option<(&SittingChange, &BTreeSet<Site>)> {
+        const NONE: &BTreeSet<Site> = &BTreeSet::new();
+        match self {
+            Self::ChangeSitting(change) => Some((change, NONE)),
+            Self::ChangeVenues(change, venues) => Some((change, venues)),
+            _ => None,
+        }
+    }
+
     /// The paper whose key it is about.
     pub fn paper(&self) -> Option<PaperRef> {
         match self {
@@ -117,6 +138,7 @@ impl Act {
             | Self::AppointOfficer { .. }
             | Self::DismissOfficer { .. }
             | Self::ChangeSitting(_)
+            | Self::ChangeVenues(..)
             | Self::Resit(_)
             | Self::Access(_)
             | Self::CorrectKey(_)
@@ -129,6 +151,7 @@ impl Act {
         match self {
             Self::Withdraw { reason, .. }
             | Self::ChangeSitting(SittingChange { reason, .. })
+            | Self::ChangeVenues(SittingChange { reason, .. }, _)
             | Self::Resit(NewResit { reason, .. }) => reason,
             Self::Subject(command) => command.rules().reason().unwrap_or_default(),
             _ => "",
@@ -150,6 +173,7 @@ impl Act {
             | Self::DismissOfficer { .. } => 0,
             Self::ChangeSitting(_) | Self::Resit(_) | Self::Access(_) | Self::CorrectKey(_) => 7,
             Self::Subject(command) => command.spec().level,
+            Self::ChangeVenues(..) => 9,
         }
     }
 
@@ -159,7 +183,11 @@ impl Act {
             Self::Schedule { paper, at } => format!("schedule {paper} {}", at.0),
             // Two newlines, which no name has: nothing else comes to the same text.
             Self::AppointOfficer { name, secret_hash } => format!("appoint\n{name}\n{secret_hash}"),
-            Self::ChangeSitting(_) | Self::Resit(_) | Self::Access(_) | Self::Subject(_) => {
+            Self::ChangeSitting(_)
+            | Self::ChangeVenues(..)
+            | Self::Resit(_)
+            | Self::Access(_)
+            | Self::Subject(_) => {
                 return Hash::blake3(
                     &codec::encode_large(self).expect("a command is bounded far below the codec's limit"),
                 );
@@ -179,11 +207,10 @@ impl Act {
             Self::Deal(_) | Self::DealShares { .. } => "approve shares",
             Self::AddOfficer { .. } | Self::AppointOfficer { .. } => "approve new officer",
             Self::RemoveOfficer { .. } | Self::DismissOfficer { .. } => "approve removal of officer",
-            Self::ChangeSitting(SittingChange {
-                change: Change::Notice(_),
-                ..
-            }) => "send notice",
-            Self::ChangeSitting(_) => "change sitting",
+            Self::ChangeSitting(asked) | Self::ChangeVenues(asked, _) => match asked.change {
+                Change::Notice(_) => "send notice",
+                _ => "change sitting",
+            },
             Self::Resit(_) => "plan resit",
             Self::Access(_) => "change access",
             Self::CorrectKey(_) => "correct answer key",
@@ -196,7 +223,7 @@ impl Act {
 impl fmt::Display for Act {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::ChangeSitting(change) => change.fmt(f),
+            Self::ChangeSitting(change) | Self::ChangeVenues(change, _) => change.fmt(f),
             Self::Access(change) => change.fmt(f),
             Self::Subject(command) => f.write_str(command.spec().name),
             Self::Resit(resit) => write!(

@@ -152,12 +152,15 @@ impl State {
     /// The same rules for what takes two officers anyway.
     pub(crate) fn check_exam_act(&self, act: &Act) -> Result<(), Rejection> {
         let exam_of = |id: SittingId| self.sitting(id).and_then(Sitting::exam);
+        if let Act::ChangeVenues(asked, venues) = act {
+            self.check_changed_venues(asked, venues)?;
+        }
         match act {
             Act::CorrectKey(correction) => self
                 .sealed_by_exam(correction.paper)
                 .map_or(Ok(()), |why| Err(Rejection::NotPossible(why))),
             Act::Resit(resit) => self.check_paper_for(exam_of(resit.original), resit.paper),
-            Act::ChangeSitting(asked) => match asked.change {
+            Act::ChangeSitting(asked) | Act::ChangeVenues(asked, _) => match asked.change {
                 Change::Cancel => Ok(()),
                 _ if self.closing_of(asked.sitting).is_some() => Err(Rejection::NotPossible(format!(
                     "sitting {} is closed; it can only be cancelled, or get a resit",

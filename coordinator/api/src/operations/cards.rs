@@ -65,6 +65,9 @@ pub struct VenueCards {
     pub district: String,
     /// The venue's name; empty for those without one.
     pub venue: String,
+    /// How many of its own nodes have joined. Absent if its district's nodes serve it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub own_nodes: Option<usize>,
     /// By hall and seat.
     pub candidates: Vec<CandidateId>,
 }
@@ -92,7 +95,7 @@ pub struct CardCodes {
 /// One person's card as the centre knows it now.
 #[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 pub struct CardRow {
-    /// Without the access code and the addresses to sign in at. It has no exams if they have nothing to sit.
+    /// Without the access code, and with an address to sign in at only where a venue has its own nodes. It has no exams if they have nothing to sit.
     pub card: AdmitCard,
     /// Which of the given codes works, from 0.
     pub working_code: Option<usize>,

@@ -22,9 +22,13 @@ operations! {
     Post "/api/v1/sittings/{sitting}/changes", Officers,
     ChangeSitting { sitting: SittingId } with ChangeRequest => Decided;
 
-    /// Lists the telephone codes of a sitting's approved changes.
+    /// Lists the telephone codes of a sitting's approved changes, for each district and each exam centre that has its own nodes.
     Get "/api/v1/sittings/{sitting}/codes", Manage,
-    ListCodes { sitting: SittingId } => Vec<TelephoneCode>;
+    ListCodes {
+        sitting: SittingId,
+        /// Only where a node is not heard.
+        cut_off: Option<bool>,
+    } => Vec<TelephoneCode>;
 
     /// Says whom a resit would be for. Changes nothing.
     Post "/api/v1/sittings/{sitting}/resits/preview", Manage,
@@ -44,6 +48,10 @@ pub struct ChangeRequest {
     /// Names or numbers. Without any, all in which it is not cancelled.
     #[serde(default)]
     pub districts: Vec<String>,
+    /// Instead of districts: exam centres that have their own nodes, as `Modern College` or `Pune/Modern College`. Their delay and their
+    /// more time add to their district's.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub venues: Vec<String>,
     /// Candidates read it. A cancellation needs one.
     #[serde(default)]
     pub reason: String,
@@ -97,6 +105,9 @@ pub struct ResitRequest {
     /// Also all its candidates in these districts, by name or number, or `all`.
     #[serde(default)]
     pub districts: Vec<String>,
+    /// Also all who are seated at these exam centres, as `Modern College` or `Pune/Modern College`. They need no nodes of their own.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub venues: Vec<String>,
     /// The paper's version, such as `2v1`.
     pub paper: String,
     /// Without it, the original's title with `(resit)`.
@@ -116,8 +127,11 @@ pub struct Preview {
     pub what: String,
     /// The sitting that is changed, or that the resit replaces.
     pub sitting: SittingId,
-    /// The districts in which something changes, as they would be. Empty if it is all so already.
+    /// The districts in which something changes, as they would be.
     pub districts: Vec<DistrictState>,
+    /// The same for exam centres that are named, or have changes of their own. Both lists are empty if it is all so already.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub venues: Vec<DistrictState>,
     /// The new times of release, by paper. Null ends the schedule of a paper that nobody will sit.
     pub releases: BTreeMap<String, Option<i64>>,
     /// Those whom a resit is for.
@@ -126,7 +140,19 @@ pub struct Preview {
     pub warnings: Vec<PreviewWarning>,
 }
 
-/// A sitting and its candidates in one district.
+impl Preview {
+    /// The districts, and then the exam centres.
+    pub fn places(&self) -> impl Iterator<Item = &DistrictState> {
+        self.districts.iter().chain(&self.venues)
+    }
+
+    /// Whether it is all so already.
+    pub fn changes_nothing(&self) -> bool {
+        self.places().next().is_none()
+    }
+}
+
+/// A sitting and its candidates in one district, or at one exam centre. A district's counts include its exam centres.
 #[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 pub struct DistrictState {
     /// Its times and paper there.
@@ -187,6 +213,9 @@ pub struct SittingDetail {
     pub sitting: SittingRow,
     /// In the order of their numbers.
     pub districts: Vec<DistrictState>,
+    /// The exam centres that have changes of their own.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub venues: Vec<DistrictState>,
     /// Those whom a resit is for.
     pub named: BTreeSet<CandidateId>,
     /// The oldest comes first.
@@ -202,7 +231,7 @@ pub struct RevisionRow {
     pub at: i64,
     /// Who asked for it and who approved it.
     pub by: String,
-    /// The change and its districts, in words.
+    /// The change and its districts or first exam centres, in words.
     pub what: String,
     /// What candidates were told.
     pub reason: String,
@@ -223,11 +252,14 @@ pub struct NoticeRow {
     pub not_reached: Vec<CandidateId>,
 }
 
-/// What to read out to one district.
+/// What to read out to one district, or to one exam centre.
 #[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 pub struct TelephoneCode {
     /// No other district's nodes accept it.
     pub district: String,
+    /// The exam centre whose own nodes alone accept it. Absent for the district's own.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub venue: Option<String>,
     /// Whether all its nodes are heard, so that nobody needs the code.
     pub connected: bool,
     /// What the code says of the sitting.

@@ -142,13 +142,19 @@ pub struct SittingRow {
     /// The districts in which the board has changed it.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub changed: Vec<DistrictTerms>,
+    /// The exam centres that have changes of their own.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub changed_venues: Vec<DistrictTerms>,
 }
 
-/// A sitting in one district, after the board's changes.
+/// A sitting in one district or at one exam centre, after the board's changes.
 #[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 pub struct DistrictTerms {
     /// The district's name.
     pub district: String,
+    /// The exam centre's name. The values are then its own changes together with its district's.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub venue: Option<String>,
     /// From when attempts may start.
     pub opens: i64,
     /// Until when attempts may start.
@@ -167,6 +173,16 @@ pub struct DistrictTerms {
     pub cancelled: Option<String>,
     /// How many notices were sent.
     pub notices: usize,
+}
+
+impl DistrictTerms {
+    /// Such as `Pune`, or `Modern College (Pune)`.
+    pub fn place(&self) -> String {
+        let district = &self.district;
+        self.venue
+            .as_ref()
+            .map_or_else(|| district.clone(), |venue| format!("{venue} ({district})"))
+    }
 }
 
 /// A sitting that was just planned.

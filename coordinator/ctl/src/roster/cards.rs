@@ -96,6 +96,10 @@ impl CardsOptions {
 impl From<CardsError> for Failure {
     fn from(error: CardsError) -> Self {
         match error {
+            CardsError::NoVenueAddress(_) => Self::Input {
+                message: error.to_string(),
+                errors: Vec::new(),
+            },
             CardsError::NoAddress(_) => Self::Input {
                 message: "not everybody can have a card; none were made".to_owned(),
                 errors: vec![ops_api::InputError {

@@ -9,7 +9,7 @@ use ops_api::{
 };
 use protocol::ids::{ItemNo, SittingId};
 
-use super::view;
+use super::{venues::VenueOptions, view};
 use crate::{
     client::Client,
     failure::Failure,
@@ -41,6 +41,8 @@ pub(crate) struct ChangeOptions {
     /// Only these districts: latur,beed
     #[arg(long, value_delimiter = ',')]
     districts: Vec<String>,
+    #[command(flatten)]
+    venues: VenueOptions,
     /// Why, as candidates are told
     #[arg(long)]
     reason: Option<String>,
@@ -69,6 +71,8 @@ pub(crate) struct NoticeOptions {
     /// Only these districts: latur,beed
     #[arg(long, value_delimiter = ',')]
     districts: Vec<String>,
+    #[command(flatten)]
+    venues: VenueOptions,
     #[command(flatten)]
     confirmation: Confirmation,
 }
@@ -103,6 +107,7 @@ pub(super) async fn change(options: ChangeOptions, client: &Client, output: &Out
     let body = ChangeRequest {
         change,
         districts: options.districts,
+        venues: options.venues.names()?,
         reason: options.reason.unwrap_or_default(),
     };
     options.confirmation.change(sitting, body, client, output).await
@@ -132,6 +137,7 @@ pub(super) async fn notice(options: NoticeOptions, client: &Client, output: &Out
             translations,
         },
         districts: options.districts,
+        venues: options.venues.names()?,
         reason: String::new(),
     };
     options.confirmation.change(sitting, body, client, output).await
@@ -170,7 +176,7 @@ impl Confirmation {
         for warning in preview.warnings.iter().filter(|_| output.is_json()) {
             output.warn(&warning.text);
         }
-        if !self.yes && !preview.districts.is_empty() && !output.agreed("Ask for this?") {
+        if !self.yes && !preview.changes_nothing() && !output.agreed("Ask for this?") {
             return Err(Failure::Other("nothing was changed".into()));
         }
         let decided = client.call(request).await?;
@@ -186,16 +192,24 @@ impl Confirmation {
 pub(crate) async fn next_steps(preview: &Preview, client: &Client, output: &Output) {
     let sitting = preview.sitting;
     if preview.named.is_empty() {
-        let mut codes = client.call(ListCodes { sitting }).await.unwrap_or_default();
+        let cut_off = Some(true);
+        let mut codes = client
+            .call(ListCodes { sitting, cut_off })
+            .await
+            .unwrap_or_default();
+        // An older centre lists all.
         codes.retain(|code| {
+            let mut changed = preview.places().map(|row| &row.terms);
             !code.connected
-                && preview
-                    .districts
-                    .iter()
-                    .any(|row| row.terms.district == code.district)
+                && changed.any(|terms| {
+                    terms.district == code.district && (terms.venue.is_none() || terms.venue == code.venue)
+                })
         });
         if !codes.is_empty() {
-            output.note(&format!("Read these districts the codes that they have not had. No code carries a notice or a move:\n{}", view::codes(&codes)));
+            output.note(&format!(
+                "Read each the codes that it has not had. No code carries a notice or a move:\n{}",
+                view::codes(&codes)
+            ));
         }
     } else if let Some(resit) = client
         .call(ListSittings {})
@@ -220,6 +234,19 @@ async fn new_opening(
         })
         .await?;
     let mut all = detail.districts.iter().map(|row| &row.terms);
+    let mut days = all
+        .clone()
+        .chain(detail.venues.iter().map(|row| &row.terms))
+        .map(|terms| moment.resolve_ms(terms.opens));
+    let first = days.next();
+    if !options.venues.names()?.is_empty()
+        && matches!(moment, times::Moment::OfDay(_))
+        && days.any(|day| Some(day) != first)
+    {
+        return Err(Failure::Usage(
+            "the sitting opens on different days; give the time with its date".into(),
+        ));
+    }
     let named = all.clone().find(|terms| {
         options
             .districts

@@ -5,11 +5,11 @@ use std::path::{Path, PathBuf};
 use ops_api::operations::changes::{PlanResit, PreviewResit, ResitRequest};
 use protocol::ids::{CandidateId, SittingId};
 
-use super::change::Confirmation;
+use super::{change::Confirmation, venues::VenueOptions};
 use crate::{client::Client, failure::Failure, files, output::Output, times};
 
 #[derive(Debug, clap::Args)]
-#[command(group = clap::ArgGroup::new("who").required(true).multiple(true))]
+#[command(group = clap::ArgGroup::new("who").args(["venue", "venues_file"]).required(true).multiple(true))]
 pub(crate) struct ResitOptions {
     /// The sitting that it replaces for them; it has the same duration
     sitting: SittingId,
@@ -22,6 +22,8 @@ pub(crate) struct ResitOptions {
     /// Everybody of the sitting in these districts: latur,beed, or all
     #[arg(long, group = "who", value_delimiter = ',')]
     districts: Vec<String>,
+    #[command(flatten)]
+    venues: VenueOptions,
     /// The paper's version, e.g. 2v1
     #[arg(long)]
     paper: String,
@@ -52,6 +54,7 @@ pub(super) async fn run(options: ResitOptions, client: &Client, output: &Output)
     let body = ResitRequest {
         candidates: options.candidates.into_iter().chain(listed).collect(),
         districts: options.districts,
+        venues: options.venues.names()?,
         paper: options.paper,
         title: options.title,
         opens,

@@ -78,7 +78,7 @@ pub(super) fn detail(detail: &SittingDetail) -> String {
             .map(|original| format!("a resit of sitting {original} for {}", some_of(&detail.named))),
     );
     lines.extend(row.withdrawn.then(|| format!("paper {} is withdrawn", row.paper)));
-    lines.push(districts(&detail.districts));
+    lines.push(districts(detail.districts.iter().chain(&detail.venues)));
     if !detail.revisions.is_empty() {
         let rows = detail.revisions.iter().map(|one| {
             vec![
@@ -95,13 +95,13 @@ pub(super) fn detail(detail: &SittingDetail) -> String {
 }
 
 pub(crate) fn preview(preview: &Preview) -> String {
-    if preview.districts.is_empty() {
+    if preview.changes_nothing() {
         return format!(
             "{}: nothing would change. Times count in all and never shrink, and a notice is sent once",
             preview.what
         );
     }
-    let mut lines = vec![format!("After {}:", preview.what), districts(&preview.districts)];
+    let mut lines = vec![format!("After {}:", preview.what), districts(preview.places())];
     lines.extend((!preview.named.is_empty()).then(|| format!("candidates: {}", some_of(&preview.named))));
     lines.extend(preview.releases.iter().map(|(paper, at)| match at {
         Some(at) => format!("paper {paper} is released at {}", times::shown(*at)),
@@ -122,7 +122,10 @@ pub(super) fn codes(codes: &[TelephoneCode]) -> String {
     }
     let cells = |one: &TelephoneCode| {
         vec![
-            one.district.clone(),
+            one.venue.as_ref().map_or_else(
+                || one.district.clone(),
+                |venue| format!("{venue} ({})", one.district),
+            ),
             if one.connected { "connected" } else { "NOT HEARD" }.into(),
             one.change.clone(),
             one.code.clone(),
@@ -132,10 +135,10 @@ pub(super) fn codes(codes: &[TelephoneCode]) -> String {
         &["district", "nodes", "the sitting", "code"],
         codes.iter().map(cells),
     );
-    format!("{table}\nThe district enters each of its codes at one node: pariksha-node sitting code CODE")
+    format!("{table}\nEach enters its codes at one of its nodes: pariksha-node sitting code CODE")
 }
 
-fn districts(rows: &[DistrictState]) -> String {
+fn districts<'a>(rows: impl Iterator<Item = &'a DistrictState>) -> String {
     let cells = |row: &DistrictState| {
         let (terms, counts) = (&row.terms, row.counts);
         let mut deadlines: Vec<String> = [row.first_deadline, row.last_deadline]
@@ -145,7 +148,7 @@ fn districts(rows: &[DistrictState]) -> String {
             .collect();
         deadlines.dedup();
         let mut cells = vec![
-            terms.district.clone(),
+            terms.place(),
             times::shown(terms.opens),
             times::clock(terms.closes),
             terms.paper.clone(),
@@ -166,7 +169,7 @@ fn districts(rows: &[DistrictState]) -> String {
             "deadlines",
             "changes",
         ],
-        rows.iter().map(cells),
+        rows.map(cells),
     )
 }
 
@@ -190,7 +193,17 @@ fn remarks(row: &SittingRow) -> String {
     let resit = row
         .resit_of
         .map(|original| format!("resit of sitting {original}"));
-    resit.into_iter().chain(changes).collect::<Vec<_>>().join("\n")
+    let venues = match &row.changed_venues[..] {
+        [] => None,
+        [only] => Some(format!("{}: {}", only.place(), self::changes(only).join(", "))),
+        all => Some(format!("changed at {} exam centres", all.len())),
+    };
+    resit
+        .into_iter()
+        .chain(changes)
+        .chain(venues)
+        .collect::<Vec<_>>()
+        .join("\n")
 }
 
 fn changes(terms: &DistrictTerms) -> Vec<String> {

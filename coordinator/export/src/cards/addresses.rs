@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use ops_api::NodeRow;
+use ops_api::{NodeRow, operations::cards::VenueCards};
 
 use super::CardsError;
 
-/// The addresses of the exam page, by district.
+/// The addresses of the exam page, by district. The centre itself gives that of a venue with its own nodes.
 #[derive(Default)]
 pub struct Addresses {
     pub(super) everywhere: Option<String>,
@@ -29,11 +29,26 @@ impl Addresses {
     /// A district's candidates are spread over those of its nodes that have joined.
     pub fn of_nodes(nodes: Vec<NodeRow>) -> Self {
         let mut all = Self::default();
-        for node in nodes.into_iter().filter(|node| !node.candidate_url.is_empty()) {
+        for node in nodes
+            .into_iter()
+            .filter(|node| node.venue.is_none() && !node.candidate_url.is_empty())
+        {
             let of_district = all.of_nodes.entry(node.district).or_default();
             of_district.push(node.candidate_url);
         }
         all
+    }
+
+    /// Whether a venue's candidates have anywhere to sign in.
+    pub(super) fn check(&self, venue: &VenueCards) -> Result<(), CardsError> {
+        match (venue.candidates.first(), venue.own_nodes) {
+            (Some(first), None) => self.of_candidate(&venue.district, first.0).map(drop),
+            (Some(_), Some(0)) => Err(CardsError::NoVenueAddress(format!(
+                "{} ({})",
+                venue.venue, venue.district
+            ))),
+            (None, _) | (_, Some(_)) => Ok(()),
+        }
     }
 
     /// The page with the candidate's number in it.

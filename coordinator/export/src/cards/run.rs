@@ -101,10 +101,8 @@ impl CardRun {
                 without_code.extend((!has_code).then_some(*number));
                 has_code
             });
-            if let Some(first) = venue.candidates.first() {
-                // Found now, and not after an hour of typesetting.
-                run.addresses.of_candidate(&venue.district, first.0)?;
-            }
+            // Found now, and not after an hour of typesetting.
+            run.addresses.check(venue)?;
             if venue.venue.is_empty() {
                 let place = |number: &CandidateId| {
                     run.codes
@@ -220,7 +218,9 @@ impl CardRun {
         // Only an exam's card has fingerprints, and all of its places are the centre's.
         let place = line.place.as_deref().filter(|_| row.fingerprints.is_empty());
         for exam in card.exams.iter_mut().filter(|exam| exam.times.is_some()) {
-            exam.sign_in_url = self.addresses.of_candidate(&exam.district, number.0)?;
+            if exam.sign_in_url.is_empty() {
+                exam.sign_in_url = self.addresses.of_candidate(&exam.district, number.0)?;
+            }
             let Some(place) = place else { continue };
             exam.slot.clone_from(&place.slot);
             if [&exam.venue, &exam.hall, &exam.seat]

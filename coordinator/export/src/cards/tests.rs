@@ -121,6 +121,7 @@ fn no_two_venues_share_a_file() {
     .map(|venue| VenueCards {
         district: "Pune".into(),
         venue: venue.into(),
+        own_nodes: None,
         candidates: Vec::new(),
     });
     let files = venue_files(&venues);

@@ -124,13 +124,10 @@ pub(super) fn check_previous(report: &mut Report, own: &Publication, (previous, 
     }
     let (now, then, number) = (&own.inputs, &previous.inputs, previous.manifest.heading.number);
     let keeps_sitting = |(id, then): (_, &crate::SittingFacts)| {
-        now.decisions.sittings.get(id).is_some_and(|now| {
-            (now.reserve_of, &now.resit) == (then.reserve_of, &then.resit)
-                && then
-                    .cancelled
-                    .iter()
-                    .all(|(district, why)| now.cancelled.get(district) == Some(why))
-        })
+        now.decisions
+            .sittings
+            .get(id)
+            .is_some_and(|now| now.continues(then))
     };
     for (is_kept, kind, what) in [
         (

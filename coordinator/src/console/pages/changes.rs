@@ -13,7 +13,7 @@ use ops_api::{
 };
 use protocol::ids::SittingId;
 
-use super::{problems, sittings::chosen_districts};
+use super::{cases::Prefill, problems, sittings::chosen_districts};
 use crate::console::{form::unreadable, prelude::*};
 
 /// For more, whole districts are the better choice.
@@ -31,6 +31,8 @@ struct PreviewBox<'a> {
 struct Codes<'a> {
     overview: &'a Overview,
     sitting: SittingId,
+    is_cut_off_only: bool,
+    is_picked: bool,
     all: Vec<TelephoneCode>,
 }
 
@@ -42,12 +44,29 @@ struct Trouble<'a> {
     total: usize,
     troubled: Vec<Troubled>,
     papers: Vec<PaperRow>,
+    prefill: Prefill,
 }
 
 impl Codes<'_> {
+    /// The codes of each place.
+    fn places(&self) -> impl Iterator<Item = &[TelephoneCode]> {
+        self.all
+            .chunk_by(|one, other| (&one.district, &one.venue) == (&other.district, &other.venue))
+    }
+
     fn phone(&self, district: &str) -> Option<&String> {
         problems::contact(self.overview, Some(district)).map(|contact| &contact.phone)
     }
+}
+
+/// One on each line of the field.
+fn named_venues(form: &Form) -> Vec<String> {
+    let text = form.text("venues");
+    text.lines()
+        .map(str::trim)
+        .filter(|name| !name.is_empty())
+        .map(str::to_owned)
+        .collect()
 }
 
 pub(crate) async fn change(cx: Context) -> Outcome {
@@ -81,9 +100,19 @@ pub(crate) async fn change(cx: Context) -> Outcome {
         }
         other => return Err(unreadable(other)),
     };
+    let (districts, venues) = if form.text("where") == "venues" {
+        let venues = Some(named_venues(form)).filter(|names| !names.is_empty());
+        (
+            Vec::new(),
+            venues.ok_or_else(|| ServiceError::bad_request(t("changes.name_at_least_one")))?,
+        )
+    } else {
+        (chosen_districts(form)?, Vec::new())
+    };
     let body = ChangeRequest {
         change,
-        districts: chosen_districts(form)?,
+        districts,
+        venues,
         reason: form.text("reason"),
     };
     // A notice about a question of a reserve paper goes under the reserve's number.
@@ -102,13 +131,25 @@ pub(crate) async fn change(cx: Context) -> Outcome {
 
 pub(crate) async fn codes(cx: Context) -> Outcome {
     let sitting = cx.form.get("sitting")?;
-    let mut codes = cx.call(ListCodes { sitting }).await?;
+    let is_cut_off_only = cx.form.has("cut_off");
+    let cut_off = is_cut_off_only.then_some(true);
+    let mut codes = cx.call(ListCodes { sitting, cut_off }).await?;
+    let picked = cx.form.all("venue");
+    codes.retain(|code| {
+        picked.is_empty()
+            || code
+                .venue
+                .iter()
+                .any(|venue| picked.contains(&format!("{}/{venue}", code.district)))
+    });
     codes.sort_by_key(|code| code.connected);
     Reply::page(
         t("common.telephone_codes"),
         &Codes {
             overview: &*cx.call(GetOverview {}).await?,
             sitting,
+            is_cut_off_only,
+            is_picked: !picked.is_empty(),
             all: codes,
         },
     )
@@ -128,6 +169,7 @@ pub(crate) async fn trouble(cx: Context) -> Outcome {
             total,
             troubled,
             papers,
+            prefill: Prefill::of(&cx).await?,
         },
     )
 }
@@ -142,6 +184,7 @@ pub(crate) async fn resit(cx: Context) -> Outcome {
     let body = ResitRequest {
         candidates: candidates.collect::<Result<_, _>>()?,
         districts: form.all("district"),
+        venues: named_venues(form),
         paper: form.text("paper"),
         title: None,
         opens: form.time("opens")?,

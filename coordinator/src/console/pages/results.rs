@@ -141,7 +141,7 @@ async fn opened(cx: &Context) -> Result<Vec<SittingRow>, ServiceError> {
     let all = cx.call(ListSittings {}).await?;
     let is_used = |id| {
         all.iter()
-            .flat_map(|row| &row.changed)
+            .flat_map(|row| row.changed.iter().chain(&row.changed_venues))
             .any(|terms| terms.reserve.is_some_and(|reserve| reserve.0 == id))
     };
     Ok(all

@@ -64,6 +64,7 @@ impl Sitting<'_> {
             && !is_approved
             && !row.withdrawn
             && row.changed.is_empty()
+            && row.changed_venues.is_empty()
     }
 }
 

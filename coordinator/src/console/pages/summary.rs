@@ -36,8 +36,13 @@ impl<'a> Summary<'a> {
                 counts.add(overview, row, &district.name, part.counts);
             }
         }
-        let is_off =
-            row.cancelled || (row.withdrawn && row.changed.iter().all(|terms| terms.reserve.is_none()));
+        let is_off = row.cancelled
+            || (row.withdrawn
+                && row
+                    .changed
+                    .iter()
+                    .chain(&row.changed_venues)
+                    .all(|terms| terms.reserve.is_none()));
         let (phase, is_now) = match () {
             () if row.cancelled => (t("common.cancelled"), false),
             () if is_off => (t("common.paper_withdrawn"), false),
@@ -83,6 +88,7 @@ fn gates(row: &SittingRow, overview: &Overview, requests: &[PendingRequest]) -> 
         row.districts
             .iter()
             .any(|name| terms(name).map_or(&row.paper, |terms| &terms.paper) == &paper.paper)
+            || row.changed_venues.iter().any(|terms| terms.paper == paper.paper)
     };
     // Where districts sit different papers, the one that is furthest from opening counts.
     let Some(paper) = overview
@@ -103,13 +109,14 @@ fn gates(row: &SittingRow, overview: &Overview, requests: &[PendingRequest]) -> 
         let sat = terms(&district.name)
             .and_then(|terms| terms.reserve)
             .map_or(row.id, |reserve| reserve.0);
+        let nodes = district.all_nodes().count();
         let have = district
-            .nodes
-            .iter()
+            .all_nodes()
             .filter(|node| !node.missing_sittings.contains(&sat))
             .count();
-        (all, holding) = (all + district.nodes.len(), holding + have);
-        lacking.extend((have < district.nodes.len().max(1)).then_some(district.name.as_str()));
+        (all, holding) = (all + nodes, holding + have);
+        let is_unserved = district.venues.iter().any(|venue| venue.nodes.is_empty());
+        lacking.extend((have < nodes.max(1) || is_unserved).then_some(district.name.as_str()));
     }
     let (mark, note) = match lacking.len() {
         0 => ("ok", t("summary.every_district_has_it")),

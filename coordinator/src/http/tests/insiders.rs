@@ -1,12 +1,15 @@
 //! What one person can do alone, in an exam and without one, each beside the honest case that two officers put right.
 
 mod board;
+mod cases;
+mod door;
 mod editions;
 mod hall;
 mod mediums;
 mod objections;
 mod properties;
 mod publications;
+mod venues;
 
 use protocol::ids::{ItemNo, SittingId};
 use serde_json::json;

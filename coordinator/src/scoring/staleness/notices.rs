@@ -11,7 +11,7 @@ use state::{
 
 use super::{affected::Affected, orders::Orders};
 use crate::{
-    query::{CANDIDATES_AT_ONCE, district_name},
+    query::CANDIDATES_AT_ONCE,
     raft::{Centre, StateDiskError},
     scoring::{score_pages, scorer::RowsChecksum},
 };
@@ -97,8 +97,10 @@ pub(crate) fn of_board(state: &State, id: SittingId) -> Vec<ScoreWarning> {
     let places = |of: &Sitting, is_so: fn(&Terms<'_>) -> bool| {
         let names: Vec<String> = state
             .all_terms(of)
-            .filter(is_so)
-            .map(|terms| district_name(state, terms.district))
+            .filter(|terms| {
+                is_so(terms) && (terms.site.venue.is_none() || !is_so(&state.terms(of, terms.district)))
+            })
+            .map(|terms| state.site_name(terms.site))
             .collect();
         (!names.is_empty()).then(|| names.join(", "))
     };

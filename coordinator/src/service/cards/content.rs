@@ -109,7 +109,10 @@ impl<'a> Reader<'a> {
 
     /// `None` unless the sitting is for them, and is held in their district.
     fn entry(&self, sitting: &'a Sitting, entrant: Entrant<'a>) -> Option<Entry<'a>> {
-        let terms = self.state.selected(sitting, entrant.district);
+        let terms = self.state.selected(
+            sitting,
+            self.state.terms_for(sitting, entrant.id, entrant.district).site,
+        );
         let is_theirs = terms.includes(entrant.id, entrant.group) && !terms.is_cancelled();
         is_theirs.then_some(Entry {
             entrant,
@@ -130,7 +133,7 @@ impl<'a> Reader<'a> {
             let code_hash = state.code_hash(id).filter(|_| is_shown || is_called_off)?;
             Some((
                 *exam,
-                state.card_fingerprint(&self.timetable, *exam, &row.registration, code_hash),
+                state.card_fingerprint(&self.timetable, (*exam, id), &row.registration, code_hash),
             ))
         };
         let exams = if self.by_batch.is_some() {
@@ -147,7 +150,7 @@ impl<'a> Reader<'a> {
         all.any(|(exam, fingerprint)| self.state.card(exam, id) != Some(fingerprint))
     }
 
-    pub(super) fn row(&self, id: CandidateId, working_code: Option<usize>) -> CardRow {
+    pub(super) fn row(&self, id: CandidateId, working_code: Option<usize>) -> Result<CardRow, ServiceError> {
         let (state, entries) = (self.state, self.entries(id));
         let first = entries
             .first()
@@ -158,10 +161,13 @@ impl<'a> Reader<'a> {
         card.name = first.map(|one| one.name.to_owned()).unwrap_or_default();
         card.board = self.board(first.and_then(|one| one.group.exam()));
         if entries.iter().any(|entry| entry.terms.is_some()) {
-            card.exams = entries.iter().map(|entry| self.exam(entry)).collect();
+            card.exams = entries
+                .iter()
+                .map(|entry| self.exam(entry))
+                .collect::<Result<_, _>>()?;
         }
         let named = |(exam, fingerprint)| Some((state.exam(exam)?.name.clone(), fingerprint));
-        CardRow {
+        Ok(CardRow {
             card,
             working_code,
             fingerprints: self
@@ -172,7 +178,7 @@ impl<'a> Reader<'a> {
             is_number_ambiguous: state
                 .number_of_application(&id.to_string())
                 .is_some_and(|other| other != id),
-        }
+        })
     }
 
     /// A sitting by batch has the name that a new exam would get.
@@ -186,7 +192,7 @@ impl<'a> Reader<'a> {
         board.cloned().unwrap_or_default()
     }
 
-    fn exam(&self, entry: &Entry<'_>) -> CardExam {
+    fn exam(&self, entry: &Entry<'_>) -> Result<CardExam, ServiceError> {
         let (state, one, mut shown) = (self.state, &entry.entrant, CardExam::default());
         let exam = one.group.exam().and_then(|exam| state.exam(exam));
         if let Some(exam) = exam {
@@ -213,7 +219,9 @@ impl<'a> Reader<'a> {
             .iter()
             .map(|elective| elective.as_str().to_owned())
             .collect();
-        let Some(terms) = &entry.terms else { return shown };
+        let Some(terms) = &entry.terms else {
+            return Ok(shown);
+        };
         let report_before_minutes = exam.map(|exam| exam.settings.report_before_minutes);
         shown.times = Some(times(terms, one.extra_permille, report_before_minutes));
         shown.district = query::district_name(state, one.district);
@@ -224,7 +232,17 @@ impl<'a> Reader<'a> {
             let venue = state.venue(one.district, &seat.hall.centre);
             shown.venue_address = venue.map(|venue| venue.address.clone()).unwrap_or_default();
         }
-        shown
+        if state.has_own_nodes(terms.site) {
+            let address = state.address_at(terms.site, one.id).ok_or_else(|| {
+                let venue = state.site_name(terms.site);
+                ServiceError::conflict(format!(
+                    "no node of {venue} has joined yet, so candidate {} has no address to sign in at",
+                    one.id
+                ))
+            })?;
+            shown.sign_in_url = format!("{}/#c={}", address.trim_end_matches('/'), one.id);
+        }
+        Ok(shown)
     }
 }
 

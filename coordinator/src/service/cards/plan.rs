@@ -43,7 +43,10 @@ pub(super) fn make(service: &Service, selection: &CardSelection) -> Result<CardP
     people.sort_unstable();
     people.dedup();
     let (now, no_seat) = (service.now(), Seat::default());
-    let (mut venues, mut without_sitting) = (BTreeMap::<(String, String), Halls>::new(), Vec::new());
+    let (mut venues, mut without_sitting) = (
+        BTreeMap::<(String, String, Option<usize>), Halls>::new(),
+        Vec::new(),
+    );
     for some in people.chunks(CARDS_READ_MAX) {
         service.centre.read(|state| {
             let reader = Reader::new(state, wanted.sitting, now)?;
@@ -62,6 +65,7 @@ pub(super) fn make(service: &Service, selection: &CardSelection) -> Result<CardP
                     let venue = (
                         query::district_name(state, one.district),
                         seat.hall.centre.clone(),
+                        own_nodes(state, one),
                     );
                     let hall = venues.entry(venue).or_default().entry(natural(&seat.hall.name));
                     hall.or_default().push((natural(&seat.label), *id));
@@ -70,7 +74,7 @@ pub(super) fn make(service: &Service, selection: &CardSelection) -> Result<CardP
             Ok::<_, ServiceError>(())
         })?;
     }
-    let venues = venues.into_iter().map(|((district, venue), halls)| {
+    let venues = venues.into_iter().map(|((district, venue, own_nodes), halls)| {
         let seats = halls.into_values().flat_map(|mut seats| {
             seats.sort_unstable();
             seats
@@ -78,12 +82,24 @@ pub(super) fn make(service: &Service, selection: &CardSelection) -> Result<CardP
         VenueCards {
             district,
             venue,
+            own_nodes,
             candidates: seats.map(|(_, id)| id).collect(),
         }
     });
     Ok(CardPlan {
         venues: venues.collect(),
         without_sitting,
+    })
+}
+
+/// See [`VenueCards::own_nodes`].
+fn own_nodes(state: &State, one: &state::Entrant<'_>) -> Option<usize> {
+    let site = state.site_of_candidate(one.group.exam(), one.id)?;
+    site.venue.map(|_| {
+        state
+            .nodes_at(site)
+            .filter(|(_, row)| row.contact.is_some())
+            .count()
     })
 }
 

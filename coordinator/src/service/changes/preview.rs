@@ -4,43 +4,43 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use ops_api::operations::changes::{Preview, PreviewWarning, PreviewWarningKind as Kind};
 use protocol::{
-    gate::VersionRange,
-    ids::{DistrictId, KeyVersion, PaperRef},
+    ids::{KeyVersion, PaperRef},
+    site::Site,
     sitting::Sitting,
     time::Instant,
 };
 use state::{Act, Change, ChangePlan, NewResit, SittingChange, State, Terms};
 
+use super::{nodes, places::some_of};
 use crate::{
-    query::{self, district_name},
+    query,
     service::{
         Service, ServiceError, blocking,
         papers::{answer_key, verdicts},
         sittings::sitting_detail,
-        status,
     },
 };
-
-/// The first version whose nodes follow changes and serve resits.
-const FOLLOWS_SINCE: &str = "0.3.0";
 
 pub(in crate::service) async fn of_change(
     service: &Service,
     asked: &SittingChange,
+    venues: &BTreeSet<Site>,
 ) -> Result<Preview, ServiceError> {
     let now = service.now();
-    let plan = service.centre.read(|state| state.plan_change(asked, now))?;
+    let plan = service
+        .centre
+        .read(|state| state.plan_change(asked, venues, now))?;
     let original = service
         .centre
         .read(|state| state.original_of(plan.original).cloned())?;
-    let (districts, finished) =
-        sitting_detail::districts(service, &original, &plan.amendments, |_| ()).await?;
+    let places = sitting_detail::places(service, &original, &plan.amendments, |_, _| ()).await?;
     let mut preview = Preview {
         what: service
             .centre
-            .read(|state| state.describe(&Act::ChangeSitting(asked.clone()))),
+            .read(|state| state.describe(&Act::of_change(asked.clone(), venues.clone()))),
         sitting: original.id,
-        districts,
+        districts: places.districts,
+        venues: places.venues,
         releases: plan
             .releases
             .iter()
@@ -53,15 +53,17 @@ pub(in crate::service) async fn of_change(
     }
     if let Change::Paper(paper) = asked.change {
         // A reserve that the change would make is not in the state yet.
-        preview
-            .districts
-            .iter_mut()
-            .for_each(|row| row.terms.paper = paper.to_string());
+        let rows = preview.districts.iter_mut().chain(&mut preview.venues);
+        service.centre.read(|state| {
+            let is_new = |id| state.sitting(id).is_none();
+            rows.filter(|row| row.terms.reserve.is_some_and(is_new))
+                .for_each(|row| row.terms.paper = paper.to_string());
+        });
         service
             .centre
             .read(|state| warn_of_new_paper(&mut preview, state, paper));
     }
-    warn_of_candidates(&mut preview, &asked.change, finished);
+    warn_of_candidates(&mut preview, &asked.change, places.begun, places.finished);
     warn_of_numbering(&mut preview, service, &asked.change)?;
     if matches!(
         asked.change,
@@ -81,18 +83,13 @@ pub(in crate::service) async fn of_change(
             );
         }
     }
-    let has_code = match asked.change {
-        Change::StartLate(_) | Change::MoreTime(_) | Change::Cancel => true,
-        Change::Paper(_) => plan.new_reserve.is_none(),
-        Change::Move(_) | Change::Notice(_) => false,
-    };
-    let ways = if has_code {
-        "a telephone code or a bundle"
-    } else {
-        "a bundle"
-    };
-    let changed: Vec<_> = plan.amendments.into_keys().collect();
-    warn_of_nodes(&mut preview, service, &changed, ways).await;
+    let changed = service
+        .centre
+        .read(|state| nodes::changed_sites(state, &original, &plan));
+    let ways = nodes::ways(&asked.change, &plan);
+    preview
+        .warnings
+        .extend(nodes::warnings(service, &changed, ways).await);
     Ok(preview)
 }
 
@@ -131,9 +128,10 @@ pub(in crate::service) async fn of_resit(
         named: resit.candidates.clone(),
         ..Preview::default()
     };
+    let mut sites = BTreeSet::new();
     service.centre.read(|state| {
         let mut rows: BTreeMap<_, _> = state
-            .all_terms(&sitting)
+            .district_terms(&sitting)
             .map(|terms| (terms.district, sitting_detail::nobody_yet(state, &terms)))
             .collect();
         for candidate in resit
@@ -141,6 +139,7 @@ pub(in crate::service) async fn of_resit(
             .iter()
             .filter_map(|id| state.entrant(sitting.exam(), *id))
         {
+            sites.extend(state.site_of_candidate(sitting.exam(), candidate.id));
             rows.entry(candidate.district)
                 .and_modify(|row| query::count(&mut row.counts, None));
         }
@@ -165,7 +164,9 @@ pub(in crate::service) async fn of_resit(
             "the window is shorter than the exam, so nobody gets the full time".into(),
         );
     }
-    warn_of_nodes(&mut preview, service, &sitting.districts, "a bundle").await;
+    preview
+        .warnings
+        .extend(nodes::warnings(service, &sites, "a bundle").await);
     Ok(preview)
 }
 
@@ -186,12 +187,7 @@ fn warn_of_new_paper(preview: &mut Preview, state: &State, paper: PaperRef) {
 }
 
 /// `finished` have handed in themselves, or are out of time even after the change.
-fn warn_of_candidates(preview: &mut Preview, change: &Change, finished: u64) {
-    let begun: u64 = preview
-        .districts
-        .iter()
-        .map(|row| row.counts.open + row.counts.handed_in)
-        .sum();
+fn warn_of_candidates(preview: &mut Preview, change: &Change, begun: u64, finished: u64) {
     let (count, text) = match change {
         Change::StartLate(_) => (
             begun,
@@ -222,14 +218,13 @@ fn warn_of_candidates(preview: &mut Preview, change: &Change, finished: u64) {
         && let Some((paper, _)) = message.question
     {
         let others = preview
-            .districts
-            .iter()
+            .places()
             .filter(|row| row.terms.paper != paper.to_string());
         let others: Vec<_> = others
             .map(|row| {
                 format!(
                     "{} (sitting {})",
-                    row.terms.district,
+                    row.terms.place(),
                     row.terms.reserve.unwrap_or(preview.sitting)
                 )
             })
@@ -240,7 +235,7 @@ fn warn_of_candidates(preview: &mut Preview, change: &Change, finished: u64) {
                 Kind::NotReached,
                 format!(
                     "the question is of paper {paper}, and another paper is sat in {}",
-                    others.join(", ")
+                    some_of(others)
                 ),
             );
         }
@@ -254,14 +249,7 @@ fn warn_of_times(
     (change, plan): (&Change, &ChangePlan),
     now: Instant,
 ) {
-    let after: Vec<_> = plan
-        .amendments
-        .iter()
-        .map(|(district, amendment)| Terms {
-            amendment,
-            ..state.selected(original, *district)
-        })
-        .collect();
+    let after = state.terms_after(original, plan);
     let shared: BTreeMap<_, _> = state
         .overlaps(&after)
         .into_iter()
@@ -269,9 +257,9 @@ fn warn_of_times(
         .collect();
     let mut clashes: BTreeMap<_, Vec<String>> = BTreeMap::new();
     for own in &after {
-        let before = state.terms(original, own.district);
+        let before = state.terms(original, own.site);
         for other in state
-            .terms_in(own.district)
+            .terms_in(own.site)
             .filter(|other| other.original != own.original && other.takes_place())
         {
             let meets = |one: &Terms<'_>| one.opens() < other.ends() && other.opens() < one.ends();
@@ -279,7 +267,7 @@ fn warn_of_times(
                 clashes
                     .entry((other.planned.id, &other.planned.title))
                     .or_default()
-                    .push(district_name(state, own.district));
+                    .push(state.site_name(own.site));
             }
         }
     }
@@ -290,7 +278,7 @@ fn warn_of_times(
             Kind::Clash,
             format!(
                 "in {}, it runs into sitting {id}, {title}; candidates who have both: {both}. Consider starting that one late too",
-                places.join(", ")
+                some_of(places)
             ),
         );
     }
@@ -319,51 +307,6 @@ fn warn_of_times(
             preview,
             Kind::PaperKnown,
             format!("paper {paper} is released already, so the nodes have its key until then"),
-        );
-    }
-}
-
-/// `ways` are those by which it reaches a node without a line.
-async fn warn_of_nodes(preview: &mut Preview, service: &Service, districts: &[DistrictId], ways: &str) {
-    let (sessions, now) = (status::all_sessions(service).await, service.now());
-    let following = VersionRange {
-        min: FOLLOWS_SINCE.into(),
-        max: String::new(),
-    };
-    let (mut old, mut unheard) = (Vec::new(), Vec::new());
-    for node in service
-        .centre
-        .read(State::directory)
-        .nodes
-        .into_iter()
-        .filter(|node| districts.contains(&node.district))
-    {
-        match sessions.get(&node.id) {
-            Some(heard) if !heard.version.is_empty() && following.refuses(&heard.version).is_some() => {
-                old.push(node.name);
-            }
-            Some(heard) if status::is_connected(heard, now) => {}
-            Some(_) | None => unheard.push(node.name),
-        }
-    }
-    if !old.is_empty() {
-        warn(
-            preview,
-            Kind::NodesTooOld,
-            format!(
-                "these nodes cannot follow until they run version {FOLLOWS_SINCE}: {}",
-                old.join(", ")
-            ),
-        );
-    }
-    if !unheard.is_empty() {
-        warn(
-            preview,
-            Kind::NodesNotHeard,
-            format!(
-                "not heard: {}. They follow when their line is back, or by {ways}. Their counts may be out of date",
-                unheard.join(", ")
-            ),
         );
     }
 }

@@ -6,7 +6,7 @@ use ops_api::{
     Permission,
     operations::overview::{ListTroubled, Troubled},
 };
-use protocol::{hall, ids::GrantId};
+use protocol::{hall::TimeParts, merge::MergedAttempt};
 
 use crate::{
     query::halls,
@@ -24,7 +24,7 @@ impl Handler for ListTroubled {
         let (scope, now, mut found) = (caller.scope(Permission::Candidates), service.now(), Vec::new());
         progress::visit(&service, &original, |state, sitter| {
             let attempt = sitter.begun.map(|(_, attempt)| attempt);
-            let is_turned_away = sitter.is_waiting && state.terms(&original, sitter.district).closes() <= now;
+            let is_turned_away = sitter.is_waiting && state.terms(&original, sitter.site).closes() <= now;
             if !scope.sees(sitter.district) || (attempt.is_none() && !is_turned_away) {
                 return;
             }
@@ -34,18 +34,26 @@ impl Handler for ListTroubled {
             let full_ms = i64::from(original.duration_ms) * (1_000 + i64::from(extra_permille)) / 1_000;
             let had_ms = attempt.and_then(|attempt| Some(attempt.deadline()?.since_ms(attempt.started?.at)));
             let short_ms = (full_ms - had_ms.unwrap_or(0)).max(0);
-            let given_back_ms = attempt.map_or(0, |attempt| attempt.granted_ms(GrantId::EXTRA_TIME).into());
+            let given_back_ms = i64::from(attempt.map_or(0, MergedAttempt::extra_time_ms));
             let devices = attempt
                 .iter()
                 .flat_map(|attempt| &attempt.epochs)
                 .map(|epoch| epoch.device)
                 .collect::<BTreeSet<_>>()
                 .len();
-            let silent_ms = sitter.begun.map_or(0, |(sitting, _)| {
-                hall::silent_ms(&halls::entries(state, sitting, sitter.id))
-            });
+            let silent_ms = sitter
+                .begun
+                .map_or(0, |(sitting, _)| halls::silent_ms(state, sitting, sitter.id));
             if is_turned_away || short_ms.max(silent_ms) >= SHORT_MS_MIN || given_back_ms > 0 || devices > 1 {
-                let began = attempt.is_some();
+                let (began, amendment) = (attempt.is_some(), state.terms(&original, sitter.site).amendment);
+                let time = began.then(|| {
+                    TimeParts::of(
+                        &amendment.apply(&original),
+                        amendment.time,
+                        extra_permille,
+                        attempt,
+                    )
+                });
                 found.extend(state.entrant(original.exam(), sitter.id).map(|one| Troubled {
                     candidate: candidates::row(state, &one),
                     began,
@@ -53,6 +61,7 @@ impl Handler for ListTroubled {
                     given_back_ms,
                     silent_ms,
                     devices,
+                    time,
                 }));
             }
         })

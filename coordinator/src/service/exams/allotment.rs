@@ -105,7 +105,7 @@ impl Handler for UnseatCandidates {
                 |state, id, one| {
                     if area.has(one)
                         && one.seat != Seat::default()
-                        && !has_opened(state, timetable.slot(exam, one), now)
+                        && !has_opened(state, one, timetable.slot(exam, one), now)
                     {
                         ids.push(id);
                         with_cards.extend(state.card(exam, id).map(|_| id));
@@ -134,12 +134,12 @@ impl Handler for UnseatCandidates {
 }
 
 /// Whether somebody may have begun it, also in a district without a line.
-fn has_opened(state: &State, slot: Slot, now: Instant) -> bool {
+fn has_opened(state: &State, one: &Registration, slot: Slot, now: Instant) -> bool {
     let opened = slot.shift().filter(|shift| shift.opens <= now);
     let paper = opened.and_then(|shift| {
         Some(
             state
-                .selected(state.sitting(shift.sitting)?, shift.district)
+                .selected(state.sitting(shift.sitting)?, state::exam::seated_at(one)?)
                 .planned
                 .paper,
         )
@@ -302,6 +302,10 @@ impl Gathering {
         })?;
         // By names, so that another system with the same files draws the same seats.
         let mut venues: Vec<Venue> = state.venues().into_iter().cloned().collect();
+        venues.retain(|venue| {
+            let mut own = shifts.iter().filter(|shift| shift.district == venue.district);
+            !own.any(|shift| timetable.is_stopped_at(exam.id(), venue.site(), shift.sitting))
+        });
         venues.sort_by_cached_key(|venue| exams::fold(&district_name(state, Some(venue.district))));
         if venues.is_empty() {
             return Err(ServiceError::conflict(
@@ -386,7 +390,7 @@ impl Gathering {
             return self.add_taken(self.exam, one);
         }
         // Somebody who may have begun gets a seat where they are, or none if it is over.
-        let begun = slot.shift().filter(|_| has_opened(state, slot, now));
+        let begun = slot.shift().filter(|_| has_opened(state, one, slot, now));
         if begun.is_some_and(|shift| shift.ends <= now) {
             return;
         }

@@ -1,9 +1,11 @@
 //! Judges one entry of an import or a correction: what it would change, whom that concerns, or why it is refused. It writes nothing.
 
+mod concerned;
+
 use exams::Registration;
 use import::spreadsheet;
 use ops_api::{
-    Concerned, OnExam,
+    Concerned,
     operations::registrations::{EntryChecked, FieldChange, RegistrationEntry},
 };
 use protocol::{
@@ -120,7 +122,7 @@ impl<'a> Checker<'a> {
         let fingerprint = || {
             state.card_fingerprint(
                 timetable,
-                self.exam,
+                (self.exam, id),
                 &new,
                 code_hash.or(held_code).unwrap_or_default(),
             )
@@ -278,84 +280,6 @@ impl<'a> Checker<'a> {
                 new,
             })
             .collect()
-    }
-
-    /// By what the centre has heard. Somebody who has begun keeps their district and sitting, because elsewhere they could begin anew.
-    fn concerned(
-        &self,
-        id: CandidateId,
-        held: &Registration,
-        new: &Registration,
-        replaces_code: bool,
-    ) -> Result<Vec<Concerned>, Fault> {
-        let (state, mut all) = (self.state, Vec::new());
-        let Some(shift) = self
-            .timetable
-            .slot(self.exam, held)
-            .shift()
-            .filter(|shift| shift.opens <= self.now && (held != new || replaces_code))
-        else {
-            return Ok(all);
-        };
-        let mut add = |effect, what: &str| {
-            all.push(Concerned {
-                candidate: id.0,
-                name: new.name.clone(),
-                sitting: shift.sitting.0,
-                effect,
-                what: what.into(),
-            });
-        };
-        let is_moved = self.timetable.slot(self.exam, new).shift() != Some(shift);
-        let has_begun = state.begun_on_any_paper(shift.sitting, id).is_some();
-        // The attempts of an older sitting may be evicted.
-        if is_moved && (has_begun || state.attempts_of(shift.sitting).is_none()) {
-            return Err((
-                "",
-                format!(
-                    "candidate {id} has sat sitting {} or may have, and stays in it and in its district; plan a resit for them",
-                    shift.sitting
-                ),
-            ));
-        }
-        if is_moved && self.now < shift.ends {
-            add(
-                OnExam::NotBegun,
-                "had not begun this sitting, which is open, and cannot begin it there any more",
-            );
-        }
-        if state
-            .open_exams(id, self.now)
-            .any(|(sitting, _)| sitting.exam() == Some(self.exam))
-        {
-            let effects = [
-                (
-                    replaces_code,
-                    OnExam::NewCode,
-                    "signs in again with the new access code only",
-                ),
-                (
-                    held.choices.electives != new.choices.electives,
-                    OnExam::GoesOn,
-                    "keeps the electives that this exam began with",
-                ),
-                (
-                    held.extra_permille < new.extra_permille,
-                    OnExam::MoreTime,
-                    "gets the extra time as soon as the node hears of it",
-                ),
-                (
-                    held.extra_permille > new.extra_permille,
-                    OnExam::KeepsTime,
-                    "keeps the time that this exam has now",
-                ),
-            ];
-            effects
-                .into_iter()
-                .filter(|(is_so, ..)| *is_so)
-                .for_each(|(_, effect, what)| add(effect, what));
-        }
-        Ok(all)
     }
 }
 

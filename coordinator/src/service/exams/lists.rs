@@ -222,20 +222,21 @@ async fn absentees(service: &Service, exam: &Exam) -> Result<BTreeSet<CandidateI
         state.sittings_of(exam).filter(is_original).cloned().collect()
     });
     for original in &originals {
-        let closed: BTreeSet<DistrictId> = service.centre.read(|state| {
-            let all = original
-                .districts
-                .iter()
-                .map(|district| state.selected(original, *district));
-            all.filter(|terms| terms.takes_place() && terms.closes() <= now)
-                .map(|terms| terms.district)
+        let closed: std::collections::BTreeMap<_, _> = service.centre.read(|state| {
+            let sites = state.all_terms(original).map(|terms| terms.site);
+            sites
+                .map(|site| (site, state.closed_at(original, site, now).is_some()))
                 .collect()
         });
-        has_closed |= !closed.is_empty();
+        has_closed |= closed.values().any(|is_closed| *is_closed);
         progress::visit(service, original, |_, sitter| {
             if sitter.begun.is_some() {
                 begun.insert(sitter.id);
-            } else if closed.contains(&sitter.district) {
+            } else if closed
+                .get(&sitter.site)
+                .or_else(|| closed.get(&sitter.district.into()))
+                == Some(&true)
+            {
                 absent.insert(sitter.id);
             }
         })

@@ -242,7 +242,8 @@ impl Inspector {
     fn of_paper(&self, state: &State, shift: exams::Shift, one: &Registration) -> Vec<(Kind, String)> {
         let Some(paper) = state
             .sitting(shift.sitting)
-            .map(|original| state.selected(original, shift.district).planned.paper)
+            .zip(state::exam::seated_at(one))
+            .map(|(original, site)| state.selected(original, site).planned.paper)
         else {
             return Vec::new();
         };

@@ -248,7 +248,7 @@ fn can_answer(state: &State, sitting: &Sitting, candidate: CandidateId, now: Ins
     let Some(person) = state.entrant(sitting.exam(), candidate) else {
         return false;
     };
-    let terms = state.terms(sitting, person.district);
+    let terms = state.terms_for(sitting, candidate, person.district);
     match own.deadline {
         _ if terms.is_cancelled() => false,
         // The node may have given the board's time by a telephone code.

@@ -9,6 +9,7 @@ use protocol::{
     hash::Hash,
     ids::{AttemptKey, CandidateId, ItemNo, KeyVersion, PaperRef, SittingId},
     merge::LatePolicy,
+    site::Site,
 };
 use results::{Decisions, Inputs, Mark, Order, RulesVersion, Ruling, SittingFacts, keys};
 use state::State;
@@ -33,7 +34,7 @@ pub(super) fn current(
     let closed = sheets.manifest().sittings.iter();
     inputs.decisions.sittings = service.centre.read(|state| {
         closed
-            .map(|(id, one)| (*id, facts(state, *id, &one.paper)))
+            .map(|(id, one)| (*id, facts(state, sheets, *id, &one.paper)))
             .collect()
     });
     inputs.keys = key_versions(service, sheets)?;
@@ -113,10 +114,34 @@ fn decided(service: &Service, exam: ExamId) -> Result<Inputs, ServiceError> {
     })
 }
 
-fn facts(state: &State, id: SittingId, paper: &str) -> SittingFacts {
-    let terms = || state.sitting(id).into_iter().flat_map(|one| state.all_terms(one));
+fn facts(state: &State, sheets: &Sheets, id: SittingId, paper: &str) -> SittingFacts {
+    let terms = || {
+        state
+            .sitting(id)
+            .into_iter()
+            .flat_map(|one| state.district_terms(one))
+    };
     let cancelled = terms().filter_map(|terms| Some((terms.district, terms.amendment.cancelled.clone()?)));
-    SittingFacts {
+    let place = |site: Site| {
+        (
+            site.district,
+            exams::fold(state.venue_name(site).unwrap_or_default()),
+        )
+    };
+    let venues = state
+        .sitting(id)
+        .into_iter()
+        .flat_map(|one| state.venue_terms(one));
+    let cancelled_at = venues.filter_map(|terms| {
+        let (own, district) = (
+            &terms.amendment.cancelled,
+            &state.terms(terms.planned, terms.district).amendment.cancelled,
+        );
+        own.clone()
+            .filter(|_| own != district)
+            .map(|why| (place(terms.site), why))
+    });
+    let mut facts = SittingFacts {
         paper: paper.to_owned(),
         reserve_of: state.replacement(id).and_then(Replacement::reserve_of),
         resit: state
@@ -125,7 +150,35 @@ fn facts(state: &State, id: SittingId, paper: &str) -> SittingFacts {
             .cloned()
             .unwrap_or_default(),
         cancelled: cancelled.collect(),
+        cancelled_at: cancelled_at.collect(),
+        began_at: BTreeMap::new(),
+    };
+    if facts.cancelled.is_empty() && facts.cancelled_at.is_empty() {
+        return facts;
     }
+    let original = state.original_of(id).map_or(id, |one| one.id);
+    let mut serving = BTreeMap::new();
+    for entry in sheets
+        .table
+        .entries()
+        .iter()
+        .filter(|entry| entry.attempt(id).is_some())
+    {
+        let seat = serving.entry((entry.district, &entry.venue));
+        let seat =
+            *seat.or_insert_with(|| state.site_serving(Some(sheets.exam), entry.district, &entry.venue));
+        let began = state
+            .began_at(original, entry.candidate)
+            .filter(|began| *began != seat);
+        let is_cancelled = |district, venue: &str| facts.cancellation(district, venue).is_some();
+        let differs = |(district, venue): &results::Place| {
+            is_cancelled(*district, venue) != is_cancelled(entry.district, &entry.venue)
+        };
+        if let Some(began) = began.map(place).filter(differs) {
+            facts.began_at.insert(entry.candidate, began);
+        }
+    }
+    facts
 }
 
 /// Each open key, from the version that its closing signed. The key of an unused reserve stays sealed.

@@ -158,8 +158,9 @@ fn planned_slot(state: &State, exam: SittingId, sat: SittingId, candidate: Candi
             .map(|person| person.district)
             .unwrap_or_default()
     };
-    let is_cancelled = state.terms(state.sitting(sat)?, district(sat)).is_cancelled();
-    (!is_cancelled).then_some(state.selected(state.sitting(exam)?, district(exam)).planned.id)
+    let terms = |id| Some(state.terms_for(state.sitting(id)?, candidate, district(id)));
+    let planned = terms(exam)?;
+    (!terms(sat)?.is_cancelled()).then_some(state.selected(planned.planned, planned.site).planned.id)
 }
 
 /// The sitting with which a chain of reserves and resits began. An original always has the lower number.

@@ -1,4 +1,4 @@
-//! The halls' codes of the day. They are derived and stored nowhere, so a restored centre prints the same ones.
+//! The halls' codes of the day. They are derived from a key and a generation, so a restored centre prints the same ones.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -11,7 +11,9 @@ use protocol::{
     feed::NodeEntry,
     gate::VersionRange,
     hall::{Day, Hall},
+    hash::Hash,
     ids::{CandidateId, DistrictId},
+    site::Site,
 };
 use state::{Command, Entrant, Group, State, Terms};
 
@@ -64,19 +66,9 @@ impl Handler for MakeHallSheets {
                 && one.district != DistrictId(0)
                 && span.is_none_or(|span| first.begins() <= span.until)
         };
-        let sheets =
-            blocking::run(move || sheets(&worker, &halls(&worker, &ids, is_wanted), &nodes, day)).await??;
-        let unserved = distinct(
-            sheets
-                .iter()
-                .filter(|one| one.addresses.is_empty())
-                .map(|one| &one.district),
-        );
-        if !unserved.is_empty() {
-            warnings.push(format!(
-                "these districts have no node yet, so their sheets have no address: {unserved}"
-            ));
-        }
+        let sheets = blocking::run(move || sheets(&worker, &halls(&worker, &ids, is_wanted), day)).await??;
+        warnings.extend(service.centre.read(|state| without_address(state, &sheets)));
+        let (sites, sheets): (BTreeSet<Site>, Vec<HallSheet>) = sheets.into_iter().unzip();
         if !service.centre.read(State::keeps_seats) {
             warnings.push(
                 "each district is one hall until the upgrade is finished and the roster is imported again"
@@ -89,6 +81,12 @@ impl Handler for MakeHallSheets {
                 distinct(sheets.iter().map(|one| &one.day))
             );
             service.propose(&caller, Command::NoteHallSheets(subject)).await?;
+            if service.centre.read(State::has_site_keys) {
+                let printed = state::sites::SiteCommand::NoteSheets(sites.into_iter().collect());
+                service
+                    .propose(&caller, Command::Subject(state::SubjectCommand::Sites(printed)))
+                    .await?;
+            }
         }
         Ok(HallSheets { sheets, warnings })
     }
@@ -119,56 +117,121 @@ pub(in crate::service) fn halls(
     halls
 }
 
-fn sheets(
+/// Each with the site whose nodes it is for. A hall has two where its venue has its own nodes, and people of the roster sit there too.
+pub(super) fn sheets(
     service: &Service,
     halls: &Halls,
-    nodes: &[NodeEntry],
     only: Option<Day>,
-) -> Result<Vec<HallSheet>, ServiceError> {
-    let (mut sheets, first) = (Vec::new(), only.unwrap_or(Day::of(service.now())));
+) -> Result<Vec<(Site, HallSheet)>, ServiceError> {
+    let mut sheets = Vec::new();
     for ((district, hall), candidates) in halls {
-        let (name, mut days) = service.centre.read(|state| {
-            (
-                district_name(state, *district),
-                exams(state, *district, candidates, first),
-            )
+        service.centre.read(|state| {
+            let own = state.site_serving(
+                candidates.iter().find_map(|(_, group)| group.borrowed().exam()),
+                *district,
+                &hall.centre,
+            );
+            let (at_own, others): (Vec<_>, Vec<_>) = candidates
+                .iter()
+                .cloned()
+                .partition(|(_, group)| own.venue.is_none() || group.borrowed().exam().is_some());
+            for (site, candidates) in [(own, at_own), (own.of_district(), others)] {
+                let found = (!candidates.is_empty())
+                    .then(|| of_hall(service, state, (site, hall), &candidates, only));
+                sheets.extend(found.into_iter().flatten().map(|sheet| (site, sheet)));
+            }
         });
-        if let Some(day) = only {
-            days = [(day, days.remove(&day).unwrap_or_default())].into();
-        }
-        let own = nodes.iter().filter(|node| node.district == *district);
-        let addresses: Vec<_> = own
-            .map(|node| format!("{}/hall", node.candidate_url.trim_end_matches('/')))
-            .collect();
-        sheets.extend(days.into_iter().take(DAYS_MAX).map(|(day, exams)| HallSheet {
-            district: name.clone(),
-            centre: hall.centre.clone(),
-            hall: hall.name.clone(),
-            day: format_day(day),
-            code: hall.id().code(&service.cluster_key.telephone_key(*district), day),
-            candidates: candidates.chunk_by(|a, b| a.0 == b.0).count(),
-            addresses: addresses.clone(),
-            exams,
-        }));
         if sheets.len() > SHEETS_MAX {
             return Err(ServiceError::bad_request(format!(
                 "these are more than {SHEETS_MAX} sheets; name a district or a day"
             )));
         }
     }
-    sheets.sort_by(|a, b| (&a.district, &a.day).cmp(&(&b.district, &b.day)));
+    sheets.sort_by(|(_, a), (_, b)| (&a.district, &a.day).cmp(&(&b.district, &b.day)));
     Ok(sheets)
+}
+
+fn of_hall(
+    service: &Service,
+    state: &State,
+    (site, hall): (Site, &Hall),
+    candidates: &[(CandidateId, Group<String>)],
+    only: Option<Day>,
+) -> Vec<HallSheet> {
+    let Some(key) = telephone_key(service, state, site) else {
+        return Vec::new();
+    };
+    let venue = exams::Venue::site_named(site.district, &hall.centre);
+    let mut days = exams(state, venue, candidates, only.unwrap_or(Day::of(service.now())));
+    if let Some(day) = only {
+        days = [(day, days.remove(&day).unwrap_or_default())].into();
+    }
+    let joined = state.nodes_at(site).filter_map(|(_, row)| row.contact.as_ref());
+    let addresses: Vec<_> = joined
+        .map(|node| format!("{}/hall", node.candidate_url.trim_end_matches('/')))
+        .collect();
+    let sheet = |(day, exams)| HallSheet {
+        district: district_name(state, site.district),
+        centre: hall.centre.clone(),
+        hall: hall.name.clone(),
+        day: format_day(day),
+        code: hall.id().code_of_generation(
+            &key,
+            day,
+            state.hall_code_generation(site.district, hall.id(), day),
+        ),
+        candidates: candidates.chunk_by(|a, b| a.0 == b.0).count(),
+        addresses: addresses.clone(),
+        exams,
+    };
+    days.into_iter().take(DAYS_MAX).map(sheet).collect()
+}
+
+/// Of sites at which no node has joined.
+fn without_address(state: &State, sheets: &[(Site, HallSheet)]) -> impl Iterator<Item = String> + use<> {
+    let sites: BTreeSet<Site> = sheets
+        .iter()
+        .filter(|(_, one)| one.addresses.is_empty())
+        .map(|(site, _)| *site)
+        .collect();
+    let warning = |(what, is_venue): (&str, bool)| {
+        let names: Vec<_> = sites
+            .iter()
+            .filter(|site| site.venue.is_some() == is_venue)
+            .map(|site| state.site_name(*site))
+            .collect();
+        (!names.is_empty()).then(|| {
+            format!(
+                "these {what} have no node yet, so their sheets have no address: {}",
+                distinct(names.iter())
+            )
+        })
+    };
+    [("districts", false), ("exam centres", true)]
+        .map(warning)
+        .into_iter()
+        .flatten()
+}
+
+/// The key of a site's telephone and hall codes. A district's first is derived, so it is known before the leader has sent it.
+pub(in crate::service) fn telephone_key(service: &Service, state: &State, site: Site) -> Option<Hash> {
+    let derived = || {
+        site.venue
+            .is_none()
+            .then(|| service.cluster_key.telephone_key(site.district))
+    };
+    state.telephone_key(site).or_else(derived)
 }
 
 /// The exams of one hall's candidates, by day from `first` on.
 fn exams(
     state: &State,
-    district: DistrictId,
+    venue: Site,
     hall: &[(CandidateId, Group<String>)],
     first: Day,
 ) -> BTreeMap<Day, Vec<HallExam>> {
     let mut coming: Vec<_> = state
-        .terms_in(district)
+        .terms_in(venue)
         .filter(|terms| terms.takes_place() && first.begins() <= terms.ends())
         .collect();
     coming.sort_by_key(Terms::opens);
@@ -213,7 +276,7 @@ fn distinct<'a>(names: impl Iterator<Item = &'a String>) -> String {
     Vec::from_iter(names).join(", ")
 }
 
-fn parse_day(text: &str) -> Result<Day, ServiceError> {
+pub(super) fn parse_day(text: &str) -> Result<Day, ServiceError> {
     let midnight = text
         .parse::<Date>()
         .and_then(|date| Offset::UTC.to_timestamp(date.into()));

@@ -61,6 +61,11 @@ fn find(
             };
             let others: Vec<_> = state
                 .terms_in(district)
+                .flat_map(|other| {
+                    state
+                        .all_terms(other.planned)
+                        .filter(|one| one.district == district)
+                })
                 .filter(|other| is_other(other) && is_near(other))
                 .collect();
             let mut seats = HashMap::<_, Vec<(CandidateId, Stay)>>::new();

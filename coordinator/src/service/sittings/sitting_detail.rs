@@ -1,6 +1,9 @@
 //! One sitting by district, with its history and whom its notices reached.
 
-use std::{collections::BTreeMap, sync::Arc};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+};
 
 use ops_api::{
     Permission, SittingCounts,
@@ -10,6 +13,7 @@ use ops_api::{
 use protocol::{
     amendment::{Amendment, BoardTime},
     ids::DistrictId,
+    site::Site,
     sitting::Sitting,
 };
 use state::{Act, State, Terms};
@@ -25,7 +29,18 @@ use crate::{
     },
 };
 
-type Amendments = BTreeMap<DistrictId, Amendment>;
+type Amendments = BTreeMap<Site, Amendment>;
+
+/// Some districts and venues of a sitting, with their candidates counted.
+pub(in crate::service) struct Places {
+    pub(in crate::service) districts: Vec<DistrictState>,
+    /// By district and name.
+    pub(in crate::service) venues: Vec<DistrictState>,
+    /// How many of their candidates have begun, each counted once.
+    pub(in crate::service) begun: u64,
+    /// How many of those cannot go on.
+    pub(in crate::service) finished: u64,
+}
 
 impl Handler for GetSitting {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
@@ -33,7 +48,7 @@ impl Handler for GetSitting {
         let original = service
             .centre
             .read(|state| state.original_of(self.sitting).cloned())?;
-        detail(&service, &original, &scope, |_| ()).await
+        detail(&service, &original, &scope, |_, _| ()).await
     }
 }
 
@@ -42,16 +57,18 @@ async fn detail(
     service: &Service,
     original: &Sitting,
     scope: &Scope,
-    observe: impl FnMut(&Sitter<'_>),
+    observe: impl FnMut(&State, &Sitter<'_>),
 ) -> Result<SittingDetail, ServiceError> {
     let amendments: Amendments = service.centre.read(|state| {
         let seen = state
-            .all_terms(original)
+            .district_terms(original)
+            .chain(state.venue_terms(original))
             .filter(|terms| scope.sees(terms.district));
-        seen.map(|terms| (terms.district, terms.amendment.clone()))
-            .collect()
+        seen.map(|terms| (terms.site, terms.amendment.clone())).collect()
     });
-    let (districts, _) = districts(service, original, &amendments, observe).await?;
+    let Places {
+        districts, venues, ..
+    } = places(service, original, &amendments, observe).await?;
     let notices = notices(service, original, &amendments).await?;
     service.centre.read(|state| {
         let row = query::sittings(state, |id| scope.sees(id))
@@ -65,6 +82,7 @@ async fn detail(
         Ok(SittingDetail {
             sitting: row.ok_or_else(|| unknown_sitting(original.id))?,
             districts,
+            venues,
             named: named
                 .filter(|id| {
                     state
@@ -118,7 +136,13 @@ impl Handler for GetProgress {
                 .filter_map(|name| Some((name.clone(), whole.halls.get(name)?.clone())))
                 .collect();
             sitting.candidates = districts.iter().map(|row| row.counts.expected as usize).sum();
+            let venues = whole
+                .detail
+                .venues
+                .iter()
+                .filter(|row| sitting.districts.contains(&row.terms.district));
             let detail = SittingDetail {
+                venues: venues.cloned().collect(),
                 sitting,
                 districts,
                 named: [].into(),
@@ -137,9 +161,9 @@ impl Handler for GetProgress {
 /// The sitting in all its districts.
 async fn course(service: &Service, original: &Sitting) -> Result<Progress, ServiceError> {
     let mut minutes: BTreeMap<DistrictId, BTreeMap<i64, [u32; 2]>> = BTreeMap::new();
-    let mut halls = HallTally::default();
-    let detail = detail(service, original, &Scope::default(), |sitter| {
-        halls.count(sitter);
+    let mut halls = service.centre.read(|state| HallTally::new(state, original.id));
+    let detail = detail(service, original, &Scope::default(), |state, sitter| {
+        halls.count(state, sitter);
         let Some(reached) = sitter.milestones else { return };
         let times = [reached.started, reached.handed_in];
         for (column, at) in times.into_iter().flatten().enumerate() {
@@ -165,56 +189,88 @@ async fn course(service: &Service, original: &Sitting) -> Result<Progress, Servi
     })
 }
 
-/// The districts as they are under these amendments, and how many of their candidates have begun and cannot go on.
-pub(in crate::service) async fn districts(
+/// The sites as they are under these amendments. A district's counts include all its venues.
+pub(in crate::service) async fn places(
     service: &Service,
     original: &Sitting,
     amendments: &Amendments,
-    mut observe: impl FnMut(&Sitter<'_>),
-) -> Result<(Vec<DistrictState>, u64), ServiceError> {
-    let mut rows: BTreeMap<DistrictId, _> = service.centre.read(|state| {
-        let row = |(district, amendment): (&DistrictId, &Amendment)| {
-            let row = nobody_yet(
-                state,
-                &Terms {
-                    amendment,
-                    ..state.terms(original, *district)
-                },
-            );
-            (*district, (row, amendment.time, amendment.apply(original)))
+    mut observe: impl FnMut(&State, &Sitter<'_>),
+) -> Result<Places, ServiceError> {
+    let (mut rows, times) = service.centre.read(|state| {
+        let row = |(site, amendment): (&Site, &Amendment)| {
+            (
+                *site,
+                nobody_yet(
+                    state,
+                    &Terms {
+                        amendment,
+                        ..state.terms(original, *site)
+                    },
+                ),
+            )
         };
-        amendments.iter().map(row).collect()
+        let held = state
+            .venue_terms(original)
+            .map(|terms| (terms.site, terms.amendment));
+        let all = held.chain(amendments.iter().map(|(site, amendment)| (*site, amendment)));
+        let times: BTreeMap<_, _> = all
+            .map(|(site, amendment)| (site, (amendment.time, amendment.apply(original))))
+            .collect();
+        (amendments.iter().map(row).collect::<BTreeMap<_, _>>(), times)
     });
-    let (now, mut finished) = (service.now(), 0);
+    let (now, mut begun, mut finished) = (service.now(), 0, 0);
     progress::visit(service, original, |state, sitter| {
-        let Some((row, time, amended)) = rows.get_mut(&sitter.district) else {
+        let sites = [
+            Some(sitter.site),
+            sitter.site.venue.map(|_| sitter.site.of_district()),
+        ]
+        .map(|site| site.filter(|site| times.contains_key(site)));
+        if !sites.iter().flatten().any(|site| rows.contains_key(site)) {
             return;
-        };
-        observe(&sitter);
-        query::count(&mut row.counts, sitter.milestones);
-        row.counts.waiting += u64::from(sitter.is_waiting);
-        let Some((_, attempt)) = sitter.begun else { return };
-        let ends = if *time == BoardTime::default() {
-            sitter
-                .milestones
-                .and_then(|reached| reached.deadline)
-                .filter(|ends| now < *ends)
-        } else {
-            let extra_permille = state
-                .entrant(amended.exam(), sitter.id)
-                .map_or(0, |one| one.extra_permille);
-            time.due(amended, attempt, attempt.started, extra_permille, now)
-                .map(|(_, ends)| ends)
-        };
-        if let Some(ends) = ends {
-            row.first_deadline = Some(row.first_deadline.map_or(ends.0, |first| first.min(ends.0)));
-            row.last_deadline = row.last_deadline.max(Some(ends.0));
-        } else {
-            finished += 1;
+        }
+        observe(state, &sitter);
+        let own = sites.iter().flatten().find_map(|site| times.get(site));
+        let ends = own.and_then(|(time, amended)| deadline(state, &sitter, (*time, amended), now));
+        begun += u64::from(sitter.begun.is_some());
+        finished += u64::from(sitter.begun.is_some() && ends.is_none());
+        for site in sites.iter().flatten() {
+            let Some(row) = rows.get_mut(site) else { continue };
+            query::count(&mut row.counts, sitter.milestones);
+            row.counts.waiting += u64::from(sitter.is_waiting);
+            row.first_deadline = row.first_deadline.into_iter().chain(ends).min();
+            row.last_deadline = row.last_deadline.max(ends);
         }
     })
     .await?;
-    Ok((rows.into_values().map(|(row, ..)| row).collect(), finished))
+    let (mut venues, districts): (Vec<_>, Vec<_>) =
+        rows.into_values().partition(|row| row.terms.venue.is_some());
+    venues.sort_by_cached_key(|row| (row.terms.district.clone(), row.terms.venue.clone()));
+    Ok(Places {
+        districts,
+        venues,
+        begun,
+        finished,
+    })
+}
+
+/// With the board's time. `None` for somebody who has not begun, or cannot go on.
+fn deadline(
+    state: &State,
+    sitter: &Sitter<'_>,
+    (time, amended): (BoardTime, &Sitting),
+    now: protocol::time::Instant,
+) -> Option<i64> {
+    let (_, attempt) = sitter.begun?;
+    let ends = if time == BoardTime::default() {
+        sitter.milestones?.deadline.filter(|ends| now < *ends)?
+    } else {
+        let extra_permille = state
+            .entrant(amended.exam(), sitter.id)
+            .map_or(0, |one| one.extra_permille);
+        time.due(amended, attempt, attempt.started, extra_permille, now)?
+            .1
+    };
+    Some(ends.0)
 }
 
 /// A district before its candidates are counted.
@@ -251,7 +307,11 @@ async fn notices(
         return Ok(Vec::new());
     }
     progress::visit(service, original, |state, sitter| {
-        let Some(((_, attempt), amendment)) = sitter.begun.zip(amendments.get(&sitter.district)) else {
+        let Some(((_, attempt), amendment)) = sitter.begun.zip(
+            amendments
+                .get(&sitter.site)
+                .or_else(|| amendments.get(&sitter.district.into())),
+        ) else {
             return;
         };
         let electives = attempt.started.and_then(|start| state.electives(start.paper));
@@ -272,18 +332,21 @@ async fn notices(
 }
 
 fn revisions(state: &State, original: &Sitting, scope: &Scope) -> Vec<RevisionRow> {
-    let rows = state
-        .revisions_of(original.id)
-        .cloned()
-        .filter_map(|mut revision| {
-            revision.change.districts.retain(|district| scope.sees(*district));
-            revision.change.districts.first()?;
-            Some(RevisionRow {
-                at: revision.at.0,
-                by: revision.by,
-                reason: revision.change.reason.clone(),
-                what: state.describe(&Act::ChangeSitting(revision.change)),
-            })
-        });
+    let rows = state.revisions_of(original.id).filter_map(|(revision, venues)| {
+        let mut change = revision.change.clone();
+        change.districts.retain(|district| scope.sees(*district));
+        let venues: BTreeSet<Site> = venues
+            .into_iter()
+            .flatten()
+            .copied()
+            .filter(|site| scope.sees(site.district))
+            .collect();
+        (!change.districts.is_empty() || !venues.is_empty()).then(|| RevisionRow {
+            at: revision.at.0,
+            by: revision.by.clone(),
+            reason: change.reason.clone(),
+            what: state.describe(&Act::of_change(change, venues)),
+        })
+    });
     rows.collect()
 }

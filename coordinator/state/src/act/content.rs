@@ -17,7 +17,7 @@ use serde::{Deserialize, Serialize};
 pub struct SittingChange {
     /// Naming a reserve changes its original, whose amendments it shares.
     pub sitting: SittingId,
-    /// At least one, and each a district of the sitting.
+    /// Each a district of the sitting. There is at least one, unless the act names venues.
     pub districts: BTreeSet<DistrictId>,
     /// What happens to the sitting there.
     pub change: Change,

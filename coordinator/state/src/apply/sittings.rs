@@ -42,12 +42,18 @@ impl State {
                 reserve,
             } => registry.plan_with_reserve(sitting, versions, *reserve, changes),
             Command::SetCheck(check) => registry.set_check(*check, changes),
-            Command::SetGate { district, gate } => registry.set_gate(*district, gate, changes),
+            Command::SetGate { district, gate } => registry.set_gate((*district).into(), gate, changes),
             Command::SetTelephoneKey(district, key) => registry.set_telephone_key(*district, *key, changes),
-            Command::Reopen { district, order } => registry.reopen(*district, order, at, changes),
+            Command::Reopen { district, order } => {
+                let site = self
+                    .site_of_attempt(order.attempt)
+                    .filter(|site| site.district == *district);
+                self.registry
+                    .reopen(site.unwrap_or((*district).into()), order, at, changes)
+            }
             Command::NoteLost { sittings } => registry.note_lost(sittings, changes),
             Command::NoteLostChange(district, change) => {
-                registry.note_lost_change(*district, change, changes)
+                registry.note_lost_change((*district).into(), change, changes)
             }
             Command::TakeBackSitting { sitting } => registry.take_back_sitting(*sitting, at, changes),
             // `decide` lists every command.

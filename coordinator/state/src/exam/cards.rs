@@ -2,9 +2,9 @@
 //! command made it.
 
 use exams::Registration;
-use protocol::{codec, exam::ExamId, hash::Hash, ids::CandidateId};
+use protocol::{codec, exam::ExamId, hash::Hash, ids::CandidateId, site::Site};
 
-use super::Timetable;
+use super::{Timetable, seated_at};
 use crate::{effects::Changes, state::State};
 
 impl State {
@@ -12,7 +12,7 @@ impl State {
     pub fn card_fingerprint(
         &self,
         timetable: &Timetable,
-        exam: ExamId,
+        (exam, id): (ExamId, CandidateId),
         one: &Registration,
         code_hash: Hash,
     ) -> u64 {
@@ -37,9 +37,22 @@ impl State {
                 self.exam(exam).map(|exam| exam.settings.report_before_minutes),
             ),
         );
-        let mut first = [0; 8];
-        first.copy_from_slice(&Hash::blake3(&codec::encode(&facts).unwrap_or_default()).as_bytes()[..8]);
+        let (mut bytes, mut first) = (codec::encode(&facts).unwrap_or_default(), [0; 8]);
+        if let Some(site) = seated_at(one).filter(|site| self.has_own_nodes(*site)) {
+            bytes.push(0);
+            bytes.extend(self.address_at(site, id).unwrap_or_default().bytes());
+        }
+        first.copy_from_slice(&Hash::blake3(&bytes).as_bytes()[..8]);
         u64::from_be_bytes(first)
+    }
+
+    /// Where somebody signs in at a site, whose candidates are spread over the nodes that have joined. A replacement under the old
+    /// address changes nobody's.
+    pub fn address_at(&self, site: Site, id: CandidateId) -> Option<&str> {
+        let joined = self.nodes_at(site).filter_map(|(_, row)| row.contact.as_ref());
+        let mut all: Vec<_> = joined.map(|contact| contact.candidate_url.as_str()).collect();
+        all.sort_unstable();
+        all.get(id.0 as usize % all.len().max(1)).copied()
     }
 
     /// The fingerprint of the newest card that was made of a registration.
@@ -52,7 +65,8 @@ impl State {
         let (made, row) = (self.card(exam, id)?, self.registered(exam, id)?);
         Some(
             row.removed.is_none()
-                && made == self.card_fingerprint(timetable, exam, &row.registration, self.code_hash(id)?),
+                && made
+                    == self.card_fingerprint(timetable, (exam, id), &row.registration, self.code_hash(id)?),
         )
     }
 

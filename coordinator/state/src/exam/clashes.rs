@@ -10,12 +10,12 @@ use protocol::{
     time::Instant,
 };
 
-use super::{Slot, Timetable, pages::Touched};
+use super::{Slot, Timetable, pages::Touched, seated_at};
 use crate::{
     cohorts::Group,
     command::NewSitting,
     effects::Changes,
-    registry::{ChangePlan, Terms, named},
+    registry::{Terms, named},
     rejection::Rejection,
     state::State,
     wording::time,
@@ -177,7 +177,7 @@ impl State {
         Ok(())
     }
 
-    /// Checks the times that a sitting would have in some districts. Does nothing for a sitting by batch.
+    /// Checks the times that a sitting would have at some sites. Does nothing for a sitting by batch.
     pub(crate) fn check_exam_times(&self, terms: &[Terms<'_>]) -> Result<(), Rejection> {
         let Some(exam) = terms
             .first()
@@ -197,15 +197,6 @@ impl State {
                 .collect();
             self.check_clashes(&timetable, exam, &all)
         })
-    }
-
-    pub(crate) fn check_exam_move(&self, plan: &ChangePlan) -> Result<(), Rejection> {
-        let original = self.registry.known_sitting(plan.original)?;
-        let moved = plan.amendments.iter().map(|(district, amendment)| Terms {
-            amendment,
-            ..self.selected(original, *district)
-        });
-        self.check_exam_times(&moved.collect::<Vec<_>>())
     }
 
     /// Checks a new sitting of an exam. Where it is the second, those who have a seat in the first, or may have sat it, stay there.
@@ -228,7 +219,7 @@ impl State {
             let one = &self.registered(exam, id)?.registration;
             let shift = timetable.slot(exam, one).shift()?;
             let paper = self
-                .selected(self.sitting(shift.sitting)?, shift.district)
+                .selected(self.sitting(shift.sitting)?, seated_at(one)?)
                 .planned
                 .paper;
             let may_have_sat =

@@ -6,9 +6,11 @@ use std::collections::BTreeMap;
 use exams::{Registration, Shift, Stay};
 use protocol::{
     exam::{ExamId, default_sitting},
-    ids::{DistrictId, SittingId},
+    ids::SittingId,
+    site::Site,
 };
 
+use super::seated_at;
 use crate::{registry::Terms, state::State};
 
 /// Extra time is at most the duration again.
@@ -17,8 +19,8 @@ const EXTRA_PERMILLE_MAX: u16 = 1000;
 /// The sittings of all exams, without reserves and resits.
 #[derive(Debug, Clone, Default)]
 pub struct Timetable {
-    /// Each with whether it is stopped.
-    shifts: BTreeMap<(DistrictId, ExamId), Vec<(Shift, bool)>>,
+    /// Each with whether it is stopped. A venue stands here only if it may differ from its district.
+    shifts: BTreeMap<(ExamId, Site), Vec<(Shift, bool)>>,
     /// From the first opening of each exam to the latest that anybody can write.
     spans: BTreeMap<ExamId, Stay>,
 }
@@ -52,8 +54,8 @@ impl State {
         let mut timetable = Timetable::default();
         let ids = self.registry.shifts.values().flatten();
         for sitting in ids.filter_map(|id| self.sitting(*id)) {
-            for district in &sitting.districts {
-                timetable.put(&self.selected(sitting, *district));
+            for terms in self.all_terms(sitting) {
+                timetable.put(&self.selected(sitting, terms.site));
             }
         }
         timetable
@@ -61,12 +63,13 @@ impl State {
 }
 
 impl Timetable {
-    /// Adds a sitting in one district, or replaces it. Does nothing for a sitting by batch.
+    /// Adds a sitting at one site, or replaces it. Does nothing for a sitting by batch.
     pub(super) fn put(&mut self, terms: &Terms<'_>) {
         let (Some(exam), shift) = (terms.exam, terms.shift()) else {
             return;
         };
-        let shifts = self.shifts.entry((terms.district, exam)).or_default();
+        let held = self.at(exam, terms.site).cloned().unwrap_or_default();
+        let shifts = self.shifts.entry((exam, terms.site)).or_insert(held);
         shifts.retain(|(other, _)| other.sitting != shift.sitting);
         shifts.push((shift, terms.is_cancelled() || terms.is_withdrawn));
         let longest = shift.stay(EXTRA_PERMILLE_MAX);
@@ -74,11 +77,33 @@ impl Timetable {
         (span.from, span.until) = (span.from.min(longest.from), span.until.max(longest.until));
     }
 
+    fn at(&self, exam: ExamId, site: Site) -> Option<&Vec<(Shift, bool)>> {
+        let own = self.shifts.get(&(exam, site));
+        own.or_else(|| self.shifts.get(&(exam, site.of_district())))
+    }
+
+    /// A draw asks millions of times, so the venue's name is hashed only in a district where that can matter.
+    fn site_of(&self, exam: ExamId, registration: &Registration) -> Option<Site> {
+        let district = Site::from(registration.district?);
+        match self.shifts.range((exam, district)..).nth(1) {
+            Some(((of, next), _)) if (*of, next.district) == (exam, district.district) => {
+                seated_at(registration)
+            }
+            _ => Some(district),
+        }
+    }
+
+    /// Whether a sitting is cancelled at a venue, or its paper there withdrawn.
+    pub fn is_stopped_at(&self, exam: ExamId, venue: Site, sitting: SittingId) -> bool {
+        let mut all = self.at(exam, venue).into_iter().flatten();
+        all.any(|(shift, is_stopped)| *is_stopped && shift.sitting == sitting)
+    }
+
     /// When a registration sits. A sitting that is not held in its district counts as none.
     pub fn slot(&self, exam: ExamId, registration: &Registration) -> Slot {
-        let Some(shifts) = registration
-            .district
-            .and_then(|district| self.shifts.get(&(district, exam)))
+        let Some(shifts) = self
+            .site_of(exam, registration)
+            .and_then(|site| self.at(exam, site))
         else {
             return Slot::Unplanned;
         };
@@ -107,7 +132,10 @@ impl Timetable {
 
     /// An exam's sittings that take place, by district.
     pub fn shifts(&self, exam: ExamId) -> impl Iterator<Item = Shift> {
-        let own = self.shifts.iter().filter(move |((_, of), _)| *of == exam);
+        let own = self
+            .shifts
+            .iter()
+            .filter(move |((of, site), _)| *of == exam && site.venue.is_none());
         own.flat_map(|(_, shifts)| shifts)
             .filter(|(_, is_stopped)| !is_stopped)
             .map(|(shift, _)| *shift)

@@ -121,7 +121,7 @@ impl State {
     /// The same as [`Self::person`], if the sitting is or was for them.
     pub fn rostered_person(&self, sitting: &Sitting, candidate: CandidateId) -> Option<Person<'_>> {
         self.person(sitting.id, candidate).filter(|person| {
-            let terms = self.terms(sitting, person.district);
+            let terms = self.terms_for(sitting, candidate, person.district);
             let is_out = match terms.exam {
                 Some(exam) => self
                     .registered(exam, candidate)

@@ -1,38 +1,37 @@
 //! Changes to sittings. [`Registry::plan_change`] works out all that a change would do; the preview shows that plan, and the second
 //! approval writes it.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use protocol::{
-    amendment::{Amendment, BOARD_TIME_MS_MAX, Message, Notice, Replacement},
+    amendment::{Amendment, Notice, Replacement},
     hash::Hash,
     ids::{DistrictId, PaperRef, Revision, SittingId},
-    sitting::Sitting,
+    site::Site,
     telephone::Order,
     time::Instant,
 };
 use serde::{Deserialize, Serialize};
 
-use super::{Clashes, Registry, ScheduleRow, Terms};
+use super::{
+    Clashes, Registry, ScheduleRow, Terms,
+    change_rules::refusal,
+    rows::AmendmentRow,
+    venue_amendments::{VenueAmendments, VenueRow, effective, within},
+};
 use crate::{
     act::{Change, SittingChange},
-    bounds::{
-        NAME_BYTES_MAX, NOTICE_BYTES_MAX, NOTICES_MAX, REASON_BYTES_MAX, REVISIONS_MAX, SITTINGS_MAX,
-        TRANSLATIONS_MAX, count_within, optional_text, room, text,
-    },
+    bounds::{NOTICES_MAX, SITTINGS_MAX, count_within, room},
     effects::{Changes, Outcome},
     rejection::Rejection,
     row::Number,
     table::{Table, Tag},
-    wording,
 };
 
-/// A reserve that replaces a released paper is released so long before the opening.
-const RESERVE_LEAD_MS: i64 = 15 * 60_000;
-
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq)]
 pub(crate) struct Amendments {
     pub(crate) by_district: Table<(SittingId, DistrictId), AmendmentRow>,
+    pub(crate) venues: VenueAmendments,
     /// The history of each sitting, from 1.
     pub(crate) revisions: Table<(SittingId, Number), SittingRevision>,
     /// Reserves and resits, lost ones too.
@@ -40,12 +39,6 @@ pub(crate) struct Amendments {
     /// What nodes hold beyond `by_district`, after a restore.
     pub(crate) lost: Table<(SittingId, DistrictId), Amendment>,
     pub(crate) telephone_keys: Table<DistrictId, (Revision, Hash)>,
-}
-
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct AmendmentRow {
-    pub(crate) amendment: Amendment,
-    pub(crate) revision: Revision,
 }
 
 /// One step in the history of a sitting.
@@ -64,12 +57,14 @@ pub struct SittingRevision {
 pub struct ChangePlan {
     /// The sitting that holds the amendments; never a reserve.
     pub original: SittingId,
-    /// The new amendment of each district in which something changes.
-    pub amendments: BTreeMap<DistrictId, Amendment>,
+    /// The new amendment of each district in which something changes, and of each such venue that is named or has its own.
+    pub amendments: BTreeMap<Site, Amendment>,
     /// The papers that get another time of release; `None` for one that nobody will sit any more.
     pub releases: BTreeMap<PaperRef, Option<Instant>>,
     /// The paper for which a reserve sitting must be made first.
     pub new_reserve: Option<PaperRef>,
+    /// The venues' own parts of `amendments`.
+    own: BTreeMap<Site, Amendment>,
     decided: Instant,
 }
 
@@ -77,6 +72,7 @@ impl Amendments {
     pub(crate) fn new() -> Self {
         Self {
             by_district: Table::new(Tag::Amendments),
+            venues: VenueAmendments::new(),
             revisions: Table::new(Tag::SittingRevisions),
             replacements: Table::new(Tag::Replacements),
             lost: Table::new(Tag::LostAmendments),
@@ -87,53 +83,52 @@ impl Amendments {
     pub(crate) fn revisions_of(
         &self,
         sitting: SittingId,
-    ) -> impl DoubleEndedIterator<Item = &SittingRevision> {
+    ) -> impl DoubleEndedIterator<Item = (Number, &SittingRevision)> {
         self.revisions
             .range((sitting, Number(0))..=(sitting, Number(u64::MAX)))
-            .map(|(_, row)| row)
+            .map(|((_, number), row)| (*number, row))
+    }
+
+    pub(super) fn revision_count(&self, sitting: SittingId) -> u64 {
+        self.revisions_of(sitting)
+            .next_back()
+            .map_or(0, |(number, _)| number.0)
     }
 }
 
 impl Registry {
-    /// What the change would do now, or why it is not possible.
-    pub(crate) fn plan_change(&self, asked: &SittingChange, now: Instant) -> Result<ChangePlan, Rejection> {
+    /// What the change would do now in its districts and at these venues, or why it is not possible.
+    pub(crate) fn plan_change(
+        &self,
+        asked: &SittingChange,
+        venues: &BTreeSet<Site>,
+        now: Instant,
+    ) -> Result<ChangePlan, Rejection> {
         let original = self.known_sitting(self.original_of(asked.sitting))?;
-        self.check_change(asked, original, now)?;
+        let named: Vec<Site> = asked
+            .districts
+            .iter()
+            .map(|id| Site::from(*id))
+            .chain(venues.iter().copied())
+            .collect();
+        self.check_change(asked, &named, original, now)?;
         let last = self.amendments.revisions_of(original.id).next_back();
         let mut plan = ChangePlan {
             original: original.id,
             amendments: BTreeMap::new(),
             releases: BTreeMap::new(),
             new_reserve: None,
-            decided: last.map_or(now, |last| now.max(last.at.plus_ms(1))),
+            own: BTreeMap::new(),
+            decided: last.map_or(now, |(_, last)| now.max(last.at.plus_ms(1))),
         };
-        for district in &asked.districts {
-            let terms = self.selected(original, *district);
-            let mut amendment = terms
-                .amendment
-                .join(&self.increment(asked, &terms, &mut plan, now)?);
-            if amendment == *terms.amendment {
-                continue;
-            }
-            let after = Terms {
-                amendment: &amendment,
-                ..terms
-            };
-            if let Some(why) = refusal(&asked.change, &terms, &after, now) {
-                let place = self.district_names([district]);
-                return Err(Rejection::NotPossible(format!(
-                    "in {place}, sitting {} {why}",
-                    asked.sitting
-                )));
-            }
-            if matches!(asked.change, Change::Move(_)) {
-                self.check_overlap(&[after], Clashes::NotWithdrawn)?;
-            }
-            count_within("notices of a sitting", amendment.notices.len(), NOTICES_MAX)?;
-            if !asked.reason.is_empty() {
-                amendment.reason = Some((plan.decided, asked.reason.clone()));
-            }
-            plan.amendments.insert(*district, amendment);
+        for site in named {
+            self.plan_at(asked, &self.selected(original, site), &mut plan, now)?;
+        }
+        if matches!(asked.change, Change::Move(_)) {
+            self.check_overlap(
+                &self.terms_after(original, &plan.amendments),
+                Clashes::NotWithdrawn,
+            )?;
         }
         plan.releases = match asked.change {
             Change::Paper(paper) => self
@@ -149,21 +144,75 @@ impl Registry {
         Ok(plan)
     }
 
+    /// Adds one site to the plan, and with a district those of its venues that have their own amendments.
+    fn plan_at(
+        &self,
+        asked: &SittingChange,
+        terms: &Terms<'_>,
+        plan: &mut ChangePlan,
+        now: Instant,
+    ) -> Result<(), Rejection> {
+        let (original, site) = (terms.original, terms.site);
+        let held = match site.venue {
+            Some(_) => self.own_amendment(original, site),
+            None => terms.amendment.clone(),
+        };
+        let mut own = held.join(&self.increment(asked, terms, plan, now)?);
+        if own == held {
+            return Ok(());
+        }
+        if !asked.reason.is_empty() {
+            own.reason = Some((plan.decided, asked.reason.clone()));
+        }
+        let district = self.amendment(original, site.of_district());
+        let amendment = match site.venue {
+            Some(_) => effective(terms.planned, terms.amendment, [district, &own], now),
+            None => own.clone(),
+        };
+        let after = Terms {
+            amendment: &amendment,
+            ..*terms
+        };
+        if let Some(why) = refusal(&asked.change, terms, &after, now) {
+            let place = self.place_name(site);
+            return Err(Rejection::NotPossible(format!(
+                "in {place}, sitting {} {why}",
+                asked.sitting
+            )));
+        }
+        count_within("notices of a sitting", own.notices.len(), NOTICES_MAX)?;
+        if site.venue.is_none() {
+            for ((_, venue), row) in self.amendments.venues.rows.range(within(original, site.district)) {
+                let (held, own) = (&row.effective.amendment, self.own_amendment(original, *venue));
+                let sum = effective(terms.planned, held, [&amendment, &own], now);
+                if sum != *held {
+                    plan.amendments.insert(*venue, sum);
+                    plan.own.insert(*venue, own);
+                }
+            }
+        }
+        if amendment != *terms.amendment {
+            plan.amendments.insert(site, amendment);
+            plan.own.extend(site.venue.map(|_| (site, own)));
+        }
+        Ok(())
+    }
+
     pub(super) fn change_sitting(
         &mut self,
-        asked: &SittingChange,
+        (asked, venues): (&SittingChange, &BTreeSet<Site>),
         by: &str,
         now: Instant,
         changes: &mut Changes,
     ) -> Result<(), Rejection> {
-        let plan = self.plan_change(asked, now)?;
+        let plan = self.plan_change(asked, venues, now)?;
         if plan.amendments.is_empty() {
             return Ok(());
         }
         if let Some(paper) = plan.new_reserve {
             self.place_reserve(plan.original, paper, changes)?;
         }
-        self.amend(plan.original, plan.amendments, changes);
+        self.amend(plan.original, plan.amendments, plan.own, changes);
         for (paper, at) in plan.releases {
             match at {
                 Some(at) => self
@@ -173,7 +222,13 @@ impl Registry {
                 None => self.consent.schedules.remove(changes, &paper),
             }
         }
-        let number = Number(self.amendments.revisions_of(plan.original).count() as u64 + 1);
+        let number = Number(self.amendments.revision_count(plan.original) + 1);
+        if !venues.is_empty() {
+            self.amendments
+                .venues
+                .named
+                .put(changes, (plan.original, number), venues.clone());
+        }
         let revision = SittingRevision {
             at: plan.decided,
             by: by.into(),
@@ -185,28 +240,37 @@ impl Registry {
         Ok(())
     }
 
-    /// Puts amendments into the districts' feeds.
+    /// Puts amendments into the sites' feeds. A venue that is not in `own` keeps its own part.
     pub(super) fn amend(
         &mut self,
         sitting: SittingId,
-        amendments: BTreeMap<DistrictId, Amendment>,
+        amendments: BTreeMap<Site, Amendment>,
+        mut own: BTreeMap<Site, Amendment>,
         changes: &mut Changes,
     ) {
-        for (district, amendment) in amendments {
-            let key = (sitting, district);
-            if self
-                .amendments
-                .lost
-                .get(&key)
-                .is_some_and(|lost| amendment.includes(lost))
-            {
-                self.amendments.lost.remove(changes, &key);
+        for (site, amendment) in amendments {
+            let effective = AmendmentRow {
+                amendment,
+                revision: self.bump(changes),
+            };
+            if site.venue.is_none() {
+                self.amendments
+                    .by_district
+                    .put(changes, (sitting, site.district), effective);
+                continue;
             }
-            let revision = self.bump(changes);
-            self.amendments
-                .by_district
-                .put(changes, key, AmendmentRow { amendment, revision });
+            let (rows, key) = (&mut self.amendments.venues.rows, (sitting, site));
+            let own = own.remove(&site).or_else(|| Some(rows.get(&key)?.own.clone()));
+            rows.put(
+                changes,
+                key,
+                VenueRow {
+                    own: own.unwrap_or_default(),
+                    effective,
+                },
+            );
         }
+        self.forget_regained(sitting, changes);
     }
 
     /// The first key stands: a district may be cut off with it.
@@ -226,64 +290,7 @@ impl Registry {
         Ok(Outcome::Done)
     }
 
-    /// The terms of the paper that a district sits: the original's, or a reserve's.
-    pub(crate) fn selected<'a>(&'a self, original: &'a Sitting, district: DistrictId) -> Terms<'a> {
-        let terms = self.terms(original, district);
-        let reserve = terms.amendment.reserve.and_then(|id| self.sittings.get(&id));
-        reserve.map_or(terms, |row| self.terms(&row.sitting, district))
-    }
-
-    /// What does not depend on the district.
-    fn check_change(&self, asked: &SittingChange, original: &Sitting, now: Instant) -> Result<(), Rejection> {
-        optional_text("the reason", &asked.reason, REASON_BYTES_MAX)?;
-        room(
-            "changes of a sitting",
-            self.amendments.revisions_of(original.id).count(),
-            REVISIONS_MAX,
-        )?;
-        if asked.districts.is_empty() {
-            return Err(Rejection::SittingDistricts);
-        }
-        if let Some(other) = asked.districts.iter().find(|id| !original.districts.contains(id)) {
-            let (other, own) = (
-                self.district_names([other]),
-                self.district_names(&original.districts),
-            );
-            return Err(Rejection::Invalid(format!(
-                "sitting {} is not held in {other}; its districts are {own}",
-                asked.sitting
-            )));
-        }
-        match &asked.change {
-            Change::Move(opens) if *opens <= now => Err(Rejection::Invalid(format!(
-                "{} has passed; give a later time",
-                wording::time(*opens)
-            ))),
-            Change::StartLate(seconds) | Change::MoreTime(seconds)
-                if !(1..=BOARD_TIME_MS_MAX / 1000).contains(seconds) =>
-            {
-                let most = wording::length(BOARD_TIME_MS_MAX / 1000);
-                Err(Rejection::Invalid(format!(
-                    "give between 1s and {most}; for another day, move the sitting or plan a resit"
-                )))
-            }
-            Change::Move(_) | Change::StartLate(_) | Change::MoreTime(_) => Ok(()),
-            Change::Paper(paper) => self.check_reserve(*paper),
-            Change::Cancel => text("the reason", &asked.reason, REASON_BYTES_MAX),
-            Change::Notice(message) => {
-                check_message(message)?;
-                let Some((paper, item)) = message.question else {
-                    return Ok(());
-                };
-                let items = &self.known_paper(paper)?.outline.items;
-                items.get(&item).map(drop).ok_or_else(|| {
-                    Rejection::Invalid(format!("paper {paper} has no question {item}; give its number in the paper's own order, up to {}", items.len()))
-                })
-            }
-        }
-    }
-
-    /// What the change joins to one district's amendment; nothing if the district has it already.
+    /// What the change joins to a site's own amendment; nothing if the site has it already.
     fn increment(
         &self,
         asked: &SittingChange,
@@ -325,131 +332,4 @@ impl Registry {
         }
         Ok(more)
     }
-
-    /// A scheduled release keeps its distance from the first opening of its paper, in whichever sitting and district that is.
-    pub(super) fn shifted_releases(
-        &self,
-        original: &Sitting,
-        amendments: &BTreeMap<DistrictId, Amendment>,
-        now: Instant,
-    ) -> BTreeMap<PaperRef, Option<Instant>> {
-        let shifted = |paper: PaperRef| {
-            let schedule = self
-                .consent
-                .schedules
-                .get(&paper)
-                .filter(|_| !self.releases.contains(&paper))?;
-            let sittings = self.sittings.values().filter(|row| row.sitting.paper == paper);
-            let all = sittings.flat_map(|row| self.all_terms(&row.sitting));
-            let coming: Vec<Terms<'_>> = all
-                .filter(|terms| terms.takes_place() && now < terms.closes())
-                .collect();
-            let opens_then = |terms: &Terms<'_>| {
-                let changed = amendments
-                    .get(&terms.district)
-                    .filter(|_| terms.original == original.id);
-                let amendment = changed.unwrap_or(terms.amendment);
-                amendment
-                    .cancelled
-                    .is_none()
-                    .then(|| amendment.opens(terms.planned))
-            };
-            let (before, after) = (
-                coming.iter().map(Terms::opens).min()?,
-                coming.iter().filter_map(opens_then).min(),
-            );
-            (after != Some(before)).then(|| {
-                (
-                    paper,
-                    after.map(|after| schedule.at.plus_ms(after.since_ms(before)).max(now)),
-                )
-            })
-        };
-        let sittings = std::iter::once(original).chain(self.reserves_of(original.id));
-        sittings.filter_map(|sitting| shifted(sitting.paper)).collect()
-    }
-
-    /// A reserve takes over the release of the paper that it replaces, unless it has an earlier one.
-    fn reserve_release(
-        &self,
-        original: &Sitting,
-        plan: &ChangePlan,
-        reserve: PaperRef,
-        now: Instant,
-    ) -> Option<Instant> {
-        let scheduled = |paper| self.consent.schedules.get(&paper).map(|row| row.at);
-        let due = plan.amendments.keys().filter_map(|district| {
-            let replaced = self.selected(original, *district);
-            // A withdrawal has deleted the schedule.
-            if self.releases.contains(&replaced.planned.paper) || replaced.is_withdrawn {
-                Some(replaced.opens().plus_ms(-RESERVE_LEAD_MS).max(now))
-            } else {
-                scheduled(replaced.planned.paper)
-            }
-        });
-        due.min()
-            .filter(|at| !self.releases.contains(&reserve) && scheduled(reserve).is_none_or(|own| *at < own))
-    }
-}
-
-/// Why a change is not possible in a district, to follow "sitting 1".
-fn refusal(change: &Change, before: &Terms<'_>, after: &Terms<'_>, now: Instant) -> Option<&'static str> {
-    let has_opened = before.opens() <= now;
-    // Extra time is at most the duration again.
-    let is_over = after.ends().plus_ms(after.planned.duration_ms.into()) <= now;
-    Some(match change {
-        _ if before.is_cancelled() => "is cancelled; leave that district out, or plan a resit",
-        Change::Move(_) if has_opened => {
-            "has opened and cannot be moved; start it late, or cancel it and plan a resit"
-        }
-        Change::StartLate(_) if after.closes() <= now => {
-            "would still be closed; the delay counts from the planned time, so give a longer one"
-        }
-        Change::MoreTime(_) if is_over => "would still be over; plan a resit",
-        Change::Paper(_) if before.closes() <= now || (has_opened && before.amendment.time.late_ms == 0) => {
-            "has opened on its paper; start it late first, or cancel it and plan a resit"
-        }
-        Change::Notice(_) if is_over => "is over, so nobody would read a notice",
-        Change::Move(_)
-        | Change::StartLate(_)
-        | Change::MoreTime(_)
-        | Change::Paper(_)
-        | Change::Cancel
-        | Change::Notice(_) => return None,
-    })
-}
-
-/// The bounds of an amendment that a node sent.
-pub(super) fn check_amendment(amendment: &Amendment) -> Result<(), Rejection> {
-    let longest_ms = amendment
-        .opens_late_ms
-        .max(amendment.time.late_ms)
-        .max(amendment.time.more_ms);
-    count_within("milliseconds", longest_ms as usize, BOARD_TIME_MS_MAX as usize)?;
-    // A restored centre may send its own before it hears of the lost ones.
-    count_within("notices of a sitting", amendment.notices.len(), 2 * NOTICES_MAX)?;
-    for reason in amendment
-        .reason
-        .iter()
-        .map(|(_, reason)| reason)
-        .chain(&amendment.cancelled)
-    {
-        optional_text("the reason", reason, REASON_BYTES_MAX)?;
-    }
-    amendment
-        .notices
-        .iter()
-        .try_for_each(|notice| check_message(&notice.message))
-}
-
-fn check_message(message: &Message) -> Result<(), Rejection> {
-    text("the notice", &message.text, NOTICE_BYTES_MAX)?;
-    count_within("translations", message.translations.len(), TRANSLATIONS_MAX)?;
-    message
-        .translations
-        .iter()
-        .try_for_each(|(language, translation)| {
-            text("a translation's language", language, NAME_BYTES_MAX)?;
-            text("a translation", translation, NOTICE_BYTES_MAX)
-        })
 }

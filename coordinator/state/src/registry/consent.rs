@@ -1,5 +1,7 @@
 //! Officers, their first approvals, and what their acts do to the registry. [`crate::approvals`] counts the approvals.
 
+use std::collections::BTreeSet;
+
 use protocol::{
     hash::Hash,
     ids::{PaperRef, Revision},
@@ -15,7 +17,11 @@ use crate::{
     rejection::Rejection,
     row::Number,
     table::{Table, Tag},
+    wording::list,
 };
+
+/// Venues that the words for a change name. Its preview and its audit entry have all.
+const VENUES_NAMED_MAX: usize = 5;
 
 /// An approval that nobody joined for so long does not count any more.
 pub const APPROVAL_LIFE_MS: i64 = 24 * 3_600_000;
@@ -134,6 +140,7 @@ impl Consent {
             | Act::DismissOfficer { .. } => officers >= 2,
             Act::Access(AccessChange::AddAccount(profile)) if profile.is_officer() => officers >= 2,
             Act::ChangeSitting(_)
+            | Act::ChangeVenues(..)
             | Act::Resit(_)
             | Act::Access(_)
             | Act::CorrectKey(_)
@@ -189,6 +196,18 @@ impl Registry {
         match act {
             Act::ChangeSitting(SittingChange { districts, .. }) => {
                 format!("{act} in {}", self.district_names(districts))
+            }
+            Act::ChangeVenues(_, venues) => {
+                let names = list(
+                    venues
+                        .iter()
+                        .take(VENUES_NAMED_MAX)
+                        .map(|site| self.place_name(*site)),
+                );
+                match venues.len().saturating_sub(VENUES_NAMED_MAX) {
+                    0 => format!("{act} at {names}"),
+                    more => format!("{act} at {names} and {more} more"),
+                }
             }
             Act::Access(
                 AccessChange::AddAccount(profile)
@@ -258,14 +277,13 @@ impl Registry {
                     "{name} is the only officer; add two more, who can then remove {name}"
                 )));
             }
-            Act::ChangeSitting(change) => drop(self.plan_change(change, at)?),
+            Act::ChangeSitting(change) => drop(self.plan_change(change, &BTreeSet::new(), at)?),
+            Act::ChangeVenues(change, venues) => drop(self.plan_change(change, venues, at)?),
             Act::Resit(resit) => drop(self.plan_resit(resit, at)?),
             Act::Access(change) => self.check_access(change)?,
             // Its rules need the whole state: see `approvals`.
             Act::Subject(_) => return Err(Rejection::Misrouted),
-            Act::CorrectKey(correction)
-                if self.known_paper(correction.paper)?.key_version != correction.follows =>
-            {
+            Act::CorrectKey(key) if self.known_paper(key.paper)?.key_version != key.follows => {
                 return Err(Rejection::NotPossible(
                     "somebody else has corrected the key since; send this correction again".into(),
                 ));
@@ -349,7 +367,10 @@ impl Registry {
                 consent.dismiss(name, changes);
                 self.access.dismiss(name, changes);
             }
-            Act::ChangeSitting(change) => self.change_sitting(change, &by, at, changes)?,
+            Act::ChangeSitting(change) => {
+                self.change_sitting((change, &BTreeSet::new()), &by, at, changes)?;
+            }
+            Act::ChangeVenues(change, venues) => self.change_sitting((change, venues), &by, at, changes)?,
             Act::Resit(resit) => self.place_resit(resit, at, changes)?,
             // Its rules need the whole state: see `approvals`.
             Act::Subject(_) => return Err(Rejection::Misrouted),

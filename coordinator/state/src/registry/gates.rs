@@ -1,11 +1,14 @@
 //! Gates of sittings and check values of papers as they go into the feed, and the rule that nobody sits two exams at once.
 //! What a gate says is worked out by the leader and comes in with the command.
 
+use std::collections::BTreeMap;
+
 use protocol::{
     feed::KeyCheck,
     gate::{SittingGate, VersionRange},
     ids::{CandidateId, DistrictId, PaperRef, Revision, SittingId},
     roster::Candidate,
+    site::Site,
     sitting::Sitting,
 };
 use roaring::RoaringBitmap;
@@ -166,17 +169,20 @@ impl Registry {
 
     /// The other sittings at the time of one, each with the candidates who have both. `own` are that one's terms in some districts.
     pub(crate) fn overlaps(&self, own: &[Terms<'_>], rule: Clashes) -> Vec<(&Sitting, Vec<CandidateId>)> {
-        let members: Vec<_> = own.iter().map(|own| self.members(own)).collect();
+        // Hundreds of venues have few different times.
+        let mut windows = BTreeMap::<_, RoaringBitmap>::new();
+        for own in own {
+            *windows
+                .entry((own.original, own.opens(), own.ends()))
+                .or_default() |= self.members(own);
+        }
         let shared = |other: &Sitting| -> Vec<CandidateId> {
             let mut both = RoaringBitmap::new();
             // Two exams may have one person in two districts.
             for other in self.all_terms(other).filter(|other| rule.counts(other)) {
                 let mut theirs = None;
-                for (own, members) in own.iter().zip(&members) {
-                    if own.original != other.original
-                        && own.opens() < other.ends()
-                        && other.opens() < own.ends()
-                    {
+                for ((original, opens, ends), members) in &windows {
+                    if *original != other.original && *opens < other.ends() && other.opens() < *ends {
                         both |= members & &*theirs.get_or_insert_with(|| self.members(&other));
                     }
                 }
@@ -213,31 +219,38 @@ impl Registry {
         Ok(Outcome::Done)
     }
 
+    pub(crate) fn check_gate(&self, site: Site, gate: &SittingGate) -> Result<(), Rejection> {
+        let known = self.sittings.get(&gate.sitting);
+        let there = known.filter(|row| row.sitting.districts.contains(&site.district));
+        there.map(drop).ok_or(Rejection::UnknownSitting(gate.sitting))
+    }
+
     pub(crate) fn set_gate(
         &mut self,
-        district: DistrictId,
+        site: Site,
         gate: &SittingGate,
         changes: &mut Changes,
     ) -> Result<Outcome, Rejection> {
-        let known = self.sittings.get(&gate.sitting);
-        let is_there = known.is_some_and(|row| row.sitting.districts.contains(&district));
-        if !is_there {
-            return Err(Rejection::UnknownSitting(gate.sitting));
-        }
-        let key = (gate.sitting, district);
-        if self
-            .gates
-            .of_sittings
-            .get(&key)
-            .is_none_or(|row| row.gate != *gate)
-        {
-            let revision = self.bump(changes);
-            let gate = gate.clone();
-            self.gates
-                .of_sittings
-                .put(changes, key, GateRow { gate, revision });
+        self.check_gate(site, gate)?;
+        let sitting = gate.sitting;
+        if self.gate(sitting, site).is_none_or(|row| row.gate != *gate) {
+            let row = GateRow {
+                gate: gate.clone(),
+                revision: self.bump(changes),
+            };
+            match site.venue {
+                Some(_) => self.sites.gates.put(changes, (site, sitting), row),
+                None => self.gates.of_sittings.put(changes, (sitting, site.district), row),
+            }
         }
         Ok(Outcome::Done)
+    }
+
+    pub(crate) fn gate(&self, sitting: SittingId, site: Site) -> Option<&GateRow> {
+        match site.venue {
+            Some(_) => self.sites.gates.get(&(site, sitting)),
+            None => self.gates.of_sittings.get(&(sitting, site.district)),
+        }
     }
 }
 

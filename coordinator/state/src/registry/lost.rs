@@ -2,17 +2,22 @@
 //! a sitting, or the answers to the lost one would count in it. What it was is kept, until a person has it taken back or leaves it.
 //! The same goes for changes to a sitting, which its nodes keep following meanwhile.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use protocol::{
     amendment::{Amendment, LostChange, Replacement},
     gate::VersionRange,
     ids::{DistrictId, SittingId},
+    site::Site,
     sitting::Sitting,
     time::Instant,
 };
 
-use super::{Clashes, Registry, ScheduleRow, amendments::check_amendment};
+use super::{
+    Clashes, Registry, ScheduleRow,
+    change_rules::check_amendment,
+    venue_amendments::{effective, everywhere},
+};
 use crate::{
     bounds::{DISTRICTS_MAX, RESIT_CANDIDATES_MAX, SITTINGS_MAX, TITLE_BYTES_MAX, count_within, text},
     effects::{Changes, Outcome},
@@ -50,8 +55,9 @@ impl Registry {
         Ok(Outcome::Done)
     }
 
-    /// Whether this is news: the centre neither has the change nor has noted it as lost. A node speaks for its own district alone.
-    pub(crate) fn lacks(&self, district: DistrictId, change: &LostChange) -> bool {
+    /// Whether this is news: the centre neither has the change nor has noted it as lost. A node speaks for its own site alone.
+    pub(crate) fn lacks(&self, site: Site, change: &LostChange) -> bool {
+        let district = site.district;
         let held_there = |id| {
             self.known_sitting(id)
                 .ok()
@@ -67,37 +73,108 @@ impl Registry {
             LostChange::Amendment(shown) => held_there(shown.sitting).is_some_and(|sitting| {
                 sitting.order_secret == shown.order_secret
                     && self.original_of(sitting.id) == sitting.id
-                    && !self.with_lost(sitting, district).includes(&shown.amendment)
+                    && (site.venue.is_none() || sitting.exam().is_some())
+                    && !self.with_lost(sitting, site).includes(&shown.amendment)
             }),
         }
     }
 
-    /// A district's amendment as its nodes hold it.
-    pub(crate) fn with_lost(&self, sitting: &Sitting, district: DistrictId) -> Amendment {
-        let terms = self.terms(sitting, district);
-        terms.amendment.join(
-            self.amendments
-                .lost
-                .get(&(terms.original, district))
-                .unwrap_or(Amendment::NONE),
-        )
+    /// What a site's nodes have shown, and the centre lacks.
+    fn lost_at(&self, original: SittingId, site: Site) -> Option<&Amendment> {
+        match site.venue {
+            Some(_) => self.amendments.venues.lost.get(&(original, site)),
+            None => self.amendments.lost.get(&(original, site.district)),
+        }
+    }
+
+    /// The same for all sites, the districts first.
+    pub(crate) fn lost_amendments(&self, original: SittingId) -> impl Iterator<Item = (Site, &Amendment)> {
+        let districts = self
+            .amendments
+            .lost
+            .range((original, DistrictId(0))..=(original, DistrictId(u16::MAX)));
+        let venues = self.amendments.venues.lost.range(everywhere(original));
+        let districts = districts.map(|((_, district), lost)| (Site::from(*district), lost));
+        districts.chain(venues.map(|((_, site), lost)| (*site, lost)))
+    }
+
+    /// A site's amendment as its nodes hold it.
+    pub(crate) fn with_lost(&self, sitting: &Sitting, site: Site) -> Amendment {
+        let original = self.original_of(sitting.id);
+        let lost = self.lost_at(original, site).unwrap_or(Amendment::NONE);
+        self.amendment(original, site).join(lost)
+    }
+
+    /// Drops the notes of what the centre has again.
+    pub(super) fn forget_regained(&mut self, original: SittingId, changes: &mut Changes) {
+        let regained = self
+            .lost_amendments(original)
+            .filter(|(site, lost)| self.amendment(original, *site).includes(lost));
+        for site in regained.map(|(site, _)| site).collect::<Vec<_>>() {
+            match site.venue {
+                Some(_) => self.amendments.venues.lost.remove(changes, &(original, site)),
+                None => self.amendments.lost.remove(changes, &(original, site.district)),
+            }
+        }
+    }
+
+    /// The amendments that taking a sitting back writes. What a venue's nodes hold stays that venue's: they cannot say which part was
+    /// the district's.
+    fn regained(&self, planned: &Sitting, at: Instant) -> BTreeMap<Site, Amendment> {
+        let (original, rows) = (planned.id, &self.amendments.venues.rows);
+        let lost = self.lost_amendments(original).map(|(site, _)| site);
+        let (districts, venues): (Vec<_>, Vec<_>) = lost.partition(|site| site.venue.is_none());
+        let mut all: BTreeMap<_, _> = districts
+            .into_iter()
+            .map(|site| (site, self.with_lost(planned, site)))
+            .collect();
+        for venue in venues
+            .into_iter()
+            .chain(self.changed_venues(original))
+            .collect::<BTreeSet<_>>()
+        {
+            let own = rows
+                .get(&(original, venue))
+                .map_or(Amendment::NONE, |row| &row.own);
+            let parts = [self.amendment_after(original, venue.of_district(), &all), own];
+            let held = self.with_lost(planned, venue);
+            // Without a row, its nodes are about to get the district's as it is.
+            let sum = if rows.contains(&(original, venue)) {
+                effective(planned, &held, parts, at)
+            } else {
+                held.join(parts[0])
+            };
+            if sum != *self.amendment_after(original, venue, &all) {
+                all.insert(venue, sum);
+            }
+        }
+        all
     }
 
     pub(crate) fn note_lost_change(
         &mut self,
-        district: DistrictId,
+        site: Site,
         change: &LostChange,
         changes: &mut Changes,
     ) -> Result<Outcome, Rejection> {
         match change {
-            _ if !self.lacks(district, change) => {}
+            _ if !self.lacks(site, change) => {}
             LostChange::Amendment(shown) => {
-                let key = (shown.sitting, district);
                 let lost = shown
                     .amendment
-                    .join(self.amendments.lost.get(&key).unwrap_or(Amendment::NONE));
+                    .join(self.lost_at(shown.sitting, site).unwrap_or(Amendment::NONE));
                 check_amendment(&lost)?;
-                self.amendments.lost.put(changes, key, lost);
+                match site.venue {
+                    Some(_) => self
+                        .amendments
+                        .venues
+                        .lost
+                        .put(changes, (shown.sitting, site), lost),
+                    None => self
+                        .amendments
+                        .lost
+                        .put(changes, (shown.sitting, site.district), lost),
+                }
             }
             LostChange::Replacement(sitting, replacement) => {
                 let named = replacement.candidates().into_iter().flatten();
@@ -126,13 +203,7 @@ impl Registry {
             .get(&original)
             .map_or_else(|| self.known_sitting(original), Ok)?
             .clone();
-        let districts = planned
-            .districts
-            .iter()
-            .filter(|district| self.amendments.lost.contains(&(original, **district)));
-        let amendments: BTreeMap<_, _> = districts
-            .map(|district| (*district, self.with_lost(&planned, *district)))
-            .collect();
+        let amendments = self.regained(&planned, at);
         let lost: Vec<Sitting> = self
             .lost
             .values()
@@ -174,7 +245,7 @@ impl Registry {
             self.lost.remove(changes, &sitting.id);
             self.place_planned(sitting, VersionRange::default(), changes);
         }
-        self.amend(original, amendments, changes);
+        self.amend(original, amendments, BTreeMap::new(), changes);
         Ok(Outcome::Sitting(id))
     }
 }

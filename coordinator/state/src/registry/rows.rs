@@ -199,3 +199,10 @@ impl std::fmt::Debug for ReleaseRow {
         write!(f, "ReleaseRow({}, key not shown)", self.paper)
     }
 }
+
+/// An amendment and its place in the feed.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct AmendmentRow {
+    pub(crate) amendment: protocol::amendment::Amendment,
+    pub(crate) revision: Revision,
+}

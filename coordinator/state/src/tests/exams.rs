@@ -45,7 +45,7 @@ fn paper_of(exam: &str) -> PaperRef {
     }
 }
 
-fn in_district(district: DistrictId) -> Patch {
+pub(super) fn in_district(district: DistrictId) -> Patch {
     Patch {
         name: Some("Asha".into()),
         preferences: Some(vec![district]),
@@ -62,7 +62,7 @@ fn on_seat(label: &str) -> Patch {
     }
 }
 
-fn register(name: &str, entries: &[(u32, Patch)]) -> Command {
+pub(super) fn register(name: &str, entries: &[(u32, Patch)]) -> Command {
     let entry = |(id, patch): &(u32, Patch)| Entry {
         id: CandidateId(*id),
         code_hash: Some(Hash::ZERO),
@@ -306,7 +306,7 @@ fn extra_time_counts_when_sittings_are_planned_moved_or_given_more_of_it() {
         change: Change::Move(Instant(810 * MINUTE)),
         reason: String::new(),
     };
-    assert!(world.state.plan_change(&change, Instant(0)).is_err());
+    assert!(world.state.plan_change(&change, &[].into(), Instant(0)).is_err());
 }
 
 #[test]
@@ -396,7 +396,7 @@ fn a_sitting_is_planned_anew_until_its_paper_is_scheduled_and_cards_show_it() {
     let state = &world.state;
     let made = state.card_fingerprint(
         &state.timetable(),
-        one,
+        (one, id),
         &state.registered(one, id).unwrap().registration,
         Hash::ZERO,
     );

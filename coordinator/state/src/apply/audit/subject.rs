@@ -20,6 +20,10 @@ pub(super) fn of_act(state: &State, act: &Act) -> String {
     match act {
         Act::Schedule { at, .. } => format!("{act}: {}", time(*at)),
         Act::Resit(resit) => format!("{act}: {}", list(&resit.candidates)),
+        Act::ChangeVenues(_, venues) => format!(
+            "{act} at {}",
+            list(venues.iter().map(|site| state.registry.place_name(*site)))
+        ),
         Act::Subject(command) => command.rules().describe(state),
         _ => state.describe(act),
     }

@@ -182,7 +182,7 @@ impl Reader<'_> {
                 self.put("cluster".into(), [("level", state.level().to_string())]);
             }
             Command::CorrectKey { paper, .. } => self.paper(*paper)?,
-            Command::TakeBackSitting { sitting } => self.sitting(*sitting)?,
+            Command::TakeBackSitting { sitting } => self.sitting(*sitting, &BTreeSet::new())?,
             Command::Subject(command) => self.values = command.rules().values(state),
             // The others overwrite nothing that people would read.
             _ => {}
@@ -193,11 +193,11 @@ impl Reader<'_> {
     fn act(&mut self, act: &Act) -> Option<()> {
         let access = &self.state.registry.access;
         match act {
-            Act::ChangeSitting(change) => {
+            Act::ChangeSitting(change) | Act::ChangeVenues(change, _) => {
                 if let crate::act::Change::Paper(paper) = change.change {
                     self.paper(paper);
                 }
-                self.sitting(change.sitting)?;
+                self.sitting(change.sitting, act.change()?.1)?;
             }
             Act::Schedule { paper, .. }
             | Act::Unschedule(paper)
@@ -242,11 +242,15 @@ impl Reader<'_> {
         Some(())
     }
 
-    fn sitting(&mut self, id: SittingId) -> Option<()> {
+    fn sitting(&mut self, id: SittingId, venues: &BTreeSet<protocol::site::Site>) -> Option<()> {
         let registry = &self.state.registry;
         let original = registry.known_sitting(registry.original_of(id)).ok()?;
-        for district in &original.districts {
-            let terms = registry.selected(original, *district);
+        let districts = original.districts.iter().map(|district| (*district).into());
+        for site in districts
+            .chain(venues.iter().copied())
+            .chain(registry.changed_venues(original.id))
+        {
+            let terms = registry.selected(original, site);
             let fields = [
                 ("opens", time(terms.opens())),
                 ("closes", time(terms.closes())),
@@ -257,7 +261,7 @@ impl Reader<'_> {
                     if terms.is_cancelled() { "yes" } else { "no" }.into(),
                 ),
             ];
-            self.put(registry.district_names([district]), fields);
+            self.put(registry.place_name(site), fields);
         }
         let papers: BTreeSet<PaperRef> = registry
             .reserves_of(original.id)

@@ -49,7 +49,21 @@ fn acts_of_officers() {
         ("090441736861", Act::DismissOfficer { name: "Asha".into() }),
     ];
     let of_subject = ("0e 00 00 0107", Act::Subject(SubjectCommand::see_incidents(&[7])));
-    check_variants(&[first, super::level_seven::acts(), vec![of_subject]].concat());
+    let change = crate::SittingChange {
+        sitting: protocol::ids::SittingId(1),
+        districts: [].into(),
+        change: crate::Change::Cancel,
+        reason: "r".into(),
+    };
+    let venue = protocol::site::Site {
+        district: protocol::ids::DistrictId(2),
+        venue: Some(protocol::site::VenueId(3)),
+    };
+    let at_venues = (
+        "0f 01 00 04 0172 01 020103",
+        Act::ChangeVenues(change, [venue].into()),
+    );
+    check_variants(&[first, super::level_seven::acts(), vec![of_subject, at_venues]].concat());
 }
 
 #[test]

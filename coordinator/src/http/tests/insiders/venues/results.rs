@@ -49,16 +49,18 @@ async fn a_cancellation_and_a_reserve_at_single_venues_reach_the_published_resul
     board.post("asha", "sittings/3/changes", cancel).await.unwrap();
     board.approve().await;
     board.close().await;
-    // Results on other papers than the one that most sat are pending, until the rules say how the papers compare.
+    let rules = json!({ "papers": { "1v1": "base", "2v1": "as-scored", "3v1": "as-scored" } });
+    board.post("asha", "exams/tet/rules", rules).await.unwrap();
+    board.approve().await;
     assert_eq!(
         statuses(&board).await,
         [
-            "2 pending",
+            "2 scored",
             "cancelled",
             "cancelled",
             "3 scored",
             "3 scored",
-            "3 pending"
+            "3 scored"
         ]
     );
     both_publications_verify(&board).await;

@@ -86,6 +86,36 @@ groups:
         annotations:
           summary: "parikshactl status lists {{ $value }} alarms."
           runbook: docs/operating/monitor.md#parikshacentrehasalarms
+  # Each is one alert for the whole state, or one for each cause. tests/monitoring/venues.yml causes them.
+  - name: pariksha-venues
+    rules:
+      - alert: ParikshaVenuesStopped
+        expr: sum by (cause) (max by (district, cause) (pariksha_coordinator_district_venues_troubled{cause=~"cannot-begin|nobody-began|no-answers|cut-before-release|not-delivered"})) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "Candidates cannot work at {{ $value }} exam centres: {{ $labels.cause }}."
+          runbook: docs/operating/monitor.md#parikshavenuesstopped
+      - alert: ParikshaVenuesSilent
+        expr: sum(max by (district) (pariksha_coordinator_district_venues_troubled{cause="not-heard"})) > 0
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $value }} exam centres are not heard during their sitting."
+          runbook: docs/operating/monitor.md#parikshavenuessilent
+      - alert: ParikshaVenuesJoinedLate
+        expr: sum(max by (district) (pariksha_coordinator_district_venues_troubled{cause="joined-late"})) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "At {{ $value }} exam centres a node joined after the paper was released."
+          runbook: docs/operating/monitor.md#parikshavenuesjoinedlate
+      - alert: ParikshaVenuesCertificatesEnd
+        expr: sum(max by (district) (pariksha_coordinator_district_venues_lacking{cause="certificate"})) > 0
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: "At {{ $value }} exam centres a certificate is missing, or ends within 14 days."
+          runbook: docs/operating/monitor.md#parikshavenuescertificatesend
   - name: pariksha-portal
     rules:
       - alert: ParikshaPortalDown

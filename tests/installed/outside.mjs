@@ -32,7 +32,8 @@ export async function acmeRoot() {
   return `${WORK}/acme-root.crt`;
 }
 
-const RULES = [...readFileSync("deploy/monitoring/rules.yml", "utf8").matchAll(/alert: (\w+)/gu)].map(([, name]) => name);
+/** No venue has its own nodes here: tests/monitoring/venues.yml causes those alarms. */
+const RULES = [...readFileSync("deploy/monitoring/rules.yml", "utf8").matchAll(/alert: (?!ParikshaVenues)(\w+)/gu)].map(([, name]) => name);
 const fired = new Set();
 
 /** Prometheus with the files that the guide made on a machine. It looks more often, and no alarm waits. */

@@ -5,11 +5,13 @@ mod advice;
 #[cfg(test)]
 mod tests;
 mod text;
+pub(crate) mod venues;
 
 use protocol::{ids::CoordinatorId, time::Instant, wire::renewal::URGENT_DAYS};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use self::venues::{TroubledVenue, VenueCause};
 use crate::OtherMaximum;
 
 /// Something that a person should look at.
@@ -48,6 +50,9 @@ pub struct Place {
     /// The district, also for an alarm about one of its nodes.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub district: Option<Named>,
+    /// The name of the node's venue, for an incident at a venue's own node.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub venue: Option<String>,
     /// The node, if the alarm is about a single one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub node: Option<Named>,
@@ -286,6 +291,13 @@ pub enum AlarmKind {
         /// The paper's version, such as `1v1`.
         paper: String,
     },
+    /// Venues of one district that have their own nodes and the same trouble. Of the other kinds, only incidents concern such nodes.
+    Venues {
+        /// What they have in common.
+        cause: VenueCause,
+        /// By name. There is at least one.
+        venues: Vec<TroubledVenue>,
+    },
     /// A kind of a later version, with its fields as they came.
     #[serde(untagged)]
     #[schemars(skip)]
@@ -344,6 +356,7 @@ impl Alarm {
 impl AlarmKind {
     fn severity(&self) -> Severity {
         match self {
+            Self::Venues { cause, .. } => cause.severity(),
             Self::NodeIncident { .. }
             | Self::UnseenIncidents { .. }
             | Self::CaBeingReplaced
@@ -401,6 +414,7 @@ impl Place {
     pub const CENTRE: Self = Self {
         coordinator: None,
         district: None,
+        venue: None,
         node: None,
         sitting: None,
     };

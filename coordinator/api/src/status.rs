@@ -59,6 +59,16 @@ pub struct SittingCounts {
     pub handed_in: u64,
 }
 
+impl std::ops::AddAssign for SittingCounts {
+    fn add_assign(&mut self, other: Self) {
+        self.expected += other.expected;
+        self.not_begun += other.not_begun;
+        self.waiting += other.waiting;
+        self.open += other.open;
+        self.handed_in += other.handed_in;
+    }
+}
+
 /// One sitting in one district.
 #[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 pub struct SittingAttendance {
@@ -93,16 +103,41 @@ pub struct DistrictStatus {
     pub name: String,
     /// Counted from the records that have reached the centre.
     pub candidates: CandidateCounts,
-    /// Answers that its nodes acknowledged, as far as the centre was told.
+    /// Answers that its nodes and those of its venues acknowledged, as far as the centre was told.
     pub acknowledged: u64,
-    /// Answers of its logs that the centre holds.
+    /// Answers of their logs that the centre holds.
     pub delivered: u64,
-    /// The greatest lag of its nodes.
+    /// The greatest lag of its own nodes.
     pub lag_seconds: f64,
+    /// Connected when all its own nodes are.
+    pub wan: Wan,
+    /// Its own nodes that have joined and were not removed. It needs none if each of its venues has nodes.
+    pub nodes: Vec<NodeStatus>,
+    /// Its venues that have their own nodes, by name.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub venues: Vec<VenueStatus>,
+}
+
+/// A venue with its own nodes at a glance.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+pub struct VenueStatus {
+    /// As it was imported.
+    pub name: String,
     /// Connected when all its nodes are.
     pub wan: Wan,
-    /// The nodes that have joined and were not removed.
+    /// Those that have joined and were not removed.
     pub nodes: Vec<NodeStatus>,
+    /// The names of those that were invited and have not joined.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub invited: Vec<String>,
+}
+
+impl DistrictStatus {
+    /// Its own nodes, and then those of its venues.
+    pub fn all_nodes(&self) -> impl Iterator<Item = &NodeStatus> {
+        let of_venues = self.venues.iter().flat_map(|venue| &venue.nodes);
+        self.nodes.iter().chain(of_venues)
+    }
 }
 
 /// A node at a glance.

@@ -1,35 +1,101 @@
-//! `parikshactl capacity`: what a number of candidates takes, with every assumption. Asks nobody: it works before there is
-//! a cluster.
+//! `parikshactl capacity`: what a number of candidates takes, with every assumption. Given that number it asks nobody, and so works before
+//! there is a cluster. Without it, it plans for the seats of the imported venues.
 
 mod parameters;
 mod plan;
 #[cfg(test)]
 mod tests;
 
+use std::collections::BTreeSet;
+
+use ops_api::operations::venues::ListVenues;
+
 use self::{
     parameters::Source,
-    plan::{Centre, District, Plan, plan},
+    plan::{Centre, District, Need, Plan, plan, plan_for_seats},
 };
 use super::{
+    client::Client,
     failure::Failure,
     output::{Output, table},
 };
 
-pub(super) use plan::Need;
+/// The size of the exam, as far as it is given.
+#[derive(Debug, Clone, Copy, clap::Args)]
+#[command(group = clap::ArgGroup::new("places").args(["districts", "venues"]).requires("candidates"))]
+pub(super) struct Flags {
+    /// Candidates who sit at one time, in the whole state [default: one at each seat of the imported venues, each with its own nodes]
+    #[arg(long, requires = "places", value_parser = clap::value_parser!(u64).range(1..=1_000_000_000))]
+    candidates: Option<u64>,
+    /// Districts that they are spread over, each with its own nodes
+    #[arg(long, value_parser = clap::value_parser!(u64).range(1..=10_000))]
+    districts: Option<u64>,
+    /// Or venues that they are spread over, each with its own nodes
+    #[arg(long, value_parser = clap::value_parser!(u64).range(1..=1_000_000))]
+    venues: Option<u64>,
+    /// Items of the paper
+    #[arg(long, value_parser = clap::value_parser!(u64).range(1..=1_000))]
+    items: u64,
+    /// Candidates who sit at one time in the largest district or venue [default: 1.5 times the mean]
+    #[arg(long, value_name = "CANDIDATES", requires = "candidates")]
+    largest: Option<u64>,
+    /// Candidates of all sittings of one test, whose answers the centre keeps [default: --candidates]
+    #[arg(long, value_name = "CANDIDATES", value_parser = clap::value_parser!(u64).range(1..=1_000_000_000))]
+    registered: Option<u64>,
+}
+
+impl Flags {
+    /// `None` where the centre must be asked for its venues.
+    pub(super) fn need(self) -> Option<Need> {
+        Some(Need {
+            candidates: self.candidates?,
+            districts: self.districts.unwrap_or_default(),
+            venues: self.venues,
+            items: self.items,
+            largest: self.largest,
+            registered: self.registered,
+        })
+    }
+}
 
 pub(super) fn run(need: Need, output: &Output) -> Result<(), Failure> {
     need.validate().map_err(Failure::Usage)?;
     output.show(&plan(need), text)
 }
 
+pub(super) async fn run_on_venues(flags: Flags, client: &Client, output: &Output) -> Result<(), Failure> {
+    let rows = client.call(ListVenues {}).await?;
+    let seats: Vec<u64> = rows.iter().map(|row| row.venue.seats().into()).collect();
+    if seats.is_empty() {
+        return Err(Failure::Usage(
+            "no venues are imported; give --candidates, with --districts or --venues".into(),
+        ));
+    }
+    let candidates = seats.iter().sum();
+    let need = Need {
+        candidates,
+        districts: rows
+            .iter()
+            .map(|row| row.venue.district)
+            .collect::<BTreeSet<_>>()
+            .len() as u64,
+        venues: Some(seats.len() as u64),
+        items: flags.items,
+        largest: seats.iter().copied().max(),
+        // Spare seats may outnumber those who registered.
+        registered: flags.registered.map(|registered| registered.max(candidates)),
+    };
+    output.show(&plan_for_seats(need, &seats), text)
+}
+
 fn text(plan: &Plan) -> String {
-    let need = &plan.need;
+    let (need, (count, place)) = (&plan.need, plan.need.places());
     let mut parts = vec![
         format!(
-            "{} candidates, {} districts, {} items",
-            need.candidates, need.districts, need.items
+            "{} candidates, {count} {place}s, {} items",
+            need.candidates, need.items
         ),
-        districts(plan),
+        districts(plan, place),
         centre(&plan.centre),
         money(plan),
     ];
@@ -38,7 +104,7 @@ fn text(plan: &Plan) -> String {
     parts.join("\n\n")
 }
 
-fn districts(plan: &Plan) -> String {
+fn districts(plan: &Plan, place: &str) -> String {
     type Row = (&'static str, fn(&District) -> String);
     let rows: [Row; 12] = [
         ("candidates", |district| district.candidates.to_string()),
@@ -73,7 +139,10 @@ fn districts(plan: &Plan) -> String {
             show(&plan.largest_district),
         ]
     };
-    table(&["a district", "mean", "largest"], rows.into_iter().map(line))
+    table(
+        &[&format!("a {place}"), "mean", "largest"],
+        rows.into_iter().map(line),
+    )
 }
 
 fn centre(centre: &Centre) -> String {

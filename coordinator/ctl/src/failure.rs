@@ -16,7 +16,8 @@ pub(super) const EXIT_CODES: &str = "Exit codes:
   5  the input file has errors: nothing was imported; or a checked file was refused or has findings that block,
      or a case of conformance came out otherwise
   6  the reconciliation does not balance
-  7  a receipt, a publication or an exported file does not hold: forged, altered, incomplete, or of another cluster";
+  7  a receipt, a publication or an exported file does not hold: forged, altered, incomplete, or of another cluster
+  8  a venue is not ready";
 
 /// Why a command failed.
 #[derive(Debug, thiserror::Error)]
@@ -52,6 +53,9 @@ pub(super) enum Failure {
     /// The sitting does not balance; the report was printed.
     #[error("the reconciliation does not balance: {0} differences; the report lists them by candidate")]
     Unbalanced(usize),
+    /// So many venues lack something; the report was printed.
+    #[error("venues that are not ready: {0}. With --district, the report lists each")]
+    NotReady(u64),
     /// Files that were checked have errors; the report was printed.
     #[error("{0} of the checked files have errors; the report lists them")]
     Check(usize),
@@ -85,6 +89,7 @@ impl Failure {
             Self::Input { .. } | Self::Check(_) | Self::Differs(_) => 5,
             Self::Unbalanced(_) => 6,
             Self::NotProved(_) | Self::Faults(_) | Self::UnreadableLists(_) => 7,
+            Self::NotReady(_) => 8,
         }
     }
 

@@ -144,6 +144,7 @@ impl Output {
             && !matches!(
                 failure,
                 Failure::Unbalanced(_)
+                    | Failure::NotReady(_)
                     | Failure::Check(_)
                     | Failure::Faults(_)
                     | Failure::Portals(_)

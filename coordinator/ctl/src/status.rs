@@ -36,12 +36,36 @@ fn text(status: &Status) -> String {
         None => "there is no leader just now: changes wait\n",
     };
     format!(
-        "{}\n\n{}\n\n{}{}{}{leader}{alarms}",
+        "{}\n\n{}\n\n{}{}{}{}{leader}{alarms}",
         registry::coordinators(&status.coordinators),
         districts(&status.districts),
         sittings(&status.sittings),
         slow_lines(&status.districts),
-        not_ready(&status.districts)
+        not_ready(&status.districts),
+        venues(&status.districts)
+    )
+}
+
+/// One line for all venues with their own nodes. The alarms name those in trouble.
+fn venues(districts: &[DistrictStatus]) -> String {
+    let venues: Vec<_> = districts.iter().flat_map(|district| &district.venues).collect();
+    if venues.is_empty() {
+        return String::new();
+    }
+    let count = |is_so: fn(&NodeStatus) -> bool| {
+        venues
+            .iter()
+            .flat_map(|venue| &venue.nodes)
+            .filter(|node| is_so(node))
+            .count()
+    };
+    format!(
+        "{} venues have their own nodes: {} of {} nodes are heard, {} not ready, {} on a slow line. `parikshactl readiness` says more\n",
+        venues.len(),
+        count(|node| node.wan == Wan::Connected),
+        count(|_| true),
+        count(|node| !node.not_ready.is_empty()),
+        count(|node| node.slow_line.is_some())
     )
 }
 
@@ -115,7 +139,10 @@ fn districts(rows: &[DistrictStatus]) -> String {
             counts.submitted.to_string(),
             row.acknowledged.to_string(),
             row.delivered.to_string(),
-            format!("{:.1}", row.lag_seconds),
+            format!(
+                "{:.1}",
+                row.all_nodes().map(|node| node.lag_seconds).fold(0.0, f64::max)
+            ),
             String::new(),
             String::new(),
             String::new(),
@@ -147,12 +174,22 @@ fn last_heard(node: &NodeStatus) -> String {
     }
 }
 
-/// A district is not cut off while one of its nodes is heard.
+/// Neither a district nor a venue is cut off while one of its nodes is heard.
 fn district_wan(district: &DistrictStatus) -> String {
-    let connected = district.nodes.iter().filter(|node| node.wan == Wan::Connected);
-    match (district.wan, connected.count()) {
+    let connected = |nodes: &[NodeStatus]| nodes.iter().filter(|node| node.wan == Wan::Connected).count();
+    let own = match (district.wan, connected(&district.nodes)) {
         (Wan::Cut, count @ 1..) => format!("{count} of {}", district.nodes.len()),
         (all, _) => wan(all).to_owned(),
+    };
+    let heard = district
+        .venues
+        .iter()
+        .filter(|venue| connected(&venue.nodes) > 0)
+        .count();
+    match (district.nodes.len(), district.venues.len()) {
+        (_, 0) => own,
+        (0, all) => format!("{heard} of {all} venues"),
+        (_, all) => format!("{own}; {heard} of {all} venues"),
     }
 }
 

@@ -2,10 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use protocol::{
-    exam::ExamId,
-    ids::{CandidateId, DistrictId},
-};
+use protocol::{exam::ExamId, ids::CandidateId, site::Site};
 use state::{Group, State};
 
 #[derive(Debug, Default)]
@@ -20,7 +17,8 @@ pub(crate) struct RosterIndex {
 /// How the roster or one exam has a candidate.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Listed {
-    pub(crate) district: DistrictId,
+    /// Whose nodes serve them.
+    pub(crate) site: Site,
     pub(crate) is_removed: bool,
     pub(crate) group: Group<String>,
 }
@@ -32,7 +30,9 @@ impl RosterIndex {
             let listed = lists.iter().filter_map(|exam| state.entrant(*exam, id));
             let group: Vec<_> = listed
                 .map(|one| Listed {
-                    district: one.district,
+                    site: state
+                        .site_of_candidate(one.group.exam(), id)
+                        .unwrap_or(one.district.into()),
                     is_removed: one.is_removed,
                     group: one.group.owned(),
                 })

@@ -83,22 +83,16 @@ pub(super) fn find_all(service: &Service, names: &[String]) -> Result<BTreeSet<D
 }
 
 fn rows(state: &State) -> Vec<DistrictRow> {
-    let mut rows: Vec<DistrictRow> = state
-        .districts()
-        .map(|(id, row)| DistrictRow {
+    let people = state.people_by_district();
+    let rows = state.districts().map(|(id, row)| {
+        let nodes = state.sites_in(id).flat_map(|site| state.nodes_at(site));
+        DistrictRow {
             id: id.0,
             name: row.name.clone(),
             former_names: state.former_district_names(id).to_vec(),
-            candidates: 0,
-            nodes: state
-                .nodes()
-                .filter(|(_, node)| node.district == id && node.contact.is_some())
-                .count() as u64,
-        })
-        .collect();
-    let people = state.people_by_district();
-    for row in &mut rows {
-        row.candidates = people.get(&DistrictId(row.id)).copied().unwrap_or_default();
-    }
-    rows
+            candidates: people.get(&id).copied().unwrap_or_default(),
+            nodes: nodes.filter(|(_, node)| node.contact.is_some()).count() as u64,
+        }
+    });
+    rows.collect()
 }

@@ -1,7 +1,7 @@
 //! The centre at a glance: coordinators, districts, nodes, alarms. What the state holds comes from here; what nodes say of
 //! themselves comes from whichever coordinator they are linked to.
 //!
-//! Submodules: the rules of alarms, the exam day's overview, metrics and probes.
+//! Submodules: the rules of alarms, the exam day's overview, readiness, metrics and probes.
 
 pub(super) mod alarms;
 mod attendance;
@@ -12,11 +12,17 @@ pub(super) mod metrics;
 mod overview;
 mod probes;
 mod problems;
+mod readiness;
+mod sites;
+#[cfg(test)]
+mod tests;
+mod venues;
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use ops_api::{
-    Alarm, AlarmKind, CandidateCounts, CoordinatorRow, DistrictStatus, NodeStatus, Permission, Status, Wan,
+    Alarm, AlarmKind, CandidateCounts, CoordinatorRow, DistrictStatus, NodeStatus, Permission, Status,
+    VenueStatus, Wan,
     operations::{machines::ListCoordinators, monitoring::GetStatus},
 };
 use protocol::{
@@ -27,7 +33,10 @@ use protocol::{
 use state::State;
 
 use super::{
-    Caller, Handler, Service, ServiceError, caller::Scope, certificates, districts::place::node_place,
+    Caller, Handler, Service, ServiceError,
+    caller::Scope,
+    certificates,
+    districts::place::{node_place, site_place},
     papers::electives,
 };
 use crate::{
@@ -37,13 +46,14 @@ use crate::{
 use alarms::silent_nodes;
 use attendance::Attendance;
 use health::HealthReports;
+use sites::SiteStatus;
 
 /// A node reports every second; silence for this long is a cut. A busy machine may leave out several.
 const CUT_AFTER_MS: i64 = 10_000;
 
 impl Handler for GetStatus {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
-        let mut status = status_with(&service, &Attendance::of(&service).await?).await;
+        let mut status = status_with(&service, &Attendance::of(&service).await?).await.0;
         narrow(&mut status, &caller.scope(Permission::Status));
         Ok(status)
     }
@@ -59,11 +69,12 @@ pub(super) fn narrow(status: &mut Status, scope: &Scope) {
 
 /// The status without the walk over all candidates: their counts are zero, and alarms about halls are missing.
 pub(super) async fn without_candidates(service: &Service) -> Status {
-    status_with(service, &Attendance::default()).await
+    status_with(service, &Attendance::default()).await.0
 }
 
-async fn status_with(service: &Service, attendance: &Attendance) -> Status {
-    let ((reported, answered), readiness, health) = tokio::join!(
+/// Also gives the sites that it was made from: by district, its own first and then its venues by name.
+async fn status_with(service: &Service, attendance: &Attendance) -> (Status, Vec<SiteStatus>) {
+    let ((reported, answered), reasons, health) = tokio::join!(
         sessions_and_answers(service),
         reasons(service),
         HealthReports::of(service)
@@ -71,39 +82,69 @@ async fn status_with(service: &Service, attendance: &Attendance) -> Status {
     let now = service.now();
     let twice = running_twice(service, &reported, now).await;
     let sessions = freshest(reported);
-    let districts: Vec<DistrictStatus> = service.centre.read(|state| {
-        let district = |(id, row): (DistrictId, &state::DistrictRow)| {
-            let mut nodes = node_statuses(state, id, &sessions, now);
-            for node in &mut nodes {
-                node.not_ready = not_ready(state, id, node, &readiness, now);
-                health.fill_in(state, id, node, now);
+    let mut sites = all_sites(service, now);
+    for site in &mut sites {
+        service.centre.read(|state| {
+            for (id, row) in state.nodes_at(site.site) {
+                if row.contact.is_none() {
+                    site.invited.push(row.name.clone());
+                    continue;
+                }
+                let mut node = node_status(state, id, &row.name, sessions.get(&id), now);
+                node.not_ready = not_ready(state, site, &node, &reasons, now);
+                health.fill_in(state, site, &mut node, now);
+                site.nodes.push(node);
             }
-            district_status(id, &row.name, attendance.in_district(id), nodes)
-        };
-        state.districts().map(district).collect()
-    });
+        });
+    }
     let mut alarms = alarms::of_centre(service, &answered);
     alarms.extend(electives::alarms(service).await);
-    alarms.extend(attendance.alarms(
-        &districts,
-        |node| attendance::last_record_at(service, sessions.get(&node)?),
-        now,
-    ));
-    alarms.extend(districts.iter().flat_map(|district| silent_nodes(district, now)));
-    alarms.extend(service.centre.read(|state| health.alarms(state, &districts, now)));
-    let nodes = districts.iter().flat_map(|district| &district.nodes);
+    let has_leader = !problems::lacks_leader(&alarms);
+    for site in sites.iter().filter(|site| site.is_venue()) {
+        alarms.extend(
+            service
+                .centre
+                .read(|state| venues::alarms(state, site, attendance, has_leader, now)),
+        );
+    }
+    let last_record = |node| attendance::last_record_at(service, sessions.get(&node)?, now);
+    alarms.extend(attendance.alarms(&sites, last_record, now));
+    alarms.extend(sites.iter().flat_map(|site| silent_nodes(site, now)));
+    alarms.extend(sites.iter().flat_map(|site| health.alarms(site, now)));
+    let nodes = sites.iter().flat_map(|site| &site.nodes);
     for id in nodes.map(|node| NodeId(node.id)).filter(|id| twice.contains(id)) {
         let place = service.centre.read(|state| node_place(state, id));
         alarms.push(Alarm::new(AlarmKind::NodeRunsTwice, place));
     }
-    Status {
+    let districts = sites.chunk_by(|one, next| one.site.district == next.site.district);
+    let status = Status {
         leader: service.centre.leader().map(|id| id.0),
         coordinators: coordinator_rows(service, &answered),
-        districts,
+        districts: districts
+            .map(|sites| district_status(sites, attendance.in_district(sites[0].site.district)))
+            .collect(),
         sittings: attendance.by_sitting(),
         alarms: Vec::new(),
-        alarm_details: alarms,
-    }
+        alarm_details: venues::group(alarms),
+    };
+    (status, sites)
+}
+
+/// Still without their nodes.
+fn all_sites(service: &Service, now: Instant) -> Vec<SiteStatus> {
+    let mut all: Vec<_> = service.centre.read(|state| {
+        let mut sittings = sites::sittings_by_site(state, now);
+        let all = state.districts().flat_map(|(id, _)| state.sites_in(id));
+        all.map(|site| SiteStatus {
+            site,
+            place: site_place(state, site),
+            sittings: sittings.remove(&site).unwrap_or_default(),
+            ..SiteStatus::default()
+        })
+        .collect()
+    });
+    all.sort_by_cached_key(|one| (one.site.district, one.place.venue.as_deref().map(exams::fold)));
+    all
 }
 
 impl Handler for ListCoordinators {
@@ -161,7 +202,7 @@ fn latest(readiness: impl Iterator<Item = NodeReasons>) -> BTreeMap<NodeId, Vec<
 /// The node's own reasons while it is linked, and what is known here of its program.
 fn not_ready(
     state: &State,
-    district: DistrictId,
+    site: &SiteStatus,
     node: &NodeStatus,
     readiness: &BTreeMap<NodeId, Vec<String>>,
     now: Instant,
@@ -173,11 +214,7 @@ fn not_ready(
         return reasons.clone();
     }
     // Its version does not report readiness, so the centre checks what it can.
-    let coming = state
-        .terms_in(district)
-        .filter(|terms| terms.takes_place() && now < terms.closes());
-    let sittings = coming.map(|terms| terms.planned);
-    sittings
+    site.coming(now)
         .filter_map(|sitting| {
             let why = state.versions_of(sitting.id)?.refuses(&node.version)?;
             Some(format!("sitting {}: {why}", sitting.id))
@@ -225,20 +262,6 @@ fn coordinator_rows(service: &Service, answered: &[CoordinatorId]) -> Vec<Coordi
         };
         registered.map(row).collect()
     })
-}
-
-fn node_statuses(
-    state: &State,
-    district: DistrictId,
-    sessions: &BTreeMap<NodeId, NodeSession>,
-    now: Instant,
-) -> Vec<NodeStatus> {
-    let joined = state
-        .nodes()
-        .filter(|(_, row)| row.district == district && row.contact.is_some());
-    joined
-        .map(|(id, row)| node_status(state, id, &row.name, sessions.get(&id), now))
-        .collect()
 }
 
 /// Whether a node is linked and heard.
@@ -318,111 +341,24 @@ fn not_delivered(mut logs: impl Iterator<Item = u64>, acknowledged: u64) -> u64 
     rest.saturating_sub(present)
 }
 
-fn district_status(
-    id: DistrictId,
-    name: &str,
-    candidates: CandidateCounts,
-    nodes: Vec<NodeStatus>,
-) -> DistrictStatus {
-    let all = |wan| nodes.iter().all(|node| node.wan == wan);
-    let wan = if nodes.is_empty() || all(Wan::Never) {
-        Wan::Never
-    } else if all(Wan::Connected) {
-        Wan::Connected
-    } else {
-        Wan::Cut
+/// `sites` are those of one district, its own first.
+fn district_status(sites: &[SiteStatus], candidates: CandidateCounts) -> DistrictStatus {
+    let (own, nodes) = (&sites[0], || sites.iter().flat_map(|site| &site.nodes));
+    let venue = |site: &SiteStatus| VenueStatus {
+        name: site.place.venue.clone().unwrap_or_default(),
+        wan: site.wan(),
+        nodes: site.nodes.clone(),
+        invited: site.invited.clone(),
     };
     DistrictStatus {
-        id: id.0,
-        name: name.to_owned(),
+        id: own.site.district.0,
+        name: own.place.to_string(),
         candidates,
-        acknowledged: nodes.iter().map(|node| node.acknowledged).sum(),
-        delivered: nodes.iter().map(|node| node.delivered).sum(),
-        lag_seconds: nodes.iter().map(|node| node.lag_seconds).fold(0.0, f64::max),
-        wan,
-        nodes,
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use protocol::time::Instant;
-
-    use super::*;
-
-    #[test]
-    fn a_node_that_moved_is_heard_where_it_spoke_last() {
-        let report = |told: i64, reason: &str| NodeReasons {
-            node: NodeId(5),
-            told: Instant(told),
-            reasons: vec![reason.to_owned()],
-        };
-        let (new, old) = (report(2, "no paper"), report(1, "no key"));
-        for both in [[new.clone(), old.clone()], [old, new]] {
-            assert_eq!(latest(both.into_iter())[&NodeId(5)], ["no paper"]);
-        }
-    }
-
-    #[test]
-    fn a_node_that_is_silent_beside_another_is_named() {
-        let node = |name: &str, wan, last_heard_seconds| NodeStatus {
-            id: 1,
-            name: name.into(),
-            wan,
-            last_heard_seconds,
-            acknowledged: 0,
-            delivered: 0,
-            lag_seconds: 0.0,
-            version: String::new(),
-            not_ready: Vec::new(),
-            certificate_days: None,
-            replicated: None,
-            slow_line: None,
-            missing_sittings: Vec::new(),
-        };
-        let alarms = |first, second| {
-            let nodes = vec![node("pune-1", first, Some(0.5)), node("pune-2", Wan::Cut, second)];
-            silent_nodes(
-                &district_status(DistrictId(1), "pune", CandidateCounts::default(), nodes),
-                Instant(200_000),
-            )
-        };
-        let one = alarms(Wan::Connected, Some(190.0));
-        assert!(
-            one[0]
-                .to_string()
-                .contains("pune-2 was not heard for 3 minutes, though pune-1 is"),
-            "{one:?}"
-        );
-        assert_eq!(
-            one[0].place,
-            ops_api::Place::district(1, "pune").with_node(1, "pune-2")
-        );
-        assert_eq!(one[0].since, Some(10_000));
-        assert!(
-            alarms(Wan::Connected, Some(60.0)).is_empty(),
-            "it may be starting"
-        );
-        assert!(alarms(Wan::Cut, Some(190.0)).is_empty(), "the line is down");
-    }
-
-    #[test]
-    fn what_a_node_counts_is_compared_with_the_lives_that_it_still_has() {
-        for (delivered, counted, lacking) in [
-            (&[40, 14][..], 54, 0),
-            (&[40, 14], 57, 3),
-            // An older program counts its present log alone.
-            (&[40, 14], 40, 0),
-            // The life of 100 left its disk.
-            (&[10, 100, 50], 60, 0),
-            (&[10, 100, 50], 62, 2),
-            // The answers of the last second overtook its word.
-            (&[166], 164, 0),
-            (&[5, 100], 104, 0),
-            (&[], 5, 5),
-        ] {
-            let missing = not_delivered(delivered.iter().copied(), counted);
-            assert_eq!(missing, lacking, "{delivered:?} {counted}");
-        }
+        acknowledged: nodes().map(|node| node.acknowledged).sum(),
+        delivered: nodes().map(|node| node.delivered).sum(),
+        lag_seconds: own.nodes.iter().map(|node| node.lag_seconds).fold(0.0, f64::max),
+        wan: own.wan(),
+        nodes: own.nodes.clone(),
+        venues: sites[1..].iter().map(venue).collect(),
     }
 }

@@ -1,6 +1,6 @@
 //! An alarm for somebody at a terminal: where a command helps, it takes the place of the general remedy. Only adapters call this.
 
-use super::{Alarm, AlarmKind as Kind, CertificateCause as Cause};
+use super::{Alarm, AlarmKind as Kind, CertificateCause as Cause, venues::VenueCause};
 
 impl Alarm {
     /// The sentence that `parikshactl status` prints. `to_string` gives one that names no command.
@@ -32,6 +32,7 @@ impl Alarm {
                 let district = if place.contains(' ') { format!("\"{place}\"") } else { place };
                 format!(". Mend the line, or write `parikshactl district bundle {district} --out FILE` and have `pariksha-node feed import FILE` given there. The centre cannot see an import: this alarm stays until the district is heard or the sitting closes")
             }
+            Kind::Venues { cause: VenueCause::NotDelivered, .. } => ". Mend the line, or write `parikshactl district bundle DISTRICT --venue NAME --out FILE` and have `pariksha-node feed import FILE` given there".into(),
             _ => self.remedy().into(),
         }
     }

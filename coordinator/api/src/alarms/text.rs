@@ -27,7 +27,7 @@ impl fmt::Display for Place {
 impl Alarm {
     /// What is wrong and what follows from it.
     #[rustfmt::skip] // One kind a line reads as a table.
-    pub(super) fn problem(&self) -> String {
+    pub fn problem(&self) -> String {
         let place = &self.place;
         let Named { id: sitting, name: title } = place.sitting.clone().unwrap_or_default();
         match &self.kind {
@@ -83,6 +83,8 @@ impl Alarm {
             Kind::DistrictNotKnown => format!("{place} is cut off or lags, and sits `{title}`"),
             Kind::NodeNotReady { reasons } => format!("{place} is not ready: {}", reasons.join("; ")),
             Kind::PaperNotReleased { paper } => format!("paper {paper} will not be released when `{title}` opens"),
+            Kind::Venues { cause, venues } if place.sitting.is_some() => format!("{place}, `{title}`: {}", cause.problem(venues)),
+            Kind::Venues { cause, venues } => format!("{place}: {}", cause.problem(venues)),
             Kind::Unknown(_) => format!("{place} has an alarm that only a later version can describe"),
         }
     }
@@ -123,6 +125,7 @@ impl Alarm {
             Kind::PaperNotReleased { .. } => ". Have two officers release it",
             Kind::Unreplicated { .. } => ". Have the district check both",
             Kind::SittingNotDelivered { .. } => ". Mend the line, or send the district a bundle. The centre cannot see an import: this alarm stays until the district is heard or the sitting closes",
+            Kind::Venues { cause, .. } => cause.remedy(),
             Kind::NodeRunsTwice => ". Stop the copy when nobody sits there, and join that machine under a name of its own",
         }
     }

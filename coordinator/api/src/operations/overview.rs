@@ -2,15 +2,15 @@
 
 use std::{collections::BTreeMap, sync::Arc};
 
-use protocol::ids::SittingId;
+use protocol::{hall::TimeParts, ids::SittingId};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::{
-    accounts::Profile, candidates::CandidateRow, changes::SittingDetail, halls::HallReport, papers::PaperRow,
-    sittings::SittingRow,
+    accounts::Profile, candidates::CandidateRow, cases::OpenCases, changes::SittingDetail, halls::HallReport,
+    papers::PaperRow, sittings::SittingRow,
 };
-use crate::{Alarm, Status, UpgradeState, operation::operations};
+use crate::{Alarm, SittingAttendance, Status, UpgradeState, operation::operations};
 
 operations! {
     /// Shows the exam day with its problems in order. It may be 1.5 seconds old, and is cheap to poll.
@@ -48,6 +48,12 @@ pub struct Overview {
     pub problems: Vec<Problem>,
     /// The districts whose counts are old, by name, with the time from which they are. That is null if nobody remembers it.
     pub not_known: BTreeMap<String, Option<i64>>,
+    /// In the other districts: the venues whose counts are old, by district and then by venue. The district's own nodes have the empty name.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub venues_not_known: BTreeMap<String, BTreeMap<String, Option<i64>>>,
+    /// The part of the status's `sittings` that those venues have, as far as it may have changed since.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub old_counts: Vec<SittingAttendance>,
     /// As the list of sittings has them.
     pub sittings: Vec<SittingRow>,
     /// As the list of papers has them.
@@ -58,6 +64,25 @@ pub struct Overview {
     pub contacts: Vec<Profile>,
     /// When each coordinator last made a backup and checked it, by its id.
     pub backups: BTreeMap<u64, i64>,
+    /// The open cases of the last 180 days, by sitting and then the gravest first.
+    #[serde(default)]
+    pub cases: Vec<OpenCases>,
+}
+
+impl Overview {
+    /// `Some` if nothing current is known of those who are seated at a venue, with the time from which that is so.
+    pub fn not_known_at(&self, district: &str, venue: &str) -> Option<&Option<i64>> {
+        self.not_known.get(district).or_else(|| {
+            let (status, venue) = (
+                self.status.districts.iter().find(|one| one.name == district)?,
+                exams::fold(venue),
+            );
+            let own = status.venues.iter().find(|one| exams::fold(&one.name) == venue);
+            self.venues_not_known
+                .get(district)?
+                .get(own.map_or("", |own| &own.name))
+        })
+    }
 }
 
 /// An alarm that somebody must deal with.
@@ -99,4 +124,8 @@ pub struct Troubled {
     pub silent_ms: i64,
     /// On how many devices they sat.
     pub devices: usize,
+    /// Their time by its parts, as a candidate's record has it. Null unless they began.
+    #[serde(default)]
+    #[schemars(with = "Option<std::collections::BTreeMap<String, u32>>")]
+    pub time: Option<TimeParts>,
 }

@@ -84,6 +84,8 @@ parameters! {
     // The lines.
     WAN_BYTES = 27.2, "B", Measured, "WAN bytes of an answer as it comes",
         "docs/developing/measurements.md: 400 answers/s, headers of IP and UDP included";
+    NODE_LINK_BYTES = 500.0, "B/s", Assumed, "WAN bytes of a venue's node besides",
+        "a signed report each second, and the headers of packets that carry few answers";
     CATCH_UP_BYTES = 13.9, "B", Measured, "WAN bytes of an answer in catch-up",
         "docs/developing/measurements.md: two answers a frame";
     CATCH_UP_TIME = 3_600.0, "s", Assumed, "time to deliver a sitting after a cut",

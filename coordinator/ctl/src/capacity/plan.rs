@@ -8,36 +8,43 @@ use super::parameters as p;
 const MEGA: f64 = 1e6;
 const GIGA: f64 = 1e9;
 
+/// The bound of one cluster.
+const NODES_MAX: u64 = 10_000;
+
 /// The size of the exam that is planned for.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, clap::Args)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 pub(crate) struct Need {
-    /// Candidates who sit at one time, in the whole state
-    #[arg(long, value_parser = clap::value_parser!(u64).range(1..=1_000_000_000))]
+    /// At one time, in the whole state.
     pub(super) candidates: u64,
-    /// Districts that they are spread over
-    #[arg(long, value_parser = clap::value_parser!(u64).range(1..=10_000))]
+    /// Zero where only venues were given.
     pub(super) districts: u64,
-    /// Items of the paper
-    #[arg(long, value_parser = clap::value_parser!(u64).range(1..=1_000))]
+    /// With these, each venue has nodes and no district has. All that the plan says of a district is then said of a venue.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) venues: Option<u64>,
     pub(super) items: u64,
-    /// Candidates who sit at one time in the largest district [default: 1.5 times the mean]
-    #[arg(long, value_name = "CANDIDATES")]
+    /// The candidates of the largest district or venue.
     pub(super) largest: Option<u64>,
-    /// Candidates of all sittings of one test, whose answers the centre keeps [default: --candidates]
-    #[arg(long, value_name = "CANDIDATES", value_parser = clap::value_parser!(u64).range(1..=1_000_000_000))]
+    /// Those of all sittings of one test.
     pub(super) registered: Option<u64>,
 }
 
 impl Need {
+    /// How many places have nodes, and what they are called.
+    pub(super) fn places(self) -> (u64, &'static str) {
+        self.venues
+            .map_or((self.districts, "district"), |venues| (venues, "venue"))
+    }
+
     /// Fails with a message if the numbers contradict each other.
     pub(super) fn validate(self) -> Result<(), String> {
-        let (mean, all) = (self.candidates.div_ceil(self.districts), self.candidates);
+        let (count, place) = self.places();
+        let (mean, all) = (self.candidates.div_ceil(count), self.candidates);
         if self
             .largest
             .is_some_and(|largest| !(mean..=all).contains(&largest))
         {
             return Err(format!(
-                "--largest must be from {mean} (the mean district) to {all} (--candidates)"
+                "--largest must be from {mean} (the mean {place}) to {all} (--candidates)"
             ));
         }
         if self.registered.is_some_and(|registered| registered < all) {
@@ -104,16 +111,35 @@ pub(crate) struct Monthly {
 
 /// Plans for this need.
 pub(crate) fn plan(need: Need) -> Plan {
-    let mean = need.candidates as f64 / need.districts as f64;
+    let count = need.places().0;
+    let mean = need.candidates as f64 / count as f64;
     // One district has them all where there is one.
     let assumed = (mean * p::LARGEST_DISTRICT.value).min(need.candidates as f64);
     let largest = need.largest.map_or(assumed, |largest| largest as f64);
-    let mean_district = district(mean, need.items);
-    let largest_district = district(largest, need.items);
-    let others = need.districts - 1;
-    let nodes = mean_district.nodes * others + largest_district.nodes;
+    plan_for_sizes(need, &[(mean, count - 1), (largest, 1)])
+}
+
+/// The same where each venue's size is known.
+pub(crate) fn plan_for_seats(need: Need, seats: &[u64]) -> Plan {
+    let sizes: Vec<_> = seats.iter().map(|seats| (*seats as f64, 1)).collect();
+    plan_for_sizes(need, &sizes)
+}
+
+/// `sizes` are numbers of candidates, each with how many places have it.
+fn plan_for_sizes(need: Need, sizes: &[(f64, u64)]) -> Plan {
+    let mean_district = district(need.candidates as f64 / need.places().0 as f64, need.items);
+    let largest_district = district(
+        sizes.iter().map(|(size, _)| *size).fold(0.0, f64::max),
+        need.items,
+    );
+    let all = || {
+        sizes
+            .iter()
+            .map(|(size, count)| (district(*size, need.items), *count))
+    };
+    let nodes = all().map(|(one, count)| one.nodes * count).sum();
     let centre = centre(need, nodes, mean_district.wan_down_mb_per_node);
-    let districts_dollars = mean_district.dollars * others as f64 + largest_district.dollars;
+    let districts_dollars: f64 = all().map(|(one, count)| one.dollars * count as f64).sum();
     let total_dollars = districts_dollars + centre.dollars;
     Plan {
         need,
@@ -127,7 +153,7 @@ pub(crate) fn plan(need: Need) -> Plan {
             total_dollars,
             cents_per_candidate: 100.0 * total_dollars / need.candidates as f64,
         },
-        remarks: remarks(&largest_district, &centre),
+        remarks: remarks(need, nodes, &largest_district, &centre),
         parameters: p::ALL,
     }
 }
@@ -198,13 +224,17 @@ fn centre(need: Need, nodes: u64, feed_mb_per_node: f64) -> Centre {
     let retained = answers(registered, need.items) * p::SITTINGS_RETAINED.value;
     let disk_gb = retained * p::CENTRE_DISK_BYTES.value / GIGA;
     let traffic_out_gb = nodes as f64 * feed_mb_per_node * MEGA / GIGA;
+    // Those of a few districts' nodes are within the measured bytes of an answer.
+    let reports = need
+        .venues
+        .map_or(0.0, |_| nodes as f64 * p::NODE_LINK_BYTES.value);
     Centre {
         clusters: clusters as u64,
         coordinators: coordinators as u64,
         answers_per_second,
         memory_mb_per_coordinator: attempts_mb / clusters,
         disk_gb_per_coordinator: disk_gb / clusters,
-        wan_in_mbit: mbit(answers_per_second * p::WAN_BYTES.value),
+        wan_in_mbit: mbit(answers_per_second * p::WAN_BYTES.value + reports),
         traffic_out_gb,
         dollars: coordinators * p::COORDINATOR_PRICE.value
             + disk_gb * (p::COORDINATORS.value + p::BACKUP_COPIES.value) * p::DISK_PRICE.value
@@ -216,8 +246,13 @@ fn mbit(bytes_per_second: f64) -> f64 {
     bytes_per_second * 8.0 / MEGA
 }
 
-fn remarks(largest: &District, centre: &Centre) -> Vec<String> {
+fn remarks(need: Need, nodes: u64, largest: &District, centre: &Centre) -> Vec<String> {
     let mut remarks = Vec::new();
+    if need.venues.is_some() && nodes > NODES_MAX * centre.clusters {
+        remarks.push(format!(
+            "a cluster takes {NODES_MAX} nodes: let small venues use their district's"
+        ));
+    }
     if centre.clusters > 1 {
         remarks.push(format!(
             "one cluster does not hold them: {} are needed, each with sittings of its own; one roster over several clusters \
@@ -233,7 +268,8 @@ fn remarks(largest: &District, centre: &Centre) -> Vec<String> {
     }
     if largest.lan_rush_mbit > 1_000.0 {
         remarks.push(format!(
-            "the largest district's start rush takes {:.0} Mbit/s: spread its nodes over several networks",
+            "the largest {}'s start rush takes {:.0} Mbit/s: spread its nodes over several networks",
+            need.places().1,
             largest.lan_rush_mbit
         ));
     }

@@ -5,6 +5,7 @@ use super::*;
 const REFERENCE: Need = Need {
     candidates: 40_000,
     districts: 5,
+    venues: None,
     items: 100,
     largest: None,
     registered: None,
@@ -17,10 +18,38 @@ const STATE: Need = Need {
 const TEACHER_TEST: Need = Need {
     candidates: 272_335,
     districts: 37,
+    venues: None,
     items: 150,
     largest: Some(25_000),
     registered: Some(475_669),
 };
+const IN_VENUES: Need = Need {
+    venues: Some(852),
+    largest: Some(1_500),
+    ..TEACHER_TEST
+};
+
+#[test]
+fn each_venue_gets_a_pair_of_nodes_and_a_very_large_one_more() {
+    let even = plan(IN_VENUES);
+    assert_eq!((even.monthly.nodes, even.mean_district.candidates), (1_704, 320));
+    assert!(text(&even).contains("852 venues") && even.remarks.is_empty());
+    let need = Need {
+        candidates: 26_100,
+        venues: Some(3),
+        ..REFERENCE
+    };
+    let known = plan_for_seats(need, &[100, 13_000, 13_000]);
+    assert_eq!(
+        (known.monthly.nodes, known.largest_district.candidates),
+        (8, 13_000)
+    );
+    let too_many = plan(Need {
+        venues: Some(5_001),
+        ..IN_VENUES
+    });
+    assert!(too_many.remarks[0].contains("takes 10000 nodes"));
+}
 
 #[test]
 fn the_largest_district_and_the_other_sittings_are_planned_as_given() {
@@ -165,6 +194,14 @@ fn the_page_has_the_figures_of_the_plan() {
         format!("{:.1} GB of memory", centre.memory_mb_per_coordinator / 1e3),
         format!("{} GB of disk", whole(centre.disk_gb_per_coordinator)),
         format!("arrive at {} Mbit/s", whole(centre.wan_in_mbit)),
+        format!(
+            "{} Mbit/s with 852 venues",
+            whole(plan(IN_VENUES).centre.wan_in_mbit)
+        ),
+        format!(
+            "{} MB of memory",
+            whole(plan(IN_VENUES).largest_district.memory_mb_per_node)
+        ),
         format!("{} clusters", plan(STATE).centre.clusters),
     ];
     expected.retain(|text| !page.contains(text));

@@ -1,7 +1,7 @@
 //! A problem in the board's words: what candidates suffer, whom to call, and the next step.
 
 use ops_api::{
-    Alarm, AlarmKind as Kind, Severity,
+    Alarm, AlarmKind as Kind, Severity, TroubledVenue, VenueCause as Cause,
     operations::{
         accounts::Profile,
         overview::{Overview, Problem},
@@ -29,12 +29,18 @@ pub(super) fn all<'a>(cx: &Context, overview: &'a Overview) -> Vec<ProblemView<'
         let district = alarm.place.district.as_ref().map(|named| named.name.as_str());
         let (title, advice) = words(problem, overview);
         let mark = match alarm.kind {
-            Kind::CutWhileSitting { .. } | Kind::CutBeforeStart { .. } | Kind::DistrictNotKnown => "unknown",
+            Kind::CutWhileSitting { .. }
+            | Kind::CutBeforeStart { .. }
+            | Kind::DistrictNotKnown
+            | Kind::Venues {
+                cause: Cause::NotHeard,
+                ..
+            } => "unknown",
             _ if alarm.severity == Severity::Critical => "act",
             _ => "look",
         };
         let step = portal_step(&alarm.kind).or_else(|| step(problem, overview, district.unwrap_or_default()));
-        let step = step.filter(|_| cx.may(Permission::Officers));
+        let step = venues_step(alarm).or(step.filter(|_| cx.may(Permission::Officers)));
         ProblemView {
             problem,
             mark,
@@ -70,7 +76,7 @@ pub(super) fn not_known(since: Option<i64>, now: i64) -> Text {
     })
 }
 
-fn label(problem: &Problem, overview: &Overview) -> String {
+pub(super) fn label(problem: &Problem, overview: &Overview) -> String {
     let mut named = problem.alarm.place.sitting.clone().unwrap_or_default();
     super::labels::relabel(&mut named.name, named.id, &overview.sittings);
     named.name
@@ -132,9 +138,77 @@ fn words(problem: &Problem, overview: &Overview) -> (String, String) {
             t("problems.correction_is_not_on_portal").with("exam", exam),
             t("portal.correction_is_not_seen"),
         ),
+        Kind::Venues { cause, venues } => return of_venues(*cause, venues, alarm.since, now),
         _ => return quoted(alarm),
     };
     (title.into(), advice.into())
+}
+
+fn of_venues(cause: Cause, venues: &[TroubledVenue], since: Option<i64>, now: i64) -> (String, String) {
+    let venues: Vec<_> = venues.iter().collect();
+    let title = match (venues_title(cause, &venues), since) {
+        (title, Some(since)) if cause == Cause::NotHeard => t("problems.what_since")
+            .with("what", title)
+            .with("time", since.near(now)),
+        (title, _) => title,
+    };
+    (title.into(), venues_advice(cause, &venues))
+}
+
+/// A single exam centre is named, and several are counted.
+pub(super) fn venues_title(cause: Cause, venues: &[&TroubledVenue]) -> Text {
+    let place = match venues {
+        [one] => one.name.clone(),
+        _ => t("readiness.count_centres").count(venues.len().grouped()).into(),
+    };
+    venue_words(cause).0.with("venues", place)
+}
+
+pub(super) fn venues_advice(cause: Cause, venues: &[&TroubledVenue]) -> String {
+    let advice = venue_words(cause).1;
+    match venues.iter().map(|one| one.candidates).sum::<u64>() {
+        0 => advice.into(),
+        count => t("problems.count_candidates_advice")
+            .count(count.grouped())
+            .with("advice", advice)
+            .into(),
+    }
+}
+
+#[rustfmt::skip] // One cause a line reads as a table.
+fn venue_words(cause: Cause) -> (Text, Text) {
+    match cause {
+        Cause::CannotBegin => (t("problems.venues_cannot_begin"), t("problems.no_server_has_paper")),
+        Cause::NobodyBegan => (t("problems.venues_nobody_began"), t("problems.ask_hall_why_if")),
+        Cause::NoAnswers => (t("problems.venues_no_answers"), t("problems.hall_may_have_no")),
+        Cause::CutBeforeRelease => (t("problems.venues_cut_before_release"), t("problems.needs_line_or_shares")),
+        Cause::NotDelivered => (t("problems.venues_not_delivered"), t("problems.needs_line_or_bundle")),
+        Cause::NotHeard => (t("problems.venues_not_heard"), t("problems.if_only_line_venues")),
+        Cause::JoinedLate => (t("problems.venues_joined_late"), t("problems.ask_who_joined")),
+        Cause::NotReady => (t("problems.venues_not_ready"), t("problems.have_district_look")),
+        Cause::OneDisk => (t("problems.venues_one_disk"), t("problems.check_second_server")),
+        Cause::Upkeep => (t("problems.venues_upkeep"), t("problems.tell_engineer")),
+    }
+}
+
+/// The list of the exam centres with this trouble. An empty `district` stands for all.
+pub(super) fn venues_address(cause: Cause, sitting: Option<u32>, district: &str) -> String {
+    let sitting = sitting.map(|id| format!("&sitting={id}")).unwrap_or_default();
+    format!(
+        "/today/venues?cause={}{sitting}&district={}",
+        cause.name(),
+        district.percent_encoded()
+    )
+}
+
+/// Everybody may see the list.
+fn venues_step(alarm: &Alarm) -> Option<(String, Text)> {
+    let Kind::Venues { cause, venues } = &alarm.kind else {
+        return None;
+    };
+    let sitting = alarm.place.sitting.as_ref().map(|named| named.id);
+    let address = venues_address(*cause, sitting, &alarm.place.to_string());
+    Some((address, t("problems.show_count").count(venues.len().grouped())))
 }
 
 /// The engineer needs the alarm's own words.

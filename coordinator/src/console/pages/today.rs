@@ -1,5 +1,7 @@
 //! The exam day on one screen.
 
+use std::collections::BTreeMap;
+
 use ops_api::{
     AlarmKind, DistrictStatus, SeeIncidents,
     operations::{
@@ -11,6 +13,7 @@ use ops_api::{
 };
 
 use super::{
+    cases,
     problems::{self, ProblemView},
     summary::Summary,
 };
@@ -19,6 +22,9 @@ use crate::console::prelude::*;
 /// Sittings of later days fill the list up to this length.
 const SITTINGS_MIN: usize = 3;
 
+/// So many problems and a sitting fit one screen. Those of exam centres that come later are summed up in one line.
+const PROBLEMS_SHOWN: usize = 5;
+
 #[derive(Template)]
 #[template(path = "today.html")]
 struct Today<'a> {
@@ -26,12 +32,15 @@ struct Today<'a> {
     overview: &'a Overview,
     headline: &'a Text,
     engineer: Option<&'a Profile>,
-    problems: &'a [ProblemView<'a>],
+    problems: Vec<&'a ProblemView<'a>>,
+    /// The addresses and words of what `problems` leaves out.
+    more: Vec<(String, Text)>,
     sittings: Vec<Summary<'a>>,
     districts: Vec<District<'a>>,
     /// Their ids and texts.
     incidents: Vec<(&'a str, &'a str)>,
     irregularities: Vec<Irregularity<'a>>,
+    cases: Vec<cases::Line>,
 }
 
 /// One that nobody has marked as seen.
@@ -87,11 +96,71 @@ pub(crate) async fn page(cx: Context) -> Outcome {
             .max(SITTINGS_MIN),
     );
     let districts = districts(overview, problems);
-    let alarms = overview
-        .status
-        .alarm_details
-        .iter()
-        .chain(overview.problems.iter().map(|problem| &problem.alarm));
+    let irregularities = irregularities(overview);
+    let headline = &headline(overview, problems, irregularities.len());
+    let sittings = rows
+        .into_iter()
+        .map(|row| Summary::of(row, overview, &requests))
+        .collect();
+    let (problems, more) = fold(
+        problems,
+        if cx.form.has("all") {
+            usize::MAX
+        } else {
+            PROBLEMS_SHOWN
+        },
+    );
+    Reply::page(
+        headline.clone(),
+        &Today {
+            cx: &cx,
+            overview,
+            headline,
+            engineer: problems::contact(overview, None),
+            problems,
+            more,
+            sittings,
+            districts,
+            incidents: incidents(overview),
+            irregularities,
+            cases: cases::Line::all(overview),
+        },
+    )
+}
+
+/// The problems to show, and a link for each cause among the others. The last link shows all.
+fn fold<'a>(
+    problems: &'a [ProblemView<'a>],
+    shown_max: usize,
+) -> (Vec<&'a ProblemView<'a>>, Vec<(String, Text)>) {
+    let (mut shown, mut others) = (Vec::new(), BTreeMap::<_, Vec<_>>::new());
+    for (index, one) in problems.iter().enumerate() {
+        match &one.problem.alarm.kind {
+            AlarmKind::Venues { cause, venues } if index >= shown_max => {
+                let sitting = one.problem.alarm.place.sitting.as_ref().map(|named| named.id);
+                others.entry((*cause, sitting)).or_default().extend(venues);
+            }
+            _ => shown.push(one),
+        }
+    }
+    let links = others.into_iter().map(|((cause, sitting), venues)| {
+        (
+            problems::venues_address(cause, sitting, ""),
+            problems::venues_title(cause, &venues),
+        )
+    });
+    let all = (shown.len() < problems.len()).then(|| {
+        (
+            "/today?all=1".to_owned(),
+            t("today.show_all_count").count(problems.len().grouped()),
+        )
+    });
+    (shown, links.chain(all).collect())
+}
+
+fn incidents(overview: &Overview) -> Vec<(&str, &str)> {
+    let urgent = overview.problems.iter().map(|problem| &problem.alarm);
+    let alarms = overview.status.alarm_details.iter().chain(urgent);
     let incidents = alarms.filter_map(|alarm| match &alarm.kind {
         AlarmKind::NodeIncident { incident, text }
         | AlarmKind::LogIncident {
@@ -101,26 +170,7 @@ pub(crate) async fn page(cx: Context) -> Outcome {
         } => Some((incident.as_str(), text.as_str())),
         _ => None,
     });
-    let irregularities = irregularities(overview);
-    let headline = &headline(overview, problems, irregularities.len());
-    let sittings = rows
-        .into_iter()
-        .map(|row| Summary::of(row, overview, &requests))
-        .collect();
-    Reply::page(
-        headline.clone(),
-        &Today {
-            cx: &cx,
-            overview,
-            headline,
-            engineer: problems::contact(overview, None),
-            problems,
-            sittings,
-            districts,
-            incidents: incidents.collect(),
-            irregularities,
-        },
-    )
+    incidents.collect()
 }
 
 fn irregularities(overview: &Overview) -> Vec<Irregularity<'_>> {
@@ -174,6 +224,9 @@ fn headline(overview: &Overview, problems: &[ProblemView<'_>], irregularities: u
     match problems.iter().find(|one| one.problem.claim.is_none()) {
         None if count == 0 && irregularities > 0 => {
             t("today.count_irregularities").count(irregularities.grouped())
+        }
+        None if count == 0 && !overview.cases.is_empty() => {
+            t("cases.count_wait").count(overview.cases.iter().map(|one| one.count).sum::<u64>().grouped())
         }
         None if count == 0 && overview.not_known.is_empty() => t("today.everything_is_all_right"),
         None if count == 0 => t("today.nothing_needs_you_now"),

@@ -6,11 +6,12 @@ use std::{
 };
 
 use ops_api::{
-    Difference, ReconciledDistrict, Reconciliation, ScoreWarning, WarningKind,
+    Difference, ReconciledDistrict, Reconciliation, ScoreWarning, WarningKind, first_names,
     operations::{closings::MissingNode, results::Reconcile},
 };
 use protocol::{
     ids::{DistrictId, LogId, NodeId, Sequence, SittingId},
+    site::Site,
     time::Instant,
 };
 use state::State;
@@ -72,8 +73,8 @@ impl Handler for Reconcile {
             if is_outdated {
                 report.mark_outdated();
             }
-            let districts = report.districts.iter();
-            let districts = districts.map(|district| reconciled(state, district, &sessions, now));
+            let (districts, sites) = (report.districts.iter(), sites_of(state, [sitting]));
+            let districts = districts.map(|district| reconciled(state, district, &sites, &sessions, now));
             Ok(Reconciliation {
                 sitting,
                 balances: report.balances() && !is_outdated,
@@ -100,7 +101,9 @@ pub(in crate::service) async fn unheard(service: &Service, sitting: SittingId) -
             .sitting(sitting)
             .into_iter()
             .flat_map(|sitting| &sitting.districts);
-        let unheard = districts.filter(|district| !not_known(state, **district, &sessions, now).is_empty());
+        let sites = sites_of(state, [sitting]);
+        let unheard =
+            districts.filter(|district| !not_known(state, **district, &sites, &sessions, now).is_empty());
         unheard
             .map(|district| query::district_name(state, *district))
             .collect()
@@ -123,6 +126,7 @@ pub(in crate::service) async fn arrived(service: &Service) {
 fn reconciled(
     state: &State,
     district: &state::DistrictReconciliation,
+    sites: &BTreeSet<Site>,
     sessions: &Sessions,
     now: Instant,
 ) -> ReconciledDistrict {
@@ -142,36 +146,63 @@ fn reconciled(
         acknowledged: district.acknowledged,
         committed: district.committed,
         differences: district.differences.iter().map(difference).collect(),
-        not_known: not_known(state, district.district, sessions, now),
+        not_known: not_known(state, district.district, sites, sessions, now),
     }
 }
 
-/// What nodes that are not heard may hold and the centre cannot know.
-fn not_known(state: &State, district: DistrictId, sessions: &Sessions, now: Instant) -> Vec<String> {
-    let joined = state
-        .nodes()
-        .filter(|(_, row)| row.district == district && row.contact.is_some());
-    let silent = joined.filter_map(|(id, row)| {
+/// The sites that may hold answers of these sittings. A venue without a part in their exam may well be switched off.
+fn sites_of(state: &State, sittings: impl IntoIterator<Item = SittingId>) -> BTreeSet<Site> {
+    let known = sittings.into_iter().filter_map(|id| state.sitting(id));
+    known.flat_map(|sitting| state.sites_of(sitting)).collect()
+}
+
+/// What nodes that are not heard may hold and the centre cannot know: a sentence for each of the district's own, and one for its
+/// venues among `sites`.
+fn not_known(
+    state: &State,
+    district: DistrictId,
+    sites: &BTreeSet<Site>,
+    sessions: &Sessions,
+    now: Instant,
+) -> Vec<String> {
+    const RISK: &str = "and nobody delivered are not counted, and candidates who count as absent or not handed in may have done both there";
+    let is_heard = |id: NodeId| {
+        sessions
+            .get(&id)
+            .is_some_and(|session| status::is_connected(session, now))
+    };
+    let silent = |site: Site| {
+        state
+            .nodes_at(site)
+            .filter(move |(id, row)| row.contact.is_some() && !is_heard(*id))
+    };
+    let own = silent(district.into()).map(|(id, row)| {
         let session = sessions.get(&id);
-        if session.is_some_and(|session| status::is_connected(session, now)) {
-            return None;
-        }
         let since = session.map_or_else(
             || "since the coordinators were started".to_owned(),
             |session| format!("for {} s", now.since_ms(session.last_heard).max(0) / 1_000),
         );
-        Some(format!(
-            "node {} was not heard {since}: answers that it acknowledged and nobody delivered are not counted, and candidates who count as absent or not handed in may have done both there",
+        format!(
+            "node {} was not heard {since}: answers that it acknowledged {RISK}",
             row.name
-        ))
+        )
     });
-    silent.collect()
+    let cut = state
+        .sites_in(district)
+        .filter(|site| sites.contains(site) && silent(*site).next().is_some());
+    let mut venues: Vec<_> = cut.filter_map(|site| state.venue_name(site)).collect();
+    venues.sort_unstable();
+    let of_venues = (!venues.is_empty()).then(|| {
+        let names = first_names(venues.into_iter());
+        format!("nodes at {names} are not heard: answers that they acknowledged {RISK}")
+    });
+    own.chain(of_venues).collect()
 }
 
-/// The nodes of these districts that may hold answers which the centre lacks.
+/// The nodes that may hold answers of these sittings which the centre lacks.
 pub(in crate::service) async fn missing_nodes(
     service: &Service,
-    districts: &BTreeSet<DistrictId>,
+    sittings: &BTreeSet<SittingId>,
 ) -> Vec<MissingNode> {
     let sessions = status::all_sessions(service).await;
     let (heads, now) = (heads(service, &sessions), service.now());
@@ -181,9 +212,11 @@ pub(in crate::service) async fn missing_nodes(
         for (log, head) in &heads {
             *lacking.entry(log.node).or_default() += head.0.saturating_sub(state.watermark(log).sequence.0);
         }
+        let sites = sites_of(state, sittings.iter().copied());
+        let has_part = |id| state.site_of_node(id).is_some_and(|site| sites.contains(&site));
         let nodes = state
             .nodes()
-            .filter(|(_, row)| districts.contains(&row.district) && row.contact.is_some());
+            .filter(|(id, row)| has_part(*id) && row.contact.is_some());
         let all = nodes.map(|(id, row)| MissingNode {
             node: row.name.clone(),
             district: query::district_name(state, row.district),

@@ -3,7 +3,12 @@
 use std::collections::BTreeMap;
 
 use ops_api::PlanWarning;
-use protocol::{hall::Day, ids::CandidateId, sitting::Sitting, time::Instant};
+use protocol::{
+    hall::Day,
+    ids::{CandidateId, DistrictId},
+    sitting::Sitting,
+    time::Instant,
+};
 use state::{Group, State};
 
 use super::shared_seats;
@@ -85,16 +90,22 @@ fn surroundings(state: &State, plan: &Sitting, now: Instant) -> Vec<PlanWarning>
     {
         warnings.push(PlanWarning::PaperKnown);
     }
-    let nodes = state.directory().nodes;
-    let unserved = plan
-        .districts
-        .iter()
-        .filter(|id| nodes.iter().all(|node| node.district != **id));
+    let unserved = plan.districts.iter().filter(|id| lacks_nodes(state, plan, **id));
     let districts: Vec<String> = unserved.map(|id| query::district_name(state, *id)).collect();
     if !districts.is_empty() {
         warnings.push(PlanWarning::NoNode { districts });
     }
     warnings
+}
+
+/// Venues with their own nodes can stand in for a district's in an exam. Who is left over shows in the readiness, once seats are given.
+fn lacks_nodes(state: &State, plan: &Sitting, district: DistrictId) -> bool {
+    let sites = state
+        .sites_in(district)
+        .filter(|site| site.venue.is_none() || plan.exam().is_some());
+    sites
+        .flat_map(|site| state.nodes_at(site))
+        .all(|(_, node)| node.contact.is_none())
 }
 
 /// An exam's further sitting has nobody yet, and anybody may be allotted to it.

@@ -1,11 +1,14 @@
 //! The rules for alarms about the centre itself and about silent nodes. They give values; `ops_api` words them.
 
 use daemon::machine::{files_alarm, open_files};
-use ops_api::{Alarm, AlarmKind, DistrictStatus, NodeStatus, Place, Wan};
+use ops_api::{Alarm, AlarmKind, NodeStatus, Place, Wan};
 use protocol::{ids::CoordinatorId, time::Instant};
 use state::{Fill, LEVEL, State};
 
-use super::incidents;
+use super::{
+    incidents,
+    sites::{SiteStatus, seconds_before},
+};
 use crate::{
     clock::ClockDoubt,
     keys::authority::is_every_address,
@@ -89,14 +92,9 @@ pub(in crate::service) fn is_upgrade_finished(service: &Service) -> bool {
     level >= LEVEL || !is_founded
 }
 
-/// The instant that a status made at `now` shows as `last_heard_seconds`.
-pub(super) fn seconds_before(now: Instant, seconds: f64) -> Instant {
-    now.plus_ms(-(seconds * 1000.0).round() as i64)
-}
-
-/// Nodes of which nothing is heard though another of their district is: fewer are left to fail.
-pub(super) fn silent_nodes(district: &DistrictStatus, now: Instant) -> Vec<Alarm> {
-    let Some(connected) = district.nodes.iter().find(|node| node.wan == Wan::Connected) else {
+/// Nodes of which nothing is heard though another of their site is: fewer are left to fail.
+pub(super) fn silent_nodes(site: &SiteStatus, now: Instant) -> Vec<Alarm> {
+    let Some(connected) = site.connected().next() else {
         return Vec::new();
     };
     let alarm = |node: &NodeStatus| {
@@ -107,10 +105,10 @@ pub(super) fn silent_nodes(district: &DistrictStatus, now: Instant) -> Vec<Alarm
             silent_seconds,
             connected_node: connected.name.clone(),
         };
-        let place = Place::district(district.id, &district.name).with_node(node.id, &node.name);
+        let place = site.place.clone().with_node(node.id, &node.name);
         Some(Alarm::new(kind, place).since(seconds_before(now, silent_seconds)))
     };
-    district.nodes.iter().filter_map(alarm).collect()
+    site.nodes.iter().filter_map(alarm).collect()
 }
 
 fn lost_sittings(state: &State) -> Option<Alarm> {
@@ -154,12 +152,13 @@ fn wildcard_addresses(state: &State) -> Vec<Alarm> {
         .coordinators()
         .filter(|(_, row)| !row.removed)
         .map(|(id, row)| (Place::coordinator(id), row.entry.link_address.clone()));
-    let nodes = state
-        .nodes()
-        .filter_map(|(id, row)| Some((node_place(state, id), row.contact.as_ref()?.link_address.clone())));
+    let nodes = state.nodes().filter_map(|(id, row)| {
+        let address = &row.contact.as_ref()?.link_address;
+        is_every_address(address).then(|| (node_place(state, id), address.clone()))
+    });
     coordinators
-        .chain(nodes)
         .filter(|(_, address)| is_every_address(address))
+        .chain(nodes)
         .map(|(place, address)| Alarm::new(AlarmKind::WildcardAddress { address }, place))
         .collect()
 }

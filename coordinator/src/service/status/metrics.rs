@@ -1,13 +1,16 @@
 //! What `/metrics` shows beside what parts count themselves: read off when somebody scrapes, so that nothing runs in
-//! between. Labels are coordinators, districts, nodes and resources: bounded sets.
+//! between. Labels are coordinators, districts, districts' own nodes, causes and resources: small sets. Venues have no series of their own.
+
+use std::collections::{BTreeMap, BTreeSet};
 
 use daemon::{
     Metrics,
     metrics::{Family, Gauge},
 };
-use ops_api::Wan;
+use ops_api::{AlarmKind, Wan};
 use protocol::wire::join::Newcomer;
 
+use super::overview;
 use crate::service::{
     Service,
     certificates::{self, web},
@@ -18,12 +21,14 @@ type Coordinator = [(&'static str, u64); 1];
 type Node = [(&'static str, String); 1];
 type Resource = [(&'static str, String); 1];
 type District = [(&'static str, String); 1];
+type DistrictAndCause = [(&'static str, String); 2];
 
 /// The metrics that are computed at each scrape.
 #[derive(Debug, Clone)]
 pub(crate) struct Gauges {
     raft: RaftGauges,
     districts: DistrictGauges,
+    venues: VenueGauges,
     alarms: Gauge,
     coordinators_silent: Gauge,
     disk_free_bytes: Family<Coordinator, Gauge>,
@@ -62,11 +67,21 @@ struct DistrictGauges {
     nodes_not_ready: Family<District, Gauge>,
 }
 
+/// Empty where no venue has its own nodes. A cause that no venue has gets no series.
+#[derive(Debug, Clone)]
+struct VenueGauges {
+    venues: Family<District, Gauge>,
+    ready: Family<District, Gauge>,
+    lacking: Family<DistrictAndCause, Gauge>,
+    troubled: Family<DistrictAndCause, Gauge>,
+}
+
 impl Gauges {
     pub(crate) fn register(metrics: &Metrics) -> Self {
         Self {
             raft: RaftGauges::register(metrics),
             districts: DistrictGauges::register(metrics),
+            venues: VenueGauges::register(metrics),
             alarms: metrics.gauge(
                 "alarms",
                 "Alarms that a person should look at, as the status lists them",
@@ -115,6 +130,7 @@ impl Gauges {
         self.raft.set(service);
         let status = status::without_candidates(service).await;
         self.districts.set(&status.districts);
+        self.venues.set(service, &status.districts).await;
         self.alarms.set(count(status.alarm_details.len()));
         self.coordinators_silent
             .set(count(status.coordinators.iter().filter(|row| !row.up).count()));
@@ -151,8 +167,14 @@ impl Gauges {
         self.least_certificate_days.set(days.min().unwrap_or_default());
         self.ca_days.set(certificates::ca_days(service));
         self.web_certificate_days.clear();
-        for (_, row) in web::rows(service) {
-            if let Some(days) = row.days_left {
+        let own: BTreeSet<u32> = status
+            .districts
+            .iter()
+            .flat_map(|row| &row.nodes)
+            .map(|node| node.id)
+            .collect();
+        for (id, row) in web::rows(service) {
+            if let Some(days) = row.days_left.filter(|_| own.contains(&id.0)) {
                 self.web_certificate_days
                     .get_or_create(&[("node", row.node)])
                     .set(days);
@@ -275,6 +297,67 @@ impl DistrictGauges {
                 .get_or_create(&label)
                 .set(count(not_ready.count()));
             self.nodes_cut.get_or_create(&label).set(count(cut.count()));
+        }
+    }
+}
+
+impl VenueGauges {
+    fn register(metrics: &Metrics) -> Self {
+        Self {
+            venues: metrics.gauges(
+                "district_venues",
+                "Venues of a district that the coming sittings need",
+            ),
+            ready: metrics.gauges("district_venues_ready", "Those of them that lack nothing"),
+            lacking: metrics.gauges(
+                "district_venues_lacking",
+                "Venues that lack something for the coming sittings",
+            ),
+            troubled: metrics.gauges(
+                "district_venues_troubled",
+                "Venues with their own nodes that an alarm names",
+            ),
+        }
+    }
+
+    async fn set(&self, service: &Service, districts: &[ops_api::DistrictStatus]) {
+        let shared = if districts.iter().any(|district| !district.venues.is_empty()) {
+            overview::shared(service).await.ok()
+        } else {
+            None
+        };
+        self.venues.clear();
+        self.ready.clear();
+        self.lacking.clear();
+        self.troubled.clear();
+        let Some((overview, readiness)) = shared.as_deref() else {
+            return;
+        };
+        let labels =
+            |district: &str, cause: &str| [("district", district.to_owned()), ("cause", cause.to_owned())];
+        for district in &readiness.districts {
+            let label = [("district", district.name.clone())];
+            self.venues.get_or_create(&label).set(whole(district.venues));
+            self.ready.get_or_create(&label).set(whole(district.ready));
+        }
+        for (gap, districts) in readiness.by_gap() {
+            for one in districts {
+                self.lacking
+                    .get_or_create(&labels(&one.district.name, gap.name()))
+                    .set(whole(one.venues()));
+            }
+        }
+        // A district has one alarm for each sitting.
+        let mut troubled = BTreeMap::<_, usize>::new();
+        for alarm in overview.problems.iter().map(|problem| &problem.alarm) {
+            if let AlarmKind::Venues { cause, venues } = &alarm.kind {
+                *troubled
+                    .entry(labels(&alarm.place.to_string(), cause.name()))
+                    .or_default() += venues.len();
+            }
+        }
+        for (labels, venues) in troubled {
+            self.troubled.get_or_create(&labels).set(count(venues));
         }
     }
 }

@@ -3,38 +3,32 @@
 use std::cmp::Reverse;
 
 use ops_api::{
-    Alarm, AlarmKind, DistrictStatus, Place, Severity,
+    Alarm, AlarmKind, Place, Severity, VenueCause,
     operations::overview::{Overview, Problem},
 };
-use protocol::{ids::DistrictId, time::Instant};
+use protocol::time::Instant;
 use state::{State, Terms};
 
-/// What a sitting still lacks becomes a problem this long before it opens.
-const DUE_WITHIN_MS: i64 = 30 * 60_000;
+use super::{
+    attendance::Attendance,
+    sites::{self, SiteStatus},
+};
 
 /// Moves the status's warnings to `problems`, and adds what stands in the way of the sittings that are due.
-pub(super) fn fill(overview: &mut Overview, state: &State) {
+pub(super) fn fill(overview: &mut Overview, state: &State, sites: &[SiteStatus], attendance: &Attendance) {
     let now = Instant(overview.at);
     let all = std::mem::take(&mut overview.status.alarm_details).into_iter();
     let (mut alarms, infos): (Vec<_>, _) = all.partition(|alarm| alarm.severity > Severity::Info);
     overview.status.alarm_details = infos;
-    for district in &overview.status.districts {
+    for site in sites.iter().filter(|site| !site.is_venue()) {
         let is_named = lacks_leader(&alarms)
             || alarms.iter().any(|alarm| {
                 alarm.severity == Severity::Critical
-                    && alarm
-                        .place
-                        .district
-                        .as_ref()
-                        .is_some_and(|named| named.name == district.name)
+                    && alarm.place.district == site.place.district
+                    && alarm.place.venue.is_none()
+                    && !matches!(alarm.kind, AlarmKind::Venues { .. })
             });
-        let due = state
-            .terms_in(DistrictId(district.id))
-            .find(|terms| is_due(terms, now));
-        alarms.extend(
-            due.filter(|_| !is_named)
-                .and_then(|terms| of_district(overview, district, &terms)),
-        );
+        alarms.extend(of_district(site, attendance, now).filter(|_| !is_named));
     }
     alarms.extend(unreleased(state, now));
     alarms.sort_by_key(|alarm| (Reverse(alarm.severity), urgency(&alarm.kind)));
@@ -60,25 +54,21 @@ pub(super) fn lacks_leader(alarms: &[Alarm]) -> bool {
 }
 
 fn is_due(terms: &Terms<'_>, now: Instant) -> bool {
-    terms.takes_place() && (terms.opens().plus_ms(-DUE_WITHIN_MS)..terms.ends()).contains(&now)
+    terms.takes_place() && sites::is_due(terms.opens(), terms.ends(), now)
 }
 
-fn of_district(overview: &Overview, district: &DistrictStatus, terms: &Terms<'_>) -> Option<Alarm> {
-    let counts = overview
-        .status
+/// A district's own nodes matter only while somebody depends on them.
+fn of_district(site: &SiteStatus, attendance: &Attendance, now: Instant) -> Option<Alarm> {
+    let place = site.place_in(site.due(now).next()?);
+    let mut counts = site
         .sittings
         .iter()
-        .filter(|row| row.district == district.id);
-    counts
-        .into_iter()
-        .find(|row| row.counts.handed_in < row.counts.expected)?;
-    let place =
-        Place::district(district.id, &district.name).with_sitting(terms.original.0, &terms.planned.title);
-
-    if let Some(since) = overview.not_known.get(&district.name) {
-        return Some(Alarm::new(AlarmKind::DistrictNotKnown, place).since(since.map(Instant)));
+        .map(|one| attendance.at(site.site, one.original));
+    counts.find(|counts| counts.handed_in < counts.expected)?;
+    if site.is_old() {
+        return Some(Alarm::new(AlarmKind::DistrictNotKnown, place).since(site.known_until(now)));
     }
-    let node = district.nodes.iter().find(|node| !node.not_ready.is_empty())?;
+    let node = site.nodes.iter().find(|node| !node.not_ready.is_empty())?;
     Some(Alarm::new(
         AlarmKind::NodeNotReady {
             reasons: node.not_ready.clone(),
@@ -116,18 +106,31 @@ fn urgency(kind: &AlarmKind) -> (u8, Reverse<u64>) {
         AlarmKind::CutBeforeStart { expected, .. } => (2, Reverse(*expected)),
         AlarmKind::CutWhileSitting { open, .. } => (3, Reverse(*open)),
         AlarmKind::DistrictNotKnown | AlarmKind::SittingNotDelivered { .. } => (4, Reverse(0)),
+        AlarmKind::Venues { cause, venues } => {
+            let rank = match cause {
+                VenueCause::CannotBegin | VenueCause::NobodyBegan | VenueCause::NoAnswers => 1,
+                VenueCause::CutBeforeRelease | VenueCause::NotDelivered => 2,
+                VenueCause::NotHeard => 3,
+                VenueCause::JoinedLate => 4,
+                VenueCause::NotReady | VenueCause::OneDisk | VenueCause::Upkeep => 5,
+            };
+            (rank, Reverse(venues.iter().map(|one| one.candidates).sum()))
+        }
         _ => (5, Reverse(0)),
     }
 }
 
 /// It stands in the audit log, so people can read it. A cut keeps its id, and so its claim, when it becomes more urgent.
 fn id(alarm: &Alarm) -> String {
-    let json = serde_json::to_value(&alarm.kind).unwrap_or_default();
     let kind = match alarm.kind {
+        AlarmKind::Venues { cause, .. } => format!("exam centres, {}", cause.name()),
         AlarmKind::DistrictNotKnown
         | AlarmKind::CutBeforeStart { .. }
-        | AlarmKind::CutWhileSitting { .. } => "not known",
-        _ => json["kind"].as_str().unwrap_or_default(),
+        | AlarmKind::CutWhileSitting { .. } => "not known".to_owned(),
+        _ => {
+            let json = serde_json::to_value(&alarm.kind).unwrap_or_default();
+            json["kind"].as_str().unwrap_or_default().to_owned()
+        }
     };
     let sitting = alarm
         .place

@@ -1,0 +1,122 @@
+//! Trouble at venues that have their own nodes. There may be hundreds at once, so one alarm stands for all of a district with one cause.
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use super::Severity;
+
+/// A sentence names so many venues, and counts the others.
+const NAMED_MAX: usize = 3;
+
+/// What is wrong at a venue, the most urgent first. All but the last two concern a sitting that is open, or opens within 30 minutes.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum VenueCause {
+    /// No node has joined, or each that is heard lacks the paper.
+    CannotBegin,
+    /// Its nodes are heard, but nobody has begun ten minutes after the opening.
+    NobodyBegan,
+    /// Candidates are sitting, but none has answered for ten minutes.
+    NoAnswers,
+    /// It was cut off before the paper was released, so it lacks the key.
+    CutBeforeRelease,
+    /// It is cut off and has not confirmed that it has the sitting with its paper. This one shows a day ahead.
+    NotDelivered,
+    /// It is cut off, or its answers come late. If only the line is down, the exam goes on.
+    NotHeard,
+    /// A node joined after the paper was released, and so got the key at once.
+    JoinedLate,
+    /// A node says that it is not ready.
+    NotReady,
+    /// One node is silent, or the nodes do not reach each other. New answers are on one disk.
+    OneDisk,
+    /// A certificate ends, or something else needs an engineer.
+    Upkeep,
+}
+
+/// One venue among those of an alarm.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct TroubledVenue {
+    /// As it was imported.
+    pub name: String,
+    /// Those of the alarm's sitting who have not handed in. Zero without a sitting.
+    pub candidates: u64,
+    /// When it began there, in milliseconds since 1970 (UTC). Absent where the centre does not know.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub since: Option<i64>,
+    /// What the centre knows, in English.
+    pub detail: String,
+}
+
+impl VenueCause {
+    /// As in JSON and in the labels of metrics.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::CannotBegin => "cannot-begin",
+            Self::NobodyBegan => "nobody-began",
+            Self::NoAnswers => "no-answers",
+            Self::CutBeforeRelease => "cut-before-release",
+            Self::NotDelivered => "not-delivered",
+            Self::NotHeard => "not-heard",
+            Self::JoinedLate => "joined-late",
+            Self::NotReady => "not-ready",
+            Self::OneDisk => "one-disk",
+            Self::Upkeep => "upkeep",
+        }
+    }
+
+    pub(super) fn severity(self) -> Severity {
+        if self <= Self::NotHeard {
+            Severity::Critical
+        } else {
+            Severity::Warning
+        }
+    }
+
+    /// Such as `2 exam centres not heard (A, B)`.
+    pub(super) fn problem(self, venues: &[TroubledVenue]) -> String {
+        let what = match self {
+            Self::CannotBegin => "where nobody can begin",
+            Self::NobodyBegan => "where nobody has begun",
+            Self::NoAnswers => "where nobody answers any more",
+            Self::CutBeforeRelease => "cut off before the paper was released",
+            Self::NotDelivered => "cut off without the sitting and its paper",
+            Self::NotHeard => "not heard",
+            Self::JoinedLate => "where a node joined after the release",
+            Self::NotReady => "with a node that is not ready",
+            Self::OneDisk => "where new answers are on one disk",
+            Self::Upkeep => "in need of an engineer",
+        };
+        let names = first_names(venues.iter().map(|one| one.name.as_str()));
+        match venues {
+            [one] => format!("1 exam centre {what} ({names}: {})", one.detail),
+            _ => format!("{} exam centres {what} ({names})", venues.len()),
+        }
+    }
+
+    pub(super) fn remedy(self) -> &'static str {
+        match self {
+            Self::CutBeforeRelease => {
+                ". Mend the line, or have the paper opened there with the officers' shares"
+            }
+            Self::NotDelivered => ". Mend the line, or send a bundle",
+            Self::NotHeard => ". If only the line is down, the exam goes on. Telephone the district",
+            Self::JoinedLate => ". Ask the district who joined it, and remove it if nobody knows",
+            Self::CannotBegin
+            | Self::NobodyBegan
+            | Self::NoAnswers
+            | Self::NotReady
+            | Self::OneDisk
+            | Self::Upkeep => ". Telephone the district",
+        }
+    }
+}
+
+/// Such as `A, B, C and 11 more`.
+pub fn first_names<'a>(names: impl Iterator<Item = &'a str>) -> String {
+    let names: Vec<_> = names.collect();
+    match names.split_at_checked(NAMED_MAX) {
+        Some((first, more @ [_, ..])) => format!("{} and {} more", first.join(", "), more.len()),
+        _ => names.join(", "),
+    }
+}

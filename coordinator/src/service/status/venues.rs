@@ -1,0 +1,206 @@
+//! Alarms about venues with their own nodes. The rules raise one for each venue or node, as they do for districts. [`group`] then makes
+//! one of all that share a cause, a district and a sitting.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use ops_api::{
+    Alarm, AlarmKind as Kind, NodeStatus, Place, SittingCounts, TroubledVenue, VenueCause as Cause,
+};
+use protocol::{
+    ids::{NodeId, SittingId},
+    time::Instant,
+};
+use state::State;
+
+use super::{
+    attendance::Attendance,
+    sites::{SiteSitting, SiteStatus, seconds_before},
+};
+
+/// A practice sitting may stay open for months, and nodes join meanwhile.
+const JOINED_WITHIN_MS: i64 = 24 * 3_600_000;
+
+/// What stands in the way of a venue's sitting that is due. Without a leader all deliveries lag, and that is no fault of a venue.
+pub(super) fn alarms(
+    state: &State,
+    site: &SiteStatus,
+    attendance: &Attendance,
+    has_leader: bool,
+    now: Instant,
+) -> Vec<Alarm> {
+    let mut alarms = Vec::new();
+    for sitting in site.due(now) {
+        let counts = attendance.at(site.site, sitting.original);
+        if counts.handed_in == counts.expected {
+            continue;
+        }
+        let released = state.released_at(sitting.paper);
+        let found = obstacle(site, sitting, counts, released, now)
+            .filter(|(cause, ..)| has_leader || *cause != Cause::NotHeard || !site.is_heard());
+        let late = site.nodes.iter().filter_map(|node| {
+            let joined = state.joined_at(NodeId(node.id))?;
+            (released? < joined && now.since_ms(joined) < JOINED_WITHIN_MS).then(|| {
+                (
+                    Cause::JoinedLate,
+                    Some(joined),
+                    format!("{} has joined", node.name),
+                )
+            })
+        });
+        alarms.extend(found.into_iter().chain(late).map(|(cause, since, detail)| {
+            let venue = TroubledVenue {
+                name: site.place.venue.clone().unwrap_or_default(),
+                candidates: counts.expected - counts.handed_in,
+                since: since.map(|since| since.0),
+                detail,
+            };
+            Alarm::new(
+                Kind::Venues {
+                    cause,
+                    venues: vec![venue],
+                },
+                site.place_in(sitting),
+            )
+            .since(since)
+        }));
+    }
+    alarms
+}
+
+fn obstacle(
+    site: &SiteStatus,
+    sitting: &SiteSitting,
+    counts: SittingCounts,
+    released: Option<Instant>,
+    now: Instant,
+) -> Option<(Cause, Option<Instant>, String)> {
+    let has_begun = counts.not_begun < counts.expected;
+    let last_heard = site.silent_seconds().map(|seconds| seconds_before(now, seconds));
+    let lacks_paper = |node: &NodeStatus| node.missing_sittings.contains(&sitting.id.0);
+    let reasons = site.nodes.iter().find_map(|node| {
+        (!node.not_ready.is_empty()).then(|| format!("{}: {}", node.name, node.not_ready.join("; ")))
+    });
+    Some(if site.nodes.is_empty() {
+        (Cause::CannotBegin, None, "no node has joined".into())
+    } else if !has_begun && site.is_heard() && site.connected().all(lacks_paper) {
+        (
+            Cause::CannotBegin,
+            None,
+            reasons.unwrap_or_else(|| "no node has the paper".into()),
+        )
+    } else if !has_begun && site.nodes.iter().all(lacks_paper) {
+        (Cause::NotDelivered, last_heard, NOT_DELIVERED.into())
+    } else if !has_begun
+        && !site.is_heard()
+        && released.is_some_and(|at| last_heard.is_none_or(|heard| heard < at))
+    {
+        (
+            Cause::CutBeforeRelease,
+            last_heard,
+            "it has the sealed paper, but not its key".into(),
+        )
+    } else if site.is_old() {
+        let detail = match (site.is_heard(), has_begun) {
+            (true, _) => "its answers come late".into(),
+            (false, true) => format!("{} were sitting", counts.open),
+            (false, false) => NONE_KNOWN.into(),
+        };
+        (Cause::NotHeard, site.known_until(now), detail)
+    } else {
+        (Cause::NotReady, None, reasons?)
+    })
+}
+
+const NOT_DELIVERED: &str = "no node has confirmed that it has the paper";
+const NONE_KNOWN: &str = "none is known to have begun";
+
+/// Replaces the alarms about venues by their groups, which come last and the most urgent first.
+pub(super) fn group(alarms: Vec<Alarm>) -> Vec<Alarm> {
+    let (mut others, mut singles) = (Vec::new(), Vec::new());
+    for alarm in alarms {
+        match single(&alarm) {
+            Some((cause, venue)) => singles.push((cause, venue, alarm)),
+            None => others.push(alarm),
+        }
+    }
+    singles.sort_by_key(|(cause, venue, _)| (*cause, venue.candidates == 0));
+    let (mut groups, mut listed) = (
+        BTreeMap::<_, (Alarm, BTreeMap<String, TroubledVenue>)>::new(),
+        BTreeSet::new(),
+    );
+    for (cause, venue, alarm) in singles {
+        let district = alarm.place.district.as_ref().map(|named| named.id);
+        // One call deals with a venue, so its gravest trouble stands for the rest. These two are for other people.
+        let stands_apart = matches!(cause, Cause::JoinedLate | Cause::Upkeep);
+        if !stands_apart && !listed.insert((district, venue.name.clone())) {
+            continue;
+        }
+        let sitting = alarm.place.sitting.as_ref().map(|named| SittingId(named.id));
+        let (group, venues) = groups.entry((cause, district, sitting)).or_insert_with(|| {
+            let place = Place {
+                venue: None,
+                node: None,
+                ..alarm.place
+            };
+            (
+                Alarm::new(
+                    Kind::Venues {
+                        cause,
+                        venues: Vec::new(),
+                    },
+                    place,
+                ),
+                BTreeMap::new(),
+            )
+        });
+        group.severity = group.severity.max(alarm.severity);
+        group.since = group.since.into_iter().chain(venue.since).min();
+        venues
+            .entry(exams::fold(&venue.name))
+            .and_modify(|known| known.detail = format!("{}; {}", known.detail, venue.detail))
+            .or_insert(venue);
+    }
+    others.extend(groups.into_iter().map(|((cause, ..), (group, venues))| Alarm {
+        kind: Kind::Venues {
+            cause,
+            venues: venues.into_values().collect(),
+        },
+        ..group
+    }));
+    others
+}
+
+/// `None` for an alarm that is not about a venue, and for an incident: each of those is marked as seen by itself.
+fn single(alarm: &Alarm) -> Option<(Cause, TroubledVenue)> {
+    let name = alarm.place.venue.clone()?;
+    let (cause, candidates, detail) = match &alarm.kind {
+        Kind::LogIncident { .. } | Kind::NodeIncident { .. } => return None,
+        Kind::Venues { cause, venues } => return Some((*cause, venues.first()?.clone())),
+        Kind::NobodyBegan { expected, .. } => (Cause::NobodyBegan, *expected, "its nodes are heard".into()),
+        Kind::NoAnswers { open, quiet_minutes } => (
+            Cause::NoAnswers,
+            *open,
+            format!("no answer for {quiet_minutes} minutes"),
+        ),
+        Kind::CutBeforeStart { expected, .. } => (Cause::NotHeard, *expected, NONE_KNOWN.into()),
+        Kind::CutWhileSitting { open, .. } => (Cause::NotHeard, *open, format!("{open} were sitting")),
+        Kind::SittingNotDelivered { .. } => (Cause::NotDelivered, 0, NOT_DELIVERED.into()),
+        Kind::NodeSilent { .. } => (Cause::OneDisk, 0, format!("{} is not heard", alarm.place)),
+        Kind::Unreplicated { .. } => (
+            Cause::OneDisk,
+            0,
+            "its nodes do not reach each other, or a disk is slow or full".into(),
+        ),
+        _ => (Cause::Upkeep, 0, alarm.to_string()),
+    };
+    let since = alarm.since;
+    Some((
+        cause,
+        TroubledVenue {
+            name,
+            candidates,
+            since,
+            detail,
+        },
+    ))
+}

@@ -45,6 +45,7 @@ use crate::{
     raft::{self, Centre, Founding, RaftFiles, Start},
     scoring::staleness::Staleness,
     service::{self, Service},
+    sessions::Sessions,
 };
 
 /// How long tasks may take to end.
@@ -58,6 +59,7 @@ pub struct Running {
     protected: Arc<ProtectedFiles>,
     link_address: SocketAddr,
     ops_address: SocketAddr,
+    sessions: Sessions,
 }
 
 /// Builds and starts everything. Errors say what to change.
@@ -129,7 +131,7 @@ pub async fn start(
         },
     };
     start_maintenance(&core, data, &tasks).await;
-    serve(core, settings, data, page, endpoint.clone(), listener, &tasks);
+    let sessions = serve(core, settings, data, page, endpoint.clone(), listener, &tasks);
     tend(disk, protected.clone(), &tasks);
     tracing::info!(coordinator = id, %link_address, %ops_address, "the coordinator runs");
     Ok(Running {
@@ -139,6 +141,7 @@ pub async fn start(
         protected,
         link_address,
         ops_address,
+        sessions,
     })
 }
 
@@ -210,7 +213,7 @@ fn serve(
     endpoint: Endpoint,
     listener: Listener,
     tasks: &Tasks,
-) {
+) -> Sessions {
     let Core {
         centre,
         cluster_key,
@@ -231,6 +234,7 @@ fn serve(
     tasks.spawn("last-heard", store.run(tasks.child_token()));
     let watch = clock_watch::run(clock.clone(), centre.clone(), tasks.child_token());
     tasks.spawn("clock-watch", watch);
+    tasks.spawn("gateway", gateway.clone().run(tasks.child_token()));
     accept::spawn(tasks, endpoint, centre.clone(), Arc::new(gateway.clone()));
     let leaders_clock = clock.clone();
     let service = Service {
@@ -269,9 +273,15 @@ fn serve(
         clock: leaders_clock,
     };
     tasks.spawn("leader-duties", leader_tasks.run(tasks.child_token()));
+    service.gateway.book()
 }
 
 impl Running {
+    /// What nodes have reported here.
+    pub fn sessions(&self) -> &Sessions {
+        &self.sessions
+    }
+
     /// Where the ops API listens.
     pub fn ops_address(&self) -> SocketAddr {
         self.ops_address

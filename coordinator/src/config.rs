@@ -86,6 +86,8 @@ impl LinkSettings {
     pub fn limits(&self) -> link::Limits {
         link::Limits {
             tcp_port: self.tcp_port,
+            // One coordinator must be able to take all nodes, each with an old link that has not timed out yet.
+            connections_max: 2 * state::bounds::NODES_MAX,
             ..link::Limits::default()
         }
     }

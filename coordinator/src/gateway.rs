@@ -1,7 +1,7 @@
 //! Where nodes meet the centre: frames in; feed, blobs and frames out; joining. Nodes dial, nothing here dials out.
 //!
 //! Each stream of a node's link is served by its own file and its own task; what a node may ask for follows from the name
-//! in its certificate and its district in the state, never from what it says.
+//! in its certificate and its site in the state, never from what it says.
 
 mod access;
 mod blob;
@@ -13,31 +13,37 @@ mod join;
 mod lost;
 mod metrics;
 mod place;
+mod pool;
 mod probe;
 mod renewal;
 mod ship;
 #[cfg(test)]
 mod tests;
 mod web;
+mod whereabouts;
 
 use std::{sync::Arc, time::Duration};
 
-use daemon::{Clock, Metrics};
+use daemon::{CancellationToken, Clock, Metrics, rate_limiter::RateLimiter};
 use futures::{FutureExt, future::BoxFuture};
 use link::{Connection, FramedStream, Guest, Silent, StreamError};
 use protocol::{
-    ids::NodeId,
+    feed::EXAMS_SINCE,
+    ids::{NodeId, Revision},
     time::Instant,
     wire::centre::{HEALTH_SINCE, Open},
 };
 use serde::{Deserialize, Serialize};
-use tokio::{sync::Mutex, task::JoinSet};
+use tokio::{
+    sync::{Mutex, watch},
+    task::JoinSet,
+};
 
 use crate::{
     clock::{CentreClock, ClockReading},
     keys::cluster_key::ClusterKey,
     raft::Centre,
-    sessions::{NodeHealth, NodeReasons, NodeSession, Sessions, visitors::Visitors},
+    sessions::{NodeHealth, NodePreparation, NodeReasons, NodeSession, Sessions, visitors::Visitors},
 };
 use metrics::{Counted, GatewayMetrics};
 pub(crate) use ship::entries;
@@ -86,6 +92,12 @@ struct Inner {
     clock: CentreClock,
     settings: GatewaySettings,
     metrics: GatewayMetrics,
+    pool: pool::Pool,
+    pieces: blob::Pieces,
+    /// Counts each node's questions for [`whereabouts`].
+    questions: RateLimiter<NodeId>,
+    /// The state's revision. Feeds wait for this, and not for each entry: most entries are frames, which concern no feed.
+    revision: watch::Sender<Revision>,
     /// When it was proved last that this coordinator is up to date, or not.
     proved: Mutex<Option<(tokio::time::Instant, bool)>>,
 }
@@ -118,11 +130,34 @@ impl Gateway {
             clock,
             settings,
             metrics: GatewayMetrics::register(metrics),
+            pool: pool::Pool::new(),
+            pieces: blob::Pieces::default(),
+            questions: RateLimiter::new(60_000),
+            revision: watch::Sender::default(),
             proved: Mutex::default(),
         };
         Self {
             inner: Arc::new(inner),
         }
+    }
+
+    /// Does what all links share, until the token is cancelled. Without it, no frames are taken.
+    pub(crate) async fn run(self, stop: CancellationToken) {
+        let inner = &self.inner;
+        let follow_revision = async {
+            let mut applied = inner.centre.applied();
+            while applied.changed().await.is_ok() {
+                let now = inner.centre.read(state::State::revision);
+                inner
+                    .revision
+                    .send_if_modified(|known| std::mem::replace(known, now) != now);
+            }
+        };
+        stop.run_until_cancelled(futures::future::join(
+            follow_revision,
+            inner.pool.run(&inner.centre),
+        ))
+        .await;
     }
 
     /// Where it notes what nodes say.
@@ -164,6 +199,9 @@ impl Gateway {
         if version < HEALTH_SINCE {
             // It may have gone back to an earlier program: what the later one said is not kept true.
             self.inner.sessions.set_health(node, None, self.now());
+        }
+        if version < EXAMS_SINCE {
+            self.inner.sessions.set_preparation(node, None, self.now());
         }
         for (open, stream) in opened {
             streams.spawn(self.clone().serve_opened(node, version, open, stream));
@@ -217,7 +255,10 @@ impl Gateway {
             Open::Frames { log, from } => self.frames(node, log, from, stream).await,
             Open::Logs => self.logs(node, stream).await,
             // It is known.
-            Open::Introduce(_) => Ok(()),
+            Open::Introduce(_) | Open::IntroduceAt(_) => Ok(()),
+            Open::Whereabouts { candidate, code_hash } => {
+                self.whereabouts(node, (candidate, code_hash), stream).await
+            }
             Open::Move(place) => self.move_node(node, *place, stream).await,
             Open::Certificates(used) => self.note_certificates(node, used, stream).await,
             Open::WebRequest(request) => self.note_web_request(node, request, stream).await,
@@ -273,5 +314,9 @@ impl Visitors for Gateway {
 
     fn health(&self) -> Vec<NodeHealth> {
         self.inner.sessions.health()
+    }
+
+    fn preparations(&self) -> Vec<NodePreparation> {
+        self.inner.sessions.preparations()
     }
 }

@@ -262,6 +262,29 @@ impl Cluster {
         made.token.parse().unwrap()
     }
 
+    /// The token of a node for a venue that was imported.
+    pub(crate) async fn venue_token(&self, name: &str, district: &str, venue: &str) -> JoinToken {
+        let body = serde_json::json!({ "name": name, "district": district, "venue": venue });
+        let request = self
+            .http()
+            .post(self.url("nodes/invitations"))
+            .bearer_auth(&self.context.token);
+        let text = request
+            .body(body.to_string())
+            .send()
+            .await
+            .unwrap()
+            .text()
+            .await
+            .unwrap();
+        let made: Vec<ops_api::NodeInvitation> = serde_json::from_str(&text).expect(&text);
+        made[0]
+            .invitation
+            .parse::<protocol::wire::invitation::Invitation>()
+            .unwrap()
+            .token
+    }
+
     /// Joins with a port of the node's own, as everything here is on one machine.
     pub(crate) async fn join_node(&self, token: &JoinToken) -> Result<Node, String> {
         self.join_node_as(token, |_| ()).await

@@ -64,6 +64,10 @@ pub(crate) fn nodes(state: &State) -> Vec<NodeRow> {
         id: id.0,
         name: row.name.clone(),
         district: district_name(state, row.district),
+        venue: state
+            .site_of_node(id)
+            .and_then(|site| state.venue_name(site))
+            .map(str::to_owned),
         link_address: row
             .contact
             .as_ref()

@@ -12,6 +12,7 @@ mod cache;
 mod caller;
 mod candidates;
 mod cards;
+mod cases;
 mod certificates;
 mod changes;
 mod closings;

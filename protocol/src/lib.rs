@@ -45,6 +45,7 @@ pub mod role;
 pub mod roster;
 pub mod sealed;
 pub mod shares;
+pub mod site;
 pub mod sitting;
 pub mod telephone;
 pub mod time;

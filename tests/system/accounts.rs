@@ -351,7 +351,15 @@ fn check_posts(posts: &BTreeMap<Role, Vec<&str>>) -> Result<()> {
         posts[&Role::Content],
         ["ImportPaper", "ComparePaper", "AnswerQuestion", "OpenEvidence"]
     );
-    assert_eq!(posts[&Role::District], ["ClaimProblem", "MakeHallSheets"]);
+    assert_eq!(
+        posts[&Role::District],
+        [
+            "ClaimProblem",
+            "HandOutInvitations",
+            "MakeHallSheets",
+            "ReplaceHallCode"
+        ]
+    );
     assert_eq!(posts[&Role::Marker], ["GiveMark", "ImportMarks"]);
     assert_eq!(
         posts[&Role::Auditor],

@@ -1,11 +1,15 @@
 //! The end of the README's tour: the sign-ins that `cargo run` prints open a result, a certificate and a key on the sample's portal.
+//! The sample's school has its own nodes.
 
-use std::{fs, time::Duration};
+use std::{collections::BTreeMap, fs, time::Duration};
 
 use anyhow::{Context, Result};
-use local::teacher::Client;
+use local::{plan::NodePlan, teacher::Client};
 use serde_json::{Value, json};
-use tests::cluster::{Cluster, until};
+use tests::{
+    cluster::{Cluster, until},
+    crowd::{self, SignIn},
+};
 
 /// The portal's address and its two sign-ins, from the last welcome.
 fn printed(cluster: &Cluster) -> Result<(String, Vec<String>)> {
@@ -87,5 +91,38 @@ async fn the_tour_ends_at_a_portal_with_a_published_sample_even_after_an_interru
         status.contains("portal: running") && status.contains(&url),
         "{status}"
     );
+    the_school_has_its_own_nodes(&cluster).await
+}
+
+async fn the_school_has_its_own_nodes(cluster: &Cluster) -> Result<()> {
+    let mut codes = csv::Reader::from_path(cluster.path("exam-codes.csv"))?;
+    let rows: Vec<BTreeMap<String, String>> = codes.deserialize().collect::<Result<_, _>>()?;
+    let row = rows
+        .iter()
+        .find(|row| row["number"] == "800013")
+        .context("Pune's first applicant")?;
+    let sign_in = SignIn {
+        candidate: row["number"].parse()?,
+        code: row["access_code"].clone(),
+        district: "pune".into(),
+    };
+    let url = |node: &NodePlan| format!("http://localhost:{}", node.plain.port());
+    for node in cluster.plan.venue_nodes() {
+        assert_eq!(
+            crowd::signed_in_at(&url(&node), &sign_in)
+                .await?
+                .sittings()
+                .await?
+                .len(),
+            2
+        );
+    }
+    assert!(
+        crowd::client(vec![url(&cluster.nodes_of("pune")[0])], &sign_in)?
+            .sign_in()
+            .await
+            .is_err()
+    );
+    assert!(cluster.local(&["wan", "cut", "school"]).await?.status.success());
     Ok(())
 }

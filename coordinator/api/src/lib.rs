@@ -23,6 +23,7 @@ pub mod numbers_file;
 pub mod officer_secret;
 mod operation;
 pub mod operations;
+pub mod paper_file;
 mod parameter;
 mod permission;
 mod problem;
@@ -30,7 +31,6 @@ mod release;
 mod reopen;
 mod results;
 mod review;
-pub mod paper_file;
 pub mod roster_file;
 mod scores;
 mod status;
@@ -40,7 +40,10 @@ pub mod venue_file;
 mod warnings;
 mod web;
 
-pub use alarms::{Alarm, AlarmKind, CertificateCause, LogFault, Named, Place, Severity, venues::{TroubledVenue, VenueCause, first_names}};
+pub use alarms::{
+    Alarm, AlarmKind, CertificateCause, LogFault, Named, Place, Severity,
+    venues::{TroubledVenue, VenueCause, first_names},
+};
 pub use certificates::{CA_HEADER, CaMachine, CaState, NodeRenewed, Trusted, ca_mark};
 pub use concerned::{Concerned, OnExam};
 pub use download::{Document, Download};

@@ -8,6 +8,7 @@ pub mod approvals;
 pub mod audit;
 pub mod candidates;
 pub mod cards;
+pub mod cases;
 pub mod changes;
 pub mod closings;
 pub mod districts;
@@ -23,6 +24,7 @@ pub mod overview;
 pub mod papers;
 pub mod portal;
 pub mod publications;
+pub mod readiness;
 pub mod registrations;
 pub mod results;
 pub mod shares;
@@ -37,12 +39,14 @@ where
     V: monitoring::Visitor + machines::Visitor + districts::Visitor + papers::Visitor,
     V: sittings::Visitor + results::Visitor + marks::Visitor + logs::Visitor,
     V: approvals::Visitor + shares::Visitor + candidates::Visitor + changes::Visitor,
-    V: accounts::Visitor + audit::Visitor + overview::Visitor + halls::Visitor,
+    V: accounts::Visitor + audit::Visitor + overview::Visitor + halls::Visitor + cases::Visitor,
     V: exams::Visitor + registrations::Visitor + venues::Visitor + cards::Visitor + closings::Visitor,
     V: exam_results::Visitor + publications::Visitor + portal::Visitor + objections::Visitor,
+    V: readiness::Visitor,
 {
     monitoring::Visitor::visit_all(visitor);
     overview::Visitor::visit_all(visitor);
+    readiness::Visitor::visit_all(visitor);
     machines::Visitor::visit_all(visitor);
     districts::Visitor::visit_all(visitor);
     candidates::Visitor::visit_all(visitor);
@@ -56,6 +60,7 @@ where
     sittings::Visitor::visit_all(visitor);
     changes::Visitor::visit_all(visitor);
     halls::Visitor::visit_all(visitor);
+    cases::Visitor::visit_all(visitor);
     results::Visitor::visit_all(visitor);
     marks::Visitor::visit_all(visitor);
     closings::Visitor::visit_all(visitor);

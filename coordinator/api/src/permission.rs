@@ -23,6 +23,8 @@ pub enum Permission {
     Bundles,
     /// The codes by which invigilators sign in. The role `district` gets only its own.
     Halls,
+    /// The invitations that wait for the nodes of exam centres. The role `district` gets only its own.
+    Invitations,
     /// Taking a problem on. The role `district` does so only in its own districts.
     Respond,
     /// Uploading and checking papers.
@@ -62,6 +64,7 @@ impl Permission {
             Self::Candidates => &[District, Officer, Auditor],
             Self::Bundles | Self::Respond => &[District, Officer, Engineer],
             Self::Halls => &[District, Officer],
+            Self::Invitations => &[District, Engineer],
             Self::Content => &[Content, Officer],
             Self::Objections => &[Content, Officer, Auditor],
             Self::Marking => &[Marker, Officer],

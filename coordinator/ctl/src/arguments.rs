@@ -12,13 +12,14 @@ use super::{
     audit::AuditCommand,
     candidates::CandidateCommand,
     capacity,
+    cases::CaseCommand,
     certificates::CaCommand,
     districts::DistrictCommand,
     exams::ExamCommand,
     failure::EXIT_CODES,
     halls::HallCommand,
     incidents::IncidentCommand,
-    invitations::InviteOptions,
+    invitations::{InviteOptions, VenueOptions},
     marks::MarksCommand,
     notices::NoticeCommand,
     objections::ObjectionCommand,
@@ -112,11 +113,20 @@ pub(super) enum Command {
     /// Sittings: a paper in a time window for an exam or a batch
     #[command(subcommand)]
     Sitting(SittingCommand),
-    /// The sheets from which invigilators sign in
+    /// The codes by which invigilators sign in, and the attendance that they took
     #[command(subcommand)]
     Hall(HallCommand),
+    /// What the halls report that the board must decide on
+    #[command(subcommand)]
+    Case(CaseCommand),
     /// Coordinators and districts at a glance
     Status,
+    /// What the venues lack for the coming sittings, and whom to call. Ends with exit code 8 unless all are ready
+    Readiness {
+        /// Only this district, by name or number, with each of its venues that lacks something
+        #[arg(long)]
+        district: Option<String>,
+    },
     /// What happened at nodes and to logs
     #[command(subcommand)]
     Incident(IncidentCommand),
@@ -163,8 +173,8 @@ pub(super) enum Command {
     /// An observer's key, and their signature under a publication; asks no centre
     #[command(subcommand)]
     Observer(ObserverCommand),
-    /// Machines, disks, lines and money for a number of candidates, with every assumption
-    Capacity(capacity::Need),
+    /// Machines, disks, lines and money for a number of candidates or for the imported venues, with every assumption
+    Capacity(capacity::Flags),
     /// Writes the manual pages into a folder
     #[command(hide = true)]
     Manual { folder: PathBuf },
@@ -178,14 +188,28 @@ pub(super) enum Command {
 #[derive(Debug, Subcommand)]
 pub(super) enum NodeCommand {
     /// Makes the invitation that `pariksha-node setup` takes: a one-time token with the centre's addresses
+    ///
+    /// With --venue or --all-venues, exam centres get their own pair of nodes, and their candidates leave the district's.
     Invite {
-        /// The node's name, e.g. mumbai-1
-        name: String,
+        /// The node's name, e.g. mumbai-1. An exam centre's pair is named after it
+        #[arg(required_unless_present = "venues", conflicts_with = "all_venues")]
+        name: Option<String>,
         /// Its district, by name or number
         #[arg(long)]
         district: String,
         #[command(flatten)]
+        venues: VenueOptions,
+        #[command(flatten)]
         carried: InviteOptions,
+    },
+    /// Shows the invitations that wait for the nodes of exam centres, to hand them out
+    Invitations {
+        /// Only those of this district, by name or number
+        #[arg(long)]
+        district: Option<String>,
+        /// Write them to this CSV file
+        #[arg(long, value_name = "FILE")]
+        out: Option<PathBuf>,
     },
     /// Removes a node whose machine is lost or stolen, and makes the invitation for the one that takes its place
     Replace {

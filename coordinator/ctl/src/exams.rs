@@ -184,7 +184,11 @@ async fn export(options: ExportOptions, client: &Client, output: &Output) -> Res
 }
 
 /// Saves a list that comes as CSV, as a workbook if the path names one.
-pub(crate) async fn download(request: impl ops_api::Operation, path: &Path, client: &Client) -> Result<(), Failure> {
+pub(crate) async fn download(
+    request: impl ops_api::Operation,
+    path: &Path,
+    client: &Client,
+) -> Result<(), Failure> {
     if table_file::is_wanted(path) {
         return table_file::save(&mut client.download(request).await?, Layout::Table, path).await;
     }

@@ -1,18 +1,28 @@
 //! `parikshactl node invite`, `coordinator invite` and their `replace`: a token with all that `setup` cannot find out, to be pasted or
 //! carried on a stick.
 
-use std::{fs, path::PathBuf};
+use std::{
+    fs,
+    path::{Path, PathBuf},
+};
 
 use ops_api::{
-    JoinTokenMade, MakeNodeToken, NodeRow,
+    JoinTokenMade, MakeNodeToken, NodeInvitation, NodeRow, VenuesToInvite,
     operations::machines::{
-        InviteCoordinator, InviteNode, ListCoordinators, ListNodes, RemoveCoordinator, RemoveNode,
+        HandOutInvitations, InviteCoordinator, InviteNode, InviteVenueNodes, ListCoordinators, ListNodes,
+        RemoveCoordinator, RemoveNode,
     },
 };
 use protocol::{ids::CoordinatorId, wire::invitation::Invitation};
 use upkeep::prompt::{EXTENSION, STICK_FOLDER};
 
-use super::{client::Client, failure::Failure, output::Output, times};
+use super::{
+    client::Client,
+    failure::Failure,
+    files,
+    output::{Output, table},
+    times,
+};
 
 /// What goes with a node's invitation.
 #[derive(Debug, clap::Args)]
@@ -28,6 +38,30 @@ pub(super) struct InviteOptions {
     package: Option<PathBuf>,
 }
 
+/// Which exam centres get their own nodes.
+#[derive(Debug, Default, clap::Args)]
+#[group(skip)]
+pub(super) struct VenueOptions {
+    /// The exam centre that the nodes are for, by its name
+    #[arg(long, group = "venues")]
+    venue: Option<String>,
+    /// Invite a pair of nodes for each exam centre of the district that lacks them
+    #[arg(long, group = "venues", conflicts_with_all = ["host", "stick"])]
+    all_venues: bool,
+    /// For exam centres: each node's host name is its name in front of this, e.g. exam.example.org
+    #[arg(long, requires = "venues", conflicts_with = "host")]
+    domain: Option<String>,
+    /// For exam centres: write the invitations to this CSV file
+    #[arg(long, value_name = "FILE", requires = "venues")]
+    out: Option<PathBuf>,
+}
+
+impl VenueOptions {
+    pub(super) fn names_any(&self) -> bool {
+        self.venue.is_some() || self.all_venues
+    }
+}
+
 pub(super) async fn node(
     asked: MakeNodeToken,
     options: InviteOptions,
@@ -41,22 +75,89 @@ pub(super) async fn node(
     if invitation.host.is_none() {
         output.note("It has no host name, so browsers will warn. If the node is to have one, give this again with --host.");
     }
-    if let Some(folder) = folder {
-        let name = asked
-            .name
-            .replace(|sign: char| !sign.is_alphanumeric() && sign != '-', "_");
-        let file = folder.join(format!("{name}.{EXTENSION}"));
-        let written = store::whole_file::replace(&file, format!("{invitation}\n").as_bytes());
-        written.map_err(|error| Failure::file(&file, &error))?;
-        output.note(&format!(
-            "It is on the stick as {}. Whoever has the stick can join as this node.",
-            file.display()
-        ));
+    folder.map_or(Ok(()), |folder| {
+        put_on_stick(&folder, &asked.name, &invitation.to_string(), output)
+    })
+}
+
+pub(super) async fn venues(
+    (name, district): (Option<String>, String),
+    venues: VenueOptions,
+    options: InviteOptions,
+    client: &Client,
+    output: &Output,
+) -> Result<(), Failure> {
+    let folder = options.prepare()?;
+    let body = VenuesToInvite {
+        district,
+        venue: venues.venue,
+        name,
+        host: options.host,
+        domain: venues.domain,
+    };
+    let all = output
+        .spin("inviting the nodes", client.call(InviteVenueNodes { body }))
+        .await?;
+    show_sheet(&all, venues.out.as_deref(), output)?;
+    if all.iter().any(|one| one.host.is_none()) {
+        output.note("Without a host name, browsers will warn. If the nodes are to have names, give this again with --domain.");
     }
+    let Some(folder) = folder else { return Ok(()) };
+    all.iter()
+        .try_for_each(|one| put_on_stick(&folder, &one.node, &one.invitation, output))
+}
+
+pub(super) async fn hand_out(
+    district: Option<String>,
+    out: Option<&Path>,
+    client: &Client,
+    output: &Output,
+) -> Result<(), Failure> {
+    show_sheet(&client.call(HandOutInvitations { district }).await?, out, output)
+}
+
+fn show_sheet(all: &[NodeInvitation], out: Option<&Path>, output: &Output) -> Result<(), Failure> {
+    let Some(until) = all.iter().map(|one| one.expires).min() else {
+        return output.show(&all, |_| {
+            "No invitation waits. parikshactl node list shows the nodes.".into()
+        });
+    };
+    if let Some(file) = out {
+        let sheet = export::invitations::csv(all).map_err(|error| Failure::Other(error.to_string()))?;
+        files::create_new(
+            file,
+            &sheet,
+            "; it may hold other invitations, so give another name",
+        )?;
+    }
+    output.show(&all, |all| match out {
+        Some(file) => format!("{} invitations are in {}", all.len(), file.display()),
+        None => table(
+            &["exam centre", "node", "invitation"],
+            all.iter()
+                .map(|one| vec![one.venue.clone(), one.node.clone(), one.invitation.clone()]),
+        ),
+    })?;
+    output.note(&format!(
+        "Each works once, until {}, and whoever has one can join as that node. On each machine: sudo pariksha-node setup",
+        times::shown(until)
+    ));
     Ok(())
 }
 
-/// The new machine gets the old one's name, district and host name.
+fn put_on_stick(folder: &Path, node: &str, invitation: &str, output: &Output) -> Result<(), Failure> {
+    let name = node.replace(|sign: char| !sign.is_alphanumeric() && sign != '-', "_");
+    let file = folder.join(format!("{name}.{EXTENSION}"));
+    let written = store::whole_file::replace(&file, format!("{invitation}\n").as_bytes());
+    written.map_err(|error| Failure::file(&file, &error))?;
+    output.note(&format!(
+        "It is on the stick as {}. Whoever has the stick can join as this node.",
+        file.display()
+    ));
+    Ok(())
+}
+
+/// The new machine gets the old one's name, district, venue and host name.
 pub(super) async fn replace_node(
     name: &str,
     undelivered: bool,
@@ -82,9 +183,12 @@ pub(super) async fn replace_node(
         })
         .await;
     if matches!(&removed, Err(Failure::Refused(problem)) if problem.kind.ends_with(":awaits-approval")) {
+        let venue = old.venue.as_ref().map(|venue| format!(" --venue \"{venue}\""));
         output.note(&format!(
-            "After the approval, invite the new machine: parikshactl node invite \"{}\" --district \"{}\"",
-            old.name, old.district
+            "After the approval, invite the new machine: parikshactl node invite \"{}\" --district \"{}\"{}",
+            old.name,
+            old.district,
+            venue.unwrap_or_default()
         ));
     }
     removed?;
@@ -93,6 +197,13 @@ pub(super) async fn replace_node(
         old.name
     ));
     options.host = options.host.or_else(|| link::web::name_in(&old.candidate_url));
+    if old.venue.is_some() {
+        let venue = VenueOptions {
+            venue: old.venue,
+            ..VenueOptions::default()
+        };
+        return venues((Some(old.name), old.district), venue, options, client, output).await;
+    }
     let asked = MakeNodeToken {
         name: old.name,
         district: old.district,

@@ -11,6 +11,7 @@ mod audit;
 mod bundle;
 mod candidates;
 mod capacity;
+mod cases;
 mod certificates;
 mod check;
 mod client;
@@ -41,6 +42,7 @@ mod portal;
 mod preview;
 mod publications;
 mod questions;
+mod readiness;
 mod receipts;
 mod registry;
 mod release;
@@ -129,7 +131,7 @@ fn run_offline(command: &Command, page: PageFiles, output: &Output) -> Option<Re
             arguments::write_manual(folder).map_err(|error| Failure::file(folder, &error))
         }
         Command::Web(WebCommand::Ca { domain, folder }) => web::make_ca(domain, folder, output),
-        Command::Capacity(need) => capacity::run(*need, output),
+        Command::Capacity(flags) => capacity::run(flags.need()?, output),
         Command::Paper(PaperCommand::Check { paths, flags }) => check::run(paths, flags, output),
         Command::Paper(PaperCommand::Preview { files, format, flags }) => {
             preview::run(files, *format, flags, page, output)
@@ -202,9 +204,12 @@ async fn dispatch(
         Command::Approval(command) => approvals::run(command, client, output).await,
         Command::Sitting(command) => sittings::run(command, client, output).await,
         Command::Hall(command) => halls::run(command, client, output).await,
+        Command::Case(command) => cases::run(command, client, output).await,
         Command::Ca(command) => certificates::ca(command, client, output).await,
         Command::Web(command) => web::run(command, client, output).await,
         Command::Status => status::run(client, output).await,
+        Command::Readiness { district } => readiness::run(district, client, output).await,
+        Command::Capacity(flags) => capacity::run_on_venues(flags, client, output).await,
         Command::Incident(command) => incidents::run(command, client, output).await,
         Command::Upgrade(command) => registry::upgrade(command, client, output).await,
         Command::Result(command) => results::run(command, client, output).await,
@@ -225,7 +230,6 @@ async fn dispatch(
         // Answered before a client is made.
         Command::Completion { .. }
         | Command::Manual { .. }
-        | Command::Capacity(_)
         | Command::Verify(_)
         | Command::Observer(_)
         | Command::Receipt(ReceiptCommand::Verify { .. }) => Ok(()),

@@ -1,7 +1,7 @@
 //! `parikshactl node`, `coordinator` and `upgrade`.
 
 use ops_api::{
-    CoordinatorRow, JoinTokenMade, MakeNodeToken, UpgradeState,
+    CoordinatorRow, JoinTokenMade, MakeNodeToken, NodeRow, UpgradeState,
     operations::machines::{
         FinishUpgrade, GetUpgrade, InviteCoordinator, InviteNode, ListCoordinators, ListNodes,
         RemoveCoordinator, RemoveNode,
@@ -24,8 +24,17 @@ pub(super) async fn node(command: NodeCommand, client: &Client, output: &Output)
         NodeCommand::Invite {
             name,
             district,
+            venues,
             carried,
-        } => invitations::node(MakeNodeToken { name, district }, carried, client, output).await,
+        } => match name {
+            Some(name) if !venues.names_any() => {
+                invitations::node(MakeNodeToken { name, district }, carried, client, output).await
+            }
+            name => invitations::venues((name, district), venues, carried, client, output).await,
+        },
+        NodeCommand::Invitations { district, out } => {
+            invitations::hand_out(district, out.as_deref(), client, output).await
+        }
         NodeCommand::Replace {
             name,
             undelivered,
@@ -52,22 +61,25 @@ pub(super) async fn node(command: NodeCommand, client: &Client, output: &Output)
         NodeCommand::Renew { file, out } => certificates::renew(&file, &out, client, output).await,
         NodeCommand::List => {
             let rows = client.call(ListNodes {}).await?;
-            output.show(&rows, |rows| {
-                table(
-                    &["id", "name", "district", "link", "candidates' address"],
-                    rows.iter().map(|row| {
-                        vec![
-                            row.id.to_string(),
-                            row.name.clone(),
-                            row.district.clone(),
-                            row.link_address.clone(),
-                            row.candidate_url.clone(),
-                        ]
-                    }),
-                )
-            })
+            output.show(&rows, |rows| nodes(rows))
         }
     }
+}
+
+fn nodes(rows: &[NodeRow]) -> String {
+    table(
+        &["id", "name", "district", "link", "candidates' address"],
+        rows.iter().map(|row| {
+            let venue = row.venue.as_ref().map(|venue| format!(": {venue}"));
+            vec![
+                row.id.to_string(),
+                row.name.clone(),
+                row.district.clone() + &venue.unwrap_or_default(),
+                row.link_address.clone(),
+                row.candidate_url.clone(),
+            ]
+        }),
+    )
 }
 
 pub(super) async fn coordinator(

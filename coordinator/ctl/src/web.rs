@@ -31,6 +31,9 @@ const CA_KEY: &str = "web-ca.key";
 /// With the 30 days before its making, a certificate stays under the 398 days that some browsers take at most.
 const LASTS: Duration = Duration::from_hours(365 * 24);
 
+/// The new certificates that Let's Encrypt issues for one registered domain in seven days.
+const PUBLIC_A_WEEK: usize = 50;
+
 /// Certificates for browsers.
 #[derive(Debug, Subcommand)]
 pub(super) enum WebCommand {
@@ -86,6 +89,12 @@ pub(super) async fn run(command: WebCommand, client: &Client, output: &Output) -
                 Some(node) => vec![named(&rows, node)?],
                 None => rows.iter().filter(|row| row.due).collect(),
             };
+            if ca.is_none() && wanted.len() > PUBLIC_A_WEEK {
+                output.warn(&format!(
+                    "{} nodes need a certificate, and Let's Encrypt issues {PUBLIC_A_WEEK} new ones a week for a domain. The board's own CA has no such limit: parikshactl web ca",
+                    wanted.len()
+                ));
+            }
             let mut failures = Vec::new();
             // One that fails keeps no other from getting its own.
             for row in wanted {

@@ -1,6 +1,10 @@
 //! An exam centre and its halls.
 
-use protocol::{hall::Hall, ids::DistrictId};
+use protocol::{
+    hall::Hall,
+    ids::DistrictId,
+    site::{Site, VenueId},
+};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -10,7 +14,7 @@ use crate::fold;
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Venue {
-    /// The district whose nodes serve it.
+    /// The district that it lies in, whose nodes serve it unless it has its own.
     pub district: DistrictId,
     /// As cards and hall sheets print it.
     pub name: String,
@@ -38,6 +42,19 @@ impl Venue {
         let mut first = [0; 8];
         first.copy_from_slice(&blake3::hash(fold(name).as_bytes()).as_bytes()[..8]);
         u64::from_be_bytes(first)
+    }
+
+    /// The site of the venue with this name, whether or not it has its own nodes. The district's own, for an empty name.
+    pub fn site_named(district: DistrictId, name: &str) -> Site {
+        Site {
+            district,
+            venue: (!name.is_empty()).then(|| VenueId(Self::key(name))),
+        }
+    }
+
+    /// The site that it is once it has its own nodes.
+    pub fn site(&self) -> Site {
+        Self::site_named(self.district, &self.name)
     }
 
     /// The hall of this name, whatever its case.

@@ -8,6 +8,7 @@ mod csv_stream;
 pub mod declared;
 mod error;
 pub mod hall_sheets;
+pub mod invitations;
 pub mod manifest;
 pub mod preview;
 pub mod proof;

@@ -1,5 +1,5 @@
 //! Does at the leader what follows from decisions and plans by itself: gives a paper's key out when its time has come or
-//! two officers have said so, makes the check values of keys, keeps the gates of sittings right, and makes changes of district
+//! two officers have said so, makes the check values of keys and the keys of sites, keeps the gates of sittings right, and makes changes of district
 //! that waited for an exam. Started by the app at
 //! every coordinator; whoever leads acts, so a change of leader loses nothing. It decides nothing.
 
@@ -11,7 +11,11 @@ use protocol::{
     limits::ROSTER_PAGE_MAX,
     time::Instant,
 };
-use state::{Command, State};
+use state::{
+    Command, State, SubjectCommand,
+    retirement::RetirementCommand,
+    sites::{GATES_PER_COMMAND_MAX, SiteCommand},
+};
 
 use crate::{
     clock::CentreClock,
@@ -27,6 +31,9 @@ const EVERY: Duration = Duration::from_millis(100);
 
 /// Whether somebody's exam is over is looked at every so many looks.
 const TURNS_A_MOVE: u64 = 10;
+
+/// What is long over is retired once an hour, and not in the first: a clock that is wrong at a start must not erase any photos.
+const TURNS_A_RETIREMENT: u64 = 36_000;
 
 /// Check values that are made in one look.
 const CHECKS_AT_ONCE: usize = 16;
@@ -67,9 +74,18 @@ impl LeaderTasks {
             self.release_due().await;
             if turn.is_multiple_of(TURNS_A_MOVE) {
                 self.move_due().await;
+                self.renew_hall_keys().await;
+            }
+            if (turn + 1).is_multiple_of(TURNS_A_RETIREMENT) {
+                self.review_retirements(State::is_retirement_due).await;
             }
             let revision = Some(self.centre.read(|state| (state.revision(), state.level())));
-            if revision != seen && self.make_checks().await && self.make_gates().await {
+            if revision != seen
+                && self.make_site_keys().await
+                && self.review_retirements(State::lacks_retired).await
+                && self.make_checks().await
+                && self.make_gates().await
+            {
                 seen = revision;
             }
         }
@@ -115,6 +131,56 @@ impl LeaderTasks {
         }
     }
 
+    /// Says whether it was applied.
+    async fn propose_for_sites(&self, command: SiteCommand) -> bool {
+        let command = Command::Subject(SubjectCommand::Sites(command));
+        let name = command.spec().name;
+        let proposed = self.centre.propose("coordinator", command).await;
+        proposed
+            .inspect_err(|error| tracing::warn!(command = name, %error, "a command could not be applied yet"))
+            .is_ok()
+    }
+
+    /// Says whether nothing is left to do.
+    async fn make_site_keys(&self) -> bool {
+        let is_due = self
+            .centre
+            .read(|state| state.has_exams() && !state.has_site_keys());
+        !is_due
+            || self
+                .propose_for_sites(SiteCommand::SetSecret(self.cluster_key.site_secret()))
+                .await
+    }
+
+    /// Says whether nothing is left to do.
+    async fn review_retirements(&self, is_due: fn(&State, DistrictId, Instant) -> bool) -> bool {
+        let now = self.now();
+        let districts: Vec<_> = self
+            .centre
+            .read(|state| state.districts().map(|(id, _)| id).collect());
+        for district in districts {
+            if !self
+                .centre
+                .read(|state| state.has_exams() && is_due(state, district, now))
+            {
+                continue;
+            }
+            let review = SubjectCommand::Retirement(RetirementCommand::Review(district));
+            if let Err(error) = self.centre.propose("coordinator", Command::Subject(review)).await {
+                tracing::warn!(%district, %error, "what a district's nodes keep could not be reviewed yet");
+                return false;
+            }
+        }
+        true
+    }
+
+    async fn renew_hall_keys(&self) {
+        let now = self.now();
+        for site in self.centre.read(|state| state.due_hall_keys(now)) {
+            self.propose_for_sites(SiteCommand::RenewHallKey(site)).await;
+        }
+    }
+
     /// Says whether nothing is left to do.
     async fn make_checks(&self) -> bool {
         let papers = self.centre.read(State::unchecked_papers);
@@ -156,6 +222,9 @@ impl LeaderTasks {
                 .collect()
         });
         for (sitting, districts) in current {
+            if !self.make_venues_gates(sitting).await {
+                return false;
+            }
             for district in districts {
                 if !self.make_telephone_key(district).await {
                     return false;
@@ -170,6 +239,31 @@ impl LeaderTasks {
                 }
             }
             tokio::task::yield_now().await;
+        }
+        true
+    }
+
+    /// Many in one command, so that a release does not wait behind hundreds of them.
+    async fn make_venues_gates(&self, sitting: SittingId) -> bool {
+        let venues: Vec<_> = self.centre.read(|state| {
+            let sites = state
+                .sitting(sitting)
+                .into_iter()
+                .flat_map(|one| state.sites_of(one));
+            sites.filter(|site| site.venue.is_some()).collect()
+        });
+        for some in venues.chunks(GATES_PER_COMMAND_MAX) {
+            let mut due = Vec::new();
+            for &site in some {
+                due.extend(
+                    self.centre
+                        .read(|state| Some((site, state.due_gate(sitting, site)?))),
+                );
+                tokio::task::consume_budget().await;
+            }
+            if !due.is_empty() && !self.propose_for_sites(SiteCommand::SetGates(due)).await {
+                return false;
+            }
         }
         true
     }

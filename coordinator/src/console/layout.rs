@@ -64,6 +64,8 @@ pub(super) async fn wrap(cx: &Context, path: &str, page: &Page) -> Result<String
     requests.sort_by_key(|request| request.by == cx.name());
     let section = match path.split('/').nth(1).unwrap_or_default() {
         "applications" | "venues" => "/exams".into(),
+        "readiness" => "/machines".into(),
+        "cases" => "/sittings".into(),
         "exams" if path.split('/').nth(3) == Some("objections") => "/objections".into(),
         "exams"
             if path

@@ -7,9 +7,9 @@ use ops_api::{BodyKind, Method, Operation, Spec, operations as op};
 use super::{
     dispatch::{Route, Site},
     pages::{
-        applications, candidates, cards, changes, closings, exam_results, exams, halls, machines, marking,
-        objections, papers, people, portal, publications, requests, results, roster, sign_in, sittings,
-        today, venues,
+        applications, candidates, cards, cases, changes, closings, exam_results, exams, halls, invitations,
+        machines, marking, objections, papers, people, portal, publications, readiness, requests, results,
+        roster, sign_in, sittings, today, troubled_venues, venues,
     },
 };
 
@@ -32,6 +32,7 @@ pub(super) fn all(site: &Site) -> Vec<Route> {
         people_and_machines(),
         before_the_day(),
         the_day_and_after(),
+        the_halls(),
         the_closing(),
         the_result(),
         the_portal(),
@@ -73,6 +74,9 @@ fn people_and_machines() -> Vec<Route> {
         Get "/machines", overview::GetOverview => machines::page;
         Post "/machines/districts", districts::AddDistrict => machines::add_district;
         Post "/machines/invite", machines::InviteNode => machines::invite;
+        Get "/machines/venues", machines::HandOutInvitations => invitations::page;
+        Post "/machines/venues", machines::HandOutInvitations => invitations::hand_out;
+        Post "/machines/venues/invite", machines::InviteVenueNodes => invitations::invite;
         Post "/machines/remove", machines::RemoveNode => machines::remove;
         Get "/machines/bundle", districts::GetBundle => machines::bundle;
         Upload "/machines/answers", logs::ImportLog => machines::import_answers;
@@ -92,6 +96,7 @@ fn before_the_day() -> Vec<Route> {
         Get "/applications", registrations::CheckRegistrations => applications::page;
         Roster "/applications", registrations::CheckRegistrations => applications::check;
         Post "/applications/import", registrations::ImportRegistrations => applications::import;
+        Get "/readiness", readiness::GetReadiness => readiness::page;
         Get "/venues", overview::GetOverview => venues::list;
         Get "/venues/template", venues::ImportVenues => venues::template;
         Upload "/venues", venues::ImportVenues => venues::import;
@@ -104,6 +109,7 @@ fn before_the_day() -> Vec<Route> {
 fn the_day_and_after() -> Vec<Route> {
     routes! {
         Get "/today", overview::GetOverview => today::page;
+        Get "/today/venues", overview::GetOverview => troubled_venues::page;
         Post "/today/claim", overview::ClaimProblem => today::claim;
         Post "/today/seen", monitoring::AcknowledgeIncidents => today::acknowledge;
         Get "/sittings", overview::GetOverview => sittings::list;
@@ -111,7 +117,6 @@ fn the_day_and_after() -> Vec<Route> {
         Post "/sittings/new", sittings::PlanSitting => sittings::plan::plan;
         Post "/sittings/{sitting}/replan", sittings::ReplanSitting => sittings::plan::replan;
         Get "/sittings/{sitting}", overview::GetProgress => sittings::page;
-        Get "/sittings/{sitting}/halls", overview::GetProgress => halls::page;
         Get "/sittings/{sitting}/codes", changes::ListCodes => changes::codes;
         Post "/sittings/{sitting}/change", changes::ChangeSitting => changes::change;
         Get "/sittings/{sitting}/trouble", overview::ListTroubled => changes::trouble;
@@ -125,8 +130,6 @@ fn the_day_and_after() -> Vec<Route> {
         Post "/candidates/roster/import", districts::ImportRoster => roster::import;
         Get "/candidates/cards", cards::NoteCards => cards::page;
         Roster "/candidates/cards", cards::NoteCards => cards::make;
-        Get "/candidates/hall-sheets", halls::MakeHallSheets => halls::choose;
-        Post "/candidates/hall-sheets", halls::MakeHallSheets => halls::sheets;
         Get "/papers", papers::ImportPaper => papers::list;
         Get "/papers/template", papers::ImportPaper => papers::template;
         Upload "/papers", papers::ImportPaper => papers::upload;
@@ -145,6 +148,22 @@ fn the_day_and_after() -> Vec<Route> {
         Post "/results/{sitting}/scores", results::ScoreSitting => results::score;
         Post "/results/{sitting}/decisions", results::DecideReview => results::decide;
         Upload "/results/{sitting}/corrections", papers::CorrectKey => results::correct_key;
+    }
+}
+
+fn the_halls() -> Vec<Route> {
+    routes! {
+        Get "/sittings/{sitting}/halls", overview::GetProgress => halls::page;
+        Get "/candidates/hall-sheets", halls::MakeHallSheets => halls::choose;
+        Post "/candidates/hall-sheets", halls::MakeHallSheets => halls::sheets;
+        Get "/candidates/hall-code", halls::ReplaceHallCode => halls::code;
+        Post "/candidates/hall-code", halls::ReplaceHallCode => halls::replace_code;
+        Get "/sittings/{sitting}/attendance", halls::GetAttendance => halls::attendance;
+        Get "/sittings/{sitting}/attendance/file", halls::ExportAttendance => halls::attendance_file;
+        Get "/cases", cases::ListCases => cases::list;
+        Get "/exams/{exam}/cases", cases::ListCases => cases::list;
+        Post "/cases", cases::DismissCases => cases::decide;
+        Get "/cases/{case}", cases::GetCase => cases::page;
     }
 }
 

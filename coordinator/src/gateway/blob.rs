@@ -1,8 +1,13 @@
 //! A blob stream: sealed papers by hash, from any offset, so that a fetch that broke off goes on.
 
+use std::{
+    collections::HashMap,
+    sync::{Arc, Mutex, PoisonError, Weak},
+};
+
 use bytes::Bytes;
 use link::FramedStream;
-use protocol::{hash::Hash, limits::BLOB_CHUNK_BYTES, wire::centre::BlobAnswer};
+use protocol::{codec, hash::Hash, limits::BLOB_CHUNK_BYTES, wire::centre::BlobAnswer};
 
 use super::{Gateway, ServeError};
 
@@ -14,28 +19,103 @@ const PRIORITY: i32 = -1;
 
 const _: () = assert!(PIECE_BYTES <= BLOB_CHUNK_BYTES);
 
+/// The messages of each blob that is being fetched. All its streams send the same bytes without copying them, so a paper takes its
+/// memory once, however many slow lines hold a window of it.
+#[derive(Default)]
+pub(super) struct Pieces(Mutex<HashMap<Hash, Weak<Blob>>>);
+
+struct Blob {
+    bytes: Bytes,
+    /// One for each [`PIECE_BYTES`].
+    messages: Vec<Bytes>,
+}
+
+fn message(chunk: Bytes) -> Bytes {
+    let encoded = codec::encode(&BlobAnswer::Chunk(chunk));
+    encoded.expect("a piece is far below the codec's limit").into()
+}
+
+impl Pieces {
+    fn of(&self, hash: Hash, read: impl FnOnce() -> Option<Bytes>) -> Option<Arc<Blob>> {
+        let mut held = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some(blob) = held.get(&hash).and_then(Weak::upgrade) {
+            return Some(blob);
+        }
+        let bytes = read()?;
+        let messages = bytes
+            .chunks(PIECE_BYTES)
+            .map(|piece| message(bytes.slice_ref(piece)))
+            .collect();
+        let blob = Arc::new(Blob { bytes, messages });
+        held.retain(|_, blob| blob.strong_count() > 0);
+        held.insert(hash, Arc::downgrade(&blob));
+        Some(blob)
+    }
+}
+
+impl Blob {
+    /// The messages that hold its bytes from an offset on.
+    fn messages_from(&self, offset: u64) -> impl Iterator<Item = Bytes> {
+        let offset = usize::try_from(offset)
+            .unwrap_or(usize::MAX)
+            .min(self.bytes.len());
+        let whole_from = offset.div_ceil(PIECE_BYTES);
+        let part = self
+            .bytes
+            .slice(offset..(whole_from * PIECE_BYTES).min(self.bytes.len()));
+        let first = (!part.is_empty()).then(|| message(part));
+        first
+            .into_iter()
+            .chain(self.messages[whole_from..].iter().cloned())
+    }
+}
+
 impl Gateway {
-    pub(super) async fn blob(self, hash: Hash, offset: u64, stream: FramedStream) -> Result<(), ServeError> {
+    pub(super) async fn blob(
+        self,
+        hash: Hash,
+        offset: u64,
+        mut stream: FramedStream,
+    ) -> Result<(), ServeError> {
+        let read = || self.inner.centre.read(|state| state.blob(&hash));
+        let Some(blob) = self.inner.pieces.of(hash, read) else {
+            return self.send(&mut stream, &BlobAnswer::Unknown).await;
+        };
         let progress = stream.progress();
         let (mut send, _recv) = stream.split();
         send.set_priority(PRIORITY);
-        let mut answer = async |answer: BlobAnswer| -> Result<(), ServeError> {
-            Ok(progress
-                .timeout(self.stream_timeout(), send.send_message(&answer))
-                .await??)
-        };
-        let Some(blob) = self.inner.centre.read(|state| state.blob(&hash)) else {
-            return answer(BlobAnswer::Unknown).await;
-        };
-        let mut rest = usize::try_from(offset)
-            .ok()
-            .filter(|offset| *offset <= blob.len())
-            .map_or_else(Bytes::new, |offset| blob.slice(offset..));
-        while !rest.is_empty() {
-            let chunk = rest.split_to(rest.len().min(PIECE_BYTES));
-            answer(BlobAnswer::Chunk(chunk)).await?;
+        for message in blob.messages_from(offset) {
+            progress
+                .timeout(self.stream_timeout(), send.send_bytes(message))
+                .await??;
         }
         // Dropping the sending half ends the stream.
-        answer(BlobAnswer::End).await
+        Ok(progress
+            .timeout(self.stream_timeout(), send.send_message(&BlobAnswer::End))
+            .await??)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_blob_is_sent_from_any_offset_and_encoded_once() {
+        let bytes: Bytes = (0..2 * PIECE_BYTES + 9).map(|at| at as u8).collect();
+        let pieces = Pieces::default();
+        let blob = pieces.of(Hash::ZERO, || Some(bytes.clone())).unwrap();
+        assert!(Arc::ptr_eq(&blob, &pieces.of(Hash::ZERO, || None).unwrap()));
+        for offset in [0, 1, PIECE_BYTES, 2 * PIECE_BYTES + 3, bytes.len(), usize::MAX] {
+            let sent = blob.messages_from(offset as u64).flat_map(|message| {
+                match codec::decode(&message).unwrap() {
+                    BlobAnswer::Chunk(chunk) => chunk,
+                    other => panic!("{other:?}"),
+                }
+            });
+            assert_eq!(sent.collect::<Bytes>(), bytes.slice(offset.min(bytes.len())..));
+        }
+        drop(blob);
+        assert!(pieces.of(Hash::ZERO, || None).is_none());
     }
 }

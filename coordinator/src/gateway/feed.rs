@@ -1,4 +1,4 @@
-//! A feed stream: what the node's district must know and the node does not hold, then every change as it is applied here, and a
+//! A feed stream: what the node's site must know and the node does not hold, then every change as it is applied here, and a
 //! sign of life while nothing changes.
 //!
 //! A node may hold what the centre has not: the centre was put back from an older copy, and its revisions say something else
@@ -9,10 +9,12 @@ use std::{collections::BTreeMap, time::Duration};
 
 use link::FramedStream;
 use protocol::{
-    feed::{BUNDLES_SINCE, DocumentKey, FeedEntry, HeldDocument},
-    ids::{DistrictId, NodeId, Revision},
+    feed::{BUNDLES_SINCE, Document, DocumentKey, FeedEntry, HeldDocument},
+    ids::{NodeId, Revision},
+    site::Site,
     wire::centre::FeedMessage,
 };
+use state::retirement::Audience;
 use tokio::time::{Instant, timeout};
 
 use super::{Gateway, ServeError, access};
@@ -20,8 +22,7 @@ use super::{Gateway, ServeError, access};
 /// Documents that are read from the state at once. A page of the roster is the largest, under 300 KB.
 const DOCUMENTS_MAX: usize = 16;
 
-/// Changes that follow each other quickly are sent together: frames are applied hundreds of times a second, and each
-/// would wake every feed. Far below the second in which a change must be on its way.
+/// Changes that follow each other quickly are sent together. Far below the second in which a change must be on its way.
 const GATHER: Duration = Duration::from_millis(50);
 
 /// How long it may take to know whether this coordinator is up to date.
@@ -50,14 +51,12 @@ impl Gateway {
                 () = self.is_certain() => Ok(()),
             };
         }
-        let Some(district) = access::district_of(&self.inner.centre, node) else {
+        let Some(site) = access::site_of(&self.inner.centre, node) else {
             return Ok(());
         };
         let lost = self.lost_editions(node, &held);
         let serving = async {
-            let after = self
-                .send_differences(district, held, version, &mut stream)
-                .await?;
+            let after = self.send_differences(site, held, version, &mut stream).await?;
             self.clone().feed(node, after, version, stream).await
         };
         // The feed does not wait for the note, which may have to wait for the end of an upgrade.
@@ -77,7 +76,7 @@ impl Gateway {
     /// node has all then.
     async fn send_differences(
         &self,
-        district: DistrictId,
+        site: Site,
         held: Vec<HeldDocument>,
         version: u16,
         stream: &mut FramedStream,
@@ -85,18 +84,25 @@ impl Gateway {
         let centre = &self.inner.centre;
         let mut held: BTreeMap<DocumentKey, HeldDocument> =
             held.into_iter().map(|one| (one.key, one)).collect();
-        let (mut index, current) = centre.read(|state| (state.feed_index(district), state.revision()));
+        let audience = Audience::on_link(site, version);
+        let (mut index, current) = centre.read(|state| {
+            // The node keeps these until its logs of them are gone, and must not take them for lost.
+            if let Some(Document::Retired(retired)) = state.document_for(audience, DocumentKey::Retired) {
+                held.retain(|key, _| !retired.covers(*key));
+            }
+            (state.feed_index_for(audience), state.revision())
+        });
         index.sort_unstable();
         let settled =
-            centre.read(|state| state.settled_pages(district, &held, self.now().plus_ms(-SETTLED_AFTER_MS)));
+            centre.read(|state| state.settled_pages(site, &held, self.now().plus_ms(-SETTLED_AFTER_MS)));
         for (revision, key) in index {
             let held = held.remove(&key);
-            if settled.contains(&key) {
+            if settled.contains(&key) && held.is_some_and(|held| held.revision == revision) {
                 continue;
             }
             tokio::task::yield_now().await;
             // One at a time: applying waits while the state is read.
-            let Some(document) = centre.read(|state| state.document(district, key)) else {
+            let Some(document) = centre.read(|state| state.document_for(audience, key)) else {
                 continue;
             };
             if document.since() > version {
@@ -136,18 +142,21 @@ impl Gateway {
         mut stream: FramedStream,
     ) -> Result<(), ServeError> {
         let idle = Duration::from_millis(self.inner.settings.feed_idle_ms);
-        let mut applied = self.inner.centre.applied();
-        let mut said = None;
+        let mut revision = self.inner.revision.subscribe();
+        // When the node was last told that it has all; `None` while it has documents that came since.
+        let mut said: Option<Instant> = None;
         loop {
-            applied.borrow_and_update();
-            let Some(district) = access::district_of(&self.inner.centre, node) else {
+            revision.borrow_and_update();
+            let Some(site) = access::site_of(&self.inner.centre, node) else {
                 return Ok(());
             };
             let as_of = self.now();
-            let (entries, current) = self
-                .inner
-                .centre
-                .read(|state| (state.feed(district, after, DOCUMENTS_MAX), state.revision()));
+            let (entries, current) = self.inner.centre.read(|state| {
+                (
+                    state.feed(Audience::on_link(site, version), after, DOCUMENTS_MAX),
+                    state.revision(),
+                )
+            });
             let more = !entries.is_empty();
             for entry in entries {
                 after = after.max(entry.revision);
@@ -159,27 +168,28 @@ impl Gateway {
                     .await?;
             }
             if more {
+                said = None;
                 continue;
             }
             // A node that knows more than this coordinator (which lags) keeps what it knows.
             let up_to = after.max(current);
-            // While people sit, something is applied all the time that concerns no document.
-            let is_due = said
-                .is_none_or(|(revision, at): (Revision, Instant)| revision != up_to || at.elapsed() >= idle);
+            // Most changes concern other sites, and this node hears nothing of those.
+            let is_due = said.is_none_or(|at| at.elapsed() >= idle);
             // One that is cut off from the others is silent, so that its nodes go to another.
             if is_due && self.is_current().await {
                 if version >= BUNDLES_SINCE {
                     self.send(&mut stream, &FeedMessage::AsOf(as_of)).await?;
                 }
                 self.send(&mut stream, &FeedMessage::UpToDate(up_to)).await?;
-                said = Some((up_to, Instant::now()));
+                said = Some(Instant::now());
                 after = up_to;
             }
-            match timeout(idle, applied.changed()).await {
-                Ok(Ok(())) => tokio::time::sleep(GATHER).await,
-                Ok(Err(_coordinator_stops)) => return Ok(()),
-                // Nothing happened: that is said too.
-                Err(_) => {}
+            let left = said.and_then(|at| idle.checked_sub(at.elapsed()));
+            if timeout(left.unwrap_or(idle.min(PROVED_FOR)), revision.changed())
+                .await
+                .is_ok()
+            {
+                tokio::time::sleep(GATHER).await;
             }
         }
     }

@@ -27,7 +27,7 @@ impl Gateway {
     ) -> Result<(), ServeError> {
         let mut end = Watermark::default();
         if !access::may_touch(&self.inner.centre, node, log.node) {
-            tracing::warn!(%node, %log, "a node asked for a log that is not of its district");
+            tracing::warn!(%node, %log, "a node asked for a log that is not of its site");
             // To it, the log looks like one that is not there.
             return self.end_frames(&mut stream, end).await;
         }
@@ -51,7 +51,7 @@ impl Gateway {
 
     /// Which logs of the node's district there are.
     pub(super) async fn logs(self, node: NodeId, mut stream: FramedStream) -> Result<(), ServeError> {
-        let mut logs = access::logs_of_district(&self.inner.centre, node);
+        let mut logs = access::logs_of_site(&self.inner.centre, node);
         logs.truncate(LOGS_MAX);
         self.send(&mut stream, &Logs { logs }).await?;
         Ok(stream.finish()?)

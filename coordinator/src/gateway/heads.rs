@@ -11,6 +11,9 @@ use super::Gateway;
 /// One Raft entry a node in this time, however busy it is.
 const NOTED_EVERY_MS: i64 = 2_000;
 
+/// With many links, each waits longer, so that one coordinator notes about one head in this time.
+const MS_PER_LINK: i64 = 50;
+
 /// What one ship stream has noted.
 #[derive(Debug, Default)]
 pub(super) struct Heads {
@@ -32,7 +35,10 @@ impl Heads {
             .read(|state| state.signed_head(&said.log).map(|held| held.checkpoint.head));
         let now = gateway.now();
         let is_back = held.is_some_and(|held| said.head.sequence < held.sequence);
-        let is_due = self.last.is_none_or(|last| now.0 - last.0 >= NOTED_EVERY_MS);
+        let every_ms = NOTED_EVERY_MS.max(gateway.inner.metrics.links.get() * MS_PER_LINK);
+        // After a restart all nodes link at once, so a stream's first head waits for a random part of what the crowd adds.
+        let first = || now.plus_ms(-rand::random_range(NOTED_EVERY_MS..=every_ms));
+        let is_due = now.since_ms(*self.last.get_or_insert_with(first)) >= every_ms;
         if held != Some(said.head) && (is_due || is_back) && notes.try_send(signed.clone()).is_ok() {
             self.last = Some(now);
         }

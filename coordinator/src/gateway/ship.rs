@@ -17,7 +17,7 @@ use protocol::{
 use state::{Command, Outcome};
 use tokio::sync::mpsc;
 
-use super::{Gateway, ServeError, access, heads::Heads, metrics::Counted};
+use super::{Gateway, ServeError, access, heads::Heads, metrics::Counted, pool::POOLED_BYTES_MAX};
 
 /// Answers that wait to be sent; each batch and report gives one.
 const ANSWERS_MAX: usize = 64;
@@ -83,6 +83,10 @@ impl Gateway {
                     self.inner.sessions.set_health(node, Some(health), self.now());
                     None
                 }
+                Up::Preparation(said) => {
+                    self.inner.sessions.set_preparation(node, Some(said), self.now());
+                    None
+                }
                 Up::NotReady(reasons) => {
                     self.inner.sessions.not_ready(node, reasons, self.now());
                     None
@@ -129,7 +133,7 @@ impl Gateway {
         Ok(())
     }
 
-    /// What the centre has of these logs; an unknown one is at zero, and so is, to this node, another district's.
+    /// What the centre has of these logs; an unknown one is at zero, and so is, to this node, another site's.
     fn watermarks(&self, node: NodeId, mut logs: Vec<LogId>) -> Down {
         logs.truncate(LOGS_MAX);
         let centre = &self.inner.centre;
@@ -194,8 +198,10 @@ impl Gateway {
         if access::may_touch(&self.inner.centre, node, log.node) {
             return Ok(());
         }
-        tracing::warn!(%node, %log, "a node shipped a log that is not of its district");
-        Err(Refusal::NotYours(format!("log {log} is of another district")))
+        tracing::warn!(%node, %log, "a node shipped a log that is not of its site");
+        Err(Refusal::NotYours(format!(
+            "log {log} is of another district or exam centre"
+        )))
     }
 
     fn batch(&self, log: LogId, frames: Vec<Bytes>) -> Batch {
@@ -249,13 +255,38 @@ impl Gateway {
         logs.dedup();
         let frames: Vec<Bytes> = batches.into_iter().flat_map(|batch| batch.frames).collect();
         let count = frames.len() as u64;
-        let busy = |reason: String| -> Vec<(LogId, Result<Watermark, Refusal>)> {
+        let is_small = (1..=POOLED_BYTES_MAX).contains(&frames.iter().map(Bytes::len).sum());
+        let results = match logs[..] {
+            [log] if log.node == node && is_small => vec![(log, self.inner.pool.propose(log, frames).await)],
+            _ => self.propose_alone(node, &logs, frames).await,
+        };
+        if results.iter().all(|(_, result)| result.is_ok()) {
+            self.inner.metrics.frames_taken.inc_by(count);
+        }
+        let down = |(log, result)| match result {
+            Ok(watermark) => Down::Delivered { log, watermark },
+            Err(reason) => self.refused(log, reason),
+        };
+        results.into_iter().map(down).collect()
+    }
+
+    /// Proposes a backlog, or copies of another node's logs, in entries of their own.
+    async fn propose_alone(
+        &self,
+        node: NodeId,
+        logs: &[LogId],
+        frames: Vec<Bytes>,
+    ) -> Vec<(LogId, Result<Watermark, Refusal>)> {
+        let busy = |reason: String| -> Vec<_> {
             let refused = |log: &LogId| (*log, Err(Refusal::Busy(reason.clone())));
             logs.iter().map(refused).collect()
         };
-        let by = format!("node {node}");
-        let proposed = self.inner.centre.propose_all(&by, entries(frames)).await;
-        let results = match proposed {
+        match self
+            .inner
+            .centre
+            .propose_all(&format!("node {node}"), entries(frames))
+            .await
+        {
             Ok(outcomes) => outcomes
                 .into_iter()
                 .fold(Vec::new(), |known, outcome| match outcome {
@@ -267,15 +298,7 @@ impl Gateway {
                     Err(rejection) => busy(rejection.to_string()),
                 }),
             Err(error) => busy(error.to_string()),
-        };
-        if results.iter().all(|(_, result)| result.is_ok()) {
-            self.inner.metrics.frames_taken.inc_by(count);
         }
-        let down = |(log, result)| match result {
-            Ok(watermark) => Down::Delivered { log, watermark },
-            Err(reason) => self.refused(log, reason),
-        };
-        results.into_iter().map(down).collect()
     }
 }
 

@@ -14,7 +14,9 @@ mod lost;
 mod renewal;
 mod results;
 mod scoring;
+mod sites;
 mod steps;
+mod venue_nodes;
 mod years;
 
 use std::collections::BTreeMap;

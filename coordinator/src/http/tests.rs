@@ -4,6 +4,7 @@ mod accounts;
 mod candidates;
 mod custody;
 mod insiders;
+mod many_venues;
 mod officers;
 mod sittings;
 mod slow_line;

@@ -124,6 +124,11 @@ impl ClusterKey {
         )
     }
 
+    /// What the keys of sites are derived from. It is derived itself, so a restored centre makes the keys that the nodes have.
+    pub(crate) fn site_secret(&self) -> Hash {
+        Hash(self.derived("pariksha site keys v1"))
+    }
+
     /// The key that signs answer sheets. It is derived, so a restored centre has the same.
     pub(crate) fn board_key(&self) -> exams::tlog::BoardKey {
         exams::tlog::BoardKey::new(self.derived("pariksha board signing key v1"))

@@ -13,6 +13,7 @@ use ops_api::{
         closings::{Arrivals, ClosingPreview, ExceptionPreview},
         exams::ExamDetail,
         overview::{Overview, Progress},
+        readiness::ReadinessReport,
     },
 };
 use papers::{
@@ -22,7 +23,9 @@ use papers::{
 use protocol::{
     exam::ExamId,
     hash::Hash,
-    ids::{CandidateId, KeyVersion, PaperRef, SittingId},
+    ids::{CandidateId, KeyVersion, NodeId, PaperRef, SittingId},
+    time::Instant,
+    watermark::Watermark,
 };
 use state::{Reconciliation, ScoreSetKey, State};
 
@@ -44,9 +47,15 @@ pub(super) enum PortalTask {
     Sync,
 }
 
+type WebCheck = (bool, Option<(Instant, Instant)>);
+
 #[derive(Default)]
 pub(crate) struct Caches {
-    pub(super) overview: Cache<(), Overview>,
+    pub(super) overview: Cache<(), (Arc<Overview>, Arc<ReadinessReport>)>,
+    /// The end of each node's log when it was last read, and the time of the record there.
+    pub(super) last_records: Mutex<BTreeMap<NodeId, (Watermark, Instant)>>,
+    /// By the hash of a node's host, request and chain: whether the request fits the host, and from when to when the chain answers it.
+    pub(super) web_checks: Mutex<BTreeMap<NodeId, (Hash, WebCheck)>>,
     pub(super) versions: Cache<(), ops_api::UpgradeState>,
     pub(super) progress: Cache<SittingId, Progress>,
     pub(super) roster: Cache<Vec<SittingId>, RosterIndex>,

@@ -4,3 +4,4 @@ mod ca;
 mod host;
 mod machines;
 mod upgrade;
+mod venue_nodes;

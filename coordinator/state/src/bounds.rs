@@ -15,7 +15,7 @@ use crate::rejection::Rejection;
 pub const NAME_BYTES_MAX: usize = 64;
 /// Bytes of a candidate's name and of titles: 120 letters of Devanagari. A full roster page stays under 300 KB.
 pub const TITLE_BYTES_MAX: usize = 360;
-/// Bytes of an address or URL. The directory of [`NODES_MAX`] nodes stays under half of a wire message.
+/// Bytes of an address or URL. The directory of 1,000 nodes stays under half of a wire message.
 pub const ADDRESS_BYTES_MAX: usize = 256;
 /// Host names of one machine: those of its certificate, which carries 64, and those of its settings.
 pub const HOST_NAMES_MAX: usize = 128;
@@ -33,7 +33,9 @@ pub const WRAPPED_BYTES_MAX: usize = 256 * 1024;
 /// Districts: the state has 36.
 pub const DISTRICTS_MAX: usize = 200;
 /// Nodes that have not left, joined or not.
-pub const NODES_MAX: usize = 1000;
+pub const NODES_MAX: usize = 10_000;
+/// Nodes of one site that have not left. They all copy each other's logs, and share one directory.
+pub const SITE_NODES_MAX: usize = 1000;
 /// Coordinators over the cluster's life, those that left included.
 pub const COORDINATORS_MAX: usize = 1000;
 /// Numbers that were ever taken off the roster, which a person does one by one: 20,000 for each of twenty tests.
@@ -85,10 +87,10 @@ pub const ALARMS_MAX: usize = 500;
 /// Accounts over the cluster's life, and named tokens at one time.
 pub const ACCOUNTS_MAX: usize = 20_000;
 
-/// Changes and notices of one sitting: ten for each district of the state.
-pub const REVISIONS_MAX: usize = 400;
+/// Venues that one change names.
+pub const CHANGED_VENUES_MAX: usize = 5000;
 
-/// Notices of one sitting in one district. A page fetches all of them twice a minute.
+/// Notices of one sitting in one district, and as many more at a venue. A page fetches all of them twice a minute.
 pub const NOTICES_MAX: usize = 20;
 
 /// Bytes of a notice in one language: 300 letters of Devanagari.
@@ -142,8 +144,12 @@ pub struct Capacity {
     pub marked_scripts: usize,
     /// Nodes, those that left included.
     pub nodes: usize,
+    /// Nodes that have not left.
+    pub nodes_at_once: usize,
     /// Officers, former ones included.
     pub officers: usize,
+    /// Changes and notices of one sitting: ten for each district, and from level 9 on four for each venue.
+    pub revisions: usize,
 }
 
 impl Capacity {
@@ -155,8 +161,10 @@ impl Capacity {
                 candidates: 400_000,
                 blobs_bytes: 512 << 20,
                 marked_scripts: 1_000_000,
-                nodes: NODES_MAX,
+                nodes: 1000,
+                nodes_at_once: 1000,
                 officers: 200,
+                revisions: 400,
             };
         }
         Self {
@@ -164,8 +172,10 @@ impl Capacity {
             candidates: 15_000_000,
             blobs_bytes: (PAPERS_MAX + UPLOADS_MAX) as u64 * BLOB_BYTES_MAX as u64,
             marked_scripts: 100_000_000,
-            nodes: 10 * NODES_MAX,
+            nodes: if level < 9 { 10_000 } else { 10 * NODES_MAX },
+            nodes_at_once: if level < 9 { 1000 } else { NODES_MAX },
             officers: 2000,
+            revisions: if level < 9 { 400 } else { 4 * CHANGED_VENUES_MAX },
         }
     }
 }

@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 use protocol::{
     exam::ExamId,
     ids::{CandidateId, DistrictId, SittingId},
+    site::Site,
     sitting::Sitting,
 };
 use roaring::{MultiOps, RoaringBitmap};
@@ -30,7 +31,11 @@ pub struct Cohort<'a> {
 }
 
 #[derive(Debug, Clone, Default, PartialEq)]
-pub(crate) struct Cohorts(BTreeMap<(DistrictId, Group<String>), RoaringBitmap>);
+pub(crate) struct Cohorts {
+    groups: BTreeMap<(DistrictId, Group<String>), RoaringBitmap>,
+    /// Those of each exam whose seat names a venue, whether or not it has its own nodes. No entry is empty.
+    venues: BTreeMap<(Site, ExamId), RoaringBitmap>,
+}
 
 impl Group<&str> {
     /// The exam; `None` for a batch.
@@ -83,22 +88,49 @@ impl Cohort<'_> {
 
 impl Cohorts {
     pub(crate) fn insert(&mut self, id: CandidateId, district: DistrictId, group: Group<&str>) {
-        self.0.entry((district, group.owned())).or_default().insert(id.0);
+        self.groups
+            .entry((district, group.owned()))
+            .or_default()
+            .insert(id.0);
     }
 
     pub(crate) fn remove(&mut self, id: CandidateId, district: DistrictId, group: Group<&str>) {
         let key = (district, group.owned());
         if self
-            .0
+            .groups
             .get_mut(&key)
             .is_some_and(|ids| ids.remove(id.0) && ids.is_empty())
         {
-            self.0.remove(&key);
+            self.groups.remove(&key);
         }
     }
 
+    pub(crate) fn seat(&mut self, id: CandidateId, venue: Site, exam: ExamId) {
+        if venue.venue.is_some() {
+            self.venues.entry((venue, exam)).or_default().insert(id.0);
+        }
+    }
+
+    pub(crate) fn unseat(&mut self, id: CandidateId, venue: Site, exam: ExamId) {
+        let ids = self.venues.get_mut(&(venue, exam));
+        if ids.is_some_and(|ids| ids.remove(id.0) && ids.is_empty()) {
+            self.venues.remove(&(venue, exam));
+        }
+    }
+
+    /// Those of an exam whose seat names this venue.
+    pub(crate) fn at_venue(&self, venue: Site, exam: ExamId) -> Option<&RoaringBitmap> {
+        self.venues.get(&(venue, exam))
+    }
+
+    /// The same for each exam that has anybody there.
+    pub(crate) fn exams_at(&self, venue: Site) -> impl Iterator<Item = (ExamId, &RoaringBitmap)> {
+        let all = self.venues.range((venue, ExamId(0))..=(venue, ExamId(u64::MAX)));
+        all.map(|((_, exam), ids)| (*exam, ids))
+    }
+
     pub(crate) fn iter(&self) -> impl Iterator<Item = Cohort<'_>> {
-        self.0.iter().map(|((district, group), ids)| Cohort {
+        self.groups.iter().map(|((district, group), ids)| Cohort {
             district: *district,
             group: group.borrowed(),
             ids,

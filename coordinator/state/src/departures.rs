@@ -1,4 +1,4 @@
-//! Removing a district's last node during an exam ends that exam there. So an engineer only asks for it, and an officer approves.
+//! Removing a site's last node during an exam ends that exam there. So an engineer only asks for it, and an officer approves.
 //!
 //! The engineer's request stands among the officers' requests as if it were a first approval. Every other removal is
 //! [`crate::Command::RemoveNode`].
@@ -13,13 +13,13 @@ use crate::{
     bounds::room,
     command::{Audit::Audited, CommandSpec, Retry::Idempotent},
     effects::{Changes, Outcome},
-    registry::{ApprovalRow, Terms},
+    registry::ApprovalRow,
     rejection::Rejection,
     rules::Rules,
     state::State,
 };
 
-/// A district that loses its last node this long before a sitting may not get another in time.
+/// A site that loses its last node this long before a sitting may not get another in time.
 const AHEAD_MS: i64 = 24 * 3_600_000;
 
 /// Far fewer than [`crate::bounds::APPROVALS_MAX`], so that an engineer cannot crowd the officers' own requests out.
@@ -60,22 +60,17 @@ impl Act {
 }
 
 impl State {
-    /// A sitting of an exam that runs in the node's district or opens within a day, if no other node has joined there.
+    /// A sitting of an exam that runs at the node's site or opens within a day, if no other node has joined there.
     pub fn sitting_that_needs(&self, node: NodeId, at: Instant) -> Option<&Sitting> {
-        let district = self.member(node)?.district;
-        let mut others = self.nodes().filter(|(id, _)| *id != node);
-        if others.any(|(_, row)| row.district == district && row.contact.is_some()) {
+        let site = self.member(node).and(self.site_of_node(node))?;
+        if self
+            .nodes_at(site)
+            .any(|(id, row)| id != node && row.contact.is_some())
+        {
             return None;
         }
-        // Candidates with extra time sit on after the end. A withdrawn paper may yet be replaced by a reserve.
-        let is_near = |terms: &Terms<'_>| {
-            let end = terms.ends().plus_ms(terms.planned.duration_ms.into());
-            terms.opens() <= at.plus_ms(AHEAD_MS) && at < end
-        };
-        self.terms_in(district)
-            .filter(|terms| terms.exam.is_some() && terms.is_selected() && !terms.is_cancelled())
-            .find(is_near)
-            .map(|terms| terms.planned)
+        let mut near = self.sittings_near(site, AHEAD_MS, at);
+        near.find(|terms| terms.exam.is_some()).map(|terms| terms.planned)
     }
 
     /// Whether [`crate::Command::RemoveNode`] would be refused, so that it takes [`DepartureCommand::Ask`].
@@ -108,11 +103,26 @@ impl State {
     ) -> Result<Outcome, Rejection> {
         if self.removal_needs_officer(node, at) {
             return Err(Rejection::NotPossible(
-                "this is the last node of a district that sits an exam; ask again, and an officer can approve it"
+                "this is the last node of a district or exam centre that sits an exam; ask again, and an officer can approve it"
                     .into(),
             ));
         }
-        self.registry.remove_node(node, token_key, at, changes)
+        self.remove_node(&Departure { node, token_key }, at, changes)
+    }
+
+    /// A venue that loses its last node is served by its district's.
+    fn remove_node(
+        &mut self,
+        one: &Departure,
+        at: Instant,
+        changes: &mut Changes,
+    ) -> Result<Outcome, Rejection> {
+        let site = self.site_of_node(one.node);
+        let outcome = self.registry.remove_node(one.node, one.token_key, at, changes)?;
+        if let Some(site) = site {
+            self.reroute(site, changes);
+        }
+        Ok(outcome)
     }
 }
 
@@ -155,7 +165,7 @@ impl Rules for DepartureCommand {
         changes: &mut Changes,
     ) -> Result<Outcome, Rejection> {
         let (departure, asker) = match self {
-            Self::Remove(one) => return state.registry.remove_node(one.node, one.token_key, at, changes),
+            Self::Remove(one) => return state.remove_node(one, at, changes),
             Self::Ask { departure, asker } => (departure, asker),
         };
         let held = state.removal_request(departure.node, at).cloned();

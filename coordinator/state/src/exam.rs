@@ -21,6 +21,7 @@ use protocol::{
     exam::ExamId,
     hash::Hash,
     ids::{CandidateId, DistrictId, Revision, SittingId},
+    site::{Site, VenueId},
     sitting::Sitting,
     time::Instant,
 };
@@ -28,16 +29,15 @@ use serde::{Deserialize, Serialize};
 
 #[cfg(test)]
 pub(crate) use self::golden::{GOLDEN_SITTING, golden};
-use self::index::Index;
 pub use self::{
     clashes::seat_in_words,
     command::{DrawnSeat, Entry, ExamCommand},
     timetable::{Slot, Timetable},
 };
+use self::{index::Index, pages::EntrantsRow};
 use crate::{
     cohorts::Group,
     paged_table::PagedTable,
-    registry::PageRow,
     rejection::Rejection,
     row::{Number, Offset},
     state::State,
@@ -55,8 +55,8 @@ tables! {
         people: PagedTable<CandidateId, PersonRow> = PagedTable::new(74_u8),
         /// By the hash of an application number.
         applications: PagedTable<Hash, CandidateId> = PagedTable::new(75_u8),
-        /// The documents in which districts get their registrations. Emptied ones stay, so that nodes empty them too.
-        pages: Table<((DistrictId, ExamId), Offset), PageRow> = Table::new(76_u8),
+        /// The documents in which sites get their registrations. Emptied ones stay, so that nodes empty them too.
+        pages: Table<((Site, ExamId), Offset), EntrantsRow> = Table::new(76_u8),
         /// The fingerprint of what the newest admit card says.
         cards: PagedTable<(ExamId, CandidateId), u64> = PagedTable::new(77_u8),
         meanings: Table<Hash, Meaning> = Table::new(78_u8),
@@ -102,8 +102,30 @@ pub struct RegistrationRow {
     pub registration: Registration,
     /// Somebody who was removed has no seat. Their row stays for the results of what they had begun.
     pub removed: Option<Box<Removed>>,
-    /// In which of its district's documents it travels.
+    /// In which of its site's documents it travels.
     page: u32,
+    /// The venue of its seat, while that has its own nodes.
+    venue: Option<VenueId>,
+}
+
+impl RegistrationRow {
+    /// The site whose nodes serve it; `None` while it has no district.
+    pub fn site(&self) -> Option<Site> {
+        Some(Site {
+            district: self.registration.district?,
+            venue: self.venue,
+        })
+    }
+
+    /// The venue that its seat names, whether or not that has its own nodes; the district's own site if it names none.
+    pub fn seated_at(&self) -> Option<Site> {
+        seated_at(&self.registration)
+    }
+}
+
+/// As [`RegistrationRow::seated_at`], of a registration that need not be stored.
+pub fn seated_at(one: &Registration) -> Option<Site> {
+    Some(exams::Venue::site_named(one.district?, &one.seat.hall.centre))
 }
 
 /// Why somebody is out of an exam.
@@ -262,10 +284,10 @@ impl State {
 
     /// The sitting that a registration has: its own, or the exam's only one in its district.
     pub fn sitting_of(&self, exam: ExamId, registration: &Registration) -> Option<SittingId> {
-        let district = registration.district?;
+        let site = seated_at(registration)?;
         registration
             .sitting
-            .or_else(|| protocol::exam::default_sitting(self.registry.shifts_in(exam, district)))
+            .or_else(|| protocol::exam::default_sitting(self.registry.shifts_in(exam, site)))
     }
 
     /// An exam's draws, the oldest first.

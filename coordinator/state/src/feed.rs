@@ -1,5 +1,7 @@
-//! The feed of a district: which documents it must have, each with a revision that no other document of it shares, so
-//! that a node goes on exactly after the last one it stored.
+//! The feed of a site: which documents it must have, each with a revision, so that a node goes on after the last one it stored.
+//!
+//! No two documents of a district's own site share a revision, because the oldest nodes rely on that. A venue gets the sittings and
+//! papers of an exam at the revision of its first candidate there.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -11,26 +13,37 @@ use protocol::{
         RosterPage, Withdrawal,
     },
     ids::{CandidateId, DistrictId, NodeId, PaperRef, Revision},
+    site::Site,
+    sitting::Sitting,
     time::Instant,
 };
 
-use crate::{closing::Stage, registry::NodeRow, row::Offset, state::State};
+use crate::{
+    closing::Stage,
+    registry::{NodeRow, SittingRow},
+    retirement::Audience,
+    row::Offset,
+    state::State,
+};
 
 impl State {
-    /// The documents of a district newer than `after`, oldest first, at most `max`. None for an unknown district.
-    pub fn feed(&self, district: DistrictId, after: Revision, max: usize) -> Vec<FeedEntry> {
+    /// The documents of a site newer than `after`, oldest first: `max`, and those that share the last one's revision. None for an
+    /// unknown district.
+    pub fn feed(&self, audience: impl Into<Audience>, after: Revision, max: usize) -> Vec<FeedEntry> {
+        let audience = audience.into();
         // Every node asks after every delivery.
         if after >= self.revision() {
             return Vec::new();
         }
-        let mut index = self.feed_index(district);
+        let mut index = self.feed_index_for(audience);
         index.retain(|(revision, _)| *revision > after);
         index.sort_unstable();
-        index.truncate(max);
+        let last = index.iter().take(max).next_back().map(|(revision, _)| *revision);
+        index.retain(|(revision, _)| Some(*revision) <= last);
         index
             .into_iter()
             .filter_map(|(revision, key)| {
-                let document = self.document(district, key)?;
+                let document = self.document_for(audience, key)?;
                 Some(FeedEntry { revision, document })
             })
             .collect()
@@ -42,19 +55,19 @@ impl State {
     /// secret, had this centre's history then. If that sitting closed before `before`, older pages are compared by their revisions alone.
     pub fn settled_pages(
         &self,
-        district: DistrictId,
+        site: impl Into<Site>,
         held: &BTreeMap<DocumentKey, HeldDocument>,
         before: Instant,
     ) -> BTreeSet<DocumentKey> {
+        let site = site.into();
         let over = self
-            .registry
-            .sittings_in(district)
-            .filter(|row| self.last_close(&row.sitting) < before);
-        let shared = over.filter_map(|row| {
-            let (key, revision) = (DocumentKey::Sitting(row.sitting.id), row.revision);
+            .sittings_at(site)
+            .filter(|(row, _)| self.last_close(&row.sitting) < before);
+        let shared = over.filter_map(|(row, since)| {
+            let (key, revision) = (DocumentKey::Sitting(row.sitting.id), row.revision.max(since));
             let entry = FeedEntry {
                 revision,
-                document: self.document(district, key)?,
+                document: self.document(site, key)?,
             };
             (*held.get(&key)? == HeldDocument::of(&entry)).then_some(revision)
         });
@@ -70,7 +83,7 @@ impl State {
             ) && *revision < shared
                 && held.get(key).is_some_and(|theirs| theirs.revision == *revision)
         };
-        self.feed_index(district)
+        self.feed_index(site)
             .into_iter()
             .filter(is_settled)
             .map(|(_, key)| key)
@@ -82,93 +95,158 @@ impl State {
         self.registry.counters().revision
     }
 
-    /// Which documents a district has, and since when. Building them comes after, only for those that are asked for.
-    pub fn feed_index(&self, district: DistrictId) -> Vec<(Revision, DocumentKey)> {
-        let registry = &self.registry;
+    /// Which documents a site has, and since when. Building them comes after, only for those that are asked for.
+    pub fn feed_index(&self, site: impl Into<Site>) -> Vec<(Revision, DocumentKey)> {
+        let (registry, site) = (&self.registry, site.into());
+        let (district, own) = (site.district, registry.site_revisions(site));
         let Some(row) = registry.districts.get(&district) else {
             return Vec::new();
         };
-        let mut index = vec![(row.revision, DocumentKey::District)];
-        let former = registry.former_token_keys();
-        index.extend(former.map(|(revision, _)| (revision, DocumentKey::FormerKeys)));
-        let (authorities, orders) = (registry.authorities.get(&()), registry.reopenings.get(&district));
-        index.extend(authorities.map(|row| (row.revision, DocumentKey::Authorities)));
-        index.extend(orders.map(|row| (row.revision, DocumentKey::Reopenings)));
-        let web = registry.web_in(district).map(|(_, row)| row.revision).max();
-        index.extend(web.map(|revision| (revision, DocumentKey::WebCertificates)));
-        if registry.counters().directory > Revision(0) {
-            index.push((registry.counters().directory, DocumentKey::Directory));
+        let mut index = vec![(row.revision.max(own.token_key), DocumentKey::District)];
+        let directory = registry.counters().directory.max(own.directory);
+        let single = [
+            (Some(own.info), DocumentKey::Site),
+            (Some(directory), DocumentKey::Directory),
+            (
+                registry.former_token_keys(site).map(|(revision, _)| revision),
+                DocumentKey::FormerKeys,
+            ),
+            (
+                registry.telephone_key(site).map(|(revision, _)| revision),
+                DocumentKey::TelephoneKey,
+            ),
+            (
+                registry.authorities.get(&()).map(|row| row.revision),
+                DocumentKey::Authorities,
+            ),
+            (
+                registry.reopenings_at(site).map(|row| row.revision),
+                DocumentKey::Reopenings,
+            ),
+            (
+                registry.web_at(site).map(|(_, row)| row.revision).max(),
+                DocumentKey::WebCertificates,
+            ),
+        ];
+        let single = single
+            .into_iter()
+            .filter_map(|(revision, key)| Some((revision?, key)));
+        index.extend(single.filter(|(revision, _)| *revision > Revision(0)));
+        let codes = self.hall_codes_revision(district);
+        index.extend(codes.map(|revision| (revision, DocumentKey::HallCodes)));
+        if site.venue.is_none() {
+            index.extend(self.roster_documents(district));
         }
-        let all_pages = (district, Offset(0))..=(district, Offset(u32::MAX));
-        let needs = registry.needs_pages.range(all_pages.clone());
-        index.extend(needs.map(|((_, page), row)| (row.revision, DocumentKey::Needs(page.0))));
-        let seats = registry.seats_pages.range(all_pages.clone());
-        index.extend(seats.map(|((_, page), row)| (row.revision, DocumentKey::Seats(page.0))));
-        let choices = registry.choices_pages.range(all_pages.clone());
-        index.extend(choices.map(|((_, page), row)| (row.revision, DocumentKey::Choices(page.0))));
-        let pages = registry.pages.range(all_pages);
-        index.extend(pages.map(|((_, page), row)| (row.revision, DocumentKey::Roster(page.0))));
-        index.extend(self.exam_documents(district));
+        index.extend(self.exam_documents(site));
         index.extend(self.edition_documents());
-        let sittings = registry.sittings_in(district);
-        index.extend(sittings.map(|row| (row.revision, DocumentKey::Sitting(row.sitting.id))));
-        for (paper, sitting) in registry.papers_in(district) {
-            if let Some(row) = registry.papers.get(&paper) {
-                let revision = row.revision.max(sitting.paper_revision());
-                index.push((revision, DocumentKey::Paper(paper)));
-            }
-            if let Some(row) = registry.releases.get(&paper) {
-                let revision = row.revision.max(sitting.release_revision());
-                index.push((revision, DocumentKey::Release(paper)));
-            }
-            if let Some(row) = registry.gates.checks.get(&paper) {
-                let revision = row.revision.max(registry.gates.check_revision(sitting));
-                index.push((revision, DocumentKey::Check(paper)));
-            }
-            if let Some(row) = registry.consent.withdrawals.get(&paper) {
-                let revision = row.revision.max(registry.gates.withdrawal_revision(sitting));
-                index.push((revision, DocumentKey::Withdrawal(paper)));
-            }
-        }
-        let amendments = registry
-            .amendments
-            .by_district
-            .iter()
-            .filter(|((_, of), _)| *of == district);
-        index.extend(amendments.map(|((sitting, _), row)| (row.revision, DocumentKey::Amendment(*sitting))));
-        let telephone = registry.amendments.telephone_keys.get(&district);
-        index.extend(telephone.map(|(revision, _)| (*revision, DocumentKey::TelephoneKey)));
-        let gates = registry.gates.of_sittings.iter();
-        let theirs = gates.filter(|((_, of), _)| *of == district);
-        index.extend(theirs.map(|((sitting, _), row)| (row.revision, DocumentKey::Gate(*sitting))));
+        index.extend(self.sitting_documents(site));
         index
     }
 
-    /// Builds one document of [`Self::feed_index`]; `None` if what it tells of does not exist.
-    pub fn document(&self, district: DistrictId, key: DocumentKey) -> Option<Document> {
+    fn roster_documents(&self, district: DistrictId) -> impl Iterator<Item = (Revision, DocumentKey)> {
         let registry = &self.registry;
+        let kinds = [
+            (
+                &registry.needs_pages,
+                DocumentKey::Needs as fn(u32) -> DocumentKey,
+            ),
+            (&registry.seats_pages, DocumentKey::Seats),
+            (&registry.choices_pages, DocumentKey::Choices),
+            (&registry.pages, DocumentKey::Roster),
+        ];
+        kinds.into_iter().flat_map(move |(pages, key)| {
+            let own = pages.range((district, Offset(0))..=(district, Offset(u32::MAX)));
+            own.map(move |((_, page), row)| (row.revision, key(page.0)))
+        })
+    }
+
+    /// A site's sittings with their changes and gates, and each paper with the earliest sitting that needs it.
+    fn sitting_documents(&self, site: Site) -> Vec<(Revision, DocumentKey)> {
+        let (registry, mut index, mut papers) = (&self.registry, Vec::new(), BTreeSet::new());
+        for (row, since) in self.sittings_at(site) {
+            let (id, paper) = (row.sitting.id, row.sitting.paper);
+            let mut add = |key, revision: Option<Revision>, earliest: Revision| {
+                index.extend(revision.map(|revision| (revision.max(earliest).max(since), key)));
+            };
+            let amendment = registry.amendment_row(id, site);
+            add(DocumentKey::Sitting(id), Some(row.revision), since);
+            add(
+                DocumentKey::Amendment(id),
+                amendment.map(|row| row.revision),
+                since,
+            );
+            add(
+                DocumentKey::Gate(id),
+                registry.gate(id, site).map(|row| row.revision),
+                since,
+            );
+            if papers.insert(paper) {
+                let (gates, withdrawal) = (&registry.gates, registry.consent.withdrawals.get(&paper));
+                add(
+                    DocumentKey::Paper(paper),
+                    registry.papers.get(&paper).map(|row| row.revision),
+                    row.paper_revision(),
+                );
+                add(
+                    DocumentKey::Release(paper),
+                    registry.releases.get(&paper).map(|row| row.revision),
+                    row.release_revision(),
+                );
+                add(
+                    DocumentKey::Check(paper),
+                    gates.checks.get(&paper).map(|row| row.revision),
+                    gates.check_revision(row),
+                );
+                add(
+                    DocumentKey::Withdrawal(paper),
+                    withdrawal.map(|row| row.revision),
+                    gates.withdrawal_revision(row),
+                );
+            }
+        }
+        index
+    }
+
+    /// The sittings that a site gets, each with the revision before which it did not.
+    pub(crate) fn sittings_at(&self, site: Site) -> impl Iterator<Item = (&SittingRow, Revision)> {
+        let all = self.registry.sittings_in(site.district);
+        all.filter_map(move |row| Some((row, self.has_sitting_since(site, &row.sitting)?)))
+    }
+
+    /// For a sitting of the site's district. A venue gets only the exams in which it has or had candidates.
+    pub(crate) fn has_sitting_since(&self, site: Site, sitting: &Sitting) -> Option<Revision> {
+        match site.venue {
+            Some(_) => self.has_exam_since(site, sitting.exam()?),
+            None => Some(Revision(0)),
+        }
+    }
+
+    /// Builds one document of [`Self::feed_index`]; `None` if what it tells of does not exist.
+    pub fn document(&self, site: impl Into<Site>, key: DocumentKey) -> Option<Document> {
+        let (registry, site) = (&self.registry, site.into());
+        let district = site.district;
         Some(match key {
-            DocumentKey::District => Document::District(self.district_document(district)?),
-            DocumentKey::FormerKeys => Document::FormerKeys(registry.former_token_keys()?.1),
+            DocumentKey::District => Document::District(self.district_document(site)?),
+            DocumentKey::Site => Document::Site(registry.site_info(site)?),
+            DocumentKey::FormerKeys => Document::FormerKeys(registry.former_token_keys(site)?.1),
             DocumentKey::Authorities => {
                 Document::Authorities(registry.cluster.get(&())?.ca_certificate.clone())
             }
-            DocumentKey::Reopenings => {
-                Document::Reopenings(registry.reopenings.get(&district)?.orders.clone())
-            }
+            DocumentKey::Reopenings => Document::Reopenings(registry.reopenings_at(site)?.orders.clone()),
             DocumentKey::WebCertificates => {
-                let chains = registry
-                    .web_in(district)
-                    .map(|(node, row)| (node, row.chain.clone()));
+                let chains = registry.web_at(site).map(|(node, row)| (node, row.chain.clone()));
                 Document::WebCertificates(chains.collect())
             }
-            DocumentKey::Directory => Document::Directory(self.directory()),
+            DocumentKey::Directory => Document::Directory(self.directory_at(site)),
             DocumentKey::Roster(page) => Document::Roster(self.roster_page(district, page)),
-            DocumentKey::Entrants(exam, page) => Document::Entrants(self.entrants_page(district, exam, page)),
+            DocumentKey::Entrants(exam, page) => Document::Entrants(self.entrants_page(site, exam, page)),
             DocumentKey::ExamTitle(exam) => {
                 Document::ExamTitle(exam, self.exam(exam)?.settings.title.clone())
             }
             DocumentKey::Edition(named) => Document::Edition(self.edition_notice(district, named)?),
+            // Only `document_for` knows who may get it.
+            DocumentKey::Retired => return None,
+            DocumentKey::HallCodes => Document::HallCodes(self.hall_codes(district)?),
             DocumentKey::Needs(page) => Document::Needs(registry.needs_page(district, page)),
             DocumentKey::Seats(page) => Document::Seats(registry.seats_page(district, page)),
             DocumentKey::Sitting(id) => match (self.sitting(id)?.clone(), self.replacement(id)) {
@@ -178,23 +256,16 @@ impl State {
             DocumentKey::Amendment(sitting) => Document::Amendment(SittingAmendment {
                 sitting,
                 order_secret: self.sitting(sitting)?.order_secret,
-                amendment: registry
-                    .amendments
-                    .by_district
-                    .get(&(sitting, district))?
-                    .amendment
-                    .clone(),
+                amendment: registry.amendment_row(sitting, site)?.amendment.clone(),
             }),
-            DocumentKey::TelephoneKey => Document::TelephoneKey(self.telephone_key(district)?),
+            DocumentKey::TelephoneKey => Document::TelephoneKey(self.telephone_key(site)?),
             DocumentKey::Choices(page) => Document::Choices(registry.choices_page(district, page)),
             DocumentKey::Paper(paper) => match (self.paper_notice(paper)?, self.electives(paper)) {
                 (notice, Some(electives)) => Document::ElectivePaper(notice, electives.clone()),
                 (notice, None) => Document::Paper(notice),
             },
             DocumentKey::Release(paper) => Document::Release(registry.release(paper)?),
-            DocumentKey::Gate(sitting) => {
-                Document::Gate(registry.gates.of_sittings.get(&(sitting, district))?.gate.clone())
-            }
+            DocumentKey::Gate(sitting) => Document::Gate(registry.gate(sitting, site)?.gate.clone()),
             DocumentKey::Check(paper) => Document::Check(registry.gates.checks.get(&paper)?.check),
             DocumentKey::Withdrawal(paper) => Document::Withdrawal(Withdrawal {
                 paper,
@@ -221,20 +292,30 @@ impl State {
         (row.signature()?.mac == named.mac).then(|| EditionNotice::new(named, theirs))
     }
 
-    fn district_document(&self, id: DistrictId) -> Option<District> {
-        let row = self.registry.districts.get(&id)?;
-        let (token_key, code_key) = self.registry.shared_keys();
+    fn district_document(&self, site: Site) -> Option<District> {
         Some(District {
-            id,
-            name: row.name.clone(),
-            token_key,
-            code_key,
+            id: site.district,
+            name: self.registry.districts.get(&site.district)?.name.clone(),
+            token_key: self.registry.token_key(site),
+            code_key: self.registry.shared_keys().1,
         })
     }
 
     /// All nodes that have joined and not left, and the coordinators that are there.
     pub fn directory(&self) -> Directory {
-        let nodes = self.nodes();
+        self.directory_of(self.nodes())
+    }
+
+    /// The same as a site's nodes get it. Until sites have their own keys, older coordinators may send them the whole.
+    fn directory_at(&self, site: Site) -> Directory {
+        if self.has_site_keys() {
+            self.directory_of(self.nodes_at(site))
+        } else {
+            self.directory()
+        }
+    }
+
+    fn directory_of<'a>(&self, nodes: impl Iterator<Item = (NodeId, &'a NodeRow)>) -> Directory {
         let coordinators = self.registry.coordinators.values();
         Directory {
             nodes: nodes.filter_map(|(id, row)| node_entry(id, row)).collect(),

@@ -27,6 +27,7 @@ mod attempt;
 mod audit;
 mod blobs;
 pub mod bounds;
+pub mod cases;
 mod check;
 pub mod closing;
 mod cohorts;
@@ -41,6 +42,7 @@ mod evidence;
 pub mod exam;
 mod feed;
 mod fill;
+pub mod hall_codes;
 pub mod incidents;
 pub mod irregularities;
 pub mod keys;
@@ -58,12 +60,14 @@ mod registry;
 mod rejection;
 mod removals;
 mod restore;
+pub mod retirement;
 mod roster_history;
 mod row;
 mod rules;
 mod scores;
 mod script;
 pub mod shares;
+pub mod sites;
 mod state;
 mod table;
 mod tables;
@@ -132,6 +136,14 @@ pub enum SubjectCommand {
     Publications(publications::PublicationCommand) = 10,
     /// What the portals show, and the objections that they take.
     Portal(portal::PortalCommand) = 11,
+    /// Dismisses what the halls have reported.
+    Cases(cases::CaseCommand) = 12,
+    /// Replaces the code by which a hall's invigilators sign in.
+    HallCodes(hall_codes::HallCodeCommand) = 13,
+    /// Gives venues their own nodes, and sites their own keys.
+    Sites(sites::SiteCommand) = 14,
+    /// Takes past sittings out of the feed.
+    Retirement(retirement::RetirementCommand) = 15,
 }
 
 impl SubjectCommand {
@@ -149,6 +161,10 @@ impl SubjectCommand {
             Self::Departures(command) => command,
             Self::Publications(command) => command,
             Self::Portal(command) => command,
+            Self::Cases(command) => command,
+            Self::HallCodes(command) => command,
+            Self::Sites(command) => command,
+            Self::Retirement(command) => command,
         }
     }
 }
@@ -166,6 +182,9 @@ tables::tables! {
         shares: shares::Shares = shares::Shares::new(),
         publications: publications::Publications = publications::Publications::new(),
         portal: portal::Portals = portal::Portals::new(),
+        cases: cases::Cases = cases::Cases::new(),
+        hall_codes: hall_codes::ReplacedCodes = hall_codes::ReplacedCodes::new(),
+        retirements: retirement::Retirements = retirement::Retirements::new(),
     }
 }
 
@@ -183,6 +202,10 @@ const GOLDEN: &[fn() -> tests::Golden] = &[
     departures::golden,
     publications::golden,
     portal::golden,
+    cases::golden,
+    hall_codes::golden,
+    sites::golden,
+    retirement::golden,
 ];
 
 #[cfg(test)]

@@ -20,6 +20,7 @@ use protocol::{
     hash::Hash,
     ids::{CandidateId, CoordinatorId, DistrictId, NodeId, SittingId},
     roster::Candidate,
+    site::Site,
     sitting::Sitting,
     wire::{join::Newcomer, renewal::CertificatesInUse},
 };
@@ -162,13 +163,18 @@ impl State {
         self.registry.gates.versions.get(&sitting)
     }
 
-    /// The gate of a sitting in a district as it should be now; `None` when the nodes have that one.
-    pub fn due_gate(&self, sitting: SittingId, district: DistrictId) -> Option<SittingGate> {
-        let registry = &self.registry;
+    /// The gate of a sitting that a site's nodes were sent.
+    pub fn gate(&self, sitting: SittingId, site: Site) -> Option<&SittingGate> {
+        Some(&self.registry.gate(sitting, site)?.gate)
+    }
+
+    /// The gate of a sitting at a site as it should be now; `None` when the nodes have that one.
+    pub fn due_gate(&self, sitting: SittingId, site: impl Into<Site>) -> Option<SittingGate> {
+        let (registry, site) = (&self.registry, site.into());
         let planned = &registry.sittings.get(&sitting)?.sitting;
         let paper = registry.papers.get(&planned.paper)?;
-        let terms = registry.terms(planned, district);
-        let theirs = registry.admitted(&terms).into_iter().map(CandidateId);
+        let terms = registry.terms(planned, site);
+        let theirs = self.admitted_at(site, &terms).into_iter().map(CandidateId);
         let extra_times = theirs.filter_map(|id| match terms.exam {
             Some(exam) => Some((id, self.extra_permille_in(exam, id))),
             None => Some((id, self.entrant(None, id)?.extra_permille)),
@@ -180,7 +186,7 @@ impl State {
             accommodations: gate::extra_times_hash(extra_times),
             versions: registry.gates.versions.get(&sitting).cloned().unwrap_or_default(),
         };
-        let held = registry.gates.of_sittings.get(&(sitting, district));
+        let held = registry.gate(sitting, site);
         held.is_none_or(|row| row.gate != gate).then_some(gate)
     }
 

@@ -4,6 +4,7 @@
 mod access;
 mod amendments;
 mod certificates;
+mod change_rules;
 mod choices;
 mod cluster;
 mod consent;
@@ -21,8 +22,11 @@ mod replacements;
 mod roster;
 mod rows;
 mod seats;
+mod shifted_releases;
+mod sites;
 mod sittings;
 mod terms;
+mod venue_amendments;
 mod web;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -56,6 +60,7 @@ use reopenings::ReopeningsRow;
 pub(crate) use roster::PageIndex;
 pub use rows::{AnswerKeyRow, Cluster, CoordinatorRow, DistrictRow, JoinRow, NodeContact, NodeRow, PaperRow};
 pub(crate) use rows::{CandidateRow, Counters, PageRow, ReleaseRow, SittingRow};
+use sites::Sites;
 pub use terms::Terms;
 pub use web::WebRow;
 
@@ -129,6 +134,8 @@ pub(crate) struct Registry {
     pub(crate) amendments: Amendments,
     /// What nodes must hold.
     pub(crate) gates: Gates,
+    /// Where nodes belong, and the keys of each site.
+    pub(crate) sites: Sites,
     /// Derived from `candidates`: who stands on which page.
     pub(crate) page_index: PageIndex,
     /// Derived from `candidates` and the exams' registrations.
@@ -175,6 +182,7 @@ impl Registry {
             access: Access::new(),
             amendments: Amendments::new(),
             gates: Gates::new(),
+            sites: Sites::new(),
             page_index: PageIndex::default(),
             cohorts: Cohorts::default(),
             shifts: BTreeMap::new(),
@@ -205,7 +213,7 @@ impl Registry {
         })
     }
 
-    /// The directory changed: every district learns it.
+    /// The directory changed for every site.
     pub(crate) fn bump_directory(&mut self, changes: &mut Changes) {
         let revision = self.bump(changes);
         self.count(changes, |counters| counters.directory = revision);
@@ -230,7 +238,7 @@ impl Registry {
         Some(Release { paper, key: row.key })
     }
 
-    /// The secrets that every district shares: of candidates' tokens, of access codes.
+    /// The cluster's keys of candidates' tokens and of access codes.
     pub(crate) fn shared_keys(&self) -> (Hash, Hash) {
         self.cluster
             .get(&())

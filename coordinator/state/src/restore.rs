@@ -60,6 +60,9 @@ impl State {
         for id in self.sittings().map(|sitting| sitting.id).collect::<Vec<_>>() {
             self.registry.index_sitting(id);
         }
+        for id in self.registry.nodes.iter().map(|(id, _)| *id).collect::<Vec<_>>() {
+            self.registry.index_node(id);
+        }
         self.scores.index();
         Ok(self)
     }
@@ -81,11 +84,11 @@ macro_rules! tagged_tables {
     ($($tag:ident => $($field:ident).+,)+) => {
         impl Tables for State {
             fn tables(&self) -> impl Iterator<Item = &dyn AnyTable> {
-                [$(&self.$($field).+ as &dyn AnyTable),+].into_iter().chain(self.subjects.tables())
+                [$(&self.$($field).+ as &dyn AnyTable),+].into_iter().chain(self.registry.sites.tables()).chain(self.registry.amendments.venues.tables()).chain(self.subjects.tables())
             }
 
             fn tables_mut(&mut self) -> impl Iterator<Item = &mut dyn AnyTable> {
-                [$(&mut self.$($field).+ as &mut dyn AnyTable),+].into_iter().chain(self.subjects.tables_mut())
+                [$(&mut self.$($field).+ as &mut dyn AnyTable),+].into_iter().chain(self.registry.sites.tables_mut()).chain(self.registry.amendments.venues.tables_mut()).chain(self.subjects.tables_mut())
             }
         }
 
@@ -93,7 +96,7 @@ macro_rules! tagged_tables {
             fn table_mut(&mut self, tag: u8) -> Option<&mut dyn AnyTable> {
                 match [$(Tag::$tag),+].into_iter().find(|known| *known as u8 == tag) {
                     $(Some(Tag::$tag) => Some(&mut self.$($field).+),)+
-                    None => self.subjects.tables_mut().find(|table| table.tag() == tag),
+                    None => self.subjects.tables_mut().chain(self.registry.sites.tables_mut()).chain(self.registry.amendments.venues.tables_mut()).find(|table| table.tag() == tag),
                 }
             }
         }

@@ -9,6 +9,7 @@ use protocol::{
         CandidateId, CoordinatorId, DistrictId, Incarnation, ItemNo, KeyVersion, LogId, NodeId, PaperId,
         PaperRef, PaperVersion, Sequence, SittingId,
     },
+    site::{Site, VenueId},
     wire::join::Newcomer,
 };
 use serde::{Serialize, de::DeserializeOwned};
@@ -117,6 +118,18 @@ impl RowKey for LogId {
     fn read(bytes: &[u8]) -> Option<Self> {
         let (node, incarnation) = RowKey::read(bytes)?;
         Some(Self { node, incarnation })
+    }
+}
+
+impl RowKey for Site {
+    const BYTES: usize = <(DistrictId, Number)>::BYTES;
+    fn write(&self, out: &mut Vec<u8>) {
+        (self.district, Number(self.venue.map_or(0, |venue| venue.0))).write(out);
+    }
+    fn read(bytes: &[u8]) -> Option<Self> {
+        let (district, Number(venue)) = RowKey::read(bytes)?;
+        let venue = (venue != 0).then_some(VenueId(venue));
+        Some(Self { district, venue })
     }
 }
 

@@ -43,6 +43,7 @@ mod registry;
 mod replay;
 mod roster_history;
 mod scores;
+mod sites;
 mod subjects;
 mod years;
 

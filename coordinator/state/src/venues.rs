@@ -150,6 +150,9 @@ impl Rules for VenueCommand {
                 )?;
                 venues.iter().try_for_each(|venue| state.check_venue(venue, at))
             }
+            Self::Remove(district, name) if state.has_own_nodes(Venue::site_named(*district, name)) => Err(
+                Rejection::NotPossible(format!("{name} has its own nodes; remove those first")),
+            ),
             Self::Remove(district, name) => state.check_seated(*district, name, None, at),
         }
     }

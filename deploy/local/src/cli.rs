@@ -118,7 +118,7 @@ struct LineArguments {
     /// `deaf`: the district (of a peer link: its first node) hears nothing; `mute`: it is not heard. `loss`, `delay` and `rate`
     /// combine, and end a cut; `heal` ends them all.
     action: Action,
-    /// Which district; `all` for the WAN of every one.
+    /// Which district, or `school` for the exam centre that has its own nodes; `all` for the WAN of every one.
     district: String,
     /// Each way: with `loss` in percent, with `delay` in milliseconds, with `rate` like `64kbit` or `2mbit`.
     #[arg(required_if_eq_any([("action", "loss"), ("action", "delay"), ("action", "rate")]))]
@@ -304,6 +304,7 @@ async fn start(system: &mut System, options: &Up) -> anyhow::Result<()> {
     if options.candidates > 0 {
         seed::with_candidates(system, options.candidates as usize, &say).await?;
     }
+    setup::venue(system, &say).await?;
     setup::portal(system, &say).await?;
     say("waiting for every node to be ready");
     system.wait_until_ready().await?;

@@ -64,13 +64,13 @@ async fn carry_out(system: &mut System, command: Command) -> anyhow::Result<Answ
             processes: system.processes.lives(),
             wan: system
                 .plan
-                .districts()
+                .lines()
                 .into_iter()
                 .map(|name| (name.to_owned(), system.lines.get(LineName::Wan(name))))
                 .collect(),
             carried: system
                 .plan
-                .districts()
+                .lines()
                 .into_iter()
                 .map(|name| (name.to_owned(), system.lines.traffic(LineName::Wan(name))))
                 .collect(),
@@ -81,7 +81,7 @@ async fn carry_out(system: &mut System, command: Command) -> anyhow::Result<Answ
 }
 
 fn set_wan(system: &System, district: &str, line: Line) -> anyhow::Result<Answer> {
-    let names = system.plan.districts();
+    let names = system.plan.lines();
     let meant = if district == "all" {
         names.clone()
     } else {

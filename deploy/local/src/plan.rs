@@ -17,6 +17,14 @@ pub const DISTRICTS: [(&str, &[&str]); 5] = [
     ("aurangabad", &["aurangabad-1"]),
 ];
 
+/// The sample's venue that has its own nodes.
+pub const VENUE: VenuePlan = VenuePlan {
+    district: "pune",
+    name: "Station Road School",
+    line: "school",
+    nodes: ["school-1", "school-2"],
+};
+
 /// The name of the portal's process.
 pub const PORTAL: &str = "portal";
 
@@ -49,6 +57,19 @@ pub struct Topology {
     pub districts: Vec<String>,
 }
 
+/// A venue with its own nodes.
+#[derive(Debug, Clone, Copy)]
+pub struct VenuePlan {
+    /// A name from [`DISTRICTS`].
+    pub district: &'static str,
+    /// As the sample's list of venues has it.
+    pub name: &'static str,
+    /// What `wan` and `peer` call its lines.
+    pub line: &'static str,
+    /// Their indexes follow those of the districts' nodes.
+    pub nodes: [&'static str; 2],
+}
+
 /// The name, directory and ports of one local coordinator.
 #[derive(Debug, Clone)]
 pub struct CoordinatorPlan {
@@ -73,6 +94,8 @@ pub struct NodePlan {
     pub name: String,
     /// The name of the district that it serves.
     pub district: &'static str,
+    /// What its lines are called: its district's name, or [`VenuePlan::line`].
+    pub line: &'static str,
     /// Its position among all nodes, from 1; its ports derive from it.
     pub index: u16,
     /// Its data directory.
@@ -179,17 +202,48 @@ impl Plan {
         (1..)
             .zip(names)
             .filter(|(_, (district, _))| self.has_district(district))
-            .map(|(index, (district, name))| NodePlan {
-                name: name.to_owned(),
-                district,
-                index,
-                data: self.data.join(name),
-                link: self.at(20 + index),
-                https: self.at(30 + index),
-                plain: self.at(40 + index),
-                operator: self.at(50 + index),
-            })
+            .map(|(index, (district, name))| self.node(index, name, district, district))
             .collect()
+    }
+
+    /// The plans of the nodes of [`VENUE`], whether or not the sample has invited them. Only the whole system has their ports.
+    pub fn venue_nodes(&self) -> Vec<NodePlan> {
+        let first = DISTRICTS.iter().map(|(_, nodes)| nodes.len() as u16).sum::<u16>() + 1;
+        let all = (first..)
+            .zip(VENUE.nodes)
+            .filter(|_| self.topology == Topology::default());
+        all.map(|(index, name)| self.node(index, name, VENUE.district, VENUE.line))
+            .collect()
+    }
+
+    /// The districts' nodes, and the venue's if the system has [`Self::venue_mark`].
+    pub fn all_nodes(&self) -> Vec<NodePlan> {
+        let of_venue = self
+            .venue_nodes()
+            .into_iter()
+            .filter(|_| self.venue_mark().exists());
+        self.nodes().into_iter().chain(of_venue).collect()
+    }
+
+    /// What the lines of [`Self::all_nodes`] are called.
+    pub fn lines(&self) -> Vec<&'static str> {
+        let mut lines: Vec<_> = self.all_nodes().iter().map(|node| node.line).collect();
+        lines.dedup();
+        lines
+    }
+
+    fn node(&self, index: u16, name: &str, district: &'static str, line: &'static str) -> NodePlan {
+        NodePlan {
+            name: name.to_owned(),
+            district,
+            line,
+            index,
+            data: self.data.join(name),
+            link: self.at(20 + index),
+            https: self.at(30 + index),
+            plain: self.at(40 + index),
+            operator: self.at(50 + index),
+        }
     }
 
     /// Where the portal is, if the system has one.
@@ -203,12 +257,17 @@ impl Plan {
 
     /// The relays on a node's ways to the coordinators.
     pub fn relays(&self, node: &NodePlan) -> Vec<RelayPlan> {
+        let first = match 60 + (node.index - 1) * COORDINATORS {
+            // Mumbai's peer relays have 81 and 82.
+            81 => 83,
+            other => other,
+        };
         self.coordinators()
             .into_iter()
             .map(|coordinator| RelayPlan {
-                line: LineName::Wan(node.district),
+                line: LineName::Wan(node.line),
                 home_dials: true,
-                listen: self.at(60 + (node.index - 1) * COORDINATORS + coordinator.index - 1),
+                listen: self.at(first + coordinator.index - 1),
                 to: coordinator.link,
             })
             .collect()
@@ -216,11 +275,10 @@ impl Plan {
 
     /// The relay by which its peers reach a node; none where it has no peers.
     pub fn peer_relay(&self, node: &NodePlan) -> Option<RelayPlan> {
-        let (district, nodes) = DISTRICTS
-            .iter()
-            .find(|(district, _)| *district == node.district)?;
+        let mut all = DISTRICTS.into_iter().chain([(VENUE.line, &VENUE.nodes[..])]);
+        let (line, nodes) = all.find(|(line, _)| *line == node.line)?;
         (nodes.len() > 1).then(|| RelayPlan {
-            line: LineName::Peers(district),
+            line: LineName::Peers(line),
             // The home end is the first node: it dials the others.
             home_dials: nodes.first() != Some(&node.name.as_str()),
             listen: self.at(80 + node.index),
@@ -231,7 +289,11 @@ impl Plan {
     /// The relays of all nodes.
     pub fn all_relays(&self) -> Vec<RelayPlan> {
         let of_node = |node: &NodePlan| self.relays(node).into_iter().chain(self.peer_relay(node));
-        self.nodes().iter().flat_map(of_node).collect()
+        self.nodes()
+            .iter()
+            .chain(&self.venue_nodes())
+            .flat_map(of_node)
+            .collect()
     }
 
     /// The file by which `parikshactl` finds the cluster.
@@ -259,6 +321,11 @@ impl Plan {
         self.data.join("portal-codes.csv")
     }
 
+    /// An empty file. A system has the nodes of [`VENUE`] if it has this.
+    pub fn venue_mark(&self) -> PathBuf {
+        self.data.join("venue.sample")
+    }
+
     /// Where a process writes its log.
     pub fn log_of(&self, name: &str) -> PathBuf {
         self.data.join(format!("{name}.log"))
@@ -284,7 +351,7 @@ impl Plan {
                 format!("{} (ops API)", coordinator.name),
             ));
         }
-        for node in self.nodes() {
+        for node in self.nodes().into_iter().chain(self.venue_nodes()) {
             all.push((node.link, Transport::Udp, format!("{} (link)", node.name)));
             all.push((node.https, Transport::Tcp, format!("{} (HTTPS)", node.name)));
             all.push((

@@ -50,7 +50,7 @@ const SITTINGS: [(&str, &str); 3] = [
 pub enum Extent {
     /// What a newcomer gets.
     Whole,
-    /// Nothing is left to add in the background, so a test knows the numbers of its own papers and sittings.
+    /// Nothing is left to add in the background, so a test knows the numbers of its own papers and sittings. No venue has nodes.
     WithoutPortal,
 }
 
@@ -141,6 +141,7 @@ pub async fn with_sample(system: &mut System, extent: Extent, say: &dyn Fn(&str)
     score_essay_sitting(system).await?;
     if extent == Extent::Whole {
         published::prepare(&system.plan)?;
+        fs::write(system.plan.venue_mark(), "")?;
     }
     fs::remove_file(unfinished)?;
     Ok(true)

@@ -4,11 +4,12 @@
 use std::{ffi::OsString, fs, io::ErrorKind, os::unix::fs::PermissionsExt, path::Path, time::Duration};
 
 use anyhow::{Context, anyhow, bail};
+use protocol::wire::invitation::Invitation;
 use serde_json::Value;
 
 use crate::{
     ctl::run_role,
-    plan::{CoordinatorPlan, NodePlan},
+    plan::{CoordinatorPlan, NodePlan, VENUE},
     preflight::make_private_directory,
     role::Role,
     system::System,
@@ -246,7 +247,19 @@ async fn nodes(system: &mut System, say: &dyn Fn(&str)) -> anyhow::Result<()> {
     {
         system.ask(&["district", "add", district]).await?;
     }
-    for node in system.plan.nodes() {
+    start_nodes(system, system.plan.nodes(), say).await
+}
+
+/// Starts the nodes of the sample's venue, if the system has them. The sample must have imported that venue.
+pub async fn venue(system: &mut System, say: &dyn Fn(&str)) -> anyhow::Result<()> {
+    if !system.plan.venue_mark().exists() {
+        return Ok(());
+    }
+    start_nodes(system, system.plan.venue_nodes(), say).await
+}
+
+async fn start_nodes(system: &mut System, nodes: Vec<NodePlan>, say: &dyn Fn(&str)) -> anyhow::Result<()> {
+    for node in nodes {
         if !node.data.join("node.toml").exists() {
             say(&format!("joining {}", node.name));
             join_node(system, &node).await?;
@@ -258,8 +271,26 @@ async fn nodes(system: &mut System, say: &dyn Fn(&str)) -> anyhow::Result<()> {
 
 async fn join_node(system: &mut System, node: &NodePlan) -> anyhow::Result<()> {
     let name = free_name(&system.ask(&["node", "list"]).await?, &node.name);
-    let ask = ["node", "token", &name, "--district", node.district];
-    let token = text_of(&system.ask(&ask).await?, "token")?;
+    let token = if node.line == VENUE.line {
+        let ask = [
+            "node",
+            "invite",
+            &name,
+            "--district",
+            node.district,
+            "--venue",
+            VENUE.name,
+        ];
+        let invitation: Invitation = text_of(&system.ask(&ask).await?[0], "invitation")?.parse()?;
+        invitation.token.to_string()
+    } else {
+        text_of(
+            &system
+                .ask(&["node", "token", &name, "--district", node.district])
+                .await?,
+            "token",
+        )?
+    };
     let mut flags: Vec<OsString> = vec![
         "--token".into(),
         token.into(),

@@ -68,7 +68,7 @@ async fn ask_nodes(plan: &Plan) -> anyhow::Result<Vec<(String, Value)>> {
         .timeout(ASK_TIMEOUT)
         .build()?;
     let mut answers = Vec::new();
-    for node in plan.nodes() {
+    for node in plan.all_nodes() {
         let asked = async {
             http.get(format!("http://{}/status", node.operator))
                 .send()
@@ -108,15 +108,14 @@ fn node_table(
         "lag s",
         "WAN",
     ]);
-    for (node, (name, status)) in plan.nodes().iter().zip(nodes) {
+    for (node, (name, status)) in plan.all_nodes().iter().zip(nodes) {
         let of = |path: &str| words(status.pointer(path));
         table.add_row([
             name.clone(),
             processes
                 .get(name)
                 .map_or_else(|| "not started".to_owned(), life_words),
-            wan.get(node.district)
-                .map_or_else(String::new, Conditions::to_string),
+            wan.get(node.line).map_or_else(String::new, Conditions::to_string),
             of("/candidates/signed_in"),
             of("/candidates/open"),
             of("/candidates/submitted"),

@@ -130,7 +130,7 @@ impl System {
             .no_proxy()
             .timeout(READY_TIMEOUT)
             .build()?;
-        let nodes = self.plan.nodes().into_iter();
+        let nodes = self.plan.all_nodes().into_iter();
         let mut all: Vec<_> = nodes
             .map(|node| (node.name, format!("http://{}/readyz", node.operator)))
             .collect();

@@ -6,7 +6,7 @@ use serde_json::Value;
 
 use crate::{
     invocation::to_type,
-    plan::{DISTRICTS, Plan},
+    plan::{DISTRICTS, Plan, VENUE},
     sample::{FIRST_HALL, published},
     sign_ins::{self, of_district},
 };
@@ -34,8 +34,16 @@ const TO_TRY: [(&str, &str); 10] = [
 /// The words after a start, with the sittings as the centre lists them.
 pub(crate) fn words(plan: &Plan, staff: &str, sittings: &Value, now_ms: i64) -> anyhow::Result<String> {
     let mut text = format!("\nPariksha is running. {staff}\n\nCandidates sit the exam at\n\n");
-    for node in plan.nodes() {
-        writeln!(text, "  {:<13} http://localhost:{}", node.name, node.plain.port())?;
+    for node in plan.all_nodes() {
+        write!(text, "  {:<13} http://localhost:{}", node.name, node.plain.port())?;
+        if node.line == VENUE.line {
+            write!(
+                text,
+                "   {} in {}, for next week's exams",
+                VENUE.name, VENUE.district
+            )?;
+        }
+        text.push('\n');
     }
     if let Some(paper) = paper_of_the_past(sittings, now_ms) {
         let again = format!(

@@ -131,6 +131,10 @@ pub struct StartReply {
     pub server_time: Instant,
     /// The paper and the version of it that is sat.
     pub paper: PaperRef,
+    /// The language that questions open in. The invigilator may have corrected it since the page listed the sittings. Absent for
+    /// a candidate without a medium.
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub medium: String,
     /// The paper's AES-256-GCM key, base64. Empty where the attempt was handed in and this device never had it: then there is
     /// the receipt alone, `file_key` is null, and `order` and `responses` are empty.
     pub key: String,

@@ -28,7 +28,7 @@ const LOOK_EVENTS: u64 = 400;
 /// All parties, the network between them and the schedule of events.
 pub struct World {
     pub(super) nodes: [Node; 2],
-    pub(super) centres: [Centre; 3],
+    pub(super) centres: Vec<Centre>,
     pub(super) candidates: Vec<Candidate>,
     pub(super) raft: RaftLog,
     pub(super) network: Network,
@@ -58,7 +58,7 @@ impl World {
     pub fn new(seed: u64, broken: Option<BrokenRule>) -> Self {
         Self {
             nodes: [Node::new(0), Node::new(1)],
-            centres: [Centre::new(0), Centre::new(1), Centre::new(2)],
+            centres: (0..3).map(Centre::new).collect(),
             candidates: Vec::new(),
             raft: founding(),
             network: Network::calm(),

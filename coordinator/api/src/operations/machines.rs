@@ -17,7 +17,19 @@ operations! {
     Post "/api/v1/nodes/token", Machines,
     InviteNode {} with MakeNodeToken => JoinTokenMade;
 
-    /// Removes a node for good. Nobody listens to it any more. For the last node of a district that sits an exam, this makes a request
+    /// Gives exam centres their own nodes: makes invitations until each has two, and renews those that have expired. Gives all that wait
+    /// there. An invitation works once, for thirty days. With its first, a venue's candidates leave the district's nodes.
+    Post "/api/v1/nodes/invitations", Machines,
+    InviteVenueNodes {} with VenuesToInvite => Vec<NodeInvitation>;
+
+    /// Gives the invitations that wait for the nodes of exam centres. The audit log says who asked.
+    Post "/api/v1/nodes/invitations/waiting", Invitations,
+    HandOutInvitations {
+        /// Its name or number. Left out: all that the caller sees.
+        district: Option<String>,
+    } => Vec<NodeInvitation>;
+
+    /// Removes a node for good. Nobody listens to it any more. For the last node of a district or exam centre that sits an exam, this makes a request
     /// that an officer must approve, and answers with the problem `awaits-approval`.
     Delete "/api/v1/nodes/{node}", Machines,
     RemoveNode {
@@ -89,6 +101,43 @@ pub struct MakeNodeToken {
     pub district: String,
 }
 
+/// Which exam centres get their own nodes.
+#[derive(Debug, Clone, Default, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct VenuesToInvite {
+    /// Their district, by name or number.
+    pub district: String,
+    /// The name of one that was imported. Left out: all of the district.
+    pub venue: Option<String>,
+    /// With `venue`: invite one node of this name, however many it has. An earlier invitation for that name ends.
+    pub name: Option<String>,
+    /// With `name`: the host name that candidates will type.
+    pub host: Option<String>,
+    /// Each node's host name is its name in front of this, such as `exam.example.org`.
+    pub domain: Option<String>,
+}
+
+/// What one machine of an exam centre needs to join. Whoever has it can join as that node.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct NodeInvitation {
+    /// The id that the node will have.
+    pub id: u32,
+    /// The node's name, such as `pune-modern-college-1`.
+    pub node: String,
+    /// The name of the venue's district.
+    pub district: String,
+    /// The exam centre's name.
+    pub venue: String,
+    /// Its postal address; may be empty.
+    pub address: String,
+    /// The host name that candidates will type, if it has one.
+    pub host: Option<String>,
+    /// What `pariksha-node setup` takes.
+    pub invitation: String,
+    /// Until when it can be used.
+    pub expires: i64,
+}
+
 /// A one-time join token. Shown once: the centre keeps only a hash of its secret.
 #[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 pub struct JoinTokenMade {
@@ -109,6 +158,9 @@ pub struct NodeRow {
     pub name: String,
     /// The name of the district that it serves.
     pub district: String,
+    /// The exam centre whose own node it is. Absent for a district's own.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub venue: Option<String>,
     /// Where peers reach it.
     pub link_address: String,
     /// Where candidates reach it.

@@ -1,7 +1,7 @@
 //! Coordinators and nodes, and the files that travel where there is no line.
 
 use ops_api::{
-    CoordinatorRow, DistrictName, MakeNodeToken, NodeStatus, UpgradeState, Wan,
+    CoordinatorRow, DistrictName, DistrictStatus, MakeNodeToken, NodeStatus, UpgradeState, Wan,
     operations::{
         districts::{AddDistrict, GetBundle},
         logs::ImportLog,
@@ -53,6 +53,15 @@ impl Machines<'_> {
     }
 }
 
+/// How many nodes a district's venues have that are heard, and how many in all.
+fn at_venues(district: &DistrictStatus) -> (usize, usize) {
+    let nodes = district.venues.iter().flat_map(|venue| &venue.nodes);
+    (
+        nodes.clone().filter(|node| node.wan == Wan::Connected).count(),
+        nodes.count(),
+    )
+}
+
 fn gigabytes(bytes: u64) -> String {
     format!("{:.1} GB", bytes as f64 / 1e9)
 }
@@ -64,7 +73,7 @@ pub(crate) async fn page(cx: Context) -> Outcome {
             .status
             .districts
             .iter()
-            .flat_map(|district| &district.nodes)
+            .flat_map(DistrictStatus::all_nodes)
     };
     let (heard, nodes) = (
         nodes().filter(|node| node.wan == Wan::Connected).count(),
@@ -140,9 +149,10 @@ pub(crate) async fn remove(cx: Context) -> Outcome {
 
 pub(crate) async fn bundle(cx: Context) -> Outcome {
     let district = cx.form.text("district");
+    let venue = Some(cx.form.text("venue")).filter(|venue| !venue.is_empty());
     Ok(Reply::File(
-        format!("{district}.bundle"),
-        cx.call(GetBundle { district }).await?,
+        format!("{}.bundle", venue.as_ref().unwrap_or(&district)),
+        cx.call(GetBundle { district, venue }).await?,
     ))
 }
 

@@ -167,8 +167,7 @@ async fn entries_reach_the_board_in_words_and_count_as_no_attempt() {
         .await;
 
     let progress: Progress = cluster.get("sittings/1/progress").await;
-    let report =
-        json!({ "name": "A<B, 3", "ready": [60_000, "Kale"], "present": 1, "absent": 1, "not_marked": 0, "begun_absent": 0, "begun_unmarked": 0 });
+    let report = json!({ "name": "A<B, 3", "ready": [60_000, "Kale"], "present": 1, "absent": 1, "not_marked": 0, "begun_absent": 0, "begun_unmarked": 0 });
     assert_eq!(json!(progress.halls), json!({ "Pune": [report] }));
     assert_eq!(progress.detail.districts[0].counts.waiting, 0);
     assert_eq!(

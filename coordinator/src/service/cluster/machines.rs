@@ -75,7 +75,7 @@ impl Handler for RemoveNode {
         {
             let request = ask_to_remove(&service, &caller, Departure { node, token_key }).await?;
             let message = format!(
-                "the node is not removed yet: it is the last one of a district that sits an exam now or within a day, so an officer must approve request {request}"
+                "the node is not removed yet: it is the last one of a district or exam centre that sits an exam now or within a day, so an officer must approve request {request}"
             );
             return Err(ServiceError::new(ErrorKind::AwaitsApproval, message).remedy(Remedy::ListRequests));
         }

@@ -45,7 +45,7 @@ impl State {
                 registry.use_join(&shown, changes)
             }
             Command::NoteHosts { coordinator, names } => registry.note_hosts(*coordinator, names, changes),
-            Command::TakeBack { entry } => registry.take_back(entry, changes),
+            Command::TakeBack { entry } => self.take_back_node(entry, "", changes),
             Command::SetCoordinator { entry } => registry.set_coordinator(entry, changes),
             Command::RemoveCoordinator { id } => registry.remove_coordinator(*id, changes),
             Command::FinishUpgrade { level } => {

@@ -12,8 +12,9 @@ use protocol::{
     exam::{ENTRANTS_PAGE_MAX, ExamId},
     hall::{Hall, HallId},
     ids::{CandidateId, DistrictId},
+    site::Site,
 };
-use roaring::RoaringBitmap;
+use roaring::{MultiOps, RoaringBitmap};
 
 use super::{REGISTRATIONS_TAG, RegistrationRow};
 use crate::{
@@ -26,7 +27,7 @@ use crate::{
 #[derive(Debug, Clone, Default, PartialEq)]
 pub(crate) struct Index {
     /// No entry is empty.
-    pages: BTreeMap<(DistrictId, ExamId, u32), RoaringBitmap>,
+    pages: BTreeMap<(Site, ExamId, u32), RoaringBitmap>,
     /// Those who have a seat, each after the hash of its label. No entry is empty.
     halls: BTreeMap<(ExamId, DistrictId, HallId), BTreeSet<(u32, CandidateId)>>,
     removed: BTreeSet<(CandidateId, ExamId)>,
@@ -70,11 +71,12 @@ impl Index {
             one.district.unwrap_or_default(),
             Group::Exam(exam, one.sitting),
         );
-        let Some(district) = one.district else { return };
-        self.pages
-            .entry((district, exam, row.page))
-            .or_default()
-            .insert(id.0);
+        let Some((site, venue)) = row.site().zip(row.seated_at()) else {
+            return;
+        };
+        let district = site.district;
+        cohorts.seat(id, venue, exam);
+        self.pages.entry((site, exam, row.page)).or_default().insert(id.0);
         if one.is_seated() {
             let hall = self
                 .halls
@@ -98,8 +100,11 @@ impl Index {
             one.district.unwrap_or_default(),
             Group::Exam(exam, one.sitting),
         );
-        let Some(district) = one.district else { return };
-        let page = (district, exam, row.page);
+        let Some((site, venue)) = row.site().zip(row.seated_at()) else {
+            return;
+        };
+        cohorts.unseat(id, venue, exam);
+        let (district, page) = (site.district, (site, exam, row.page));
         if self
             .pages
             .get_mut(&page)
@@ -123,24 +128,25 @@ impl Index {
     }
 
     /// The last page, or the next when that is full.
-    pub(super) fn page_with_room(&self, district: DistrictId, exam: ExamId) -> u32 {
+    pub(super) fn page_with_room(&self, site: Site, exam: ExamId) -> u32 {
         let last = self
             .pages
-            .range((district, exam, 0)..=(district, exam, u32::MAX))
+            .range((site, exam, 0)..=(site, exam, u32::MAX))
             .next_back();
         last.map_or(0, |((_, _, page), ids)| {
             page + u32::from(ids.len() >= ENTRANTS_PAGE_MAX as u64)
         })
     }
 
-    pub(super) fn on_page(
-        &self,
-        district: DistrictId,
-        exam: ExamId,
-        page: u32,
-    ) -> impl Iterator<Item = CandidateId> {
+    /// Everybody of an exam whom a site serves.
+    pub(super) fn served_by(&self, site: Site, exam: ExamId) -> RoaringBitmap {
+        let pages = self.pages.range((site, exam, 0)..=(site, exam, u32::MAX));
+        pages.map(|(_, ids)| ids).union()
+    }
+
+    pub(super) fn on_page(&self, site: Site, exam: ExamId, page: u32) -> impl Iterator<Item = CandidateId> {
         self.pages
-            .get(&(district, exam, page))
+            .get(&(site, exam, page))
             .into_iter()
             .flatten()
             .map(CandidateId)
@@ -214,6 +220,13 @@ impl State {
         let (exams, mut index) = (&self.subjects.exams, Index::default());
         for (&(exam, id), row) in exams.registrations.range(..) {
             index.insert(cohorts, (exam, id), row);
+            if row.removed.is_none()
+                && row.site() != row.seated_at().map(|venue| self.registry.serving(venue))
+            {
+                broken.push(format!(
+                    "candidate {id} is sent to a site that does not serve their seat"
+                ));
+            }
             if self.exam(exam).is_none() || !self.exams_of(id).contains(&exam) {
                 broken.push(format!(
                     "candidate {id} has a registration without an exam or a person"

@@ -43,7 +43,12 @@ impl State {
 
     /// The logs of one node.
     pub fn logs_of(&self, node: NodeId) -> impl Iterator<Item = (LogId, Watermark)> {
-        self.watermarks().filter(move |(log, _)| log.node == node)
+        let [first, last] = [0, u64::MAX].map(|incarnation| LogId {
+            node,
+            incarnation: protocol::ids::Incarnation(incarnation),
+        });
+        let logs = self.ledger.watermarks.range(first..=last);
+        logs.map(|(log, watermark)| (*log, *watermark))
     }
 
     /// The logs with records of a sitting, or with unreadable ones, which may be of any.

@@ -37,6 +37,11 @@ impl State {
         self.registry.releases.contains(&paper)
     }
 
+    /// When a paper's key went to the nodes.
+    pub fn released_at(&self, paper: PaperRef) -> Option<Instant> {
+        Some(self.registry.releases.get(&paper)?.at)
+    }
+
     /// All officers, those that were removed included.
     pub fn officers(&self) -> impl Iterator<Item = &OfficerRow> {
         self.registry.consent.officers.values()

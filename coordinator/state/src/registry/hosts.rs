@@ -1,8 +1,8 @@
 //! Whose a host name or an address is. A machine that joins says itself how it is reached; what belongs to a coordinator
-//! or to another district's node is refused, because candidates are sent there and certificates are made out for it.
-//! Within a district, a new machine may take over an old one's names. Called when a machine joins or moves.
+//! or to another site's node is refused, because candidates are sent there and certificates are made out for it.
+//! Within a site, a new machine may take over an old one's names. Called when a machine joins or moves.
 //!
-//! A private address means something only inside its office, so nodes of different districts may have the same one. A coordinator's
+//! A private address means something only inside its office, so nodes of different sites may have the same one. A coordinator's
 //! address is its own even when it is private: every district dials it.
 //!
 //! Loopback is every machine's own. So certificates for it are always fine, and addresses on it are another machine's only
@@ -11,7 +11,8 @@
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 
 use protocol::{
-    ids::{CoordinatorId, DistrictId, NodeId},
+    ids::{CoordinatorId, NodeId},
+    site::Site,
     wire::join::Newcomer,
 };
 use serde::{Deserialize, Serialize};
@@ -270,7 +271,7 @@ impl Registry {
             claimed.retain(|(_, place)| !place.host.is_private());
         }
         let elsewhere =
-            |(id, row): &(&NodeId, &NodeRow)| Some(row.district) != home && !self.left.contains(id);
+            |(id, _): &(&NodeId, &NodeRow)| self.site_of_node(**id) != home && !self.left.contains(id);
         for (id, row) in self.nodes.iter().filter(elsewhere) {
             let Some(contact) = &row.contact else { continue };
             let owned = self.places_of(Newcomer::Node(*id), &contact.link_address, &contact.candidate_url);
@@ -286,10 +287,10 @@ impl Registry {
         Ok(())
     }
 
-    /// The district whose names a newcomer may take over; a coordinator has none.
-    fn home_of(&self, newcomer: Newcomer) -> Option<DistrictId> {
+    /// The site whose names a newcomer may take over; a coordinator has none.
+    fn home_of(&self, newcomer: Newcomer) -> Option<Site> {
         match newcomer {
-            Newcomer::Node(id) => self.nodes.get(&id).map(|row| row.district),
+            Newcomer::Node(id) => self.site_of_node(id),
             Newcomer::Coordinator(_) => None,
         }
     }

@@ -6,13 +6,14 @@ use protocol::{
     feed::NodeEntry,
     hash::Hash,
     ids::{CoordinatorId, DistrictId, NodeId},
+    site::{Site, VenueId},
     time::Instant,
     wire::join::Newcomer,
 };
 
 use super::{HostsRow, JoinRow, NodeContact, NodeRow, PrivateAddresses, Registry, hosts::ClaimedAddresses};
 use crate::{
-    bounds::{ADDRESS_BYTES_MAX, COORDINATORS_MAX, NAME_BYTES_MAX, NODES_MAX, room, text},
+    bounds::{ADDRESS_BYTES_MAX, COORDINATORS_MAX, NAME_BYTES_MAX, SITE_NODES_MAX, count_within, room, text},
     command::{Command, NewNewcomer},
     effects::{Changes, Outcome},
     rejection::Rejection,
@@ -86,12 +87,13 @@ impl<'a> Shown<'a> {
 }
 
 impl Registry {
-    fn room_for_node(&self) -> Result<(), Rejection> {
-        room("nodes", self.nodes.len(), self.capacity().nodes)?;
-        room(
+    pub(crate) fn room_for_nodes(&self, count: usize) -> Result<(), Rejection> {
+        let (ever, capacity) = (self.nodes.len() + count, self.capacity());
+        count_within("nodes", ever, capacity.nodes)?;
+        count_within(
             "nodes",
-            self.nodes.len().saturating_sub(self.left.len()),
-            NODES_MAX,
+            ever.saturating_sub(self.left.len()),
+            capacity.nodes_at_once,
         )
     }
 
@@ -104,10 +106,21 @@ impl Registry {
     ) -> Result<Outcome, Rejection> {
         let newcomer = match newcomer {
             NewNewcomer::NewNode { name, district } => {
-                Newcomer::Node(self.plan_node(name.trim(), *district, changes)?)
+                Newcomer::Node(self.plan_node(name.trim(), (*district).into(), changes)?)
             }
             NewNewcomer::NewCoordinator => Newcomer::Coordinator(self.plan_coordinator(changes)?),
         };
+        self.put_join(newcomer, secret_hash, expires, changes);
+        Ok(Outcome::Join(newcomer))
+    }
+
+    pub(crate) fn put_join(
+        &mut self,
+        newcomer: Newcomer,
+        secret_hash: Hash,
+        expires: Instant,
+        changes: &mut Changes,
+    ) {
         let row = JoinRow {
             secret_hash,
             expires,
@@ -115,40 +128,49 @@ impl Registry {
             public_url: String::new(),
         };
         self.joins.put(changes, newcomer, row);
-        Ok(Outcome::Join(newcomer))
+    }
+
+    /// The node of this name that was planned for the site and never joined, or why the name cannot be given there.
+    pub(crate) fn planned_node(&self, name: &str, site: Site) -> Result<Option<NodeId>, Rejection> {
+        text("the node's name", name, NAME_BYTES_MAX)?;
+        self.known_district(site.district)?;
+        let mut named = self.nodes.iter().filter(|(_, row)| row.name == name);
+        match named.find(|(id, _)| !self.left.contains(id)) {
+            None => Ok(None),
+            Some((_, held)) if held.contact.is_some() => Err(Rejection::NodeNameTaken(name.into())),
+            Some((_, held)) if held.district != site.district => Err(Rejection::NodeElsewhere {
+                name: name.into(),
+                district: held.district,
+            }),
+            Some((id, _)) if self.site_of_node(*id) != Some(site) => Err(Rejection::NotPossible(format!(
+                "node {name} was invited for another place in this district; choose another name, or remove that node first"
+            ))),
+            Some((id, _)) => Ok(Some(*id)),
+        }
     }
 
     /// A node that was planned and never joined keeps its id: its new token replaces the old one.
-    fn plan_node(
+    pub(crate) fn plan_node(
         &mut self,
         name: &str,
-        district: DistrictId,
+        site: Site,
         changes: &mut Changes,
     ) -> Result<NodeId, Rejection> {
-        text("the node's name", name, NAME_BYTES_MAX)?;
-        self.known_district(district)?;
-        let mut serving = self.nodes.iter().filter(|(id, _)| !self.left.contains(id));
-        if let Some((id, held)) = serving.find(|(_, row)| row.name == name) {
-            return match held {
-                held if held.contact.is_some() => Err(Rejection::NodeNameTaken(name.into())),
-                held if held.district != district => Err(Rejection::NodeElsewhere {
-                    name: name.into(),
-                    district: held.district,
-                }),
-                _ => Ok(*id),
-            };
+        if let Some(id) = self.planned_node(name, site)? {
+            return Ok(id);
         }
-        self.room_for_node()?;
+        self.room_for_nodes(1)?;
+        room("nodes", self.nodes_at(site).count(), SITE_NODES_MAX)?;
         let id = self.count(changes, |counters| {
             counters.node = NodeId(counters.node.0 + 1);
             counters.node
         });
         let row = NodeRow {
             name: name.into(),
-            district,
+            district: site.district,
             contact: None,
         };
-        self.nodes.put(changes, id, row);
+        self.add_node(id, row, site.venue, changes);
         Ok(id)
     }
 
@@ -215,6 +237,7 @@ impl Registry {
     pub(crate) fn take_back(
         &mut self,
         entry: &NodeEntry,
+        venue: Option<VenueId>,
         changes: &mut Changes,
     ) -> Result<Outcome, Rejection> {
         self.known_district(entry.district)?;
@@ -233,7 +256,7 @@ impl Registry {
         text("the node's name", &entry.name, NAME_BYTES_MAX)?;
         text("the link address", &entry.link_address, ADDRESS_BYTES_MAX)?;
         text("the public address", &entry.candidate_url, ADDRESS_BYTES_MAX)?;
-        self.room_for_node()?;
+        self.room_for_nodes(1)?;
         let others = self.nodes.iter().filter(|(id, _)| **id != entry.id);
         let is_taken = others.into_iter().any(|(_, row)| row.name == entry.name);
         let row = NodeRow {
@@ -250,8 +273,8 @@ impl Registry {
             }),
         };
         self.count(changes, |counters| counters.node = counters.node.max(entry.id));
-        self.nodes.put(changes, entry.id, row);
-        self.bump_directory(changes);
+        self.add_node(entry.id, row, venue, changes);
+        self.bump_directory_of(entry.id, changes);
         Ok(Outcome::Done)
     }
 
@@ -274,7 +297,12 @@ impl Registry {
                 ..held
             };
             self.nodes.put(changes, id, row);
-            self.bump_directory(changes);
+            self.bump_directory_of(id, changes);
+            if let Some(site) = self.site_of_node(id).filter(|site| site.venue.is_some()) {
+                self.update_site(site, changes, |row| {
+                    row.joined.entry(id).or_insert(shown.at);
+                });
+            }
         }
         Ok(known)
     }

@@ -1,10 +1,10 @@
 //! Nodes that leave, and nodes that move. Who leaves may have been stolen: its certificate is good for nothing from then on, and the key
-//! under which candidates' tokens are sealed is replaced, because it knows that. Its row stays, for the logs that it wrote.
+//! under which its site seals candidates' tokens is replaced, because it knows that. Its row stays, for the logs that it wrote.
 
 use protocol::{
-    feed::{FormerTokenKey, FormerTokenKeys},
+    feed::FormerTokenKey,
     hash::Hash,
-    ids::{DistrictId, NodeId, Revision},
+    ids::{DistrictId, NodeId},
     time::Instant,
     wire::join::Newcomer,
 };
@@ -83,30 +83,38 @@ impl Registry {
         if self.left.contains(&id) {
             return Ok(Outcome::Done);
         }
-        let row = self.nodes.get(&id).ok_or(Rejection::UnknownNode(id))?;
-        let has_joined = row.contact.is_some();
+        let site = self.site_of_node(id).ok_or(Rejection::UnknownNode(id))?;
+        let has_joined = self.nodes.get(&id).is_some_and(|row| row.contact.is_some());
         // Whoever joined may show the token again for some days.
         self.joins.remove(changes, &Newcomer::Node(id));
         if !has_joined {
-            self.nodes.remove(changes, &id);
+            self.forget_node(id, changes);
+            if site.venue.is_some() {
+                self.hosts.remove(changes, &Newcomer::Node(id));
+            }
             return Ok(Outcome::Done);
         }
         self.hosts.remove(changes, &Newcomer::Node(id));
         self.certificates.remove(changes, &Newcomer::Node(id));
         self.left.put(changes, id, LeftRow { at });
-        self.replace_token_key(token_key, at, changes);
-        self.bump_directory(changes);
+        let until = self.end_of_sittings_opening_by(at.plus_ms(SOON_MS), at);
+        if self.has_site_keys() {
+            self.raise_generation(site, until, at, changes);
+        } else {
+            self.replace_shared_key(token_key, until, at, changes);
+        }
+        self.bump_directory_of(id, changes);
         Ok(Outcome::Done)
     }
 
     /// Every district learns the new key, and until when tokens under the old one are good.
-    fn replace_token_key(&mut self, token_key: Hash, at: Instant, changes: &mut Changes) {
+    fn replace_shared_key(&mut self, token_key: Hash, until: Instant, at: Instant, changes: &mut Changes) {
         let Some(cluster) = self.cluster.get(&()).cloned() else {
             return;
         };
         let former = FormerTokenKey {
             key: cluster.token_key,
-            until: self.end_of_what_is_near(at),
+            until,
         };
         let revision = self.bump(changes);
         self.former_keys.put(changes, Number(revision.0), former);
@@ -135,21 +143,23 @@ impl Registry {
         }
     }
 
-    /// When the last attempt of the sittings that are open, or open soon, may end.
-    fn end_of_what_is_near(&self, at: Instant) -> Instant {
+    /// When the last attempt of the sittings that open by `opens` may end, and `at` at the earliest.
+    pub(super) fn end_of_sittings_opening_by(&self, opens: Instant, at: Instant) -> Instant {
         let sittings = self.sittings.values().map(|row| &row.sitting);
-        let ends = sittings
-            .filter(|sitting| sitting.opens <= at.plus_ms(SOON_MS))
-            .map(|sitting| sitting.closes.plus_ms(i64::from(sitting.duration_ms)))
-            .filter(|end| *end > at);
-        ends.max().unwrap_or(at)
-    }
-
-    /// The keys before the present one, and since when they are these. `None` where there was no other.
-    pub(crate) fn former_token_keys(&self) -> Option<(Revision, FormerTokenKeys)> {
-        let (latest, _) = self.former_keys.iter().next_back()?;
-        let keys = self.former_keys.values().copied().collect();
-        Some((Revision(latest.0), FormerTokenKeys { keys }))
+        // Before there were sites, the board's changes did not count here.
+        let ends = |sitting: &protocol::sitting::Sitting| {
+            let changed = self
+                .all_terms(sitting)
+                .filter(|_| self.level.get(&()).is_some_and(|level| *level >= 9));
+            let planned = [(sitting.opens, sitting.closes)].into_iter();
+            let windows = planned.chain(changed.map(|terms| (terms.opens(), terms.ends())));
+            let closes = windows
+                .filter(|(from, _)| *from <= opens)
+                .map(|(_, closes)| closes)
+                .max()?;
+            Some(closes.plus_ms(i64::from(sitting.duration_ms)))
+        };
+        sittings.filter_map(ends).fold(at, Instant::max)
     }
 
     /// A node is reached elsewhere from now on.
@@ -186,8 +196,19 @@ impl Registry {
                 ..row
             };
             self.nodes.put(changes, id, row);
-            self.bump_directory(changes);
+            self.bump_directory_of(id, changes);
         }
         Ok(Outcome::Done)
     }
+}
+
+/// A site's former keys with one more, and without those that nobody needs any more.
+pub(super) fn with_former_key(
+    earlier: impl Iterator<Item = FormerTokenKey>,
+    latest: FormerTokenKey,
+    at: Instant,
+) -> Vec<FormerTokenKey> {
+    let mut keys: Vec<_> = earlier.filter(|one| at <= one.until.plus_ms(KEPT_MS)).collect();
+    keys.push(latest);
+    keys.split_off(keys.len().saturating_sub(FORMER_KEYS_MAX))
 }

@@ -1,10 +1,6 @@
-//! Orders to open exams again, on their way to a district. Only nodes write to attempts, so the centre asks them.
+//! Orders to open exams again, on their way to a site. Only nodes write to attempts, so the centre asks them.
 
-use protocol::{
-    feed::Reopening,
-    ids::{DistrictId, Revision},
-    time::Instant,
-};
+use protocol::{feed::Reopening, ids::Revision, site::Site, time::Instant};
 use serde::{Deserialize, Serialize};
 
 use super::Registry;
@@ -14,7 +10,7 @@ use crate::{
     rejection::Rejection,
 };
 
-/// A district's orders.
+/// A site's orders.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct ReopeningsRow {
     pub(crate) revision: Revision,
@@ -25,14 +21,14 @@ impl Registry {
     /// An order takes the place of an earlier one for the same exam; those that have lapsed go.
     pub(crate) fn reopen(
         &mut self,
-        district: DistrictId,
+        site: Site,
         order: &Reopening,
         at: Instant,
         changes: &mut Changes,
     ) -> Result<Outcome, Rejection> {
-        self.known_district(district)?;
+        self.known_district(site.district)?;
         text("the reason", &order.why, REASON_BYTES_MAX)?;
-        let held = self.reopenings.get(&district);
+        let held = self.reopenings_at(site);
         let mut orders = held.map(|row| row.orders.clone()).unwrap_or_default();
         orders.retain(|other| other.lapses > at && other.attempt != order.attempt);
         room(
@@ -42,8 +38,18 @@ impl Registry {
         )?;
         orders.push(order.clone());
         let revision = self.bump(changes);
-        self.reopenings
-            .put(changes, district, ReopeningsRow { revision, orders });
+        let row = ReopeningsRow { revision, orders };
+        match site.venue {
+            Some(_) => self.sites.reopenings.put(changes, site, row),
+            None => self.reopenings.put(changes, site.district, row),
+        }
         Ok(Outcome::Done)
+    }
+
+    pub(crate) fn reopenings_at(&self, site: Site) -> Option<&ReopeningsRow> {
+        match site.venue {
+            Some(_) => self.sites.reopenings.get(&site),
+            None => self.reopenings.get(&site.district),
+        }
     }
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use protocol::{
     exam,
-    ids::{DistrictId, PaperRef, Revision, SittingId},
+    ids::{DistrictId, Revision, SittingId},
     sitting::Sitting,
 };
 use roaring::{MultiOps, RoaringBitmap};
@@ -79,17 +79,6 @@ impl Registry {
         self.sittings
             .values()
             .filter(move |row| row.sitting.districts.contains(&district))
-    }
-
-    /// The papers that a district needs, each with its earliest sitting there.
-    pub(crate) fn papers_in(&self, district: DistrictId) -> Vec<(PaperRef, &SittingRow)> {
-        let mut papers: Vec<(PaperRef, &SittingRow)> = Vec::new();
-        for row in self.sittings_in(district) {
-            if papers.iter().all(|(paper, _)| *paper != row.sitting.paper) {
-                papers.push((row.sitting.paper, row));
-            }
-        }
-        papers
     }
 
     /// The candidates that a sitting is for, in all its districts.

@@ -1,7 +1,10 @@
 //! Certificates that browsers trust: each node's signing request, and the chain that somebody obtained for it. Both are texts here:
 //! whoever proposes has read them.
 
-use protocol::ids::{DistrictId, NodeId, Revision};
+use protocol::{
+    ids::{NodeId, Revision},
+    site::Site,
+};
 use serde::{Deserialize, Serialize};
 
 use super::Registry;
@@ -53,12 +56,12 @@ impl Registry {
         Ok(Outcome::Done)
     }
 
-    /// The chains of a district. Those of nodes that left stay: a document changes only with its revision.
-    pub(crate) fn web_in(&self, district: DistrictId) -> impl Iterator<Item = (NodeId, &WebRow)> {
-        let rows = self.web.iter().map(|(node, row)| (*node, row));
-        rows.filter(move |(node, row)| {
-            !row.chain.is_empty() && self.nodes.get(node).is_some_and(|of| of.district == district)
-        })
+    /// The chains of a site. Those of nodes that left stay: a document changes only with its revision.
+    pub(crate) fn web_at(&self, site: Site) -> impl Iterator<Item = (NodeId, &WebRow)> {
+        let rows = self
+            .nodes_ever_at(site)
+            .filter_map(|node| Some((node, self.web.get(&node)?)));
+        rows.filter(|(_, row)| !row.chain.is_empty())
     }
 
     fn web_row(&self, node: NodeId) -> Result<WebRow, Rejection> {

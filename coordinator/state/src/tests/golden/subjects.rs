@@ -57,7 +57,7 @@ fn every_command_of_every_subject_has_golden_bytes() {
 /// Coordinators of two versions must write the same chain. If this fails for a released command, put the change behind a new level.
 #[test]
 fn subjects_write_their_golden_audit_entries_and_rows() {
-    let mut state = with_an_exam();
+    let (mut state, mut wrong) = (with_an_exam(), Vec::new());
     for golden in GOLDEN.iter().map(|golden| golden()) {
         if matches!(golden.commands[0].1, SubjectCommand::Closing(_)) {
             plan_past_sitting(&mut state);
@@ -66,15 +66,20 @@ fn subjects_write_their_golden_audit_entries_and_rows() {
             // Commands of other subjects write this table.
             state.note_new_code(ExamId::of("e"), Instant(120), &mut Changes::default());
         }
+        if matches!(golden.commands[0].1, SubjectCommand::Cases(_)) {
+            crate::cases::deliver_golden(&mut state);
+        }
         for (_, command, expected) in golden.commands {
-            assert_eq!(apply(&mut state, command), expected);
+            let entry = apply(&mut state, command);
+            wrong.extend((entry != expected).then(|| format!("`{entry}` is not `{expected}`")));
         }
         let held: Vec<_> = state.rows().collect();
         for row in rows::parse(golden.rows) {
             let of_table: Vec<_> = held.iter().filter(|(key, _)| key[0] == row.0[0]).collect();
-            assert!(held.contains(&row), "{row:x?} is not among {of_table:x?}");
+            wrong.extend((!held.contains(&row)).then(|| format!("{row:x?} is not among {of_table:x?}")));
         }
     }
+    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
 }
 
 /// The state after all older commands, with a sitting of the exam `g` on a sealed paper.

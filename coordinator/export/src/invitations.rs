@@ -1,0 +1,26 @@
+//! The sheet of invitations that a district works through, with a row for each node of its exam centres.
+
+use import::spreadsheet;
+use ops_api::NodeInvitation;
+
+use crate::Error;
+
+const COLUMNS: [&str; 6] = ["district", "venue", "address", "node", "host", "invitation"];
+
+/// The sheet as CSV.
+pub fn csv(invitations: &[NodeInvitation]) -> Result<Vec<u8>, Error> {
+    let rows = invitations.iter().cloned().map(|one| {
+        let host = one.host.unwrap_or_default();
+        vec![
+            one.district,
+            one.venue,
+            one.address,
+            one.node,
+            host,
+            one.invitation,
+        ]
+    });
+    Ok(spreadsheet::rows(
+        [COLUMNS.map(String::from).to_vec()].into_iter().chain(rows),
+    )?)
+}

@@ -1,6 +1,7 @@
 //! Nodes in the networks that offices really have: NAT, DHCP, two cards, IPv6 alone, and the nodes as the hall's name servers.
 
 mod lab;
+mod venues;
 
 use std::path::PathBuf;
 

@@ -34,10 +34,17 @@ pub(super) struct Machine {
     service: Option<Child>,
 }
 
-/// Held open by a process that ends with its standard input.
+/// Held open by a process that ends with its standard input, or by the test itself.
 struct Namespace {
     pid: String,
-    _holder: Child,
+    _holder: Option<Child>,
+}
+
+/// Set for a test that runs among the switches.
+const INSIDE: &str = "PARIKSHA_INSIDE_LAB";
+
+fn is_inside() -> bool {
+    std::env::var_os(INSIDE).is_some()
 }
 
 impl Namespace {
@@ -48,21 +55,16 @@ impl Namespace {
         holder.stdout.as_mut().context("it is piped")?.read_u8().await?;
         Ok(Self {
             pid: holder.id().context("it runs")?.to_string(),
-            _holder: holder,
+            _holder: Some(holder),
         })
     }
 
     fn command(&self, program: impl AsRef<Path>) -> Command {
         let mut command = Command::new("nsenter");
         command
-            .args([
-                "--target",
-                &self.pid,
-                "--user",
-                "--net",
-                "--mount",
-                "--preserve-credentials",
-            ])
+            .args(["--target", &self.pid, "--net", "--mount"])
+            // Nobody can enter the user namespace that they are in.
+            .args(["--user", "--preserve-credentials"].iter().filter(|_| !is_inside()))
             .arg(program.as_ref())
             .env(
                 "PATH",
@@ -88,6 +90,10 @@ impl Lab {
     /// `None`, with a notice, where this user may not make namespaces or the kernel lacks what offices need.
     pub(super) async fn open() -> anyhow::Result<Option<Self>> {
         let opened = async {
+            if is_inside() {
+                let pid = std::process::id().to_string();
+                return Ok(Namespace { pid, _holder: None });
+            }
             let mut unshare = Command::new("unshare");
             unshare.args(["--user", "--map-root-user"]);
             let switches = Namespace::held_by(unshare).await?;
@@ -108,6 +114,39 @@ impl Lab {
                 Ok(None)
             }
         }
+    }
+
+    /// A lab whose switches are the test's own network, so that its clients reach the machines. The test with this full name runs again
+    /// in new namespaces, and gets the lab there. Outside, this gives `None` once that run has passed.
+    pub(super) async fn around(test: &str) -> anyhow::Result<Option<Self>> {
+        let Some(lab) = Self::open().await? else {
+            return Ok(None);
+        };
+        if is_inside() {
+            lab.sh("ip link set lo up").await?;
+            return Ok(Some(lab));
+        }
+        let output = Command::new("unshare")
+            .args(["--user", "--map-root-user", "--net", "--mount"])
+            .arg(std::env::current_exe()?)
+            .args(["--exact", test, "--nocapture"])
+            .env(INSIDE, "1")
+            .env("PARIKSHA_TEST_BINARY", pariksha())
+            .kill_on_drop(true)
+            .output()
+            .await?;
+        let said = String::from_utf8_lossy(&output.stdout);
+        println!("{said}{}", String::from_utf8_lossy(&output.stderr));
+        ensure!(
+            output.status.success() && said.contains("1 passed"),
+            "the run in the lab failed"
+        );
+        Ok(None)
+    }
+
+    /// Runs a script among the switches.
+    pub(super) async fn sh(&self, script: &str) -> anyhow::Result<String> {
+        self.switches.sh(script).await
     }
 
     /// A machine without cards. It knows the centre's name by both of its addresses.
@@ -251,6 +290,11 @@ impl Machine {
                 .spawn()?,
         );
         Ok(())
+    }
+
+    /// Ends what runs as a power cut would.
+    pub(super) async fn kill(&mut self) -> anyhow::Result<()> {
+        Ok(self.service.take().context("it runs")?.kill().await?)
     }
 
     pub(super) fn use_name_servers(&self, servers: &[&str]) -> anyhow::Result<()> {

@@ -1,4 +1,6 @@
-//! The order in which a district's candidates act, and the frames that a node writes for that. Pure.
+//! The order in which a node's candidates act, and the frames that a node writes for that. Pure.
+
+use std::ops::Range;
 
 use anyhow::Result;
 use protocol::{
@@ -84,14 +86,14 @@ impl Iterator for Schedule {
 // === impl Generator ===
 
 impl Generator {
-    pub(crate) fn new(model: Model, district: u32, sitting: Sitting, log: LogId) -> Self {
+    pub(crate) fn new(model: Model, candidates: Range<u32>, sitting: Sitting, log: LogId) -> Self {
         Self {
             log,
             head: Watermark::default(),
             counts: Counts::default(),
-            schedule: Schedule::new(model, model.district(district)),
+            schedule: Schedule::new(model, candidates.clone()),
             sitting,
-            answers: model.answers(model.district(district)),
+            answers: model.answers(candidates),
             answers_per_frame: model.answers_per_frame,
             pending: Vec::new(),
         }

@@ -7,6 +7,7 @@ mod generator;
 mod meter;
 mod model;
 mod oracle;
+mod pacer;
 mod real_district;
 mod report;
 mod scenario;
@@ -21,6 +22,7 @@ use tokio::signal::unix::{SignalKind, signal};
 use crate::{
     model::Model,
     report::{Report, gigabytes},
+    scenario::Part,
 };
 
 /// Of the whole cluster at its peak, measured at a twentieth of the size.
@@ -47,6 +49,9 @@ struct Arguments {
     /// Run one size only
     #[arg(long, conflicts_with = "tenth")]
     no_tenth: bool,
+    /// Run the exam day with a pair of nodes at each venue, instead of the whole test by districts. Its figures go to DIR/venues
+    #[arg(long, conflicts_with = "tenth")]
+    venues: bool,
     /// The mean number of answers in a simulated node's frame
     #[arg(long, default_value_t = 3, value_parser = clap::value_parser!(u32).range(1..=500))]
     answers_per_frame: u32,
@@ -80,6 +85,16 @@ async fn run(arguments: &Arguments) -> Result<()> {
         seed: arguments.seed,
         answers_per_frame: arguments.answers_per_frame,
     };
+    if arguments.venues {
+        // A venue's nodes have few candidates each, so nearly every answer is a frame of its own.
+        let model = Model {
+            answers_per_frame: 1,
+            ..model
+        };
+        return scenario::run(model, Part::Venues, &arguments.out.join("venues"))
+            .await?
+            .verdict();
+    }
     check_disk(model)?;
     let tenth = match &arguments.tenth {
         Some(file) => {
@@ -97,12 +112,12 @@ async fn run(arguments: &Arguments) -> Result<()> {
         }
         None if arguments.no_tenth => None,
         None => {
-            let tenth = scenario::run(model.tenth(), &arguments.out).await?;
+            let tenth = scenario::run(model.tenth(), Part::Districts, &arguments.out).await?;
             tenth.verdict().context("at a tenth of the size")?;
             Some(tenth)
         }
     };
-    let mut report = scenario::run(model, &arguments.out).await?;
+    let mut report = scenario::run(model, Part::Districts, &arguments.out).await?;
     if let Some(tenth) = tenth {
         report.compare(&tenth);
         report.save(&arguments.out)?;

@@ -1,6 +1,6 @@
-//! The largest district, at two real nodes: one answer a request over HTTPS, as fast as the nodes confirm them.
+//! The largest district or a venue, at two real nodes: one answer a request over HTTPS, as fast as the nodes confirm them.
 
-use std::{collections::HashMap, net::SocketAddr, sync::Arc, time::Duration};
+use std::{collections::HashMap, net::SocketAddr, ops::Range, sync::Arc, time::Duration};
 
 use anyhow::{Context, Result, bail, ensure};
 use futures::future::try_join_all;
@@ -20,7 +20,7 @@ use tokio_rustls::{TlsConnector, client::TlsStream};
 use crate::{
     centre::Centre,
     generator::{Action, Schedule},
-    model::{Model, district_name},
+    model::Model,
 };
 
 /// To both nodes together. Each carries its own share of the candidates.
@@ -46,9 +46,10 @@ struct Session {
 /// Returns when everybody has a receipt, with the number of requests that had to be repeated.
 pub(crate) async fn sit(
     centre: &Centre,
-    model: Model,
+    (model, candidates): (Model, Range<u32>),
     sitting: SittingId,
     sign_ins: &[SignIn],
+    nodes: &[SocketAddr],
 ) -> Result<u64> {
     let mut roots = RootCertStore::empty();
     roots.add(CertificateDer::from_pem_slice(centre.authority().as_bytes())?)?;
@@ -61,15 +62,14 @@ pub(crate) async fn sit(
         .iter()
         .map(|one| (one.candidate, one.code.as_str()))
         .collect();
-    let nodes = centre.cluster.nodes_of(&district_name(0));
     let shares = (0..CONNECTIONS).zip(nodes.iter().cycle()).map(|(share, node)| {
         let client = Client {
             tls: tls.clone(),
-            node: node.https,
+            node: *node,
             connection: None,
             retries: 0,
         };
-        let candidates = model.district(0).skip(share).step_by(CONNECTIONS);
+        let candidates = candidates.clone().skip(share).step_by(CONNECTIONS);
         client.follow(Schedule::new(model, candidates), sitting, &codes)
     });
     Ok(try_join_all(shares).await?.into_iter().sum())

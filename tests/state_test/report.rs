@@ -9,7 +9,7 @@ use std::{
 use anyhow::{Result, ensure};
 use serde::{Deserialize, Serialize};
 
-use crate::model::{DISTRICTS, Model};
+use crate::model::Model;
 
 // How the names of each kind of process begin.
 pub(crate) const COMMAND: &str = "command";
@@ -31,6 +31,13 @@ pub(crate) const VERIFY: &str = "verify";
 pub(crate) const DUCKDB: &str = "duckdb";
 pub(crate) const OUR_SCORING: &str = "our_scoring_microseconds";
 pub(crate) const DUCKDB_FROM_PARQUET: &str = "duckdb_from_parquet_microseconds";
+pub(crate) const RELEASE_TO_ALL: &str = "release to all";
+pub(crate) const CHANGE_TO_ALL: &str = "change to all";
+pub(crate) const LEADER_KILLED: &str = "leader killed";
+pub(crate) const ALL_RESTARTED: &str = "all restarted";
+pub(crate) const IDLE_PERCENT: &str = "largest_percent_of_a_core";
+pub(crate) const LIVE_RATE: &str = "live_answers_per_second";
+pub(crate) const PAGE_MS: &str = "slowest_page_milliseconds";
 const RATE: &str = "answers_per_second";
 
 /// The most memory that the restarted coordinator had until it voted.
@@ -42,7 +49,11 @@ const COORDINATOR_BYTES_MAX: u64 = 6_000_000_000;
 const SCORE_SECONDS_MAX: f64 = 120.0;
 
 // Aims of the full size, which fail no run.
-const SECONDS_AIMS: [(&str, f64); 9] = [
+const SECONDS_AIMS: [(&str, f64); 13] = [
+    (RELEASE_TO_ALL, 2.0),
+    (CHANGE_TO_ALL, 2.0),
+    (LEADER_KILLED, 10.0),
+    (ALL_RESTARTED, 60.0),
     (CLOSE, 90.0),
     (RESTART, 20.0),
     (COLD_RESULTS, 3.0),
@@ -54,6 +65,9 @@ const SECONDS_AIMS: [(&str, f64); 9] = [
     (VERIFY, 60.0),
 ];
 const RESTARTED_BYTES_AIM: u64 = 1_500_000_000;
+const IDLE_PERCENT_AIM: u64 = 10;
+const PAGE_MS_AIM: u64 = 200;
+pub(crate) const LIVE_RATE_AIM: u32 = 20_000;
 
 /// An aim too: the cost of ten times the work.
 const GROWTH_MAX: f64 = 12.0;
@@ -171,6 +185,20 @@ impl Step {
         if self.figures.get(RESTARTED_PEAK) > Some(&RESTARTED_BYTES_AIM) {
             missed.push(format!("{} GB", gigabytes(RESTARTED_BYTES_AIM)));
         }
+        if self.figures.get(IDLE_PERCENT) > Some(&IDLE_PERCENT_AIM) {
+            missed.push(format!("{IDLE_PERCENT_AIM} % of a core"));
+        }
+        if self.figures.get(PAGE_MS) > Some(&PAGE_MS_AIM) {
+            missed.push(format!("{PAGE_MS_AIM} ms"));
+        }
+        // The answers come at random moments, so their number in a period varies a little.
+        if self
+            .figures
+            .get(LIVE_RATE)
+            .is_some_and(|rate| *rate < u64::from(LIVE_RATE_AIM) * 99 / 100)
+        {
+            missed.push(format!("{LIVE_RATE_AIM} answers a second"));
+        }
         if let Some(theirs) = self.figures.get(DUCKDB_FROM_PARQUET)
             && self.figures.get(OUR_SCORING) >= Some(theirs)
         {
@@ -214,20 +242,10 @@ impl Step {
 
 impl Report {
     /// Prints the head of the table.
-    pub(crate) fn begin(model: Model) -> Self {
+    pub(crate) fn begin(model: Model, introduction: &str) -> Self {
         let answers = model.answers(model.everybody());
-        println!(
-            "\nScale {}, seed {}: {} registered in {DISTRICTS} districts; {} give {answers} answers; {} of them sit at two real nodes.",
-            model.scale,
-            model.seed,
-            model.registered(),
-            model.everybody().len(),
-            model.district(0).len()
-        );
-        println!(
-            "A simulated frame has {} answers on average. CPU time is the processes' sum, memory the largest one's peak.\n",
-            model.answers_per_frame
-        );
+        println!("\nScale {}, seed {}: {introduction}", model.scale, model.seed);
+        println!("CPU time is the processes' sum, memory the largest one's peak.\n");
         println!(
             "                  wall     coordinators       real nodes          command     test     disk    check"
         );

@@ -1,14 +1,17 @@
 //! The steps in their order. Each has work, which is measured, and a check of its result, which is not.
 
 mod declaration;
+mod venues;
 
 use std::{
     fs::{self, File},
+    ops::Range,
     path::Path,
     time::Duration,
 };
 
 use anyhow::{Context, Result, bail, ensure};
+use daemon::{CancellationToken, Tasks};
 use jiff::Timestamp;
 use local::{control::Command, plan::COORDINATORS};
 use protocol::{
@@ -37,7 +40,7 @@ use crate::{
     oracle::{logs, reports, sheets, tables},
     real_district,
     report::{CLOSE, DELIVER, Metrics, RESTART, RESTARTED_PEAK, Report, SCORE, figures},
-    simulated_node::{self, Progress, SimulatedNode},
+    simulated_node::{self, Pace, Progress, SimulatedNode},
 };
 
 /// The coordinator that is restarted, and then replaced.
@@ -48,6 +51,31 @@ const CLOSING: &str = "closing";
 
 const PROGRESS_EVERY: Duration = Duration::from_mins(1);
 
+/// Which of the two scenarios is run.
+#[derive(Debug, Clone, Copy)]
+pub(crate) enum Part {
+    /// The whole test, with one site for each district.
+    Districts,
+    /// The exam day, with a pair of nodes at each venue.
+    Venues,
+}
+
+impl Part {
+    fn introduction(self, model: Model) -> String {
+        match self {
+            Self::Districts => format!(
+                "{} registered in {DISTRICTS} districts; {} give {} answers; {} of them sit at two real nodes.\nA simulated frame has {} answers on average.",
+                model.registered(),
+                model.everybody().len(),
+                model.answers(model.everybody()),
+                model.district(0).len(),
+                model.answers_per_frame
+            ),
+            Self::Venues => venues::introduction(model),
+        }
+    }
+}
+
 struct Run<'a> {
     centre: &'a Centre,
     model: Model,
@@ -56,8 +84,8 @@ struct Run<'a> {
 }
 
 /// Runs one size on a cluster of its own. A failed step stands in the report, and the later ones still run.
-pub(crate) async fn run(model: Model, out: &Path) -> Result<Report> {
-    let report = Report::begin(model);
+pub(crate) async fn run(model: Model, part: Part, out: &Path) -> Result<Report> {
+    let report = Report::begin(model, &part.introduction(model));
     report.save(out)?;
     let centre = Centre::start(model).await?;
     let mut run = Run {
@@ -66,7 +94,10 @@ pub(crate) async fn run(model: Model, out: &Path) -> Result<Report> {
         out,
         report,
     };
-    let ended = Box::pin(run.all_steps()).await;
+    let ended = match part {
+        Part::Districts => Box::pin(run.all_steps()).await,
+        Part::Venues => Box::pin(run.day_at_venues()).await,
+    };
     let folder = run.report.folder(out);
     for entry in fs::read_dir(&centre.cluster.plan.data)?.flatten() {
         if entry
@@ -107,9 +138,11 @@ impl Run<'_> {
     async fn all_steps(&mut self) -> Result<()> {
         let Self { centre, model, .. } = *self;
         for district in 1..DISTRICTS {
-            simulated_node::join(&centre.cluster, district).await?;
+            simulated_node::join_district(&centre.cluster, district).await?;
         }
-        let sign_ins = self.roster().await?;
+        let sign_ins = self
+            .roster((model.roster_csv()?, model.registered()), model.district(0))
+            .await?;
         let sitting = self.step(
             "release",
             release(centre, &sign_ins),
@@ -117,7 +150,13 @@ impl Run<'_> {
         );
         let sitting = sitting.await?.context("nobody can sit without the paper")?;
 
-        let sit = real_district::sit(centre, model, sitting.id, &sign_ins);
+        let real: Vec<_> = centre
+            .cluster
+            .nodes_of(&district_name(0))
+            .iter()
+            .map(|node| node.https)
+            .collect();
+        let sit = real_district::sit(centre, (model, model.district(0)), sitting.id, &sign_ins, &real);
         self.step("real district", sit, async |&retries| {
             wait_for_hand_ins(centre, model.district(0).len() as u64).await?;
             closing_is_refused(centre).await?;
@@ -127,17 +166,15 @@ impl Run<'_> {
             ]))
         })
         .await?;
-        let mut nodes = JoinSet::new();
+        let (mut nodes, stop) = (JoinSet::new(), CancellationToken::new());
+        let (uplinks, _stopped_at_the_end) = (Tasks::new(stop.clone()), stop.drop_guard());
         self.step(
             DELIVER,
-            deliver(centre, model, sitting, &mut nodes),
+            deliver(centre, model, sitting, (&mut nodes, &uplinks)),
             async |figures| Ok(figures.clone()),
         )
         .await?;
-        self.step("oracle", logs::judge(centre, model), async |figures| {
-            logs::control(centre, model).await.map(|()| figures.clone())
-        })
-        .await?;
+        self.oracle(model.answers(model.everybody())).await?;
         self.close(sitting.id).await?;
         self.restart().await?;
         Box::pin(self.try_out(sitting)).await?;
@@ -158,18 +195,24 @@ impl Run<'_> {
         Ok(())
     }
 
-    /// Returns the access codes of the largest district.
-    async fn roster(&mut self) -> Result<Vec<SignIn>> {
+    async fn oracle(&mut self, expected: u64) -> Result<()> {
+        let Self { centre, model, .. } = *self;
+        self.step("oracle", logs::judge(centre, model, expected), async |figures| {
+            logs::control(centre, model).await.map(|()| figures.clone())
+        })
+        .await
+        .map(drop)
+    }
+
+    /// Imports a list of so many people. Returns the access codes of those whose indexes are `wanted`.
+    async fn roster(&mut self, (csv, people): (String, u32), wanted: Range<u32>) -> Result<Vec<SignIn>> {
         #[derive(Deserialize)]
         struct Row {
             number: CandidateId,
             access_code: String,
         }
         let Self { centre, model, .. } = *self;
-        let (roster, codes) = (
-            centre.cluster.file("roster.csv", model.roster_csv()?)?,
-            centre.path("codes.csv"),
-        );
+        let (roster, codes) = (centre.cluster.file("roster.csv", csv)?, centre.path("codes.csv"));
         for exam in [OTHER_EXAM, EXAM] {
             centre.ctl(&["exam", "create", exam, "--title", exam]).await?;
         }
@@ -180,7 +223,7 @@ impl Run<'_> {
             rows = csv::Reader::from_path(&codes)?
                 .deserialize()
                 .collect::<Result<_, _>>()?;
-            ensure!(rows.len() == model.registered() as usize);
+            ensure!(rows.len() == people as usize);
             Ok(Metrics::new())
         })
         .await?
@@ -188,7 +231,7 @@ impl Run<'_> {
         rows.retain(|row| {
             model
                 .find(row.number)
-                .is_some_and(|one| model.district(0).contains(&one.index))
+                .is_some_and(|one| wanted.contains(&one.index))
         });
         Ok(rows
             .into_iter()
@@ -380,18 +423,25 @@ impl Run<'_> {
 /// Imports the paper, plans the sitting, and waits until both real nodes have paper and key.
 async fn release(centre: &Centre, sign_ins: &[SignIn]) -> Result<Sitting> {
     let cluster = &centre.cluster;
-    let paper = crowd::import_paper(cluster, "paper.csv", &model::paper_csv()?).await?;
+    let sitting = plan(centre).await?;
+    centre
+        .ctl(&["paper", "release", &sitting.paper.to_string()])
+        .await?;
+    while let Err(error) = crowd::wait_until_startable(cluster, sign_ins, sitting.id).await {
+        eprintln!("  still waiting: {error:#}");
+        sleep(Duration::from_secs(1)).await;
+    }
+    Ok(sitting)
+}
+
+async fn plan(centre: &Centre) -> Result<Sitting> {
+    let paper = crowd::import_paper(&centre.cluster, "paper.csv", &model::paper_csv()?).await?;
     let opens = Timestamp::from_second(Timestamp::now().as_second() - EXAM_MS / 1_000)?;
     let plan = format!(
         "sitting create --exam {EXAM} --paper {paper} --title Afternoon --opens {opens} --closes +6h --duration 150m"
     );
     let planned: Value = serde_json::from_str(&centre.ctl(&plan.split(' ').collect::<Vec<_>>()).await?)?;
     let id = SittingId::deserialize(&planned["id"])?;
-    centre.ctl(&["paper", "release", &paper]).await?;
-    while let Err(error) = crowd::wait_until_startable(cluster, sign_ins, id).await {
-        eprintln!("  still waiting: {error:#}");
-        sleep(Duration::from_secs(1)).await;
-    }
     Ok(Sitting {
         id,
         paper: paper.parse()?,
@@ -417,11 +467,24 @@ async fn deliver(
     centre: &Centre,
     model: Model,
     sitting: Sitting,
-    nodes: &mut JoinSet<Refusal>,
+    (nodes, uplinks): (&mut JoinSet<Refusal>, &Tasks),
 ) -> Result<Metrics> {
     let (progress, mut changes) = watch::channel(Progress::default());
     for district in 1..DISTRICTS {
-        nodes.spawn(SimulatedNode::new(&centre.cluster, model, district, sitting, progress.clone())?.run());
+        let (data, work) = (
+            simulated_node::data_of(&centre.cluster, district),
+            (model, model.district(district), sitting),
+        );
+        nodes.spawn(
+            SimulatedNode::start(
+                (&centre.cluster, uplinks),
+                &data,
+                work,
+                Pace::Backlog,
+                progress.clone(),
+            )?
+            .run(),
+        );
     }
     let logs = nodes.len();
     let heads = loop {

@@ -1,17 +1,23 @@
-//! A node without candidates or a disk. It joins, links, follows the feed, signs its head and ships its log as a real one does.
+//! A node without candidates or a disk. It dials with a real node's uplink, and follows the feed, signs its head and ships its log as a
+//! real one does.
+
+mod follower;
 
 use std::{
-    collections::{BTreeMap, VecDeque},
-    net::{Ipv4Addr, SocketAddr},
-    path::PathBuf,
+    collections::{BTreeMap, BTreeSet, VecDeque},
+    net::Ipv4Addr,
+    path::{Path, PathBuf},
     time::Duration,
 };
 
 use anyhow::{Context, Result, bail};
-use daemon::{Clock, SystemClock};
+use daemon::{Clock, SystemClock, Tasks};
 use ed25519_dalek::SigningKey;
-use link::{Connection, Endpoint, Expect, Guests, Identity, Limits, PeerName};
-use node::identity::join::{self, IDENTITY_DIRECTORY};
+use link::{Connection, Endpoint, Guests, Identity, Limits, PeerName};
+use node::{
+    identity::join::{self, IDENTITY_DIRECTORY},
+    uplink::{self, Uplink, coordinators::Coordinators},
+};
 use protocol::{
     checkpoint::Checkpoint,
     frame::Frame,
@@ -27,17 +33,21 @@ use protocol::{
 use tests::cluster::Cluster;
 use tokio::{
     sync::watch,
-    time::{MissedTickBehavior, interval, sleep},
+    time::{self, MissedTickBehavior, interval, sleep, sleep_until},
 };
 
+use self::follower::Follower;
+pub(crate) use self::follower::fetch;
 use crate::{
     generator::{Generator, Sitting},
     model::{Model, district_name},
+    pacer::{Live, Pacer},
 };
 
 // As a real node's.
 const IN_FLIGHT_MAX: usize = 6;
 const REPORT_EVERY: Duration = Duration::from_secs(1);
+const SILENCE_MAX: Duration = Duration::from_secs(3);
 const BACKOFF: Duration = Duration::from_millis(500);
 
 /// Of all simulated nodes together.
@@ -45,17 +55,40 @@ const BACKOFF: Duration = Duration::from_millis(500);
 pub(crate) struct Progress {
     /// Answers that the centre has acknowledged.
     pub answers: u64,
+    /// The longest that a batch has waited for that.
+    pub longest_wait: Duration,
     /// How often the centre was busy, or a link broke.
     pub retries: u64,
     /// The logs that are wholly delivered, with their ends.
     pub finished: BTreeMap<LogId, Watermark>,
+    /// When each node's present link brought it the whole feed.
+    pub linked: BTreeMap<NodeId, time::Instant>,
+    /// The nodes that hold a released key, and those that hold an amendment.
+    pub released: BTreeSet<NodeId>,
+    pub amended: BTreeSet<NodeId>,
+    /// The longest paper that was announced.
+    pub largest_paper: Option<(u32, protocol::hash::Hash)>,
+}
+
+/// When a node's log is written.
+pub(crate) enum Pace {
+    /// Before it links: all of it is a backlog.
+    Backlog,
+    /// During the period that comes on this channel. The candidates do not finish.
+    Live(watch::Receiver<Option<Live>>),
 }
 
 pub(crate) struct SimulatedNode {
-    endpoint: Endpoint,
+    pub uplink: Uplink,
+    follower: Follower,
+    shipper: Shipper,
+}
+
+struct Shipper {
     signing_key: SigningKey,
-    coordinators: Vec<SocketAddr>,
     generator: Generator,
+    pace: Pace,
+    pacer: Option<Pacer>,
     /// The frame that did not fit into the last batch.
     carried: Option<Frame>,
     unacknowledged: VecDeque<Batch>,
@@ -66,10 +99,19 @@ struct Batch {
     message: Up,
     last: Sequence,
     answers: u64,
+    made: time::Instant,
+}
+
+/// Nothing but coordinators is dialled, so no port for tunnels.
+fn limits() -> Limits {
+    Limits {
+        tcp_port: 0,
+        ..Limits::default()
+    }
 }
 
 /// Adds a district and joins its node. Where the local system has joined one already, that is stopped and its identity used.
-pub(crate) async fn join(cluster: &Cluster, district: u32) -> Result<()> {
+pub(crate) async fn join_district(cluster: &Cluster, district: u32) -> Result<()> {
     let (data, district) = (data_of(cluster, district), district_name(district));
     let name = format!("{district}-1");
     if data.exists() {
@@ -79,33 +121,41 @@ pub(crate) async fn join(cluster: &Cluster, district: u32) -> Result<()> {
     let invitation = cluster
         .ctl(&["node", "token", &name, "--district", &district])
         .await?;
-    // Nobody dials it: it has no peer.
+    join(cluster, &name, invitation["token"].as_str().context("no token")?).await
+}
+
+/// Its identity lies in the cluster's directory, under its name.
+pub(crate) async fn join(cluster: &Cluster, name: &str, token: &str) -> Result<()> {
+    // Nobody dials it.
     let host = format!("{name}.invalid");
     let request = join::Request {
-        data,
-        token: invitation["token"].as_str().context("no token")?.to_owned(),
+        data: cluster.path(name),
+        token: token.to_owned(),
         coordinators: vec![cluster.plan.coordinator(1).link.to_string()],
         link_address: format!("{host}:7411"),
         public_url: format!("https://{host}"),
         https_names: vec![host],
     };
-    join::join(&request, &Limits::default(), |_| String::new()).await?;
+    join::join(&request, &limits(), |_| String::new()).await?;
     Ok(())
 }
 
-fn data_of(cluster: &Cluster, district: u32) -> PathBuf {
+pub(crate) fn data_of(cluster: &Cluster, district: u32) -> PathBuf {
     cluster.path(format!("{}-1", district_name(district)))
 }
 
+// === impl SimulatedNode ===
+
 impl SimulatedNode {
-    pub(crate) fn new(
-        cluster: &Cluster,
-        model: Model,
-        district: u32,
-        sitting: Sitting,
+    /// The node whose identity lies in `data`, with these of the model's candidates. Its uplink dials until the tasks are stopped.
+    pub(crate) fn start(
+        (cluster, tasks): (&Cluster, &Tasks),
+        data: &Path,
+        (model, candidates, sitting): (Model, std::ops::Range<u32>, Sitting),
+        pace: Pace,
         progress: watch::Sender<Progress>,
     ) -> Result<Self> {
-        let directory = data_of(cluster, district).join(IDENTITY_DIRECTORY);
+        let directory = data.join(IDENTITY_DIRECTORY);
         let identity = Identity::load(&directory)?;
         let PeerName::Node(node) = identity.name() else {
             bail!("{} is not a node's", directory.display())
@@ -114,64 +164,74 @@ impl SimulatedNode {
             node: NodeId(node),
             incarnation: Incarnation(sitting.opens.0 as u64),
         };
-        let mut coordinators: Vec<_> = cluster.plan.coordinators().iter().map(|one| one.link).collect();
-        let first = district as usize % coordinators.len();
-        coordinators.rotate_left(first);
+        let addresses: Vec<_> = cluster
+            .plan
+            .coordinators()
+            .iter()
+            .map(|one| one.link.to_string())
+            .collect();
+        let endpoint = Endpoint::bind(
+            (Ipv4Addr::LOCALHOST, 0).into(),
+            &identity,
+            Guests::Refused,
+            limits(),
+        )?;
+        let coordinators = Coordinators::of(&addresses, Vec::new);
         Ok(Self {
-            endpoint: Endpoint::bind(
-                (Ipv4Addr::LOCALHOST, 0).into(),
-                &identity,
-                Guests::Refused,
-                Limits::default(),
-            )?,
-            signing_key: join::load_signing_key(&directory)?,
-            coordinators,
-            generator: Generator::new(model, district, sitting, log),
-            carried: None,
-            unacknowledged: VecDeque::new(),
-            progress,
+            uplink: uplink::start(&uplink::Settings::default(), coordinators, endpoint, tasks),
+            follower: Follower::new(log.node, progress.clone()),
+            shipper: Shipper {
+                signing_key: join::load_signing_key(&directory)?,
+                generator: Generator::new(model, candidates, sitting, log),
+                pace,
+                pacer: None,
+                carried: None,
+                unacknowledged: VecDeque::new(),
+                progress,
+            },
         })
     }
 
     /// Stays linked after the log is delivered. Returns only when the centre refuses the frames for good.
     pub(crate) async fn run(mut self) -> Refusal {
         loop {
-            match self.link().await {
+            let connection = self.uplink.connection().await;
+            let ended = tokio::select! {
+                ended = self.shipper.ship_on(&connection) => ended,
+                never = self.follower.follow_on(&connection) => match never {},
+            };
+            match ended {
                 Ok(refusal) => return refusal,
-                Err(error) => self.back_off(&error.to_string()).await,
+                Err(error) => {
+                    self.uplink.close_stalled(&connection, "the centre fell silent");
+                    self.follower.note_unlinked();
+                    self.shipper.note_retry(&error.to_string());
+                }
             }
-            self.coordinators.rotate_left(1);
         }
     }
+}
 
-    async fn back_off(&self, reason: &str) {
+// === impl Shipper ===
+
+impl Shipper {
+    fn note_retry(&self, reason: &str) {
         self.progress.send_modify(|progress| {
             progress.retries += 1;
             if progress.retries.is_power_of_two() && !progress.finished.contains_key(&self.generator.log) {
                 eprintln!("  retry {}: {reason}", progress.retries);
             }
         });
-        sleep(BACKOFF).await;
     }
 
-    async fn link(&mut self) -> Result<Refusal> {
-        let connection = self
-            .endpoint
-            .connect(self.coordinators[0], Expect::AnyCoordinator)
-            .await?;
-        let ship = async {
-            loop {
-                match self.ship(&connection).await? {
-                    passing @ (Refusal::Busy(_) | Refusal::Gap(_)) => {
-                        self.back_off(&passing.to_string()).await;
-                    }
-                    lasting => return Ok(lasting),
-                }
+    /// Until the link fails, or the centre refuses the frames for good.
+    async fn ship_on(&mut self, connection: &Connection) -> Result<Refusal> {
+        loop {
+            match self.ship(connection).await? {
+                passing @ (Refusal::Busy(_) | Refusal::Gap(_)) => self.note_retry(&passing.to_string()),
+                lasting => return Ok(lasting),
             }
-        };
-        tokio::select! {
-            ended = ship => ended,
-            Err(error) = drain_feed(&connection) => Err(error),
+            sleep(BACKOFF).await;
         }
     }
 
@@ -184,33 +244,66 @@ impl SimulatedNode {
         }
         let mut reports = interval(REPORT_EVERY);
         reports.set_missed_tick_behavior(MissedTickBehavior::Delay);
+        let mut heard = time::Instant::now();
         loop {
+            let due = self.due();
             while self.unacknowledged.len() < IN_FLIGHT_MAX
-                && let Some(batch) = self.next_batch()?
+                && let Some(batch) = self.next_batch(due)?
             {
                 send.send_message(&batch.message).await?;
             }
-            if self.unacknowledged.is_empty() {
+            let wakes = self.pacer.as_ref().and_then(Pacer::wakes);
+            let is_written = matches!(self.pace, Pace::Backlog) || (self.pacer.is_some() && wakes.is_none());
+            if self.unacknowledged.is_empty() && is_written {
                 let Generator { log, head, .. } = self.generator;
                 self.progress
                     .send_if_modified(|progress| progress.finished.insert(log, head).is_none());
             }
             tokio::select! {
-                _ = reports.tick() => send.send_message(&self.report()).await?,
-                down = recv.recv_message() => match down?.context("the centre ended the stream")? {
-                    Down::Delivered { watermark, .. } => self.acknowledge(watermark.sequence),
-                    Down::Refused { reason, .. } => return Ok(reason),
-                    Down::Watermarks(_) | Down::Time { .. } => {}
-                },
+                // What has arrived counts before any silence.
+                biased;
+                down = recv.recv_message() => {
+                    heard = time::Instant::now();
+                    match down?.context("the centre ended the stream")? {
+                        Down::Delivered { watermark, .. } => self.acknowledge(watermark.sequence),
+                        Down::Refused { reason, .. } => return Ok(reason),
+                        Down::Watermarks(_) | Down::Time { .. } => {}
+                    }
+                }
+                _ = reports.tick() => {
+                    // A backlog fills the line, and a real node then goes by the link's traffic.
+                    if heard.elapsed() > SILENCE_MAX && matches!(self.pace, Pace::Live(_)) {
+                        bail!("the centre fell silent");
+                    }
+                    send.send_message(&self.report()).await?;
+                }
+                () = sleep_until(wakes.unwrap_or(heard)), if wakes.is_some() => {}
             }
         }
     }
 
-    fn next_batch(&mut self) -> Result<Option<&Batch>> {
+    /// How many answers the log has by now.
+    fn due(&mut self) -> u64 {
+        let Pace::Live(live) = &self.pace else {
+            return u64::MAX;
+        };
+        if self.pacer.is_none() {
+            self.pacer = live
+                .borrow()
+                .map(|live| Pacer::new(live, self.generator.log.node.0.into()));
+        }
+        self.pacer
+            .as_mut()
+            .map_or(0, |pacer| pacer.due(time::Instant::now()))
+    }
+
+    fn next_batch(&mut self, due: u64) -> Result<Option<&Batch>> {
         let answers_before = self.generator.counts.acknowledged;
         let mut frames = Vec::from_iter(self.carried.take());
         let mut bytes: usize = frames.iter().map(|frame| frame.bytes().len()).sum();
-        while let Some(frame) = self.generator.next_frame()? {
+        while self.generator.counts.acknowledged < due
+            && let Some(frame) = self.generator.next_frame()?
+        {
             bytes += frame.bytes().len();
             if bytes > ENTRY_BYTES_MAX {
                 self.carried = Some(frame);
@@ -225,14 +318,21 @@ impl SimulatedNode {
             message: Up::Chain(Chain::of(&frames).context("the frames do not follow each other")?),
             last: last.last(),
             answers: self.generator.counts.acknowledged - answers_before,
+            made: time::Instant::now(),
         });
         Ok(self.unacknowledged.back())
     }
 
     fn acknowledge(&mut self, held: Sequence) {
         let done = self.unacknowledged.partition_point(|batch| batch.last <= held);
-        let answers: u64 = self.unacknowledged.drain(..done).map(|batch| batch.answers).sum();
-        self.progress.send_modify(|progress| progress.answers += answers);
+        // Nobody waits for these figures, and thousands come each second.
+        self.progress.send_if_modified(|progress| {
+            for batch in self.unacknowledged.drain(..done) {
+                progress.answers += batch.answers;
+                progress.longest_wait = progress.longest_wait.max(batch.made.elapsed());
+            }
+            false
+        });
     }
 
     fn report(&self) -> Up {
@@ -248,12 +348,4 @@ impl SimulatedNode {
             version: env!("CARGO_PKG_VERSION").to_owned(),
         })
     }
-}
-
-/// Serving the feeds is part of the centre's work.
-async fn drain_feed(connection: &Connection) -> Result<()> {
-    let mut feed = connection.open().await?;
-    feed.send_message(&Open::Follow(Vec::new())).await?;
-    while feed.recv().await?.is_some() {}
-    Ok(())
 }

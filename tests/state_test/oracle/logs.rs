@@ -20,8 +20,8 @@ use crate::{
 /// Not the one that the exports come from, nor the one that is replaced.
 const COORDINATOR: u16 = 2;
 
-pub(crate) async fn judge(centre: &Centre, model: Model) -> Result<Metrics> {
-    let expected = model.answers(model.everybody());
+/// `expected` answers were acknowledged.
+pub(crate) async fn judge(centre: &Centre, model: Model, expected: u64) -> Result<Metrics> {
     let (mut ledger, mut frames) = (Ledger::new(model, expected), 0);
     for log in centre.logs(COORDINATOR).await? {
         frames += read(centre, &log, |record| tick_off(&mut ledger, &record)).await?;

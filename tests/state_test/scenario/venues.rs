@@ -1,0 +1,265 @@
+//! The exam day with a pair of nodes at each venue. A few pairs are real processes; the others are simulated, over real links.
+
+mod fleet;
+mod layout;
+
+use std::time::Duration;
+
+use anyhow::{Context, Result, ensure};
+use local::plan::COORDINATORS;
+use serde_json::Value;
+use tests::{crowd, process};
+use tokio::time::{Instant, sleep, sleep_until};
+
+pub(super) use self::layout::introduction;
+use self::{
+    fleet::{Fleet, Invited, RealNodes},
+    layout::{Layout, REAL_VENUES},
+};
+use super::{Run, plan};
+use crate::{
+    centre::Centre,
+    model::OTHER_EXAM,
+    pacer::Live,
+    real_district,
+    report::{
+        ALL_RESTARTED, CHANGE_TO_ALL, IDLE_PERCENT, LEADER_KILLED, LIVE_RATE, LIVE_RATE_AIM, Metrics,
+        PAGE_MS, RELEASE_TO_ALL, figures,
+    },
+};
+
+/// Each page is asked for so often, with this pause: longer than the centre keeps an answer.
+const PAGE_LOOKS: usize = 3;
+const PAGE_PAUSE: Duration = Duration::from_millis(1_100);
+
+/// Time for every node to hear that the answers begin.
+const LIVE_LEAD: Duration = Duration::from_millis(1_500);
+
+impl Run<'_> {
+    pub(super) async fn day_at_venues(&mut self) -> Result<()> {
+        let Self { centre, model, .. } = *self;
+        let layout = Layout::of(model);
+        layout.import(centre).await?;
+        let sign_ins = self
+            .roster(layout.roster_csv()?, layout.real_candidates())
+            .await?;
+        let invited = self.step("invite", Invited::all(centre, layout), async |all| {
+            Ok(figures([("nodes", all.count())]))
+        });
+        let invited = invited.await?.context("no node can join without an invitation")?;
+        let joined = self.step("join", invited.join(centre), async |_| Ok(Metrics::new()));
+        let real = joined.await?.context("nobody can sit without nodes")?;
+        let sitting = plan(centre).await?;
+        let fleet = Fleet::start(centre, layout, &invited, sitting)?;
+        self.plain_step("link", fleet.until_linked()).await?;
+        self.idle(layout).await?;
+
+        let (paper, id) = (sitting.paper.to_string(), sitting.id.to_string());
+        self.plain_step(RELEASE_TO_ALL, async {
+            centre.ctl(&["paper", "release", &paper]).await?;
+            fleet.until(|progress| progress.released.len()).await
+        })
+        .await?;
+        self.plain_step(CHANGE_TO_ALL, async {
+            centre
+                .ctl(&["sitting", "change", &id, "--more-time", "1m"])
+                .await?;
+            fleet.until(|progress| progress.amended.len()).await
+        })
+        .await?;
+        self.restarts(&fleet).await?;
+
+        let sit = sit_at_real_nodes(centre, layout, &real, sitting.id, &sign_ins);
+        self.plain_step("real venues", sit).await?;
+        self.step("live", live(centre, layout, &fleet), async |figures| {
+            Ok(figures.clone())
+        })
+        .await?;
+        self.step(
+            "large paper",
+            large_paper(centre, layout, &fleet),
+            async |figures| Ok(figures.clone()),
+        )
+        .await?;
+        let acknowledged = fleet.progress().answers + model.answers(layout.real_candidates());
+        let has_all =
+            async || Ok(centre.logs(2).await?.iter().map(|log| log.answered).sum::<u64>() >= acknowledged);
+        tokio::time::timeout(crate::meter::step_limit(model), centre.wait_for(2, has_all))
+            .await
+            .unwrap_or(Ok(()))?;
+        self.oracle(acknowledged).await
+    }
+
+    async fn plain_step(&mut self, name: &str, work: impl Future<Output = Result<()>>) -> Result<()> {
+        self.step(name, work, async |()| Ok(Metrics::new()))
+            .await
+            .map(drop)
+    }
+
+    /// What the links cost while nobody answers.
+    async fn idle(&mut self, layout: Layout) -> Result<()> {
+        let cluster = &self.centre.cluster;
+        // The first heads are noted meanwhile.
+        sleep(layout.period()).await;
+        let pids = cluster.process_ids().await?;
+        let seconds = || -> Result<Vec<f64>> {
+            let names = cluster.plan.coordinators().into_iter().map(|one| one.name);
+            names.map(|name| process::cpu_seconds(pids[&name])).collect()
+        };
+        let idle = async {
+            let before = seconds()?;
+            sleep(layout.period()).await;
+            let used = seconds()?
+                .into_iter()
+                .zip(before)
+                .map(|(after, before)| after - before);
+            Ok((100.0 * used.fold(0.0, f64::max) / layout.period().as_secs_f64()).round() as u64)
+        };
+        self.step("idle", idle, async |percent| {
+            Ok(figures([(IDLE_PERCENT, *percent)]))
+        })
+        .await?;
+        Ok(())
+    }
+
+    /// A step ends when every node has the whole feed again, on a link that has outlived the failure.
+    async fn restarts(&mut self, fleet: &Fleet) -> Result<()> {
+        let cluster = &self.centre.cluster;
+        let leader = cluster.leader().await?;
+        cluster.kill(&leader).await?;
+        self.plain_step(LEADER_KILLED, fleet.until_linked_without_the_dead())
+            .await?;
+        for coordinator in cluster
+            .plan
+            .coordinators()
+            .into_iter()
+            .filter(|one| one.name != leader)
+        {
+            cluster.kill(&coordinator.name).await?;
+        }
+        let killed = Instant::now();
+        self.plain_step(ALL_RESTARTED, async {
+            for index in 1..=COORDINATORS {
+                cluster.start_again(&cluster.plan.coordinator(index).name).await?;
+            }
+            fleet
+                .until(|progress| progress.linked.values().filter(|since| **since > killed).count())
+                .await
+        })
+        .await
+    }
+}
+
+async fn sit_at_real_nodes(
+    centre: &Centre,
+    layout: Layout,
+    real: &RealNodes,
+    sitting: protocol::ids::SittingId,
+    sign_ins: &[crowd::SignIn],
+) -> Result<()> {
+    for venue in 0..REAL_VENUES {
+        let (candidates, nodes) = (layout.candidates(venue), real.of(venue));
+        let first = layout.model.candidate(candidates.start).id();
+        let first = sign_ins
+            .iter()
+            .find(|one| one.candidate == first)
+            .context("a code")?;
+        for node in nodes {
+            crowd::until_startable_at(&format!("http://{}", node.plain), first, sitting).await?;
+        }
+        let addresses: Vec<_> = nodes.iter().map(|node| node.https).collect();
+        real_district::sit(centre, (layout.model, candidates), sitting, sign_ins, &addresses).await?;
+    }
+    Ok(())
+}
+
+/// Three periods of answers. The first gives the rate. In the second some venues are cut off, and the board looks. In the third they
+/// deliver what they have kept.
+async fn live(centre: &Centre, layout: Layout, fleet: &Fleet) -> Result<Metrics> {
+    let (from, period) = (Instant::now() + LIVE_LEAD, layout.period());
+    fleet.answer(Live {
+        from,
+        until: from + 3 * period,
+        answers_per_second: f64::from(LIVE_RATE_AIM) / f64::from(2 * layout::VENUES),
+    });
+    sleep_until(from + period / 4).await;
+    let (before, measured_from) = (fleet.progress().answers, Instant::now());
+    fleet.forget_waits();
+    sleep_until(from + period).await;
+    let rate = (fleet.progress().answers - before) as f64 / measured_from.elapsed().as_secs_f64();
+    let longest_wait = fleet.progress().longest_wait;
+
+    let cut = fleet.cut();
+    let pages = pages(centre, layout).await;
+    sleep_until(from + 2 * period).await;
+    fleet.heal();
+    fleet.until(|progress| progress.finished.len()).await?;
+    let mut all = figures([
+        (LIVE_RATE, rate as u64),
+        ("longest_wait_milliseconds", longest_wait.as_millis() as u64),
+        ("venues_cut_off", cut),
+        ("acknowledged", fleet.progress().answers),
+    ]);
+    all.extend(pages?);
+    Ok(all)
+}
+
+/// The middle time of each of the board's two pages, once the venues that are cut off show.
+async fn pages(centre: &Centre, layout: Layout) -> Result<Metrics> {
+    let shows_them = async || {
+        let report = centre.json(1, "readiness").await?;
+        let rows = |list: &Value| list.as_array().cloned().unwrap_or_default();
+        let sites = rows(&report["districts"])
+            .into_iter()
+            .flat_map(|district| rows(&district["sites"]));
+        Ok(sites
+            .filter(|site| site["missing"].get("not-heard").is_some())
+            .count()
+            >= layout.cut_off().len())
+    };
+    centre.wait_for(1, shows_them).await?;
+    let mut all = Metrics::new();
+    for name in ["today", "readiness"] {
+        let mut times = Vec::new();
+        for _ in 0..PAGE_LOOKS {
+            sleep(PAGE_PAUSE).await;
+            let asked = Instant::now();
+            let page = centre.console_page(&format!("/{name}")).await?;
+            times.push(asked.elapsed().as_millis() as u64);
+            ensure!(page.contains("not heard"), "/{name} shows nobody as not heard");
+        }
+        times.sort_unstable();
+        all.insert(format!("{name}_milliseconds"), times[PAGE_LOOKS / 2]);
+    }
+    all.insert(
+        PAGE_MS.to_owned(),
+        all.values().copied().max().unwrap_or_default(),
+    );
+    Ok(all)
+}
+
+/// One node of each venue fetches a paper of the greatest size, all at once. Meanwhile it is released.
+async fn large_paper(centre: &Centre, layout: Layout, fleet: &Fleet) -> Result<Metrics> {
+    let paper = crowd::import_paper(&centre.cluster, "large.csv", &layout.large_paper_csv()).await?;
+    fleet.forget_releases();
+    let plan = format!(
+        "sitting create --exam {OTHER_EXAM} --paper {paper} --title Later --opens +72h --closes +3h --duration 150m"
+    );
+    centre.ctl(&plan.split(' ').collect::<Vec<_>>()).await?;
+    let (bytes, hash) = fleet.large_paper().await?;
+    let begun = Instant::now();
+    let fetch = async { fleet.fetch(hash, bytes).await.map(|()| begun.elapsed()) };
+    let release = async {
+        centre.ctl(&["paper", "release", &paper]).await?;
+        fleet
+            .until(|progress| progress.released.len())
+            .await
+            .map(|()| begun.elapsed())
+    };
+    let (fetched, released) = tokio::try_join!(fetch, release)?;
+    Ok(figures([
+        ("paper_bytes", bytes.into()),
+        ("fetched_milliseconds", fetched.as_millis() as u64),
+        ("released_meanwhile_milliseconds", released.as_millis() as u64),
+    ]))
+}

@@ -32,3 +32,15 @@ test("what was being typed counts until something is answered", async () => {
   assert.equal(draftOf(one, 4), null);
   assert.equal(typing(one, 4, null), null);
 });
+
+test("a draft that is being written counts as kept only when the disk has it", async () => {
+  let finish;
+  const one = { record: { drafts: { 4: { typed: "too long" } } }, keep: () => new Promise((resolve) => (finish = resolve)) };
+  const order = [];
+  const calls = [1, 2].map((call) => keepDraft(one, 4, null).then(() => order.push(call)));
+  await new Promise(setImmediate);
+  order.push("disk");
+  finish();
+  await Promise.all(calls);
+  assert.deepEqual(order, ["disk", 1, 2]);
+});

@@ -44,18 +44,26 @@ export const typing = ({ answers }, item, draft) => draft && { ...draft, after: 
 const seqOf = (answers, item) => answers.get(item)?.seq ?? 0;
 
 /**
- * Keeps it, if it is another than before.
+ * The last write of each attempt's drafts.
+ * @type {WeakMap<object, Promise<unknown>>}
+ */
+const writes = new WeakMap();
+
+/**
+ * Keeps it, if it is another than before. Resolves when the disk has it, also where an earlier call is still writing the same.
  * @param {Pick<PlayedAttempt, "record" | "keep">} attempt
  * @param {number} item
  * @param {Draft | null} draft
  */
 export async function keepDraft(attempt, item, draft) {
-  if (JSON.stringify(attempt.record.drafts?.[item] ?? null) === JSON.stringify(draft)) return;
-  const drafts = { ...attempt.record.drafts };
-  if (draft) drafts[item] = draft;
-  else delete drafts[item];
-  attempt.record.drafts = drafts;
-  await attempt.keep();
+  if (JSON.stringify(attempt.record.drafts?.[item] ?? null) !== JSON.stringify(draft)) {
+    const drafts = { ...attempt.record.drafts };
+    if (draft) drafts[item] = draft;
+    else delete drafts[item];
+    attempt.record.drafts = drafts;
+    writes.set(attempt, attempt.keep());
+  }
+  await writes.get(attempt);
 }
 
 /**

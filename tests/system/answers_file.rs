@@ -58,7 +58,7 @@ async fn answers_that_a_device_could_not_send_are_imported_from_its_file_and_cou
     let middle = altered.len() / 2;
     altered[middle] ^= 1;
     let altered = cluster.file("altered.answers", altered)?;
-    another_district_takes_the_answers(&cluster, &good).await?;
+    another_district_says_where_to_go(&cluster, &good).await?;
     damaged_file_is_refused_and_the_good_one_imported(&node, &altered, &good).await?;
     ensure!(!device.is_delivered().await?, "the WAN is cut");
     importing_again_changes_nothing(&cluster, &node, &good).await?;
@@ -157,14 +157,16 @@ impl Device {
     }
 }
 
-/// The nearest node that can be reached may be another district's: the answers are kept there, and count once.
-async fn another_district_takes_the_answers(cluster: &Cluster, good: &str) -> anyhow::Result<()> {
+/// Its keys open nothing of another district.
+async fn another_district_says_where_to_go(cluster: &Cluster, good: &str) -> anyhow::Result<()> {
     let node = cluster.nodes_of("mumbai").pop().context("mumbai has nodes")?;
     let output = import(&node, &["--json", good]).await?;
     let outcomes: Value = serde_json::from_slice(&output.stdout).with_context(|| said(&output))?;
-    let imported = &outcomes[0]["imported"];
-    assert_eq!(imported["saved"], 6, "{imported}");
-    assert_eq!(imported["handed_in"]["state"], "refused", "{imported}");
+    let error = text(&outcomes[0], "error")?;
+    assert!(
+        error.contains("a node of the place where the candidate sat"),
+        "{error}"
+    );
     Ok(())
 }
 
@@ -208,13 +210,13 @@ async fn importing_again_changes_nothing(
 }
 
 async fn centre_learns_of_the_import(cluster: &Cluster) -> anyhow::Result<()> {
-    eventually("the centre learns of both imports", PATIENCE, || async {
+    eventually("the centre learns of the import", PATIENCE, || async {
         let status = cluster
             .ctl(&["status"])
             .await
             .map_err(|error| error.to_string())?;
         let alarms = status["alarms"].to_string();
-        let is_told = alarms.matches("answers file imported at this node").count() == 2;
+        let is_told = alarms.matches("answers file imported at this node").count() == 1;
         is_told.then_some(()).ok_or(alarms)
     })
     .await

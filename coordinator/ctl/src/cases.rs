@@ -243,20 +243,14 @@ fn status(case: &Case) -> String {
 
 /// What people wrote is quoted, so that it cannot pass for a line of ours.
 fn shown(case: &Case) -> String {
+    let (at, by) = (times::shown(case.at), &case.by);
     let mut lines = vec![
         format!("case {}, {}: {}", case.id, case.kind, status(case)),
         format!("sitting {}, {}, in {}", case.sitting, case.title, case.district),
-        match &case.reference {
-            Some(reference) => format!(
-                "written down {} by {}, reference {reference}",
-                times::shown(case.at),
-                case.by
-            ),
-            None => format!(
-                "marked present by {}; the sitting closed {}",
-                case.by,
-                times::shown(case.at)
-            ),
+        match (&case.reference, case.kind) {
+            (Some(reference), _) => format!("written down {at} by {by}, reference {reference}"),
+            (None, CaseKind::NotBegun) => format!("marked present by {by}; the sitting closed {at}"),
+            (None, _) => format!("noticed {at}"),
         },
     ];
     lines.extend(case.people.iter().map(|one| format!("candidate {}", person(one))));

@@ -36,6 +36,14 @@ use crate::{
 /// Responses that are made durable together, as in a request of the page.
 const BATCH_MAX: usize = 200;
 
+/// A node cannot tell a damaged file from one that is sealed under another site's key.
+fn elsewhere(error: &AnswersFileError) -> &'static str {
+    match error {
+        AnswersFileError::DoesNotOpen => ". A file opens only at a node of the place where the candidate sat",
+        AnswersFileError::NotOne | AnswersFileError::TooLong(_) | AnswersFileError::NotUnderstood(_) => "",
+    }
+}
+
 /// Applies answers files. Clones are the same.
 #[derive(Debug, Clone)]
 pub struct Importer {
@@ -46,8 +54,8 @@ pub struct Importer {
 /// Why a file was not imported, or not to its end: it may be imported again.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ImportError {
-    /// The file is damaged, or no key of this district opens it.
-    #[error(transparent)]
+    /// The file is damaged, or no key of this site opens it.
+    #[error("{0}{advice}", advice = elsewhere(.0))]
     File(#[from] AnswersFileError),
     /// The feed has not come.
     #[error("this node has not heard from the centre yet; import the file at another node, or wait")]

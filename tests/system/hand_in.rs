@@ -95,7 +95,7 @@ async fn nobody_saves_in_another_district(cluster: &Cluster, client: &Client) ->
     there.set_token(client.token());
     let refused = there.save(&[choice(SECOND, 9, RIGHT)]).await.err();
     let slug = refused.as_ref().map(local::teacher::Refused::slug);
-    ensure!(slug == Some("not-registered"), "{refused:?}");
+    ensure!(slug == Some("token-invalid"), "{refused:?}");
     Ok(())
 }
 

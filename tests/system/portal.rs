@@ -321,7 +321,7 @@ async fn a_correction_suspends_a_certificate(
     until_alarm(cluster, "correction-not-scheduled", 1).await?;
     sample::show(cluster, "tet", number, "--at +48h").await?;
     until_alarm(cluster, "correction-not-scheduled", 1).await?;
-    sample::show(cluster, "tet", number, "").await?;
+    sample::show(cluster, "tet", number, "--at now").await?;
     until_alarm(cluster, "correction-not-scheduled", 0).await?;
     let check = portal.check(&certificate.number, &certificate.check_code).await?;
     ensure!(

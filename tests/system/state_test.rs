@@ -35,13 +35,13 @@ async fn every_step_of_the_states_test_agrees_with_the_oracle() -> Result<()> {
 async fn a_day_at_venues_with_their_own_nodes_agrees_with_the_oracle() -> Result<()> {
     let out = tests::binary::workspace().join("target/test-logs/state_test");
     let status = tokio::process::Command::new(env!("CARGO_BIN_EXE_state-test"))
-        .args(["--venues", "--scale", "0.002", "--out"])
+        .args(["--venues", "--scale", "0.001", "--out"])
         .arg(&out)
         .stdin(Stdio::null())
         .status()
         .await?;
     ensure!(status.success(), "it ended with {status}");
-    let report: Value = serde_json::from_slice(&std::fs::read(out.join("venues/0.002/figures.json"))?)?;
+    let report: Value = serde_json::from_slice(&std::fs::read(out.join("venues/0.001/figures.json"))?)?;
     let steps = report["steps"].as_array().context("steps are listed")?;
     let figures = |name: &str| &steps.iter().find(|step| step["name"] == name).expect(name)["figures"];
     assert_eq!(steps.len(), 13);

@@ -20,7 +20,9 @@ const ALLOWED = [
   [/^Post .*objections.*questions/u, "content officer"],
   [/^Get .*objections.*results/u, "officer auditor"],
   [/^Get .*(objections|waiting)/u, "content officer auditor"],
-  [/hall-sheets/u, "district officer"],
+  [/hall-sheets|hall-code/u, "district officer"],
+  [/^Get .*(cases|attendance)/u, "district officer auditor"],
+  [/machines\/venues$/u, "district engineer"],
   [/claim|bundle/u, "district officer engineer"],
   [/seen|districts|answers/u, "officer engineer"],
   [/machines\//u, "engineer"],
@@ -30,7 +32,7 @@ const ALLOWED = [
   [/^Post|^Upload|^Roster/u, "officer"],
   [/candidates|trouble/u, "district officer auditor"],
   [/requests|people|results|exams\//u, "officer auditor"],
-  [/today|exams|venues|sittings|machines/u, WATCHERS],
+  [/today|readiness|exams|venues|sittings|machines/u, WATCHERS],
 ];
 const ROUTES = [...readFileSync("../../../coordinator/src/console/routes.rs", "utf8").matchAll(/(Get|Post|Upload|Roster) "(.+)", \w+::(\w+)/gu)];
 const may = (role, request) => ALLOWED.find(([pattern]) => pattern.test(request))[1].includes(role);

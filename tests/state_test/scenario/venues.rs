@@ -226,7 +226,10 @@ async fn pages(centre: &Centre, layout: Layout) -> Result<Metrics> {
             let asked = Instant::now();
             let page = centre.console_page(&format!("/{name}")).await?;
             times.push(asked.elapsed().as_millis() as u64);
-            ensure!(page.contains("not heard"), "/{name} shows nobody as not heard");
+            ensure!(
+                page.to_lowercase().contains("not heard"),
+                "/{name} shows nobody as not heard"
+            );
         }
         times.sort_unstable();
         all.insert(format!("{name}_milliseconds"), times[PAGE_LOOKS / 2]);

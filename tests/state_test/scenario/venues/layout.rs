@@ -136,7 +136,8 @@ impl Layout {
                     char::from(random.sample(Alphanumeric))
                 }
             };
-            (0..chars).map(sign).collect()
+            // Random text in ASCII alone would be refused as typed for a font such as Kruti Dev.
+            (0..chars).map(sign).chain(['…']).collect()
         };
         let row = |item| {
             format!(

@@ -143,7 +143,12 @@ fn comparable(spec: Spec, reply: &Reply) -> String {
     }) {
         return reply.is_ok().to_string();
     }
-    let text = format!("{reply:?}");
+    let mut text = format!("{reply:?}");
+    if spec.name == "ExportAttendance" {
+        // Its last column is how long the sitting stayed open after each start.
+        let rows = text.split("\\n").filter_map(|row| Some(row.rsplit_once(',')?.0));
+        text = rows.collect();
+    }
     let words = text.split_inclusive(|sign: char| !sign.is_ascii_alphanumeric() && !":-".contains(sign));
     let is_noise = |word: &&str| {
         word.len() > 5

@@ -88,9 +88,14 @@ async fn browser_watches_forty_thousand_from_the_console() -> Result<()> {
     run("scale.mjs").await
 }
 
-/// On a tablet, and then in another room on a phone. Its last step moves a node's clock past midnight, so nothing can follow it.
 #[tokio::test(flavor = "multi_thread")]
 async fn browser_runs_a_day_from_the_hall_page() -> Result<()> {
+    run("../invigilator/day.mjs").await
+}
+
+/// Its last step moves a node's clock past midnight.
+#[tokio::test(flavor = "multi_thread")]
+async fn browser_runs_a_shared_room_from_the_hall_page() -> Result<()> {
     if !super::is_ready() {
         return Ok(());
     }
@@ -101,6 +106,5 @@ async fn browser_runs_a_day_from_the_hall_page() -> Result<()> {
         files.push(("PARIKSHA_FAKETIME", Path::new(library)));
     }
     let cluster = machines.start().await?;
-    run_in(&cluster, "../invigilator/day.mjs", &[]).await?;
     run_in(&cluster, "../invigilator/phone.mjs", &files).await
 }

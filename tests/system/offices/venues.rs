@@ -43,6 +43,25 @@ struct Scene {
     sign_ins: Vec<SignIn>,
 }
 
+/// Those of a file of access codes, by number.
+fn sign_ins_of(codes: &std::path::Path) -> Result<Vec<SignIn>> {
+    let sign_in = |row: csv::Result<csv::StringRecord>| {
+        let row = row?;
+        let (candidate, code) = (row[0].parse()?, row[3].to_owned());
+        anyhow::Ok(SignIn {
+            candidate,
+            code,
+            district: "mumbai".into(),
+        })
+    };
+    let mut all: Vec<SignIn> = csv::Reader::from_path(codes)?
+        .records()
+        .map(sign_in)
+        .collect::<Result<_>>()?;
+    all.sort_by_key(|one| one.candidate);
+    Ok(all)
+}
+
 impl Scene {
     async fn set() -> Result<Self> {
         let cluster = Cluster::builder().settings(&PATIENT_PEERS).start().await?;
@@ -77,20 +96,7 @@ impl Scene {
                 &codes.to_string_lossy(),
             ])
             .await?;
-        let sign_in = |row: csv::Result<csv::StringRecord>| {
-            let row = row?;
-            let (candidate, code) = (row[0].parse()?, row[3].to_owned());
-            anyhow::Ok(SignIn {
-                candidate,
-                code,
-                district: "mumbai".into(),
-            })
-        };
-        let mut sign_ins: Vec<SignIn> = csv::Reader::from_path(codes)?
-            .records()
-            .map(sign_in)
-            .collect::<Result<_>>()?;
-        sign_ins.sort_by_key(|one| one.candidate);
+        let sign_ins = sign_ins_of(&codes)?;
         let exam = Exam::made(QUESTIONS.into());
         crowd::import_paper(&cluster, "paper.csv", &exam.csv).await?;
         ops(
@@ -370,14 +376,17 @@ async fn a_school_sits_its_exam_without_its_line_and_with_one_node() -> Result<(
     scene.answer(&mut others, QUESTIONS..=QUESTIONS).await?;
 
     school::heal(&lab).await?;
-    let all = memories(at_north.iter().chain(&others));
+    every_answer_counts_once(cluster, &memories(at_north.iter().chain(&others))).await
+}
+
+async fn every_answer_counts_once(cluster: &Cluster, all: &Memories) -> Result<()> {
     let counts = until("every answer is in", async || {
-        oracle::acknowledged_is_there(cluster, &all, SITTING).await
+        oracle::acknowledged_is_there(cluster, all, SITTING).await
     })
     .await?;
     assert_eq!(counts.acknowledged, 3 * PER_VENUE * usize::from(QUESTIONS));
     assert_eq!(
-        oracle::merged_attempts_are_what_was_told(cluster, &all, SITTING).await?,
+        oracle::merged_attempts_are_what_was_told(cluster, all, SITTING).await?,
         all.len()
     );
     println!("{counts}");

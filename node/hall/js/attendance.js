@@ -81,7 +81,7 @@ function person(key, choose, next) {
   return h("div.stack", { "data-key": `${pathOf(seat)} ${seat.present}` },
     h("div.beside", {}, photo(seat), particulars(seat)),
     h("h2.large", {}, seat.present ? seat.name : t("is-this", seat)),
-    seat.present ? h("p.note", {}, t("door.already", { time: seconds(seat.marked ?? 0) })) : h("p", {}, t(seat.medium || seat.electives.length ? "door.ask" : "door.compare")),
+    seat.present ? h("p.note", {}, t("door.already", { time: seconds(seat.marked ?? 0) })) : h("p", {}, t(seat.deadline === null && (seat.medium || seat.electives.length) ? "door.ask" : "door.compare")),
     h("div.actions", {}, seat.present
       ? [button(t("door.next"), next, "primary"), action(t("mark.absent"), markAs("absent"))]
       : [action(t("door.yes"), markAs("present"), "primary"), button(t("somebody-else"), next)]),

@@ -42,6 +42,8 @@ export function dayEndScreen() {
 function reasons({ sitting, expected, unreceived, halls, undelivered }) {
   const line = (/** @type {string} */ tone, /** @type {string} */ text, advice = "", href = "") =>
     h("li", { "data-key": href }, h(href ? "a.item" : "div.item", { href: href || null }, mark(tone), h("span.words", {}, h("b", {}, text), advice)));
+  const about = (/** @type {import("./hall.js").Seat} */ seat, look = lookOf(seat)) =>
+    line("warn", `${labelOf(seat)}, ${seat.name}: ${stateOf(seat, look)}`, adviceOf(seat, look), `#candidate/${pathOf(seat)}`);
   const count = (/** @type {string} */ state) => hall.seats.filter((seat) => seat.state === state).length;
   const unmarked = hall.seats.filter((seat) => seat.present === null).length;
   const silent = hall.servers.filter((server) => !server.answers);
@@ -49,8 +51,10 @@ function reasons({ sitting, expected, unreceived, halls, undelivered }) {
     sitting > 0 && line("warn", t("end.sitting", { n: sitting }), "", "#seats"),
     expected > 0 && line("warn", t("end.expected", { n: expected }), t("end.expected.advice"), "#attendance"),
     !expected && unmarked > 0 && isToday() && line("warn", t("next.attendance", { n: unmarked }), "", "#attendance"),
-    ...[...unreceived, ...hall.seats.filter((seat) => ["unchecked", "not-begun"].includes(lookOf(seat)))]
-      .map((seat) => line("warn", `${labelOf(seat)}, ${seat.name}: ${stateOf(seat)}`, adviceOf(seat), `#candidate/${pathOf(seat)}`)),
+    ...unreceived.map((seat) => about(seat)),
+    // Also where the seat shows something more pressing, such as a silence.
+    ...hall.seats.filter((seat) => seat.unchecked && !unreceived.some((one) => pathOf(one) === pathOf(seat))).map((seat) => about(seat, "unchecked")),
+    ...hall.seats.filter((seat) => lookOf(seat) === "not-begun").map((seat) => about(seat)),
     halls.length > 0 && line("warn", t("end.halls"), halls.map((name) => name || t("end.no-hall")).join("; ")),
     ...silent.map((server) => line("warn", `${t("server", server)}: ${t("server.silent")}`, t("end.server"), "#servers")),
     undelivered > 0

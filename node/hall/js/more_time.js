@@ -25,10 +25,10 @@ const isInTheExam = (seat) => !seat.closed && (seat.deadline !== null || (isWait
 
 /** @param {{ seat?: Seat, row?: string }} whose */
 export function moreTime({ seat, row } = {}) {
-  let [why, n, resets] = ["", 0, 0];
+  let [why, n, resets, isOwnNumber] = ["", 0, 0, false];
   /** What the node has said of the fields as they are. It stays while a request is repeated. @type {{ id: string, outcome?: Outcome, error?: string }} */
   let preview = { id: "" };
-  const several = group(isInTheExam, () => propose(), row);
+  const several = group(isInTheExam, () => (isOwnNumber ? look() : propose()), row);
   const chosen = () => (seat ? [seatOf(seat) ?? seat] : several.seats());
   const body = () => ({ minutes: n, why, entitled: why === "entitled", add: true });
   const look = () => {
@@ -40,8 +40,8 @@ export function moreTime({ seat, row } = {}) {
   const set = (/** @type {number} */ value) => [([n, resets] = [Math.max(1, Math.min(MINUTES_MAX, Math.round(value))), resets + 1]), look()];
   const propose = () => set(proposed(chosen().filter((one) => one.extendable)) || UNMEASURED_MINUTES);
   const step = (/** @type {number} */ by, /** @type {string} */ label) =>
-    h("button", { type: "button", "aria-label": label, onclick: () => set(n + by) }, by < 0 ? "−" : "+");
-  const oninput = (/** @type {Event} */ event) => [(n = Number(inputOf(event).value)), look()];
+    h("button", { type: "button", "aria-label": label, onclick: () => [(isOwnNumber = true), set(n + by)] }, by < 0 ? "−" : "+");
+  const oninput = (/** @type {Event} */ event) => [([n, isOwnNumber] = [Number(inputOf(event).value), true]), look()];
   const reasons = ["power", "network", "computer", "other", ...(seat ? ["entitled"] : [])];
   propose();
   show(() => {

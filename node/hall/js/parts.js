@@ -3,7 +3,7 @@ import { call, nodes } from "./client.js";
 import { run } from "./dialog.js";
 import { h, inputOf, redraw } from "./dom.js";
 import { examOf, hall, isOpen, isToday, isWaiting, labelOf, now, rollOf, roomExams, seatsOf } from "./hall.js";
-import { clock, countdown, day, duration, languageName, minutes, t } from "./texts.js";
+import { clock, countdown, day, duration, languageName, t } from "./texts.js";
 
 /**
  * @typedef {import("./hall.js").Seat} Seat
@@ -62,7 +62,7 @@ export function searchField(take) {
 }
 
 /** @param {Seat} seat */
-const amountOf = (seat) => ({ n: seat.state === "unsent" ? seat.unsent : Math.max(1, minutes(now() - (seat.since ?? 0))) });
+const amountOf = (seat) => ({ n: seat.state === "unsent" ? seat.unsent : Math.max(0, Math.floor((now() - (seat.since ?? 0)) / 60_000)) || "<1" });
 
 /** The node's state, or what is more pressing than that. @param {Seat} seat */
 export function lookOf(seat) {
@@ -76,9 +76,9 @@ export function lookOf(seat) {
 /** @param {Seat} seat */
 const closeOf = (seat) => ({ time: clock(examOf(seat.exam)?.closes ?? 0) });
 /** @param {Seat} seat */
-export const stateOf = (seat) => t(`state.${lookOf(seat)}`, { ...amountOf(seat), ...closeOf(seat) });
+export const stateOf = (seat, look = lookOf(seat)) => t(`state.${look}`, { ...amountOf(seat), ...closeOf(seat) });
 /** @param {Seat} seat */
-export const adviceOf = (seat) => t(`advice.${lookOf(seat)}`, closeOf(seat));
+export const adviceOf = (seat, look = lookOf(seat)) => t(`advice.${look}`, closeOf(seat));
 /** @param {number} id */
 export const examName = (id) => `${clock(examOf(id)?.opens ?? 0)} ${examOf(id)?.title ?? ""}`;
 /** Says which sitting is meant, where the hall has several. @param {Seat} seat */

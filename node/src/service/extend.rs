@@ -322,8 +322,9 @@ async fn note(service: &Service, form: &ExtendForm, answer: &ExtendReply) {
     } else {
         format!("the minutes for {kind} were raised to {minutes} in all")
     };
+    let plural = if count == 1 { "" } else { "s" };
     let note = format!(
-        "{what} at this node, for {count} candidates, because: {why}; their numbers: {}",
+        "{what} at this node, for {count} candidate{plural}, because: {why}; their numbers: {}",
         candidates.join(", ")
     );
     if let Err(error) = service.deps.attempts.note_incident(&note, rand::random()).await {

@@ -170,7 +170,11 @@ async function addsTime(phone) {
   await phone.tap("Add 5 min", "Close");
   await A2.handIn().then(() => beating.delete(A2));
   await bothCopy();
-  await phone.tap(/^Seats/u, "More time…", "Whole hall");
+  // What was typed stays, though whom it is for is chosen afterwards.
+  await phone.tap(/^Seats/u, "More time…");
+  await adds(9, "Power");
+  await phone.tap("Whole hall");
+  await phone.sees("Add 9 min for 5");
   await adds(5, "Power");
   await phone.sees("5 candidates will have until", "No time, because they have handed in: A9");
   await phone.hasInView("time-for-all", ".primary");

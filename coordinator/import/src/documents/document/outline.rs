@@ -274,6 +274,7 @@ impl<'a> Outline<'a> {
                 Kind::Heading(_) => {
                     has_marker(self.text(at))
                         || self.is_above_question(at)
+                        || is_below_options()
                         || has_list
                             && self
                                 .next_label(at)

@@ -175,6 +175,29 @@ impl Question {
         }
     }
 
+    fn doubts_about_text(&self, split: &Split) -> impl Iterator<Item = String> {
+        let own = || split.stem.iter().filter_map(Block::as_line);
+        // Neither options nor a key show where such a question ends.
+        let is_open_ended = split.options.is_empty() && self.key_lines == 0 && split.stem.len() > 1;
+        let last = own()
+            .next_back()
+            .filter(|line| is_open_ended && line.said.is_none());
+        let stray = last.map(|line| {
+            format!(
+                "its text ends with the line `{}`; if that belongs to the next questions, say in the console what it is",
+                excerpt(&line.text)
+            )
+        });
+        let unread = own().find_map(|line| unread_marks(&line.text));
+        let marks = unread.filter(|_| self.marks.is_none()).map(|text| {
+            format!(
+                "`{}` is not read as marks, so it brings 1; for another worth, write it like `[2 marks]` or `[0.5 marks]`",
+                excerpt(text)
+            )
+        });
+        stray.into_iter().chain(marks)
+    }
+
     /// The texts without any emphasis that would give the key away.
     pub(super) fn texts(
         &self,
@@ -215,6 +238,7 @@ impl Question {
             warnings.push("only the right option has bold, italic or underlined words, and candidates see them; check that they do not give it away".to_owned());
         }
         warnings.extend(solution_warning(&split.stem));
+        warnings.extend(self.doubts_about_text(split));
         let stem = styles(&split.stem);
         if stem
             .iter()
@@ -265,6 +289,17 @@ fn solution_warning(stem: &[Block]) -> Option<String> {
         "candidates see `{}`; if it gives the key away, move it below the options",
         excerpt(&line.text)
     ))
+}
+
+/// The end of a line, if it looks like marks in a form that is not read: `(2M)`, `[1/2 mark]`, `(3)`.
+fn unread_marks(line: &str) -> Option<&str> {
+    let bracketed = &line[line.rfind(" (").max(line.rfind(" ["))? + 1..];
+    let inner = bracketed[1..].strip_suffix([')', ']'])?;
+    let unit = inner.trim_start_matches(|sign: char| sign.is_numeric() || "./ ".contains(sign));
+    // A longer number is a year.
+    let is_amount = inner.starts_with(char::is_numeric) && (!unit.is_empty() || inner.chars().count() == 1);
+    (is_amount && (["", "M"].contains(&unit) || after_word(unit, words::MARKS) == Some("")))
+        .then_some(bracketed)
 }
 
 /// Takes `[2 marks]` off the end of a line of the question.

@@ -94,9 +94,7 @@ impl Section {
             .filter(|count| *count > 0)
             .collect();
         counts.sort_unstable();
-        let Some(usual) = counts.get(counts.len() / 2).copied() else {
-            return;
-        };
+        let usual = counts.get(counts.len() / 2).copied().unwrap_or_default();
         for question in &mut self.questions {
             let own = count(question);
             if own != usual && own > 2 {

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use super::{Reader, State};
 use crate::{
     documents::{
-        blocks::{Block, Line, quoted},
+        blocks::{Block, Line, quoted, text_of},
         decisions::Role,
         document::{
             note::Note,
@@ -89,6 +89,12 @@ impl Reader<'_> {
                 None => question.warnings.push(format!(
                     "{} is shown with each question from here to the next heading or passage; to limit it, begin it with `Passage (Q. 5-8):`", quoted(&blocks)
                 )),
+            }
+            if self.state == State::BelowHeading && words::mentions_marks(&text_of(&blocks)) {
+                question.warnings.push(
+                    "what the text below its heading says of marks is not applied; end each question with `[2 marks]`"
+                        .to_owned(),
+                );
             }
             self.passage = Some(Rc::new(Stimulus::of(&blocks)));
         }

@@ -64,4 +64,37 @@ fn warnings_name_a_visible_solution_and_only_marks_that_were_written() {
     assert!(warns("1. Which?\nSolution: it is x", "gives the key away"));
     assert!(warns("Negative marking applies.\n1. Which?", "of marks"));
     assert!(!warns("Sit still.\n1. Which?", "of marks"));
+    assert!(warns("# Part A\nप्रत्येक प्रश्नास २ गुण.\n1. Which?", "of marks"));
+    for (end, is_doubted) in [
+        ("(2M)", true),
+        ("[1/2 mark]", true),
+        ("(3)", true),
+        ("[2 marks]", false),
+        ("(1947)", false),
+        ("(2 m)", false),
+    ] {
+        assert_eq!(
+            warns(&format!("1. Which? {end}"), "not read as marks"),
+            is_doubted,
+            "{end}"
+        );
+    }
+}
+
+#[test]
+fn a_question_without_options_does_not_swallow_what_follows_it() {
+    let paper = |between: &str| {
+        let text = format!(
+            "1. Which?\n(a) x (b) y\n2. Ice is hot.\n{between}\n3. 2+2 = ?\nAnswer key\n1. a 2. False 3. 4"
+        );
+        import("a.docx", &docx(&text))
+    };
+    let read = shown(paper("Section B: Maths"));
+    assert!(read.ends_with("// Section B: Maths: 2+2 = ?=4"), "{read}");
+    let warnings = paper("Work these out.").unwrap().warnings;
+    assert!(
+        warnings
+            .iter()
+            .any(|one| one.problem.contains("ends with the line `Work these out.`"))
+    );
 }

@@ -195,7 +195,9 @@ impl Question {
                 excerpt(text)
             )
         });
-        stray.into_iter().chain(marks)
+        [solution_warning(&split.stem), stray, marks]
+            .into_iter()
+            .flatten()
     }
 
     /// The texts without any emphasis that would give the key away.
@@ -237,7 +239,6 @@ impl Question {
         if formatted.map(Answer::Option).as_ref() == Some(key) {
             warnings.push("only the right option has bold, italic or underlined words, and candidates see them; check that they do not give it away".to_owned());
         }
-        warnings.extend(solution_warning(&split.stem));
         warnings.extend(self.doubts_about_text(split));
         let stem = styles(&split.stem);
         if stem

@@ -27,6 +27,7 @@ pub mod publications;
 pub mod readiness;
 pub mod registrations;
 pub mod results;
+pub mod screening;
 pub mod shares;
 pub mod sittings;
 pub mod venues;
@@ -42,7 +43,7 @@ where
     V: accounts::Visitor + audit::Visitor + overview::Visitor + halls::Visitor + cases::Visitor,
     V: exams::Visitor + registrations::Visitor + venues::Visitor + cards::Visitor + closings::Visitor,
     V: exam_results::Visitor + publications::Visitor + portal::Visitor + objections::Visitor,
-    V: readiness::Visitor,
+    V: readiness::Visitor + screening::Visitor,
 {
     monitoring::Visitor::visit_all(visitor);
     overview::Visitor::visit_all(visitor);
@@ -65,6 +66,7 @@ where
     marks::Visitor::visit_all(visitor);
     closings::Visitor::visit_all(visitor);
     exam_results::Visitor::visit_all(visitor);
+    screening::Visitor::visit_all(visitor);
     publications::Visitor::visit_all(visitor);
     portal::Visitor::visit_all(visitor);
     objections::Visitor::visit_all(visitor);

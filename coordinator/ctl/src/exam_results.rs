@@ -1,7 +1,8 @@
-//! `parikshactl exam rules|withhold|disqualify|reinstate|orders|results|explain`: an exam's result, and what officers decide about it.
+//! `parikshactl exam rules|withhold|disqualify|reinstate|orders|results|explain|screen`: an exam's result, and what officers decide about it.
 
 mod arguments;
 mod list;
+mod screen;
 pub(crate) mod view;
 
 use std::path::Path;
@@ -39,6 +40,7 @@ pub(super) async fn run(command: ExamResultCommand, client: &Client, output: &Ou
             view::orders(rows)
         }),
         ExamResultCommand::Results(options) => list::run(&options, client, output).await,
+        ExamResultCommand::Screen(options) => screen::run(options, client, output).await,
         ExamResultCommand::Explain {
             exam,
             candidate,

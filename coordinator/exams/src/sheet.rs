@@ -73,6 +73,9 @@ pub struct SheetAttempt {
     pub counts_late: bool,
     /// How many items have a late answer that differs from the one in time.
     pub late_items: u16,
+    /// From the start to the last answer. `None` where trouble may have distorted it: see [`working_seconds`].
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub working_seconds: Option<u32>,
 }
 
 /// The hand-in that stands, as the candidate's receipt names it.
@@ -243,6 +246,7 @@ impl SheetAttempt {
             reopened: !attempt.reopened.is_empty(),
             counts_late: policy == LatePolicy::CountLate,
             late_items: 0,
+            working_seconds: working_seconds(attempt),
         };
         let [in_time, late] =
             [LatePolicy::InTimeOnly, LatePolicy::CountLate].map(|one| attempt.counting(one));
@@ -342,6 +346,22 @@ impl SheetAttempt {
         }
         attempt
     }
+}
+
+/// Only of an attempt that ran undisturbed: on one device, with no time added, never paused or reopened, and with no late answer.
+pub fn working_seconds(attempt: &MergedAttempt) -> Option<u32> {
+    let is_disturbed = attempt.epochs.len() > 1
+        || attempt.extensions.values().any(|extra_ms| *extra_ms > 0)
+        || !attempt.pauses.is_empty()
+        || !attempt.reopened.is_empty()
+        || attempt.items.values().any(|item| item.latest != item.in_time);
+    let start = attempt.started.filter(|_| !is_disturbed)?;
+    let answers = attempt.items.values().flat_map(|item| &item.in_time);
+    let last = answers
+        .flat_map(|register| &register.versions)
+        .map(|one| one.at)
+        .max()?;
+    u32::try_from((last.0 - start.at.0).div_euclid(1000)).ok()
 }
 
 fn responses(register: Option<&Register>) -> impl Iterator<Item = Option<&Response>> {

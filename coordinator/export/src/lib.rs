@@ -9,6 +9,7 @@ pub mod declared;
 mod error;
 pub mod hall_sheets;
 pub mod invitations;
+pub mod leads;
 pub mod manifest;
 pub mod preview;
 pub mod proof;

@@ -11,6 +11,7 @@ pub mod equating;
 mod inputs;
 mod json;
 pub mod keys;
+pub mod leads;
 pub mod listed;
 mod outcome;
 mod points;

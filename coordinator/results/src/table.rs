@@ -37,6 +37,8 @@ pub struct Entry {
     pub district: DistrictId,
     /// That of their seat, after [`exams::fold`].
     pub venue: Arc<str>,
+    /// Likewise.
+    pub(crate) hall: Arc<str>,
     /// The one that they were to attend.
     pub sitting: Option<SittingId>,
     /// In the board's own words.
@@ -62,6 +64,7 @@ pub struct Attempt {
     /// From item 1 on, each at most [`NO_CHOICE`].
     choices: Box<[u8]>,
     pub(crate) other: BTreeMap<ItemNo, Vec<Option<Response>>>,
+    pub(crate) working_seconds: Option<u32>,
 }
 
 /// Parses sheets, and keeps one copy of the texts that they repeat.
@@ -78,7 +81,7 @@ struct Line<'a> {
     candidate: CandidateId,
     district: DistrictId,
     sitting: Option<SittingId>,
-    seat: (String, serde::de::IgnoredAny, serde::de::IgnoredAny),
+    seat: (String, String, serde::de::IgnoredAny),
     #[serde(borrow)]
     category: Cow<'a, str>,
     disability: bool,
@@ -97,6 +100,7 @@ struct AttemptLine<'a> {
     #[serde(borrow)]
     choices: Cow<'a, str>,
     other: BTreeMap<ItemNo, Vec<Option<Response>>>,
+    working_seconds: Option<u32>,
 }
 
 impl Table {
@@ -150,6 +154,7 @@ impl TableBuilder {
             }),
             choices: one.choices.bytes().map(digit).collect(),
             other: one.other,
+            working_seconds: one.working_seconds,
         });
         let attempts = attempts.collect();
         let mut word = |text: &str| shared(&mut self.words, text, || text.into());
@@ -158,6 +163,7 @@ impl TableBuilder {
             sheet: Hash::sha256(line),
             district: sheet.district,
             venue: word(&exams::fold(&sheet.seat.0)),
+            hall: word(&exams::fold(&sheet.seat.1)),
             sitting: sheet.sitting,
             category: word(&sheet.category),
             disability: sheet.disability,

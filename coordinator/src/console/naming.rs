@@ -26,6 +26,8 @@ impl Named for CaseKind {
             Self::Computer => t("cases.computer"),
             Self::SatTwice => t("cases.sat_twice"),
             Self::NotBegun => t("cases.not_begun"),
+            Self::Agreement => t("cases.agreement"),
+            Self::Speed => t("cases.speed"),
             Self::Unknown => t("cases.other"),
         }
     }

@@ -188,6 +188,11 @@ fn the_result() -> Vec<Route> {
         Get "/exams/{exam}/result/file", exam_results::ExportExamResults => exam_results::list::file;
         Get "/exams/{exam}/ranking", exam_results::ListExamResults => exam_results::list::ranking;
         Get "/exams/{exam}/ranking/{candidate}", exam_results::ExplainResult => exam_results::list::explain;
+        Get "/exams/{exam}/screening", screening::ScreenExam => exam_results::screening::page;
+        Post "/exams/{exam}/screening", screening::OpenCasesForLeads => exam_results::screening::open_cases;
+        Get "/exams/{exam}/screening/leads", screening::ScreenExam => exam_results::screening::leads;
+        Get "/exams/{exam}/screening/file", screening::ScreenExam => exam_results::screening::file;
+        Get "/exams/{exam}/screening/pair", exam_results::ExplainResult => exam_results::screening::pair;
         Get "/exams/{exam}/rules", exam_results::ListRules => exam_results::rules::page;
         Post "/exams/{exam}/rules", exam_results::SetRules => exam_results::rules::set;
         Get "/exams/{exam}/orders", exam_results::ListOrders => exam_results::orders::page;

@@ -86,7 +86,7 @@ impl Handler for DismissCases {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let ids = self.body.cases.iter().map(|text| case_id(text));
         let (ids, now) = (ids.collect::<Result<BTreeSet<_>, _>>()?, service.now());
-        let takes_two = service.centre.read(|state| state.reports_among(&ids) > 0);
+        let takes_two = service.centre.read(|state| state.has_suspicion_among(&ids));
         let first = ids.first().copied();
         let command = SubjectCommand::Cases(CaseCommand::Dismiss(ids, self.body.reason.trim().to_owned()));
         let act = Act::Subject(command.clone());
@@ -241,7 +241,7 @@ fn shown(state: &State, case: Case<'_>, corrections: &Corrections, people_max: u
         by: case.by.to_owned(),
         reference: match id.source {
             Source::Incident(entry) => Some(entry.to_string()),
-            Source::NotBegun(_) | Source::SatTwice(_) => None,
+            Source::NotBegun(_) | Source::SatTwice(_) | Source::Lead(_) => None,
         },
         text: case
             .account
@@ -305,5 +305,7 @@ fn kind(kind: Kind) -> CaseKind {
         Kind::Computer => CaseKind::Computer,
         Kind::SatTwice => CaseKind::SatTwice,
         Kind::NotBegun => CaseKind::NotBegun,
+        Kind::Agreement => CaseKind::Agreement,
+        Kind::Speed => CaseKind::Speed,
     }
 }

@@ -13,6 +13,7 @@ mod portal_file;
 mod publish;
 mod recent;
 mod rules;
+mod screening;
 mod sheets;
 mod stored;
 mod take_back;

@@ -1,6 +1,6 @@
 //! What happened in the halls that the board must decide on.
 //!
-//! A **case** is never stored. It is derived from what the halls wrote, and it is decided by what the board really did: a resit, an order
+//! A **case** is never stored. It is derived from what the halls wrote or screening found, and it is decided by what the board really did: a resit, an order
 //! about the result, or a dismissal. Attempts are evicted and are too many to walk, so `index` keeps the few entries that matter in tables.
 
 mod command;
@@ -8,6 +8,7 @@ mod command;
 mod golden;
 mod id;
 mod index;
+mod lead;
 mod remedies;
 mod starts;
 
@@ -29,6 +30,7 @@ pub use self::{
     command::{CaseCommand, DISMISSED_AT_ONCE_MAX},
     id::{CaseId, InvalidCaseId, Source},
     index::INCIDENTS_MAX,
+    lead::{LEADS_AT_ONCE_MAX, Lead},
 };
 use crate::{
     paged_table::PagedTable,
@@ -65,7 +67,7 @@ tables! {
     }
 }
 
-/// What a case is about, the gravest first.
+/// What a case is about: what the halls report, the gravest first, and then the leads.
 #[numbered]
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Kind {
@@ -85,9 +87,13 @@ pub enum Kind {
     Computer = 6,
     /// Marked present, and not begun at the close.
     NotBegun = 7,
+    /// A [`Lead`] on answers that agree too well.
+    Agreement = 8,
+    /// A [`Lead`] on somebody who was implausibly fast.
+    Speed = 9,
 }
 
-/// What an invigilator wrote.
+/// What an invigilator wrote, or the screening.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Account {
     /// Never [`Kind::NotBegun`] or [`Kind::SatTwice`].
@@ -217,7 +223,7 @@ impl State {
     fn undecided_case(&self, id: CaseId, now: Instant) -> Option<Case<'_>> {
         let (original, tables) = (self.sitting(id.sitting)?, &self.subjects.cases);
         match id.source {
-            Source::Incident(_) => tables.incidents.get(&id.key())?.case(id),
+            Source::Incident(_) | Source::Lead(_) => tables.incidents.get(&id.key())?.case(id),
             Source::SatTwice(who) => self.sat_twice((id.sitting, who)).filter(|case| case.id == id),
             Source::NotBegun(who) => {
                 let mark = tables.marks.get(&(id.sitting, who))?;
@@ -276,6 +282,13 @@ impl State {
             .collect();
         found.sort_by_key(|one| (one.candidate, one.entry.1.at, one.entry.0));
         found
+    }
+}
+
+impl Kind {
+    /// Whether it is a written suspicion of cheating, which one officer must not dismiss.
+    fn is_suspicion(self) -> bool {
+        matches!(self, Self::UnfairMeans | Self::Agreement | Self::Speed)
     }
 }
 

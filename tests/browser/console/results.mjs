@@ -14,6 +14,7 @@ import { afterTheClosing, afterTheOrders, beforeTheClosing, inTheHall } from "./
 import { MARKUP, findings } from "./desk.mjs";
 import { firstOfficers, giveCode } from "./people.mjs";
 import { reckon } from "./reckoning.mjs";
+import { anExamWithCopying, theScreening } from "./screening.mjs";
 import { Candidate, DISTRICTS, ctl, eventually, file, inIndia, local, nodeOf, path, workbook } from "./system.mjs";
 
 const MINUTE = 60_000;
@@ -282,6 +283,7 @@ async function theCycle(officers, exam) {
 
 test("two officers declare the results of two exams, and another program comes to the same lists", () => withDevices(async ({ device }) => {
   for (const name of DISTRICTS) await ctl("district", "rename", name.toLowerCase(), name);
+  await anExamWithCopying();
   for (const [index, exam] of EXAMS.entries()) await anExam(exam, index);
   await inTheHall(EXAMS[0]);
   for (const { people, absent, sitting, paper } of EXAMS.toReversed()) await sit(people.slice(0, PEOPLE - absent), sitting, paper);
@@ -293,6 +295,7 @@ test("two officers declare the results of two exams, and another program comes t
   await officers[0].look("results-of-exams");
   await officers[0].follow(EXAMS[1].title, "#page");
   await officers[0].sees("The result as it is now");
+  await theScreening(officers);
 }));
 
 test("every page passes axe, shows markup as text, and fits a phone", () => {

@@ -329,6 +329,7 @@ fn lines(number: u32) -> Result<[String; 2]> {
         reopened: false,
         counts_late: false,
         late_items: 0,
+        working_seconds: None,
     };
     let sheet = Sheet {
         candidate: identity.candidate,

@@ -33,7 +33,7 @@ operations! {
     Get "/api/v1/cases/{case}", Candidates,
     GetCase { case: String } => Case;
 
-    /// Decides that nothing follows from some cases. It takes two officers if one of them is a report of unfair means.
+    /// Decides that nothing follows from some cases. It takes two officers if one of them is a report of unfair means or a lead.
     Post "/api/v1/cases/dismissals", Officers,
     DismissCases {} with Dismissal => Decided;
 }
@@ -68,7 +68,7 @@ pub struct Case {
     pub district: String,
     /// When it was written down. For `not-begun`, the close.
     pub at: i64,
-    /// The invigilator who wrote it down, or who marked the candidate present.
+    /// The invigilator who wrote it down or who marked the candidate present, or the officer who opened it for a lead.
     pub by: String,
     /// As the candidate's slip has it; null for a case that nobody wrote down.
     pub reference: Option<String>,
@@ -86,7 +86,7 @@ pub struct Case {
     pub decision: Option<CaseDecision>,
 }
 
-/// What a case is about, the gravest first.
+/// What a case is about: what the halls report, the gravest first, and then the leads.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum CaseKind {
@@ -106,6 +106,10 @@ pub enum CaseKind {
     Computer,
     /// Marked present, and not begun at the close.
     NotBegun,
+    /// A lead from screening: answers that agree too well.
+    Agreement,
+    /// A lead from screening: a good score in implausibly little time.
+    Speed,
     /// A kind of a newer version.
     #[serde(other)]
     Unknown,
@@ -219,6 +223,8 @@ impl fmt::Display for CaseKind {
             Self::Computer => "computer fault",
             Self::SatTwice => "began at two places",
             Self::NotBegun => "present, but never began",
+            Self::Agreement => "lead: answers agree",
+            Self::Speed => "lead: very fast",
             Self::Unknown => "other",
         })
     }

@@ -262,6 +262,8 @@ pub struct ExplainedQuestion {
     pub question: String,
     /// What they answered, in the question's words; empty for nothing.
     pub answer: String,
+    /// The same as it is stored. There are several where devices disagree and nobody has decided.
+    pub response: Vec<protocol::response::Response>,
     /// What is right for their medium, with its worth.
     pub key: String,
     /// `right`, `wrong`, `partial`, `omitted`, `dropped`, `bonus`, `review` or `unmarked`.

@@ -24,6 +24,10 @@ pub(crate) enum ExamResultCommand {
     },
     /// Counts a closed exam's results, says what blocks them, and writes their list
     Results(ListOptions),
+    /// Looks for copying and implausible speed in a closed exam, and opens a case for each lead
+    ///
+    /// A lead is for a committee to look at. It is never a verdict, and changes no result.
+    Screen(ScreenOptions),
     /// Shows how one result came about: each question, each correction, the rule and the status
     Explain {
         /// The exam's name, as `exam list` shows it
@@ -84,4 +88,19 @@ pub(crate) struct ListOptions {
     /// For a page to print: only the candidates of the district with this name
     #[arg(long, requires = "out")]
     pub(super) district: Option<String>,
+}
+
+#[derive(Debug, clap::Args)]
+pub(crate) struct ScreenOptions {
+    /// The exam's name, as `exam list` shows it
+    pub(super) exam: String,
+    /// The file for the leads, with each pair's seats and answers (CSV, mode 0600)
+    #[arg(long, value_name = "FILE")]
+    pub(super) out: Option<PathBuf>,
+    /// Look wider, and accept so many false leads, up to 100 [default: an honest exam names nobody in 19 of 20 cases]
+    #[arg(long, value_name = "NUMBER")]
+    pub(super) false_leads: Option<u32>,
+    /// Only show the leads, and open no case
+    #[arg(long)]
+    pub(super) dry_run: bool,
 }

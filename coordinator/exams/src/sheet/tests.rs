@@ -48,3 +48,61 @@ proptest! {
         }
     }
 }
+
+#[test]
+fn the_working_time_runs_to_the_last_answer_of_an_undisturbed_attempt() {
+    let epoch = Epoch::first(DeviceTag(1));
+    let answer = |item, late| Event::Answered {
+        item: ItemNo(item),
+        epoch,
+        seq: ResponseSeq(item.into()),
+        response: Some(Response::Choice(OptionId(1))),
+        marked: false,
+        late,
+    };
+    let seconds = |trouble: Option<Event>| {
+        let started = Event::Started {
+            epoch,
+            paper: "1v1".parse().unwrap(),
+            deadline: Instant(9_000_000),
+        };
+        let events = [
+            (1_000, started),
+            (61_500, answer(2, false)),
+            (5_000, answer(1, false)),
+        ];
+        let mut attempt = MergedAttempt::default();
+        for (at, event) in events.into_iter().chain(trouble.map(|event| (70_000, event))) {
+            let when = When {
+                at: Instant(at),
+                elapsed_ms: 0,
+                error_ms: 0,
+            };
+            let key = AttemptKey {
+                sitting: SittingId(1),
+                candidate: CandidateId(1),
+            };
+            attempt.apply(&Record {
+                when,
+                attempt: key,
+                event,
+            });
+        }
+        SheetAttempt::new(SittingId(1), &attempt, LatePolicy::InTimeOnly)
+            .unwrap()
+            .working_seconds
+    };
+    assert_eq!(seconds(None), Some(60));
+    let id = protocol::ids::GrantId(1);
+    for trouble in [
+        Event::Extended { id, extra_ms: 1 },
+        Event::Paused { id },
+        Event::Reopened { id },
+        Event::Moved {
+            epoch: Epoch { number: 2, ..epoch },
+        },
+        answer(3, true),
+    ] {
+        assert_eq!(seconds(Some(trouble.clone())), None, "{trouble:?}");
+    }
+}

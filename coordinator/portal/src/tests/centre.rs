@@ -131,6 +131,7 @@ fn lines(candidate: CandidateId, corrected_names: &BTreeMap<CandidateId, &str>) 
         reopened: false,
         counts_late: false,
         late_items: 0,
+        working_seconds: None,
     });
     let identity = Identity {
         candidate,

@@ -44,6 +44,7 @@ pub(super) fn attempt(sitting: u32, choices: &str) -> SheetAttempt {
         reopened: false,
         counts_late: false,
         late_items: 0,
+        working_seconds: None,
     }
 }
 

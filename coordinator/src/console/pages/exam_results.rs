@@ -3,6 +3,7 @@
 pub(crate) mod list;
 pub(crate) mod orders;
 pub(crate) mod rules;
+pub(crate) mod screening;
 
 use std::collections::BTreeMap;
 

@@ -9,6 +9,7 @@ mod mediums;
 mod objections;
 mod properties;
 mod publications;
+mod screening;
 mod venues;
 
 use protocol::ids::{ItemNo, SittingId};

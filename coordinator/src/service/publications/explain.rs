@@ -64,6 +64,7 @@ fn questions(
                 .filter_map(answer)
                 .collect::<Vec<_>>()
                 .join(" | "),
+            response: one.answers.iter().flatten().cloned().collect(),
             key: words(item, one.key, &languages),
             verdict: format!("{:?}", one.score.verdict).to_lowercase(),
             marks: Points::of(one.score.marks),

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use exams::{tlog::Tree, tree::Proof};
 use protocol::{exam::ExamId, hash::Hash, ids::CandidateId};
-use results::{Table, TableBuilder, publication::Publication};
+use results::{Inputs, Table, TableBuilder, leads::Screened, publication::Publication};
 use serde::Deserialize;
 use state::{State, closing::StoredSheet};
 
@@ -22,6 +22,8 @@ pub(crate) struct ResultCaches {
     sheets: Recent<Hash, Sheets, 3>,
     pub(super) publications: Recent<Hash, Publication, 4>,
     pub(super) trees: Recent<Hash, Tree, 1>,
+    /// By the sheets' root, what scores them, and the false leads that were accepted.
+    pub(super) screenings: Recent<(Hash, Inputs, Option<u32>), Screened, 2>,
 }
 
 pub(super) struct Sheets {
@@ -47,6 +49,7 @@ impl ResultCaches {
         self.sheets.evict_idle();
         self.publications.evict_idle();
         self.trees.evict_idle();
+        self.screenings.evict_idle();
     }
 }
 

@@ -8,7 +8,7 @@ use protocol::{
     time::{Instant, When},
 };
 
-use super::{CaseCommand, CaseId, Source};
+use super::{CaseCommand, CaseId, Kind, Lead, Source};
 use crate::{SubjectCommand, effects::Changes, exam::GOLDEN_SITTING, state::State, tests::Golden};
 
 const REPORT: EntryId = EntryId([0, 0, 0, 0, 0, 1]);
@@ -65,12 +65,26 @@ pub(crate) fn golden() -> Golden {
         district: protocol::ids::DistrictId(1),
         source: Source::Incident(REPORT),
     };
+    let lead = Lead {
+        sitting: GOLDEN_SITTING,
+        district: id.district,
+        kind: Kind::Speed,
+        candidates: [CandidateId(7)].into(),
+        text: "t".into(),
+    };
     Golden {
-        commands: vec![(
-            "0c 00 01 fbe803 01 00 0c 30x11 31 0172",
-            SubjectCommand::Cases(CaseCommand::Dismiss([id].into(), "r".into())),
-            "level 9|dismiss cases|case 1000-1-000000000001, a report of unfair means|r|asked by  Asha",
-        )],
+        commands: vec![
+            (
+                "0c 00 01 fbe803 01 00 0c 30x11 31 0172",
+                SubjectCommand::Cases(CaseCommand::Dismiss([id].into(), "r".into())),
+                "level 9|dismiss cases|case 1000-1-000000000001, a report of unfair means|r|asked by  Asha",
+            ),
+            (
+                "0c 01 01 fbe803 01 09 01 07 0174",
+                SubjectCommand::Cases(CaseCommand::OpenForLeads(vec![lead])),
+                "level 9|open cases for leads|case 1000-1-s1561ade0621c||",
+            ),
+        ],
         rows: &[
             "71 000003e8 0001 00x7 01, 01 01 00 02 014b 0174 0166 0173 01 0177 12 3a300000 01000000 0000 0000 10000000 0700 08 3a300000 00000000 00",
             "72 00000001 000003e8 00000007 4841 04x6, 01 0c 636f6e74696e7565643a2078",

@@ -11,7 +11,10 @@ use serde::{Deserialize, Serialize};
 
 use crate::row::Number;
 
-/// Written as `7-2-5e1ca07b33d0`, or as `7-2-n100234` for somebody who did not begin, or with `t` for somebody who began twice.
+const LEAD: u64 = 3;
+
+/// Written as `7-2-5e1ca07b33d0`, or with `s` before those digits for a lead from screening. `7-2-n100234` is somebody who did not begin,
+/// and with `t` somebody who began twice.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct CaseId {
     /// Never a reserve.
@@ -32,6 +35,8 @@ pub enum Source {
     NotBegun(CandidateId) = 1,
     /// Starts at two sites.
     SatTwice(CandidateId) = 2,
+    /// A [`super::Lead`].
+    Lead(EntryId) = 3,
 }
 
 /// A text that names no case.
@@ -43,16 +48,25 @@ impl Source {
     /// The variant's number stands in the highest byte.
     fn number(self) -> Number {
         Number(match self {
-            Self::Incident(EntryId(bytes)) => bytes.iter().fold(0, |all, byte| all << 8 | u64::from(*byte)),
+            Self::Incident(entry) => number_of(entry),
+            Self::Lead(entry) => LEAD << 56 | number_of(entry),
             Self::NotBegun(candidate) => 1 << 56 | u64::from(candidate.0),
             Self::SatTwice(candidate) => 2 << 56 | u64::from(candidate.0),
         })
     }
 
-    fn incident(number: u64) -> Self {
+    /// The source of a row in the table of incidents.
+    fn of_row(number: u64) -> Self {
         let [_, _, bytes @ ..] = number.to_be_bytes();
-        Self::Incident(EntryId(bytes))
+        match number >> 56 {
+            LEAD => Self::Lead(EntryId(bytes)),
+            _ => Self::Incident(EntryId(bytes)),
+        }
     }
+}
+
+fn number_of(EntryId(bytes): EntryId) -> u64 {
+    bytes.iter().fold(0, |all, byte| all << 8 | u64::from(*byte))
 }
 
 impl CaseId {
@@ -60,7 +74,7 @@ impl CaseId {
         Self {
             sitting,
             district,
-            source: Source::incident(number.0),
+            source: Source::of_row(number.0),
         }
     }
 
@@ -73,7 +87,8 @@ impl fmt::Display for CaseId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}-{}-", self.sitting.0, self.district.0)?;
         match self.source {
-            Source::Incident(_) => write!(f, "{:012x}", self.source.number().0),
+            Source::Incident(entry) => write!(f, "{:012x}", number_of(entry)),
+            Source::Lead(entry) => write!(f, "s{:012x}", number_of(entry)),
             Source::NotBegun(candidate) => write!(f, "n{}", candidate.0),
             Source::SatTwice(candidate) => write!(f, "t{}", candidate.0),
         }
@@ -90,7 +105,10 @@ impl FromStr for CaseId {
             let source = match source.split_at_checked(1)? {
                 ("n", number) => Source::NotBegun(CandidateId(number.parse().ok()?)),
                 ("t", number) => Source::SatTwice(CandidateId(number.parse().ok()?)),
-                _ if source.len() == 12 => Source::incident(u64::from_str_radix(source, 16).ok()?),
+                ("s", digits) if digits.len() == 12 => {
+                    Source::of_row(LEAD << 56 | u64::from_str_radix(digits, 16).ok()?)
+                }
+                _ if source.len() == 12 => Source::of_row(u64::from_str_radix(source, 16).ok()?),
                 _ => return None,
             };
             Some(Self {
@@ -109,7 +127,12 @@ mod tests {
 
     #[test]
     fn a_name_is_read_as_it_is_written() {
-        for text in ["7-2-0e1ca07b33d0", "7-2-n100234", "7-2-t100234"] {
+        for text in [
+            "7-2-0e1ca07b33d0",
+            "7-2-n100234",
+            "7-2-t100234",
+            "7-2-s0e1ca07b33d0",
+        ] {
             assert_eq!(text.parse::<CaseId>().unwrap().to_string(), text);
         }
         for text in ["", "7-2", "7-2-0e1c", "7-2-n", "7-70000-n1", "7-2-0e1ca07b33d0-1"] {

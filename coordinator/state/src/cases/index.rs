@@ -147,7 +147,8 @@ impl Cases {
     fn incident_count(&self, sitting: SittingId, district: DistrictId) -> usize {
         let place = (sitting, district);
         self.incidents
-            .range((place, Number(0))..=(place, Number(u64::MAX)))
+            // The leads stand above the halls' entries, whose ids have 48 bits.
+            .range((place, Number(0))..=(place, Number(1 << 48)))
             .count()
     }
 

@@ -38,11 +38,12 @@ impl<'a> Remedies<'a> {
         }
     }
 
-    /// A resit does not settle unfair means or a second start: one for a whole district would hide them.
+    /// A resit does not settle unfair means, a lead or a second start: one for a whole district would hide them.
     pub(super) fn settle(&self, case: &mut Case<'a>) {
+        let is_cheating = case.kind.is_suspicion() || case.kind == Kind::SatTwice;
         let remedy = |id: &CandidateId| {
             // A reinstatement clears somebody of what they did before it. It makes up for nothing that they lost.
-            let is_accused = matches!(case.kind, Kind::UnfairMeans | Kind::SatTwice | Kind::Conduct);
+            let is_accused = is_cheating || case.kind == Kind::Conduct;
             let settles = |order: &&Approved<Order>| {
                 order.value.kind != exams::Hold::Reinstate || (is_accused && case.at < order.at)
             };
@@ -51,11 +52,10 @@ impl<'a> Remedies<'a> {
                 let site = self.state.terms_for(resit, *id, case.id.district).site;
                 self.state.selected(resit, site).takes_place()
             };
-            let is_conduct = matches!(case.kind, Kind::UnfairMeans | Kind::SatTwice);
             let resit = self
                 .resits
                 .iter()
-                .rfind(|(resit, named)| !is_conduct && named.contains(id) && takes_place(resit));
+                .rfind(|(resit, named)| !is_cheating && named.contains(id) && takes_place(resit));
             order.or(resit.map(|(resit, _)| Decision::Resit(resit.id)))
         };
         let unsettled: Vec<_> = case

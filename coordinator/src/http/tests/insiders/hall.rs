@@ -37,7 +37,7 @@ pub(super) fn answered(item: u16, seq: u32, response: Response, late: bool) -> E
     }
 }
 
-fn submitted() -> Event {
+pub(super) fn submitted() -> Event {
     Event::Submitted(Submission {
         id: rand::random(),
         by: SubmittedBy::Candidate,
@@ -48,9 +48,14 @@ fn submitted() -> Event {
 
 impl Board {
     /// The next frame of Mumbai's log (0) or Pune's (1), dated now.
-    pub(super) async fn frame(
+    pub(super) async fn frame(&self, node: usize, attempt: (u32, u32), events: Vec<Event>) -> Frame {
+        self.frame_from((node, None), attempt, events).await
+    }
+
+    /// Dated then, but never before the log's last record.
+    pub(super) async fn frame_from(
         &self,
-        node: usize,
+        (node, then): (usize, Option<i64>),
         (sitting, candidate): (u32, u32),
         events: Vec<Event>,
     ) -> Frame {
@@ -59,7 +64,7 @@ impl Board {
         pause().await;
         let frame = {
             let (log, end, last) = &mut self.logs.lock().unwrap()[node];
-            *last = Self::now().max(*last + 1);
+            *last = then.unwrap_or_else(Self::now).max(*last + 1);
             let mut builder = FrameBuilder::new(*log, end.sequence.next(), end.hash);
             for event in events {
                 let when = When {
@@ -92,7 +97,7 @@ impl Board {
         self.deliver(self.frame(node, attempt, events).await).await;
     }
 
-    fn started(&self, sitting: u32) -> Event {
+    pub(super) fn started(&self, sitting: u32) -> Event {
         let (paper, deadline) = self.read(|state| {
             state
                 .sitting(SittingId(sitting))

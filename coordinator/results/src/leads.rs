@@ -1,0 +1,79 @@
+//! Screens the attempts that count. The crate `screening` has the method; this gives it the sheets. No result depends on a lead.
+
+use std::{
+    collections::{BTreeMap, HashMap},
+    hash::Hash,
+};
+
+use protocol::ids::{CandidateId, SittingId};
+pub use screening::{CANDIDATES_MIN, Cluster, FALSE_LEADS_DEFAULT, Fast, GROUP_MAX, Pair, Screening};
+use screening::{Script, Sitting};
+
+use crate::{Error, Inputs, Scorer, Table, table::NO_CHOICE};
+
+/// A screening, and whom its indices stand for.
+#[derive(Debug, Clone)]
+pub struct Screened {
+    /// What was found.
+    pub screening: Screening,
+    /// For each of its sittings, the candidate of each script.
+    pub sittings: Vec<(SittingId, Vec<CandidateId>)>,
+}
+
+/// Gives equal values equal numbers.
+struct Labels<T>(HashMap<T, u32>);
+
+impl<T: Eq + Hash> Labels<T> {
+    fn of(&mut self, value: T) -> u32 {
+        let next = self.0.len() as u32;
+        *self.0.entry(value).or_insert(next)
+    }
+}
+
+/// `is_timed` says whose working time may be compared. Fails only if the inputs lack a sitting or a key that a sheet needs.
+pub fn screen(
+    table: &Table,
+    inputs: &Inputs,
+    is_timed: impl Fn(CandidateId) -> bool,
+    false_leads: f64,
+) -> Result<Screened, Error> {
+    let mut scorer = Scorer::new(inputs);
+    let (mut words, mut venues) = (Labels(HashMap::new()), Labels(HashMap::new()));
+    let mut by_sitting = BTreeMap::<SittingId, (Sitting, Vec<CandidateId>)>::new();
+    for entry in table.entries() {
+        let Some(attempt) = inputs.decisions.counting(entry) else {
+            continue;
+        };
+        let (form, marks) = (scorer.form(entry, attempt)?, scorer.score(entry, attempt)?.marks);
+        let (sitting, candidates) = by_sitting.entry(attempt.sitting).or_default();
+        if candidates.is_empty() {
+            let section = |item| form.key.sections.iter().position(|one| one.items.contains(item));
+            let sections = form.key.items.keys().map(section);
+            sitting.sections = sections
+                .map(|place| place.map_or(u16::MAX, |place| place as u16))
+                .collect();
+        }
+        let mut choices = vec![Script::NO_CHOICE; sitting.sections.len()];
+        for (item, row) in form.items() {
+            let option = attempt.choice(item);
+            if option != NO_CHOICE {
+                choices[usize::from(row)] = option;
+            }
+        }
+        candidates.push(entry.candidate);
+        sitting.scripts.push(Script {
+            choices: choices.into(),
+            score: marks.total.0 as f32 / marks.max.0.max(1) as f32,
+            medium: words.of(&*entry.medium),
+            venue: venues.of((entry.district, &*entry.venue)),
+            hall: words.of(&*entry.hall),
+            working_seconds: attempt.working_seconds.filter(|_| is_timed(entry.candidate)),
+        });
+    }
+    let split = |(id, (sitting, candidates))| (sitting, (id, candidates));
+    let (all, sittings): (Vec<Sitting>, Vec<_>) = by_sitting.into_iter().map(split).unzip();
+    Ok(Screened {
+        screening: screening::screen(&all, false_leads),
+        sittings,
+    })
+}

@@ -1,0 +1,112 @@
+//! Divides the accepted false leads among the tests of a whole exam, and runs them.
+
+use crate::{
+    agreement::{ByDistance, Cluster, Groups},
+    sitting::Sitting,
+    speed::{Fast, Times},
+};
+
+/// With so few false leads to expect, an honest exam names nobody in 19 of 20 cases.
+pub const FALSE_LEADS_DEFAULT: f64 = 0.05;
+
+/// Fewer do not show which wrong answers are common, so a smaller sitting is not screened.
+pub const CANDIDATES_MIN: usize = 100;
+
+/// Copying is likeliest within a hall, so those pairs get half of the accepted false leads.
+const HALL_SHARE: f64 = 0.5;
+const VENUE_SHARE: f64 = 0.25;
+const SPEED_SHARE: f64 = 0.25;
+
+/// In a small exam, the false leads that a caller accepts could otherwise make ordinary work a lead.
+const THRESHOLD_MAX: f64 = 0.01;
+
+/// What was tested in an exam, and what was found.
+#[derive(Debug, Clone)]
+pub struct Screening {
+    /// The pairs who shared a hall. Each is two tests.
+    pub hall: Family,
+    /// The pairs who shared only a venue.
+    pub venue: Family,
+    /// The working times.
+    pub speed: Family,
+    /// In the order in which they were given.
+    pub sittings: Vec<Findings>,
+}
+
+/// Tests that share one threshold.
+#[derive(Debug, Clone, Copy)]
+pub struct Family {
+    /// In all sittings.
+    pub tests: u64,
+    /// The greatest p-value that is a lead.
+    pub threshold: f64,
+}
+
+/// The leads of one sitting.
+#[derive(Debug, Clone, Default)]
+pub struct Findings {
+    /// The scripts that were compared with nobody: see [`CANDIDATES_MIN`] and [`crate::GROUP_MAX`].
+    pub left_out: usize,
+    /// The strongest first.
+    pub clusters: Vec<Cluster>,
+    /// The least likely first.
+    pub fast: Vec<Fast>,
+}
+
+impl Family {
+    fn new(tests: u64, false_leads: f64) -> Self {
+        let threshold = match tests {
+            0 => 0.0,
+            _ => (false_leads / tests as f64).min(THRESHOLD_MAX),
+        };
+        Self { tests, threshold }
+    }
+}
+
+impl Screening {
+    /// How many leads an honest exam of this shape gives on average, at most.
+    pub fn false_leads(&self) -> f64 {
+        let families = [self.hall, self.venue, self.speed];
+        families.iter().map(|one| one.tests as f64 * one.threshold).sum()
+    }
+}
+
+/// Screens the sittings of one exam. `false_leads` must be positive.
+pub fn screen(sittings: &[Sitting], false_leads: f64) -> Screening {
+    let plan =
+        |one: &Sitting| (one.scripts.len() >= CANDIDATES_MIN).then(|| (Groups::of(one), Times::of(one)));
+    let plans: Vec<_> = sittings.iter().map(plan).collect();
+    let (mut pairs, mut timed) = (ByDistance::<u64>::default(), 0);
+    for (sitting, plan) in sittings.iter().zip(&plans) {
+        if let Some((groups, times)) = plan {
+            let own = groups.tests(sitting);
+            pairs.hall += own.hall;
+            pairs.venue += own.venue;
+            timed += times.tests();
+        }
+    }
+    let hall = Family::new(pairs.hall, false_leads * HALL_SHARE);
+    let venue = Family::new(pairs.venue, false_leads * VENUE_SHARE);
+    let speed = Family::new(timed, false_leads * SPEED_SHARE);
+    let thresholds = ByDistance {
+        hall: hall.threshold,
+        venue: venue.threshold,
+    };
+    let findings = sittings.iter().zip(plans).map(|(sitting, plan)| match plan {
+        Some((groups, times)) => Findings {
+            left_out: sitting.scripts.len() - groups.members(),
+            clusters: groups.clusters(sitting, thresholds),
+            fast: times.fast(speed.threshold),
+        },
+        None => Findings {
+            left_out: sitting.scripts.len(),
+            ..Findings::default()
+        },
+    });
+    Screening {
+        hall,
+        venue,
+        speed,
+        sittings: findings.collect(),
+    }
+}

@@ -6,6 +6,7 @@
 
 pub mod amended;
 mod completion;
+pub mod computers;
 pub mod eligibility;
 pub mod entitled;
 pub mod expiry;

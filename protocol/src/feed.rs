@@ -19,6 +19,7 @@ use crate::{
     ids::{
         AttemptKey, CandidateId, CoordinatorId, DistrictId, GrantId, NodeId, PaperRef, Revision, SittingId,
     },
+    lock::ExamLock,
     needs::Needs,
     outline::Outline,
     roster::Candidate,
@@ -150,6 +151,8 @@ pub enum Document {
     Site(SiteInfo) = 24,
     /// What the nodes need no more.
     Retired(Retired) = 25,
+    /// Whether an exam needs locked computers.
+    Lock(ExamLock) = 26,
 }
 
 /// What tells documents apart: a newer one with the same key replaces the older.
@@ -206,6 +209,8 @@ pub enum DocumentKey {
     Site = 22,
     /// The list of what was retired.
     Retired = 23,
+    /// An exam's lock.
+    Lock(ExamId) = 24,
 }
 
 impl Document {
@@ -236,6 +241,7 @@ impl Document {
             Self::HallCodes(_) => DocumentKey::HallCodes,
             Self::Site(_) => DocumentKey::Site,
             Self::Retired(_) => DocumentKey::Retired,
+            Self::Lock(lock) => DocumentKey::Lock(lock.exam),
         }
     }
 
@@ -264,7 +270,8 @@ impl Document {
             | Self::Edition(_)
             | Self::HallCodes(_)
             | Self::Site(_)
-            | Self::Retired(_) => EXAMS_SINCE,
+            | Self::Retired(_)
+            | Self::Lock(_) => EXAMS_SINCE,
         }
     }
 }

@@ -30,6 +30,7 @@ pub mod hash;
 pub mod ids;
 pub mod language;
 pub mod limits;
+pub mod lock;
 pub mod log_list;
 pub mod merge;
 pub mod needs;

@@ -7,12 +7,12 @@ use std::path::Path;
 
 use export::workbook::Layout;
 use ops_api::operations::exams::{
-    AllotSeats, Allotment, CreateExam, Draw, ExamChange, ExportExam, GetExam, ListExams, NewExam,
-    PreviewAllotment, Unseat, UnseatCandidates, UpdateExam,
+    AllotSeats, Allotment, CreateExam, Draw, ExamChange, ExportExam, GetExam, ListExams, ListSebFiles,
+    NewExam, PreviewAllotment, Unseat, UnseatCandidates, UpdateExam,
 };
 
 pub(super) use self::arguments::ExamCommand;
-use self::arguments::{AllotOptions, Among, ExportOptions};
+use self::arguments::{AllotOptions, Among, ExportOptions, SebOptions};
 use super::{
     client::{self, Client},
     closing::{self, ClosingCommand},
@@ -47,11 +47,13 @@ pub(super) async fn run(command: ExamCommand, client: &Client, output: &Output) 
             title,
             board,
             report_before,
+            lock,
         } => {
             let body = ExamChange {
                 title,
                 board,
                 report_before_minutes: report_before,
+                needs_lock: lock,
             };
             output.show(
                 &output
@@ -67,6 +69,7 @@ pub(super) async fn run(command: ExamCommand, client: &Client, output: &Output) 
                 .await?,
             view::detail,
         ),
+        ExamCommand::Seb(options) => seb_files(options, client, output).await,
         ExamCommand::Allot(options) => allot(options, client, output).await,
         ExamCommand::Unseat { name, among } => unseat(name, among, client, output).await,
         ExamCommand::Export(options) => export(options, client, output).await,
@@ -81,6 +84,29 @@ pub(super) async fn run(command: ExamCommand, client: &Client, output: &Output) 
         ExamCommand::Result(command) => exam_results::run(command, client, output).await,
         ExamCommand::Publication(command) => publications::run(command, client, output).await,
     }
+}
+
+async fn seb_files(options: SebOptions, client: &Client, output: &Output) -> Result<(), Failure> {
+    let SebOptions { name, out, district } = options;
+    let files = client.call(ListSebFiles { exam: name, district }).await?;
+    if files.is_empty() {
+        return Err(Failure::Other(
+            "no node has this exam yet; plan a sitting, and let the nodes join".to_owned(),
+        ));
+    }
+    std::fs::create_dir_all(&out).map_err(|error| Failure::file(&out, &error))?;
+    for one in &files {
+        let path = out.join(Path::new(&one.name).file_name().unwrap_or_default());
+        let mut file = NewFile::create(&path)?;
+        file.write(one.text.as_bytes())?;
+        file.finish()?;
+    }
+    output.show(&files, |files| view::seb_files(files))?;
+    output.note(&format!(
+        "the files are in {}; give the passwords to staff only",
+        out.display()
+    ));
+    Ok(())
 }
 
 async fn allot(options: AllotOptions, client: &Client, output: &Output) -> Result<(), Failure> {

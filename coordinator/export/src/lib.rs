@@ -13,6 +13,7 @@ pub mod leads;
 pub mod manifest;
 pub mod preview;
 pub mod proof;
+pub mod seb;
 pub mod sheet;
 pub mod table;
 pub mod workbook;

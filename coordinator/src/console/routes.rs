@@ -93,6 +93,9 @@ fn before_the_day() -> Vec<Route> {
         Get "/exams/{exam}/seats", exams::GetExam => exams::seats::page;
         Post "/exams/{exam}/seats", exams::AllotSeats => exams::seats::draw;
         Post "/exams/{exam}/unseat", exams::UnseatCandidates => exams::seats::take_back;
+        Get "/exams/{exam}/lock", exams::ListSebFiles => exams::lock::page;
+        Post "/exams/{exam}/lock", exams::UpdateExam => exams::lock::set;
+        Get "/exams/{exam}/lock/file", exams::ListSebFiles => exams::lock::file;
         Get "/applications", registrations::CheckRegistrations => applications::page;
         Roster "/applications", registrations::CheckRegistrations => applications::check;
         Post "/applications/import", registrations::ImportRegistrations => applications::import;

@@ -1,11 +1,12 @@
 //! Exams: created, listed, and where each stands.
 //!
-//! Submodules: their registrations, what is wrong with those, the draw of seats, and their lists.
+//! Submodules: their registrations, what is wrong with those, the draw of seats, their lists, and their lock.
 
 mod allotment;
 mod checker;
 mod correction;
 mod lists;
+mod lock;
 mod meanings;
 mod problems;
 mod registrations;
@@ -89,14 +90,21 @@ impl Handler for UpdateExam {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let (exam, change) = (lookup::exam(&service, &self.exam)?, self.body);
         let (id, held) = (exam.id(), exam.settings);
+        let has_settings =
+            change.title.is_some() || change.board.is_some() || change.report_before_minutes.is_some();
         let settings = ExamSettings {
             title: change.title.map_or(held.title, |title| title.trim().to_owned()),
             board: change.board.map_or(held.board, |board| board.trim().to_owned()),
             report_before_minutes: change.report_before_minutes.unwrap_or(held.report_before_minutes),
         };
-        service
-            .propose(&caller, command(ExamCommand::Update(id, settings.clone())))
-            .await?;
+        if has_settings {
+            service
+                .propose(&caller, command(ExamCommand::Update(id, settings.clone())))
+                .await?;
+        }
+        if let Some(is_required) = change.needs_lock {
+            lock::require(&service, &caller, id, is_required).await?;
+        }
         let exam = service
             .wait_until_applied(|state| state.exam(id).filter(|exam| exam.settings == settings).cloned());
         detail(&service, exam.await?).await
@@ -157,6 +165,7 @@ fn counts(state: &State, exam: &Exam, now: Instant) -> ExamRow {
         title: exam.settings.title.clone(),
         board: exam.settings.board.clone(),
         report_before_minutes: exam.settings.report_before_minutes,
+        needs_lock: state.needs_lock(exam.id()),
         registered: state.registration_count(exam.id()),
         seated: state.seated_count(exam.id()),
         cards: exam.cards.into(),

@@ -138,6 +138,7 @@ impl State {
             index.extend(self.roster_documents(district));
         }
         index.extend(self.exam_documents(site));
+        index.extend(self.lock_documents());
         index.extend(self.edition_documents());
         index.extend(self.sitting_documents(site));
         index
@@ -243,6 +244,7 @@ impl State {
             DocumentKey::ExamTitle(exam) => {
                 Document::ExamTitle(exam, self.exam(exam)?.settings.title.clone())
             }
+            DocumentKey::Lock(exam) => Document::Lock(self.exam_lock(site, exam)?),
             DocumentKey::Edition(named) => Document::Edition(self.edition_notice(district, named)?),
             // Only `document_for` knows who may get it.
             DocumentKey::Retired => return None,

@@ -48,6 +48,7 @@ pub mod irregularities;
 pub mod keys;
 mod ledger;
 mod level;
+pub mod locks;
 mod marks;
 mod pack;
 mod paged_table;
@@ -144,6 +145,8 @@ pub enum SubjectCommand {
     Sites(sites::SiteCommand) = 14,
     /// Takes past sittings out of the feed.
     Retirement(retirement::RetirementCommand) = 15,
+    /// Says whether an exam needs locked computers.
+    Locks(locks::LockCommand) = 16,
 }
 
 impl SubjectCommand {
@@ -165,6 +168,7 @@ impl SubjectCommand {
             Self::HallCodes(command) => command,
             Self::Sites(command) => command,
             Self::Retirement(command) => command,
+            Self::Locks(command) => command,
         }
     }
 }
@@ -185,6 +189,7 @@ tables::tables! {
         cases: cases::Cases = cases::Cases::new(),
         hall_codes: hall_codes::ReplacedCodes = hall_codes::ReplacedCodes::new(),
         retirements: retirement::Retirements = retirement::Retirements::new(),
+        locks: locks::Locks = locks::Locks::new(),
     }
 }
 
@@ -206,6 +211,7 @@ const GOLDEN: &[fn() -> tests::Golden] = &[
     hall_codes::golden,
     sites::golden,
     retirement::golden,
+    locks::golden,
 ];
 
 #[cfg(test)]

@@ -2,9 +2,10 @@
 import { correctButton, correctionOf } from "./correct.js";
 import { tell } from "./dialog.js";
 import { h } from "./dom.js";
-import { callFor, detailOf, examOf, isOpen, now, pathOf, seatOf } from "./hall.js";
+import { callFor, detailOf, digitsOf, examOf, isOpen, now, pathOf, seatOf, unlockedOf } from "./hall.js";
 import { allow, allowAhead, bringAnswers, giveCode, giveUpComputers, handIn, reopen } from "./help.js";
 import { incidentButtons, incidentFor, isCrossedOut, kindOf, slip } from "./incidents.js";
+import { computerNotes, waiveButtons } from "./lock.js";
 import { moreTime, proposed } from "./more_time.js";
 import { action, adviceOf, button, fact, fileButton, lookOf, nobody, offer, particulars, photo, square, stateOf, timeParts } from "./parts.js";
 import { clock, countdown, duration, minutes, seconds, t } from "./texts.js";
@@ -36,7 +37,7 @@ export function candidateScreen(exam, candidate) {
         h("div.identity", {}, photo(seat), h("div.stack", {}, h("h1", {}, seat.name), particulars(seat))),
         h("div", {},
           h("div.item", {}, square(seat), h("div", {}, h(`h2.large.${own?.tone ?? ""}`, {}, stateOf(seat)), h("p", {}, adviceOf(seat)))),
-          detail ? [pressing(seat, detail), seat.deadline && facts(seat, detail), ...offers(seat, detail)] : !examOf(exam)?.today && h("p.note", {}, t("error.other-day")))),
+          detail ? [pressing(seat, detail), computerNotes(seat), seat.deadline && facts(seat, detail), ...offers(seat, detail)] : !examOf(exam)?.today && h("p.note", {}, t("error.other-day")))),
     ];
   };
   async function refresh() {
@@ -58,6 +59,7 @@ const record = (seat, act) => () => callFor("record", [seat], { act });
 /** What this seat waits for. It stands first. @param {Seat} seat @param {Detail} detail */
 function pressing(seat, detail) {
   if (seat.state === "asks" && detail.waiting.length > 0) return asking(seat, detail);
+  if (unlockedOf(seat).length > 0) return waiveButtons(seat);
   if (seat.unchecked) {
     return h("section.block", { "data-key": "unchecked" }, h("h2.large", {}, t("is-this", seat)), h("p", {}, t(`door.${seat.unchecked}`)),
       h("div.actions", {}, action(t("door.yes"), record(seat, "present"), "primary"), h("a.button", { href: `#report/${pathOf(seat)}` }, t("somebody-else"))));
@@ -92,8 +94,7 @@ function offers(seat, detail) {
 
 /** Somebody elsewhere may have the access code too, so the leave is for the device whose number the invigilator sees. @param {Seat} seat @param {Detail} detail */
 function asking(seat, { waiting, last_answer: last }) {
-  const shown = (/** @type {number} */ device) => String(device).padStart(4, "0");
-  const yes = (/** @type {number} */ device) => action(`${t("allow.yes")} (${shown(device)})`, () => allow(seat, device), "primary");
+  const yes = (/** @type {number} */ device) => action(`${t("allow.yes")} (${digitsOf(device)})`, () => allow(seat, device), "primary");
   return h("section.block", { "data-key": [...waiting].sort().join() },
     h("h2.large", {}, t("is-this", seat)),
     h("p", {}, t("allow.compare")),
@@ -105,7 +106,7 @@ function asking(seat, { waiting, last_answer: last }) {
 function wordsOf(entry) {
   if (entry.added_ms != null) return `+ ${duration(entry.added_ms)} ${t(entry.entitled ? "part.entitled" : "part.lost")}`;
   const n = entry.minutes ?? minutes(entry.at - (entry.from ?? 0));
-  return t(`act.${entry.act}`, { ...entry, kind: kindOf(entry), n, what: correctionOf(entry).join("; ") });
+  return t(`act.${entry.act}`, { ...entry, kind: kindOf(entry), lock: entry.lock && t(`lock.${entry.lock}`, entry), n, what: correctionOf(entry).join("; ") });
 }
 
 /** @param {Seat} seat @param {Detail} detail */

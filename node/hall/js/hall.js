@@ -7,14 +7,16 @@ import { latinDigits } from "./texts.js";
  * @typedef {{ candidate: number, name: string, roll: string, seat: string, needs: string[], medium: string, electives: string[], corrected: boolean,
  *   exam: number, sitting: number, state: string, since: number | null, unsent: number, present: boolean | null, marked: number | null,
  *   unchecked: string | null, noted: boolean, done: boolean, deadline: number | null, silent_ms: number, time: Time, extendable: boolean,
- *   closed: boolean }} Seat
+ *   closed: boolean, signs: Signs }} Seat
+ * @typedef {{ waiting?: number[], unlocked?: { device: number, allowed: boolean }, shared?: { what: string, with: number, noted: boolean },
+ *   left?: [number, number] }} Signs
  * @typedef {{ id: number, title: string, opens: number, closes: number, duration_ms: number, today: boolean, paper: string, state: string,
  *   ready: number | null }} Exam
  * @typedef {{ name: string, url: string, answers: boolean, heard: number | null }} Server
  * @typedef {{ found: string, statement: string, witnesses: string[] }} Report
  * @typedef {{ medium?: string, electives?: string[], place?: { hall: { name: string }, label: string } }} Correction
  * @typedef {Correction & { id: string, reference: string, candidate: number, at: number, by: string, act: string, kind?: string, text?: string,
- *   report?: Report, entry?: string, from?: number, minutes?: number, entitled?: boolean, added_ms?: number, seat?: string }} Entry
+ *   report?: Report, entry?: string, from?: number, minutes?: number, entitled?: boolean, added_ms?: number, seat?: string, lock?: string }} Entry
  * @typedef {{ answered: number, last_answer: number | null, waiting: number[], entries: Entry[], offered: string[], mediums: { code: string }[],
  *   rooms: { id: string, name: string, own: boolean }[] }} Detail
  * @typedef {{ render: () => import("./dom.js").Child[], refresh?: () => Promise<void>, leave?: () => void }} Screen
@@ -47,6 +49,8 @@ let [heardAt, asked, shown] = [0, 0, 0];
 /** @param {Seat[]} seats by sitting, as the node gives them */
 function sorted(seats) {
   const exams = [...new Set(seats.map((seat) => seat.exam))];
+  // While one node is upgraded, the other may still send none.
+  for (const seat of seats) seat.signs ??= {};
   return seats.sort((one, other) => exams.indexOf(one.exam) - exams.indexOf(other.exam) || order(one.seat, other.seat) || order(rollOf(one), rollOf(other)));
 }
 
@@ -100,6 +104,10 @@ export const rows = (seats = hall.seats) => [...new Set(seats.map(rowOf))];
 export const isOpen = (seat) => ["sitting", "silent", "unsent", "asks"].includes(seat.state);
 /** They are in the room, and have not begun. @param {Seat} seat */
 export const isWaiting = (seat) => ["present", "signing-in", "ready"].includes(seat.state);
+/** Their devices that lack a lock, and the leave to do without. @param {Seat} seat */
+export const unlockedOf = ({ signs: { waiting = [], unlocked } }) => [...waiting, ...(unlocked && !unlocked.allowed ? [unlocked.device] : [])];
+/** The four digits that a device shows of its tag. @param {number} device */
+export const digitsOf = (device) => String(device % 10_000).padStart(4, "0");
 /** The recorded silences and the one that goes on, less the time that was given back. @param {Seat} seat */
 export const lostMs = (seat) => Math.max(0, seat.silent_ms + (seat.deadline && seat.since ? now() - seat.since : 0) - seat.time.lost_ms);
 /** @param {Seat} seat */

@@ -68,15 +68,25 @@ const amountOf = (seat) => ({ n: seat.state === "unsent" ? seat.unsent : Math.ma
 export function lookOf(seat) {
   const { opens = Infinity, closes = 0, duration_ms: lasts = 0, state } = examOf(seat.exam) ?? {};
   const warnFrom = Math.max(opens, Math.min(closes - WARN_BEFORE_MS, Math.max(opens + BEGIN_TAKES_MS, closes - lasts)));
+  const { waiting, unlocked, shared } = seat.signs;
+  if (waiting && seat.state !== "asks") return "no-lock";
   if (isWaiting(seat) && !seat.done && state === "open" && now() >= warnFrom) return "closing";
   if (seat.state === "not-begun" && seat.noted) return "reported";
+  if (seat.state === "sitting" && unlocked && !unlocked.allowed) return "unlocked";
+  if (seat.state === "sitting" && shared && !shared.noted) return `shared-${shared.what}`;
   return seat.unchecked && ["sitting", "handed-in"].includes(seat.state) ? "unchecked" : seat.state;
 }
 
 /** @param {Seat} seat */
 const closeOf = (seat) => ({ time: clock(examOf(seat.exam)?.closes ?? 0) });
+/** Who else has their computer or stick: by seat, or by number if they are in another hall. @param {Seat} seat */
+export function sharing({ signs: { shared } }) {
+  const other = shared && hall.seats.find((one) => one.candidate === shared.with);
+  return { other: other ? labelOf(other) : shared?.with };
+}
 /** @param {Seat} seat */
-export const stateOf = (seat, look = lookOf(seat)) => t(`state.${look}`, { ...amountOf(seat), ...closeOf(seat) });
+export const stateOf = (seat, look = lookOf(seat)) =>
+  t(`state.${look}`, { ...amountOf(seat), ...closeOf(seat), ...sharing(seat) });
 /** @param {Seat} seat */
 export const adviceOf = (seat, look = lookOf(seat)) => t(`advice.${look}`, closeOf(seat));
 /** @param {number} id */
@@ -94,12 +104,18 @@ export function timeParts({ duration_ms: planned, roster_ms: roster, entitled_ms
     parts.length > 1 && line(`= ${duration(parts.reduce((sum, [, ms]) => sum + ms, 0))}`, t("part.all")));
 }
 
+/** The signs that need nobody, by the names of their texts. */
+export const HINTS = { allowed: "◇", left: "↗" };
+/** @param {Seat} seat */
+export const hintOf = ({ signs }) => `${signs.unlocked?.allowed ? HINTS.allowed : ""}${signs.left ? HINTS.left : ""}`;
+
 /** @param {Seat} seat */
 export function square(seat) {
   const length = t("minutes", amountOf(seat));
   const signs = { silent: length, "signing-in": length, asks: t("asks"), unsent: `${seat.unsent} ↑`, unreceived: "↑", "handed-in": "✓", absent: "✕", expected: "–", present: "…", ready: "○" };
   const look = lookOf(seat);
-  const sign = Reflect.get({ ...signs, closing: "!", "not-begun": "!", reported: "!", unchecked: "?" }, look);
+  const ofComputer = { "no-lock": t("asks"), unlocked: "!", "shared-computer": "=", "shared-stick": "=", sitting: hintOf(seat) };
+  const sign = Reflect.get({ ...signs, ...ofComputer, closing: "!", "not-begun": "!", reported: "!", unchecked: "?" }, look);
   return h(`span.seat.${look}`, {}, h("b", {}, labelOf(seat)), " ", h("small", { "aria-hidden": "true" }, sign));
 }
 

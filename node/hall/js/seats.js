@@ -4,8 +4,9 @@ import { h } from "./dom.js";
 import { drafts } from "./drafts.js";
 import { hall, isOpen, isStale, isToday, now, pathOf, rollOf, roomExams, rowOf, rows, search, seatsOf } from "./hall.js";
 import { incidentForSeveral } from "./incidents.js";
+import { waiveAllButton } from "./lock.js";
 import { moreTime } from "./more_time.js";
-import { action, button, examName, fact, lookOf, mark, searchField, square, stateOf, timer, whichExam } from "./parts.js";
+import { HINTS, action, button, examName, fact, hintOf, lookOf, mark, searchField, square, stateOf, timer, whichExam } from "./parts.js";
 import { clock, t } from "./texts.js";
 import { countOf, troubles } from "./troubles.js";
 
@@ -88,6 +89,7 @@ function nextSteps() {
   const unreported = ahead.filter(({ ready }) => !ready);
   const isOver = hall.room.every((id) => seatsOf(id).some((seat) => seat.deadline)) && !hall.seats.some(isOpen);
   return [
+    waiveAllButton(hall.seats),
     ...drafts().map(({ path, name }) => h("a.button", { href: `#report/${path}` }, t("next.draft", { name }))),
     short.length > 0 && h("p", {}, t("next.lost", { n: short.length })),
     short.length > 0 && h("div.row", {}, short.slice(0, LISTED_MAX).map(seatLink)),
@@ -118,10 +120,12 @@ function plans(exam) {
   const legend = Object.entries({ sitting: "", ready: "○", present: "…", "handed-in": "✓", expected: "–", absent: "✕" })
     .filter(([state]) => seats.some((seat) => lookOf(seat) === state))
     .map(([state, sign]) => h("li", {}, h(`span.seat.${state}`, { "aria-hidden": "true" }, sign), t(`state.${state}`)));
+  const hints = Object.entries(HINTS).filter(([, sign]) => seats.some((seat) => lookOf(seat) === "sitting" && hintOf(seat).includes(sign)))
+    .map(([name, sign]) => h("li", {}, h("span.seat", { "aria-hidden": "true" }, sign), t(`hint.${name}`)));
   const others = hall.exams.filter(({ id }) => id !== exam && !hall.room.includes(id));
   return h("div.plan", {},
     seats.length > DRAWN_MAX ? h("p.note", {}, t("too-many-seats")) : exams.flatMap((id) => [hall.exams.length > 1 && h("h3", {}, examName(id)), ...plan(seatsOf(id))]),
-    h("ul.legend", {}, legend), h("p.quiet", {}, t("seats.hint")),
+    h("ul.legend", {}, legend, hints), h("p.quiet", {}, t("seats.hint")),
     h("div.buttons", {}, exam > 0 && h("a.button", { href: "#seats" }, t("all-seats")), others.map(({ id }) => h("a.button", { href: `#seats/${id}` }, examName(id)))));
 }
 

@@ -16,8 +16,9 @@ export function troubles() {
   const looks = hall.seats.map(lookOf);
   const of = (/** @type {string} */ look, tone = "warn") => hall.seats.filter((seat, index) => looks[index] === look && !grouped.has(seat)).map((seat) => (
     { title: seat.name, exam: whichExam(seat), what: stateOf(seat), advice: adviceOf(seat), tone, href: `#candidate/${pathOf(seat)}`, seats: [seat] }));
-  return [...roomExams().flatMap(ofPaper), ...of("asks", "bad"), ...groups, ...of("silent", "bad"), ...of("closing", "bad"), ...of("unreceived"),
-    ...of("unsent"), ...ofServers(), ...of("signing-in"), ...of("unchecked"), ...of("not-begun")];
+  return [...roomExams().flatMap(ofPaper), ...of("asks", "bad"), ...of("no-lock", "bad"), ...groups, ...of("silent", "bad"), ...of("closing", "bad"), ...of("unreceived"),
+    ...of("unsent"), ...ofServers(), ...of("signing-in"), ...of("unlocked"), ...of("shared-stick"), ...of("shared-computer"),
+    ...of("unchecked"), ...of("not-begun")];
 }
 
 /** @returns {Trouble[]} */

@@ -26,8 +26,9 @@ use protocol::{
 use super::{
     Settings,
     rules::{
-        AnswerRequest, Decision, SaveRefusal, Sender, StartRefusal, StartRequest, SubmitOutcome,
-        SubmitRefusal, SubmitRequest, Verdict, decide_answers, decide_expiry, decide_start, decide_submit,
+        AnswerRequest, Decision, LockCheck, LockVerdict, SaveRefusal, Sender, StartRefusal, StartRequest,
+        SubmitOutcome, SubmitRefusal, SubmitRequest, Verdict, decide_answers, decide_expiry, decide_lock,
+        decide_start, decide_submit,
     },
     state::{AttemptState, Place},
     table::{AttemptTable, Slot},
@@ -148,19 +149,33 @@ impl Attempts {
             .map(drop)
     }
 
-    /// Begins, resumes or moves an attempt; afterwards the table holds its epoch and deadline.
+    /// Begins, resumes or moves an attempt; afterwards the table holds its epoch and deadline. A sitting by batch has no `lock`.
     pub async fn start(
         &self,
         key: AttemptKey,
         request: StartRequest<'_>,
+        lock: Option<&LockCheck>,
     ) -> Result<Arc<Slot>, Failure<StartRefusal>> {
         let (slot, turn) = self.turn_of(key).await;
         let when = self.when();
         // Within the turn: of two devices that ask at once, one moves.
         let request = self.within_leave(&slot, request, when.at);
-        let events = slot
+        let mut events = slot
             .read(|state| decide_start(state, request, when.at))
             .map_err(Failure::Refused)?;
+        let verdict =
+            lock.map(|lock| slot.read(|state| decide_lock(state, lock, request.stay, &events, when.at)));
+        match verdict {
+            Some(LockVerdict::Refuse(entry)) => {
+                slot.with_presence(|_, presence| presence.wait(request.device, when.at));
+                if !entry.is_empty() {
+                    self.append(key, when, entry, turn).await?;
+                }
+                return Err(Failure::Refused(StartRefusal::LockNeeded));
+            }
+            Some(LockVerdict::Pass(entry)) => events.extend(entry),
+            None => {}
+        }
         if !events.is_empty() {
             self.append(key, when, events, turn).await?;
         }

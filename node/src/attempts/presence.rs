@@ -73,17 +73,17 @@ impl Presence {
         }
     }
 
-    /// The devices that wait now.
+    /// The devices that wait now to take the attempt from another.
     pub fn waiting(&self, state: &AttemptState, now: Instant) -> Vec<DeviceTag> {
-        let recent = self
-            .sighting
-            .waiting
-            .iter()
-            .filter(|(_, asked)| now.since_ms(*asked) < WAITING_MS);
-        recent
-            .map(|(device, _)| *device)
+        self.refused(now)
             .filter(|device| state.is_at_another(*device))
             .collect()
+    }
+
+    /// The devices that were refused a moment ago, also before the attempt has begun.
+    pub fn refused(&self, now: Instant) -> impl Iterator<Item = DeviceTag> {
+        let all = self.sighting.waiting.iter();
+        all.filter_map(move |(device, asked)| (now.since_ms(*asked) < WAITING_MS).then_some(*device))
     }
 
     /// Adds what another node has seen.

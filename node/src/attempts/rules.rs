@@ -4,6 +4,7 @@
 mod carried;
 mod extend;
 mod handed_in;
+mod lock;
 mod reopen;
 mod save;
 mod staff_time;
@@ -12,6 +13,7 @@ mod submit;
 
 pub use carried::compare_answers;
 pub use extend::{ExtendRefusal, MINUTES_MAX, MoreTime, decide_board_time, decide_extension, due_by_roster};
+pub use lock::{LockCheck, LockVerdict, decide_lock, decide_page_left};
 pub use reopen::{ReopenRefusal, decide_reopening, is_order_due, undo_what_is_ahead};
 pub use save::{AnswerRefusal, AnswerRequest, Decision, SaveRefusal, Sender, Verdict, decide_answers};
 pub use staff_time::{Amount, Extension, TimeDecision, TimeRequest, decide_time};

@@ -7,8 +7,9 @@ use std::collections::BTreeMap;
 
 use protocol::{
     epoch::Epoch,
-    hall::{Act, Entry, EntryId},
+    hall::{Act, Entry, EntryId, FullEntry},
     ids::{AttemptKey, DeviceTag, ItemNo, NodeId, ResponseSeq},
+    lock::Computer,
     merge::{MergedAttempt, PackedItems},
     record::{Event, Record, SubmissionId},
     time::Instant,
@@ -16,6 +17,7 @@ use protocol::{
 };
 
 pub use self::answers::{Answer, Answers, Place};
+use super::computers::Computers;
 
 /// Places that are kept for one submission: one a log that holds it is all that receipts need.
 const PLACES_MAX: usize = 8;
@@ -53,6 +55,8 @@ pub struct AttemptState {
     pub signed_in_here: bool,
     /// The hall's entries among its incidents, the oldest first.
     pub entries: Vec<(EntryId, Entry)>,
+    /// The entries about its computers, which `entries` lacks.
+    pub computers: Computers,
 }
 
 impl AttemptState {
@@ -67,6 +71,7 @@ impl AttemptState {
             served_by: BTreeMap::new(),
             signed_in_here: false,
             entries: Vec::new(),
+            computers: Computers::default(),
         }
     }
 
@@ -102,6 +107,10 @@ impl AttemptState {
                         .partition_point(|(known, other)| (other.at, *known) < (entry.at, id));
                     self.entries.reserve_exact(1);
                     self.entries.insert(place, (id, entry));
+                } else if let Some(id) = EntryId::of_record(*id)
+                    && let Some(entry) = FullEntry::read(&self.merged.incidents, id)
+                {
+                    self.computers.note(id, entry);
                 }
             }
             Event::Extended { .. }
@@ -177,6 +186,15 @@ impl AttemptState {
     /// Whether another device than this one holds the attempt.
     pub fn is_at_another(&self, device: DeviceTag) -> bool {
         self.merged.epoch().is_some_and(|epoch| epoch.device != device)
+    }
+
+    /// The computer that holds the attempt, and since when that is recorded. `None` in a sitting by batch, and once it is handed in.
+    pub fn computer(&self) -> Option<(Instant, &Computer)> {
+        let epoch = self
+            .merged
+            .epoch()
+            .filter(|_| self.merged.submission().is_none())?;
+        self.computers.used_by(epoch.device)
     }
 
     /// Whether the last leave that an invigilator gave is for this device, and still holds. Any move to another device uses it up.

@@ -15,6 +15,7 @@ use protocol::{
     hall::{Hall, HallCodes, HallId, Seat},
     hash::Hash,
     ids::{CandidateId, NodeId, PaperRef, Revision, SittingId},
+    lock::ExamLock,
     needs::Needs,
     roster::Candidate,
     site::SiteInfo,
@@ -42,6 +43,8 @@ pub struct Catalogue {
     pub entrants: BTreeMap<ExamId, Arc<Paged<Entrant>>>,
     /// What candidates see each exam called.
     pub exam_titles: HashMap<ExamId, String>,
+    /// Of the exams that need a lock, or have needed one.
+    pub locks: HashMap<ExamId, ExamLock>,
     /// Who stood in the roster or in an exam before, and is in none now, see [`crate::attempts::eligibility`].
     pub former_candidates: Arc<HashMap<CandidateId, Candidate>>,
     /// Needs beside extra time, of those who have any. Personal: never logged.
@@ -133,6 +136,7 @@ impl Catalogue {
                 | Document::Retired(_)
                 | Document::Amendment(_) => {}
                 Document::ExamTitle(exam, title) => drop(catalogue.exam_titles.insert(*exam, title.clone())),
+                Document::Lock(lock) => catalogue.locks.extend([(lock.exam, *lock)]),
                 Document::Edition(notice) => catalogue.closed.extend(&notice.sittings),
                 Document::HallCodes(codes) => catalogue.hall_codes = codes.clone(),
                 Document::TelephoneKey(key) => catalogue.telephone_key = Some(*key),
@@ -193,6 +197,16 @@ impl Catalogue {
     /// The title of the exam that this is a sitting of.
     pub fn exam_title(&self, sitting: &Sitting) -> Option<&str> {
         self.exam_titles.get(&sitting.exam()?).map(String::as_str)
+    }
+
+    /// The lock of the exam that this is a sitting of, also if it is no longer required.
+    pub fn lock(&self, sitting: &Sitting) -> Option<&ExamLock> {
+        self.locks.get(&sitting.exam()?)
+    }
+
+    /// Whether this sitting can be begun only at a locked computer.
+    pub fn needs_lock(&self, sitting: &Sitting) -> bool {
+        self.lock(sitting).is_some_and(|lock| lock.is_required)
     }
 
     /// Whether the board has closed this sitting's exam. Its attempts then get no more time, but answers are still kept.

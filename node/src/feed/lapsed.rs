@@ -119,6 +119,7 @@ fn is_needed(key: &DocumentKey) -> bool {
         | Reopenings
         | WebCertificates
         | HallCodes
+        | DocumentKey::Lock(_)
         | DocumentKey::Retired => false,
     }
 }

@@ -38,6 +38,9 @@ pub(super) fn log_change(stored: &Stored) {
             tracing::info!(revision, page = page.page, "candidates of an exam changed");
         }
         Document::ExamTitle(..) => tracing::info!(revision, "exam known"),
+        Document::Lock(lock) => {
+            tracing::info!(revision, required = lock.is_required, "an exam's lock changed")
+        }
         Document::Edition(notice) => {
             let (edition, closes) = (notice.edition.number, notice.sittings.len());
             tracing::info!(revision, edition, closes, "answer sheets of an exam signed");

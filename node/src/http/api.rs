@@ -93,7 +93,8 @@ fn before_the_exam() -> [Route; 4] {
                 409,
                 "With `retry_after_ms`: `not-open`; `not-released`; `no-paper` (the sealed paper has not come to this node, and \
                  nobody's time begins); `clock-unconfirmed` (the node was off and does not know the time); `unlock-needed` (with \
-                 `device`: once the invigilator has unlocked the attempt for it, the same request works). Without: `closed`; \
+                 `device`: once the invigilator has unlocked the attempt for it, the same request works); `lock-needed` (with \
+                 `device`: the exam needs a locked computer, or the invigilator's leave for this one). Without: `closed`; \
                  `open-elsewhere`; `other-exam-open` (another exam of the candidate is open). With `reopened_at` where people \
                  opened the attempt again after it was submitted.",
             )

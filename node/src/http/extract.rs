@@ -12,6 +12,7 @@ use http_body_util::BodyExt;
 use protocol::{
     epoch::Epoch,
     ids::AttemptKey,
+    lock::Lock,
     time::Instant,
     token::{AttemptClaim, Claims},
 };
@@ -34,6 +35,15 @@ pub struct JsonBody<T>(pub T);
 /// A caller of whom no token is asked, and their address for rate limits.
 #[derive(Debug)]
 pub struct Anyone(pub IpAddr);
+
+/// What a request's connection and headers say about its computer.
+#[derive(Debug)]
+pub struct Client {
+    /// As this node sees it.
+    pub address: IpAddr,
+    /// The exam stick, if the browser names one.
+    pub stick: Option<Lock>,
+}
 
 /// The claims of a sign-in's or an attempt's token.
 #[derive(Debug)]
@@ -208,5 +218,16 @@ impl<S: Send + Sync> FromRequestParts<S> for Anyone {
     async fn from_request_parts(parts: &mut Parts, _: &S) -> Result<Self, Problem> {
         let address = parts.extensions.get::<PeerAddress>().map(|peer| Self(peer.0));
         address.ok_or_else(|| Problem::bad_request("the connection has no address"))
+    }
+}
+
+impl<S: Send + Sync> FromRequestParts<S> for Client {
+    type Rejection = Problem;
+
+    async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, Problem> {
+        let Anyone(address) = Anyone::from_request_parts(parts, state).await?;
+        let agent = parts.headers.get(header::USER_AGENT);
+        let stick = agent.and_then(|agent| Lock::of_user_agent(agent.to_str().ok()?));
+        Ok(Self { address, stick })
     }
 }

@@ -114,6 +114,17 @@ pub struct StartForm {
     /// copy of the sign-in's token without it is another device.
     #[schemars(with = "Option<String>", pattern("^[0-9a-fA-F]{32}$"))]
     pub begin: Option<StartSecret>,
+    /// What Safe Exam Browser tells the page, if it runs in one. The exam stick names itself in `User-Agent` instead.
+    pub seb: Option<SebForm>,
+}
+
+/// By what a node knows Safe Exam Browser with the exam's file.
+#[derive(Debug, Deserialize, JsonSchema)]
+pub struct SebForm {
+    /// The page's address as it was first loaded, which may be another node's.
+    pub url: String,
+    /// `SafeExamBrowser.security.configKey`: the SHA-256 of that address and the Config Key, in hexadecimal.
+    pub hash: String,
 }
 
 /// The reply to `POST sittings/{id}/start`.

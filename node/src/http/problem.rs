@@ -340,6 +340,7 @@ impl From<StartRefusal> for Problem {
                 "The invigilator must unlock the exam",
                 Some(UNLOCK_RETRY),
             ),
+            StartRefusal::LockNeeded => ("lock-needed", "This computer is not locked", Some(UNLOCK_RETRY)),
         };
         let problem = Self::new(slug, title, StatusCode::CONFLICT, refusal);
         match wait {

@@ -8,6 +8,7 @@ mod scan;
 mod seat;
 mod servers;
 mod session;
+mod signs;
 mod view;
 
 pub use actions::RecordForm;

@@ -108,6 +108,10 @@ fn of_sites() -> Vec<(&'static str, Document)> {
                 papers: [PAPER].into(),
             }),
         ),
+        (
+            "1a 09 01 03x32",
+            Document::Lock(crate::lock::ExamLock::new(ExamId(9), true, Hash([3; 32]))),
+        ),
     ]
 }
 
@@ -318,6 +322,7 @@ fn keys_of_documents() {
         ("15", DocumentKey::HallCodes),
         ("16", DocumentKey::Site),
         ("17", DocumentKey::Retired),
+        ("1809", DocumentKey::Lock(ExamId(9))),
     ]);
 }
 

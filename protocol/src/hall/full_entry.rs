@@ -11,7 +11,13 @@ use std::{collections::BTreeMap, fmt};
 use serde::{Deserialize, Serialize};
 
 use super::{Act, Correction, Day, EntryId, HallId, IncidentKind};
-use crate::{ids::GrantId, limits::NOTE_CHARS_MAX, record::Event, time::Instant};
+use crate::{
+    ids::{DeviceTag, GrantId},
+    limits::NOTE_CHARS_MAX,
+    lock::Computer,
+    record::Event,
+    time::Instant,
+};
 
 /// Of each text in an entry: about two typed pages.
 pub const TEXT_CHARS_MAX: usize = 4_000;
@@ -77,6 +83,19 @@ pub enum Deed {
         /// Of the code that was used.
         generation: u32,
     },
+    /// An exam was begun at this computer, or moved there.
+    ComputerUsed(Computer),
+    /// The exam needs a lock, and this computer asked for it without one.
+    ComputerRefused(Computer),
+    /// A device may have this attempt without a lock.
+    LockWaived {
+        /// No other may.
+        device: DeviceTag,
+        /// The reason.
+        why: String,
+    },
+    /// The page says that something else had the screen or the keyboard for some seconds. A system's message does that too.
+    PageLeft,
     /// Any other.
     #[serde(untagged)]
     Act(Act),
@@ -216,6 +235,10 @@ impl fmt::Display for FullEntry {
             Deed::CodeReplaced { generation, .. } => {
                 write!(f, "signed in with replacement code {generation}")?;
             }
+            Deed::ComputerUsed(computer) => write!(f, "at computer {computer}")?,
+            Deed::ComputerRefused(computer) => write!(f, "not let in at computer {computer}")?,
+            Deed::LockWaived { why, .. } => write!(f, "computer without a lock allowed ({why})")?,
+            Deed::PageLeft => f.write_str("the exam page was out of view for a while")?,
             Deed::Act(act) => {
                 let (at, by, act) = (self.at, String::new(), act.clone());
                 super::Entry { at, by, act }.fmt(f)?;
@@ -248,12 +271,18 @@ impl Deed {
             Self::Incident { report: Some(_), .. } => Err(TooLong),
             Self::Incident { text, .. }
             | Self::TimeAdded { why: text, .. }
+            | Self::LockWaived { why: text, .. }
             | Self::Act(
                 Act::MoreTime { why: text, .. }
                 | Act::Reopened { why: text }
                 | Act::ForNode { what: text, .. },
             ) => within(text, TEXT_CHARS_MAX),
-            Self::Corrected(_) | Self::CodeReplaced { .. } | Self::Act(_) => Ok(0),
+            Self::Corrected(_)
+            | Self::CodeReplaced { .. }
+            | Self::ComputerUsed(_)
+            | Self::ComputerRefused(_)
+            | Self::PageLeft
+            | Self::Act(_) => Ok(0),
         }
     }
 
@@ -271,7 +300,12 @@ impl Deed {
                 entitled,
                 why,
             },
-            Self::Corrected(_) | Self::CodeReplaced { .. } => return None,
+            Self::Corrected(_)
+            | Self::CodeReplaced { .. }
+            | Self::ComputerUsed(_)
+            | Self::ComputerRefused(_)
+            | Self::LockWaived { .. }
+            | Self::PageLeft => return None,
             Self::Act(act) => act,
         };
         if let Act::MoreTime { why, .. } | Act::Reopened { why } | Act::ForNode { what: why, .. } = &mut act {

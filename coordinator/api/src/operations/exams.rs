@@ -23,7 +23,7 @@ operations! {
     Get "/api/v1/exams/{exam}", Records,
     GetExam { exam: String } => ExamDetail;
 
-    /// Changes what an exam's admit cards say about it.
+    /// Changes what an exam's admit cards say about it, or whether it needs locked computers.
     Post "/api/v1/exams/{exam}", Manage,
     UpdateExam { exam: String } with ExamChange => ExamDetail;
 
@@ -40,6 +40,14 @@ operations! {
         /// As an Excel workbook, and not as CSV.
         workbook: bool,
     } => Download as [CSV, XLSX];
+
+    /// Gives the files for Safe Exam Browser of an exam that needs locked computers: one for each node that has the exam.
+    Get "/api/v1/exams/{exam}/seb", Halls,
+    ListSebFiles {
+        exam: String,
+        /// Its name or number. Left out: all that the caller sees.
+        district: Option<String>,
+    } => Vec<SebFile>;
 
     /// Shows the seats that a draw would give. Changes nothing.
     Post "/api/v1/exams/{exam}/allotment/preview", Manage,
@@ -78,6 +86,27 @@ pub struct ExamChange {
     pub board: Option<String>,
     /// How long before a sitting opens its candidates must be at the venue.
     pub report_before_minutes: Option<u16>,
+    /// Whether candidates can begin only with the exam stick or in Safe Exam Browser. A new exam does not need that.
+    pub needs_lock: Option<bool>,
+}
+
+/// The settings with which Safe Exam Browser opens one node's exam page. The other nodes of that exam centre or district take them too.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+pub struct SebFile {
+    /// The district's name.
+    pub district: String,
+    /// The exam centre whose own node it is. Empty for a district's node, which serves all exam centres without any.
+    pub venue: String,
+    /// The node's name.
+    pub node: String,
+    /// The address that the file opens.
+    pub url: String,
+    /// Ends Safe Exam Browser before the receipt. For staff only.
+    pub quit_password: String,
+    /// What to call the file.
+    pub name: String,
+    /// Its content. With any change to a setting, the nodes refuse it.
+    pub text: String,
 }
 
 /// What people register for, and get one result in.
@@ -91,6 +120,9 @@ pub struct ExamRow {
     pub board: String,
     /// How long before a sitting opens its candidates must be at the venue.
     pub report_before_minutes: u16,
+    /// Whether candidates can begin only with the exam stick or in Safe Exam Browser.
+    #[serde(default)]
+    pub needs_lock: bool,
     /// Its candidates, without those who were removed.
     pub registered: u64,
     /// Those of them who have a seat.

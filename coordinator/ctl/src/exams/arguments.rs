@@ -24,7 +24,7 @@ pub(crate) enum ExamCommand {
         #[arg(long, value_name = "DURATION", value_parser = minutes)]
         report_before: Option<u16>,
     },
-    /// Changes what an exam's admit cards say about it
+    /// Changes what an exam's admit cards say about it, or whether it needs locked computers
     #[command(group(ArgGroup::new("change").required(true).multiple(true)))]
     Set {
         /// Its name, as `exam list` shows it
@@ -38,7 +38,12 @@ pub(crate) enum ExamCommand {
         /// How long before a sitting opens its candidates must be at the venue, such as 90m
         #[arg(long, group = "change", value_name = "DURATION", value_parser = minutes)]
         report_before: Option<u16>,
+        /// Whether candidates can begin only with the exam stick or in Safe Exam Browser; a new exam has `no`
+        #[arg(long, group = "change", value_name = "yes|no", value_parser = yes_or_no)]
+        lock: Option<bool>,
     },
+    /// Writes the files for Safe Exam Browser, one for each node, and prints the passwords that end it
+    Seb(SebOptions),
     /// Lists the exams, the newest first
     List,
     /// Says where an exam stands, what comes next, and what is wrong
@@ -97,6 +102,18 @@ pub(crate) struct ExportOptions {
 }
 
 #[derive(Debug, clap::Args)]
+pub(crate) struct SebOptions {
+    /// Its name, as `exam list` shows it
+    pub(super) name: String,
+    /// The folder to write them to; files of the same names are replaced
+    #[arg(long, value_name = "DIR")]
+    pub(super) out: PathBuf,
+    /// Only this district, by name or number
+    #[arg(long)]
+    pub(super) district: Option<String>,
+}
+
+#[derive(Debug, clap::Args)]
 pub(crate) struct Among {
     /// Only this district, by name or number
     #[arg(long)]
@@ -112,6 +129,14 @@ fn minutes(text: &str) -> Result<u16, String> {
         .ok()
         .filter(|_| seconds.is_multiple_of(60));
     minutes.ok_or_else(|| "write whole minutes, such as 60m or 1h30m".to_owned())
+}
+
+fn yes_or_no(text: &str) -> Result<bool, String> {
+    match text {
+        "yes" => Ok(true),
+        "no" => Ok(false),
+        _ => Err("write yes or no".to_owned()),
+    }
 }
 
 fn percent(text: &str) -> Result<u8, String> {

@@ -1,6 +1,6 @@
 //! Exams and allotments as text.
 
-use ops_api::operations::exams::{Allotment, ExamDetail, ExamRow, ExamStep, VenueFill};
+use ops_api::operations::exams::{Allotment, ExamDetail, ExamRow, ExamStep, SebFile, VenueFill};
 
 use crate::{output::table, sittings, times};
 
@@ -85,6 +85,12 @@ pub(super) fn detail(detail: &ExamDetail) -> String {
             exam.registered, exam.seated, exam.cards
         ),
     ];
+    if exam.needs_lock {
+        lines.push(format!(
+            "locked computers only; `parikshactl exam seb {} --out DIR` writes the files for Safe Exam Browser",
+            exam.name
+        ));
+    }
     for (heading, counts) in [("categories", &detail.categories), ("mediums", &detail.mediums)] {
         if counts.iter().any(|(name, _)| !name.is_empty()) {
             let one = |(name, count): &(String, u64)| {
@@ -115,6 +121,18 @@ pub(super) fn detail(detail: &ExamDetail) -> String {
     );
     lines.push(format!("next: {}", next_step(exam)));
     lines.join("\n")
+}
+
+pub(super) fn seb_files(files: &[SebFile]) -> String {
+    let cells = |one: &SebFile| {
+        [&one.district, &one.venue, &one.name, &one.url, &one.quit_password]
+            .map(String::clone)
+            .to_vec()
+    };
+    table(
+        &["district", "venue", "file", "opens", "quit password"],
+        files.iter().map(cells),
+    )
 }
 
 pub(super) fn allotment(allotment: &Allotment) -> String {

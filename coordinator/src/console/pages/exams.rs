@@ -1,5 +1,6 @@
 //! The list of exams, and one exam as the steps from its applications to its results.
 
+pub(crate) mod lock;
 pub(crate) mod seats;
 
 use ops_api::{
@@ -231,6 +232,7 @@ pub(crate) async fn update(cx: Context) -> Outcome {
         title: cx.form.get("title")?,
         board: cx.form.get("board")?,
         report_before_minutes: cx.form.get("report")?,
+        needs_lock: None,
     };
     cx.call(UpdateExam {
         exam: cx.form.text("exam"),

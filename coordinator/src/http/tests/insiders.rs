@@ -5,6 +5,7 @@ mod cases;
 mod door;
 mod editions;
 mod hall;
+mod lock;
 mod mediums;
 mod objections;
 mod properties;

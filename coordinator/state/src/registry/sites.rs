@@ -275,6 +275,11 @@ impl Registry {
         self.site_key("access codes", site, 0)
     }
 
+    /// It has no generation: files that were handed out must outlast a node's removal.
+    pub(crate) fn lock_secret(&self, site: Site, exam: protocol::exam::ExamId) -> Option<Hash> {
+        self.site_key(&format!("lock of exam {}", exam.0), site, 0)
+    }
+
     pub(crate) fn site_info(&self, site: Site) -> Option<SiteInfo> {
         let venue = self.sites.rows.get(&site)?.venue.clone();
         Some(SiteInfo::new(site, venue, self.code_key(site)?))

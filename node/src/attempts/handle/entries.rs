@@ -9,7 +9,10 @@ use protocol::{
 
 use super::{Attempts, Slot};
 use crate::{
-    attempts::{rules::decide_staff_submit, state::AttemptState},
+    attempts::{
+        rules::{decide_page_left, decide_staff_submit},
+        state::AttemptState,
+    },
     log::AppendError,
 };
 
@@ -75,6 +78,14 @@ impl Attempts {
             events.map_or_else(Vec::new, |events| events.into_iter().chain(entry()).collect())
         })
         .await
+    }
+
+    /// A page says how often it was left. A failure costs nobody anything, and the next heartbeat says it again.
+    pub async fn note_page_left(&self, key: AttemptKey, device: DeviceTag, times: u16) {
+        let decide = |state: &AttemptState, now: Instant| decide_page_left(state, device, times, now);
+        if let Err(error) = self.complete(key, decide).await {
+            tracing::debug!(%error, "that a page was left is not recorded yet");
+        }
     }
 
     /// A device made a request. One that the attempt has left does not count.

@@ -155,7 +155,7 @@ async fn start_at(
         release: ReleaseState::Released,
         stay: None,
     };
-    let slot = attempts.start(KEY, request).await?;
+    let slot = attempts.start(KEY, request, None).await?;
     Ok(slot.read(|state| state.merged.epoch()).unwrap())
 }
 

@@ -93,6 +93,11 @@ pub enum StartRefusal {
         /// Whose it is.
         candidate: CandidateId,
     },
+    /// The exam needs a locked computer, and no invigilator has allowed this one without.
+    #[error(
+        "this exam needs the exam stick, or Safe Exam Browser with the exam's file; the invigilator can allow this computer on the hall page"
+    )]
+    LockNeeded,
 }
 
 /// The events that begin an attempt or take it over; none when it simply goes on. More time that people granted at a node

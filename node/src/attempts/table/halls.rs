@@ -1,11 +1,12 @@
-//! The few hall entries that change what other requests may do: corrections, and replaced codes. Without this index, each hall's view
-//! and each token's check would walk the whole table.
+//! The few hall entries that concern other attempts than their own: corrections, replaced codes and sticks. Without this index, each
+//! hall's view and each token's check would walk the whole table.
 
 use std::{collections::BTreeMap, sync::PoisonError};
 
 use protocol::{
     hall::{Act, Day, Deed, EntryId, FullEntry, HallId},
     ids::{AttemptKey, CandidateId, GrantId, SittingId},
+    lock::{Computer, Lock},
 };
 
 use super::AttemptTable;
@@ -17,6 +18,7 @@ pub(super) struct HallIndex {
     /// Each list begins with the oldest.
     corrections: BTreeMap<AttemptKey, Vec<(EntryId, FullEntry)>>,
     generations: BTreeMap<(HallId, Day), u32>,
+    sticks: BTreeMap<String, Vec<AttemptKey>>,
 }
 
 impl AttemptTable {
@@ -35,6 +37,11 @@ impl AttemptTable {
             let all = index.corrections.range(first..=last);
             all.map(|(key, _)| key.candidate).collect()
         })
+    }
+
+    /// Every attempt that has ever used the stick with this number.
+    pub fn used_stick(&self, stick: &str) -> Vec<AttemptKey> {
+        self.read_index(|index| index.sticks.get(stick).cloned().unwrap_or_default())
     }
 
     /// Of the newest code that anybody has signed in with, at any node that this one has heard.
@@ -68,6 +75,15 @@ impl AttemptTable {
                 all.retain(|(known, _)| *known != id);
                 all.push((id, entry));
                 all.sort_by_key(|(id, entry)| (entry.at, *id));
+            }),
+            Deed::ComputerUsed(Computer {
+                lock: Lock::Stick { stick },
+                ..
+            }) => self.change_index(|index| {
+                let all = index.sticks.entry(stick).or_default();
+                if !all.contains(&state.key) {
+                    all.push(state.key);
+                }
             }),
             _ => {}
         }

@@ -19,8 +19,8 @@ const FILES: &[(&str, &str)] = files! {
     "texts": ["en.json", "hi.json", "mr.json"],
     "js": [
         "app.js", "attendance.js", "camera.js", "candidate.js", "client.js", "correct.js", "day_end.js", "dialog.js", "dom.js", "drafts.js",
-        "group.js", "hall.js", "help.js", "incidents.js", "more_time.js", "no_line.js", "parts.js", "report.js", "seats.js", "servers.js",
-        "sheets.js", "sign_in.js", "texts.js", "troubles.js"
+        "group.js", "hall.js", "help.js", "incidents.js", "lock.js", "more_time.js", "no_line.js", "parts.js", "report.js", "seats.js",
+        "servers.js", "sheets.js", "sign_in.js", "texts.js", "troubles.js"
     ]
 };
 

@@ -1,4 +1,4 @@
-//! `POST /api/v1/attempt/heartbeat`: the page says that it is there, for the hall page. Nothing is written.
+//! `POST /api/v1/attempt/heartbeat`: the page says that it is there, for the hall page. Only a new count in `left` is written.
 
 use axum::{Json, extract::State};
 use schemars::JsonSchema;
@@ -16,6 +16,9 @@ pub struct Heartbeat {
     /// How many answers have waited on the device for longer than a save takes.
     #[serde(default)]
     unsent: u16,
+    /// How often the page was out of view for some seconds, at this device and in this attempt.
+    #[serde(default)]
+    left: u16,
 }
 
 /// The node has nothing to say to a heartbeat.
@@ -33,6 +36,12 @@ pub async fn heartbeat(
         backend
             .attempts()
             .hear(&slot, token.claims.device, Some(form.unsent), backend.when().at);
+        if form.left > 0 {
+            backend
+                .attempts()
+                .note_page_left(token.key(), token.claims.device, form.left)
+                .await;
+        }
     }
     Ok(Json(HeartbeatReply {}))
 }

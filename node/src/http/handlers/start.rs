@@ -12,6 +12,7 @@ use protocol::{
     deadline,
     epoch::Epoch,
     ids::{AttemptKey, DeviceTag, GrantId, ResponseSeq, SittingId},
+    lock::{Computer, Lock, seb},
     order,
     outline::Outline,
     roster::Candidate,
@@ -25,15 +26,15 @@ use crate::{
     attempts::{
         DeviceNumber, Failure,
         placement::Placement,
-        rules::{Elsewhere, ReleaseState, StartRefusal, StartRequest, sees_questions},
+        rules::{Elsewhere, LockCheck, ReleaseState, StartRefusal, StartRequest, sees_questions},
         state::AttemptState,
         tokens::{Device, DeviceProof, Keys},
     },
     feed::Catalogue,
     http::{
         backend::{Backend, candidate, district, not_withdrawn, notice, sitting_of, token_keys},
-        extract::{JsonBody, SignedIn},
-        forms::{BoardForm, StartForm, StartReply, held_responses},
+        extract::{Client, JsonBody, SignedIn},
+        forms::{BoardForm, SebForm, StartForm, StartReply, held_responses},
         problem::{Extensions, Problem},
     },
 };
@@ -42,7 +43,7 @@ use crate::{
 pub async fn start(
     State(backend): State<Backend>,
     SignedIn(claims): SignedIn,
-    Path(id): Path<u32>,
+    (Path(id), client): (Path<u32>, Client),
     JsonBody(form): JsonBody<StartForm>,
 ) -> Result<Json<StartReply>, Problem> {
     backend.limiter().start(&claims)?;
@@ -77,7 +78,8 @@ pub async fn start(
         release: release_state(release.is_some(), backend.feed().has_blob(notice.blob)),
         stay,
     };
-    let started = backend.attempts().start(key, request).await;
+    let lock = lock_check(&catalogue, sitting, claims.device, client, &form);
+    let started = backend.attempts().start(key, request, lock.as_ref()).await;
     let slot = started.map_err(|failure| refused(&backend, key, failure, claims.device))?;
     backend.attempts().note_needs(key, &listing.needs()).await;
     let state = slot.read(Clone::clone);
@@ -113,6 +115,32 @@ pub async fn start(
     };
     let sits = sees_questions(&state, token.device, stay);
     Ok(Json(if sits { answer } else { receipt_only(answer) }))
+}
+
+/// `None` in a sitting by batch, where nothing is recorded of computers.
+fn lock_check(
+    catalogue: &Catalogue,
+    sitting: &Sitting,
+    device: DeviceTag,
+    client: Client,
+    form: &StartForm,
+) -> Option<LockCheck> {
+    sitting.exam()?;
+    let of_seb = |SebForm { url, hash }: &SebForm| {
+        let expected = catalogue
+            .lock(sitting)
+            .map(|lock| seb::Settings::new(lock, url).page_hash(url));
+        if expected.is_some_and(|expected| hash.parse().ok() == Some(expected)) {
+            Lock::Seb
+        } else {
+            Lock::OtherSeb
+        }
+    };
+    let lock = client.stick.or_else(|| form.seb.as_ref().map(of_seb));
+    Some(LockCheck {
+        computer: Computer::new(device, client.address, lock.unwrap_or(Lock::None)),
+        is_required: catalogue.needs_lock(sitting),
+    })
 }
 
 /// The token comes before the roster, which may have changed since the attempt began at a node that this one has not heard from.
@@ -206,11 +234,14 @@ fn release_state(has_key: bool, has_paper: bool) -> ReleaseState {
 
 /// Who has to wait for the invigilator is told by which number; who holds a receipt, that people opened the exam again.
 fn refused(backend: &Backend, key: AttemptKey, failure: Failure<StartRefusal>, device: DeviceTag) -> Problem {
-    let is_locked = matches!(failure, Failure::Refused(StartRefusal::UnlockNeeded { .. }));
+    let must_wait = matches!(
+        failure,
+        Failure::Refused(StartRefusal::UnlockNeeded { .. } | StartRefusal::LockNeeded)
+    );
     let slot = backend.attempts().table().get(key);
     Problem::from(failure).with(&Extensions {
         reopened_at: slot.and_then(|slot| slot.read(|state| state.merged.reopened_until())),
-        device: is_locked.then(|| DeviceNumber::of(device).to_string()),
+        device: must_wait.then(|| DeviceNumber::of(device).to_string()),
         ..Extensions::default()
     })
 }

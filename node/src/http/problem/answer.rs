@@ -37,7 +37,7 @@ pub(in crate::http) struct Extensions {
     /// With 507 and 503: the URLs of the district's other nodes, the least loaded first; go on there.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(in crate::http) nodes: Option<Vec<String>>,
-    /// With `unlock-needed`: the four digits by which the invigilator tells this device from others that wait.
+    /// With `unlock-needed` and `lock-needed`: the four digits by which the invigilator tells this device from others that wait.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(in crate::http) device: Option<String>,
     /// With `sign-in-refused`: number and code are right, and the candidate's nearest sitting is served elsewhere.

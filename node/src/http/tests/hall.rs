@@ -2,6 +2,7 @@
 
 mod codes;
 mod corrections;
+mod lock;
 mod room;
 mod time;
 

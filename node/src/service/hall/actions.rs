@@ -61,6 +61,12 @@ impl Service {
         let catalogue = self.deps.feed.catalogue();
         let stands_with = match &mut deed {
             Deed::Act(Act::ComputerChecked) => sitting,
+            Deed::LockWaived { why, .. } if !why.trim().is_empty() && candidates.len() <= 1 => sitting,
+            Deed::LockWaived { .. } => {
+                return Err(Error::Invalid(
+                    "a computer without a lock is allowed for one candidate, and with a reason".into(),
+                ));
+            }
             Deed::Act(Act::Present | Act::Absent | Act::CrossedOut { .. })
             | Deed::Incident { report: None, .. } => catalogue.original_of(sitting),
             Deed::Incident {

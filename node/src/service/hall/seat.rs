@@ -13,6 +13,7 @@ use protocol::{
 };
 use serde::Serialize;
 
+use super::signs::Signs;
 use crate::{
     attempts::{
         eligibility,
@@ -62,6 +63,7 @@ pub(super) struct SeatView {
     pub(super) unchecked: Option<DoorCase>,
     #[serde(flatten)]
     pub(super) written: Remarks,
+    pub(super) signs: Signs,
     /// Whether the seat is free for somebody else.
     pub(super) done: bool,
     pub(super) deadline: Option<Instant>,
@@ -265,18 +267,18 @@ impl<'a> Exam<'a> {
         if let Some(slot) = slot(sitting.id) {
             slot.with_presence(|state, presence| {
                 self.after_the_start(&mut view, state, presence);
+                view.signs.read(state, presence, self.now);
                 if state.merged.started.is_some() {
                     view.time = TimeParts::of(sitting, board, extra_permille, Some(&state.merged));
                     view.electives = choices::fixed(&state.merged);
                 }
             });
         }
+        if !catalogue.needs_lock(sitting) {
+            view.signs.ignore_lock();
+        }
         if view.deadline.is_none() && self.now >= sitting.closes && catalogue.stopped(sitting).is_none() {
-            view.state = match DoorCase::of(view.present, Progress::Missed, || true) {
-                Some(_) => SeatState::NotBegun,
-                None if view.present.is_some() => SeatState::Absent,
-                None => SeatState::Expected,
-            };
+            view.state = missed(view.present);
         }
         view.done = !self.is_unfinished(&view) && view.state != SeatState::Unreceived;
         Some(view)
@@ -286,9 +288,12 @@ impl<'a> Exam<'a> {
         for (id, entry) in &state.entries {
             match &entry.act {
                 Act::Present | Act::Absent => view.marked = Some(entry.at),
-                Act::Incident { .. } if entry.at >= self.original.closes => {
+                Act::Incident { .. } => {
                     let crossed_out = Act::CrossedOut { entry: *id };
-                    view.written.noted |= state.entries.iter().all(|(_, other)| other.act != crossed_out);
+                    if state.entries.iter().all(|(_, other)| other.act != crossed_out) {
+                        view.written.noted |= entry.at >= self.original.closes;
+                        view.signs.incident = Some(entry.at);
+                    }
                 }
                 _ => {}
             }
@@ -370,5 +375,14 @@ impl<'a> Exam<'a> {
             None if view.unsent > 0 => SeatState::Unsent,
             None => SeatState::Sitting,
         };
+    }
+}
+
+/// The state of somebody who had not begun at the close.
+fn missed(present: Option<bool>) -> SeatState {
+    match DoorCase::of(present, Progress::Missed, || true) {
+        Some(_) => SeatState::NotBegun,
+        None if present.is_some() => SeatState::Absent,
+        None => SeatState::Expected,
     }
 }

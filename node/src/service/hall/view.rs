@@ -18,6 +18,7 @@ use super::{
     correct::Offer,
     days::{MARGIN_MS, is_due, originals},
     seat::{Exam, SeatState, SeatView},
+    signs,
 };
 use crate::{
     attempts::DeviceNumber,
@@ -115,10 +116,12 @@ impl Service {
         let wanted = wanted.map(|id| catalogue.original_of(id));
         let wanted = exams.all.iter().copied().find(|one| Some(one.id) == wanted);
         let room = wanted.map_or_else(|| exams.room.clone(), |one| vec![one]);
-        let mut seats = Vec::new();
+        let mut seats = Vec::<SeatView>::new();
         for sitting in &room {
             seats.extend(Exam::new(self, catalogue, sitting).seats_in(hall));
         }
+        let all_signs = seats.iter_mut().map(|seat| (seat.candidate, &mut seat.signs));
+        signs::compare(self.deps.attempts.table(), all_signs.collect());
         let tag = format!(
             "{:x}",
             BuildHasherDefault::<DefaultHasher>::default().hash_one(&seats)

@@ -1,0 +1,60 @@
+//! What an attempt's entries say about its computers, parsed once: the hall page asks every two seconds. Pure.
+
+use protocol::{
+    hall::{Deed, EntryId, FullEntry},
+    ids::DeviceTag,
+    lock::Computer,
+    time::Instant,
+};
+
+/// The entries about computers, the oldest first.
+#[derive(Debug, Clone, Default)]
+pub struct Computers(Vec<(Instant, EntryId, Deed)>);
+
+impl Computers {
+    /// Takes any entry, in any order and more than once.
+    pub(super) fn note(&mut self, id: EntryId, entry: FullEntry) {
+        if matches!(
+            entry.deed,
+            Deed::ComputerUsed(_) | Deed::ComputerRefused(_) | Deed::LockWaived { .. } | Deed::PageLeft
+        ) {
+            self.0.retain(|(_, known, _)| *known != id);
+            self.0.reserve_exact(1);
+            self.0.push((entry.at, id, entry.deed));
+            self.0.sort_by_key(|(at, known, _)| (*at, *known));
+        }
+    }
+
+    /// How many entries there are.
+    pub fn count(&self) -> usize {
+        self.0.len()
+    }
+
+    /// Where a device was last, and since when.
+    pub fn used_by(&self, device: DeviceTag) -> Option<(Instant, &Computer)> {
+        self.0.iter().rev().find_map(|(at, _, deed)| match deed {
+            Deed::ComputerUsed(computer) if computer.device == device => Some((*at, computer)),
+            _ => None,
+        })
+    }
+
+    /// The devices that were not let in, each once.
+    pub fn refused(&self) -> impl Iterator<Item = DeviceTag> {
+        self.0.iter().filter_map(|(.., deed)| match deed {
+            Deed::ComputerRefused(computer) => Some(computer.device),
+            _ => None,
+        })
+    }
+
+    /// Whether an invigilator has allowed this device without a lock.
+    pub fn is_waived(&self, device: DeviceTag) -> bool {
+        let is_its = |deed: &Deed| matches!(deed, Deed::LockWaived { device: named, .. } if *named == device);
+        self.0.iter().any(|(.., deed)| is_its(deed))
+    }
+
+    /// When the page was out of view, the oldest first.
+    pub fn left(&self) -> impl Iterator<Item = Instant> {
+        let left = self.0.iter().filter(|(.., deed)| *deed == Deed::PageLeft);
+        left.map(|(at, ..)| *at)
+    }
+}

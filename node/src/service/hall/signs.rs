@@ -1,0 +1,170 @@
+//! What the hall page says about a seat's computer. Each sign asks somebody to go and look; none stops an exam.
+
+use std::{collections::HashMap, net::IpAddr};
+
+use protocol::{
+    ids::{CandidateId, DeviceTag},
+    lock::Computer,
+    time::Instant,
+};
+use serde::Serialize;
+
+use crate::attempts::{AttemptTable, presence::Presence, state::AttemptState};
+
+/// More candidates than this at one address are behind a router.
+const AT_ONE_COMPUTER_MAX: usize = 3;
+
+/// Empty while all is well.
+#[derive(Debug, Clone, Default, Hash, Serialize)]
+pub(super) struct Signs {
+    /// Devices without a lock that wait for the invigilator's leave.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    waiting: Vec<DeviceTag>,
+    /// They sit without a lock, though the exam needs one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    unlocked: Option<Unlocked>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    shared: Option<Shared>,
+    /// How often their page was out of view, and when last.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    left: Option<(usize, Instant)>,
+    /// Where they sit now, and since when.
+    #[serde(skip)]
+    computer: Option<(Instant, Computer)>,
+    /// When the last incident about them was written.
+    #[serde(skip)]
+    pub(super) incident: Option<Instant>,
+}
+
+#[derive(Debug, Clone, Hash, Serialize)]
+struct Unlocked {
+    device: DeviceTag,
+    allowed: bool,
+}
+
+/// Somebody else sits an exam with the same computer or stick.
+#[derive(Debug, Clone, PartialEq, Eq, Hash, Serialize)]
+struct Shared {
+    what: Sharing,
+    with: CandidateId,
+    /// Whether an incident was written since both sit so. Then it no longer asks for attention.
+    noted: bool,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize)]
+#[serde(rename_all = "lowercase")]
+enum Sharing {
+    Computer,
+    /// At another address: the stick was copied after its first boot.
+    Stick,
+}
+
+/// Somebody whose exam is open, with their computer and since when they have it.
+type Sitter = (CandidateId, Instant, Computer);
+
+impl Signs {
+    /// What the attempt itself shows. [`compare`] adds the rest.
+    pub(super) fn read(&mut self, state: &AttemptState, presence: &Presence, now: Instant) {
+        let (known, holder) = (&state.computers, state.merged.epoch().map(|epoch| epoch.device));
+        self.waiting = known
+            .refused()
+            .filter(|device| Some(*device) != holder && !known.is_waived(*device))
+            .filter(|device| presence.refused(now).any(|other| other == *device))
+            .collect();
+        self.computer = state.computer().map(|(since, one)| (since, one.clone()));
+        let unlocked = state.computer().filter(|(_, one)| !one.lock.is_locked());
+        self.unlocked = unlocked.map(|(_, one)| Unlocked {
+            device: one.device,
+            allowed: known.is_waived(one.device),
+        });
+        self.left = known.left().max().map(|last| (known.left().count(), last));
+    }
+
+    /// For an exam that any computer may sit.
+    pub(super) fn ignore_lock(&mut self) {
+        (self.waiting, self.unlocked) = (Vec::new(), None);
+    }
+
+    fn sitter(&self, candidate: CandidateId) -> Option<Sitter> {
+        let (since, computer) = self.computer.clone()?;
+        Some((candidate, since, computer))
+    }
+}
+
+/// Finds who shares a computer among one hall's `seats`, and who shares a stick with anybody at these nodes.
+pub(super) fn compare(table: &AttemptTable, mut seats: Vec<(CandidateId, &mut Signs)>) {
+    let mut by_address = HashMap::<IpAddr, Vec<Sitter>>::new();
+    for one in seats.iter().filter_map(|(id, signs)| signs.sitter(*id)) {
+        by_address.entry(one.2.address).or_default().push(one);
+    }
+    let in_hall: usize = by_address.values().map(Vec::len).sum();
+    by_address.retain(|_, all| all.len() <= AT_ONE_COMPUTER_MAX && all.len() * 2 <= in_hall);
+    for (id, signs) in &mut seats {
+        let Some((_, since, own)) = signs.sitter(*id) else {
+            continue;
+        };
+        let other = if let Some(stick) = own.lock.stick() {
+            at_stick(table, stick, *id)
+        } else {
+            let mut same = by_address.get(&own.address).into_iter().flatten();
+            same.find(|(other, ..)| *other != *id).cloned()
+        };
+        signs.shared = other.map(|(with, their_since, theirs)| Shared {
+            what: if theirs.address == own.address {
+                Sharing::Computer
+            } else {
+                Sharing::Stick
+            },
+            with,
+            noted: signs.incident >= Some(since.max(their_since)),
+        });
+    }
+}
+
+/// The first other candidate who sits with this stick now.
+fn at_stick(table: &AttemptTable, stick: &str, own: CandidateId) -> Option<Sitter> {
+    let mut others = table
+        .used_stick(stick)
+        .into_iter()
+        .filter(|key| key.candidate != own);
+    others.find_map(|key| {
+        table.get(key)?.read(|state| {
+            let (since, computer) = state.computer()?;
+            (computer.lock.stick() == Some(stick)).then(|| (key.candidate, since, computer.clone()))
+        })
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use protocol::{ids::NodeId, lock::Lock};
+
+    use super::*;
+
+    /// Candidates 0, 1, … sit in Safe Exam Browser at these addresses. Gives those who have the sign.
+    fn sharing(hosts: &[u8]) -> Vec<usize> {
+        let at = |host: &u8| Signs {
+            computer: Some((
+                Instant(0),
+                Computer::new(DeviceTag(1), [10, 0, 0, *host].into(), Lock::Seb),
+            )),
+            ..Signs::default()
+        };
+        let mut all: Vec<Signs> = hosts.iter().map(at).collect();
+        compare(
+            &AttemptTable::new(NodeId(1)),
+            (0..).map(CandidateId).zip(&mut all).collect(),
+        );
+        (0..all.len())
+            .filter(|place| all[*place].shared.is_some())
+            .collect()
+    }
+
+    #[test]
+    fn two_candidates_at_one_address_share_a_computer_unless_a_router_hides_the_hall() {
+        assert_eq!(sharing(&[1, 2, 3, 2, 4]), [1, 3]);
+        for hosts in [&[1, 2, 3][..], &[1, 1], &[1; 30], &[1, 1, 1, 1, 2, 2, 2, 2]] {
+            assert!(sharing(hosts).is_empty(), "{hosts:?}");
+        }
+    }
+}
